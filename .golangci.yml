@@ -40,7 +40,7 @@ linters:
       - path: _test\.go
         linters: [errcheck, errorlint]
       # Toxiproxy draws from the process-wide generator; see the godebug line in go.mod.
-      - path: internal/virtual/run\.go
+      - path: sim/internal/world/virtual/run\.go
         linters: [staticcheck]
         text: SA1019
 issues:

@@ -25,9 +25,9 @@ nightly:
 # commands, how fast a history is judged, and how the cost of a run grows.
 bench: export SIMRUN_NIGHTLY=1
 bench:
-	go test -run TestHarnessAgainstBareLoop -v ./internal/dev/bench -rounds 7 -seeds 20
-	go test -run '^$$' -bench . -benchtime 3x ./internal/check
-	go test -run TestGrowth -v ./internal/dev/bench -growth
+	go test -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
+	go test -run '^$$' -bench . -benchtime 3x ./internal/history/check
+	go test -run TestGrowth -v ./sim/internal/suites/bench -growth
 
 # Measures the locks beside those that people use, on a redis-server that it
 # starts. ARGS='-only watchdog,rueidislock -clients 1,8' measures some; -help lists all.
@@ -52,9 +52,9 @@ playground: build
 
 # Checks the page's types, and tests the site in Chromium and Node.
 test-playground:
-	npx --yes --package typescript@5.9.3 tsc -p internal/playground/site
-	go test -count=1 ./internal/playground/site -browser
+	npx --yes --package typescript@5.9.3 tsc -p sim/internal/playground/site
+	go test -count=1 ./sim/internal/playground/site -browser
 
 # Measures the playground's download, its first verdict and each change, in Chromium.
 bench-playground:
-	go test -count=1 -v -run 'TestDownload|TestSpeed' ./internal/playground/site -measure
+	go test -count=1 -v -run 'TestDownload|TestSpeed' ./sim/internal/playground/site -measure

@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // clockJumpSpec steps Redis's clock, as an administrator or NTP does. Redis

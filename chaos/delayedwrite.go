@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // delayedWriteSpec keeps a write to the resource in the network, as a switch kept

@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // failoverSpec kills the Redis server and puts its replica in its place, as

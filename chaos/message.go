@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // messageSpec hits the client's next message. With "on: command" it hits that command or its reply.

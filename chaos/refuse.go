@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/dialect"
+	"github.com/lockchaos/simrun/internal/base/dialect"
 )
 
 // refuseSpec makes Redis answer with an error of its own instead of applying a command:

@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/page"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/results"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 func TestAgreementPage(t *testing.T) {

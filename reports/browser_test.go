@@ -14,8 +14,8 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/results"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
 

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/raster"
-	"github.com/lockchaos/simrun/internal/results"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // Odd results must still give a picture: a chart that fails would hide what

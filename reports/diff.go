@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // DiffMarkdown writes a diff for a pull request's comment: a summary, then a row for each

@@ -14,15 +14,15 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/junit"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/raster"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/results"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 type (

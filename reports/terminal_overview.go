@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // overview writes the results of several scenarios: a comparison of the locks, and a

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // scenario writes the results of a single scenario: a line for each lock, the violation

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // Format returns the YAML of a scenario as a person would write it: in the order of the built-in

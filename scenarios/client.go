@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // Client says how each client uses its lock. A plain client acquires, works and releases: its

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // Draft is a scenario, or a mapping in one, in the form in which programs change it: keys in

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
-	"github.com/lockchaos/simrun/internal/story"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // Properties lists what a scenario may expect of a strategy: the properties, then the observations.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/lockchaos/simrun/internal/dialect"
-	"github.com/lockchaos/simrun/internal/story"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/dialect"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // Explain describes a scenario for people: what happens, where it happened in

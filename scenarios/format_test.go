@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 func TestFormatRoundTrips(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 //go:embed library/*.yaml

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/dialect"
+	"github.com/lockchaos/simrun/internal/base/dialect"
 )
 
 // Parse reads a scenario strictly: any mistake is an [*Error] with its place. file names the source in

@@ -2,7 +2,7 @@
 // the built-in library.
 //
 // An error names the file, line, column and the nearest valid word. Nothing runs from a file with a
-// mistake. The package knows locks and properties only by name; internal/virtual and internal/live
+// mistake. The package knows locks and properties only by name; sim/internal/world/virtual and sim/internal/world/live
 // run the scenarios.
 package scenarios
 

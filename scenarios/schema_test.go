@@ -15,7 +15,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/story"
+	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // schemaFile is the JSON Schema of a scenario file, which editors use to complete

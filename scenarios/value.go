@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // maxDuration bounds every duration of a scenario, so that sums of them cannot

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/live/redisserver"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/sim"
 )
 

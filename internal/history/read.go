@@ -12,9 +12,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/limits"
-	"github.com/lockchaos/simrun/internal/strictjson"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/strictjson"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // MaxLine is the longest line that a history may have, in bytes.

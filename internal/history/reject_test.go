@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/limits"
+	"github.com/lockchaos/simrun/internal/base/limits"
 )
 
 func sha(b []byte) string {

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/timeline"
 )
 
 // traceEvent is one event of the Chrome trace event format, which Perfetto and

@@ -8,7 +8,7 @@ import (
 )
 
 // knownText has a line for each cell of the built-in scenarios and the reference
-// locks: "scenario strategy property=seed …". The tests in internal/dev/library
+// locks: "scenario strategy property=seed …". The tests in sim/internal/suites/library
 // check it and, with -update, write it.
 //
 //go:embed known.txt

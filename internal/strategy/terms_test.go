@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/scenarios"
 )
 

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/check"
-	"github.com/lockchaos/simrun/internal/results"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
 

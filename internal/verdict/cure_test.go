@@ -3,8 +3,8 @@ package verdict
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/results"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // cells makes a scenario from a file in which the locks breach what is given.

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
-	"github.com/lockchaos/simrun/internal/limits"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/story"
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // Run summarizes one seed. Children send it, and shards store it.

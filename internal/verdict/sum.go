@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/story"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
 

@@ -3,7 +3,7 @@ package simtest
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 )
 
 // File reads a lock that is written as Redis commands and Lua scripts in a YAML file. A mistake in

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/gotest"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/gotest"
 )
 
 // Strategy is a lock under test. New makes the lock of one client from its [Env].

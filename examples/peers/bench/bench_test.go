@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/live/redisserver"
-	"github.com/lockchaos/simrun/internal/proc"
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 )
 
 func TestMain(m *testing.M) {

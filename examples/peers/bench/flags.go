@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/proc"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 type flags struct {

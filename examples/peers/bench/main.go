@@ -19,8 +19,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/lockchaos/simrun/internal/live/redisserver"
-	"github.com/lockchaos/simrun/internal/proc"
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 )
 
 // The exit codes are simrun's.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // result is what all cells did in the rounds that were completed.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/live/redisserver"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 )
 
 // hold is how long a client keeps a contended lock. The previous holder needs that time to queue up

@@ -12,9 +12,9 @@ import (
 	"github.com/redis/rueidis"
 	"github.com/redis/rueidis/rueidislock"
 
+	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/live/redisserver"
-	"github.com/lockchaos/simrun/internal/proc"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 )
 
 func TestMain(m *testing.M) {

@@ -14,8 +14,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 // mutant is one line that could have been written wrong.
@@ -119,10 +119,10 @@ func allMutants() (all []mutant, err error) {
 	for _, p := range check.Properties {
 		all = append(all, mutant{
 			Name:  "check: " + p.Name + " is switched off",
-			File:  "internal/check/judge.go",
+			File:  "internal/history/check/judge.go",
 			Old:   keep,
 			New:   fmt.Sprintf("if %s; v.Property == %q { continue }", keep, p.Name),
-			Tests: []string{"./internal/check ."},
+			Tests: []string{"./internal/history/check ."},
 		})
 	}
 	var more []mutant

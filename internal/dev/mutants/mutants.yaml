@@ -11,7 +11,7 @@
     if redis.call('exists', KEYS[1]) == 1 then
   tests:
     - ./lock .
-    - ./internal/dev/library TestLibraryHolds/expiry/token
+    - ./sim/internal/suites/library TestLibraryHolds/expiry/token
 
 - name: 'watchdog: release without an owner check'
   file: lock/lua/release.lua
@@ -19,7 +19,7 @@
   new: 'local held = redis.call(''del'', KEYS[1])'
   tests:
     - ./lock TestRelease
-    - ./internal/dev/library TestLibraryHolds/pause-before-write
+    - ./sim/internal/suites/library TestLibraryHolds/pause-before-write
 
 - name: 'watchdog: renewal without an owner check'
   file: lock/lua/renew.lua
@@ -29,7 +29,7 @@
     if redis.call('exists', KEYS[1]) == 0 then
   tests:
     - ./lock .
-    - ./internal/dev/library TestLibraryHolds/gc-pause
+    - ./sim/internal/suites/library TestLibraryHolds/gc-pause
 
 - name: 'capped: releases before it cancels'
   file: lock/hold.go
@@ -37,7 +37,7 @@
   new: "\thd.forfeit(); hd.lose(ErrRenewalCapped)"
   tests:
     - ./lock TestCap
-    - ./internal/dev/library TestLibraryHolds/overrun/capped
+    - ./sim/internal/suites/library TestLibraryHolds/overrun/capped
 
 - name: 'capped: does not wait for the rollback'
   file: lock/hold.go
@@ -45,7 +45,7 @@
   new: '0'
   tests:
     - ./lock TestCap
-    - ./internal/dev/library TestLibraryHolds/overrun/capped
+    - ./sim/internal/suites/library TestLibraryHolds/overrun/capped
 
 - name: 'guarded: counts the lease from after the acquisition''s reply'
   file: lock/acquire.go
@@ -60,7 +60,7 @@
   new: 'hd.prolongLocked(time.Now(), hd.cfg.lease)'
   tests:
     - ./lock TestGuardCounts
-    - ./internal/dev/library TestLibraryHolds/slow-replies/guarded
+    - ./sim/internal/suites/library TestLibraryHolds/slow-replies/guarded
 
 - name: 'guarded: no margin for drift'
   file: lock/timing.go
@@ -82,7 +82,7 @@
   new: '  return counter and 1 or 0'
   tests:
     - ./lock TestFence
-    - ./internal/dev/library TestLibraryHolds/pause-before-write/fenced
+    - ./sim/internal/suites/library TestLibraryHolds/pause-before-write/fenced
 
 - name: 'watchdog: a resent acquire is refused by its own key'
   file: lock/lua/acquire.lua
@@ -90,7 +90,7 @@
   new: 'if false then'
   tests:
     - ./lock TestResent
-    - ./internal/dev/library TestLibraryHolds/reply-lost/watchdog
+    - ./sim/internal/suites/library TestLibraryHolds/reply-lost/watchdog
 
 - name: 'all locks: a release ends with its context'
   file: lock/release.go
@@ -228,47 +228,47 @@
 # A world whose faults do not bite, or a resource that does not refuse.
 
 - name: 'world: a pause stops nothing'
-  file: internal/virtual/faultworld.go
+  file: sim/internal/world/virtual/faultworld.go
   old: "\tp.Stop.Stop()\n\treturn p.Stop.Open,"
   new: "\t_ = p\n\treturn func() {},"
   tests:
-    - ./internal/dev/library TestLibraryHolds/gc-pause
+    - ./sim/internal/suites/library TestLibraryHolds/gc-pause
 
 - name: 'world: a clock jump does not move the clock'
-  file: internal/miniserver/clock.go
+  file: internal/redis/miniserver/clock.go
   old: '	c.shown = c.shown.Add(d)'
   new: ''
   tests:
-    - ./internal/dev/library TestLibraryHolds/clock-jump
+    - ./sim/internal/suites/library TestLibraryHolds/clock-jump
 
 - name: 'world: a restart keeps the data'
-  file: internal/miniserver/server.go
+  file: internal/redis/miniserver/server.go
   old: '	s.Mini.FlushAll()'
   new: ''
   tests:
-    - ./internal/dev/library TestLibraryHolds/redis-restart/naive
+    - ./sim/internal/suites/library TestLibraryHolds/redis-restart/naive
 
 - name: 'world: OOM stops a script halfway'
-  file: internal/miniserver/scripts.go
+  file: internal/redis/miniserver/scripts.go
   old: '	r.committed = r.committed || q.Has(dialect.Write)'
   new: ''
   tests:
-    - ./internal/virtual TestRefusedReleases
+    - ./sim/internal/world/virtual TestRefusedReleases
 
 - name: 'world: the newest waiter is served first'
-  file: internal/miniserver/blocking.go
+  file: internal/redis/miniserver/blocking.go
   old: '	s.waiters = append(s.waiters, w)'
   new: '	s.waiters = slices.Insert(s.waiters, 0, w)'
   tests:
-    - ./internal/dev/redisconformance TestMiniredisAnswersAsRecorded
+    - ./sim/internal/suites/redisconformance TestMiniredisAnswersAsRecorded
 
 - name: 'world: a failover loses nothing'
-  file: internal/miniserver/replica.go
+  file: internal/redis/miniserver/replica.go
   old: '	for len(r.held) > 1 && now.Sub(r.held[1].since) >= r.lag {'
   new: '	for len(r.held) > 1 {'
   tests:
-    - ./internal/miniserver .
-    - ./internal/dev/library TestLibraryHolds/failover/naive
+    - ./internal/redis/miniserver .
+    - ./sim/internal/suites/library TestLibraryHolds/failover/naive
 
 - name: 'watchdog: one failed renewal ends them all'
   file: lock/hold.go
@@ -276,58 +276,58 @@
   new: "\tif !hd.over && err == nil {"
   tests:
     - ./lock TestLockIsKept
-    - ./internal/dev/library TestLibraryHolds/redis-restart-kept/watchdog
+    - ./sim/internal/suites/library TestLibraryHolds/redis-restart-kept/watchdog
 
 - name: 'world: a lost reply arrives'
-  file: internal/virtual/tampering.go
+  file: sim/internal/world/virtual/tampering.go
   old: "\tt := c.fate(true)\n\tif t == nil {"
   new: "\tt := c.fate(true)\n\tif true {"
   tests:
-    - ./internal/dev/library TestLibraryHolds/reply-lost
+    - ./sim/internal/suites/library TestLibraryHolds/reply-lost
 
 - name: 'resource: an old fencing token is accepted'
-  file: internal/engine/resource.go
+  file: sim/internal/world/engine/resource.go
   old: '	refused := e.Fence > 0 && e.Fence < r.fence'
   new: '	refused := false'
   tests:
-    - ./internal/dev/library TestLibraryHolds/delayed-write/fenced
+    - ./sim/internal/suites/library TestLibraryHolds/delayed-write/fenced
 
 - name: 'world: a fault never fires'
-  file: internal/engine/nemesis.go
+  file: sim/internal/world/engine/nemesis.go
   old: '		return who, f.seen%f.plan.Every == 0'
   new: '		return who, false'
   tests:
-    - ./internal/dev/library TestLibraryHolds/gc-pause/naive
+    - ./sim/internal/suites/library TestLibraryHolds/gc-pause/naive
 
 # A live world that is wrong in one line.
 
 - name: 'live: a key in its last millisecond is taken to live for ever'
-  file: internal/live/observer.go
+  file: sim/internal/world/live/observer.go
   old: '	if left < 0 {'
   new: '	if left <= 0 {'
   tests:
-    - ./internal/live TestEndOfAKey
+    - ./sim/internal/world/live TestEndOfAKey
 
 - name: 'live: a partition puts no toxic on the proxy'
-  file: internal/live/proxy.go
+  file: sim/internal/world/live/proxy.go
   old: '	if _, err := p.p.AddToxic(name, t.Type, t.Stream, float32(t.Toxicity), scaled(t.Attributes, scale)); err != nil {'
   new: '	if err := error(nil); err != nil {'
   tests:
-    - ./internal/live TestFaultsAreReal/partition
+    - ./sim/internal/world/live TestFaultsAreReal/partition
 
 - name: 'live: a paused worker is not stopped'
-  file: internal/proc/signals.go
+  file: internal/base/proc/signals.go
   old: 'signalGroup(c.Pid(), sigStop)'
   new: 'error(nil)'
   tests:
-    - ./internal/live TestFaultsAreReal/gc-pause
+    - ./sim/internal/world/live TestFaultsAreReal/gc-pause
 
 - name: 'live: what was seen live only agrees'
-  file: internal/results/agreement.go
+  file: internal/verdict/results/agreement.go
   old: '		return false, "never in virtual time. It turns on " + depends'
   new: '		return true, "never in virtual time. It turns on " + depends'
   tests:
-    - ./internal/results .
+    - ./internal/verdict/results .
 
 # What turns evidence into a verdict, wrong in one line.
 
@@ -337,7 +337,7 @@
   new: 'case want == scenarios.None && e.with > 1,'
   tests:
     - ./internal/verdict TestRule
-    - ./internal/runner TestReplay
+    - ./sim/internal/runner TestReplay
 
 - name: 'verdict: what never happened is broken after one run'
   file: internal/verdict/expect.go
@@ -345,7 +345,7 @@
   new: 'const EnoughForNever = 1'
   tests:
     - ./internal/verdict TestRule
-    - ./internal/runner TestUnknownRuns
+    - ./sim/internal/runner TestUnknownRuns
 
 - name: 'verdict: the seed that is shown for every is any seed'
   file: internal/verdict/expect.go
@@ -360,63 +360,63 @@
   new: 'want == scenarios.None && proof.with < 0'
   tests:
     - ./internal/verdict TestSum
-    - ./internal/runner TestUnknownRuns
+    - ./sim/internal/runner TestUnknownRuns
 
 - name: 'verdict: unknown runs do not make a cell unknown'
   file: internal/verdict/cell.go
   old: '	case r.UnknownRuns > 0:'
   new: '	case r.UnknownRuns > r.Runs:'
   tests:
-    - ./internal/runner TestUnknownRuns|TestMisbehaviour|TestAProcess
+    - ./sim/internal/runner TestUnknownRuns|TestMisbehaviour|TestAProcess
 
 - name: 'go test: too little evidence passes'
-  file: internal/gotest/failure.go
+  file: sim/internal/gotest/failure.go
   old: '		t.Errorf("unknown, which is no pass'
   new: '		t.Logf("unknown, which is no pass'
   tests:
-    - ./internal/gotest TestWhatATest
+    - ./sim/internal/gotest TestWhatATest
 
 - name: 'verdict: a crash of simrun is held against the lock'
-  file: internal/pool/stacks.go
+  file: sim/internal/runner/pool/stacks.go
   old: 'owner == stack.Simrun || owner == stack.Bundled'
   new: 'owner == stack.Bundled'
   tests:
-    - ./internal/pool TestACrash|TestCrash
+    - ./sim/internal/runner/pool TestACrash|TestCrash
 
 - name: 'verdict: a whole passes though its second part fails'
-  file: internal/results/verdict.go
+  file: internal/verdict/results/verdict.go
   old: '	case v == Fail || w == Fail:'
   new: '	case v == Fail:'
   tests:
-    - ./internal/results .
+    - ./internal/verdict/results .
 
 - name: 'check: a history without its end is enough evidence'
-  file: internal/check/tally.go
+  file: internal/history/check/tally.go
   old: '	if !t.st.ended {'
   new: '	if t.st == nil {'
   tests:
-    - ./internal/check TestTooLittleEvidence
+    - ./internal/history/check TestTooLittleEvidence
 
 - name: 'check: a run whose fault never fired is enough evidence'
-  file: internal/check/tally.go
+  file: internal/history/check/tally.go
   old: '		if reason, unfired := t.unfired[id]; unfired &&'
   new: '		if reason, unfired := t.unfired[id]; unfired && reason != "" &&'
   tests:
-    - ./internal/check TestTooLittleEvidence
+    - ./internal/history/check TestTooLittleEvidence
 
 - name: 'check: a network fault excuses every orphan'
-  file: internal/check/orphan.go
+  file: internal/history/check/orphan.go
   old: 'c.phase == held && !cause.known() && o.stood'
   new: 'o.stood'
   tests:
-    - ./internal/check TestProperties/orphan
+    - ./internal/history/check TestProperties/orphan
 
 - name: 'damage: one sale too many is counted'
-  file: internal/check/damage.go
+  file: internal/history/check/damage.go
   old: 'numeral(best-int(s.Version)+1)'
   new: 'numeral(best-int(s.Version)+2)'
   tests:
-    - ./internal/check TestDamage
+    - ./internal/history/check TestDamage
 
 - name: 'junit: an unknown cell passes'
   file: internal/report/junit/junit.go
@@ -426,26 +426,26 @@
     - ./internal/report/junit TestCasesFollowTheVerdict
 
 - name: 'cli: a failed verdict exits as an unknown one'
-  file: internal/cli/env.go
+  file: sim/internal/cli/env.go
   old: '		return ExitFail'
   new: '		return ExitUnknown'
   tests:
-    - ./internal/cli TestScripts/(check|expectations)
+    - ./sim/internal/cli TestScripts/(check|expectations)
 
 - name: 'guarantee: a lock that breached one property holds'
-  file: internal/results/results.go
+  file: internal/verdict/results/results.go
   old: 'case len(s.Violations) > 0:'
   new: 'case len(s.Violations) > 1:'
   tests:
-    - ./internal/results TestGuarantee
+    - ./internal/verdict/results TestGuarantee
     - ./internal/verdict TestWhatItTakes
 
 - name: 'guarantee: unknown runs hold'
-  file: internal/results/results.go
+  file: internal/verdict/results/results.go
   old: 'case s.UnknownRuns > 0, s.Runs == 0, !complete,'
   new: 'case s.Runs == 0, !complete,'
   tests:
-    - ./internal/results TestGuarantee
+    - ./internal/verdict/results TestGuarantee
 
 - name: 'guarantee: an own lock is held to the flaws of its reference'
   file: internal/strategy/terms.go
@@ -483,52 +483,52 @@
     - ./internal/verdict TestACellHoldsOnlyIfItsStoryHappened
 
 - name: 'story: an entry after the fault counts as a takeover'
-  file: internal/story/witness.go
+  file: internal/history/story/witness.go
   old: 'delete(w.hit, v)'
   new: '_ = v'
   tests:
-    - ./internal/story TestOutcome
+    - ./internal/history/story TestOutcome
 
 - name: 'explore: one run of another lock proves a mistake'
-  file: internal/explore/result.go
+  file: sim/internal/search/explore/result.go
   old: 'return f.Verdict == Avoidable && !f.ByFencing'
   new: 'return f.AvoidableBy != "" && !f.ByFencing'
   tests:
-    - ./internal/explore TestReportsWhatItCannotJudge
+    - ./sim/internal/search/explore TestReportsWhatItCannotJudge
 
 - name: 'explore: a lock is blamed for its own lease'
-  file: internal/explore/reference.go
+  file: sim/internal/search/explore/reference.go
   old: 'c.timing = own'
   new: 'c.timing = usual'
   tests:
-    - ./internal/explore TestALockMustBeAsGoodAsItsReference
+    - ./sim/internal/search/explore TestALockMustBeAsGoodAsItsReference
 
 - name: 'explore: a mistake passes when time is up'
-  file: internal/explore/judge.go
+  file: sim/internal/search/explore/judge.go
   old: 'within = ctx'
   new: 'within = limited'
   tests:
-    - ./internal/explore TestBlame
+    - ./sim/internal/search/explore TestBlame
 
 - name: 'verdict: the machine excuses whatever a worker does'
   file: internal/verdict/cell.go
   old: 'terms.HeldTo == ""'
   new: 'terms.Asked()'
   tests:
-    - ./internal/runner TestAWorkerIsJudged
+    - ./sim/internal/runner TestAWorkerIsJudged
 
 - name: 'check: a restarted client is blamed for the key of its dead process'
-  file: internal/check/client.go
+  file: internal/history/check/client.go
   old: |-
     return c.crashed || c.inherits
   new: |-
     return c.crashed
   tests:
-    - ./internal/live TestExamplesInVirtualTime/restart
+    - ./sim/internal/world/live TestExamplesInVirtualTime/restart
 
 - name: 'risk: a lock that breaks without pauses gets the rate of the pauses'
-  file: internal/risk/risk.go
+  file: sim/internal/search/risk/risk.go
   old: '.Runs; n > 0 {'
   new: '.Runs; n < 0 {'
   tests:
-    - ./internal/cli TestScripts/risk
+    - ./sim/internal/cli TestScripts/risk

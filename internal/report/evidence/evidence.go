@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/timeline"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 )
 
 // Judge checks a recorded run. It ignores what the scenario expects.

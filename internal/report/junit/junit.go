@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // testSuites is the root element. It has the attributes of a suite, and no cases.

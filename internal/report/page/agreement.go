@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // agreementView is what agreement.tmpl shows.

@@ -11,15 +11,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
-	"github.com/lockchaos/simrun/internal/timeline"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 //go:embed assets

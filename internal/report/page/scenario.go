@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
-	"github.com/lockchaos/simrun/internal/timeline"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // scenarioView is what scenario.tmpl shows.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // heading writes a row's locks and its text, in one line if they fit, and returns the lower edge.

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
-	"github.com/lockchaos/simrun/internal/text"
-	"github.com/lockchaos/simrun/internal/timeline"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 )
 
 // The sizes of a space-time diagram.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/check"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
-	"github.com/lockchaos/simrun/internal/timeline"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 )
 
 // TimelineData is the JSON from which the page's timeline.js draws a run. Spans and marks are

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/check"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // Headline says whether the locks are safe. If the user brought one lock, it speaks of that lock alone.

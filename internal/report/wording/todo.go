@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/check"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/story"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // Heading is the title of one part of a to-do list.

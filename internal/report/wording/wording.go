@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/results"
-	"github.com/lockchaos/simrun/internal/text"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/verdict/results"
 )
 
 // Millis formats a measured duration given in milliseconds.

@@ -1,0 +1,41 @@
+package proc
+
+import (
+	"cmp"
+	"sync"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+)
+
+// Log keeps the first Head and the last Tail bytes written to it. The zero Log
+// keeps the last [limits.Stack] bytes. It is safe for concurrent use.
+type Log struct {
+	Head, Tail int
+
+	mu         sync.Mutex
+	head, tail []byte
+	cut        bool // something between head and tail was dropped
+}
+
+func (l *Log) Write(b []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	k := min(l.Head-len(l.head), len(b))
+	l.head = append(l.head, b[:k]...)
+	l.tail = append(l.tail, b[k:]...)
+	if over := len(l.tail) - cmp.Or(l.Tail, limits.Stack); over > 0 {
+		l.cut = true
+		l.tail = append(l.tail[:0], l.tail[over:]...)
+	}
+	return len(b), nil
+}
+
+// String returns what was kept, with a mark where a Log with a Head was cut.
+func (l *Log) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.cut && l.Head > 0 {
+		return string(l.head) + "\n… cut\n" + string(l.tail)
+	}
+	return string(l.head) + string(l.tail)
+}

@@ -1,0 +1,199 @@
+// Package stack parses goroutine dumps and finds out whose code a frame belongs to.
+package stack
+
+import (
+	"reflect"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+)
+
+// Goroutine is one goroutine of a dump.
+type Goroutine struct {
+	State   string  // what it does: "running", "sync.Mutex.Lock", ...
+	Durable bool    // only another goroutine of its bubble can wake it
+	Bubble  string  // number of its synctest bubble; empty outside of any
+	Frames  []Frame // innermost first; the last may be the go statement that started it
+	Text    string  // as in the dump
+}
+
+// Frame is one call of a goroutine.
+type Frame struct {
+	Func    string // with its package's path and without arguments
+	Args    string // as in the dump
+	Place   string // file:line
+	Created bool   // Func started the goroutine
+}
+
+var headerRE = regexp.MustCompile(`^goroutine \d+(?: gp=\S+ m=\S+(?: mp=\S+)?)? \[([^\]]*)\]`)
+
+// Parse lists the goroutines of a dump in order, and skips other text.
+func Parse(dump string) []Goroutine {
+	var out []Goroutine
+	for block := range strings.SplitSeq(dump, "\n\n") {
+		block = strings.TrimSpace(block)
+		m := headerRE.FindStringSubmatch(block)
+		if m == nil {
+			continue
+		}
+		state, rest, _ := strings.Cut(m[1], ",")
+		g := Goroutine{Frames: Frames(block), Text: block}
+		g.State, g.Durable = strings.CutSuffix(state, " (durable)")
+		_, g.Bubble, _ = strings.Cut(rest, "synctest bubble ")
+		out = append(out, g)
+	}
+	return out
+}
+
+// Frames parses the frames of one goroutine, with or without its header line.
+func Frames(goroutine string) []Frame {
+	var out []Frame
+	lines := strings.Split(goroutine, "\n")
+	for i := 0; i+1 < len(lines); i++ {
+		place, ok := strings.CutPrefix(lines[i+1], "\t")
+		if !ok || strings.HasPrefix(lines[i], "\t") {
+			continue
+		}
+		place, _, _ = strings.Cut(place, " +0x")
+		f := Frame{Place: place}
+		if f.Func, f.Created = strings.CutPrefix(lines[i], "created by "); f.Created {
+			f.Func, _, _ = strings.Cut(f.Func, " in goroutine ")
+		} else if at := strings.LastIndexByte(f.Func, '('); at > 0 && strings.HasSuffix(f.Func, ")") {
+			f.Func, f.Args = f.Func[:at], f.Func[at+1:len(f.Func)-1]
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+// Culprit returns the frame to blame for a panic: the innermost frame outside the standard
+// library that led to the first panic. If there is none, it returns the zero Frame.
+func (g Goroutine) Culprit() Frame {
+	frames := g.Frames
+	for i, f := range frames {
+		if f.Func == "panic" {
+			frames = g.Frames[i+1:] // a deferred function may have panicked again
+		}
+	}
+	for _, f := range frames {
+		if f.Owner() != Standard {
+			return f
+		}
+	}
+	return Frame{}
+}
+
+// Creator returns the go statement that started the goroutine, or the zero Frame.
+func (g Goroutine) Creator() Frame {
+	if n := len(g.Frames); n > 0 && g.Frames[n-1].Created {
+		return g.Frames[n-1]
+	}
+	return Frame{}
+}
+
+// Calls reports whether the goroutine is inside f, a function or a method value.
+func (g Goroutine) Calls(f any) bool {
+	name := strings.TrimSuffix(runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name(), "-fm")
+	return slices.ContainsFunc(g.Frames, func(f Frame) bool { return !f.Created && f.Func == name })
+}
+
+// Owner says whose code a frame is.
+type Owner uint8
+
+// The owners.
+const (
+	Lock     Owner = iota // a lock, or a library that it uses
+	Standard              // the runtime and the standard library
+	Simrun                // this module, except its locks
+	Bundled               // miniredis and Toxiproxy
+	Redis                 // go-redis
+)
+
+// module is the path of this module.
+var module = strings.TrimSuffix(reflect.TypeFor[Frame]().PkgPath(), "/internal/base/stack")
+
+// prefixes maps import paths to owners. The first match wins.
+var prefixes = []struct {
+	path  string
+	owner Owner
+}{
+	{module + "/lock", Lock},
+	{module + "/examples", Lock},
+	{module + "/sim/internal/suites/hostile", Lock},
+	{module + "/sim/internal/suites/matrix", Lock},
+	{module, Simrun},
+	{"github.com/alicebob/miniredis/v2", Bundled},
+	{"github.com/Shopify/toxiproxy/v2", Bundled},
+	{"github.com/redis/go-redis", Redis},
+}
+
+// Package returns the import path of the frame's package, or "" for a built-in function.
+func (f Frame) Package() string {
+	dir := f.Func[:strings.LastIndexByte(f.Func, '/')+1]
+	pkg, _, ok := strings.Cut(f.Func[len(dir):], ".")
+	if !ok {
+		return ""
+	}
+	return dir + pkg
+}
+
+// Owner returns the owner of the frame's code. Code in a test file counts as the lock's.
+func (f Frame) Owner() Owner {
+	pkg := f.Package()
+	if pkg == "" || f.standard(pkg+"/") {
+		return Standard
+	}
+	if file, _, _ := strings.Cut(f.Place, ".go:"); strings.HasSuffix(file, "_test") {
+		return Lock
+	}
+	for _, p := range prefixes {
+		if rest, ok := strings.CutPrefix(pkg, p.path); ok && (rest == "" || rest[0] == '/') {
+			return p.owner
+		}
+	}
+	return Lock
+}
+
+// standard reports whether a package belongs to the standard library. A lock's module path may
+// lack a dot too, so the file must also lie in GOROOT.
+func (f Frame) standard(path string) bool {
+	return !strings.Contains(path, ".") && (strings.Contains(f.Place, "/src/"+path) || strings.HasPrefix(f.Place, path))
+}
+
+// All returns a dump of all goroutines, starting with the caller.
+func All() string {
+	for size := 1 << 16; ; size *= 2 {
+		buf := make([]byte, size)
+		if n := runtime.Stack(buf, true); n < size {
+			return string(buf[:n])
+		}
+	}
+}
+
+var scrubbed = []struct {
+	re   *regexp.Regexp
+	with string
+}{
+	{regexp.MustCompile(`(?m)(goroutine|bubble) \d+`), "$1 N"},
+	{regexp.MustCompile(`, \d+ minutes`), ""},
+	{regexp.MustCompile(`(?m)^(\S.*)\([^()\n]*0x[^()\n]*\)$`), "$1(...)"},
+	{regexp.MustCompile(`0x[0-9a-f]+`), "0x…"},
+}
+
+// Scrub removes goroutine numbers, addresses and arguments from a dump, because they differ
+// between runs of one seed. It cuts the result to [limits.Stack].
+func Scrub(dump string) string {
+	// Bound the work. Scrubbing never shrinks a dump sixteenfold.
+	long := len(dump) > 16*limits.Stack
+	dump = dump[:min(len(dump), 16*limits.Stack)]
+	for _, s := range scrubbed {
+		dump = s.re.ReplaceAllString(dump, s.with)
+	}
+	if long || len(dump) > limits.Stack {
+		dump = strings.ToValidUTF8(dump[:min(len(dump), limits.Stack)], "") + "\n… cut"
+	}
+	return strings.TrimSpace(dump)
+}

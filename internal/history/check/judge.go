@@ -1,0 +1,164 @@
+package check
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+)
+
+// Properties lists all properties in the order of reports. README.md says how to add one.
+var Properties = []Property{
+	overlapProperty,
+	staleWriteProperty,
+	lostUpdateProperty,
+	foreignReleaseProperty,
+	noLeaseProperty,
+	lateNoticeProperty,
+	falseReleaseProperty,
+	stuckProperty,
+	starvedProperty,
+	orphanProperty,
+	zombieProperty,
+	oldFenceProperty,
+	leakProperty,
+	foreignRenewalProperty,
+	ignoredLossProperty,
+	falseHoldProperty,
+}
+
+// Lookup finds a property by its name.
+func Lookup(name string) (Property, bool) {
+	if i := place(name); i >= 0 {
+		return Properties[i], true
+	}
+	return Property{}, false
+}
+
+func place(name string) int {
+	return slices.IndexFunc(Properties, func(p Property) bool { return p.Name == name })
+}
+
+// Compare orders the names of properties by severity, then as in [Properties];
+// unknown names come last, in alphabetical order.
+func Compare(a, b string) int {
+	p, _ := Lookup(a)
+	q, _ := Lookup(b)
+	const unknown = Leftover + 1
+	return cmp.Or(cmp.Compare(cmp.Or(p.Severity, unknown), cmp.Or(q.Severity, unknown)), place(a)-place(b), cmp.Compare(a, b))
+}
+
+// Names lists all that a scenario may expect: the properties, then the observations.
+func Names() (names []string) {
+	for _, p := range Properties {
+		names = append(names, p.Name)
+	}
+	for _, o := range Observations {
+		names = append(names, o.Name)
+	}
+	return names
+}
+
+// WhatDecides returns the DependsOn of the named property or observation.
+func WhatDecides(name string) string {
+	p, _ := Lookup(name)
+	o, _ := Observed(name)
+	return cmp.Or(p.DependsOn, o.DependsOn, "in what order things happen")
+}
+
+// Judge watches a history event by event.
+type Judge struct {
+	st        *state
+	tally     tally
+	witness   *story.Witness
+	props     []Property
+	checkers  []checker // one for each of props
+	onCommand []checker // those that get commands
+}
+
+// NotJudged lists the properties that do not apply to the header's kind of lock.
+func NotJudged(h history.Header) (names []string) {
+	for _, p := range Properties {
+		if h.BySections && p.NeedsKey || h.Told && p.NeedsRenewals || h.Permits > 1 && p.NeedsOneHolder {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// NewJudge makes a judge with every property of [Properties] that can be judged.
+func NewJudge(h history.Header) *Judge {
+	unjudged := NotJudged(h)
+	return newJudge(h, slices.DeleteFunc(slices.Clone(Properties), func(p Property) bool { return slices.Contains(unjudged, p.Name) })...)
+}
+
+func newJudge(h history.Header, props ...Property) *Judge {
+	st := newState(h)
+	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}}, witness: story.NewWitness(h), props: props}
+	for _, id := range h.Faults {
+		j.tally.unfired[id] = ""
+	}
+	for _, p := range props {
+		c := p.watch(breaches{st: st, bound: p.bound(h)})
+		j.checkers = append(j.checkers, c)
+		if p.commands {
+			j.onCommand = append(j.onCommand, c)
+		}
+	}
+	return j
+}
+
+// Event takes the next event, and does not keep it. Checkers see the state after the event.
+func (j *Judge) Event(e *history.Event) {
+	if e.Kind.Note() {
+		return
+	}
+	j.tally.advance(e.At)
+	j.st.update(e)
+	j.tally.event(e)
+	j.witness.Event(e)
+	checkers := j.checkers
+	if e.Kind == history.Command {
+		checkers = j.onCommand
+	}
+	for _, c := range checkers {
+		c.event(e)
+	}
+}
+
+// Report ends the history and returns what it shows. Call it once.
+func (j *Judge) Report() Report {
+	j.tally.Story, j.tally.Renewing = j.witness.Outcome(), oneIf(j.witness.Renews())
+	r := j.tally.Report
+	r.Unknown = strings.Join(j.tally.doubts(), "; ")
+	if r.spoilt() {
+		return r
+	}
+	r.Violations = j.violations()
+	wentWrong := len(r.Violations) > 0 || len(r.Findings) > 0 || r.Unknown != "" || r.Story.Missing != ""
+	if f := j.tally.lacking; f != nil && wentWrong && (f.Class == Lacking || !j.tally.locked) {
+		// The simulation's limits may be the cause, so the lock is not blamed.
+		r.Violations, r.Findings = nil, append(r.Findings, *f)
+		r.Unknown = strings.TrimSuffix(doubtful[f.Class]+": "+f.Detail+"; "+r.Unknown, "; ")
+	}
+	return r
+}
+
+// violations ends the history for all checkers and returns what they found, in order.
+func (j *Judge) violations() (all []Violation) {
+	for i, c := range j.checkers {
+		if j.props[i].LeaseLimit && j.witness.Unasked() {
+			continue
+		}
+		for _, v := range c.end() {
+			v.Property = j.props[i].Name
+			all = append(all, v)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Violation) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Property, b.Property))
+	})
+	return all
+}

@@ -1,0 +1,158 @@
+// Package check finds violations in a recorded history. Each property has one file.
+//
+// The history is its only input: it knows neither the lock nor the scenario's expectations. A
+// violation names the events that prove it, and too little evidence is "unknown", never "pass".
+// Judging takes linear time, and keeps only the violations and what is still unresolved.
+package check
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// Property is something that must never happen, or must happen in time.
+type Property struct {
+	Name      string
+	Unit      string   // of Violation.Size: Nanoseconds or Count
+	Severity  Severity // reports show the most severe violation first
+	Broken    string   // the violation in one sentence: "two clients are inside at once"
+	DependsOn string   // the timing that decides whether a run shows a violation
+
+	LeaseLimit     bool // a long pause makes every lease violate at least one property with this flag
+	DefeatsFence   bool // a violation means that fencing tokens did not protect the resource
+	NeedsFence     bool // only a lock with fencing tokens can violate it
+	NeedsKey       bool // it is judged only if a key says who holds the lock
+	NeedsRenewals  bool // it is judged only if the history shows renewals
+	NeedsOneHolder bool // it is not judged for a semaphore
+
+	// The time allowed, as a duration or in leases. Meeting the bound exactly is in time.
+	// A header's Bounds override it.
+	Bound       time.Duration
+	BoundLeases int64
+
+	turning  history.Kind           // the proof that the steps mark as the violation; by default the last
+	commands bool                   // the checker also gets Command events, which are most of a history
+	watch    func(breaches) checker // makes the checker for one history
+}
+
+// Severity ranks properties, the worst first. Ties follow the order of [Properties].
+type Severity uint8
+
+// The severities.
+const (
+	Corruption     Severity = iota + 1 // the data is wrong
+	Exclusion                          // a client enters or changes the key without the right to
+	Blockage                           // a key without a holder keeps clients out
+	Delay                              // waiters do not get in
+	Misinformation                     // the lock misleads its holder or the resource
+	Leftover                           // something is left behind
+)
+
+// The units of [Violation.Size].
+const (
+	Nanoseconds = "ns"
+	Count       = "count"
+)
+
+// Bounded reports whether the property has a bound, which a scenario may set.
+func (p Property) Bounded() bool { return p.Bound > 0 || p.BoundLeases > 0 }
+
+// bound returns the time allowed in this run, in nanoseconds.
+func (p Property) bound(h history.Header) int64 {
+	if b, ok := h.Bounds[p.Name]; ok {
+		return max(0, b)
+	}
+	if p.BoundLeases > 0 && h.Lease > math.MaxInt64/p.BoundLeases {
+		return math.MaxInt64
+	}
+	return int64(p.Bound) + p.BoundLeases*h.Lease
+}
+
+// Violation is one breach of a property, with the events that prove it.
+type Violation struct {
+	Property string   `json:"property"`
+	At       int64    `json:"at"`                // virtual nanoseconds: when it was complete
+	Size     int64    `json:"size"`              // in the property's Unit
+	Clients  []string `json:"clients,omitempty"` // those involved, the culprit first
+	Events   []int    `json:"events"`            // Seq of the proving events, in order
+	Text     string   `json:"text"`              // one sentence
+}
+
+// checker watches one history for one property.
+type checker interface {
+	// event takes the next event, which is only valid during the call.
+	event(e *history.Event)
+	// end is called after the last event. It returns the violations in the order of At.
+	end() []Violation
+}
+
+// breaches is embedded in every checker.
+type breaches struct {
+	st    *state
+	bound int64 // the time allowed, in nanoseconds
+	found []Violation
+}
+
+// add records a violation that is complete with the present event.
+func (b *breaches) add(size int64, clients []string, events []int, format string, args ...any) {
+	b.found = append(b.found, Violation{
+		At: b.st.now.at, Size: size, Clients: clients, Events: events, Text: b.st.h.Reword(fmt.Sprintf(format, args...)),
+	})
+}
+
+func (b *breaches) end() []Violation { return b.found }
+
+// stateless is a checker that needs only the shared state.
+type stateless struct {
+	breaches
+	kinds []history.Kind
+	check func(*breaches, *history.Event)
+}
+
+// each returns a Property.watch that calls check for each event of the given kinds.
+func each(check func(*breaches, *history.Event), kinds ...history.Kind) func(breaches) checker {
+	return func(b breaches) checker { return &stateless{b, kinds, check} }
+}
+
+func (s *stateless) event(e *history.Event) {
+	if slices.Contains(s.kinds, e.Kind) {
+		s.check(&s.breaches, e)
+	}
+}
+
+// span formats a measured time, in nanoseconds.
+func span(ns int64) string { return text.Measured(time.Duration(ns)) }
+
+// proof lists the known events, in order, each once.
+func proof(refs ...ref) (out []int) {
+	for _, r := range refs {
+		if r.known() {
+			out = append(out, r.seq)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// named lists the known clients, each once.
+func named(clients ...*client) (out []string) {
+	for _, c := range clients {
+		if c != nil {
+			out = appendNew(out, c.name)
+		}
+	}
+	return out
+}
+
+// appendNew appends s unless the list has it already.
+func appendNew(list []string, s string) []string {
+	if slices.Contains(list, s) {
+		return list
+	}
+	return append(list, s)
+}

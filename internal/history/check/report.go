@@ -1,0 +1,166 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history/story"
+)
+
+// Report is what one history shows.
+type Report struct {
+	Counters
+	Waits      []int64       // for each grant, the virtual nanoseconds since the client first asked
+	Unknown    string        // why this run is too little evidence; empty if it is enough
+	Story      story.Outcome // whether the scenario's story happened
+	Findings   []Finding     // the lock misbehaved as a program
+	Cannot     []string      // operations that the lock does not support
+	Violations []Violation   // empty if the surroundings spoilt the run
+}
+
+// Finding is a failure of the lock as a program, or of the run's surroundings.
+type Finding struct {
+	Class  string `json:"class"` // panic, blocked, spin, leak; for a worker died, refused, rubbish; or a class below
+	Detail string `json:"detail"`
+	Stack  string `json:"stack,omitempty"`
+}
+
+// The classes of findings about the surroundings. They make a run unknown, and never blame the lock.
+const (
+	StuckTime  = "stuck-time" // virtual time stood still
+	Memory     = "memory"     // the run exceeded its memory limit
+	Flood      = "flood"      // the clients sent commands without end
+	Killed     = "killed"     // somebody else killed a process of the run
+	Crashed    = "crashed"    // the embedded Redis crashed
+	Internal   = "internal"   // simrun, or a library that makes its world, crashed
+	Lacking    = "lacking"    // the embedded Redis lacks a feature; reported only if the run went wrong
+	Elsewhere  = "elsewhere"  // the lock used an unwatched database; reported like Lacking, if its key was never seen
+	Standstill = "standstill" // the machine stalled, or its clock was set
+	Unwatched  = "unwatched"  // the key could not be watched all the time
+)
+
+// NotDeterministic is the class of the finding that one seed gave two different runs. It is no
+// violation, but the runs then cannot show that the lock holds.
+const NotDeterministic = "not-deterministic"
+
+// doubtful says why a run with a finding about the surroundings is in doubt.
+var doubtful = map[string]string{
+	StuckTime:  "virtual time was stuck",
+	Memory:     "the run took too much memory",
+	Flood:      "the lock sent commands without end",
+	Killed:     "a process was killed from outside",
+	Crashed:    "the embedded Redis crashed",
+	Internal:   "simrun itself crashed",
+	Lacking:    "the embedded Redis lacks what the lock asked for",
+	Elsewhere:  "the lock's key was not seen",
+	Standstill: "the machine disturbed the run",
+	Unwatched:  "the key could not be watched all the time",
+}
+
+// spoilt reports whether the history cannot be trusted. After [StuckTime], it is short but sound.
+func (r Report) spoilt() bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool {
+		return slices.Contains([]string{Standstill, Unwatched, Killed, Memory, Crashed, Flood}, f.Class)
+	})
+}
+
+// OfSurroundings reports whether findings of the class say nothing about the lock.
+func OfSurroundings(class string) bool { return doubtful[class] != "" }
+
+// Counters are sums over the events of one or more runs. Times are virtual nanoseconds.
+type Counters struct {
+	Sections    int   `json:"sections,omitempty"`    // sections entered
+	Aborted     int   `json:"aborted,omitempty"`     // sections rolled back for a lost lease
+	Rejected    int   `json:"rejected,omitempty"`    // writes that the resource refused
+	Commands    int   `json:"commands,omitempty"`    // commands that reached Redis
+	Fenced      int   `json:"fenced,omitempty"`      // leases with a fencing token
+	SoldOut     int   `json:"sold_out,omitempty"`    // runs that ended at stock 0
+	Unsupported int   `json:"unsupported,omitempty"` // calls that the lock does not support
+	Renewing    int   `json:"renewing,omitempty"`    // runs in which the lock tried to renew
+	Forced      int   `json:"forced,omitempty"`      // aborts because a fault prevented the last renewal
+	Outstayed   int   `json:"outstayed,omitempty"`   // sections that outlasted their key
+	CutShort    int   `json:"cut_short,omitempty"`   // of those, sections within their lease: a fault took the key
+	Stale       int   `json:"stale,omitempty"`       // stale writes
+	Unwarned    int   `json:"unwarned,omitempty"`    // of those, writes within the lease, with no reply since the loss
+	Keyless     int   `json:"keyless,omitempty"`     // runs in which clients entered, but never with the watched key
+	Virtual     int64 `json:"virtual,omitempty"`     // time of the last event
+	Inside      int64 `json:"inside,omitempty"`      // time inside, of all clients
+	Lost        int64 `json:"lost,omitempty"`        // time inside without the key
+}
+
+// Add adds the counters of other runs.
+func (c *Counters) Add(o Counters) {
+	c.Sections += o.Sections
+	c.Aborted += o.Aborted
+	c.Rejected += o.Rejected
+	c.Commands += o.Commands
+	c.Fenced += o.Fenced
+	c.SoldOut += o.SoldOut
+	c.Unsupported += o.Unsupported
+	c.Renewing += o.Renewing
+	c.Forced += o.Forced
+	c.Outstayed += o.Outstayed
+	c.CutShort += o.CutShort
+	c.Stale += o.Stale
+	c.Unwarned += o.Unwarned
+	c.Keyless += o.Keyless
+	c.Virtual += o.Virtual
+	c.Inside += o.Inside
+	c.Lost += o.Lost
+}
+
+// Observation is a harmless outcome. A scenario may expect it as it does a property.
+type Observation struct {
+	Name      string
+	DependsOn string                   // see [Property]
+	Count     func(Counters) int       // how often a run showed it
+	Runs      func(*ObservedRuns) *int // how many runs showed it
+}
+
+// ObservedRuns counts the runs that showed each observation at least once.
+type ObservedRuns struct {
+	AbortedRuns     int `json:"aborted_runs"`
+	RejectedRuns    int `json:"rejected_runs"`
+	SoldOutRuns     int `json:"sold_out_runs"` // runs that ended at stock 0
+	UnsupportedRuns int `json:"unsupported_runs,omitempty"`
+}
+
+// Add counts one run.
+func (r *ObservedRuns) Add(c Counters) {
+	for _, o := range Observations {
+		if o.Count(c) > 0 {
+			*o.Runs(r)++
+		}
+	}
+}
+
+// Unsupported is the observation that the lock lacks an operation that the scenario uses. The clients
+// go on without it, so it is no flaw.
+const Unsupported = "unsupported"
+
+// Observations lists all observations.
+var Observations = []Observation{
+	{
+		"aborted", "whether a holder hears of its loss before its work is done",
+		func(c Counters) int { return c.Aborted }, func(r *ObservedRuns) *int { return &r.AbortedRuns },
+	},
+	{
+		"rejected", "whether a write with an old fencing token arrives after a newer one",
+		func(c Counters) int { return c.Rejected }, func(r *ObservedRuns) *int { return &r.RejectedRuns },
+	},
+	{
+		"sold-out", "how many sections fit into the run",
+		func(c Counters) int { return c.SoldOut }, func(r *ObservedRuns) *int { return &r.SoldOutRuns },
+	},
+	{
+		Unsupported, "whether the lock, or its worker, can do what the clients do",
+		func(c Counters) int { return c.Unsupported }, func(r *ObservedRuns) *int { return &r.UnsupportedRuns },
+	},
+}
+
+// Observed finds an observation by its name.
+func Observed(name string) (Observation, bool) {
+	if i := slices.IndexFunc(Observations, func(o Observation) bool { return o.Name == name }); i >= 0 {
+		return Observations[i], true
+	}
+	return Observation{}, false
+}

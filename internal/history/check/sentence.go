@@ -1,0 +1,325 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// weight ranks steps. A long explanation drops its lightest steps.
+type weight uint8
+
+const (
+	trivial weight = iota // shown only as a proof
+	routine
+	minor
+	major
+	cause // says why the lock failed
+	proven
+)
+
+// plain has the sentences that do not depend on the state. Each follows the client's name.
+var plain = map[history.Kind]struct {
+	text   string
+	weight weight
+}{
+	history.Waiting:    {"asks for the lock", routine},
+	history.Unanswered: {"gives up waiting for the resource's answer", minor},
+	history.SoldOut:    {"finds nothing left to sell", minor},
+	history.Aborted:    {"has rolled its section back", minor},
+	history.Left:       {"leaves", major},
+	history.Releasing:  {"releases the lock", routine},
+	history.Crashed:    {"dies", major},
+	history.Done:       {"is done", routine},
+	history.GaveUp:     {"goes on without the lock", routine},
+	history.Closed:     {"closes its lock and its connections to Redis", major},
+}
+
+// sentence describes one event, and weighs it. The state is as the event left it.
+func (st *state) sentence(e *history.Event) (string, weight) {
+	who := "client " + e.Client
+	if p, ok := plain[e.Kind]; ok {
+		return who + " " + p.text, p.weight
+	}
+	if e.Kind.Note() {
+		return st.noteSentence(who, e)
+	}
+	target := optional(" on client %s", e.Client)
+	if e.Server > 0 {
+		target += fmt.Sprintf(" at server %d", e.Server)
+	}
+	switch e.Kind {
+	case history.Fired:
+		return "fault " + e.Fault + " fires" + target + faultLength(e) + optional(" (%s)", e.Detail), major
+	case history.Over:
+		return "fault " + e.Fault + target + " is over", major
+	case history.Unfired:
+		return "fault " + e.Fault + " cannot take effect" + target + optional(" (%s)", e.Detail), major
+	case history.End:
+		return fmt.Sprintf("the run ends with a stock of %d", e.Value), minor
+	case history.Residue:
+		return "left behind: " + e.Detail, major
+	case history.Finding:
+		return "finding: " + e.Detail, major
+	case history.Restarted:
+		if e.Detail != "" {
+			return who + " starts again, under the new name " + e.Detail, major
+		}
+		return who + " starts again, under its old name", major
+	case history.Unsupported:
+		return who + " cannot " + e.Detail + optional(": %q", e.Text), minor
+	case history.Unkept:
+		return "Redis never held the key, which clients tried to make", major
+	case history.Locked, history.Renewed, history.Joined, history.Unlocked, history.Expired:
+		return st.keySentence(who, e)
+	case history.Voted:
+		if e.Client == "" {
+			return fmt.Sprintf("server %d no longer holds the key for client %s", e.Server, e.Owner), trivial
+		}
+		return fmt.Sprintf("server %d holds the key for client %s", e.Server, e.Client), routine
+	case history.Read, history.Checked, history.Wrote, history.Rejected:
+		return st.resourceSentence(who, e)
+	}
+	return st.lockSentence(who, e)
+}
+
+func (st *state) lockSentence(who string, e *history.Event) (string, weight) {
+	c := st.who
+	switch e.Kind {
+	case history.Command:
+		return who + " sends " + strings.ToUpper(e.Detail), routine
+	case history.Acquired:
+		s := who + " is told that it has the lock"
+		if e.Fence != 0 {
+			s += fmt.Sprintf(", with fencing token %d", e.Fence)
+		}
+		if c == nil || !c.locked.known() || c.lost.known() || e.At-c.locked.at > orphanProperty.bound(st.h) {
+			return s, minor
+		}
+		return s, trivial
+	case history.Reentered:
+		return fmt.Sprintf("%s enters the lock once more, now %d deep", who, e.Value), minor
+	case history.InnerReleased:
+		return fmt.Sprintf("%s releases one of its entries, %d left", who, e.Value) + failure(e), major
+	case history.Extended:
+		if e.Detail != "" {
+			return who + " cannot extend its lease" + failure(e), major
+		}
+		return who + " has extended its lease", routine
+	case history.Refused:
+		if e.Text != "" {
+			return who + " does not get the lock" + failure(e), cause
+		}
+		return who + " does not get the lock" + failure(e), routine
+	case history.Entered:
+		for _, other := range st.inside {
+			if other != c {
+				return who + " enters while client " + other.name + " is inside", major
+			}
+		}
+		return who + " enters", major
+	case history.Noticed:
+		s := who + " notices that its lease is lost" + failure(e)
+		if c != nil && c.lost.known() {
+			s += ", " + span(e.At-c.lost.at) + " after the loss"
+		}
+		return s, major
+	}
+	if e.Detail != "" {
+		return who + " fails to release the lock" + failure(e), minor
+	}
+	return who + " has released the lock", trivial
+}
+
+func (st *state) keySentence(who string, e *history.Event) (string, weight) {
+	persists := e.Kind == history.Renewed && e.Dur == 0 && st.sent() != ""
+	kept := optional("; it still has %s", e.Detail)
+	switch {
+	case e.Kind == history.Locked && e.Client == history.Outsider:
+		return "a third party, " + who + ", sets the key" + st.keyLife(e.Dur), major
+	case e.Kind == history.Locked && st.lost != nil:
+		return who + " takes the key of client " + st.lost.name + " over", major
+	case e.Kind == history.Locked && st.who != nil && st.who.inside:
+		return who + " sets the key again" + st.sent() + " while it is still inside", cause
+	case e.Kind == history.Locked:
+		return who + " acquires the lock" + st.keyLife(e.Dur) + optional(" by %s", e.Detail), major
+	case e.Kind == history.Joined:
+		return who + " counts itself in the key of client " + e.Owner + ", as if it were " + e.Owner, major
+	case persists:
+		return who + " removes the expiry of " + whoseKey(e) + st.sent(), cause
+	case e.Kind == history.Renewed && foreign(e):
+		return who + " renews the key of client " + e.Owner, major
+	case e.Kind == history.Renewed && st.who != nil && st.who.phase == released:
+		return who + " renews the key after its release", major
+	case e.Kind == history.Renewed && st.overlong(e.Dur):
+		return who + " renews its lease" + st.keyLife(e.Dur), major
+	case e.Kind == history.Renewed:
+		return who + " renews its lease", routine
+	case e.Kind == history.Expired && e.Dur > 0:
+		return "the key of client " + e.Owner + " is gone, " + span(e.Dur) + " before its time" + kept, major
+	case e.Kind == history.Expired && st.lost != nil && st.lost.forgotRenewal():
+		return "the key of client " + e.Owner + " expires: unlike an earlier lease, this one was never renewed" + kept, cause
+	case e.Kind == history.Expired:
+		return "the key of client " + e.Owner + " expires" + kept, major
+	case e.Client == "":
+		return "a third party removes the key of client " + e.Owner, major
+	case foreign(e):
+		return who + " removes the key of client " + e.Owner + kept, major
+	case st.who.inside:
+		return who + " removes its key" + st.sent() + " while it is still inside", cause
+	}
+	return who + " removes its key", major
+}
+
+// keyLife says how long a key lives, and adds the lease if the two differ greatly.
+func (st *state) keyLife(dur int64) string {
+	if st.overlong(dur) || dur > 0 && dur < st.h.Lease/10 {
+		return fmt.Sprintf(" (its key lives for %s, the lease is %s)", length(dur), length(st.h.Lease))
+	}
+	return optional(" (lease %s)", length(dur))
+}
+
+func (st *state) overlong(life int64) bool { return st.h.Lease > 0 && life/10 > st.h.Lease }
+
+// failure quotes the error of a call into the lock, or else names its class.
+func failure(e *history.Event) string {
+	if e.Text != "" {
+		return fmt.Sprintf(" (%q)", e.Text)
+	}
+	return optional(" (%s)", e.Detail)
+}
+
+func (st *state) resourceSentence(who string, e *history.Event) (string, weight) {
+	c, v := st.who, st.answer
+	lost := c != nil && c.lost.known()
+	switch {
+	case e.Kind == history.Read:
+		return fmt.Sprintf("%s reads stock %d, version %d", who, e.Value, e.Version), minor
+	case e.Kind == history.Checked && lost && e.Detail == history.Asked:
+		return who + " asks whether it still holds the lock, and is told yes", minor
+	case e.Kind == history.Checked && lost:
+		return who + " checks its lease, but does not see that it has been lost", minor
+	case e.Kind == history.Checked:
+		return who + " checks its lease one last time", routine
+	case e.Kind == history.Rejected:
+		return fmt.Sprintf("the resource refuses a write of %s: fencing token %d is old", who, e.Fence), major
+	case v != nil && (c.current != v || !c.inside):
+		s := fmt.Sprintf("a write that %s sent in its section %d arrives, stock %d", who, v.section, e.Value)
+		if v.lost.known() {
+			s += ", " + span(e.At-v.lost.at) + " after its lease ended"
+		}
+		return s, major
+	case v != nil && lost:
+		return fmt.Sprintf("%s writes stock %d with a lease it lost %s ago", who, e.Value, span(e.At-c.lost.at)), major
+	}
+	return fmt.Sprintf("%s writes stock %d", who, e.Value), major
+}
+
+// faultLength says how long a fault lasts. A fault that an event ends has only an upper bound.
+func faultLength(fired *history.Event) string {
+	if fired.Value == 1 {
+		return optional(" for up to %s", length(fired.Dur))
+	}
+	return optional(" for %s", length(fired.Dur))
+}
+
+// optional formats s, or returns "" if s is empty.
+func optional(format, s string) string {
+	if s == "" {
+		return ""
+	}
+	return fmt.Sprintf(format, s)
+}
+
+// length formats a planned time in nanoseconds, or returns "" if there is none.
+func length(ns int64) string {
+	if ns <= 0 {
+		return ""
+	}
+	return text.Duration(time.Duration(ns))
+}
+
+// noteSentence describes a note; see [history.Kind.Note].
+func (st *state) noteSentence(who string, e *history.Event) (string, weight) {
+	server, where := "Redis", ""
+	if e.Server > 0 {
+		server = fmt.Sprintf("server %d", e.Server)
+		where = "on " + server + ", "
+	}
+	switch {
+	case e.Kind == history.Retrying:
+		return who + " fails to release the lock (" + cmp.Or(e.Text, e.Detail) + "), and will try again", major
+	case e.Kind == history.AtReplica:
+		return who + " sends " + strings.ToUpper(e.Detail) + " to the replica, which is " + length(e.Dur) + " behind", minor
+	case e.Kind == history.Errored:
+		return fmt.Sprintf("%s answers %s of %s with %q", server, strings.ToUpper(e.Detail), who, e.Text), cause
+	case e.Kind == history.Changed:
+		s, w := st.changeSentence(who, e)
+		return where + s, w
+	}
+	return st.shortening(who, whoseKey(e), e)
+}
+
+func whoseKey(e *history.Event) string {
+	if foreign(e) {
+		return "the key of client " + e.Owner
+	}
+	return "its key"
+}
+
+// shortening describes a cut in the key's life. That counts as a cause, unless about a whole lease
+// remains, as after SETNX and EXPIRE.
+func (st *state) shortening(who, key string, e *history.Event) (string, weight) {
+	s := fmt.Sprintf("%s shortens the life of %s to %s%s", who, key, span(e.Dur), st.sent())
+	if e.Dur >= st.h.Lease/10*9 {
+		return s, routine
+	}
+	return s + " (the lease is " + length(st.h.Lease) + ")", cause
+}
+
+// sent names the command by which the event's client changed the key.
+func (st *state) sent() string {
+	if st.who == nil {
+		return ""
+	}
+	return optional(" with %s", strings.ToUpper(st.who.command))
+}
+
+// changeSentence describes a change of a key that has no single owner.
+func (st *state) changeSentence(who string, e *history.Event) (string, weight) {
+	if e.Client == "" {
+		who = "Redis or a third party"
+	}
+	switch e.Detail {
+	case history.KeyCreated:
+		return who + " creates the key" + cmp.Or(st.keyLife(e.Dur), " without an expiry"), major
+	case history.KeyRemoved:
+		return who + " removes the key", major
+	case history.KeyExpired:
+		if e.Dur > 0 {
+			return "the key is gone, " + span(e.Dur) + " before its time", cause
+		}
+		return "the key expires", cause
+	case history.KeyRenewed:
+		if e.Dur == 0 {
+			return who + " removes the expiry of the key" + st.sent(), cause
+		}
+		return who + " renews the key", routine
+	case history.KeyShortened:
+		return st.shortening(who, "the key", e)
+	case history.KeyCounted:
+		return fmt.Sprintf("%s sets the key's count to %d", who, e.Value), major
+	case history.EntryAdded:
+		return fmt.Sprintf("%s adds an entry to the key, which now has %d", who, e.Value), major
+	case history.EntryDropped:
+		if foreign(e) {
+			return fmt.Sprintf("%s removes the entry of client %s from the key, which now has %d", who, e.Owner, e.Value), cause
+		}
+		return fmt.Sprintf("%s removes an entry from the key, which now has %d", who, e.Value), major
+	}
+	return who + " changes the key's value" + st.sent(), major
+}

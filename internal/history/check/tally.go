@@ -1,0 +1,153 @@
+package check
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+)
+
+// tally collects all parts of a report except the violations.
+type tally struct {
+	Report
+	st      *state
+	unfired map[string]string // required faults that have not fired → the first reason
+	lacking *Finding          // of class Lacking or Elsewhere
+	alarmed bool              // there was a false alarm
+	locked  bool              // the key was taken at least once
+	keyed   bool              // a client entered with the key
+}
+
+// advance counts the time up to an event. Call it before the state applies that event.
+func (t *tally) advance(now int64) {
+	for _, c := range t.st.inside {
+		t.Inside += now - t.Virtual
+		if c.lost.known() {
+			t.Lost += now - t.Virtual
+		}
+	}
+	t.Virtual = now
+}
+
+func (t *tally) event(e *history.Event) {
+	switch st, c := t.st, t.st.who; e.Kind {
+	case history.Acquired:
+		if c != nil && c.asked.known() {
+			t.Waits = append(t.Waits, e.At-c.asked.at)
+		}
+		t.Fenced += oneIf(e.Fence > 0)
+	case history.Entered:
+		t.Sections++
+		t.keyed = t.keyed || c != nil && c == st.owner
+	case history.Noticed:
+		t.Forced += oneIf(st.forced())
+		t.falseAlarm(e)
+	case history.Aborted:
+		t.Aborted++
+	case history.Rejected:
+		t.Rejected++
+	case history.Command:
+		t.Commands++
+	case history.Left:
+		if st.exited != nil && st.deprived(c) {
+			t.Outstayed++
+			t.CutShort += oneIf(e.At < c.promised)
+		}
+	case history.Wrote:
+		if v := st.answer; v != nil && v.overtaken != nil {
+			t.Stale++
+			t.Unwarned += oneIf(v.unwarned)
+		}
+	case history.Unsupported:
+		t.Unsupported++
+		t.Cannot = appendNew(t.Cannot, e.Detail)
+	case history.Locked:
+		t.locked = true
+	case history.Fired:
+		delete(t.unfired, e.Fault)
+	case history.Unfired:
+		if why, required := t.unfired[e.Fault]; required && why == "" {
+			t.unfired[e.Fault] = e.Detail
+		}
+	case history.Finding:
+		t.finding(e)
+	case history.End:
+		t.Keyless = oneIf(t.Sections > 0 && !t.keyed && !st.h.BySections)
+		t.SoldOut = oneIf(e.Value == 0 && st.h.Stock > 0)
+	}
+}
+
+// finding reads a Detail of the form "class: detail". The detail defaults to the first line of Text.
+func (t *tally) finding(e *history.Event) {
+	class, detail, ok := strings.Cut(e.Detail, ": ")
+	if !ok {
+		detail, _, _ = strings.Cut(e.Text, "\n")
+	}
+	if f := (Finding{Class: class, Detail: detail, Stack: e.Text}); class == Lacking || class == Elsewhere {
+		t.lacking = &f
+	} else {
+		t.Findings = append(t.Findings, f)
+	}
+}
+
+// doubts lists why the history is too little evidence.
+func (t *tally) doubts() (why []string) {
+	if !t.st.ended {
+		why = append(why, "the history stops before its end")
+	}
+	seen := map[string]bool{}
+	for _, f := range t.Findings {
+		if OfSurroundings(f.Class) && !seen[f.Class] {
+			seen[f.Class] = true
+			why = append(why, strings.TrimSuffix(doubtful[f.Class]+": "+f.Detail, ": "))
+		}
+	}
+	explained := t.Story.NotApplicable != "" || t.Story.Missing.Kind() == story.LongLease
+	for _, id := range t.st.h.Faults {
+		if reason, unfired := t.unfired[id]; unfired && !explained {
+			why = append(why, strings.TrimSuffix("fault "+id+" never fired: "+reason, ": "))
+		}
+	}
+	if t.Sections > 0 && !t.locked && t.Commands == 0 {
+		why = append(why, "the lock never asked Redis, so nothing is known of whose it was")
+	}
+	if t.Sections < t.st.h.MinSections {
+		why = append(why, fmt.Sprintf("only %s entered, of the %d that a verdict needs", text.Count(t.Sections, "section"), t.st.h.MinSections))
+	}
+	return why
+}
+
+// FalseAlarm is the class of the finding that a lock reported a loss without a reason.
+// Otherwise a lock that aborts every section would look the safest of all.
+const FalseAlarm = "false-alarm"
+
+// falseAlarm records the first false alarm. A lock may be cautious in the second half of a lease.
+// It may also be cautious after a fault, but not right after an undisturbed grant.
+func (t *tally) falseAlarm(e *history.Event) {
+	const atOnce = 5 * time.Millisecond // no news of a loss arrives sooner
+	st, c := t.st, t.st.who
+	if t.alarmed || c == nil || !c.inside || st.owner != c || c.lost.known() || !st.seesKey() || st.h.Servers > 1 || st.h.Keys > 1 {
+		return
+	}
+	early := e.At-c.locked.at < st.h.Lease/2 && (st.expires == 0 || st.expires-e.At > st.h.Lease/2)
+	undisturbed := st.active == 0 && st.lastFault.seq < c.asked.seq && e.At-c.entered.at < int64(atOnce)
+	if early && (!st.faulty || undisturbed) {
+		t.alarmed = true
+		t.Findings = append(t.Findings, Finding{Class: FalseAlarm, Detail: fmt.Sprintf(
+			"%s was told %s after it had the lock that its lease was lost, but its key stood, and no fault explains it (event %d)",
+			c.name, span(e.At-c.locked.at), e.Seq)})
+	}
+}
+
+// forced reports whether a holder has to give up now: its key is about to expire, and no renewal has
+// been due since a fault prevented the last one.
+func (st *state) forced() bool {
+	if st.who == nil || st.who != st.owner || st.expires == 0 || !st.faulty {
+		return false
+	}
+	ending := st.expires-st.now.at <= (st.expires-st.leaseStart)/6
+	return ending && (st.active > 0 || st.now.at-st.lastFault.at < st.lastFault.at-st.leaseStart)
+}

@@ -1,0 +1,82 @@
+package miniserver
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/redis/keyobserver"
+)
+
+// databases is Redis's default number of databases.
+const databases = 16
+
+func (s *Server) selectDB(c *Client, q call) reply {
+	if what := keyobserver.Leaves(q.Name, q.args); what != "" {
+		s.lack.CompareAndSwap(nil, &harm{check.Elsewhere, what})
+	}
+	n, valid := parseInt(q.args[0])
+	if !valid {
+		return errInteger
+	}
+	if n < 0 || n >= databases {
+		return failure("ERR DB index is out of range")
+	}
+	c.db = int(n)
+	return okay
+}
+
+func (s *Server) identify(c *Client, q call) reply {
+	switch q.Name {
+	case "client|id":
+		return integer(int64(c.id))
+	case "client|setinfo":
+		return okay
+	}
+	s.store.peer.ClientName = c.peer.ClientName
+	r := s.pass(c, q)
+	c.peer.ClientName = s.store.peer.ClientName
+	return r
+}
+
+// info answers the sections that miniredis lacks or cannot count.
+func (s *Server) info(c *Client, q call) reply {
+	clients := fmt.Sprintf("# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n", len(s.clients), len(s.waiters))
+	stats := fmt.Sprintf("# Stats\r\ntotal_connections_received:%d\r\ntotal_commands_processed:%d\r\n", s.lastID, s.store.server.TotalCommands())
+	replicas := 0
+	if s.replica.Load() != nil {
+		replicas = 1
+	}
+	section, known := map[string]string{
+		"":            clients + stats,
+		"clients":     clients,
+		"stats":       stats,
+		"replication": fmt.Sprintf("# Replication\r\nrole:master\r\nconnected_slaves:%d\r\n", replicas),
+		"server": fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:standalone\r\nuptime_in_seconds:%d\r\n",
+			s.dialect.Release, int(s.now.Sub(s.started).Seconds())),
+	}[strings.ToLower(strings.Join(q.args, " "))]
+	if known {
+		return bulk(section)
+	}
+	return s.pass(c, q)
+}
+
+// move keeps the TTL of a rotated list. Miniredis loses it if the list has only one element.
+func (s *Server) move(c *Client, q call) reply {
+	db := s.Mini.DB(c.db)
+	life := db.TTL(q.args[0])
+	r := s.pass(c, q)
+	if life > 0 && q.args[0] == q.args[1] && !r.failed() {
+		db.SetTTL(q.args[0], life)
+	}
+	return r
+}
+
+// storeResult removes the empty key that miniredis leaves for an empty result.
+func (s *Server) storeResult(c *Client, q call) reply {
+	r := s.pass(c, q)
+	if r == integer(0) {
+		s.store.do(c, "DEL", q.args[0])
+	}
+	return r
+}

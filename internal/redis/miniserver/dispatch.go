@@ -1,0 +1,169 @@
+package miniserver
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/dialect"
+)
+
+// call is a command with its arguments.
+type call struct {
+	*dialect.Command
+	args []string
+}
+
+// process applies a command atomically. It returns "" if miniredis must answer, and a waiter
+// if the command blocks.
+func (s *Server) process(c *Client, name string, args []string) (r reply, w *waiter) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.catchUp(name)
+	if c.id == 0 {
+		s.lastID++
+		c.id = s.lastID
+	}
+	c.resp3 = c.Resp3()
+	q := call{s.dialect.Lookup(name, args), args}
+	if r = s.reject(c, name, q); r != "" {
+		c.abort(name)
+		return r, nil
+	}
+	switch {
+	case c.tx != nil && !slices.Contains(unqueued, q.Name):
+		c.tx.queue = append(c.tx.queue, q)
+		return "+QUEUED\r\n", nil
+	case ofConnection(q.Name):
+		if slices.ContainsFunc(args, func(a string) bool { return strings.HasPrefix(a, "__key") }) {
+			s.Lack("keyspace notifications")
+		}
+		c.subscribe(q)
+		return "", nil
+	case len(c.channels) > 0 && !c.resp3:
+		return "", nil
+	}
+	s.now = s.clock.at(time.Now())
+	if r = s.poll(c, q); r == "" {
+		s.Mini.SetTime(s.now)
+		r = s.apply(c, q)
+	}
+	s.wake()
+	s.note()
+	return r, s.block(c, q, r)
+}
+
+// reject returns the error of a command that is neither applied nor queued, or "".
+func (s *Server) reject(c *Client, name string, q call) reply {
+	switch {
+	case q.Command == nil && s.dialect.Lookup(name, nil) != nil:
+		return failure("ERR unknown subcommand '%.128s'. Try %s HELP.", q.args[0], strings.ToUpper(name))
+	case q.Command == nil:
+		s.noteUnknown(name)
+		var quoted strings.Builder
+		for _, a := range q.args {
+			fmt.Fprintf(&quoted, "'%.128s' ", a)
+		}
+		return failure("ERR unknown command '%.128s', with args beginning with: %.256s", strings.ToUpper(name), &quoted)
+	case !q.Takes(len(q.args)):
+		return wrongArity(q)
+	case c.tx != nil && q.Has(dialect.NoMulti):
+		return failure("ERR Command not allowed inside a transaction")
+	case len(s.refusals) == 0:
+		return ""
+	}
+	request := s.request(q)
+	request.InMulti = c.tx != nil
+	if c.tx != nil && q.Name == "exec" {
+		for _, queued := range c.tx.queue {
+			request.Include(s.request(queued))
+		}
+	}
+	return s.refuse(c, request)
+}
+
+// apply runs a command that was accepted. It never waits.
+func (s *Server) apply(c *Client, q call) reply {
+	if q.Has(dialect.Write) {
+		s.version.Add(1)
+		c.wrote = time.Now()
+		if len(s.waiters) > 0 {
+			s.written = append(s.written, q.args...)
+		}
+		if s.watched {
+			return s.writeWatched(c, q)
+		}
+	}
+	return s.dispatch(c, q)
+}
+
+func (s *Server) dispatch(c *Client, q call) reply {
+	if own := handlers[q.Name]; own != nil {
+		return own(s, c, q)
+	}
+	switch {
+	case ofConnection(q.Name):
+		return s.lacks(q.Word + " in a transaction")
+	case q.Has(dialect.Blocking) && (s.store.has(q.Word) || q.Name == "blmpop"):
+		return s.try(c, q)
+	}
+	return s.pass(c, q)
+}
+
+// pass lets miniredis apply a command.
+func (s *Server) pass(c *Client, q call) reply {
+	r := s.store.do(c, q.Word, q.args...)
+	if r.failed() {
+		s.noteRejected(q, r)
+	} else if c.resp3 && q.Word[0] == 'Z' && (optionAt(q, "WITHSCORES") > 0 || strings.HasPrefix(q.Name, "zpop") && len(q.args) > 1) {
+		return r.paired()
+	}
+	return r
+}
+
+type handler func(*Server, *Client, call) reply
+
+// handlers apply the commands that miniredis lacks, or answers unlike Redis.
+var handlers = map[string]handler{}
+
+func init() {
+	for names, h := range map[string]handler{
+		"multi":   (*Server).multi,
+		"exec":    (*Server).exec,
+		"discard": (*Server).discard,
+		"watch":   (*Server).watch,
+		"unwatch": (*Server).unwatch,
+
+		"eval evalsha eval_ro evalsha_ro":        (*Server).eval,
+		"script|load script|exists script|flush": (*Server).script,
+
+		"set":     (*Server).set,
+		"delex":   (*Server).delex,
+		"delifeq": (*Server).delifeq,
+		"digest":  (*Server).digest,
+
+		"getex": (*Server).getex,
+		"httl":  (*Server).httl,
+		"ttl":   (*Server).ttl,
+		"expire pexpire expireat pexpireat setex psetex": (*Server).expire,
+		"hexpire hpexpire hexpireat hpexpireat":          (*Server).expireFields,
+		"hset hmset hdel hsetex":                         (*Server).replaceFields,
+
+		"rpoplpush lmove": (*Server).move,
+		"zinterstore zunionstore sinterstore sunionstore sdiffstore": (*Server).storeResult,
+
+		"select": (*Server).selectDB,
+		"info":   (*Server).info,
+		"wait":   (*Server).wait,
+		"client|id client|setinfo client|setname client|getname": (*Server).identify,
+	} {
+		for name := range strings.FieldsSeq(names) {
+			handlers[name] = h
+		}
+	}
+}
+
+func wrongArity(q call) reply {
+	return failure("ERR wrong number of arguments for '%s' command", q.Name)
+}

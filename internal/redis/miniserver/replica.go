@@ -1,0 +1,146 @@
+package miniserver
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/dialect"
+)
+
+// replica is always lag behind its primary. The primary's mutex guards held.
+type replica struct {
+	lag  time.Duration
+	held []moment // the first is the replica's state, the last the primary's
+}
+
+// moment is a state of the primary, and when it began.
+type moment struct {
+	since time.Time
+	snapshot
+}
+
+// newReplica returns a replica that is in sync with the state s.
+func newReplica(lag time.Duration, now time.Time, s snapshot) *replica {
+	return &replica{lag: lag, held: []moment{{now, s}}}
+}
+
+// note records what the primary holds from now on.
+func (r *replica) note(now time.Time, s snapshot) {
+	if last := r.held[len(r.held)-1]; maps.EqualFunc(last.snapshot, s, value.equal) {
+		return
+	}
+	r.held = append(r.held, moment{now, s})
+	r.catchUp(now)
+}
+
+// catchUp drops the states that the replica has passed.
+func (r *replica) catchUp(now time.Time) {
+	for len(r.held) > 1 && now.Sub(r.held[1].since) >= r.lag {
+		r.held[0] = moment{}
+		r.held = r.held[1:]
+	}
+}
+
+// promote returns the replica's state, and how it differs from last, the primary's state.
+// The server's clock shows clock.
+func (r *replica) promote(now, clock time.Time, last snapshot) (s snapshot, loss Loss) {
+	r.catchUp(now)
+	s = r.held[0].alive(clock)
+	loss.Keys = len(last)
+	for k, v := range last {
+		old, there := s[k]
+		switch {
+		case !there:
+			loss.Gone++
+		case !v.equal(old):
+			loss.Older++
+		}
+	}
+	for k := range s {
+		if _, there := last[k]; !there {
+			loss.Back++
+		}
+	}
+	return s, loss
+}
+
+// Loss counts what a failover lost.
+type Loss struct {
+	Keys  int // keys on the primary
+	Gone  int // keys that never reached the replica
+	Older int // keys that have an older value
+	Back  int // removed keys that the replica still had
+}
+
+func (l Loss) String() string {
+	return fmt.Sprintf("of %d keys %d are lost and %d as they were before; %d that were gone are back", l.Keys, l.Gone, l.Older, l.Back)
+}
+
+// Replicate gives the server a new replica, which starts in sync and gets changes after lag.
+func (s *Server) Replicate(lag time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.replica.Store(newReplica(lag, time.Now(), take(s.Mini, s.tick())))
+}
+
+// Lag returns the replica's lag, if there is a replica.
+func (s *Server) Lag() (lag time.Duration, ok bool) {
+	if r := s.replica.Load(); r != nil {
+		return r.lag, true
+	}
+	return 0, false
+}
+
+// Note must follow each change through Mini. It passes the change on to the replica.
+func (s *Server) Note() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.version.Add(1)
+	s.note()
+}
+
+func (s *Server) note() {
+	if r := s.replica.Load(); r != nil {
+		r.note(time.Now(), take(s.Mini, s.tick()))
+	}
+}
+
+// Promote replaces the data with those of the replica, which must exist. The server has no
+// replica afterwards. Connections stay open.
+func (s *Server) Promote() (lag time.Duration, loss Loss, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.replica.Swap(nil)
+	s.boot()
+	held, loss := r.promote(time.Now(), s.now, take(s.Mini, s.now))
+	if err := held.restore(s.Mini, s.now); err != nil {
+		return 0, Loss{}, fmt.Errorf("promote the replica: %w", err)
+	}
+	return r.lag, loss, nil
+}
+
+// Follow makes s a read-only view of primary's replica. Call it after primary's
+// [Server.Replicate], and before s gets a command.
+func (s *Server) Follow(primary *Server) {
+	s.primary, s.dialect = primary, primary.dialect
+	s.Refuse(dialect.Refusal{Error: "READONLY"}, nil)
+}
+
+// catchUp loads what has reached the replica, before a command. The mutex is held.
+func (s *Server) catchUp(command string) {
+	if s.primary == nil {
+		return
+	}
+	if strings.HasSuffix(command, "subscribe") {
+		s.Lack("subscriptions at a replica")
+	}
+	s.primary.mu.Lock()
+	defer s.primary.mu.Unlock()
+	r := s.primary.replica.Load()
+	r.catchUp(time.Now())
+	if err := r.held[0].restore(s.Mini, s.tick()); err != nil {
+		s.Lack("replication of " + err.Error())
+	}
+}

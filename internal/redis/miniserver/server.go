@@ -1,0 +1,130 @@
+// Package miniserver makes miniredis behave like Redis, for the virtual and the live world.
+// Miniredis holds the data and applies plain commands. This package adds the clock, restarts,
+// a replica, refusals, transactions, scripts, blocking and newer commands.
+//
+// The replica is a series of snapshots of database 0. It has no streams or HyperLogLogs,
+// because locks do not use them.
+package miniserver
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/alicebob/miniredis/v2"
+
+	"github.com/lockchaos/simrun/internal/base/dialect"
+	"github.com/lockchaos/simrun/internal/redis/keyobserver"
+	"github.com/lockchaos/simrun/internal/redis/luaeval"
+)
+
+// Server is a simulated Redis. It is safe for concurrent use.
+type Server struct {
+	// Mini holds the data. Call [Server.Tick] before using it, and [Server.Note] after a change.
+	Mini *miniredis.Miniredis
+	// InScript, if set before the first command, gets each command that a script calls.
+	// It must not call the server.
+	InScript func(name string, args []string)
+
+	mu           sync.Mutex // held for a whole command; taken before miniredis's lock
+	dialect      *dialect.Dialect
+	store        *store
+	clients      map[*Client]bool
+	lastID       int                        // of a client
+	scripts      map[string]*luaeval.Script // by SHA-1
+	random       luaeval.Random
+	refusals     []*refusal
+	waiters      []*waiter // oldest first
+	written      []string  // arguments of writes that the waiters have not seen
+	watched      bool      // a client has sent WATCH
+	polled       polled
+	started, now time.Time // by the server's clock; now is the time of the current command
+	clock        clock
+	rates        []*float64 // set by SetRate and not restored; the last one applies
+
+	version      atomic.Uint64 // see Version
+	fieldsExpire atomic.Bool   // a hash field has had a TTL
+	drifts       atomic.Bool   // the clock's rate is not 1
+
+	replica atomic.Pointer[replica] // nil if there is none
+	primary *Server                 // set by Follow; it gets the findings of both servers
+
+	harm, lack atomic.Pointer[harm] // set by SetHarm and Lack
+	harmed     chan struct{}
+}
+
+// New returns a server whose clock shows time.Now. It does not listen: see [Server.Serve].
+func New() (*Server, error) {
+	s := &Server{Mini: miniredis.NewMiniRedis(), clock: newClock(time.Now()), harmed: make(chan struct{})}
+	s.dialect, s.clients = dialect.Default, map[*Client]bool{}
+	s.boot()
+	s.started = s.now.Add(-uptime)
+	s.Mini.ClockTTL(true)
+	conn, err := s.Mini.Dial() // starts miniredis without a listener
+	if err != nil {
+		return nil, fmt.Errorf("start miniredis: %w", err)
+	}
+	s.store = newStore(s.Mini.Server())
+	return s, conn.Close()
+}
+
+// uptime is the age of a new server: some locks distrust a server that has just started.
+const uptime = 24 * time.Hour
+
+// Simulate chooses the product and version to imitate.
+func (s *Server) Simulate(d *dialect.Dialect) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.dialect = d
+}
+
+// boot resets the state that Redis never persists. The mutex is held.
+func (s *Server) boot() {
+	s.version.Add(1)
+	s.scripts, s.random, s.started = map[string]*luaeval.Script{}, luaeval.Unseeded, s.tick()
+}
+
+// Version returns a number that changes when the result of [Server.Key] may have changed,
+// except by the key's expiry.
+func (s *Server) Version() uint64 {
+	if s.fieldsExpire.Load() || s.drifts.Load() { // time alone changes the value, or the rounding of the expiry
+		s.version.Add(1)
+	}
+	return s.version.Load()
+}
+
+// Key reads a key as it is now.
+func (s *Server) Key(key string) keyobserver.State {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.tick()
+	db := s.Mini.DB(0) // removes expired keys
+	if !db.Exists(key) {
+		return keyobserver.State{}
+	}
+	v, _ := read(db, key, now) // the value of an unsupported type stays empty
+	v.Ranked = slices.Collect(maps.Keys(v.scores))
+	state := v.Held()
+	if !v.expires.IsZero() {
+		state.Expires = time.Now().Add(s.clock.real(v.expires.Sub(now)))
+	}
+	return state
+}
+
+// Restart drops the scripts, and the keys unless keepData is set. It returns a text such as
+// "2 keys lost". Connections stay open.
+func (s *Server) Restart(keepData bool) (keys string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.boot()
+	n := len(s.Mini.Keys())
+	if keepData {
+		return fmt.Sprintf("%d keys kept", n)
+	}
+	s.Mini.FlushAll()
+	s.note()
+	return fmt.Sprintf("%d keys lost", n)
+}

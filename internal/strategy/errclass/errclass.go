@@ -1,0 +1,134 @@
+// Package errclass sorts a lock's errors into named classes, for histories and the worker
+// protocol. Names and texts are the same in both worlds and in every run.
+package errclass
+
+import (
+	"context"
+	"errors"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/lock"
+)
+
+// The classes.
+const (
+	RenewalCapped    = "renewal capped"
+	LeaseLost        = "lease lost"
+	NotHeld          = "not held"
+	NotAcquired      = "not acquired"
+	DeadlineExceeded = "deadline exceeded"
+	Cancelled        = "cancelled"
+	Network          = "network"
+	Unsupported      = "unsupported"
+	Other            = "other error"
+)
+
+// words are the prefixes of Redis errors that count as classes. ERR is too vague to be one.
+var words = []string{
+	"NOSCRIPT", "MISCONF", "OOM", "READONLY", "BUSY", "UNKILLABLE", "LOADING", "MASTERDOWN", "NOREPLICAS", "NOAUTH", "WRONGPASS", "NOPERM",
+	"CLUSTERDOWN", "MOVED", "ASK", "TRYAGAIN", "CROSSSLOT", "WRONGTYPE", "EXECABORT", "UNBLOCKED",
+}
+
+var sentinels = map[string]error{
+	RenewalCapped: lock.ErrRenewalCapped, LeaseLost: lock.ErrLeaseLost,
+	NotHeld: lock.ErrNotHeld, NotAcquired: lock.ErrNotAcquired,
+	DeadlineExceeded: context.DeadlineExceeded, Cancelled: context.Canceled,
+	Unsupported: errors.ErrUnsupported,
+}
+
+var all = slices.Concat([]string{RenewalCapped, LeaseLost, NotHeld}, words, []string{NotAcquired, DeadlineExceeded, Cancelled, Unsupported, Network, Other})
+
+// All lists the classes. An error that fits several belongs to the first.
+func All() []string { return slices.Clone(all) }
+
+// Known reports whether reason is a class, or a [Reason] with a text.
+func Known(reason string) bool {
+	class, _ := Split(reason)
+	return slices.Contains(all, class)
+}
+
+// Of returns an error's class, empty for nil.
+func Of(err error) string {
+	if err == nil {
+		return ""
+	}
+	word := redisWord(err.Error())
+	_, isNetwork := errors.AsType[net.Error](err)
+	for _, class := range all {
+		if errors.Is(err, sentinels[class]) || class == word || class == Network && isNetwork {
+			return class
+		}
+	}
+	return Other
+}
+
+// redisWord finds the prefix of a Redis error, which may be wrapped. The prefix begins a line or
+// follows a colon, and more text follows it.
+func redisWord(text string) string {
+	for line := range strings.Lines(text) {
+		for part := range strings.SplitSeq(line, ": ") {
+			word, rest, _ := strings.Cut(strings.TrimSpace(part), " ")
+			if rest != "" && slices.Contains(words, word) {
+				return word
+			}
+		}
+	}
+	return ""
+}
+
+const (
+	maxText = 160  // characters of a text in a history
+	maxRaw  = 2000 // bytes of a text before it is scrubbed
+	mask    = "#"
+)
+
+// Reason returns the class of err. [Other] says nothing, so a colon and the error's text follow it.
+func Reason(err error) string {
+	class := Of(err)
+	if class != Other {
+		return class
+	}
+	return Other + ": " + Scrub(err.Error())
+}
+
+// Split separates a [Reason] into its class and its text. It scrubs the text, which may be a worker's.
+func Split(reason string) (class, text string) {
+	if text, ok := strings.CutPrefix(reason, Other+": "); ok {
+		return Other, Scrub(text)
+	}
+	return reason, ""
+}
+
+var (
+	// A token may be an address, a time, a UUID or base64.
+	token = regexp.MustCompile(`user_script:\d+|[\w+/-]+(?:[.:][\w+/-]+)*={0,2}`)
+	piece = regexp.MustCompile(`[^.:=]+=*`)
+	masks = regexp.MustCompile(`#(?:[.:]#)+`)
+	// A name consists of words: lock_key, SetNX, IllegalStateException, WRONGTYPE.
+	name = regexp.MustCompile(`^(?:(?:[a-z]{0,15}(?:[A-Z][a-z]{2,14})*(?:[A-Z][A-Za-z]{0,2})?|[A-Z]{1,14})(?:[_/+-]|=*$))+$`)
+	hex  = regexp.MustCompile(`^(?i:[a-f]{6,})$`)
+)
+
+// Scrub makes one short line of an error's text. It masks numbers, addresses and random
+// tokens, which may differ between two runs of one seed. The line number of a script stays.
+func Scrub(text string) string {
+	text = strings.ToValidUTF8(strings.TrimSpace(text[:min(len(text), maxRaw)]), "")
+	words := strings.FieldsFunc(strings.ReplaceAll(text, "\n", "; "), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+	text = token.ReplaceAllStringFunc(strings.Join(words, " "), func(t string) string {
+		if strings.HasPrefix(t, "user_script:") {
+			return t
+		}
+		return piece.ReplaceAllStringFunc(t, func(p string) string {
+			if name.MatchString(p) && !hex.MatchString(p) {
+				return p
+			}
+			return mask
+		})
+	})
+	return limits.Shorten(masks.ReplaceAllString(text, mask), maxText)
+}

@@ -1,0 +1,239 @@
+// Package lockfile reads a lock that is written as Redis commands and Lua scripts in a YAML
+// file. docs/lock-files.md describes the format.
+//
+// Goals: a lock without Go; each mistake is reported at its line.
+// Non-goals: subscriptions, transactions, re-entrance and several servers.
+package lockfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/parser"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
+)
+
+// MaxSize is the size of the largest lock file, in bytes.
+const MaxSize = 16 << 10
+
+// Error is a mistake in a lock file.
+type Error struct {
+	File string
+	Line int // from 1
+	Msg  string
+}
+
+func (e *Error) Error() string { return text.OneLine(fmt.Sprintf("%s:%d: %s", e.File, e.Line, e.Msg)) }
+
+func errorAt(line int, format string, args ...any) *Error {
+	return &Error{Line: line, Msg: fmt.Sprintf(format, args...)}
+}
+
+// spec is the content of a lock file.
+type spec struct {
+	summary, like               string
+	acquire, renew, release     []step
+	retry, renewEvery, validFor period
+	maxRenewals                 int // 0: no limit
+	stopOnLoss, cleanUp, fence  bool
+	keeps                       []string
+	lines                       map[string]int // where each key stands
+}
+
+// fields maps each key of a lock file to its place in s.
+func (s *spec) fields() map[string]any {
+	return map[string]any{
+		"summary": &s.summary, "like": &s.like, "keeps": &s.keeps,
+		"acquire": &s.acquire, "renew": &s.renew, "release": &s.release,
+		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
+		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence,
+	}
+}
+
+// IsPath reports whether a strategy's name is the path of a lock file.
+func IsPath(name string) bool {
+	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(name)))
+}
+
+// Read returns the text of a lock file, cut just beyond [MaxSize].
+func Read(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(text.NewReader(f), MaxSize+1))
+}
+
+// Parse makes a strategy with the given name from the text of a lock file. It tries the lock
+// on an empty Redis first. A mistake in the text is an [*Error].
+func Parse(name string, src []byte) (strategy.Strategy, error) {
+	s, err := parse(text.Decode(src))
+	if err == nil {
+		err = s.dryRun()
+	}
+	if err != nil {
+		if mistake, ok := errors.AsType[*Error](err); ok {
+			mistake.File = name
+		}
+		return strategy.Strategy{}, err
+	}
+	return strategy.Strategy{
+		Name: name, Summary: text.OneLine(s.summary), Like: s.like,
+		New:   func(e strategy.Env) (lock.Locker, error) { return &locker{s, e}, nil },
+		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
+	}, nil
+}
+
+func parse(src []byte) (*spec, error) {
+	const example = "acquire: SET KEY TOKEN NX PX LEASE"
+	switch {
+	case len(src) > MaxSize:
+		return nil, errorAt(1, "the file is larger than %d bytes; is it a lock?", MaxSize)
+	case !utf8.Valid(src) || slices.Contains(src, 0):
+		return nil, errorAt(1, "the file is not text; save it as UTF-8")
+	case bytes.HasPrefix(src, []byte("```")):
+		return nil, errorAt(1, "this is a Markdown code fence; remove it here and at the end")
+	}
+	// Text that is copied from a web page often has no-break spaces.
+	tree, err := parser.ParseBytes(bytes.ReplaceAll(src, []byte("\u00a0"), []byte(" ")), 0)
+	if syntax, ok := errors.AsType[*yaml.SyntaxError](err); ok && syntax.Token != nil {
+		return nil, errorAt(syntax.Token.Position.Line, "%s; put | after the key, and indent commands or a script below it with spaces", syntax.Message)
+	} else if err != nil {
+		return nil, errorAt(1, "%v", err)
+	}
+	docs := slices.DeleteFunc(tree.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil })
+	if len(docs) != 1 || docs[0].Body.Type() != ast.MappingType {
+		return nil, errorAt(1, "a lock file is one YAML document with lines such as %q", example)
+	}
+	s := &spec{retry: period{fixed: 100 * time.Millisecond}}
+	if s.lines, err = readFields(docs[0].Body.(*ast.MappingNode), s.fields()); err != nil {
+		return nil, err
+	}
+	for _, key := range []string{"renew-every", "max-renewals", "stop-on-loss"} {
+		if line := s.lines[key]; line > 0 && s.renew == nil {
+			return nil, errorAt(line, "%s needs renew; add it, or remove this line", key)
+		}
+	}
+	_, known := strategy.Lookup(s.like)
+	switch {
+	case s.acquire == nil:
+		return nil, errorAt(1, "acquire is missing; add a line such as %q", example)
+	case s.release == nil:
+		return nil, errorAt(1, "release is missing; add a line such as %q", "release: DEL KEY")
+	case s.like != "" && (!known || IsPath(s.like)):
+		return nil, errorAt(s.lines["like"], "%.40q is no reference lock; use one such as token or guarded", s.like)
+	}
+	return s, nil
+}
+
+// readFields stores each value of a mapping in its field, and returns the lines of the keys.
+func readFields(m *ast.MappingNode, fields map[string]any) (map[string]int, error) {
+	lines := map[string]int{}
+	for _, entry := range m.Values {
+		key, line := entry.Key.GetToken().Value, entry.Key.GetToken().Position.Line
+		field, known := fields[key]
+		switch {
+		case !known:
+			return nil, errorAt(line, "unknown key %.40q; %s", key, text.Suggest(key, slices.Sorted(maps.Keys(fields))))
+		case entry.Value.Type() == ast.NullType:
+			return nil, errorAt(line, "%s has no value; add one, or remove this line", key)
+		}
+		if err := readField(entry.Value, field); err != nil {
+			return nil, err
+		}
+		lines[key] = line
+	}
+	return lines, nil
+}
+
+func readField(n ast.Node, field any) (err error) {
+	if steps, ok := field.(*[]step); ok {
+		*steps, err = readSteps(n)
+		return err
+	}
+	v, err := readScalar(n)
+	if err != nil {
+		return err
+	}
+	valid, want := true, ""
+	switch field := field.(type) {
+	case *scalar:
+		*field = v
+	case *string:
+		*field = strings.TrimSpace(v.text)
+	case *[]string:
+		*field, err = v.words()
+	case *bool:
+		*field = strings.EqualFold(v.text, "true")
+		valid, want = *field || strings.EqualFold(v.text, "false"), "true or false"
+	case *int:
+		*field, _ = strconv.Atoi(v.text)
+		valid, want = *field > 0, "a number above 0"
+	case *period:
+		*field, valid = parsePeriod(v.text)
+		want = "a time from 1ms to 24h, or a share of the lease such as 1/3 or 90%"
+	}
+	if !valid {
+		return errorAt(v.line, "%.40q is not valid here; write %s", v.text, want)
+	}
+	return err
+}
+
+// scalar is a YAML text and the line on which it begins.
+type scalar struct {
+	text string
+	line int
+}
+
+// readScalar refuses the forms in which YAML joins lines, because they would merge two commands.
+func readScalar(n ast.Node) (scalar, error) {
+	t := n.GetToken()
+	switch n := n.(type) {
+	case *ast.LiteralNode:
+		if strings.HasPrefix(t.Value, "|") {
+			return scalar{n.Value.Value, t.Position.Line + 1}, nil
+		}
+	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode:
+		if !strings.Contains(strings.TrimSpace(t.Origin), "\n") {
+			return scalar{t.Value, t.Position.Line}, nil
+		}
+	}
+	return scalar{}, errorAt(t.Position.Line, "write one line of plain text here, or put | after the key and indent several lines below it")
+}
+
+// period is a fixed time or a share of the lease. The zero value means that none was given.
+type period struct {
+	fixed time.Duration
+	share float64
+}
+
+func parsePeriod(s string) (p period, valid bool) {
+	if d, err := time.ParseDuration(s); err == nil {
+		return period{fixed: d}, d >= time.Millisecond && d <= 24*time.Hour
+	}
+	above, below, _ := strings.Cut(strings.Replace(strings.ReplaceAll(s, " ", ""), "%", "/100", 1), "/")
+	a, _ := strconv.ParseFloat(above, 64)
+	b, _ := strconv.ParseFloat(below, 64)
+	return period{share: a / b}, a/b >= 0.001 && a/b <= 10
+}
+
+// in returns the period's length in a run.
+func (p period) in(e strategy.Env) time.Duration {
+	return time.Duration(float64(p.fixed)/max(e.Scale, 1)) + time.Duration(p.share*float64(e.Lease))
+}

@@ -1,0 +1,179 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+	"github.com/lockchaos/simrun/sim/internal/search/explore"
+)
+
+// defaultSearch is how long a search takes without -for and -runs.
+const defaultSearch = time.Minute
+
+// exploreFaults searches for scenarios in which a lock fails.
+func exploreFaults(e *env) (int, error) {
+	s, err := newSearch(e)
+	if err != nil {
+		return 0, err
+	}
+	if s.Shard.Whole() {
+		return runSearch(e, s, explore.Run)
+	}
+	return runShard(e, verbExplore, s.Shard, func(file string, h shard.Header) (int, error) {
+		s.Dir, s.Pool, s.Progress = filepath.Dir(file), e.runOptions().Options, showSearch(e)
+		done, err := explore.RunShard(e.interruptible(), s, file, h)
+		return done.Runs, usageIf(err, "-out: ", shard.ErrForeign, explore.ErrCorpus)
+	})
+}
+
+// runSearch calls run with a result folder, prints the findings and returns the exit code.
+func runSearch(e *env, s explore.Search, run func(context.Context, explore.Search) (explore.Result, error)) (int, error) {
+	ctx := e.interruptible()
+	dir, err := openDir(e, verbExplore+"-"+s.Strategy.Name, explore.FoundFile)
+	if err != nil {
+		return 0, err
+	}
+	s.Dir, s.Pool, s.Progress = dir, e.runOptions().Options, showSearch(e)
+	r, err := run(ctx, s)
+	if err != nil {
+		return 0, usageIf(err, "-out: ", explore.ErrCorpus)
+	}
+	v, why := r.Verdict()
+	switch {
+	case v != results.Fail && len(r.Found) > 0 && !e.flags.avoidable:
+		v, why = results.Fail, "violations found, none known to be avoidable; -avoidable accepts them"
+	case v == results.Pass && r.Interrupted:
+		v, why = results.Unknown, "the search was interrupted"
+	}
+	return codeOf(v), printFound(e.out, dir, r, v.String()+": "+why)
+}
+
+// newSearch reads the arguments.
+func newSearch(e *env) (s explore.Search, err error) {
+	f := e.flags
+	if len(e.args) > 0 {
+		return s, usagef("unexpected %q; see %s help", e.args[0], program())
+	}
+	if f.strategy == "" {
+		return s, usagef("%s needs the -strategy to search; %s list shows them", verbExplore, program())
+	}
+	s = explore.Search{Seed: max(f.seed, 1), Runs: f.runs, For: f.search, Faults: splitList(f.faults)}
+	s.Strategy, _ = strategy.Lookup(f.strategy)
+	faults := mapped(chaos.Specs(), func(s *chaos.Spec) string { return s.Name })
+	if err := cmp.Or(checkLike(), checkKnown("strategy", strategyNames(), f.strategy), checkKnown("fault", faults, s.Faults...)); err != nil {
+		return s, err
+	}
+	if len(s.Faults) == 0 && f.given("faults") {
+		return s, usagef("-faults names no fault; use some of %s", strings.Join(faults, ", "))
+	}
+	if s.Runs == 0 && s.For == 0 {
+		s.For = defaultSearch
+	}
+	if s.Shard, err = chooseShard(e); err == nil && s.Runs > 0 && s.Runs < s.Shard.Of {
+		err = usagef("-runs %d cannot be divided among %s", s.Runs, text.Count(s.Shard.Of, "shard"))
+	}
+	return s, err
+}
+
+// showSearch shows the progress of a search: on one line of a terminal, or else on a new line every
+// few seconds.
+func showSearch(e *env) func(explore.Progress) {
+	if e.flags.quiet {
+		return nil
+	}
+	began, next := time.Now(), time.Now()
+	w, redraw := e.err, e.onTerminal()
+	every, begin, end := 5*time.Second, "", "\n"
+	if redraw {
+		every, begin, end = 200*time.Millisecond, "\r\x1b[K", ""
+	}
+	return func(p explore.Progress) {
+		over := p.ToJudge > 0 && p.Judged == p.ToJudge
+		now := time.Now()
+		if over && redraw {
+			fmt.Fprint(w, begin)
+		}
+		if over || now.Before(next) {
+			return
+		}
+		next = now.Add(every)
+		said := fmt.Sprintf("%s in %s, %d with a violation", text.Count(p.Runs, "run"), now.Sub(began).Round(time.Second), p.Broken)
+		if p.ToJudge > 0 {
+			said = fmt.Sprintf("%s; judged %d of %s in %s", text.Count(p.Runs, "run"), p.Judged, text.Count(p.ToJudge, "kind"), text.Count(p.JudgedRuns, "run"))
+		}
+		fmt.Fprint(w, begin+said+end)
+	}
+}
+
+// shownKinds limits the table, because a search may find hundreds of kinds.
+const shownKinds = 8
+
+// toShow returns the kinds that fail the lock. If there are none, it returns the first few kinds.
+func toShow(found []explore.Found) []explore.Found {
+	found = found[:min(len(found), shownKinds)]
+	if n := slices.IndexFunc(found, func(f explore.Found) bool { return !f.Fails() }); n > 0 {
+		return found[:n]
+	}
+	return found
+}
+
+// printFound prints the kinds that matter most, counts the rest, and explains the exit code.
+func printFound(out io.Writer, dir string, r explore.Result, why string) error {
+	fmt.Fprintf(out, "%s: %s explored, %d of them unknown\n\n", r.Strategy, text.Count(r.Runs, "run"), r.Unknown)
+	if shown := toShow(r.Found); len(shown) > 0 {
+		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+		fmt.Fprintln(w, "violation\tunder\truns\tverdict")
+		for _, f := range shown {
+			runs, blame := fmt.Sprintf("%d of %d", f.Broken, f.Runs-f.Unknown), f.Blame()
+			if f.Verdict == explore.NotJudged {
+				runs = "-"
+			}
+			if f.Fails() {
+				blame = f.AvoidableBy + " avoids it"
+			}
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Property, cmp.Or(f.Under(), "no fault"), runs, blame)
+		}
+		if err := w.Flush(); err != nil {
+			return err
+		}
+		if rest := r.Found[len(shown):]; len(rest) > 0 {
+			fmt.Fprintf(out, "%d more in %s: %s\n", len(rest), explore.FoundFile, explore.Tally(rest))
+		}
+		fmt.Fprintf(out, "\nreplay   %s -scenario %s -strategy %s -seed %d\n", program(),
+			runner.Quote(filepath.Join(dir, shown[0].Scenario)), runner.Quote(r.Strategy), shown[0].Seed)
+	}
+	fmt.Fprintf(out, "folder   %s\n", dir)
+	if r.Interrupted {
+		fmt.Fprintln(out, "interrupted: the same -out goes on from here")
+	}
+	_, err := fmt.Fprintln(out, why)
+	return err
+}
+
+// mergeSearches judges what the shards of a search saw.
+func mergeSearches(e *env, parts []shard.Part) (int, error) {
+	s, err := explore.Searched(parts)
+	if err != nil {
+		return 0, usagef("merge: %s: %w", parts[0], err)
+	}
+	if e.flags.given("baseline") || e.flags.verbose {
+		return 0, usagef("-baseline and -v do not work with the shards of %s", verbExplore)
+	}
+	return runSearch(e, s, func(ctx context.Context, s explore.Search) (explore.Result, error) {
+		r, err := explore.Merge(ctx, s, parts)
+		return r, usageIf(err, "merge: ", shard.ErrUnfinished)
+	})
+}

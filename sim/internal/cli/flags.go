@@ -1,0 +1,260 @@
+package cli
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+	"github.com/lockchaos/simrun/sim/internal/world/live"
+)
+
+// liveProcs is the default of -procs for live runs: their processes mostly wait.
+const liveProcs = 16
+
+// The modes.
+const (
+	modeSim  = "sim"
+	modeLive = "live"
+	modeBoth = "both"
+)
+
+const (
+	maxSeeds     = 1_000_000_000 // more than anyone would wait for
+	defaultSeeds = 100           // without -seeds and -seed
+
+	defaultRepeat = 1 // percent of the runs, done twice
+)
+
+type flags struct {
+	scenario, strategy, out string
+	baseline                string
+	vary, from, to          string // of margin
+	repeat                  float64
+	seeds, procs            int
+	seed                    uint64
+	verbose, quiet          bool
+	help, version           bool
+
+	search    time.Duration // explore
+	runs      int
+	faults    string
+	avoidable bool
+
+	mode, redis, toxiproxy, worker string // live mode
+	scale                          float64
+	shared                         bool
+
+	property string // shrink
+
+	pause, lease string // risk
+	work, every  time.Duration
+
+	shard shard.Shard
+
+	values map[string]string // what was given, as it was typed
+}
+
+// flagDef is one flag and where it may be given.
+type flagDef struct {
+	name, usage string
+	verbs       []string // that accept it
+	set         func(string) error
+	toggle      bool // it needs no value
+	live        bool // it needs -mode live or both
+}
+
+// defs lists all flags, which set f.
+func (f *flags) defs() []flagDef {
+	return []flagDef{
+		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink}, usage: "`names` or files of scenarios, separated by commas, or all", set: str(&f.scenario)},
+		{name: "strategy", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk}, usage: "`names` of locks or lock files (.yaml), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
+		{name: "out", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
+		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
+		{name: "seeds", verbs: []string{verbRun, verbMargin, verbShrink, verbRisk}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d)", defaultSeeds), set: whole(&f.seeds, 1, maxSeeds)},
+		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
+			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
+		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",
+			shard.Parse, nil)},
+		{name: "procs", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
+		{name: "v", verbs: []string{verbRun, verbCheck, verbMerge}, usage: "also print every property, the waiting times and all steps", set: boolean(&f.verbose), toggle: true},
+		{name: "q", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
+		{name: "check-determinism", verbs: []string{verbRun}, usage: fmt.Sprintf("`percent` of the runs to repeat, to check that a seed gives the same history; 0 for none (default %d)", defaultRepeat), set: number(&f.repeat, 0, 100)},
+		{name: "vary", verbs: []string{verbMargin}, usage: "`parameter` to vary, such as pause.for or lease; name two, separated by a comma, to get a map", set: f.addVaried},
+		{name: "from", verbs: []string{verbMargin}, usage: "lowest `value` of each parameter (default 0)", set: str(&f.from)},
+		{name: "to", verbs: []string{verbMargin}, usage: "highest `value` of each parameter (default: twice the scenario's)", set: str(&f.to)},
+		{name: "mode", verbs: []string{verbRun}, usage: "the `mode`: sim (virtual time, the default), live (real processes, Toxiproxy and Redis), or both", set: parsed(&f.mode, "sim, live or both",
+			asIs, func(s string) bool { return s == modeSim || s == modeLive || s == modeBoth })},
+		{name: "property", verbs: []string{verbShrink}, usage: "the `property` that the lock must still violate (default: the worst one)", set: str(&f.property)},
+		{name: "scale", verbs: []string{verbRun}, live: true, usage: fmt.Sprintf("run `N` times faster than the scenario says (default %d)", live.DefaultScale), set: number(&f.scale, 1, 1000)},
+		{name: "redis", verbs: []string{verbRun, verbWorkerCheck}, live: true, usage: "the `server`: miniredis (default), redis-server, host:port or redis://:password@host:port (database 0 is used); separate several by commas", set: str(&f.redis)},
+		{name: "redis-shared", verbs: []string{verbRun, verbWorkerCheck}, live: true, usage: "use the server even if it holds keys that are not simrun's", set: boolean(&f.shared), toggle: true},
+		{name: "toxiproxy", verbs: []string{verbRun}, live: true, usage: "`host:port` of the API of a Toxiproxy on this machine (default: an embedded one)", set: str(&f.toxiproxy)},
+		{name: "worker", verbs: []string{verbRun}, live: true, usage: "`command` of a worker in any language, see docs/worker-protocol.md (default: simrun itself)", set: str(&f.worker)},
+		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
+		{name: "runs", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
+		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for violations that a comparable lock avoids", set: boolean(&f.avoidable), toggle: true},
+		{name: "faults", verbs: []string{verbExplore}, usage: "`names` of the faults that may happen, separated by commas (default: all but overwrite and noop)", set: str(&f.faults)},
+		{name: "work", verbs: []string{verbRisk}, usage: "`time` that one section works", set: duration(&f.work)},
+		{name: "every", verbs: []string{verbRisk}, usage: "mean `time` between two pauses of a process; a published rate takes precedence", set: duration(&f.every)},
+		{name: "pause", verbs: []string{verbRisk}, usage: "`lengths` of pauses, such as 5s,1s..20s,azure-rare (default: those that Google and Azure publish)", set: str(&f.pause)},
+		{name: "lease", verbs: []string{verbRisk}, usage: "`leases`, such as 8s,redisson; 30s/5s renews every 5 s (default: those of four libraries)", set: str(&f.lease)},
+	}
+}
+
+// parsed returns a setter that stores a valid value, and otherwise says what it wants. A nil valid
+// accepts every value that parses.
+func parsed[T any](into *T, want string, parse func(string) (T, error), valid func(T) bool) func(string) error {
+	return func(s string) (err error) {
+		if *into, err = parse(s); err != nil || valid != nil && !valid(*into) {
+			return errors.New("want " + want)
+		}
+		return nil
+	}
+}
+
+func asIs(s string) (string, error) { return s, nil }
+
+func number(into *float64, low, high float64) func(string) error {
+	parse := func(s string) (float64, error) { return strconv.ParseFloat(s, 64) }
+	return parsed(into, fmt.Sprintf("a number from %v to %v", low, high), parse, func(x float64) bool { return low <= x && x <= high })
+}
+
+// addVaried adds a parameter: the flag may be repeated.
+func (f *flags) addVaried(s string) error {
+	if f.vary != "" {
+		s = f.vary + "," + s
+	}
+	f.vary, f.values["vary"] = s, s
+	return nil
+}
+
+func str(into *string) func(string) error { return parsed(into, "", asIs, nil) }
+
+func boolean(into *bool) func(string) error {
+	return parsed(into, "true or false", strconv.ParseBool, nil)
+}
+
+func duration(into *time.Duration) func(string) error {
+	return parsed(into, "a duration above 0s, as 60s", time.ParseDuration, func(d time.Duration) bool { return d > 0 })
+}
+
+// whole reads a whole number within bounds.
+func whole(into *int, low, high int) func(string) error {
+	return parsed(into, fmt.Sprintf("a whole number from %d to %d", low, high), strconv.Atoi, func(n int) bool { return low <= n && n <= high })
+}
+
+// flagSet defines the flags of f.
+func (f *flags) flagSet() *flag.FlagSet {
+	*f = flags{seeds: defaultSeeds, repeat: defaultRepeat, mode: modeSim, scale: live.DefaultScale, redis: redisserver.Miniredis, values: map[string]string{}}
+	fs := flag.NewFlagSet("simrun", flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	fs.BoolVar(&f.version, "version", false, "")
+	for _, d := range f.defs() {
+		set := func(s string) error {
+			f.values[d.name] = s
+			return d.set(s)
+		}
+		if d.toggle {
+			fs.BoolFunc(d.name, d.usage, set)
+		} else {
+			fs.Func(d.name, d.usage, set)
+		}
+	}
+	return fs
+}
+
+// parseFlags reads flags in any position, and returns the other arguments.
+func parseFlags(args []string) (f *flags, rest []string, err error) {
+	f = &flags{}
+	set := f.flagSet()
+	for err = set.Parse(args); err == nil && set.NArg() > 0; err = set.Parse(set.Args()[1:]) {
+		rest = append(rest, set.Arg(0))
+	}
+	if f.help = errors.Is(err, flag.ErrHelp); err == nil || f.help {
+		return f, rest, nil
+	}
+	if name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: "); unknown {
+		var names []string
+		set.VisitAll(func(x *flag.Flag) { names = append(names, "-"+x.Name) })
+		err = fmt.Errorf("unknown flag %s; %s", name, text.Suggest(name, names))
+	}
+	return nil, nil, usageError{err}
+}
+
+func (f *flags) given(name string) bool {
+	_, given := f.values[name]
+	return given
+}
+
+// accepts reports whether the verb has the named flag.
+func (f *flags) accepts(verb, name string) bool {
+	return slices.ContainsFunc(f.defs(), func(d flagDef) bool { return d.name == name && slices.Contains(d.verbs, verb) })
+}
+
+// check rejects flags that conflict with the named verb or with each other. It also rejects
+// an empty live flag: an unset shell variable must not silently select the default.
+func (f *flags) check(name string) error {
+	for _, d := range f.defs() {
+		switch value, given := f.values[d.name]; {
+		case !given:
+		case !slices.Contains(d.verbs, name) && len(d.verbs) == 1 && d.verbs[0] != verbRun:
+			return usagef("-%s works only with %s; see %s help %[2]s", d.name, d.verbs[0], program())
+		case !slices.Contains(d.verbs, name):
+			return usagef("-%s does not work with %s; see %s help %[2]s", d.name, name, program())
+		case !d.live:
+		case name == verbRun && f.mode == modeSim:
+			return usagef("-%s needs -mode live or both", d.name)
+		case value == "":
+			return usagef("-%s is empty; leave it out for the default", d.name)
+		}
+	}
+	switch {
+	case f.given("seed") && f.given("seeds"):
+		return usagef("-seed runs one seed and -seeds many; give one of them")
+	case f.given("shard") && f.given("seed") && name == verbRun:
+		return usagef("-shard divides many seeds; with -seed leave it out")
+	case f.given("baseline") && f.mode == modeBoth:
+		return usagef("-baseline does not work with -mode both; compare one mode at a time")
+	case f.given("check-determinism") && f.mode == modeLive:
+		return usagef("-check-determinism needs virtual time; a live run cannot be repeated")
+	}
+	return nil
+}
+
+// arguments repeats the given flags for a command line, without passwords.
+func (f *flags) arguments(onlyLive bool) (line string) {
+	for _, d := range f.defs() {
+		switch value, given := f.values[d.name]; {
+		case !given, onlyLive && !d.live:
+		case d.toggle:
+			line += strings.TrimSuffix(" -"+d.name+"="+value, "=true")
+		case d.name == "redis":
+			line += " -redis " + runner.Quote(redisserver.Redacted(value))
+		default:
+			line += " -" + d.name + " " + runner.Quote(value)
+		}
+	}
+	return line
+}
+
+// The verbs that have flags.
+const (
+	verbRun         = "run"
+	verbCheck       = "check"
+	verbMargin      = "margin"
+	verbWorkerCheck = "worker-check"
+	verbExplore     = "explore"
+	verbMerge       = "merge"
+	verbPlay        = "play"
+	verbRisk        = "risk"
+	verbShrink      = "shrink"
+)

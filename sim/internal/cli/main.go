@@ -1,0 +1,88 @@
+// Package cli is simrun's command line, for simrun itself and for programs that
+// bring their own lock through package sim.
+//
+// Goals: flags in, exit code out; every mistake in the arguments is found before
+// anything runs and reported in one line with its remedy.
+// Non-goals: running seeds (package runner), judging (package check), drawing
+// (package reports).
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
+)
+
+// Main runs simrun with the arguments that follow the program's name, and
+// returns the code to exit with. Every strategy must be registered. In a process
+// that simrun started, such as a live client, Main does not return.
+func Main(args []string, stdout, stderr io.Writer) int {
+	code, err := dispatch(args, stdout, stderr)
+	if err == nil {
+		return code
+	}
+	fmt.Fprintf(stderr, "simrun: %s\n", strings.ReplaceAll(err.Error(), "\n", " "))
+	return exitCode(err)
+}
+
+// serve does not return in a process that simrun has started.
+func serve(args []string) {
+	switch {
+	case pool.IsChild():
+		pool.Child()
+	case worker.Is():
+		worker.Run()
+	case proc.IsReaper(args):
+		proc.RunReaper()
+	case redisserver.IsHost(args):
+		redisserver.RunHost()
+	}
+}
+
+func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
+	locks := lockFiles{}
+	defer locks.forget()
+	if err := locks.inherit(); err != nil {
+		return 0, err
+	}
+	serve(args)
+	f, rest, err := parseFlags(args)
+	if err != nil {
+		return 0, err
+	}
+	e := &env{out: stdout, err: stderr, flags: f, locks: locks, began: time.Now(), args: rest}
+	switch {
+	case len(args) == 0:
+		return 0, usagef("nothing to do; try %[1]s expiry, %[1]s list or %[1]s help", program())
+	case f.help:
+		return printHelp(e)
+	case f.version:
+		return printVersion(e)
+	}
+	v, rest, err := chooseVerb(rest)
+	if err != nil {
+		return 0, err
+	}
+	if e.args = rest; len(rest) > 0 && f.accepts(v.name, "scenario") {
+		if f.given("scenario") {
+			return 0, usagef("unexpected %q; see %s help %s", rest[0], program(), v.name)
+		}
+		f.scenario, e.args = strings.Join(rest, ","), nil
+		f.values["scenario"] = f.scenario
+	}
+	if err := f.check(v.name); err != nil {
+		return 0, err
+	}
+	e.unregister = func() {}
+	defer func() { e.unregister() }()
+	if err := locks.read(f.strategy); err != nil {
+		return 0, err
+	}
+	return v.run(e)
+}

@@ -1,0 +1,89 @@
+package cli_test
+
+import (
+	"bytes"
+	"image"
+	"image/png"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+)
+
+// Each picture under docs/ is what the command at its foot writes.
+func TestPicturesOfTheDocs(t *testing.T) {
+	exe, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct {
+		name, file, args string
+		slow             bool
+	}{
+		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1", false},
+		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1", true},
+		{"risk", "risk.png", "risk -work 5s -every 720h -seeds 50", true},
+		{"heatmap", "heatmap.png", "-scenario all -seeds 20", true},
+		{"margin", "margin.png", "margin -scenario partition -vary partition.for -to 60s -seeds 10", true},
+		{"margin-map", "margin.png", "margin -scenario gc-pause -vary pause.for,lease -from 0s,10s -to 60s,60s -strategy naive,fenced -seeds 5", true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			if tt.slow {
+				testneeds.Nightly(t)
+			}
+			cmd := &exec.Cmd{Path: exe, Args: strings.Fields("simrun " + tt.args), Dir: t.TempDir()}
+			if err := os.CopyFS(filepath.Join(cmd.Dir, "examples", "redlock"), os.DirFS("../../../examples/redlock")); err != nil {
+				t.Fatal(err)
+			}
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Fatalf("%v\n%s", err, out)
+			}
+			want, err := os.ReadFile(filepath.Join(cmd.Dir, "results", "latest", tt.file))
+			if err != nil {
+				t.Fatal(err)
+			}
+			file := "../../../docs/" + tt.name + ".png"
+			got, err := os.ReadFile(file)
+			if *update {
+				got, err = want, os.WriteFile(file, want, 0o644)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			if n := differing(t, got, want); n > 300 { // processors round the edges of letters differently
+				t.Errorf("%s is out of date in %d pixels: SIMRUN_NIGHTLY=1 go test ./sim/internal/cli -run '%s$' -update", file, n, t.Name())
+			}
+		})
+	}
+}
+
+// differing counts the pixels that are not alike.
+func differing(t *testing.T, a, b []byte) (n int) {
+	t.Helper()
+	var pics [2]image.Image
+	for i, encoded := range [][]byte{a, b} {
+		var err error
+		if pics[i], err = png.Decode(bytes.NewReader(encoded)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	box := pics[0].Bounds()
+	if box != pics[1].Bounds() {
+		return max(box.Dx()*box.Dy(), 1<<20)
+	}
+	for y := box.Min.Y; y < box.Max.Y; y++ {
+		for x := box.Min.X; x < box.Max.X; x++ {
+			r, g, b, _ := pics[0].At(x, y).RGBA()
+			s, h, c, _ := pics[1].At(x, y).RGBA()
+			if far(r, s) || far(g, h) || far(b, c) {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+func far(a, b uint32) bool { return max(a, b)-min(a, b) > 0x2000 }

@@ -1,0 +1,258 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+)
+
+// readScenarios reads the scenarios of a list; "all" stands for every built-in one.
+func readScenarios(e *env, list string) (all []runner.Input, err error) {
+	names := splitPaths(list)
+	for i := slices.Index(names, "all"); i >= 0; i = slices.Index(names, "all") {
+		names = slices.Replace(names, i, i+1, scenarios.Names()...)
+	}
+	if len(names) == 0 {
+		return nil, usagef("-scenario names no scenario; %s list shows the built-in ones", program())
+	}
+	taken := map[string]bool{}
+	for _, name := range names {
+		in, err := readScenario(e, name)
+		if err != nil {
+			return nil, err
+		}
+		if taken[in.Scenario.Name] {
+			return nil, usagef("-scenario gives two scenarios the name %q", in.Scenario.Name)
+		}
+		taken[in.Scenario.Name] = true
+		all = append(all, in)
+	}
+	return all, nil
+}
+
+// maxCommas is how many commas one path in a list may contain.
+const maxCommas = 8
+
+// splitPaths is [splitList], but it keeps the commas in the path of an existing file.
+func splitPaths(list string) (names []string) {
+	for parts := strings.Split(list, ","); len(parts) > 0; {
+		n := min(len(parts), maxCommas+1)
+		for n > 1 && !isFile(strings.TrimSpace(strings.Join(parts[:n], ","))) {
+			n--
+		}
+		if name := strings.TrimSpace(strings.Join(parts[:n], ",")); name != "" {
+			names = append(names, name)
+		}
+		parts = parts[n:]
+	}
+	return names
+}
+
+// splitList splits a list at its commas.
+func splitList(list string) []string {
+	return slices.DeleteFunc(mapped(strings.Split(list, ","), strings.TrimSpace), func(w string) bool { return w == "" })
+}
+
+// readScenario reads one scenario and keeps the text of a file. The children get that text, because
+// the file may change or be a pipe.
+func readScenario(e *env, name string) (in runner.Input, err error) {
+	if in.Scenario, in.Source, err = scenarios.Read(name); err == nil {
+		err = in.Scenario.CheckStrategies(strategyNames())
+	}
+	if errors.Is(err, scenarios.ErrNoScenario) && text.Nearest(name, scenarios.Names()) == "" {
+		// The error would list every built-in scenario.
+		err = fmt.Errorf("%w: %.64q; %s list shows the built-in ones", scenarios.ErrNoScenario, name, program())
+	}
+	if err != nil {
+		return in, usageError{err}
+	}
+	for _, w := range scenarios.Warnings(name, in.Source) {
+		fmt.Fprintf(e.err, "simrun: warning: %v\n", w)
+	}
+	return in, nil
+}
+
+func strategyNames() []string {
+	return mapped(strategy.All(), func(s strategy.Strategy) string { return s.Name })
+}
+
+// checkLike rejects a strategy whose Like names an unknown strategy.
+func checkLike() error {
+	for _, st := range strategy.All() {
+		if _, known := strategy.Lookup(st.Like); st.Like != "" && !known {
+			return usagef("strategy %s is Like %q, which is unknown; %s", st.Name, st.Like, text.Suggest(st.Like, strategyNames()))
+		}
+	}
+	return nil
+}
+
+// chooseStrategies returns a function that lists the strategies to run in a scenario.
+// In the list, "all" means the strategies that the scenario names, and the user's own.
+// An empty list means the same, without the strategies that run only on request.
+func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
+	var named []string
+	all := false
+	for _, name := range splitList(list) {
+		if name == strategy.Every {
+			all = true
+		} else if !slices.Contains(named, name) {
+			named = append(named, name)
+		}
+	}
+	if err := checkKnown("strategy", strategyNames(), named...); err != nil {
+		return nil, err
+	}
+	if len(named) > 0 && !all {
+		return func(*scenarios.Scenario) []string { return named }, nil
+	}
+	if list != "" && !all {
+		return nil, usagef("-strategy names no strategy; use some of %s", strings.Join(strategyNames(), ", "))
+	}
+	known := make(map[string]bool)
+	for _, s := range scenarios.Builtin() {
+		for name := range s.Expect {
+			known[name] = true
+		}
+	}
+	return func(s *scenarios.Scenario) []string {
+		var out []string
+		for _, st := range strategy.All() {
+			_, expected := s.Expect[st.Name]
+			onRequest := st.OnRequest || st.Quorum && s.Servers == 1 // a majority of one
+			runs := (all || !onRequest) && (expected || len(s.Expect) == 0 || !known[st.Name])
+			if runs || slices.Contains(named, st.Name) {
+				out = append(out, st.Name)
+			}
+		}
+		return out
+	}, nil
+}
+
+// runOptions reads from the flags how to run.
+func (e *env) runOptions() runner.Options {
+	o := base
+	o.Procs, o.Program, o.Progress = e.flags.procs, program(), newProgress(e)
+	return o
+}
+
+// newPlan reads from the flags what to run.
+func newPlan(e *env) (p runner.Plan, err error) {
+	f := e.flags
+	p = runner.Plan{First: 1, Count: f.seeds, Repeat: f.repeat, MayVary: !f.given("check-determinism") || f.repeat == 0}
+	if f.given("seed") {
+		p.First, p.Count, p.Replay = f.seed, 1, true
+	}
+	if f.scenario == "" {
+		return p, usagef("-scenario is missing; %s list shows the built-in ones", program())
+	}
+	p.Strategies, err = chooseStrategies(f.strategy)
+	if err = cmp.Or(checkLike(), err); err == nil {
+		p.Scenarios, err = readScenarios(e, f.scenario)
+	}
+	runs := 0
+	for _, in := range p.Scenarios {
+		names := p.Strategies(in.Scenario)
+		if len(names) == 0 {
+			return p, usagef("scenario %s names only strategies that do not run by default; add -strategy %s", in.Scenario.Name, strategy.Every)
+		}
+		for _, name := range names {
+			if s, _ := strategy.Lookup(name); s.Serve != nil && f.mode != modeSim {
+				return p, usagef("%s has its own server, which runs only in virtual time; use -mode sim", name)
+			}
+		}
+		runs += len(names) * p.Count
+	}
+	if !p.MayVary { // the user asked for the check, so repeat at least one run
+		p.Repeat = max(f.repeat, 100/float64(max(runs, 1)))
+	}
+	return p, err
+}
+
+// newProgress shows progress on standard error, on one line if that is a terminal.
+func newProgress(e *env) func(runner.Progress) {
+	switch {
+	case e.flags.quiet:
+		return func(runner.Progress) {}
+	case e.onTerminal():
+		return runner.Status(e.err, cmp.Or(reports.TerminalFor(e.err).Width, columns))
+	}
+	return runner.Lines(e.err)
+}
+
+// base holds the options that no flag sets.
+var base runner.Options
+
+// Hurry shortens the limits for a stalled run and for a silent worker. Tests of locks that
+// never end use it.
+func Hurry(stall, silence time.Duration) {
+	base.Stall, base.Silence, patience = stall, 3*stall, silence
+}
+
+// chooseShard returns this process's share of the run. It comes from -shard, or else from a Kubernetes
+// Indexed Job. The default is the whole run.
+func chooseShard(e *env) (s shard.Shard, err error) {
+	f := e.flags
+	if s = f.shard; s.Whole() {
+		if s, err = shard.FromEnvironment(os.Getenv); err != nil {
+			return s, usageError{err}
+		}
+		if os.Getenv(shard.IndexVariable) != "" && s.Whole() {
+			fmt.Fprintf(e.err, "simrun: running every seed: %s is set, but not %s\n", shard.IndexVariable, shard.CountVariable)
+		}
+	}
+	switch {
+	case s.Whole():
+		return s, nil
+	case f.mode != modeSim:
+		return s, usagef("only runs in virtual time can be divided; with -mode %s leave out -shard, and unset %s", f.mode, shard.CountVariable)
+	case f.out == "":
+		return s, usagef("shard %s needs -out, the folder in which it saves its progress", s)
+	case f.given("baseline"):
+		return s, usagef("-baseline does not work with a shard; give it to %s merge", program())
+	}
+	return s, nil
+}
+
+// perMachine lists the flags in which the shards of one run may differ.
+var perMachine = []string{"shard", "out", "procs", "q", "v"}
+
+// runShard lets run fill the file of a shard, and says what to do next. A shard judges nothing, so
+// it passes once it is complete.
+func runShard(e *env, verb string, s shard.Shard, run func(file string, h shard.Header) (runs int, err error)) (int, error) {
+	dir, err := openDir(e, "", s.File())
+	if err != nil {
+		return 0, err
+	}
+	h, err := shard.ThisProgram()
+	if err != nil {
+		return 0, err
+	}
+	h.Verb, h.Began = verb, e.made(verb).Date
+	h.Flags = maps.Clone(e.flags.values)
+	maps.DeleteFunc(h.Flags, func(name, _ string) bool { return slices.Contains(perMachine, name) })
+	h.Locks = e.locks.checksums()
+	file := filepath.Join(dir, s.File())
+	runs, err := run(file, h)
+	if err != nil {
+		return 0, err
+	}
+	if e.interrupted() {
+		fmt.Fprintf(e.out, "shard %s: interrupted after %s; run the same command to continue\nfile  %s\n", s, text.Count(runs, "run"), file)
+		return ExitUnknown, nil
+	}
+	fmt.Fprintf(e.out, "shard %s: %s\nfile  %s\nwhen all shards are done: %s merge -out report %s\n", s, text.Count(runs, "run"), file, program(), runner.Quote(filepath.Dir(file)))
+	return ExitPass, nil
+}

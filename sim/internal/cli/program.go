@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"strings"
+	"sync"
+
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// program returns the command that starts this program, so that a hint can be pasted:
+// "simrun", "./simrun" or "go run ./cmd/simrun".
+var program = sync.OnceValue(func() string {
+	info, _ := debug.ReadBuildInfo()
+	dir, _ := os.Getwd()
+	return command(os.Args[0], info, mainFile(), dir)
+})
+
+// builtByGoRun matches the paths of go run's executables: a temporary one, or one in the build cache.
+var builtByGoRun = regexp.MustCompile(`/(go-build\d+/b\d+/exe|[0-9a-f]{64}-d)/[^/]+$`)
+
+// command works out what the user typed in dir. source is the file of the main function.
+func command(executable string, info *debug.BuildInfo, source, dir string) string {
+	if info != nil && builtByGoRun.MatchString(filepath.ToSlash(executable)) {
+		return "go run " + runner.Quote(goRunTarget(info, source, dir))
+	}
+	name := filepath.Base(executable)
+	if found, err := exec.LookPath(name); err == nil && found == executable {
+		executable = name
+	}
+	return runner.Quote(strings.TrimSuffix(executable, ".exe"))
+}
+
+func goRunTarget(info *debug.BuildInfo, source, dir string) string {
+	if info.Main.Sum != "" { // a downloaded module
+		return info.Path + "@" + info.Main.Version
+	}
+	file, err := filepath.Rel(dir, source)
+	switch folder := filepath.ToSlash(filepath.Dir(file)); {
+	case err != nil, info.Main.Replace != nil:
+		return info.Path
+	case info.Path == "command-line-arguments":
+		return file
+	case folder == "." || !filepath.IsLocal(folder):
+		return folder
+	default:
+		return "./" + folder
+	}
+}
+
+// mainFile returns the source file of the main function, or "" on another goroutine.
+func mainFile() string {
+	callers := make([]uintptr, 64)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for {
+		frame, more := frames.Next()
+		if frame.Function == "main.main" {
+			return frame.File
+		}
+		if !more {
+			return ""
+		}
+	}
+}

@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/google/renameio/v2/maybe"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/evidence"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/search/shrink"
+)
+
+// shrinkSeeds is how many seeds each scenario is run with, unless -seeds says otherwise.
+const shrinkSeeds = 10
+
+// shrinker runs scenarios under one strategy and counts the runs that violate one property.
+type shrinker struct {
+	plan     runner.Plan
+	opt      runner.Options
+	strategy string
+	property string
+	err      error // the first error of any run; no run starts after it
+}
+
+// shrinkScenario prints the smallest scenario that violates the same property, with the steps of
+// one violation as a comment.
+func shrinkScenario(e *env) (int, error) {
+	m, err := newShrinker(e)
+	if err != nil {
+		return 0, err
+	}
+	m.opt.Progress, m.opt.Pool = nil, pool.New(m.opt.Options)
+	defer m.opt.Pool.Close()
+	ctx, whole, runs := e.interruptible(), m.plan.Scenarios[0].Scenario, text.Count(m.plan.Count, "run")
+	before := m.run(ctx, whole)
+	if m.err != nil || e.interrupted() {
+		return 0, cmp.Or(m.err, errInterrupted)
+	}
+	m.property = cmp.Or(e.flags.property, before.Harm)
+	broken := before.Violations[m.property].Runs
+	if broken == 0 {
+		if before.UnknownReason != "" {
+			runs += " (" + before.UnknownReason + ")"
+		}
+		fmt.Fprintf(e.err, "nothing to shrink: %s shows no %s in %s; more -seeds may find it\n", m.strategy, cmp.Or(e.flags.property, "violation"), runs)
+		return ExitUnknown, nil
+	}
+	if !e.flags.quiet {
+		fmt.Fprintf(e.err, "%s violates %s in %d of %s; looking for the smallest scenario in which it does\n", m.strategy, m.property, broken, runs)
+	}
+	// Half as many broken runs are enough, because a small scenario matters more.
+	smallest := shrink.Minimize(ctx, whole, func(ctx context.Context, s *scenarios.Scenario) bool {
+		return m.run(ctx, s).Violations[m.property].Runs >= (broken+1)/2
+	})
+	interrupted := e.interrupted()
+	file, err := m.write(context.WithoutCancel(ctx), smallest)
+	if err == nil {
+		err = m.deliver(e, file)
+	}
+	if err == nil && interrupted {
+		fmt.Fprintln(e.err, "interrupted: a smaller scenario may exist")
+		return ExitUnknown, nil
+	}
+	return ExitPass, err
+}
+
+// newShrinker reads the flags.
+func newShrinker(e *env) (*shrinker, error) {
+	f := e.flags
+	if f.scenario == "" || f.strategy == "" {
+		return nil, usagef("shrink needs -scenario, and -strategy with the name of a lock that fails in it")
+	}
+	if !f.given("seeds") {
+		f.seeds = shrinkSeeds
+	}
+	p, err := newPlan(e)
+	if err != nil {
+		return nil, err
+	}
+	names := p.Strategies(p.Scenarios[0].Scenario)
+	properties := mapped(check.Properties, func(p check.Property) string { return p.Name })
+	switch dir := filepath.Dir(f.out); {
+	case len(p.Scenarios) != 1 || len(names) != 1:
+		err = usagef("shrink takes one scenario and one strategy, not %d and %d", len(p.Scenarios), len(names))
+	case f.property != "" && !slices.Contains(properties, f.property):
+		err = checkKnown("property", properties, f.property)
+	case isDir(f.out):
+		err = usagef("-out: %s is a folder; name the file to write", f.out)
+	case !isDir(dir):
+		err = usagef("-out: %s is not a folder; make it first", dir)
+	case f.out != "":
+		err = checkWritable(dir, "there")
+	}
+	return &shrinker{plan: p, opt: e.runOptions(), strategy: names[0]}, err
+}
+
+// run runs all seeds of a scenario.
+func (m *shrinker) run(ctx context.Context, s *scenarios.Scenario) results.Strategy {
+	if m.err != nil {
+		return results.Strategy{}
+	}
+	m.plan.Scenarios = []runner.Input{{Scenario: s, Source: []byte(scenarios.Format(s))}}
+	r, err := runner.Run(ctx, m.plan, m.opt)
+	if ctx.Err() == nil {
+		m.err = err
+	}
+	if err != nil || len(r.Scenarios) == 0 {
+		return results.Strategy{}
+	}
+	return r.Scenarios[0].Strategies[0]
+}
+
+// write returns the file of the smallest scenario, which begins with what happens in it.
+func (m *shrinker) write(ctx context.Context, s *scenarios.Scenario) (string, error) {
+	s, err := scenarios.Changed(s, rename)
+	if err != nil {
+		return "", err
+	}
+	cell := m.run(ctx, s)
+	v := cell.Violations[m.property]
+	if m.opt.Dir, err = os.MkdirTemp("", "simrun-shrink-*"); err != nil {
+		return "", err
+	}
+	defer func() { _ = os.RemoveAll(m.opt.Dir) }()
+	m.plan.First, m.plan.Count, m.plan.Replay = v.FirstSeed, 1, true
+	h, events, err := history.ReadFile(filepath.Join(m.opt.Dir, filepath.FromSlash(m.run(ctx, s).History)))
+	if err = cmp.Or(m.err, err); err != nil {
+		return "", err
+	}
+	p, _ := check.Lookup(m.property)
+	steps := fmt.Sprintf("%s, %s: %s. This happens in %d of %s. Seed %d:\n\n%s\n",
+		m.strategy, m.property, p.Broken, v.Runs, text.Count(cell.Runs, "run"), v.FirstSeed, evidence.First(h, events, m.property).Text())
+	return scenarios.Comment(steps) + scenarios.Format(s), nil
+}
+
+// rename gives the smallest scenario a new name and summary.
+func rename(s *scenarios.Scenario) {
+	const suffix, longest = "-shrunk", 64
+	s.Name = strings.TrimSuffix(s.Name, suffix)
+	s.Name = s.Name[:min(len(s.Name), longest-len(suffix))] + suffix
+	s.Source, s.Story, s.Expect = "", "", nil // still set if nothing smaller was found
+	s.Summary = "Nothing goes wrong from outside."
+	if len(s.Faults) > 0 {
+		s.Summary = "A fault " + strings.Join(mapped(s.Faults, func(f chaos.Plan) string { return f.Text }), "; a fault ") + "."
+	}
+}
+
+// deliver prints the file, or writes it where -out says.
+func (m *shrinker) deliver(e *env, written string) error {
+	if e.flags.out == "" {
+		_, err := fmt.Fprint(e.out, written)
+		return err
+	}
+	if err := maybe.WriteFile(e.flags.out, []byte(written), 0o644); err != nil {
+		return usagef("-out: %w", err)
+	}
+	_, err := fmt.Fprintf(e.out, "%s\nsee it: %s -scenario %s -strategy %s\n",
+		e.flags.out, program(), runner.Quote(e.flags.out), runner.Quote(m.strategy))
+	return err
+}

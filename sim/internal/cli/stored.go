@@ -1,0 +1,249 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/evidence"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+)
+
+// diffResults prints what changed from one result folder to another.
+func diffResults(e *env) (int, error) {
+	if len(e.args) != 2 {
+		return 0, usagef("diff needs two result folders, the older first, such as %s diff main-report results/latest", program())
+	}
+	older, errOlder := readResults(e.args[0])
+	newer, errNewer := readResults(e.args[1])
+	if err := cmp.Or(errOlder, errNewer); err != nil {
+		return 0, usagef("diff: %w", err)
+	}
+	d, code := results.Compare(older, newer), ExitPass
+	if d.Verdict() == results.Fail {
+		code = ExitFail
+	} else if d.New.Interrupted || !d.Comparable() {
+		code = ExitUnknown
+	}
+	return code, reports.DiffMarkdown(e.out, d)
+}
+
+// drawAgain redraws the reports of a result folder from its results and histories. After -mode both,
+// it redraws each mode's folder and the page that compares them.
+func drawAgain(e *env) (int, error) {
+	if len(e.args) != 1 {
+		return 0, usagef("report needs one result folder, such as %s report results/latest", program())
+	}
+	dir := e.args[0]
+	if !isFile(filepath.Join(dir, reports.AgreementFile)) {
+		return ExitPass, drawFolder(e, dir)
+	}
+	a, err := reports.ReadAgreement(dir)
+	if err != nil {
+		return 0, usagef("report: %w", err)
+	}
+	var folders []string
+	for _, folder := range []string{virtualFolder, liveFolder, againFolder} {
+		if !isFile(filepath.Join(dir, folder, reports.ResultsFile)) {
+			continue
+		}
+		if err := drawFolder(e, filepath.Join(dir, folder)); err != nil {
+			return 0, err
+		}
+		folders = append(folders, folder)
+		fmt.Fprintln(e.out)
+	}
+	return ExitPass, concludeBoth(e, dir, a, folders)
+}
+
+func drawFolder(e *env, dir string) error {
+	if isFile(dir) {
+		return usagef("report: %s is a file; name the folder that it is in", dir)
+	}
+	r, err := readResults(dir)
+	if err != nil {
+		return usagef("report: %w", err)
+	}
+	files, err := writeReports(context.Background(), e, dir, r)
+	if err != nil {
+		return usagef("report: not everything can be drawn: %w", err)
+	}
+	return show(e, dir, r, files, false)
+}
+
+// judgeHistories judges recorded histories. Any violation fails, whatever the scenario expects.
+func judgeHistories(e *env) (int, error) {
+	if len(e.args) == 0 {
+		return 0, usagef("check needs a history, such as results/latest/expiry/naive/history.jsonl")
+	}
+	verdict := results.Pass
+	for _, path := range e.args {
+		h, events, err := readHistory(path)
+		if err != nil && !errors.Is(err, history.ErrTruncated) {
+			return 0, usageError{err}
+		}
+		r := evidence.Judge(h, events)
+		v := verdictOf(r)
+		verdict = verdict.Worse(v)
+		fmt.Fprintf(e.out, "%s: scenario %s, strategy %s, seed %d: %s\n", path, h.Scenario, h.Strategy, h.Seed, v)
+		if r.Unknown != "" {
+			fmt.Fprintf(e.out, "too little evidence: %s\n", r.Unknown)
+		}
+		if r.Story.Missing != "" {
+			fmt.Fprintf(e.out, "the story did not happen: %s\n", r.Story.Missing)
+		}
+		if r.Story.NotApplicable != "" {
+			fmt.Fprintf(e.out, "does not apply: %s\n", r.Story.NotApplicable)
+		}
+		for _, f := range r.Findings {
+			fmt.Fprintf(e.out, "%s: %s\n%s\n", f.Class, f.Detail, f.Stack)
+		}
+		printCounts(e, r)
+		shown := map[string]bool{}
+		for _, v := range r.Violations {
+			if !shown[v.Property] || e.flags.verbose {
+				fmt.Fprintf(e.out, "\n%s: %s\n%s\n", v.Property, v.Text, evidence.Explain(h, events, v).Text())
+			}
+			shown[v.Property] = true
+		}
+	}
+	return codeOf(verdict), nil
+}
+
+// readHistory reads the history that a user names, which may be a pipe.
+func readHistory(path string) (history.Header, []history.Event, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return history.Header{}, nil, fmt.Errorf("open history: %w", err)
+	}
+	defer f.Close()
+	return history.ReadAll(f, path)
+}
+
+func verdictOf(r check.Report) results.Verdict {
+	misbehaved := slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return !check.OfSurroundings(f.Class) })
+	switch {
+	case len(r.Violations) > 0 || misbehaved:
+		return results.Fail
+	case r.Unknown != "", r.Story.Missing != "":
+		return results.Unknown
+	}
+	return results.Pass
+}
+
+// printCounts prints how often each property was breached, and how badly.
+func printCounts(e *env, r check.Report) {
+	n, worst := make(map[string]int), make(map[string]int64)
+	for _, v := range r.Violations {
+		n[v.Property]++
+		worst[v.Property] = max(worst[v.Property], v.Size)
+	}
+	w := tabwriter.NewWriter(e.out, 0, 0, 2, ' ', 0)
+	for _, p := range check.Properties {
+		size := ""
+		if n[p.Name] > 0 && p.Unit == check.Nanoseconds {
+			size = fmt.Sprintf("worst %.3f s", float64(worst[p.Name])/1e9)
+		}
+		fmt.Fprintf(w, "  %s\t%d\t%s\t%s\n", p.Name, n[p.Name], size, p.Broken)
+	}
+	w.Flush()
+}
+
+// mergeShards puts the shards of a run together, and reports as if one machine had run them.
+func mergeShards(e *env) (int, error) {
+	files, err := shardFiles(e.args)
+	if err != nil {
+		return 0, err
+	}
+	own, err := shard.ThisProgram()
+	if err != nil {
+		return 0, err
+	}
+	parts, err := shard.Open(files, own)
+	if err != nil {
+		return 0, usagef("merge: %w", err)
+	}
+	if err := e.locks.readOfShard(parts[0].Header); err != nil {
+		return 0, err
+	}
+	otherVersion := parts[0].Header.Simrun != own.Simrun
+	if otherVersion {
+		fmt.Fprintf(e.err, "simrun: this run was made by version %s; it has only the scenarios and checks of that version\n", text.OneLine(parts[0].Header.Simrun))
+	}
+	if parts[0].Header.Verb == verbExplore {
+		return mergeSearches(e, parts)
+	}
+	if e.flags.given("avoidable") {
+		return 0, usagef("-avoidable works only with the shards of %s", verbExplore)
+	}
+	s, err := runner.Planned(parts)
+	if err != nil {
+		return 0, usagef("merge: %s: %w", parts[0], err)
+	}
+	before, err := readBaseline(e.flags)
+	if err != nil {
+		return 0, err
+	}
+	first := parts[0].Header
+	s.OtherVersion = otherVersion
+	s.Plan.MayVary = first.Flags["check-determinism"] == "" || s.Plan.Repeat == 0
+	ctx := e.interruptible()
+	o := e.runOptions()
+	if o.Dir, err = openDir(e, first.Flags["scenario"], written(s.Plan, modeSim)...); err != nil {
+		return 0, err
+	}
+	r, err := s.Merge(ctx, o)
+	if err != nil && !errors.Is(err, runner.ErrNoHistory) {
+		return 0, usageIf(err, "merge: ", shard.ErrUnfinished)
+	}
+	whole := &flags{values: maps.Clone(first.Flags)} // the flags for a single machine
+	if e.flags.given("out") {
+		whole.values["out"] = e.flags.out
+	}
+	r.Made = &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
+	r.RequireTested(wording.OwnLocks(r)...)
+	if err := writeAndShow(e, o.Dir, r, err); err != nil {
+		return 0, err
+	}
+	return conclude(e, o.Dir, before, r)
+}
+
+// shardFiles lists the named files, and the shard files below the named folders.
+func shardFiles(args []string) (files []string, err error) {
+	if len(args) == 0 {
+		return nil, usagef("merge needs the shards, or the folder that they are in, such as %s merge -out report shards", program())
+	}
+	for _, arg := range args {
+		before := len(files)
+		err := filepath.WalkDir(arg, func(path string, f fs.DirEntry, err error) error {
+			if err != nil || f.IsDir() {
+				return err
+			}
+			if is, _ := filepath.Match(shard.Files, f.Name()); is || path == arg {
+				files = append(files, path)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, usagef("merge: %w", err)
+		}
+		if len(files) == before {
+			return nil, usagef("merge: no file in %s is named %s", arg, shard.Files)
+		}
+	}
+	return files, nil
+}

@@ -1,0 +1,139 @@
+package cli_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+var update = flag.Bool("update", false, "rewrite the tables and pictures of the docs")
+
+// The generated tables of the docs match the registries.
+func TestTables(t *testing.T) {
+	for _, table := range []struct{ path, name, rows string }{
+		{"README.md", "locks", lockRows()},
+		{"docs/guarantees.md", "scenarios", scenarioRows()},
+		{"docs/reports.md", "properties", propertyRows()},
+		{"chaos/README.md", "faults", faultRows()},
+	} {
+		t.Run(table.name, func(t *testing.T) {
+			path := filepath.Join("../../..", table.path)
+			page, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			begin, end := "<!-- table of "+table.name+" -->\n", "<!-- end of the table -->\n"
+			before, rest, found := strings.Cut(string(page), begin)
+			rows, after, closed := strings.Cut(rest, end)
+			switch {
+			case !found || !closed:
+				t.Fatalf("%s has no %q, or no %q after it", table.path, begin, end)
+			case rows == table.rows:
+			case *update:
+				if err := os.WriteFile(path, []byte(before+begin+table.rows+end+after), 0o644); err != nil {
+					t.Fatal(err)
+				}
+			default:
+				t.Fatalf("the table of %s in %s is out of date: go test ./sim/internal/cli -run TestTables -update", table.name, table.path)
+			}
+		})
+	}
+}
+
+func scenarioRows() string {
+	ladder := strategy.Ladder()
+	out := "| scenario | what happens | " + strings.Join(ladder, " | ") + " |\n|" + strings.Repeat(" --- |", 2+len(ladder)) + "\n"
+	for _, s := range scenarios.Builtin() {
+		out += fmt.Sprintf("| `%s` | %s |", s.Name, s.Summary)
+		for _, name := range ladder {
+			if harm, property := worst(s.Name, name); harm == check.OK {
+				out += " – |"
+			} else {
+				out += fmt.Sprintf(" **%s**<br>%s |", harm, property)
+			}
+		}
+		out += "\n"
+	}
+	return out
+}
+
+// lockRows counts the scenarios by each reference lock's worst harm.
+func lockRows() string {
+	technique := map[string]string{
+		"naive": "SET NX PX, plain DEL", "token": "deletes only its own key", "watchdog": "renews its lease",
+		"capped": "limits its renewals", "guarded": "times the lease itself", "fenced": "gives fencing tokens",
+	}
+	out := "| lock | technique |"
+	for _, harm := range check.Harms {
+		if harm == check.OK {
+			harm = "no violation" // includes the scenarios that do not apply
+		}
+		out += fmt.Sprintf(" %s |", harm)
+	}
+	out += "\n| --- | --- |" + strings.Repeat(" ---: |", len(check.Harms)) + "\n"
+	for _, name := range strategy.Ladder() {
+		count := map[check.Harm]int{}
+		for _, s := range scenarios.Builtin() {
+			harm, _ := worst(s.Name, name)
+			count[harm]++
+		}
+		out += fmt.Sprintf("| `%s` | %s |", name, technique[name])
+		for _, harm := range check.Harms {
+			out += fmt.Sprintf(" %d |", count[harm])
+		}
+		out += "\n"
+	}
+	return out
+}
+
+// worst returns the worst harm that a reference lock does in a built-in scenario, and the
+// property that proves it.
+func worst(scenario, name string) (check.Harm, string) {
+	violated, _ := strategy.KnownBreaches(scenario, name)
+	if len(violated) == 0 {
+		return check.OK, ""
+	}
+	property := slices.MinFunc(slices.Collect(maps.Keys(violated)), func(a, b string) int {
+		return cmp.Or(check.HarmOf(a).Compare(check.HarmOf(b)), check.Compare(a, b))
+	})
+	return check.HarmOf(property), property
+}
+
+func propertyRows() string {
+	out := "| property | result | violated when |\n| --- | --- | --- |\n"
+	for _, p := range check.Properties {
+		out += fmt.Sprintf("| `%s` | %s | %s |\n", p.Name, check.HarmOf(p.Name), p.Broken)
+	}
+	return out
+}
+
+func faultRows() string {
+	out := "| fault | does | own parameters | lasts |\n| --- | --- | --- | --- |\n"
+	for _, s := range chaos.Specs() {
+		var params []string
+		for _, p := range s.Params {
+			text := "`" + p.Name + "`"
+			if len(p.OneOf) > 0 {
+				text += ": " + strings.Join(p.OneOf, ", ")
+			}
+			params = append(params, text)
+		}
+		lasts := ""
+		if s.Lasts {
+			lasts = "yes"
+		}
+		out += fmt.Sprintf("| `%s` | %s | %s | %s |\n", s.Name, s.Doc, strings.Join(params, "; "), lasts)
+	}
+	return out
+}

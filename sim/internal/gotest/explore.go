@@ -1,0 +1,86 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/search/explore"
+)
+
+// corpusFolder keeps the scenarios of a search, if the user has created it.
+const corpusFolder = "testdata/explore"
+
+// Explore searches for scenarios in which the lock fails, and fails the test for those that
+// another lock survives.
+func Explore(t *testing.T, s strategy.Strategy, d time.Duration) {
+	t.Helper()
+	search(t, explore.Search{Strategy: s, For: d})
+}
+
+// search is [Explore] for a length of time or a number of runs.
+func search(t *testing.T, o explore.Search) {
+	t.Helper()
+	at, child := enter(t, &o.Strategy)
+	if child {
+		return
+	}
+	if o.Strategy.New == nil || o.For <= 0 && o.Runs == 0 {
+		t.Fatal("simrun: Explore needs a strategy with New, and a duration above 0s")
+	}
+	if _, err := prepare(o.Strategy, nil); err != nil {
+		t.Fatal("simrun:", err)
+	}
+	o.Seed, o.Pool.Start = max(options.seed, 1), at.start
+	if f, err := os.Stat(corpusFolder); err == nil && f.IsDir() {
+		o.Dir = filepath.FromSlash(corpusFolder)
+	}
+	ctx, stop := beforeTimeout(t)
+	defer stop()
+	asked := o.For
+	if end, ok := ctx.Deadline(); ok && time.Until(end) < asked {
+		o.For = max(time.Until(end)/2, 1) // judging needs the other half
+	}
+	r, err := explore.Run(ctx, o)
+	at.fatalIf(t, err)
+	for _, f := range r.Found {
+		if f.Fails() {
+			t.Error(explored(f, o.Dir))
+		} else if f.Suspect() && r.Interrupted || testing.Verbose() && f.Verdict != explore.NotJudged {
+			t.Logf("%s: %s", kindOf(f), f.Blame())
+		}
+	}
+	verdict, why := r.Verdict()
+	if o.For < asked || r.Interrupted && verdict == results.Unknown {
+		t.Errorf("%v after searching for %v of %v; raise -timeout", errNoTime, o.For.Round(time.Second), asked)
+	}
+	if verdict == results.Unknown {
+		t.Error("unknown, which is no pass: " + why)
+	}
+	announce(t, fmt.Sprintf("%s explored, %d of them unknown; violations: %s", text.Count(r.Runs, "run"), r.Unknown, cmp.Or(explore.Tally(r.Found), "none")))
+}
+
+// kindOf names a violation and its causes.
+func kindOf(f explore.Found) string {
+	if causes := f.Under(); causes != "" {
+		return harm(f.Property) + " under " + causes
+	}
+	return harm(f.Property) + " without any fault"
+}
+
+// explored describes an avoidable violation. Its scenario is a file in dir, unless that is "".
+func explored(f explore.Found, dir string) string {
+	scenario := "save this scenario as a file\n" + strings.TrimSpace(f.Scenario)
+	if dir != "" {
+		scenario = "the scenario is " + filepath.Join(dir, f.Scenario)
+	}
+	return fmt.Sprintf("%s, in %d of %d runs: %s\navoided by: %s\nreplay: with Test and -simrun.seed=%d; %s",
+		kindOf(f), f.Broken, f.Runs-f.Unknown, f.Text, constructor(f.AvoidableBy), f.Seed, scenario)
+}

@@ -1,0 +1,172 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// The seeds of each scenario, unless a flag says otherwise.
+const (
+	UsualSeeds = 20
+	shortSeeds = 5
+)
+
+// options holds the flags that a test binary gets by importing this package.
+var options struct {
+	seed  uint64
+	seeds uint
+	out   string
+}
+
+func init() {
+	if !testing.Testing() {
+		return
+	}
+	flag.Uint64Var(&options.seed, "simrun.seed", 0, "run this one `seed`, as a failure says")
+	flag.UintVar(&options.seeds, "simrun.seeds", 0, fmt.Sprintf("run this `number` of seeds of each scenario (default %d, with -short or -race %d)", UsualSeeds, shortSeeds))
+	flag.StringVar(&options.out, "simrun.out", "", "keep simrun's results and report in this `folder` (default: with the -artifacts, if they are kept)")
+}
+
+// seeds returns the seeds of a scenario, and whether the user replays one.
+func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int, replay bool) {
+	least := 1
+	if slices.Contains(slices.Collect(maps.Values(s.Terms(sc, false).Expected)), scenarios.Some) {
+		least = verdict.EnoughForNever
+	}
+	switch {
+	case options.seed > 0:
+		return options.seed, 1, true
+	case options.seeds > 0:
+		return 1, int(options.seeds), false
+	case testing.Short(), limits.Race: // the race detector makes runs many times slower
+		return 1, max(shortSeeds, least), false
+	}
+	return 1, max(UsualSeeds, least), false
+}
+
+// resultFolder returns where to put the results, and whether they outlive the test.
+func resultFolder(t *testing.T, at call) (dir string, kept bool) {
+	t.Helper()
+	name := "simrun"
+	if at.nth > 1 {
+		name += fmt.Sprintf("-%d", at.nth)
+	}
+	if options.out == "" {
+		return filepath.Join(t.ArtifactDir(), name), testFlag("artifacts") == "true"
+	}
+	dir, err := filepath.Abs(filepath.Join(options.out, strings.ReplaceAll(t.Name(), "/", "__"), name))
+	if err != nil {
+		t.Fatalf("-simrun.out: %v", err)
+	}
+	return dir, true
+}
+
+func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
+
+// filtersSubtests reports whether go test may leave out subtests of t.
+func filtersSubtests(t *testing.T) bool {
+	return strings.Count(testFlag("run")+testFlag("skip"), "/") > strings.Count(t.Name(), "/")
+}
+
+// replayer returns a function that writes a subtest's replay command. The command keeps the
+// user's flags, because they may select the lock.
+func replayer(subtest string) func(runner.Input, string, string, uint64) string {
+	return func(_ runner.Input, _, name string, n uint64) string {
+		words := []string{"go", "test"}
+		pkg, tags := tested()
+		if tags != "" {
+			words = append(words, "-tags="+tags)
+		}
+		words = append(words, "-run", only(subtest), pkg, fmt.Sprintf("-simrun.%s=%d", name, n))
+		return commandLine(append(words, testsOwn(startArgs[1:], flag.CommandLine)...))
+	}
+}
+
+func commandLine(words []string) string {
+	var quoted []string
+	for _, w := range words {
+		quoted = append(quoted, runner.Quote(w))
+	}
+	return strings.Join(quoted, " ")
+}
+
+// testsOwn returns the flags that belong neither to go test nor to simrun.
+func testsOwn(args []string, known *flag.FlagSet) (own []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, whole := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
+		if !strings.HasPrefix(args[i], "-") || name == "" {
+			break // an argument, or -- before them
+		}
+		words := args[i : i+1]
+		if f := known.Lookup(name); f != nil && !whole && i+1 < len(args) {
+			if b, ok := f.Value.(interface{ IsBoolFlag() bool }); !ok || !b.IsBoolFlag() {
+				words = args[i : i+2]
+				i++
+			}
+		}
+		if !strings.HasPrefix(name, "test.") && !strings.HasPrefix(name, "simrun.") {
+			own = append(own, words...)
+		}
+	}
+	return own
+}
+
+// only returns the -run pattern that matches only this test.
+func only(test string) string {
+	var parts []string
+	for part := range strings.SplitSeq(test, "/") {
+		parts = append(parts, "^"+regexp.QuoteMeta(part)+"$")
+	}
+	return strings.Join(parts, "/")
+}
+
+// tested returns the import path and the build tags of the package under test.
+func tested() (path, tags string) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ".", ""
+	}
+	for _, s := range info.Settings {
+		if s.Key == "-tags" {
+			tags = s.Value
+		}
+	}
+	if path = strings.TrimSuffix(info.Path, ".test"); path == "" || path == "command-line-arguments" {
+		path = "."
+	}
+	return path, tags
+}
+
+var errNoTime = errors.New("ran out of time")
+
+// beforeTimeout returns a context that ends with errNoTime shortly before go test's -timeout,
+// which would print nothing but goroutines. Tests replace it.
+var beforeTimeout = func(t *testing.T) (context.Context, context.CancelFunc) {
+	deadline, ok := t.Deadline()
+	if !ok {
+		return context.WithCancel(t.Context())
+	}
+	timeout, _ := time.ParseDuration(testFlag("timeout")) // testing has parsed it
+	return context.WithDeadlineCause(t.Context(), deadline.Add(-reserve(timeout)), errNoTime)
+}
+
+// reserve is the part of the timeout that is left to end the children and write the report.
+func reserve(timeout time.Duration) time.Duration {
+	return min(max(timeout/10, 3*time.Second), 20*time.Second, timeout/2)
+}

@@ -1,0 +1,199 @@
+// Package gotest runs a lock inside `go test`, with one subtest for each scenario.
+//
+// Seeds run in child processes, so a lock that panics or hangs fails only one subtest. A child
+// is the test binary, started again for the test that called [Test]. When it reaches the same
+// call, it serves its parent.
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// Test runs the strategy with one subtest for each scenario. Without names it uses the built-in
+// scenarios that are [About] the lock.
+func Test(t *testing.T, s strategy.Strategy, names ...string) {
+	t.Helper()
+	at, child := enter(t, &s)
+	if child {
+		return
+	}
+	inputs, err := prepare(s, names)
+	if err != nil {
+		t.Fatalf("simrun: %v", err)
+	}
+	for _, in := range inputs {
+		for _, w := range scenarios.Warnings(in.Scenario.File, in.Source) {
+			t.Logf("simrun: warning: %v", w)
+		}
+	}
+	began := time.Now()
+	dir, kept := resultFolder(t, at)
+	ctx, stop := beforeTimeout(t)
+	defer stop()
+	ctx, giveUp := context.WithCancelCause(ctx)
+	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, narrated: map[string]bool{}}
+	all.children = pool.New(pool.Options{Start: at.start})
+	defer all.close()
+	jobs := make([]job, len(inputs))
+	for i, in := range inputs {
+		jobs[i].Input = in
+		// A scenario can start before its subtest only if that is sure to run, under the scenario's name.
+		if i > 0 && len(names) == 0 && at.nth == 1 && !filtersSubtests(t) {
+			jobs[i-1].next = &jobs[i]
+		}
+	}
+	for i, in := range inputs {
+		t.Run(in.Scenario.Name, func(t *testing.T) {
+			t.Helper()
+			all.subtest(ctx, t, &jobs[i])
+		})
+	}
+	if kept && len(all.judged) > 0 {
+		all.report(began)
+	}
+	all.conclude(context.Cause(ctx))
+}
+
+// prepare checks the strategy and reads the scenarios.
+func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
+	if s.New == nil {
+		return nil, errors.New("the strategy needs New, which makes the lock of one client")
+	}
+	known := []string{s.Name}
+	for _, other := range strategy.All() {
+		known = append(known, other.Name)
+	}
+	if s.Like != "" && !slices.Contains(known[1:], s.Like) {
+		return nil, fmt.Errorf("the strategy is Like %q, which is unknown; %s", s.Like, text.Suggest(s.Like, known[1:]))
+	}
+	builtin := scenarios.Builtin()
+	slices.SortStableFunc(builtin, func(a, b *scenarios.Scenario) int { return rank(a.Name) - rank(b.Name) })
+	var inputs []runner.Input
+	for _, sc := range builtin {
+		if _, taken := sc.Expect[s.Name]; taken {
+			return nil, fmt.Errorf("%q is the name of a reference lock, with expectations of its own; give the strategy another Name", s.Name)
+		}
+		if len(names) == 0 && About(s, sc) {
+			inputs = append(inputs, runner.Input{Scenario: sc})
+		}
+	}
+	for _, name := range names {
+		sc, source, err := scenarios.Read(name)
+		if err == nil {
+			err = sc.CheckStrategies(known)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(inputs, func(in runner.Input) bool { return in.Scenario.Name == sc.Name }) {
+			return nil, fmt.Errorf("two scenarios have the name %q", sc.Name)
+		}
+		inputs = append(inputs, runner.Input{Scenario: sc, Source: source})
+	}
+	return inputs, nil
+}
+
+// About reports whether a scenario suits a lock: quorum locks need several servers, others one.
+func About(s strategy.Strategy, sc *scenarios.Scenario) bool { return s.Quorum == (sc.Servers > 1) }
+
+// early lists short scenarios that catch common mistakes. They run first, so that go test -v
+// shows most broken locks at once.
+var early = []string{
+	"flash-sale", "check-then-delete", "crash-between-commands", "bare-extend", "cancelled-release",
+	"refused-release", "resent-acquire", "cancelled-acquire", "failed-acquire", "check-then-extend",
+	"late-grant", "renewal-fails-once", "slow-replies",
+}
+
+func rank(scenario string) int {
+	if i := slices.Index(early, scenario); i >= 0 {
+		return i
+	}
+	return len(early)
+}
+
+// session is one call of [Test].
+type session struct {
+	t        *testing.T
+	at       call
+	strategy strategy.Strategy
+	dir      string // of the results
+	children *pool.Pool
+	ahead    sync.WaitGroup // jobs that started before their subtests
+	done     []results.Results
+	judged   []results.Scenario      // the scenarios that got a verdict
+	narrated map[string]bool         // the properties whose steps are printed
+	giveUp   context.CancelCauseFunc // skips the remaining scenarios
+}
+
+func (s *session) close() {
+	s.giveUp(nil)
+	s.ahead.Wait()
+	s.children.Close()
+}
+
+// job is the runs of one scenario.
+type job struct {
+	runner.Input
+	next *job // if not nil, it starts as soon as this job leaves a core idle
+
+	once    sync.Once
+	results results.Results
+	err     error
+}
+
+// run runs a job for the named subtest, or waits for it if it has started.
+func (s *session) run(ctx context.Context, j *job, subtest string) {
+	progress := func(p runner.Progress) {
+		if next := j.next; next != nil && p.Ran > 0 && p.Runs-p.Ran < s.children.Procs() {
+			j.next = nil
+			s.ahead.Go(func() { s.run(ctx, next, s.at.test+"/"+next.Scenario.Name) })
+		}
+	}
+	j.once.Do(func() {
+		plan := PlanFor(s.strategy, j.Input)
+		plan.First, plan.Count, plan.Replay = seeds(s.strategy, j.Scenario)
+		j.results, j.err = runner.Run(ctx, plan, runner.Options{Dir: s.dir, Pool: s.children, Replay: replayer(subtest), Progress: progress})
+	})
+}
+
+func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
+	t.Helper()
+	s.run(ctx, j, t.Name())
+	s.at.fatalIf(t, j.err)
+	r := j.results
+	s.done = append(s.done, r)
+	if r.Interrupted && len(r.NotRun) > 0 && r.Verdict != results.Fail {
+		t.Skipf("not judged: %v", context.Cause(ctx)) // conclude fails the test
+	}
+	sc := r.Scenarios[0]
+	s.judged = append(s.judged, sc)
+	if verdict.Stalls(sc.Strategies[0]) { // each stall costs seconds
+		s.giveUp(fmt.Errorf("the lock keeps stopping virtual time in %s; gave up", sc.Name))
+	}
+	s.tell(t, sc)
+}
+
+// PlanFor says how [Test] runs a scenario. The caller sets the seeds.
+func PlanFor(s strategy.Strategy, in runner.Input) runner.Plan {
+	return runner.Plan{
+		Scenarios:  []runner.Input{in},
+		Strategies: func(*scenarios.Scenario) []string { return []string{s.Name} },
+		Own:        []strategy.Strategy{s},
+		MayVary:    true,               // a service's lock may draw from a generator that has no seed
+		Repeat:     100.0 / UsualSeeds, // percent: one run of each scenario
+	}
+}

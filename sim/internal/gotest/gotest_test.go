@@ -1,0 +1,274 @@
+package gotest
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	oldrand "math/rand"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/search/explore"
+)
+
+const calm = "testdata/calm.yaml"
+
+var subject = flag.String("subject", "", "what TestSubject tests")
+
+func TestMain(m *testing.M) {
+	fmt.Println("a line that is no reply of a child")
+	os.Exit(m.Run())
+}
+
+// TestSubject is what a user may write. The tests below run it in a process of its own,
+// since much of it must fail.
+func TestSubject(t *testing.T) {
+	token := func(e strategy.Env) (lock.Locker, error) {
+		return lock.NewToken(e.Redis, e.Key, lock.WithLease(e.Lease))
+	}
+	long := strategy.Strategy{Like: "token", New: func(e strategy.Env) (lock.Locker, error) {
+		e.Lease = 5 * time.Minute
+		return token(e)
+	}}
+	switch *subject {
+	case "":
+		t.Skip("run by the other tests")
+	case "two locks of one name":
+		fmt.Print("an unfinished line")
+		Test(t, strategy.Strategy{Name: "ours", New: token}, calm)
+		Test(t, strategy.Strategy{Name: "ours", New: open}, calm)
+		t.Run("a/b (c)", func(t *testing.T) {
+			t.Parallel()
+			Test(t, strategy.Strategy{Name: "ours", New: token}, calm)
+		})
+	case "panics":
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
+			go func() { panic("the lock is broken") }()
+			return token(e)
+		}}, calm, "crash")
+	case "fails at the second start":
+		if os.Getenv(callEnv) != "" {
+			t.Fatal("no port is free")
+		}
+		Test(t, strategy.Strategy{New: token}, calm)
+	case "cannot be judged":
+		Test(t, strategy.Strategy{New: token}, "testdata/few.yaml")
+	case "is explored":
+		search(t, explore.Search{Strategy: strategy.Strategy{New: open}, Runs: 1, Faults: []string{"noop"}})
+	case "is explored for too long":
+		Explore(t, strategy.Strategy{New: token}, time.Hour)
+	case "is explored too late":
+		beforeTimeout = func(t *testing.T) (context.Context, context.CancelFunc) {
+			return context.WithTimeoutCause(t.Context(), 0, errNoTime)
+		}
+		Explore(t, strategy.Strategy{New: token}, time.Hour)
+	case "runs out of time":
+		beforeTimeout = untilExists(filepath.Join(options.out, "TestSubject", "simrun", "calm"))
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
+			if e.Lease == time.Hour {
+				return spinner{}, nil
+			}
+			return token(e)
+		}}, calm, "testdata/hour.yaml", "crash")
+	case "passes":
+		guarded, _ := strategy.Lookup("guarded")
+		Test(t, strategy.Strategy{New: guarded.New}, calm, "pause-before-write")
+	case "draws from math/rand":
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
+			return lock.NewToken(e.Redis, e.Key, lock.WithJitter(oldrand.Float64))
+		}}, "testdata/uneven.yaml")
+	case "fails and cannot be repeated":
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
+			l, err := token(e)
+			return restless{l}, err
+		}}, "expiry")
+	case "spins":
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) { return spinner{}, nil }}, "crash", calm)
+	case "cannot be repeated":
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
+			l, err := token(e)
+			return restless{l}, err
+		}}, calm)
+	case "takes the name of another":
+		Test(t, strategy.Strategy{Name: "naive", New: token})
+	case "meets no scenario":
+		Test(t, strategy.Strategy{New: token}, "late-subscription")
+	case "has a long lease":
+		Test(t, long, calm, "check-then-delete", "bare-extend", "last-moment", "late-grant")
+	case "fails in a scenario that started early":
+		naive, _ := strategy.Lookup("naive")
+		Test(t, strategy.Strategy{New: naive.New})
+	case "misspells":
+		Test(t, strategy.Strategy{New: token}, "expirey")
+	}
+}
+
+// untilExists lets time run out once a file exists.
+func untilExists(file string) func(*testing.T) (context.Context, context.CancelFunc) {
+	return func(t *testing.T) (context.Context, context.CancelFunc) {
+		ctx, stop := context.WithCancelCause(t.Context())
+		go func() {
+			for ; ctx.Err() == nil; time.Sleep(time.Millisecond) {
+				if _, err := os.Stat(file); err == nil {
+					stop(errNoTime)
+				}
+			}
+		}()
+		return ctx, func() { stop(nil) }
+	}
+}
+
+// open lets everybody in.
+func open(e strategy.Env) (lock.Locker, error) { return door{e}, nil }
+
+type door struct{ strategy.Env }
+
+func (d door) Acquire(ctx context.Context) (lock.Lease, error) {
+	return d, d.Redis.Set(ctx, d.Key, d.Owner, d.Lease).Err()
+}
+func (d door) Release(ctx context.Context) error { return d.Redis.Del(ctx, d.Key).Err() }
+func (door) Lost() <-chan struct{}               { return nil }
+func (door) Fence() int64                        { return 0 }
+
+// restless waits for a time that no seed decides.
+type restless struct{ lock.Locker }
+
+func (r restless) Acquire(ctx context.Context) (lock.Lease, error) {
+	time.Sleep(rand.N(time.Second))
+	return r.Locker.Acquire(ctx)
+}
+
+type spinner struct{}
+
+func (spinner) Acquire(context.Context) (lock.Lease, error) {
+	for spun := 0; ; spun++ {
+		spun &= 0xff
+	}
+}
+
+func TestWhatATestSaysOfItsLock(t *testing.T) {
+	t.Setenv("GODEBUG", "randseednop=1") // as in a module without a godebug line
+	for _, tt := range []struct {
+		subject string
+		flags   string
+		want    []string // in this order
+		passes  bool
+	}{
+		{"two locks of one name", "-test.count=2 -test.v", []string{
+			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
+			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
+		}, false},
+		{"panics", "", []string{"--- FAIL: TestSubject/calm ", "panic: the lock is broken", "gotest_test.go:", "--- FAIL: TestSubject/crash ", "panic: the lock is broken"}, false},
+		{"fails at the second start", "", []string{"--- FAIL: TestSubject/calm ", "TestSubject must reach this call again", "no port is free"}, false},
+		{"is explored", "", []string{"two inside (overlap) without any fault, in ", "avoided by: lock.New", "clients: 2\n", "1 run explored"}, false},
+		{"is explored too late", "", []string{"ran out of time after searching for 0s of 1h0m0s"}, false},
+		{"runs out of time", "-simrun.out=" + t.TempDir(), []string{"ran out of time after 1 of 3 scenarios", ": 1 holds\n"}, false},
+		{"passes", "", []string{"TestSubject: 1 holds, 1 accepted as a limit of leases:\n    wrong data: pause-before-write\n"}, true},
+		{"draws from math/rand", "-simrun.seeds=20", []string{"of a child\nTestSubject: 1 holds\n"}, true},
+		{"fails and cannot be repeated", "-simrun.seed=1", []string{"is inside", "damage ", "fix: ", "(lock.NewWatchdog)", results.Repeatable, ": 1 fails\n"}, false},
+		{"cannot be judged", "", []string{"--- FAIL: TestSubject/few ", "unknown, which is no pass: "}, false},
+		{subject: "cannot be repeated", flags: "-simrun.seeds=20 -test.v", passes: true, want: []string{"holds in 20 runs", results.Repeatable, ": 1 holds\n"}},
+		{"takes the name of another", "", []string{`"naive" is the name of a reference lock`}, false},
+		{"meets no scenario", "", []string{results.NoneApplies, "1 does not apply"}, false},
+		{"has a long lease", "-simrun.seeds=1", []string{"4 unknown, 1 holds", "too long for 4 scenarios", "pass Env.Lease"}, false},
+		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "-run '^TestSubject$/^check-then-delete$'", ": 1 fails, 1 holds\n"}, false},
+		{"misspells", "", []string{`did you mean "expiry"?`}, false},
+	} {
+		t.Run(tt.subject, func(t *testing.T) {
+			args := []string{"-test.run=^TestSubject$", "-subject=" + tt.subject, "-simrun.seeds=2"}
+			out, err := exec.Command(os.Args[0], append(args, strings.Fields(tt.flags)...)...).CombinedOutput()
+			if passes := err == nil; passes != tt.passes {
+				t.Errorf("the test passes: %v, want %v", passes, tt.passes)
+			}
+			rest := string(out)
+			for _, want := range tt.want {
+				_, after, found := strings.Cut(rest, want)
+				if !found {
+					t.Fatalf("no %q, in this order, in\n%s", want, out)
+				}
+				rest = after
+			}
+		})
+	}
+}
+
+func TestEndsBeforeTheTimeoutOfGoTest(t *testing.T) {
+	testneeds.Nightly(t)
+	for _, subject := range []string{"passes", "is explored for too long"} {
+		out, err := exec.Command(os.Args[0], "-test.run=^TestSubject$", "-test.timeout=10s", "-simrun.seeds=100000000", "-subject="+subject).CombinedOutput()
+		if err == nil || !strings.Contains(string(out), "ran out of time after ") || strings.Contains(string(out), "goroutine ") {
+			t.Errorf("%s: %v\n%s", subject, err, out)
+		}
+	}
+}
+
+func TestSummaryCountsEachScenarioOnce(t *testing.T) {
+	var all []results.Scenario
+	for _, cell := range []results.Strategy{
+		{Verdict: results.Fail, Guarantee: results.Broken},
+		{Verdict: results.Unknown, Guarantee: results.Broken},
+		{Verdict: results.Pass, Guarantee: results.Holds},
+		{Verdict: results.Pass, Guarantee: results.Holds},
+		{Verdict: results.Pass, Guarantee: results.NotApplicable},
+		{Verdict: results.Pass, Guarantee: results.Broken, AvoidableBy: "watchdog"},
+		{Verdict: results.Pass, Guarantee: results.Broken, Inherent: results.InherentInLeases},
+	} {
+		all = append(all, results.Scenario{Strategies: []results.Strategy{cell}})
+	}
+	const want = "1 fails, 1 unknown, 2 hold, 1 does not apply, 1 broken as expected, 1 accepted as a limit of leases"
+	if got := summary(all); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+// The locks of examples/gotest are broken in three ways. Each is named, and the command that
+// the failure gives shows the same steps again.
+func TestBrokenLocksAreCaughtAndReplayed(t *testing.T) {
+	testneeds.Nightly(t)
+	const pkg = "github.com/lockchaos/simrun/examples/gotest"
+	program := filepath.Join(t.TempDir(), "gotest.test")
+	if out, err := exec.Command("go", "test", "-c", "-o", program, pkg).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	fails := func(t *testing.T, args ...string) string {
+		t.Helper()
+		out, err := exec.Command(program, args...).CombinedOutput()
+		if err == nil {
+			t.Fatalf("%q passes:\n%s", args, out)
+		}
+		return string(out)
+	}
+	replay := regexp.MustCompile(`(?m)^ *replay: go test -run '(.*)' ` + pkg + ` (.*)$`)
+	story := regexp.MustCompile(`(?m)^ *\*? *\d+\. .*$`)
+	for _, tt := range []struct{ test, scenario, property string }{
+		{"TestHasty", "flash-sale", "overlap"},
+		{"TestCareless", "eviction", "foreign-release"},
+		{"TestStubborn", "bare-extend", "late-notice"},
+	} {
+		t.Run(tt.test, func(t *testing.T) {
+			first := fails(t, "-test.short", "-test.run="+tt.test+"/"+tt.scenario, "-broken")
+			if !regexp.MustCompile(`(?m)^ *broken: .*\b` + tt.property + ` in \d+ of`).MatchString(first) {
+				t.Errorf("%s is not said to be broken:\n%s", tt.property, first)
+			}
+			command := replay.FindStringSubmatch(first)
+			if command == nil {
+				t.Fatalf("there is no command to replay it:\n%s", first)
+			}
+			steps := strings.Join(story.FindAllString(first, -1), "\n")
+			again := fails(t, append(strings.Fields(command[2]), "-test.run="+command[1])...)
+			if again = strings.Join(story.FindAllString(again, -1), "\n"); steps == "" || again != steps {
+				t.Errorf("%s shows\n%s\nbut the first run showed\n%s", command[0], again, steps)
+			}
+		})
+	}
+}

@@ -1,0 +1,137 @@
+package gotest
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report"
+	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+)
+
+// conclude counts the results, and fails the test if scenarios were skipped for this cause.
+func (s *session) conclude(cause error) {
+	s.t.Helper()
+	if len(s.judged) < len(s.done) {
+		advice := "choose other scenarios with -run"
+		if errors.Is(cause, errNoTime) {
+			advice = "raise -timeout, or lower -simrun.seeds"
+		}
+		s.t.Errorf("%v after %d of %s; %s", cause, len(s.judged), text.Count(len(s.done), "scenario"), advice)
+	}
+	if slices.ContainsFunc(s.judged, func(sc results.Scenario) bool { return slices.ContainsFunc(sc.Strategies[0].Findings, varies) }) {
+		announce(s.t, "runs of one seed differ, so a replay may differ too; "+results.Repeatable)
+	}
+	if len(s.judged) == 0 {
+		return
+	}
+	all := results.Results{Scenarios: s.judged}
+	if wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
+		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, s.judged[0].Strategies[0].NotApplicable)
+	}
+	announce(s.t, summary(s.judged))
+	if advice := wording.LongLeaseText(all, s.strategy.Name); advice != "" {
+		announce(s.t, advice)
+	}
+}
+
+func varies(f results.Finding) bool { return f.Class == check.NotDeterministic }
+
+// announce prints a message even if the test passes without -v. In the package's folder, go test
+// shows the standard output of such a test, but not its log.
+func announce(t *testing.T, message string) {
+	t.Helper()
+	if t.Failed() || testing.Verbose() {
+		t.Log(message)
+		return
+	}
+	fmt.Printf("%s: %s\n", t.Name(), message)
+}
+
+// summary counts the scenarios by their results, and names the accepted ones by their harm.
+func summary(judged []results.Scenario) string {
+	var failed, unknown, held, notApplicable, inherent, others int
+	accepted := map[check.Harm][]string{}
+	for _, sc := range judged {
+		switch cell := sc.Strategies[0]; {
+		case cell.Verdict == results.Fail:
+			failed++
+		case cell.Verdict == results.Unknown:
+			unknown++
+		case cell.Guarantee == results.NotApplicable:
+			notApplicable++
+		case cell.Guarantee == results.Holds:
+			held++
+		default:
+			harm := check.HarmOf(cell.Harm)
+			accepted[harm] = append(accepted[harm], sc.Name)
+			if cell.Inherent != "" || cell.AvoidableBy == "fenced" { // fencing is more than a lease
+				inherent++
+			} else {
+				others++
+			}
+		}
+	}
+	var counts []string
+	count := func(n int, one, many string) {
+		if n == 1 {
+			counts = append(counts, "1 "+one)
+		} else if n > 1 {
+			counts = append(counts, fmt.Sprintf("%d %s", n, many))
+		}
+	}
+	count(failed, "fails", "fail")
+	count(unknown, "unknown", "unknown")
+	count(held, "holds", "hold")
+	count(notApplicable, "does not apply", "do not apply")
+	count(others, "broken as expected", "broken as expected")
+	count(inherent, "accepted as a limit of leases", "accepted as limits of leases")
+	said := strings.Join(counts, ", ")
+	if failed+unknown > 0 || len(accepted) == 0 {
+		return said
+	}
+	said += ":"
+	for _, harm := range check.Harms {
+		if names := accepted[harm]; len(names) > 0 {
+			said += fmt.Sprintf("\n    %s: %s", harm, strings.Join(names, ", "))
+		}
+	}
+	return said
+}
+
+// WriteReport writes the results that a test keeps. Package sim replaces it to add PNG
+// pictures, whose libraries are too heavy for package simtest.
+var WriteReport = report.Write
+
+// report writes the results of all subtests, and the pages drawn from them.
+func (s *session) report(began time.Time) {
+	s.t.Helper()
+	r := s.done[0]
+	for _, part := range s.done[1:] {
+		r.Verdict = r.Verdict.Worse(part.Verdict)
+		r.Interrupted = r.Interrupted || part.Interrupted
+		r.NotRun = append(r.NotRun, part.NotRun...)
+		r.VirtualSeconds += part.VirtualSeconds
+		r.Scenarios = append(r.Scenarios, part.Scenarios...)
+	}
+	r.WallSeconds = time.Since(began).Seconds()
+	r.RequireTested()
+	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
+	if err := os.MkdirAll(s.dir, 0o777); err != nil {
+		s.t.Fatal(err)
+	}
+	if _, err := WriteReport(s.dir, r); err != nil {
+		s.t.Fatal(err)
+	}
+	s.t.Logf("report: %s", filepath.Join(s.dir, store.ReportFile))
+}

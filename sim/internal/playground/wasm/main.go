@@ -1,0 +1,33 @@
+//go:build js
+
+// Playground is the simulator that the playground's page runs in a Web Worker.
+// simrun play builds it.
+package main
+
+import (
+	"os"
+	"runtime/debug"
+	"syscall/js"
+
+	"github.com/lockchaos/simrun/sim/internal/playground"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+)
+
+func main() {
+	debug.SetGCPercent(800) // a run leaves much garbage and keeps little
+	debug.SetMemoryLimit(128 << 20)
+	bubble.Main(func(h bubble.Host) int {
+		// In WebAssembly a write from virtual time panics, and go-redis logs failed connections.
+		_, _ = os.Stdout.Close(), os.Stderr.Close()
+		requests := make(chan string, 1)
+		js.Global().Set("onmessage", js.FuncOf(func(_ js.Value, args []js.Value) any {
+			requests <- args[0].Get("data").String()
+			return nil
+		}))
+		send := func(reply []byte) { js.Global().Call("postMessage", string(reply)) }
+		send([]byte("{}")) // ready
+		for {
+			playground.Answer(h, []byte(<-requests), send)
+		}
+	})
+}

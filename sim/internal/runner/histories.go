@@ -1,0 +1,125 @@
+package runner
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// ErrNoHistory means that a history could not be written. The results lack only its path.
+var ErrNoHistory = errors.New("cannot record a history")
+
+// closeCell writes the history of a cell, once. If the cell does not hold that history, as after
+// a merge or a very long run, the seed runs again. The mutex is held.
+func (q *queue) closeCell(c *cell) {
+	if c.closed || c.file == "" {
+		return
+	}
+	r, held := c.Judge(), c.held
+	c.closed, c.held = true, nil
+	seed := cmp.Or(c.FirstEvidence, c.FirstAlive)
+	if r.FirstViolation != nil {
+		seed = r.FirstViolation.Seed
+	} else if len(r.Mismatches) > 0 {
+		seed = r.Mismatches[0].Seed
+	}
+	again := q.newTask(c, seed, 1)
+	again.rerun = true
+	var err error
+	switch i := slices.IndexFunc(held, func(h *pool.Outcome) bool { return h.Seed == seed }); {
+	case seed == 0:
+	case c.Live:
+		q.keepLive(c, seed)
+	case i < 0:
+		again.Record, err = filepath.Abs(c.file) // the lock may change the child's directory
+		q.reruns = append(q.reruns, again)
+	default:
+		c.HistorySeed, err = seed, pool.Save(c.file, held[i].History)
+		// The user will replay a failure, and must know if that gives another run.
+		if r.Verdict == results.Fail && r.FirstViolation != nil {
+			q.reruns = append(q.reruns, again)
+		}
+	}
+	if err != nil {
+		q.loseHistory(c, err.Error())
+	}
+}
+
+// compareRerun compares the second run of a seed with the first. A cell's violation and its
+// history always come from the same run. The mutex is held.
+func (q *queue) compareRerun(t *task, got *pool.Outcome) {
+	c, v := t.cell, t.cell.Judge().FirstViolation
+	if why := replayMismatch(v, &got.Run); why != "" && !got.Outside && !q.otherVersion {
+		c.Unlike[got.Seed] = cmp.Or(c.Unlike[got.Seed], why)
+	}
+	switch {
+	case got.Dead || t.Record == "":
+	case got.Unrecorded != "":
+		q.loseHistory(c, got.Unrecorded)
+	case v == nil:
+		c.HistorySeed = got.Seed
+	case got.Breaches[v.Property].Count == 0:
+		_ = os.Remove(c.file) // no result names the file
+	default:
+		b := c.Breaches[v.Property]
+		b.First = got.Breaches[v.Property].First
+		c.Breaches[v.Property], c.HistorySeed = b, got.Seed
+	}
+}
+
+// loseHistory notes that a cell's history could not be written. The verdict does not need it.
+func (q *queue) loseHistory(c *cell, why string) {
+	c.HistorySeed = 0
+	q.historyErr = cmp.Or(q.historyErr, fmt.Errorf("%w: scenario %s, strategy %s: %s", ErrNoHistory, c.Scenario.Name, c.Strategy.Name, why))
+}
+
+// replayMismatch says how a second run differs from a first run that showed v, or returns "".
+func replayMismatch(v *results.FirstViolation, got *verdict.Run) string {
+	if got.Dead {
+		return "a second run ended the process, the first run did not: " + got.Unknown
+	}
+	if v == nil {
+		return ""
+	}
+	b, shown := got.Breaches[v.Property]
+	first, second := v.Violation, b.First
+	switch {
+	case !shown:
+		return fmt.Sprintf("a second run of seed %d does not show the %s that the first run showed", v.Seed, v.Property)
+	case second.Text != first.Text:
+		return fmt.Sprintf("a second run of seed %d shows another %s: %q at %s, the first run %q at %s", v.Seed, v.Property,
+			second.Text, time.Duration(second.At), first.Text, time.Duration(first.At))
+	case second.At != first.At:
+		return fmt.Sprintf("a second run of seed %d shows the %s at %s, the first run at %s: %q", v.Seed, v.Property,
+			time.Duration(second.At), time.Duration(first.At), first.Text)
+	case !reflect.DeepEqual(second, first):
+		return fmt.Sprintf("a second run of seed %d shows the %s by other events than the first run: %q", v.Seed, v.Property, first.Text)
+	}
+	return ""
+}
+
+// liveFile holds the history of one live run until the cell is closed.
+func (c *cell) liveFile(seed uint64) string { return fmt.Sprintf("%s.%d", c.file, seed) }
+
+// keepLive keeps the history of one seed and removes the others.
+func (q *queue) keepLive(c *cell, keep uint64) {
+	for seed := q.plan.First; seed != c.next; seed++ {
+		if seed != keep {
+			_ = os.Remove(c.liveFile(seed))
+		}
+	}
+	if err := os.Rename(c.liveFile(keep), c.file); err != nil {
+		c.Extra = append(c.Extra, results.Finding{Class: "broken", Seed: keep, Count: 1, Detail: err.Error()})
+		return
+	}
+	c.HistorySeed = keep
+}

@@ -1,0 +1,131 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// Input is a scenario with its source.
+type Input struct {
+	Scenario *scenarios.Scenario
+	// Source is the YAML that children read, so the file may change during the run. It is nil
+	// for a built-in scenario.
+	Source []byte
+}
+
+func (in Input) definition() pool.Definition {
+	return pool.Definition{Name: in.Scenario.Name, File: in.Scenario.File, Source: in.Source}
+}
+
+// Plan says what to run: each scenario under each of its strategies, with the
+// seeds First to First+Count-1.
+type Plan struct {
+	Scenarios  []Input
+	Strategies func(*scenarios.Scenario) []string // names the strategies of a scenario
+	Own        []strategy.Strategy                // unregistered strategies; pass them to [pool.ChildIn] too
+	First      uint64                             // at least 1
+	Count      int                                // at least 1
+	Shard      shard.Shard                        // the share of the seeds that [RunShard] runs
+	Repeat     float64                            // the percentage of virtual runs that run twice, to compare their histories
+	MayVary    bool                               // do not fail a lock just because two runs of a seed differ
+	Replay     bool                               // the seeds are too few to show that something never happens
+}
+
+// Servers returns the largest number of Redis servers in any scenario.
+func (p Plan) Servers() (most int) {
+	for _, in := range p.Scenarios {
+		most = max(most, in.Scenario.Servers)
+	}
+	return most
+}
+
+// share returns the seeds that each cell runs in this shard.
+func (p Plan) share() (first uint64, count int) {
+	from, end := p.Shard.Share(p.Count)
+	return p.First + uint64(from), end - from
+}
+
+// Options say how to run. The zero value of each field selects its default.
+type Options struct {
+	pool.Options
+	Pool    *pool.Pool // keeps its children between runs; default: a new pool for each run
+	Dir     string     // the result folder; default: no histories are recorded
+	Program string     // the program's name in replay commands; default "simrun"
+	// Replay returns the command that runs a cell with -seed n or -seeds n. The default calls Program.
+	Replay func(in Input, strategy, flag string, n uint64) string
+	// Progress is called at the start, after each run and at the end, never concurrently.
+	Progress func(Progress)
+	// Live, if set, replaces the children: it runs one seed in real time, up to Procs at once.
+	Live  func(context.Context, engine.Job) (engine.Outcome, error)
+	Setup *results.Setup // describes live runs
+}
+
+func (o Options) replay(in Input, strategy, flag string, n uint64) string {
+	if o.Replay != nil {
+		return o.Replay(in, strategy, flag, n)
+	}
+	name := in.Scenario.Name
+	if in.Source != nil {
+		name = in.Scenario.File
+	}
+	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), Quote(name), Quote(strategy), flag, n)
+}
+
+var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./:@%+=,-]+$`)
+
+// Quote makes s one word of a POSIX shell.
+func Quote(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// Histories lists the history file of each cell, as slash-separated paths in the result folder.
+func (p Plan) Histories() (paths []string) {
+	var names []string
+	for _, in := range p.Scenarios {
+		names = append(names, in.Scenario.Name)
+	}
+	for i, dir := range folders(names) {
+		for _, sub := range folders(p.Strategies(p.Scenarios[i].Scenario)) {
+			paths = append(paths, path.Join(dir, sub, "history.jsonl"))
+		}
+	}
+	return paths
+}
+
+// maxFolder bounds a folder's name, in bytes. The name of a valid scenario fits.
+const maxFolder = 64
+
+var unsafeInName = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
+
+// folders returns a safe and distinct folder name for each name. Some file systems ignore case,
+// so names that differ only in case get a number too.
+func folders(names []string) []string {
+	var out []string
+	taken := make(map[string]bool)
+	for _, name := range names {
+		whole := cmp.Or(unsafeInName.ReplaceAllString(name, "-"), "-")
+		dir := whole[:min(len(whole), maxFolder)]
+		for n := 2; taken[strings.ToLower(dir)]; n++ {
+			number := "-" + strconv.Itoa(n)
+			dir = whole[:min(len(whole), maxFolder-len(number))] + number
+		}
+		taken[strings.ToLower(dir)] = true
+		out = append(out, dir)
+	}
+	return out
+}

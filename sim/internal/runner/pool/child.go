@@ -1,0 +1,138 @@
+package pool
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"reflect"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// IsChild reports whether a pool started this process.
+func IsChild() bool { return os.Getenv(childEnv) != "" }
+
+// Child serves the parent process, and never returns. Call it if [IsChild], as soon as all
+// strategies are registered. It takes over stdin and stdout; see [proc.TakeStreams].
+func Child() {
+	bubble.Main(func(h bubble.Host) int {
+		ChildIn(h)
+		return 1
+	})
+}
+
+// ChildIn is [Child] in an existing host, such as a test. own lists unregistered strategies.
+func ChildIn(h bubble.Host, own ...strategy.Strategy) {
+	stall, err := time.ParseDuration(os.Getenv(childEnv))
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "simrun: %s: %v\n", childEnv, err)
+		os.Exit(1)
+	}
+	// The lock may start this program too, and that process is no child.
+	os.Unsetenv(childEnv)
+	// The terminal signals the whole group, but only the parent may react.
+	signal.Ignore(os.Interrupt, proc.Hangup)
+	// Collecting at the default rate costs a third of a run's time. GOMEMLIMIT bounds the heap.
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(800)
+	}
+	debug.SetMaxStack(limits.GoStack)
+	in, out := proc.TakeStreams()
+	s := &server{Player: Player{Host: h}, own: own, out: out}
+	go s.monitor.watch(stall, s.send)
+	_ = s.send(reply{Error: s.serve(in).Error()})
+	os.Exit(1)
+}
+
+// server is the child's end of the protocol.
+type server struct {
+	Player
+	own     []strategy.Strategy
+	monitor monitor
+
+	signature string
+	mu        sync.Mutex // guards out
+	out       io.Writer
+
+	definition Definition // of the latest order
+	scenario   *scenarios.Scenario
+}
+
+// send writes a reply. It starts a new line, because the lock may have left one unfinished.
+func (s *server) send(r reply) error {
+	line, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, err = fmt.Fprintf(s.out, "\n%s%s %s\n", replyMark, s.signature, line)
+	return err
+}
+
+// serve runs orders until one fails. It reads ahead, so that the process exits as soon as the
+// parent is gone, even in the middle of a run.
+func (s *server) serve(in io.Reader) error {
+	dec := json.NewDecoder(in)
+	if err := dec.Decode(&s.signature); err != nil {
+		return fmt.Errorf("reading the signature: %w", err)
+	}
+	if err := s.send(reply{Hello: wireVersion}); err != nil {
+		return err
+	}
+	orders := make(chan Order)
+	var readErr error
+	go func() {
+		for {
+			var o Order
+			if readErr = dec.Decode(&o); errors.Is(readErr, io.EOF) {
+				os.Exit(0)
+			} else if readErr != nil {
+				close(orders)
+				return
+			}
+			orders <- o
+		}
+	}()
+	for o := range orders {
+		if err := s.run(o); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("reading an order: %w", readErr)
+}
+
+func (s *server) run(o Order) (err error) {
+	if s.scenario == nil || !reflect.DeepEqual(s.definition, o.Scenario) {
+		s.definition = o.Scenario
+		if s.scenario, err = o.Scenario.Read(); err != nil {
+			return fmt.Errorf("scenario %s: %w", o.Scenario.Name, err)
+		}
+	}
+	st, ok := strategy.Lookup(o.Strategy, s.own...)
+	if !ok {
+		return fmt.Errorf("strategy %q is not registered in the child", o.Strategy)
+	}
+	for i := range o.Count {
+		seed := o.First + uint64(i)
+		s.monitor.begin(seed)
+		got, out := s.Play(engine.Job{Scenario: s.scenario, Strategy: st, Seed: seed}, o)
+		s.monitor.end()
+		o.attachHistory(got, out)
+		if err := s.send(reply{Seed: seed, Outcome: got}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,93 @@
+package pool
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/renameio/v2/maybe"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// Proofs records what the histories of earlier seeds show.
+//
+// A report shows the very run that failed, because a second run of its seed may differ. The
+// parent picks that run when all seeds are in. Until then it holds the candidates: the first
+// usable run, and the first run with each property. Children encode no other history.
+type Proofs struct {
+	Any        bool
+	Usable     bool // a run that is not unknown
+	Properties []string
+}
+
+// Add adds a run, and reports whether it shows something new.
+func (p *Proofs) Add(run *verdict.Run) (isNew bool) {
+	isNew = !p.Any || !p.Usable && run.Unknown == ""
+	p.Any, p.Usable = true, p.Usable || run.Unknown == ""
+	for name := range run.Breaches {
+		if !slices.Contains(p.Properties, name) {
+			p.Properties, isNew = append(p.Properties, name), true
+		}
+	}
+	return isNew
+}
+
+// attachHistory records a history in the child, or attaches it to the outcome. The lock may have
+// left the child unable to write files. The history then goes to the parent too, if it fits.
+func (o Order) attachHistory(got *Outcome, out engine.Outcome) {
+	send := o.Proofs != nil && len(out.Events) > 0 && len(out.Events) <= maxTape && o.Proofs.Add(&got.Run)
+	if o.Record != "" {
+		if err := Record(o.Record, out); err != nil {
+			got.Unrecorded, send = err.Error(), true
+		}
+	}
+	if send {
+		if data, err := encode(out); err == nil && len(data) < limits.Reply/2 {
+			got.History = data
+		}
+	}
+}
+
+// acceptHistory is the parent's counterpart of attachHistory.
+func (o Order) acceptHistory(got *Outcome) {
+	switch {
+	case got.History == nil:
+	case o.Proofs != nil:
+		o.Proofs.Add(&got.Run) // for the next child
+	case Save(o.Record, got.History) == nil:
+		got.Unrecorded = ""
+	}
+}
+
+// Record writes the history of a run to a file.
+func Record(file string, out engine.Outcome) error {
+	data, err := encode(out)
+	if err != nil {
+		return fmt.Errorf("recording: %w", err)
+	}
+	return Save(file, data)
+}
+
+func encode(out engine.Outcome) ([]byte, error) {
+	var b bytes.Buffer
+	err := history.Write(&b, out.Header, out.Events)
+	return b.Bytes(), err
+}
+
+// Save writes an encoded history to a file, whole or not at all.
+func Save(file string, data []byte) error {
+	err := os.MkdirAll(filepath.Dir(file), 0o777)
+	if err == nil {
+		err = maybe.WriteFile(file, data, 0o644)
+	}
+	if err != nil {
+		return fmt.Errorf("recording: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,85 @@
+package pool
+
+import (
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// ticksToStall is the number of ticks without progress that make a stall. The monitor counts
+// ticks instead of reading the clock, so a suspended process does not look stalled.
+const ticksToStall = 10
+
+// monitor watches the progress of virtual time from outside the bubble.
+type monitor struct {
+	current atomic.Pointer[watchedRun] // nil between runs
+}
+
+type watchedRun struct {
+	seed    uint64
+	entered uint64 // engine.Entered before the run
+}
+
+func (m *monitor) begin(seed uint64) { m.current.Store(&watchedRun{seed, engine.Entered()}) }
+
+func (m *monitor) end() { m.current.Store(nil) }
+
+// watch sends heartbeats until a run stalls. Then it ends the process, because nothing else stops
+// a spinning goroutine.
+func (m *monitor) watch(bound time.Duration, send func(reply) error) {
+	var lastRun *watchedRun
+	var lastProgress uint64
+	still := standstill{bound: bound, cpu: proc.CPUTime, examine: func() check.Finding { return classify(stack.All()) }}
+	for range time.Tick(bound / ticksToStall) {
+		run, progress := m.current.Load(), engine.Progress()
+		if run == nil {
+			continue
+		}
+		_ = send(reply{Sections: int(engine.Entered() - run.entered)})
+		if run != lastRun || progress != lastProgress {
+			lastRun, lastProgress = run, progress
+			still.reset()
+			continue
+		}
+		// A run that ended while the stacks were read did not stall.
+		if f, stalled := still.tick(); stalled && m.current.Load() == run {
+			_ = send(reply{Seed: run.seed, Stall: &f})
+			os.Exit(3)
+		}
+	}
+}
+
+// standstill decides when a run without progress has stalled: it has used up its CPU
+// time, or it has nothing left to run. A run that only waits for a core has not stalled.
+type standstill struct {
+	bound   time.Duration
+	cpu     func() time.Duration
+	examine func() check.Finding
+
+	ticks       int
+	began, last time.Duration // CPU time at the last progress, and at the last tick
+}
+
+func (s *standstill) reset() {
+	s.ticks, s.began = 0, s.cpu()
+	s.last = s.began
+}
+
+// tick counts a tick without progress.
+func (s *standstill) tick() (f check.Finding, stalled bool) {
+	now := s.cpu()
+	spent := now-s.began >= s.bound
+	idle := now-s.last < s.bound/ticksToStall/50 // the monitor itself needs a little
+	s.last = now
+	if s.ticks++; s.ticks < ticksToStall || !spent && !idle {
+		return f, false
+	}
+	f = s.examine()
+	return f, spent || f.Class != verdict.Spin
+}

@@ -1,0 +1,108 @@
+package pool
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual"
+)
+
+// Simulate runs one job in virtual time. Tests replace it.
+var Simulate = virtual.Run
+
+// Player plays one seed at a time in this process.
+type Player struct {
+	Host bubble.Host
+	tape []history.Event // the events of the current run; all runs share its memory
+}
+
+// maxTape bounds the events of a history that a child sends: about 9 MB of its memory.
+const maxTape = 50_000
+
+// listen keeps one event more than maxTape, which marks the run as too long.
+func (p *Player) listen(e *history.Event) {
+	if len(p.tape) <= maxTape {
+		p.tape = append(p.tape, *e)
+	}
+}
+
+// Play runs a job with the settings of an order. It returns the summary and the whole run.
+func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
+	twice := slices.Contains(o.Twice, j.Seed)
+	j.Optional, j.Strategy = o.Optional, o.Timing.Apply(j.Strategy)
+	j.Record = j.Record || twice || o.Watch || o.Record != ""
+	again := j
+	again.Record = true
+	p.tape = p.tape[:0]
+	if o.Proofs != nil {
+		j.Listen = p.listen
+	}
+	out := Simulate(p.Host, j)
+	if out.Events == nil {
+		out.Events = p.tape
+	}
+	tainted := len(out.Report.Findings) > 0 || slices.ContainsFunc(out.Report.Violations, isLeak)
+	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
+		examineLeak(&out, Simulate(p.Host, again).Events)
+	}
+	got := &Outcome{Run: *verdict.NewRun(j.Seed, out.Report), Tainted: tainted}
+	if twice && !tainted {
+		got.Repeated, got.Differs = true, firstDifference(out.Events, Simulate(p.Host, again).Events)
+	}
+	if o.Watch {
+		got.Behaviour = behaviour(out.Events)
+	}
+	return got, out
+}
+
+func isLeak(v check.Violation) bool { return v.Property == classLeak }
+
+func isGoroutineLeak(v check.Violation) bool {
+	return isLeak(v) && strings.HasPrefix(v.Text, "goroutine ")
+}
+
+// examineLeak checks leaked goroutines against a second run. If that run leaks too, it gives a
+// finding with a stack. If not, the lock starts its goroutines once per process, as for a timer
+// wheel, and the violation is withdrawn.
+func examineLeak(out *engine.Outcome, again []history.Event) {
+	isGoroutine := func(e history.Event) bool { return e.Kind == history.Residue && e.Text != "" }
+	if i := slices.IndexFunc(again, isGoroutine); i >= 0 {
+		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: classLeak, Detail: again[i].Detail, Stack: stack.Scrub(again[i].Text)})
+		return
+	}
+	out.Report.Violations = slices.DeleteFunc(out.Report.Violations, isGoroutineLeak)
+	for i, e := range out.Events {
+		if isGoroutine(e) {
+			out.Events[i].Value = 1 // so that the stored history is judged alike
+		}
+	}
+}
+
+// firstDifference says where two histories first differ, or returns "".
+func firstDifference(first, again []history.Event) string {
+	for i := range max(len(first), len(again)) {
+		if i == len(first) || i == len(again) || !first[i].Same(again[i]) {
+			return fmt.Sprintf("its history differs from event %d on: first %s, then %s", i+1, nextEvent(first[i:]), nextEvent(again[i:]))
+		}
+	}
+	return ""
+}
+
+func nextEvent(events []history.Event) string {
+	if len(events) == 0 {
+		return "nothing more"
+	}
+	e := events[0]
+	if e.Client == "" {
+		return fmt.Sprintf("%s at %s", e.Kind, time.Duration(e.At))
+	}
+	return fmt.Sprintf("%s of %s at %s", e.Kind, e.Client, time.Duration(e.At))
+}

@@ -1,0 +1,189 @@
+// Package pool runs seeds in child processes.
+//
+// A child is this program, started again. It exchanges JSON Lines with its parent over stdin
+// and stdout, and exits when stdin closes. If a lock panics, exits, spins or stops virtual
+// time, one seed gets a finding with a stack, and the next seed gets a new child.
+package pool
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os/exec"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+)
+
+// Options configure the children. The zero value of each field selects its default.
+type Options struct {
+	Procs   int                       // children that are busy at once; default GOMAXPROCS
+	Start   func() (*exec.Cmd, error) // returns a command that calls [Child] or [ChildIn]; default: this program
+	Stall   time.Duration             // CPU or idle time allowed while virtual time stands still; default 10 s
+	Silence time.Duration             // real time without a reply after which a child is killed; default 30 s
+	Recycle int                       // seeds after which a child is replaced; default 2000
+}
+
+// Pool starts children on demand and keeps the idle ones, because a new child costs as much
+// as several runs. It is safe for concurrent use: calls beyond Options.Procs wait their turn.
+type Pool struct {
+	opt  Options
+	busy chan struct{} // holds a token for each running order
+	mu   sync.Mutex
+	idle []*process
+}
+
+// New returns an empty pool. The caller must close it.
+func New(o Options) *Pool {
+	o.Procs = cmp.Or(o.Procs, runtime.GOMAXPROCS(0))
+	o.Stall = cmp.Or(o.Stall, 10*time.Second)
+	o.Silence = cmp.Or(o.Silence, 30*time.Second)
+	o.Recycle = cmp.Or(o.Recycle, 2000)
+	if o.Start == nil {
+		o.Start = thisProgram
+	}
+	return &Pool{opt: o, busy: make(chan struct{}, o.Procs)}
+}
+
+// Procs returns the number of orders that can run at once.
+func (p *Pool) Procs() int { return p.opt.Procs }
+
+// Close ends the idle children.
+func (p *Pool) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var all sync.WaitGroup
+	for _, c := range p.idle {
+		all.Go(func() { _ = c.end() })
+	}
+	all.Wait()
+	p.idle = nil
+}
+
+// Do runs the seeds of an order, in as many children as it takes. It passes each outcome to
+// yield, until yield returns false. An error is a fault of the harness or the end of ctx,
+// never a fault of the lock.
+func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) (err error) {
+	select {
+	case p.busy <- struct{}{}:
+		defer func() { <-p.busy }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	var c *process
+	for retried := false; o.Count > 0; {
+		if c == nil {
+			if c, err = p.take(ctx); err != nil {
+				return err
+			}
+			c.send(o)
+		}
+		got, err := c.outcome(ctx, o)
+		if err != nil {
+			c.kill()
+			return err
+		}
+		if got.Dead || got.Tainted {
+			c.kill()
+			c = nil
+		}
+		if got.Outside && !retried {
+			retried = true
+			continue
+		}
+		o.acceptHistory(got)
+		o.First, o.Count, retried = o.First+1, o.Count-1, false
+		if !yield(got) {
+			break
+		}
+	}
+	switch {
+	case c == nil:
+	case o.Count > 0:
+		c.kill()
+	case c.seeds >= p.opt.Recycle:
+		_ = c.end()
+	default:
+		p.mu.Lock()
+		p.idle = append(p.idle, c)
+		p.mu.Unlock()
+	}
+	return nil
+}
+
+// take returns an idle child, or starts one.
+func (p *Pool) take(ctx context.Context) (*process, error) {
+	p.mu.Lock()
+	if last := len(p.idle) - 1; last >= 0 {
+		defer p.mu.Unlock()
+		c := p.idle[last]
+		p.idle = p.idle[:last]
+		return c, nil
+	}
+	p.mu.Unlock()
+	c, err := start(ctx, p.opt)
+	if errors.Is(err, errKilled) {
+		return start(ctx, p.opt)
+	}
+	return c, err
+}
+
+// Run is [Pool.Do] for one trial of a search.
+func (p *Pool) Run(ctx context.Context, t Trial) (r TrialResult, err error) {
+	o := Order{
+		Scenario: Definition{Name: "trial", File: "trial.yaml", Source: t.Source},
+		Strategy: t.Strategy, First: t.Seed, Count: 1, Watch: t.Watch, Optional: t.Optional, Timing: t.Timing,
+	}
+	err = p.Do(ctx, o, func(got *Outcome) bool {
+		r = got.Trial()
+		return true
+	})
+	return r, err
+}
+
+// Trial is one run of a generated scenario.
+type Trial struct {
+	Source   []byte // the scenario's YAML
+	Strategy string
+	Seed     uint64
+	Watch    bool     // report the behaviour
+	Optional []string // ids of faults that need not fire
+	Timing   strategy.Timing
+}
+
+// TrialResult is what one run showed. The shards of a search store it.
+type TrialResult struct {
+	// Breaches has a sentence for each breached property and each class of misbehaviour.
+	Breaches  map[string]string `json:"breaches,omitempty"`
+	Unknown   string            `json:"unknown,omitempty"`   // why the run is too little evidence; its breaches still count
+	Fenced    bool              `json:"fenced,omitempty"`    // the lock gave fencing tokens
+	Lacking   bool              `json:"lacking,omitempty"`   // the lock cannot do what the clients do
+	Stalled   bool              `json:"stalled,omitempty"`   // the run cost the whole of Options.Stall
+	Behaviour *Behaviour        `json:"behaviour,omitempty"` // if Watch; nil if the child died
+	strategy.Excuses
+}
+
+// Trial reduces the outcome to the facts that a search needs.
+func (o *Outcome) Trial() TrialResult {
+	r := TrialResult{Unknown: o.Unknown, Breaches: map[string]string{}, Behaviour: o.Behaviour, Fenced: o.Fenced > 0, Lacking: o.Unsupported > 0}
+	r.Stalled = o.Stalled()
+	r.Excuses = strategy.ExcusesOf(o.Counters)
+	if r.Lacking && r.Unknown == "" {
+		r.Unknown = "the lock cannot do what the clients do"
+	}
+	if o.Virtual == 0 && r.Unknown == "" { // the scenario was not played
+		r.Unknown = string(o.Story.NotApplicable)
+	}
+	for property, b := range o.Breaches {
+		r.Breaches[property] = b.First.Text
+	}
+	for _, f := range o.Findings {
+		if !check.OfSurroundings(f.Class) && r.Breaches[f.Class] == "" {
+			r.Breaches[f.Class] = f.Detail
+		}
+	}
+	return r
+}

@@ -1,0 +1,163 @@
+package pool
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// TestMain lets the test binary serve as its own child. Its runs are empty, and seed 100 spins.
+func TestMain(m *testing.M) {
+	Simulate = func(_ bubble.Host, j engine.Job) engine.Outcome {
+		for j.Seed == 100 {
+			runtime.Gosched()
+		}
+		return engine.Outcome{}
+	}
+	if IsChild() {
+		Child()
+	}
+	os.Exit(m.Run())
+}
+
+func seeds(first uint64, count int) Order {
+	return Order{Scenario: Definition{Name: "expiry"}, Strategy: "naive", First: first, Count: count}
+}
+
+func TestPoolKeepsOnlyHealthyChildren(t *testing.T) {
+	started := 0
+	p := New(Options{Recycle: 9, Start: func() (*exec.Cmd, error) { started++; return thisProgram() }})
+	defer p.Close()
+	for i, tt := range []struct{ runs, started int }{
+		{3, 1}, {3, 1}, {3, 1},
+		{3, 2}, // the first child has had its nine seeds
+		{1, 2},
+		{3, 3}, // the second child was left in the middle of an order
+	} {
+		runs := 0
+		err := p.Do(t.Context(), seeds(1, 3), func(got *Outcome) bool {
+			if runs++; got.Seed != uint64(runs) || got.Unknown != "" || len(got.Findings) > 0 {
+				t.Errorf("order %d, run %d: %+v", i, runs, got)
+			}
+			return runs < tt.runs
+		})
+		if err != nil || runs != tt.runs || started != tt.started {
+			t.Fatalf("order %d: %d runs, %d children, %v; want %+v", i, runs, started, err, tt)
+		}
+	}
+	child := p.idle[0].child
+	p.Close()
+	if child.Ended() == nil {
+		t.Error("a child outlives its pool")
+	}
+}
+
+func TestOutputOfAChildBesideItsRepliesIsKept(t *testing.T) {
+	p := newProcess(time.Second)
+	long, mark := strings.Repeat("x", 100<<10), replyMark+p.signature+" "
+	said := "a log line\n\n" + mark + `{"sections":3}` + "\n" + long + "\n\n" + mark + `{"hello":1}` + "\nthe end"
+	go p.read(strings.NewReader(said))
+	var got []reply
+	for r := range p.replies {
+		got = append(got, r)
+	}
+	if len(got) != 2 || got[0].Sections != 3 || got[1].Hello != 1 {
+		t.Errorf("replies: %+v", got)
+	}
+	kept := p.stderr.String()
+	if !strings.HasPrefix(kept, "a log line\nxxx") || !strings.HasSuffix(kept, "xxx\nthe end") || strings.Contains(kept, replyMark) {
+		t.Errorf("kept %.40q … %q", kept, kept[len(kept)-20:])
+	}
+}
+
+// Whatever has the mark and is not the child's own line is forged: of another sign, torn,
+// or without an end.
+func TestAForgedReplyIsOne(t *testing.T) {
+	for name, line := range map[string]string{
+		"without a sign": replyMark + `{"hello":1}`,
+		"another sign":   replyMark + `X {"hello":1}`,
+		"torn":           replyMark + `SIGN {"hello":`,
+		"endless":        replyMark + strings.Repeat("x", limits.Reply+1),
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProcess(time.Minute)
+			go p.read(strings.NewReader(strings.Replace(line, "SIGN", p.signature, 1) + "\n"))
+			if _, err := p.receive(); !errors.Is(err, errForged) {
+				t.Errorf("error is %v", err)
+			}
+			for range p.replies { // what follows
+			}
+		})
+	}
+}
+
+func TestAChildEndsWithItsParentWhateverItDoes(t *testing.T) {
+	p, err := New(Options{Stall: time.Hour, Silence: time.Hour}).take(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(p.child.End)
+	p.send(seeds(99, 2))
+	if r, err := p.receive(); err != nil || r.Outcome == nil || r.Outcome.Seed != 99 {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	if exit := p.end().Status; exit != "exit status 0" {
+		t.Errorf("at the end of its input a child ends with %s", exit)
+	}
+}
+
+func TestAChildSendsOnlyNewAndWholeHistories(t *testing.T) {
+	o := Order{Proofs: &Proofs{}}
+	overlap := map[string]results.Breach{"overlap": {}}
+	for i, tt := range []struct {
+		run    verdict.Run
+		events int
+		sent   bool
+	}{
+		{verdict.Run{Unknown: "too few sections"}, 1, true},
+		{verdict.Run{}, 1, true},
+		{verdict.Run{}, 1, false},
+		{verdict.Run{Breaches: overlap}, maxTape + 5, false},
+		{verdict.Run{Breaches: overlap}, 1, true},
+		{verdict.Run{Breaches: overlap}, 1, false},
+	} {
+		var p Player
+		for range tt.events {
+			p.listen(&history.Event{})
+		}
+		got := &Outcome{Run: tt.run}
+		o.attachHistory(got, engine.Outcome{Events: p.tape})
+		if sent := got.History != nil; sent != tt.sent {
+			t.Errorf("run %d: sent %v, want %v", i, sent, tt.sent)
+		}
+	}
+}
+
+func TestCallersShareTheChildren(t *testing.T) {
+	p := New(Options{Procs: 1})
+	defer p.Close()
+	var all sync.WaitGroup
+	for range 4 {
+		all.Go(func() {
+			if err := p.Do(t.Context(), seeds(1, 3), func(*Outcome) bool { return true }); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+	if len(p.idle) != 1 {
+		t.Errorf("%d children, want 1", len(p.idle))
+	}
+}

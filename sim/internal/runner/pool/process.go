@@ -1,0 +1,235 @@
+package pool
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+)
+
+// ErrNotHooked means that the program was started as a child and did not call [Child].
+var ErrNotHooked = errors.New("the program does not serve as its own child: call pool.Child first in main or TestMain if pool.IsChild")
+
+// NotHookedError is [ErrNotHooked] with the program's output.
+type NotHookedError struct{ Output string }
+
+func (e NotHookedError) Error() string {
+	line, _, _ := strings.Cut(strings.TrimSpace(e.Output), "\n")
+	return fmt.Sprintf("%v (%s)", ErrNotHooked, line)
+}
+
+func (e NotHookedError) Unwrap() error { return ErrNotHooked }
+
+var (
+	errDied   = errors.New("the child died")
+	errSilent = errors.New("the child fell silent")
+	errForged = errors.New("the protocol was tampered with")
+	errKilled = errors.New("a child was killed from outside as it started")
+)
+
+// process is a child seen from the parent.
+type process struct {
+	child     *proc.Child
+	signature string
+	replies   chan reply
+	stderr    *proc.Log // all output except the replies
+	silence   time.Duration
+	seeds     int       // runs so far
+	began     time.Time // start of the current run
+}
+
+// start starts a child and waits for its first reply. Until then, the end of ctx kills it.
+func start(ctx context.Context, o Options) (*process, error) {
+	if err := bubble.Check(); err != nil {
+		return nil, err
+	}
+	cmd, err := o.Start()
+	if err != nil {
+		return nil, err
+	}
+	// The bubble's goroutines take turns anyway, and the other children need the cores.
+	cmd.Env = append(cmd.Environ(), childEnv+"="+o.Stall.String(), "GOMAXPROCS=1", "GOTRACEBACK=single")
+	// Toxics and many locks draw from math/rand, and Go ignores rand.Seed without this setting.
+	cmd.Env = append(cmd.Env, "GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",randseednop=0", ","))
+	if os.Getenv("GOMEMLIMIT") == "" {
+		const total, least, most = 320, 32, 100 // the children share the total
+		cmd.Env = append(cmd.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", min(max(total/o.Procs, least), most)))
+	}
+	p := newProcess(o.Silence)
+	if p.child, err = proc.Start(context.WithoutCancel(ctx), cmd, proc.Options{Piped: true, SharesGroup: !proc.HasGroups, Log: p.stderr, Memory: limits.Process()}); err != nil {
+		return nil, fmt.Errorf("starting a child: %w", err)
+	}
+	defer context.AfterFunc(ctx, p.child.End)()
+	go p.read(p.child.Out)
+	p.send(p.signature)
+	if r, err := p.receive(); err != nil || r.Hello != wireVersion {
+		if errors.Is(err, errDied) && p.end().Outside() {
+			return nil, errKilled
+		}
+		p.kill()
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		return nil, NotHookedError{p.stderr.String()}
+	}
+	return p, nil
+}
+
+func thisProgram() (*exec.Cmd, error) {
+	exe, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("finding this program to start it again: %w", err)
+	}
+	return exec.Command(exe, childArg), nil
+}
+
+func newProcess(silence time.Duration) *process {
+	return &process{
+		signature: rand.Text(), replies: make(chan reply), silence: silence,
+		stderr: &proc.Log{Head: limits.Output, Tail: limits.Output}, // a crash begins with its cause, and may come late
+	}
+}
+
+// read passes on replies until the child closes its output. It logs the lock's own output in
+// pieces, because such a line may never end.
+func (p *process) read(out io.Reader) {
+	defer close(p.replies)
+	lines := bufio.NewReaderSize(out, 64<<10)
+	for {
+		mark, _ := lines.Peek(len(replyMark))
+		marked := string(mark) == replyMark
+		line, err := lines.ReadSlice('\n')
+		if marked {
+			line = slices.Clone(line)
+			for errors.Is(err, bufio.ErrBufferFull) && len(line) < limits.Reply {
+				var more []byte
+				more, err = lines.ReadSlice('\n')
+				line = append(line, more...)
+			}
+			var r reply
+			if data, signed := bytes.CutPrefix(line, []byte(replyMark+p.signature+" ")); !signed || json.Unmarshal(data, &r) != nil {
+				r.err = errForged
+			}
+			p.replies <- r
+		} else if len(bytes.TrimSpace(line)) > 0 {
+			_, _ = p.stderr.Write(line)
+		}
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			return
+		}
+	}
+}
+
+// receive waits for the next reply. Only time that the child could use counts as silence.
+func (p *process) receive() (reply, error) {
+	const ticks = 4
+	t := time.NewTicker(p.silence / ticks)
+	defer t.Stop()
+	watch := p.child.Stopwatch()
+	for silent := time.Duration(0); silent < p.silence; {
+		select {
+		case r, ok := <-p.replies:
+			if !ok {
+				return reply{}, errDied
+			}
+			return r, r.err
+		case <-t.C:
+			silent = watch.Tick(p.silence / ticks)
+		}
+	}
+	return reply{}, errSilent
+}
+
+// send sends the signature or an order. If the child has died, receive reports it.
+func (p *process) send(v any) {
+	p.began = time.Now()
+	_ = json.NewEncoder(p.child.In).Encode(v)
+}
+
+// outcome waits for the outcome of the seed o.First.
+func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error) {
+	for got == nil {
+		stop := context.AfterFunc(ctx, p.child.End)
+		r, err := p.receive()
+		switch {
+		case !stop() || ctx.Err() != nil:
+			return nil, ctx.Err()
+		case err != nil:
+			got = p.autopsy(o.First, err)
+		case r.Error != "":
+			return nil, fmt.Errorf("child: %s", r.Error)
+		case r.Seed != 0 && r.Seed != o.First:
+			got = p.autopsy(o.First, errForged)
+		case r.Stall != nil:
+			got = diedOf(o.First, *r.Stall)
+		case r.Outcome != nil:
+			got = r.Outcome
+		case o.Pace != nil:
+			o.Pace(o.First, r.Sections, time.Since(p.began))
+		}
+	}
+	p.seeds++
+	got.Wall, p.began = time.Since(p.began), time.Now()
+	return got, nil
+}
+
+// autopsy ends a child that failed to answer, and finds out what the lock did to it.
+func (p *process) autopsy(seed uint64, cause error) *Outcome {
+	if errors.Is(cause, errForged) {
+		p.kill()
+		return diedOf(seed, check.Finding{Class: classRubbish, Detail: "the lock wrote to the descriptor over which simrun hears of its runs"})
+	}
+	hung := errors.Is(cause, errSilent)
+	if hung {
+		p.child.Quit(2 * time.Second)
+	}
+	exit := p.end() // completes its output
+	switch {
+	case hung:
+		return diedOf(seed, classify(p.stderr.String()))
+	case exit.Grown > 0:
+		return diedOf(seed, check.Finding{Class: check.Memory, Detail: "the process was " + exit.Status})
+	case exit.Killed:
+		return diedOf(seed, check.Finding{Class: classRubbish, Detail: "the lock closed the descriptors of its process, which went on"})
+	case exit.Outside():
+		return &Outcome{Run: verdict.Run{Seed: seed, Unknown: "the process was killed from outside", Dead: true}, Outside: true}
+	}
+	return diedOf(seed, crash(p.stderr.String(), exit.Status))
+}
+
+// diedOf returns the outcome of a run that ended its process.
+func diedOf(seed uint64, f check.Finding) *Outcome {
+	run := verdict.NewRun(seed, check.Report{Findings: []check.Finding{f}, Unknown: f.Detail})
+	run.Dead = true
+	return &Outcome{Run: *run}
+}
+
+// end closes the child's input, and kills the child if it does not exit in time.
+func (p *process) end() *proc.ExitError {
+	defer time.AfterFunc(10*time.Second, p.child.End).Stop()
+	_ = p.child.In.Close()
+	for range p.replies {
+	}
+	return p.child.Exit()
+}
+
+// kill ends the child, even if it does not read its input.
+func (p *process) kill() {
+	p.child.End()
+	_ = p.end()
+}

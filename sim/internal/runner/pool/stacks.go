@@ -1,0 +1,113 @@
+package pool
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
+)
+
+// Classes of findings.
+const (
+	classLeak    = "leak"
+	classPanic   = "panic"
+	classRubbish = "rubbish"
+)
+
+// classify explains from a goroutine dump why virtual time stands still. Either a goroutine in the
+// bubble spins, or one waits for something that the bubble cannot see, usually a mutex.
+func classify(dump string) check.Finding {
+	var spinning, waiters, others []stack.Goroutine
+	all := stack.Parse(dump)
+	for _, g := range all {
+		switch {
+		case g.Bubble == "":
+		case g.State == "running" || g.State == "runnable" || strings.HasPrefix(g.State, "GC "): // a loop that allocates assists the collector
+			spinning = append(spinning, g)
+		case strings.HasPrefix(g.State, "sync.Mutex") || strings.HasPrefix(g.State, "sync.RWMutex") || g.State == "semacquire":
+			waiters = append(waiters, g)
+		default:
+			others = append(others, g)
+		}
+	}
+	outside := slices.DeleteFunc(slices.Clone(others), func(g stack.Goroutine) bool { return g.Durable })
+	switch {
+	case len(all) == 0:
+		return blame(check.StuckTime, "the process fell silent and was killed; it left no stacks", nil)
+	case len(spinning) > 0:
+		return blame(verdict.Spin, "a goroutine spins: it ran without a pause while virtual time stood still", spinning)
+	case len(waiters) > 0:
+		return heldAcrossIO(waiters, others)
+	case len(outside) > 0:
+		return blame(check.StuckTime, "virtual time is stuck: a goroutine waits for something outside the simulation; try this lock in live mode", outside)
+	}
+	return check.Finding{Class: check.StuckTime, Detail: "virtual time is stuck, and no goroutine shows why", Stack: stack.Scrub(dump)}
+}
+
+func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
+	var texts []string
+	for _, g := range goroutines {
+		texts = append(texts, g.Text)
+	}
+	return check.Finding{Class: class, Detail: detail, Stack: stack.Scrub(strings.Join(texts, "\n\n"))}
+}
+
+// heldAcrossIO blames the holder of the mutex that blocks the waiters.
+func heldAcrossIO(waiters, others []stack.Goroutine) check.Finding {
+	found, call := holders(waiters, others)
+	detail := "virtual time is stuck: a mutex is held across I/O"
+	if len(found) > 0 {
+		detail += " or a sleep, most likely in " + call.Func
+	}
+	if call.Owner() == stack.Redis {
+		detail += ": go-redis froze the run, and not the lock's own code"
+	}
+	return blame(check.StuckTime, detail+"; try this lock in live mode", append(found, waiters...))
+}
+
+var crashRE = regexp.MustCompile(`(?m)^(panic: |fatal error: |runtime: |SIGQUIT: |SIG[A-Z]+: |unexpected fault address)`)
+
+// crashAfterRE finds a crash that follows an unfinished line of the lock's output.
+var crashAfterRE = regexp.MustCompile(`(?:panic|fatal error): .*\n+(?:\[signal .*\n+)?goroutine [0-9]+`)
+
+// crash explains how a child died from its standard error and its exit status.
+func crash(stderr, exit string) check.Finding {
+	at := crashRE.FindStringIndex(stderr)
+	if at == nil {
+		at = crashAfterRE.FindStringIndex(stderr)
+	}
+	if at == nil {
+		how := "the process ended: " + exit
+		if strings.Contains(stderr, "WARNING: DATA RACE") {
+			how = "the race detector found a data race"
+		}
+		return check.Finding{Class: classPanic, Detail: how, Stack: stack.Scrub(stderr)}
+	}
+	dump := stderr[at[0]:]
+	first, _, _ := strings.Cut(dump, "\n")
+	var culprit stack.Frame
+	if goroutines := stack.Parse(dump); len(goroutines) > 0 {
+		culprit = goroutines[0].Culprit()
+	}
+	// No single goroutine causes a deadlock or most other fatal errors.
+	byOne := strings.HasPrefix(first, "panic: ") && !strings.HasPrefix(first, "panic: deadlock: ") ||
+		strings.HasPrefix(first, "fatal error: concurrent map")
+	f := check.Finding{Class: classPanic, Detail: stack.Scrub(first), Stack: stack.Scrub(dump)}
+	switch owner := culprit.Owner(); {
+	case strings.Contains(first, "out of memory"):
+		f.Class, f.Stack = check.Memory, ""
+	case strings.HasPrefix(culprit.Func, "github.com/alicebob/miniredis/"): // it panics at some malformed commands
+		f.Class = check.Crashed
+	case byOne && (owner == stack.Simrun || owner == stack.Bundled):
+		f.Class = check.Internal
+		f.Detail = "simrun itself crashed, which is not the lock's fault: please report it with its stack: " + f.Detail
+	case strings.Contains(first, "synctest") && strings.Contains(first, "from outside bubble"):
+		f.Detail += ": the lock uses something made outside its run, such as its own Redis client or connection, or a goroutine that init has started; use Env.Redis, or dial with Env.Redis.Options().Dialer"
+	}
+	f.Detail = limits.Shorten(f.Detail, limits.Sentence)
+	return f
+}

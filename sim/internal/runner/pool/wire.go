@@ -1,0 +1,78 @@
+package pool
+
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// The parent first sends a random signature, then orders. The child answers with replies. Each
+// is one line of JSON. A reply begins with replyMark, which sets it apart from the lock's
+// output, and with the signature, which the lock does not know.
+const (
+	replyMark   = "simrun-reply "
+	wireVersion = 2                // guards against a parent and a child of different builds
+	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
+	childArg    = "__simrun-child" // identifies a child in a list of processes
+)
+
+// Order asks for the seeds First to First+Count-1 of one scenario under one strategy.
+type Order struct {
+	Scenario Definition
+	Strategy string
+	First    uint64
+	Count    int
+	Record   string   // an absolute path for the history, if Count is 1
+	Proofs   *Proofs  // if set, return each history that shows something new
+	Twice    []uint64 // seeds to run twice, to compare their histories
+	Watch    bool     // report the behaviour of each run
+	Optional []string // ids of faults that need not fire
+	Timing   strategy.Timing
+
+	// Pace, if set, is called about once a second during a long run.
+	Pace func(seed uint64, sections int, took time.Duration) `json:"-"`
+}
+
+// Definition is a scenario in the form that children and shards read.
+type Definition struct {
+	Name   string `json:"name"`
+	File   string `json:"file,omitempty"`
+	Source []byte `json:"source,omitempty"` // nil for a built-in scenario
+}
+
+// Read parses the scenario.
+func (d Definition) Read() (*scenarios.Scenario, error) {
+	if d.Source == nil {
+		return scenarios.Load(d.Name)
+	}
+	s, err := scenarios.Parse(d.File, d.Source)
+	if err == nil {
+		s.File = d.File
+	}
+	return s, err
+}
+
+// Outcome is the result of one seed.
+type Outcome struct {
+	verdict.Run
+	Behaviour  *Behaviour `json:",omitempty"` // for Order.Watch
+	History    []byte     `json:",omitempty"` // for Order.Proofs
+	Unrecorded string     `json:",omitempty"` // why Order.Record was not written
+	Tainted    bool       `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see
+	Outside    bool       `json:"-"`          // another program killed the child, so the run says nothing about the lock
+}
+
+// reply is one line from a child. A reply without Hello, Outcome, Stall or Error is a heartbeat.
+type reply struct {
+	Hello    int            `json:",omitempty"` // wireVersion, in the first reply
+	Outcome  *Outcome       `json:",omitempty"` // one for each seed, in order
+	Stall    *check.Finding `json:",omitempty"` // replaces the outcome; the child exits
+	Error    string         `json:",omitempty"` // the harness failed
+	Seed     uint64         `json:",omitempty"` // with Outcome and Stall
+	Sections int            `json:",omitempty"` // in a heartbeat: the sections of the run so far
+
+	err error // errForged if the child did not send the line
+}

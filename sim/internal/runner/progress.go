@@ -1,0 +1,85 @@
+package runner
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+)
+
+// Progress is how far a run has got.
+type Progress struct {
+	Runs int    // planned
+	Ran  int    // done
+	Long string // the progress of a slow run; empty if there is none
+	Done bool   // there will be no more progress
+}
+
+// timeLeft formats an estimate, no more exactly than it is known.
+func timeLeft(d time.Duration) string {
+	unit := time.Second
+	if d >= 10*time.Minute {
+		unit = time.Minute
+	}
+	return text.Duration(max(d.Round(unit), unit)) + " left"
+}
+
+// meter turns progress into text such as "84 %, 1 s left", at most once per interval.
+type meter struct {
+	interval    time.Duration
+	began, next time.Time
+	before      int // runs that a resumed shard had done before it began
+}
+
+func (m *meter) read(p Progress) (line string, due bool) {
+	now := time.Now()
+	if m.began.IsZero() {
+		m.began, m.next, m.before = now, now.Add(m.interval), p.Ran
+	}
+	if p.Done {
+		m.began = time.Time{}
+	}
+	if p.Done || now.Before(m.next) {
+		return "", false
+	}
+	m.next = now.Add(m.interval)
+	line = fmt.Sprintf("%d %%", 100*int64(p.Ran)/int64(max(p.Runs, 1)))
+	if ran := p.Ran - m.before; ran > 0 && p.Ran < p.Runs {
+		line += ", " + timeLeft(time.Duration(float64(now.Sub(m.began))/float64(ran)*float64(p.Runs-p.Ran)))
+	}
+	if p.Long != "" {
+		line += "; " + p.Long
+	}
+	return line, true
+}
+
+// Status shows progress on one line of a terminal of the given width, and erases it at the end.
+func Status(w io.Writer, width int) func(Progress) {
+	m, shown := meter{interval: 200 * time.Millisecond}, 0
+	return func(p Progress) {
+		line, due := m.read(p)
+		switch {
+		case due:
+			// A line that wraps cannot be overwritten.
+			line = fmt.Sprintf("%-*.*s", shown, max(width-1, 1), line)
+			shown = utf8.RuneCountInString(line)
+			fmt.Fprint(w, "\r", line)
+		case p.Done && shown > 0:
+			fmt.Fprint(w, "\r", strings.Repeat(" ", shown), "\r")
+			shown = 0
+		}
+	}
+}
+
+// Lines prints progress every two seconds, for output that is not a terminal.
+func Lines(w io.Writer) func(Progress) {
+	m := meter{interval: 2 * time.Second}
+	return func(p Progress) {
+		if line, due := m.read(p); due {
+			fmt.Fprintln(w, line)
+		}
+	}
+}

@@ -1,0 +1,178 @@
+package runner
+
+import (
+	"cmp"
+	"path/filepath"
+	"runtime"
+	"sync"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// queue hands out seeds in small batches, and collects their outcomes.
+type queue struct {
+	plan         Plan
+	opt          Options
+	batch        int  // seeds in a task
+	otherVersion bool // see Shards.OtherVersion
+
+	mu         sync.Mutex
+	cells      []*cell // in the order of the plan
+	spent      int     // the cells before this index have no seeds left
+	reruns     []task  // go before new seeds
+	progress   Progress
+	historyErr error // of the first history that could not be written
+	// onRun, if set, sees each run after it was added. The mutex is held.
+	onRun func(*cell, *verdict.Run)
+}
+
+// cell tracks which seeds of a [verdict.Cell] have run.
+type cell struct {
+	verdict.Cell
+	index   int    // in queue.cells
+	input   int    // in Plan.Scenarios
+	file    string // for the history; empty if none is recorded
+	next    uint64 // all smaller seeds are done or handed out
+	left    int    // seeds that are neither
+	pending int    // seeds that are handed out and not done
+	done    seedSet
+	held    []*pool.Outcome // candidates for the history; see [pool.Proofs]
+	closed  bool
+}
+
+func (c *cell) givenUp() bool { return c.Stalls >= verdict.MaxStalls }
+
+func (c *cell) hasSeeds() bool { return c.left > 0 && !c.givenUp() }
+
+// task is a batch of seeds of one cell.
+type task struct {
+	pool.Order
+	cell  *cell
+	rerun bool // the seed has been counted, and runs again for its history or to test its replay
+}
+
+func newQueue(p Plan, o Options) *queue {
+	o.Procs = cmp.Or(o.Procs, runtime.GOMAXPROCS(0))
+	if o.Progress == nil {
+		o.Progress = func(Progress) {}
+	}
+	first, count := p.share()
+	q := &queue{plan: p, opt: o, batch: min(max(count/(8*o.Procs), 1), 25)}
+	if o.Live != nil {
+		q.batch = 1
+	}
+	histories := p.Histories()
+	for i, in := range p.Scenarios {
+		for _, name := range p.Strategies(in.Scenario) {
+			st, _ := strategy.Lookup(name, p.Own...)
+			st.Name = name // the first run reports an unknown name
+			c := &cell{index: len(q.cells), input: i, next: first, left: count}
+			c.Cell = verdict.Cell{
+				Scenario: in.Scenario, Strategy: st, Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
+				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
+				Sum: verdict.NewSum(), History: histories[c.index],
+				Replay: func(flag string, n uint64) string { return o.replay(in, name, flag, n) },
+			}
+			if o.Dir != "" {
+				c.file = filepath.Join(o.Dir, filepath.FromSlash(c.History))
+			}
+			q.cells = append(q.cells, c)
+		}
+	}
+	q.progress.Runs = len(q.cells) * count
+	return q
+}
+
+func (q *queue) newTask(c *cell, first uint64, count int) task {
+	in := q.plan.Scenarios[c.input]
+	return task{cell: c, Order: pool.Order{Scenario: in.definition(), Strategy: c.Strategy.Name, First: first, Count: count}}
+}
+
+// take returns the next task, if there is one.
+func (q *queue) take() (t task, ok bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.reruns) > 0 {
+		t, q.reruns = q.reruns[0], q.reruns[1:]
+		return t, true
+	}
+	c := q.nextCell()
+	if c == nil {
+		return t, false
+	}
+	first, count := c.done.gap(c.next, min(q.batch, c.left))
+	c.next = first + uint64(count)
+	c.left -= count
+	c.pending += count
+	t = q.newTask(c, first, count)
+	for seed := first; seed != c.next; seed++ {
+		if repeated(c.index*q.plan.Count+int(seed-q.plan.First), q.plan.Repeat) {
+			t.Twice = append(t.Twice, seed)
+		}
+	}
+	if c.file != "" {
+		t.Proofs = &pool.Proofs{}
+		for _, earlier := range c.held {
+			t.Proofs.Add(&earlier.Run)
+		}
+	}
+	return t, true
+}
+
+// nextCell returns the cell with the most seeds left in the first unfinished scenario. Its
+// strategies advance together, so they can be compared after an interrupt.
+func (q *queue) nextCell() (pick *cell) {
+	for q.spent < len(q.cells) && !q.cells[q.spent].hasSeeds() {
+		q.spent++
+	}
+	for _, c := range q.cells[q.spent:] {
+		if pick != nil && c.input != pick.input {
+			break
+		}
+		if pick == nil || c.hasSeeds() && c.left > pick.left {
+			pick = c
+		}
+	}
+	return pick
+}
+
+// repeated reports whether the plan's nth run, counted from 0, runs twice. That exposes a
+// lock that is not deterministic. The sample is even and never exceeds the percentage.
+func repeated(nth int, percent float64) bool {
+	upTo := func(n int) int { return int(float64(n) * percent / 100 * (1 + 1e-12)) }
+	return upTo(nth+1) > upTo(nth)
+}
+
+// add counts one outcome of a task, and reports whether the task has more seeds to run.
+func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if t.rerun {
+		q.compareRerun(t, got)
+		return false
+	}
+	c := t.cell
+	c.done.add(got.Seed)
+	c.Add(&got.Run)
+	if got.History != nil {
+		c.held = append(c.held, got)
+	}
+	if q.onRun != nil {
+		q.onRun(c, &got.Run)
+	}
+	n := 1
+	if c.givenUp() { // drop the rest of the task
+		n = t.Count
+	}
+	t.Count -= n
+	c.pending -= n
+	if c.pending == 0 && !c.hasSeeds() {
+		q.closeCell(c)
+	}
+	q.progress.Ran += n
+	q.progress.Long = ""
+	q.opt.Progress(q.progress)
+	return t.Count > 0
+}

@@ -1,0 +1,158 @@
+// Package runner runs a plan: many seeds of many scenarios under many strategies, on all
+// cores. Package pool runs the seeds, and package verdict judges them.
+//
+// The results do not depend on the number of cores, on the order in which seeds finish, or on
+// the wall clock. An interrupt keeps the runs that are done.
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// Run runs the plan. If ctx ends early, the results are marked as interrupted and the error is
+// nil. A cell is given up after [verdict.MaxStalls] stalls.
+//
+// An error is a fault of the harness or of the live environment, never of a lock. The results
+// still hold the live runs that were done. With [ErrNoHistory] they are complete.
+func Run(ctx context.Context, p Plan, o Options) (results.Results, error) {
+	return newQueue(p, o).run(ctx)
+}
+
+// run does the remaining tasks and judges the cells.
+func (q *queue) run(ctx context.Context) (results.Results, error) {
+	began := time.Now()
+	err := q.work(ctx)
+	if err != nil && q.opt.Live == nil {
+		return results.Results{}, err
+	}
+	r := q.assemble(ctx.Err() != nil || err != nil)
+	r.WallSeconds = time.Since(began).Seconds()
+	return r, cmp.Or(err, q.historyErr)
+}
+
+// work does all tasks, Options.Procs at once, until the first error or the end of ctx.
+func (q *queue) work(ctx context.Context) (err error) {
+	if pool.IsChild() {
+		return pool.ErrNotHooked
+	}
+	if q.opt.Pool == nil {
+		q.opt.Pool = pool.New(q.opt.Options)
+		defer q.opt.Pool.Close()
+	}
+	play := q.playVirtual
+	if q.opt.Live != nil {
+		play = q.playLive
+	}
+	q.opt.Progress(q.progress)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var all sync.WaitGroup
+	var once sync.Once
+	for range q.opt.Procs {
+		all.Go(func() {
+			for t, ok := q.take(); ok && ctx.Err() == nil; t, ok = q.take() {
+				if e := play(ctx, t); e != nil && ctx.Err() == nil {
+					once.Do(func() { err = e })
+					stop()
+				}
+			}
+		})
+	}
+	all.Wait()
+	q.progress.Done = true
+	q.opt.Progress(q.progress)
+	return err
+}
+
+// playVirtual runs a task in a child.
+func (q *queue) playVirtual(ctx context.Context, t task) error {
+	t.Pace = func(seed uint64, sections int, took time.Duration) { q.pace(t.cell, seed, sections, took) }
+	return q.opt.Pool.Do(ctx, t.Order, func(got *pool.Outcome) bool { return q.add(&t, got) })
+}
+
+// playLive runs the one seed of a task. A live run cannot be repeated, so its history
+// stays on disk until the cell is closed.
+func (q *queue) playLive(ctx context.Context, t task) error {
+	c := t.cell
+	if c.Strategy.New == nil {
+		return fmt.Errorf("strategy %q is not registered", c.Strategy.Name)
+	}
+	began := time.Now()
+	out, err := q.opt.Live(ctx, engine.Job{Scenario: c.Scenario, Strategy: c.Strategy, Seed: t.First, Record: true})
+	if err != nil {
+		return fmt.Errorf("scenario %s, strategy %s: %w", c.Scenario.Name, c.Strategy.Name, err)
+	}
+	got := &pool.Outcome{Run: *verdict.NewRun(t.First, out.Report)}
+	got.Wall = time.Since(began)
+	if c.file != "" {
+		if err := pool.Record(c.liveFile(t.First), out); err != nil {
+			return err
+		}
+	}
+	q.mu.Lock()
+	c.Declared = out.Declared
+	q.mu.Unlock()
+	q.add(&t, got)
+	return nil
+}
+
+// assemble judges the cells after all work has ended. If an interrupt came before a scenario's
+// first run, only NotRun names that scenario.
+func (q *queue) assemble(interrupted bool) results.Results {
+	r := results.Results{Version: results.SchemaVersion, Mode: "sim", Verdict: results.Pass, Interrupted: interrupted, Scenarios: []results.Scenario{}}
+	repeats := results.Determinism{Percent: q.plan.Repeat}
+	byScenario := make([][]*verdict.Cell, len(q.plan.Scenarios))
+	for _, c := range q.cells {
+		q.closeCell(c)
+		if !c.Complete() {
+			r.NotRun = append(r.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Runs, PlannedRuns: c.Planned})
+		}
+		r.VirtualSeconds += float64(c.Virtual) / 1e9
+		repeats.Runs += c.Repeated
+		repeats.Differ += len(c.Unlike)
+		byScenario[c.input] = append(byScenario[c.input], &c.Cell)
+	}
+	for i, cells := range byScenario {
+		if !interrupted || slices.ContainsFunc(cells, func(c *verdict.Cell) bool { return c.Runs > 0 }) {
+			s := verdict.Scenario(q.plan.Scenarios[i].Scenario, cells...)
+			r.Scenarios, r.Verdict = append(r.Scenarios, s), r.Verdict.Worse(s.Verdict)
+		}
+	}
+	if len(r.Scenarios) == 0 || interrupted {
+		r.Verdict = r.Verdict.Worse(results.Unknown)
+	}
+	if q.opt.Live != nil {
+		r.Mode, r.Setup = "live", q.opt.Setup
+	} else if repeats.Percent > 0 {
+		r.Determinism = &repeats
+	}
+	return r
+}
+
+// pace reports the progress of a single run that takes long.
+func (q *queue) pace(c *cell, seed uint64, sections int, took time.Duration) {
+	if took < 5*time.Second {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	sc := c.Scenario
+	planned := len(sc.ThreadNames()) * sc.Sections
+	q.progress.Long = fmt.Sprintf("%s %s seed %d: %s of %s", sc.Name, c.Strategy.Name, seed, text.Number(sections), text.Count(planned, "section"))
+	if sections > 0 && sections < planned {
+		left := time.Duration(float64(took) / float64(sections) * float64(planned-sections))
+		q.progress.Long += ", " + timeLeft(left)
+	}
+	q.opt.Progress(q.progress)
+}

@@ -1,0 +1,58 @@
+package runner
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+func TestAWorkerIsJudgedAsAGoLockIs(t *testing.T) {
+	sc, err := scenarios.Load("clock-jump")
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, _ := strategy.Lookup("token")
+	own.Name, own.Like = "own", "token"
+	with := func(property string, size time.Duration) []check.Violation {
+		return []check.Violation{{Property: "overlap"}, {Property: property, Size: int64(size)}}
+	}
+	for _, tt := range []struct {
+		name   string
+		report check.Report
+		want   results.Verdict
+	}{
+		{"as token", check.Report{Violations: with("stale-write", 0)}, results.Pass},
+		{"better than token", check.Report{}, results.Pass},
+		{"releases by its own clock", check.Report{Violations: with("foreign-release", 1)}, results.Fail},
+		{"leaves its key", check.Report{Violations: with("orphan", 29*time.Second)}, results.Fail},
+		{"on a machine that stalls", check.Report{Violations: with("orphan", 29*time.Second), Unknown: "disturbed"}, results.Unknown},
+	} {
+		for name, worker := range map[string]string{"token": "python3 worker.py", "own": ""} {
+			p := planOf(t, 1, nil, name)
+			p.Scenarios[0].Scenario, p.Own, p.Replay = sc, []strategy.Strategy{own}, true
+			r := runPlan(t, p, Options{Setup: &results.Setup{Worker: worker}, Live: func(context.Context, engine.Job) (engine.Outcome, error) {
+				return engine.Outcome{Report: tt.report}, nil
+			}})
+			if r.Verdict != tt.want {
+				t.Errorf("%s, worker %q: %s, want %s", tt.name, worker, r.Verdict, tt.want)
+			}
+		}
+	}
+}
+
+func TestADeclaredSemaphoreIsJudgedAsOne(t *testing.T) {
+	r := runPlan(t, planOf(t, 1, nil, "token"), Options{Live: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
+		j.Strategy.Permits = 2
+		return engine.Outcome{Declared: &j.Strategy}, nil
+	}})
+	if got := r.Scenarios[0].Strategies[0].NotJudged; !slices.Contains(got, "lost-update") {
+		t.Errorf("not judged: %q, want lost-update among them", got)
+	}
+}

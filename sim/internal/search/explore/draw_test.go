@@ -1,0 +1,95 @@
+package explore
+
+import (
+	"testing"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// What is drawn is mostly valid, and has every fault and every way to use a lock that there
+// is, new ones too.
+func TestDrawsTheWholeVocabulary(t *testing.T) {
+	const draws = 4000
+	d := &drawer{Rand: engine.Generator(1, "test"), faults: chaos.Specs(), commands: []string{"evalsha", "publish"}, servers: 1}
+	missing := map[string]bool{}
+	for _, spec := range chaos.Specs() {
+		missing["fault "+spec.Name] = true
+	}
+	for key := range clientKeys() {
+		missing["client "+key] = true
+	}
+	for _, word := range chaos.Triggers() {
+		missing["on "+word] = true
+	}
+	valid := 0
+	before := d.scenario()
+	for range draws {
+		next := d.scenario()
+		if d.chance(50) {
+			next = d.vary(next, before)
+		}
+		s, err := scenarios.Parse("drawn.yaml", limited(next).YAML())
+		if err != nil {
+			continue
+		}
+		valid++
+		before = next
+		for _, f := range s.Faults {
+			delete(missing, "fault "+f.Spec.Name)
+			delete(missing, "on "+f.On)
+		}
+		for _, key := range next.Mapping("client").Keys() {
+			delete(missing, "client "+key)
+		}
+	}
+	if valid < draws*3/4 {
+		t.Errorf("only %d of %d are valid scenarios", valid, draws)
+	}
+	for what := range missing {
+		t.Errorf("%s was never drawn in a valid scenario", what)
+	}
+}
+
+// A scenario that was written is read as the same.
+func TestDraftReadsWhatItWrites(t *testing.T) {
+	d := &drawer{Rand: engine.Generator(2, "test"), faults: chaos.Specs(), commands: []string{"evalsha"}, servers: 1}
+	for range 300 {
+		want := string(d.scenario().YAML())
+		read, err := scenarios.ReadDraft("f.yaml", []byte(want))
+		if err != nil {
+			t.Fatalf("%v\n%s", err, want)
+		}
+		if got := string(read.YAML()); got != want {
+			t.Fatalf("got:\n%s\nwant:\n%s", got, want)
+		}
+	}
+}
+
+func TestAvoids(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		breached []string
+		property string
+		want     bool
+	}{
+		{"nothing", nil, "overlap", true},
+		{"the same", []string{"overlap"}, "overlap", false},
+		{"less harm", []string{"overlap"}, "stale-write", true},
+		{"another limit of leases, as bad", []string{"stale-write"}, "overlap", false},
+		{"a limit of leases, for what is none", []string{"overlap"}, "stuck", true},
+		{"worse, and no limit of leases", []string{"no-lease"}, "stuck", false},
+		{"a finding", []string{"late-notice"}, "panic", true},
+		{"nothing, without fencing tokens", nil, "old-fence", false},
+	} {
+		run := pool.TrialResult{Breaches: map[string]string{}}
+		for _, name := range c.breached {
+			run.Breaches[name] = "…"
+		}
+		if got := avoids(run, c.property); got != c.want {
+			t.Errorf("%s: a lock that breaches %v avoids %s: got %v", c.name, c.breached, c.property, got)
+		}
+	}
+}

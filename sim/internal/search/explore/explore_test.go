@@ -1,0 +1,122 @@
+package explore
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+var (
+	atMost = flag.Int("explore.runs", 0, "search each planted lock with up to so many runs, as simrun explore does, with several seeds, and print how many it took")
+	times  = flag.Int("explore.seeds", 3, "how many seeds -explore.runs tries")
+)
+
+// Each planted mistake shows as a breach of the right property, under every fault at once: one that neither the
+// reference lock shares, nor the planted lock without its flaw.
+func TestFindsPlantedMistakes(t *testing.T) {
+	for _, f := range flaws {
+		t.Run(f.name, func(t *testing.T) {
+			if *atMost > 0 {
+				measure(t, f)
+				return
+			}
+			if !slices.Contains([]string{"careless-release", "gap-in-renewal", "heir"}, f.name) {
+				testneeds.Nightly(t)
+			}
+			if found := hunt(t, f, Search{Seed: 1, Runs: 3000}); found == nil {
+				t.Errorf("a lock that %s was not told from a good one", f.mistake)
+			}
+		})
+	}
+}
+
+// measure prints the median and the highest number of runs that it takes to find a flaw.
+func measure(t *testing.T, f flaw) {
+	var took []int
+	properties := map[string]bool{}
+	for seed := range *times {
+		found := hunt(t, f, Search{Seed: uint64(seed + 1), Runs: *atMost})
+		if found == nil {
+			t.Errorf("seed %d: a lock that %s was not told from a good one in %d runs", seed+1, f.mistake, *atMost)
+			continue
+		}
+		took = append(took, found.Nth+1)
+		for _, p := range f.shows {
+			if found.Breaches[p] != "" {
+				properties[p] = true
+				break
+			}
+		}
+	}
+	if slices.Sort(took); len(took) > 0 {
+		fmt.Printf("| %s | %s | %d | %d |\n", f.mistake, strings.Join(sortedKeys(properties), ", "), took[len(took)/2], took[len(took)-1])
+	}
+}
+
+// hunt searches until a run shows the flaw.
+func hunt(t *testing.T, f flaw, o Search) (found *run) {
+	t.Helper()
+	s, ok := strategy.Lookup(f.name)
+	if !ok {
+		t.Fatalf("no strategy %s", f.name)
+	}
+	o.Strategy = s
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	search := newSearch(o)
+	defer search.close()
+	search.learned = func(r *run) error {
+		if found == nil && shows(t, search, f, r) {
+			found = r
+			stop()
+		}
+		return nil
+	}
+	if err := search.work(ctx); err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+// shows reports whether the flaw is why the run breached one of its properties.
+func shows(t *testing.T, s *search, f flaw, r *run) bool {
+	if r.Other == nil || r.Other.Unknown != "" {
+		return false
+	}
+	return slices.ContainsFunc(f.shows, func(property string) bool {
+		if !s.differs(r, property) {
+			return false
+		}
+		_, unfired := r.fired()
+		without, err := s.Try(t.Context(), pool.Trial{Source: r.source, Strategy: sound, Seed: r.seed, Optional: unfired})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return without.Breaches[property] == ""
+	})
+}
+
+func TestASearchDoesNotDependOnTheNumberOfProcesses(t *testing.T) {
+	testneeds.Nightly(t)
+	var got [2]Result
+	for i := range got {
+		o := Search{Seed: 1, Runs: 2 * window, Faults: []string{"pause"}, Pool: pool.Options{Procs: 1 + 2*i}}
+		o.Strategy, _ = strategy.Lookup("watchdog")
+		var err error
+		if got[i], err = Run(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if diff := cmp.Diff(got[0], got[1]); diff != "" || len(got[0].Found) == 0 {
+		t.Errorf("%d kinds; one process against three:\n%s", len(got[0].Found), diff)
+	}
+}

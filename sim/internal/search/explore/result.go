@@ -1,0 +1,150 @@
+package explore
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/verdict/results"
+)
+
+// Result is found.json.
+type Result struct {
+	Strategy    string  `json:"strategy"`
+	Seed        uint64  `json:"seed"`
+	Runs        int     `json:"runs"`    // runs of the search
+	Unknown     int     `json:"unknown"` // runs with too little evidence and no violation
+	GivenUp     string  `json:"given_up,omitempty"`
+	Interrupted bool    `json:"interrupted,omitempty"`
+	Found       []Found `json:"found"`
+}
+
+// Found is one kind of violation: a property, the faults that cause it, and how the lock is used.
+type Found struct {
+	Property string   `json:"property"` // or the class of a finding, such as panic
+	Means    string   `json:"means,omitempty"`
+	Faults   []string `json:"faults"`
+	Client   []string `json:"client,omitempty"` // the keys of the scenario's `client:` that the violation needs
+	// Runs counts the runs of Scenario, one for each seed.
+	Runs    int     `json:"runs"`
+	Broken  int     `json:"broken"`
+	Unknown int     `json:"unknown,omitempty"` // too little evidence, without the breach
+	Rate    float64 `json:"rate"`              // Broken / (Runs - Unknown)
+	Low     float64 `json:"rate_low"`          // the rate's 95 % interval (Wilson)
+	High    float64 `json:"rate_high"`
+	Verdict Verdict `json:"verdict"`
+	// AvoidableBy is the simplest reference lock that avoids the violation with the same seeds.
+	// If the verdict is NotJudged, only the best comparable lock was tried, and only with Seed.
+	AvoidableBy string `json:"avoidable_by,omitempty"`
+	// ByFencing is true if AvoidableBy relies on fencing tokens, which the tested lock lacks.
+	ByFencing bool `json:"by_fencing,omitempty"`
+	// Accepted is true if the lock's reference, with the same lease and renewals, does no better.
+	Accepted bool   `json:"accepted,omitempty"`
+	Scenario string `json:"scenario"` // a file beside found.json, or the YAML text if there is no folder
+	Seed     uint64 `json:"seed"`     // a seed that shows the violation
+	Text     string `json:"text"`     // what happened with that seed
+}
+
+// Under lists the faults and client settings, such as client.threads, that the violation needs.
+func (f Found) Under() string { return strings.Join(f.kind().Causes, ", ") }
+
+func (f Found) kind() kind {
+	causes := slices.Clone(f.Faults)
+	for _, key := range f.Client {
+		causes = append(causes, clientPrefix+key)
+	}
+	return kind{f.Property, causes}
+}
+
+// Fails reports whether a lock of the same kind is proven to avoid the breach.
+func (f Found) Fails() bool { return f.Verdict == Avoidable && !f.ByFencing && !f.Accepted }
+
+// Suspect reports whether a lock of the same kind avoided the breach in one run, and judging
+// ended before it could tell a mistake from luck.
+func (f Found) Suspect() bool { return f.Verdict == NotJudged && f.AvoidableBy != "" }
+
+// rank is lowest for what matters most to the lock's owner.
+func (f Found) rank() int {
+	switch {
+	case f.Fails():
+		return 0
+	case f.Suspect():
+		return 1
+	}
+	return 2 + slices.Index([]Verdict{Avoidable, Unclear, Inherent, NotJudged}, f.Verdict)
+}
+
+// Verdict says whose fault a breach is.
+type Verdict string
+
+// The verdicts.
+const (
+	Avoidable Verdict = "avoidable"  // another lock avoids it with the same seeds
+	Inherent  Verdict = "inherent"   // the best reference locks fail too
+	Unclear   Verdict = "unclear"    // too few runs broke to tell
+	NotJudged Verdict = "not judged" // time was up, or the search interrupted
+)
+
+func (f *Found) rate() {
+	round := func(x float64) float64 { return math.Round(x*1e4) / 1e4 }
+	n := f.Runs - f.Unknown
+	low, high := results.Wilson(f.Broken, n)
+	f.Rate, f.Low, f.High = round(float64(f.Broken)/float64(max(n, 1))), round(low), round(high)
+}
+
+// FoundFile is the name of the result in a folder.
+const FoundFile = "found.json"
+
+// Verdict says whether the lock has a mistake, and why. The command line and go test share it.
+func (r *Result) Verdict() (v results.Verdict, why string) {
+	fails, suspects := 0, 0
+	for _, f := range r.Found {
+		if f.Fails() {
+			fails++
+		} else if f.Suspect() {
+			suspects++
+		}
+	}
+	switch {
+	case fails > 0:
+		return results.Fail, fmt.Sprintf("a lock of the same kind avoids %d of the violations", fails)
+	case r.GivenUp != "":
+		return results.Unknown, r.GivenUp
+	case suspects > 0:
+		return results.Unknown, fmt.Sprintf("the search ended early; %d of the violations may be avoidable", suspects)
+	case r.Unknown == r.Runs:
+		return results.Unknown, "no run gave enough evidence"
+	case len(r.Found) > 0:
+		return results.Pass, "no avoidable violation found"
+	}
+	return results.Pass, "no violation found"
+}
+
+// Blame says in a word or two whose fault the breach is.
+func (f Found) Blame() string {
+	switch {
+	case f.Suspect():
+		return "possibly avoidable"
+	case f.Accepted:
+		return "no worse than its reference"
+	case f.ByFencing:
+		return "avoidable only by fencing"
+	}
+	return string(f.Verdict)
+}
+
+// Tally counts the kinds of a result by their blame: "3 inherent, 12 not judged".
+func Tally(found []Found) string {
+	var blames []string
+	count := map[string]int{}
+	for _, f := range found {
+		if count[f.Blame()]++; count[f.Blame()] == 1 {
+			blames = append(blames, f.Blame())
+		}
+	}
+	for i, blame := range blames {
+		blames[i] = fmt.Sprintf("%d %s", count[blame], blame)
+	}
+	return strings.Join(blames, ", ")
+}

@@ -1,0 +1,324 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// Run searches until there are enough runs, time is up or ctx ends, and judges what it has
+// found. After an interrupt, the result has what was done.
+func Run(ctx context.Context, o Search) (Result, error) {
+	s := newSearch(o)
+	defer s.close()
+	if err := s.corpus.read(); err != nil {
+		return Result{}, err
+	}
+	if err := s.work(ctx); err != nil {
+		return Result{}, err
+	}
+	return s.judge(ctx)
+}
+
+// judge judges the sightings and saves the result.
+func (s *search) judge(ctx context.Context) (Result, error) {
+	j := &judge{session: s.session, found: []Found{}}
+	err := j.all(ctx, s.seen, s.For)
+	slices.SortStableFunc(j.found, func(a, b Found) int {
+		return cmp.Or(a.rank()-b.rank(), check.Compare(a.Property, b.Property), len(a.Faults)-len(b.Faults), strings.Compare(a.Under(), b.Under()))
+	})
+	r := Result{
+		Strategy: s.Strategy.Name, Seed: s.Seed, Runs: s.tally.Runs, Unknown: s.tally.Unknown,
+		Interrupted: ctx.Err() != nil, Found: j.found,
+	}
+	if s.givenUp() {
+		r.GivenUp = "the lock stopped virtual time again and again; try it in live mode"
+	}
+	return r, errors.Join(err, s.corpus.finish(&r))
+}
+
+// window is how many scenarios may be drawn before the oldest result is needed. The nth run depends
+// only on the runs up to n - window, so the number and speed of the processes do not change the
+// search.
+const window = 32
+
+// run is one run of the search. A shard stores its exported fields.
+type run struct {
+	Nth int `json:"nth"`
+	pool.TrialResult
+	Other *pool.TrialResult `json:"other,omitempty"` // the reference lock's, if the run showed a new kind
+
+	scenario draft
+	source   []byte
+	seed     uint64
+	varied   int // how many later runs are variations of this one
+	done     chan error
+}
+
+// fired returns the scenario with only the faults that took effect, and the ids of the others.
+// If the child died, all faults count as fired.
+func (r *run) fired() (scenario draft, unfired []string) {
+	var faults []scenarios.DraftFault
+	for i, id := range r.faultIDs() {
+		if r.Behaviour == nil || slices.Contains(r.Behaviour.Fired, id) {
+			faults = append(faults, r.scenario.Faults()[i])
+		} else {
+			unfired = append(unfired, id)
+		}
+	}
+	return r.scenario.With("faults", faults), unfired
+}
+
+// faultIDs lists the faults as histories name them.
+func (r *run) faultIDs() (ids []string) {
+	for i, f := range r.scenario.Faults() {
+		ids = append(ids, fmt.Sprintf("%d:%s", i+1, f.Name))
+	}
+	return ids
+}
+
+func (r *run) example(property string) example {
+	return example{Source: string(r.source), Seed: r.seed, Text: r.Breaches[property], Fenced: r.Fenced}
+}
+
+// search runs scenarios and collects sightings.
+type search struct {
+	*session
+	drawer drawer
+	corpus corpus
+
+	kept     []*run               // the runs that did something new, without their unfired faults
+	lacking  []string             // the keys of `client:` that the lock does not support
+	marks    map[uint32]int       // how many runs showed each mark of behaviour
+	seen     map[string]*sighting // by kind
+	compared map[string]int       // how often the reference lock showed each kind too
+	avoided  []kind               // the reference lock avoided these at least once
+	shared   []kind               // the reference lock showed these so often that comparing has stopped
+	stalls   int
+
+	known   []*run           // results from a shard's file, which need not run again
+	learned func(*run) error // gets each run that is not in known, in order; may be nil
+}
+
+func newSearch(o Search) *search {
+	s := &search{
+		session: open(o), corpus: corpus{dir: o.Dir}, drawer: drawer{happened: map[string]int{}},
+		marks: map[uint32]int{}, seen: map[string]*sighting{}, compared: map[string]int{},
+	}
+	if o.Strategy.Quorum {
+		s.drawer.servers = quorumServers
+	}
+	for _, spec := range chaos.Specs() {
+		// A noop causes nothing, and no lock is to blame for a foreign key that never expires.
+		usual := spec.Name != "noop" && spec.Name != "overwrite" && o.Strategy.Reaches(spec)
+		if len(o.Faults) == 0 && usual || slices.Contains(o.Faults, spec.Name) {
+			s.drawer.faults = append(s.drawer.faults, spec)
+		}
+	}
+	return s
+}
+
+// work runs scenarios until there are enough, time is up or ctx ends. An interrupted run does not
+// count, nor do the runs after it.
+func (s *search) work(ctx context.Context) error {
+	var workers sync.WaitGroup
+	defer workers.Wait()
+	var pending []*run
+	busy, end := make(chan struct{}, s.Pool.Procs), time.Now().Add(s.For)
+	for {
+		nth := s.tally.Runs + len(pending)
+		over := ctx.Err() != nil || s.Runs > 0 && nth >= s.Runs || s.For > 0 && time.Now().After(end) || s.givenUp()
+		if !over && len(pending) < window {
+			r, avoided, shared := s.next(nth), s.avoided, s.shared
+			pending = append(pending, r)
+			busy <- struct{}{}
+			workers.Go(func() {
+				r.done <- s.try(ctx, r, avoided, shared)
+				<-busy
+			})
+			continue
+		}
+		if len(pending) == 0 {
+			return nil
+		}
+		err := <-pending[0].done
+		if err == nil {
+			err = s.learn(pending[0])
+		} else if ctx.Err() != nil {
+			return nil
+		}
+		if pending = pending[1:]; err != nil {
+			return err
+		}
+	}
+}
+
+// next returns the nth run. The old corpus comes first, then variations and new scenarios.
+func (s *search) next(nth int) *run {
+	r := &run{Nth: nth, done: make(chan error, 1)}
+	if old := s.corpus.old; nth < len(old) {
+		r.source, r.seed = []byte(old[nth].Source), old[nth].Seed
+		r.scenario, _ = scenarios.ReadDraft("", r.source) // corpus.read has checked it
+		return r
+	}
+	// Each shard, and each search that continues from a corpus, must draw different scenarios.
+	stream := fmt.Sprintf("explore %d after %d", nth, len(s.corpus.old))
+	if !s.Shard.Whole() {
+		stream += " in " + s.Shard.String()
+	}
+	d := &s.drawer
+	d.Rand = engine.Generator(s.Seed, stream)
+	r.seed = 1 + d.Uint64N(1_000_000)
+	for r.scenario == nil || !sensible(r.scenario) {
+		if len(s.kept) > 0 {
+			d.similar = pick(d, s.kept...).Behaviour
+		}
+		if len(s.kept) > 0 && d.chance(60) {
+			parent := s.parent(d)
+			d.similar = parent.Behaviour
+			r.scenario = d.vary(parent.scenario, pick(d, s.kept...).scenario)
+		} else {
+			r.scenario = d.scenario()
+		}
+		for _, key := range s.lacking {
+			r.scenario = r.scenario.With(clientPrefix+key, nil)
+		}
+		r.scenario = limited(r.scenario)
+	}
+	r.source = r.scenario.YAML()
+	return r
+}
+
+// parent picks a run to vary. It prefers rare behaviour, few events and few earlier variations.
+func (s *search) parent(d *drawer) (best *run) {
+	least := 0
+	for range 4 {
+		r := pick(d, s.kept...)
+		b := r.Behaviour
+		rarest := s.tally.Runs
+		for _, m := range b.Marks {
+			rarest = min(rarest, s.marks[m])
+		}
+		if weight := rarest * (1 + r.varied) * (100 + b.Events); best == nil || weight < least {
+			best, least = r, weight
+		}
+	}
+	best.varied++
+	return best
+}
+
+// try runs the lock. If it shows a kind that is neither avoided nor shared, the reference lock runs too.
+func (s *search) try(ctx context.Context, r *run, avoided, shared []kind) (err error) {
+	if r.Nth < len(s.known) {
+		r.TrialResult, r.Other = s.known[r.Nth].TrialResult, s.known[r.Nth].Other
+		return nil
+	}
+	r.TrialResult, err = s.Try(ctx, pool.Trial{Source: r.source, Strategy: s.Strategy.Name, Seed: r.seed, Watch: true, Optional: r.faultIDs()})
+	fired, unfired := r.fired()
+	isNew := slices.ContainsFunc(sortedKeys(r.Breaches), func(property string) bool {
+		k := kind{property, causesOf(fired)}
+		return !slices.ContainsFunc(avoided, k.covered) && !slices.ContainsFunc(shared, k.same)
+	})
+	if err != nil || !isNew || s.yardstick.name(r.Fenced) == "" {
+		return err
+	}
+	reference, err := s.yardstick.in(ctx, r.scenario, r.Fenced)
+	if err == nil {
+		r.Other = &pool.TrialResult{}
+		*r.Other, err = s.Try(ctx, pool.Trial{Source: r.source, Strategy: reference.name, Timing: reference.timing, Seed: r.seed, Optional: unfired})
+	}
+	return err
+}
+
+// learn adds a finished run to what the search knows.
+func (s *search) learn(r *run) error {
+	if s.learned != nil && r.Nth >= len(s.known) {
+		if err := s.learned(r); err != nil {
+			return err
+		}
+	}
+	s.tally.Runs++
+	if r.Stalled {
+		s.stalls++
+	}
+	if len(r.Breaches) > 0 {
+		s.tally.Broken++
+	} else if r.Unknown != "" {
+		s.tally.Unknown++
+	}
+	s.progress()
+	if keys := r.scenario.Mapping("client").Keys(); r.Lacking && len(keys) == 1 && !slices.Contains(s.lacking, keys[0]) {
+		s.lacking = append(s.lacking, keys[0])
+	}
+	r.scenario, _ = r.fired()
+	for _, property := range sortedKeys(r.Breaches) {
+		s.sight(r, kind{property, causesOf(r.scenario)})
+	}
+	if r.Behaviour == nil {
+		return nil
+	}
+	s.drawer.observe(r.Behaviour.Commands, r.scenario.Faults())
+	known := len(s.marks)
+	for _, m := range r.Behaviour.Marks {
+		s.marks[m]++
+	}
+	if len(s.marks) == known || len(s.kept) >= maxCorpus {
+		return nil
+	}
+	if s.kept = append(s.kept, r); r.Nth < len(s.corpus.old) {
+		return nil
+	}
+	return s.corpus.add(r.example(""))
+}
+
+// sight records that a run showed a kind, and how the reference lock did.
+func (s *search) sight(r *run, k kind) {
+	const enough = 20 // comparisons, to conclude that the reference lock shares the kind
+	name, seen := k.String(), &sighting{kind: k, First: r.example(k.Property)}
+	if cmp.Or(s.seen[name], seen).Differs == nil && r.Other != nil && r.Other.Unknown == "" {
+		if s.differs(r, k.Property) {
+			seen.Differs, s.avoided = &seen.First, append(s.avoided, k)
+		} else if s.compared[name]++; s.compared[name] == enough {
+			s.shared = append(s.shared, k)
+		}
+	}
+	s.note(seen)
+}
+
+// note adds a sighting. It drops sightings that the judge would skip because a kind with fewer
+// causes explains them; they would pile up in a long search.
+func (s *search) note(seen *sighting) {
+	if old := s.seen[seen.String()]; old != nil {
+		old.Differs = cmp.Or(old.Differs, seen.Differs)
+		return
+	}
+	explains := func(a, b *sighting) bool { return b.Differs == nil && b.covered(a.kind) }
+	for _, other := range s.seen {
+		if explains(other, seen) {
+			return
+		}
+	}
+	maps.DeleteFunc(s.seen, func(_ string, other *sighting) bool { return explains(seen, other) })
+	s.seen[seen.String()] = seen
+}
+
+// givenUp reports whether the lock stalls too often. A stall costs seconds of real time and proves
+// nothing.
+func (s *search) givenUp() bool { return s.stalls >= 5 && s.stalls*10 > s.tally.Runs }
+
+// differs reports whether the lock did worse than its reference in this run.
+func (s *search) differs(r *run, property string) bool {
+	return len(worseThan(s.yardstick.name(r.Fenced), bySeed{r.seed: r.TrialResult}, bySeed{r.seed: *r.Other}, property)) > 0
+}

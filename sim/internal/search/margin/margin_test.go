@@ -1,0 +1,102 @@
+package margin
+
+import (
+	"context"
+	"math"
+	"os"
+	"testing"
+
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// TestMain lets the test binary serve as its own child.
+func TestMain(m *testing.M) {
+	if pool.IsChild() {
+		pool.Child()
+	}
+	os.Exit(m.Run())
+}
+
+func search(t *testing.T, file, lock string, r Range) *Finder {
+	t.Helper()
+	sc, src, err := scenarios.Read(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := New(Search{Input: runner.Input{Scenario: sc, Source: src}, Parameters: []Range{r}, Strategies: []string{lock}, Runs: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+// What is measured is what arithmetic says, within 1 %.
+func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
+	tests := []struct {
+		name, file, lock string
+		vary             Range
+		want             float64 // ms
+		below            bool
+	}{
+		{"a pause, and the lease less the time held", "testdata/pause.yaml", "token", Range{"pause.for", "0s", "20s"}, 6000, false},
+		{"a lease, and the time held with a pause of 1 s", "testdata/pause.yaml", "token", Range{"lease", "1s", "12s"}, 5000, true},
+		{"a clock, and the margin for drift", "testdata/drift.yaml", "guarded", Range{"clock-jump.by", "100ms", "5s"}, 1002, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			m, err := search(t, tt.file, tt.lock, tt.vary).Find(t.Context(), runner.Options{Dir: t.TempDir()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			b := m.Locks[0].Boundaries[0]
+			if b.Holds == nil || b.Breaks == nil || b.Below != tt.below || b.Dip != nil || b.Harm != "late-notice" {
+				t.Fatalf("got %+v, want a boundary at %v", b, tt.want)
+			}
+			for _, v := range []float64{*b.Holds, *b.Breaks} {
+				if math.Abs(v-tt.want) > tt.want/100 {
+					t.Errorf("%v is more than 1 %% off %v", v, tt.want)
+				}
+			}
+		})
+	}
+}
+
+// An interrupt in the middle of the grid keeps what is done, and says so.
+func TestInterruptKeepsWhatIsKnown(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	o := runner.Options{Options: pool.Options{Procs: 1}, Progress: func(p runner.Progress) {
+		if p.Ran == 10 {
+			stop()
+		}
+	}}
+	m, err := search(t, "testdata/pause.yaml", "token", Range{"pause.for", "1s", "21s"}).Find(ctx, o)
+	if err != nil || !m.Interrupted {
+		t.Fatalf("interrupted %t, %v", m.Interrupted, err)
+	}
+	if b := m.Locks[0].Boundaries; len(b) != 1 || b[0].Holds == nil || *b[0].Holds != 5000 || b[0].Breaks != nil {
+		t.Errorf("got %+v, want what held at the first 5 values", b)
+	}
+}
+
+func TestBetween(t *testing.T) {
+	a := axis{kind: durations}
+	tests := []struct {
+		low, high, want int64
+		wide            bool
+	}{
+		{0, 4e9, 2e9, true},
+		{6e9, 7e9, 6.5e9, true},
+		{6e9, 6.01e9, 6.005e9, true},
+		{6e9, 6.006e9, 0, false},
+		{0, 1, 0, false},
+		{-4e9, -2e9, -3e9, true},
+	}
+	for _, tt := range tests {
+		if got, wide := a.between(tt.low, tt.high, 1000); got != tt.want || wide != tt.wide {
+			t.Errorf("between %d and %d: %d, %t, want %d, %t", tt.low, tt.high, got, wide, tt.want, tt.wide)
+		}
+	}
+}

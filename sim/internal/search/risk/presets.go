@@ -1,0 +1,108 @@
+package risk
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+)
+
+// Pause is a kind of pause of a whole process. Its length is uniform from Min to Max.
+type Pause struct {
+	Name     string
+	Min, Max time.Duration
+	Every    time.Duration // the mean time between two pauses of one process; 0: not published
+}
+
+// Lease is a lock with its settings.
+type Lease struct {
+	Name, Strategy string
+	Length, Renew  time.Duration // Renew 0: the default of scenarios
+}
+
+// published lists the pauses that clouds have published. docs/risk.md links the sources.
+var published = []Pause{
+	// Ruprecht et al., "VM Live Migration At Scale", VEE 2018, abstract.
+	{"google-median", 50 * time.Millisecond, 50 * time.Millisecond, 0},
+	{"google-p99", 300 * time.Millisecond, 300 * time.Millisecond, 0},
+	// "Maintenance for virtual machines in Azure". The first two lengths and the rate are upper bounds.
+	{"azure-migration", 5 * time.Second, 5 * time.Second, 0},
+	{"azure-update", 10 * time.Second, 10 * time.Second, 0},
+	{"azure-rare", 30 * time.Second, 30 * time.Second, 548 * 24 * time.Hour},
+}
+
+// defaults lists the default settings of libraries, each on a reference lock that renews alike.
+var defaults = []Lease{
+	{"rueidislock", "watchdog", 5 * time.Second, 2500 * time.Millisecond}, // KeyValidity, ExtendInterval
+	{"redsync", "token", 8 * time.Second, 0},                              // its expiry; it never renews by itself
+	{"client-go", "guarded", 15 * time.Second, 2 * time.Second},           // LeaseDuration and RetryPeriod of the core clients
+	{"redisson", "watchdog", 30 * time.Second, 10 * time.Second},          // lockWatchdogTimeout
+}
+
+// Pauses reads names of published pauses, durations, and ranges such as 1s..20s. An empty list means
+// all published pauses. The parameter every applies to pauses without a published rate.
+func Pauses(words []string, every time.Duration) ([]Pause, error) {
+	all, err := choose(words, published, func(p Pause) string { return p.Name }, func(word string) (Pause, bool) {
+		low, high, ok := durations(word, "..")
+		high = cmp.Or(high, low)
+		return Pause{Name: word, Min: low, Max: high}, ok && low <= high
+	})
+	if err != nil {
+		return nil, fmt.Errorf("-pause takes 5s, 1s..20s or a name, %w", err)
+	}
+	for i, p := range all {
+		if all[i].Every = cmp.Or(p.Every, every); all[i].Every == 0 {
+			return nil, fmt.Errorf("no rate is published for the pause %s; give yours, such as -every 720h", p.Name)
+		}
+	}
+	return all, nil
+}
+
+// Leases reads names of libraries, durations, and pairs such as 30s/10s of a lease and its time
+// between renewals. An empty list means all libraries. A strategy, if given, replaces each lock.
+func Leases(words []string, strategy string) ([]Lease, error) {
+	all, err := choose(words, defaults, func(l Lease) string { return l.Name }, func(word string) (Lease, bool) {
+		length, renew, ok := durations(word, "/")
+		return Lease{word, "guarded", length, renew}, ok && renew < length
+	})
+	if err != nil {
+		return nil, fmt.Errorf("-lease takes 30s, 30s/10s or a name, %w", err)
+	}
+	for i, l := range all {
+		all[i].Strategy = cmp.Or(strategy, l.Strategy)
+	}
+	return all, nil
+}
+
+// choose looks each word up among the presets, or else parses it.
+func choose[T any](words []string, presets []T, name func(T) string, parse func(string) (T, bool)) (all []T, err error) {
+	var names []string
+	byName := map[string]T{}
+	for _, p := range presets {
+		names, byName[name(p)] = append(names, name(p)), p
+	}
+	if len(words) == 0 {
+		words = names
+	}
+	for _, word := range words {
+		v, ok := byName[word]
+		if !ok {
+			v, ok = parse(word)
+		}
+		if !ok {
+			return nil, fmt.Errorf("not %q; %s", word, text.Suggest(word, names))
+		}
+		all = append(all, v)
+	}
+	return all, nil
+}
+
+// durations reads one positive duration, or two around a separator.
+func durations(word, separator string) (first, second time.Duration, ok bool) {
+	a, b, two := strings.Cut(word, separator)
+	first, _ = time.ParseDuration(a) // 0 after an error
+	second, _ = time.ParseDuration(b)
+	return first, second, first > 0 && (!two || second > 0 && b[0] != '.')
+}

@@ -1,0 +1,70 @@
+package risk
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+func TestMain(m *testing.M) {
+	if pool.IsChild() {
+		pool.Child()
+	}
+	os.Exit(m.Run())
+}
+
+// estimate pauses one section in a thousand.
+func estimate(ctx context.Context, t *testing.T, lease, pause string, work time.Duration) results.RiskCell {
+	t.Helper()
+	q := Question{Work: work, Runs: testneeds.Size(20, 200)}
+	var err error
+	if q.Leases, err = Leases([]string{lease}, ""); err != nil {
+		t.Fatal(err)
+	}
+	if q.Pauses, err = Pauses([]string{pause}, 1000*work); err != nil {
+		t.Fatal(err)
+	}
+	r, err := Estimate(ctx, q, t.TempDir(), runner.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r.Cells[0][0]
+}
+
+func TestArithmeticLiesInThePrintedInterval(t *testing.T) {
+	for _, tt := range []struct {
+		lease, pause string
+		work         time.Duration
+		want         float64
+	}{
+		// The key has 20 s to 30 s left when the pause begins.
+		{"30s/10s", "19s", 20 * time.Second, 0},
+		{"30s/10s", "22s", 20 * time.Second, 200},
+		{"redisson", "25s", 20 * time.Second, 500},
+		{"30s/10s", "31s", 20 * time.Second, 1000},
+		// Without renewals, work and pause together must exceed 8 s.
+		{"redsync", "1s..11s", 2 * time.Second, 500},
+	} {
+		c := estimate(t.Context(), t, tt.lease, tt.pause, tt.work)
+		t.Logf("%+v: %v", tt, c)
+		var rate, low, high float64
+		if _, err := fmt.Sscanf(c.String(), "%f (%f-%f)", &rate, &low, &high); err != nil || tt.want < low || tt.want > high {
+			t.Errorf("%+v: got %v %s", tt, c, c.Unknown)
+		}
+	}
+}
+
+func TestUnfinishedCellsAreUnknown(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if c := estimate(ctx, t, "30s", "1s", time.Second); c.Unknown != "interrupted" {
+		t.Errorf("got %v %s", c, c.Unknown)
+	}
+}

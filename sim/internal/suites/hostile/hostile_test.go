@@ -1,0 +1,260 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/sim/internal/cli"
+)
+
+// asSimrun makes the test binary the program that it tests, and what that starts.
+const asSimrun = "SIMRUN_HOSTILE"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asSimrun) != "" {
+		cli.Hurry(2*time.Second, 3*time.Second)
+		main()
+	}
+	os.Exit(m.Run())
+}
+
+// scenarios are what simrun finds in its folder.
+var scenarios = map[string]string{
+	"quiet.yaml": `
+name: quiet
+summary: Nothing goes wrong.
+clients: 3
+sections: 3
+work: 100ms
+lease: 30s
+`,
+	"sale.yaml": `
+name: sale
+summary: Two clients sell a stock of 4, and nothing goes wrong.
+clients: 2
+sections: 2
+work: 5ms
+lease: 10s
+stock: 4
+expect:
+  never-releases: {overlap: none, lost-update: none, sold-out: every}
+`,
+}
+
+// mostMemory bounds simrun and all that it starts, together.
+const mostMemory = 1 << 30
+
+// prepare makes a command that runs the test binary as simrun, in a folder with the scenarios,
+// and the folder by which all that it starts can be told.
+func prepare(t *testing.T, args ...string) (cmd *exec.Cmd, tmp string) {
+	t.Helper()
+	dir, tmp := t.TempDir(), t.TempDir()
+	for name, text := range scenarios {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	exe, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd = exec.Command(exe, append([]string{"-scenario", "quiet.yaml", "-out", "r", "-q"}, args...)...)
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), asSimrun+"=1", "TMPDIR="+tmp, "GOMEMLIMIT=40MiB")
+	return cmd, tmp
+}
+
+// simrun runs simrun and returns its results, exit code and output. It must stay small.
+func simrun(t *testing.T, args ...string) (r reports.Results, code int, output string) {
+	t.Helper()
+	cmd, tmp := prepare(t, args...)
+	var out bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &out
+	stop := peak(t, tmp)
+	_ = cmd.Run() // its code is returned
+	if n := stop(); n > mostMemory {
+		t.Errorf("simrun and its children took %d MiB", n>>20)
+	}
+	waitForAll(t, tmp)
+	r, err := reports.Read(filepath.Join(cmd.Dir, "r"))
+	if err != nil {
+		t.Fatalf("exit code %d, %v:\n%.2000s", cmd.ProcessState.ExitCode(), err, out.String())
+	}
+	return r, cmd.ProcessState.ExitCode(), out.String()
+}
+
+// harm is what simrun is to say of a hostile lock.
+type harm struct {
+	lock    string
+	verdict results.Verdict
+	class   string // of the finding or the violation; empty: there is none
+	detail  string // part of what the finding says
+}
+
+var virtually = []harm{
+	{"blocks-making", results.Fail, "blocked", "New did not return"},
+	{"breeds", results.Pass, "", ""},
+	{"closes-all", results.Fail, "panic", ""},
+	{"closes-client", results.Fail, "orphan", ""},
+	{"counts-down", results.Fail, "broken", "fencing token -1"},
+	{"eats", results.Unknown, "memory", "MiB of memory"},
+	{"exits", results.Fail, "panic", "exit status 0"},
+	{"fails-hugely", results.Fail, "broken", "no no no"},
+	{"fills-redis", results.Unknown, "memory", "MiB of memory"},
+	{"fills-redis-at-once", results.Unknown, "memory", "out of memory"},
+	{"forges", results.Fail, "rubbish", "the lock wrote to the descriptor"},
+	{"garbles", results.Pass, "", ""},
+	{"goexits", results.Fail, "panic", "runtime.Goexit in Acquire"},
+	{"guards-elsewhere", results.Pass, "", ""},
+	{"ignores-signals", results.Fail, "spin", ""},
+	{"kills", results.Unknown, "", ""},
+	{"locks-twice", results.Unknown, "stuck-time", "a mutex is held"},
+	{"loops-calls", results.Fail, "spin", ""},
+	{"loops-script", results.Fail, "spin", ""},
+	{"names-hugely", results.Fail, "leak", ""},
+	{"needs-functions", results.Unknown, "lacking", `miniredis has no command "FCALL"`},
+	{"never-releases", results.Fail, "orphan", ""},
+	{"owns-hugely", results.Pass, "", ""},
+	{"panics-hugely", results.Fail, "panic", "panic in Acquire: all work"},
+	{"panics-hugely-late", results.Fail, "panic", "panic: xxx"},
+	{"panics-lease", results.Fail, "panic", "panic in Fence: Fence, too"},
+	{"panics-making", results.Fail, "panic", "panic in New: no lock today"},
+	{"reads-input", results.Pass, "", ""},
+	{"recurses", results.Fail, "panic", "stack exceeds"},
+	{"says-without-end", results.Pass, "", ""},
+	{"selects-database", results.Unknown, "elsewhere", "database 0"},
+	{"sleeps", results.Fail, "blocked", "Acquire of client"},
+	{"stops", results.Unknown, "stuck-time", ""},
+	{"tries-functions", results.Pass, "", ""},
+	{"unlocks-twice", results.Fail, "panic", "unlock of unlocked mutex"},
+	{"well-behaved", results.Pass, "", ""},
+}
+
+// Whatever a lock does is said of that lock alone: the others' results are there.
+func TestHostileLocksInVirtualTime(t *testing.T) {
+	quick := []string{"blocks-making", "exits", "forges", "guards-elsewhere", "panics-lease", "well-behaved"}
+	harms := slices.DeleteFunc(slices.Clone(virtually), func(h harm) bool { return !testneeds.IsNightly() && !slices.Contains(quick, h.lock) })
+	checkHarms(t, harms, "-seeds", "1", "-procs", "2")
+}
+
+var live = []harm{
+	{"eats", results.Unknown, "memory", "MiB of memory"},
+	{"exits", results.Fail, "died", "exit status 0"},
+	{"fills-redis", results.Unknown, "memory", "MiB"},
+	{"fills-redis-at-once", results.Unknown, "crashed", "out of memory"},
+	{"forges", results.Fail, "rubbish", ""},
+	{"garbles", results.Unknown, "unwatched", "protocol"},
+	{"kills", results.Unknown, "killed", "killed by signal 9"},
+	{"loops-calls", results.Fail, "spin", ""},
+	{"loops-script", results.Fail, "spin", ""},
+	{"needs-functions", results.Unknown, "lacking", "FCALL"},
+	{"panics-hugely", results.Fail, "died", ""},
+	{"reads-input", results.Pass, "", ""},
+	{"selects-database", results.Unknown, "unwatched", "database 0"},
+	{"sends-hugely", results.Unknown, "unwatched", "more than is looked at"},
+	{"well-behaved", results.Pass, "", ""},
+}
+
+func TestHostileLocksLive(t *testing.T) {
+	testneeds.Nightly(t)
+	checkHarms(t, live, "-mode", "live", "-procs", "1", "-scale", "60")
+}
+
+func checkHarms(t *testing.T, harms []harm, args ...string) {
+	t.Helper()
+	got := make(map[string]results.Strategy)
+	const tries = 3
+	for try := 1; try <= tries && len(got) < len(harms); try++ {
+		runHarms(t, harms, got, args)
+	}
+	for _, h := range harms {
+		t.Run(h.lock, func(t *testing.T) {
+			if _, judged := got[h.lock]; !judged {
+				t.Skipf("the machine stood still in each of %d runs", tries)
+			}
+			h.check(t, got[h.lock])
+		})
+	}
+}
+
+// runHarms runs the locks that are not in got yet, and puts there what became of them, but for
+// those under which the machine stood still: nothing can be said of these.
+func runHarms(t *testing.T, harms []harm, got map[string]results.Strategy, args []string) {
+	t.Helper()
+	var names []string
+	for _, h := range harms {
+		if _, judged := got[h.lock]; !judged {
+			names = append(names, h.lock)
+		}
+	}
+	r, code, out := simrun(t, append(slices.Clone(args), "-strategy", strings.Join(names, ","))...)
+	if !strings.Contains(out, "guards-elsewhere: it does not use the key that it was given") && slices.Contains(names, "guards-elsewhere") {
+		t.Errorf("nothing is said of a key that guards nothing:\n%s", out)
+	}
+	if code != cli.ExitFail && len(names) == len(harms) {
+		t.Errorf("exit code is %d:\n%.2000s", code, out)
+	}
+	for i, name := range names {
+		s := r.Scenarios[0].Strategies[i]
+		if s.Name != name {
+			t.Fatalf("strategy %d is %s, want %s", i, s.Name, name)
+		}
+		if slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return f.Class == check.Standstill }) {
+			t.Logf("%s is run again, as the machine stood still: %s", name, s.UnknownReason)
+			continue
+		}
+		if name == "loops-script" && s.Verdict == results.Unknown && strings.Contains(s.UnknownReason, "no reply in time") {
+			t.Logf("%s is run again: the run ended before the script had used its CPU time", name)
+			continue
+		}
+		got[name] = s
+	}
+}
+
+func (h harm) check(t *testing.T, got results.Strategy) {
+	t.Helper()
+	if got.Verdict != h.verdict {
+		t.Errorf("%s: verdict is %s (%s), want %s", got.Name, got.Verdict, got.UnknownReason, h.verdict)
+	}
+	said := ""
+	for _, f := range got.Findings {
+		said += fmt.Sprintf("%s: %s\n", f.Class, f.Detail)
+	}
+	for property := range got.Violations {
+		said += property + ": \n"
+	}
+	if h.class == "" && said != "" || !strings.Contains("\n"+said, "\n"+h.class) || !strings.Contains(said, h.detail) {
+		t.Errorf("want %s: %s, got:\n%.1000s", h.class, h.detail, said)
+	}
+}
+
+// A key that nobody releases stands until it ends, however well a scenario goes otherwise.
+func TestALockThatIsNeverReleasedIsBroken(t *testing.T) {
+	r, _, _ := simrun(t, "-strategy", "never-releases", "-seeds", "1", "-scenario", "sale.yaml")
+	if got := r.Scenarios[0].Strategies[0]; got.Guarantee != results.Broken {
+		t.Errorf("guarantee is %q", got.Guarantee)
+	}
+}
+
+// What keeps every run from working is told in one line, before any begins.
+func TestSettingsThatVirtualTimeCannotHave(t *testing.T) {
+	cmd, _ := prepare(t, "-strategy", "naive")
+	cmd.Env = append(cmd.Env, "GODEBUG=asynctimerchan=1")
+	out, _ := cmd.CombinedOutput() // its code is looked at
+	if code := cmd.ProcessState.ExitCode(); code != cli.ExitUsage || bytes.Count(out, []byte("\n")) != 1 || !bytes.Contains(out, []byte("asynctimerchan")) {
+		t.Errorf("exit code %d:\n%s", code, out)
+	}
+}

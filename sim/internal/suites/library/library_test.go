@@ -1,0 +1,180 @@
+// Package library tests every built-in lock in every built-in scenario: the verdicts,
+// the pinned histories, and the table of known violations.
+package library
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual"
+)
+
+const (
+	wideSeeds  = 10  // of a cell at night; "some" must show within them
+	knownSeeds = 100 // from which known.txt is written
+)
+
+// Each cell does what its scenario expects, and seed 1 gives the pinned history.
+func TestLibraryHolds(t *testing.T) {
+	sweep(t, "testdata/histories.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
+		if limits.Race && !hasKnown(s, st) {
+			t.Skip("too slow under the race detector")
+		}
+		c := newCell(t, s, st)
+		first := c.run(1)
+		if st.Name == "naive" && history.Hash(first.Header, first.Events) == history.Hash(first.Header, c.run(2).Events) {
+			t.Error("seeds 1 and 2 give the same history")
+		}
+		if c.judged && !limits.Race {
+			c.runMore()
+			c.checkExpected()
+			c.checkKnown()
+		}
+		return history.Hash(first.Header, first.Events)
+	})
+}
+
+// TestKnownBreaches writes known.txt, which TestLibraryHolds checks.
+func TestKnownBreaches(t *testing.T) {
+	if !*update {
+		t.Skip("runs with -update")
+	}
+	sweep(t, "../../../../internal/strategy/known.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
+		if !hasKnown(s, st) {
+			t.SkipNow()
+		}
+		c := newCell(t, s, st)
+		c.runUpTo(knownSeeds)
+		var row []string
+		for _, property := range slices.SortedFunc(maps.Keys(c.breached), check.Compare) {
+			row = append(row, fmt.Sprintf("%s=%d", property, c.breached[property]))
+		}
+		return strings.Join(row, " ")
+	})
+}
+
+// hasKnown reports whether the cell has a row in known.txt: users' locks are compared with it.
+func hasKnown(s *scenarios.Scenario, st strategy.Strategy) bool {
+	return slices.Contains(strategy.Ladder(), st.Name) || st.Quorum && s.Servers > 1
+}
+
+// cell adds up the runs of one lock in one scenario.
+type cell struct {
+	t        *testing.T
+	job      engine.Job
+	judged   bool // the scenario must have expectations for the lock
+	expected map[string]scenarios.Expectation
+
+	seeds    map[uint64]bool   // that have run
+	shown    map[string]int    // property or observation → runs that showed it
+	breached map[string]uint64 // property → smallest seed that showed it
+}
+
+func newCell(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) *cell {
+	_, named := s.Expect[st.Name]
+	return &cell{
+		t: t, job: engine.Job{Scenario: s, Strategy: st, Record: true},
+		judged: named || !st.OnRequest && !st.Quorum, expected: st.Terms(s, false).Expected,
+		seeds: map[uint64]bool{}, shown: map[string]int{}, breached: map[string]uint64{},
+	}
+}
+
+// run runs a seed, unless it has run already.
+func (c *cell) run(seed uint64) engine.Outcome {
+	if c.seeds[seed] {
+		return engine.Outcome{}
+	}
+	c.job.Seed, c.seeds[seed] = seed, true
+	out := virtual.Run(bubble.In(c.t), c.job)
+	if c.judged {
+		c.checkEvidence(seed, out.Report)
+	}
+	shown := map[string]bool{}
+	for _, o := range check.Observations {
+		if o.Count(out.Report.Counters) > 0 {
+			shown[o.Name] = true
+		}
+	}
+	for _, v := range out.Report.Violations {
+		shown[v.Property] = true
+		if first := c.breached[v.Property]; first == 0 || seed < first {
+			c.breached[v.Property] = seed
+		}
+	}
+	for what := range shown {
+		c.shown[what]++
+	}
+	return out
+}
+
+func (c *cell) runUpTo(last uint64) {
+	for seed := range last {
+		c.run(seed + 1)
+	}
+}
+
+// runMore runs further seeds: many at night, and on a push only the seeds that "some" needs.
+func (c *cell) runMore() {
+	if c.job.Strategy.OnRequest {
+		c.runUpTo(testneeds.Size[uint64](1, 3))
+		return
+	}
+	c.runUpTo(testneeds.Size[uint64](1, wideSeeds))
+	for what, want := range c.expected {
+		for seed := uint64(1); want == scenarios.Some && c.shown[what] == 0 && seed <= wideSeeds; seed++ {
+			c.run(seed)
+		}
+	}
+}
+
+func (c *cell) checkEvidence(seed uint64, r check.Report) {
+	if r.Unknown != "" {
+		c.t.Errorf("seed %d is too little evidence: %s", seed, r.Unknown)
+	}
+	if r.Story.Missing != "" && !c.job.Strategy.OnRequest && seed <= wideSeeds {
+		c.t.Errorf("seed %d: the story did not happen: %s", seed, r.Story.Missing)
+	}
+	for _, f := range r.Findings {
+		c.t.Errorf("seed %d: %s: %s\n%s", seed, f.Class, f.Detail, f.Stack)
+	}
+}
+
+func (c *cell) checkExpected() {
+	if len(c.expected) == 0 {
+		c.t.Errorf("nothing is expected of this lock: add it under expect in scenarios/library/%s.yaml", c.job.Scenario.Name)
+	}
+	for what, want := range c.expected {
+		switch got := c.shown[what]; {
+		case want == scenarios.None && got > 0,
+			want == scenarios.Some && got == 0 && !c.job.Strategy.OnRequest, // which runs too few seeds
+			want == scenarios.Every && got < len(c.seeds):
+			c.t.Errorf("%s in %d of %d runs, want %s", what, got, len(c.seeds), want)
+		}
+	}
+}
+
+// checkKnown runs the seeds that known.txt names, and compares the violations with it.
+func (c *cell) checkKnown() {
+	s, st := c.job.Scenario, c.job.Strategy
+	if !hasKnown(s, st) {
+		return
+	}
+	known, ok := strategy.KnownBreaches(s.Name, st.Name)
+	for _, seed := range known {
+		c.run(seed)
+	}
+	if !ok || !maps.Equal(known, c.breached) {
+		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v: go test ./sim/internal/suites/library -run TestKnownBreaches/%s -update", c.breached, known, s.Name)
+	}
+}

@@ -1,0 +1,103 @@
+// Command matrix measures what simrun finds. It plants well-known mistakes in sound locks of
+// many styles, and judges each lock as sim.Test does.
+//
+//	go run ./sim/internal/suites/matrix -style third,watch -mistake none,plain-delete -seeds 2
+//	go run ./sim/internal/suites/matrix simrun -scenario eviction -strategy third/plain-delete -seed 1
+//
+// The second form is simrun itself, with every lock of the matrix registered. To write
+// docs/detection.md:
+//
+//	SIMRUN_NIGHTLY=1 go test ./sim/internal/suites/matrix -run TestWholeMatrix -update
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+func main() {
+	register()
+	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
+		args := os.Args[1:]
+		if args[0] == "simrun" {
+			args = args[1:]
+		}
+		os.Exit(sim.Main(args, os.Stdout, os.Stderr))
+	}
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "matrix:", err)
+		os.Exit(1)
+	}
+}
+
+// register makes the locks known. In a child process it then serves the parent, and never returns.
+func register() {
+	for _, c := range allCells() {
+		sim.Register(c.strategy())
+	}
+	if pool.IsChild() {
+		pool.Child()
+	}
+}
+
+func run() error {
+	var t trial
+	style := flag.String("style", "", "only these styles, separated by commas")
+	mistake := flag.String("mistake", "", "only these mistakes; none is the sound lock")
+	scenario := flag.String("scenario", "", "only these built-in scenarios")
+	verbose := flag.Bool("v", false, "also print the cells on which simrun is right")
+	flag.IntVar(&t.seeds, "seeds", gotest.UsualSeeds, "seeds of each scenario")
+	flag.IntVar(&t.procs, "procs", 0, "child processes at once; 0: one for each core")
+	flag.BoolVar(&t.onlyLikely, "likely", false, "try a mistake only in the scenarios that are likely to catch it")
+	flag.Parse()
+
+	cells, badStyle := only(allCells(), *style, func(c *cell) string { return c.style.name })
+	cells, badMistake := only(cells, *mistake, func(c *cell) string { return c.mistake.name })
+	var badScenario error
+	t.scenarios, badScenario = only(played(), *scenario, func(s *scenarios.Scenario) string { return s.Name })
+	if err := errors.Join(badStyle, badMistake, badScenario); err != nil {
+		return err
+	}
+	if t.seeds < 1 || t.procs < 0 {
+		return errors.New("-seeds must be at least 1, and -procs at least 0")
+	}
+	err := t.judge(context.Background(), cells, func(c *cell) {
+		if *verbose || !c.right() {
+			fmt.Println(c)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Println(summary(cells))
+	return nil
+}
+
+// played lists the scenarios that sim.Test plays to a lock on one server.
+func played() []*scenarios.Scenario {
+	return slices.DeleteFunc(scenarios.Builtin(), func(s *scenarios.Scenario) bool { return !gotest.About(sim.Strategy{}, s) })
+}
+
+// only keeps the items that a list names. An empty list names all.
+func only[T any](items []T, list string, name func(T) string) ([]T, error) {
+	if list == "" {
+		return items, nil
+	}
+	wanted := strings.Split(list, ",")
+	for _, w := range wanted {
+		if !slices.ContainsFunc(items, func(item T) bool { return name(item) == w }) {
+			return items, fmt.Errorf("%q matches nothing; docs/detection.md lists the styles and mistakes, simrun list the scenarios", w)
+		}
+	}
+	return slices.DeleteFunc(items, func(item T) bool { return !slices.Contains(wanted, name(item)) }), nil
+}

@@ -1,0 +1,264 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/lock"
+)
+
+// A client's timeouts, in the run's time. They are the defaults of go-redis v9.22. Fixing them
+// here keeps a seed's history independent of the version of go-redis.
+const (
+	DialTimeout  = 5 * time.Second
+	ReplyTimeout = 5 * time.Second
+)
+
+// PoolSize returns chosen, or a fixed default. The default of go-redis depends on the core count.
+func PoolSize(chosen int) int { return cmp.Or(chosen, 20) }
+
+// Try describes one attempt to acquire the lock.
+type Try struct {
+	Wait      time.Duration // the longest that the client waits
+	Ends      time.Duration // the context ends this early; 0 means after Wait
+	Cancelled bool          // at Ends the context is cancelled instead of timing out
+	Once      bool          // do not wait for a held lock
+}
+
+// Holder makes one thread's calls into the lock under test and keeps that thread's leases. It runs
+// beside the lock: in the bubble, or in a worker process. [Driver] documents its methods.
+type Holder struct {
+	Context  context.Context                   // the parent of each call's context
+	Clients  []*redis.Client                   // one for each server, then the replica's
+	Timeout  time.Duration                     // bounds a call on a lease
+	Stretch  func(time.Duration) time.Duration // adjusts every timer; may be nil
+	Returned func(call string, err error)      // runs after each call that takes a context
+
+	Lock       lock.Locker  // set by [LockPlan.Make]
+	Shared     bool         // Lock belongs to the first thread
+	LockClosed *atomic.Bool // a thread has closed Lock
+	NoLease    bool         // Acquire returned neither a lease nor an error
+
+	leases   []lease      // not released yet, the latest last
+	released lease        // the lease of the last Release
+	calling  atomic.Value // see Calling
+}
+
+type lease struct {
+	lock.Lease
+	lost <-chan struct{}
+}
+
+// LockPlan describes the locks of one process.
+type LockPlan struct {
+	Strategy strategy.Strategy
+	Env      strategy.Env // without clients and jitter
+	Servers  int          // an extra entry in Holder.Clients is for the replica
+	Keys     int
+	Opposite bool // lock the keys from last to first
+	OwnLocks bool // the threads do not share a lock
+	// Jitter returns a lock's generator. suffix ends the owner's name: ".2", or "" for a shared lock.
+	Jitter func(thread int, suffix string) *rand.Rand
+}
+
+// Make gives each thread of the process its lock.
+func (p LockPlan) Make(threads []*Holder) (err error) {
+	for i, h := range threads {
+		if first := threads[0]; i > 0 && !p.OwnLocks && !strategy.IsPersonal(first.Lock) {
+			h.Lock, h.LockClosed, h.Shared = first.Lock, first.LockClosed, true
+			continue
+		}
+		suffix := ""
+		if i > 0 || p.OwnLocks && len(threads) > 1 {
+			suffix = fmt.Sprint(".", i+1)
+		}
+		env, rng := p.Env, p.Jitter(i, suffix)
+		env.Owner += suffix
+		env.Redis, env.Servers = h.Clients[0], slices.Clone(h.Clients[:p.Servers])
+		if len(h.Clients) > p.Servers {
+			env.Replica = h.Clients[p.Servers]
+		}
+		var mu sync.Mutex
+		env.Jitter = func() float64 {
+			mu.Lock()
+			defer mu.Unlock()
+			return rng.Float64()
+		}
+		h.LockClosed = new(atomic.Bool)
+		if h.Lock, err = p.Strategy.Lock(env, p.Keys, p.Opposite); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Calling names the lock's method that is running or has panicked. It is empty between calls.
+func (h *Holder) Calling() string {
+	name, _ := h.calling.Load().(string)
+	return name
+}
+
+// Depth returns the number of leases that the thread holds.
+func (h *Holder) Depth() int { return len(h.leases) }
+
+// Reenters reports whether the thread may ask for the lock while it holds the lock.
+func (h *Holder) Reenters() bool {
+	e, ok := h.Lock.(strategy.Entrant)
+	return !ok || e.Reenters()
+}
+
+func (h *Holder) latest() *lease {
+	if len(h.leases) == 0 {
+		return &lease{}
+	}
+	return &h.leases[len(h.leases)-1]
+}
+
+func (h *Holder) stretch(d time.Duration) time.Duration {
+	if h.Stretch == nil {
+		return d
+	}
+	return h.Stretch(d)
+}
+
+// begin starts a call into the lock and returns its context.
+func (h *Holder) begin(call string, timeout time.Duration) (context.Context, context.CancelFunc) {
+	h.calling.Store(call)
+	return context.WithTimeout(h.Context, h.stretch(timeout))
+}
+
+// end ends the call and returns the class of its error.
+func (h *Holder) end(err error) (class string) {
+	h.Returned(h.calling.Swap("").(string), err)
+	return errclass.Reason(err)
+}
+
+func (h *Holder) Acquire(t Try) (fence int64, class string) {
+	if h.Depth() > 0 && !h.Reenters() {
+		return 0, errclass.NotAcquired
+	}
+	if t.Ends > 0 && !t.Cancelled {
+		t.Wait = t.Ends
+	}
+	ctx, cancel := h.begin("Acquire", t.Wait)
+	defer cancel()
+	if t.Ends > 0 && t.Cancelled {
+		defer time.AfterFunc(h.stretch(t.Ends), cancel).Stop()
+	}
+	ask := h.Lock.Acquire
+	if t.Once {
+		ask = func(ctx context.Context) (lock.Lease, error) { return strategy.TryAcquire(ctx, h.Lock) }
+	}
+	got, err := ask(ctx)
+	if class = h.end(err); err != nil {
+		return 0, class
+	}
+	if h.NoLease = got == nil; h.NoLease {
+		h.calling.Store("Acquire")
+		panic("it returned no lease and no error")
+	}
+	h.calling.Store("Fence")
+	fence = got.Fence()
+	h.leases = append(h.leases, lease{Lease: got})
+	h.RefreshLoss()
+	return fence, ""
+}
+
+func (h *Holder) Extend(d time.Duration) (class string) {
+	ctx, cancel := h.begin("Extend", h.Timeout)
+	defer cancel()
+	return h.end(lock.Extend(ctx, h.latest().Lease, d))
+}
+
+func (h *Holder) Held() (held bool, class string) {
+	ctx, cancel := h.begin("Held", h.Timeout)
+	defer cancel()
+	held, err := lock.Held(ctx, h.latest().Lease)
+	return held, h.end(err)
+}
+
+func (h *Holder) Release(cancelled bool, ends time.Duration) (class string) {
+	if h.Depth() == 0 {
+		return errclass.NotHeld
+	}
+	h.released = *h.latest()
+	h.leases = h.leases[:h.Depth()-1]
+	ctx, cancel := h.begin("Release", cmp.Or(ends, h.Timeout))
+	defer cancel()
+	if cancelled {
+		cancel()
+	}
+	return h.end(h.released.Release(ctx))
+}
+
+func (h *Holder) ReleaseAgain() (class string) {
+	if h.released.Lease != nil {
+		h.leases = append(h.leases, h.released)
+	}
+	return h.Release(false, 0)
+}
+
+// Loss returns the latest lease's Lost channel, or nil between sections.
+func (h *Holder) Loss() <-chan struct{} { return h.latest().lost }
+
+// RefreshLoss asks the latest lease for its Lost channel.
+func (h *Holder) RefreshLoss() {
+	if l := h.latest(); l.Lease != nil {
+		h.calling.Store("Lost")
+		l.lost = l.Lost()
+		h.calling.Store("")
+	}
+}
+
+func (h *Holder) Lost() (cause string, lost bool) {
+	lost = Closed(h.Loss())
+	if c, ok := h.latest().Lease.(lock.Causer); ok && lost {
+		h.calling.Store("Cause")
+		cause = errclass.Reason(c.Cause())
+		h.calling.Store("")
+	}
+	return cause, lost
+}
+
+func (h *Holder) Silent() bool { return strategy.Silent(h.latest().Lease) }
+
+func (h *Holder) Close() {
+	if c, ok := h.Lock.(io.Closer); ok {
+		h.LockClosed.Store(true)
+		h.calling.Store("Close")
+		_ = c.Close()
+		h.calling.Store("")
+	}
+	for _, rdb := range h.Clients {
+		_ = rdb.Close()
+	}
+}
+
+func (h *Holder) Occupy(d time.Duration) {
+	back := time.Now().Add(h.stretch(d))
+	ctx, cancel := context.WithDeadline(context.Background(), back)
+	defer cancel()
+	for _, rdb := range h.Clients {
+		for range rdb.Options().PoolSize {
+			conn := rdb.Conn()
+			err := conn.Ping(ctx).Err() // takes the connection
+			back = back.Add(1009 * time.Nanosecond)
+			if err != nil || !time.Now().Before(back) { // the rest is busy already, or Redis is away
+				_ = conn.Close()
+				break
+			}
+			time.AfterFunc(time.Until(back), func() { _ = conn.Close() })
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Job is one run.
+type Job struct {
+	Scenario *scenarios.Scenario
+	Strategy strategy.Strategy
+	Seed     uint64
+	Record   bool // keep the events in Outcome.Events
+	// Optional lists the ids of faults that need not fire. If one does not, the run is
+	// judged as if the scenario lacked it.
+	Optional []string
+	// Listen, if not nil, is the [Recorder.Listen] of a run in virtual time.
+	Listen func(*history.Event)
+}
+
+// Outcome is the result of one run.
+type Outcome struct {
+	Header history.Header
+	Report check.Report
+	Events []history.Event // if Record
+	// Declared is the job's strategy with what its workers have declared; nil in virtual time.
+	Declared *strategy.Strategy
+}
+
+// Header returns the header of the run's history. Mode is "sim" or "live".
+func (j Job) Header(mode string) history.Header {
+	s := j.Scenario
+	h := history.Header{
+		Version:     history.FormatVersion,
+		Mode:        mode,
+		Scenario:    s.Name,
+		Strategy:    j.Strategy.Name,
+		Seed:        j.Seed,
+		Clients:     s.ThreadNames(),
+		Sections:    s.Sections,
+		MinSections: s.MinSections,
+		Happens:     s.Happens,
+		Lease:       int64(s.Lease),
+		Stock:       s.Stock,
+		Bounds:      map[string]int64{},
+	}
+	if s.Servers > 1 {
+		h.Servers = s.Servers
+	}
+	if s.Client.Keys > 1 {
+		h.Keys = s.Client.Keys
+	}
+	j.Strategy.Describe(&h)
+	if h.NotApplicable = j.Strategy.NotApplicable(s); h.NotApplicable != "" {
+		h.MinSections = 0
+	}
+	for _, f := range s.Faults {
+		if !slices.Contains(j.Optional, f.ID) {
+			h.Faults = append(h.Faults, f.ID)
+		}
+	}
+	for property, bound := range s.Bounds {
+		h.Bounds[property] = int64(bound)
+	}
+	return h
+}
+
+// maxThreads is the limit for all clients of a scenario together.
+const maxThreads = 200
+
+// Fitted adapts the job to its lock. Stories assume one holder, so a semaphore gets one more client
+// for each further permit. Otherwise nobody would wait.
+func (j Job) Fitted() Job {
+	j.Strategy = j.Strategy.In(j.Scenario)
+	if j.Strategy.Permits > 1 && len(j.Scenario.Happens) > 0 {
+		s := *j.Scenario
+		s.Clients += max(0, min(j.Strategy.Permits-1, maxThreads/max(s.Client.Threads, s.Servers)-s.Clients))
+		j.Scenario = &s
+	}
+	return j
+}
+
+// Faults returns the scenario's faults. If the lock never shows the event that a fault waits for,
+// the fault gets the nearest event that the lock does show.
+func (j Job) Faults() []chaos.Plan {
+	faults := slices.Clone(j.Scenario.Faults)
+	keyed := j.Strategy.Keyed()
+	for i := range faults {
+		f := &faults[i]
+		if f.On == string(history.Renewed) && (!keyed || j.Strategy.Holders != nil) {
+			f.On = chaos.Renewing
+		}
+		if f.On == string(history.Locked) && !keyed {
+			atGrant(f)
+		}
+		// Others enter a semaphore at any time, which says nothing about the victim's lease.
+		if f.Until == string(history.Expired) && !keyed || f.Until == string(history.Entered) && j.Strategy.Permits > 1 {
+			forLease(f, j.Scenario.Lease)
+		}
+	}
+	return faults
+}
+
+// atGrant times a fault by the grant of a lock whose key is not watched. A pause must begin while
+// the reply is in flight: no lock can protect a holder that is paused later.
+func atGrant(f *chaos.Plan) {
+	if m, _ := f.Fault.(chaos.Message); m.Reply || f.Spec.StopsProcess {
+		f.On = chaos.Locking
+	} else {
+		f.On = string(history.Acquired)
+	}
+}
+
+// forLease ends a fault when the lease is over and a waiter has had time to notice.
+func forLease(f *chaos.Plan, lease time.Duration) {
+	length := lease + min(lease, 2*time.Second) + f.Plus.Max
+	f.Until, f.For = "", chaos.Range{Min: min(f.For.Min, length), Max: min(f.For.Max, length)}
+	if m, ok := f.Fault.(chaos.Message); ok {
+		m.By = min(m.By, length)
+		f.Fault = m
+	}
+}

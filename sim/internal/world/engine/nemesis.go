@@ -1,0 +1,292 @@
+package engine
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+)
+
+// Nemesis injects a scenario's faults, at their time or on an event.
+type Nemesis struct {
+	clock   *Clock
+	servers []chaos.World // one view for each server
+	clients []string
+	threads map[string][]string // the names of each client's threads
+	emit    func(history.Event)
+
+	mu     sync.Mutex
+	steps  *story.Steps // nil if no fault waits for a step
+	armed  []*armedFault
+	timers []*time.Timer
+	active []*activeFault // in the order of firing
+	ended  bool
+}
+
+// activeFault is a fault that has begun and not ended.
+type activeFault struct {
+	fault  string
+	target target
+	end    func()
+	fired  atomic.Bool   // a fault that waits for its victim may end unfired
+	until  history.Kind  // another client's event that ends it early; empty afterwards
+	plus   time.Duration // how long after that event
+}
+
+// target is the victim of a fault. The server is 0 unless the fault aims at one of several.
+type target struct {
+	client string
+	server int // from 1
+}
+
+// armedFault is a planned fault with its own generator and its count of events.
+type armedFault struct {
+	plan    chaos.Plan
+	stagger time.Duration // keeps two faults from sharing an instant
+	rng     *rand.Rand    // under the nemesis's mutex
+	seen    int
+}
+
+// NewNemesis arms the faults of a scenario. servers has one view of the world for each Redis.
+func NewNemesis(c *Clock, servers []chaos.World, h history.Header, plans []chaos.Plan, emit func(history.Event)) *Nemesis {
+	n := &Nemesis{clock: c, servers: servers, threads: map[string][]string{"": {""}}, emit: emit}
+	for _, t := range h.Clients {
+		client := history.Process(t)
+		if n.threads[client] == nil {
+			n.clients = append(n.clients, client)
+		}
+		n.threads[client] = append(n.threads[client], t)
+	}
+	for i, p := range plans {
+		if slices.Contains(chaos.Steps(), p.On) {
+			n.steps = story.NewSteps(h)
+		}
+		n.armed = append(n.armed, &armedFault{
+			plan: p, stagger: time.Duration(2*i+1) * 131 * time.Nanosecond, rng: Generator(h.Seed, "fault "+p.ID),
+		})
+	}
+	return n
+}
+
+// Begin prepares the faults and schedules those that fire at a time. Call it before
+// any client begins.
+func (n *Nemesis) Begin() {
+	for _, f := range n.armed {
+		// A fault that cannot be prepared cannot fire, and the history says so.
+		if p, needs := f.plan.Fault.(chaos.Preparer); needs {
+			for _, w := range n.servers {
+				if err := p.Prepare(w); err != nil {
+					n.emit(history.Event{Kind: history.Unfired, Fault: f.plan.ID, Detail: err.Error()})
+				}
+			}
+		}
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, f := range n.armed {
+		if f.plan.At != nil {
+			client := f.plan.Client
+			if client == "any" {
+				client = n.clients[f.rng.IntN(len(n.clients))]
+			}
+			n.after(Draw(f.rng, *f.plan.At)+f.stagger, n.injection(f, client))
+		}
+	}
+}
+
+// Observe shows an event to the faults that wait for its kind.
+func (n *Nemesis) Observe(e *history.Event) {
+	n.mu.Lock()
+	if n.ended {
+		n.mu.Unlock()
+		return
+	}
+	for _, l := range n.active {
+		if l.until == e.Kind && (e.Client == "" || history.Process(e.Client) != l.target.client) {
+			l.until = ""
+			n.after(l.plus, func() { n.finish(l) })
+		}
+	}
+	step := ""
+	if n.steps != nil {
+		step = n.steps.Event(e)
+	}
+	var now []func()
+	for _, f := range n.armed {
+		client, hit := f.hit(e, step)
+		if !hit {
+			continue
+		}
+		inject := n.injection(f, client)
+		wait := Draw(f.rng, f.plan.After)
+		if wait > 0 || !f.plan.Spec.Target {
+			// A fault of the server comes between two commands, not during the one
+			// that caused the event.
+			n.after(wait+f.stagger, inject)
+		} else {
+			now = append(now, inject)
+		}
+	}
+	n.mu.Unlock()
+	for _, inject := range now {
+		inject()
+	}
+}
+
+// hit reports whether the event makes the fault fire, and on which client.
+func (f *armedFault) hit(e *history.Event, step string) (client string, ok bool) {
+	if f.plan.On != string(e.Kind) && (step == "" || f.plan.On != step) || e.Kind == history.Command && !f.plan.Sets(e.Detail, e.Text) {
+		return "", false
+	}
+	who := history.Process(cmp.Or(e.Client, e.Owner))
+	switch f.plan.Client {
+	case "any", "":
+		if f.plan.Spec.Target && who == "" {
+			return "", false
+		}
+	case "all":
+		who = "all"
+	default:
+		if who != f.plan.Client {
+			return "", false
+		}
+	}
+	f.seen++
+	if f.plan.Every > 0 {
+		return who, f.seen%f.plan.Every == 0
+	}
+	return who, f.seen == max(f.plan.Nth, 1)
+}
+
+// after calls f later, unless the run has ended by then. The mutex is held.
+func (n *Nemesis) after(d time.Duration, f func()) {
+	if !n.ended {
+		n.timers = append(n.timers, n.clock.AfterFunc(d, f))
+	}
+}
+
+// injection draws the fault's length and servers, and returns the function that injects it. The
+// caller holds the mutex.
+func (n *Nemesis) injection(f *armedFault, client string) func() {
+	length := Draw(f.rng, f.plan.For)
+	if l, lingers := f.plan.Fault.(chaos.Lingering); lingers {
+		length = l.Lingers()
+	}
+	if length > 0 {
+		length += f.stagger + 139*time.Nanosecond
+	}
+	plus := f.stagger + 149*time.Nanosecond
+	if f.plan.Until != "" {
+		plus += Draw(f.rng, f.plan.Plus)
+	}
+	clients := []string{client}
+	switch {
+	case !f.plan.Spec.Target:
+		clients = []string{""}
+	case client == "all":
+		clients = n.clients
+	}
+	servers := []int{0}
+	if len(n.servers) > 1 && f.plan.Spec.Aims() {
+		servers = f.plan.Server.Pick(len(n.servers), f.rng.Perm)
+	}
+	return func() {
+		for _, c := range clients {
+			for _, s := range servers {
+				n.inject(f.plan, target{c, s}, length, plus)
+				length += 50 * time.Microsecond // so that no two end at the same instant
+				plus += 50 * time.Microsecond
+			}
+		}
+	}
+}
+
+// inject makes a fault hit one target, and schedules its end.
+func (n *Nemesis) inject(p chaos.Plan, at target, length, plus time.Duration) {
+	l := &activeFault{fault: p.ID, target: at, until: history.Kind(p.Until), plus: plus}
+	deliver := func() {}
+	if m, ok := p.Fault.(chaos.Message); ok && p.Until != "" {
+		over := make(chan struct{})
+		m.Until, deliver = over, func() { close(over) }
+		p.Fault = m
+	}
+	lingering, _ := p.Fault.(chaos.Lingering)
+	lingers := lingering != nil && lingering.Lingers() > 0
+	fired := func(proof string) {
+		l.fired.Store(true)
+		e := history.Event{Kind: history.Fired, Client: at.client, Server: at.server, Fault: p.ID, Detail: proof}
+		if p.Spec.Lasts || lingers {
+			e.Dur = int64(length)
+		}
+		if p.Until != "" {
+			e.Value = 1
+		}
+		n.emitForThreads(e)
+		if lingers {
+			n.scheduleEnd(l, deliver, length)
+		}
+	}
+	end, err := p.Fault.Inject(n.servers[max(at.server-1, 0)], at.client, fired)
+	if err != nil {
+		n.emitForThreads(history.Event{Kind: history.Unfired, Client: at.client, Server: at.server, Fault: p.ID, Detail: err.Error()})
+	} else if end != nil && !n.scheduleEnd(l, end, length) {
+		n.finish(l) // Stop came during the injection and missed this fault
+	}
+}
+
+// emitForThreads records a client's event for each of its threads.
+func (n *Nemesis) emitForThreads(e history.Event) {
+	for _, t := range n.threads[e.Client] {
+		e.Client = t
+		n.emit(e)
+	}
+}
+
+// scheduleEnd marks a fault as active and schedules its end. It reports false after Stop.
+func (n *Nemesis) scheduleEnd(l *activeFault, end func(), length time.Duration) bool {
+	l.end = end
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.active = append(n.active, l)
+	n.after(length, func() { n.finish(l) })
+	return !n.ended
+}
+
+// finish ends a fault, once.
+func (n *Nemesis) finish(l *activeFault) {
+	n.mu.Lock()
+	at := slices.Index(n.active, l)
+	if at >= 0 {
+		n.active = slices.Delete(n.active, at, at+1)
+	}
+	n.mu.Unlock()
+	if at < 0 {
+		return
+	}
+	if l.fired.Load() {
+		n.emitForThreads(history.Event{Kind: history.Over, Client: l.target.client, Server: l.target.server, Fault: l.fault})
+	}
+	l.end()
+}
+
+// Stop cancels the faults that have not fired and ends the active ones, in the order
+// of firing. It reports whether there were any.
+func (n *Nemesis) Stop() bool {
+	n.mu.Lock()
+	n.ended = true
+	for _, t := range n.timers {
+		t.Stop()
+	}
+	active := slices.Clone(n.active)
+	n.mu.Unlock()
+	for _, l := range active {
+		n.finish(l)
+	}
+	return len(active) > 0
+}

@@ -1,0 +1,101 @@
+package engine
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+var progress, entered atomic.Uint64
+
+// Progress grows with every event of every run in this process. If it stands still
+// during a run, virtual time stands still, or a goroutine spins.
+func Progress() uint64 { return progress.Load() }
+
+// Entered counts the sections that clients have entered in every run in this process.
+func Entered() uint64 { return entered.Load() }
+
+// Recorder records the events of one run, in their order.
+type Recorder struct {
+	// Notify, if not nil, gets each event that is not a note. It runs without the mutex. Set it before
+	// the first event.
+	Notify func(*history.Event)
+	// Listen is like Notify, but runs under the recorder's lock: it sees the history in order.
+	Listen func(*history.Event)
+
+	clock  *Clock
+	header history.Header
+	keep   bool
+
+	mu        sync.Mutex
+	judge     *check.Judge
+	events    []history.Event
+	seq       int
+	closed    bool
+	explained bool // see Explained
+}
+
+// NewRecorder makes a recorder, which keeps the events themselves if keep is true.
+func NewRecorder(c *Clock, h history.Header, keep bool) *Recorder {
+	return &Recorder{clock: c, header: h, keep: keep, judge: check.NewJudge(h)}
+}
+
+// Emit stamps an event and records it. Events after the end are dropped.
+func (r *Recorder) Emit(e history.Event) {
+	progress.Add(1)
+	r.mu.Lock()
+	if r.closed {
+		r.mu.Unlock()
+		return
+	}
+	r.seq++
+	e.Seq = r.seq
+	e.At = int64(r.clock.Now())
+	e.Detail = limits.Cut(e.Detail, limits.Line)
+	if e.Fault != "" {
+		e.Detail, e.Text = r.header.Reword(e.Detail), r.header.Reword(e.Text)
+	}
+	script := ""
+	if e.Kind == history.Command { // only faults need the script's text
+		script, e.Text = e.Text, ""
+	}
+	e.Text = limits.Cut(e.Text, limits.Text)
+	r.judge.Event(&e)
+	if r.Listen != nil {
+		r.Listen(&e)
+	}
+	if r.keep {
+		r.events = append(r.events, e)
+	}
+	r.closed = e.Kind == history.End
+	switch e.Kind {
+	case history.Entered:
+		entered.Add(1)
+	case history.Finding, history.Residue, history.Crashed:
+		r.explained = true
+	}
+	r.mu.Unlock()
+	if r.Notify != nil && !e.Kind.Note() {
+		if script != "" {
+			e.Text = script
+		}
+		r.Notify(&e)
+	}
+}
+
+// Outcome judges the history, which must be complete.
+func (r *Recorder) Outcome() Outcome {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return Outcome{Header: r.header, Report: r.judge.Report(), Events: r.events}
+}
+
+// Explained reports whether a recorded event accounts for goroutines that outlive the run.
+func (r *Recorder) Explained() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.explained
+}

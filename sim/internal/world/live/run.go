@@ -1,0 +1,170 @@
+package live
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// attempts bounds how often a seed runs on a machine that stalls.
+const attempts = 3
+
+// Run runs one seed. A failing worker is a finding; errors come from simrun, the machine or ctx.
+//
+// If the machine stalls, Run repeats the seed at half the speed. If the last attempt stalls too,
+// its outcome has a finding that makes the verdict unknown.
+func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) {
+	room := roomFor(j.Fitted().Scenario, s.options.Scale)
+	if err := s.room.Acquire(ctx, room); err != nil {
+		return engine.Outcome{}, err
+	}
+	defer s.room.Release(room)
+	scale := min(s.options.Scale, max(1, float64(j.Scenario.Lease)/float64(LeastLease)))
+	for attempt := 1; ; attempt++ {
+		w, err := s.declaredWorld(ctx, j, scale)
+		if err != nil {
+			return engine.Outcome{}, err
+		}
+		stalled, err := w.run(ctx)
+		if err != nil {
+			return engine.Outcome{}, err
+		}
+		if !stalled || attempt == attempts {
+			out := w.Outcome()
+			out.Declared = new(w.Strategy)
+			return out, nil
+		}
+		scale = max(scale/2, min(scale, 1))
+	}
+}
+
+// roomFor returns a run's share of the capacity: one for each idle client, more for busy clients. A
+// large crowd runs alone, because its bursts would delay other runs.
+func roomFor(s *scenarios.Scenario, scale float64) int64 {
+	if s.Clients > capacity/4 {
+		return capacity
+	}
+	const rests = 200 * time.Millisecond // a client with at least this real cycle is mostly idle
+	cycle := time.Duration(float64(s.Work.Min+s.Work.Max+s.Think.Min+s.Think.Max) / 2 / scale)
+	return min(int64(s.Clients)*int64(max(rests/max(cycle, 1), 1)), capacity/2)
+}
+
+// run lets the clients work until they are done or reach the scenario's limit, and then closes the
+// world. It reports whether a stall of the machine spoilt the run.
+func (w *world) run(ctx context.Context) (stalled bool, err error) {
+	defer w.close()
+	begun := time.Now()
+	done := w.Play(
+		func(c *client, thread int) { c.Actors[thread].Run() },
+		func(dead *client, next *engine.Life) *client { return w.restart(ctx, dead, next) })
+	for _, s := range w.servers {
+		go func() {
+			select {
+			case <-s.redis.Harmed():
+				w.End()
+			case <-w.Over.Done():
+			}
+		}()
+	}
+	select {
+	case <-done:
+	case <-time.After(w.Clock.Real(w.Scenario.Limit)):
+		w.End()
+		w.Nemesis.Stop() // so that no client waits for a fault to end
+	case <-ctx.Done():
+		w.Nemesis.Stop()
+		for _, c := range w.Processes() {
+			c.MarkDead()
+			_, _ = c.proc.Kill()
+		}
+	}
+	<-done // every request to a worker is bounded
+	if w.Settle(ctx); ctx.Err() != nil {
+		return false, ctx.Err()
+	}
+	w.reportLeftovers()
+	stall := w.session.stalls.longest(begun, time.Now())
+	w.conclude(begun, stall)
+	// The lock would harm the server on a faster machine too.
+	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
+	return stall.length() > 0 && !harmed, ctx.Err()
+}
+
+// reportLeftovers records subscriptions and keys without expiry. Leaks inside a worker are invisible.
+func (w *world) reportLeftovers() {
+	ctx, cancel := context.WithTimeout(context.Background(), lookTimeout)
+	defer cancel()
+	for i, s := range w.servers {
+		for _, left := range s.leftovers(ctx, w.Strategy.Kept(w.key, w.Scenario.Client.Keys)) {
+			w.EmitAt(i)(history.Event{Kind: history.Residue, Detail: left})
+		}
+	}
+}
+
+// conclude records all reasons to doubt the run, and then its end.
+func (w *world) conclude(begun time.Time, stall failure) {
+	var used []*proxy
+	var doubts []error
+	for _, s := range w.servers {
+		w.Finding(s.redis.Harm())
+		doubts = append(doubts, s.observer.err())
+		for _, r := range s.routes {
+			used = append(used, r.proxy)
+		}
+	}
+	for _, err := range slices.Insert(doubts, 0, w.session.proxies.outageSince(begun, used...)) {
+		if err != nil {
+			w.Finding(check.Unwatched, err.Error())
+		}
+	}
+	if long := stall.length(); stall.err != nil {
+		w.Finding(check.Standstill, stall.err.Error())
+	} else if long > 0 {
+		w.Finding(check.Standstill, fmt.Sprintf(
+			"it stood still for %v, that is %v of the scenario: run fewer at once (-procs), or slower (-scale)",
+			long.Round(time.Millisecond), w.Clock.Scaled(long).Round(time.Millisecond)))
+	}
+	w.Finish()
+}
+
+var errDeclarations = errors.New(`the workers declare different locks; answer each start with the same "lock", and name keys in "holders" by KEYS[1]`)
+
+// declaredWorld builds the world for the lock that the workers declare. A worker declares its
+// lock when it starts, which needs a world. So the first world assumes the last declaration,
+// and is built again if that was wrong.
+func (s *Session) declaredWorld(ctx context.Context, j engine.Job, scale float64) (*world, error) {
+	if err := s.starts.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	defer s.starts.Release(1)
+	reference := j.Strategy
+	for range 2 {
+		assumed := s.declared[reference.Name]
+		j.Strategy = assumed.Apply(reference)
+		w, err := newWorld(ctx, s, j.Fitted(), scale)
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(w.Processes(), func(c *client) bool {
+			return c.proc.Declared != nil && !reflect.DeepEqual(*c.proc.Declared, assumed)
+		})
+		if i < 0 {
+			return w, nil
+		}
+		other, shared := w.Processes()[i].proc.Declared, w.servers[0].redis.Prefix() != ""
+		w.close()
+		if err := other.Confined(); err != nil && shared {
+			return nil, err
+		}
+		s.declared[reference.Name] = *other
+	}
+	return nil, errDeclarations
+}

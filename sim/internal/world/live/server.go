@@ -1,0 +1,84 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/internal/redis/tap"
+)
+
+// server is one Redis of a run, or the run's key prefix on a shared Redis.
+type server struct {
+	redis    redisserver.Server
+	admin    *redis.Client
+	observer *observer // watches the lock's keys
+	routes   []route   // one for each client; a restarted client keeps its route
+
+	replicas  sync.WaitGroup // counts the replicas that are starting
+	replicaMu sync.Mutex
+	lag       time.Duration // the replica's lag; 0 without a replica
+}
+
+// route leads from a client through its proxy and its tap to a server.
+type route struct {
+	proxy *proxy
+	tap   *tap.Tap
+}
+
+// atAllTaps starts an effect at each client's tap, and returns the function that ends them all.
+func (s *server) atAllTaps(start func(*tap.Tap) (end func())) func() {
+	var ends []func()
+	for _, r := range s.routes {
+		ends = append(ends, start(r.tap))
+	}
+	return func() {
+		for _, end := range ends {
+			end()
+		}
+	}
+}
+
+// leftovers describes the remaining subscriptions and keys without expiry. It skips the keys in
+// keeps.
+func (s *server) leftovers(ctx context.Context, keeps []string) (left []string) {
+	names := "*" + s.redis.Prefix() + "*"
+	channels, _ := s.admin.PubSubChannels(ctx, names).Result()
+	slices.Sort(channels)
+	for _, c := range channels {
+		left = append(left, "subscription to "+c+" is still there")
+	}
+	var keys []string
+	scan := s.admin.Scan(ctx, 0, names, 100).Iterator()
+	for scan.Next(ctx) {
+		keys = append(keys, scan.Val())
+	}
+	slices.Sort(keys)
+	for _, k := range keys {
+		if life, err := s.admin.PTTL(ctx, k).Result(); err == nil && life == -1 && !slices.Contains(keeps, k) {
+			what := "key " + k + " is left without expiry"
+			if entries, err := s.admin.LLen(ctx, k).Result(); err == nil {
+				what += fmt.Sprintf(", with %d entries", entries)
+			}
+			left = append(left, what)
+		}
+	}
+	return left
+}
+
+// close ends the server, after the replicas that are being made.
+func (s *server) close() {
+	s.replicaMu.Lock() // a failover that has begun may still start one
+	s.replicas.Wait()
+	s.replicaMu.Unlock()
+	if s.observer != nil {
+		s.observer.watch.Stop()
+	}
+	_ = s.admin.Close()
+	_ = s.redis.Close()
+}

@@ -1,0 +1,137 @@
+// Package live runs one seed of a scenario in real time, with a process for each client. A command
+// travels from the worker through the client's Toxiproxy proxy and tap to Redis.
+//
+// A scenario should give the same verdict here as in virtual time, and the history is in the
+// scenario's time. A seed fixes the random draws, but not the machine's timing.
+package live
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
+)
+
+// LeastLease is the shortest real lease that a live run can judge. A Redis client waits at least 50
+// ms for a reply, and a machine may stall that long.
+const LeastLease = 200 * time.Millisecond
+
+// DefaultScale is the default speed-up of a live run. A lease of 30 s then lasts 1 s, and a guarded
+// lock's safety margin of 12 ms still exceeds a busy machine's delays.
+const DefaultScale = 30
+
+// Options configure live runs.
+type Options struct {
+	Scale     float64        // seconds of the scenario per real second; 0: DefaultScale
+	Redis     string         // as redisserver.List takes it; "": an embedded miniredis
+	Servers   int            // the most servers that a run needs; default 1
+	Shared    bool           // permit a server that holds other keys
+	Toxiproxy string         // host:port of a Toxiproxy's API; "": an embedded one
+	Worker    worker.Command // a zero Command: this program itself
+	Bound     time.Duration  // see worker.Options.Bound; default 30 s
+}
+
+// Session is what live runs share. Its methods may be called from any goroutine.
+type Session struct {
+	options Options
+	proxies *proxyServer
+	stalls  *monitor // of the machine
+	reaper  *proc.Reaper
+	redis   string // product and version
+	room    *semaphore.Weighted
+	starts  *semaphore.Weighted // one run starts at a time, because starting processes delay others
+
+	declared map[string]worker.Declaration // each strategy's latest declaration; guarded by starts
+}
+
+// capacity bounds the workers of all concurrent runs. A single run may have more.
+const capacity = 64
+
+// Open checks the options and opens the shared resources. It returns a one-line error if Redis or
+// Toxiproxy is unusable.
+func Open(ctx context.Context, o Options) (*Session, error) {
+	self, err := worker.Self()
+	if err != nil {
+		return nil, err
+	}
+	if o.Worker.Path == "" {
+		o.Worker = self
+	}
+	o.Scale = cmp.Or(o.Scale, DefaultScale)
+	o.Redis = cmp.Or(o.Redis, redisserver.Miniredis)
+	s := &Session{options: o, stalls: startMonitor(stallInterval, detectStall), room: semaphore.NewWeighted(capacity), starts: semaphore.NewWeighted(1)}
+	s.declared = map[string]worker.Declaration{}
+	if err := s.open(ctx, self.Path); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+func (s *Session) open(ctx context.Context, exe string) (err error) {
+	if s.reaper, err = proc.StartReaper(exe); err != nil {
+		return err
+	}
+	if s.proxies, err = openProxyServer(ctx, s.options.Toxiproxy); err != nil {
+		return err
+	}
+	specs, err := redisserver.List(s.options.Redis, max(s.options.Servers, 1))
+	if err != nil {
+		return err
+	}
+	password := ""
+	for place := range slices.Compact(specs) {
+		probe, err := s.openServer(ctx, place, "", "")
+		if err != nil {
+			return err
+		}
+		s.redis = probe.Version()
+		if place == 0 {
+			password = probe.Options().Password
+		} else if probe.Options().Password != password {
+			err = fmt.Errorf("%w: their passwords differ, and workers are told of one", redisserver.ErrList)
+		}
+		if err := errors.Join(err, probe.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// openServer opens one Redis of a run. prefix is empty for the run's first server.
+func (s *Session) openServer(ctx context.Context, place int, prefix, dialect string) (redisserver.Server, error) {
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
+	defer cancel()
+	specs, err := redisserver.List(s.options.Redis, place+1)
+	if err != nil {
+		return nil, err
+	}
+	return redisserver.Open(ctx, specs[place], redisserver.Options{Shared: s.options.Shared, Prefix: prefix, Dialect: dialect, Reaper: s.reaper})
+}
+
+// Setup describes what the runs use.
+func (s *Session) Setup() *results.Setup {
+	setup := &results.Setup{Redis: s.redis, Toxiproxy: s.proxies.description(), Scale: s.options.Scale}
+	if !s.options.Worker.IsSelf() {
+		setup.Worker = s.options.Worker.String()
+	}
+	return setup
+}
+
+// Close ends what the runs shared.
+func (s *Session) Close() error {
+	s.stalls.close()
+	var err error
+	if s.proxies != nil {
+		err = s.proxies.close()
+	}
+	return errors.Join(err, s.reaper.Close())
+}

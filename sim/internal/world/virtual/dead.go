@@ -1,0 +1,60 @@
+package virtual
+
+import (
+	"errors"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// deadSwitch cuts a crashed process off from Redis. Its goroutines cannot be killed, so their
+// calls fail with [redis.ErrClosed], which makes most locks return.
+//
+// Closing the go-redis client would do that too, but would also close the channel of each
+// subscription. No real process sees that happen, and a sound lock may spin on such a channel.
+type deadSwitch struct {
+	life       *engine.Life
+	hasChannel atomic.Bool  // the dead process had a subscription with a channel
+	instant    atomic.Int64 // the time of the latest refused command
+	refused    atomic.Int64 // how many commands were refused at that time
+}
+
+// maxInstantRefusals tells a retry loop without a pause from a lock that cleans up.
+const maxInstantRefusals = 1000
+
+// Allow implements [redis.Limiter], which go-redis asks before each command.
+func (d *deadSwitch) Allow() error {
+	if d.life.Alive() {
+		return nil
+	}
+	if d.refused.Load() > maxInstantRefusals {
+		time.Sleep(time.Second) // the loop would stop the bubble's clock
+	} else if now := time.Now().UnixNano(); d.instant.Swap(now) == now {
+		d.refused.Add(1)
+	} else {
+		d.refused.Store(1)
+	}
+	return redis.ErrClosed
+}
+
+func (*deadSwitch) ReportResult(error) {}
+
+// dialError returns the error for a dial of the dead process. The goroutine that feeds a
+// subscription's channel must not get redis.ErrClosed, or it would close the channel.
+func (d *deadSwitch) dialError() error {
+	var callers [32]uintptr
+	for _, pc := range callers[:runtime.Callers(0, callers[:])] {
+		if strings.Contains(runtime.FuncForPC(pc).Name(), "(*channel).init") {
+			d.hasChannel.Store(true)
+			return errDead
+		}
+	}
+	return redis.ErrClosed
+}
+
+var errDead = errors.New("process is dead")

@@ -1,0 +1,126 @@
+package virtual
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+)
+
+// reportBlocked records which clients never returned from a call into the lock.
+func (w *world) reportBlocked() {
+	stacks := stacksIn(new(driver).run)
+	for _, d := range w.drivers() {
+		if d.Calling() == "" || !d.p.Alive() {
+			continue
+		}
+		e := history.Event{Kind: history.Finding, Client: d.actor.Name, Section: d.actor.Section(), Detail: "blocked"}
+		e.Text = fmt.Sprintf("%s of client %s did not return, though its context ended long ago", d.Calling(), d.actor.Name)
+		e.Text += stacks
+		w.Emit(e)
+	}
+}
+
+// reportBypass records that a lock ignored the simulated Redis: it dialled the unreachable
+// address itself, or Acquire returned although no client had connected.
+func (w *world) reportBypass() {
+	var bypassed, returned bool
+	for _, d := range w.drivers() {
+		bypassed = bypassed || d.bypassed.Load()
+		returned = returned || d.returned.Load() && d.p.Alive() // a dead client cannot dial
+	}
+	dialed := slices.ContainsFunc(w.pools(), func(l *pool) bool { return l.dialed.Load() > 0 })
+	if bypassed || returned && !dialed {
+		use := "Env.Redis, or dial with Env.Redis.Options().Dialer"
+		if w.Strategy.Serve != nil {
+			use = "Env.Dial"
+		}
+		w.Finding("broken", "the lock did not dial through its environment: use "+use)
+	}
+}
+
+// reportLeftovers records what the clients' locks left behind: subscriptions,
+// keys that never expire, goroutines.
+func (w *world) reportLeftovers() {
+	keeps := w.Strategy.Kept(lockKey, w.Scenario.Client.Keys)
+	for _, r := range w.servers {
+		for _, left := range r.leftovers(keeps) {
+			w.EmitAt(r.place)(history.Event{Kind: history.Residue, Detail: left})
+		}
+	}
+	for _, p := range w.Processes() {
+		if !p.Alive() {
+			return // a dead client's goroutines stay, because its process is only simulated
+		}
+	}
+	left := lockGoroutines()
+	if len(left) > 0 { // they may still be ending after Close
+		time.Sleep(leakGrace)
+		left = lockGoroutines()
+	}
+	for _, g := range left {
+		w.Emit(history.Event{Kind: history.Residue, Detail: "goroutine started by " + g.Creator().Func + " is still there", Text: g.Text})
+	}
+}
+
+// leftovers lists the subscriptions and the keys without expiry, except those in keeps.
+func (s *redisServer) leftovers(keeps []string) (left []string) {
+	m := s.mini.Mini
+	for _, c := range slices.Sorted(slices.Values(m.PubSubChannels("*"))) {
+		left = append(left, "subscription to "+c+" is still there")
+	}
+	if n := m.PubSubNumPat(); n > 0 {
+		left = append(left, fmt.Sprintf("%d pattern subscriptions are still there", n))
+	}
+	for _, k := range m.Keys() {
+		if m.TTL(k) != 0 || slices.Contains(keeps, k) {
+			continue
+		}
+		what := "key " + k + " is left without expiry"
+		if list, err := m.List(k); err == nil { // a list goes first, because it grows with use
+			left = slices.Insert(left, 0, fmt.Sprintf("%s, with %d entries", what, len(list)))
+			continue
+		}
+		left = append(left, what)
+	}
+	return left
+}
+
+// leakGrace is how long a lock's goroutines may take to end once it is closed.
+const leakGrace = 10 * time.Second
+
+// lockGoroutines returns the goroutines of the bubble that the locks started.
+func lockGoroutines() []stack.Goroutine {
+	return bubbleGoroutines(func(g stack.Goroutine) bool {
+		by := g.Creator()
+		return by.Owner() != stack.Simrun && by.Owner() != stack.Bundled &&
+			!slices.Contains([]string{"internal/synctest", "testing/synctest", "testing"}, by.Package())
+	})
+}
+
+// bubbleGoroutines returns the wanted goroutines of the caller's bubble, sorted by their stacks.
+func bubbleGoroutines(wanted func(stack.Goroutine) bool) []stack.Goroutine {
+	all := stack.Parse(stack.All())
+	var out []stack.Goroutine
+	for _, g := range all[1:] {
+		// The goroutine that opened the bubble is listed in it, but belongs to the caller of Run.
+		if g.Bubble != "" && g.Bubble == all[0].Bubble && !g.Calls(bubble.Host.Run) && wanted(g) {
+			g.Text = stack.Scrub(g.Text)
+			out = append(out, g)
+		}
+	}
+	slices.SortFunc(out, func(a, b stack.Goroutine) int { return cmp.Compare(a.Text, b.Text) })
+	return out
+}
+
+// stacksIn returns the stacks of the goroutines that are in a call of f, each after a blank line.
+func stacksIn(f any) (stacks string) {
+	for _, g := range bubbleGoroutines(func(g stack.Goroutine) bool { return g.Calls(f) }) {
+		stacks += "\n\n" + g.Text
+	}
+	return stacks
+}

@@ -1,0 +1,215 @@
+package virtual
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/maintnotifications"
+
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
+)
+
+// unreachable is the Redis address that clients get. TCP never connects to a broadcast address
+// (RFC 1122, 4.2.3.10), so a library that bypasses the client's dialer fails at once and never
+// reaches a real server. A host name would cause a DNS lookup.
+const unreachable = "255.255.255.255:6379"
+
+// readBuffer replaces go-redis's 32 KiB, because replies are short. The write buffer keeps its
+// size, because it decides which commands share a message.
+const readBuffer = 1 << 10
+
+// pool is one client's connections to one server.
+type pool struct {
+	client *process
+	server *redisServer
+	name   string // prefix of the connections' ids: "A", and "A@2" for server 2
+	rdb    *redis.Client
+	toxics *toxicLinks // nil if no fault needs toxics
+
+	dead   deadSwitch
+	dialed atomic.Int64 // connections so far
+
+	mu    sync.Mutex
+	conns []*conn
+}
+
+func newPool(p *process, r *redisServer) *pool {
+	l := &pool{client: p, server: r, name: p.Name, dead: deadSwitch{life: p.Life}}
+	if r.place > 0 {
+		l.name += fmt.Sprintf("@%d", r.place+1)
+	}
+	l.rdb = redis.NewClient(&redis.Options{
+		Addr:            unreachable,
+		Protocol:        2,
+		DisableIdentity: true,
+		// Equal bounds, because go-redis draws the backoff from a generator without a seed.
+		// A backoff of zero would race with a context that has ended.
+		MinRetryBackoff:          time.Nanosecond,
+		MaxRetryBackoff:          time.Nanosecond,
+		DialTimeout:              engine.DialTimeout,
+		ReadTimeout:              engine.ReplyTimeout,
+		ContextTimeoutEnabled:    p.scenario.Client.ContextTimeouts,
+		PoolSize:                 engine.PoolSize(p.scenario.Client.Pool),
+		ReadBufferSize:           readBuffer,
+		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+		Limiter:                  &l.dead,
+		Dialer:                   func(ctx context.Context, _, _ string) (net.Conn, error) { return l.dial(ctx) },
+	})
+	return l
+}
+
+// mayHaveWaited reports whether a command may have waited for a free connection: the pool was
+// full, or the lock made another go-redis client, whose pool size is unknown.
+func (l *pool) mayHaveWaited() bool {
+	s := l.rdb.PoolStats()
+	return int(s.Misses) >= l.rdb.Options().PoolSize || l.dialed.Load() > int64(s.Misses+s.PubSubStats.Created)
+}
+
+// dial opens a connection to the server. In each direction the latency comes before the
+// toxics: they may split or join messages, which must not change the number of draws.
+func (l *pool) dial(ctx context.Context) (net.Conn, error) {
+	if err := l.mayDial(ctx); err != nil {
+		return nil, err
+	}
+	n := l.dialed.Add(1)
+	id := fmt.Sprintf("%s#%d", l.name, n)
+	up, down := l.slots(n)
+	if err := l.handshake(ctx, l.latency(id+" handshake"), up, down); err != nil {
+		return nil, err
+	}
+	c := &conn{srv: l.server, client: l.client.Name, id: id, slot: up, fates: map[bool]*tampering{}}
+	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
+	near.Stopped = l.client.Stop.IsStopped
+	far := memnet.End{Send: l.latency(id + " down"), Slot: down, OnWrite: c.replied}
+	if l.server.service != nil {
+		far.OnWrite = c.leaves
+	}
+	if l.toxics == nil {
+		c.near, c.far = memnet.Pipe(near, far)
+	} else if err := l.toxics.join(c, near, far); err != nil {
+		return nil, err
+	}
+	l.mu.Lock()
+	l.conns = append(l.conns, c)
+	l.mu.Unlock()
+	l.server.accept(c)
+	return afterContext{c.near}, nil
+}
+
+// wakesLate draws whether a resumed client sees its passed deadline before a waiting reply.
+// After SIGSTOP, a Go program on Linux sees the deadline first, because the signal interrupts
+// epoll_wait (signal(7)). Other pauses and languages may show the reply first.
+func (l *pool) wakesLate(id string) func() bool {
+	rng := engine.Generator(l.client.seed, id+" wakes")
+	return func() bool { return rng.IntN(3) > 0 }
+}
+
+// afterContext delays deadlines by a nanosecond. go-redis copies a context's deadline to the
+// connection, and no seed decides the order of two timers that fire at the same instant.
+type afterContext struct{ *memnet.Conn }
+
+func (c afterContext) SetDeadline(t time.Time) error { return c.SetReadDeadline(t) }
+
+func (c afterContext) SetReadDeadline(t time.Time) error {
+	if !t.IsZero() {
+		t = t.Add(time.Nanosecond)
+	}
+	return c.Conn.SetReadDeadline(t)
+}
+
+// pass waits while the client is stopped. Each server has its own lane, because a lock may use
+// all servers at the same instant.
+func (l *pool) pass() { l.client.Stop.PassIn(l.server.place) }
+
+// mayDial waits while the client is stopped, and returns an error if its dial must end.
+func (l *pool) mayDial(ctx context.Context) error {
+	if !l.client.Alive() { // it must not wait: a subscription holds its mutex during a dial
+		return l.dead.dialError()
+	}
+	l.pass()
+	if err := ctx.Err(); err != nil || l.client.Alive() {
+		return err
+	}
+	return errDead
+}
+
+// handshake takes one round trip, as in TCP, whether the server accepts or refuses.
+func (l *pool) handshake(ctx context.Context, latency memnet.Latency, up, down int64) error {
+	refused := false
+	for _, slot := range [...]int64{up, down} {
+		if within(memnet.Stretch(latency(), slot), ctx.Done(), nil) {
+			break
+		}
+		refused = refused || l.server.down.Load()
+	}
+	if err := l.mayDial(ctx); err != nil {
+		return err
+	}
+	if refused || l.server.down.Load() {
+		return fmt.Errorf("dial: %w", syscall.ECONNREFUSED)
+	}
+	return nil
+}
+
+// slots returns the memnet slots of a connection's two directions. They are unique
+// up to 64 pairs of a client and a server with 32 open connections each, or 200 with 8.
+func (l *pool) slots(dialed int64) (up, down int64) {
+	s := l.client.scenario
+	pair, row := int64(l.client.place+s.Clients*l.server.place), rowOfSlots(s)
+	up = pair%row + row*(dialed%(memnet.Slots/row/2)*2)
+	if c := s.Client; c.Threads > 1 || c.Keys > 1 {
+		up += memnet.Moving // several renewals of one client at a time, see memnet
+	}
+	return up, up + row
+}
+
+// rowOfSlots returns the length of a row of slots. Each client-server pair has one slot in a row.
+func rowOfSlots(s *scenarios.Scenario) int64 {
+	if s.Clients*s.Servers > 64 || s.ReplicaLag > 0 && 2*s.Clients > 64 {
+		return 256
+	}
+	return 64
+}
+
+// latency makes the source of latencies of one direction.
+func (l *pool) latency(direction string) memnet.Latency {
+	r := engine.Generator(l.client.seed, "latency "+direction)
+	return func() time.Duration { return engine.Draw(r, l.client.scenario.Network) }
+}
+
+// takeConns returns all connections and forgets them.
+func (l *pool) takeConns() []*conn {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	conns := l.conns
+	l.conns = nil
+	return conns
+}
+
+// reset cuts all connections and returns how many were open.
+func (l *pool) reset() (open int) {
+	for _, c := range l.takeConns() {
+		if c.reset() {
+			open++
+		}
+	}
+	return open
+}
+
+// close closes the sockets of a dead process, as the kernel would.
+func (l *pool) close() {
+	l.mu.Lock()
+	conns := l.conns
+	l.mu.Unlock()
+	for _, c := range conns {
+		c.near.Die()
+	}
+}

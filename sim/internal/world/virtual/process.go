@@ -1,0 +1,138 @@
+package virtual
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// process is one simulated client: its life, and its connections to each server.
+type process struct {
+	*engine.Life
+	place    int // among the clients
+	seed     uint64
+	scenario *scenarios.Scenario
+	pools    []*pool   // one for each server, in their order, and then for the replica
+	drivers  []*driver // one for each thread
+}
+
+// crash ends the process: the kernel closes its sockets, its code no longer runs.
+func (p *process) crash() {
+	p.Crash()
+	for _, l := range p.pools {
+		l.close()
+	}
+}
+
+// addProcess adds a process whose threads have no locks yet.
+func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
+	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario}
+	var clients []*redis.Client
+	for _, r := range w.reachable() {
+		pool := newPool(p, r)
+		setUp(pool)
+		p.pools, clients = append(p.pools, pool), append(clients, pool.rdb)
+	}
+	for thread := range w.Scenario.Client.Threads {
+		d := &driver{p: p, thread: thread, stop: w.Over.Done()}
+		d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Returned: d.afterCall}
+		d.actor = w.AddThread(l, place, d)
+		p.drivers = append(p.drivers, d)
+	}
+	w.Add(p)
+	return p
+}
+
+// makeLocks gives each thread of the processes its lock.
+func (w *world) makeLocks(processes []*process) error {
+	s, c := w.Scenario, w.Scenario.Client
+	for _, p := range processes {
+		plan := engine.LockPlan{
+			Strategy: w.Strategy, Servers: s.Servers, OwnLocks: w.Strategy.OwnLocks(c),
+			Keys: c.Keys, Opposite: c.Crosswise && p.place%2 == 1,
+			Env:    strategy.Env{Key: lockKey, Owner: p.Owner, Lease: s.Lease, Renew: s.Renew, Cap: s.Cap, Depth: c.Depth},
+			Jitter: func(_ int, suffix string) *rand.Rand { return engine.Generator(w.Seed, "lock "+p.ID()+suffix) },
+		}
+		if w.Strategy.Serve != nil {
+			plan.Env.Dial = p.pools[0].rdb.Options().Dialer
+		}
+		var threads []*engine.Holder
+		for _, d := range p.drivers {
+			threads = append(threads, &d.Holder)
+		}
+		if err := plan.Make(threads); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restart makes the successor of a dead process. It has new locks and connections, behind the same toxics.
+func (w *world) restart(dead *process, l *engine.Life) *process {
+	p := w.addProcess(l, dead.place, func(next *pool) {
+		old := dead.pools[next.server.place]
+		old.reset() // a late command of the dead process would be credited to the new one
+		next.toxics = old.toxics
+		next.dialed.Store(old.dialed.Load())
+	})
+	if err := w.construct(p); err != nil && p.Alive() {
+		if errors.As(err, new(misbehaviour)) {
+			w.Emit(unmade(err))
+		} else {
+			p.CannotRestart(err)
+		}
+		p.crash()
+	}
+	return p
+}
+
+// unmade returns the finding for a failed constructor.
+func unmade(err error) history.Event {
+	e := history.Event{Kind: history.Finding, Detail: "broken", Text: err.Error()}
+	if m := (misbehaviour{}); errors.As(err, &m) {
+		e.Detail, e.Text = m.class, stack.Scrub(m.text)
+	}
+	return e
+}
+
+// newTimeout bounds the time of all constructors of a run.
+const newTimeout = 10 * time.Minute
+
+// misbehaviour is the error of a constructor that panicked or did not return.
+type misbehaviour struct{ class, text string }
+
+func (m misbehaviour) Error() string { return m.text }
+
+// construct makes the locks of the processes. It returns a [misbehaviour] if a constructor panics,
+// ends its goroutine or does not return. A panic in simrun's code is not recovered.
+func (w *world) construct(processes ...*process) error {
+	var err error
+	done := make(chan struct{})
+	go func() {
+		returned := false
+		defer func() {
+			if returned || panickedInSimrun() {
+				return
+			}
+			err = misbehaviour{"panic", panicked("New", "its goroutine", recover())}
+			close(done)
+		}()
+		err = w.makeLocks(processes)
+		returned = true
+		close(done)
+	}()
+	if within(newTimeout, done, nil) {
+		return err
+	}
+	return misbehaviour{"blocked", fmt.Sprintf("New did not return within %v", newTimeout) + stacksIn(w.makeLocks)}
+}

@@ -1,0 +1,274 @@
+package virtual
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/maintnotifications"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/redis/keyobserver"
+	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
+)
+
+// lockKey is the key that every strategy is told to lock.
+const lockKey = "lock:item"
+
+// redisServer is one Redis of the run, with its connections and the observers of the lock's keys.
+type redisServer struct {
+	place   int // index among the servers
+	mini    *miniserver.Server
+	service *service          // if not nil, it serves the connections instead of mini
+	keys    []string          // of the lock
+	watch   keyobserver.Group // one observer for each key
+	seen    atomic.Uint64     // mini's version when a reply last made the observers look
+	asker   *redis.Client     // for Strategy.Holders, or nil
+	emit    func(history.Event)
+	scripts engine.Scripts
+	replies engine.Replies
+	down    atomic.Bool  // refuses connections
+	hold    *engine.Gate // stopped while the server applies no commands
+
+	entered atomic.Uint64 // engine.Entered at the last command
+	idle    atomic.Int64  // commands since a client last entered
+	most    int64         // limit of idle
+
+	sender   atomic.Pointer[conn] // of the command whose event is being emitted
+	tampered atomic.Bool          // a fault has tampered with messages
+
+	mu     sync.Mutex // never held while calling mini
+	open   map[*conn]bool
+	awaits map[flow][]*tampering // for the next messages
+}
+
+// rounding bounds the error of an expiry time while the server's clock drifts.
+const rounding = 10 * time.Microsecond
+
+// conn is one connection to Redis.
+type conn struct {
+	srv       *redisServer
+	client    string
+	id        string
+	slot      int64        // memnet slot of the client's messages
+	near, far *memnet.Conn // the client's end and the server's
+
+	cut      atomic.Bool              // the server applies no more commands
+	command  atomic.Pointer[string]   // name of the command whose reply comes next
+	tracking atomic.Pointer[tracking] // nil without client-side caching
+	fates    map[bool]*tampering      // for the current command (false) and its reply (true); srv.mu guards it
+
+	// Only the goroutine that serves the connection uses the rest.
+	pending []string // the lock's keys that the current command may touch
+	greets  bool     // the current command only sets up the connection
+	mute    bool     // replies are dropped
+}
+
+func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot, emit func(history.Event)) (*redisServer, error) {
+	mini, err := miniserver.New()
+	if err != nil {
+		return nil, err
+	}
+	s := &redisServer{
+		place: place, keys: keys, mini: mini, emit: emit, hold: engine.NewGate(),
+		open: map[*conn]bool{}, awaits: map[flow][]*tampering{},
+	}
+	if ask != nil {
+		s.asker = s.newAsker()
+	}
+	for _, key := range keys {
+		look := func() keyobserver.State { return mini.Key(key) }
+		if ask != nil {
+			look = s.askHolders(ask, key)
+		}
+		o := b.Observe(look, keyobserver.Slack{Life: time.Millisecond, Expiry: rounding})
+		o.Changed = func(actor string) { s.invalidate(key, actor) }
+		s.watch = append(s.watch, o)
+	}
+	mini.InScript = s.tries
+	return s, nil
+}
+
+// accept starts to serve a connection.
+func (s *redisServer) accept(c *conn) {
+	s.mu.Lock()
+	s.open[c] = true
+	s.mu.Unlock()
+	if s.service != nil {
+		go c.relay()
+		return
+	}
+	stretch := func(d time.Duration) time.Duration { return memnet.Stretch(d, c.slot) }
+	s.mini.Serve(c.far, miniserver.Options{Name: c.client, Stretch: stretch, Handle: c.handle, OnClose: c.forget})
+}
+
+func (c *conn) forget() {
+	c.srv.mu.Lock()
+	defer c.srv.mu.Unlock()
+	delete(c.srv.open, c)
+}
+
+// reset resets the connection from the server's end, and reports whether it was open.
+func (c *conn) reset() bool {
+	c.hangUp()
+	return c.far.Reset(c.near)
+}
+
+// hangUp makes the server ignore the connection's further commands.
+func (c *conn) hangUp() { c.cut.Store(true) }
+
+func (c *conn) isCut() bool { return c.cut.Load() }
+
+// handle records a command, applies the faults, and passes it to the server.
+func (c *conn) handle(to *miniserver.Client, name string, args []string) {
+	if c.isCut() {
+		return
+	}
+	c.srv.tries(name, args)
+	if name == "client" && c.track(to, args) || !c.admit() {
+		return
+	}
+	c.greets = chaos.Greets(name)
+	c.expire(name, args)
+	c.record(name, args)
+	if c.arrives(to, name, args) {
+		to.Do(name, args)
+	}
+}
+
+// tries tells a key's observer of a command that may create the key.
+func (s *redisServer) tries(name string, args []string) {
+	if keyobserver.Makes(name) && len(args) > 0 {
+		if i := slices.Index(s.keys, args[0]); i >= 0 {
+			s.watch[i].Try()
+		}
+	}
+}
+
+// admit waits while the server holds commands, and reports whether to apply this one. After
+// too many commands without a new section, the server answers none.
+func (c *conn) admit() bool {
+	s := c.srv
+	if now := engine.Entered(); s.entered.Load() != now {
+		s.entered.Store(now)
+		s.idle.Store(0)
+	}
+	if s.idle.Add(1) > s.most {
+		s.mini.SetHarm(check.Flood, fmt.Sprintf("%d commands, and no client got on", s.most))
+		return false
+	}
+	if s.hold.IsStopped() {
+		s.hold.PassIn(s.place)
+		memnet.Sleep(0, c.slot)
+	}
+	return !c.isCut()
+}
+
+// record emits a command's event, which may trigger faults.
+func (c *conn) record(name string, args []string) {
+	c.command.Store(&name)
+	c.srv.sender.Store(c)
+	c.srv.emit(c.srv.scripts.Command(c.client, name, args))
+	c.srv.sender.Store(nil)
+}
+
+// expire notes the keys that a command may touch, and reports their expiry before it does.
+func (c *conn) expire(name string, args []string) {
+	c.pending = c.pending[:0]
+	for i, key := range c.srv.keys {
+		if keyobserver.Touches(name, args, key) {
+			c.srv.watch[i].Expire()
+			c.pending = append(c.pending, key)
+		}
+	}
+}
+
+// replied observes the effect of a command, before its reply leaves. It returns the bytes to send.
+func (c *conn) replied(b []byte) ([]byte, error) {
+	if len(c.pending) > 0 {
+		if v := c.srv.mini.Version(); v != c.srv.seen.Load() || c.srv.asker != nil {
+			c.srv.seen.Store(v)
+			c.srv.watch.Sync(c.client)
+		}
+		c.reads(c.pending)
+		c.pending = c.pending[:0]
+	}
+	b, err := c.leaves(b)
+	if name := c.command.Swap(nil); name != nil {
+		if e, ok := c.srv.replies.Errored(c.client, *name, b); ok {
+			c.srv.emit(e)
+		}
+	}
+	return b, err
+}
+
+// cut hangs up all open connections, and returns their number.
+func (s *redisServer) cut() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.open {
+		c.hangUp()
+	}
+	return len(s.open)
+}
+
+// holders is the type of Strategy.Holders.
+type holders func(ctx context.Context, rdb *redis.Client, key string) ([]string, error)
+
+// newAsker returns a client without latency or faults.
+func (s *redisServer) newAsker() *redis.Client {
+	return redis.NewClient(&redis.Options{
+		Addr:                     unreachable,
+		Protocol:                 2,
+		DisableIdentity:          true,
+		MaxRetries:               -1,
+		PoolSize:                 1,
+		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+		Dialer: func(context.Context, string, string) (net.Conn, error) {
+			near, far := memnet.Pipe(memnet.End{}, memnet.End{})
+			if s.service != nil {
+				s.service.hand(far)
+			} else {
+				s.mini.Serve(far, miniserver.Options{Exempt: true})
+			}
+			return near, nil
+		},
+	})
+}
+
+// again is how often a holder is asked for: leases that no key ends are seen to end so late.
+const (
+	askEvery = 200 * time.Millisecond // a lease that ends without a key's expiry is noticed this late
+	askSlot  = 63                     // the first 63 client-server pairs leave it free; see [pool.slots]
+)
+
+// askHolders returns a function that reads a key and its holders. That function must not run
+// under the server's mutex. Its first error is a finding, because the owner is unknown from then on.
+func (s *redisServer) askHolders(ask holders, key string) func() keyobserver.State {
+	var mu sync.Mutex // never held while asking
+	var last []string
+	failed := false
+	return func() keyobserver.State {
+		state := s.mini.Key(key)
+		names, err := ask(context.Background(), s.asker, key)
+		mu.Lock()
+		defer mu.Unlock()
+		if err == nil {
+			last = names
+		} else if !failed {
+			failed = true
+			s.emit(history.Event{Kind: history.Finding, Detail: check.Unwatched, Text: err.Error()})
+		}
+		state.Told, state.Holders, state.Again = true, last, time.Now().Add(memnet.Stretch(askEvery, askSlot))
+		return state
+	}
+}

@@ -1,0 +1,161 @@
+// Package virtual runs one seed of a scenario in virtual time, with the real go-redis,
+// miniredis and Toxiproxy toxics. A seed gives the same history to the byte, and the lock
+// needs no hook.
+package virtual
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math/rand"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// oneWorld serializes worlds: they share process-wide generators.
+var oneWorld sync.Mutex
+
+// waited is set if a command may have waited for a free connection.
+var waited atomic.Bool
+
+// Run runs one seed. A lock that panics, blocks or leaks gets a finding. A panic in one of the
+// lock's goroutines or in simrun ends the process, so package pool calls Run in a child.
+func Run(h bubble.Host, j engine.Job) engine.Outcome {
+	return runVia(h, j, slices.ContainsFunc(j.Scenario.Faults, func(p chaos.Plan) bool { return p.Spec.NeedsToxics }))
+}
+
+// runVia runs one seed. The clients' connections go through Toxiproxy's links if
+// viaToxics is set.
+func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
+	oneWorld.Lock()
+	defer oneWorld.Unlock()
+	j = j.Fitted()
+	header := j.Header("sim")
+	var rec *engine.Recorder
+	err := h.Run(func() {
+		if header.NotApplicable != "" {
+			rec = engine.NewRecorder(engine.NewClock(1), header, j.Record)
+			rec.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
+			return
+		}
+		w, err := newWorld(j, header, viaToxics)
+		if err != nil {
+			rec = engine.NewRecorder(engine.NewClock(1), header, j.Record)
+			rec.Emit(unmade(err))
+			rec.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
+			return
+		}
+		rec = w.Recorder
+		w.run()
+	})
+	if waited.Swap(false) {
+		// go-redis keeps the timers of such waits in a sync.Pool, but a timer works only in the
+		// bubble that made it. Two collections empty all pools.
+		runtime.GC()
+		runtime.GC()
+	}
+	out := rec.Outcome()
+	if err != nil && !rec.Explained() {
+		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: "leak", Detail: err.Error()})
+	}
+	return out
+}
+
+func newWorld(j engine.Job, h history.Header, viaToxics bool) (*world, error) {
+	w := &world{Stage: engine.NewStage[*process](context.Background(), j, h, 1)}
+	w.Recorder.Listen = j.Listen
+	// Toxiproxy's toxics and many locks draw from the global generator.
+	rand.Seed(int64(engine.Generator(j.Seed, "process-wide").Uint64())) //lint:ignore SA1019 see the godebug line in go.mod
+	if err := w.openServers(h.Clients); err != nil {
+		w.takeDown()
+		return nil, err
+	}
+	for place, name := range j.Scenario.ClientNames() {
+		w.addProcess(engine.NewLife(name), place, func(l *pool) {
+			if viaToxics {
+				l.toxics = &toxicLinks{seed: j.Seed}
+			}
+		})
+	}
+	if err := w.construct(w.Processes()...); err != nil {
+		w.takeDown()
+		return nil, fmt.Errorf("strategy %s: %w", j.Strategy.Name, err)
+	}
+	w.Arm(func(server int) chaos.FullWorld { return view{w, w.servers[server]} })
+	return w, nil
+}
+
+// run lets the clients work until they are done or reach the scenario's limit. Then it records
+// what they left behind and takes the world down.
+func (w *world) run() {
+	done := w.Play(func(p *process, thread int) { p.drivers[thread].run() }, w.restart)
+	if !within(w.Scenario.Limit, done, w.servers[0].mini.Harmed()) {
+		w.End()
+		w.Nemesis.Stop() // a client that a fault holds up is not blocked by the lock
+		// A call into the lock that respects its context ends within this time.
+		if !within(w.Scenario.Wait+releaseTimeout+time.Minute, done, nil) {
+			w.reportBlocked()
+		}
+	}
+	w.Settle(context.Background())
+	w.closeLocks()
+	w.reportBypass()
+	for _, r := range w.servers {
+		w.Finding(r.mini.Harm())
+	}
+	w.stopService()
+	w.reportLeftovers()
+	w.Finish()
+	w.takeDown()
+}
+
+// within reports whether done is closed within d, and before other, which may be nil.
+func within(d time.Duration, done, other <-chan struct{}) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-done:
+		return true
+	case <-other:
+		return false
+	case <-timer.C:
+		return false
+	}
+}
+
+// closeLocks closes each lock that is an io.Closer. A Close that does not return is a finding.
+func (w *world) closeLocks() {
+	closed := false
+	for _, d := range w.drivers() {
+		c, ok := d.Lock.(io.Closer)
+		if !ok || d.Shared || !d.p.Alive() {
+			continue
+		}
+		if closed = true; d.LockClosed.Load() {
+			continue // the client has closed it, and few locks can be closed twice
+		}
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			_ = c.Close()
+		}()
+		if !within(releaseTimeout, done, nil) {
+			w.Emit(history.Event{
+				Kind: history.Finding, Client: d.actor.Name, Detail: "blocked",
+				Text: "Close of client " + d.actor.Name + " did not return",
+			})
+		}
+	}
+	if closed {
+		time.Sleep(leakGrace) // until Redis sees that their connections are closed
+	}
+}

@@ -1,0 +1,111 @@
+package virtual
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/dialect"
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// world is one run. It lives in one bubble.
+type world struct {
+	*engine.Stage[*process]
+	servers []*redisServer
+	replica *redisServer // the replica that locks can read, or nil
+}
+
+const (
+	// drainTime is the time for the goroutines of closed connections to end.
+	drainTime = 10 * time.Second
+	// maxDrainTime bounds the wait for toxics. Each of several overlapping partitions may
+	// hold data back for an hour.
+	maxDrainTime = 48 * time.Hour
+)
+
+// takeDown closes all connections and waits for their goroutines to end, and for
+// slow toxics to deliver what is in flight.
+func (w *world) takeDown() {
+	w.stopService()
+	for _, l := range w.pools() {
+		if l.mayHaveWaited() {
+			waited.Store(true)
+		}
+		if !l.dead.hasChannel.Load() {
+			_ = l.rdb.Close()
+		}
+	}
+	for _, r := range w.reachable() {
+		r.watch.Stop()
+		if r.asker != nil {
+			_ = r.asker.Close()
+		}
+		r.mini.Disconnect()
+	}
+	delivering := func(l *pool) bool { return l.toxics != nil && l.toxics.open.Load() > 0 }
+	for step, end := drainTime, time.Now().Add(maxDrainTime); ; step *= 2 {
+		time.Sleep(step)
+		if !slices.ContainsFunc(w.pools(), delivering) || time.Now().After(end) {
+			return
+		}
+	}
+}
+
+// pools lists the pools of all processes so far.
+func (w *world) pools() (all []*pool) {
+	for _, p := range w.Processes() {
+		all = append(all, p.pools...)
+	}
+	return all
+}
+
+// drivers lists the threads of all processes so far.
+func (w *world) drivers() (all []*driver) {
+	for _, p := range w.Processes() {
+		all = append(all, p.drivers...)
+	}
+	return all
+}
+
+func (w *world) openServers(threads []string) error {
+	keys, ballot := w.Watch(lockKey)
+	for place := range w.Scenario.Servers {
+		r, err := newRedisServer(place, keys, w.Strategy.Asked(threads), ballot, w.EmitAt(place))
+		if err != nil {
+			return err
+		}
+		r.most = int64(limits.Idle * len(threads))
+		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
+		if w.Strategy.Serve != nil {
+			r.service = &service{serve: w.Strategy.Serve, now: r.mini.Tick, emit: w.Emit}
+			r.service.start()
+		}
+		w.servers = append(w.servers, r)
+	}
+	return w.openReplica()
+}
+
+// openReplica makes the replica that locks can read, if the scenario has one. No fault hits it.
+func (w *world) openReplica() (err error) {
+	lag, primary := w.Scenario.ReplicaLag, w.servers[0]
+	if lag == 0 {
+		return nil
+	}
+	w.replica, err = newRedisServer(1, nil, nil, nil, engine.AtReplica(lag, w.Emit))
+	if err != nil {
+		return err
+	}
+	primary.mini.Replicate(lag)
+	w.replica.mini.Follow(primary.mini)
+	w.replica.most = primary.most
+	return nil
+}
+
+// reachable lists the servers to which clients connect. The replica is last.
+func (w *world) reachable() []*redisServer {
+	if w.replica == nil {
+		return w.servers
+	}
+	return []*redisServer{w.servers[0], w.replica}
+}
