@@ -89,6 +89,12 @@ func (c *Cell) figures() results.Strategy {
 		NotJudged: append(c.lock().In(c.Scenario).NotJudged(), c.unchecked()...),
 		Cannot:    c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
 	}
+	if len(c.HarmRuns) > 0 {
+		r.HarmRuns = maps.Clone(c.HarmRuns)
+	}
+	if c.Finished > 0 || c.LockOut > 0 { // older shards have neither
+		r.Price = &results.Price{Finished: c.Finished, FinishedSquares: c.FinishedSquares, LockOutMS: ms(c.LockOut)}
+	}
 	if c.HistorySeed != 0 {
 		r.History, r.HistorySeed = c.History, c.HistorySeed
 	}
@@ -226,15 +232,32 @@ func (c *Cell) firstViolation(mismatches []results.Mismatch) *results.FirstViola
 		})
 	})
 	name := names[max(forbidden, 0)]
+	if forbidden < 0 || slices.ContainsFunc(mismatches, func(m results.Mismatch) bool { return m.Property == results.LostUpdate }) {
+		name = c.withDamage(name)
+	}
 	b := c.Breaches[name]
 	p, _ := check.Lookup(name)
 	return &results.FirstViolation{Seed: b.FirstSeed, Property: name, Violation: b.First, Unit: p.Unit, Replay: c.Replay("seed", b.FirstSeed)}
 }
 
+// withDamage returns the property that illustrates a breach best. A stale write costs nothing if
+// the later holder rolls back, so a lost update takes its place unless that very write caused it.
+func (c *Cell) withDamage(property string) string {
+	stale, lost := c.Breaches[results.StaleWrite], c.Breaches[results.LostUpdate]
+	if property != results.StaleWrite || lost.Count == 0 || len(stale.First.Events) == 0 {
+		return property
+	}
+	write := slices.Max(stale.First.Events)
+	if stale.FirstSeed == lost.FirstSeed && slices.Contains(lost.First.Events, write) {
+		return property
+	}
+	return results.LostUpdate
+}
+
 // Scenario judges the cells of one scenario, and names a cure for each broken lock.
 func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	s := results.Scenario{
-		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File,
+		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Digest: Digest(sc),
 		Clients: sc.Clients, Client: sc.Client.String(), LeaseMS: ms(int64(sc.Lease)), Strategies: []results.Strategy{},
 	}
 	if len(cells) > 0 {

@@ -44,7 +44,7 @@ func NewRun(seed uint64, r check.Report) *Run {
 	}
 	for _, v := range r.Violations {
 		b := addBreaches(run.Breaches[v.Property], results.Breach{Count: 1, Worst: v.Size, FirstSeed: seed, First: v})
-		b.Runs = 1
+		b.Runs, b.Squares = 1, b.Count*b.Count
 		run.Breaches[v.Property] = b
 	}
 	return run
@@ -54,6 +54,7 @@ func NewRun(seed uint64, r check.Report) *Run {
 func addBreaches(a, b results.Breach) results.Breach {
 	a.Count += b.Count
 	a.Runs += b.Runs
+	a.Squares += b.Squares
 	a.Worst = max(a.Worst, b.Worst)
 	if lower(&a.FirstSeed, b.FirstSeed) {
 		a.First = b.First

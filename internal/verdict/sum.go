@@ -41,6 +41,9 @@ type Totals struct {
 	Cannot             []string                   `json:"cannot,omitempty"`        // what the lock cannot do, sorted
 	FirstEvidence      uint64                     `json:"first_evidence"`          // smallest seed that was not unknown
 	FirstAlive         uint64                     `json:"first_alive"`             // smallest seed that did not end its process
+
+	HarmRuns        map[check.Harm]int `json:"harm_runs,omitempty"`        // runs that showed each harm
+	FinishedSquares int                `json:"finished_squares,omitempty"` // see results.Price
 }
 
 // missed counts runs in which the story did not happen, and keeps the reason of the first.
@@ -69,7 +72,7 @@ func NewSum() Sum {
 	}
 	return Sum{Unlike: map[uint64]string{}, Totals: Totals{
 		Evidence: none, Proof: maps.Clone(none),
-		Breaches: map[string]results.Breach{}, Findings: map[string]results.Finding{},
+		Breaches: map[string]results.Breach{}, Findings: map[string]results.Finding{}, HarmRuns: map[check.Harm]int{},
 	}}
 }
 
@@ -95,6 +98,9 @@ func (s *Sum) Add(r *Run) {
 	for _, f := range slices.Backward(r.Findings) { // the first of each class wins
 		one.Findings[f.Class] = results.Finding{Class: f.Class, Seed: r.Seed, Count: 1, Detail: f.Detail, Stack: f.Stack}
 	}
+	for name := range r.Breaches {
+		one.HarmRuns[check.HarmOf(name)] = 1
+	}
 	if !r.Dead {
 		one.FirstAlive = r.Seed
 	} else if r.Stalled() {
@@ -118,6 +124,7 @@ func (s *Sum) Add(r *Run) {
 		}
 		one.Evidence, one.FirstEvidence, one.Counters = one.Proof, r.Seed, r.Counters
 		one.ObservedRuns.Add(r.Counters)
+		one.FinishedSquares = r.Finished * r.Finished
 		one.Waits.add(r.Waits...)
 	}
 	s.Merge(&one)
@@ -135,6 +142,10 @@ func (s *Sum) Merge(o *Sum) {
 	s.Counters.Add(o.Counters)
 	for _, observation := range check.Observations {
 		*observation.Runs(&s.ObservedRuns) += *observation.Runs(&o.ObservedRuns)
+	}
+	s.FinishedSquares += o.FinishedSquares
+	for harm, runs := range o.HarmRuns {
+		s.HarmRuns[harm] += runs
 	}
 	s.Waits.merge(o.Waits)
 	if lower(&s.UnknownSeed, o.UnknownSeed) {

@@ -105,7 +105,7 @@ func TestSumsCombine(t *testing.T) {
 	parts := []Sum{NewSum(), NewSum(), NewSum()}
 	for seed := uint64(1); seed <= 200; seed++ {
 		r := check.Report{Counters: check.Counters{
-			Sections: 3, Aborted: rng.IntN(2), Rejected: rng.IntN(2), Commands: 9, Fenced: 1, SoldOut: rng.IntN(2),
+			Sections: 3, Finished: 2, LockOut: rng.Int64N(9), Aborted: rng.IntN(2), Rejected: rng.IntN(2), Commands: 9, Fenced: 1, SoldOut: rng.IntN(2),
 			Unsupported: rng.IntN(2), Virtual: rng.Int64N(1e12), Inside: 5, Lost: 2,
 		}, Waits: []int64{rng.Int64N(1e12), rng.Int64N(1e6)}}
 		if r.Unsupported > 0 {

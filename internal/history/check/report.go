@@ -69,6 +69,7 @@ func OfSurroundings(class string) bool { return doubtful[class] != "" }
 // Counters are sums over the events of one or more runs. Times are virtual nanoseconds.
 type Counters struct {
 	Sections    int   `json:"sections,omitempty"`    // sections entered
+	Finished    int   `json:"finished,omitempty"`    // sections whose write was accepted, or that had nothing to write
 	Aborted     int   `json:"aborted,omitempty"`     // sections rolled back for a lost lease
 	Rejected    int   `json:"rejected,omitempty"`    // writes that the resource refused
 	Commands    int   `json:"commands,omitempty"`    // commands that reached Redis
@@ -85,11 +86,13 @@ type Counters struct {
 	Virtual     int64 `json:"virtual,omitempty"`     // time of the last event
 	Inside      int64 `json:"inside,omitempty"`      // time inside, of all clients
 	Lost        int64 `json:"lost,omitempty"`        // time inside without the key
+	LockOut     int64 `json:"lock_out,omitempty"`    // the longest time in which clients waited and none entered; a maximum
 }
 
 // Add adds the counters of other runs.
 func (c *Counters) Add(o Counters) {
 	c.Sections += o.Sections
+	c.Finished += o.Finished
 	c.Aborted += o.Aborted
 	c.Rejected += o.Rejected
 	c.Commands += o.Commands
@@ -106,6 +109,7 @@ func (c *Counters) Add(o Counters) {
 	c.Virtual += o.Virtual
 	c.Inside += o.Inside
 	c.Lost += o.Lost
+	c.LockOut = max(c.LockOut, o.LockOut)
 }
 
 // Observation is a harmless outcome. A scenario may expect it as it does a property.

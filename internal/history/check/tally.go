@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ type tally struct {
 	alarmed bool              // there was a false alarm
 	locked  bool              // the key was taken at least once
 	keyed   bool              // a client entered with the key
+	shut    ref               // since when clients have waited and none has entered
 }
 
 // advance counts the time up to an event. Call it before the state applies that event.
@@ -32,7 +34,23 @@ func (t *tally) advance(now int64) {
 	t.Virtual = now
 }
 
+// lockOut measures how long running clients wait while none enters. Unlike the waiting times, it
+// includes a wait that never ends, and does not grow with the length of the queue.
+func (t *tally) lockOut(e *history.Event) {
+	if t.shut.known() {
+		t.LockOut = max(t.LockOut, e.At-t.shut.at)
+	}
+	switch {
+	case e.Kind == history.Command:
+	case !slices.ContainsFunc(t.st.clients, func(c *client) bool { return c.asks() && c.paused == 0 }):
+		t.shut = ref{}
+	case e.Kind == history.Entered, !t.shut.known():
+		t.shut = t.st.now
+	}
+}
+
 func (t *tally) event(e *history.Event) {
+	t.lockOut(e)
 	switch st, c := t.st, t.st.who; e.Kind {
 	case history.Acquired:
 		if c != nil && c.asked.known() {
@@ -56,7 +74,10 @@ func (t *tally) event(e *history.Event) {
 			t.Outstayed++
 			t.CutShort += oneIf(e.At < c.promised)
 		}
+	case history.SoldOut:
+		t.Finished++
 	case history.Wrote:
+		t.Finished++
 		if v := st.answer; v != nil && v.overtaken != nil {
 			t.Stale++
 			t.Unwarned += oneIf(v.unwarned)

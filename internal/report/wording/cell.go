@@ -62,13 +62,16 @@ func Extent(s results.Strategy) string {
 	case check.OtherFlaw:
 		return fmt.Sprintf("in %s of %s (%s)", text.Number(s.Broke()), all, s.Harm)
 	}
+	if runs := s.HarmRuns[harm]; runs > 0 {
+		return fmt.Sprintf("in %s of %s", text.Number(runs), all)
+	}
 	most, sum := 0, 0
 	for property, b := range s.Violations {
 		if check.HarmOf(property) == harm {
 			most, sum = max(most, b.Runs), sum+b.Runs
 		}
 	}
-	// Results count runs by property, and two properties may break in different runs.
+	// Older files count runs only by property, and two properties may break in different runs.
 	if most < min(sum, cmp.Or(s.BrokenRuns, s.Runs)) {
 		return fmt.Sprintf("in at least %s of %s", text.Number(most), all)
 	}

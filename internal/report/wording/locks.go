@@ -196,11 +196,12 @@ func Unrepeatable(r results.Results) []string {
 }
 
 // Worst picks the violation that a report shows first. It prefers a cell that fails, then
-// the user's own lock, then the worst harm, then a harm that another lock avoids.
+// the user's own lock, then the worst harm, then a lost update, then a harm that another lock avoids.
 func Worst(r results.Results) (worst Item, found bool) {
 	unless := map[bool]int{false: 1}
 	order := func(s results.Strategy) []int {
-		return []int{unless[Fails(s)], unless[IsOwn(s.Name)], Rank(HarmOf(s)), unless[s.AvoidableBy != ""]}
+		lost := s.Violations[results.LostUpdate].Count > 0
+		return []int{unless[Fails(s)], unless[IsOwn(s.Name)], Rank(HarmOf(s)), unless[lost], unless[s.AvoidableBy != ""]}
 	}
 	for _, sc := range r.Scenarios {
 		// The strongest lock wins a tie: a weak one may break before the scenario's fault matters.

@@ -70,6 +70,7 @@ type Scenario struct {
 	Story      string     `json:"story,omitempty"`  // what happens, in words
 	Source     string     `json:"source,omitempty"` // where this really happened
 	File       string     `json:"file,omitempty"`   // path of a scenario that is not built in
+	Digest     string     `json:"digest,omitempty"` // identifies the settings and faults; absent in older files
 	Verdict    Verdict    `json:"verdict"`
 	Clients    int        `json:"clients"`
 	Client     string     `json:"client,omitempty"` // how the clients differ from the default
@@ -118,9 +119,26 @@ type Strategy struct {
 	History        string            `json:"history,omitempty"` // path of a history in the result folder: the first violating run, else the first run
 	HistorySeed    uint64            `json:"history_seed,omitempty"`
 
+	HarmRuns map[check.Harm]int `json:"harm_runs,omitempty"` // runs that showed each harm; absent in older files
+	Price    *Price             `json:"price,omitempty"`     // absent in older files, and if all runs are unknown
+
 	// OwnServer is true if the lock does not use Redis. The history's header stores it.
 	OwnServer bool `json:"-"`
 }
+
+// Price says what a lock's safety cost. Like Sections and Aborted, it leaves out unknown runs.
+type Price struct {
+	Finished        int     `json:"finished"`         // sections whose write was accepted, or that had nothing to write
+	FinishedSquares int     `json:"finished_squares"` // sum of the squares of each run's count, for the variance
+	LockOutMS       float64 `json:"lock_out_ms"`      // the longest time in which clients waited and none entered
+}
+
+// The keys of Strategy.Violations that reports count for every lock.
+const (
+	Overlap    = "overlap" // a violation of mutual exclusion
+	LostUpdate = "lost-update"
+	StaleWrite = "stale-write"
+)
 
 // JudgeGuarantee sets the guarantee and the harm from what the runs showed. complete
 // reports whether every run is in.
@@ -167,6 +185,7 @@ func (s *Strategy) Broke() int {
 type Breach struct {
 	Count     int     `json:"count"`
 	Runs      int     `json:"runs"`               // runs with at least one
+	Squares   int     `json:"squares,omitempty"`  // sum of the squares of each run's count, for the variance; absent in older files
 	WorstMS   float64 `json:"worst_ms,omitempty"` // largest size of a property measured in time
 	Worst     int64   `json:"worst,omitempty"`    // largest size of a property that is counted
 	FirstSeed uint64  `json:"first_seed"`

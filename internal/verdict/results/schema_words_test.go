@@ -38,6 +38,7 @@ var described = map[string]string{
 	"Scenario.story":      "what happens, at length",
 	"Scenario.source":     "where this really happened",
 	"Scenario.file":       "path of a scenario that is not built in",
+	"Scenario.digest":     "identifies the settings and faults, so that a comparison can tell that the scenario changed; absent in old files",
 	"Scenario.verdict":    "the worst verdict of its cells",
 	"Scenario.clients":    "number of clients",
 	"Scenario.client":     "what each client does beside acquiring, working and releasing; absent if nothing",
@@ -86,6 +87,13 @@ var described = map[string]string{
 	"Strategy.history":          "path of a recorded run in the result folder, with slashes: the first violating run, else the first run",
 	"Strategy.history_seed":     "seed of that run, a number without a unit",
 
+	"Strategy.harm_runs":     "number of runs that showed each harm: wrong data, two inside, locked out, other flaw; absent in old files",
+	"Strategy.price":         "what the lock's safety cost, without unknown runs; absent in old files",
+	"Price.finished":         "number of sections whose write was accepted, or that had nothing to write",
+	"Price.finished_squares": "sum of the squares of each run's number of finished sections, for the variance",
+	"Price.lock_out_ms":      "longest time in which clients waited and none entered, in milliseconds of scenario time",
+
+	"Breach.squares":    "sum of the squares of each run's number of violations, for the variance; absent in old files",
 	"Breach.count":      "number of violations, all runs",
 	"Breach.runs":       "number of runs with at least one",
 	"Breach.worst_ms":   "size of the worst, in milliseconds of scenario time, of a property that is measured in time",

@@ -1,0 +1,16 @@
+package verdict
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Digest identifies what a scenario plays. Its descriptions and expectations change no count,
+// so they are left out.
+func Digest(sc *scenarios.Scenario) string {
+	played := sc.Draft().Without("name", "summary", "story", "source", "happens", "expect")
+	sum := sha256.Sum256(played.YAML())
+	return hex.EncodeToString(sum[:6])
+}
