@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/zeebo/xxh3"
 )
 
 // condition is IFEQ, IFNE, IFDEQ or IFDNE with its operand.
@@ -12,7 +14,7 @@ type condition struct{ word, operand string }
 
 const digestLength = 16
 
-func digestOf(value string) string { return fmt.Sprintf("%0*x", digestLength, xxh3([]byte(value))) }
+func digestOf(value string) string { return fmt.Sprintf("%0*x", digestLength, xxh3.HashString(value)) }
 
 // test applies the condition to the reply of a GET.
 func (c condition) test(value reply) (holds bool, problem reply) {

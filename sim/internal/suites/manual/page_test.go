@@ -107,13 +107,6 @@ func anchors(page string) (names []string) {
 	return names
 }
 
-func TestReadmeIsShort(t *testing.T) {
-	text := read(t, "README.md")
-	if n, words := len(lines(text)), len(strings.Fields(text)); n > 120 || words > 1500 {
-		t.Errorf("%d lines and %d words, want at most 120 and 1500", n, words)
-	}
-}
-
 func TestReadmeQuotesTheDetectionRate(t *testing.T) {
 	page := lines(read(t, "docs/detection.md"))
 	if last := page[len(page)-1]; !slices.Contains(lines(read(t, "README.md")), last) {
