@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // DiffMarkdown writes a diff for a pull request's comment: a summary, then a row for each

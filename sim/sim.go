@@ -21,20 +21,21 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/cli"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/simtest"
 )
 
-// Strategy is a lock under test. See [simtest.Strategy] for its fields.
-type Strategy = simtest.Strategy
+// Strategy is a lock under test. See [adapter.Strategy] for its fields.
+type Strategy = adapter.Strategy
 
-// Env holds the settings that [Strategy].New gets for one client. See [simtest.Env] for its fields.
-type Env = simtest.Env
+// Env holds the settings that [Strategy].New gets for one client. See [adapter.Env] for its fields.
+type Env = adapter.Env
 
 // Register adds a strategy. Call it before [Main]. It panics if the name is empty,
 // taken or "all", or contains a comma or a control character: a mistake in the program.
-func Register(s Strategy) { strategy.Register(s) }
+func Register(s Strategy) { strategy.Register(strategy.Strategy(s)) }
 
 // Main runs simrun with the arguments that follow the program's name and returns the code to exit
 // with: 0 pass, 1 fail, 2 unknown or interrupted, 254 bad arguments, 255 results that cannot be
@@ -43,12 +44,10 @@ func Register(s Strategy) { strategy.Register(s) }
 // embedded Redis. In those copies, Main does not return.
 func Main(args []string, stdout, stderr io.Writer) int { return cli.Main(args, stdout, stderr) }
 
-func init() { gotest.WriteReport = reports.Write }
-
 // Test is [simtest.Test], and adds PNG pictures to the results that it keeps.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
-	simtest.Test(t, s, scenarios...)
+	gotest.Test(t, strategy.Strategy(s), reports.Write, scenarios...)
 }
 
 // Explore is [simtest.Explore].

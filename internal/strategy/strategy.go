@@ -6,85 +6,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/adapter"
 )
 
 // Env holds the settings from which a strategy makes a client's lock.
-type Env struct {
-	// Redis is the client's own connection pool. A strategy that needs a client
-	// of another library dials with Redis.Options().Dialer.
-	Redis *redis.Client
-	// Servers has the client's pool for each independent server. The first is Redis.
-	Servers []*redis.Client
-	Key     string        // the lock's key
-	Owner   string        // the client's name, unique among the running clients
-	Lease   time.Duration // how long the key lives
-	Renew   time.Duration // between renewals
-	Cap     int           // the most renewals, for a lock that caps them
-	// Depth is how deep the client enters the lock; 0 means 1. If the lock is not re-entrant and
-	// refuses its own holder, the client continues without the inner entry.
-	Depth  int
-	Jitter func() float64 // in [0,1), from the client's own seeded generator
-	// Scale is the speed-up of a live run; 0 means 1. Lease and Renew are already scaled.
-	// A strategy must divide its own pauses by Scale.
-	Scale float64
-	// Replica is the client's pool for a read-only replica that lags by the scenario's
-	// replica-lag. In a scenario without a replica it equals Redis.
-	Replica *redis.Client
-	// Dial connects the client to the server of [Strategy].Serve, whatever the address. It is
-	// nil for a strategy without Serve.
-	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-}
+type Env = adapter.Env
 
-// Strategy is a lock under test.
-type Strategy struct {
-	Name    string
-	Summary string // one line
-	// Like names the reference lock for scenarios that do not name this strategy. The default
-	// is the highest rung of the ladder that its interface allows, or redlock with Quorum.
-	Like string
-	New  func(Env) (lock.Locker, error)
-	// Quorum means that the lock spans Env.Servers, and its holder has the key on a majority
-	// of them. Otherwise the key on the first server decides.
-	Quorum bool
-	// Keeps, if set, names keys that may outlive the run without expiry, such as a fence counter.
-	Keeps func(key string) []string
-	// OnRequest means that the lock runs only if -strategy names it or is "all".
-	OnRequest bool
-	// Watches, if set, names the keys that the lock uses instead of Env.Key: a prefixed key,
-	// or several keys of which the holder has a majority.
-	Watches func(key string) []string
-	// BySections means that the key does not identify the holder, as with a timestamp, a sorted
-	// set, a channel or a list. simrun then judges only who is inside; see [Strategy.NotJudged].
-	BySections bool
-	// Holders names the holders of such a lock, as in Env.Owner. simrun can then judge everything
-	// except renewals. It calls Holders on a separate connection, before and after each command
-	// that may touch the key. Holders must only read; [redis.Nil] means nobody. It is not
-	// called with several Permits.
-	Holders func(ctx context.Context, rdb *redis.Client, key string) ([]string, error)
-	// ByThread means that the lock identifies its holder by the calling thread, as in Java.
-	// Go cannot do that, so each thread of a client gets a separate lock object.
-	ByThread bool
-	// Permits is the number of clients that a semaphore admits at once; 0 means 1.
-	// More than 1 implies BySections.
-	Permits int
-	// Serve replaces Redis with the lock's own server, in virtual time only. It starts without
-	// data and serves until l is closed; now is the server's clock. simrun calls it for each
-	// run, and again after a restart that loses the data. BySections is implied. Holders
-	// reaches the server through rdb.Options().Dialer, also while the server writes a reply.
-	Serve func(l net.Listener, now func() time.Time)
-}
+// Strategy is a lock under test, with the methods that only simrun needs.
+type Strategy adapter.Strategy
 
 // Watched lists the Redis keys that hold the lock named key.
 func (s Strategy) Watched(key string) []string {

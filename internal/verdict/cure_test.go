@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // cells makes a scenario from a file in which the locks breach what is given.

@@ -12,13 +12,13 @@ import (
 //	simtest.Test(t, simtest.File(t, "testdata/lock.yaml"))
 func File(t testing.TB, path string) Strategy {
 	t.Helper()
-	var s Strategy
 	src, err := lockfile.Read(path)
-	if err == nil {
-		s, err = lockfile.Parse(path, src)
-	}
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
 	}
-	return s
+	s, err := lockfile.Parse(path, src)
+	if err != nil {
+		t.Fatalf("simrun: %v", err)
+	}
+	return Strategy(s)
 }

@@ -15,35 +15,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 )
 
-// Strategy is a lock under test. New makes the lock of one client from its [Env].
-// The other fields are optional in a test:
-//   - Name and Summary (one line) appear in reports.
-//   - Like names the reference lock that this lock must be as good as.
-//   - Keeps names keys that may outlive a run without expiry.
-//   - Quorum says that the holder needs the key on a majority of Env.Servers.
-//   - Watches names the lock's keys, if they are not Env.Key.
-//   - Holders asks Redis who holds the lock, if the key's value does not name the owner.
-//   - BySections says that Redis cannot tell who holds the lock. simrun then checks only
-//     who is in the critical section.
-//   - Permits is how many clients a semaphore lets in at once.
-//   - Serve replaces Redis with the lock's own server. It serves a listener until that is
-//     closed, and gets the server's clock.
-//   - OnRequest makes the command line run the lock only if -strategy names it.
-type Strategy = strategy.Strategy
+// Strategy is a lock under test. A test needs only its field New, which makes the lock of one
+// client. [adapter.Strategy] documents each field:
+//
+//	go doc github.com/lockchaos/simrun/sim/adapter.Strategy
+type Strategy = adapter.Strategy
 
-// Env is what [Strategy].New makes a client's lock from:
-//   - Redis is the client's connection pool. Servers has a pool for each of several servers.
-//   - Dial connects to the server of [Strategy].Serve, whatever the address.
-//   - Key is the lock's key, and Owner the client's name, unique in the run.
-//   - Lease is how long the key lives, Renew the time between renewals, and Cap the
-//     maximum number of renewals.
-//   - Jitter returns seeded random numbers in [0, 1).
-//   - Scale is how many times faster than the scenario a live run goes.
-type Env = strategy.Env
+// Env is what a [Strategy] makes a client's lock from: the client's Redis, the Key, the Owner's
+// name, the Lease and more. [adapter.Env] documents each field.
+type Env = adapter.Env
 
 // Test runs a lock in virtual time, with one subtest for each scenario. It takes the
 // built-in scenarios, unless you name some or give YAML files. The lock needs no hook:
@@ -66,7 +52,7 @@ type Env = strategy.Env
 // Without -simrun.out, go test's flag -artifacts keeps the results in T.ArtifactDir.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
-	gotest.Test(t, s, scenarios...)
+	gotest.Test(t, strategy.Strategy(s), report.Write, scenarios...)
 }
 
 // Explore tries random schedules of faults on the lock for the real time d. Judging the
@@ -77,5 +63,5 @@ func Test(t *testing.T, s Strategy, scenarios ...string) {
 // runs them first the next time. As with [Test], the lock runs in child processes.
 func Explore(t *testing.T, s Strategy, d time.Duration) {
 	t.Helper()
-	gotest.Explore(t, s, d)
+	gotest.Explore(t, strategy.Strategy(s), d)
 }

@@ -20,6 +20,8 @@ var groups = []string{
 	"internal/history",
 	"internal/redis",
 	"scenarios",
+	"sim/adapter",
+	"reports/results",
 	"internal/strategy",
 	"internal/verdict",
 	"internal/report",

@@ -323,11 +323,11 @@
     - ./sim/internal/world/live TestFaultsAreReal/gc-pause
 
 - name: 'live: what was seen live only agrees'
-  file: internal/verdict/results/agreement.go
+  file: reports/results/agreement.go
   old: '		return false, "never in virtual time. It turns on " + depends'
   new: '		return true, "never in virtual time. It turns on " + depends'
   tests:
-    - ./internal/verdict/results .
+    - ./reports/results .
 
 # What turns evidence into a verdict, wrong in one line.
 
@@ -384,11 +384,11 @@
     - ./sim/internal/runner/pool TestACrash|TestCrash
 
 - name: 'verdict: a whole passes though its second part fails'
-  file: internal/verdict/results/verdict.go
+  file: reports/results/verdict.go
   old: '	case v == Fail || w == Fail:'
   new: '	case v == Fail:'
   tests:
-    - ./internal/verdict/results .
+    - ./reports/results .
 
 - name: 'check: a history without its end is enough evidence'
   file: internal/history/check/tally.go
@@ -433,19 +433,19 @@
     - ./sim/internal/cli TestScripts/(check|expectations)
 
 - name: 'guarantee: a lock that breached one property holds'
-  file: internal/verdict/results/results.go
+  file: reports/results/results.go
   old: 'case len(s.Violations) > 0:'
   new: 'case len(s.Violations) > 1:'
   tests:
-    - ./internal/verdict/results TestGuarantee
+    - ./reports/results TestGuarantee
     - ./internal/verdict TestWhatItTakes
 
 - name: 'guarantee: unknown runs hold'
-  file: internal/verdict/results/results.go
+  file: reports/results/results.go
   old: 'case s.UnknownRuns > 0, s.Runs == 0, !complete,'
   new: 'case s.Runs == 0, !complete,'
   tests:
-    - ./internal/verdict/results TestGuarantee
+    - ./reports/results TestGuarantee
 
 - name: 'guarantee: an own lock is held to the flaws of its reference'
   file: internal/strategy/terms.go

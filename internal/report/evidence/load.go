@@ -7,7 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // MaxDrawn is how many scenarios of one report get pictures and steps. It bounds the time

@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // heading writes a row's locks and its text, in one line if they fit, and returns the lower edge.

@@ -17,7 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // The files of a result folder. Other programs rely on these names.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // WorstHarm returns the most severe property that a lock violated at any value.

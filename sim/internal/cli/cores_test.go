@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // The number of processes shows in the wall clock alone, in no other byte.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // Ctrl-C in the middle of a long run, or the hangup of its terminal, keeps what is

@@ -9,8 +9,8 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // fitsSchema checks a file against a published JSON Schema.

@@ -17,7 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -25,7 +25,7 @@ import (
 
 // Test runs the strategy with one subtest for each scenario. Without names it uses the built-in
 // scenarios that are [About] the lock.
-func Test(t *testing.T, s strategy.Strategy, names ...string) {
+func Test(t *testing.T, s strategy.Strategy, write WriteFunc, names ...string) {
 	t.Helper()
 	at, child := enter(t, &s)
 	if child {
@@ -63,7 +63,7 @@ func Test(t *testing.T, s strategy.Strategy, names ...string) {
 		})
 	}
 	if kept && len(all.judged) > 0 {
-		all.report(began)
+		all.report(write, began)
 	}
 	all.conclude(context.Cause(ctx))
 }

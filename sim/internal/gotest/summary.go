@@ -13,10 +13,9 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // conclude counts the results, and fails the test if scenarios were skipped for this cause.
@@ -109,12 +108,12 @@ func summary(judged []results.Scenario) string {
 	return said
 }
 
-// WriteReport writes the results that a test keeps. Package sim replaces it to add PNG
-// pictures, whose libraries are too heavy for package simtest.
-var WriteReport = report.Write
+// WriteFunc writes a result folder. The caller chooses it, because PNG pictures need libraries
+// that package simtest must not import.
+type WriteFunc func(dir string, r results.Results) ([]string, error)
 
 // report writes the results of all subtests, and the pages drawn from them.
-func (s *session) report(began time.Time) {
+func (s *session) report(write WriteFunc, began time.Time) {
 	s.t.Helper()
 	r := s.done[0]
 	for _, part := range s.done[1:] {
@@ -130,7 +129,7 @@ func (s *session) report(began time.Time) {
 	if err := os.MkdirAll(s.dir, 0o777); err != nil {
 		s.t.Fatal(err)
 	}
-	if _, err := WriteReport(s.dir, r); err != nil {
+	if _, err := write(s.dir, r); err != nil {
 		s.t.Fatal(err)
 	}
 	s.t.Logf("report: %s", filepath.Join(s.dir, store.ReportFile))

@@ -21,7 +21,7 @@ import (
 
 	"github.com/google/renameio/v2/maybe"
 
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )

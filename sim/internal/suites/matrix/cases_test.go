@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -135,7 +136,7 @@ func TestCases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			plan := gotest.PlanFor(c.Strategy, runner.Input{Scenario: in})
+			plan := gotest.PlanFor(strategy.Strategy(c.Strategy), runner.Input{Scenario: in})
 			plan.First, plan.Count = 1, testneeds.Size(2, gotest.UsualSeeds)
 			got, err := runner.Run(t.Context(), plan, runner.Options{Options: pool.Options{Procs: 1}})
 			if err != nil {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/verdict/results"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
 )
 

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -85,7 +86,7 @@ func run() error {
 
 // played lists the scenarios that sim.Test plays to a lock on one server.
 func played() []*scenarios.Scenario {
-	return slices.DeleteFunc(scenarios.Builtin(), func(s *scenarios.Scenario) bool { return !gotest.About(sim.Strategy{}, s) })
+	return slices.DeleteFunc(scenarios.Builtin(), func(s *scenarios.Scenario) bool { return !gotest.About(strategy.Strategy{}, s) })
 }
 
 // only keeps the items that a list names. An empty list names all.

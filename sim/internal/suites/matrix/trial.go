@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/verdict/results"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -85,7 +86,7 @@ func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 	for _, c := range open {
 		names = append(names, c.name())
 	}
-	plan := gotest.PlanFor(open[0].strategy(), runner.Input{Scenario: r.scenario})
+	plan := gotest.PlanFor(strategy.Strategy(open[0].strategy()), runner.Input{Scenario: r.scenario})
 	plan.Strategies = func(*scenarios.Scenario) []string { return names } // they share the child processes
 	plan.First, plan.Count, plan.Repeat = 1, r.seeds, 0
 	got, err := runner.Run(ctx, plan, runner.Options{Options: pool.Options{Procs: t.procs}})

@@ -130,7 +130,7 @@ func generate(t *testing.T, g *generator, file string) []byte {
 func TestSchemasAreCurrent(t *testing.T) {
 	g := &generator{t: t, used: map[string]bool{}}
 	for file := range schemas {
-		want, path := generate(t, g, file), filepath.Join("../../../docs/schema", file)
+		want, path := generate(t, g, file), filepath.Join("../../docs/schema", file)
 		if *update {
 			if err := os.WriteFile(path, want, 0o644); err != nil {
 				t.Fatal(err)
@@ -141,7 +141,7 @@ func TestSchemasAreCurrent(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(string(want), string(got)); diff != "" {
-			t.Errorf("%s is not what simrun writes (-want +got; go test ./internal/verdict/results -update rewrites it):\n%s", path, diff)
+			t.Errorf("%s is not what simrun writes (-want +got; go test ./reports/results -update rewrites it):\n%s", path, diff)
 		}
 	}
 	for key := range described {
