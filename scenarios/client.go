@@ -34,6 +34,7 @@ type Client struct {
 	AskEvery         time.Duration // all clients begin sections together, at multiples of this time
 	Restart          chaos.Range   // the delay before a crashed client restarts
 	RestartRenames   bool          // the lock gets a new owner name at each restart
+	UnfencedReads    bool          // the store sees the fencing token only in writes
 }
 
 // keys lists the keys of `client:`. A new way to use a lock needs a row here, a field of Client,
@@ -87,6 +88,8 @@ func (c *Client) keys() []key {
 			"the delay before a crashed client restarts, at most 10 times; it plays its remaining sections, at least one"},
 		{"restart-name", byDefault("same"), toggle(&c.RestartRenames, "same", "new").does("takes a new name at each restart"),
 			"`Env.Owner` after a restart: `same`, or `new` (A~2, A~3, …). Faults and reports still say A"},
+		{"fence", byDefault("reads-and-writes"), toggle(&c.UnfencedReads, "reads-and-writes", "writes").does("sends its fencing token only with writes"),
+			"the store sees the fencing token in `reads-and-writes`, or only in `writes`"},
 	}
 }
 

@@ -19,7 +19,7 @@ var library embed.FS
 
 // first lists built-in scenarios in teaching order. The others follow in alphabetical order.
 var first = []string{
-	"expiry", "overrun", "gc-pause", "pause-before-write", "standby", "partition", "delayed-write",
+	"expiry", "overrun", "gc-pause", "pause-before-write", "unfenced-read", "standby", "partition", "delayed-write",
 	"clock-jump", "clock-back", "hung-holder", "crash", "reply-lost", "flash-sale",
 	"slow-replies", "redis-restart", "redis-restart-kept", "failover",
 }

@@ -138,6 +138,7 @@ type Header struct {
 	Permits     int              `json:"permits,omitempty"`     // how many clients may be inside at once, if more than one
 	Keys        int              `json:"keys,omitempty"`        // how many keys an acquire takes, if more than one; the first is watched
 
+	UnfencedReads bool   `json:"unfenced_reads,omitempty"` // the store sees fencing tokens only in writes
 	OwnServer     bool   `json:"own_server,omitempty"`     // the lock's own server stands in for Redis
 	NotApplicable string `json:"does_not_apply,omitempty"` // why the scenario was not played
 }

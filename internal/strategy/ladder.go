@@ -50,9 +50,7 @@ var others = []Strategy{
 	{
 		Name: "published/queue", Summary: "SETNX without expiry, and a list of those who wait (an article on Jedis)",
 		OnRequest: true, ByThread: true,
-		New: func(e Env) (lock.Locker, error) {
-			return published.NewQueue(e.Redis, e.Key, e.Owner, e.Lease/30), nil
-		},
+		New: newPacedQueue,
 	},
 	{
 		Name: "published/redisson-2.2.12", Summary: "the RLock of Redisson 2.2.12",

@@ -29,4 +29,5 @@ expect:
   fair:     {overlap: none, orphan: none}
   redlock:  {overlap: none, orphan: none}
   published/capped:          {overlap: none, orphan: every}
+  published/queue:           {overlap: none, orphan: every, leak: every}
   published/redisson-2.2.12: {overlap: none, orphan: every}

@@ -28,4 +28,5 @@ expect:
   fair:     {overlap: none, orphan: none}
   redlock:  {overlap: none, orphan: none}
   published/capped:          {overlap: none, orphan: some}
+  published/queue:           {overlap: none, orphan: some, leak: every}
   published/redisson-2.2.12: {overlap: none, orphan: some}

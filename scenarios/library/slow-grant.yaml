@@ -13,6 +13,7 @@ story: >-
 clients: 2
 sections: 1
 lease: 30s
+cap: 20 # the work fits, so only a fault stops it
 work: 65s
 bounds: {orphan: 6s}
 faults:

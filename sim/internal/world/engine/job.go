@@ -56,6 +56,7 @@ func (j Job) Header(mode string) history.Header {
 	if s.Client.Keys > 1 {
 		h.Keys = s.Client.Keys
 	}
+	h.UnfencedReads = s.Client.UnfencedReads
 	j.Strategy.Describe(&h)
 	if h.NotApplicable = j.Strategy.NotApplicable(s); h.NotApplicable != "" {
 		h.MinSections = 0

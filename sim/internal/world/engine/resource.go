@@ -28,7 +28,8 @@ type delay struct {
 // reading is the answer to a read.
 type reading struct{ stock, version int64 }
 
-// read answers a read with a fencing token, 0 for none.
+// read answers a read with a fencing token, 0 for none. The token shuts out older holders at once:
+// a write between this read and its own write would be lost.
 func (r *resource) read(fence int64) reading {
 	r.mu.Lock()
 	defer r.mu.Unlock()

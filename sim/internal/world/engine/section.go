@@ -151,6 +151,9 @@ func (a *Actor) lastCheck() (checked history.Event, cause string, lost bool) {
 
 // read reads the stock. The request and its answer each take a latency.
 func (a *Actor) read(fence int64) reading {
+	if a.scenario.Client.UnfencedReads {
+		fence = 0
+	}
 	a.clock.Sleep(a.latency())
 	got := a.resource.read(fence)
 	a.Emit(history.Event{Kind: history.Read, Value: got.stock, Version: got.version, Fence: fence})
