@@ -2,42 +2,18 @@ package lock
 
 import (
 	"context"
-	"strconv"
-	"sync/atomic"
 	"time"
 )
 
-// base is what the renewed locks share. It may be used by any number of goroutines.
-type base struct {
-	keeper
-	store   *store // the keeper, or the first server of a Redlock
-	cfg     *config
-	line    line
-	starter starter
-	brisk   atomic.Bool  // the last section was short, so requests may stand
-	ids     atomic.Int64 // counted, not random, so that a seed fixes a run
-}
-
-// wakes reports whether releases wake the waiters. The waiters of a Redlock poll.
-func (b *base) wakes() bool { return b.keeper == b.store }
-
-func (b *base) newClaim() *claim {
-	var digits [20]byte
-	return &claim{id: b.cfg.owner + "#" + string(strconv.AppendInt(digits[:0], b.ids.Add(1), 10))}
-}
-
-// attempt is one Acquire.
+// attempt is one Acquire of a renewed lock.
 type attempt struct {
 	waiting
 	b      *base
+	once   bool  // it does not wait
 	inside *hold // the hold to enter again, or nil
 	claim  *claim
 	late   bool    // copies of the claim's command may still arrive
-	queued bool    // Redis may have the claim in its queue
-	waiter *waiter // nil until it joins the hub
-	deaf   int     // waits in a row that had no subscription
-
-	standsUntil time.Time // Redis may grant the standing request until then
+	waiter *waiter // nil until it waits for a hint
 }
 
 // acquire asks for the lock until it is held or the wait ends, or only once. If o is not nil and
@@ -46,11 +22,11 @@ func (b *base) acquire(ctx context.Context, o *Owner, once bool) (Lease, error) 
 	if b == nil {
 		return nil, errNilLock
 	}
-	a := &attempt{waiting: newWaiting(ctx, b.cfg), b: b, claim: b.newClaim()}
+	a := &attempt{waiting: newWaiting(ctx, b.cfg), b: b, once: once}
 	defer a.cancel()
+	a.newClaim()
 	begun := b.cfg.now()
-	e, err := a.runFor(o, once)
-	a.leaveHub()
+	e, err := a.runFor(o)
 	if err != nil {
 		b.cfg.emit(Failed, a.claim.id, begun, err)
 		return nil, err
@@ -59,72 +35,57 @@ func (b *base) acquire(ctx context.Context, o *Owner, once bool) (Lease, error) 
 	return e, nil
 }
 
-func (a *attempt) run(once bool) (granted *entry, _ error) {
-	if !once && a.b.wakes() {
-		a.claim.opening, a.claim.stands = true, a.b.brisk.Load()
-		if a.usesLine() {
-			if a.b.line.pass(a.ctx) {
-				a.noteRefusal()
-				a.claim.yields = true // or a busy process would starve the others
-			}
-			defer func() { a.b.line.finish(granted) }()
-		}
-		if !a.claim.yields { // a claim from the line usually finds the lock free
-			a.joinHub(false)
-		}
+func (a *attempt) newClaim() {
+	a.claim, a.late = &claim{id: a.cfg.newID()}, false
+	if a.cfg.fair && !a.once {
+		a.claim.place = a.claim.id + "@" + a.b.channel()
 	}
-	for !a.ended() {
+}
+
+func (a *attempt) run() (granted *entry, _ error) {
+	if a.usesLine() {
+		if a.b.line.pass(a.ctx) {
+			a.noteRefusal()
+		}
+		defer func() { a.b.line.finish(granted) }()
+	}
+	for a.yield(); !a.ended(); a.yield() {
 		sent := time.Now()
 		e, got, err := a.request(sent)
 		switch {
 		case e != nil:
+			a.stopListening(true)
 			return e, nil
 		case err != nil:
 			a.noteFailure(err)
-			if once || isHopeless(a.failure) {
+			if a.once || isHopeless(a.failure) {
 				return nil, a.giveUp()
 			}
 			a.pause(a.failures - 1)
 		case got.retry > 0:
 			a.noteRefusal()
-			if once {
+			if a.once {
 				return nil, a.giveUp()
 			}
-			if sent.Before(a.standsUntil) { // a grant may still come, and its message may be lost
-				got.retry = min(got.retry, a.cfg.grantWait())
-			}
-			if e := a.awaitGrant(got, sent); e != nil {
-				return e, nil
-			}
+			a.awaitHint(sent, got.retry)
 		}
 	}
 	return nil, a.giveUp()
 }
 
-// usesLine reports whether the attempt first queues in its process. A fair lock does so only close
-// to a deadline: under load, Redis would spend its time on waiters that join the queue and give up.
+// usesLine reports whether the attempt first queues in its process.
 func (a *attempt) usesLine() bool {
-	if a.inside != nil || !a.cfg.fair {
-		return a.inside == nil
+	if a.once || a.inside != nil || !a.b.wakes() {
+		return false
 	}
-	deadline, ok := a.ctx.Deadline()
-	return ok && time.Until(deadline) < linger(a.cfg.lease)
+	return !a.cfg.fair || a.isHurried()
 }
 
-// awaitGrant waits after a refusal, and returns the lease if a release grants the refused request.
-// If it returns nil despite a grant, the next request finds the key, or giveUp frees it.
-func (a *attempt) awaitGrant(refusal answer, sent time.Time) *entry {
-	refused := time.Now()
-	m := a.waitForTurn(refusal.retry)
-	if !a.claim.stands || refusal.retry > a.cfg.grantWait() { // the request did not stand
-		return nil
+// yield gives other processes a head start, if the line asks for that. A fair lock needs none.
+func (a *attempt) yield() {
+	if !a.once && !a.cfg.fair && a.b.line.isYielding() {
+		a.sleep(headStart(a.cfg.lease), nil)
 	}
-	a.claim.stands = false
-	a.standsUntil = refused.Add(a.cfg.standTime() + time.Millisecond) // Redis rounds expiries
-	if !m.granted || m.nonce != a.claim.nonce || a.late || a.ended() || time.Since(sent) > a.cfg.grantWait() {
-		return nil
-	}
-	return a.b.admit(a.claim, m.fence, sent, false)
 }
 
 // request asks Redis for the lock once. If it returns no entry, error or refusal, the caller
@@ -141,8 +102,6 @@ func (a *attempt) request(sent time.Time) (*entry, answer, error) {
 	got, err := a.b.enter(a.ctx, a.claim)
 	copies = a.claim.copies.Load() - copies
 	a.late = a.late || copies > 1 || copies == 1 && err != nil
-	a.queued = a.queued || copies > 0 && a.claim.place != ""
-	a.claim.yields, a.claim.opening = false, false
 	if got.held {
 		if e := a.b.admit(a.claim, got.fence, sent, a.late); e != nil {
 			return e, got, nil
@@ -151,45 +110,33 @@ func (a *attempt) request(sent time.Time) (*entry, answer, error) {
 		got.spent = true
 	}
 	if got.spent {
-		a.leaveHub() // the place names the old claim
-		a.claim, a.late, a.queued = a.b.newClaim(), false, false
+		a.stopListening(false) // the place names the old claim
+		a.newClaim()
 	}
 	return nil, got, err
 }
 
-// waitForTurn waits at most d for a wake-up. A claim without a place first subscribes, and then
-// asks again to join the queue. If it cannot subscribe, it polls.
-func (a *attempt) waitForTurn(d time.Duration) message {
-	switch {
-	case !a.b.wakes():
+// awaitHint waits after Redis has refused a request that was sent at asked, for at most limit. It
+// also returns without a hint, since messages get lost and keys vanish without a release.
+func (a *attempt) awaitHint(asked time.Time, limit time.Duration) {
+	if !a.b.wakes() {
 		a.pause(a.refusals - 1)
-	case a.claim.place != "" && a.waiter.canHear(a.ctx, 0):
-		return a.waiter.wait(a.ctx, d)
-	case a.joinHub(true):
-		a.deaf = 0
-	case !a.ended():
-		a.pause(a.deaf)
-		a.deaf++
+		return
 	}
-	return message{}
+	if a.waiter == nil {
+		a.waiter = newWaiter(a.ctx, a.b.store.rdb, a.b.channel(), a.claim.place, asked)
+	}
+	a.waiter.asked = asked
+	jitter := a.cfg.jitter()
+	if !a.waiter.isSubscribed() {
+		limit = min(limit, backoff(a.refusals-1, a.cfg.pollMin, a.cfg.pollMax, jitter))
+	}
+	a.sleep(min(limit, spread(a.cfg.askEvery(), jitter)), a.waiter.hint)
 }
 
-// joinHub registers the claim at the client's hub, and reports whether a message can wake it now.
-func (a *attempt) joinHub(start bool) bool {
-	if a.waiter == nil || isClosed(a.waiter.hub.ended) {
-		a.leaveHub()
-		a.waiter = joinHub(a.b.store.rdb, a.b.store.names.channel, a.claim.id, start)
-	}
-	if a.waiter == nil || !a.waiter.canHear(a.ctx, subscribing) {
-		return false
-	}
-	a.claim.place = a.waiter.place
-	return true
-}
-
-func (a *attempt) leaveHub() {
+func (a *attempt) stopListening(acquired bool) {
 	if a.waiter != nil {
-		a.waiter.leave()
+		a.waiter.leave(acquired)
 		a.waiter = nil
 	}
 }
@@ -197,7 +144,9 @@ func (a *attempt) leaveHub() {
 // giveUp returns why there is no lease, and leaves nothing in Redis.
 func (a *attempt) giveUp() error {
 	err := a.err()
-	if a.late || a.queued {
+	a.stopListening(false)
+	queued := a.claim.place != "" && a.claim.copies.Load() > 0
+	if a.late || queued {
 		a.undo()
 	}
 	return err

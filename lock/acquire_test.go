@@ -41,7 +41,7 @@ func TestReleaseWakesAWaiterAtOnce(t *testing.T) {
 		if late := w.now() - 7*time.Second; late > 10*time.Millisecond {
 			w.t.Errorf("b was woken %v after the release", late)
 		}
-		if n := w.count("EVALSHA"); n > 4 && s != "fair" { // two tries, the release, a try
+		if n := w.count("EVALSHA"); n > 7 && s != "fair" { // two tries, three rechecks, the release, a try
 			w.t.Errorf("b and the release took %d scripts: b polls: %v", n, w.sent())
 		}
 		w.release(next)

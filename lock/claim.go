@@ -13,15 +13,9 @@ import (
 // writes it, which reveals a command that was resent after a lost reply. If the only copy was
 // answered, the result is certain and no late copy can arrive.
 type claim struct {
-	id      string
-	place   string // its member in the queue; empty if it does not queue
-	yields  bool   // it lets the waiters in the queue go first
-	opening bool   // this is the first request, and another follows a refusal
-	stands  bool   // its request may stand in Redis; see handover.go
-	nonce   string // of its latest request that may stand
-	exit    exit   // how to release it
-	freed   bool   // the release has removed the key, but has yet to wake the waiters
-	copies  atomic.Int32
+	id     string
+	place  string // its member in the queue; empty if it does not queue
+	copies atomic.Int32
 }
 
 // MarshalBinary is called by go-redis for each copy of a command.
@@ -34,17 +28,16 @@ func (c *claim) MarshalBinary() ([]byte, error) {
 func (c *claim) String() string { return c.id }
 
 // run runs a script on behalf of the claim.
-func (c *claim) run(ctx context.Context, rdb redis.UniversalClient, s *script, keys []any, args ...any) *redis.Cmd {
-	cmd := c.send(ctx, rdb, evalCommand(ctx, "evalsha", s.hash, keys, args))
+func (c *claim) run(ctx context.Context, rdb redis.UniversalClient, s *redis.Script, keys []string, args ...any) *redis.Cmd {
+	before := c.copies.Load()
+	cmd := s.EvalSha(ctx, rdb, keys, args...)
+	c.discount(cmd.Err(), before)
 	if cmd.Err() == nil || !redis.HasErrorPrefix(cmd.Err(), "NOSCRIPT") {
 		return cmd
 	}
-	return c.send(ctx, rdb, evalCommand(ctx, "eval", s.source, keys, args))
-}
-
-func (c *claim) send(ctx context.Context, rdb redis.UniversalClient, cmd *redis.Cmd) *redis.Cmd {
-	before := c.copies.Load()
-	c.discount(rdb.Process(ctx, cmd), before)
+	before = c.copies.Load()
+	cmd = s.Eval(ctx, rdb, keys, args...)
+	c.discount(cmd.Err(), before)
 	return cmd
 }
 
@@ -57,7 +50,6 @@ func (c *claim) discount(err error, before int32) {
 
 // left interprets the reply to a release. "Not held" is inconclusive if the release was resent.
 func (c *claim) left(held bool, err error) (bool, error) {
-	held = held || c.freed
 	if err == nil && !held && c.copies.Load() > 1 {
 		err = errReplyLost
 	}

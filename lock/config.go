@@ -9,7 +9,9 @@ import (
 	"log/slog"
 	mrand "math/rand/v2"
 	"reflect"
+	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -44,7 +46,12 @@ type config struct {
 	prefix        string
 	driftSet      bool
 	strict        bool // refuse options without an effect
+
+	ids atomic.Int64 // counted, not random, so that a seed fixes a run
 }
+
+// newID returns an id that no other acquisition has.
+func (c *config) newID() string { return c.owner + "#" + strconv.FormatInt(c.ids.Add(1), 10) }
 
 // renews reports whether leases are renewed.
 func (c *config) renews() bool { return c.renewEvery > 0 }
@@ -104,7 +111,7 @@ func newConfig(rdb redis.UniversalClient, key string, p policy, opts []Option) (
 	if c.owner != "" {
 		c.owner += ":"
 	}
-	// A grant finds its waiter by id, so locks of different keys need different ids, even if
+	// The keys k and {k} share their tombstones, so their locks need different ids, even if
 	// their sources of jitter are equal.
 	sum := sha256.Sum256([]byte(c.key))
 	salt := binary.BigEndian.Uint64(sum[:]) >> 12

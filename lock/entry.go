@@ -146,9 +146,7 @@ func (e *entry) begin() (left int, err error) {
 	// The last release also covers the failed ones. Their callers may never retry, and the lock
 	// would be renewed for ever.
 	if hd.endLocked(nil) {
-		section := time.Since(hd.start)
-		hd.leaving.exit = hd.cfg.exitAfter(section, hd.contended)
-		hd.brisk.Store(section < hd.cfg.standTime())
+		hd.line.releasing(hd)
 	}
 	if hd.next != nil {
 		hd.next.Stop() // at the cap it waits for this release

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/redis/go-redis/v9"
@@ -69,11 +70,16 @@ func isUnauthorized(err error) bool {
 	return redis.HasErrorPrefix(err, "NOAUTH") || redis.HasErrorPrefix(err, "WRONGPASS") || redis.HasErrorPrefix(err, "NOPERM")
 }
 
-// isRefusal reports whether Redis refused a command for now, and did not apply it: its
-// disk or its memory is full, it is loading its data, or it has become a replica.
+// refusals begin the errors with which Redis turns a command down before it changes anything.
+var refusals = []string{
+	"NOSCRIPT ", "LOADING ", "BUSY ", "OOM ", "MISCONF ", "READONLY ", "NOREPLICAS ", "MASTERDOWN ",
+	"CLUSTERDOWN ", "TRYAGAIN ", "MOVED ", "ASK ", "max number of clients",
+}
+
+// isRefusal reports whether Redis did not apply a command. An unknown error leaves that open: a
+// proxy reports its timeout in the same form.
 func isRefusal(err error) bool {
-	var reply redis.Error
-	return errors.As(err, &reply) && !isHopeless(err) && !errors.Is(err, redis.Nil)
+	return slices.ContainsFunc(refusals, func(prefix string) bool { return redis.HasErrorPrefix(err, prefix) })
 }
 
 // isOverwritten reports whether the key holds a value of another type: something

@@ -217,7 +217,7 @@ func TestFairWaiterGivesUpItsTurn(t *testing.T) {
 	}
 }
 
-// The message goes to a connection that is dead: the waiter asks by itself after a lease.
+// The message goes to a connection that is dead: the waiter asks by itself.
 func TestFairWaiterOutlivesALostMessage(t *testing.T) {
 	inWorld(t, func(w *world) {
 		a, _ := w.lock("fair", "a")
@@ -228,7 +228,7 @@ func TestFairWaiterOutlivesALostMessage(t *testing.T) {
 		link.cutOpenConns()
 		w.release(held)
 		w.wantOrder(order, 0)
-		if at := w.now(); at > 36*time.Second { // two connections are dead
+		if at := w.now(); at > 13*time.Second { // two connections are dead
 			t.Errorf("b left after %v", at)
 		}
 	})

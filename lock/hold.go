@@ -2,13 +2,9 @@ package lock
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // hold lasts from an acquisition to its last release or its loss. It has no goroutine:
@@ -16,13 +12,11 @@ import (
 // costs none.
 type hold struct {
 	*base
-	id           string
-	fence        int64
-	late         bool // copies of the acquire command may still arrive
-	contended    bool // its client had waiters shortly before
-	first        entry
-	start        time.Time
-	firstRenewal time.Time
+	id    string
+	fence int64
+	late  bool // copies of the acquire command may still arrive
+	first entry
+	start time.Time
 
 	mu        sync.Mutex    // guards the fields below; the callers of ...Locked hold it; never held over I/O
 	entries   int           // not yet released
@@ -50,89 +44,22 @@ func (b *base) admit(c *claim, fence int64, sent time.Time, late bool) *entry {
 		return nil
 	}
 	hd := &hold{base: b, id: c.id, fence: fence, late: late, start: now, entries: 1}
-	hd.leaving.id, hd.contended, hd.first.hold = c.id, c.place != "", hd
-	hd.mu.Lock()
-	hd.prolongLocked(sent, b.cfg.lease)
-	hd.firstRenewal = firstRenewal(now, hd.believed, b.cfg.renewEvery)
-	if !b.cfg.renews() {
-		hd.guardLocked()
-	}
-	hd.mu.Unlock()
-	if b.cfg.renews() {
-		b.starter.add(hd)
-	}
-	return &hd.first
-}
-
-func (hd *hold) startRenewing() {
+	hd.leaving.id, hd.first.hold = c.id, hd
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
-	if hd.over {
-		return
+	hd.prolongLocked(sent, b.cfg.lease)
+	if b.cfg.renews() {
+		hd.watchLocked()
+	} else {
+		hd.guardLocked()
 	}
-	hd.next = time.AfterFunc(time.Until(hd.firstRenewal), hd.renewal)
+	return &hd.first
 }
 
 func (hd *hold) isOver() bool {
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
 	return hd.over
-}
-
-// renewal renews the key once and sets the timer for the next time. Failures do not
-// end the renewing, however many: the key may still live, and the network may recover
-// before it expires.
-func (hd *hold) renewal() {
-	sent := time.Now()
-	hd.mu.Lock()
-	if hd.over {
-		hd.mu.Unlock()
-		return
-	}
-	if hd.cfg.capped && renewalsDue(hd.start, sent, hd.cfg.renewEvery) > hd.cfg.maxRenewals {
-		hd.mu.Unlock()
-		hd.capOut()
-		return
-	}
-	if hd.cfg.guard && !sent.Before(hd.believed) {
-		hd.mu.Unlock()
-		hd.lose(errNotRenewed)
-		return
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	hd.stop = cancel
-	hd.expectLocked(sent, hd.cfg.lease)
-	hd.guardLocked()
-	hd.mu.Unlock()
-	held, err := hd.renew(ctx, hd.id, hd.cfg.lease)
-	hd.renewed(sent, held, err)
-}
-
-// renewed records the answer to a renewal.
-func (hd *hold) renewed(sent time.Time, held bool, err error) {
-	hd.mu.Lock()
-	over := hd.over
-	hd.stop = nil
-	if !over && err == nil && held {
-		hd.prolongLocked(sent, hd.cfg.lease)
-	}
-	hd.mu.Unlock()
-	if over {
-		return
-	}
-	hd.cfg.emit(Renewed, hd.id, sent, err)
-	switch {
-	case errors.Is(err, redis.ErrClosed):
-		hd.lose(fmt.Errorf("%w: %w", ErrLeaseLost, err))
-	case err == nil && !held:
-		hd.lose(errKeyGone)
-	}
-	hd.mu.Lock()
-	defer hd.mu.Unlock()
-	if !hd.over {
-		hd.next.Reset(time.Until(nextRenewal(hd.start, time.Now(), hd.cfg.renewEvery, err != nil)))
-	}
 }
 
 var (
@@ -158,24 +85,6 @@ func (hd *hold) prolongLocked(sent time.Time, d time.Duration) {
 func (hd *hold) expectLocked(sent time.Time, d time.Duration) {
 	if end := sent.Add(d); end.After(hd.expiry) {
 		hd.expiry = end
-	}
-}
-
-// guardLocked starts the timer that ends a guarded lease, whatever its renewal is
-// doing. Before the first renewal is sent there is nothing to guard: the lease is
-// longer than the time to it.
-func (hd *hold) guardLocked() {
-	if hd.cfg.guard && hd.guard == nil {
-		hd.guard = time.AfterFunc(time.Until(hd.believed), hd.guardFired)
-	}
-}
-
-func (hd *hold) guardFired() {
-	hd.mu.Lock()
-	prolonged := time.Now().Before(hd.believed) // while the timer fired
-	hd.mu.Unlock()
-	if !prolonged {
-		hd.lose(errNotRenewed)
 	}
 }
 
@@ -231,69 +140,4 @@ func (hd *hold) onLoss(end context.CancelCauseFunc) bool {
 	}
 	hd.endWork = end
 	return true
-}
-
-// capOut cancels the holder, so that it rolls back, and only then frees the key:
-// when the holder has released, or shortly before the key would expire. In the
-// other order a successor would enter while the holder does not know yet.
-func (hd *hold) capOut() {
-	hd.lose(ErrRenewalCapped)
-	hd.mu.Lock()
-	defer hd.mu.Unlock()
-	if hd.entries > 0 {
-		hd.next = time.AfterFunc(time.Until(hd.expiry.Add(-hd.cfg.margin())), hd.forfeit)
-	}
-}
-
-// forfeit takes the key away from a holder that has not released it.
-func (hd *hold) forfeit() {
-	hd.mu.Lock()
-	if hd.entries == 0 {
-		hd.mu.Unlock()
-		return
-	}
-	hd.forfeited = true
-	hd.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), hd.cfg.lease)
-	defer cancel()
-	if _, err := hd.leave(ctx, &claim{id: hd.id}, hd.late); err != nil {
-		hd.mu.Lock()
-		defer hd.mu.Unlock()
-		hd.forfeited = false // the key is left to its holder, or to its expiry
-	}
-}
-
-// startDelay is the longest time for which a hold has no renewal timer.
-const startDelay = 50 * time.Millisecond
-
-// starter sets the renewal timers of a lock's holds a moment late, so that short sections need
-// none. Setting a timer can wake another thread, which costs as much as half a command.
-type starter struct {
-	mu    sync.Mutex
-	armed bool    // run is scheduled
-	holds []*hold // that have no timer yet
-}
-
-// add schedules the hold's first renewal.
-func (s *starter) add(hd *hold) {
-	if hd.firstRenewal.Sub(hd.start) <= 2*startDelay {
-		hd.startRenewing()
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.holds = append(slices.DeleteFunc(s.holds, (*hold).isOver), hd)
-	if !s.armed {
-		s.armed = true
-		time.AfterFunc(startDelay, s.run)
-	}
-}
-
-func (s *starter) run() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, hd := range s.holds {
-		hd.startRenewing()
-	}
-	s.holds, s.armed = nil, false
 }

@@ -3,8 +3,9 @@ package lock
 import (
 	"context"
 	"errors"
+	"maps"
 	"net"
-	"strconv"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -12,262 +13,183 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// hub is a client's single subscription. It wakes the waiters of all the client's locks,
-// and ends shortly after the last waiter has left.
-//
-// Only the hub's own goroutine uses the PubSub, because a PubSub holds a mutex
-// while it connects. A second goroutine would wait for the mutex, and stop the
-// clock of a synctest bubble.
-type hub struct {
-	rdb     redis.UniversalClient
-	channel string
-	ready   chan struct{} // closed when the channel is subscribed
-	ended   chan struct{} // closed when the subscription has ended
-
-	mu      sync.Mutex         // never held over I/O or a wait
-	waiters map[string]*waiter // by place
-	idle    time.Time          // when the last waiter left
-	over    bool               // takes no more waiters
-	tidy    *time.Timer        // ends an idle hub; nil at first
-}
-
 const (
-	// idleAfter is how long a subscription without waiters is kept: the next waiter
-	// of a contended lock comes sooner. The odd value keeps this timer from firing at the
-	// same instant as a renewal, which would make a simulation unrepeatable.
-	idleAfter = 500*time.Millisecond + 13*time.Microsecond
-	// readBound ends a read that no message interrupts.
-	readBound = 30 * time.Second
+	// tick is how often a hub tidies up, and how long it keeps a channel without waiters. The
+	// value is not round, so that no other timer of a simulation fires in the same instant.
+	tick = 400*time.Millisecond + 13*time.Microsecond
+	// After so many ticks of silence a hub pings its connection, and then replaces it.
+	ticksToPing, ticksToReplace = 7, 12
 )
 
-// run subscribes, and passes messages on until nobody has waited for a while or the
-// connection ends.
-func (h *hub) run() {
-	ctx := context.Background()
-	sub := h.rdb.Subscribe(ctx)
-	defer func() { _ = sub.Close() }()
-	defer h.end()
-	if sub.Subscribe(ctx, h.channel) != nil {
-		return
-	}
-	// PubSub checks its context only when it dials. With a cancelled context it still
-	// reads, but cannot reconnect.
-	ended, cancel := context.WithCancel(ctx)
-	cancel()
-	for !h.isIdle(true) {
-		m, err := sub.ReceiveTimeout(ended, readBound)
-		var timeout net.Error
-		switch {
-		case err == nil:
-			h.deliver(m)
-		case !errors.As(err, &timeout) || !timeout.Timeout():
-			return
-		}
-	}
+// hub is a client's one connection for messages. It listens on the channels of all locks that the
+// client waits for, and ends shortly after the last waiter has left. It only shortens waits: the
+// locks also work without it.
+//
+// Only the hub's own goroutine uses the PubSub, which holds a mutex during I/O. A second goroutine
+// would wait for that mutex, and stop the clock of a synctest bubble.
+type hub struct {
+	rdb    redis.UniversalClient
+	topics map[string]*topic // by channel
+	added  []string          // channels that are yet to be subscribed
 }
 
-// isIdle reports whether nobody has waited for a while. If close is set, an idle hub
-// also stops taking waiters.
-func (h *hub) isIdle(close bool) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	idle := len(h.waiters) == 0 && time.Since(h.idle) >= idleAfter
-	h.over = h.over || idle && close
-	return idle
-}
-
-// deliver wakes the waiter that a message names. The payload is a delay in milliseconds (queue.lua)
-// or <nonce>=<fencing token> (hand_over.lua), followed by the waiter's place.
-func (h *hub) deliver(received any) {
-	switch m := received.(type) {
-	case *redis.Subscription:
-		close(h.ready) // the hub subscribes only once
-	case *redis.Message:
-		head, place, _ := strings.Cut(m.Payload, " ")
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		w := h.waiters[place]
-		if w == nil {
-			return
-		}
-		nonce, number, granted := strings.Cut(head, "=")
-		if !granted {
-			number = head
-		}
-		switch n, err := strconv.ParseInt(number, 10, 64); {
-		case err != nil:
-		case granted:
-			w.signal(message{granted: true, nonce: nonce, fence: n})
-		default:
-			w.signal(message{after: time.Duration(n) * time.Millisecond})
-		}
-	}
-}
-
-// end tells the waiters that no more messages will come.
-func (h *hub) end() {
-	h.mu.Lock()
-	h.over = true
-	if h.tidy != nil {
-		h.tidy.Stop()
-	}
-	h.mu.Unlock()
-	hubs.Lock()
-	if hubs.of[h.rdb] == h {
-		delete(hubs.of, h.rdb)
-	}
-	hubs.Unlock()
-	close(h.ended)
-}
-
-// interrupt wakes an idle hub with an empty message, so that it can end. If the message is
-// lost, readBound ends the read.
-func (h *hub) interrupt() {
-	if !h.isIdle(false) {
-		return
-	}
-	if err := h.rdb.Publish(context.Background(), h.channel, "").Err(); err == nil || isHopeless(err) {
-		return
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if !h.over {
-		h.tidy.Reset(idleAfter)
-	}
-}
-
-// hubs holds the hub of each client that has waiters.
+// hubs holds the hub of each client that has waiters. Its mutex guards all hubs and topics, and is
+// never held over I/O or a wait.
 var hubs = struct {
 	sync.Mutex
 	of map[redis.UniversalClient]*hub
 }{of: map[redis.UniversalClient]*hub{}}
 
-// message tells a waiter when to ask for the lock, or that a release has granted it.
-type message struct {
-	after   time.Duration
-	granted bool
-	nonce   string // of the granted request
-	fence   int64
+// run listens on one connection after the other, until no topic is left.
+func (h *hub) run() {
+	for over := false; !over; _, over = h.tidy() {
+		err := h.listen()
+		if err == nil {
+			return
+		}
+		h.disconnect(err)
+		time.Sleep(tick)
+	}
 }
 
-// waiter is one attempt's place at its client's hub.
-type waiter struct {
-	hub   *hub
-	place string       // in the queue, see queue.lua
-	wake  chan message // the most urgent unread message
-	ahead int          // how many waited at the hub when it joined
+var errSilent = errors.New("the subscription does not answer")
+
+// listen passes messages on. It returns nil when the hub is over, or why the connection is useless.
+func (h *hub) listen() error {
+	ctx := context.Background()
+	sub := h.rdb.Subscribe(ctx)
+	defer func() { _ = sub.Close() }()
+	for silence := 1; silence <= ticksToReplace; silence++ {
+		heard, err := h.receive(ctx, sub, time.Now().Add(tick))
+		if err != nil {
+			return err
+		}
+		if heard {
+			silence = 0
+		}
+		unused, over := h.tidy()
+		if over {
+			return nil
+		}
+		if len(unused) > 0 {
+			err = sub.Unsubscribe(ctx, unused...)
+		}
+		if err == nil && silence == ticksToPing {
+			err = sub.Ping(ctx)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return errSilent
 }
 
-// joinHub registers a waiter at its client's hub. If start is set, it starts a missing hub;
-// otherwise it returns nil unless the hub is ready.
-func joinHub(rdb redis.UniversalClient, channel, id string, start bool) *waiter {
+// receive subscribes to new channels and delivers messages until end. It reports whether Redis
+// sent anything.
+func (h *hub) receive(ctx context.Context, sub *redis.PubSub, end time.Time) (heard bool, _ error) {
+	// Under a cancelled context, PubSub still reads. But most dialers then refuse to make the new
+	// connection that it wants after an error, and that listen would only close.
+	noDial, cancel := context.WithCancel(ctx)
+	cancel()
+	for time.Now().Before(end) {
+		for _, channel := range h.takeAdded() { // one by one, as an ACL may forbid some
+			if err := sub.Subscribe(ctx, channel); err != nil {
+				return heard, err
+			}
+		}
+		m, err := sub.ReceiveTimeout(noDial, max(time.Until(end), time.Millisecond))
+		var failure net.Error
+		switch {
+		case errors.As(err, &failure) && failure.Timeout():
+			return heard, nil
+		case err != nil && !redis.HasErrorPrefix(err, "NOPERM"): // the other channels still work
+			return heard, err
+		}
+		heard = true
+		h.deliver(m)
+	}
+	return heard, nil
+}
+
+func (h *hub) takeAdded() (channels []string) {
 	hubs.Lock()
 	defer hubs.Unlock()
+	channels, h.added = h.added, nil
+	return channels
+}
+
+// deliver wakes a waiter. A message is "free" (release.lua), or "0" and a place (queue.lua).
+func (h *hub) deliver(received any) {
+	hubs.Lock()
+	defer hubs.Unlock()
+	switch m := received.(type) {
+	case *redis.Subscription:
+		if t := h.topics[m.Channel]; t != nil && m.Kind == "subscribe" {
+			t.subscribed = true
+			t.wakeLocked("") // the lock may have been released before
+		}
+	case *redis.Message:
+		t := h.topics[m.Channel]
+		switch place, called := strings.CutPrefix(m.Payload, "0 "); {
+		case t == nil:
+		case called:
+			t.wakeLocked(place)
+		case m.Payload == "free":
+			t.wakeLocked("")
+		}
+	}
+}
+
+// disconnect records that the connection has ended with err.
+func (h *hub) disconnect(err error) {
+	hubs.Lock()
+	defer hubs.Unlock()
+	h.added = slices.Sorted(maps.Keys(h.topics))
+	for _, t := range h.topics {
+		t.subscribed = false
+		if errors.Is(err, redis.ErrClosed) {
+			t.wakeLocked("") // its request will fail, and end the wait
+		}
+	}
+}
+
+// tidy removes the topics that have had no waiter for a tick, and returns their channels. Without
+// topics the hub is over, and the next waiter starts a new one.
+func (h *hub) tidy() (unused []string, over bool) {
+	hubs.Lock()
+	defer hubs.Unlock()
+	for channel, t := range h.topics {
+		if len(t.waiters) == 0 && time.Since(t.left) >= tick {
+			delete(h.topics, channel)
+			unused = append(unused, channel)
+		}
+	}
+	slices.Sort(unused)
+	h.added = slices.DeleteFunc(h.added, func(channel string) bool { return h.topics[channel] == nil })
+	if len(h.topics) == 0 {
+		delete(hubs.of, h.rdb)
+	}
+	return unused, len(h.topics) == 0
+}
+
+// topicLocked returns the client's topic for a channel, and makes it and the hub if necessary.
+// If bell is not empty, the hub is reading: a message on that channel makes it subscribe at once,
+// and not at its next tick.
+func topicLocked(rdb redis.UniversalClient, channel string) (_ *topic, bell string) {
 	h := hubs.of[rdb]
-	if !start && (h == nil || !isClosed(h.ready)) {
-		return nil
-	}
-	if w := h.join(id); w != nil {
-		return w
-	}
-	h = &hub{rdb: rdb, channel: channel + id, ready: make(chan struct{}), ended: make(chan struct{}), waiters: map[string]*waiter{}}
-	hubs.of[rdb] = h
-	w := h.join(id)
-	go h.run()
-	return w
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}
-
-// join returns nil if the hub is nil or over.
-func (h *hub) join(id string) *waiter {
 	if h == nil {
-		return nil
+		h = &hub{rdb: rdb, topics: map[string]*topic{}}
+		hubs.of[rdb] = h
+		go h.run()
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.over {
-		return nil
-	}
-	w := &waiter{hub: h, place: id + "@" + h.channel, wake: make(chan message, 1), ahead: len(h.waiters)}
-	h.waiters[w.place] = w
-	return w
-}
-
-// leave gives the place at the hub up.
-func (w *waiter) leave() {
-	h := w.hub
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	delete(h.waiters, w.place)
-	if len(h.waiters) > 0 || h.over {
-		return
-	}
-	h.idle = time.Now()
-	if h.tidy == nil {
-		h.tidy = time.AfterFunc(idleAfter, h.interrupt)
-	} else {
-		h.tidy.Reset(idleAfter)
-	}
-}
-
-// signal passes a message on. Of several that were not read, the most urgent counts. The
-// hub's mutex is held.
-func (w *waiter) signal(m message) {
-	select {
-	case unread := <-w.wake:
-		if unread.granted || unread.after < m.after {
-			m = unread
-		}
-	default:
-	}
-	w.wake <- m
-}
-
-// canHear waits until the hub is ready, for at most d. It reports false if it is not.
-func (w *waiter) canHear(ctx context.Context, d time.Duration) bool {
-	if isClosed(w.hub.ready) {
-		return !isClosed(w.hub.ended)
-	}
-	select {
-	case <-w.hub.ready:
-		w.follow()
-		return true
-	case <-w.hub.ended:
-		w.follow()
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return false
-}
-
-// wait returns when the lock is worth another try: when a message says so, or after d.
-func (w *waiter) wait(ctx context.Context, d time.Duration) message {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	for {
-		select {
-		case m := <-w.wake:
-			if m.after == 0 {
-				return m
+	if h.topics[channel] == nil {
+		h.topics[channel] = &topic{}
+		h.added = append(h.added, channel)
+		for other, t := range h.topics {
+			if t.subscribed {
+				bell = max(bell, other) // any would do, but a simulation must repeat
 			}
-			timer.Reset(min(d, m.after))
-			continue
-		case <-timer.C:
-		case <-ctx.Done():
-		case <-w.hub.ended:
-			w.follow()
 		}
-		return message{}
 	}
+	return h.topics[channel], bell
 }
-
-// follow staggers waiters that woke at the same instant, so that they keep their order.
-func (w *waiter) follow() { time.Sleep(time.Duration(w.ahead) * time.Microsecond) }

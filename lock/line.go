@@ -13,6 +13,10 @@ func linger(lease time.Duration) time.Duration {
 	return min(100*time.Millisecond, lease/100) + 7*time.Microsecond
 }
 
+// headStart is how long a busy process leaves a free lock to other processes, once in each linger.
+// Otherwise the process that is closest to Redis would win every time.
+func headStart(lease time.Duration) time.Duration { return linger(lease) / 20 }
+
 // line queues the goroutines of one lock object in the process while the lock passes quickly
 // between them. Redis would only refuse them, and their commands would fill the connection pool
 // that the holder needs for its release. The line never grants the lock: only Redis does.
@@ -25,6 +29,7 @@ type line struct {
 	until   time.Time   // when it stops waiting for the next grant
 	waiting list.List   // of channels; closing one lets its goroutine pass
 	timer   *time.Timer // calls advance; nil while nobody waits
+	yields  time.Time   // the end of the latest head start
 }
 
 // pass returns when Redis is worth asking or ctx has ended, and reports whether it had to wait.
@@ -96,6 +101,22 @@ func (l *line) finish(e *entry) {
 		l.holder, l.until = e.hold, e.hold.start.Add(linger(e.hold.cfg.lease))
 	}
 	l.admitIfIdleLocked()
+}
+
+// releasing begins a head start if one is due and the process wants the lock again.
+func (l *line) releasing(hd *hold) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	wanted := l.asking > 0 || l.waiting.Len() > 0
+	if wanted && time.Since(l.yields) >= linger(hd.cfg.lease) {
+		l.yields = time.Now().Add(headStart(hd.cfg.lease))
+	}
+}
+
+func (l *line) isYielding() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Until(l.yields) > 0
 }
 
 // released records the release of a hold.

@@ -1,6 +1,7 @@
 // Package lock provides distributed locks on Redis. Most services want [NewFenced] and [Do].
 //
-// The locks are also simrun's references. Each fixes a flaw of the one before it:
+// The locks are also simrun's references. Each fixes a flaw of the one before it, and the file
+// of its name shows what it adds:
 //
 //   - [NewNaive]: SET NX PX, released by a plain DEL.
 //   - [NewToken]: SET NX PX with a random token, released by compare-and-delete.
@@ -19,6 +20,26 @@
 // Goals: a library that a service can import as it is, on any
 // redis.UniversalClient (single node, Sentinel or Cluster), with precise errors.
 // Non-goals: any knowledge of simulation: this package imports nothing else of simrun.
+//
+// # Protocol
+//
+// From watchdog on, the lock is a hash with an expiry. Its only field is the id of one acquisition.
+// One script each acquires, renews and releases it. The release also publishes a message, at
+// which the waiters ask again. These rules hold whichever messages are lost, late or repeated:
+//
+//   - Only the reply to its own request makes a client the holder.
+//   - A renewal or release changes the lock only if it carries the caller's id.
+//   - No renewal or extension shortens the key's life.
+//   - A second copy of a command does no harm. If a request may still be on its way, the release
+//     leaves a tombstone, which refuses that id for a minute.
+//   - A guarded holder counts its lease from before it sent the request, so its lease ends before
+//     its key does.
+//   - One script draws the fencing token and then writes the key.
+//   - A message is only a hint. Without one, a waiter asks again when the key is due to expire, and
+//     at the latest after a tenth of the lease, but from 0.1 to 3 s.
+//   - Waiters leave nothing in Redis, so a dead one delays nobody. Only [Fair] has a queue.
+//
+// # Optional methods
 //
 // Locks and leases may offer more than [Locker] and [Lease]. Call [Extend], [Held],
 // [Cause] and [TimeLeft], or use a type assertion:
@@ -91,8 +112,8 @@ type Lifetimer interface {
 // Forcer is a lock that can be taken away from its holder.
 type Forcer interface {
 	// ForceRelease deletes the key, whoever holds it, and reports whether it
-	// existed. The holder notices at its next renewal. If the reply is lost,
-	// go-redis resends the command, and the second copy finds no key.
+	// existed. The holder notices at its next renewal. One call removes at most one
+	// holder, even if go-redis resends the command.
 	ForceRelease(ctx context.Context) (bool, error)
 }
 

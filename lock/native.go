@@ -2,11 +2,9 @@ package lock
 
 import (
 	"context"
-	"errors"
 	"runtime"
 	"sync"
 	"sync/atomic"
-	"time"
 	"weak"
 
 	"github.com/redis/go-redis/v9"
@@ -84,61 +82,4 @@ func (d *deleter) script(ctx context.Context, rdb redis.UniversalClient, key, to
 	n, err := tokenReleaseScript.Run(ctx, rdb, []string{key}, args...).Int()
 	d.way.CompareAndSwap(byUnknown, int32(n/2))
 	return n%2 == 1, err
-}
-
-// seal is the suffix of a sealed token, as in token_extend.lua.
-const seal = "!"
-
-// extender extends one token lease, by SET IFEQ PX if the server has it and by script otherwise.
-//
-// SET can shorten the key's life, so it is used only for a time no shorter than any before it. A
-// late copy of it could still cut a longer extension short. If such a copy may exist, the longer
-// extension seals the token, so that the copy no longer matches.
-type extender struct {
-	mu       sync.Mutex
-	longest  time.Duration // the lease, or the longest extension so far
-	doubtful int           // SETs that may still arrive
-	sealed   atomic.Bool
-}
-
-// extend reports whether the key had the token.
-func (e *extender) extend(ctx context.Context, rdb redis.UniversalClient, server *deleter, key, token string, d time.Duration) (bool, error) {
-	if e.begin(d, server.way.Load() > byScript) {
-		c := &claim{id: token}
-		cmd := redis.NewCmd(ctx, "set", key, token, "ifeq", c, "px", d.Milliseconds())
-		err := c.send(ctx, rdb, cmd).Err()
-		if copies := c.copies.Load(); copies == 0 || copies == 1 && err == nil {
-			e.mu.Lock()
-			e.doubtful--
-			e.mu.Unlock()
-		}
-		switch {
-		case isHopeless(err): // an older server has taken over, or a proxy does not know IFEQ
-			server.way.Store(byScript)
-		case !errors.Is(err, redis.Nil):
-			return err == nil, err
-		case !e.sealed.Load():
-			return false, nil
-		}
-	}
-	args := []any{token, d.Milliseconds()}
-	if e.sealed.Load() {
-		args = append(args, "seal")
-	}
-	return tokenExtendScript.Run(ctx, rdb, []string{key}, args...).Bool()
-}
-
-// begin records an extension by d, and reports whether SET may make it.
-func (e *extender) begin(d time.Duration, native bool) bool {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if d > e.longest && e.doubtful > 0 {
-		e.sealed.Store(true)
-	}
-	e.longest = max(e.longest, d)
-	if !native || d < e.longest || e.sealed.Load() {
-		return false
-	}
-	e.doubtful++
-	return true
 }

@@ -242,3 +242,10 @@ func (l *link) resetConns() {
 		c.reset()
 	}
 }
+
+// newest returns the connection that was dialled last.
+func (l *link) newest() *conn {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.conns[len(l.conns)-1]
+}

@@ -85,8 +85,8 @@ func WithClockFences() Option {
 }
 
 // WithPoll sets the shortest and longest pause between attempts; the pause doubles
-// from one to the other. Naive and token always poll, the other strategies only
-// after network errors. Default 50 ms to 1 s.
+// from one to the other. Naive, token and Redlock always poll, the other strategies only
+// after errors and while they have no subscription. Default 50 ms to 1 s.
 func WithPoll(shortest, longest time.Duration) Option {
 	if shortest <= 0 || longest < shortest {
 		return invalid("WithPoll", "%v to %v is not a range of positive pauses", shortest, longest)

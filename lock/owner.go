@@ -38,17 +38,17 @@ func (o *Owner) enter(ctx context.Context, once bool) (Lease, error) {
 }
 
 // runFor is run for an owner, whose goroutines ask one after the other.
-func (a *attempt) runFor(o *Owner, once bool) (*entry, error) {
+func (a *attempt) runFor(o *Owner) (*entry, error) {
 	if o == nil {
-		return a.run(once)
+		return a.run()
 	}
-	if !o.takeTurn(a.ctx, once) {
+	if !o.takeTurn(a.ctx, a.once) {
 		a.noteRefusal()
 		return nil, a.giveUp()
 	}
 	defer func() { <-o.turn }()
 	a.inside = o.current()
-	e, err := a.run(once)
+	e, err := a.run()
 	if err == nil {
 		o.hold.Store(e.hold)
 	}
@@ -68,10 +68,13 @@ func (o *Owner) takeTurn(ctx context.Context, once bool) bool {
 	}
 	select {
 	case o.turn <- struct{}{}:
-		return true
+		if !hasEnded(ctx) {
+			return true
+		}
+		<-o.turn
 	case <-ctx.Done():
-		return false
 	}
+	return false
 }
 
 // current returns the hold that the owner would now enter again, or nil.

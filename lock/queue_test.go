@@ -101,7 +101,7 @@ func TestTheQueueSurvivesAWaiterThatDoesNotAnswer(t *testing.T) {
 	}
 }
 
-// A dead process's connections are closed, so it holds nobody up.
+// A process dies while it waits, and its connections are closed.
 func TestTheQueueSkipsTheDead(t *testing.T) {
 	for _, s := range renewed {
 		t.Run(s, func(t *testing.T) {
@@ -120,7 +120,7 @@ func TestTheQueueSkipsTheDead(t *testing.T) {
 				time.Sleep(time.Second)
 				released := w.now()
 				w.release(held)
-				if late := <-next - released; late > 10*time.Millisecond {
+				if late := <-next - released; late > costOfTheDead(s) {
 					t.Errorf("b got the lock %v after the release", late)
 				}
 			})

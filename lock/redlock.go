@@ -35,7 +35,7 @@ func NewRedlock(servers []redis.UniversalClient, key string, opts ...Option) (*R
 		if err := checkClient(rdb); err != nil {
 			return nil, err
 		}
-		q.servers = append(q.servers, &member{store: newStore(rdb, b.store.names, b.cfg)})
+		q.servers = append(q.servers, &member{store: &store{rdb, b.store.names, b.cfg}})
 	}
 	b.keeper = q
 	return &Redlock{b}, nil
@@ -64,6 +64,9 @@ type member struct {
 	doubtful sync.Map // by id: a channel that is closed when enter has returned
 	refused  sync.Map // ids that it refused or never got, so they have nothing to leave
 }
+
+// patience is how long the quorum waits for the server.
+func (m *member) patience() time.Duration { return max(m.cfg.lease/10, 3*time.Millisecond) }
 
 // prepare returns the function that asks for the lock. From now on leave waits for that
 // function, even if its goroutine has not started yet.

@@ -275,3 +275,55 @@ func TestClosedClientLosesTheLease(t *testing.T) {
 		w.wantErr(l.Release(context.Background()), redis.ErrClosed)
 	})
 }
+
+func TestResentForceReleaseRemovesOneHolder(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		operator, link := w.lock(s, "operator")
+		force := operator.(lock.Forcer).ForceRelease
+		_, err := force(w.t.Context()) // loads the script
+		w.wantErr(err, nil)
+		w.m.HSet(key, "hung", "1")
+		next, _ := w.waiter(w.t.Context(), s)
+		link.setLatency(100 * time.Millisecond)
+		link.dropReplies(1)
+		if existed, err := force(w.t.Context()); !existed || err != nil {
+			w.t.Errorf("got %v, %v; want the first copy's answer", existed, err)
+		}
+		w.wantOwner("w1")
+		w.release(<-next)
+	})
+}
+
+// proxyTimeout is an error reply, in Envoy's words, to a command that may have been applied.
+type proxyTimeout struct{}
+
+func (proxyTimeout) Error() string { return "upstream failure" }
+func (proxyTimeout) RedisError()   {}
+
+// proxied is a client whose next script is applied, and then answered with proxyTimeout.
+type proxied struct {
+	*redis.Client
+	timesOut bool
+}
+
+func (p *proxied) EvalSha(ctx context.Context, sha string, keys []string, args ...any) *redis.Cmd {
+	cmd := p.Client.EvalSha(ctx, sha, keys, args...)
+	if p.timesOut {
+		p.timesOut = false
+		cmd.SetErr(proxyTimeout{})
+	}
+	return cmd
+}
+
+func TestProxyErrorLeavesNoOrphan(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		rdb, _ := w.client()
+		proxy := &proxied{Client: rdb}
+		k, _ := newLock(s, proxy, key)
+		w.warm(k)
+		proxy.timesOut = true
+		_, err := k.(lock.Trier).TryAcquire(w.t.Context())
+		w.wantErr(err, lock.ErrNoAnswer)
+		w.wantOwner("")
+	})
+}

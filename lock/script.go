@@ -1,7 +1,6 @@
 package lock
 
 import (
-	"context"
 	"embed"
 
 	"github.com/redis/go-redis/v9"
@@ -12,25 +11,21 @@ var luaFiles embed.FS
 
 // The first lines of each file describe its protocol.
 var (
-	acquireScript       = newScript("count_fence", "acquire_alone", "queue", "acquire")
-	clockAcquireScript  = newScript("clock_fence", "acquire_alone", "queue", "acquire")
-	handOverScript      = newScript("count_fence", "queue", "hand_over")
-	clockHandOverScript = newScript("clock_fence", "queue", "hand_over")
-	recountScript       = newScript("recount")
-	renewScript         = newScript("renew")
-	releaseScript       = newScript("queue", "release")
-	forceReleaseScript  = newScript("queue", "force_release")
-	tokenReleaseScript  = newScript("token_release")
-	tokenExtendScript   = newScript("token_extend")
+	acquireScript      = newScript("count_fence", "acquire")
+	clockAcquireScript = newScript("clock_fence", "acquire")
+	fairScript         = newScript("count_fence", "queue", "fair", "acquire")
+	clockFairScript    = newScript("clock_fence", "queue", "fair", "acquire")
+	readScript         = newScript("read")
+	recountScript      = newScript("recount")
+	renewScript        = newScript("renew")
+	releaseScript      = newScript("queue", "release")
+	forceReleaseScript = newScript("queue", "force_release")
+	tokenReleaseScript = newScript("token_release")
+	tokenExtendScript  = newScript("token_extend")
 )
 
-type script struct {
-	*redis.Script
-	source, hash any // for evalCommand
-}
-
 // newScript joins files from the folder lua.
-func newScript(names ...string) *script {
+func newScript(names ...string) *redis.Script {
 	var source []byte
 	for _, name := range names {
 		text, err := luaFiles.ReadFile("lua/" + name + ".lua")
@@ -39,14 +34,18 @@ func newScript(names ...string) *script {
 		}
 		source = append(source, text...)
 	}
-	s := redis.NewScript(string(source))
-	return &script{s, string(source), s.Hash()}
+	return redis.NewScript(string(source))
 }
 
-// evalCommand makes an EVAL or EVALSHA, without go-redis's allocation for each key.
-func evalCommand(ctx context.Context, name, script any, keys, args []any) *redis.Cmd {
-	all := append(make([]any, 0, 3+len(keys)+len(args)), name, script, len(keys))
-	cmd := redis.NewCmd(ctx, append(append(all, keys...), args...)...)
-	cmd.SetFirstKeyPos(3)
-	return cmd
+// acquireScript returns acquire.lua with the parts that the policy needs.
+func (p policy) acquireScript() *redis.Script {
+	switch {
+	case p.fair && p.clockFences:
+		return clockFairScript
+	case p.fair:
+		return fairScript
+	case p.clockFences:
+		return clockAcquireScript
+	}
+	return acquireScript
 }

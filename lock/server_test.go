@@ -2,7 +2,6 @@ package lock_test
 
 import (
 	"context"
-	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -84,63 +83,6 @@ func TestCancelledRequestsLeaveNothing(t *testing.T) {
 			if keys := admin.Keys(t.Context(), "*").Val(); len(keys) > 0 {
 				t.Errorf("%d keys are left, such as %s", len(keys), keys[0])
 			}
-		})
-	}
-}
-
-// lateSet is a client that keeps a copy of each SET IFEQ, and can lose its reply.
-type lateSet struct {
-	*redis.Client
-	lose bool
-	sets [][]any
-}
-
-func (c *lateSet) Process(ctx context.Context, cmd redis.Cmder) error {
-	err := c.Client.Process(ctx, cmd)
-	if cmd.Name() != "set" {
-		return err
-	}
-	c.sets = append(c.sets, cmd.Args())
-	if c.lose {
-		cmd.SetErr(io.EOF)
-	}
-	return cmd.Err()
-}
-
-func TestTokenExtendsNativelyAndNeverShortens(t *testing.T) {
-	for _, program := range append(filepath.SplitList(os.Getenv("SIMRUN_SERVERS")), testneeds.RedisServer(t)) {
-		t.Run(program, func(t *testing.T) {
-			ctx, rdb, w := t.Context(), &lateSet{Client: startServer(t, program)}, &world{t: t}
-			if known, _ := rdb.Do(ctx, "command", "info", "delex", "delifeq").Slice(); known[0] == nil && known[1] == nil {
-				t.Skip("the server has no compare-and-delete")
-			}
-			k, _ := lock.NewToken(rdb, key)
-			stale := w.acquire(k)
-			w.release(stale)
-			l := w.acquire(k)
-			want := func(life time.Duration, sets int) {
-				t.Helper()
-				if got := rdb.PTTL(ctx, key).Val(); got.Round(time.Hour) != life || len(rdb.sets) != sets {
-					t.Fatalf("the key lives %v after %d SETs, want %v after %d", got, len(rdb.sets), life, sets)
-				}
-			}
-			w.wantErr(lock.Extend(ctx, l, time.Hour), nil)
-			w.wantErr(lock.Extend(ctx, l, time.Minute), nil)
-			w.wantErr(lock.Extend(ctx, stale, 9*time.Hour), lock.ErrNotHeld)
-			want(time.Hour, 2)
-
-			rdb.lose = true
-			w.wantErr(lock.Extend(ctx, l, time.Hour), lock.ErrNoAnswer)
-			w.wantErr(lock.Extend(ctx, l, 2*time.Hour), nil)
-			rdb.Do(ctx, rdb.sets[2]...)
-			want(2*time.Hour, 3)
-			w.wantErr(lock.Extend(ctx, l, 3*time.Hour), nil)
-			want(3*time.Hour, 3)
-			if held, err := lock.Held(ctx, l); !held {
-				t.Errorf("the sealed lease is not held: %v", err)
-			}
-			w.release(l)
-			want(0, 3)
 		})
 	}
 }

@@ -116,7 +116,7 @@ func TestBusyProcessQueuesLocally(t *testing.T) {
 		var busy sync.WaitGroup
 		for range 8 {
 			busy.Go(func() {
-				for w.now() < 250*time.Millisecond {
+				for w.now() < 400*time.Millisecond {
 					w.wantErr(lock.Do(context.Background(), a, nothing), nil)
 				}
 			})
@@ -127,7 +127,7 @@ func TestBusyProcessQueuesLocally(t *testing.T) {
 		if requests, sections := w.count("EVALSHA"), w.count("HSET"); sections == 0 || requests > 2*sections+2 {
 			w.t.Errorf("%d requests for %d sections", requests, sections)
 		}
-		w.wantErr(lock.Do(w.within(80*time.Millisecond), b, nothing), nil)
+		w.wantErr(lock.Do(w.within(120*time.Millisecond), b, nothing), nil)
 		busy.Wait()
 	})
 }

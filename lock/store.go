@@ -10,51 +10,24 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// store keeps the lock in one Redis, as a hash, and its waiters in a queue.
+// store keeps the lock in one Redis, as a hash.
 type store struct {
 	rdb   redis.UniversalClient
 	names names
 	cfg   *config
-
-	// Arguments of commands. Converting them to interfaces once saves allocations in each section.
-	key, queue, turn, fence, lease, terms any
 }
-
-func newStore(rdb redis.UniversalClient, n names, cfg *config) *store {
-	return &store{
-		rdb: rdb, names: n, cfg: cfg,
-		key: n.key, queue: n.queue, turn: n.turn, fence: n.fence,
-		lease: cfg.lease.Milliseconds(), terms: cfg.terms(),
-	}
-}
-
-// patience is how long a woken waiter may take to ask for the lock, and how long a Redlock
-// waits for a server.
-func (s *store) patience() time.Duration { return max(s.cfg.lease/10, 3*time.Millisecond) }
 
 func (s *store) enter(ctx context.Context, c *claim) (answer, error) {
-	script, inOrder := acquireScript, s.cfg.fair || c.yields
-	if s.cfg.clockFences {
-		script = clockAcquireScript
-	}
-	keys := append(make([]any, 0, 5), s.key, s.names.tombstone(c.id))
-	args := append(make([]any, 0, 7), c, s.lease)
-	// A fair lock's first request only checks that the queue is empty; the next one looks closer.
-	glance := s.cfg.fair && c.opening && c.place == ""
-	if !glance && (inOrder || c.place != "") {
-		keys, args = append(keys, s.queue, s.turn), append(args, s.patience().Milliseconds(), c.place, inOrder)
-	}
-	if c.stands && c.place != "" {
-		c.nonce = newNonce()
-		args = append(args, s.terms, s.cfg.standTime().Milliseconds(), c.nonce)
-	}
+	keys := []string{s.names.key, s.names.tombstone(c.id)}
+	args := []any{c, s.cfg.lease.Milliseconds()}
 	if s.cfg.fence {
-		keys = append(keys, s.fence)
+		keys = append(keys, s.names.fence)
 	}
-	if glance {
-		keys = append(keys, s.queue)
+	if s.cfg.fair {
+		keys = append(keys, s.names.queue, s.names.roll)
+		args = append(args, recheck(s.cfg.lease).Milliseconds(), c.place)
 	}
-	reply, err := c.run(withReplyGrace(ctx), s.rdb, script, keys, args...).Int64()
+	reply, err := c.run(withReplyGrace(ctx), s.rdb, s.cfg.acquireScript(), keys, args...).Int64()
 	switch {
 	case err != nil:
 		return answer{}, err
@@ -81,44 +54,19 @@ func (s *store) recount(ctx context.Context, id string, count int) (bool, error)
 }
 
 func (s *store) leave(ctx context.Context, c *claim, late bool) (bool, error) {
-	if c.exit == alone && !late && !c.freed {
-		held, waiters, err := s.leaveAlone(ctx, c)
-		if err != nil || !waiters {
-			return c.left(held, err)
-		}
-		c.freed = held
-		c.copies.Add(-1) // that copy's result is known
+	keys := []string{s.names.key, s.names.queue, s.names.roll}
+	args := []any{c, s.names.channel, c.place}
+	if late {
+		keys = append(keys, s.names.tombstone(c.id))
+		args = append(args, tombstoneLife.Milliseconds())
 	}
-	script, keys, args := releaseScript, []any{s.key, s.queue, s.turn}, []any{c, s.patience().Milliseconds()}
-	switch {
-	case late:
-		keys, args = append(keys, s.names.tombstone(c.id)), append(args, c.place, tombstoneLife.Milliseconds())
-	case c.place != "":
-		args = append(args, c.place)
-	case c.exit == granting:
-		script, args = handOverScript, append(args, s.lease, s.terms)
-		if s.cfg.clockFences {
-			script = clockHandOverScript
-		}
-		if s.cfg.fence {
-			keys = append(keys, s.fence)
-		}
-	}
-	return c.left(isOne(c.run(ctx, s.rdb, script, keys, args...)))
+	return c.left(isOne(c.run(ctx, s.rdb, releaseScript, keys, args...)))
 }
 
-// leaveAlone frees the lock without a script: HDEL removes only this claim's field. It asks for
-// waiters afterwards, so it misses none. If the caller dies before it wakes them, they wait for the
-// end of the lease, as after the death of any holder.
-func (s *store) leaveAlone(ctx context.Context, c *claim) (held, waiters bool, err error) {
-	pipe, before := s.rdb.Pipeline(), c.copies.Load()
-	removed, queued := pipe.Do(ctx, "hdel", s.key, c), pipe.Do(ctx, "exists", s.queue)
-	if _, err := pipe.Exec(ctx); err != nil && removed.Val() == nil {
-		removed.SetErr(err) // go-redis does not if the handshake failed
-	}
-	c.discount(removed.Err(), before)
-	held, err = isOne(removed)
-	return held, queued.Val() != int64(0), err
+// evict frees the lock, whoever holds it.
+func (s *store) evict(ctx context.Context) (bool, error) {
+	keys := []string{s.names.key, s.names.queue, s.names.roll, s.names.tombstone(s.cfg.newID())}
+	return isOne(forceReleaseScript.Run(ctx, s.rdb, keys, s.names.channel, tombstoneLife.Milliseconds()))
 }
 
 // isOne reads the answer of a script: 1 if the lock was held.
@@ -145,7 +93,7 @@ func keyTTL(ctx context.Context, rdb redis.UniversalClient, key string) (time.Du
 
 // holdCount returns the hold count of an id, according to Redis.
 func (s *store) holdCount(ctx context.Context, id string) (int, error) {
-	n, err := s.rdb.HGet(ctx, s.names.key, id).Int()
+	n, err := readScript.Run(ctx, s.rdb, []string{s.names.key}, id).Int()
 	if errors.Is(err, redis.Nil) {
 		return 0, nil
 	}
@@ -156,15 +104,16 @@ func (s *store) holdCount(ctx context.Context, id string) (int, error) {
 }
 
 // names are a lock's keys. All of them are in the same slot of a Redis Cluster, as
-// scripts require.
+// scripts require. Users' ACLs and other versions of this package rely on the names.
 type names struct {
 	key   string
 	fence string // counter of fencing tokens
-	queue string // of waiters
-	turn  string // the waiter that was woken last
+	queue string // of a fair lock's waiters
+	roll  string // of the waiters that have asked since the release
 
 	released string // prefix of tombstones
-	channel  string // prefix of the channels that wake clients
+	wake     string // prefix of channels
+	channel  string // announces each release
 }
 
 // newNames fails if braces in key prevent it from having a hash tag.
@@ -180,8 +129,8 @@ func newNames(key string) (names, error) {
 		prefix = "{" + key + "}"
 	}
 	return names{
-		key: key, fence: prefix + ":fence", queue: prefix + ":queue", turn: prefix + ":turn",
-		released: prefix + ":released:", channel: prefix + ":wake:",
+		key: key, fence: prefix + ":fence", queue: prefix + ":queue", roll: prefix + ":released:roll",
+		released: prefix + ":released:", wake: prefix + ":wake:", channel: prefix + ":wake:" + key,
 	}, nil
 }
 

@@ -127,7 +127,7 @@ func FuzzNamesStayInTheKeysSlot(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, derived := range []string{n.fence, n.tombstone("a#1"), n.tombstone("{x}#1"), n.queue, n.turn, n.channel} {
+		for _, derived := range []string{n.fence, n.tombstone("a#1"), n.tombstone("{x}#1"), n.queue, n.roll, n.channel} {
 			if slotted(derived) != slotted(key) {
 				t.Errorf("%q hashes %q, its key %q hashes %q", derived, slotted(derived), key, slotted(key))
 			}

@@ -54,10 +54,26 @@ func (w *waiting) noteFailure(err error) {
 
 // pause waits after attempt n, counted from 0.
 func (w *waiting) pause(n int) {
-	d := backoff(n, w.cfg.pollMin, w.cfg.pollMax, w.cfg.jitter())
+	w.sleep(backoff(n, w.cfg.pollMin, w.cfg.pollMax, w.cfg.jitter()), nil)
+}
+
+// sleep returns after d, at a hint, or when the wait ends.
+func (w *waiting) sleep(d time.Duration, hint <-chan struct{}) {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
 	select {
+	case <-timer.C:
+	case <-hint:
 	case <-w.ctx.Done():
-	case <-time.After(d):
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
 	}
 }
 

@@ -1,44 +1,31 @@
--- Comes before the scripts that free the lock or look whether it is free.
+-- Comes before the scripts that free the lock, and before fair.lua.
 --
--- The queue is a sorted set of waiters, the first to be woken first. A waiter is written
--- <id>@<channel>: its client listens on that channel. turn holds the waiter that was
--- woken last, until it asks for the lock; it has the first half of the key's life for
--- that. While the lock is held, turn may hold the first waiter's standing request instead.
+-- The queue is a sorted set of places, in the order of arrival. A place is <id>@<channel>.
+-- Only the waiters of a fair lock queue, and all waiters of older versions.
+--
+-- The roll is a hash. Its field "first" is the place whose turn it is, and its other fields are
+-- the places that have asked during that turn. Its remaining life tells when the turn began.
+local roll_life = 86400000
 
--- notify tells a waiter to ask after a delay in milliseconds, and returns whether it listens.
-local function notify(waiter, delay)
-  return redis.call('publish', string.match(waiter, '^[^#]*#%d+@(.*)$'), delay .. ' ' .. waiter) > 0
+-- notify tells a waiter to ask, and returns false if the waiter is known to be gone. That is known
+-- only of older versions, which subscribe before they queue. Their channels end in #<number>.
+local function notify(place)
+  local listeners = redis.pcall('publish', string.match(place, '^[^#]*#%d+@(.*)$'), '0 ' .. place)
+  return listeners ~= 0 or not string.find(place, '#%d+$')
 end
 
--- invite asks a waiter to leave a standing request. That only saves time, so an ACL that forbids
--- the message must not stop the script half-way.
-local function invite(waiter)
-  redis.pcall('publish', string.match(waiter, '^[^#]*#%d+@(.*)$'), '0 ' .. waiter)
-end
-
--- wake wakes the first waiter if it was not woken before, and returns it. It drops a
--- waiter that does not listen or did not answer in time. The second in the
--- queue is told to look after that time, since the first may be dead and still connected.
-local function wake(queue, turn, patience)
+-- call_first returns the first place. It begins that place's turn if it has not begun, or if
+-- anew is set.
+local function call_first(queue, roll, anew)
   while true do
-    local waiters = redis.call('zrange', queue, '0', '1')
-    local first, second = waiters[1], waiters[2]
-    if not first then
-      return nil
+    local first = redis.call('zrange', queue, '0', '0')[1]
+    if not first or not anew and redis.call('hget', roll, 'first') == first then
+      return first
     end
-    if redis.call('get', turn) == first then
-      local left = redis.call('pttl', turn)
-      if left > 2 * patience then -- the clock was set back
-        redis.call('pexpire', turn, 2 * patience)
-      end
-      if left > patience then
-        return first
-      end
-    elseif notify(first, '0') then
-      redis.call('set', turn, first, 'px', 2 * patience)
-      if second then
-        notify(second, patience)
-      end
+    redis.call('del', roll)
+    if notify(first) then
+      redis.call('hset', roll, 'first', first)
+      redis.call('pexpire', roll, roll_life)
       return first
     end
     redis.call('zrem', queue, first)

@@ -15,8 +15,8 @@
 
 - name: 'watchdog: release without an owner check'
   file: lock/lua/release.lua
-  old: 'local held = redis.call(''hdel'', KEYS[1], ARGV[1])'
-  new: 'local held = redis.call(''del'', KEYS[1])'
+  old: "redis.call('hdel', lock, ARGV[1])"
+  new: "redis.call('del', lock)"
   tests:
     - ./lock TestRelease
     - ./sim/internal/suites/library TestLibraryHolds/pause-before-write
@@ -32,7 +32,7 @@
     - ./sim/internal/suites/library TestLibraryHolds/gc-pause
 
 - name: 'capped: releases before it cancels'
-  file: lock/hold.go
+  file: lock/capped.go
   old: "\thd.lose(ErrRenewalCapped)"
   new: "\thd.forfeit(); hd.lose(ErrRenewalCapped)"
   tests:
@@ -40,7 +40,7 @@
     - ./sim/internal/suites/library TestLibraryHolds/overrun/capped
 
 - name: 'capped: does not wait for the rollback'
-  file: lock/hold.go
+  file: lock/capped.go
   old: 'time.Until(hd.expiry.Add(-hd.cfg.margin()))'
   new: '0'
   tests:
@@ -55,7 +55,7 @@
     - ./lock TestGuardCounts
 
 - name: 'guarded: counts the lease from after the renewal''s reply'
-  file: lock/hold.go
+  file: lock/watchdog.go
   old: 'hd.prolongLocked(sent, hd.cfg.lease)'
   new: 'hd.prolongLocked(time.Now(), hd.cfg.lease)'
   tests:
@@ -63,7 +63,7 @@
     - ./sim/internal/suites/library TestLibraryHolds/slow-replies/guarded
 
 - name: 'guarded: no margin for drift'
-  file: lock/timing.go
+  file: lock/guarded.go
   old: '	return time.Duration(float64(lease)*fraction) + fixed'
   new: '	return 0'
   tests:
@@ -77,9 +77,9 @@
     - ./lock TestFence
 
 - name: 'fenced: the token does not grow'
-  file: lock/lua/acquire_alone.lua
-  old: '  return counter and draw(counter) or 0'
-  new: '  return counter and 1 or 0'
+  file: lock/lua/acquire.lua
+  old: "counter and draw(counter) or 0"
+  new: "counter and 1 or 0"
   tests:
     - ./lock TestFence
     - ./sim/internal/suites/library TestLibraryHolds/pause-before-write/fenced
@@ -114,95 +114,95 @@
     - ./lock TestRelease
 
 - name: 'lock: all goroutines that use a lock are one owner'
-  file: lock/acquire.go
-  old: 'b.ids.Add(1)'
-  new: 'b.ids.Load()'
+  file: lock/config.go
+  old: "c.ids.Add(1)"
+  new: "c.ids.Load()"
   tests:
     - ./lock TestGoroutinesThatShare
 
 - name: 'watchdog: a failed acquire leaves no tombstone'
   file: lock/store.go
-  old: "\tcase late:"
-  new: "\tcase false:"
+  old: "if late {"
+  new: "if false {"
   tests:
     - ./lock TestLateCopyOfAFailedAcquire
 
 - name: 'hub: a message between the refusal and the wait is forgotten'
-  file: lock/hub.go
-  old: "\tfor {\n\t\tselect {\n\t\tcase m := <-w.wake:"
-  new: "\tw.wake = make(chan message, 1)\n\tfor {\n\t\tselect {\n\t\tcase m := <-w.wake:"
+  file: lock/waiter.go
+  old: "if w.hasNewsLocked() {"
+  new: "if false {"
   tests:
     - ./lock TestMessageThatOvertakes
 
 - name: 'queue: a woken waiter that gives up wakes nobody'
   file: lock/lua/release.lua
-  old: 'if held == 1 or redis.call(''exists'', KEYS[1]) == 0 then'
-  new: 'if held == 1 then'
+  old: "held == 1 or redis.call('exists', lock) == 0"
+  new: "held == 1"
   tests:
     - ./lock TestAWokenWaiter
 
-- name: 'queue: a release wakes nobody'
+- name: 'watchdog: a release wakes nobody'
   file: lock/lua/release.lua
-  old: '  wake(KEYS[2], KEYS[3], tonumber(ARGV[2]))'
-  new: '  local _ = wake'
+  old: "ARGV[2], 'free'"
+  new: "ARGV[2], ''"
   tests:
     - ./lock TestReleaseWakes
 
 - name: 'fair: a dead waiter is never dropped'
-  file: lock/lua/queue.lua
-  old: '      if left > patience then'
-  new: '      if true then'
+  file: lock/lua/fair.lua
+  old: "if left > 0 then"
+  new: "if true then"
   tests:
-    - ./lock TestFairDrops
+    - ./lock TestSilentWaiters
 
 - name: 'queue: a waiter that cannot hear is waited for'
   file: lock/lua/queue.lua
-  old: '.. waiter) > 0'
-  new: '.. waiter) >= 0'
+  old: "listeners ~= 0"
+  new: "true"
   tests:
-    - ./lock TestTheQueueSkips
+    - ./lock TestRollingUpgrade
 
 - name: 'fair: a turn lasts for as long as the clock was set back'
-  file: lock/lua/queue.lua
-  old: '      if left > 2 * patience then'
-  new: '      if false then'
+  file: lock/lua/fair.lua
+  old: "if passed < 0 then"
+  new: "if false then"
   tests:
     - ./lock TestFairTurn
 
-- name: 'grant: the lease counts from the message'
+- name: 'watchdog: a waiter trusts its subscription'
   file: lock/acquire.go
-  old: "m.fence, sent,"
-  new: "m.fence, time.Now(),"
+  old: "min(limit, spread(a.cfg.askEvery(), jitter))"
+  new: "limit"
   tests:
-    - ./lock TestReleaseGrants
+    - ./lock TestWaiterNeedsNoMessage
 
-- name: 'grant: the terms are ignored'
-  file: lock/handover.go
-  old: "c.lease.Milliseconds(), 10"
-  new: "0, 10"
+- name: 'hub: a dead subscription is kept'
+  file: lock/hub.go
+  old: "silence <= ticksToReplace"
+  new: "true"
   tests:
-    - ./lock TestNoGrantOnOtherTerms
+    - ./lock TestDeadSubscription
 
-- name: 'grant: a release that held nothing grants'
-  file: lock/lua/hand_over.lua
-  old: "if held == 1 then"
-  new: "if true then"
+- name: 'watchdog: a resent force release removes the next holder'
+  file: lock/lua/force_release.lua
+  old: "if answered then"
+  new: "if false then"
   tests:
-    - ./lock TestLostHolderGrantsNothing
+    - ./lock TestResentForceRelease
 
-- name: 'queue: a short section ignores its waiters'
-  file: lock/store.go
-  old: "queued.Val() != int64(0)"
-  new: "queued.Val() == nil"
+- name: 'watchdog: every error reply counts as not applied'
+  file: lock/failure.go
+  old: "\"NOSCRIPT \","
+  new: "\"\","
   tests:
-    - ./lock TestShortSectionWakesALateWaiter
+    - ./lock TestProxyError
 
-- name: 'queue: a step of the clock ends it'
-  file: lock/lua/acquire.lua
-  old: " + day"
-  new: ""
+- name: 'fair: each dead waiter costs a turn'
+  file: lock/lua/fair.lua
+  old: "redis.call('hexists', roll, first) == 1"
+  new: "true"
   tests:
-    - ./lock TestQueueOutlivesAClockJump
+    - ./lock TestSilentWaiters
 
 - name: 'redlock: half of the servers are a majority'
   file: lock/redlock.go
@@ -271,7 +271,7 @@
     - ./sim/internal/suites/library TestLibraryHolds/failover/naive
 
 - name: 'watchdog: one failed renewal ends them all'
-  file: lock/hold.go
+  file: lock/watchdog.go
   old: "\tif !hd.over {"
   new: "\tif !hd.over && err == nil {"
   tests:

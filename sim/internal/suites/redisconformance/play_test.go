@@ -246,14 +246,14 @@ var readScripts = sync.OnceValues(func() (map[string]string, error) {
 		all[filepath.Base(path)] = string(text)
 	}
 	queue := all["queue.lua"]
-	acquire := all["acquire_alone.lua"] + queue + all["acquire.lua"]
-	all["clock_fence.lua"] += acquire
-	all["acquire.lua"] = all["count_fence.lua"] + acquire
-	all["hand_over.lua"] = all["count_fence.lua"] + queue + all["hand_over.lua"]
+	fair := queue + all["fair.lua"] + all["acquire.lua"]
+	all["fair.lua"] = all["count_fence.lua"] + fair
+	all["clock_fence.lua"] += all["acquire.lua"]
+	all["acquire.lua"] = all["count_fence.lua"] + all["acquire.lua"]
 	for _, name := range []string{"release.lua", "force_release.lua"} {
 		all[name] = queue + all[name]
 	}
-	for _, part := range []string{"queue.lua", "count_fence.lua", "acquire_alone.lua"} {
+	for _, part := range []string{"queue.lua", "count_fence.lua"} {
 		delete(all, part)
 	}
 	return all, nil

@@ -1,0 +1,63 @@
+package lock
+
+import (
+	"context"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Capped is a [Watchdog] that renews a lease only a number of times, so that a bug
+// or a hang cannot keep the lock for ever; see [WithMaxRenewals].
+//
+// When the next renewal is due it first cancels the holder: Lost is closed, with
+// [ErrRenewalCapped]. The holder should roll back and release. If it has not
+// done so shortly before its last lease ends, the lock deletes the key.
+type Capped struct{ *base }
+
+// NewCapped makes a capped lock. It fails with [ErrInvalidOption].
+func NewCapped(rdb redis.UniversalClient, key string, opts ...Option) (*Capped, error) {
+	return wrap[Capped](newBase(rdb, key, policy{capped: true}, opts))
+}
+
+// Acquire waits for the lock; see [Locker].
+func (l *Capped) Acquire(ctx context.Context) (Lease, error) { return take(ctx, l, false) }
+
+// TryAcquire tries once; see [Trier].
+func (l *Capped) TryAcquire(ctx context.Context) (Lease, error) { return take(ctx, l, true) }
+
+// isAtCap reports whether the watchdog must call capOut instead of renewing. It counts the renewals
+// that were due, so failures and retries do not move the cap.
+func (hd *hold) isAtCap(now time.Time) bool {
+	return hd.cfg.capped && renewalsDue(hd.start, now, hd.cfg.renewEvery) > hd.cfg.maxRenewals
+}
+
+// capOut cancels the holder, so that it rolls back, and only then frees the key:
+// when the holder has released, or shortly before the key would expire. In the
+// other order a successor would enter while the holder does not know yet.
+func (hd *hold) capOut() {
+	hd.lose(ErrRenewalCapped)
+	hd.mu.Lock()
+	defer hd.mu.Unlock()
+	if hd.entries > 0 {
+		hd.next = time.AfterFunc(time.Until(hd.expiry.Add(-hd.cfg.margin())), hd.forfeit)
+	}
+}
+
+// forfeit takes the key away from a holder that has not released it.
+func (hd *hold) forfeit() {
+	hd.mu.Lock()
+	if hd.entries == 0 {
+		hd.mu.Unlock()
+		return
+	}
+	hd.forfeited = true
+	hd.mu.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), hd.cfg.lease)
+	defer cancel()
+	if _, err := hd.leave(ctx, &claim{id: hd.id}, hd.late); err != nil {
+		hd.mu.Lock()
+		defer hd.mu.Unlock()
+		hd.forfeited = false // the key is left to its holder, or to its expiry
+	}
+}

@@ -1,0 +1,8 @@
+-- Reads the lock on the primary. A client may send a plain read to a replica that lags.
+--
+-- KEYS[1] the lock
+-- ARGV[1] the field to read; absent if the lock is a string
+if ARGV[1] then
+  return redis.call('hget', KEYS[1], ARGV[1])
+end
+return redis.call('get', KEYS[1])

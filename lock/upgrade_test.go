@@ -1,0 +1,59 @@
+package lock_test
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/lock"
+)
+
+// A client that runs the scripts of commit 24929e4 takes turns with today's lock.
+func TestRollingUpgrade(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		ctx := w.t.Context()
+		rdb, link := w.client()
+		link.setLatency(time.Microsecond)
+		old := func(script string, keys []string, args ...any) *redis.Cmd {
+			source, err := os.ReadFile("testdata/24929e4/" + script)
+			w.wantErr(err, nil)
+			return rdb.Eval(ctx, string(source), keys, args...)
+		}
+		const id, place, queue, woken = "old:#1", "old:#1@wake#1", "{sale}:queue", "{sale}:turn"
+		ask := func() {
+			w.wantErr(old("acquire.lua", []string{key, "{sale}:released", queue, woken}, id, 60000, 3000, place, 1).Err(), nil)
+		}
+		sub := rdb.Subscribe(ctx, "wake#1")
+		defer func() { _ = sub.Close() }()
+		_, _ = sub.Receive(ctx)
+
+		k, _ := w.lock(s, "new")
+		held := w.acquire(k)
+		for _, section := range []time.Duration{0, 10 * time.Second} {
+			rdb.ZAdd(ctx, queue, redis.Z{Member: "gone:#1@gone#1"}) // the upgrade has ended its process
+			ask()
+			w.wantOwner("new")
+			time.Sleep(section)
+			w.release(held)
+			got, err := sub.ReceiveTimeout(ctx, time.Millisecond)
+			if m, ok := got.(*redis.Message); !ok || m.Payload != "0 "+place {
+				w.t.Fatalf("after a section of %v the old waiter got %v, %v", section, got, err)
+			}
+			if s == "fair" { // no newcomer passes the old waiter
+				_, err := k.(lock.Trier).TryAcquire(ctx)
+				w.wantErr(err, lock.ErrNotAcquired)
+			}
+			ask()
+			next := begin(w.within(turn), k)
+			time.Sleep(7 * time.Millisecond)
+			w.wantOwner("old")
+			old("release.lua", []string{key, queue, woken}, id, 3000, "")
+			if held = <-next; held == nil {
+				w.t.Fatal("the new waiter missed the old release")
+			}
+		}
+		w.release(held)
+	})
+}
