@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"log/slog"
 	"os"
 	"sync"
@@ -137,44 +138,63 @@ func Example_extendBeforeEachStep() {
 	// write
 }
 
-// row is a row of a table. In SQL:
-//
-//	UPDATE stock SET amount = $1, fence = $2 WHERE id = 42 AND fence <= $2
+// row is a row of a table. docs/choosing.md has the SQL of its methods; each must be atomic.
 type row struct{ amount, fence int64 }
 
-func (r *row) update(amount, fence int64) error {
-	if fence < r.fence {
-		return fmt.Errorf("token %d is older than %d: the lock has had another holder since", fence, r.fence)
+var errOldToken = errors.New("the lock has had another holder since")
+
+// read raises the row's token. Otherwise the row would accept an earlier holder's write until this
+// holder writes, and one of the two sales would be lost.
+func (r *row) read(token int64) (amount int64, err error) {
+	if token < r.fence {
+		return 0, errOldToken
 	}
-	r.amount, r.fence = amount, fence
+	r.fence = token
+	return r.amount, nil
+}
+
+func (r *row) write(amount, token int64) error {
+	if token != r.fence {
+		return errOldToken
+	}
+	r.amount = amount
 	return nil
 }
 
-// The resource refuses a writer that has lost the lock and does not know it yet.
+// The store refuses a writer that has lost the lock and does not know it yet. Both the read and the
+// write carry the token. Inside [lock.Do], the token is lock.FromContext(ctx).Fence().
 func Example_fence() {
 	rdb, server, end := openRedis()
 	defer end()
-	stock, err := lock.NewFenced(rdb, "stock:42")
-	if err != nil {
-		fmt.Println(err)
-		return
+	ctx, r := context.Background(), row{amount: 100}
+	beginSale := func() (finish func() error) {
+		stock, err := lock.NewFenced(rdb, "stock:42")
+		if err != nil {
+			log.Fatal(err)
+		}
+		lease, err := stock.Acquire(ctx)
+		if err != nil {
+			log.Fatal(err)
+		}
+		amount, err := r.read(lease.Fence())
+		if err != nil {
+			log.Fatal(err)
+		}
+		return func() error {
+			defer func() { _ = lease.Release(ctx) }() // the store's answer decides whether the sale counts
+			return r.write(amount-1, lease.Fence())
+		}
 	}
-	r := row{amount: 100}
-	sell := func(standStill func()) error {
-		return lock.Do(context.Background(), stock, func(ctx context.Context) error {
-			standStill()
-			return r.update(r.amount-1, lock.FromContext(ctx).Fence())
-		})
-	}
-	late := sell(func() {
-		server.FastForward(time.Minute) // the lease ends
-		fmt.Println(sell(func() {}))
-	})
-	fmt.Println(late)
+	first := beginSale()
+	server.FastForward(time.Minute) // the first holder pauses, and its lease ends
+	second := beginSale()
+	fmt.Println("first:", first())
+	fmt.Println("second:", second())
+	fmt.Println("left:", r.amount)
 	// Output:
-	// <nil>
-	// token 1 is older than 2: the lock has had another holder since
-	// the work ran, but the release failed: release lock "stock:42": lock not held by this owner
+	// first: the lock has had another holder since
+	// second: <nil>
+	// left: 99
 }
 
 // What all locks of a service have in common is one slice of options.

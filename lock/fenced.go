@@ -8,8 +8,9 @@ import (
 
 // Fenced is a [Guarded] lock whose leases carry a fencing token, which grows with
 // every acquisition and is drawn in the same atomic step (Kleppmann 2016, "How to
-// do distributed locking"). A resource that refuses a token older than one it has
-// seen is safe from a holder that writes after its lease.
+// do distributed locking"). The store must record the token when the holder reads,
+// and refuse writes with an older one. A store that sees tokens only in writes loses an
+// update if a late write arrives between the next holder's read and write.
 //
 // The counter is the key {key}:fence. It has no expiry, and restarts at 1 if Redis loses its
 // data. [WithClockFences] avoids both.

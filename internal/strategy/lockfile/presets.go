@@ -48,7 +48,7 @@ var repairs = []struct{ advice, preset, keys string }{
 	{"time the lease on the holder's own clock", "guarded", "valid-for"},
 	{"release after a failed acquire, and repeat a failed release", "guarded", "clean-up"},
 	{"take the key in one step that recognises your own token", "guarded", "acquire"},
-	{"hand out fencing tokens, which the store checks", "fenced", "acquire fence keeps"},
+	{"hand out fencing tokens, which the store checks on reads and writes", "fenced", "acquire fence keeps"},
 }
 
 // Mend is a changed lock file.
