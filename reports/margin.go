@@ -38,11 +38,11 @@ func TerminalMargin(w io.Writer, m Margin, o TerminalOptions) error {
 // marginTable has a row for each lock.
 func (t *terminal) marginTable(m Margin) {
 	p := m.Parameters[0]
-	rows := [][]string{t.row(dim, "lock", "breaks", "property", "at worst", "runs")}
-	var dips, replays []string
+	rows := [][]string{t.row(dim, "lock", "safe", "first failure seen", "property", "at worst", "runs")}
+	var notes, replays []string
 	for _, l := range m.Locks {
 		if len(l.Boundaries) == 0 {
-			rows = append(rows, []string{text.OneLine(l.Name), t.paint(warn, "?"), "", "", "0"})
+			rows = append(rows, []string{text.OneLine(l.Name), "?", t.paint(warn, "?"), "", "", "0"})
 			continue
 		}
 		b, runs := l.Boundaries[0], 0
@@ -57,22 +57,27 @@ func (t *terminal) marginTable(m Margin) {
 		if property := wording.WorstHarm(l); property != "" {
 			worst = t.harm(check.HarmOf(property))
 		}
-		rows = append(rows, []string{text.OneLine(l.Name), t.paint(code, wording.BoundaryText(p, b)), b.Harm, worst, text.Number(runs)})
+		rows = append(rows, []string{text.OneLine(l.Name), wording.SafeText(p, b), t.paint(code, wording.BoundaryText(p, b)), b.Harm, worst, text.Number(runs)})
+		if b.Safe != nil {
+			notes = append(notes, fmt.Sprintf("%s: no failure in %s at %s", l.Name, text.Count(b.SafeRuns, "run"), wording.ValueText(p, *b.Safe)))
+		} else if b.Holds != nil && b.Breaks != nil && !m.Interrupted {
+			notes = append(notes, l.Name+": no value was confirmed as safe; widen the range with -from and -to")
+		}
 		if b.Dip != nil {
-			dips = append(dips, l.Name+": "+wording.DipText(p, *b.Dip))
+			notes = append(notes, l.Name+": "+wording.DipText(p, *b.Dip))
 		}
 		if b.Replay != "" {
 			replays = append(replays, fmt.Sprintf("%s at %s  → %s", l.Name, wording.ValueText(p, *b.Breaks), b.Replay))
 		}
 	}
-	t.table(table{rows: rows, fixed: 4, right: true})
-	t.bullets(append(dips, replays...))
+	t.table(table{rows: rows, fixed: 5, right: true})
+	t.bullets(append(notes, replays...))
 }
 
 // marginMatrix has a column for each value of the second parameter.
 func (t *terminal) marginMatrix(m Margin) {
 	first, second := m.Parameters[0], m.Parameters[1]
-	t.line(fmt.Sprintf("which %s breaks the lock, at each %s", first.Name, second.Name))
+	t.line(fmt.Sprintf("the %s of the first failure seen, for each %s", first.Name, second.Name))
 	var values []float64
 	for _, l := range m.Locks {
 		for _, b := range l.Boundaries {
@@ -100,7 +105,7 @@ func (t *terminal) marginMatrix(m Margin) {
 		rows = append(rows, row)
 	}
 	t.table(table{rows: rows, fixed: 1})
-	t.bullets(dips)
+	t.bullets(append(dips, "rare failures begin earlier; vary one parameter to get a safe value"))
 }
 
 func boundaryTone(b results.Boundary) tone {

@@ -44,6 +44,10 @@ type Boundary struct {
 	Harm   string   `json:"harm,omitempty"`   // the worst harm at Breaks
 	Replay string   `json:"replay,omitempty"` // the command that shows it
 	Dip    *Dip     `json:"dip,omitempty"`
+	// Safe is a round value that held in SafeRuns runs and keeps a distance from Breaks. Holds has too
+	// few runs to rely on. Safe is nil in a map, and if no such value was found in the range.
+	Safe     *float64 `json:"safe,omitempty"`
+	SafeRuns int      `json:"safe_runs,omitempty"`
 }
 
 // Dip is a point beyond the boundary where fewer runs broke than at a milder value.

@@ -18,13 +18,14 @@ func Margin(m results.Margin) *Picture {
 	groups := marginGroups(m)
 	p := &Picture{
 		Subtitle: "Scenario " + m.Scenario + ". " + m.Summary,
-		Notes:    []string{text.Count(m.Runs, "run") + " of each lock at each value, in virtual time. The colour shows the worst harm in any run."},
+		Notes:    []string{"At least " + text.Count(m.Runs, "run") + " of each lock at each value, in virtual time. The colour shows the worst harm in any run."},
 		Command:  command(m.Made),
 	}
 	if m.Interrupted {
 		p.Notes = append(p.Notes, "The search was interrupted, so the boundaries are less exact.")
 	}
 	if len(m.Parameters) == 2 {
+		p.Notes = append(p.Notes, "Rare failures begin earlier than a map shows. Vary one parameter to get a safe value.")
 		p.Title = mapTitle(m, groups)
 		p.draw = func(c *canvas.Canvas, width float64) float64 { return drawMaps(c, width, m, groups) }
 	} else {
@@ -63,10 +64,14 @@ func mapTitle(m results.Margin, groups []marginGroup) string {
 
 // finding says in which range of a parameter the locks are ok.
 func finding(p results.MarginParameter, locks []string, ok valueRange) string {
-	if fault, lasts := strings.CutSuffix(p.Name, ".for"); lasts && ok.from <= p.From {
+	fault, lasts := strings.CutSuffix(p.Name, ".for")
+	switch {
+	case ok.confirmed && lasts && ok.from <= p.From:
 		return subject(locks, "survives ", "survive ") + wording.ValueText(p, ok.to) + " of " + fault
+	case ok.confirmed || ok.from <= p.From && ok.to >= p.To:
+		return p.Name + ": " + subject(locks, "is ", "are ") + ok.label(p)
 	}
-	return p.Name + ": " + subject(locks, "is ", "are ") + ok.label(p)
+	return p.Name + ": " + subject(locks, "has ", "have ") + ok.label(p)
 }
 
 // parameterScale begins at 0 if the smallest value is too near 0 to tell apart.
@@ -174,7 +179,8 @@ func (o outcome) key() key {
 // valueRange is a range of the first parameter with one outcome.
 type valueRange struct {
 	outcome
-	from, to float64
+	from, to  float64
+	confirmed bool // it ends at the lock's safe value
 }
 
 // valueRanges divides the first parameter's range by outcome. The gap between two measured
@@ -184,7 +190,7 @@ func valueRanges(m results.Margin, points []results.MarginPoint) []valueRange {
 	all := []valueRange{{from: p.From, to: p.From}}
 	for _, point := range points {
 		last, v := &all[len(all)-1], point.Values[0]
-		next := valueRange{outcomeAt(point, m.Runs), v, v}
+		next := valueRange{outcome: outcomeAt(point, m.Runs), from: v, to: v}
 		switch {
 		case last.outcome == next.outcome:
 			last.to = v
@@ -210,20 +216,40 @@ func valueRanges(m results.Margin, points []results.MarginPoint) []valueRange {
 	return slices.DeleteFunc(all, func(r valueRange) bool { return r.harm == "" && r.to <= r.from })
 }
 
+// lockRanges is [valueRanges] for one parameter. The lock is ok only as far as its safe value.
+func lockRanges(m results.Margin, l results.MarginLock) []valueRange {
+	if len(l.Boundaries) == 0 || l.Boundaries[0].Safe == nil || l.Boundaries[0].Breaks == nil {
+		return valueRanges(m, l.Points)
+	}
+	safe, breaks := *l.Boundaries[0].Safe, *l.Boundaries[0].Breaks
+	tooClose := func(p results.MarginPoint) bool {
+		return min(safe, breaks) < p.Values[0] && p.Values[0] < max(safe, breaks)
+	}
+	all := valueRanges(m, slices.DeleteFunc(slices.Clone(l.Points), tooClose))
+	for i, r := range all {
+		all[i].confirmed = r.ok() && (r.from == safe || r.to == safe)
+	}
+	return all
+}
+
 // label says in words what a range shows.
 func (r valueRange) label(p results.MarginParameter) string {
 	from, to := wording.ValueText(p, r.from), wording.ValueText(p, r.to)
+	claim := "no failure seen"
+	if r.confirmed {
+		claim = "safe"
+	}
 	switch {
 	case !r.ok():
 		return r.key().label
 	case r.from <= p.From && r.to >= p.To:
 		return "ok at every value tried"
 	case r.from == r.to:
-		return "ok at " + to
+		return claim + " at " + to
 	case r.from <= p.From:
-		return "ok up to " + to
+		return claim + " up to " + to
 	}
-	return "ok from " + from + " to " + to
+	return claim + " from " + from + " to " + to
 }
 
 // marginGroup holds the locks whose pictures would look the same.
@@ -257,7 +283,7 @@ func marginGroups(m results.Margin) (groups []marginGroup) {
 				rows = append(rows, valueRanges(m, slices.DeleteFunc(slices.Clone(l.Points), func(p results.MarginPoint) bool { return p.Values[1] != v })))
 			}
 		} else {
-			rows = append(rows, valueRanges(m, l.Points))
+			rows = append(rows, lockRanges(m, l))
 		}
 		i := slices.IndexFunc(groups, func(g marginGroup) bool { return slices.EqualFunc(g.rows, rows, alike) })
 		if i < 0 {

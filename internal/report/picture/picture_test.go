@@ -164,10 +164,10 @@ func TestMarginClaimsOnlyWhatWasMeasured(t *testing.T) {
 		want   string
 	}{
 		{[][2]int{{0, 0}, {100, 0}}, "|l|ok at every value tried|0|"},
-		{[][2]int{{0, 0}, {40, 0}}, "|l|ok up to 40|unknown|0|"},
-		{[][2]int{{0, 0}, {20, 0}, {21, 1}, {60, 4}, {100, 4}}, "|l|ok up to 20|two inside; some runs break|two inside; every run breaks|0|"},
-		{[][2]int{{0, 0}, {20, 0}, {60, 4}, {100, 4}}, "|l|ok up to 20|unknown|two inside; every run breaks|0|"},
-		{[][2]int{{0, 4}, {49, 4}, {50, 0}, {100, 0}}, "|l|two inside; every run breaks|ok from 50 to 100|0|"},
+		{[][2]int{{0, 0}, {40, 0}}, "|l|no failure seen up to 40|unknown|0|"},
+		{[][2]int{{0, 0}, {25, 0}, {26, 1}, {60, 4}, {100, 4}}, "|l|no failure seen up to 25|two inside; some runs break|two inside; every run breaks|0|"},
+		{[][2]int{{0, 0}, {25, 0}, {60, 4}, {100, 4}}, "|l|no failure seen up to 25|unknown|two inside; every run breaks|0|"},
+		{[][2]int{{0, 4}, {49, 4}, {50, 0}, {100, 0}}, "|l|two inside; every run breaks|no failure seen from 50 to 100|0|"},
 		{nil, "|l|unknown|0|"},
 	} {
 		l := results.MarginLock{Name: "l"}

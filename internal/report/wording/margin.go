@@ -35,24 +35,37 @@ func ValueText(p results.MarginParameter, v float64) string {
 	return strconv.FormatFloat(v, 'f', -1, 64)
 }
 
-// BoundaryText says which values break a lock.
+// BoundaryText says where the first failure of a lock was seen.
 func BoundaryText(p results.MarginParameter, b results.Boundary) string {
 	switch {
 	case b.Breaks == nil && b.Holds == nil:
 		return "?"
 	case b.Breaks == nil && *b.Holds < p.To:
-		return "not up to " + ValueText(p, *b.Holds) + ", ? beyond"
+		return "none up to " + ValueText(p, *b.Holds) + ", ? beyond"
 	case b.Breaks == nil:
-		return "never"
+		return "none"
 	case b.Holds == nil && *b.Breaks == p.From:
 		return "from the start"
-	case b.Holds != nil && Wide(p, *b.Holds, *b.Breaks):
-		return "between " + ValueText(p, min(*b.Holds, *b.Breaks)) + " and " + ValueText(p, max(*b.Holds, *b.Breaks))
 	case b.Below:
-		return "up to " + ValueText(p, *b.Breaks)
+		return "at " + ValueText(p, *b.Breaks) + " and below"
 	default:
-		return "from " + ValueText(p, *b.Breaks)
+		return "at " + ValueText(p, *b.Breaks)
 	}
+}
+
+// SafeText says which values a lock can be trusted with.
+func SafeText(p results.MarginParameter, b results.Boundary) string {
+	switch {
+	case b.Safe != nil && b.Below:
+		return "from " + ValueText(p, *b.Safe)
+	case b.Safe != nil:
+		return "up to " + ValueText(p, *b.Safe)
+	case b.Holds == nil && b.Breaks != nil:
+		return "nowhere"
+	case b.Holds != nil && b.Breaks == nil && *b.Holds == p.To:
+		return "wherever tried"
+	}
+	return "?"
 }
 
 // Wide reports whether an interrupt, or too little evidence, left a boundary far from exact.

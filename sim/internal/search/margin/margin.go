@@ -2,7 +2,8 @@
 // each lock breaks.
 //
 // It runs the scenario over an even grid of values. Then it bisects between the last value at which
-// a lock held and the first at which it broke. Every value runs the same seeds.
+// a lock held and the first at which it broke. Every value runs the same seeds. With one parameter,
+// it then confirms a round value on the safe side with many more seeds.
 //
 // A boundary is thus two measured values. The result notes if fewer runs break at a harsher value.
 // An interrupt keeps the measurements. The search misses failures that lie only between two values
@@ -24,6 +25,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
 // Search is what to find.
@@ -53,12 +55,13 @@ type Finder struct {
 	axes        []axis
 	precision   int64                                 // bisection stops at a relative difference of 1/precision
 	points      map[row]map[int64]results.MarginPoint // by the first parameter
+	safe        map[row]int64                         // confirmed values of the first parameter
 	interrupted bool
 }
 
 // New checks a search and reports its first mistake. It runs nothing.
 func New(s Search) (*Finder, error) {
-	f, steps := &Finder{Search: s, precision: 1000, points: map[row]map[int64]results.MarginPoint{}}, 20
+	f, steps := &Finder{Search: s, precision: 1000, safe: map[row]int64{}, points: map[row]map[int64]results.MarginPoint{}}, 20
 	if f.Input.Source == nil {
 		f.Input.Source = scenarios.Text(s.Input.Scenario.Name)
 	}
@@ -89,9 +92,20 @@ func New(s Search) (*Finder, error) {
 func (f *Finder) Find(ctx context.Context, o runner.Options) (results.Margin, error) {
 	dir := o.Dir
 	o.Dir = "" // no histories
+	if o.Pool == nil {
+		o.Pool = pool.New(o.Options)
+		defer o.Pool.Close()
+	}
 	for todo := f.grid(); len(todo) > 0 && !f.interrupted; todo = f.refine() {
-		if err := f.measure(ctx, todo, o); err != nil {
+		if err := f.measure(ctx, todo, f.Runs, o); err != nil {
 			return results.Margin{}, err
+		}
+	}
+	if len(f.axes) == 1 { // a map has too many boundaries
+		for _, lock := range f.Strategies {
+			if err := f.confirm(ctx, row{lock: lock}, o); err != nil {
+				return results.Margin{}, err
+			}
 		}
 	}
 	return f.margin(dir, cmp.Or(o.Program, "simrun"))
@@ -154,7 +168,7 @@ func (f *Finder) grid() map[pair][]string {
 func (f *Finder) refine() map[pair][]string {
 	todo := map[pair][]string{}
 	for r := range f.points {
-		b := results.FindBoundary(f.sorted(r), f.Runs)
+		b := f.boundary(r)
 		if b.Holds == nil || b.Breaks == nil {
 			continue
 		}
@@ -180,8 +194,8 @@ func (f *Finder) sorted(r row) (all []results.MarginPoint) {
 }
 
 // measure runs locks at values, and keeps what was done before an interrupt.
-func (f *Finder) measure(ctx context.Context, todo map[pair][]string, o runner.Options) error {
-	p := runner.Plan{First: 1, Count: f.Runs}
+func (f *Finder) measure(ctx context.Context, todo map[pair][]string, runs int, o runner.Options) error {
+	p := runner.Plan{First: 1, Count: runs}
 	at, locks := map[string]pair{}, map[string][]string{}
 	for _, v := range slices.SortedFunc(maps.Keys(todo), func(a, b pair) int {
 		return cmp.Or(cmp.Compare(a[1], b[1]), cmp.Compare(a[0], b[0]))
@@ -228,7 +242,9 @@ func (f *Finder) add(s results.Strategy, at pair) {
 	if f.points[r] == nil {
 		f.points[r] = map[int64]results.MarginPoint{}
 	}
-	f.points[r][at[0]] = p
+	if p.Runs >= f.points[r][at[0]].Runs || p.BrokenRuns > 0 { // an interrupt may have cut a second measurement short
+		f.points[r][at[0]] = p
+	}
 }
 
 // margin assembles the result.
@@ -248,7 +264,10 @@ func (f *Finder) margin(dir, program string) (m results.Margin, err error) {
 			if r.lock != name {
 				continue
 			}
-			b := results.FindBoundary(f.sorted(r), f.Runs)
+			b := f.boundary(r)
+			if v, found := f.safe[r]; found {
+				b.Safe, b.SafeRuns = new(f.axes[0].number(v)), f.points[r][v].Runs
+			}
 			if len(f.axes) == 2 {
 				b.Second = new(f.axes[1].number(r.second))
 			} else if dir != "" && b.Breaks != nil && err == nil {

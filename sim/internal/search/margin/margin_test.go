@@ -4,8 +4,10 @@ import (
 	"context"
 	"math"
 	"os"
+	"slices"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -54,12 +56,75 @@ func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
 			if b.Holds == nil || b.Breaks == nil || b.Below != tt.below || b.Dip != nil || b.Harm != "late-notice" {
 				t.Fatalf("got %+v, want a boundary at %v", b, tt.want)
 			}
+			if b.Safe == nil || (*b.Safe > tt.want) != tt.below || math.Abs(*b.Safe-tt.want) > tt.want/9 {
+				t.Errorf("got %+v, want a safe value a little short of %v", b, tt.want)
+			}
 			for _, v := range []float64{*b.Holds, *b.Breaks} {
 				if math.Abs(v-tt.want) > tt.want/100 {
 					t.Errorf("%v is more than 1 %% off %v", v, tt.want)
 				}
 			}
 		})
+	}
+}
+
+// Seeds that the search never saw find no failure at its safe value.
+func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
+	testneeds.Nightly(t)
+	for _, tt := range []struct {
+		scenario, lock string
+		vary           Range
+	}{
+		{"partition", "watchdog", Range{"partition.for", "", "60s"}},
+		{"gc-pause", "guarded", Range{"pause.for", "", "60s"}},
+		{"gc-pause", "fenced", Range{"lease", "10s", "120s"}},
+	} {
+		t.Run(tt.vary.Name, func(t *testing.T) {
+			f := search(t, tt.scenario, tt.lock, tt.vary)
+			f.Runs = 10 // the default of the command line
+			m, err := f.Find(t.Context(), runner.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			b := m.Locks[0].Boundaries[0]
+			if b.Safe == nil {
+				t.Fatalf("no safe value: %+v", b)
+			}
+			in, err := f.input(pair{f.value(*b.Safe)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			fresh := runner.Plan{Scenarios: []runner.Input{in}, First: 1_000_001, Count: 1000}
+			fresh.Strategies = func(*scenarios.Scenario) []string { return f.Strategies }
+			r, err := runner.Run(t.Context(), fresh, runner.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := r.Scenarios[0].Strategies[0]
+			t.Logf("%s, first failure at %v ms: %d of %d runs broke", in.Scenario.Name, *b.Breaks, got.BrokenRuns, got.Runs)
+			if got.Runs != fresh.Count || got.BrokenRuns > 0 || got.UnknownRuns > 0 {
+				t.Errorf("want no failure; %d runs are unknown", got.UnknownRuns)
+			}
+		})
+	}
+}
+
+func TestRetreat(t *testing.T) {
+	for _, tt := range []struct {
+		from, to, failure int64
+		upwards           bool
+		want              []int64
+	}{
+		{18500, 60000, 21280, false, []int64{21000, 20000, 19000}},
+		{5500, 9000, 6000, false, []int64{5800, 5600}},
+		{0, 5300, 4999, true, []int64{5000, 5200}},
+		{-2300, 0, -2150, false, []int64{-2200, -2300}},
+		{1, 9, 3, false, []int64{2, 1}},
+		{5990, 6010, 6000, false, nil},
+	} {
+		if got := slices.Collect(axis{from: tt.from, to: tt.to}.retreat(tt.failure, tt.upwards)); !slices.Equal(got, tt.want) {
+			t.Errorf("%+v: got %v", tt, got)
+		}
 	}
 }
 

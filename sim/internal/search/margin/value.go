@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 	"strconv"
@@ -19,6 +20,7 @@ type kind struct {
 	text  func(int64) string
 	json  float64 // how many smallest units make one unit of results.json
 	least int64   // replaces 0 where 0 is not allowed
+	exact bool    // a count, so no failure hides between two neighbours
 }
 
 var (
@@ -34,7 +36,7 @@ var (
 	numbers = kind{
 		parse: func(s string) (int64, error) { return strconv.ParseInt(s, 10, 32) },
 		text:  func(v int64) string { return strconv.FormatInt(v, 10) },
-		json:  1, least: 1,
+		json:  1, least: 1, exact: true,
 	}
 	decimals = kind{
 		parse: func(s string) (int64, error) {
@@ -107,6 +109,38 @@ func (a axis) between(low, high, precision int64) (int64, bool) {
 		round *= 10
 	}
 	return (low + gap/2) / round * round, true
+}
+
+// retreat yields round values from a failure to the safe end of the range. They are 2 to 5 % of
+// the failure's value apart.
+func (a axis) retreat(failure int64, upwards bool) iter.Seq[int64] {
+	const mostSteps = 50 // enough to get from any value to 0
+	step := roundDown(max(failure/20, -failure/20, 1))
+	v := failure / step * step
+	if !upwards {
+		step = -step
+	}
+	if v == failure || (v < failure) == upwards {
+		v += step
+	}
+	return func(yield func(int64) bool) {
+		for i := range int64(mostSteps) {
+			if next := v + i*step; next < a.from || next > a.to || !yield(next) {
+				return
+			}
+		}
+	}
+}
+
+// roundDown returns the largest of 1, 2, 5, 10, 20, 50, … that is at most n.
+func roundDown(n int64) int64 {
+	switch {
+	case n >= 10:
+		return 10 * roundDown(n/10)
+	case n >= 5:
+		return 5
+	}
+	return min(n, 2)
 }
 
 func (a axis) number(v int64) float64 { return float64(v) / a.json }

@@ -1,0 +1,73 @@
+package margin
+
+import (
+	"context"
+	"maps"
+
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// Failures are rare near a boundary, so the few seeds of a bisection place it on the unsafe side.
+// Confirmation walks back from there over round values, with these multiples of the seeds.
+const (
+	nearSeeds = 10 // at the value next to the first failure
+	safeSeeds = 30 // one step further, at the value that is reported as safe
+)
+
+// confirm finds a safe value for one lock. No number of seeds excludes a failure right at the
+// boundary, so a value is safe only if the next harsher one holds too.
+func (f *Finder) confirm(ctx context.Context, r row, o runner.Options) error {
+	a := f.axes[0]
+	for _, end := range []int64{a.to, a.from} { // the search may have missed a rare failure
+		if b := f.boundary(r); b.Breaks == nil && b.Holds != nil {
+			if _, err := f.retry(ctx, r, end, nearSeeds, o); err != nil {
+				return err
+			}
+		}
+	}
+	b := f.boundary(r)
+	if b.Breaks == nil || b.Holds == nil {
+		return nil
+	}
+	failure := f.value(*b.Breaks)
+	guarded := a.exact
+	for v := range a.retreat(failure, b.Below) {
+		seeds := nearSeeds
+		if guarded {
+			seeds = safeSeeds
+		}
+		got, err := f.retry(ctx, r, v, seeds, o)
+		switch {
+		case err != nil || got == results.Unclear:
+			return err
+		case got == results.Broken:
+			f.forgetLucky(r, v, failure)
+			guarded = a.exact
+		case guarded:
+			f.safe[r] = v
+			return nil
+		default:
+			guarded = true
+		}
+	}
+	return nil
+}
+
+func (f *Finder) boundary(r row) results.Boundary { return results.FindBoundary(f.sorted(r), f.Runs) }
+
+// retry measures one value with a multiple of the seeds.
+func (f *Finder) retry(ctx context.Context, r row, value int64, times int, o runner.Options) (results.Guarantee, error) {
+	if f.interrupted {
+		return results.Unclear, nil
+	}
+	err := f.measure(ctx, map[pair][]string{{value}: {r.lock}}, times*f.Runs, o)
+	return f.points[r][value].Guarantee(times * f.Runs), err
+}
+
+// forgetLucky drops the values between two failures that held only because they had fewer seeds.
+func (f *Finder) forgetLucky(r row, a, b int64) {
+	maps.DeleteFunc(f.points[r], func(v int64, p results.MarginPoint) bool {
+		return min(a, b) < v && v < max(a, b) && p.BrokenRuns == 0
+	})
+}
