@@ -45,6 +45,9 @@ func (t *terminal) footer(r Results) {
 		t.hang(t.label("ran"), wording.ScopeText(r)+"; "+wording.PaceText(r))
 	}
 	t.repeats(r)
+	for _, caveat := range wording.Caveats(r) {
+		t.hang(t.label("note"), text.OneLine(caveat))
+	}
 	for _, what := range wording.NotRunTexts(r) {
 		t.hang(t.label("missing"), t.paint(warn, text.OneLine(what)))
 	}

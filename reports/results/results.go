@@ -75,7 +75,9 @@ type Scenario struct {
 	Clients    int        `json:"clients"`
 	Client     string     `json:"client,omitempty"` // how the clients differ from the default
 	LeaseMS    float64    `json:"lease_ms"`
-	Faults     []string   `json:"faults,omitempty"` // a sentence each
+	Faults     []string   `json:"faults,omitempty"`     // a sentence each
+	ChangedBy  string     `json:"changed_by,omitempty"` // the flags that changed the scenario and dropped its expectations
+	LeftOut    []string   `json:"left_out,omitempty"`   // the locks that -strategy all did not run
 	Strategies []Strategy `json:"strategies"`
 }
 
@@ -118,6 +120,7 @@ type Strategy struct {
 	FirstViolation *FirstViolation   `json:"first_violation,omitempty"`
 	History        string            `json:"history,omitempty"` // path of a history in the result folder: the first violating run, else the first run
 	HistorySeed    uint64            `json:"history_seed,omitempty"`
+	WithoutFaults  *Control          `json:"without_faults,omitempty"` // set if the lock also failed without the faults
 
 	HarmRuns map[check.Harm]int `json:"harm_runs,omitempty"` // runs that showed each harm; absent in older files
 	Price    *Price             `json:"price,omitempty"`     // absent in older files, and if all runs are unknown
@@ -192,6 +195,13 @@ type Breach struct {
 
 	// First is the first violation of FirstSeed. Shards store it; results.json does not.
 	First check.Violation `json:"first,omitzero" schema:"-"`
+}
+
+// Control says which failures of a lock remained when one seed ran again without the faults.
+type Control struct {
+	Properties []string `json:"properties,omitempty"`  // violated both times, the worst first
+	RolledBack bool     `json:"rolled_back,omitempty"` // every section was rolled back both times
+	Replay     string   `json:"replay"`
 }
 
 // Mismatch is an expectation that did not hold, in either direction.

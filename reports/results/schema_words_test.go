@@ -28,6 +28,15 @@ var described = map[string]string{
 	"Determinism.runs":    "number of runs that were done twice",
 	"Determinism.differ":  "number of seeds that gave another history when run again, also when recorded",
 
+	"Scenario.changed_by":     "the flags that changed the scenario; its expectations were dropped",
+	"Scenario.left_out":       "the locks that -strategy all did not run, because the scenario does not name them",
+	"Strategy.without_faults": "the failures that remained when one seed ran again without the faults; only in virtual time",
+	"Control.properties":      "the properties that were violated with and without the faults, the worst first",
+	"Control.rolled_back":     "every section was rolled back, with and without the faults",
+	"Control.replay":          "the command that shows the run without faults",
+	"Boundary.safe":           "a round value on the safe side that held with many more seeds, in the parameter's unit; rely on this one",
+	"Boundary.safe_runs":      "number of runs at the safe value",
+
 	"NotRun.scenario":     "name of the scenario",
 	"NotRun.strategy":     "name of the lock",
 	"NotRun.runs":         "number of runs that were done",

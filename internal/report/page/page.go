@@ -40,6 +40,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"harm":           wording.HarmOf,
 		"harmClass":      func(h check.Harm) string { return "h-" + anchor(string(h)) },
 		"join":           strings.Join,
+		"caveats":        wording.Caveats,
 		"limit":          wording.LimitText,
 		"lost":           wording.LostText,
 		"mismatchText":   wording.MismatchText,

@@ -1,10 +1,6 @@
 package picture
 
 import (
-	"fmt"
-	"slices"
-
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -15,9 +11,9 @@ import (
 func Risk(r results.Risk, made *results.Made) *Picture {
 	const names, column, high, gap = 150, 170, 28, 14
 	p := &Picture{
-		Title:    riskTitle(r),
-		Subtitle: "Bars: the share of paused sections with two inside. Below: overlaps per million sections, with the 95 % interval.",
-		Notes:    []string{"A section works for " + text.Duration(r.Work) + " while another client waits. A library's name stands for its default settings on the lock below it."},
+		Title:    wording.RiskHeadline(r),
+		Subtitle: "Bars: the share of pauses that let a second client in. Below each: how many times a year that happens.",
+		Notes:    []string{wording.RiskBasis(r)},
 		Command:  command(made),
 		minWidth: float64(names + column*len(r.Leases)),
 	}
@@ -42,31 +38,11 @@ func Risk(r results.Risk, made *results.Made) *Picture {
 				broken := wide * float64(cell.Overlaps) / float64(cell.Runs)
 				harmLooks[check.TwoInside].bar(c, x, y, broken, high, string(check.TwoInside))
 				harmLooks[check.OK].bar(c, x+broken, y, wide-broken, high, string(check.OK))
-				c.Text(x+wide/2, y+high+11, cell.String(), labelStyle.Centered())
+				c.Text(x+wide/2, y+high+11, wording.RiskText(cell), labelStyle.Centered())
 			}
 			y += high + 30
 		}
 		return y
 	}
 	return p
-}
-
-// riskTitle names the first pause that breaks the most leases.
-func riskTitle(r results.Risk) string {
-	title, most := "No pause let a second client in", 0
-	if slices.ContainsFunc(slices.Concat(r.Cells...), func(c results.RiskCell) bool { return c.Unknown != "" }) {
-		title = "Some rates are unknown"
-	}
-	for j, row := range r.Cells {
-		broken := 0
-		for _, c := range row {
-			if c.Overlaps > 0 && c.Unknown == "" {
-				broken++
-			}
-		}
-		if broken > most {
-			title, most = fmt.Sprintf("The pause %s breaks %d of %s", r.Pauses[j].Name, broken, text.Count(len(row), "lease")), broken
-		}
-	}
-	return title
 }

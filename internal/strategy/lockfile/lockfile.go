@@ -70,6 +70,12 @@ func IsPath(name string) bool {
 	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(name)))
 }
 
+// SetsRenewal reports whether a lock file has its own time between renewals, and so ignores a scenario's.
+func SetsRenewal(src []byte) bool {
+	s, err := parse(text.Decode(src))
+	return err == nil && s.renewEvery != period{}
+}
+
 // Read returns the text of a lock file, cut just beyond [MaxSize].
 func Read(path string) ([]byte, error) {
 	f, err := os.Open(path)
@@ -219,11 +225,17 @@ func readScalar(n ast.Node) (scalar, error) {
 
 // period is a fixed time or a share of the lease. The zero value means that none was given.
 type period struct {
-	fixed time.Duration
-	share float64
+	fixed  time.Duration
+	share  float64
+	spread time.Duration // up to this much is added to fixed, drawn anew for each use
 }
 
 func parsePeriod(s string) (p period, valid bool) {
+	if first, second, isRange := strings.Cut(s, ".."); isRange {
+		low, _ := time.ParseDuration(first) // 0 after an error
+		high, _ := time.ParseDuration(second)
+		return period{fixed: low, spread: high - low}, time.Millisecond <= low && low <= high && high <= 24*time.Hour
+	}
 	if d, err := time.ParseDuration(s); err == nil {
 		return period{fixed: d}, d >= time.Millisecond && d <= 24*time.Hour
 	}
@@ -235,5 +247,8 @@ func parsePeriod(s string) (p period, valid bool) {
 
 // in returns the period's length in a run.
 func (p period) in(e strategy.Env) time.Duration {
+	if p.spread > 0 && e.Jitter != nil {
+		p.fixed += time.Duration(e.Jitter() * float64(p.spread))
+	}
 	return time.Duration(float64(p.fixed)/max(e.Scale, 1)) + time.Duration(p.share*float64(e.Lease))
 }

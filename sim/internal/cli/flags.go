@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -55,8 +56,11 @@ type flags struct {
 
 	property string // shrink
 
-	pause, lease string // risk
-	work, every  time.Duration
+	lease string // a list for risk
+	work  chaos.Range
+
+	pause string // risk
+	every time.Duration
 
 	shard shard.Shard
 
@@ -102,11 +106,11 @@ func (f *flags) defs() []flagDef {
 		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
 		{name: "runs", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
 		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for violations that a comparable lock avoids", set: boolean(&f.avoidable), toggle: true},
-		{name: "faults", verbs: []string{verbExplore}, usage: "`names` of the faults that may happen, separated by commas (default: all but overwrite and noop)", set: str(&f.faults)},
-		{name: "work", verbs: []string{verbRisk}, usage: "`time` that one section works", set: duration(&f.work)},
-		{name: "every", verbs: []string{verbRisk}, usage: "mean `time` between two pauses of a process; a published rate takes precedence", set: duration(&f.every)},
+		{name: "faults", verbs: []string{verbRun, verbExplore}, usage: "`names` of the faults that may happen, separated by commas (default: all but overwrite and noop)", set: str(&f.faults)},
+		{name: "work", verbs: []string{verbRun, verbMargin, verbRisk}, usage: "`time` that one section works, such as 20s or 5s..20s (default: the scenario's)", set: durations(&f.work)},
+		{name: "every", verbs: []string{verbRisk}, usage: "mean `time` between two pauses of a process, such as 12h or 30d; a published rate takes precedence", set: duration(&f.every)},
 		{name: "pause", verbs: []string{verbRisk}, usage: "`lengths` of pauses, such as 5s,1s..20s,azure-rare (default: those that Google and Azure publish)", set: str(&f.pause)},
-		{name: "lease", verbs: []string{verbRisk}, usage: "`leases`, such as 8s,redisson; 30s/5s renews every 5 s (default: those of four libraries)", set: str(&f.lease)},
+		{name: "lease", verbs: []string{verbRun, verbMargin, verbRisk}, usage: "`time` until the lock's key expires (default: the scenario's)", set: str(&f.lease)},
 	}
 }
 
@@ -144,7 +148,16 @@ func boolean(into *bool) func(string) error {
 }
 
 func duration(into *time.Duration) func(string) error {
-	return parsed(into, "a duration above 0s, as 60s", time.ParseDuration, func(d time.Duration) bool { return d > 0 })
+	return parsed(into, "a duration above 0s, as 60s", parseDays, func(d time.Duration) bool { return d > 0 })
+}
+
+// parseDays is [time.ParseDuration], but it also reads a number of days, such as 30d.
+func parseDays(s string) (time.Duration, error) {
+	count, inDays := strings.CutSuffix(s, "d")
+	if days, err := strconv.ParseFloat(count, 64); inDays && err == nil {
+		s = strconv.FormatFloat(24*days, 'f', -1, 64) + "h"
+	}
+	return time.ParseDuration(s)
 }
 
 // whole reads a whole number within bounds.

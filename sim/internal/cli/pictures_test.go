@@ -25,7 +25,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	}{
 		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1", false},
 		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1", true},
-		{"risk", "risk.png", "risk -work 5s -every 720h -seeds 50", true},
+		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50", true},
 		{"heatmap", "heatmap.png", "-scenario all -seeds 20", true},
 		{"margin", "margin.png", "margin -scenario partition -vary partition.for -to 60s -seeds 10", true},
 		{"margin-map", "margin.png", "margin -scenario gc-pause -vary pause.for,lease -from 0s,10s -to 60s,60s -strategy naive,fenced -seeds 5", true},

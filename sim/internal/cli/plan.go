@@ -151,7 +151,7 @@ func (e *env) runOptions() runner.Options {
 // newPlan reads from the flags what to run.
 func newPlan(e *env) (p runner.Plan, err error) {
 	f := e.flags
-	p = runner.Plan{First: 1, Count: f.seeds, Repeat: f.repeat, MayVary: !f.given("check-determinism") || f.repeat == 0}
+	p = runner.Plan{First: 1, Count: f.seeds, Control: true, Repeat: f.repeat, MayVary: !f.given("check-determinism") || f.repeat == 0}
 	if f.given("seed") {
 		p.First, p.Count, p.Replay = f.seed, 1, true
 	}
@@ -161,6 +161,9 @@ func newPlan(e *env) (p runner.Plan, err error) {
 	p.Strategies, err = chooseStrategies(f.strategy)
 	if err = cmp.Or(checkLike(), err); err == nil {
 		p.Scenarios, err = readScenarios(e, f.scenario)
+	}
+	if err == nil {
+		err = changeScenarios(f, p.Scenarios)
 	}
 	runs := 0
 	for _, in := range p.Scenarios {

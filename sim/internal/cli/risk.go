@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -13,7 +14,8 @@ import (
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/raster"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/risk"
 )
@@ -28,6 +30,9 @@ func estimateRisk(e *env) (int, error) {
 	}
 	dir, err := openDir(e, verbRisk, riskPicture)
 	if err != nil {
+		return 0, err
+	}
+	if err := saveLockFiles(e, dir, q.Leases); err != nil {
 		return 0, err
 	}
 	ctx := e.interruptible()
@@ -52,14 +57,27 @@ func riskQuestion(e *env) (q risk.Question, err error) {
 		return q, fmt.Errorf("risk takes only flags, but got %q", e.args[0])
 	}
 	if !f.given("work") {
-		return q, fmt.Errorf("risk needs the length of a section, such as %s risk -work 5s -every 720h", program())
+		return q, fmt.Errorf("risk needs the length of a section, such as %s risk -work 5s -every 30d", program())
 	}
-	if _, ok := strategy.Lookup(f.strategy); !ok && f.given("strategy") {
-		return q, fmt.Errorf("risk takes one known strategy, not %q; %s", f.strategy, text.Suggest(f.strategy, strategyNames()))
+	if f.work.Min != f.work.Max {
+		return q, errors.New("risk takes one length of -work, not a range; give the longest")
 	}
-	q.Work, q.Runs = f.work, f.seeds
-	if q.Leases, err = risk.Leases(splitList(f.lease), f.strategy); err != nil {
+	locks := splitPaths(f.strategy)
+	if err := checkKnown("strategy", strategyNames(), locks...); err != nil {
 		return q, err
+	}
+	q.Work, q.Runs = f.work.Max, f.seeds
+	if q.Leases, err = risk.Leases(splitList(f.lease), locks...); err != nil {
+		return q, err
+	}
+	for i, l := range q.Leases {
+		if l.Renew == 0 || !lockfile.SetsRenewal([]byte(e.locks[l.Strategy])) {
+			continue
+		}
+		if !l.Library {
+			return q, fmt.Errorf("both -lease %s and renew-every in %s set the time between renewals; use -lease %v, or remove that line", l.Name, l.Strategy, l.Length)
+		}
+		q.Leases[i].Name, q.Leases[i].Library = l.Length.String(), false // only the lease is the library's
 	}
 	if q.Pauses, err = risk.Pauses(splitList(f.pause), f.every); err != nil {
 		return q, err
@@ -67,9 +85,30 @@ func riskQuestion(e *env) (q risk.Question, err error) {
 	return q, q.Check()
 }
 
+// saveLockFiles registers the lock files that the leases bring, and writes them into dir for replays.
+func saveLockFiles(e *env, dir string, leases []risk.Lease) error {
+	for i, l := range leases {
+		if l.File == "" {
+			continue
+		}
+		path := filepath.Join(dir, l.Strategy)
+		leases[i].Strategy = path
+		if e.locks[path] != "" { // -lease names it twice
+			continue
+		}
+		if err := store.WriteFile(path, func(w io.Writer) error { _, err := io.WriteString(w, l.File); return err }); err != nil {
+			return err
+		}
+		if err := e.locks.register(path, l.File); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func riskTable(r results.Risk) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Two inside, per million sections of %s (95 %% interval)\n\n", text.Duration(r.Work))
+	fmt.Fprintf(&b, "%s\n\nTwo inside, times a year:\n", text.Wrap(text.OneLine(wording.RiskHeadline(r))+".", columns, 0, ""))
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	names, details := "\t", "pause\t"
 	for _, l := range r.Leases {
@@ -79,12 +118,12 @@ func riskTable(r results.Risk) string {
 	for j, row := range r.Cells {
 		fmt.Fprintf(w, "%s\t%s", r.Pauses[j].Name, r.Pauses[j].Detail)
 		for _, c := range row {
-			fmt.Fprintf(w, "\t%v", c)
+			fmt.Fprintf(w, "\t%s", wording.RiskText(c))
 		}
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush() // a Builder cannot fail
-	return b.String()
+	return b.String() + "\n" + text.Wrap(wording.RiskBasis(r), columns, 0, "") + "\n"
 }
 
 // riskNotes explains the unknown cells and gives one replay for each broken lease.

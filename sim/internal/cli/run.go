@@ -90,6 +90,7 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Resul
 	if broken != nil && len(r.Scenarios) == 0 {
 		return r, broken
 	}
+	noteLeftOut(&r, p, e.flags.strategy)
 	r.RequireTested(wording.OwnLocks(r)...)
 	r.Made = e.made(verbRun)
 	return r, writeAndShow(e, dir, r, broken)

@@ -199,7 +199,7 @@ func mergeShards(e *env) (int, error) {
 		return 0, err
 	}
 	first := parts[0].Header
-	s.OtherVersion = otherVersion
+	s.OtherVersion, s.Plan.Control = otherVersion, !otherVersion
 	s.Plan.MayVary = first.Flags["check-determinism"] == "" || s.Plan.Repeat == 0
 	ctx := e.interruptible()
 	o := e.runOptions()
@@ -215,6 +215,7 @@ func mergeShards(e *env) (int, error) {
 		whole.values["out"] = e.flags.out
 	}
 	r.Made = &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
+	noteLeftOut(&r, s.Plan, first.Flags["strategy"])
 	r.RequireTested(wording.OwnLocks(r)...)
 	if err := writeAndShow(e, o.Dir, r, err); err != nil {
 		return 0, err

@@ -37,6 +37,7 @@ func verbs() []verb {
 	return []verb{{
 		name: verbRun, run: runSeeds, summary: "run scenarios and report what each lock lets happen (default)",
 		usage: "SCENARIO... [flags]", example: "expiry -strategy naive -seed 1", exits: runExits,
+		flags: map[string]string{"faults": "`none` runs the scenarios without their faults"},
 	}, {
 		name: "list", run: printList, summary: "list the built-in scenarios and the locks",
 	}, {
@@ -72,13 +73,17 @@ func verbs() []verb {
 		exits: "0 if every lock has a result; 2 if there is too little evidence",
 		flags: map[string]string{
 			"scenario": "`name` or file of the scenario",
-			"seeds":    "`number` of seeds for each value (default " + text.Number(marginSeeds) + "; " + text.Number(marginMapSeeds) + " for a map)",
+			"seeds":    "`number` of seeds for each value (default " + text.Number(marginSeeds) + "; " + text.Number(marginMapSeeds) + " for a map); the safe value gets 30 times as many",
 		},
 	}, {
 		name: verbRisk, run: estimateRisk, summary: "estimate how often pauses let a second client in",
 		usage: "-work TIME -every TIME [flags]", example: "-work 5s -every 24h -pause 1s..20s -lease 10s,30s",
 		exits: "0 if every rate is known; 2 if not",
-		flags: map[string]string{"strategy": "`name` of the lock (default: guarded, or a lock that renews like the library)"},
+		flags: map[string]string{
+			"strategy": "`names` of locks or lock files (default: guarded, or a lock that renews like the library)",
+			"work":     "`time` that one section works",
+			"lease":    "`leases`, such as 8s,redisson; 30s/5s renews every 5 s (default: those of four libraries)",
+		},
 	}, {
 		name: verbMerge, run: mergeShards, summary: "combine the shards from several machines into one report",
 		usage: "FILE|FOLDER... [flags]", example: "-out report shards", exits: runExits,

@@ -23,6 +23,7 @@ type Input struct {
 	// Source is the YAML that children read, so the file may change during the run. It is nil
 	// for a built-in scenario.
 	Source []byte
+	Flags  string // that repeat its [Changes] in a command; each begins with a space
 }
 
 func (in Input) definition() pool.Definition {
@@ -41,6 +42,7 @@ type Plan struct {
 	Repeat     float64                            // the percentage of virtual runs that run twice, to compare their histories
 	MayVary    bool                               // do not fail a lock just because two runs of a seed differ
 	Replay     bool                               // the seeds are too few to show that something never happens
+	Control    bool                               // in virtual time, find out which locks also fail without the faults
 }
 
 // Servers returns the largest number of Redis servers in any scenario.
@@ -76,11 +78,8 @@ func (o Options) replay(in Input, strategy, flag string, n uint64) string {
 	if o.Replay != nil {
 		return o.Replay(in, strategy, flag, n)
 	}
-	name := in.Scenario.Name
-	if in.Source != nil {
-		name = in.Scenario.File
-	}
-	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), Quote(name), Quote(strategy), flag, n)
+	scenario := Quote(cmp.Or(in.Scenario.File, in.Scenario.Name)) + in.Flags
+	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), scenario, Quote(strategy), flag, n)
 }
 
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./:@%+=,-]+$`)

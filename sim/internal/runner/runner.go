@@ -10,6 +10,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,13 +33,26 @@ func Run(ctx context.Context, p Plan, o Options) (results.Results, error) {
 // run does the remaining tasks and judges the cells.
 func (q *queue) run(ctx context.Context) (results.Results, error) {
 	began := time.Now()
+	defer q.usePool()()
 	err := q.work(ctx)
 	if err != nil && q.opt.Live == nil {
 		return results.Results{}, err
 	}
 	r := q.assemble(ctx.Err() != nil || err != nil)
+	if q.plan.Control && q.opt.Live == nil && !r.Interrupted {
+		err = q.control(ctx, &r)
+	}
 	r.WallSeconds = time.Since(began).Seconds()
 	return r, cmp.Or(err, q.historyErr)
+}
+
+// usePool makes a pool if the queue has none. The returned function closes only such a pool.
+func (q *queue) usePool() (done func()) {
+	if q.opt.Pool != nil {
+		return func() {}
+	}
+	q.opt.Pool = pool.New(q.opt.Options)
+	return q.opt.Pool.Close
 }
 
 // work does all tasks, Options.Procs at once, until the first error or the end of ctx.
@@ -46,10 +60,7 @@ func (q *queue) work(ctx context.Context) (err error) {
 	if pool.IsChild() {
 		return pool.ErrNotHooked
 	}
-	if q.opt.Pool == nil {
-		q.opt.Pool = pool.New(q.opt.Options)
-		defer q.opt.Pool.Close()
-	}
+	defer q.usePool()()
 	play := q.playVirtual
 	if q.opt.Live != nil {
 		play = q.playLive
@@ -126,6 +137,7 @@ func (q *queue) assemble(interrupted bool) results.Results {
 	for i, cells := range byScenario {
 		if !interrupted || slices.ContainsFunc(cells, func(c *verdict.Cell) bool { return c.Runs > 0 }) {
 			s := verdict.Scenario(q.plan.Scenarios[i].Scenario, cells...)
+			s.ChangedBy = strings.TrimSpace(q.plan.Scenarios[i].Flags)
 			r.Scenarios, r.Verdict = append(r.Scenarios, s), r.Verdict.Worse(s.Verdict)
 		}
 	}

@@ -33,6 +33,7 @@ type savedPlan struct {
 type savedScenario struct {
 	pool.Definition
 	Strategies []string `json:"strategies"`
+	Flags      string   `json:"flags,omitempty"`
 }
 
 // savedLine is a further line of the file. One field is set.
@@ -64,7 +65,7 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	}
 	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat}
 	for _, in := range p.Scenarios {
-		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario)})
+		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario), in.Flags})
 	}
 	if h.Plan, err = json.Marshal(saved); err != nil {
 		return Progress{}, err
@@ -180,7 +181,7 @@ func Planned(parts []shard.Part) (Shards, error) {
 			}
 		}
 		strategies[sc.Name] = d.Strategies
-		p.Scenarios = append(p.Scenarios, Input{Scenario: sc, Source: d.Source})
+		p.Scenarios = append(p.Scenarios, Input{Scenario: sc, Source: d.Source, Flags: d.Flags})
 	}
 	return Shards{Plan: p, Parts: parts}, nil
 }

@@ -20,6 +20,8 @@ type Pause struct {
 type Lease struct {
 	Name, Strategy string
 	Length, Renew  time.Duration // Renew 0: the default of scenarios
+	Library        bool          // these are the defaults of the library Name
+	File           string        // if set, the text of the lock file Strategy, which the caller must register
 }
 
 // published lists the pauses that clouds have published. docs/risk.md links the sources.
@@ -33,13 +35,25 @@ var published = []Pause{
 	{"azure-rare", 30 * time.Second, 30 * time.Second, 548 * 24 * time.Hour},
 }
 
-// defaults lists the default settings of libraries, each on a reference lock that renews alike.
+// defaults lists the default settings of libraries, each on a lock that renews alike.
 var defaults = []Lease{
-	{"rueidislock", "watchdog", 5 * time.Second, 2500 * time.Millisecond}, // KeyValidity, ExtendInterval
-	{"redsync", "token", 8 * time.Second, 0},                              // its expiry; it never renews by itself
-	{"client-go", "guarded", 15 * time.Second, 2 * time.Second},           // LeaseDuration and RetryPeriod of the core clients
-	{"redisson", "watchdog", 30 * time.Second, 10 * time.Second},          // lockWatchdogTimeout
+	// KeyValidity and ExtendInterval
+	{Name: "rueidislock", Library: true, Strategy: "watchdog", Length: 5 * time.Second, Renew: 2500 * time.Millisecond},
+	{Name: "redsync", Library: true, Strategy: "redsync.yaml", File: redsync, Length: 8 * time.Second},
+	// LeaseDuration and RetryPeriod of the core clients
+	{Name: "client-go", Library: true, Strategy: "guarded", Length: 15 * time.Second, Renew: 2 * time.Second},
+	// lockWatchdogTimeout
+	{Name: "redisson", Library: true, Strategy: "watchdog", Length: 30 * time.Second, Renew: 10 * time.Second},
 }
+
+// redsync polls faster than token does, so its waiters also enter during short gaps.
+const redsync = `summary: never renews, and polls as redsync does
+acquire: SET KEY TOKEN NX PX LEASE
+release: |
+  if redis.call('GET', KEY) ~= TOKEN then return 0 end
+  return redis.call('DEL', KEY)
+retry: 50ms..250ms
+`
 
 // Pauses reads names of published pauses, durations, and ranges such as 1s..20s. An empty list means
 // all published pauses. The parameter every applies to pauses without a published rate.
@@ -54,26 +68,33 @@ func Pauses(words []string, every time.Duration) ([]Pause, error) {
 	}
 	for i, p := range all {
 		if all[i].Every = cmp.Or(p.Every, every); all[i].Every == 0 {
-			return nil, fmt.Errorf("no rate is published for the pause %s; give yours, such as -every 720h", p.Name)
+			return nil, fmt.Errorf("no rate is published for the pause %s; give yours, such as -every 30d", p.Name)
 		}
 	}
 	return all, nil
 }
 
 // Leases reads names of libraries, durations, and pairs such as 30s/10s of a lease and its time
-// between renewals. An empty list means all libraries. A strategy, if given, replaces each lock.
-func Leases(words []string, strategy string) ([]Lease, error) {
+// between renewals. An empty list means all libraries. Each given strategy runs with each lease.
+func Leases(words []string, strategies ...string) ([]Lease, error) {
 	all, err := choose(words, defaults, func(l Lease) string { return l.Name }, func(word string) (Lease, bool) {
 		length, renew, ok := durations(word, "/")
-		return Lease{word, "guarded", length, renew}, ok && renew < length
+		return Lease{Name: word, Strategy: "guarded", Length: length, Renew: renew}, ok && renew < length
 	})
 	if err != nil {
 		return nil, fmt.Errorf("-lease takes 30s, 30s/10s or a name, %w", err)
 	}
-	for i, l := range all {
-		all[i].Strategy = cmp.Or(strategy, l.Strategy)
+	if len(strategies) == 0 {
+		return all, nil
 	}
-	return all, nil
+	var each []Lease
+	for _, l := range all {
+		for _, name := range strategies {
+			l.Strategy, l.File = name, ""
+			each = append(each, l)
+		}
+	}
+	return each, nil
 }
 
 // choose looks each word up among the presets, or else parses it.

@@ -2,7 +2,7 @@
 //
 // Real pauses are too rare to simulate at their rate. So each run pauses one holder at a random
 // moment of its work, while another client waits. The share of runs with an overlap is then
-// multiplied by the pauses per section. That is valid only if the lock has no overlap without a
+// multiplied by the pauses in a year. That is valid only if the lock has no overlap without a
 // pause, which control runs check.
 package risk
 
@@ -34,6 +34,9 @@ const rarity = 10
 // Check reports the first mistake in a question.
 func (q Question) Check() error {
 	for _, p := range q.Pauses {
+		if p.Max >= p.Every {
+			return fmt.Errorf("a pause of %s cannot come every %s; raise -every", text.Duration(p.Max), text.Duration(p.Every))
+		}
 		if p.Every/rarity < q.Work {
 			return fmt.Errorf("pauses must be at least %d times -work apart; for more frequent ones, write a scenario", rarity)
 		}
@@ -96,9 +99,9 @@ func Estimate(ctx context.Context, q Question, dir string, o runner.Options) (re
 	for _, s := range ran.Scenarios {
 		byName[s.Name] = s.Strategies[0]
 	}
-	r := results.Risk{Work: q.Work}
+	r := results.Risk{Work: q.Work, Runs: q.Runs}
 	for _, l := range q.Leases {
-		r.Leases = append(r.Leases, results.RiskLabel{Name: l.Name, Detail: l.Strategy + ", " + text.Duration(l.Length)})
+		r.Leases = append(r.Leases, l.label())
 	}
 	for j, p := range q.Pauses {
 		var row []results.RiskCell
@@ -110,20 +113,36 @@ func Estimate(ctx context.Context, q Question, dir string, o runner.Options) (re
 	return r, nil
 }
 
+const (
+	day  = 24 * time.Hour
+	year = 365 * day
+)
+
+// label makes clear that a library's code did not run.
+func (l Lease) label() results.RiskLabel {
+	name, lock, length := "lease "+l.Name, l.Strategy, text.Duration(l.Length)
+	if l.Library {
+		name = l.Name + "'s settings"
+	}
+	if l.File != "" {
+		lock = "not renewed"
+	}
+	return results.RiskLabel{Name: name, Length: length, Detail: lock + ", " + length}
+}
+
 func (p Pause) label() results.RiskLabel {
-	const day = 24 * time.Hour
 	length, every := text.Duration(p.Min), text.Duration(p.Every)
 	if p.Max > p.Min {
 		length += " to " + text.Duration(p.Max)
 	}
-	if p.Every%day == 0 {
+	if p.Every > day && p.Every%day == 0 {
 		every = text.Count(int(p.Every/day), "day")
 	}
-	return results.RiskLabel{Name: p.Name, Detail: length + " per " + every}
+	return results.RiskLabel{Name: p.Name, Length: length, Detail: length + " every " + every}
 }
 
 func (q Question) cell(p Pause, paused, control results.Strategy) results.RiskCell {
-	c := results.RiskCell{Runs: paused.Runs, Overlaps: paused.Violations["overlap"].Runs, Paused: 1e6 * float64(q.Work) / float64(p.Every)}
+	c := results.RiskCell{Runs: paused.Runs, Overlaps: paused.Violations["overlap"].Runs, Pauses: float64(year) / float64(p.Every)}
 	if c.Overlaps > 0 && paused.FirstViolation != nil {
 		c.Replay = paused.FirstViolation.Replay
 	}

@@ -2,7 +2,7 @@ package risk
 
 import (
 	"context"
-	"fmt"
+	"math"
 	"os"
 	"testing"
 	"time"
@@ -20,15 +20,15 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// estimate pauses one section in a thousand.
-func estimate(ctx context.Context, t *testing.T, lease, pause string, work time.Duration) results.RiskCell {
+// estimate pauses a process 1,000 times a year.
+func estimate(ctx context.Context, t *testing.T, lock, lease, pause string, work time.Duration) results.RiskCell {
 	t.Helper()
 	q := Question{Work: work, Runs: testneeds.Size(20, 200)}
 	var err error
-	if q.Leases, err = Leases([]string{lease}, ""); err != nil {
+	if q.Leases, err = Leases([]string{lease}, lock); err != nil {
 		t.Fatal(err)
 	}
-	if q.Pauses, err = Pauses([]string{pause}, 1000*work); err != nil {
+	if q.Pauses, err = Pauses([]string{pause}, year/1000); err != nil {
 		t.Fatal(err)
 	}
 	r, err := Estimate(ctx, q, t.TempDir(), runner.Options{})
@@ -38,24 +38,23 @@ func estimate(ctx context.Context, t *testing.T, lease, pause string, work time.
 	return r.Cells[0][0]
 }
 
-func TestArithmeticLiesInThePrintedInterval(t *testing.T) {
+func TestArithmeticLiesInTheInterval(t *testing.T) {
 	for _, tt := range []struct {
-		lease, pause string
-		work         time.Duration
-		want         float64
+		lock, lease, pause string
+		work               time.Duration
+		want               float64
 	}{
 		// The key has 20 s to 30 s left when the pause begins.
-		{"30s/10s", "19s", 20 * time.Second, 0},
-		{"30s/10s", "22s", 20 * time.Second, 200},
-		{"redisson", "25s", 20 * time.Second, 500},
-		{"30s/10s", "31s", 20 * time.Second, 1000},
+		{"guarded", "30s/10s", "19s", 20 * time.Second, 0},
+		{"guarded", "30s/10s", "22s", 20 * time.Second, 200},
+		{"watchdog", "redisson", "25s", 20 * time.Second, 500},
+		{"guarded", "30s/10s", "31s", 20 * time.Second, 1000},
 		// Without renewals, work and pause together must exceed 8 s.
-		{"redsync", "1s..11s", 2 * time.Second, 500},
+		{"token", "8s", "1s..11s", 2 * time.Second, 500},
 	} {
-		c := estimate(t.Context(), t, tt.lease, tt.pause, tt.work)
+		c := estimate(t.Context(), t, tt.lock, tt.lease, tt.pause, tt.work)
 		t.Logf("%+v: %v", tt, c)
-		var rate, low, high float64
-		if _, err := fmt.Sscanf(c.String(), "%f (%f-%f)", &rate, &low, &high); err != nil || tt.want < low || tt.want > high {
+		if _, low, high := c.PerYear(); c.Unknown != "" || tt.want < math.Floor(low) || tt.want > math.Ceil(high) {
 			t.Errorf("%+v: got %v %s", tt, c, c.Unknown)
 		}
 	}
@@ -64,7 +63,7 @@ func TestArithmeticLiesInThePrintedInterval(t *testing.T) {
 func TestUnfinishedCellsAreUnknown(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if c := estimate(ctx, t, "30s", "1s", time.Second); c.Unknown != "interrupted" {
+	if c := estimate(ctx, t, "guarded", "30s", "1s", time.Second); c.Unknown != "interrupted" {
 		t.Errorf("got %v %s", c, c.Unknown)
 	}
 }

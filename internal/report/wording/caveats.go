@@ -1,0 +1,58 @@
+package wording
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Caveats says what a reader could wrongly conclude from the results: that a scenario is the
+// original, that its fault caused a failure, or that every lock ran.
+func Caveats(r results.Results) (all []string) {
+	var sentences []string
+	where := map[string][]string{}
+	for _, sc := range r.Scenarios {
+		for _, s := range caveatsOf(sc) {
+			if !slices.Contains(sentences, s) {
+				sentences = append(sentences, s)
+			}
+			where[s] = append(where[s], sc.Name)
+		}
+	}
+	for _, s := range sentences {
+		if len(where[s]) < len(r.Scenarios) {
+			s = "in " + text.List(where[s]) + ", " + s
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+func caveatsOf(sc results.Scenario) (all []string) {
+	if sc.ChangedBy != "" {
+		all = append(all, "the scenario's expectations do not apply with "+sc.ChangedBy+", and were dropped")
+	}
+	for _, remark := range Remarks(sc, controlText) {
+		all = append(all, text.List(remark.Names)+" "+remark.Text+" even without the fault (-faults none)")
+	}
+	if len(sc.LeftOut) > 0 {
+		all = append(all, "-strategy all left out "+text.List(sc.LeftOut)+", which the scenario's expect does not name")
+	}
+	return all
+}
+
+func controlText(s results.Strategy) string {
+	c := s.WithoutFaults
+	switch {
+	case c == nil:
+		return ""
+	case len(c.Properties) == 0:
+		return "rolled back every section"
+	}
+	if harm := check.HarmOf(c.Properties[0]); harm == check.WrongData || harm == check.TwoInside {
+		return "had " + string(harm)
+	}
+	return "violated " + c.Properties[0]
+}

@@ -1,0 +1,66 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// changeScenarios applies -lease, -work and -faults to each scenario.
+func changeScenarios(f *flags, all []runner.Input) (err error) {
+	c := runner.Changes{Work: f.work, NoFaults: f.given("faults")}
+	if c.NoFaults && f.faults != "none" {
+		return usagef("a scenario runs with its own faults or with -faults none; only %s takes a list", verbExplore)
+	}
+	if f.given("lease") {
+		if err := duration(&c.Lease)(f.lease); err != nil {
+			return usagef("invalid value %q for flag -lease: %w", f.lease, err)
+		}
+	}
+	for i, in := range all {
+		all[i], err = c.Apply(in)
+		if mistake, ok := errors.AsType[*scenarios.Error](err); ok { // its place is in a text that the user never saw
+			return usagef("%s cannot run with these numbers: %s", in.Scenario.Name, mistake.Msg)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// durations reads a duration, or a range such as 5s..20s.
+func durations(into *chaos.Range) func(string) error {
+	parse := func(s string) (chaos.Range, error) {
+		first, second, isRange := strings.Cut(s, "..")
+		if !isRange {
+			second = first
+		}
+		low, errLow := time.ParseDuration(first)
+		high, errHigh := time.ParseDuration(second)
+		return chaos.Range{Min: low, Max: high}, cmp.Or(errLow, errHigh)
+	}
+	return parsed(into, "a duration above 0s or a range, as 20s or 5s..20s", parse, func(r chaos.Range) bool { return 0 < r.Min && r.Min <= r.Max })
+}
+
+// noteLeftOut records the locks that a list with "all" did not run, because a scenario does not name them.
+func noteLeftOut(r *results.Results, p runner.Plan, list string) {
+	chosen, err := chooseStrategies(list)
+	if err != nil || !slices.Contains(splitList(list), strategy.Every) {
+		return
+	}
+	ran := map[string][]string{}
+	for _, in := range p.Scenarios {
+		ran[in.Scenario.Name] = chosen(in.Scenario)
+	}
+	for i, sc := range r.Scenarios {
+		r.Scenarios[i].LeftOut = slices.DeleteFunc(strategyNames(), func(name string) bool { return slices.Contains(ran[sc.Name], name) })
+	}
+}

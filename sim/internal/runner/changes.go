@@ -1,0 +1,119 @@
+package runner
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Changes are what the command line changes in a scenario. A zero field changes nothing.
+type Changes struct {
+	Lease    time.Duration
+	Work     chaos.Range
+	NoFaults bool
+}
+
+// Apply returns the changed scenario. It drops the story and the expectations, because they follow
+// from the original numbers. A scenario that already has these numbers stays as it is.
+func (c Changes) Apply(in Input) (Input, error) {
+	old := in.Scenario
+	c.Lease, c.Work = cmp.Or(c.Lease, old.Lease), cmp.Or(c.Work, old.Work)
+	flags, words := c.describe(old)
+	if flags == "" {
+		return in, nil
+	}
+	s, err := scenarios.Changed(old, func(s *scenarios.Scenario) {
+		s.Summary = "Changed to " + text.List(words) + ". Originally: " + s.Summary
+		s.Story, s.Expect = "", nil
+		if c.NoFaults {
+			s.Faults, s.Happens = nil, nil
+		}
+		if c.Lease != s.Lease || c.Work != s.Work {
+			c.retime(s)
+		}
+	})
+	if err != nil {
+		return in, err
+	}
+	s.File = old.File
+	return Input{Scenario: s, Source: []byte(scenarios.Format(s)), Flags: in.Flags + flags}, nil
+}
+
+// describe returns what differs from a scenario, as flags and in words.
+func (c Changes) describe(s *scenarios.Scenario) (flags string, words []string) {
+	if c.Lease != s.Lease {
+		flags += " -lease " + Quote(c.Lease.String())
+		words = append(words, "a lease of "+text.Duration(c.Lease))
+	}
+	if c.Work != s.Work {
+		value, said := c.Work.Min.String(), text.Duration(c.Work.Min)
+		if c.Work.Max > c.Work.Min {
+			value, said = value+".."+c.Work.Max.String(), said+" to "+text.Duration(c.Work.Max)
+		}
+		flags += " -work " + Quote(value)
+		words = append(words, "work of "+said)
+	}
+	if c.NoFaults && len(s.Faults) > 0 {
+		flags += " -faults none"
+		words = append(words, "no faults")
+	}
+	return flags, words
+}
+
+// retime sets the lease and the work, and adapts what depends on them. Faults keep their length.
+func (c Changes) retime(s *scenarios.Scenario) {
+	s.Renew = scaled(s.Renew, c.Lease, s.Lease)
+	s.Client.Extend = scaled(s.Client.Extend, c.Lease, s.Lease)
+	s.Limit = 0 // derived again
+	s.Bounds[starved] = c.patience(s)
+	s.Happens = lastingFacts(s)
+	for i, f := range s.Faults {
+		// A fault that is aimed at a holder must not come after the shorter work has ended.
+		if f.On == string(history.Entered) && f.After.Max <= s.Work.Max && c.Work.Min < s.Work.Min {
+			s.Faults[i].After = chaos.Range{
+				Min: scaled(f.After.Min, c.Work.Min, s.Work.Min),
+				Max: scaled(f.After.Max, c.Work.Min, s.Work.Min),
+			}
+		}
+	}
+	s.Lease, s.Work = c.Lease, c.Work
+}
+
+const starved = "starved"
+
+// patience returns how long a client may wait. Neither a shorter lease nor the others' longer work
+// may make a sound lock seem to starve it.
+func (c Changes) patience(s *scenarios.Scenario) time.Duration {
+	p, _ := check.Lookup(starved)
+	bound := cmp.Or(s.Bounds[starved], time.Duration(p.BoundLeases)*max(s.Lease, c.Lease))
+	ofOthers := (len(s.ThreadNames()) - 1) * s.Sections
+	return bound + time.Duration(ofOthers)*max(c.Work.Max-s.Work.Max, 0)
+}
+
+// lastingFacts returns the facts that a run must show with any numbers. A lease that now outlasts
+// the work or the fault is an answer, but a fault that misses the lock is none.
+func lastingFacts(s *scenarios.Scenario) (facts []string) {
+	for _, fact := range s.Happens {
+		needsExpiry := fact == "outlived" || fact == "lease-lost" || fact == "taken-over"
+		if needsExpiry && len(s.Faults) > 0 {
+			fact = "holder-hit"
+		} else if needsExpiry || fact == "timed-out" {
+			continue
+		}
+		if !slices.Contains(facts, fact) {
+			facts = append(facts, fact)
+		}
+	}
+	return facts
+}
+
+// scaled returns d × now ÷ before.
+func scaled(d, now, before time.Duration) time.Duration {
+	return time.Duration(float64(d) * float64(now) / float64(before)).Round(time.Microsecond)
+}
