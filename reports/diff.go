@@ -11,20 +11,20 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// DiffMarkdown writes a diff for a pull request's comment: a summary, then a row for each
+// DiffMarkdown writes a diff of [results.Compare] for a pull request's comment: a summary, then a row for each
 // changed cell. Cells that got worse come first.
 func DiffMarkdown(w io.Writer, d results.Diff) error {
 	var out strings.Builder
 	fmt.Fprintf(&out, "**%s**\n", diffSentence(d))
 	for i, c := range changedCells(d) {
 		if i == 0 {
-			out.WriteString("\n| scenario | strategy | was | is |\n| --- | --- | --- | --- |\n")
+			out.WriteString("\n| scenario | strategy | was | is | counts |\n| --- | --- | --- | --- | --- |\n")
 		}
-		is := cellText(c.Is, code)
+		is := cellText(c.Is)
 		if sign := changeWords[c.Change]; sign != "" {
 			is = "**" + sign + ":** " + is
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s | %s |\n", code(c.Scenario), code(c.Strategy), cellText(c.Was, code), is)
+		fmt.Fprintf(&out, "| %s | %s | %s | %s | %s |\n", code(c.Scenario), code(c.Strategy), cellText(c.Was), is, shiftsText(c, code))
 	}
 	for i, note := range diffNotes(d, code) {
 		if i == 0 {
@@ -45,11 +45,21 @@ func TerminalDiff(w io.Writer, baseline string, d results.Diff, o TerminalOption
 	t.line("compared with ", text.OneLine(baseline), ": ", diffSentence(d))
 	for _, c := range changedCells(d) {
 		t.line(fmt.Sprintf("  %-7s %s %s  %s → %s", changeWords[c.Change], text.OneLine(c.Scenario), text.OneLine(c.Strategy),
-			cellText(c.Was, text.OneLine), cellText(c.Is, text.OneLine)))
+			cellText(c.Was), cellText(c.Is)))
+		if counts := shiftsText(c, text.OneLine); counts != "" {
+			t.hang(pad("", 10), counts)
+		}
 	}
 	notes := diffNotes(d, text.OneLine)
 	if missing > 0 { // not a change: the run may cover only some scenarios
-		notes = append(notes, fmt.Sprintf("cells that are only in the baseline, not in this run: %d", missing))
+		notes = append(notes, fmt.Sprintf("results that are only in the baseline, not in this run: %d", missing))
+	}
+	if n := len(slices.DeleteFunc(slices.Clone(d.Cells), func(c results.CellDiff) bool { return !c.StaysUnknown() })); n > 0 {
+		remedy := "-accept-unknown lets that pass"
+		if d.AcceptUnknown {
+			remedy = "accepted"
+		}
+		notes = append(notes, "unknown, as in the baseline: "+text.Count(n, "result")+"; "+remedy)
 	}
 	for _, note := range notes {
 		t.line("  ", note)
@@ -64,14 +74,14 @@ func code(s string) string {
 }
 
 var changeWords = map[results.Change]string{
-	results.Worse: "worse", results.Better: "better", results.Otherwise: "changed", results.Added: "new",
+	results.Worse: "worse", results.Better: "better", results.Otherwise: "changed", results.Replaced: "differs", results.Added: "new",
 }
 
 func changedCells(d results.Diff) []results.CellDiff {
 	return slices.DeleteFunc(slices.Clone(d.Cells), func(c results.CellDiff) bool { return c.Change == results.Unchanged })
 }
 
-// diffSentence counts the changes: "1 cell got worse, 2 got better, 99 are unchanged".
+// diffSentence counts the changes: "1 result got worse, 2 got better, 99 are unchanged".
 func diffSentence(d results.Diff) string {
 	var parts []string
 	for _, p := range []struct {
@@ -81,6 +91,7 @@ func diffSentence(d results.Diff) string {
 		{results.Worse, "got worse", "got worse"},
 		{results.Better, "got better", "got better"},
 		{results.Otherwise, "changed", "changed"},
+		{results.Replaced, "has a changed scenario", "have a changed scenario"},
 		{results.Added, "is new", "are new"},
 		{results.Removed, "is gone", "are gone"},
 		{results.Unchanged, "is unchanged", "are unchanged"},
@@ -94,7 +105,7 @@ func diffSentence(d results.Diff) string {
 		}
 		count := text.Number(n)
 		if len(parts) == 0 {
-			count = text.Count(n, "cell")
+			count = text.Count(n, "result")
 		}
 		parts = append(parts, count+" "+verb)
 	}
@@ -105,18 +116,34 @@ func diffSentence(d results.Diff) string {
 	if counts != "" {
 		counts = ": " + counts
 	}
-	return "nothing to compare, since no cell is in both" + counts + "."
+	return "nothing to compare, since no result is in both" + counts + "."
 }
 
-// cellText describes the result of a cell; name formats the name of a property.
-func cellText(s *results.Strategy, name func(string) string) string {
+// shiftsText lists the counts that changed: "overlap 40 → 99". name formats the name of a property.
+func shiftsText(c results.CellDiff, name func(string) string) string {
+	if len(c.Shifts) == 0 {
+		return ""
+	}
+	counts := wording.Map(c.Shifts, func(s results.Shift) string {
+		count := fmt.Sprintf("%s %s → %s", name(s.Name), text.Number(s.Was), text.Number(s.Is))
+		if s.Change == results.Otherwise && s.Name != results.FinishedSections {
+			count += " (may be chance)"
+		}
+		return count
+	})
+	runs := text.Count(c.Is.Runs, "run")
+	if c.Was.Runs != c.Is.Runs {
+		runs = text.Number(c.Was.Runs) + " → " + runs
+	}
+	return "in " + runs + ": " + strings.Join(counts, ", ")
+}
+
+// cellText describes the result of a cell.
+func cellText(s *results.Strategy) string {
 	if s == nil {
 		return "–"
 	}
 	out := wording.Sign(s.Guarantee) + " " + string(wording.HarmOf(*s))
-	if wrongs := wording.Map(s.Wrongs(), name); len(wrongs) > 0 {
-		out += ": " + strings.Join(wrongs, ", ")
-	}
 	switch s.Expectation {
 	case results.AsExpected:
 		out += "; as expected"
@@ -141,8 +168,17 @@ func diffNotes(d results.Diff, name func(string) string) (notes []string) {
 	}
 	differ("version of simrun", version(d.Old), version(d.New))
 	differ("mode", d.Old.Mode, d.New.Mode)
+	var changed []string
+	for _, c := range changedCells(d) {
+		if c.ScenarioChanged && !slices.Contains(changed, name(c.Scenario)) {
+			changed = append(changed, name(c.Scenario))
+		}
+	}
+	if len(changed) > 0 {
+		notes = append(notes, "the scenario itself changed since the baseline: "+wording.Some(changed))
+	}
 	if fewer := fewerRuns(d); fewer > 0 {
-		notes = append(notes, text.Count(fewer, "cell")+" had fewer runs than before, so rare violations may be missing")
+		notes = append(notes, text.Count(fewer, "result")+" had fewer runs than before, so rare violations may be missing")
 	}
 	if d.Old.Interrupted {
 		notes = append(notes, "the earlier run was interrupted: it is not complete")

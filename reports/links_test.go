@@ -119,7 +119,7 @@ func TestPagesOfBothModesLeadToEachOther(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"sim", "live"} {
 		side := filepath.Join(dir, name)
-		if _, err := report.Write(side, reporttest.Results(t, side, "expiry", "gc-pause")); err != nil {
+		if _, err := report.Write(t.Context(), side, reporttest.Results(t, side, "expiry", "gc-pause"), report.Options{}); err != nil {
 			t.Fatal(err)
 		}
 		if got := links(t, filepath.Join(side, ReportFile)); slices.Contains(got, "../agreement.html") {

@@ -18,7 +18,7 @@ import (
 func TestResultsComeBackAsTheyWere(t *testing.T) {
 	dir := t.TempDir()
 	want := reporttest.WithMisfits(t, dir, "expiry", "gc-pause")
-	if _, err := report.Write(dir, want); err != nil {
+	if _, err := report.Write(t.Context(), dir, want, report.Options{}); err != nil {
 		t.Fatal(err)
 	}
 	got, err := Read(dir)

@@ -18,7 +18,7 @@ import (
 func textsOf(t *testing.T, dir string, r Results) map[string]string {
 	t.Helper()
 	var out strings.Builder
-	files, err := report.Write(dir, r)
+	files, err := report.Write(t.Context(), dir, r, report.Options{})
 	if err := errors.Join(err, Terminal(&out, r, TerminalOptions{Dir: dir})); err != nil {
 		t.Fatal(err)
 	}

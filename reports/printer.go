@@ -139,6 +139,8 @@ type table struct {
 	rows  [][]string // of equal length
 	fixed int
 	right bool // align the other columns to the right
+	left  int  // but not the columns before this one
+	split int  // if the table is too wide, a block begins at this column
 }
 
 // table writes each block of a table as a paragraph.
@@ -146,20 +148,28 @@ func (t *terminal) table(grid table) {
 	fixed, lines := make([]string, len(grid.rows)), make([]string, len(grid.rows))
 	endBlock := func() {
 		for _, line := range lines {
-			t.out.WriteString(strings.TrimRight(line, " ") + "\n")
+			if line = strings.TrimRight(line, " "); line != "" {
+				t.line(line)
+			}
 		}
 		t.line()
 		copy(lines, fixed)
 	}
-	for col := range grid.rows[0] {
-		width := widest(grid.rows, func(row []string) string { return row[col] })
+	widths, whole := make([]int, len(grid.rows[0])), -len(gap)
+	for col := range widths {
+		widths[col] = widest(grid.rows, func(row []string) string { return row[col] })
+		whole += widths[col] + len(gap)
+	}
+	tooWide := t.o.Width > 0 && whole > t.o.Width
+	for col, width := range widths {
+		full := col == grid.split || text.Width(lines[0])+width > t.o.Width
 		if col == grid.fixed {
 			copy(fixed, lines)
-		} else if col > grid.fixed && t.o.Width > 0 && text.Width(lines[0])+width > t.o.Width {
+		} else if col > grid.fixed && tooWide && full {
 			endBlock()
 		}
 		for i, row := range grid.rows {
-			if grid.right && col >= grid.fixed {
+			if grid.right && col >= max(grid.fixed, grid.left) {
 				lines[i] += pad("", width-text.Width(row[col])) + row[col] + gap
 			} else {
 				lines[i] += pad(row[col], width) + gap

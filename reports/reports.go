@@ -10,6 +10,7 @@
 package reports
 
 import (
+	"context"
 	"errors"
 	"io"
 	"path/filepath"
@@ -33,19 +34,26 @@ type (
 	Agreement = results.Agreement
 	// Margin is how far parameters of a scenario can go before each lock breaks.
 	Margin = results.Margin
+	// Header is the first line of a history: the scenario, the lock and the seed.
+	Header = history.Header
+	// Event is one of the other lines of a history.
+	Event = history.Event
+	// Violation is one breach of a property, with the events that prove it.
+	Violation = check.Violation
 )
 
 // The files of a result folder.
 const (
-	ResultsFile   = store.ResultsFile
-	ReportFile    = store.ReportFile
-	JUnitFile     = store.JUnitFile
-	HeatMapFile   = store.HeatMapFile   // the summary of several scenarios
-	BrokenFile    = store.BrokenFile    // a copy of HeatMapFile, for programs that expect this name
-	AgreementFile = store.AgreementFile // of runs in both modes
-	AgreementPage = store.AgreementPage
-	MarginFile    = store.MarginFile // written by simrun margin
-	MarginPicture = store.MarginPicture
+	ResultsFile    = store.ResultsFile
+	ReportFile     = store.ReportFile
+	JUnitFile      = store.JUnitFile
+	HeatMapFile    = store.HeatMapFile    // the summary of several scenarios
+	BrokenFile     = store.BrokenFile     // the share of broken runs in each of several scenarios
+	ViolationsFile = store.ViolationsFile // each lock's counts and price; each scenario's folder has one too
+	AgreementFile  = store.AgreementFile  // of runs in both modes
+	AgreementPage  = store.AgreementPage
+	MarginFile     = store.MarginFile // written by simrun margin
+	MarginPicture  = store.MarginPicture
 )
 
 // Errors of [Read], for errors.Is.
@@ -67,10 +75,16 @@ func ReadFile(path string) (Results, error) { return store.ReadFile(path) }
 // as [Read].
 func ReadAgreement(dir string) (Agreement, error) { return store.ReadAgreement(dir) }
 
+// ReadHistory reads a history.jsonl. A lock's result names that file in its field History, and
+// holds the violation that [SpaceTime] can draw from it in FirstViolation.
+func ReadHistory(path string) (Header, []Event, error) { return history.ReadFile(path) }
+
 // Write writes the [Files] of a result folder and returns their paths. It skips pictures and
 // traces that would be empty. The histories that r names must already be in dir. If one file
 // fails, Write still writes the others.
-func Write(dir string, r Results) ([]string, error) { return report.WriteWith(dir, r, raster.WritePNG) }
+func Write(dir string, r Results) ([]string, error) {
+	return report.Write(context.Background(), dir, r, report.Options{PNG: raster.WritePNG})
+}
 
 // Files lists the files that [Write] may write for results with the scenarios,
 // strategies and histories of r: paths in the result folder, with slashes.
@@ -90,7 +104,7 @@ func JUnit(w io.Writer, r Results) error { return junit.Write(w, "", r, nil) }
 // downwards, messages as arrows, and beside them the steps in words.
 //
 // It fails if no client takes part in the violation's steps.
-func SpaceTime(w io.Writer, h history.Header, events []history.Event, v check.Violation) error {
+func SpaceTime(w io.Writer, h Header, events []Event, v Violation) error {
 	p := picture.SpaceTime(evidence.New(h, events, &v))
 	if p == nil {
 		return errors.New("nothing to draw: no client takes part in the violation's steps")

@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -55,6 +56,10 @@ func (t *terminal) footer(r Results) {
 		t.hang(t.label("next"), next)
 	}
 	if t.o.Dir != "" {
+		chart := filepath.Join(t.o.Dir, ViolationsFile)
+		if _, err := os.Stat(chart); err == nil { // an interrupt leaves the pictures out
+			t.hang(t.label("chart"), chart)
+		}
 		t.hang(t.label("report"), filepath.Join(t.o.Dir, ReportFile))
 		if t.o.Details {
 			t.hang(t.label("data"), filepath.Join(t.o.Dir, ResultsFile)+" "+filepath.Join(t.o.Dir, JUnitFile))

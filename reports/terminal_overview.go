@@ -18,10 +18,12 @@ func (t *terminal) overview(r Results) {
 	subjects, locks := wording.Subjects(r), wording.LeadNames(r)
 	t.headline(wording.Headline(r))
 	t.gap()
-	if len(locks) > 1 {
+	t.counts(r)
+	many := len(r.Scenarios) > wording.FewScenarios
+	if many && len(locks) > 1 {
 		t.tallies(r, locks)
 	}
-	if len(subjects) == 0 {
+	if many && len(subjects) == 0 {
 		t.comparison(r)
 	}
 	for _, lock := range subjects {
@@ -45,7 +47,7 @@ func (t *terminal) overview(r Results) {
 
 // tallies counts the scenarios of each lock by result.
 func (t *terminal) tallies(r Results, locks []string) {
-	rows := [][]string{t.row(dim, "scenarios")}
+	rows := [][]string{t.row(dim, "worst result")}
 	var tallies []wording.Tally
 	for _, lock := range locks {
 		rows, tallies = append(rows, t.row(plain, lock)), append(tallies, wording.TallyOf(r, lock))
@@ -60,58 +62,6 @@ func (t *terminal) tallies(r Results, locks []string) {
 		}
 	}
 	t.table(table{rows: rows, fixed: 1, right: true})
-}
-
-// comparison groups the scenarios in which the locks have the same results.
-func (t *terminal) comparison(r Results) {
-	common, rare := wording.Columns(r)
-	for len(common) > 0 {
-		n, used := 1, len(patternIndent)+columnWidth(common[0])
-		for ; n < len(common) && used+columnWidth(common[n]) <= cmp.Or(t.o.Width, listWidth); n++ {
-			used += columnWidth(common[n])
-		}
-		t.patterns(r, common[:n])
-		common = common[n:]
-	}
-	for _, lock := range rare {
-		t.line(t.strong(lock), " ran in ", text.Count(wording.TallyOf(r, lock).Cells, "scenario"))
-		for _, p := range wording.Patterns(r, []string{lock}) {
-			t.list(gap+pad(t.harm(p.Harms[0]), harmWidth)+gap, p.Scenarios)
-		}
-		t.gap()
-	}
-}
-
-const (
-	patternIndent = "      "
-	harmWidth     = len(check.WrongData)
-)
-
-func columnWidth(lock string) int { return max(text.Width(lock), harmWidth) + len(gap) }
-
-// patterns writes the names of each group of scenarios, and below them the result of each lock.
-func (t *terminal) patterns(r Results, locks []string) {
-	columns := func(of func(i int) string) {
-		line := patternIndent
-		for i, lock := range locks {
-			line += pad(of(i), columnWidth(lock))
-		}
-		t.line(strings.TrimRight(line, " "))
-	}
-	columns(func(i int) string { return t.strong(locks[i]) })
-	for _, p := range wording.Patterns(r, locks) {
-		t.list("", p.Scenarios)
-		columns(func(i int) string {
-			switch p.Harms[i] {
-			case "":
-				return t.dim("not run")
-			case wording.NotApplicable:
-				return t.dim("n/a")
-			}
-			return t.harm(p.Harms[i])
-		})
-	}
-	t.gap()
 }
 
 // todo writes the results of one lock as a to-do list.

@@ -20,16 +20,7 @@ func (t *terminal) scenario(r Results) {
 	t.line(t.strong(sc.Name+":"), " ", text.OneLine(sc.Summary))
 	t.headline(wording.Headline(r))
 	t.gap()
-	width := widest(sc.Strategies, func(s results.Strategy) string { return s.Name })
-	for _, s := range sc.Strategies {
-		h := wording.HarmOf(s)
-		result := t.paint(harmTones[h], wording.Sign(s.Guarantee)+" "+string(h)) + " " + text.OneLine(wording.Extent(s))
-		if result = strings.TrimSpace(result); s.Expectation == results.Changed {
-			result += ", " + t.paint(harm, "not as expected")
-		}
-		t.hang(pad(text.OneLine(s.Name), width)+gap, result)
-	}
-	t.gap()
+	t.locks(sc)
 	shown, found := picture.Featured(sc)
 	replay := ""
 	if found {
@@ -84,7 +75,7 @@ func (t *terminal) details(sc results.Scenario) {
 	add("as expected", wording.ExpectationText)
 	add("runs", func(s results.Strategy) string { return text.Number(s.Runs) })
 	for _, p := range wording.Properties(sc.Strategies...) {
-		add("runs with "+p, func(s results.Strategy) string { return t.runsWith(s, p) })
+		add(p+" (runs)", func(s results.Strategy) string { return t.runsWith(s, p) })
 	}
 	measured("sections", func(s results.Strategy) string { return text.Number(s.Sections) })
 	measured("rolled back", func(s results.Strategy) string { return text.Number(s.Aborted) })
@@ -97,7 +88,7 @@ func (t *terminal) details(sc results.Scenario) {
 func (t *terminal) runsWith(s results.Strategy, property string) string {
 	switch v := s.Violations[property]; {
 	case v.Count > 0:
-		return t.paint(harmTones[check.HarmOf(property)], text.Number(v.Runs))
+		return t.paint(harmTones[check.HarmOf(property)], text.Number(v.Count)+" ("+text.Number(v.Runs)+")")
 	case slices.Contains(s.NotJudged, property):
 		return t.paint(dim, "not judged")
 	case s.Guarantee == results.Unclear || s.Runs == s.UnknownRuns:

@@ -117,7 +117,7 @@ func TestWriteWithDamagedHistories(t *testing.T) {
 	}
 	h, events := reporttest.ToyHistory("expiry", reporttest.ToyLocks[0])
 	reporttest.WriteHistory(t, filepath.Join(dir, "expiry", "naive", "history.jsonl"), h, events[:60])
-	_, err := report.Write(dir, r)
+	_, err := report.Write(t.Context(), dir, r, report.Options{})
 	if !errors.Is(err, os.ErrNotExist) || !errors.Is(err, history.ErrTruncated) {
 		t.Errorf("got %v", err)
 	}

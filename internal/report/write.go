@@ -25,30 +25,31 @@ import (
 // PNG writes a picture as a PNG file. A nil PNG leaves these files out.
 type PNG func(io.Writer, *canvas.Canvas) error
 
-// Write writes a result folder without PNG files, and returns the paths written.
-// The histories that r names must already be in dir.
-func Write(dir string, r results.Results) ([]string, error) { return WriteWith(dir, r, nil) }
-
-// WriteWith is [Write] with PNG files.
-func WriteWith(dir string, r results.Results, png PNG) ([]string, error) {
-	return WriteContext(context.Background(), dir, r, png, func(int, int) {})
+// Options are the optional parts of [Write].
+type Options struct {
+	PNG      PNG
+	Progress func(done, all int) // counts files
 }
 
-// WriteContext is [WriteWith] with progress. Once ctx has ended, it writes only results.json,
-// junit.xml and, for up to [evidence.MaxDrawn] scenarios, the page.
-func WriteContext(ctx context.Context, dir string, r results.Results, png PNG, progress func(done, all int)) ([]string, error) {
+// Write writes a result folder and returns the paths written. The histories that r names must
+// already be in dir. Once ctx has ended, it writes only results.json, junit.xml and, for up to
+// [evidence.MaxDrawn] scenarios, the page.
+func Write(ctx context.Context, dir string, r results.Results, opts Options) ([]string, error) {
+	if opts.Progress == nil {
+		opts.Progress = func(int, int) {}
+	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("result folder: %w", err)
 	}
 	runs, err := evidence.Load(dir, wording.NameWorkers(r))
 	errs := []error{err}
 	var paths []string
-	all := outputs(dir, r, runs, png)
+	all := outputs(dir, r, runs, opts.PNG)
 	planned := len(slices.DeleteFunc(slices.Clone(all), func(o output) bool { return o.write == nil }))
 	for _, o := range all {
 		file := filepath.Join(dir, filepath.FromSlash(o.name))
 		if o.write != nil && (o.vital || ctx.Err() == nil) {
-			err := o.save(ctx, file, func() { progress(len(paths), planned) })
+			err := o.save(ctx, file, func() { opts.Progress(len(paths), planned) })
 			if err == nil {
 				paths = append(paths, file)
 				continue
@@ -66,7 +67,7 @@ func WriteContext(ctx context.Context, dir string, r results.Results, png PNG, p
 	return paths, store.JoinErrors(errs)
 }
 
-// Files lists the files that [WriteWith] may write for the scenarios, locks and
+// Files lists the files that [Write] may write for the scenarios, locks and
 // histories of r, as paths with slashes in the result folder.
 func Files(r results.Results) []string {
 	return wording.Map(outputs("", r, nil, nil), func(o output) string { return o.name })
@@ -138,9 +139,9 @@ func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []
 	r := wording.NameWorkers(stored)
 	many := len(r.Scenarios) > 1
 	if many && len(wording.StrategyNames(r)) > 0 {
-		summary := picture.Summary(r)
-		out = append(out, drawing(store.HeatMapFile, summary, png), drawing(store.BrokenFile, summary, png))
+		out = append(out, drawing(store.HeatMapFile, picture.Summary(r), png), drawing(store.BrokenFile, picture.Broken(r), png))
 	}
+	out = append(out, drawing(store.ViolationsFile, picture.Violations(r), png))
 	drawn := evidence.Drawn(r)
 	for _, sc := range r.Scenarios {
 		if len(sc.Strategies) == 0 || !drawn[sc.Name] {
@@ -149,6 +150,8 @@ func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []
 		for _, s := range sc.Strategies {
 			out = append(out, cellOutputs(s, runs.Of(sc, s), png)...)
 		}
+		alone := results.Results{Made: r.Made, Mode: r.Mode, Interrupted: r.Interrupted, Scenarios: []results.Scenario{sc}}
+		out = append(out, drawing(path.Join(page.ChartFolder(sc), store.ViolationsFile), picture.Violations(alone), png))
 		folder := ""
 		if many {
 			folder = page.ChartFolder(sc) + "/"
@@ -160,7 +163,7 @@ func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []
 	}
 	var linked []string
 	for _, o := range out {
-		if o.write != nil && o.name != store.BrokenFile {
+		if o.write != nil {
 			linked = append(linked, o.name)
 		}
 	}

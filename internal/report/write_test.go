@@ -36,13 +36,13 @@ func TestThousandsOfScenariosGetFewSmallPictures(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	dir := t.TempDir()
-	files, err := WriteContext(ctx, dir, r, func(_ io.Writer, c *canvas.Canvas) error {
+	files, err := Write(ctx, dir, r, Options{PNG: func(_ io.Writer, c *canvas.Canvas) error {
 		if c.Height > 1000 {
 			t.Errorf("the summary is %.0f high", c.Height)
 		}
 		interrupt()
 		return nil
-	}, func(int, int) {})
+	}})
 	if err != nil || len(files) != 3 {
 		t.Errorf("wrote %q, %v; want the results, JUnit and the picture before the interrupt", files, err)
 	}
@@ -55,12 +55,12 @@ func TestAnInterruptKeepsThePageAndNoOldPicture(t *testing.T) {
 	dir := t.TempDir()
 	r := reporttest.Results(t, dir, "expiry", "gc-pause")
 	old := filepath.Join(dir, "expiry", "timeline.svg")
-	if files, err := Write(dir, r); err != nil || !slices.Contains(files, old) {
+	if files, err := Write(t.Context(), dir, r, Options{}); err != nil || !slices.Contains(files, old) {
 		t.Fatal(files, err)
 	}
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	files, err := WriteContext(ctx, dir, r, nil, func(int, int) {})
+	files, err := Write(ctx, dir, r, Options{})
 	if err != nil || len(files) != 3 || filepath.Base(files[2]) != store.ReportFile {
 		t.Errorf("wrote %q, %v; want the results, JUnit and the page", files, err)
 	}
@@ -74,7 +74,7 @@ func TestTheDiagramNamesTheFix(t *testing.T) {
 	r := reporttest.Results(t, dir, "expiry")
 	s := &r.Scenarios[0].Strategies[0]
 	s.AvoidableBy = "watchdog"
-	if _, err := Write(dir, r); err != nil {
+	if _, err := Write(t.Context(), dir, r, Options{}); err != nil {
 		t.Fatal(err)
 	}
 	svg, err := os.ReadFile(filepath.Join(dir, filepath.Dir(s.History), store.SpaceTimeFile))

@@ -15,6 +15,7 @@ const (
 	Worse     Change = iota
 	Otherwise        // neither worse nor better, or missing evidence may hide an old breach
 	Better
+	Replaced // the built-in scenario changed, so the difference says nothing about the lock
 	Added
 	Removed
 	Unchanged
@@ -24,6 +25,9 @@ const (
 type Diff struct {
 	Old, New Results
 	Cells    []CellDiff // all cells, sorted by Change, then as in New
+
+	// AcceptUnknown lets a result pass that is unknown, and was so in Old.
+	AcceptUnknown bool
 }
 
 // CellDiff compares one cell.
@@ -31,6 +35,11 @@ type CellDiff struct {
 	Scenario, Strategy string
 	Change             Change
 	Was, Is            *Strategy // nil if the cell was added, or removed
+	Shifts             []Shift   // the counts that changed
+	ScenarioChanged    bool      // its settings or faults differ
+
+	digest  string
+	builtIn bool
 }
 
 // Compare compares two results, cell by cell.
@@ -40,9 +49,15 @@ func Compare(older, newer Results) Diff {
 	for _, c := range newer.cells() {
 		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key() == c.key() }); i >= 0 {
 			c.Was = before[i].Is
+			c.ScenarioChanged = c.digest != "" && before[i].digest != "" && c.digest != before[i].digest
+			c.Shifts = c.shifts(older.unchecked())
 			before = slices.Delete(before, i, i+1)
 		}
 		c.Change = c.change()
+		// Users who edit their own scenario want to know whether the lock still copes.
+		if c.ScenarioChanged && c.builtIn && c.Change != Unchanged {
+			c.Change = Replaced
+		}
 		d.Cells = append(d.Cells, c)
 	}
 	for _, c := range before {
@@ -53,12 +68,12 @@ func Compare(older, newer Results) Diff {
 	return d
 }
 
-// cells lists the cells of r, with only the field Is set.
+// cells lists the cells of r, as if each were added.
 func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s})
+			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), builtIn: sc.File == ""})
 		}
 	}
 	return all
@@ -71,26 +86,39 @@ func (c CellDiff) change() Change {
 	if was == nil {
 		return Added
 	}
-	rank := func(s *Strategy) int { return slices.Index([]Guarantee{Unclear, Broken}, s.Guarantee) }
-	more := slices.ContainsFunc(is.Wrongs(), func(w string) bool { return !slices.Contains(was.Wrongs(), w) })
-	fewer := slices.ContainsFunc(was.Wrongs(), func(w string) bool { return !slices.Contains(is.Wrongs(), w) })
-	hidden := is.Guarantee == Unclear && is.Runs < was.Runs
+	// Other seeds, or a rare violation, can tip an expectation or make a run unknown.
+	alike := is.Runs == was.Runs && !c.shifted(Otherwise)
+	lostEvidence := is.Guarantee == Unclear && was.Guarantee != Unclear && was.Guarantee != Broken
+	missesExpectation := was.Expectation == AsExpected && is.Expectation == Changed
+	meetsExpectation := was.Expectation == Changed && is.Expectation == AsExpected
+	gainedEvidence := was.Guarantee == Unclear && is.Guarantee == Holds
 	switch {
-	case rank(is) > rank(was) && !hidden, more,
-		was.Expectation == AsExpected && is.Expectation == Changed,
-		was.Harm != "" && is.Harm != "" && check.Compare(is.Harm, was.Harm) < 0:
+	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation:
 		return Worse
-	case (is.Guarantee == NotApplicable) != (was.Guarantee == NotApplicable):
-		return Otherwise
-	case !hidden && rank(is) == rank(was) && !fewer && is.Expectation == was.Expectation:
+	case len(c.Shifts) == 0 && is.Guarantee == was.Guarantee && is.Expectation == was.Expectation:
 		return Unchanged
-	case is.Guarantee == Unclear, is.UnknownRuns > 0, is.Runs < was.Runs:
+	case is.Guarantee == NotApplicable, was.Guarantee == NotApplicable,
+		is.Guarantee == Unclear, is.UnknownRuns > 0, is.Runs < was.Runs:
 		return Otherwise
-	case rank(is) < rank(was), fewer, was.Expectation == Changed && is.Expectation == AsExpected:
+	case c.shifted(Better), gainedEvidence, alike && meetsExpectation:
 		return Better
 	default:
 		return Otherwise
 	}
+}
+
+func (c CellDiff) shifted(to Change) bool {
+	return slices.ContainsFunc(c.Shifts, func(s Shift) bool { return s.Change == to })
+}
+
+func (s *Strategy) unknown() bool {
+	return s != nil && (s.Verdict == Unknown || s.Guarantee == Unclear)
+}
+
+// StaysUnknown reports whether both results are unknown, and the later one not in clearly more runs.
+func (c CellDiff) StaysUnknown() bool {
+	of := func(s *Strategy) sample { return sample{s.Runs, s.UnknownRuns, s.UnknownRuns} }
+	return c.Was.unknown() && c.Is.unknown() && rise(of(c.Was), of(c.Is)) <= beyondChance
 }
 
 // Wrongs lists everything that the lock did wrong: the properties that it breached,
@@ -120,14 +148,18 @@ func (d Diff) Count(c Change) int {
 func (d Diff) Comparable() bool { return d.Count(Added)+d.Count(Removed) < len(d.Cells) }
 
 // Verdict judges only the change: fail if a cell got worse, unknown if evidence is missing.
-// An added cell counts with its own verdict, and a removed cell does not count.
+// An added cell counts with its own verdict, and a removed cell does not count. A cell whose
+// scenario was replaced fails only if its own verdict has turned to fail.
 func (d Diff) Verdict() Verdict {
 	v := Pass
 	for _, c := range d.Cells {
 		switch {
 		case c.Change == Worse, c.Change == Added && c.Is.Verdict == Fail:
 			return Fail
-		case c.Is != nil && (c.Is.Verdict == Unknown || c.Is.Guarantee == Unclear):
+		case c.Change == Replaced && c.Is.Verdict == Fail && c.Was.Verdict != Fail:
+			return Fail
+		case d.AcceptUnknown && c.StaysUnknown():
+		case c.Is.unknown():
 			v = Unknown
 		}
 	}

@@ -32,6 +32,8 @@ var templates = sync.OnceValue(func() *template.Template {
 		"anchor":         anchor,
 		"capital":        text.Capital,
 		"clock":          timeline.Clock,
+		"countsText":     wording.CountsText,
+		"idle":           wording.Idle,
 		"date":           date,
 		"expectation":    wording.ExpectationText,
 		"extent":         wording.Extent,
@@ -78,6 +80,7 @@ type reportView struct {
 	Links                                []link // to files about all scenarios
 	Agreement                            string // address of the page that compares this report with others
 	Scenarios                            []scenarioView
+	Counts                               *picture.Picture // nil if nothing ran
 	cells                                map[store.Cell]*cellView
 
 	// The overview of several scenarios.
@@ -108,7 +111,7 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 	v := reportView{
 		Results: r, Title: "simrun", Outcome: wording.Outcome(r), Next: wording.NextStep(r), Lacks: wording.NotRunTexts(r),
 		Facts:     append([]string{wording.ScopeText(r), wording.PaceText(r), "mode " + r.Mode}, wording.SetupFacts(r.Setup)...),
-		Agreement: files.agreement(), Many: len(r.Scenarios) > 1,
+		Agreement: files.agreement(), Many: len(r.Scenarios) > 1, Counts: picture.Counts(r),
 	}
 	v.Guarantee, v.Headline = wording.Headline(r)
 	if locks := wording.Unrepeatable(r); len(locks) > 0 {

@@ -67,11 +67,11 @@ func finding(p results.MarginParameter, locks []string, ok valueRange) string {
 	fault, lasts := strings.CutSuffix(p.Name, ".for")
 	switch {
 	case ok.confirmed && lasts && ok.from <= p.From:
-		return subject(locks, "survives ", "survive ") + wording.ValueText(p, ok.to) + " of " + fault
+		return wording.Subject(locks, "survives ", "survive ") + wording.ValueText(p, ok.to) + " of " + fault
 	case ok.confirmed || ok.from <= p.From && ok.to >= p.To:
-		return p.Name + ": " + subject(locks, "is ", "are ") + ok.label(p)
+		return p.Name + ": " + wording.Subject(locks, "is ", "are ") + ok.label(p)
 	}
-	return p.Name + ": " + subject(locks, "has ", "have ") + ok.label(p)
+	return p.Name + ": " + wording.Subject(locks, "has ", "have ") + ok.label(p)
 }
 
 // parameterScale begins at 0 if the smallest value is too near 0 to tell apart.

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
@@ -84,14 +83,6 @@ func command(m *results.Made) string {
 		return ""
 	}
 	return limits.Cut(m.Command, maxCommand)
-}
-
-// subject joins names with the form of a verb that fits them.
-func subject(names []string, one, many string) string {
-	if len(names) == 1 {
-		return names[0] + " " + one
-	}
-	return text.List(names) + " " + many
 }
 
 // look is the style of a bar.

@@ -45,7 +45,9 @@ func WritePNG(w io.Writer, c *canvas.Canvas) (err error) {
 	defer pool.Put(b)
 	p := b.painter(c.Width, c.Height)
 	for _, s := range c.Shapes {
-		p.paint(s)
+		if err := p.paint(s); err != nil {
+			return fmt.Errorf("drawing a picture: %w", err)
+		}
 	}
 	return (&png.Encoder{CompressionLevel: png.BestSpeed, BufferPool: b}).Encode(w, indexed(p.img))
 }
@@ -96,7 +98,7 @@ func rgba(p canvas.Paint) color.RGBA {
 	return color.RGBA{uint8(p.Light >> 16), uint8(p.Light >> 8), uint8(p.Light), 0xff}
 }
 
-func (p painter) paint(shape canvas.Shape) {
+func (p painter) paint(shape canvas.Shape) error {
 	switch s := shape.(type) {
 	case canvas.Rect:
 		p.fill(vg.Rectangle{Min: p.at(snap(s.X), snap(s.Y+s.H)), Max: p.at(snap(s.X+s.W), snap(s.Y))}.Path(), s.Fill)
@@ -115,7 +117,10 @@ func (p painter) paint(shape canvas.Shape) {
 		p.fill(p.circle(s.X, s.Y, s.R-canvas.OutlineWidth/2), s.Fill)
 	case canvas.Text:
 		p.text(s)
+	case canvas.Bars:
+		return p.bars(s)
 	}
+	return nil
 }
 
 func (p painter) fill(outline vg.Path, paint canvas.Paint) {

@@ -22,15 +22,16 @@ import (
 
 // The files of a result folder. Other programs rely on these names.
 const (
-	ResultsFile   = "results.json"
-	ReportFile    = "report.html"
-	JUnitFile     = "junit.xml"
-	HeatMapFile   = "heatmap.png"    // the summary of several scenarios
-	BrokenFile    = "broken.png"     // a copy of HeatMapFile, for programs that expect this name
-	AgreementFile = "agreement.json" // of runs in both modes
-	AgreementPage = "agreement.html"
-	MarginFile    = "margin.json"
-	MarginPicture = "margin.png"
+	ResultsFile    = "results.json"
+	ReportFile     = "report.html"
+	JUnitFile      = "junit.xml"
+	HeatMapFile    = "heatmap.png"    // the summary of several scenarios
+	BrokenFile     = "broken.png"     // the share of broken runs in each of several scenarios
+	ViolationsFile = "violations.png" // each lock's counts and price; each scenario's folder has one too
+	AgreementFile  = "agreement.json" // of runs in both modes
+	AgreementPage  = "agreement.html"
+	MarginFile     = "margin.json"
+	MarginPicture  = "margin.png"
 )
 
 // The files beside a history.

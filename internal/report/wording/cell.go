@@ -54,6 +54,9 @@ func Extent(s results.Strategy) string {
 	harm, all := HarmOf(s), text.Count(s.Runs, "run")
 	switch harm {
 	case check.OK:
+		if Idle(s) {
+			return "but finished nothing"
+		}
 		return "in " + all
 	case Unknown:
 		return ""

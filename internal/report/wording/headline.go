@@ -85,8 +85,12 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 }
 
 // contrast compares the weakest lock with the strongest over several scenarios, by the worst
-// harm that occurred. It returns "" if they do not differ.
+// harm that occurred. It returns "" if they do not differ. Of one scenario it speaks only if every
+// lock lets two in.
 func contrast(r results.Results) string {
+	if len(r.Scenarios) == 1 {
+		return allOverlap(r.Scenarios[0])
+	}
 	locks, _ := Columns(r)
 	// A lock with missing results must not look like the strongest.
 	locks = slices.DeleteFunc(locks, func(lock string) bool {

@@ -38,6 +38,7 @@ const (
 type flags struct {
 	scenario, strategy, out string
 	baseline                string
+	acceptUnknown           bool
 	vary, from, to          string // of margin
 	repeat                  float64
 	seeds, procs            int
@@ -83,6 +84,7 @@ func (f *flags) defs() []flagDef {
 		{name: "strategy", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk}, usage: "`names` of locks or lock files (.yaml), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
 		{name: "out", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
+		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
 		{name: "seeds", verbs: []string{verbRun, verbMargin, verbShrink, verbRisk}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d)", defaultSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
 			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
@@ -235,6 +237,8 @@ func (f *flags) check(name string) error {
 		return usagef("-seed runs one seed and -seeds many; give one of them")
 	case f.given("shard") && f.given("seed") && name == verbRun:
 		return usagef("-shard divides many seeds; with -seed leave it out")
+	case f.acceptUnknown && !f.given("baseline"):
+		return usagef("-accept-unknown needs -baseline")
 	case f.given("baseline") && f.mode == modeBoth:
 		return usagef("-baseline does not work with -mode both; compare one mode at a time")
 	case f.given("check-determinism") && f.mode == modeLive:

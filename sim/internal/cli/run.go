@@ -77,6 +77,7 @@ func conclude(e *env, dir string, before, r results.Results) (int, error) {
 	linkLatest(e, dir)
 	if e.flags.given("baseline") {
 		d := results.Compare(before, r)
+		d.AcceptUnknown = e.flags.acceptUnknown
 		return codeOf(d.Verdict()), reports.TerminalDiff(e.out, e.flags.baseline, d, reports.TerminalFor(e.out))
 	}
 	return codeOf(r.Verdict), nil
@@ -218,12 +219,12 @@ func concludeBoth(e *env, dir string, a results.Agreement, folders []string) err
 // interrupt stops the drawing of such a folder. One scenario is drawn in a moment.
 func writeReports(ctx context.Context, e *env, dir string, r results.Results) ([]string, error) {
 	if len(r.Scenarios) <= 1 {
-		return report.WriteWith(dir, r, raster.WritePNG)
+		return reports.Write(dir, r)
 	}
 	progress := newProgress(e)
-	files, err := report.WriteContext(ctx, dir, r, raster.WritePNG, func(done, all int) {
+	files, err := report.Write(ctx, dir, r, report.Options{PNG: raster.WritePNG, Progress: func(done, all int) {
 		progress(runner.Progress{Runs: all, Ran: done, Long: "drawing"})
-	})
+	}})
 	progress(runner.Progress{Done: true})
 	switch {
 	case ctx.Err() != nil && err == nil:

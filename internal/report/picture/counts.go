@@ -1,0 +1,197 @@
+package picture
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/report/canvas"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// measure is one panel of a chart.
+type measure struct {
+	title, meaning string
+	fill           canvas.Paint
+	of             func(results.Strategy) wording.Figure
+	share          bool // its values run from 0 to 1
+}
+
+// measures are the harm that a lock allows, then its price.
+var measures = []measure{
+	{"Two inside at once", "violations of mutual exclusion", canvas.TwoInside, wording.Overlaps, false},
+	{"Lost updates", "writes that destroyed another client's write", canvas.WrongData, wording.LostUpdates, false},
+	{"Price: work not done", "sections rolled back, refused or cut short", canvas.Owner, wording.Unfinished, true},
+	{"Price: locked out", "longest time in which no waiting client got in", canvas.LockedOut, wording.LockOut, false},
+}
+
+// panel returns an empty chart whose scale fits all the scenarios.
+func (m measure) panel(scenarios []results.Scenario) canvas.Bars {
+	b := canvas.Bars{Max: 1, Fill: m.fill}
+	for _, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
+		b.Max = max(b.Max, m.of(s).Value)
+	}
+	return b
+}
+
+func bar(y float64, f wording.Figure, size float64) canvas.Bar {
+	if f.Value > 0 {
+		return canvas.Bar{Y: y, Value: f.Value, Label: f.Text, Style: canvas.Sans(size, canvas.Ink)}
+	}
+	return canvas.Bar{Y: y, Label: f.Text, Style: canvas.Sans(size, canvas.Quiet)}
+}
+
+// Counts draws each lock's violations, lost updates and price: for each of a few scenarios, or
+// for the sum of many. It returns nil if nothing ran.
+func Counts(r results.Results) *Picture {
+	if len(wording.StrategyNames(r)) == 0 {
+		return nil
+	}
+	totals := wording.Totals(r)
+	chart := comparison{scenarios: r.Scenarios, explained: len(r.Scenarios) > 1}
+	p := &Picture{Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Command: command(r.Made)}
+	switch {
+	case len(r.Scenarios) > wording.FewScenarios:
+		chart = comparison{scenarios: []results.Scenario{totals}}
+		p.Subtitle = "Sums of " + totals.Name + ". " + p.Subtitle
+	case chart.explained:
+		p.minWidth = 1000
+	}
+	p.draw = chart.draw
+	return p
+}
+
+// Violations is [Counts] for a file, which must stand alone: it also explains the locks, and has
+// a row for each of many scenarios.
+func Violations(r results.Results) *Picture {
+	p := Counts(r)
+	if p == nil {
+		return nil
+	}
+	parts := []func(*canvas.Canvas, float64) float64{lockLegend(wording.Totals(r).Strategies).draw, p.draw}
+	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
+		p.Subtitle = sc.Name + ": " + sentence(sc.Summary) + " " + p.Subtitle
+	}
+	if len(r.Scenarios) > wording.FewScenarios {
+		g := newGrid(r, measures...)
+		parts, p.minWidth, p.Notes = append(parts, g.draw), g.minWidth(), g.notes
+	}
+	for _, s := range wording.Cells(r) {
+		if slices.ContainsFunc(measures, func(m measure) bool { return m.of(s).Text == "?" || m.of(s).Text == "–" }) {
+			p.Notes = append(p.Notes, missingNote)
+			break
+		}
+	}
+	p.draw = func(c *canvas.Canvas, width float64) float64 {
+		const gap = 16
+		top := c.Origin.Y
+		defer func() { c.Origin.Y = top }()
+		for _, draw := range parts {
+			c.Origin.Y += draw(c, width) + gap
+		}
+		return c.Origin.Y - top - gap
+	}
+	return p
+}
+
+const missingNote = "? means too little evidence. – means that it does not apply or was not measured."
+
+// lockLegend says what each lock does.
+type lockLegend []results.Strategy
+
+func (l lockLegend) draw(c *canvas.Canvas, width float64) (y float64) {
+	for _, s := range l {
+		if description := wording.Describe(s); description != "" {
+			y = heading(c, wording.Remark{Names: []string{s.Name}, Text: description}, y, width)
+		}
+	}
+	return y
+}
+
+// comparison has a group of rows for each scenario, a row for each lock, and a panel for each measure.
+type comparison struct {
+	scenarios []results.Scenario
+	explained bool // each group has the scenario's name, summary and lesson
+}
+
+func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
+	narrow := width < 600
+	names, rowHeight, size := 0.0, 19.0, 13.0 // names is where the locks' names begin
+	if narrow {
+		rowHeight, size = 23, 11
+	} else if v.explained {
+		names = 0.26 * width
+	}
+	left := names
+	for _, s := range wording.Cells(results.Results{Scenarios: v.scenarios}) {
+		left = max(left, names+min(labelStyle.Width(s.Name), width/5)+12)
+	}
+	step := (width - left) / float64(len(measures))
+	var panels []canvas.Bars
+	for i, m := range measures {
+		b := m.panel(v.scenarios)
+		b.X = left + step*float64(i)
+		panels, y = append(panels, b), max(y, m.heading(c, b.X, step-8, size))
+	}
+	for _, sc := range v.scenarios {
+		c.Line(0, y+6, width, y+6, 1, canvas.Rule)
+		y += 12
+		beside := y
+		if v.explained {
+			y, beside = explain(c, sc, y, names, width)
+		}
+		for _, s := range sc.Strategies {
+			middle := y + rowHeight/2
+			c.Text(names, middle, labelStyle.Fit(s.Name, left-names-10), labelStyle)
+			if narrow {
+				middle += 8
+			}
+			for i, m := range measures {
+				f := m.of(s)
+				if narrow && m.share {
+					f = percent(f)
+				}
+				panels[i].Bars = append(panels[i].Bars, bar(middle, f, size))
+			}
+			y += rowHeight
+		}
+		y = max(y, beside)
+	}
+	for _, b := range panels {
+		b.W, b.H, b.Thickness, b.Above = step-10, y, 4, narrow
+		if !narrow {
+			b.W, b.Thickness = besideLabels(b, step-16), 14
+		}
+		c.Bars(b)
+	}
+	return y + 2
+}
+
+// heading writes the title of a panel and returns its lower edge.
+func (m measure) heading(c *canvas.Canvas, x, width, size float64) float64 {
+	y := c.Paragraph(x, 0, width, m.title, canvas.Bold(size+1, canvas.Ink))
+	return c.Paragraph(x, y, width, m.meaning, canvas.Sans(size-1, canvas.Quiet))
+}
+
+// explain describes a scenario left of its rows, or above them if left is 0. It returns where
+// the rows begin and where the description ends.
+func explain(c *canvas.Canvas, sc results.Scenario, y, left, width float64) (rows, end float64) {
+	room := cmp.Or(left, width) - 18
+	end = c.Paragraph(0, y, room, sc.Name, nameStyle)
+	end = c.Paragraph(0, end+1, room, sc.Summary, noteStyle)
+	if left == 0 {
+		y = end
+	}
+	return c.Paragraph(left, y, width-left, sentence(wording.Lesson(sc)), canvas.Bold(13, canvas.Ink)) + 2, end
+}
+
+// besideLabels returns the widest scale at which every bar and its label fit the room.
+func besideLabels(b canvas.Bars, room float64) float64 {
+	width := room
+	for _, bar := range b.Bars {
+		if bar.Value > 0 {
+			width = min(width, (room-bar.Style.Width(bar.Label))*b.Max/bar.Value)
+		}
+	}
+	return max(width, 10)
+}

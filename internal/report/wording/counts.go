@@ -1,0 +1,234 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// FewScenarios is the most scenarios for which a report gives each lock a line in each.
+const FewScenarios = 8
+
+// Figure is a number as reports show it. The text is "?" if the number is unknown, and "–" if it
+// was not measured.
+type Figure struct {
+	Value float64
+	Text  string
+}
+
+var unknownFigure, noFigure = Figure{Text: "?"}, Figure{Text: "–"}
+
+// Violations counts the violations of a property. Without enough evidence, none is not 0.
+func Violations(s results.Strategy, property string) Figure {
+	switch n := s.Violations[property].Count; {
+	case n > 0:
+		return Figure{float64(n), text.Number(n)}
+	case slices.Contains(s.NotJudged, property), s.Guarantee == results.NotApplicable:
+		return noFigure
+	case s.Guarantee == results.Unclear, s.Runs == s.UnknownRuns:
+		return unknownFigure
+	}
+	return Figure{0, "0"}
+}
+
+// Overlaps counts the violations of mutual exclusion.
+func Overlaps(s results.Strategy) Figure { return Violations(s, results.Overlap) }
+
+// LostUpdates counts the writes that undid another write.
+func LostUpdates(s results.Strategy) Figure { return Violations(s, results.LostUpdate) }
+
+// measured returns f, unless no run was usable.
+func measured(s results.Strategy, f Figure) Figure {
+	if s.Runs == s.UnknownRuns {
+		return unknownFigure
+	}
+	return f
+}
+
+func ofSections(s results.Strategy, n int) Figure {
+	return measured(s, Figure{float64(n) / float64(max(s.Sections, 1)), OutOf(n, s.Sections)})
+}
+
+// Finished is the share of the sections that did their work.
+func Finished(s results.Strategy) Figure {
+	if s.Price == nil {
+		return measured(s, noFigure)
+	}
+	return ofSections(s, s.Price.Finished)
+}
+
+// Unfinished is the share of the other sections. Older files lack those that a crash ended.
+func Unfinished(s results.Strategy) Figure {
+	if s.Price == nil {
+		return ofSections(s, s.Aborted+s.RejectedWrites)
+	}
+	return ofSections(s, s.Sections-s.Price.Finished)
+}
+
+// RolledBack counts the sections that stopped because the lock reported a loss.
+func RolledBack(s results.Strategy) Figure {
+	return measured(s, Figure{float64(s.Aborted), text.Number(s.Aborted)})
+}
+
+// LockOut is the longest time in which clients waited and none entered, in milliseconds.
+func LockOut(s results.Strategy) Figure {
+	if s.Price == nil {
+		return measured(s, noFigure)
+	}
+	return Figure{s.Price.LockOutMS, Millis(s.Price.LockOutMS)}
+}
+
+// Idle reports whether a lock holds but let no section finish.
+func Idle(s results.Strategy) bool {
+	return s.Guarantee == results.Holds && s.Sections > 0 && Unfinished(s).Value == 1
+}
+
+// CountsText gives a lock's counts and its price in one sentence.
+func CountsText(s results.Strategy) string {
+	return fmt.Sprintf("Violations of mutual exclusion: %s. Lost updates: %s. Sections finished: %s. Rolled back: %s. Longest lock-out: %s.",
+		Overlaps(s).Text, LostUpdates(s).Text, Finished(s).Text, RolledBack(s).Text, LockOut(s).Text)
+}
+
+// Totals adds up the figures of each lock, as if all scenarios were one. It leaves out the
+// locks that ran in few scenarios, whose small sums would flatter them.
+func Totals(r results.Results) results.Scenario {
+	locks, _ := Columns(r)
+	return results.Scenario{
+		Name:       "all " + text.Count(len(r.Scenarios), "scenario"),
+		Strategies: Map(locks, func(lock string) results.Strategy { return total(r, lock) }),
+	}
+}
+
+func total(r results.Results, lock string) results.Strategy {
+	counted := []string{results.Overlap, results.LostUpdate}
+	sum := results.Strategy{
+		Name: lock, Guarantee: TallyOf(r, lock).Guarantee(),
+		Violations: map[string]results.Breach{}, NotJudged: slices.Clone(counted),
+	}
+	for _, item := range itemsOf(r, lock) {
+		s := item.Cell
+		sum.Summary = cmp.Or(sum.Summary, s.Summary)
+		sum.Runs += s.Runs
+		sum.UnknownRuns += s.UnknownRuns
+		sum.Sections += s.Sections
+		sum.Aborted += s.Aborted
+		sum.RejectedWrites += s.RejectedWrites
+		sum.NotJudged = slices.DeleteFunc(sum.NotJudged, func(p string) bool { return !slices.Contains(s.NotJudged, p) })
+		for _, p := range counted {
+			sum.Violations[p] = results.Breach{Count: sum.Violations[p].Count + s.Violations[p].Count}
+		}
+		if s.Price != nil {
+			sum.Price = cmp.Or(sum.Price, &results.Price{})
+			sum.Price.Finished += s.Price.Finished
+			sum.Price.LockOutMS = max(sum.Price.LockOutMS, s.Price.LockOutMS)
+		}
+	}
+	return sum
+}
+
+// CountsHeadline says how often mutual exclusion broke with each lock. Of many locks it names
+// the user's own, the weakest and the strongest.
+func CountsHeadline(r results.Results) string {
+	all := Totals(r).Strategies
+	locks := slices.DeleteFunc(slices.Clone(all), func(s results.Strategy) bool {
+		t := TallyOf(r, s.Name) // a lock with missing results must not look like the strongest
+		return t.Unknown > 0 || t.Cells < len(r.Scenarios) || Overlaps(s) == noFigure || Overlaps(s) == unknownFigure
+	})
+	slices.SortStableFunc(locks, func(a, b results.Strategy) int { return cmp.Compare(Overlaps(b).Value, Overlaps(a).Value) })
+	if len(locks) == 0 || r.Interrupted {
+		return "Violations of mutual exclusion, and each lock's price"
+	}
+	groups := Remarks(results.Scenario{Strategies: locks}, func(s results.Strategy) string { return Overlaps(s).Text })
+	most := locks[0].Violations[results.Overlap].Count
+	if most == 0 {
+		return "Mutual exclusion held with " + text.List(groups[0].Names)
+	}
+	parts := []string{"Mutual exclusion broke " + text.Count(most, "time") + " with " + either(groups[0].Names)}
+	for i, g := range groups[1:] {
+		if last := i == len(groups)-2; last || len(groups) <= 3 || slices.ContainsFunc(g.Names, IsOwn) {
+			parts = append(parts, g.Text+" with "+either(g.Names))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// either names locks that have the same count each.
+func either(locks []string) string {
+	if len(locks) > 2 {
+		return "each of " + text.Count(len(locks), "lock")
+	}
+	return strings.Join(locks, " or ")
+}
+
+// locksThat names the scenario's locks that match.
+func locksThat(sc results.Scenario, match func(results.Strategy) bool) (names []string) {
+	for _, s := range sc.Strategies {
+		if match(s) {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
+// Subject joins names with the form of a verb that fits them.
+func Subject(names []string, one, many string) string {
+	if len(names) == 1 {
+		return names[0] + " " + one
+	}
+	return text.List(names) + " " + many
+}
+
+// allOverlap describes a scenario in which every lock lets two clients in, or returns "".
+func allOverlap(sc results.Scenario) string {
+	if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return Overlaps(s).Value == 0 }) {
+		return ""
+	}
+	const all = "Every lock lets two in"
+	switch corrupt := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.WrongData }); len(corrupt) {
+	case 0:
+		return all + ", but the data stays right"
+	case len(sc.Strategies):
+		return all + " and corrupts data"
+	default:
+		return all + "; " + Subject(corrupt, "also corrupts data", "also corrupt data")
+	}
+}
+
+// Lesson says what a scenario shows about the choice between its locks, or returns "".
+func Lesson(sc results.Scenario) string {
+	if len(sc.Strategies) < 2 {
+		return ""
+	}
+	var parts []string
+	say := func(locks []string, one, many string) {
+		if len(locks) > 0 {
+			parts = append(parts, Subject(locks, one, many))
+		}
+	}
+	say(locksThat(sc, func(s results.Strategy) bool { return s.Guarantee == results.Holds && !Idle(s) }), "is safe", "are safe")
+	say(locksThat(sc, Idle), "is safe but finishes nothing", "are safe but finish nothing")
+	blocking := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.LockedOut })
+	if len(blocking) > 0 {
+		say(blocking, "locks the others out", "lock the others out")
+		say(locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.TwoInside }),
+			"lets two in, but loses no update", "let two in, but lose no update")
+	}
+	return cmp.Or(allOverlap(sc), strings.Join(parts, "; "))
+}
+
+var lockDescriptions = map[string]string{
+	"naive":    "takes the lock for a fixed time (the lease) and never renews it",
+	"token":    "is naive, but deletes only its own key",
+	"watchdog": "renews the lease until the holder releases the lock",
+	"capped":   "renews the lease a limited number of times (the cap), then tells the holder to roll back",
+	"guarded":  "is a watchdog that also times the lease on its own clock",
+	"fenced":   "is guarded, with fencing tokens that the resource checks",
+}
+
+// Describe describes a lock to a reader who does not know it. The text follows the lock's name.
+func Describe(s results.Strategy) string { return cmp.Or(lockDescriptions[s.Name], s.Summary) }

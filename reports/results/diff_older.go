@@ -1,0 +1,31 @@
+package results
+
+import (
+	_ "embed"
+	"fmt"
+	"strings"
+)
+
+// olderDigests has a line "VERSION SCENARIO DIGEST" for each built-in scenario of the releases
+// whose results hold no digest.
+//
+//go:embed older_digests.txt
+var olderDigests string
+
+// digest identifies what a scenario of r played, or returns "" if that is not known.
+func (r Results) digest(sc Scenario) string {
+	if sc.Digest != "" || sc.File != "" {
+		return sc.Digest
+	}
+	_, rest, _ := strings.Cut(olderDigests, fmt.Sprintf("\n%d %s ", r.Version, sc.Name))
+	digest, _, _ := strings.Cut(rest, "\n")
+	return strings.TrimSpace(digest)
+}
+
+// unchecked lists the properties that the writer of r did not know.
+func (r Results) unchecked() []string {
+	if r.Version == 1 {
+		return []string{"foreign-renewal", "ignored-loss", "false-hold"}
+	}
+	return nil
+}

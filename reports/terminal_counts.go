@@ -1,0 +1,148 @@
+package reports
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// countsTable returns the head of a table of [terminal.countsRow]. A narrow terminal gets the
+// price in a block of its own.
+func (t *terminal) countsTable() table {
+	return table{fixed: 1, left: 2, split: 4, right: true, rows: [][]string{
+		t.row(dim, "", "", "exclusion", "lost", "sections", "rolled", "longest"),
+		t.row(dim, "", "", "violations", "updates", "finished", "back", "lock-out"),
+	}}
+}
+
+// countsRow returns a lock's line: its result, its counts and its price.
+func (t *terminal) countsRow(indent string, s results.Strategy, result string) []string {
+	count := func(f wording.Figure, h check.Harm) string {
+		if f.Value == 0 {
+			return f.Text
+		}
+		return t.paint(harmTones[h], f.Text)
+	}
+	return []string{
+		indent + text.OneLine(s.Name), result,
+		count(wording.Overlaps(s), check.TwoInside), count(wording.LostUpdates(s), check.WrongData),
+		wording.Finished(s).Text, wording.RolledBack(s).Text, wording.LockOut(s).Text,
+	}
+}
+
+// result returns the sign and the word for a lock's harm.
+func (t *terminal) result(s results.Strategy) string {
+	h := wording.HarmOf(s)
+	return t.paint(harmTones[h], wording.Sign(s.Guarantee)+" "+string(h))
+}
+
+// locks writes a line for each lock of a single scenario.
+func (t *terminal) locks(sc results.Scenario) {
+	grid := t.countsTable()
+	for _, s := range sc.Strategies {
+		result := t.result(s)
+		if s.Guarantee != results.NotApplicable { // that reason is too long for a column
+			result = strings.TrimSpace(result + " " + text.OneLine(wording.Extent(s)))
+		}
+		if s.Expectation == results.Changed {
+			result += ", " + t.paint(harm, "not as expected")
+		}
+		grid.rows = append(grid.rows, t.countsRow("", s, result))
+	}
+	t.table(grid)
+	for _, remark := range wording.Remarks(sc, func(s results.Strategy) string { return s.NotApplicable }) {
+		if remark.First.Guarantee == results.NotApplicable {
+			t.note(dim, "– "+strings.Join(remark.Names, ", "), remark.Text, "")
+		}
+	}
+}
+
+// counts writes a line for each lock in each of a few scenarios, and each lock's sums.
+func (t *terminal) counts(r Results) {
+	grid := t.countsTable()
+	title := func(name string) {
+		row := make([]string, len(grid.rows[0]))
+		row[0] = t.strong(name)
+		grid.rows = append(grid.rows, row)
+	}
+	if len(r.Scenarios) <= wording.FewScenarios {
+		for _, sc := range r.Scenarios {
+			title(sc.Name)
+			for _, s := range sc.Strategies {
+				result := t.result(s)
+				if wording.Idle(s) {
+					result += t.paint(warn, idle)
+				}
+				grid.rows = append(grid.rows, t.countsRow(gap, s, result))
+			}
+		}
+	}
+	title("total")
+	for _, s := range wording.Totals(r).Strategies {
+		grid.rows = append(grid.rows, t.countsRow(gap, s, ""))
+	}
+	t.table(grid)
+}
+
+// idle follows the "ok" of a lock that finished no section.
+const idle = ", 0 done"
+
+// comparison writes a line for each of many scenarios. Those with the same results stand together.
+func (t *terminal) comparison(r Results) {
+	locks, rare := wording.Columns(r)
+	byName := map[string]results.Scenario{}
+	for _, sc := range r.Scenarios {
+		byName[sc.Name] = sc
+	}
+	rows := [][]string{append([]string{""}, t.row(strong, locks...)...)}
+	var sound []string
+	for _, p := range wording.Patterns(r, locks) {
+		for _, name := range p.Scenarios {
+			row := wording.Map(locks, func(lock string) string { return t.brief(wording.FindStrategy(byName[name], lock)) })
+			if slices.ContainsFunc(row, func(entry string) bool { return entry != t.harm(check.OK) }) {
+				rows = append(rows, append(t.row(plain, name), row...))
+			} else {
+				sound = append(sound, name)
+			}
+		}
+	}
+	if len(rows) > 1 {
+		t.line(t.dim("Numbers are violations of mutual exclusion/lost updates."))
+		t.table(table{rows: rows, fixed: 1, right: true})
+	}
+	if len(sound) > 0 {
+		t.list("all "+t.harm(check.OK)+gap, sound)
+		t.gap()
+	}
+	for _, lock := range rare {
+		t.line(t.strong(lock), " ran in ", text.Count(wording.TallyOf(r, lock).Cells, "scenario"))
+		rows = nil
+		for sc, s := range wording.Cells(r) {
+			if s.Name == lock {
+				rows = append(rows, []string{gap + text.OneLine(sc.Name), t.brief(&s)})
+			}
+		}
+		t.table(table{rows: rows, fixed: 1, right: true})
+	}
+}
+
+// brief returns a lock's two counts, or its result if they do not show it.
+func (t *terminal) brief(s *results.Strategy) string {
+	if s == nil {
+		return t.dim("not run")
+	}
+	switch h, lost := wording.HarmOf(*s), wording.LostUpdates(*s); {
+	case h == check.TwoInside, lost.Value > 0:
+		return t.paint(harmTones[h], wording.Overlaps(*s).Text+"/"+lost.Text)
+	case h == wording.NotApplicable:
+		return t.dim("n/a")
+	case wording.Idle(*s):
+		return t.harm(h) + t.paint(warn, idle)
+	default:
+		return t.harm(h)
+	}
+}
