@@ -37,7 +37,8 @@ func TestChartsOfOddResults(t *testing.T) {
 		"many": many,
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, p := range []*picture.Picture{picture.Summary(Results{Scenarios: []results.Scenario{sc}}), picture.Waits(sc, nil), picture.LostTime(sc, nil)} {
+			r := Results{Scenarios: []results.Scenario{sc}}
+			for _, p := range []*picture.Picture{picture.Summary(r), picture.Violations(r), picture.Broken(r), picture.Waits(sc, nil), picture.LostTime(sc, nil)} {
 				if p == nil {
 					continue
 				}

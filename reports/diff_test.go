@@ -26,7 +26,7 @@ func TestDiffMarkdown(t *testing.T) {
 
 func TestDiffSentence(t *testing.T) {
 	r := reporttest.Results(t, t.TempDir(), "expiry")
-	if got, want := diffSentence(results.Compare(r, r)), "6 cells are unchanged."; got != want {
+	if got, want := diffSentence(results.Compare(r, r)), "6 results are unchanged."; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 	if got := diffSentence(results.Diff{}); !strings.Contains(got, "nothing to compare") {

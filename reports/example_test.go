@@ -40,8 +40,10 @@ func ExampleRead() {
 	// expiry: The work outlives the lease.
 	// ✗ 1 of 2 locks is broken
 	//
-	// naive     ✗ two inside in 100 of 100 runs
-	// watchdog  ✓ ok in 100 runs
+	//                                             exclusion     lost  sections  rolled   longest
+	//                                            violations  updates  finished    back  lock-out
+	// naive     ✗ two inside in 100 of 100 runs         310        0         –       0         –
+	// watchdog  ✓ ok in 100 runs                          0        0         –       0         –
 	//
 	// fix     it is not known whether another lock avoids this
 	// verdict the scenario's checks pass: as expected, 1 of 2 locks is not safe here

@@ -63,7 +63,7 @@ func TestWrite(t *testing.T) {
 			continue
 		}
 		charts++
-		if name := filepath.Base(path); (name == HeatMapFile || name == BrokenFile) != (filepath.Dir(path) == dir) {
+		if name := filepath.Base(path); name != ViolationsFile && (name == HeatMapFile || name == BrokenFile) != (filepath.Dir(path) == dir) {
 			t.Errorf("%s is not in its scenario's folder", path)
 		}
 		c, err := png.DecodeConfig(bytes.NewReader(b))
@@ -71,8 +71,8 @@ func TestWrite(t *testing.T) {
 			t.Errorf("%s is %d × %d: %v", path, c.Width, c.Height, err)
 		}
 	}
-	if charts != 16 || traces != 12 {
-		t.Errorf("%d charts and %d traces, want 16 and 12", charts, traces)
+	if charts != 19 || traces != 12 {
+		t.Errorf("%d charts and %d traces, want 19 and 12", charts, traces)
 	}
 	if left, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(left) > 0 {
 		t.Errorf("temporary files are left: %v %v", left, err)

@@ -5,7 +5,7 @@ import "testing"
 func breaching(names ...string) Strategy {
 	s := Strategy{Name: "ours", Runs: 10, Verdict: Pass, Expectation: AsExpected, Violations: map[string]Breach{}}
 	for _, n := range names {
-		s.Violations[n] = Breach{Count: 1, Runs: 1}
+		s.Violations[n] = Breach{Count: 3, Runs: 3, FirstSeed: 1}
 	}
 	s.JudgeGuarantee(true)
 	return s
@@ -15,6 +15,20 @@ func with(s Strategy, change func(*Strategy)) Strategy {
 	change(&s)
 	s.JudgeGuarantee(s.UnknownRuns == 0)
 	return s
+}
+
+func often(name string, runs, each int) Strategy {
+	s := breaching(name)
+	s.Violations[name] = Breach{Count: runs * each, Runs: runs, Squares: runs * each * each, FirstSeed: 1}
+	return s
+}
+
+func once(name string, seed uint64, runs int) func(*Strategy) {
+	return func(s *Strategy) { s.Runs, s.Violations[name] = runs, Breach{Count: 1, Runs: 1, FirstSeed: seed} }
+}
+
+func finishes(each int) func(*Strategy) {
+	return func(s *Strategy) { s.Price = &Price{Finished: s.Runs * each, FinishedSquares: s.Runs * each * each} }
 }
 
 func unclear(s *Strategy) { s.UnknownRuns, s.Verdict, s.Expectation = 1, Unknown, NotAsked }
@@ -44,6 +58,17 @@ func TestChange(t *testing.T) {
 		{"one more property", breaching("overlap"), breaching("overlap", "leak"), Worse, Fail},
 		{"a panic", breaching("overlap"), with(breaching("overlap"), func(s *Strategy) { s.Findings = []Finding{{Class: "panic"}} }), Worse, Fail},
 		{"not as expected any longer", holds, with(breaching(), changed), Worse, Fail},
+		{"more of the same", breaching("overlap"), often("overlap", 10, 5), Worse, Fail},
+		{"more of one, none of another", breaching("overlap", "lost-update"), often("overlap", 10, 5), Worse, Fail},
+		{"less of the same", often("overlap", 10, 5), breaching("overlap"), Better, Pass},
+		{"a little more", breaching("overlap"), often("overlap", 5, 1), Unchanged, Pass},
+		{"a rare companion", breaching("overlap"), with(breaching("overlap"), once("leak", 4, 10)), Otherwise, Pass},
+		{"a rare, worse harm", breaching("overlap"), with(breaching("overlap"), once("lost-update", 4, 10)), Worse, Fail},
+		{"broken by a new seed", holds, with(breaching(), once("overlap", 40, 100)), Otherwise, Pass},
+		{"broken by an old seed", holds, with(breaching(), once("overlap", 4, 100)), Worse, Fail},
+		{"finishes less", with(holds, finishes(9)), with(holds, finishes(5)), Worse, Fail},
+		{"safer, and finishes less", with(breaching("overlap"), finishes(9)), with(holds, finishes(5)), Better, Pass},
+		{"safer, and finishes nothing", with(breaching("overlap"), finishes(9)), with(holds, finishes(0)), Worse, Fail},
 		{"holds now", breaching("overlap"), holds, Better, Pass},
 		{"one property less", breaching("overlap", "leak"), breaching("overlap"), Better, Pass},
 		{"as expected again", with(breaching(), changed), holds, Better, Pass},
@@ -76,5 +101,37 @@ func TestCellsThatComeAndGo(t *testing.T) {
 	}
 	if v := Compare(of(breaching()), Results{}).Verdict(); v != Unknown {
 		t.Errorf("nothing ran: %s", v)
+	}
+}
+
+func TestChangedScenario(t *testing.T) {
+	for version := 1; version <= 2; version++ { // their files have no digest
+		older, newer := of(breaching()), of(breaching("overlap"))
+		older.Version, newer.Scenarios[0].Digest = version, "another"
+		if d := Compare(older, newer); d.Count(Replaced) != 1 || d.Verdict() != Pass {
+			t.Errorf("version %d: %+v, want a replaced scenario that passes", version, d.Cells)
+		}
+		newer.Scenarios[0].Strategies[0].Verdict = Fail
+		if v := Compare(older, newer).Verdict(); v != Fail {
+			t.Errorf("version %d: a lock that fails the new scenario gets %s", version, v)
+		}
+	}
+}
+
+func TestAcceptUnknown(t *testing.T) {
+	unknown := with(breaching(), unclear)
+	for name, tt := range map[string]struct {
+		was, is Strategy
+		want    Verdict
+	}{
+		"as before":       {unknown, unknown, Pass},
+		"newly unknown":   {breaching("overlap"), unknown, Unknown},
+		"in all runs now": {unknown, with(unknown, func(s *Strategy) { s.UnknownRuns = s.Runs }), Unknown},
+	} {
+		d := Compare(of(tt.was), of(tt.is))
+		d.AcceptUnknown = true
+		if got := d.Verdict(); got != tt.want {
+			t.Errorf("%s: %s, want %s", name, got, tt.want)
+		}
 	}
 }

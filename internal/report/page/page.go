@@ -80,7 +80,7 @@ type reportView struct {
 	Links                                []link // to files about all scenarios
 	Agreement                            string // address of the page that compares this report with others
 	Scenarios                            []scenarioView
-	Counts                               *picture.Picture // nil if nothing ran
+	Counts                               *picture.Picture // nil if nothing was counted
 	cells                                map[store.Cell]*cellView
 
 	// The overview of several scenarios.

@@ -47,6 +47,11 @@ func newScenarioView(sc results.Scenario, runs evidence.Runs, files folder, many
 			dir = ChartFolder(sc)
 		}
 		v.Links = files.in(dir, ".png", ".svg")
+		if !many {
+			for _, l := range files.in(ChartFolder(sc), ".png") {
+				v.Links = append(v.Links, link{ChartFolder(sc) + "/" + l.Text, l.Href})
+			}
+		}
 		v.Charts = slices.DeleteFunc([]*picture.Picture{picture.LostTime(sc, nil), picture.Waits(sc, nil)}, func(p *picture.Picture) bool { return p == nil })
 	}
 	first := firstLock(sc)

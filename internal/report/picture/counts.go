@@ -42,9 +42,13 @@ func bar(y float64, f wording.Figure, size float64) canvas.Bar {
 }
 
 // Counts draws each lock's violations, lost updates and price: for each of a few scenarios, or
-// for the sum of many. It returns nil if nothing ran.
+// for the sum of many. It returns nil if nothing was counted.
 func Counts(r results.Results) *Picture {
-	if len(wording.StrategyNames(r)) == 0 {
+	counted := false
+	for _, s := range wording.Cells(r) {
+		counted = counted || s.Sections > 0 || len(s.Violations) > 0
+	}
+	if !counted {
 		return nil
 	}
 	totals := wording.Totals(r)

@@ -1,6 +1,7 @@
 package picture
 
 import (
+	"fmt"
 	"image"
 	"strings"
 	"testing"
@@ -19,7 +20,16 @@ import (
 func textsOf(t *testing.T, c *canvas.Canvas) string {
 	t.Helper()
 	all, boxes := "|", map[image.Rectangle]string{}
+	var shapes []canvas.Shape
 	for _, shape := range c.Shapes {
+		shapes = append(shapes, shape)
+		if b, ok := shape.(canvas.Bars); ok {
+			for _, bar := range b.Bars {
+				shapes = append(shapes, b.Label(bar))
+			}
+		}
+	}
+	for _, shape := range shapes {
 		s, ok := shape.(canvas.Text)
 		if !ok || s.Turn != 0 {
 			continue
@@ -90,6 +100,26 @@ func TestSummaryOfOwnLockIsATodoList(t *testing.T) {
 	mustSay(t, Summary(r), "|Fix these (1)|expiry|watchdog avoids this|wrong data|", "|crash|the lock never renews|does not apply|")
 }
 
+func TestBrokenShowsShares(t *testing.T) {
+	mustSay(t, Broken(matrix()), "|> 99 %|< 1 %|naive|0 %|50 %|watchdog|5 %|capped|?|fenced|")
+}
+
+func TestViolationsOfFewAndManyScenarios(t *testing.T) {
+	for _, n := range []int{1, 6, 60} {
+		var r results.Results
+		for i := range n {
+			sc := matrix().Scenarios[0]
+			sc.Name = fmt.Sprint("job-", i)
+			sc.Strategies[1].Sections, sc.Strategies[1].Price = 15, &results.Price{LockOutMS: 618000}
+			r.Scenarios = append(r.Scenarios, sc)
+		}
+		mustSay(t, Violations(r), fmt.Sprintf("broke %d times with capped, 0 with naive or watchdog|", 7*n), fmt.Sprint("job-", n-1), "|7|", "|?|", "|10.3 min|")
+		if narrow := textsOf(t, Counts(r).Chart(350)); !strings.Contains(narrow, "|100 %|") {
+			t.Errorf("the narrow chart hides that watchdog finished nothing: %s", narrow)
+		}
+	}
+}
+
 func TestLongNamesFit(t *testing.T) {
 	r := matrix()
 	long := strings.Repeat("long", 40)
@@ -100,9 +130,10 @@ func TestLongNamesFit(t *testing.T) {
 			s.Name, s.InsideMS, s.LostMS, s.Wait.P99 = s.Name+long, 2, 1, 5
 		}
 	}
-	for _, p := range []*Picture{Summary(r), Waits(r.Scenarios[0], nil), LostTime(r.Scenarios[0], nil)} {
+	for _, p := range []*Picture{Summary(r), Violations(r), Waits(r.Scenarios[0], nil), LostTime(r.Scenarios[0], nil)} {
 		mustSay(t, p, "naivelong")
 	}
+	mustSay(t, Broken(r), "expirylong")
 }
 
 func TestDamageShowsFaultClientsAndWrites(t *testing.T) {

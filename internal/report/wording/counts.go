@@ -188,12 +188,15 @@ func allOverlap(sc results.Scenario) string {
 	if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return Overlaps(s).Value == 0 }) {
 		return ""
 	}
-	const all = "Every lock lets two in"
+	all := fmt.Sprintf("All %d locks let two in", len(sc.Strategies))
+	if len(sc.Strategies) == 2 {
+		all = "Both locks let two in"
+	}
 	switch corrupt := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.WrongData }); len(corrupt) {
 	case 0:
 		return all + ", but the data stays right"
 	case len(sc.Strategies):
-		return all + " and corrupts data"
+		return all + " and corrupt data"
 	default:
 		return all + "; " + Subject(corrupt, "also corrupts data", "also corrupt data")
 	}

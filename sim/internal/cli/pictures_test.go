@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/sim/internal/cli"
 )
 
 // Each picture under docs/ is what the command at its foot writes.
@@ -24,6 +25,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 		slow             bool
 	}{
 		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1", false},
+		{"violations", "violations.png", cli.Comparison + " -seeds 20", true},
 		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1", true},
 		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50", true},
 		{"heatmap", "heatmap.png", "-scenario all -seeds 20", true},

@@ -68,7 +68,7 @@ func scenarioRows() string {
 	return out
 }
 
-// lockRows counts the scenarios by each reference lock's worst harm.
+// lockRows counts the scenarios in which each reference lock does each harm.
 func lockRows() string {
 	technique := map[string]string{
 		"naive": "SET NX PX, plain DEL", "token": "deletes only its own key", "watchdog": "renews its lease",
@@ -85,8 +85,16 @@ func lockRows() string {
 	for _, name := range strategy.Ladder() {
 		count := map[check.Harm]int{}
 		for _, s := range scenarios.Builtin() {
-			harm, _ := worst(s.Name, name)
-			count[harm]++
+			violated, _ := strategy.KnownBreaches(s.Name, name)
+			seen := map[check.Harm]bool{check.OK: len(violated) == 0}
+			for property := range violated {
+				seen[check.HarmOf(property)] = true
+			}
+			for harm, found := range seen {
+				if found {
+					count[harm]++
+				}
+			}
 		}
 		out += fmt.Sprintf("| `%s` | %s |", name, technique[name])
 		for _, harm := range check.Harms {

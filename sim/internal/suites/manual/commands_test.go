@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "rewrite the output that the pages quote
 // notRun lists the commands that cannot run here.
 var notRun = []struct{ pattern, reason string }{
 	{`^(parallel|sbatch|docker|kubectl) `, "needs a scheduler or a cluster, and hours"},
-	{`^go mod |^go test$`, "needs the reader's module and a published simrun"},
+	{`^go (mod|install) |^go test$`, "needs the reader's module and a published simrun"},
 	{` -update\b|^export SIMRUN_NIGHTLY`, "rewrites the checkout; the same tests run at night without -update"},
 	{`^go run ./sim/internal/suites/matrix *(#|$)`, "takes many minutes; TestWholeMatrix does the same at night"},
 	{`simrun play\b`, "serves until it is interrupted"},

@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+)
+
+const baselineLock = `acquire: |
+  redis.call('SET', KEY, TOKEN, 'NX', 'PX', LEASE)
+  return redis.call('GET', KEY) == TOKEN
+renew: |
+  if redis.call('GET', KEY) ~= TOKEN then return 0 end
+  return redis.call('PEXPIRE', KEY, LEASE)
+release: |
+  if TOKEN ~= redis.call('GET', KEY) then return 0 end
+  return redis.call('DEL', KEY)
+retry: 500ms
+renew-every: 1/3
+stop-on-loss: true
+clean-up: true
+`
+
+// The lock is already broken in these scenarios, so its verdict cannot tell the edits apart.
+func TestBaselineTellsWorseFromHarmless(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	run := func(t *testing.T, lock, args string) (string, int) {
+		if err := os.WriteFile(filepath.Join(dir, "lock.yaml"), []byte(lock), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return simrunIn(t, dir, "partition,gc-pause,clock-jump -strategy lock.yaml -q -procs 1 "+args)
+	}
+	if out, code := run(t, baselineLock, "-seeds 20 -out old"); code > ExitFail {
+		t.Fatal(out)
+	}
+	for i, tt := range []struct {
+		name, old, edit string
+		seeds           int
+		worse           string // the count that must be printed; empty for a harmless edit
+	}{
+		{"renews too late", "1/3", "40s", 20, "overlap"},
+		{"retries sooner", "500ms", "400ms", 20, ""},
+
+		{"works on after a loss", "stop-on-loss: true", "stop-on-loss: false", 20, "lost-update"},
+		{"deletes any key", "TOKEN ~= redis.call('GET', KEY)", "false", 20, "foreign-release"},
+		{"renews any key", "redis.call('GET', KEY) ~= TOKEN", "false", 20, "lost-update"},
+		{"renews in the wrong unit", "'PEXPIRE', KEY, LEASE", "'PEXPIRE', KEY, SECONDS", 20, "overlap"},
+		{"takes a short lease", "'PX', LEASE", "'PX', 5000", 20, "overlap"},
+		{"renews for a short lease", "'PEXPIRE', KEY, LEASE", "'PEXPIRE', KEY, 8000", 20, "overlap"},
+		{"keeps its key", "redis.call('DEL', KEY)", "redis.call('PEXPIRE', KEY, LEASE)", 20, "orphan"},
+		{"sleeps beside a free lock", "500ms", "25s", 20, "stuck"},
+		{"gives up before the work is done", "clean-up: true", "clean-up: true\nmax-renewals: 1", 20, "finished sections"},
+
+		{"retries later", "500ms", "700ms", 20, ""},
+		{"retries every second", "500ms", "1s", 20, ""},
+		{"names its interval", "1/3", "10s", 20, ""},
+		{"unlinks", "'DEL'", "'UNLINK'", 20, ""},
+		{"counts in seconds", "'PX', LEASE", "'EX', SECONDS", 20, ""},
+		{"has a distant cap", "clean-up: true", "clean-up: true\nmax-renewals: 100", 20, ""},
+		{"one seed", "", "", 1, ""},
+		{"fewer seeds", "", "", 7, ""},
+		{"more seeds", "", "", 60, ""},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			if i >= 2 {
+				testneeds.Nightly(t)
+			}
+			if !strings.Contains(baselineLock, tt.old) {
+				t.Fatalf("the lock has no %q", tt.old)
+			}
+			out, code := run(t, strings.Replace(baselineLock, tt.old, tt.edit, 1), fmt.Sprintf("-seeds %d -out new -baseline old", tt.seeds))
+			want, printed := ExitPass, "compared with old"
+			if tt.worse != "" {
+				want, printed = ExitFail, `(?m)^  worse .*\n.* `+tt.worse+` \d+ → \d+`
+			}
+			if code != want || !regexp.MustCompile(printed).MatchString(out) {
+				t.Errorf("exit code %d, want %d and %s:\n%s", code, want, printed, out)
+			}
+		})
+	}
+}
