@@ -54,11 +54,23 @@ func (t *terminal) locks(sc results.Scenario) {
 		grid.rows = append(grid.rows, t.countsRow("", s, result))
 	}
 	t.table(grid)
+	for _, remark := range wording.Remarks(sc, staleOnly) {
+		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
+	}
 	for _, remark := range wording.Remarks(sc, func(s results.Strategy) string { return s.NotApplicable }) {
 		if remark.First.Guarantee == results.NotApplicable {
 			t.note(dim, "– "+strings.Join(remark.Names, ", "), remark.Text, "")
 		}
 	}
+}
+
+// staleOnly explains wrong data beside 0 lost updates, or returns "".
+func staleOnly(s results.Strategy) string {
+	stale := s.Violations[results.StaleWrite].Count
+	if stale == 0 || wording.LostUpdates(s).Value > 0 {
+		return ""
+	}
+	return text.Count(stale, "stale write") + " left a later holder with outdated data"
 }
 
 // counts writes a line for each lock in each of a few scenarios, and each lock's sums.

@@ -54,6 +54,9 @@ func (st *state) sentence(e *history.Event) (string, weight) {
 	}
 	switch e.Kind {
 	case history.Fired:
+		if cut := partitionText(e); cut != "" && st.h.Servers <= 1 {
+			return "fault " + e.Fault + " fires: " + cut + faultLength(e), major
+		}
 		return "fault " + e.Fault + " fires" + target + faultLength(e) + optional(" (%s)", e.Detail), major
 	case history.Over:
 		return "fault " + e.Fault + target + " is over", major
@@ -322,4 +325,20 @@ func (st *state) changeSentence(who string, e *history.Event) (string, weight) {
 		return fmt.Sprintf("%s removes an entry from the key, which now has %d", who, e.Value), major
 	}
 	return who + " changes the key's value" + st.sent(), major
+}
+
+// partitionText says what a partition does to its client, or returns "" for another fault.
+// The event's detail names the toxics, which mean little to a reader.
+func partitionText(e *history.Event) string {
+	up, down := strings.Contains(e.Detail, "upstream"), strings.Contains(e.Detail, "downstream")
+	switch {
+	case history.FaultName(e.Fault) != "partition" || e.Client == "":
+	case up && down:
+		return "client " + e.Client + " is cut off from Redis"
+	case up:
+		return "nothing from client " + e.Client + " reaches Redis"
+	case down:
+		return "nothing from Redis reaches client " + e.Client
+	}
+	return ""
 }

@@ -34,7 +34,7 @@ func TestBaselineTellsWorseFromHarmless(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "lock.yaml"), []byte(lock), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return simrunIn(t, dir, "partition,gc-pause,clock-jump -strategy lock.yaml -q -procs 1 "+args)
+		return outputOf(t, dir, "partition,gc-pause,clock-jump -strategy lock.yaml -q -procs 1 "+args)
 	}
 	if out, code := run(t, baselineLock, "-seeds 20 -out old"); code > ExitFail {
 		t.Fatal(out)

@@ -25,8 +25,8 @@ import (
 // Comparison is the command of the README's chart, without its seeds.
 const Comparison = "expiry,overrun,hung-holder,gc-pause,partition,clock-jump -strategy naive,watchdog,capped"
 
-// simrunIn runs simrun in a folder, and returns its output and its exit code.
-func simrunIn(t *testing.T, dir, args string) (string, int) {
+// outputOf runs simrun in a folder, and returns its output and its exit code.
+func outputOf(t *testing.T, dir, args string) (string, int) {
 	t.Helper()
 	cmd := exec.Command("simrun", strings.Fields(args)...)
 	cmd.Dir = dir
@@ -51,7 +51,7 @@ func TestCountsAreShown(t *testing.T) {
 				testneeds.Nightly(t)
 			}
 			dir := t.TempDir()
-			terminal, _ := simrunIn(t, dir, args+" -q -out .")
+			terminal, _ := outputOf(t, dir, args+" -q -out .")
 			r, err := reports.Read(dir)
 			if err != nil {
 				t.Fatalf("%v\n%s", err, terminal)
