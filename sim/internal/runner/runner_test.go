@@ -79,8 +79,8 @@ func TestCell(t *testing.T) {
 		t.Errorf("runs %d, sections %d, aborted %d", got.Runs, got.Sections, got.Aborted)
 	}
 	want := map[string]results.Breach{
-		"overlap":     {Count: 20, Runs: 10, WorstMS: 30e-6, FirstSeed: 3},
-		"stale-write": {Count: 6, Runs: 6, FirstSeed: 5},
+		"overlap":     {Count: 20, Runs: 10, Squares: 40, WorstMS: 30e-6, FirstSeed: 3},
+		"stale-write": {Count: 6, Runs: 6, Squares: 6, FirstSeed: 5},
 	}
 	if diff := cmp.Diff(want, got.Violations); diff != "" {
 		t.Error(diff)
