@@ -37,20 +37,23 @@ var claims = []struct{ by, text, scenario, lock, verdict string }{
 	{kleppmann, "A long pause corrupts data, despite a last check.", "pause", "redlock", confirmed},
 	{both, "Other leases share that flaw.", "pause", "guarded", confirmed},
 	{kleppmann, "A delayed write corrupts data too.", "slow-write", "redlock", confirmed},
-	{kleppmann, "Fencing tokens protect the data.", "pause", "fenced", confirmed},
+	{kleppmann, "Fencing tokens protect the data.", "pause", "fenced", "confirmed only if reads carry the token too"},
+	{kleppmann, "The store needs to check only the tokens of writes.", "pause-writes-only", "fenced", "refuted for a holder that reads and then writes"},
 	{antirez, "Tokens cannot protect effects outside the store.", "pause", "fenced", "follows: two are inside"},
 	{antirez, "A linearizable store can issue Redlock's tokens.", "pause", "numbered", "confirmed, with an ideal counter"},
 	{kleppmann, "One Redis cannot issue reliable tokens.", "one-crash", "fenced", confirmed},
 	{kleppmann, "Counters on several servers diverge.", "counters", "counted", "confirmed for independent counters"},
 	{kleppmann, "A partition and one clock jump can break Redlock.", "jump", "redlock", "confirmed; antirez assumes no jumps"},
-	{antirez, "Clocks may be 10 % fast.", "drift-margin", "redlock", "confirmed if holders stop 10 % early"},
+	{antirez, "Each clock may be 10 % off.", "drift-margin", "redlock", "confirmed if holders stop 19 % early"},
+	{antirez, "The same, if holders stop 10 % early.", "drift-half-margin", "redlock", "too little: the errors of two clocks add up"},
 	{both, "Drift needs a known bound.", "drift-no-margin", "redlock", confirmed},
 	{kleppmann, "A partition and one restart without data can break Redlock.", "restart", "redlock", confirmed},
 	{antirez, "A delayed restart prevents that.", "restart-late", "redlock", confirmed},
 	{antirez, "So does fsync on every write.", "restart-kept", "redlock", "confirmed, with an ideal disk"},
-	{kleppmann, "A pause during the acquire gives two holders.", "paused-acquire", "redlock", "not reproduced: the client checks the elapsed time"},
-	{antirez, "For the same reason, delayed grants give no second holder.", "slow-acquire", "redlock", confirmed},
-	{antirez, "Other leases need that check of the time too.", "paused-acquire", "token", confirmed},
+	{kleppmann, "A pause during the acquire gives two holders.", "paused-acquire", "redlock", "not reproduced: the try times out"},
+	{antirez, "Delayed grants give no second holder.", "slow-acquire", "redlock", "confirmed: the try times out"},
+	{antirez, "A check of the elapsed time discards a late grant.", "late-grant", "redlock", "confirmed on one server, where no timeout comes first"},
+	{antirez, "Other leases need that check of the time too.", "late-grant", "token", confirmed},
 }
 
 func TestClaims(t *testing.T) {
@@ -77,6 +80,14 @@ func TestClaims(t *testing.T) {
 	}
 	if seeds == tableSeeds && len(rows) > len(claims) {
 		compareTable(t, strings.Join(rows, ""))
+	}
+}
+
+// This claim runs on every push, because no other one fails without the lock's check.
+func TestElapsedTimeIsChecked(t *testing.T) {
+	var out strings.Builder
+	if code := sim.Main([]string{"late-grant.yaml", "-strategy", "redlock", "-seed", "1", "-q", "-out", t.TempDir()}, &out, &out); code != 0 {
+		t.Errorf("exit code %d\n%s", code, &out)
 	}
 }
 

@@ -1,4 +1,4 @@
-# The client wakes beside the next holder. Its try has taken too long, so it discards the grants.
+# The client wakes beside the next holder. Its try has timed out, so it discards the grants.
 name: paused-acquire
 summary: A client pauses for longer than the lease while the grants are on their way.
 source: Kleppmann 2016, How to do distributed locking
