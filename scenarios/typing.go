@@ -6,32 +6,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 )
-
-// lookalike names a character that web pages and word processors put in place of a plain
-// one, and returns the plain one. The name is empty for any other character.
-func lookalike(c rune) (name, plain string) {
-	switch {
-	case c == '\u00a0' || c == '\u202f':
-		return "a non-breaking space", " "
-	case c != ' ' && unicode.Is(unicode.Zs, c):
-		return "a typographic space", " "
-	case unicode.Is(unicode.Cf, c):
-		return "an invisible character", ""
-	case strings.ContainsRune("“”„", c):
-		return "a curly quote", `"`
-	case strings.ContainsRune("‘’‚", c):
-		return "a curly quote", "'"
-	case c == '−' || c != '-' && unicode.Is(unicode.Pd, c):
-		return "a typographic dash", "-"
-	case '！' <= c && c <= '～':
-		return "a full-width character", string(c - '！' + '!')
-	}
-	return "", string(c)
-}
 
 // blameLookalike blames a mistake on a look-alike character if the plain character fixes it. Such
 // characters are valid in sentences and comments.
@@ -44,7 +21,7 @@ func blameLookalike(src []byte, mistake *Error) *Error {
 		var cause *Error
 		var mended strings.Builder
 		for i, c := range []rune(lines[n-1]) {
-			name, plain := lookalike(c)
+			name, plain := text.Lookalike(c)
 			mended.WriteString(plain)
 			if name == "" || cause != nil {
 				continue

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
@@ -44,7 +45,7 @@ func Register(s Strategy) {
 	switch _, taken := Lookup(s.Name); {
 	case s.Name == "" || s.New == nil:
 		panic("strategy: a strategy needs a name and a constructor")
-	case strings.ContainsFunc(s.Name, func(r rune) bool { return r == ',' || unicode.IsControl(r) }):
+	case strings.ContainsFunc(s.Name, unicode.IsControl), strings.Contains(s.Name, ",") && !IsPath(s.Name):
 		panic(fmt.Sprintf("strategy: strategy %q: a name has no comma, which separates names on the command line, and no control characters", s.Name))
 	case s.Name == Every:
 		panic("strategy: no strategy is called all, which stands for every one on the command line")
@@ -54,6 +55,11 @@ func Register(s Strategy) {
 		panic(fmt.Sprintf("strategy: strategy %q is registered twice", s.Name))
 	}
 	registered = append(registered, s)
+}
+
+// IsPath reports whether a strategy's name is the path of a lock file.
+func IsPath(name string) bool {
+	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(name)))
 }
 
 // Unregister removes a strategy.

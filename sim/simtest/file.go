@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
 // File reads a lock that is written as Redis commands and Lua scripts in a YAML file. A mistake in
@@ -19,6 +20,16 @@ func File(t testing.TB, path string) Strategy {
 	s, err := lockfile.Parse(path, src)
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
+	}
+	if pool.IsChild() { // its parent has checked the file
+		return Strategy(s)
+	}
+	warnings, err := lockfile.Check(path, src)
+	if err != nil {
+		t.Fatalf("simrun: %v", err)
+	}
+	for _, w := range warnings {
+		t.Logf("simrun: warning: %v", w)
 	}
 	return Strategy(s)
 }

@@ -2,108 +2,262 @@ package lockfile
 
 import (
 	"bufio"
+	"cmp"
+	"fmt"
 	"net"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/alicebob/miniredis/v2/proto"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 )
 
-// dryRun takes, renews and releases the lock on an empty Redis. It finds the mistakes that would
-// make every scenario meaningless. Whether the lock is safe is for the scenarios to say.
-func (s *spec) dryRun() error {
+// Notes are what a dry run learns about a valid file.
+type Notes struct {
+	Warnings   []*Error // places that may not mean what their author meant
+	FixedLease bool     // the lock ignores the scenario's lease
+}
+
+// DryRun takes, renews and releases the lock on an empty Redis. It finds the mistakes that would
+// make simrun judge another lock than the author's. Whether the lock is safe is for the scenarios
+// to say.
+//
+// DryRun runs the scripts in this process, so the caller must bound its memory. [Check] does that.
+func DryRun(src []byte) (Notes, error) {
+	return dryRun(src, time.Now().Add(limits.Script), func(int) {})
+}
+
+// rehearsal is the state of a dry run.
+type rehearsal struct {
+	*spec
+	dryClient
+	Notes
+	holder, rival values
+}
+
+// dryLease is no round number, so an expiry that is a multiple of it comes from a placeholder.
+const dryLease = 37 * time.Second
+
+func dryRun(src []byte, deadline time.Time, before func(line int)) (Notes, error) {
+	s, err := parse(src)
+	if err != nil {
+		return Notes{}, err
+	}
 	server, err := miniserver.New()
 	if err != nil {
-		return err
+		return Notes{}, err
 	}
+	server.SetRate(1e-6) // on a slow machine, a short lease must not end between two steps
 	conn, far := net.Pipe()
 	server.Serve(far, miniserver.Options{})
 	defer func() { _ = conn.Close() }()
-	c := dryClient{conn, bufio.NewReader(conn)}
-	holder, rival := values{"lock:item", "holder", 30 * time.Second}, values{"lock:item", "rival", 30 * time.Second}
+	_ = conn.SetDeadline(deadline)
 
-	reply, err := c.run(s.acquire, holder, "acquire fails although the lock is free")
-	if err != nil {
-		return err
+	r := &rehearsal{spec: s, dryClient: dryClient{conn, bufio.NewReader(conn), server.Mini, before}}
+	r.holder = values{"lock:item", "holder-5e1f", dryLease, time.Now()}
+	r.rival = values{"lock:item", "rival-c0de", dryLease, r.holder.now.Add(time.Millisecond)}
+	r.FixedLease = !uses(s.acquire, "LEASE") && !uses(s.acquire, "SECONDS")
+	for _, step := range slices.Concat(s.acquire, s.renew, s.release) {
+		r.Warnings = append(r.Warnings, step.warnings...)
 	}
-	if n, _ := strconv.ParseInt(reply, 10, 64); s.fence && n < 1 {
-		return errorAt(s.lines["fence"], "acquire replies %.40q, which is no fencing token; let it return a number above 0", reply)
+	successes, err := r.alone()
+	if err == nil {
+		err = r.contended(successes)
 	}
-	if !server.Mini.Exists(holder.key) {
-		return errorAt(s.lines["acquire"], "acquire does not create KEY; write KEY, in capitals and without a prefix, for the lock's key")
+	return r.Notes, err
+}
+
+func (r *rehearsal) warn(line int, format string, args ...any) {
+	r.Warnings = append(r.Warnings, errorAt(line, format, args...))
+}
+
+func (r *rehearsal) stepsOf(action string) []step {
+	return map[string][]step{"acquire": r.acquire, "renew": r.renew, "release": r.release}[action]
+}
+
+// alone plays one client, whose actions must all succeed.
+func (r *rehearsal) alone() (map[string]attempt, error) {
+	successes := map[string]attempt{}
+	for _, action := range []string{"acquire", "renew", "release"} {
+		if r.stepsOf(action) == nil {
+			continue
+		}
+		a, err := r.attempt(r.stepsOf(action), r.holder)
+		switch {
+		case err != nil:
+		case !a.ok:
+			err = r.failure(action, a)
+		case action == "acquire":
+			err = cmp.Or(r.checkGrant(a), r.checkToken(), r.checkUnit(a))
+		case action == "renew":
+			err = r.checkUnit(a)
+		default:
+			r.checkRelease(a)
+		}
+		if err != nil {
+			return nil, err
+		}
+		successes[action] = a
 	}
-	// The later rows only reach the scripts' other branches, so any reply will do.
-	for _, try := range []struct {
-		steps   []step
-		as      values
-		failure string
-	}{
-		{s.renew, holder, "renew fails for the holder"},
-		{s.release, holder, "release fails for the holder"},
-		{s.acquire, holder, ""}, {s.acquire, rival, ""}, {s.renew, rival, ""}, {s.release, rival, ""},
-		{s.release, holder, ""}, {s.renew, holder, ""}, {s.release, holder, ""},
+	return successes, nil
+}
+
+// failure explains why an action of the only client failed.
+func (r *rehearsal) failure(action string, a attempt) error {
+	last := a.last()
+	msg := action + " fails for the holder"
+	if action == "acquire" {
+		msg = "acquire fails although the lock is free"
+	}
+	if last.script == "" {
+		msg += fmt.Sprintf(": Redis replies %.80s", last.reply)
+	} else {
+		msg += fmt.Sprintf(": the script returns %.80s", last.reply)
+	}
+	steps := r.stepsOf(action)
+	hadNoEffect := !a.changed && action != "renew" && last.line == steps[len(steps)-1].line
+	if hadNoEffect { // to declare this reply a success would hide the cause
+		return errorAt(last.line, "%s%s", msg, cmp.Or(last.suspect(""), "; nothing changes in Redis, so check the key and the arguments"))
+	}
+	if !a.changed {
+		msg += last.suspect("")
+	}
+	reply := last.reply
+	if strings.EqualFold(last.words[0], "PUBLISH") { // it counts the subscribers
+		reply = "any"
+	}
+	return errorAt(last.line, "%s; if the reply means success, %s", msg, last.remedy(strings.ReplaceAll(reply, r.holder.token, "TOKEN")))
+}
+
+func (r *rehearsal) checkGrant(a attempt) error {
+	if n, _ := strconv.ParseInt(a.last().reply, 10, 64); r.fence && n < 1 {
+		return errorAt(r.lines["fence"], "acquire replies %.40q, which is no fencing token; let it return a number above 0", a.last().reply)
+	}
+	if !r.data.Exists(r.holder.key) {
+		return errorAt(r.lines["acquire"], "acquire does not create KEY; write KEY, in capitals and without a prefix, for the lock's key")
+	}
+	return nil
+}
+
+// checkToken looks for a sample value in the place of the token.
+func (r *rehearsal) checkToken() error {
+	if uses(r.acquire, "TOKEN") {
+		return nil
+	}
+	line := r.lines["acquire"]
+	if uses(r.release, "TOKEN") || uses(r.renew, "TOKEN") {
+		return errorAt(line, "acquire never stores TOKEN, which later steps look for; write TOKEN for the value that names the holder")
+	}
+	for _, value := range r.contents(r.holder.key) {
+		if slices.ContainsFunc(r.acquire, func(s step) bool { return hasQuoted(s.source, value) }) && !tokenName.MatchString(value) {
+			return nil
+		}
+		if tokenName.MatchString(value) {
+			return errorAt(line, `acquire never stores TOKEN, so every client stores %.40q; write TOKEN for a value of its own, or "1" for a fixed one`, value)
+		}
+	}
+	if !r.storesTimes() && !r.bySections && r.permits <= 1 {
+		r.warn(line, "acquire never stores TOKEN, so all clients look alike; if you mean a fixed value, put it in quotes")
+	}
+	return nil
+}
+
+// checkUnit looks for seconds in the place of milliseconds, and the reverse.
+func (r *rehearsal) checkUnit(a attempt) error {
+	last := a.last()
+	switch ttl := r.data.TTL(r.holder.key); {
+	case ttl.Round(dryLease) == 1000*dryLease && last.implicit:
+		return errorAt(last.line, `the script takes ARGV[2] for seconds, but gets milliseconds; put it under "script:" with "args: TOKEN SECONDS"`)
+	case ttl.Round(dryLease) == 1000*dryLease:
+		r.warn(last.line, "the key lives for 1,000 leases; LEASE is in milliseconds, so use SECONDS with EX and EXPIRE")
+	case ttl > 0 && ttl <= dryLease/1000 && slices.Contains(last.uses, "SECONDS"):
+		r.warn(last.line, "the key lives for a thousandth of the lease; use LEASE with PX and PEXPIRE")
+	}
+	return nil
+}
+
+func (r *rehearsal) checkRelease(a attempt) {
+	if !r.bySections && slices.Contains(r.contents(r.holder.key), r.holder.token) {
+		r.warn(r.lines["release"], `the key still names the holder after release%s; if it stays on purpose, add "by-sections: true"`, a.last().suspect(""))
+	}
+}
+
+// contended plays the actions that a lock should refuse. That also reaches the scripts' other branches.
+func (r *rehearsal) contended(successes map[string]attempt) error {
+	r.data.FlushAll()
+	for i := range min(max(r.permits, 1), maxHolders) {
+		holder := r.holder
+		holder.token += strings.Repeat("+", i)
+		if _, err := r.attempt(r.acquire, holder); err != nil {
+			return err
+		}
+	}
+	for _, c := range []struct{ action, when string }{
+		{"acquire", "the lock is taken"},
+		{"renew", "another client holds the lock"}, {"release", "another client holds the lock"},
+		{"renew", keyGone}, {"release", keyGone},
 	} {
-		if _, err := c.run(try.steps, try.as, try.failure); err != nil {
+		if c.when == keyGone {
+			r.data.FlushAll()
+		}
+		a, err := r.attempt(r.stepsOf(c.action), r.rival)
+		if err == nil && a.ok {
+			err = r.checkSuccess(c.action, c.when, a, successes[c.action])
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// dryClient speaks RESP itself, because go-redis would pool its real timers and later use them in
-// virtual time.
-type dryClient struct {
-	net.Conn
-	replies *bufio.Reader
+const (
+	keyGone    = "the key is gone"
+	maxHolders = 1000 // far more than a scenario has clients
+)
+
+// checkSuccess examines an action that should have failed. If it had no effect for the rival, and
+// its reply differs from the holder's, the author meant that reply as a refusal.
+func (r *rehearsal) checkSuccess(action, when string, a, holders attempt) error {
+	hadEffect := a.changed
+	if action == "acquire" {
+		if r.permits == 0 && r.stores(r.rival) && r.stores(r.holder) {
+			r.warn(r.lines["acquire"], `acquire admits a second holder; for a semaphore, add "permits:" with their number`)
+		}
+		hadEffect = slices.ContainsFunc(r.contents(r.rival.key), func(s string) bool { return strings.Contains(s, r.rival.token) })
+	}
+	i := r.firstDifference(a, holders)
+	if i < 0 {
+		return nil
+	}
+	if hadEffect {
+		if a.steps[i].reply == r.holder.token {
+			r.warn(a.steps[i].line, "this step accepts any client's token; to compare it, %s", a.steps[i].remedy("TOKEN"))
+		}
+		return nil
+	}
+	got, success := a.steps[i], strings.ReplaceAll(holders.steps[i].reply, r.holder.token, "TOKEN")
+	remedy := got.remedy(success)
+	if action == "acquire" && r.fence {
+		remedy = "reply 0 instead"
+	} else if action == "acquire" && r.permits > 1 && success == "1" && got.reply == strconv.Itoa(r.permits+1) {
+		remedy = got.remedy(fmt.Sprint("<= ", r.permits))
+	}
+	return errorAt(got.line, "%s replies %.40s when %s, and only nil and 0 mean failure; %s",
+		action, strings.ReplaceAll(got.reply, r.holder.token, "the holder's token"), when, remedy)
 }
 
-// scriptPlace matches the parts of an error that name a script and its line.
-var scriptPlace = regexp.MustCompile(`( script: \w+, on @)?user_script:(\d+)[:.] ?`)
-
-// run sends steps until one fails, and returns the last reply. A failed step is an error if
-// failure describes it.
-func (c dryClient) run(steps []step, v values, failure string) (reply string, err error) {
-	for _, s := range steps {
-		_ = c.SetDeadline(time.Now().Add(limits.Script))
-		if err = proto.Write(c, s.command(v)); err == nil {
-			reply, err = proto.Read(c.replies)
-		}
-		if err != nil {
-			return "", errorAt(s.line, "Redis does not answer this step; does a loop never end?")
-		}
-		kind := reply[0]
-		switch reply = strings.TrimSuffix(reply[1:], "\r\n"); {
-		case kind == '-':
-			place := scriptPlace.FindStringSubmatch(reply)
-			if place == nil && s.script != "" && failure == "" {
-				return reply, nil // the script refuses by redis.error_reply
-			}
-			if place != nil {
-				n, _ := strconv.Atoi(place[2])
-				s.line += max(n-1, 0)
-			}
-			return "", errorAt(s.line, "Redis answers: %.200s", scriptPlace.ReplaceAllString(reply, ""))
-		case reply == "-1" && (kind == '$' || kind == '*'):
-			reply = null
-		case kind == '$':
-			_, reply, _ = strings.Cut(reply, "\r\n")
-		case kind == '*':
-			return "", errorAt(s.line, "this step replies with a list; use a script that returns one value")
-		}
-		switch {
-		case s.accepts(reply, v):
-		case failure == "":
-			return reply, nil
-		case s.script == "":
-			return "", errorAt(s.line, `%s: Redis replies %.40s; if that means success, end the line with "=> %.40[2]s" or "=> any"`, failure, reply)
-		default:
-			return "", errorAt(s.line, `%s: the script returns %.40s; return 1, or put it under "script:" with "success: %.40[2]s"`, failure, reply)
+// firstDifference returns the index of the first step that has no condition and answered the two
+// clients differently, or -1.
+func (r *rehearsal) firstDifference(rivals, holders attempt) int {
+	for i := range min(len(rivals.steps), len(holders.steps)) {
+		a, b := rivals.steps[i], holders.steps[i]
+		same := strings.ReplaceAll(a.reply, r.rival.token, "TOKEN") == strings.ReplaceAll(b.reply, r.holder.token, "TOKEN")
+		if a.line == b.line && a.want == (condition{}) && !same {
+			return i
 		}
 	}
-	return reply, nil
+	return -1
 }

@@ -41,7 +41,7 @@ func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
 func (l *locker) TryAcquire(ctx context.Context) (lock.Lease, error) {
 	asked := time.Now()
 	token := l.env.Owner + "-" + strconv.FormatInt(asked.UnixNano(), 16) + "-" + strconv.FormatInt(int64(l.env.Jitter()*(1<<53)), 16)
-	h := &lease{of: l, values: values{l.env.Key, token, l.env.Lease}}
+	h := &lease{of: l, values: values{key: l.env.Key, token: token, lease: l.env.Lease}}
 	reply, err := h.run(ctx, l.acquire, lock.ErrNotAcquired)
 	switch valid := l.validFor.in(l.env); {
 	case err == nil && valid > 0 && time.Since(asked) >= valid:
@@ -140,27 +140,31 @@ func (h *lease) remove(ctx context.Context) error {
 	}
 }
 
-// run sends the steps in order and returns the last reply. It stops with the error refused at the
-// first reply that does not mean success.
+// run sends the steps and returns the last reply. If they do not succeed, the error is refused.
 func (h *lease) run(ctx context.Context, steps []step, refused error) (reply string, err error) {
-	for _, s := range steps {
+	ok, err := follow(steps, func(s step) (bool, error) {
+		v := h.values
+		v.now = time.Now()
 		args := make([]any, 0, 2+len(s.words))
-		for _, word := range s.command(h.values) {
+		for _, word := range s.command(v) {
 			args = append(args, word)
 		}
 		switch value, err := h.of.env.Redis.Do(ctx, args...).Result(); {
 		case errors.Is(err, redis.Nil):
 			reply = null
+		case err != nil && s.refusesWith(err.Error()):
+			return false, nil
 		case err != nil:
-			return "", err
+			return false, err
 		default:
 			reply = fmt.Sprint(value)
 		}
-		if !s.accepts(reply, h.values) {
-			return "", refused
-		}
+		return s.want.accepts(reply, v), nil
+	})
+	if err == nil && !ok {
+		err = refused
 	}
-	return reply, nil
+	return reply, err
 }
 
 // sleep waits for d, and reports whether ctx is still live.

@@ -12,18 +12,17 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
-	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
+	"github.com/goccy/go-yaml/token"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/base/yamlfile"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 )
@@ -52,6 +51,8 @@ type spec struct {
 	maxRenewals                 int // 0: no limit
 	stopOnLoss, cleanUp, fence  bool
 	keeps                       []string
+	permits                     int // 0: a mutex
+	bySections                  bool
 	lines                       map[string]int // where each key stands
 }
 
@@ -62,17 +63,13 @@ func (s *spec) fields() map[string]any {
 		"acquire": &s.acquire, "renew": &s.renew, "release": &s.release,
 		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
 		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence,
+		"permits": &s.permits, "by-sections": &s.bySections,
 	}
-}
-
-// IsPath reports whether a strategy's name is the path of a lock file.
-func IsPath(name string) bool {
-	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(name)))
 }
 
 // SetsRenewal reports whether a lock file has its own time between renewals, and so ignores a scenario's.
 func SetsRenewal(src []byte) bool {
-	s, err := parse(text.Decode(src))
+	s, err := parse(src)
 	return err == nil && s.renewEvery != period{}
 }
 
@@ -86,12 +83,12 @@ func Read(path string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(text.NewReader(f), MaxSize+1))
 }
 
-// Parse makes a strategy with the given name from the text of a lock file. It tries the lock
-// on an empty Redis first. A mistake in the text is an [*Error].
+// Parse makes a strategy with the given name from the text of a lock file. A mistake in the text
+// is an [*Error]. Parse runs no step; [Check] does.
 func Parse(name string, src []byte) (strategy.Strategy, error) {
-	s, err := parse(text.Decode(src))
+	s, err := parse(src)
 	if err == nil {
-		err = s.dryRun()
+		err = s.checkLike()
 	}
 	if err != nil {
 		if mistake, ok := errors.AsType[*Error](err); ok {
@@ -103,32 +100,55 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 		Name: name, Summary: text.OneLine(s.summary), Like: s.like,
 		New:   func(e strategy.Env) (lock.Locker, error) { return &locker{s, e}, nil },
 		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
+
+		Permits: s.permits, BySections: s.bySections || s.storesTimes(),
 	}, nil
+}
+
+func (s *spec) checkLike() error {
+	if _, known := strategy.Lookup(s.like); s.like != "" && (!known || strategy.IsPath(s.like)) {
+		return errorAt(s.lines["like"], "%.40q is no reference lock; use one such as token or guarded", s.like)
+	}
+	return nil
+}
+
+// addsToKey matches a ZADD to the lock's key itself.
+var addsToKey = regexp.MustCompile(`(?i:zadd)\W+(KEYS\[1\]|KEY)\s*[,\s]\s*[^.\s]`)
+
+// storesTimes reports whether the key holds a time or a sorted set of times, and so shows no owner.
+func (s *spec) storesTimes() bool {
+	sorted := slices.ContainsFunc(s.acquire, func(s step) bool { return addsToKey.MatchString(s.source) })
+	return uses(s.acquire, "NOW") && (sorted || !uses(s.acquire, "TOKEN"))
+}
+
+// readYAML returns the file's document, or nil.
+func readYAML(src []byte) (ast.Node, error) {
+	if src = text.Decode(src); len(src) <= MaxSize {
+		// Text that is copied from a web page often has no-break spaces.
+		src = bytes.ReplaceAll(src, []byte("\u00a0"), []byte(" "))
+	}
+	root, m := yamlfile.Format{Name: "lock file", MaxSize: MaxSize}.Parse(src)
+	if m == nil {
+		return root, nil
+	}
+	if m.Kind == yamlfile.Syntax || m.Hint == "" {
+		m.Hint = "put | after the key, and indent its commands, script or text below it with spaces"
+	}
+	return nil, errorAt(m.Line, "%s; %s", m.Msg, m.Hint)
 }
 
 func parse(src []byte) (*spec, error) {
 	const example = "acquire: SET KEY TOKEN NX PX LEASE"
-	switch {
-	case len(src) > MaxSize:
-		return nil, errorAt(1, "the file is larger than %d bytes; is it a lock?", MaxSize)
-	case !utf8.Valid(src) || slices.Contains(src, 0):
-		return nil, errorAt(1, "the file is not text; save it as UTF-8")
-	case bytes.HasPrefix(src, []byte("```")):
-		return nil, errorAt(1, "this is a Markdown code fence; remove it here and at the end")
+	root, err := readYAML(src)
+	if err != nil {
+		return nil, err
 	}
-	// Text that is copied from a web page often has no-break spaces.
-	tree, err := parser.ParseBytes(bytes.ReplaceAll(src, []byte("\u00a0"), []byte(" ")), 0)
-	if syntax, ok := errors.AsType[*yaml.SyntaxError](err); ok && syntax.Token != nil {
-		return nil, errorAt(syntax.Token.Position.Line, "%s; put | after the key, and indent commands or a script below it with spaces", syntax.Message)
-	} else if err != nil {
-		return nil, errorAt(1, "%v", err)
-	}
-	docs := slices.DeleteFunc(tree.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil })
-	if len(docs) != 1 || docs[0].Body.Type() != ast.MappingType {
+	keys, ok := root.(*ast.MappingNode)
+	if !ok {
 		return nil, errorAt(1, "a lock file is one YAML document with lines such as %q", example)
 	}
 	s := &spec{retry: period{fixed: 100 * time.Millisecond}}
-	if s.lines, err = readFields(docs[0].Body.(*ast.MappingNode), s.fields()); err != nil {
+	if s.lines, err = readFields(keys, s.fields()); err != nil {
 		return nil, err
 	}
 	for _, key := range []string{"renew-every", "max-renewals", "stop-on-loss"} {
@@ -136,14 +156,11 @@ func parse(src []byte) (*spec, error) {
 			return nil, errorAt(line, "%s needs renew; add it, or remove this line", key)
 		}
 	}
-	_, known := strategy.Lookup(s.like)
 	switch {
 	case s.acquire == nil:
 		return nil, errorAt(1, "acquire is missing; add a line such as %q", example)
 	case s.release == nil:
 		return nil, errorAt(1, "release is missing; add a line such as %q", "release: DEL KEY")
-	case s.like != "" && (!known || IsPath(s.like)):
-		return nil, errorAt(s.lines["like"], "%.40q is no reference lock; use one such as token or guarded", s.like)
 	}
 	return s, nil
 }
@@ -157,6 +174,8 @@ func readFields(m *ast.MappingNode, fields map[string]any) (map[string]int, erro
 		switch {
 		case !known:
 			return nil, errorAt(line, "unknown key %.40q; %s", key, text.Suggest(key, slices.Sorted(maps.Keys(fields))))
+		case entry.Value.Type() == ast.NullType && key == "success":
+			return nil, errorAt(line, "success has no value; write nil for Redis's null reply")
 		case entry.Value.Type() == ast.NullType:
 			return nil, errorAt(line, "%s has no value; add one, or remove this line", key)
 		}
@@ -169,8 +188,14 @@ func readFields(m *ast.MappingNode, fields map[string]any) (map[string]int, erro
 }
 
 func readField(n ast.Node, field any) (err error) {
-	if steps, ok := field.(*[]step); ok {
-		*steps, err = readSteps(n)
+	switch field := field.(type) {
+	case *[]step:
+		if *field, err = readSteps(n); err != nil {
+			return err
+		}
+		return checkOrder(*field)
+	case *[]string:
+		*field, err = readList(n)
 		return err
 	}
 	v, err := readScalar(n)
@@ -183,8 +208,8 @@ func readField(n ast.Node, field any) (err error) {
 		*field = v
 	case *string:
 		*field = strings.TrimSpace(v.text)
-	case *[]string:
-		*field, err = v.words()
+	case *condition:
+		*field, err = readCondition(v)
 	case *bool:
 		*field = strings.EqualFold(v.text, "true")
 		valid, want = *field || strings.EqualFold(v.text, "false"), "true or false"
@@ -203,8 +228,9 @@ func readField(n ast.Node, field any) (err error) {
 
 // scalar is a YAML text and the line on which it begins.
 type scalar struct {
-	text string
-	line int
+	text    string
+	line    int
+	comment string // what YAML cut from the end of the line
 }
 
 // readScalar refuses the forms in which YAML joins lines, because they would merge two commands.
@@ -213,11 +239,15 @@ func readScalar(n ast.Node) (scalar, error) {
 	switch n := n.(type) {
 	case *ast.LiteralNode:
 		if strings.HasPrefix(t.Value, "|") {
-			return scalar{n.Value.Value, t.Position.Line + 1}, nil
+			return scalar{text: n.Value.Value, line: t.Position.Line + 1}, nil
 		}
 	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode:
 		if !strings.Contains(strings.TrimSpace(t.Origin), "\n") {
-			return scalar{t.Value, t.Position.Line}, nil
+			v := scalar{text: t.Value, line: t.Position.Line}
+			if next := t.Next; next != nil && next.Type == token.CommentType && next.Position.Line == v.line {
+				v.comment = "#" + next.Value
+			}
+			return v, nil
 		}
 	}
 	return scalar{}, errorAt(t.Position.Line, "write one line of plain text here, or put | after the key and indent several lines below it")

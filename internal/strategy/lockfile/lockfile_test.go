@@ -2,14 +2,18 @@ package lockfile
 
 import (
 	"errors"
+	"fmt"
+	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
-
-	"github.com/lockchaos/simrun/internal/base/text"
+	"time"
 )
 
 const (
 	acquire = "acquire: SET KEY TOKEN NX PX LEASE\n"
+	compare = "release: DELEX KEY IFEQ TOKEN\n"
+	setNX   = "redis.call('SET', KEY, TOKEN, 'NX', 'PX', LEASE)"
 	release = "release: DEL KEY\n"
 )
 
@@ -17,15 +21,15 @@ func TestMistakesAreToldAtTheirLine(t *testing.T) {
 	for _, c := range []struct{ src, want string }{
 		{"", ":1: a lock file is one YAML document"},
 		{"SET KEY TOKEN", ":1: a lock file is one YAML document"},
-		{strings.Repeat("#", MaxSize+1), ":1: the file is larger"},
-		{"\xff", ":1: the file is not text"},
+		{strings.Repeat("#", MaxSize+1), ":1: file is larger"},
+		{"\xff", ":1: file is not text"},
 		{"```yaml\n" + acquire, ":1: this is a Markdown code fence"},
 		{acquire + "release: |\n  local a\n  return ARGV[3]", ":4: ARGV[3] is not set"},
 		{release, ":1: acquire is missing"},
 		{acquire, ":1: release is missing"},
 		{acquire + "relase: DEL KEY", `:2: unknown key "relase"; did you mean`},
 		{acquire + "release:\n", ":2: release has no value"},
-		{acquire + release + release, ":3: mapping key"},
+		{acquire + release + release, ":3: duplicate key"},
 		{acquire + "release: |\n  GET KEY => TOKEN\n\n  DELL KEY", `:5: Redis has no command "DELL"`},
 		{acquire + "release: DEL KEY\n  PUBLISH a b", ":2: write one line"},
 		{acquire + "release: >\n  DEL KEY\n  PUBLISH a b", ":2: write one line"},
@@ -50,8 +54,40 @@ func TestMistakesAreToldAtTheirLine(t *testing.T) {
 		{acquire + release + "renew-every: 1s", ":3: renew-every needs renew"},
 		{acquire + release + "fence: true", `:3: acquire replies "OK", which is no fencing token`},
 		{acquire + release + "like: tokn", `:3: "tokn" is no reference lock`},
+		{acquire + "release: " + strings.Repeat("[", 1000), ":2: nested deeper"},
+
+		// Replies that mean no.
+		{release + "acquire: return " + setNX + " and 1 or -1", `:2: acquire replies -1 when the lock is taken, and only nil and 0 mean failure; put the script under "script:" with "success: 1"`},
+		{release + "acquire: return " + setNX + " or 'busy'", ":2: acquire replies busy when the lock is taken"},
+		{release + "acquire: |\n  INCR KEY\n  PEXPIRE KEY LEASE", ":3: acquire replies 2 when the lock is taken"},
+		{release + "acquire: |\n  SETNX KEY TOKEN => any\n  GET KEY", ":4: acquire replies the holder's token"},
+		{acquire + "release: return redis.call('GET', KEY) == TOKEN and redis.call('DEL', KEY) or -1", ":2: release replies -1 when another client"},
+		{acquire + release + "renew: return redis.call('PEXPIRE', KEY, LEASE) == 1 or -2", ":3: renew replies -2 when the key is gone"},
+
+		// Words that are no placeholders.
+		{release + "acquire: SET KEY my_random_value NX PX 30000", `:2: acquire never stores TOKEN, so every client stores "my_random_value"`},
+		{compare + "acquire: SET KEY abc NX PX LEASE", ":2: acquire never stores TOKEN, which later steps look for"},
+		{release + "acquire: SET KEY ${uuid} NX PX LEASE", ":2: ${uuid} is no placeholder"},
+		{release + "acquire: SET KEY <some text> NX PX LEASE", ":2: <some is no placeholder"},
+		{release + "acquire: SET KEY TOKEN NX PX ttl", ":2: Redis answers: ERR value is not an integer or out of range; ttl is sent as text"},
+		{acquire + "release: DELEX KEY IFEQ token", ":2: release fails for the holder: Redis replies 0; token is sent as text"},
+		{release + "acquire: return redis.call('SETNX', KEY, 'TOKEN')", ":2: 'TOKEN' is fixed text in Lua"},
+		{release + "acquire: return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'EX', ARGV[2])", ":2: the script takes ARGV[2] for seconds"},
+		{release + "acquire: SETNX KEY NOW + LEASE", ":2: + would be sent to Redis"},
+		{release + "acquire: SETNX KEY NOW+timeout", ":2: NOW+timeout is no number"},
+
+		// Other languages.
+		{acquire + "release: DEL KEY; PUBLISH a b", ":2: this line has several commands"},
+		{acquire + "release: DEL KEY -> 1", ":2: -> would be sent"},
+		{acquire + "release: |\n  DEL KEY\n  (integer) 1", ":4: this is a reply of Redis"},
+		{acquire + "release: |\n  local a\n  return a != 1", ":4: != is not Lua here"},
+		{acquire + "release: |\n  local a\n  – note\n  return 1", ":4: this line has a typographic dash"},
+		{acquire + "release: |\n  GET KEY\n  return 1", ":4: this is Lua among other text"},
+		{acquire + "release: |\n  DEL KEY\n  else", ":4: else needs a step"},
+		{acquire + "release: DEL KEY => > TOKEN", ":2: > takes a whole number"},
+		{release + "acquire: |\n  SETNX KEY NOW+LEASE\n  GET KEY\n  GETSET KEY NOW+LEASE", ":5: GETSET runs only if SETNX succeeded"},
 	} {
-		if _, err := Parse("f.yaml", []byte(c.src)); err == nil || !strings.HasPrefix(err.Error(), "f.yaml"+c.want) {
+		if _, err := Check("f.yaml", []byte(c.src)); err == nil || !strings.HasPrefix(err.Error(), "f.yaml"+c.want) {
 			t.Errorf("%.200q:\n got %v\nwant f.yaml%s", c.src, err, c.want)
 		}
 	}
@@ -68,12 +104,90 @@ func TestFormsOfSteps(t *testing.T) {
 		release + "acquire:\n  script: redis.call('PSETEX', KEYS[2], ARGV[1], ARGV[2])\n  keys: other KEY\n  args: LEASE TOKEN\n  success: nil",
 		acquire + "release:\n  script: return ARGV[2] == nil and LEASE == 1000 * SECONDS and redis.call('GET', KEY) == TOKEN\n  keys: other\n  args: x",
 		acquire + "release:\u00a0DEL\u00a0KEY",
-		"\ufeff---\r\n" + strings.ReplaceAll(presetText("fenced"), "\n", "\r\n"),
+		"\ufeff---\r\n" + strings.ReplaceAll(PresetText("fenced"), "\n", "\r\n"),
 	} {
-		if _, err := Parse("f.yaml", []byte(src)); err != nil {
+		if _, err := Check("f.yaml", []byte(src)); err != nil {
 			t.Errorf("%q: %v", src, err)
 		}
 	}
+}
+
+func TestPastedTextSendsWhatItsAuthorMeant(t *testing.T) {
+	const (
+		set  = "SET|k|t|NX"
+		eval = "EVAL|return redis.call('DEL', KEYS[1])|1|k|t|2500"
+	)
+	for src, want := range map[string]string{
+		"SET KEY TOKEN\tNX":                                                    set,
+		"SET KEY, “TOKEN”, NX;":                                                set,
+		"SET KEY TOKEN\u2009NX\u200b // note":                                  set,
+		"127.0.0.1:6379> SET KEY TOKEN NX =>OK":                                set,
+		"$ redis-cli SET KEY TOKEN NX":                                         set,
+		"|\n  -- note\n  \"SET\" \"KEY\"\t\"TOKEN\" \"NX\"":                    set,
+		`EVAL "return \"a\"" 0`:                                                `EVAL|return "a"|0`,
+		"ZCOUNT KEY (NOW-2*LEASE NOW/1000+SECONDS+1":                           "ZCOUNT|k|(4000|13",
+		"return\tredis.call(‘DEL’, KEYS[1])":                                   eval,
+		"|\n  # note\n  return redis.call('DEL', KEYS[1])":                     eval,
+		"|\n  String lua = \"return \" +\n    \"redis.call('DEL', KEYS[1])\";": eval,
+		"|\n  LUA = \"\"\"\n    return redis.call('DEL', KEYS[1])\n  \"\"\"":   eval,
+		"|\n  const lua = `return redis.call('DEL', KEYS[1])`;":                eval,
+		"return #KEYS":        "EVAL|return #KEYS|1|k|t|2500",
+		"return 1 -- ARGV[3]": "EVAL|return 1 -- ARGV[3]|1|k|t|2500",
+		"\n  script: return 1\n  keys: [KEY, 'a b']\n  args: TOKEN, LEASE,NOW": "EVAL|return 1|2|k|a b|t|2500|9000",
+	} {
+		s, err := parse([]byte(acquire + "release: " + src))
+		if err != nil {
+			t.Errorf("%q: %v", src, err)
+			continue
+		}
+		words := s.release[0].command(values{"k", "t", 2500 * time.Millisecond, time.UnixMilli(9000)})
+		for i, w := range words {
+			words[i] = strings.Join(strings.Fields(w), " ")
+		}
+		if got := strings.Join(words, "|"); got != want {
+			t.Errorf("%q sends %q, want %q", src, got, want)
+		}
+	}
+}
+
+func TestWarnings(t *testing.T) {
+	cases := map[string]string{
+		release + "acquire: SET KEY locked NX PX LEASE":                               "2: acquire never stores TOKEN",
+		release + `acquire: SET KEY "locked" NX PX LEASE`:                             "",
+		release + "acquire: SET KEY TOKEN NX EX LEASE":                                "2: the key lives for 1,000 leases",
+		release + "acquire: SET KEY TOKEN PX LEASE":                                   "", // a broken lock is for the scenarios
+		release + "acquire: SADD KEY TOKEN":                                           "2: acquire admits a second holder",
+		acquire + "release: PEXPIRE KEY 5000":                                         "2: the key still names the holder",
+		acquire + "release: PEXPIRE KEY 5000\nby-sections: true":                      "",
+		acquire + "release: |\n  GET KEY\n  DEL KEY":                                  "3: this step accepts any client's token",
+		acquire + "release:\n  script: return redis.call('DEL', KEY)\n  args: THREAD": "4: THREAD is sent as text",
+	}
+	for _, p := range Presets() {
+		cases[p.Text] = ""
+	}
+	for src, want := range cases {
+		warnings, err := Check("f.yaml", []byte(src))
+		if err != nil || len(warnings) != min(len(want), 1) || !strings.Contains(fmt.Sprint(warnings), want) {
+			t.Errorf("%q: warnings %v, error %v; want %q", src, warnings, err, want)
+		}
+	}
+}
+
+func TestDryRunIsBounded(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux reports a child's memory and CPU time")
+	}
+	expect := func(loop, want string) {
+		t.Helper()
+		if _, err := Check("f.yaml", []byte(acquire+"release: local s = 'x' while true do "+loop+" end")); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(16 << 20)) // see limits.Process
+	expect("s = s .. s", "f.yaml:2: this step needs more than")
+	defer func(d time.Duration) { stall = d }(stall)
+	stall = 500 * time.Millisecond
+	expect("", "f.yaml:2: Redis does not answer")
 }
 
 func TestMendsLeadToTheFencedLock(t *testing.T) {
@@ -82,12 +196,12 @@ func TestMendsLeadToTheFencedLock(t *testing.T) {
 		for _, m := range Mends([]byte(p.Text)) {
 			last = m.Text
 		}
-		if _, err := Parse(p.Name, []byte(last)); err != nil {
+		if _, err := Check(p.Name, []byte(last)); err != nil {
 			t.Error(err)
 		}
 		for key := range new(spec).fields() {
 			_, got, _ := cutKey(last, key)
-			if _, want, _ := cutKey(presetText("fenced"), key); got != want && key != "retry" {
+			if _, want, _ := cutKey(PresetText("fenced"), key); got != want && key != "retry" {
 				t.Errorf("%s: the last proposal has %q, want %q", p.Name, got, want)
 			}
 		}
@@ -99,7 +213,7 @@ func FuzzParse(f *testing.F) {
 		f.Add([]byte(p.Text))
 	}
 	f.Fuzz(func(t *testing.T, src []byte) {
-		_, err := parse(text.Decode(src))
+		_, err := parse(src)
 		if mistake, ok := errors.AsType[*Error](err); err != nil && (!ok || mistake.Line < 1) {
 			t.Errorf("an error without a line: %v", err)
 		}

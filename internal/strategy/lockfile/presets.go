@@ -29,13 +29,14 @@ func Presets() []Preset {
 		{Name: "fenced", Title: "Fencing tokens (fenced)"},
 	}
 	for i := range all {
-		all[i].Text = presetText(all[i].Name)
+		all[i].Text = PresetText(all[i].Name)
 	}
 	return all
 }
 
-func presetText(name string) string {
-	src, _ := presetFiles.ReadFile("presets/" + name + ".yaml") // a test reads every preset
+// PresetText returns the text of a preset, or "" if there is none with that name.
+func PresetText(name string) string {
+	src, _ := presetFiles.ReadFile("presets/" + name + ".yaml")
 	return string(src)
 }
 
@@ -64,11 +65,11 @@ func Mends(src []byte) []Mend {
 	var alone, together []Mend
 	sum := Mend{Text: original}
 	for i, r := range repairs {
-		if mended := copyKeys(original, presetText(r.preset), r.keys); mended != original {
+		if mended := copyKeys(original, PresetText(r.preset), r.keys); mended != original {
 			alone = append(alone, Mend{[]string{r.advice}, mended})
 		}
 		// A later repair replaces the first two.
-		if mended := copyKeys(sum.Text, presetText(r.preset), r.keys); i > 1 && mended != sum.Text {
+		if mended := copyKeys(sum.Text, PresetText(r.preset), r.keys); i > 1 && mended != sum.Text {
 			if sum = (Mend{append(slices.Clip(sum.Advice), r.advice), mended}); len(sum.Advice) > 1 {
 				together = append(together, sum)
 			}

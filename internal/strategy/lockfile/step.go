@@ -2,28 +2,31 @@ package lockfile
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml/ast"
-	luaparse "github.com/yuin/gopher-lua/parse"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
-	"github.com/lockchaos/simrun/internal/redis/luaeval"
 )
 
-// step is one command or script, and so one round trip to Redis.
+// step is one command or script, and so one round trip to Redis. A step without words is "else".
 type step struct {
 	line   int
 	script string   // empty for a command
 	words  []string // the command, or what follows the script in EVAL
-	want   string   // the reply that means success; see accepts
+	want   condition
+
+	// The dry run explains failures with these.
+	uses     []string // the placeholders that the step reads
+	source   string   // as the author wrote it
+	implicit bool     // a script that reads ARGV, although the file lists no arguments
+	warnings []*Error
 }
+
+func (s step) isElse() bool { return s.words == nil }
 
 // null stands for Redis's null reply.
 const null = "nil"
@@ -36,56 +39,73 @@ func (s step) command(v values) []string {
 	return append([]string{"EVAL", s.script}, v.fill(s.words)...)
 }
 
-// accepts reports whether a reply means success.
-func (s step) accepts(reply string, v values) bool {
-	if s.want == "" {
-		return reply != null && reply != "0"
-	}
-	return s.want == "any" || reply == v.fill([]string{s.want})[0]
+// refusesWith reports whether an error reply is a text from the script, and so its way to say no.
+func (s step) refusesWith(message string) bool {
+	return s.script != "" && hasQuoted(s.source, message, strings.TrimPrefix(message, "ERR "))
 }
 
-// values are what the placeholders stand for.
-type values struct {
-	key, token string
-	lease      time.Duration
+// hasQuoted reports whether one of the texts stands in quotes in source.
+func hasQuoted(source string, texts ...string) bool {
+	return slices.ContainsFunc(texts, func(t string) bool {
+		return strings.Contains(source, `"`+t+`"`) || strings.Contains(source, "'"+t+"'")
+	})
 }
 
-var (
-	placeholders = []string{"KEY", "TOKEN", "LEASE", "SECONDS"}
-	placeholder  = regexp.MustCompile(`\b(` + strings.Join(placeholders, "|") + `)\b`)
-)
-
-func (v values) fill(words []string) []string {
-	filled := slices.Clone(words)
-	for i, word := range words {
-		// The search is slow, and most words do not need it.
-		if slices.Contains(placeholders, word) {
-			filled[i] = v.lookup(word)
-		} else if len(word) > len("KEY") {
-			filled[i] = placeholder.ReplaceAllStringFunc(word, v.lookup)
+// follow tries the steps in order. After a failure it continues behind the next "else".
+func follow(steps []step, try func(step) (bool, error)) (ok bool, err error) {
+	ok = true
+	for _, s := range steps {
+		switch {
+		case s.isElse() && ok:
+			return true, nil
+		case s.isElse():
+			ok = true
+		case ok:
+			if ok, err = try(s); err != nil {
+				return false, err
+			}
 		}
 	}
-	return filled
+	return ok, nil
 }
 
-func (v values) lookup(name string) string {
-	unit := time.Millisecond
-	switch name {
-	case "KEY":
-		return v.key
-	case "TOKEN":
-		return v.token
-	case "SECONDS":
-		unit = time.Second
+// condition says which replies mean success. The zero value accepts all but nil and 0.
+type condition struct{ operator, operand string }
+
+var conditionParts = regexp.MustCompile(`(?s)^\s*(?:\(integer\)|(<=|>=|!=|<|>))?\s*(.*?)\s*$`)
+
+func readCondition(v scalar) (condition, error) {
+	m := conditionParts.FindStringSubmatch(v.text)
+	c := condition{m[1], m[2]}
+	if c.operator == "<" && strings.HasSuffix(c.operand, ">") { // a text such as <TOKEN>
+		return condition{operand: "<" + c.operand}, nil
 	}
-	return strconv.FormatInt(int64((v.lease+unit-1)/unit), 10)
+	if c.operand == "(nil)" {
+		c.operand = null
+	}
+	if c.operator != "" && c.operator != "!=" && !isNumber(values{}.fillWord(c.operand)) {
+		return c, errorAt(v.line, "%s takes a whole number or a time, as in < NOW", c.operator)
+	}
+	return c, nil
 }
 
-// looksLikeLua tells a script from commands.
-var looksLikeLua = regexp.MustCompile(`^\s*(--|#!|(if|local|return|for|while|repeat|do)\b|[\w.]+\s*[(=])`)
-
-// beyondDefaults matches the arguments that a script gets only if the file lists them.
-var beyondDefaults = regexp.MustCompile(`KEYS\[[2-9]\]|ARGV\[[3-9]\]`)
+func (c condition) accepts(reply string, v values) bool {
+	operand := v.fillWord(c.operand)
+	switch {
+	case c == condition{}:
+		return reply != null && reply != "0"
+	case c.operator == "":
+		return c.operand == "any" || reply == operand
+	case c.operator == "!=":
+		return reply != operand
+	}
+	got, err := strconv.ParseFloat(reply, 64)
+	if err != nil && reply != null { // a missing key counts as 0, as in INCR
+		return false
+	}
+	bound, _ := strconv.ParseFloat(operand, 64)
+	return strings.ContainsRune(c.operator, rune("<=>"[1+cmp.Compare(got, bound)]))
+}
 
 // readSteps reads commands, a script, a script with its arguments, or a list of these.
 func readSteps(n ast.Node) (steps []step, err error) {
@@ -101,114 +121,97 @@ func readSteps(n ast.Node) (steps []step, err error) {
 		}
 		return steps, nil
 	case *ast.MappingNode:
-		_, err = readFields(n, map[string]any{"script": &script.scalar, "keys": &script.keys, "args": &script.args, "success": &script.want})
+		script.lines, err = readFields(n, map[string]any{"script": &script.scalar, "keys": &script.keys, "args": &script.args, "success": &script.want})
 		if err == nil && script.text == "" {
 			err = errorAt(n.GetToken().Position.Line, "script is missing; add it beside this key")
 		}
 	default:
-		if script.scalar, err = readScalar(n); err == nil && !looksLikeLua.MatchString(script.text) {
+		if script.scalar, err = readScalar(n); err == nil && !looksLikeLua.MatchString(unquote(script.text)) {
 			return readCommands(script.scalar)
-		}
-		if at := beyondDefaults.FindStringIndex(script.text); at != nil {
-			err = errorAt(script.line+strings.Count(script.text[:at[0]], "\n"),
-				`%s is not set; put the script under "script:", with its "keys:" and "args:"`, script.text[at[0]:at[1]])
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	return []step{script.step()}, script.compile()
+	s, err := script.step()
+	return []step{s}, err
+}
+
+// checkOrder refuses steps that cannot run when their author expects it.
+func checkOrder(steps []step) error {
+	created := "" // by a SETNX that must have succeeded
+	for i, s := range steps {
+		switch {
+		case s.isElse() && (i == 0 || i == len(steps)-1 || steps[i-1].isElse()):
+			return errorAt(s.line, "else needs a step before it and one after it")
+		case s.isElse():
+			created = ""
+		case len(s.words) < 2:
+		case strings.EqualFold(s.words[0], "SETNX") && s.want == condition{}:
+			created = s.words[1]
+		case strings.EqualFold(s.words[0], "GETSET") && s.words[1] == created:
+			return errorAt(s.line, `GETSET runs only if SETNX succeeded; write a line "else" after SETNX, and "=> < NOW" after GET and GETSET`)
+		}
+	}
+	return nil
 }
 
 // stateful are the commands that change their connection, which the lock's steps do not keep.
 var stateful = []string{"MULTI", "EXEC", "WATCH", "SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE", "SELECT", "HELLO", "CLIENT", "RESET", "QUIT"}
 
+// These match the parts of a pasted session of redis-cli that are no command.
+var (
+	prompt = regexp.MustCompile(`^\s*((redis )?[\w.:\[\]-]*>\s|(\$ )?(redis|valkey)-cli\s)`)
+	output = regexp.MustCompile(`^\s*(OK|\((integer|nil|error)\).*|"[^"]*")\s*$`)
+)
+
 // readCommands reads one command from each line.
 func readCommands(block scalar) (steps []step, err error) {
 	for i, line := range strings.Split(block.text, "\n") {
-		s := step{line: block.line + i}
-		if s.words, err = (scalar{line, s.line}).words(); err != nil {
+		s := step{line: block.line + i, source: plain(line)}
+		words, arrow, err := scalar{text: prompt.ReplaceAllString(line, ""), line: s.line}.words(commandWord)
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if n := len(s.words); n == 0 {
+		case len(words) == 0 && arrow == "":
 			continue
-		} else if n > 2 && s.words[n-2] == "=>" {
-			s.words, s.want = s.words[:n-2], s.words[n-1]
-		}
-		switch c := dialect.Default.Lookup(s.words[0], s.words[1:]); {
-		case c == nil:
-			return nil, errorAt(s.line, "Redis has no command %.40q; write it as in redis-cli", s.words[0])
-		case c.Has(dialect.Blocking|dialect.Admin) || slices.Contains(stateful, c.Word):
-			return nil, errorAt(s.line, "a lock file cannot use %s; test such a lock in Go or as a worker", c.Word)
-		case slices.Contains(s.words, "=>"):
-			return nil, errorAt(s.line, "=> takes one word, the reply that means success")
+		case len(words) == 0:
+			return nil, errorAt(s.line, "=> belongs on the line of its command")
+		case len(words) > 1 || !strings.EqualFold(strings.TrimSuffix(words[0], ":"), "else"):
+			if err := s.setCommand(words, arrow); err != nil {
+				return nil, err
+			}
 		}
 		steps = append(steps, s)
 	}
 	return steps, nil
 }
 
-var word = regexp.MustCompile(`"[^"]*"|'[^']*'|#.*|\S+`)
-
-// words splits a line at spaces. Quotes keep words together, and # begins a comment.
-func (s scalar) words() (words []string, err error) {
-	for _, w := range word.FindAllString(s.text, -1) {
-		switch w[0] {
-		case '#':
-			continue
-		case '"', '\'':
-			if len(w) == 1 || w[len(w)-1] != w[0] {
-				return nil, errorAt(s.line, "a quote is not closed; end it with %c", w[0])
-			}
-			w = w[1 : len(w)-1]
-		}
-		words = append(words, w)
+func (s *step) setCommand(words []string, arrow string) error {
+	switch c := dialect.Default.Lookup(words[0], words[1:]); {
+	case c == nil && output.MatchString(s.source):
+		return errorAt(s.line, "this is a reply of Redis; remove it, or write it after the command and =>")
+	case c == nil && strings.EqualFold(words[0], "else"):
+		return errorAt(s.line, "else needs a line of its own")
+	case c == nil && looksLikeLua.MatchString(strings.TrimLeft(s.source, " \t\"'`")):
+		return errorAt(s.line, "this is Lua among other text; paste the script alone, or make it an item of a YAML list")
+	case c == nil:
+		return errorAt(s.line, "Redis has no command %.40q; write it as in redis-cli", words[0])
+	case c.Has(dialect.Blocking|dialect.Admin) || slices.Contains(stateful, c.Word):
+		return errorAt(s.line, "a lock file cannot use %s; test such a lock in Go or as a worker", c.Word)
 	}
-	return words, nil
-}
-
-// script is a Lua script as the file gives it.
-type script struct {
-	scalar
-	keys, args []string
-	want       string
-}
-
-// step declares a variable for each placeholder in the script. The declarations add no line break,
-// so that Lua's line numbers stay right.
-func (s script) step() step {
-	prelude, words := "", slices.Concat([]string{strconv.Itoa(len(s.keys))}, s.keys, s.args)
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(placeholder.FindAllString(s.text, -1)))) {
-		value := "table.remove(ARGV)"
-		if i := slices.Index(s.keys, name); i >= 0 {
-			value = fmt.Sprintf("KEYS[%d]", i+1)
-		} else if i := slices.Index(s.args, name); i >= 0 {
-			value = fmt.Sprintf("ARGV[%d]", i+1)
-		} else {
-			words = append(words, name)
-		}
-		if name == "LEASE" || name == "SECONDS" {
-			value = "tonumber(" + value + ")"
-		}
-		prelude = "local " + name + " = " + value + "; " + prelude
+	s.words, s.uses = words, placeholder.FindAllString(strings.Join(words, " ")+" "+arrow, -1)
+	if arrow == "" {
+		return nil
 	}
-	at := 0
-	if strings.HasPrefix(s.text, "#!") {
-		at = strings.Index(s.text, "\n") + 1
+	parts := conditionParts.FindStringSubmatch(strings.TrimPrefix(arrow, "=>"))
+	reply, more, err := scalar{text: parts[2], line: s.line}.words(commandWord)
+	if err != nil {
+		return err
 	}
-	return step{line: s.line, script: s.text[:at] + prelude + s.text[at:], words: words, want: s.want}
-}
-
-func (s script) compile() error {
-	_, err := luaeval.Compile(s.text)
-	syntax, placed := errors.AsType[*luaparse.Error](err)
-	switch {
-	case placed && syntax.Pos.Line > 0:
-		return errorAt(s.line+syntax.Pos.Line-1, "Lua: %s near %.40q", syntax.Message, cmp.Or(syntax.Token, "the end of the line"))
-	case placed:
-		return errorAt(s.line+strings.Count(strings.TrimRight(s.text, "\n"), "\n"), "Lua: the script ends too early; is an end, a quote or a bracket missing?")
-	case err != nil:
-		return errorAt(s.line, "Lua: %v", err)
+	if len(reply) != 1 || more != "" {
+		return errorAt(s.line, "=> takes one word, the reply that means success")
 	}
-	return nil
+	s.want, err = readCondition(scalar{text: parts[1] + reply[0], line: s.line})
+	return err
 }

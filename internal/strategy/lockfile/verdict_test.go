@@ -1,6 +1,7 @@
 package lockfile_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -59,6 +60,31 @@ func TestPrecautions(t *testing.T) {
 				t.Errorf("no %s without %q", c.property, c.line)
 			}
 		})
+	}
+}
+
+// Each lock holds as it is written, and breaks after one change.
+func TestKindsOfLocks(t *testing.T) {
+	const (
+		timestamp = "acquire: |\n  SETNX KEY NOW+LEASE\n  else\n  GET KEY => < NOW\n  GETSET KEY NOW+LEASE => < NOW\nrelease: DEL KEY\n"
+		sorted    = "acquire:\n- ZREMRANGEBYSCORE KEY 0 NOW-LEASE => any\n- return redis.call('ZCARD', KEY) < %d and redis.call('ZADD', KEY, NOW, TOKEN)\nrelease: ZREM KEY TOKEN\n"
+		byError   = "acquire: return redis.call('SET', KEY, TOKEN, 'NX', 'PX', LEASE) or redis.error_reply('busy')\nrelease: DEL KEY\n"
+	)
+	for _, c := range []struct{ src, old, changed string }{
+		{timestamp, "< NOW", "> NOW"},
+		{fmt.Sprintf(sorted, 1), "NOW-LEASE", "NOW"},
+		{fmt.Sprintf(sorted, 2) + "permits: 2\n", "< 2", "<= 2"},
+		{byError, "'NX', ", ""},
+	} {
+		path := filepath.Join(t.TempDir(), "a,b.yaml")
+		for src, want := range map[string]string{c.src: "holds", strings.ReplaceAll(c.src, c.old, c.changed): "broken"} {
+			if err := os.WriteFile(path, []byte(src+"retry: 500ms"), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			if got, violated := judge(t, "crash", path, 1); got != want {
+				t.Errorf("%s%s %v, want %s", src, got, violated, want)
+			}
+		}
 	}
 }
 

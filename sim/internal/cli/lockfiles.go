@@ -3,7 +3,9 @@ package cli
 import (
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -21,24 +23,58 @@ type lockFiles map[string]string
 // text itself, because the file may change during the run.
 func lockFileEnv(n int) string { return "SIMRUN_LOCK_FILE_" + strconv.Itoa(n) }
 
-// read registers the lock files in a list of strategies.
-func (l lockFiles) read(list string) error {
-	for _, path := range splitList(list) {
-		if _, known := strategy.Lookup(path); known || !lockfile.IsPath(path) {
+// read registers the lock files and presets in a list of strategies. It prints warnings to w.
+func (l lockFiles) read(list string, w io.Writer) error {
+	for _, name := range splitPaths(list) {
+		if _, known := strategy.Lookup(name); known {
 			continue
 		}
-		if strings.ContainsFunc(path, unicode.IsControl) {
-			return usagef("-strategy: %q has a control character; rename the file", path)
+		src := lockfile.PresetText(name)
+		if strategy.IsPath(name) {
+			var err error
+			if src, err = readLockFile(name, w); err != nil {
+				return err
+			}
 		}
-		src, err := lockfile.Read(path)
-		if err != nil {
-			return usagef("-strategy: %w", err)
+		if src == "" {
+			continue
 		}
-		if err := l.register(path, string(src)); err != nil {
+		if err := l.register(name, src); err != nil {
 			return usageError{err}
 		}
 	}
 	return nil
+}
+
+// readLockFile returns the text of a lock file that passes its dry run.
+func readLockFile(path string, w io.Writer) (string, error) {
+	if strings.ContainsFunc(path, unicode.IsControl) {
+		return "", usagef("-strategy: %q has a control character; rename the file", path)
+	}
+	src, err := lockfile.Read(path)
+	if err != nil {
+		return "", usagef("-strategy: %w", err)
+	}
+	warnings, err := lockfile.Check(path, src)
+	if err != nil {
+		return "", usageError{err}
+	}
+	for _, warning := range warnings {
+		fmt.Fprintf(w, "simrun: warning: %v\n", warning)
+	}
+	return string(src), nil
+}
+
+// presets lists the presets whose names no registered lock has taken.
+func presets() []lockfile.Preset {
+	return slices.DeleteFunc(lockfile.Presets(), func(p lockfile.Preset) bool {
+		_, taken := strategy.Lookup(p.Name)
+		return taken
+	})
+}
+
+func presetNames() []string {
+	return mapped(presets(), func(p lockfile.Preset) string { return p.Name })
 }
 
 // checksums identifies each file's text, so that shards of different locks do not fit together.
@@ -52,7 +88,7 @@ func (l lockFiles) checksums() map[string]string {
 
 // readOfShard registers the lock files that a shard ran with.
 func (l lockFiles) readOfShard(h shard.Header) error {
-	if err := l.read(h.Flags["strategy"]); err != nil {
+	if err := l.read(h.Flags["strategy"], io.Discard); err != nil {
 		return err
 	}
 	for path, sum := range l.checksums() {

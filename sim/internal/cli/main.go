@@ -81,7 +81,7 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	}
 	e.unregister = func() {}
 	defer func() { e.unregister() }()
-	if err := locks.read(f.strategy); err != nil {
+	if err := locks.read(f.strategy, stderr); err != nil {
 		return 0, err
 	}
 	return v.run(e)

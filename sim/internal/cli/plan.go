@@ -105,14 +105,14 @@ func checkLike() error {
 func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 	var named []string
 	all := false
-	for _, name := range splitList(list) {
+	for _, name := range splitPaths(list) {
 		if name == strategy.Every {
 			all = true
 		} else if !slices.Contains(named, name) {
 			named = append(named, name)
 		}
 	}
-	if err := checkKnown("strategy", strategyNames(), named...); err != nil {
+	if err := checkKnown("strategy", append(strategyNames(), presetNames()...), named...); err != nil {
 		return nil, err
 	}
 	if len(named) > 0 && !all {

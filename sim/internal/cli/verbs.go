@@ -251,6 +251,10 @@ func printList(e *env) (int, error) {
 	if onRequest != "" {
 		fmt.Fprint(w, "\nmore strategies (run them with -strategy NAME or -strategy all)\n", onRequest)
 	}
+	fmt.Fprint(w, "\npresets (lock files that run with -strategy NAME)\n")
+	for _, p := range presets() {
+		fmt.Fprintf(w, "  %s\t%s\n", p.Name, p.Title)
+	}
 	return ExitPass, w.Flush()
 }
 

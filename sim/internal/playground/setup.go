@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -37,6 +38,9 @@ func (s Setup) job() (job engine.Job, command string, err error) {
 	if job.Strategy, err = lockfile.Parse(LockFile, []byte(s.Lock)); err != nil {
 		return job, "", err
 	}
+	if _, err := notesOn(s.Lock); err != nil {
+		return job, "", err
+	}
 	source, err := s.source()
 	if err != nil {
 		return job, "", err
@@ -49,6 +53,21 @@ func (s Setup) job() (job engine.Job, command string, err error) {
 		job.Scenario, err = parseScenario([]byte(source))
 	}
 	return job, command + fmt.Sprintf("simrun -scenario %s -strategy %s -seed %d", name, LockFile, job.Seed), err
+}
+
+// tried has the [lockfile.Notes] of each valid lock, by its text.
+var tried sync.Map
+
+// notesOn does a lock's dry run once, although the page plays the lock many times.
+func notesOn(lock string) (lockfile.Notes, error) {
+	if notes, ok := tried.Load(lock); ok {
+		return notes.(lockfile.Notes), nil
+	}
+	notes, err := lockfile.DryRun([]byte(lock))
+	if err == nil {
+		tried.Store(lock, notes)
+	}
+	return notes, err
 }
 
 // source returns the scenario's text, or "" for an unchanged built-in scenario.

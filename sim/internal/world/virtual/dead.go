@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"errors"
+	"reflect"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -27,10 +28,14 @@ type deadSwitch struct {
 // maxInstantRefusals tells a retry loop without a pause from a lock that cleans up.
 const maxInstantRefusals = 1000
 
-// Allow implements [redis.Limiter], which go-redis asks before each command.
+// Allow implements [redis.Limiter], which go-redis asks before each command, and before it dials
+// for a subscription.
 func (d *deadSwitch) Allow() error {
 	if d.life.Alive() {
 		return nil
+	}
+	if err := d.refusal(); errors.Is(err, errDead) {
+		return err
 	}
 	if d.refused.Load() > maxInstantRefusals {
 		time.Sleep(time.Second) // the loop would stop the bubble's clock
@@ -44,17 +49,28 @@ func (d *deadSwitch) Allow() error {
 
 func (*deadSwitch) ReportResult(error) {}
 
-// dialError returns the error for a dial of the dead process. The goroutine that feeds a
+// refusal returns the error for a call of the dead process. The goroutine that feeds a
 // subscription's channel must not get redis.ErrClosed, or it would close the channel.
-func (d *deadSwitch) dialError() error {
-	var callers [32]uintptr
-	for _, pc := range callers[:runtime.Callers(0, callers[:])] {
-		if strings.Contains(runtime.FuncForPC(pc).Name(), "(*channel).init") {
-			d.hasChannel.Store(true)
-			return errDead
-		}
+func (d *deadSwitch) refusal() error {
+	if feedsChannel() {
+		d.hasChannel.Store(true)
+		return errDead
 	}
 	return redis.ErrClosed
+}
+
+// feedsChannel reports whether this goroutine is go-redis's own, and is inside a [redis.PubSub].
+func feedsChannel() bool {
+	goRedis := reflect.TypeFor[redis.PubSub]().PkgPath() + "."
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	subscribes, outermost := false, ""
+	// The loop leaves out the last frame, which is the runtime's.
+	for f, more := frames.Next(); more; f, more = frames.Next() {
+		subscribes = subscribes || strings.HasPrefix(f.Function, goRedis+"(*PubSub).")
+		outermost = f.Function
+	}
+	return subscribes && strings.HasPrefix(outermost, goRedis)
 }
 
 var errDead = errors.New("process is dead")

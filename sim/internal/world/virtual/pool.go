@@ -132,7 +132,7 @@ func (l *pool) pass() { l.client.Stop.PassIn(l.server.place) }
 // mayDial waits while the client is stopped, and returns an error if its dial must end.
 func (l *pool) mayDial(ctx context.Context) error {
 	if !l.client.Alive() { // it must not wait: a subscription holds its mutex during a dial
-		return l.dead.dialError()
+		return l.dead.refusal()
 	}
 	l.pass()
 	if err := ctx.Err(); err != nil || l.client.Alive() {
