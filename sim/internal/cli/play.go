@@ -15,17 +15,13 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/playground/site"
 )
 
-// openPlayground builds the playground, and serves it or writes it to -out.
+// openPlayground serves the playground, or writes it to -out.
 func openPlayground(e *env) (int, error) {
 	if len(e.args) > 0 {
 		return 0, usagef("play takes no arguments, but got %q", e.args[0])
 	}
-	dir, level := e.flags.out, gzip.BestSpeed
-	if dir != "" {
-		level = gzip.BestCompression
-	}
-	fmt.Fprintln(e.err, "Compiling the simulator for the browser. The first time takes about a minute.")
-	files, err := site.Build(e.interruptible(), level)
+	dir := e.flags.out
+	files, err := playgroundFiles(e)
 	switch {
 	case e.interrupted():
 		return 0, errInterrupted
@@ -39,6 +35,18 @@ func openPlayground(e *env) (int, error) {
 	}
 	fmt.Fprintf(e.out, "The playground is in %s. Any static web server can serve it.\n", dir)
 	return ExitPass, nil
+}
+
+func playgroundFiles(e *env) (site.Files, error) {
+	if files := site.Bundled(); len(files) > 0 {
+		return files, nil
+	}
+	level := gzip.BestSpeed
+	if e.flags.out != "" {
+		level = gzip.BestCompression
+	}
+	fmt.Fprintln(e.err, "Compiling the simulator for the browser. The first time takes a few minutes.")
+	return site.Build(e.interruptible(), level)
 }
 
 func servePlayground(e *env, files site.Files) error {

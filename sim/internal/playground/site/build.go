@@ -1,5 +1,5 @@
-// Package site builds the playground as static files, and serves them. It compiles the simulator
-// from simrun's source, so it needs the go command.
+// Package site builds the playground as static files, and serves them. A release has the built
+// site inside; any other program compiles it from simrun's source with the go command.
 package site
 
 import (
@@ -22,16 +22,15 @@ import (
 )
 
 const (
-	module      = "github.com/lockchaos/simrun"
-	redisModule = "github.com/redis/go-redis/v9"
-	webDir      = "sim/internal/playground/site/web"
-	reportDir   = "internal/report/page/assets"
+	module    = "github.com/lockchaos/simrun"
+	webDir    = "sim/internal/playground/site/web"
+	reportDir = "internal/report/page/assets"
 )
 
 // Build makes the site. It packs the simulator with the given level of gzip.
 func Build(ctx context.Context, level int) (Files, error) {
 	if _, err := exec.LookPath("go"); err != nil {
-		return nil, fmt.Errorf("%w; install Go, which compiles the playground", err)
+		return nil, fmt.Errorf("%w; install Go, which compiles the playground, or use a release of simrun", err)
 	}
 	root, err := source(ctx)
 	if err != nil {
@@ -49,7 +48,6 @@ func Build(ctx context.Context, level int) (Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	shortenJumps(wasm)
 	var packed bytes.Buffer
 	w, err := gzip.NewWriterLevel(&packed, level)
 	if err != nil {
@@ -73,7 +71,7 @@ func source(ctx context.Context) (string, error) {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, m := range append(info.Deps, &info.Main) {
 			if m.Path == module && m.Sum != "" {
-				return download(ctx, "", module+"@"+m.Version)
+				return download(ctx, module+"@"+m.Version)
 			}
 		}
 	}
@@ -81,11 +79,11 @@ func source(ctx context.Context) (string, error) {
 }
 
 // download returns the folder of a module in the module cache.
-func download(ctx context.Context, dir, module string) (string, error) {
-	if _, err := goCommand(ctx, dir, "mod", "download", module); err != nil {
+func download(ctx context.Context, module string) (string, error) {
+	if _, err := goCommand(ctx, "", "mod", "download", module); err != nil {
 		return "", err
 	}
-	return goCommand(ctx, dir, "list", "-m", "-f", "{{.Dir}}", module)
+	return goCommand(ctx, "", "list", "-m", "-f", "{{.Dir}}", module)
 }
 
 // pageFiles returns all files but the simulator.
@@ -123,48 +121,11 @@ func compile(ctx context.Context, root string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(tmp) }()
-	if err := withoutTLS(ctx, root, tmp); err != nil {
-		return nil, err
-	}
 	out := filepath.Join(tmp, "engine.wasm")
-	args := []string{"build", "-ldflags=-s -w", "-trimpath", "-buildvcs=false", "-modfile", filepath.Join(tmp, "go.mod"), "-o", out}
-	// Inlining adds a tenth to the download, so only the packages that each command passes keep it.
-	args = append(args, "-gcflags=github.com/...=-l", "-gcflags=crypto/...=-l", "-gcflags=github.com/yuin/gopher-lua=", "-gcflags="+redisModule+"/internal/...=")
-	for _, name := range []string{"virtual/...", "miniserver", "luaeval", "engine", "history"} {
-		args = append(args, "-gcflags="+module+"/internal/"+name+"=")
-	}
-	if _, err := goCommand(ctx, root, append(args, "./sim/internal/playground/wasm")...); err != nil {
+	if _, err := goCommand(ctx, root, "build", "-ldflags=-s -w", "-trimpath", "-buildvcs=false", "-o", out, "./sim/internal/playground/wasm"); err != nil {
 		return nil, err
 	}
 	return os.ReadFile(out)
-}
-
-// withoutTLS writes a go.mod into tmp that selects a copy of go-redis whose default dialer lacks TLS.
-// The simulator never uses that dialer, but the one call adds 0.5 MB to the download. The go
-// command's -overlay cannot change a file in the module cache.
-func withoutTLS(ctx context.Context, root, tmp string) error {
-	original, err := download(ctx, root, redisModule)
-	if err != nil {
-		return err
-	}
-	redis := filepath.Join(tmp, "go-redis")
-	if err := os.CopyFS(redis, os.DirFS(original)); err != nil {
-		return err
-	}
-	return errors.Join(
-		copyFile(original, redis, "options.go", "tls.DialWithDialer(netDialer, network, addr, opt.TLSConfig)", "nil, errors.ErrUnsupported"),
-		copyFile(root, tmp, "go.mod", "module "+module, fmt.Sprintf("module %s\nreplace %s => %q", module, redisModule, redis)),
-		copyFile(root, tmp, "go.sum"),
-	)
-}
-
-// copyFile copies a file between folders, and replaces pairs of old and new text in it.
-func copyFile(from, to, name string, pairs ...string) error {
-	text, err := os.ReadFile(filepath.Join(from, name))
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(to, name), []byte(strings.NewReplacer(pairs...).Replace(string(text))), 0o666)
 }
 
 func goCommand(ctx context.Context, dir string, args ...string) (string, error) {

@@ -13,6 +13,16 @@ import (
 // Files holds the content of each file of the site, by name.
 type Files map[string][]byte
 
+// Bundled returns the site that is inside this program. It is empty outside of a release.
+func Bundled() Files {
+	files := Files{}
+	entries, _ := bundle.ReadDir("bundle")
+	for _, e := range entries {
+		files[e.Name()], _ = bundle.ReadFile("bundle/" + e.Name()) // reading memory cannot fail
+	}
+	return files
+}
+
 // Write puts the files into a folder, which it creates if need be.
 func (f Files) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
