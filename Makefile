@@ -1,10 +1,14 @@
-# Only nightly, bench-locks, test-playground and bench-playground need more than Go.
-.PHONY: all build test nightly race lint bench bench-locks report mutants fuzz playground test-playground bench-playground
+# Only dist, nightly, bench-locks, test-playground and bench-playground need more than Go.
+.PHONY: all build dist test nightly race lint bench bench-locks report mutants fuzz playground test-playground bench-playground
 
 all: build lint test
 
 build:
 	go build -o bin/simrun ./cmd/simrun
+
+# Builds the archives for Linux, macOS and Windows in dist, with GoReleaser. It publishes nothing.
+dist:
+	goreleaser release --snapshot --clean
 
 test:
 	go test ./...
@@ -57,4 +61,4 @@ test-playground:
 
 # Measures the playground's download, its first verdict and each change, in Chromium.
 bench-playground:
-	go test -count=1 -v -run 'TestDownload|TestSpeed' ./sim/internal/playground/site -measure
+	go test -count=1 -v -run TestSpeed ./sim/internal/playground/site -measure

@@ -27,7 +27,7 @@ const patience = 8 * time.Minute
 func browse(t *testing.T, path string, width int64, steps func(ctx context.Context), more ...chromedp.ExecAllocatorOption) {
 	t.Helper()
 	opts := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(testneeds.Program(t, "chromium", "chromium-browser", "google-chrome", "chrome", "headless-shell")),
+		chromedp.ExecPath(testneeds.Browser(t)),
 		chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience), chromedp.Flag("disable-component-update", true), chromedp.DisableGPU,
 		chromedp.Flag("disable-background-networking", true),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND"),

@@ -14,3 +14,17 @@ jobs:
         with:
           go-version-file: go.mod
       - run: bash .ci/run
+  smoke:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 25
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+      - run: go build -o bin/ ./cmd/simrun && .ci/smoke bin
+        shell: bash

@@ -14,7 +14,17 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # with its latest fixes, or govulncheck reports the standard library
+          check-latest: true
       - run: make nightly
         env:
           FUZZTIME: 2m
+  newest-go:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+      - run: .ci/nightly newest

@@ -1,24 +1,20 @@
-# Copy this file to .github/workflows of your project. It runs every scenario
-# against your lock on each change, keeps the report, and fails if a lock breaks
-# what it should not, or no longer breaks what it is expected to break. Replace
-# ./cmd/simrun with the program that registers your lock (see
-# docs/own-lock.md), and add -strategy with its name. Otherwise the reference
-# locks run too.
+# Tests lock.yaml on each change, and keeps the report. The job fails for each defect
+# that the lock file does not accept. It needs neither Go nor Redis.
 name: simrun
 on: [push, pull_request]
 permissions:
   contents: read
 jobs:
-  locks:
+  lock:
     runs-on: ubuntu-latest
     timeout-minutes: 15
+    env:
+      # Any address of the archive will do. To pin a release, write download/vX.Y.Z for latest/download.
+      ARCHIVE: https://github.com/lockchaos/simrun/releases/latest/download/simrun_linux_amd64.tar.gz
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version-file: go.mod
-      - run: go build -o bin/simrun ./cmd/simrun # go run would turn every non-zero exit code into 1
-      - run: bin/simrun -scenario all -out simrun-report
+      - run: curl -fsSL "$ARCHIVE" | tar -xz simrun
+      - run: ./simrun all -strategy lock.yaml -seeds 20 -out simrun-report
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -28,4 +24,4 @@ jobs:
       # simrun-baseline.json, add -baseline simrun-baseline.json to the run above, and
       # say in the job's summary what changed:
       # - if: always()
-      #   run: bin/simrun diff simrun-baseline.json simrun-report >> "$GITHUB_STEP_SUMMARY"
+      #   run: ./simrun diff simrun-baseline.json simrun-report >> "$GITHUB_STEP_SUMMARY"

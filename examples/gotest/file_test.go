@@ -8,5 +8,5 @@ import (
 
 // The lock is a YAML file of Redis commands and scripts; see docs/lock-files.md.
 func TestFile(t *testing.T) {
-	simtest.Test(t, simtest.File(t, "../../internal/strategy/lockfile/presets/fenced.yaml"), "late-grant")
+	simtest.Test(t, simtest.File(t, "lock.yaml"), "late-grant")
 }

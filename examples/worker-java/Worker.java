@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.yaml.snakeyaml.Yaml;
 
-/** A lock under test in Java: Redisson's RLock, judged as -strategy watchdog. See docs/worker-protocol.md. */
+/** A lock under test in Java: Redisson's RLock. Connect makes the lock. See docs/worker-protocol.md. */
 public class Worker {
     static Lock lock;
     static boolean held;

@@ -1,5 +1,5 @@
-// A lock under test in Node: redlock's using(), which extends its lock. Judged as
-// -strategy watchdog. See docs/worker-protocol.md.
+// A lock under test in Node: redlock's using(), which extends its lock.
+// To test your lock, change start, acquire, check and release. See docs/worker-protocol.md.
 const { Redis } = require("ioredis");
 const { default: Redlock, ResourceLockedError } = require("redlock");
 

@@ -1,4 +1,7 @@
-"""A lock under test in Python: redis-py's own Lock, judged as -strategy token. See docs/worker-protocol.md."""
+"""A lock under test in Python: redis-py's own Lock.
+
+To test your lock, change start, acquire and release. See docs/worker-protocol.md.
+"""
 import json
 import sys
 import time

@@ -33,6 +33,13 @@ func Python(t Test) string {
 	return Program(t, "python3")
 }
 
+// Browser returns the path of Chrome or Chromium. Chrome comes first, because Ubuntu's AppArmor
+// rules keep the sandbox of an unpackaged Chromium from starting, as on GitHub's runners.
+func Browser(t Test) string {
+	t.Helper()
+	return Program(t, "google-chrome", "chromium", "chromium-browser", "chrome", "headless-shell")
+}
+
 // Program returns the path of the first named program in $PATH, or else ends the test.
 func Program(t Test, names ...string) string {
 	t.Helper()

@@ -82,7 +82,7 @@ func (f *flags) defs() []flagDef {
 	return []flagDef{
 		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink}, usage: "`names` or files of scenarios, separated by commas, or all", set: str(&f.scenario)},
 		{name: "strategy", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk}, usage: "`names` of locks or lock files (.yaml), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
-		{name: "out", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
+		{name: "out", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
 		{name: "seeds", verbs: []string{verbRun, verbMargin, verbShrink, verbRisk}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d)", defaultSeeds), set: whole(&f.seeds, 1, maxSeeds)},

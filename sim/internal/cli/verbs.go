@@ -44,6 +44,10 @@ func verbs() []verb {
 		name: "explain", run: printScenarios, summary: "describe a scenario and what it expects of each lock",
 		usage: "SCENARIO...", example: "gc-pause",
 	}, {
+		name: verbNew, run: writeStarter, summary: "write a lock file, a worker or a CI workflow to start from",
+		usage: "PRESET|python|node|java|workflow [flags]", example: "redis-py",
+		flags: map[string]string{"out": "`folder` for the files (default: the current one)"},
+	}, {
 		name: verbPlay, run: openPlayground, summary: "type a lock and break it in the browser",
 		usage: "[flags]", example: "-out site",
 		flags: map[string]string{"out": "write the site to this `folder` for any web server (default: serve it on this machine)"},
