@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -29,7 +30,7 @@ func TestMethodsMustBeComplete(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := Strategy{New: func(Env) (lock.Locker, error) { return tt.lock, tt.err }}
-			_, err := s.Lock(Env{}, 1, false)
+			_, err := strategy.Strategy(s).Lock(Env{}, 1, false)
 			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
 				t.Errorf("New fails with %v, want %q", err, tt.want)
 			}
