@@ -47,7 +47,7 @@ func Main(args []string, stdout, stderr io.Writer) int { return cli.Main(args, s
 // Test is [simtest.Test], and adds PNG pictures to the results that it keeps.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
-	gotest.Test(t, strategy.Strategy(s), reports.Write, scenarios...)
+	gotest.TestWith(t, strategy.Strategy(s), reports.Write, scenarios...)
 }
 
 // Explore is [simtest.Explore].

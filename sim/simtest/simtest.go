@@ -12,13 +12,10 @@
 package simtest
 
 import (
-	"context"
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 )
@@ -54,10 +51,7 @@ type Env = adapter.Env
 // Without -simrun.out, go test's flag -artifacts keeps the results in T.ArtifactDir.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
-	withoutPNG := func(dir string, r results.Results) ([]string, error) {
-		return report.Write(context.Background(), dir, r, report.Options{})
-	}
-	gotest.Test(t, strategy.Strategy(s), withoutPNG, scenarios...)
+	gotest.Test(t, strategy.Strategy(s), scenarios...)
 }
 
 // Explore tries random schedules of faults on the lock for the real time d. Judging the

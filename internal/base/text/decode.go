@@ -56,7 +56,7 @@ func (r *newlineReader) Read(p []byte) (int, error) {
 	return len(out), err
 }
 
-// utf16Reader stands in for golang.org/x/text, which lock tests would have to download.
+// utf16Reader converts UTF-16 to UTF-8.
 type utf16Reader struct {
 	in    *bufio.Reader
 	order binary.ByteOrder

@@ -97,7 +97,7 @@ func TestArchitecturePageNamesEveryGroup(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, group := range groups {
-		if group != "examples" && !strings.Contains(string(text), group) {
+		if !strings.Contains(string(text), path.Base(group)+"/") {
 			t.Errorf("%s does not name %s", page, group)
 		}
 	}

@@ -72,10 +72,13 @@ func (t Tally) Guarantee() results.Guarantee {
 	return results.Holds
 }
 
+// Worker names the lock of a worker that runs without -strategy.
+const Worker = "worker"
+
 // LockName returns the name that reports give a lock. Results list a user's worker under the
 // name of the reference lock that it must match.
 func LockName(r results.Results, lock string) string {
-	if r.Setup == nil || r.Setup.Worker == "" {
+	if r.Setup == nil || r.Setup.Worker == "" || lock == Worker {
 		return lock
 	}
 	return "worker (like " + lock + ")"

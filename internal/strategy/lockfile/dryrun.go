@@ -249,13 +249,13 @@ func (r *rehearsal) checkSuccess(action, when string, a, holders attempt) error 
 		action, strings.ReplaceAll(got.reply, r.holder.token, "the holder's token"), when, remedy)
 }
 
-// firstDifference returns the index of the first step that has no condition and answered the two
+// firstDifference returns the index of the first step that succeeded by default but answered the two
 // clients differently, or -1.
 func (r *rehearsal) firstDifference(rivals, holders attempt) int {
 	for i := range min(len(rivals.steps), len(holders.steps)) {
 		a, b := rivals.steps[i], holders.steps[i]
 		same := strings.ReplaceAll(a.reply, r.rival.token, "TOKEN") == strings.ReplaceAll(b.reply, r.holder.token, "TOKEN")
-		if a.line == b.line && a.want == (condition{}) && !same {
+		if a.line == b.line && a.want == (condition{}) && a.want.accepts(a.reply, r.rival) && !same {
 			return i
 		}
 	}

@@ -113,7 +113,7 @@ func (s *spec) checkLike() error {
 }
 
 // addsToKey matches a ZADD to the lock's key itself.
-var addsToKey = regexp.MustCompile(`(?i:zadd)\W+(KEYS\[1\]|KEY)\s*[,\s]\s*[^.\s]`)
+var addsToKey = regexp.MustCompile(`(?i)zadd\W+(KEYS\[1\]|KEY)\s*[,\s]\s*[^.\s]`)
 
 // storesTimes reports whether the key holds a time or a sorted set of times, and so shows no owner.
 func (s *spec) storesTimes() bool {

@@ -26,14 +26,17 @@ type script struct {
 
 const stringLiteral = `"""(?s:.*?)"""|'{3}(?s:.*?)'{3}|` + "`[^`]*`|" + quotedText
 
+// gap is what may stand between two strings of a program.
+const gap = `(?:[\s+\\]|(?://|#).*(?:\n|$))*`
+
 var (
 	// looksLikeLua tells a script from commands.
 	looksLikeLua = regexp.MustCompile(`^(\s*(#|//|--).*\n)*\s*(--\[\[|(if|local|return|for|while|repeat|do|function)\b|[\w.]+\s*[(=])|^\s*#!`)
 
 	// inProgram matches a script as it stands in Java, Python, JavaScript or Go: strings that are
 	// joined, and perhaps assigned to a variable.
-	inProgram = regexp.MustCompile(`^\s*(?:[\w. ]+:?=)?[\s(]*(?:[rb]?(?:` + stringLiteral + `)[\s+\\]*)+[\s),;]*$`)
-	literals  = regexp.MustCompile(stringLiteral)
+	inProgram = regexp.MustCompile(`^` + gap + `(?:[\w. ]+:?=[\w. ]*)?\(?` + gap + `(?:[rb]?(?:` + stringLiteral + `)` + gap + `)+[),;]*` + gap + `$`)
+	literals  = regexp.MustCompile(`(?://|#).*|` + stringLiteral) // and comments
 
 	foreignComment = regexp.MustCompile(`(?m)^[ \t]*(#([^!\n].*)?|//.*)$`)
 	luaText        = regexp.MustCompile(`(--)?\[=*\[(?s:.*?)\]=*\]|--.*|` + quotedText) // comments and strings
@@ -50,6 +53,9 @@ func unquote(src string) string {
 	content := ""
 	for _, at := range literals.FindAllStringIndex(src, -1) {
 		literal, quote := src[at[0]:at[1]], 1
+		if literal[0] == '/' || literal[0] == '#' {
+			continue
+		}
 		if len(literal) >= 6 && literal[1] == literal[0] {
 			quote = 3
 		}

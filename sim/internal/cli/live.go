@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -13,6 +14,9 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
@@ -32,6 +36,25 @@ func workerCommand(line string) (worker.Command, error) {
 		return command, err
 	}
 	return command, command.Check()
+}
+
+// defaultsForWorker lets -worker stand alone: the mode is then live, and the worker is judged as a
+// lock of its own. The returned function undoes that lock's registration.
+func defaultsForWorker(f *flags) (undo func()) {
+	if !f.given("worker") {
+		return func() {}
+	}
+	if !f.given("mode") {
+		f.mode = modeLive
+	}
+	f.strategy = cmp.Or(f.strategy, wording.Worker)
+	if _, taken := strategy.Lookup(wording.Worker); taken || f.strategy != wording.Worker {
+		return func() {}
+	}
+	strategy.Register(strategy.Strategy{Name: wording.Worker, New: func(strategy.Env) (lock.Locker, error) {
+		return nil, errors.New("a worker runs only in live mode")
+	}})
+	return func() { strategy.Unregister(wording.Worker) }
 }
 
 // checkScale rejects a scale at which the shortest lease is too short. Up to the default
@@ -61,8 +84,8 @@ func openSession(ctx context.Context, f *flags, servers int) (*live.Session, err
 		if o.Worker, err = workerCommand(f.worker); err != nil {
 			return nil, usagef("-worker: %v", err)
 		}
-		if !f.given("strategy") {
-			return nil, usagef("-worker needs -strategy, such as -strategy token: a worker is judged by what is expected of that lock")
+		if f.mode == modeBoth && f.strategy == wording.Worker {
+			return nil, usagef("-worker with -mode both needs -strategy, the lock that stands in for the worker in virtual time")
 		}
 	}
 	session, err := live.Open(ctx, o)
@@ -140,6 +163,6 @@ func checkWorker(e *env) (int, error) {
 		fmt.Fprintln(e.out, "\nThe machine is too busy to check every rule; try again later.")
 		return ExitUnknown, nil
 	}
-	fmt.Fprintln(e.out, "\nThe worker keeps the protocol. To test its lock, run scenarios with -mode live -worker.")
+	fmt.Fprintln(e.out, "\nThe worker keeps the protocol. To test its lock, run scenarios with -worker.")
 	return ExitPass, nil
 }

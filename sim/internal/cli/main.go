@@ -76,6 +76,7 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 		f.scenario, e.args = strings.Join(rest, ","), nil
 		f.values["scenario"] = f.scenario
 	}
+	defer defaultsForWorker(f)()
 	if err := f.check(v.name); err != nil {
 		return 0, err
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -25,7 +26,16 @@ import (
 
 // Test runs the strategy with one subtest for each scenario. Without names it uses the built-in
 // scenarios that are [About] the lock.
-func Test(t *testing.T, s strategy.Strategy, write WriteFunc, names ...string) {
+func Test(t *testing.T, s strategy.Strategy, names ...string) {
+	t.Helper()
+	withoutPNG := func(dir string, r results.Results) ([]string, error) {
+		return report.Write(context.Background(), dir, r, report.Options{})
+	}
+	TestWith(t, s, withoutPNG, names...)
+}
+
+// TestWith is [Test] with another writer of the results.
+func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...string) {
 	t.Helper()
 	at, child := enter(t, &s)
 	if child {

@@ -105,7 +105,7 @@ func TestMisbehavingLockIsAFinding(t *testing.T) {
 				go forgotten()
 				return nil
 			}},
-			detail: "goroutine started by github.com/lockchaos/simrun/internal/virtual_test.TestMisbehavingLockIsAFinding",
+			detail: "goroutine started by github.com/lockchaos/simrun/sim/internal/world/virtual_test.TestMisbehavingLockIsAFinding",
 			stack:  "virtual_test.forgotten",
 		},
 		{
