@@ -47,6 +47,16 @@ func (c dryClient) attempt(steps []step, v values) (a attempt, err error) {
 	return a, err
 }
 
+// clear removes all keys. It sends commands, because the server repeats a script's reply until a
+// command changes the data.
+func (c dryClient) clear() {
+	for _, key := range c.data.Keys() {
+		if proto.Write(c.conn, []string{"DEL", key}) == nil {
+			_, _ = proto.Read(c.replies) // the next step meets any error again
+		}
+	}
+}
+
 // stores reports whether a client's token is anywhere in Redis.
 func (c dryClient) stores(v values) bool { return strings.Contains(c.data.Dump(), v.token) }
 

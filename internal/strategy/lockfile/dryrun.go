@@ -186,11 +186,9 @@ func (r *rehearsal) checkRelease(a attempt) {
 
 // contended plays the actions that a lock should refuse. That also reaches the scripts' other branches.
 func (r *rehearsal) contended(successes map[string]attempt) error {
-	r.data.FlushAll()
+	r.clear()
 	for i := range min(max(r.permits, 1), maxHolders) {
-		holder := r.holder
-		holder.token += strings.Repeat("+", i)
-		if _, err := r.attempt(r.acquire, holder); err != nil {
+		if _, err := r.attempt(r.acquire, r.nthHolder(i)); err != nil {
 			return err
 		}
 	}
@@ -200,7 +198,7 @@ func (r *rehearsal) contended(successes map[string]attempt) error {
 		{"renew", keyGone}, {"release", keyGone},
 	} {
 		if c.when == keyGone {
-			r.data.FlushAll()
+			r.clear()
 		}
 		a, err := r.attempt(r.stepsOf(c.action), r.rival)
 		if err == nil && a.ok {
@@ -215,7 +213,7 @@ func (r *rehearsal) contended(successes map[string]attempt) error {
 
 const (
 	keyGone    = "the key is gone"
-	maxHolders = 1000 // far more than a scenario has clients
+	maxHolders = 200 // a scenario has no more clients
 )
 
 // checkSuccess examines an action that should have failed. If it had no effect for the rival, and
@@ -224,7 +222,9 @@ func (r *rehearsal) checkSuccess(action, when string, a, holders attempt) error 
 	hadEffect := a.changed
 	if action == "acquire" {
 		if r.permits == 0 && r.stores(r.rival) && r.stores(r.holder) {
-			r.warn(r.lines["acquire"], `acquire admits a second holder; for a semaphore, add "permits:" with their number`)
+			if n := r.capacity(); n > 0 {
+				return errorAt(r.lines["acquire"], `acquire admits %d holders; add "permits: %[1]d" for a semaphore, or "permits: 1" if that is a bug`, n)
+			}
 		}
 		hadEffect = slices.ContainsFunc(r.contents(r.rival.key), func(s string) bool { return strings.Contains(s, r.rival.token) })
 	}
@@ -247,6 +247,25 @@ func (r *rehearsal) checkSuccess(action, when string, a, holders attempt) error 
 	}
 	return errorAt(got.line, "%s replies %.40s when %s, and only nil and 0 mean failure; %s",
 		action, strings.ReplaceAll(got.reply, r.holder.token, "the holder's token"), when, remedy)
+}
+
+// capacity adds holders to the two that are inside. It returns their number once the lock refuses
+// one, or 0 if it does not.
+func (r *rehearsal) capacity() int {
+	for n := 2; n <= maxHolders; n++ {
+		if a, err := r.attempt(r.acquire, r.nthHolder(n)); err == nil && !a.ok {
+			return n
+		}
+	}
+	return 0
+}
+
+func (r *rehearsal) nthHolder(n int) values {
+	v := r.holder
+	if n > 0 {
+		v.token = strconv.Itoa(n) + v.token
+	}
+	return v
 }
 
 // firstDifference returns the index of the first step that succeeded by default but answered the two

@@ -63,6 +63,8 @@ func TestMistakesAreToldAtTheirLine(t *testing.T) {
 		{release + "acquire: |\n  SETNX KEY TOKEN => any\n  GET KEY", ":4: acquire replies the holder's token"},
 		{acquire + "release: return redis.call('GET', KEY) == TOKEN and redis.call('DEL', KEY) or -1", ":2: release replies -1 when another client"},
 		{acquire + release + "renew: return redis.call('PEXPIRE', KEY, LEASE) == 1 or -2", ":3: renew replies -2 when the key is gone"},
+		{acquire + "release: local v = redis.call('GET', KEY) return v == TOKEN and redis.call('DEL', KEY) or v and 0 or -1", ":2: release replies -1 when the key is gone"},
+		{release + "acquire: return redis.call('SCARD', KEY) < 3 and redis.call('SADD', KEY, TOKEN)", ":2: acquire admits 3 holders"},
 
 		// Words that are no placeholders.
 		{release + "acquire: SET KEY my_random_value NX PX 30000", `:2: acquire never stores TOKEN, so every client stores "my_random_value"`},
@@ -156,7 +158,7 @@ func TestWarnings(t *testing.T) {
 		release + `acquire: SET KEY "locked" NX PX LEASE`:                             "",
 		release + "acquire: SET KEY TOKEN NX EX LEASE":                                "2: the key lives for 1,000 leases",
 		release + "acquire: SET KEY TOKEN PX LEASE":                                   "", // a broken lock is for the scenarios
-		release + "acquire: SADD KEY TOKEN":                                           "2: acquire admits a second holder",
+		release + "acquire: SADD KEY TOKEN":                                           "",
 		acquire + "release: PEXPIRE KEY 5000":                                         "2: the key still names the holder",
 		acquire + "release: PEXPIRE KEY 5000\nby-sections: true":                      "",
 		acquire + "release: |\n  GET KEY\n  DEL KEY":                                  "3: this step accepts any client's token",
