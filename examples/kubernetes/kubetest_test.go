@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -14,7 +15,15 @@ import (
 )
 
 func TestOperator(t *testing.T) {
-	simtest.Test(t, kubetest.Strategy("ours", prompt), "node-cut-off.yaml", "api-server-away.yaml")
+	simtest.Test(t, kubetest.Strategy("ours", prompt), "node-cut-off.yaml", "api-server-away.yaml", "shutdown.yaml")
+}
+
+func TestOperatorThatSendsProtobuf(t *testing.T) {
+	operator := func(ctx context.Context, p kubetest.Pod) {
+		p.Config.ContentType = "application/vnd.kubernetes.protobuf"
+		prompt(ctx, p)
+	}
+	simtest.Test(t, kubetest.Strategy("ours", operator), "node-cut-off.yaml")
 }
 
 func TestServerAnswers(t *testing.T) {

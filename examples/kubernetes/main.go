@@ -1,4 +1,4 @@
-// Command kubernetes is simrun with three operators that use client-go's leader election.
+// Command kubernetes is simrun with operators that use client-go's leader election.
 package main
 
 import (
@@ -17,6 +17,8 @@ func main() {
 	register("prompt", "client-go's defaults; the work ends with its context", prompt)
 	register("draining", "client-go's defaults; the work goes on for 10 s after its context", draining)
 	register("releasing", "prompt, with ReleaseOnCancel", releasing)
+	register("exiting", "client-go's defaults; the process exits when it stops leading", exiting)
+	register("cautious", "prompt, with a RenewDeadline of 6 s", cautious)
 	os.Exit(sim.Main(os.Args[1:], os.Stdout, os.Stderr))
 }
 
@@ -47,9 +49,26 @@ func releasing(ctx context.Context, p kubetest.Pod) {
 	leaderelection.RunOrDie(ctx, config)
 }
 
+// exiting ignores the work's context, and ends the process instead.
+func exiting(ctx context.Context, p kubetest.Pod) {
+	config := election(p)
+	config.Callbacks.OnStartedLeading = func(context.Context) { p.Work(context.Background()) }
+	config.Callbacks.OnStoppedLeading = p.Exit
+	leaderelection.RunOrDie(ctx, config)
+}
+
+// cautious gives up in time even if its last renewal was answered at the last moment.
+func cautious(ctx context.Context, p kubetest.Pod) {
+	leaderelection.RunOrDie(ctx, electionWithin(p, p.Lease*6/15))
+}
+
 // election scales the defaults (15 s, 10 s, 2 s) to the scenario's lease, so margin can vary them.
 func election(p kubetest.Pod) leaderelection.LeaderElectionConfig {
-	deadline := p.Lease * 10 / 15
+	return electionWithin(p, p.Lease*10/15)
+}
+
+// electionWithin has another RenewDeadline. Each request times out after half of it.
+func electionWithin(p kubetest.Pod, deadline time.Duration) leaderelection.LeaderElectionConfig {
 	lease, err := resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, "default", "operator",
 		resourcelock.ResourceLockConfig{Identity: p.Name}, p.Config, deadline)
 	if err != nil {

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 func TestMain(m *testing.M) {
@@ -31,19 +33,29 @@ func run(t *testing.T, args string) (output, dir string, code int) {
 
 // The README's table is right, and every run repeats to the byte.
 func TestResults(t *testing.T) {
-	violated := map[string]string{ // all other cells hold
-		"node-cut-off draining":    "overlap",
-		"node-cut-off releasing":   "overlap",
-		"api-server-away draining": "overlap",
-		"slow-ending prompt":       "overlap",
-		"slow-ending draining":     "overlap",
-		"slow-ending releasing":    "overlap",
-		"node-paused prompt":       "overlap",
-		"node-paused draining":     "overlap",
-		"node-paused releasing":    "overlap",
-	}
+	const all = "prompt,draining,releasing,exiting,cautious"
 	files, _ := filepath.Glob("*.yaml")
-	out, dir, _ := run(t, "-strategy prompt,draining,releasing -seeds 10 -check-determinism 100 -scenario "+strings.Join(files, ","))
+	expect(t, files, "-seeds 10 -check-determinism 100 -strategy "+all, map[string]string{
+		"api-server-away": "draining",
+		"node-cut-off":    "draining,releasing",
+		"shutdown":        "releasing",
+		"slow-renewal":    "prompt,draining,releasing,exiting",
+		"slow-ending":     all,
+		"node-paused":     all,
+	})
+}
+
+// The README's margins hold at their limits.
+func TestMargins(t *testing.T) {
+	seeds := testneeds.Size("-seeds 5", "-seeds 100")
+	expect(t, []string{"testdata/default-limit.yaml", "testdata/pause-limit.yaml"}, seeds+" -strategy prompt", nil)
+	expect(t, []string{"testdata/cautious-limit.yaml"}, seeds+" -strategy cautious", nil)
+}
+
+// expect checks which operators have two leaders, by scenario. All others must hold.
+func expect(t *testing.T, files []string, flags string, twoLeaders map[string]string) {
+	t.Helper()
+	out, dir, _ := run(t, flags+" -scenario "+strings.Join(files, ","))
 	var r struct {
 		Scenarios []struct {
 			Name       string
@@ -60,9 +72,9 @@ func TestResults(t *testing.T) {
 	}
 	for _, sc := range r.Scenarios {
 		for _, s := range sc.Strategies {
-			want, broken := violated[sc.Name+" "+s.Name]
-			if broken && s.Violations[want] == nil || !broken && s.Guarantee != "holds" || len(s.Findings) > 0 {
-				t.Errorf("%s: want the violation %q, got %+v", sc.Name, want, s)
+			broken := strings.Contains(twoLeaders[sc.Name], s.Name)
+			if broken && s.Violations["overlap"] == nil || !broken && s.Guarantee != "holds" || len(s.Findings) > 0 {
+				t.Errorf("%s: want two leaders: %t, got %+v", sc.Name, broken, s)
 			}
 		}
 	}

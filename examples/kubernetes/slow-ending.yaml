@@ -1,4 +1,4 @@
-# The work has 3 s to stop: LeaseDuration - RenewDeadline - RetryPeriod.
+# The work has at most 3 s to stop: LeaseDuration - RenewDeadline - RetryPeriod.
 name: slow-ending
 summary: The leader is cut off, and its work takes 10 s to stop.
 clients: 2

@@ -38,7 +38,7 @@ func (s Strategy) redisOnly(sc *scenarios.Scenario) string {
 		return "a replica"
 	case c.Pool > 0 || c.PoolBusy.Max > 0:
 		return "a limited connection pool"
-	case c.Closes:
+	case c.Closes && !s.ShutsDown:
 		return "closing the client"
 	}
 	for _, f := range sc.Faults {

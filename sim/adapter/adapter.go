@@ -77,4 +77,7 @@ type Strategy struct {
 	// run, and again after a restart that loses the data. BySections is implied. Holders
 	// reaches the server through rdb.Options().Dialer, also while the server writes a reply.
 	Serve func(l net.Listener, now func() time.Time)
+	// ShutsDown means that a lock with Serve has a Close method that shuts its client down. Otherwise
+	// a scenario that closes the client during the work does not apply to such a lock.
+	ShutsDown bool
 }

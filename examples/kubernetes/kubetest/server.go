@@ -3,6 +3,7 @@ package kubetest
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"net"
 	"net/http"
 	"strconv"
@@ -12,7 +13,9 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/client-go/kubernetes/scheme"
 )
 
 var (
@@ -65,8 +68,8 @@ func (s *server) get(r *http.Request) (code int, body any) {
 // write follows pkg/registry/coordination/lease in Kubernetes: an update may create a Lease,
 // and is never unconditional.
 func (s *server) write(r *http.Request) (code int, body any) {
-	lease := new(coordinationv1.Lease)
-	if err := json.NewDecoder(r.Body).Decode(lease); err != nil {
+	lease, err := readLease(r.Body)
+	if err != nil {
 		return failure(apierrors.NewBadRequest(err.Error()))
 	}
 	s.mu.Lock()
@@ -94,6 +97,17 @@ func (s *server) write(r *http.Request) (code int, body any) {
 	lease.SetGroupVersionKind(kind)
 	s.leases[key] = lease
 	return code, lease
+}
+
+// readLease reads JSON, or protobuf, which client-go sends by default. Replies are always JSON:
+// client-go decodes them by their Content-Type.
+func readLease(body io.Reader) (*coordinationv1.Lease, error) {
+	data, err := io.ReadAll(body)
+	if err != nil {
+		return nil, err
+	}
+	lease := new(coordinationv1.Lease)
+	return lease, runtime.DecodeInto(scheme.Codecs.UniversalDeserializer(), data, lease)
 }
 
 func keyOf(r *http.Request, name string) string {
