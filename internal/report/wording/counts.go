@@ -112,6 +112,9 @@ func total(r results.Results, lock string) results.Strategy {
 	}
 	for _, item := range itemsOf(r, lock) {
 		s := item.Cell
+		if s.Guarantee == results.Unclear { // a sum of 0 would promise too much
+			sum.Guarantee = results.Unclear
+		}
 		sum.Summary = cmp.Or(sum.Summary, s.Summary)
 		sum.Runs += s.Runs
 		sum.UnknownRuns += s.UnknownRuns

@@ -56,7 +56,7 @@ func TestCountsAreShown(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%v\n%s", err, terminal)
 			}
-			t.Log(terminal)
+			t.Log(terminal) // shows which live runs the machine disturbed
 			overlaps, lost := storedCounts(r, "overlap"), storedCounts(r, "lost-update")
 			if !slices.ContainsFunc(lost, func(n string) bool { return n != "0" && n != "?" }) {
 				skipIfDisturbed(t, terminal)
