@@ -54,7 +54,7 @@ func Compare(older, newer Results) Diff {
 			before = slices.Delete(before, i, i+1)
 		}
 		c.Change = c.change()
-		// Users who edit their own scenario want to know whether the lock still copes.
+		// Users who change a scenario themselves want to know whether the lock still copes.
 		if c.ScenarioChanged && c.builtIn && c.Change != Unchanged {
 			c.Change = Replaced
 		}
@@ -73,7 +73,7 @@ func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), builtIn: sc.File == ""})
+			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), builtIn: sc.File == "" && sc.ChangedBy == ""})
 		}
 	}
 	return all
