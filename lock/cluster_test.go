@@ -96,3 +96,43 @@ func TestLocksInACluster(t *testing.T) {
 		})
 	}
 }
+
+// With routing by COMMAND INFO, go-redis refuses some pipelines.
+func TestClusterWithDynamicRouting(t *testing.T) {
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: startCluster(t)})
+	defer func() { _ = rdb.Close() }()
+	rdb.SetCommandInfoResolver(rdb.NewDynamicResolver())
+	for _, s := range all {
+		must(t, lock.Do(t.Context(), longLock(t, s, rdb, key), nothing))
+		if n, err := rdb.Exists(t.Context(), key).Result(); n != 0 || err != nil {
+			t.Fatalf("%s: the key stays: %v", s, err)
+		}
+	}
+}
+
+// An empty server stands for a replica that lags.
+func TestHeldAsksThePrimary(t *testing.T) {
+	var nodes []redis.ClusterNode
+	for range 2 {
+		nodes = append(nodes, redis.ClusterNode{Addr: startServer(t, testneeds.RedisServer(t)).Options().Addr})
+	}
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{
+		ReadOnly: true,
+		ClusterSlots: func(context.Context) ([]redis.ClusterSlot, error) {
+			return []redis.ClusterSlot{{End: 16383, Nodes: nodes}}, nil
+		},
+	})
+	defer func() { _ = rdb.Close() }()
+	for _, s := range []string{"token", "fenced"} {
+		must(t, lock.Do(t.Context(), longLock(t, s, rdb, key), func(ctx context.Context) error {
+			if rdb.Exists(ctx, key).Val() != 0 {
+				t.Error("plain reads do not go to the replica")
+			}
+			held, err := lock.Held(ctx, lock.FromContext(ctx))
+			if !held {
+				t.Errorf("%s: the holder is told that it does not hold the lock", s)
+			}
+			return err
+		}))
+	}
+}

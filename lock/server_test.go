@@ -86,3 +86,55 @@ func TestCancelledRequestsLeaveNothing(t *testing.T) {
 		})
 	}
 }
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// longLock makes a lock whose lease outlasts the test, so that no expiry can hide a fault.
+func longLock(t *testing.T, strategy string, rdb redis.UniversalClient, key string) lock.Locker {
+	t.Helper()
+	l, err := newLock(strategy, rdb, key, lock.WithLease(time.Hour))
+	must(t, err)
+	return l
+}
+
+// hasListener reports whether a waiter for the key has subscribed at the server.
+func hasListener(ctx context.Context, server *redis.Client, key string) bool {
+	return len(server.PubSubChannels(ctx, "{"+key+"}:wake:*").Val()) > 0
+}
+
+// lastCommand is a hook that keeps the arguments of the latest command.
+type lastCommand struct{ args []any }
+
+func (*lastCommand) DialHook(next redis.DialHook) redis.DialHook { return next }
+
+func (*lastCommand) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+func (l *lastCommand) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		l.args = cmd.Args()
+		return next(ctx, cmd)
+	}
+}
+
+func TestLateExtensionNeverShortens(t *testing.T) {
+	for _, program := range append(filepath.SplitList(os.Getenv("SIMRUN_SERVERS")), testneeds.RedisServer(t)) {
+		ctx, rdb, w, last := t.Context(), startServer(t, program), &world{t: t}, &lastCommand{}
+		rdb.AddHook(last)
+		k := longLock(t, "token", rdb, key)
+		w.warm(k) // the client learns of the server's native commands
+		held := w.acquire(k)
+		must(t, lock.Extend(ctx, held, time.Hour))
+		late := last.args
+		must(t, lock.Extend(ctx, held, 9*time.Hour))
+		must(t, rdb.Do(ctx, late...).Err())
+		if life := rdb.PTTL(ctx, key).Val(); life < 8*time.Hour {
+			t.Errorf("%s: the key lives for %v", program, life)
+		}
+	}
+}

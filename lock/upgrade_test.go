@@ -1,12 +1,18 @@
 package lock_test
 
 import (
+	"archive/zip"
+	"bytes"
+	"context"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -56,4 +62,33 @@ func TestRollingUpgrade(t *testing.T) {
 		}
 		w.release(held)
 	})
+}
+
+// The released versions come from the repository's history.
+func TestThreeVersionsShareAKey(t *testing.T) {
+	server, dir := startServer(t, testneeds.RedisServer(t)), t.TempDir()
+	for _, commit := range []string{"24929e4", "59c4a14"} {
+		archive, err := exec.Command("git", "-C", "..", "archive", "--format=zip", commit+":lock").Output()
+		if err != nil {
+			testneeds.Missing(t, "the git history with commit "+commit+" is missing; try git fetch --unshallow")
+		}
+		files, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+		must(t, err)
+		must(t, os.CopyFS(filepath.Join(dir, commit), files))
+	}
+	must(t, os.CopyFS(filepath.Join(dir, "lock"), os.DirFS(".")))
+	for _, name := range []string{"go.mod", "go.sum"} {
+		text, err := os.ReadFile(filepath.Join("..", name))
+		must(t, err)
+		must(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
+	}
+	program := filepath.Join(dir, "versions.exe")
+	if out, err := exec.Command("go", "build", "-C", dir, "-o", program, "./lock/testdata/versions").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
+	defer cancel()
+	out, err := exec.CommandContext(ctx, program, server.Options().Addr).CombinedOutput()
+	t.Logf("%s", out)
+	must(t, err)
 }
