@@ -83,9 +83,11 @@ func (a *attempt) usesLine() bool {
 
 // yield gives other processes a head start, if the line asks for that. A fair lock needs none.
 func (a *attempt) yield() {
-	if !a.once && !a.cfg.fair && a.b.line.isYielding() {
-		a.sleep(headStart(a.cfg.lease), nil)
+	if a.once || a.cfg.fair || !a.b.line.isYielding() {
+		return
 	}
+	a.refusals = max(a.refusals, 1) // if the wait ends here, the lock was busy
+	a.sleep(headStart(a.cfg.lease), nil)
 }
 
 // request asks Redis for the lock once. If it returns no entry, error or refusal, the caller

@@ -14,8 +14,7 @@ import (
 )
 
 // Nothing in a lock may depend on which goroutine ran first: the same clients in
-// the same network send the same bytes at the same nanoseconds. Only the nonces of
-// standing requests differ, and these sections are too long for them.
+// the same network send the same bytes at the same nanoseconds.
 func TestSameRunSendsTheSameCommands(t *testing.T) {
 	for _, s := range all {
 		t.Run(s, func(t *testing.T) {

@@ -12,6 +12,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # package lock is tested beside its released versions
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26" # with its latest fixes, or govulncheck reports the standard library

@@ -53,7 +53,8 @@ func TestEveryLockIsMeasured(t *testing.T) {
 	for _, c := range candidates {
 		_, row, _ := strings.Cut(out.String(), "| "+c.name+" ")
 		row, _, _ = strings.Cut(row, "\n")
-		if !strings.Contains(row, "s (") || strings.Contains(row, "/s") == c.alone {
+		timed := strings.Contains(row, "µs") || strings.Contains(row, " ms") || strings.Contains(row, " s ")
+		if !timed || strings.Contains(row, "/s") == c.alone {
 			t.Errorf("%s is missing, or ran under deadlines though it cannot wait:\n%s", c.name, out.String())
 		}
 	}

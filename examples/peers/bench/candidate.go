@@ -38,22 +38,16 @@ type client struct {
 	close   func()
 }
 
-// The names that the targets refer to.
-const (
-	floorName = "SET+EVALSHA"
-	tokenName = "token"
-)
-
 const goRedis = "github.com/redis/go-redis/v9"
 
 // candidates lists the locks in the order of the table.
 var candidates = []candidate{
 	{name: "SET+DEL", guarantee: floor, alone: true, open: openSetDel,
 		module: goRedis, use: "SET NX PX, then DEL, through go-redis"},
-	{name: floorName, guarantee: floor, alone: true, open: openSetCompare,
+	{name: "SET+EVALSHA", guarantee: floor, alone: true, open: openSetCompare,
 		module: goRedis, use: "SET NX PX, then a script that compares and deletes, through go-redis"},
 
-	{name: tokenName, guarantee: expires, polls: "50 ms to 1 s", open: ours(lock.NewToken), use: "lock.NewToken"},
+	{name: "token", guarantee: expires, polls: "50 ms to 1 s", open: ours(lock.NewToken), use: "lock.NewToken"},
 	{name: "redsync", guarantee: quorum, peer: true, polls: "50 to 250 ms", open: openRedsync,
 		module: "github.com/go-redsync/redsync/v4", use: "one pool of go-redis, as in its README; its default pause between tries"},
 	{name: "redislock", guarantee: expires, peer: true, polls: "100 ms", open: openRedislock,

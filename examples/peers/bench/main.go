@@ -2,7 +2,7 @@
 // and with the floor: the fewest commands that a lock needs.
 //
 // The figures must withstand a noisy machine. Each round gives every lock a short
-// slice of time, in rotating order, and compares it with the floor of that round.
+// slice of time, in rotating order, and compares it with its peers in that round.
 // The report shows the median of the rounds. Each lock is used as its documentation
 // says. No figure makes the program fail. To learn whether a lock is safe, use
 // simrun.

@@ -6,7 +6,6 @@ import (
 	"math"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -29,10 +28,10 @@ func (r *result) find(name string, clients int) *cell {
 	return r.cells[i]
 }
 
-const legend = `alone:     one acquire and release; in brackets, the ratio to ` + floorName + `
+const legend = `alone:     one acquire and release
 N clients: from the start of a release until the next client has the lock
 deadlines: sections a second, for 100 goroutines with deadlines of 0 to 20 ms
-The other brackets are the ratio of the time to that of the fastest peer of the same kind.
+The brackets are the ratio of the time to that of the fastest peer of the same kind.
 All figures are medians of the rounds. -help says how each lock is used.
 `
 
@@ -59,8 +58,7 @@ func (r *result) write(w io.Writer, markdown bool) {
 		t.add(row...)
 	}
 	t.write(w, markdown)
-	fmt.Fprint(w, legend, "\n")
-	r.writeTargets(w)
+	fmt.Fprint(w, legend)
 }
 
 func column(wanted int) string {
@@ -93,9 +91,6 @@ func (r *result) text(c *cell) string {
 
 // base returns the cell that c is compared with, or nil if there is none.
 func (r *result) base(c *cell) (best *cell) {
-	if c.wanted == 1 {
-		return r.find(floorName, 1)
-	}
 	if c.peer {
 		return nil
 	}
@@ -115,38 +110,6 @@ func (r *result) ratio(c *cell) float64 {
 		return math.NaN()
 	}
 	return c.over(&base.samples)
-}
-
-// target returns the greatest ratio that package lock aims at; 0 if there is no target.
-func (c *cell) target() float64 {
-	switch {
-	case c.peer:
-		return 0
-	case c.wanted == deadlines:
-		return 1
-	case c.wanted > 1, c.name == tokenName: // token needs the server's compare-and-delete
-		return 0.9
-	case c.guarantee == renewed:
-		return 1.15
-	}
-	return 0
-}
-
-// writeTargets counts the targets that were met, and lists the others.
-func (r *result) writeTargets(w io.Writer) {
-	var missed []string
-	all := 0
-	for _, c := range r.cells {
-		ratio := r.ratio(c)
-		if c.target() == 0 || math.IsNaN(ratio) {
-			continue
-		}
-		all++
-		if math.Round(100*ratio) > math.Round(100*c.target()) || c.stuck {
-			missed = append(missed, fmt.Sprintf("- missed: %s, %s: %s; want at most %.2f\n", c.name, column(c.wanted), r.text(c), c.target()))
-		}
-	}
-	fmt.Fprintf(w, "%d of %d targets met\n%s", all-len(missed), all, strings.Join(missed, ""))
 }
 
 // samples are what a cell did in all rounds.
