@@ -47,7 +47,7 @@ func (c dryClient) attempt(steps []step, v values) (a attempt, err error) {
 	return a, err
 }
 
-// clear removes all keys. It sends commands, because the server repeats a script's reply until a
+// clear removes all keys. It sends commands, because the server caches a polled key until a
 // command changes the data.
 func (c dryClient) clear() {
 	for _, key := range c.data.Keys() {
