@@ -82,3 +82,20 @@ func TestTimePassesWhileADeadClientRetries(t *testing.T) {
 		t.Errorf("%d crashes", crashes)
 	}
 }
+
+// A health check that waited for the end of the pause would hold the subscription's mutex, which the
+// reader of the next message needs. This test would then hang.
+func TestTimePassesWhileASubscriberIsPaused(t *testing.T) {
+	token, _ := strategy.Lookup("token")
+	st := strategy.Strategy{Name: "subscribes", New: func(e strategy.Env) (lock.Locker, error) {
+		sub := e.Redis.Subscribe(context.Background(), "news")
+		sub.Channel()
+		time.AfterFunc(2*time.Second, func() { e.Redis.Publish(context.Background(), "news", "") })
+		l, err := token.New(e)
+		return listening{l, sub, new(atomic.Bool)}, err
+	}}
+	s := parsed(t, "name: x\nsummary: A stops.\nclients: 2\nsections: 1\nthink: 0s\nwork: 5s\nfaults:\n  - pause: {client: A, on: waiting, after: 1s, for: 10s}\n")
+	if r := Run(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: 1}).Report; len(r.Findings) > 0 {
+		t.Errorf("the lock is blamed: %+v", r.Findings)
+	}
+}

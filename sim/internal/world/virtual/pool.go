@@ -101,7 +101,7 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	l.conns = append(l.conns, c)
 	l.mu.Unlock()
 	l.server.accept(c)
-	return afterContext{c.near}, nil
+	return skipsPings{afterContext{c.near}, near.Stopped}, nil
 }
 
 // wakesLate draws whether a resumed client sees its passed deadline before a waiting reply.
@@ -123,6 +123,21 @@ func (c afterContext) SetReadDeadline(t time.Time) error {
 		t = t.Add(time.Nanosecond)
 	}
 	return c.Conn.SetReadDeadline(t)
+}
+
+// skipsPings drops the health checks of a subscription while the process is stopped. go-redis
+// holds a mutex while it sends one, so waiting for the end of the pause would stop virtual time.
+// It does not wait for the reply.
+type skipsPings struct {
+	net.Conn
+	stopped func() bool
+}
+
+func (c skipsPings) Write(b []byte) (int, error) {
+	if c.stopped() && string(b) == "*1\r\n$4\r\nping\r\n" && feedsChannel() {
+		return len(b), nil
+	}
+	return c.Conn.Write(b)
 }
 
 // pass waits while the client is stopped. Each server has its own lane, because a lock may use
