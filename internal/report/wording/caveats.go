@@ -11,6 +11,7 @@ import (
 // Caveats says what a reader could wrongly conclude from the results: that a scenario is the
 // original, that its fault caused a failure, or that every lock ran.
 func Caveats(r results.Results) (all []string) {
+	const mostNamed = 15
 	var sentences []string
 	where := map[string][]string{}
 	for _, sc := range r.Scenarios {
@@ -22,8 +23,12 @@ func Caveats(r results.Results) (all []string) {
 		}
 	}
 	for _, s := range sentences {
-		if len(where[s]) < len(r.Scenarios) {
-			s = "in " + text.List(where[s]) + ", " + s
+		switch names := where[s]; {
+		case len(names) == len(r.Scenarios):
+		case len(names) > mostNamed:
+			s = "in " + text.Count(len(names), "scenario") + ", " + s
+		default:
+			s = "in " + text.List(names) + ", " + s
 		}
 		all = append(all, s)
 	}

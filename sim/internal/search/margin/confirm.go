@@ -27,8 +27,11 @@ func (f *Finder) confirm(ctx context.Context, r row, o runner.Options) error {
 		}
 	}
 	b := f.boundary(r)
-	if b.Breaks == nil || b.Holds == nil {
+	if b.Breaks == nil {
 		return nil
+	}
+	if err := f.retryBeyond(ctx, r, b, o); err != nil || b.Holds == nil {
+		return err
 	}
 	failure := f.value(*b.Breaks)
 	guarded := a.exact
@@ -49,6 +52,19 @@ func (f *Finder) confirm(ctx context.Context, r row, o runner.Options) error {
 			return nil
 		default:
 			guarded = true
+		}
+	}
+	return nil
+}
+
+// retryBeyond gives more seeds to the values that held although a milder one broke. Most held by luck.
+func (f *Finder) retryBeyond(ctx context.Context, r row, b results.Boundary, o runner.Options) error {
+	for _, p := range f.sorted(r) {
+		harsher := (p.Values[0] < *b.Breaks) == b.Below
+		if harsher && p.Guarantee(f.Runs) == results.Holds {
+			if _, err := f.retry(ctx, r, f.value(p.Values[0]), nearSeeds, o); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
