@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 func TestMain(m *testing.M) {
@@ -47,7 +45,10 @@ func TestResults(t *testing.T) {
 
 // The README's margins hold at their limits.
 func TestMargins(t *testing.T) {
-	seeds := testneeds.Size("-seeds 5", "-seeds 100")
+	seeds := "-seeds 5"
+	if os.Getenv("SIMRUN_NIGHTLY") != "" {
+		seeds = "-seeds 100"
+	}
 	expect(t, []string{"testdata/default-limit.yaml", "testdata/pause-limit.yaml"}, seeds+" -strategy prompt", nil)
 	expect(t, []string{"testdata/cautious-limit.yaml"}, seeds+" -strategy cautious", nil)
 }

@@ -8,12 +8,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
 
 var update = flag.Bool("update", false, "rewrite the table of docs/redlock.md; needs SIMRUN_NIGHTLY=1")
+
+// nightly turns the slow tests on.
+var nightly = os.Getenv("SIMRUN_NIGHTLY") != ""
+
+func skipByDay(t *testing.T) {
+	t.Helper()
+	if !nightly {
+		t.Skip("runs every night; set SIMRUN_NIGHTLY=1 to run it now")
+	}
+}
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && strings.HasPrefix(os.Args[1], "__simrun") {
@@ -57,9 +66,15 @@ var claims = []struct{ by, text, scenario, lock, verdict string }{
 }
 
 func TestClaims(t *testing.T) {
-	seeds := testneeds.Size(1, tableSeeds)
+	seeds := 1
+	if nightly {
+		seeds = tableSeeds
+	}
 	rows := []string{"| source | claim | `go run . -seeds 20 …` | two inside | wrong data | verdict |\n| --- | --- | --- | ---: | ---: | --- |\n"}
-	for _, c := range testneeds.Sample(t, 4, claims) {
+	for i, c := range claims {
+		if !nightly && i%4 != 0 {
+			continue
+		}
 		t.Run(c.scenario+"/"+c.lock, func(t *testing.T) {
 			var out strings.Builder
 			dir, args := t.TempDir(), c.scenario+".yaml -strategy "+c.lock

@@ -1,28 +1,22 @@
 package main
 
 import (
-	"context"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/redis/go-redis/v9"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
 
 // histories returns the events of several seeds.
-func histories(t *testing.T, scenario, lock string) (all [][]history.Event) {
-	for seed := range testneeds.Size(1, 5) {
+func histories(t *testing.T, scenario, lock string) (all [][]reports.Event) {
+	for seed := range 5 {
 		var out strings.Builder
 		dir := t.TempDir()
 		code := sim.Main([]string{scenario + ".yaml", "-strategy", lock, "-seed", strconv.Itoa(seed + 1), "-q", "-out", dir}, &out, &out)
-		_, events, err := history.ReadFile(filepath.Join(dir, scenario, lock, "history.jsonl"))
+		_, events, err := reports.ReadHistory(filepath.Join(dir, scenario, lock, "history.jsonl"))
 		if code != 0 || err != nil {
 			t.Fatalf("exit code %d, %v\n%s", code, err, &out)
 		}
@@ -33,7 +27,7 @@ func histories(t *testing.T, scenario, lock string) (all [][]history.Event) {
 
 // lostSales plays a run's reads and writes on a store, and counts the sales that the stock does not
 // show. With checkAndSet, a read leaves the holder's unique token, and a write needs that token.
-func lostSales(events []history.Event, checkAndSet bool) (sold, lost int) {
+func lostSales(events []reports.Event, checkAndSet bool) (sold, lost int) {
 	type token struct {
 		client  string
 		section int
@@ -42,9 +36,9 @@ func lostSales(events []history.Event, checkAndSet bool) (sold, lost int) {
 	stock, read := 0, map[token]int{}
 	for _, e := range events {
 		switch own := (token{e.Client, e.Section}); {
-		case e.Kind == history.Read:
+		case e.Kind == "read":
 			last, read[own] = own, stock
-		case e.Kind == history.Wrote && (!checkAndSet || own == last):
+		case e.Kind == "wrote" && (!checkAndSet || own == last):
 			stock = read[own] - 1
 			sold++
 		}
@@ -54,7 +48,7 @@ func lostSales(events []history.Event, checkAndSet bool) (sold, lost int) {
 
 // antirez: a unique token protects the data too, if the store does check-and-set.
 func TestCheckAndSet(t *testing.T) {
-	testneeds.Nightly(t)
+	skipByDay(t)
 	for _, scenario := range []string{"pause", "slow-write", "jump", "restart"} {
 		for _, events := range histories(t, scenario, "redlock") {
 			if _, lost := lostSales(events, false); lost == 0 {
@@ -69,11 +63,11 @@ func TestCheckAndSet(t *testing.T) {
 
 // antirez: holders need not reach the store in the order of their tokens.
 func TestTokenOrder(t *testing.T) {
-	testneeds.Nightly(t)
+	skipByDay(t)
 	for _, events := range histories(t, "order", "fenced") {
 		var tokens []int64
 		for _, e := range events {
-			if e.Kind == history.Read {
+			if e.Kind == "read" {
 				tokens = append(tokens, e.Fence)
 			}
 		}
@@ -81,31 +75,4 @@ func TestTokenOrder(t *testing.T) {
 			t.Errorf("the store saw the tokens %v, want the newer one first", tokens)
 		}
 	}
-}
-
-// antirez: without a disk, a few servers handle hundreds of thousands of locks a second. Each server
-// sees every lock, so one server's rate bounds Redlock's. The pipeline stands for many clients.
-func BenchmarkOneServer(b *testing.B) {
-	const batch = 1000
-	ctx := context.Background()
-	server, err := redisserver.Open(ctx, "redis-server", redisserver.Options{})
-	if err != nil {
-		b.Skip(err)
-	}
-	defer server.Close()
-	rdb := redis.NewClient(server.Options())
-	defer rdb.Close()
-	release := rdb.ScriptLoad(ctx, "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])").Val()
-	for b.Loop() {
-		pipe := rdb.Pipeline()
-		for i := range batch {
-			key := strconv.Itoa(i)
-			pipe.SetNX(ctx, key, "token", time.Minute)
-			pipe.EvalSha(ctx, release, []string{key}, "token")
-		}
-		if _, err := pipe.Exec(ctx); err != nil {
-			b.Fatal(err)
-		}
-	}
-	b.ReportMetric(float64(b.N*batch)/b.Elapsed().Seconds(), "locks/s")
 }

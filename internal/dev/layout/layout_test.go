@@ -3,6 +3,7 @@
 package layout
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path"
@@ -126,5 +127,24 @@ func TestLockNeedsOnlyGoRedis(t *testing.T) {
 		if strings.Contains(path, ".") && path != "github.com/redis/go-redis/v9" {
 			t.Errorf("package lock imports %s", path)
 		}
+	}
+}
+
+// Another module cannot import internal packages.
+func TestExamplesCanBeCopied(t *testing.T) {
+	examples := os.DirFS("../../../examples")
+	err := fs.WalkDir(examples, ".", func(name string, _ fs.DirEntry, err error) error {
+		startsRedis := path.Dir(name) == "peers/bench" || name == "peers/shop/shop_test.go" // see examples/README.md
+		if err != nil || path.Ext(name) != ".go" || startsRedis {
+			return err
+		}
+		src, err := fs.ReadFile(examples, name)
+		if strings.Contains(string(src), module+"/internal/") {
+			t.Errorf("examples/%s imports an internal package", name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
