@@ -20,6 +20,7 @@ type RiskLabel struct{ Name, Length, Detail string }
 type RiskCell struct {
 	Runs, Overlaps int
 	Pauses         float64 // in a year
+	Paused         float64 // pauses per million sections
 	Unknown        string  // why the cell has no rate
 	Replay         string  // of a violation, if a run has an overlap
 }

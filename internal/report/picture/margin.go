@@ -26,7 +26,7 @@ func Margin(m results.Margin) *Picture {
 	}
 	if len(m.Parameters) == 2 {
 		p.Notes = append(p.Notes, "Rare failures begin earlier than a map shows. Vary one parameter to get a safe value.")
-		p.Title = mapTitle(m, groups)
+		p.Title = "Where failures were seen, by " + m.Parameters[0].Name + " and " + m.Parameters[1].Name
 		p.draw = func(c *canvas.Canvas, width float64) float64 { return drawMaps(c, width, m, groups) }
 	} else {
 		p.Title = barsTitle(m.Parameters[0], groups)
@@ -49,19 +49,6 @@ func barsTitle(p results.MarginParameter, groups []marginGroup) string {
 	return title
 }
 
-// mapTitle gives the boundary of the last lock at the highest second value that has one.
-func mapTitle(m results.Margin, groups []marginGroup) string {
-	first, second, values := m.Parameters[0], m.Parameters[1], secondValues(m)
-	for _, g := range slices.Backward(groups) {
-		for i, row := range slices.Backward(g.rows) {
-			if j := slices.IndexFunc(row, valueRange.ok); j >= 0 {
-				return finding(first, g.names, row[j]) + " if " + second.Name + " is " + wording.ValueText(second, values[i])
-			}
-		}
-	}
-	return "No lock is known to be ok at any values of " + first.Name + " and " + second.Name
-}
-
 // finding says in which range of a parameter the locks are ok.
 func finding(p results.MarginParameter, locks []string, ok valueRange) string {
 	fault, lasts := strings.CutSuffix(p.Name, ".for")
@@ -71,7 +58,7 @@ func finding(p results.MarginParameter, locks []string, ok valueRange) string {
 	case ok.confirmed || ok.from <= p.From && ok.to >= p.To:
 		return p.Name + ": " + wording.Subject(locks, "is ", "are ") + ok.label(p)
 	}
-	return p.Name + ": " + wording.Subject(locks, "has ", "have ") + ok.label(p)
+	return p.Name + " with " + text.List(locks) + ": " + ok.label(p)
 }
 
 // parameterScale begins at 0 if the smallest value is too near 0 to tell apart.

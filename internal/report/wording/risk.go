@@ -50,6 +50,14 @@ func RiskText(c results.RiskCell) string {
 	return fmt.Sprintf("%s (%s to %s)", twoDigits(rate, math.Round), twoDigits(low, math.Floor), twoDigits(high, math.Ceil))
 }
 
+// PerMillionText says in how many of a million sections two clients are inside.
+func PerMillionText(c results.RiskCell) string {
+	if c.Unknown != "" || c.Overlaps == 0 {
+		return RiskText(c)
+	}
+	return significant(c.Paused*float64(c.Overlaps)/float64(c.Runs), 3, math.Round)
+}
+
 // RiskBasis says what the figures assume, and how exact they are.
 func RiskBasis(r results.Risk) string {
 	_, unseen := results.Wilson(0, r.Runs)
@@ -58,9 +66,11 @@ func RiskBasis(r results.Risk) string {
 		text.Duration(r.Work), text.Count(r.Runs, "run"), twoDigits(100*unseen, math.Ceil))
 }
 
-// twoDigits formats a positive number with two significant digits.
-func twoDigits(v float64, round func(float64) float64) string {
-	exponent := int(math.Floor(math.Log10(v))) - 1
+func twoDigits(v float64, round func(float64) float64) string { return significant(v, 2, round) }
+
+// significant formats a positive number with so many significant digits.
+func significant(v float64, digits int, round func(float64) float64) string {
+	exponent := int(math.Floor(math.Log10(v))) + 1 - digits
 	unit := math.Pow10(exponent)
 	return strconv.FormatFloat(round(v/unit)*unit, 'f', max(-exponent, 0), 64)
 }

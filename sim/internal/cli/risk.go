@@ -47,7 +47,7 @@ func estimateRisk(e *env) (int, error) {
 		notes += "picture  " + file + "\n"
 		linkLatest(e, dir)
 	}
-	_, err = io.WriteString(e.out, riskTable(r)+"\n"+notes)
+	_, err = io.WriteString(e.out, riskText(r)+"\n"+notes)
 	return code, cmp.Or(err, lost)
 }
 
@@ -106,9 +106,18 @@ func saveLockFiles(e *env, dir string, leases []risk.Lease) error {
 	return nil
 }
 
-func riskTable(r results.Risk) string {
+func riskText(r results.Risk) string {
+	paragraph := func(s string) string { return text.Wrap(text.OneLine(s), columns, 0, "") + "\n" }
+	return strings.Join([]string{
+		paragraph(wording.RiskHeadline(r) + "."),
+		"Two inside, times a year:\n" + riskTable(r, wording.RiskText),
+		paragraph(wording.RiskBasis(r)),
+		"The same, per million sections:\n" + riskTable(r, wording.PerMillionText),
+	}, "\n")
+}
+
+func riskTable(r results.Risk, entry func(results.RiskCell) string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n\nTwo inside, times a year:\n", text.Wrap(text.OneLine(wording.RiskHeadline(r))+".", columns, 0, ""))
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	names, details := "\t", "pause\t"
 	for _, l := range r.Leases {
@@ -118,12 +127,12 @@ func riskTable(r results.Risk) string {
 	for j, row := range r.Cells {
 		fmt.Fprintf(w, "%s\t%s", r.Pauses[j].Name, r.Pauses[j].Detail)
 		for _, c := range row {
-			fmt.Fprintf(w, "\t%s", wording.RiskText(c))
+			fmt.Fprintf(w, "\t%s", entry(c))
 		}
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush() // a Builder cannot fail
-	return b.String() + "\n" + text.Wrap(wording.RiskBasis(r), columns, 0, "") + "\n"
+	return b.String()
 }
 
 // riskNotes explains the unknown cells and gives one replay for each broken lease.

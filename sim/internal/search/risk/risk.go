@@ -142,7 +142,8 @@ func (p Pause) label() results.RiskLabel {
 }
 
 func (q Question) cell(p Pause, paused, control results.Strategy) results.RiskCell {
-	c := results.RiskCell{Runs: paused.Runs, Overlaps: paused.Violations["overlap"].Runs, Pauses: float64(year) / float64(p.Every)}
+	c := results.RiskCell{Runs: paused.Runs, Overlaps: paused.Violations["overlap"].Runs}
+	c.Pauses, c.Paused = float64(year)/float64(p.Every), 1e6*float64(q.Work)/float64(p.Every)
 	if c.Overlaps > 0 && paused.FirstViolation != nil {
 		c.Replay = paused.FirstViolation.Replay
 	}
