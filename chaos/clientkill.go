@@ -6,6 +6,7 @@ package chaos
 var clientKillSpec = Spec{
 	Name:    "client-kill",
 	Doc:     "has Redis close a client's connections, as CLIENT KILL does",
+	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,
 	New:     func(Args) (Fault, error) { return clientKill{}, nil },

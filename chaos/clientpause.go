@@ -3,11 +3,12 @@ package chaos
 // clientPauseSpec has Redis accept commands without applying them. CLIENT PAUSE does that before a
 // planned failover, and so do a slow command and the fork of a large process.
 var clientPauseSpec = Spec{
-	Name:  "client-pause",
-	Doc:   "has Redis hold every client's commands, as CLIENT PAUSE does",
-	Lasts: true,
-	New:   func(Args) (Fault, error) { return clientPause{}, nil },
-	Text:  func(Args) string { return "has Redis hold every client's commands" },
+	Name:    "client-pause",
+	Doc:     "has Redis hold every client's commands, as CLIENT PAUSE does",
+	Effects: []Effect{Blocks},
+	Lasts:   true,
+	New:     func(Args) (Fault, error) { return clientPause{}, nil },
+	Text:    func(Args) string { return "has Redis hold every client's commands" },
 }
 
 type commandHolder interface {

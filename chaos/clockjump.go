@@ -10,8 +10,9 @@ import (
 // counts expiry in wall-clock time, so a jump forward ends leases early and a
 // jump back makes them live longer (redis#416).
 var clockJumpSpec = Spec{
-	Name: "clock-jump",
-	Doc:  "steps Redis's clock forward or back",
+	Name:    "clock-jump",
+	Doc:     "steps Redis's clock forward or back",
+	Effects: []Effect{SkewsClock},
 	Params: []Param{
 		{Name: "by", Kind: KindDuration, Required: true, Signed: true, Doc: "how far the clock steps, such as +31s or -60s"},
 	},

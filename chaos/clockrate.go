@@ -7,9 +7,10 @@ const maxClockRate = 1000
 
 // clockRateSpec lets Redis's clock drift against the clients' clocks.
 var clockRateSpec = Spec{
-	Name:  "clock-rate",
-	Doc:   "lets Redis's clock run faster or slower than real time",
-	Lasts: true,
+	Name:    "clock-rate",
+	Doc:     "lets Redis's clock run faster or slower than real time",
+	Effects: []Effect{SkewsClock},
+	Lasts:   true,
 	Params: []Param{
 		{Name: "rate", Kind: KindNumber, Required: true, Doc: "seconds of Redis's clock a real second, such as 1.1"},
 	},

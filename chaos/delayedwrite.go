@@ -9,9 +9,10 @@ import (
 // delayedWriteSpec keeps a write to the resource in the network, as a switch kept
 // GitHub's packets for 90 seconds in 2012 (reported in Kleppmann 2016).
 var delayedWriteSpec = Spec{
-	Name:   "delayed-write",
-	Doc:    "keeps a client's next write to the resource in the network",
-	Target: true,
+	Name:    "delayed-write",
+	Doc:     "keeps a client's next write to the resource in the network",
+	Effects: []Effect{DelaysWrite},
+	Target:  true,
 	Params: []Param{
 		{Name: "by", Kind: KindDuration, Required: true, Doc: "how long the write is on its way, such as 40s"},
 	},

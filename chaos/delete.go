@@ -3,8 +3,9 @@ package chaos
 // deleteSpec removes the lock's key, or every key, without notifying waiters. An administrator, an
 // eviction or a deployment that flushes a shared cache does the same (redisson#3829).
 var deleteSpec = Spec{
-	Name: "delete",
-	Doc:  "removes the lock's key, or every key, as a third party",
+	Name:    "delete",
+	Doc:     "removes the lock's key, or every key, as a third party",
+	Effects: []Effect{LosesKey, LosesData},
 	Params: []Param{
 		{Name: "keys", Kind: KindWord, Required: true, OneOf: []string{"lock", "all"},
 			Doc: "lock: the lock's key alone, as by hand or by eviction; all: every key, as FLUSHALL does"},
@@ -30,4 +31,11 @@ func (f deletion) Inject(w World, _ string, fired func(string)) (func(), error) 
 		return once(fired)(d.DeleteKeys(f.all))
 	}
 	return nil, ErrUnsupported
+}
+
+func (f deletion) effects() []Effect {
+	if f.all {
+		return []Effect{LosesKey, LosesData}
+	}
+	return []Effect{LosesKey}
 }

@@ -12,8 +12,9 @@ import (
 // are lost (Redis documentation, "Distributed locks", "Why failover-based
 // implementations are not enough"; redisson#5256).
 var failoverSpec = Spec{
-	Name: "failover",
-	Doc:  "kills Redis and promotes its replica, which lags behind",
+	Name:    "failover",
+	Doc:     "kills Redis and promotes its replica, which lags behind",
+	Effects: []Effect{Blocks, LosesKey, LosesData},
 	Params: []Param{
 		{Name: "lag", Kind: KindDuration, Required: true, Doc: "how far behind the replica is, such as 500ms; the same for all failovers of a scenario"},
 	},

@@ -10,6 +10,7 @@ import (
 var messageSpec = Spec{
 	Name:    "message",
 	Doc:     "loses, delays or repeats one command of a client, or its reply",
+	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,
 	Params: []Param{

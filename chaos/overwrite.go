@@ -3,8 +3,9 @@ package chaos
 // overwriteSpec sets the lock's key, like an operator who forces the lock or a program with the
 // same key.
 var overwriteSpec = Spec{
-	Name: "overwrite",
-	Doc:  "sets the lock's key to a foreign string, as a third party",
+	Name:    "overwrite",
+	Doc:     "sets the lock's key to a foreign string, as a third party",
+	Effects: []Effect{LosesKey},
 	Params: []Param{
 		{Name: "expiry", Kind: KindWord, OneOf: []string{"lease", "never"},
 			Doc: "lease: the new key lives for one lease, as if absent; never: it does not expire"},

@@ -10,6 +10,7 @@ const holdLatency = time.Hour
 var partitionSpec = Spec{
 	Name:        "partition",
 	Doc:         "cuts a client off from Redis, and from nothing else",
+	Effects:     []Effect{Blocks},
 	Target:      true,
 	Lasts:       true,
 	NeedsToxics: true,

@@ -6,9 +6,10 @@ package chaos
 // in any case (Redis documentation, "Redis persistence"; Redlock, "Performance,
 // crash recovery and fsync").
 var redisRestartSpec = Spec{
-	Name:  "redis-restart",
-	Doc:   "takes Redis down and starts it again, with its data or without",
-	Lasts: true,
+	Name:    "redis-restart",
+	Doc:     "takes Redis down and starts it again, with its data or without",
+	Effects: []Effect{Blocks, LosesKey, LosesData},
+	Lasts:   true,
 	Params: []Param{
 		{Name: "data", Kind: KindWord, Required: true, OneOf: []string{"kept", "lost"},
 			Doc: "kept: it comes back with its keys, minus those that expired in the meantime; lost: it comes back empty"},
@@ -26,4 +27,11 @@ type redisRestart struct{ keep bool }
 
 func (f redisRestart) Inject(w World, _ string, fired func(string)) (func(), error) {
 	return lasting(fired)(w.Restart(f.keep))
+}
+
+func (f redisRestart) effects() []Effect {
+	if f.keep {
+		return []Effect{Blocks}
+	}
+	return []Effect{Blocks, LosesKey, LosesData}
 }

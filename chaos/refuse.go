@@ -11,9 +11,10 @@ import (
 // its disk or memory is full, it has become a replica, it is busy with a script, or
 // somebody has set a password. Reads may still work, and so a lock looks alive.
 var refuseSpec = Spec{
-	Name:  "refuse",
-	Doc:   "has Redis refuse commands with an error of its own, and not apply them",
-	Lasts: true,
+	Name:    "refuse",
+	Doc:     "has Redis refuse commands with an error of its own, and not apply them",
+	Effects: []Effect{Blocks},
+	Lasts:   true,
 	Params: []Param{
 		{Name: "error", Kind: KindWord, Required: true, OneOf: slices.Clone(dialect.Errors), Doc: "the error's first word"},
 		{Name: "commands", Kind: KindCommands,

@@ -5,6 +5,7 @@ package chaos
 var replyLostSpec = Spec{
 	Name:    "reply-lost",
 	Doc:     "drops Redis's next reply to a client and resets that connection",
+	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,
 	New:     func(Args) (Fault, error) { return replyLost{}, nil },

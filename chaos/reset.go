@@ -4,6 +4,7 @@ package chaos
 var resetSpec = Spec{
 	Name:    "reset",
 	Doc:     "cuts a client's connections to Redis with a TCP reset",
+	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,
 	New:     func(Args) (Fault, error) { return reset{}, nil },

@@ -56,6 +56,8 @@ type Spec struct {
 	StopsProcess bool
 	// Network: it hits a client's connections, and can be limited to some servers.
 	Network bool
+	// Effects lists all that the fault can do, with any parameters.
+	Effects []Effect
 	Params  []Param
 	// New makes the fault. It fails with a [*ParamError] where a parameter is
 	// missing, out of bounds or at odds with another.

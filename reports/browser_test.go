@@ -11,10 +11,10 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -126,7 +126,7 @@ func allScenarios(t *testing.T) string {
 		sc := results.Scenario{Name: s.Name, Summary: s.Summary}
 		for _, cell := range toys {
 			cell.Violations = map[string]results.Breach{}
-			breached, _ := strategy.KnownBreaches(s.Name, cell.Name)
+			breached, _ := known.Violations(s.Name, cell.Name)
 			for property := range breached {
 				cell.Violations[property] = results.Breach{Count: 1, Runs: 1}
 			}

@@ -74,9 +74,12 @@ func TestAdviceFitsALockWithItsOwnServer(t *testing.T) {
 	reporttest.WriteHistory(t, filepath.Join(dir, s.History), h, events)
 	for _, tc := range []struct{ cure, inherent, property, want string }{
 		{"watchdog", "", "stuck", "a renewed lease avoids this"},
-		{"watchdog", "", "no-lease", "enter only after the server has granted the key"},
 		{"", "inherent to leases, but watchdog keeps it to overlap", "overlap", "a renewed lease writes no wrong data"},
+		{"watchdog", "", "no-lease", "unless the server has granted the key"},
 	} {
+		if tc.property == "no-lease" {
+			s.Explained = []results.Explanation{{Property: tc.property, Causes: []results.Cause{{Name: "enters-without-grant", Kind: "defect"}}}}
+		}
 		s.AvoidableBy, s.Inherent, s.Violations[tc.property] = tc.cure, tc.inherent, results.Breach{Count: 1, Runs: 1}
 		if err := store.WriteJSON(filepath.Join(dir, ResultsFile), r); err != nil {
 			t.Fatal(err)

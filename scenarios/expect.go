@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
@@ -105,5 +106,12 @@ func (s *Scenario) readHappens(r *reader, e entry) {
 			r.fail(item.place, ErrValue, "no client asks whether it still holds the lock", "add client: {before-write: ask}")
 		}
 		s.Happens = append(s.Happens, name)
+	}
+}
+
+func (s *Scenario) readAllow(r *reader, e entry) {
+	r.mustBe(sequenceNode, "allow", e.value, "[lost-key]")
+	for _, item := range e.value.items {
+		s.Allow = append(s.Allow, r.word("limit", item, cause.Names(cause.Limit)))
 	}
 }

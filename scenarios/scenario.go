@@ -49,6 +49,9 @@ type Scenario struct {
 	// Happens names the facts that make the story, such as "taken-over". A lock holds only
 	// if some run shows them all.
 	Happens []string
+	// Allow names the limits, such as "lost-key", that the story forces on some sound locks. They
+	// excuse a lock from the expectations that it inherits from its reference lock.
+	Allow []string
 	// Expect maps a strategy to what is expected of it: a property (or one of
 	// the observations aborted, rejected, sold-out) to an Expectation.
 	Expect map[string]map[string]Expectation

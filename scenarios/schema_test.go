@@ -15,6 +15,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
@@ -107,6 +108,7 @@ func scenarioSchema() object {
 		"bounds":  closed(bounds),
 		"faults":  {"type": "array", "maxItems": maxFaults, "items": faultsSchema()},
 		"happens": {"type": "array", "uniqueItems": true, "items": object{"enum": story.Names()}},
+		"allow":   {"type": "array", "items": object{"enum": cause.Names(cause.Limit)}},
 		"expect":  {"type": "object", "additionalProperties": closed(expected)},
 	})
 }

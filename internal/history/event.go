@@ -2,7 +2,11 @@
 // The same run gives the same bytes. A history is all that is needed to judge and draw its run.
 package history
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/lockchaos/simrun/chaos"
+)
 
 // Process returns the client whose process runs a thread: A for both A.2 and A.
 func Process(thread string) string {
@@ -20,7 +24,7 @@ type Kind string
 const (
 	Waiting       Kind = "waiting"        // Acquire was called
 	Acquired      Kind = "acquired"       // Acquire returned a lease; Fence
-	Refused       Kind = "refused"        // Acquire returned an error; Detail is its class
+	Refused       Kind = "refused"        // Acquire returned an error; Detail is its class; Value, see ContextEnded
 	Entered       Kind = "entered"        // the client is inside its critical section
 	Read          Kind = "read"           // the resource answered a read; Value is the stock, Version its version; Fence
 	Checked       Kind = "checked"        // the client passed its last check before the write; if it asked its lock, Detail is Asked and Dur the call's duration
@@ -28,7 +32,7 @@ const (
 	Rejected      Kind = "rejected"       // the resource refused a write for its old fencing token; Fence
 	Unanswered    Kind = "unanswered"     // the client gave up waiting for the resource's answer
 	SoldOut       Kind = "sold-out"       // the client read a stock of 0 and has nothing to write
-	Noticed       Kind = "noticed"        // the client saw that its lease is lost; Detail is the cause
+	Noticed       Kind = "noticed"        // the client saw that its lease is lost; Detail is the cause; if it had to ask its lock, Dur is the call's duration
 	Aborted       Kind = "aborted"        // the client rolled its section back after a loss; it is inside until Left
 	Reentered     Kind = "reentered"      // the client, inside, acquired the lock once more; Value is how deep it is now
 	InnerReleased Kind = "inner-released" // the client, inside, released one of several entries; Value is how deep it still is; Detail is the error's class, empty for success
@@ -36,7 +40,7 @@ const (
 	Closed        Kind = "closed"         // the client, inside, closed its lock and its connections to Redis
 	Left          Kind = "left"           // the client is outside its critical section again
 	Releasing     Kind = "releasing"      // Release was called
-	Released      Kind = "released"       // Release returned; Detail is the error's class, empty for success
+	Released      Kind = "released"       // Release returned; Detail is the error's class, empty for success; Value, see ContextEnded
 	GaveUp        Kind = "gave-up"        // the client ran out of attempts and skips its section
 	Crashed       Kind = "crashed"        // the client's process is dead
 	Restarted     Kind = "restarted"      // the client has a new process; Detail is its new owner name, if it has one
@@ -45,6 +49,28 @@ const (
 
 // Asked is the Detail of [Checked] if the lock was asked whether it still held, and said yes.
 const Asked = "asked"
+
+// The Value of [Refused] and [Released].
+const (
+	ContextEnded = 1 // the caller's context had ended when the call returned
+	NoWaiting    = 2 // the caller had asked the lock not to wait
+)
+
+// Overwritten is the Value of [Unlocked] if the client replaced the key with its own.
+const Overwritten = 1
+
+// Classes of errors that the judge reads. Package errclass has them all.
+const (
+	RenewalCapped = "renewal capped"
+	NotAcquired   = "not acquired"
+	NetworkError  = "network"
+	OtherError    = "other error"
+)
+
+// Busy reports whether a [Refused] event may be the lock's way to say that it is taken.
+func Busy(e *Event) bool {
+	return e.Value != ContextEnded && (e.Detail == NotAcquired || e.Detail == OtherError)
+}
 
 // Events at Redis. They come from watching the key around each command, so they work for any lock.
 const (
@@ -64,6 +90,10 @@ const (
 	Retrying  Kind = "retrying"   // a release of Client failed, and it will try once more; Detail is the error's class
 	AtReplica Kind = "at-replica" // Client sent a command to the replica; Detail is its name, Dur the lag
 	Errored   Kind = "errored"    // Redis answered a command of Client with an error; Detail is the command's name, Text the error
+	Denied    Kind = "denied"     // Redis said no to a command of Client, which had lost its key; Detail is the command's name, Text the answer
+	SameToken Kind = "same-token" // Client sent or stored the value by which Owner has, or had, the key
+	Queued    Kind = "queued"     // Client added an entry to a list or sorted set beside the lock's key; Text names it
+	Occupied  Kind = "occupied"   // other requests of Client take all its connections for Dur
 )
 
 // Events of the harness.
@@ -83,7 +113,7 @@ var Kinds = []Kind{
 	Waiting, Acquired, Refused, Entered, Read, Checked, Wrote, Rejected, Unanswered, SoldOut,
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	Shortened, Changed, Retrying, AtReplica, Errored,
+	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
 
@@ -113,9 +143,9 @@ func FaultName(id string) string {
 	return id
 }
 
-// FormatVersion is the version of the history file that this package writes. Version 2
-// added optional fields and kinds, so a file of version 1 is read as it is.
-const FormatVersion = 2
+// FormatVersion is the version of the history file that this package writes. Each version
+// only adds optional fields and kinds, so older files are read as they are.
+const FormatVersion = 3
 
 // Header is the first line of a history. It describes the run. Times are in nanoseconds.
 type Header struct {
@@ -141,6 +171,10 @@ type Header struct {
 	UnfencedReads bool   `json:"unfenced_reads,omitempty"` // the store sees fencing tokens only in writes
 	OwnServer     bool   `json:"own_server,omitempty"`     // the lock's own server stands in for Redis
 	NotApplicable string `json:"does_not_apply,omitempty"` // why the scenario was not played
+
+	Latency int64                     `json:"latency,omitempty"` // the longest that a message takes without a fault
+	Effects map[string][]chaos.Effect `json:"effects,omitempty"` // by fault, if its parameters rule some out
+	Traits  *Traits                   `json:"traits,omitempty"`  // absent if the lock was not probed
 }
 
 // Reword replaces Redis in one of simrun's sentences if the lock has its own server.
@@ -151,9 +185,13 @@ func (h Header) Reword(sentence string) string {
 	return strings.ReplaceAll(sentence, "Redis", "the server")
 }
 
-// Note reports whether events of this kind only explain a run. No verdict and no fault depends on them.
+// Note reports whether events of this kind only explain a run. No violation and no fault depends on them.
 func (k Kind) Note() bool {
-	return k == Shortened || k == Changed || k == Retrying || k == AtReplica || k == Errored
+	switch k {
+	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied:
+		return true
+	}
+	return false
 }
 
 // The Detail of a [Changed] event. Client is the process whose command made the change.
@@ -186,3 +224,6 @@ func Blocks(command string) bool {
 	}
 	return false
 }
+
+// Replicates reports whether a [Command] of this name waits for replicas.
+func Replicates(command string) bool { return command == "wait" || command == "waitaof" }

@@ -102,28 +102,7 @@ func polls(scale float64) (shortest, longest time.Duration) {
 }
 
 func renewed(e Env) []lock.Option {
-	if e.Renew == Never {
-		return append(common(e), lock.WithoutRenewal())
-	}
 	return append(common(e), lock.WithRenewEvery(e.Renew))
-}
-
-// Timing replaces the scenario's lease and time between renewals for one lock. The zero value
-// replaces nothing.
-type Timing struct{ Lease, Renew time.Duration }
-
-// Never is the Renew of a lock that does not renew. Only the reference locks understand it.
-const Never time.Duration = -1
-
-// Apply returns s with this timing.
-func (t Timing) Apply(s Strategy) Strategy {
-	if build := s.New; t != (Timing{}) {
-		s.New = func(e Env) (lock.Locker, error) {
-			e.Lease, e.Renew = t.Lease, t.Renew
-			return build(e)
-		}
-	}
-	return s
 }
 
 func capped(e Env) []lock.Option { return append(renewed(e), lock.WithMaxRenewals(e.Cap)) }

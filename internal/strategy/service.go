@@ -49,8 +49,6 @@ func (s Strategy) redisOnly(sc *scenarios.Scenario) string {
 			return "a duplicated command"
 		case f.Script != "" || f.On == chaos.Subscribing:
 			return "a fault at a script or subscription"
-		case f.Command != "" && sc.File == "": // a built-in scenario names a command of Redis
-			return "a fault at " + f.Command
 		}
 	}
 	return ""

@@ -1,5 +1,5 @@
-// Package strategy registers the locks that can be tested, and decides the terms that each is
-// judged by. A new reference lock is one entry in ladder.go.
+// Package strategy registers the locks that can be tested, and knows the defects that each
+// accepts. A new reference lock is one entry in ladder.go.
 package strategy
 
 import (

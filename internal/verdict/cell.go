@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/story"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -35,7 +36,15 @@ type Cell struct {
 // Complete reports whether all planned seeds have run.
 func (c *Cell) Complete() bool { return c.Runs == c.Planned }
 
-func (c *Cell) lock() strategy.Strategy { return *cmp.Or(c.Declared, &c.Strategy) }
+// lock returns the strategy as it is judged.
+func (c *Cell) lock() strategy.Strategy {
+	s := *cmp.Or(c.Declared, &c.Strategy)
+	s.Accept = c.Strategy.Accept
+	if c.Worker && strategy.IsBuiltin(s.Name) {
+		s.Like = s.Name
+	}
+	return s
+}
 
 // Judge returns the cell's figures, guarantee and verdict.
 func (c *Cell) Judge() results.Strategy {
@@ -43,45 +52,75 @@ func (c *Cell) Judge() results.Strategy {
 	c.judgeKey(&r)
 	c.judgeStory(&r)
 	r.JudgeGuarantee(c.Complete())
-	terms := c.terms(&r)
-	unsure := c.judgeExpectations(&r, terms)
-	r.Verdict, r.Expectation, r.UnknownReason = c.verdict(&r, terms, unsure)
-	r.FirstViolation = c.firstViolation(r.Mismatches)
+	unsure := c.judgeTerms(&r)
+	r.Verdict, r.Expectation, r.UnknownReason = c.verdict(&r, unsure)
+	r.FirstViolation = c.firstViolation(&r)
+	c.recommend(&r)
 	return r
 }
 
-// verdict returns the verdict, the state of the expectations, and the reason of an
-// unknown verdict. unsure says why an expectation could not be judged.
-func (c *Cell) verdict(r *results.Strategy, terms strategy.Terms, unsure string) (results.Verdict, results.Expectation, string) {
-	misbehaved := slices.ContainsFunc(r.Findings, func(f results.Finding) bool {
-		_, judged := terms.Expected[f.Class] // a leak is also a property
-		return !check.OfSurroundings(f.Class) && !judged && !(c.MayVary && f.Class == check.NotDeterministic)
-	})
+// verdict returns the verdict, the state of the expectations, and the reason why the evidence is
+// too little. unsure says why an expectation could not be judged.
+func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, results.Expectation, string) {
+	asked := len(r.Expected) > 0 || r.HeldTo != ""
+	misbehaved := slices.ContainsFunc(r.Findings, func(f results.Finding) bool { return c.failsBy(f, r) })
+	blamed := slices.ContainsFunc(r.Explained, fails) || (c.isOld() && !asked && r.Guarantee == results.Broken)
+	// A scenario may expect a named lock to break before its story is complete.
+	excused := r.Guarantee == results.Broken && r.HeldTo == ""
+
+	doubt := ""
+	if r.UnknownRuns > 0 {
+		doubt = c.UnknownReason
+	} else if r.Missing != "" && !excused {
+		doubt = "the story did not happen: " + r.Missing
+	}
 	switch {
-	case len(r.Mismatches) > 0 || misbehaved:
-		return results.Fail, results.Changed, c.UnknownReason
-	case !terms.Asked() && r.Guarantee == results.Broken:
-		return results.Fail, results.NotAsked, c.UnknownReason
-	case r.UnknownRuns > 0:
-		return results.Unknown, results.NotAsked, c.UnknownReason
+	case len(r.Mismatches) > 0 || misbehaved || (blamed && asked):
+		return results.Fail, results.Changed, doubt
+	case blamed:
+		return results.Fail, results.NotAsked, doubt
 	case r.Runs == 0:
 		return results.Unknown, results.NotAsked, "nothing ran"
-	case !c.Complete():
+	case !c.Complete() && r.UnknownRuns == 0:
 		return results.Unknown, results.NotAsked, "not all seeds ran"
-	case r.Missing != "" && (r.Guarantee != results.Broken || r.HeldTo != ""): // a scenario may expect a named lock to break
-		return results.Unknown, results.NotAsked, "the story did not happen: " + r.Missing
-	case !terms.Asked():
-		return results.Pass, results.NotAsked, ""
-	case unsure != "":
-		return results.Unknown, results.NotAsked, unsure
+	}
+	switch doubt = cmp.Or(doubt, unsure); {
+	case doubt != "" && !c.lock().Accepts(strategy.Unknown, c.Scenario.Name):
+		return results.Unknown, results.NotAsked, doubt
+	case doubt != "" || !asked:
+		return results.Pass, results.NotAsked, doubt
 	}
 	return results.Pass, results.AsExpected, ""
+}
+
+// failsBy reports whether a finding fails the lock.
+func (c *Cell) failsBy(f results.Finding, r *results.Strategy) bool {
+	property := f.Class // a leak is also a property
+	if f.Class == check.FalseAlarm {
+		property = check.Aborted
+	}
+	_, expected := r.Expected[f.Class]
+	harmless := check.OfSurroundings(f.Class) || (c.MayVary && f.Class == check.NotDeterministic)
+	if expected || harmless {
+		return false
+	}
+	defects := 0
+	for _, x := range r.Explained {
+		for _, why := range x.Causes {
+			if x.Property == property && why.Kind != string(cause.Limit) {
+				if defects++; c.lock().Blames(why.Name, c.Scenario.Name) {
+					return true
+				}
+			}
+		}
+	}
+	return defects == 0
 }
 
 // figures converts the sum into the units of results.json.
 func (c *Cell) figures() results.Strategy {
 	r := results.Strategy{
-		Name: c.Strategy.Name, Summary: c.Strategy.Summary, OwnServer: c.Strategy.Serve != nil,
+		Name: c.Strategy.Name, Summary: c.Strategy.Summary, OwnServer: c.Strategy.Serve != nil, Accept: c.Strategy.Accept,
 		Runs: c.Runs, UnknownRuns: c.Unknown, BrokenRuns: c.Broken,
 		Sections: c.Sections, Aborted: c.Aborted, RejectedWrites: c.Rejected, ObservedRuns: c.ObservedRuns,
 		Commands: c.Commands, VirtualSeconds: float64(c.Virtual) / 1e9, WallSeconds: c.Wall.Seconds(),
@@ -157,56 +196,6 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	}
 }
 
-// terms returns the terms that the cell is judged by.
-func (c *Cell) terms(r *results.Strategy) strategy.Terms {
-	s := c.lock()
-	// In a built-in scenario, a worker may do better than the named strategy, and must do no
-	// worse. A user's own file states the worker's expectations under that name.
-	if _, named := c.Scenario.Expect[s.Name]; named && c.Worker && c.Scenario.File == "" {
-		s.Name, s.Like = "", s.Name
-	}
-	terms := s.Terms(c.Scenario, c.Fenced > 0).Given(c.Counters)
-	if r.Missed() == story.LongLease {
-		terms = terms.WithLongLease()
-	}
-	return terms.Without(r.NotJudged...)
-}
-
-// judgeExpectations lists the mismatches. If an expectation lacks evidence, it returns the reason.
-func (c *Cell) judgeExpectations(r *results.Strategy, terms strategy.Terms) (unsure string) {
-	r.HeldTo, r.Expected = terms.HeldTo, map[string]string{}
-	anyHolds := false
-	for _, name := range slices.Sorted(maps.Keys(terms.Expected)) {
-		want := terms.Expected[name]
-		e := c.evidenceFor(name, want)
-		r.Expected[name] = string(want)
-		switch rule(want, e, c.Complete() && !c.FewSeeds) {
-		case holds:
-			anyHolds = true
-		case undecided:
-			unsure = cmp.Or(unsure, undecidedText(e, name, c.FewSeeds))
-		case broken:
-			r.Mismatches = append(r.Mismatches, c.mismatch(name, want, e))
-		}
-	}
-	for _, name := range slices.SortedFunc(maps.Keys(c.Breaches), check.Compare) {
-		if _, judged := terms.Expected[name]; !judged && !c.machineExplains(name, terms) && !terms.Tolerate(name) {
-			r.Mismatches = append(r.Mismatches, c.mismatch(name, scenarios.None, c.Proof[name]))
-		}
-	}
-	if c.FewSeeds && anyHolds {
-		return ""
-	}
-	return unsure
-}
-
-// machineExplains reports whether the machine's timing excuses a live violation. A reference
-// lock is always excused, because its flaws are known. A user's lock is excused only
-// in runs that are unknown anyway: live bounds already allow for the machine's delays.
-func (c *Cell) machineExplains(property string, terms strategy.Terms) bool {
-	return c.Live && (terms.HeldTo == "" || c.Evidence[property].with == 0)
-}
-
 func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) results.Mismatch {
 	seed, sentence := brokenBy(e, name, want)
 	replay := c.Replay("seed", seed)
@@ -221,7 +210,8 @@ func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) res
 
 // firstViolation picks the violation that is reported in full: the first breach of
 // the worst property that breaks an expectation, else of the worst property.
-func (c *Cell) firstViolation(mismatches []results.Mismatch) *results.FirstViolation {
+func (c *Cell) firstViolation(r *results.Strategy) *results.FirstViolation {
+	mismatches := r.Mismatches
 	names := slices.SortedFunc(maps.Keys(c.Breaches), check.Compare)
 	if len(names) == 0 {
 		return nil
@@ -236,6 +226,13 @@ func (c *Cell) firstViolation(mismatches []results.Mismatch) *results.FirstViola
 		name = c.withDamage(name)
 	}
 	b := c.Breaches[name]
+	// The first violation of a property may be a limit, beside a later one that fails the lock.
+	failing := slices.DeleteFunc(slices.Clone(r.Explained), func(x results.Explanation) bool { return !fails(x) || c.Explained[signature(x)].Count == 0 })
+	shown := func(x results.Explanation) bool { return signature(x) == b.First.Signature() }
+	if len(failing) > 0 && failing[0].Property != check.Aborted && !slices.ContainsFunc(failing, shown) {
+		name, b = failing[0].Property, c.Explained[signature(failing[0])]
+		b.First.Steps = nil
+	}
 	p, _ := check.Lookup(name)
 	return &results.FirstViolation{Seed: b.FirstSeed, Property: name, Violation: b.First, Unit: p.Unit, Replay: c.Replay("seed", b.FirstSeed)}
 }
@@ -254,7 +251,7 @@ func (c *Cell) withDamage(property string) string {
 	return results.LostUpdate
 }
 
-// Scenario judges the cells of one scenario, and names a cure for each broken lock.
+// Scenario judges the cells of one scenario.
 func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	s := results.Scenario{
 		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Digest: Digest(sc),
@@ -273,6 +270,20 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	for _, f := range sc.Faults {
 		s.Faults = append(s.Faults, history.Header{OwnServer: !usesRedis}.Reword(f.Text))
 	}
-	explainHarm(&s, locks...)
 	return s
+}
+
+// Illustrate says that the cell's history comes from a second run of a seed, which showed v. The
+// events of the first run's violation may not be in that history.
+func (c *Cell) Illustrate(seed uint64, v check.Violation) {
+	c.HistorySeed = seed
+	if b := c.Explained[v.Signature()]; b.FirstSeed == seed {
+		b.First = v
+		c.Explained[v.Signature()] = b
+	}
+	b := c.Breaches[v.Property]
+	if b.FirstSeed == seed && (len(b.First.Causes) == 0 || b.First.Signature() == v.Signature()) {
+		b.First, b.First.Steps = v, nil
+		c.Breaches[v.Property] = b
+	}
 }

@@ -10,7 +10,7 @@ import (
 // Digest identifies what a scenario plays. Its descriptions and expectations change no count,
 // so they are left out.
 func Digest(sc *scenarios.Scenario) string {
-	played := sc.Draft().Without("name", "summary", "story", "source", "happens", "expect")
+	played := sc.Draft().Without("name", "summary", "story", "source", "happens", "allow", "expect")
 	sum := sha256.Sum256(played.YAML())
 	return hex.EncodeToString(sum[:6])
 }

@@ -1,7 +1,8 @@
-// Package verdict adds up runs and judges them against a scenario's expectations.
+// Package verdict adds up runs and judges them by the causes of their violations, and by a
+// scenario's expectations.
 //
 // [NewRun] summarizes one run, a [Sum] adds runs in any order, [Cell.Judge] decides the
-// verdict on one lock in one scenario, and [Scenario] compares the locks. Memory does not
+// verdict on one lock in one scenario, and [Defects] lists what to repair. Memory does not
 // grow with the number of runs.
 package verdict
 
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/story"
 	"github.com/lockchaos/simrun/reports/results"
@@ -19,14 +21,15 @@ import (
 type Run struct {
 	Seed uint64 `json:"seed"`
 	check.Counters
-	Waits    []int64                   `json:"waits,omitempty"`
-	Unknown  string                    `json:"unknown,omitempty"`
-	Story    story.Outcome             `json:"story,omitzero"`
-	Findings []check.Finding           `json:"findings,omitempty"`
-	Cannot   []string                  `json:"cannot,omitempty"`
-	Breaches map[string]results.Breach `json:"breaches,omitempty"` // by property
-	Repeated bool                      `json:"repeated,omitempty"` // the seed ran twice
-	Differs  string                    `json:"differs,omitempty"`  // how the second run differed
+	Waits     []int64                   `json:"waits,omitempty"`
+	Unknown   string                    `json:"unknown,omitempty"`
+	Story     story.Outcome             `json:"story,omitzero"`
+	Findings  []check.Finding           `json:"findings,omitempty"`
+	Cannot    []string                  `json:"cannot,omitempty"`
+	Breaches  map[string]results.Breach `json:"breaches,omitempty"` // by property
+	Explained map[string]results.Breach `json:"explained"`          // by signature, with needless aborts; nil in older shards
+	Repeated  bool                      `json:"repeated,omitempty"` // the seed ran twice
+	Differs   string                    `json:"differs,omitempty"`  // how the second run differed
 
 	Dead bool          `json:"-"` // the run ended its process
 	Wall time.Duration `json:"-"` // the real time that it took
@@ -36,16 +39,25 @@ type Run struct {
 func NewRun(seed uint64, r check.Report) *Run {
 	run := &Run{
 		Seed: seed, Counters: r.Counters, Waits: r.Waits, Unknown: r.Unknown, Story: r.Story, Cannot: r.Cannot,
-		Breaches: map[string]results.Breach{},
+		Breaches: map[string]results.Breach{}, Explained: map[string]results.Breach{},
 	}
 	for _, f := range r.Findings {
 		f.Detail = limits.Shorten(f.Detail, limits.Sentence)
 		run.Findings = append(run.Findings, f)
 	}
-	for _, v := range r.Violations {
-		b := addBreaches(run.Breaches[v.Property], results.Breach{Count: 1, Worst: v.Size, FirstSeed: seed, First: v})
+	count := func(in map[string]results.Breach, key string, v check.Violation) {
+		b := addBreaches(in[key], results.Breach{Count: 1, Worst: v.Size, FirstSeed: seed, First: v})
 		b.Runs, b.Squares = 1, b.Count*b.Count
-		run.Breaches[v.Property] = b
+		in[key] = b
+	}
+	for _, v := range slices.Concat(r.Violations, r.Aborts) {
+		if len(v.Causes) == 0 {
+			v.Causes = []check.Attribution{{Name: string(cause.Unexplained)}}
+		}
+		count(run.Explained, v.Signature(), v)
+		if v.Steps = nil; v.Property != check.Aborted {
+			count(run.Breaches, v.Property, v)
+		}
 	}
 	return run
 }

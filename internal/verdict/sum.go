@@ -42,8 +42,10 @@ type Totals struct {
 	FirstEvidence      uint64                     `json:"first_evidence"`          // smallest seed that was not unknown
 	FirstAlive         uint64                     `json:"first_alive"`             // smallest seed that did not end its process
 
-	HarmRuns        map[check.Harm]int `json:"harm_runs,omitempty"`        // runs that showed each harm
-	FinishedSquares int                `json:"finished_squares,omitempty"` // see results.Price
+	Explained       map[string]results.Breach `json:"explained,omitempty"`        // by signature; includes unknown runs
+	Judged          int                       `json:"judged,omitempty"`           // runs whose violations have causes; 0 in older shards
+	HarmRuns        map[check.Harm]int        `json:"harm_runs,omitempty"`        // runs that showed each harm
+	FinishedSquares int                       `json:"finished_squares,omitempty"` // see results.Price
 }
 
 // missed counts runs in which the story did not happen, and keeps the reason of the first.
@@ -73,6 +75,7 @@ func NewSum() Sum {
 	return Sum{Unlike: map[uint64]string{}, Totals: Totals{
 		Evidence: none, Proof: maps.Clone(none),
 		Breaches: map[string]results.Breach{}, Findings: map[string]results.Finding{}, HarmRuns: map[check.Harm]int{},
+		Explained: map[string]results.Breach{},
 	}}
 }
 
@@ -90,6 +93,9 @@ func (s *Sum) Valid() bool {
 func (s *Sum) Add(r *Run) {
 	one := NewSum()
 	one.Runs, one.Wall, one.Breaches, one.Cannot = 1, r.Wall, r.Breaches, r.Cannot
+	if r.Explained != nil {
+		one.Explained, one.Judged = r.Explained, 1
+	}
 	one.Missing = missed{1, r.Seed, r.Story.Missing}
 	one.NotApplicable = missed{1, r.Seed, r.Story.NotApplicable}
 	if len(r.Breaches) > 0 || slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return !check.OfSurroundings(f.Class) }) {
@@ -156,6 +162,8 @@ func (s *Sum) Merge(o *Sum) {
 	mergeMap(s.Evidence, o.Evidence, addEvidence)
 	mergeMap(s.Proof, o.Proof, addEvidence)
 	mergeMap(s.Breaches, o.Breaches, addBreaches)
+	s.Judged += o.Judged
+	mergeMap(s.Explained, o.Explained, addBreaches)
 	mergeMap(s.Findings, o.Findings, addFindings)
 	s.Cannot = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Cannot, o.Cannot))))
 	lower(&s.FirstEvidence, o.FirstEvidence)

@@ -25,7 +25,10 @@ func (r Results) digest(sc Scenario) string {
 // unchecked lists the properties that the writer of r did not know.
 func (r Results) unchecked() []string {
 	if r.Version == 1 {
-		return []string{"foreign-renewal", "ignored-loss", "false-hold"}
+		return []string{"foreign-renewal", "ignored-loss", "false-hold", "false-refusal"}
+	}
+	if r.Version == 2 {
+		return []string{"false-refusal"}
 	}
 	return nil
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
-// SchemaVersion is the version of results.json. Version 2 added the guarantee
-// [NotApplicable] and optional fields, so a file of version 1 is read as it is.
-const SchemaVersion = 2
+// SchemaVersion is the version of results.json. Each version only adds optional fields and words,
+// so older files are read as they are.
+const SchemaVersion = 3
 
 // Results is the whole of results.json.
 type Results struct {
@@ -27,6 +27,7 @@ type Results struct {
 	Determinism    *Determinism `json:"determinism,omitempty"` // absent in live results and older files
 	VirtualSeconds float64      `json:"virtual_seconds"`       // of all runs
 	WallSeconds    float64      `json:"wall_seconds"`          // real seconds from the start to the end
+	Defects        []Defect     `json:"defects,omitempty"`     // of each lock, the worst first
 	Scenarios      []Scenario   `json:"scenarios"`             // those with at least one run
 }
 
@@ -89,9 +90,9 @@ type Strategy struct {
 	Guarantee      Guarantee   `json:"guarantee"`
 	Harm           string      `json:"harm,omitempty"` // of a broken guarantee: the most severe property that was breached, else the class of a finding
 	Expectation    Expectation `json:"expectation"`
-	HeldTo         string      `json:"held_to,omitempty"`  // the reference lock that this one is held to; empty if the scenario names this one
-	AvoidableBy    string      `json:"avoidable_by"`       // the lowest rung of the ladder that holds here; empty if none does, or the guarantee is not broken
-	Inherent       string      `json:"inherent,omitempty"` // why no rung holds, such as InherentInLeases or NoLockHolds; empty if one does or it is not known
+	HeldTo         string      `json:"held_to,omitempty"`  // the reference lock whose expectations "none" this one inherits; empty if the scenario names this one
+	AvoidableBy    string      `json:"avoidable_by"`       // the simplest reference lock that avoids the harm, or at least the defects that fail; else empty
+	Inherent       string      `json:"inherent,omitempty"` // why no lock avoids the harm, such as InherentInLeases or NoLockHolds
 	Runs           int         `json:"runs"`
 	UnknownRuns    int         `json:"unknown_runs,omitempty"`
 	UnknownReason  string      `json:"unknown_reason,omitempty"` // of the first such run
@@ -111,6 +112,8 @@ type Strategy struct {
 	KeyUnused      bool              `json:"key_unused,omitempty"` // the lock never used its key, so only who is inside was judged
 	Cannot         []string          `json:"cannot,omitempty"`     // features that the clients wanted and the lock lacks
 	Expected       map[string]string `json:"expected,omitempty"`   // property → "some", "none" or "every"
+	Explained      []Explanation     `json:"explained,omitempty"`  // the violations by their causes, the worst first
+	Accept         []string          `json:"accept,omitempty"`     // what the lock's owner accepts
 	Mismatches     []Mismatch        `json:"mismatches,omitempty"`
 	Findings       []Finding         `json:"findings,omitempty"`
 	Wait           Quantiles         `json:"wait_ms"`

@@ -18,6 +18,7 @@ faults:
   - delete: {keys: lock, on: entered, after: 12s, nth: 1}
 bounds: {late-notice: 35s} # other scenarios judge how soon a holder notices
 happens: [lease-lost]
+allow: [lost-key]
 expect:
   naive:    {overlap: every}
   token:    {overlap: every, foreign-release: none}

@@ -20,6 +20,7 @@ faults:
   - hang: {for: 65s, on: read}
   - delete: {keys: lock, on: entered, after: 50ms}
 happens: [lease-lost, taken-over]
+allow: [lost-key, paused-holder]
 expect:
   naive:    {overlap: every, stale-write: every}
   token:    {overlap: every, stale-write: every}

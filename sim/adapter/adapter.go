@@ -43,8 +43,11 @@ type Env struct {
 type Strategy struct {
 	Name    string // in reports and for -strategy; optional in a test
 	Summary string // one line for reports
-	// Like names the reference lock for scenarios that do not name this strategy. The default
-	// is the highest rung of the ladder that its interface allows, or redlock with Quorum.
+	// Accept names the defects that you have decided to live with, such as "no-renewal". Any other
+	// defect still fails. "NAME:SCENARIO" accepts a defect in one scenario only; "unexplained" and
+	// "unknown" need that form. A failing test prints the line to add.
+	Accept []string
+	// Like accepts the defects of a reference lock, such as "token". Accept is more exact.
 	Like string
 	// New makes the lock of one client. It is the only field that a test must set.
 	New func(Env) (lock.Locker, error)

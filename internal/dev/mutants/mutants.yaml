@@ -362,20 +362,6 @@
     - ./internal/verdict TestSum
     - ./sim/internal/runner TestUnknownRuns
 
-- name: 'verdict: unknown runs do not make a cell unknown'
-  file: internal/verdict/cell.go
-  old: '	case r.UnknownRuns > 0:'
-  new: '	case r.UnknownRuns > r.Runs:'
-  tests:
-    - ./sim/internal/runner TestUnknownRuns|TestMisbehaviour|TestAProcess
-
-- name: 'go test: too little evidence passes'
-  file: sim/internal/gotest/failure.go
-  old: '		t.Errorf("unknown, which is no pass'
-  new: '		t.Logf("unknown, which is no pass'
-  tests:
-    - ./sim/internal/gotest TestWhatATest
-
 - name: 'verdict: a crash of simrun is held against the lock'
   file: sim/internal/runner/pool/stacks.go
   old: 'owner == stack.Simrun || owner == stack.Bundled'
@@ -447,34 +433,6 @@
   tests:
     - ./reports/results TestGuarantee
 
-- name: 'guarantee: an own lock is held to the flaws of its reference'
-  file: internal/strategy/terms.go
-  old: 'e != scenarios.None || property'
-  new: 'e == "" || property'
-  tests:
-    - ./internal/strategy TestTerms
-
-- name: 'guarantee: what the scenario does not name is tolerated'
-  file: internal/strategy/terms.go
-  old: 'return !t.listed ||'
-  new: 'return true ||'
-  tests:
-    - ./internal/strategy TestTerms
-
-- name: 'guarantee: wrong data is accepted where the reference only has two inside'
-  file: internal/strategy/terms.go
-  old: '(corrupts || !wrongData(p))'
-  new: '(corrupts || true)'
-  tests:
-    - ./internal/strategy TestNoWorseThanTheReference
-
-- name: 'guarantee: one unwarned write excuses all stale writes'
-  file: internal/strategy/terms.go
-  old: 'seen.Unwarned == seen.Stale'
-  new: 'true'
-  tests:
-    - ./internal/strategy TestNoWorseThanTheReference
-
 - name: 'story: a cell holds although its story never happened'
   file: internal/verdict/cell.go
   old: 'case r.MissedRuns < c.Runs:'
@@ -496,27 +454,6 @@
   tests:
     - ./sim/internal/search/explore TestReportsWhatItCannotJudge
 
-- name: 'explore: a lock is blamed for its own lease'
-  file: sim/internal/search/explore/reference.go
-  old: 'c.timing = own'
-  new: 'c.timing = usual'
-  tests:
-    - ./sim/internal/search/explore TestALockMustBeAsGoodAsItsReference
-
-- name: 'explore: a mistake passes when time is up'
-  file: sim/internal/search/explore/judge.go
-  old: 'within = ctx'
-  new: 'within = limited'
-  tests:
-    - ./sim/internal/search/explore TestBlame
-
-- name: 'verdict: the machine excuses whatever a worker does'
-  file: internal/verdict/cell.go
-  old: 'terms.HeldTo == ""'
-  new: 'terms.Asked()'
-  tests:
-    - ./sim/internal/runner TestAWorkerIsJudged
-
 - name: 'check: a restarted client is blamed for the key of its dead process'
   file: internal/history/check/client.go
   old: |-
@@ -532,3 +469,101 @@
   new: '.Runs; n < 0 {'
   tests:
     - ./sim/internal/cli TestScripts/risk
+
+- name: "verdict: unknown runs do not make a cell unknown"
+  file: internal/verdict/cell.go
+  old: "if r.UnknownRuns > 0 {"
+  new: "if false {"
+  tests:
+    - ./sim/internal/runner TestUnknownRuns
+
+- name: "go test: too little evidence passes"
+  file: sim/internal/gotest/failure.go
+  old: "if cell.Verdict == results.Pass {"
+  new: "if cell.Verdict != results.Fail {"
+  tests:
+    - ./sim/internal/gotest TestWhatATest
+
+- name: "verdict: the machine excuses whatever a worker does"
+  file: internal/verdict/terms.go
+  old: " && c.Evidence[x.Property].with == 0"
+  new: ""
+  tests:
+    - ./sim/internal/runner TestAWorkerIsJudged
+
+- name: "verdict: an inherited none does not bind"
+  file: internal/verdict/terms.go
+  old: "if binds && !fails(x)"
+  new: "if binds && fails(x)"
+  tests:
+    - ./internal/verdict TestTheRule
+
+- name: "verdict: one accepted cause excuses the others"
+  file: internal/verdict/terms.go
+  old: "Fails = lock.Blames(why.Name, c.Scenario.Name)"
+  new: "Fails = lock.Blames(why.Name, c.Scenario.Name) && !slices.ContainsFunc(x.Causes, lifts)"
+  tests:
+    - ./internal/verdict TestTheRule
+
+- name: "verdict: an unexplained violation passes"
+  file: internal/strategy/accept.go
+  old: "cause.KindOf(name) != cause.Limit"
+  new: "cause.KindOf(name) == cause.Defect"
+  tests:
+    - ./internal/verdict TestTheRule
+
+- name: "cause: a fault excuses every client"
+  file: internal/history/cause/fault.go
+  old: "f.until >= from && aimed &&"
+  new: "f.until >= from && (aimed || true) &&"
+  tests:
+    - ./internal/history/cause TestALimitCovers
+
+- name: "cause: a fault excuses for ever"
+  file: internal/history/cause/fault.go
+  old: "f.until = e.At\n"
+  new: "f.until = never - 1\n"
+  tests:
+    - ./internal/history/cause TestALimitCovers
+
+- name: "cause: a paused holder may work on"
+  file: internal/history/cause/limit_paused_holder.go
+  old: "s.chance(s.due) <= s.grace"
+  new: "true"
+  tests:
+    - ./internal/history/cause TestALimitCovers
+
+- name: "cause: a lost key excuses the whole section"
+  file: internal/history/cause/question_stay.go
+  old: " || s.until > s.due }"
+  new: " }"
+  tests:
+    - ./internal/history/cause TestALimitCovers
+
+- name: "cause: a single renewal counts as a cap"
+  file: internal/history/cause/hold.go
+  old: "const least = 2"
+  new: "const least = 1"
+  tests:
+    - ./sim/internal/suites/matrix TestCatalogue/^cap
+
+- name: "cause: any fault excuses an abort"
+  file: internal/history/cause/limit_cut_off.go
+  old: "needless := a.blip() &&"
+  new: "needless := false && a.blip() &&"
+  tests:
+    - ./sim/internal/suites/matrix TestCatalogue/gives-up-early
+
+- name: "pool: a failure is not confirmed in a new process"
+  file: sim/internal/runner/pool/fresh.go
+  old: "\tif used {"
+  new: "\tif false {"
+  tests:
+    - ./sim/internal/suites/matrix TestAnEarlierRun
+
+- name: "explore: a defect passes when time is up"
+  file: sim/internal/search/explore/reduce.go
+  old: "if !j.explained(s.kind) {"
+  new: "if false {"
+  tests:
+    - ./sim/internal/search/explore TestReportsWhatItCannotReduce

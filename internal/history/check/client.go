@@ -32,6 +32,8 @@ type client struct {
 	inside     bool
 	paused     int    // the number of active pauses
 	slowed     int    // the number of active faults in its network
+	hit        int    // the number of active faults on it or on Redis
+	hitAt      ref    // when such a fault last fired or ended
 	command    string // the name of its latest command
 	refusal    string // the error class of its latest refusal
 	releasedOK bool   // its latest release succeeded
@@ -43,14 +45,13 @@ type client struct {
 
 	refused, locked, entered, renewed, released, died ref // its latest event of each kind
 
-	asked    ref     // the start of its wait, which spans refusals and retries
-	noticed  ref     // when it noticed a loss in this section
-	lost     ref     // when it lost its key; zero while it has the key
-	promised int64   // when the lost key was due to expire; 0 if a client removed it
-	inquiry  ref     // its first command after the loss that Redis answers, see warnings.go
-	joined   *client // the owner of a key that it used as its own while it waited
-	join     ref     // when it did so
-	counted  bool    // it raised that key's entry count, and did not merely renew the key
+	asked   ref     // the start of its wait, which spans refusals and retries
+	noticed ref     // when it noticed a loss in this section
+	lost    ref     // when it lost its key; zero while it has the key
+	inquiry ref     // its first command after the loss that Redis answers, see warnings.go
+	joined  *client // the owner of a key that it used as its own while it waited
+	join    ref     // when it did so
+	counted bool    // it raised that key's entry count, and did not merely renew the key
 }
 
 // shares reports whether the client holds the lock because the lock mistakes it for owner.
@@ -84,10 +85,7 @@ type visit struct {
 	lost      ref   // when its client lost the key
 	read      ref   // its first read
 	warned    ref   // a command after the loss, answered before the last check
-	struck    bool  // a fault of Redis may have taken a key that is not watched
-	spoke     int64 // when its lock last sent a command
 	retaken   ref   // when its lock recreated the key after a later holder's read
-	unwarned  bool  // at the last check, the key had ended early and the lock could not know
 	sent      bool
 	answered  bool
 	overtaken *visit  // the first later holder to read the resource, see [staleWrite]

@@ -2,6 +2,7 @@ package check
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 
@@ -27,6 +28,7 @@ var Properties = []Property{
 	foreignRenewalProperty,
 	ignoredLossProperty,
 	falseHoldProperty,
+	falseRefusalProperty,
 }
 
 // Lookup finds a property by its name.
@@ -81,7 +83,7 @@ type Judge struct {
 // NotJudged lists the properties that do not apply to the header's kind of lock.
 func NotJudged(h history.Header) (names []string) {
 	for _, p := range Properties {
-		if h.BySections && p.NeedsKey || h.Told && p.NeedsRenewals || h.Permits > 1 && p.NeedsOneHolder {
+		if (h.BySections && p.NeedsKey) || (h.Told && p.NeedsRenewals) || (h.Permits > 1 && p.NeedsOneHolder) {
 			names = append(names, p.Name)
 		}
 	}
@@ -125,6 +127,22 @@ func (j *Judge) Event(e *history.Event) {
 	}
 	for _, c := range checkers {
 		c.event(e)
+	}
+}
+
+// Fresh yields the violations that were found since its last call, so that a long run can explain
+// them while their events are at hand.
+func (j *Judge) Fresh() iter.Seq[*Violation] {
+	return func(yield func(*Violation) bool) {
+		for i, c := range j.checkers {
+			fresh := c.fresh()
+			for k := range fresh {
+				fresh[k].Property = j.props[i].Name
+				if !yield(&fresh[k]) {
+					return
+				}
+			}
+		}
 	}
 }
 

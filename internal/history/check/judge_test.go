@@ -37,7 +37,7 @@ func TestReport(t *testing.T) {
 	got := All(h, events)
 	got.Violations = nil
 	want := Report{
-		Counters: Counters{Sections: 2, Aborted: 1, Rejected: 1, Commands: 2, SoldOut: 1, Renewing: 1, Outstayed: 1, CutShort: 1, Virtual: 25e9, Inside: 14e9 + 6e9, LockOut: 10e9, Lost: 5e9},
+		Counters: Counters{Sections: 2, Aborted: 1, Rejected: 1, Commands: 2, SoldOut: 1, Renewing: 1, Virtual: 25e9, Inside: 14e9 + 6e9, LockOut: 10e9, Lost: 5e9},
 		Waits:    []int64{1e9, 10e9},
 	}
 	if d := cmp.Diff(want, got); d != "" {

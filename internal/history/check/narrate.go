@@ -41,7 +41,7 @@ func Narrate(h history.Header, events []history.Event, v Violation) []Step {
 	p, _ := Lookup(v.Property)
 	n := narrator{v: v, from: map[string]int{}, start: math.MaxInt}
 	last := slices.Max(v.Events)
-	mark := last
+	mark, causes := last, v.Proof()
 	st := newState(h)
 	var lines []line
 	var waiter *wait
@@ -63,6 +63,9 @@ func Narrate(h history.Header, events []history.Event, v Violation) []Step {
 				mark = e.Seq
 			}
 			n.admit(st, e)
+		}
+		if !l.Key && slices.Contains(causes, e.Seq) {
+			l.wanted, l.weight = true, cause
 		}
 		lines = append(lines, l)
 	}

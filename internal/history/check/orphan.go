@@ -9,7 +9,7 @@ import (
 
 // orphan: a key existed for longer than the bound while its owner held no lease. Either the owner
 // never learned of the grant, or its release left the key. A lease lasts from acquired to released.
-// The size is how long the key was an orphan, without the owner's pauses.
+// The size is how long the key was an orphan, without the owner's pauses and its wait for replicas.
 //
 // Three keys are not orphans: a dead client's key, a key whose value marks the lock as free, and a
 // key whose grant was delayed by a network fault for less than a timeout. No lock can speed up that
@@ -77,7 +77,9 @@ func (o *orphan) event(e *history.Event) {
 		o.owner, o.locked, o.stood, o.delay = c, c.locked, 0, 0
 		o.met, o.free = false, c.hasReleased()
 	}
-	o.last, o.paused, o.slowed = e.At, c.paused > 0, c.slowed > 0
+	replicating := c.phase == waiting && history.Replicates(c.command)
+	o.last, o.slowed = e.At, c.slowed > 0
+	o.paused = c.paused > 0 || replicating
 	o.met = o.met || len(o.st.inside) > 0
 }
 
@@ -111,7 +113,7 @@ func (o *orphan) close() {
 		left = ", and would stand for another " + span(o.st.expires-o.st.now.at)
 	}
 	if o.free && cause == c.released && c.releasedOK {
-		left += " (if the lock is free with the key as the release left it, say who holds it: Holders)"
+		left += " (if the lock is free with the key as the release left it, set Holders, or by-sections in a lock file)"
 	}
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.now),
 		"the key of %s stood for %s although %s held no lease%s", c.name, span(o.stood), c.name, left)

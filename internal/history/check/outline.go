@@ -21,15 +21,29 @@ func Outline(h history.Header, events []history.Event, v Violation, d Damage) []
 	for _, s := range Narrate(h, events, v) {
 		narrated[s.Seq] = true
 	}
+	return outline(h, events, func(st *state, e *history.Event) bool {
+		explains := narrated[e.Seq] && st.explains(e)
+		effect := d.Harm == WrongData && e.At < d.At && slices.Contains(d.Events, e.Seq)
+		return explains || effect || slices.Contains(v.Events, e.Seq)
+	})
+}
+
+// Brief describes an excerpt of a history in a few lines, each with its time.
+func Brief(h history.Header, excerpt []history.Event) (lines []string) {
+	for _, s := range outline(h, excerpt, func(*state, *history.Event) bool { return true }) {
+		lines = append(lines, fmt.Sprintf("%5.1f s  %s", float64(s.At)/1e9, s.Text))
+	}
+	return lines
+}
+
+// outline describes the events that shown selects, and joins those of one moment.
+func outline(h history.Header, events []history.Event, shown func(*state, *history.Event) bool) []Step {
 	var steps []Step
 	subject := "" // of the last clause
 	st := newState(h)
 	for i := range events {
 		e := &events[i]
-		st.update(e)
-		explains := narrated[e.Seq] && st.explains(e)
-		effect := d.Harm == WrongData && e.At < d.At && slices.Contains(d.Events, e.Seq)
-		if !explains && !effect && !slices.Contains(v.Events, e.Seq) {
+		if st.update(e); !shown(st, e) {
 			continue
 		}
 		clause := st.clause(e)

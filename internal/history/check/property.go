@@ -81,6 +81,41 @@ type Violation struct {
 	Clients  []string `json:"clients,omitempty"` // those involved, the culprit first
 	Events   []int    `json:"events"`            // Seq of the proving events, in order
 	Text     string   `json:"text"`              // one sentence
+
+	Causes []Attribution `json:"causes,omitempty"` // see package cause; absent in older files
+	Steps  []string      `json:"steps,omitempty"`  // the proof in a few lines; only the first violation of a signature has it
+}
+
+// Attribution ties a violation to one of its causes.
+type Attribution struct {
+	Name     string `json:"name"`               // of a defect or limit, or "unexplained"
+	Evidence string `json:"evidence,omitempty"` // one sentence
+	Events   []int  `json:"events,omitempty"`   // Seq of the events that show it
+}
+
+// Signature names the property and the causes. Violations with one signature get one verdict.
+func (v Violation) Signature() string {
+	signature := v.Property
+	for _, c := range v.Causes {
+		signature += " " + c.Name
+	}
+	return signature
+}
+
+// Proof lists the events that show the violation and its causes, in order.
+func (v Violation) Proof() []int {
+	all := slices.Clone(v.Events)
+	for _, c := range v.Causes {
+		all = append(all, c.Events...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// Bound returns the time that a run allows for the named property, in nanoseconds.
+func Bound(h history.Header, property string) int64 {
+	p, _ := Lookup(property)
+	return p.bound(h)
 }
 
 // checker watches one history for one property.
@@ -89,6 +124,8 @@ type checker interface {
 	event(e *history.Event)
 	// end is called after the last event. It returns the violations in the order of At.
 	end() []Violation
+	// fresh returns the violations that were found since its last call.
+	fresh() []Violation
 }
 
 // breaches is embedded in every checker.
@@ -96,6 +133,7 @@ type breaches struct {
 	st    *state
 	bound int64 // the time allowed, in nanoseconds
 	found []Violation
+	seen  int // see fresh
 }
 
 // add records a violation that is complete with the present event.
@@ -106,6 +144,12 @@ func (b *breaches) add(size int64, clients []string, events []int, format string
 }
 
 func (b *breaches) end() []Violation { return b.found }
+
+func (b *breaches) fresh() []Violation {
+	fresh := b.found[b.seen:]
+	b.seen = len(b.found)
+	return fresh
+}
 
 // stateless is a checker that needs only the shared state.
 type stateless struct {

@@ -15,6 +15,7 @@ type Report struct {
 	Findings   []Finding     // the lock misbehaved as a program
 	Cannot     []string      // operations that the lock does not support
 	Violations []Violation   // empty if the surroundings spoilt the run
+	Aborts     []Violation   // sections rolled back although their key stood; see package cause
 }
 
 // Finding is a failure of the lock as a program, or of the run's surroundings.
@@ -77,16 +78,18 @@ type Counters struct {
 	SoldOut     int   `json:"sold_out,omitempty"`    // runs that ended at stock 0
 	Unsupported int   `json:"unsupported,omitempty"` // calls that the lock does not support
 	Renewing    int   `json:"renewing,omitempty"`    // runs in which the lock tried to renew
-	Forced      int   `json:"forced,omitempty"`      // aborts because a fault prevented the last renewal
-	Outstayed   int   `json:"outstayed,omitempty"`   // sections that outlasted their key
-	CutShort    int   `json:"cut_short,omitempty"`   // of those, sections within their lease: a fault took the key
-	Stale       int   `json:"stale,omitempty"`       // stale writes
-	Unwarned    int   `json:"unwarned,omitempty"`    // of those, writes within the lease, with no reply since the loss
 	Keyless     int   `json:"keyless,omitempty"`     // runs in which clients entered, but never with the watched key
 	Virtual     int64 `json:"virtual,omitempty"`     // time of the last event
 	Inside      int64 `json:"inside,omitempty"`      // time inside, of all clients
 	Lost        int64 `json:"lost,omitempty"`        // time inside without the key
 	LockOut     int64 `json:"lock_out,omitempty"`    // the longest time in which clients waited and none entered; a maximum
+
+	// Only shards of version 2 have these counts.
+	Forced    int `json:"forced,omitempty"`    // aborts because a fault prevented the last renewal
+	Outstayed int `json:"outstayed,omitempty"` // sections that outlasted their key
+	CutShort  int `json:"cut_short,omitempty"` // of those, sections within their lease: a fault took the key
+	Stale     int `json:"stale,omitempty"`     // stale writes
+	Unwarned  int `json:"unwarned,omitempty"`  // of those, writes within the lease, with no reply since the loss
 }
 
 // Add adds the counters of other runs.
@@ -137,6 +140,9 @@ func (r *ObservedRuns) Add(c Counters) {
 	}
 }
 
+// Aborted is the observation that a section was rolled back.
+const Aborted = "aborted"
+
 // Unsupported is the observation that the lock lacks an operation that the scenario uses. The clients
 // go on without it, so it is no flaw.
 const Unsupported = "unsupported"
@@ -144,7 +150,7 @@ const Unsupported = "unsupported"
 // Observations lists all observations.
 var Observations = []Observation{
 	{
-		"aborted", "whether a holder hears of its loss before its work is done",
+		Aborted, "whether a holder hears of its loss before its work is done",
 		func(c Counters) int { return c.Aborted }, func(r *ObservedRuns) *int { return &r.AbortedRuns },
 	},
 	{

@@ -170,6 +170,8 @@ func (st *state) keySentence(who string, e *history.Event) (string, weight) {
 		return "the key of client " + e.Owner + " expires" + kept, major
 	case e.Client == "":
 		return "a third party removes the key of client " + e.Owner, major
+	case foreign(e) && e.Value == history.Overwritten:
+		return who + " overwrites the key of client " + e.Owner, major
 	case foreign(e):
 		return who + " removes the key of client " + e.Owner + kept, major
 	case st.who.inside:
@@ -260,6 +262,14 @@ func (st *state) noteSentence(who string, e *history.Event) (string, weight) {
 		return who + " sends " + strings.ToUpper(e.Detail) + " to the replica, which is " + length(e.Dur) + " behind", minor
 	case e.Kind == history.Errored:
 		return fmt.Sprintf("%s answers %s of %s with %q", server, strings.ToUpper(e.Detail), who, e.Text), cause
+	case e.Kind == history.Denied:
+		return fmt.Sprintf("%s answers %s of %s with %s", server, strings.ToUpper(e.Detail), who, e.Text), trivial
+	case e.Kind == history.SameToken:
+		return who + " uses the same token as client " + e.Owner, trivial
+	case e.Kind == history.Queued:
+		return who + " adds an entry to " + e.Text, trivial
+	case e.Kind == history.Occupied:
+		return "other requests take all connections of " + who + " for " + span(e.Dur), trivial
 	case e.Kind == history.Changed:
 		s, w := st.changeSentence(who, e)
 		return where + s, w

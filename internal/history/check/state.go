@@ -21,6 +21,7 @@ type state struct {
 	inside  []*client // in the order of entry
 
 	owner      *client // of the key; nil if there is no key or its owner is not known
+	keySeen    bool    // it has existed
 	keyExists  bool
 	expires    int64 // when the key expires; 0: never
 	leaseStart int64 // when the key was created, or last renewed by its holder
@@ -89,9 +90,7 @@ func (st *state) update(e *history.Event) {
 		st.owner, st.keyExists = nil, false
 	case history.Fired:
 		st.faulty, st.lastFault = true, st.now
-		if e.Dur != 0 {
-			st.countFault(e, 1)
-		}
+		st.countFault(e, oneIf(e.Dur != 0))
 	case history.Over:
 		if st.faults[[2]string{e.Fault, e.Client}] > 0 {
 			st.lastFault = st.now
@@ -107,17 +106,19 @@ func (st *state) update(e *history.Event) {
 	st.updateWarnings(e)
 }
 
-// longestOwnLease is the longest lease that a lock may choose instead of the scenario's.
+// LongestOwnLease is the longest lease that a lock may choose instead of the scenario's.
 // A key that lives longer was probably given the wrong unit.
-const longestOwnLease = 5 * time.Minute
+const LongestOwnLease = 5 * time.Minute
 
 // lock gives the key to the event's client.
 func (st *state) lock(e *history.Event) {
 	if st.owner != st.who {
 		st.lose(st.owner)
 	}
-	st.owner, st.leaseStart, st.lease, st.keyExists = st.who, e.At, st.h.Lease, true
-	if e.Dur <= int64(longestOwnLease) {
+	st.owner = st.who
+	st.leaseStart, st.lease = e.At, st.h.Lease
+	st.keyExists, st.keySeen = true, true
+	if e.Dur <= int64(LongestOwnLease) {
 		st.lease = max(st.lease, e.Dur)
 	}
 	st.setExpiry(e)
@@ -130,13 +131,18 @@ func (st *state) lock(e *history.Event) {
 	}
 }
 
-// countFault counts the start (1) or end (-1) of a lasting fault. Without a client, it hits all.
+// countFault counts the start (1) or end (-1) of a lasting fault, or an instant one (0). Without
+// a client, it hits all.
 func (st *state) countFault(e *history.Event, n int) {
 	st.faults[[2]string{e.Fault, e.Client}] += n
 	st.active += n
 	spec, known := chaos.Lookup(history.FaultName(e.Fault))
 	for _, c := range st.clients {
-		if known && (c == st.who || st.who == nil) {
+		if c != st.who && st.who != nil {
+			continue
+		}
+		c.hit, c.hitAt = c.hit+n, st.now
+		if known {
 			c.paused += n * oneIf(spec.StopsProcess)
 			c.slowed += n * oneIf(spec.Network)
 		}
@@ -237,16 +243,21 @@ func foreign(e *history.Event) bool { return e.Owner != "" && e.Owner != e.Clien
 // seesKey reports whether the history shows how long keys live.
 func (st *state) seesKey() bool { return !st.h.BySections && !st.h.Told }
 
+// seesAll reports whether the watched key is all of the lock.
+func (st *state) seesAll() bool {
+	return st.seesKey() && st.keySeen && st.h.Servers <= 1 && st.h.Keys <= 1
+}
+
 // promisedUntil returns when the latest key was due to expire.
 func (st *state) promisedUntil() int64 { return cmp.Or(st.expires, math.MaxInt64) }
 
 // leaseOver returns when the lease ends. After that, the key must keep nobody out.
 func (st *state) leaseOver() int64 { return after(st.leaseStart, st.lease) }
 
-// longestWaiter returns the client that has asked for the lock the longest, or nil.
+// longestWaiter returns the healthy client that has asked for the lock the longest, or nil.
 func (st *state) longestWaiter() (longest *client) {
 	for _, c := range st.clients {
-		if c.asks() && (longest == nil || c.asked.seq < longest.asked.seq) {
+		if c.asks() && c.hit == 0 && (longest == nil || c.asked.seq < longest.asked.seq) {
 			longest = c
 		}
 	}

@@ -10,11 +10,12 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// stuck: a live client waited while the lock was free, and nobody got it within the bound. The size is
+// stuck: a healthy client waited while the lock was free, and nobody got it within the bound. The size is
 // the length of that period. For a semaphore, see also [vacancy].
 //
-// The lock is free while nobody is inside, no fault is active, and the key is gone or has outlived its
-// lease in true time. Only a holder's renewal extends the lease. Before any fault, a key has no lease
+// A client is healthy while no fault lies on it or on Redis. The lock is free while nobody is inside,
+// and the key is gone or has outlived its lease in true time.
+// Only a holder's renewal extends the lease. Before any fault, a key has no lease
 // until its owner is granted the lock. A refusal ends a wait unless the client asks again.
 var stuckProperty = Property{
 	Name: "stuck", Unit: Nanoseconds, Severity: Delay,
@@ -24,7 +25,7 @@ var stuckProperty = Property{
 	Bound:    5 * time.Second,
 	commands: true,
 	watch: func(b breaches) checker {
-		s := &stuck{breaches: b}
+		s := &stuck{breaches: b, drops: map[*client][]ref{}}
 		s.places.breaches = &s.breaches
 		return s
 	},
@@ -34,13 +35,17 @@ type stuck struct {
 	breaches
 	places vacancy
 
-	open  bool    // clients wait, nobody is inside, no fault is active
-	since int64   // when that period began
-	free  int64   // when the key ended, or when its lease ends
-	quiet ref     // since when all waiters have been refused
-	key   ref     // the event that set the field free
-	owner *client // of the key; kept if the key outlives its lease
-	gone  ref     // the end of a key that outlived its lease
+	open     bool              // a healthy client waits, and nobody is inside
+	waiter   *client           // the one that has waited the longest
+	drops    map[*client][]ref // the keys that each client has won during its present acquire
+	closed   bool              // a client has closed its connections
+	releases ref               // the start of the last release
+	since    int64             // when that period began
+	free     int64             // when the key ended, or when its lease ends
+	quiet    ref               // since when all waiters have been refused
+	key      ref               // the event that set the field free
+	owner    *client           // of the key; kept if the key outlives its lease
+	gone     ref               // the end of a key that outlived its lease
 
 	life   int64   // how long the key lives; 0: for ever
 	by     *client // a client that renewed the key without holding it
@@ -53,19 +58,31 @@ func (s *stuck) event(e *history.Event) {
 		s.places.event(e)
 	}
 	if e.Kind == history.Command {
+		if history.Replicates(e.Detail) && st.who == st.owner { // it has a reason to keep the key, and to drop it
+			s.keeper = nil
+			clear(s.drops)
+		}
 		return
 	}
-	got := e.Kind == history.Acquired || e.Kind == history.Locked || e.Kind == history.Renewed && st.holderRenewed()
-	open := len(st.inside) == 0 && st.active == 0 && slices.ContainsFunc(st.clients, (*client).asks)
+	renewed := e.Kind == history.Renewed && st.holderRenewed()
+	got := e.Kind == history.Acquired || e.Kind == history.Locked || renewed
+	s.livelock(e)
+	waiter := s.waiter
+	if waiter == nil || !s.open || got || !waiter.asks() || waiter.hit > 0 {
+		waiter = st.longestWaiter()
+	}
+	// A fault's victim may have the lock without the history showing it.
+	mayBeTaken := st.active > 0 && !st.seesAll()
+	open := len(st.inside) == 0 && waiter != nil && !mayBeTaken
 	if s.open && (got || !open) {
 		s.close()
 	}
 	if got || !s.open {
 		s.since, s.quiet = e.At, ref{}
 	}
-	s.open = open
+	s.open, s.waiter = open, waiter
 	switch {
-	case slices.ContainsFunc(st.clients, (*client).waits):
+	case slices.ContainsFunc(st.clients, func(c *client) bool { return c.waits() && c.hit == 0 }):
 		s.quiet = ref{}
 	case !s.quiet.known():
 		s.quiet = st.now
@@ -81,13 +98,22 @@ func (s *stuck) event(e *history.Event) {
 }
 
 // watchHolder replaces watchKey if the key's life is unknown. The last client to acquire holds the
-// lock until it releases. A fault, a crash or a failed release may block it for one more lease.
+// lock until it releases. A crash or a fault may block it for one more lease. A release that
+// fails without a fault has no such excuse.
 func (s *stuck) watchHolder(e *history.Event) {
 	switch e.Kind {
 	case history.Acquired:
 		s.owner = s.st.who
+	case history.Closed:
+		s.closed = true
+	case history.Releasing:
+		if s.owner == s.st.who {
+			s.releases = s.st.now
+		}
 	case history.Released:
-		if s.owner == s.st.who && e.Detail == "" {
+		c := s.st.who
+		undisturbed := c != nil && !s.closed && c.hit == 0 && c.hitAt.seq < s.releases.seq
+		if s.owner == c && (e.Detail == "" || undisturbed) {
 			s.free, s.key, s.owner = e.At, s.st.now, nil
 			return
 		}
@@ -101,19 +127,44 @@ func (s *stuck) watchKey(e *history.Event) {
 	switch e.Kind {
 	case history.Renewed:
 		if s.st.holderRenewed() {
-			s.free, s.key, s.gone, s.life, s.by = s.st.leaseOver(), s.st.now, ref{}, e.Dur, nil
+			s.beginLease(e)
 		} else {
 			s.by = s.st.who
 		}
 	case history.Locked:
 		s.keeper = s.st.owner // until it is granted the lock
-		s.free, s.key, s.owner, s.gone = s.st.leaseOver(), s.st.now, s.st.owner, ref{}
-		s.life, s.by = e.Dur, nil
+		s.owner = s.st.owner
+		s.beginLease(e)
 	case history.Unlocked, history.Expired:
 		if e.At <= s.free {
 			s.free, s.key, s.owner = e.At, s.st.now, nil
 		} else {
 			s.gone = s.st.now
+		}
+	}
+}
+
+func (s *stuck) beginLease(e *history.Event) {
+	s.free, s.key = s.st.leaseOver(), s.st.now
+	s.life = e.Dur
+	s.gone, s.by = ref{}, nil
+}
+
+// livelock finds an acquire that wins the key again and again, while nobody gets the lock.
+func (s *stuck) livelock(e *history.Event) {
+	const often = 10
+	st, c := s.st, s.st.who
+	switch {
+	case e.Kind == history.Acquired, st.active > 0, st.lastFault == st.now, st.h.Keys > 1:
+		clear(s.drops)
+	case e.Kind == history.Refused && e.Value == history.ContextEnded:
+		delete(s.drops, c)
+	case e.Kind == history.Locked && c != nil && c.waits():
+		won := append(s.drops[c], st.now)
+		s.drops[c] = won
+		if size := e.At - won[0].at; len(won) >= often && size > s.bound {
+			s.add(size, named(c), proof(c.asked, won[0], won[1], st.now), "nobody got the lock for %s, although %s took the key %d times", span(size), c.name, len(won))
+			clear(s.drops)
 		}
 	}
 }
@@ -128,7 +179,7 @@ func (s *stuck) close() {
 	if size <= s.bound {
 		return
 	}
-	waiter := cmp.Or(s.st.longestWaiter(), s.st.who) // this event may have ended the last wait
+	waiter := s.waiter
 	clients, died := []*client{s.owner, waiter}, ref{}
 	var why string
 	switch {
@@ -191,66 +242,4 @@ func (s *stuck) end() []Violation {
 	s.places.close()
 	slices.SortStableFunc(s.found, func(a, b Violation) int { return cmp.Compare(a.At, b.At) })
 	return s.found
-}
-
-// vacancy finds a place that a semaphore has lost. The other places still change hands, so no single
-// wait need be long. It therefore adds up all time in which clients wait beside a free place, and
-// starts over when the number of holders reaches a new high.
-type vacancy struct {
-	*breaches
-	cause   ref     // the latest event that may leave a place taken for one more lease
-	holders int     // after the last event
-	next    *client // waits beside a free place after the last event; nil: nobody does
-	last    int64   // the time of the last event
-
-	most          int   // the most holders while clients waited
-	waited        int64 // the time waited with that many holders
-	waiter        *client
-	after, before ref // the cause that preceded those waits, and the end of the last wait
-	asked         ref
-}
-
-func (v *vacancy) event(e *history.Event) {
-	st := v.st
-	v.count()
-	if st.lastFault == st.now || e.Kind == history.Crashed || e.Kind == history.Released && e.Detail != "" {
-		v.cause = st.now
-	}
-	v.holders, v.next, v.last = 0, nil, e.At
-	for _, c := range st.clients {
-		if c.phase == held && !c.crashed {
-			v.holders++
-		}
-	}
-	if v.holders > v.most {
-		v.close()
-	}
-	if len(st.inside) > 0 && v.holders < st.h.Permits && st.active == 0 && slices.ContainsFunc(st.clients, (*client).waits) {
-		v.next = st.longestWaiter()
-	}
-}
-
-// count adds the time since the last event.
-func (v *vacancy) count() {
-	from := v.last
-	if v.cause.known() {
-		from = max(from, after(v.cause.at, v.st.h.Lease))
-	}
-	if v.next == nil || v.holders < v.most || v.st.now.at <= from {
-		return
-	}
-	if v.waited == 0 {
-		v.most, v.waiter, v.asked, v.after = v.holders, v.next, v.next.asked, v.cause
-	}
-	v.waited += v.st.now.at - from
-	v.before = v.st.now
-}
-
-func (v *vacancy) close() {
-	if v.waited > v.bound {
-		v.add(v.waited, named(v.waiter), proof(v.after, v.asked, v.before),
-			"clients waited for %s beside a free place: the semaphore admits %d, and let in only %d at a time", span(v.waited), v.st.h.Permits, v.most)
-		v.found[len(v.found)-1].At = v.before.at
-	}
-	v.most, v.waited = 0, 0
 }

@@ -61,7 +61,6 @@ func (t *tally) event(e *history.Event) {
 		t.Sections++
 		t.keyed = t.keyed || c != nil && c == st.owner
 	case history.Noticed:
-		t.Forced += oneIf(st.forced())
 		t.falseAlarm(e)
 	case history.Aborted:
 		t.Aborted++
@@ -69,19 +68,8 @@ func (t *tally) event(e *history.Event) {
 		t.Rejected++
 	case history.Command:
 		t.Commands++
-	case history.Left:
-		if st.exited != nil && st.deprived(c) {
-			t.Outstayed++
-			t.CutShort += oneIf(e.At < c.promised)
-		}
-	case history.SoldOut:
-		t.Finished++
 	case history.Wrote:
 		t.Finished++
-		if v := st.answer; v != nil && v.overtaken != nil {
-			t.Stale++
-			t.Unwarned += oneIf(v.unwarned)
-		}
 	case history.Unsupported:
 		t.Unsupported++
 		t.Cannot = appendNew(t.Cannot, e.Detail)
@@ -135,7 +123,7 @@ func (t *tally) doubts() (why []string) {
 	if t.Sections > 0 && !t.locked && t.Commands == 0 {
 		why = append(why, "the lock never asked Redis, so nothing is known of whose it was")
 	}
-	if t.Sections < t.st.h.MinSections {
+	if t.Sections < t.st.h.MinSections && t.Story.NotApplicable != story.Unconfirmed {
 		why = append(why, fmt.Sprintf("only %s entered, of the %d that a verdict needs", text.Count(t.Sections, "section"), t.st.h.MinSections))
 	}
 	return why
@@ -161,14 +149,4 @@ func (t *tally) falseAlarm(e *history.Event) {
 			"%s was told %s after it had the lock that its lease was lost, but its key stood, and no fault explains it (event %d)",
 			c.name, span(e.At-c.locked.at), e.Seq)})
 	}
-}
-
-// forced reports whether a holder has to give up now: its key is about to expire, and no renewal has
-// been due since a fault prevented the last one.
-func (st *state) forced() bool {
-	if st.who == nil || st.who != st.owner || st.expires == 0 || !st.faulty {
-		return false
-	}
-	ending := st.expires-st.now.at <= (st.expires-st.leaseStart)/6
-	return ending && (st.active > 0 || st.now.at-st.lastFault.at < st.lastFault.at-st.leaseStart)
 }

@@ -23,10 +23,7 @@ func (st *state) updateWarnings(e *history.Event) {
 		}
 	}
 	if c := st.lost; c != nil && st.watches(c) {
-		c.inquiry, c.promised = ref{}, 0
-		if e.Client == "" { // time or a fault took the key
-			c.promised = st.promisedUntil()
-		}
+		c.inquiry = ref{}
 	}
 	if c := st.who; e.Kind == history.Fired {
 		st.loseReplies()
@@ -38,15 +35,11 @@ func (st *state) updateWarnings(e *history.Event) {
 	}
 }
 
-// loseReplies notes that an answer may not arrive. Where the key is not watched, any fault of Redis
-// may have taken it.
+// loseReplies notes that an answer may not arrive.
 func (st *state) loseReplies() {
 	for _, c := range st.inside {
 		if (st.who == nil || st.who == c) && st.now.at-c.inquiry.at <= st.answerTime() {
 			c.inquiry = ref{}
-		}
-		if v := c.current; st.who == nil && !st.watches(c) {
-			v.struck, c.inquiry, c.promised = true, ref{}, after(max(v.entered.at, v.spoke), st.h.Lease)
 		}
 	}
 }
@@ -57,10 +50,9 @@ func (st *state) warnHolder(c *client, e *history.Event) {
 	answered := func(sent ref) bool { return sent.known() && e.At-sent.at > st.answerTime() }
 	switch e.Kind {
 	case history.Command:
-		v.spoke = e.At
 		// A delayed command arrives when the fault ends. Its sender may have given up by then.
 		calm := st.active == 0 && (!st.faulty || answered(st.lastFault))
-		if calm && st.deprived(c) && !c.inquiry.known() && inquires(e.Detail) && st.h.Keys <= 1 {
+		if calm && st.deprived(c) && !c.inquiry.known() && Inquires(e.Detail) && st.h.Keys <= 1 {
 			c.inquiry = st.now
 		}
 	case history.Locked:
@@ -71,10 +63,7 @@ func (st *state) warnHolder(c *client, e *history.Event) {
 		switch {
 		case answered(v.retaken):
 			v.warned = v.retaken
-		case !st.deprived(c):
-		case !answered(c.inquiry):
-			v.unwarned = e.At < c.promised && e.Detail != history.Asked
-		case !v.struck:
+		case st.deprived(c) && answered(c.inquiry):
 			v.warned = c.inquiry
 		}
 	}
@@ -83,11 +72,11 @@ func (st *state) warnHolder(c *client, e *history.Event) {
 // watches reports whether the history shows how long the client's key lives.
 func (st *state) watches(c *client) bool { return st.seesKey() && c.locked.known() }
 
-// deprived reports whether a client that has entered has lost its key, or may have.
-func (st *state) deprived(c *client) bool { return c.current.struck || st.watches(c) && c.lost.known() }
+// deprived reports whether a client that has entered has lost its key.
+func (st *state) deprived(c *client) bool { return st.watches(c) && c.lost.known() }
 
-// inquires reports whether locks use the command to renew or to check their key.
-func inquires(command string) bool {
+// Inquires reports whether locks use the command to renew or to check their key.
+func Inquires(command string) bool {
 	switch command {
 	case "eval", "evalsha", "fcall", "get", "getex", "hget", "hexists", "expire", "pexpire", "expireat", "pexpireat":
 		return true

@@ -72,11 +72,11 @@ const tidying = int64(50 * time.Millisecond)
 
 // mayRenew reports whether a command of the process can be part of a renewal.
 func (p *process) mayRenew(e *history.Event) bool {
-	return p.inside > 0 && e.At-p.entered > tidying && !housekeeping(e.Detail)
+	return p.inside > 0 && e.At-p.entered > tidying && !Housekeeping(e.Detail)
 }
 
-// housekeeping reports whether a command cannot read or change a lock.
-func housekeeping(command string) bool {
+// Housekeeping reports whether a command cannot read or change a lock.
+func Housekeeping(command string) bool {
 	switch command {
 	case "ping", "quit", "unwatch", "publish", "spublish", "script":
 		return true

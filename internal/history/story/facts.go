@@ -47,8 +47,11 @@ var Facts = []Fact{
 	},
 	{
 		"lease-lost", "a holder's key expires or is taken away", "no holder ever lost its key",
-		// Without a key to watch, the fault is all that can be seen.
-		func(w *Witness) bool { return w.leaseLost || !w.keyed && (w.holderHit || w.outlived) }, []excuse{noExpiry, longLease, givesUp},
+		// Without a key to watch, the fault is all that can be seen. A lock that waits for its replicas
+		// keeps its key through a failover.
+		func(w *Witness) bool {
+			return w.leaseLost || (!w.keyed && w.outlived) || (w.holderHit && (!w.keyed || w.replicates))
+		}, []excuse{noExpiry, longLease, givesUp},
 	},
 	{
 		"taken-over", "another client enters while a fault holds up the holder", "no other client entered while a fault held up the holder",

@@ -35,6 +35,9 @@ const (
 	choosesLease = "the lock chooses a lease of "
 )
 
+// Unconfirmed is the reason of a lock that prefers no holder to a grant that a failover could undo.
+const Unconfirmed Reason = "the lock lets nobody in until a replica confirms the grant, and none does in time"
+
 // Kind classifies a new or stored reason.
 func (r Reason) Kind() Kind {
 	switch {
@@ -50,6 +53,9 @@ func (r Reason) Kind() Kind {
 func (w *Witness) Outcome() Outcome {
 	if why := Reason(w.header.NotApplicable); why != "" {
 		return Outcome{NotApplicable: why}
+	}
+	if w.replicates && w.sections == 0 {
+		return Outcome{NotApplicable: Unconfirmed}
 	}
 	idle := w.noWork()
 	if idle.Missing != "" {

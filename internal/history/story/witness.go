@@ -26,7 +26,7 @@ type Witness struct {
 
 	contended, outlived, holderHit, leaseLost, takenOver   bool
 	triedRenewal, renewed, subscribed, reentered, finished bool
-	released, sentRelease, timedOut                        bool
+	released, sentRelease, timedOut, replicates            bool
 }
 
 // stay is one thread's time inside.
@@ -59,8 +59,9 @@ func (w *Witness) Event(e *history.Event) {
 	switch e.Kind {
 	case history.Command:
 		w.triedRenewal = w.triedRenewal || p.mayRenew(e)
+		w.replicates = w.replicates || history.Replicates(e.Detail)
 		w.subscribed = w.subscribed || p.subscribes(e)
-		w.sentRelease = w.sentRelease || p.releasing > 0 && !housekeeping(e.Detail)
+		w.sentRelease = w.sentRelease || p.releasing > 0 && !Housekeeping(e.Detail)
 	case history.Released:
 		w.released = w.released || e.Detail == ""
 	case history.Locked:

@@ -120,7 +120,7 @@ func (b *Ballot) decide(cause history.Event) (events []history.Event) {
 		}
 		events = append(events, lost)
 	case holder == "" || holder != b.holder:
-	case (cause.Kind == history.Joined || cause.Kind == history.Shortened) && cause.Owner == holder:
+	case (cause.Kind == history.Joined || cause.Kind.Note()) && cause.Owner == holder:
 		events = append(events, cause)
 	case cause.Kind == history.Renewed && cause.Owner == holder && b.prolonged(ends):
 		b.ends = ends

@@ -23,15 +23,16 @@ type Observer struct {
 	slack Slack
 	diary *diary // nil if the key has an owner
 
-	mu    sync.Mutex // never held while looking or emitting
-	last  State
-	owner string
-	wrote []string          // the parts of the value that the owner wrote
-	known map[string]string // value → its last owner
-	ids   series
-	alarm *time.Timer
-	rings time.Time // when alarm is due
-	ended bool
+	mu      sync.Mutex // never held while looking or emitting
+	last    State
+	owner   string
+	wrote   []string          // the parts of the value that the owner wrote
+	known   map[string]string // value → its last owner
+	senders senders
+	twins   []string // the clients that have presented the owner's token
+	alarm   *time.Timer
+	rings   time.Time // when alarm is due
+	ended   bool
 
 	tried   atomic.Bool // a command tried to create the key
 	existed atomic.Bool
@@ -40,7 +41,7 @@ type Observer struct {
 // New returns the observer of a key that does not exist yet. It calls look to read the key, and emit
 // with each event. Durations are measured by time.Now.
 func New(look func() State, slack Slack, emit func(history.Event)) *Observer {
-	return &Observer{look: look, slack: slack, emit: emit, known: map[string]string{}, ids: series{}}
+	return &Observer{look: look, slack: slack, emit: emit, known: map[string]string{}, senders: senders{}}
 }
 
 // Try notes that a command tries to create the key.
@@ -66,7 +67,7 @@ func (o *Observer) Sync(actor string) {
 		if now.Told {
 			return handed(now.Holders, o.owner, actor)
 		}
-		if heir := o.ids.heir(was, now); heir != "" && actor != "" && actor == o.owner && !was.Due(o.slack.Expiry) {
+		if heir := o.senders.heir(was, now, o.owner); heir != "" && actor != "" && actor == o.owner && !was.Due(o.slack.Expiry) {
 			return []history.Event{
 				{Kind: history.Unlocked, Client: actor, Owner: actor},
 				{Kind: history.Locked, Client: heir, Dur: now.life()},
@@ -98,7 +99,10 @@ func (o *Observer) see(actor string, compare func(was, now State) []history.Even
 	for _, e := range events {
 		switch e.Kind {
 		case history.Locked:
-			o.ids.learn(now, e.Client)
+			o.twins = nil
+			if before := o.known[now.Value]; before != "" && before != e.Client && now.Value != "" && !now.Told {
+				events = append(events, history.Event{Kind: history.SameToken, Client: e.Client, Owner: before})
+			}
 			o.owner, o.wrote = e.Client, wrote(nil, now.parts())
 			if was.There && actor != "" {
 				o.wrote = wrote(was.parts(), now.parts())

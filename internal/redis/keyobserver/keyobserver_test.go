@@ -47,7 +47,7 @@ func TestChangesOfTheKey(t *testing.T) {
 			{"removed by another", key("a", 30), none, "A", "B", []history.Event{{Kind: history.Unlocked, Client: "B", Owner: "A"}}},
 			{
 				"taken over", key("a", 30), key("b", 30), "A", "B",
-				[]history.Event{{Kind: history.Unlocked, Client: "B", Owner: "A"}, {Kind: history.Locked, Client: "B", Dur: 30}},
+				[]history.Event{{Kind: history.Unlocked, Client: "B", Owner: "A", Value: history.Overwritten}, {Kind: history.Locked, Client: "B", Dur: 30}},
 			},
 			{"entered again", key("a=1", 30), key("a=2", 30), "A", "A", nil},
 			{
@@ -88,6 +88,7 @@ func TestWhatAWaiterWritesIntoTheKey(t *testing.T) {
 	}
 	text := func(s string) Value { return Value{String: s} }
 	locked := func(by string) history.Event { return history.Event{Kind: history.Locked, Client: by} }
+	overwritten := history.Event{Kind: history.Unlocked, Client: "B", Owner: "A", Value: history.Overwritten}
 	unlocked := func(by, owner string) history.Event {
 		return history.Event{Kind: history.Unlocked, Client: by, Owner: owner}
 	}
@@ -104,13 +105,13 @@ func TestWhatAWaiterWritesIntoTheKey(t *testing.T) {
 		{"in a set", []string{"A", "B"}, []Value{{Set: []string{"A1"}}, {Set: []string{"A1", "B1"}}}, nil},
 		{"in the number that is the whole value", []string{"A", "B"}, []Value{text("1"), text("2")}, nil},
 		{"behind the owner's token", []string{"A", "B"}, []Value{text("A1"), text("A1,B1")}, nil},
-		{"it overwrites the owner's field", []string{"A", "B"}, []Value{hash("owner", "A1", "waiters", "1"), hash("owner", "B1", "waiters", "1")}, []history.Event{unlocked("B", "A"), locked("B")}},
-		{"and a number there", []string{"A", "B"}, []Value{hash("owner", "7", "waiters", "1"), hash("owner", "9", "waiters", "1")}, []history.Event{unlocked("B", "A"), locked("B")}},
-		{"and one in a JSON object", []string{"A", "B"}, []Value{text(`{"owner":"A1"}`), text(`{"owner":"B1"}`)}, []history.Event{unlocked("B", "A"), locked("B")}},
-		{"its token begins as the owner's", []string{"A", "B"}, []Value{text("host1"), text("host12")}, []history.Event{unlocked("B", "A"), locked("B")}},
-		{"it puts its field in the place of the owner's", []string{"A", "B"}, []Value{hash("A1", "1"), hash("B1", "1")}, []history.Event{unlocked("B", "A"), locked("B")}},
+		{"it overwrites the owner's field", []string{"A", "B"}, []Value{hash("owner", "A1", "waiters", "1"), hash("owner", "B1", "waiters", "1")}, []history.Event{overwritten, locked("B")}},
+		{"and a number there", []string{"A", "B"}, []Value{hash("owner", "7", "waiters", "1"), hash("owner", "9", "waiters", "1")}, []history.Event{overwritten, locked("B")}},
+		{"and one in a JSON object", []string{"A", "B"}, []Value{text(`{"owner":"A1"}`), text(`{"owner":"B1"}`)}, []history.Event{overwritten, locked("B")}},
+		{"its token begins as the owner's", []string{"A", "B"}, []Value{text("host1"), text("host12")}, []history.Event{overwritten, locked("B")}},
+		{"it puts its field in the place of the owner's", []string{"A", "B"}, []Value{hash("A1", "1"), hash("B1", "1")}, []history.Event{overwritten, locked("B")}},
 		{"it removes the owner's field", []string{"A", "B"}, []Value{hash("owner", "A1", "waiters", "1"), hash("waiters", "1")}, []history.Event{unlocked("B", "A")}},
-		{"the head of a queue goes to the next", []string{"A", "B"}, []Value{{List: []string{"7", "8"}}, {List: []string{"8"}}}, []history.Event{unlocked("B", "A"), locked("B")}},
+		{"the head of a queue goes to the next", []string{"A", "B"}, []Value{{List: []string{"7", "8"}}, {List: []string{"8"}}}, []history.Event{overwritten, locked("B")}},
 		{
 			"the owner leaves the key to the waiters' count, and the next takes it",
 			[]string{"A", "B", "A", "C", "B"},

@@ -72,6 +72,9 @@ func changes(was, now State, owner string, wrote []string, actor string, slack S
 		case f == joined:
 			events = append(events, history.Event{Kind: history.Joined, Client: actor, Owner: owner})
 		case claimed:
+			if gone.Kind == history.Unlocked {
+				gone.Value = history.Overwritten
+			}
 			return handover(was, now, gone, actor)
 		default:
 			return []history.Event{gone}

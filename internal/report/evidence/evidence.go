@@ -10,18 +10,13 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 )
 
 // Judge checks a recorded run. It ignores what the scenario expects.
-func Judge(h history.Header, events []history.Event) check.Report {
-	j := check.NewJudge(h)
-	for i := range events {
-		j.Event(&events[i])
-	}
-	return j.Report()
-}
+func Judge(h history.Header, events []history.Event) check.Report { return cause.Of(h, events) }
 
 // Explanation says how a violation came about and what it cost.
 type Explanation struct {

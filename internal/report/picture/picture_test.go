@@ -226,7 +226,7 @@ func TestTicksAreRound(t *testing.T) {
 func TestATodoRowShowsTheViolationToFix(t *testing.T) {
 	for property, want := range map[string][]string{
 		"orphan":        {"|locked out|"},
-		"false-release": {"|other flaw|", "|false-release: return an error"},
+		"false-release": {"|other flaw|", "|false-release: token avoids"},
 	} {
 		s := results.Strategy{
 			Name: "ours", Guarantee: results.Broken, Verdict: results.Fail, Harm: "stale-write", AvoidableBy: "token",

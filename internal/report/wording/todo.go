@@ -7,9 +7,10 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -119,21 +120,6 @@ func HeadingOf(s results.Strategy) Heading {
 	return Expected
 }
 
-// techniques say how a reference lock avoids a violation. The first match counts.
-// An empty lock matches every lock.
-var techniques = []struct{ lock, property, advice string }{
-	{"", "no-lease", "enter only after Redis has granted the key"},
-	{"", "foreign-renewal", "compare the owner and renew the key in one step"},
-	{"", "ignored-loss", "stop when Redis says that the lease is lost"},
-	{"token", "foreign-release", "compare the owner and delete the key in one step"},
-	{"watchdog", "late-notice", "renew the lease and stop when it is lost"},
-	{"guarded", "late-notice", "time the lease on the client and stop before it ends"},
-	{"fenced", "stale-write", "let the resource check a fencing token"},
-	{"", "false-release", "return an error from a release that finds the lock lost"},
-	{"", "zombie", "renew only while holding the lock"},
-	{"", "orphan", "leave no key behind after a failed acquire or release"},
-}
-
 // designs describe the reference locks without naming Redis.
 var designs = map[string]string{
 	"token":    "a lease with an owner and an expiry",
@@ -156,15 +142,25 @@ func recommend(s results.Strategy, lock string) string {
 // RemedyText says how to avoid a broken lock's harm, or why there is no such advice.
 // It returns "" for a lock without a violation.
 func RemedyText(s results.Strategy) string {
-	if s.AvoidableBy != "" {
-		for _, t := range techniques {
-			if cmp.Or(t.lock, s.AvoidableBy) == s.AvoidableBy && isCause(s, t.property) {
-				if s.OwnServer {
-					return history.Header{OwnServer: true}.Reword(t.advice)
-				}
-				return t.advice + ", as " + s.AvoidableBy + " does"
+	alone := results.Results{Scenarios: []results.Scenario{{Strategies: []results.Strategy{s}}}}
+	if defects := verdict.Defects(alone); len(defects) > 0 {
+		// The first cause of a violation comes first in time.
+		for _, why := range defects[0].Proof.Causes {
+			if i := slices.IndexFunc(defects, func(d results.Defect) bool { return d.Name == why.Name && d.Fails == defects[0].Fails }); i >= 0 {
+				return why.Name + ": " + defects[i].Repair
 			}
 		}
+	}
+	if len(s.Explained) > 0 && len(s.Explained[0].Causes) > 0 && len(s.Violations) > 0 {
+		causes := s.Explained[0].Causes
+		limit, _ := cause.Lookup(causes[len(causes)-1].Name)
+		if s.Inherent == results.InherentButFenced {
+			limit.Repair = Relief(s)
+		}
+		return causes[0].Name + " is a limit of leases: " + limit.Repair
+	}
+	// Older results do not name causes.
+	if s.AvoidableBy != "" {
 		return recommend(s, s.AvoidableBy) + " avoids this"
 	}
 	if relief := Relief(s); relief != "" {
@@ -194,13 +190,4 @@ func Relief(s results.Strategy) string {
 		return "its fencing token protects the data"
 	}
 	return ""
-}
-
-// isCause reports whether the property may explain the violation that the cell shows. Wrong data and
-// two inside follow from other violations; other harms do not.
-func isCause(s results.Strategy, property string) bool {
-	if f := s.FirstViolation; f != nil && check.HarmOf(f.Property).Compare(check.TwoInside) > 0 {
-		return f.Property == property
-	}
-	return property != "false-release" && s.Violations[property].Count > 0 // a release comes after the harm
 }

@@ -12,20 +12,21 @@ import (
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/lock"
 )
 
 // The classes.
 const (
-	RenewalCapped    = "renewal capped"
+	RenewalCapped    = history.RenewalCapped
 	LeaseLost        = "lease lost"
 	NotHeld          = "not held"
-	NotAcquired      = "not acquired"
+	NotAcquired      = history.NotAcquired
 	DeadlineExceeded = "deadline exceeded"
 	Cancelled        = "cancelled"
-	Network          = "network"
+	Network          = history.NetworkError
 	Unsupported      = "unsupported"
-	Other            = "other error"
+	Other            = history.OtherError
 )
 
 // words are the prefixes of Redis errors that count as classes. ERR is too vague to be one.

@@ -45,6 +45,7 @@ func errorAt(line int, format string, args ...any) *Error {
 
 // spec is the content of a lock file.
 type spec struct {
+	accept                      []string
 	summary, like               string
 	acquire, renew, release     []step
 	retry, renewEvery, validFor period
@@ -59,7 +60,7 @@ type spec struct {
 // fields maps each key of a lock file to its place in s.
 func (s *spec) fields() map[string]any {
 	return map[string]any{
-		"summary": &s.summary, "like": &s.like, "keeps": &s.keeps,
+		"summary": &s.summary, "like": &s.like, "accept": &s.accept, "keeps": &s.keeps,
 		"acquire": &s.acquire, "renew": &s.renew, "release": &s.release,
 		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
 		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence,
@@ -88,7 +89,7 @@ func Read(path string) ([]byte, error) {
 func Parse(name string, src []byte) (strategy.Strategy, error) {
 	s, err := parse(src)
 	if err == nil {
-		err = s.checkLike()
+		err = s.checkAccepted()
 	}
 	if err != nil {
 		if mistake, ok := errors.AsType[*Error](err); ok {
@@ -97,7 +98,7 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 		return strategy.Strategy{}, err
 	}
 	return strategy.Strategy{
-		Name: name, Summary: text.OneLine(s.summary), Like: s.like,
+		Name: name, Summary: text.OneLine(s.summary), Like: s.like, Accept: s.accept,
 		New:   func(e strategy.Env) (lock.Locker, error) { return &locker{s, e}, nil },
 		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
 
@@ -105,7 +106,10 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 	}, nil
 }
 
-func (s *spec) checkLike() error {
+func (s *spec) checkAccepted() error {
+	if err := strategy.CheckAccept(s.accept); err != nil {
+		return errorAt(s.lines["accept"], "%v", err)
+	}
 	if _, known := strategy.Lookup(s.like); s.like != "" && (!known || strategy.IsPath(s.like)) {
 		return errorAt(s.lines["like"], "%.40q is no reference lock; use one such as token or guarded", s.like)
 	}

@@ -72,8 +72,9 @@ func newSearch(e *env) (s explore.Search, err error) {
 	}
 	s = explore.Search{Seed: max(f.seed, 1), Runs: f.runs, For: f.search, Faults: splitList(f.faults)}
 	s.Strategy, _ = strategy.Lookup(f.strategy)
+	s.Strategy.Accept = slices.Concat(s.Strategy.Accept, splitList(f.accept))
 	faults := mapped(chaos.Specs(), func(s *chaos.Spec) string { return s.Name })
-	if err := cmp.Or(checkLike(), checkKnown("strategy", strategyNames(), f.strategy), checkKnown("fault", faults, s.Faults...)); err != nil {
+	if err := cmp.Or(checkAccepted(splitList(f.accept)), checkKnown("strategy", strategyNames(), f.strategy), checkKnown("fault", faults, s.Faults...)); err != nil {
 		return s, err
 	}
 	if len(s.Faults) == 0 && f.given("faults") {
@@ -135,14 +136,16 @@ func printFound(out io.Writer, dir string, r explore.Result, why string) error {
 	fmt.Fprintf(out, "%s: %s explored, %d of them unknown\n\n", r.Strategy, text.Count(r.Runs, "run"), r.Unknown)
 	if shown := toShow(r.Found); len(shown) > 0 {
 		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(w, "violation\tunder\truns\tverdict")
+		fmt.Fprintln(w, "violation\tunder\truns\tcause")
 		for _, f := range shown {
 			runs, blame := fmt.Sprintf("%d of %d", f.Broken, f.Runs-f.Unknown), f.Blame()
-			if f.Verdict == explore.NotJudged {
+			if f.Runs == 1 { // time was up before it was measured
 				runs = "-"
 			}
 			if f.Fails() {
-				blame = f.AvoidableBy + " avoids it"
+				blame = f.Name()
+			} else {
+				blame += ": " + cmp.Or(f.Defect, strings.Join(f.Causes, ", "))
 			}
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Property, cmp.Or(f.Under(), "no fault"), runs, blame)
 		}

@@ -38,6 +38,7 @@ const (
 type flags struct {
 	scenario, strategy, out string
 	baseline                string
+	accept                  string
 	acceptUnknown           bool
 	vary, from, to          string // of margin
 	repeat                  float64
@@ -84,6 +85,7 @@ func (f *flags) defs() []flagDef {
 		{name: "strategy", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk}, usage: "`names` of locks or lock files (.yaml), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
 		{name: "out", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
+		{name: "accept", verbs: []string{verbRun, verbExplore}, usage: "`names` of defects to live with, separated by commas", set: str(&f.accept)},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
 		{name: "seeds", verbs: []string{verbRun, verbMargin, verbShrink, verbRisk}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d)", defaultSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
@@ -107,7 +109,7 @@ func (f *flags) defs() []flagDef {
 		{name: "worker", verbs: []string{verbRun}, live: true, usage: "`command` of a worker in any language, see docs/worker-protocol.md (default: simrun itself)", set: str(&f.worker)},
 		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
 		{name: "runs", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
-		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for violations that a comparable lock avoids", set: boolean(&f.avoidable), toggle: true},
+		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for defects, and not for limits of all leases", set: boolean(&f.avoidable), toggle: true},
 		{name: "faults", verbs: []string{verbRun, verbExplore}, usage: "`names` of the faults that may happen, separated by commas (default: all but overwrite and noop)", set: str(&f.faults)},
 		{name: "work", verbs: []string{verbRun, verbMargin, verbRisk}, usage: "`time` that one section works, such as 20s or 5s..20s (default: the scenario's)", set: durations(&f.work)},
 		{name: "every", verbs: []string{verbRisk}, usage: "mean `time` between two pauses of a process, such as 12h or 30d; a published rate takes precedence", set: duration(&f.every)},

@@ -89,9 +89,15 @@ func strategyNames() []string {
 	return mapped(strategy.All(), func(s strategy.Strategy) string { return s.Name })
 }
 
-// checkLike rejects a strategy whose Like names an unknown strategy.
-func checkLike() error {
+// checkAccepted rejects a strategy whose Like or Accept has an unknown name, and such a name in -accept.
+func checkAccepted(accept []string) error {
+	if err := strategy.CheckAccept(accept); err != nil {
+		return usagef("-accept: %w", err)
+	}
 	for _, st := range strategy.All() {
+		if err := strategy.CheckAccept(st.Accept); err != nil {
+			return usagef("strategy %s: in Accept, %w", st.Name, err)
+		}
 		if _, known := strategy.Lookup(st.Like); st.Like != "" && !known {
 			return usagef("strategy %s is Like %q, which is unknown; %s", st.Name, st.Like, text.Suggest(st.Like, strategyNames()))
 		}
@@ -159,7 +165,8 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		return p, usagef("-scenario is missing; %s list shows the built-in ones", program())
 	}
 	p.Strategies, err = chooseStrategies(f.strategy)
-	if err = cmp.Or(checkLike(), err); err == nil {
+	p.Accept = splitList(f.accept)
+	if err = cmp.Or(checkAccepted(p.Accept), err); err == nil {
 		p.Scenarios, err = readScenarios(e, f.scenario)
 	}
 	if err == nil {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
@@ -85,7 +86,7 @@ func lockRows() string {
 	for _, name := range strategy.Ladder() {
 		count := map[check.Harm]int{}
 		for _, s := range scenarios.Builtin() {
-			violated, _ := strategy.KnownBreaches(s.Name, name)
+			violated, _ := known.Violations(s.Name, name)
 			seen := map[check.Harm]bool{check.OK: len(violated) == 0}
 			for property := range violated {
 				seen[check.HarmOf(property)] = true
@@ -108,7 +109,7 @@ func lockRows() string {
 // worst returns the worst harm that a reference lock does in a built-in scenario, and the
 // property that proves it.
 func worst(scenario, name string) (check.Harm, string) {
-	violated, _ := strategy.KnownBreaches(scenario, name)
+	violated, _ := known.Violations(scenario, name)
 	if len(violated) == 0 {
 		return check.OK, ""
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
@@ -18,8 +19,7 @@ import (
 // corpusFolder keeps the scenarios of a search, if the user has created it.
 const corpusFolder = "testdata/explore"
 
-// Explore searches for scenarios in which the lock fails, and fails the test for those that
-// another lock survives.
+// Explore searches for scenarios in which the lock fails, and fails the test for each defect.
 func Explore(t *testing.T, s strategy.Strategy, d time.Duration) {
 	t.Helper()
 	search(t, explore.Search{Strategy: s, For: d})
@@ -53,7 +53,7 @@ func search(t *testing.T, o explore.Search) {
 	for _, f := range r.Found {
 		if f.Fails() {
 			t.Error(explored(f, o.Dir))
-		} else if f.Suspect() && r.Interrupted || testing.Verbose() && f.Verdict != explore.NotJudged {
+		} else if testing.Verbose() {
 			t.Logf("%s: %s", kindOf(f), f.Blame())
 		}
 	}
@@ -81,6 +81,7 @@ func explored(f explore.Found, dir string) string {
 	if dir != "" {
 		scenario = "the scenario is " + filepath.Join(dir, f.Scenario)
 	}
-	return fmt.Sprintf("%s, in %d of %d runs: %s\navoided by: %s\nreplay: with Test and -simrun.seed=%d; %s",
-		kindOf(f), f.Broken, f.Runs-f.Unknown, f.Text, constructor(f.AvoidableBy), f.Seed, scenario)
+	defect, _ := cause.Lookup(f.Name())
+	return fmt.Sprintf("%s: %s, in %d of %d runs: %s\nrepair: %s\nreplay: with Test and -simrun.seed=%d; %s",
+		f.Name(), kindOf(f), f.Broken, f.Runs-f.Unknown, f.Text, defect.Repair, f.Seed, scenario)
 }

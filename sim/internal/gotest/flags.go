@@ -46,7 +46,7 @@ func init() {
 // seeds returns the seeds of a scenario, and whether the user replays one.
 func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int, replay bool) {
 	least := 1
-	if slices.Contains(slices.Collect(maps.Values(s.Terms(sc, false).Expected)), scenarios.Some) {
+	if slices.Contains(slices.Collect(maps.Values(sc.Expect[s.Name])), scenarios.Some) {
 		least = verdict.EnoughForNever
 	}
 	switch {

@@ -55,7 +55,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	ctx, stop := beforeTimeout(t)
 	defer stop()
 	ctx, giveUp := context.WithCancelCause(ctx)
-	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, narrated: map[string]bool{}}
+	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp}
 	all.children = pool.New(pool.Options{Start: at.start})
 	defer all.close()
 	jobs := make([]job, len(inputs))
@@ -89,6 +89,9 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 	}
 	if s.Like != "" && !slices.Contains(known[1:], s.Like) {
 		return nil, fmt.Errorf("the strategy is Like %q, which is unknown; %s", s.Like, text.Suggest(s.Like, known[1:]))
+	}
+	if err := strategy.CheckAccept(s.Accept); err != nil {
+		return nil, fmt.Errorf("in Accept, %w", err)
 	}
 	builtin := scenarios.Builtin()
 	slices.SortStableFunc(builtin, func(a, b *scenarios.Scenario) int { return rank(a.Name) - rank(b.Name) })
@@ -145,7 +148,7 @@ type session struct {
 	ahead    sync.WaitGroup // jobs that started before their subtests
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
-	narrated map[string]bool         // the properties whose steps are printed
+	reported []string                // the defects and doubts that have failed a subtest
 	giveUp   context.CancelCauseFunc // skips the remaining scenarios
 }
 

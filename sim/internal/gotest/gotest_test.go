@@ -108,6 +108,10 @@ func TestSubject(t *testing.T) {
 	case "fails in a scenario that started early":
 		naive, _ := strategy.Lookup("naive")
 		Test(t, strategy.Strategy{New: naive.New})
+	case "accepts":
+		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "no-expiry", "unknown:few"}}, "expiry", "testdata/few.yaml")
+	case "accepts too much":
+		Test(t, strategy.Strategy{New: token, Accept: []string{"unknown"}})
 	case "misspells":
 		Test(t, strategy.Strategy{New: token}, "expirey")
 	}
@@ -168,20 +172,22 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
 			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
 		}, false},
-		{"panics", "", []string{"--- FAIL: TestSubject/calm ", "panic: the lock is broken", "gotest_test.go:", "--- FAIL: TestSubject/crash ", "panic: the lock is broken"}, false},
+		{"panics", "", []string{"--- FAIL: TestSubject/calm ", "1 defect", "panic: the service crashes (2 scenarios)", "gotest_test.go:", "the lock is broken"}, false},
 		{"fails at the second start", "", []string{"--- FAIL: TestSubject/calm ", "TestSubject must reach this call again", "no port is free"}, false},
-		{"is explored", "", []string{"two inside (overlap) without any fault, in ", "avoided by: lock.New", "clients: 2\n", "1 run explored"}, false},
+		{"is explored", "", []string{"non-atomic-acquire: ", " without any fault, in ", "repair: ", "clients: 2\n", "1 run explored"}, false},
 		{"is explored too late", "", []string{"ran out of time after searching for 0s of 1h0m0s"}, false},
-		{"runs out of time", "-simrun.out=" + t.TempDir(), []string{"ran out of time after 1 of 3 scenarios", ": 1 holds\n"}, false},
-		{"passes", "", []string{"TestSubject: 1 holds, 1 accepted as a limit of leases:\n    wrong data: pause-before-write\n"}, true},
-		{"draws from math/rand", "-simrun.seeds=20", []string{"of a child\nTestSubject: 1 holds\n"}, true},
-		{"fails and cannot be repeated", "-simrun.seed=1", []string{"is inside", "damage ", "fix: ", "(lock.NewWatchdog)", results.Repeatable, ": 1 fails\n"}, false},
+		{"runs out of time", "-simrun.out=" + t.TempDir(), []string{"ran out of time after 1 of 3 scenarios", "(1 scenario holds)"}, false},
+		{"passes", "", []string{"TestSubject: no defect found (1 scenario holds, 1 meets a limit of all leases)\n", "except for paused-holder"}, true},
+		{"draws from math/rand", "-simrun.seeds=20", []string{"of a child\nTestSubject: no defect found (1 scenario holds)\n"}, true},
+		{"fails and cannot be repeated", "-simrun.seed=1", []string{"is inside", "damage ", results.Repeatable, "2 defects", "no-renewal: ", "repair: renew", `Accept: []string{"loss-not-reported", "no-renewal"}`}, false},
 		{"cannot be judged", "", []string{"--- FAIL: TestSubject/few ", "unknown, which is no pass: "}, false},
-		{subject: "cannot be repeated", flags: "-simrun.seeds=20 -test.v", passes: true, want: []string{"holds in 20 runs", results.Repeatable, ": 1 holds\n"}},
+		{subject: "cannot be repeated", flags: "-simrun.seeds=20 -test.v", passes: true, want: []string{"holds in 20 runs", results.Repeatable, "(1 scenario holds)"}},
 		{"takes the name of another", "", []string{`"naive" is the name of a reference lock`}, false},
-		{"meets no scenario", "", []string{results.NoneApplies, "1 does not apply"}, false},
-		{"has a long lease", "-simrun.seeds=1", []string{"4 unknown, 1 holds", "too long for 4 scenarios", "pass Env.Lease"}, false},
-		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "-run '^TestSubject$/^check-then-delete$'", ": 1 fails, 1 holds\n"}, false},
+		{"meets no scenario", "", []string{results.NoneApplies, "1 scenario does not apply"}, false},
+		{"has a long lease", "-simrun.seeds=1", []string{"4 scenarios are unknown, 1 holds", "too long for 4 scenarios", "pass Env.Lease"}, false},
+		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
+		{"accepts", "", []string{"no new defect", "Accepted: loss-not-reported, no-renewal", "not seen in these runs: no-expiry;"}, true},
+		{"accepts too much", "", []string{`accept it for one scenario, as "unknown:SCENARIO"`}, false},
 		{"misspells", "", []string{`did you mean "expiry"?`}, false},
 	} {
 		t.Run(tt.subject, func(t *testing.T) {
@@ -209,25 +215,6 @@ func TestEndsBeforeTheTimeoutOfGoTest(t *testing.T) {
 		if err == nil || !strings.Contains(string(out), "ran out of time after ") || strings.Contains(string(out), "goroutine ") {
 			t.Errorf("%s: %v\n%s", subject, err, out)
 		}
-	}
-}
-
-func TestSummaryCountsEachScenarioOnce(t *testing.T) {
-	var all []results.Scenario
-	for _, cell := range []results.Strategy{
-		{Verdict: results.Fail, Guarantee: results.Broken},
-		{Verdict: results.Unknown, Guarantee: results.Broken},
-		{Verdict: results.Pass, Guarantee: results.Holds},
-		{Verdict: results.Pass, Guarantee: results.Holds},
-		{Verdict: results.Pass, Guarantee: results.NotApplicable},
-		{Verdict: results.Pass, Guarantee: results.Broken, AvoidableBy: "watchdog"},
-		{Verdict: results.Pass, Guarantee: results.Broken, Inherent: results.InherentInLeases},
-	} {
-		all = append(all, results.Scenario{Strategies: []results.Strategy{cell}})
-	}
-	const want = "1 fails, 1 unknown, 2 hold, 1 does not apply, 1 broken as expected, 1 accepted as a limit of leases"
-	if got := summary(all); got != want {
-		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 

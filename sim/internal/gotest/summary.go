@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -38,7 +39,7 @@ func (s *session) conclude(cause error) {
 	if wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
 		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, s.judged[0].Strategies[0].NotApplicable)
 	}
-	announce(s.t, summary(s.judged))
+	announce(s.t, s.summary(wording.ReviewOf(all, s.strategy.Name)))
 	if advice := wording.LongLeaseText(all, s.strategy.Name); advice != "" {
 		announce(s.t, advice)
 	}
@@ -57,55 +58,32 @@ func announce(t *testing.T, message string) {
 	fmt.Printf("%s: %s\n", t.Name(), message)
 }
 
-// summary counts the scenarios by their results, and names the accepted ones by their harm.
-func summary(judged []results.Scenario) string {
-	var failed, unknown, held, notApplicable, inherent, others int
-	accepted := map[check.Harm][]string{}
-	for _, sc := range judged {
-		switch cell := sc.Strategies[0]; {
-		case cell.Verdict == results.Fail:
-			failed++
-		case cell.Verdict == results.Unknown:
-			unknown++
-		case cell.Guarantee == results.NotApplicable:
-			notApplicable++
-		case cell.Guarantee == results.Holds:
-			held++
-		default:
-			harm := check.HarmOf(cell.Harm)
-			accepted[harm] = append(accepted[harm], sc.Name)
-			if cell.Inherent != "" || cell.AvoidableBy == "fenced" { // fencing is more than a lease
-				inherent++
-			} else {
-				others++
-			}
+// summary lists the defects, and says what the lock does guarantee.
+func (s *session) summary(v wording.Review) string {
+	lines := []string{v.Headline()}
+	add := func(label, said string) {
+		if said != "" {
+			lines = append(lines, label+said)
 		}
 	}
-	var counts []string
-	count := func(n int, one, many string) {
-		if n == 1 {
-			counts = append(counts, "1 "+one)
-		} else if n > 1 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, many))
+	for _, d := range v.Open {
+		add("", wording.DefectTitle(d))
+		for _, line := range v.DefectLines(d) {
+			add("    ", line)
 		}
 	}
-	count(failed, "fails", "fail")
-	count(unknown, "unknown", "unknown")
-	count(held, "holds", "hold")
-	count(notApplicable, "does not apply", "do not apply")
-	count(others, "broken as expected", "broken as expected")
-	count(inherent, "accepted as a limit of leases", "accepted as limits of leases")
-	said := strings.Join(counts, ", ")
-	if failed+unknown > 0 || len(accepted) == 0 {
-		return said
+	for _, alike := range wording.GroupBy(v.Unknown, func(i wording.Item) string { return i.Cell.UnknownReason }) {
+		add("unknown: ", alike[0].Cell.UnknownReason+" ("+strings.Join(wording.ScenariosOf(alike), ", ")+")")
 	}
-	said += ":"
-	for _, harm := range check.Harms {
-		if names := accepted[harm]; len(names) > 0 {
-			said += fmt.Sprintf("\n    %s: %s", harm, strings.Join(names, ", "))
-		}
+	if entries := v.ToAccept(); len(entries) > 0 {
+		add("To live with these: ", fmt.Sprintf("Accept: %#v", slices.Concat(s.strategy.Accept, entries)))
 	}
-	return said
+	add("Accepted: ", v.AcceptedText())
+	if options.seed == 0 && !filtersSubtests(s.t) {
+		add("Note: ", v.GoneText())
+	}
+	add("Guaranteed in these runs: ", v.Guarantee())
+	return strings.Join(lines, "\n")
 }
 
 // WriteFunc writes a result folder. The caller chooses it, because PNG pictures need libraries
@@ -124,6 +102,7 @@ func (s *session) report(write WriteFunc, began time.Time) {
 		r.Scenarios = append(r.Scenarios, part.Scenarios...)
 	}
 	r.WallSeconds = time.Since(began).Seconds()
+	r.Defects = verdict.Defects(r)
 	r.RequireTested()
 	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
 	if err := os.MkdirAll(s.dir, 0o777); err != nil {

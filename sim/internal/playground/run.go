@@ -26,7 +26,8 @@ type run struct {
 }
 
 func play(h bubble.Host, job engine.Job) run {
-	got, out := (&pool.Player{Host: h}).Play(job, pool.Order{})
+	player := &pool.Player{Host: h}
+	got, out := player.Play(job, pool.Order{Traits: player.Probe(job.Strategy)})
 	cell := &verdict.Cell{
 		Scenario: job.Scenario, Strategy: job.Strategy, Planned: 1, FewSeeds: true,
 		Sum: verdict.NewSum(), Replay: func(string, uint64) string { return "" },

@@ -67,12 +67,12 @@ func (q *queue) compareRerun(t *task, got *pool.Outcome) {
 		q.loseHistory(c, got.Unrecorded)
 	case v == nil:
 		c.HistorySeed = got.Seed
-	case got.Breaches[v.Property].Count == 0:
+	case got.Explained[v.Violation.Signature()].Count > 0:
+		c.Illustrate(got.Seed, got.Explained[v.Violation.Signature()].First)
+	case got.Breaches[v.Property].Count == 0 || len(v.Violation.Causes) > 0:
 		_ = os.Remove(c.file) // no result names the file
 	default:
-		b := c.Breaches[v.Property]
-		b.First = got.Breaches[v.Property].First
-		c.Breaches[v.Property], c.HistorySeed = b, got.Seed
+		c.Illustrate(got.Seed, got.Breaches[v.Property].First)
 	}
 }
 
@@ -90,8 +90,12 @@ func replayMismatch(v *results.FirstViolation, got *verdict.Run) string {
 	if v == nil {
 		return ""
 	}
-	b, shown := got.Breaches[v.Property]
+	b, shown := got.Explained[v.Violation.Signature()]
+	if !shown {
+		b, shown = got.Breaches[v.Property]
+	}
 	first, second := v.Violation, b.First
+	second.Steps = nil
 	switch {
 	case !shown:
 		return fmt.Sprintf("a second run of seed %d does not show the %s that the first run showed", v.Seed, v.Property)

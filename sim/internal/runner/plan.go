@@ -40,6 +40,7 @@ type Plan struct {
 	Count      int                                // at least 1
 	Shard      shard.Shard                        // the share of the seeds that [RunShard] runs
 	Repeat     float64                            // the percentage of virtual runs that run twice, to compare their histories
+	Accept     []string                           // every lock accepts these defects too
 	MayVary    bool                               // do not fail a lock just because two runs of a seed differ
 	Replay     bool                               // the seeds are too few to show that something never happens
 	Control    bool                               // in virtual time, find out which locks also fail without the faults

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -15,8 +16,9 @@ import (
 type queue struct {
 	plan         Plan
 	opt          Options
-	batch        int  // seeds in a task
-	otherVersion bool // see Shards.OtherVersion
+	batch        int      // seeds in a task
+	otherVersion bool     // see Shards.OtherVersion
+	probes       sync.Map // by strategy; see liveTraits
 
 	mu         sync.Mutex
 	cells      []*cell // in the order of the plan
@@ -68,6 +70,7 @@ func newQueue(p Plan, o Options) *queue {
 		for _, name := range p.Strategies(in.Scenario) {
 			st, _ := strategy.Lookup(name, p.Own...)
 			st.Name = name // the first run reports an unknown name
+			st.Accept = slices.Concat(st.Accept, p.Accept)
 			c := &cell{index: len(q.cells), input: i, next: first, left: count}
 			c.Cell = verdict.Cell{
 				Scenario: in.Scenario, Strategy: st, Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,

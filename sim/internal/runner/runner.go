@@ -15,6 +15,9 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -104,6 +107,11 @@ func (q *queue) playLive(ctx context.Context, t task) error {
 	if err != nil {
 		return fmt.Errorf("scenario %s, strategy %s: %w", c.Scenario.Name, c.Strategy.Name, err)
 	}
+	if len(out.Events) > 0 && len(out.Report.Violations)+len(out.Report.Aborts) > 0 {
+		out.Header.Traits = q.liveTraits(ctx, c)
+		explained := cause.Of(out.Header, out.Events)
+		out.Report.Violations, out.Report.Aborts = explained.Violations, explained.Aborts
+	}
 	got := &pool.Outcome{Run: *verdict.NewRun(t.First, out.Report)}
 	got.Wall = time.Since(began)
 	if c.file != "" {
@@ -116,6 +124,22 @@ func (q *queue) playLive(ctx context.Context, t task) error {
 	q.mu.Unlock()
 	q.add(&t, got)
 	return nil
+}
+
+// liveTraits probes a lock once. Live runs take real time, so that waits until a violation needs it.
+// If the probe fails, the judge does without.
+func (q *queue) liveTraits(ctx context.Context, c *cell) *history.Traits {
+	if strategy.IsBuiltin(c.Strategy.Name) && !c.Worker {
+		traits, _ := q.opt.Pool.Traits(ctx, c.Strategy.Name)
+		return traits
+	}
+	probe, _ := q.probes.LoadOrStore(c.Strategy.Name, sync.OnceValue(func() *history.Traits {
+		return engine.Probe(c.Strategy, func(j engine.Job) engine.Outcome {
+			out, _ := q.opt.Live(ctx, j)
+			return out
+		})
+	}))
+	return probe.(func() *history.Traits)()
 }
 
 // assemble judges the cells after all work has ended. If an interrupt came before a scenario's
@@ -141,6 +165,7 @@ func (q *queue) assemble(interrupted bool) results.Results {
 			r.Scenarios, r.Verdict = append(r.Scenarios, s), r.Verdict.Worse(s.Verdict)
 		}
 	}
+	r.Defects = verdict.Defects(r)
 	if len(r.Scenarios) == 0 || interrupted {
 		r.Verdict = r.Verdict.Worse(results.Unknown)
 	}

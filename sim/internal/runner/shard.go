@@ -28,6 +28,7 @@ type savedPlan struct {
 	First     uint64          `json:"first"`
 	Count     int             `json:"count"`
 	Repeat    float64         `json:"repeat"`
+	Accept    []string        `json:"accept,omitempty"`
 }
 
 type savedScenario struct {
@@ -63,7 +64,7 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	if pool.IsChild() { // before it touches its parent's file
 		return Progress{}, pool.ErrNotHooked
 	}
-	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat}
+	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept}
 	for _, in := range p.Scenarios {
 		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario), in.Flags})
 	}
@@ -167,7 +168,7 @@ func Planned(parts []shard.Part) (Shards, error) {
 	if err := json.Unmarshal(parts[0].Header.Plan, &saved); err != nil {
 		return Shards{}, err
 	}
-	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat}
+	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept}
 	strategies := map[string][]string{}
 	p.Strategies = func(sc *scenarios.Scenario) []string { return strategies[sc.Name] }
 	for _, d := range saved.Scenarios {

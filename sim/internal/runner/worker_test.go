@@ -21,7 +21,11 @@ func TestAWorkerIsJudgedAsAGoLockIs(t *testing.T) {
 	own, _ := strategy.Lookup("token")
 	own.Name, own.Like = "own", "token"
 	with := func(property string, size time.Duration) []check.Violation {
-		return []check.Violation{{Property: "overlap"}, {Property: property, Size: int64(size)}}
+		why := map[string]string{"stale-write": "loss-not-reported", "foreign-release": "unchecked-release", "orphan": "release-leaves-key"}
+		return []check.Violation{
+			{Property: "overlap", Causes: []check.Attribution{{Name: "clock-skew"}}},
+			{Property: property, Size: int64(size), Causes: []check.Attribution{{Name: why[property]}}},
+		}
 	}
 	for _, tt := range []struct {
 		name   string

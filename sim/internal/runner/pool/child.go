@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -114,7 +115,7 @@ func (s *server) serve(in io.Reader) error {
 }
 
 func (s *server) run(o Order) (err error) {
-	if s.scenario == nil || !reflect.DeepEqual(s.definition, o.Scenario) {
+	if !o.Probe && (s.scenario == nil || !reflect.DeepEqual(s.definition, o.Scenario)) {
 		s.definition = o.Scenario
 		if s.scenario, err = o.Scenario.Read(); err != nil {
 			return fmt.Errorf("scenario %s: %w", o.Scenario.Name, err)
@@ -123,6 +124,12 @@ func (s *server) run(o Order) (err error) {
 	st, ok := strategy.Lookup(o.Strategy, s.own...)
 	if !ok {
 		return fmt.Errorf("strategy %q is not registered in the child", o.Strategy)
+	}
+	if o.Probe {
+		s.monitor.begin(o.First)
+		got := &Outcome{Run: verdict.Run{Seed: o.First}, Traits: s.Probe(st)}
+		s.monitor.end()
+		return s.send(reply{Seed: o.First, Outcome: got})
 	}
 	for i := range o.Count {
 		seed := o.First + uint64(i)

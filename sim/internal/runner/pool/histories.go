@@ -19,20 +19,20 @@ import (
 //
 // A report shows the very run that failed, because a second run of its seed may differ. The
 // parent picks that run when all seeds are in. Until then it holds the candidates: the first
-// usable run, and the first run with each property. Children encode no other history.
+// usable run, and the first run with each signature. Children encode no other history.
 type Proofs struct {
 	Any        bool
 	Usable     bool // a run that is not unknown
-	Properties []string
+	Signatures []string
 }
 
 // Add adds a run, and reports whether it shows something new.
 func (p *Proofs) Add(run *verdict.Run) (isNew bool) {
 	isNew = !p.Any || !p.Usable && run.Unknown == ""
 	p.Any, p.Usable = true, p.Usable || run.Unknown == ""
-	for name := range run.Breaches {
-		if !slices.Contains(p.Properties, name) {
-			p.Properties, isNew = append(p.Properties, name), true
+	for name := range run.Explained {
+		if !slices.Contains(p.Signatures, name) {
+			p.Signatures, isNew = append(p.Signatures, name), true
 		}
 	}
 	return isNew

@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -37,7 +38,7 @@ func (p *Player) listen(e *history.Event) {
 // Play runs a job with the settings of an order. It returns the summary and the whole run.
 func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	twice := slices.Contains(o.Twice, j.Seed)
-	j.Optional, j.Strategy = o.Optional, o.Timing.Apply(j.Strategy)
+	j.Optional, j.Traits = o.Optional, o.Traits
 	j.Record = j.Record || twice || o.Watch || o.Record != ""
 	again := j
 	again.Record = true
@@ -61,6 +62,11 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		got.Behaviour = behaviour(out.Events)
 	}
 	return got, out
+}
+
+// Probe plays the probe runs of a lock.
+func (p *Player) Probe(s strategy.Strategy) *history.Traits {
+	return engine.Probe(s, func(j engine.Job) engine.Outcome { return virtual.Run(p.Host, j) })
 }
 
 func isLeak(v check.Violation) bool { return v.Property == classLeak }

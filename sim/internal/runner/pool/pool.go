@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
 )
 
 // Options configure the children. The zero value of each field selects its default.
@@ -30,10 +29,11 @@ type Options struct {
 // Pool starts children on demand and keeps the idle ones, because a new child costs as much
 // as several runs. It is safe for concurrent use: calls beyond Options.Procs wait their turn.
 type Pool struct {
-	opt  Options
-	busy chan struct{} // holds a token for each running order
-	mu   sync.Mutex
-	idle []*process
+	opt   Options
+	busy  chan struct{} // holds a token for each running order
+	mu    sync.Mutex
+	idle  []*process
+	locks map[string]*lockState // by strategy
 }
 
 // New returns an empty pool. The caller must close it.
@@ -45,7 +45,7 @@ func New(o Options) *Pool {
 	if o.Start == nil {
 		o.Start = thisProgram
 	}
-	return &Pool{opt: o, busy: make(chan struct{}, o.Procs)}
+	return &Pool{opt: o, busy: make(chan struct{}, o.Procs), locks: map[string]*lockState{}}
 }
 
 // Procs returns the number of orders that can run at once.
@@ -73,20 +73,28 @@ func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	lock := p.lock(o.Strategy)
+	if o.Traits, err = p.Traits(ctx, o.Strategy); err != nil {
+		return err
+	}
 	var c *process
 	for retried := false; o.Count > 0; {
 		if c == nil {
-			if c, err = p.take(ctx); err != nil {
+			if c, err = p.take(ctx, lock.stateful.Load()); err != nil {
 				return err
 			}
 			c.send(o)
 		}
+		used := c.seeds > 0
 		got, err := c.outcome(ctx, o)
+		if err == nil {
+			got, err = p.confirm(ctx, o, got, used)
+		}
 		if err != nil {
 			c.kill()
 			return err
 		}
-		if got.Dead || got.Tainted {
+		if got.Dead || got.Tainted || lock.stateful.Load() {
 			c.kill()
 			c = nil
 		}
@@ -114,10 +122,10 @@ func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 	return nil
 }
 
-// take returns an idle child, or starts one.
-func (p *Pool) take(ctx context.Context) (*process, error) {
+// take returns an idle child, or starts one. A fresh child has played no run.
+func (p *Pool) take(ctx context.Context, fresh bool) (*process, error) {
 	p.mu.Lock()
-	if last := len(p.idle) - 1; last >= 0 {
+	if last := len(p.idle) - 1; last >= 0 && !fresh {
 		defer p.mu.Unlock()
 		c := p.idle[last]
 		p.idle = p.idle[:last]
@@ -135,7 +143,7 @@ func (p *Pool) take(ctx context.Context) (*process, error) {
 func (p *Pool) Run(ctx context.Context, t Trial) (r TrialResult, err error) {
 	o := Order{
 		Scenario: Definition{Name: "trial", File: "trial.yaml", Source: t.Source},
-		Strategy: t.Strategy, First: t.Seed, Count: 1, Watch: t.Watch, Optional: t.Optional, Timing: t.Timing,
+		Strategy: t.Strategy, First: t.Seed, Count: 1, Watch: t.Watch, Optional: t.Optional,
 	}
 	err = p.Do(ctx, o, func(got *Outcome) bool {
 		r = got.Trial()
@@ -151,7 +159,6 @@ type Trial struct {
 	Seed     uint64
 	Watch    bool     // report the behaviour
 	Optional []string // ids of faults that need not fire
-	Timing   strategy.Timing
 }
 
 // TrialResult is what one run showed. The shards of a search store it.
@@ -163,14 +170,14 @@ type TrialResult struct {
 	Lacking   bool              `json:"lacking,omitempty"`   // the lock cannot do what the clients do
 	Stalled   bool              `json:"stalled,omitempty"`   // the run cost the whole of Options.Stall
 	Behaviour *Behaviour        `json:"behaviour,omitempty"` // if Watch; nil if the child died
-	strategy.Excuses
+	Explained map[string]string `json:"explained,omitempty"` // a sentence for each signature
 }
 
 // Trial reduces the outcome to the facts that a search needs.
 func (o *Outcome) Trial() TrialResult {
 	r := TrialResult{Unknown: o.Unknown, Breaches: map[string]string{}, Behaviour: o.Behaviour, Fenced: o.Fenced > 0, Lacking: o.Unsupported > 0}
 	r.Stalled = o.Stalled()
-	r.Excuses = strategy.ExcusesOf(o.Counters)
+	r.Explained = o.signatures()
 	if r.Lacking && r.Unknown == "" {
 		r.Unknown = "the lock cannot do what the clients do"
 	}

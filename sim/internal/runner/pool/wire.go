@@ -3,8 +3,8 @@ package pool
 import (
 	"time"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -14,7 +14,7 @@ import (
 // output, and with the signature, which the lock does not know.
 const (
 	replyMark   = "simrun-reply "
-	wireVersion = 2                // guards against a parent and a child of different builds
+	wireVersion = 3                // guards against a parent and a child of different builds
 	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
 	childArg    = "__simrun-child" // identifies a child in a list of processes
 )
@@ -25,12 +25,13 @@ type Order struct {
 	Strategy string
 	First    uint64
 	Count    int
-	Record   string   // an absolute path for the history, if Count is 1
-	Proofs   *Proofs  // if set, return each history that shows something new
-	Twice    []uint64 // seeds to run twice, to compare their histories
-	Watch    bool     // report the behaviour of each run
-	Optional []string // ids of faults that need not fire
-	Timing   strategy.Timing
+	Record   string          // an absolute path for the history, if Count is 1
+	Proofs   *Proofs         // if set, return each history that shows something new
+	Twice    []uint64        // seeds to run twice, to compare their histories
+	Watch    bool            // report the behaviour of each run
+	Optional []string        // ids of faults that need not fire
+	Traits   *history.Traits // [Pool.Do] sets them
+	Probe    bool            // probe the strategy instead of playing a scenario
 
 	// Pace, if set, is called about once a second during a long run.
 	Pace func(seed uint64, sections int, took time.Duration) `json:"-"`
@@ -58,11 +59,12 @@ func (d Definition) Read() (*scenarios.Scenario, error) {
 // Outcome is the result of one seed.
 type Outcome struct {
 	verdict.Run
-	Behaviour  *Behaviour `json:",omitempty"` // for Order.Watch
-	History    []byte     `json:",omitempty"` // for Order.Proofs
-	Unrecorded string     `json:",omitempty"` // why Order.Record was not written
-	Tainted    bool       `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see
-	Outside    bool       `json:"-"`          // another program killed the child, so the run says nothing about the lock
+	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
+	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
+	History    []byte          `json:",omitempty"` // for Order.Proofs
+	Unrecorded string          `json:",omitempty"` // why Order.Record was not written
+	Tainted    bool            `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see
+	Outside    bool            `json:"-"`          // another program killed the child, so the run says nothing about the lock
 }
 
 // reply is one line from a child. A reply without Hello, Outcome, Stall or Error is a heartbeat.

@@ -73,8 +73,8 @@ func FromEnvironment(get func(string) string) (Shard, error) {
 	return s, nil
 }
 
-// format is the version of the files. Version 2 only adds keys, so version 1 is read as it is.
-const format = 2
+// format is the version of the files. Each version only adds keys, so older files are read as they are.
+const format = 3
 
 // Header is the first line of a shard's file.
 type Header struct {

@@ -88,6 +88,9 @@ func (c *corpus) finish(r *Result) error {
 	}
 	for i, f := range r.Found {
 		words := slices.Concat([]string{"found", f.Property}, f.Faults, f.Client)
+		if f.Defect != "" {
+			words = slices.Insert(words, 2, f.Defect)
+		}
 		r.Found[i].Scenario = fmt.Sprintf("%.120s.yaml", strings.Join(words, "-"))
 		if err := c.write(r.Found[i].Scenario, f.Scenario, f.Seed); err != nil {
 			return err

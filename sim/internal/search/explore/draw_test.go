@@ -5,7 +5,6 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -64,32 +63,6 @@ func TestDraftReadsWhatItWrites(t *testing.T) {
 		}
 		if got := string(read.YAML()); got != want {
 			t.Fatalf("got:\n%s\nwant:\n%s", got, want)
-		}
-	}
-}
-
-func TestAvoids(t *testing.T) {
-	for _, c := range []struct {
-		name     string
-		breached []string
-		property string
-		want     bool
-	}{
-		{"nothing", nil, "overlap", true},
-		{"the same", []string{"overlap"}, "overlap", false},
-		{"less harm", []string{"overlap"}, "stale-write", true},
-		{"another limit of leases, as bad", []string{"stale-write"}, "overlap", false},
-		{"a limit of leases, for what is none", []string{"overlap"}, "stuck", true},
-		{"worse, and no limit of leases", []string{"no-lease"}, "stuck", false},
-		{"a finding", []string{"late-notice"}, "panic", true},
-		{"nothing, without fencing tokens", nil, "old-fence", false},
-	} {
-		run := pool.TrialResult{Breaches: map[string]string{}}
-		for _, name := range c.breached {
-			run.Breaches[name] = "…"
-		}
-		if got := avoids(run, c.property); got != c.want {
-			t.Errorf("%s: a lock that breaches %v avoids %s: got %v", c.name, c.breached, c.property, got)
 		}
 	}
 }

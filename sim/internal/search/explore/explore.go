@@ -2,12 +2,12 @@
 // every fault, at random times and at the moments that matter.
 //
 // A search varies the runs that did something new, as a coverage-guided fuzzer does. It
-// groups violations into kinds by property and faults. For each kind it reports a small
-// scenario, the rate of failure there, and whether another lock avoids it.
+// groups violations into kinds by their defect, or else by property and faults. For each kind
+// it reports a small scenario and the rate of failure there.
 //
 // The same seed and number of runs give the same findings on every machine. A violation that no
 // lease avoids is never blamed on the lock. A search cannot prove a lock safe. Package pool runs the
-// seeds, and package check judges the histories.
+// seeds, and package cause judges the histories.
 package explore
 
 import (
@@ -18,6 +18,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -29,14 +31,13 @@ type Search struct {
 	Strategy strategy.Strategy
 	Seed     uint64
 	Runs     int            // 0: no bound
-	For      time.Duration  // 0: no bound; judging takes as long again, and longer if the verdict needs it
+	For      time.Duration  // 0: no bound; judging takes as long again
 	Faults   []string       // names of the faults to try; empty means the default set
 	Dir      string         // an existing folder for the corpus and the findings; "" keeps nothing
 	Progress func(Progress) // may be nil
 	Shard    shard.Shard    // the share of the runs that [RunShard] does
 	Pool     pool.Options
 	// Try, if not nil, runs the trials instead of child processes. Up to Pool.Procs calls run at once.
-	// The reference lock then keeps the scenario's lease and renewals.
 	Try func(context.Context, pool.Trial) (pool.TrialResult, error)
 }
 
@@ -50,17 +51,15 @@ type Progress struct {
 // session is the state that searching and judging share.
 type session struct {
 	Search
-	yardstick yardstick
-	tally     Progress
-	close     func() // ends the child processes
+	tally Progress
+	close func() // ends the child processes
 }
 
 func open(o Search) *session {
-	s := &session{Search: o, yardstick: yardstick{lock: o.Strategy}, close: func() {}}
+	s := &session{Search: o, close: func() {}}
 	if s.Try == nil {
 		children := pool.New(o.Pool)
 		s.Try, s.Pool.Procs, s.close = children.Run, children.Procs(), children.Close
-		s.yardstick.try, s.yardstick.measured = s.Try, map[strategy.Timing]strategy.Timing{}
 	}
 	s.Pool.Procs = max(s.Pool.Procs, 1)
 	return s
@@ -72,20 +71,9 @@ func (s *session) progress() {
 	}
 }
 
-func (s *session) tested() contender { return contender{name: s.Strategy.Name} }
-
-func (s *session) runReference(ctx context.Context, sc *scenarios.Scenario, fences bool, seeds []uint64) (contender, bySeed, error) {
-	reference, err := s.yardstick.in(ctx, sc.Draft(), fences)
-	if err != nil {
-		return reference, nil, err
-	}
-	runs, err := s.runSeeds(ctx, reference, sc, seeds, nil)
-	return reference, runs, err
-}
-
-// runSeeds runs a scenario under a lock with each seed, with the search's limit on virtual time.
+// runSeeds runs a scenario with each seed, with the search's limit on virtual time.
 // If goOn is not nil and returns false for a result, no more runs start.
-func (s *session) runSeeds(ctx context.Context, lock contender, sc *scenarios.Scenario, seeds []uint64, goOn func(pool.TrialResult) bool) (runs bySeed, failed error) {
+func (s *session) runSeeds(ctx context.Context, sc *scenarios.Scenario, seeds []uint64, goOn func(pool.TrialResult) bool) (runs bySeed, failed error) {
 	d := sc.Draft()
 	if d.Get("limit") == nil {
 		d = limited(d)
@@ -101,7 +89,7 @@ func (s *session) runSeeds(ctx context.Context, lock contender, sc *scenarios.Sc
 				seed := seeds[0]
 				seeds = seeds[1:]
 				mu.Unlock()
-				r, err := s.Try(ctx, pool.Trial{Source: d.YAML(), Strategy: lock.name, Timing: lock.timing, Seed: seed})
+				r, err := s.Try(ctx, pool.Trial{Source: d.YAML(), Strategy: s.Strategy.Name, Seed: seed})
 				mu.Lock()
 				runs[seed], failed = r, cmp.Or(failed, err)
 				if goOn != nil && !goOn(r) {
@@ -116,11 +104,11 @@ func (s *session) runSeeds(ctx context.Context, lock contender, sc *scenarios.Sc
 	return runs, failed
 }
 
-// fresh returns n seeds that are not in used. It begins with first, then counts up from 1.
-func fresh(first uint64, used bySeed, n int) (seeds []uint64) {
-	for i := uint64(0); len(seeds) < n; i++ {
-		seed := cmp.Or(i, first)
-		if _, done := used[seed]; !done && i != first {
+// fresh returns n seeds. It begins with first, then counts up from 1.
+func fresh(first uint64, n int) []uint64 {
+	seeds := []uint64{first}
+	for seed := uint64(1); len(seeds) < n; seed++ {
+		if seed != first {
 			seeds = append(seeds, seed)
 		}
 	}
@@ -129,23 +117,24 @@ func fresh(first uint64, used bySeed, n int) (seeds []uint64) {
 
 // kind identifies a group of violations.
 type kind struct {
-	Property string   `json:"property"` // or the class of a finding, such as panic
-	Causes   []string `json:"causes"`   // see [causesOf]
+	Property string   `json:"property"`         // or the class of a finding, such as panic
+	Causes   []string `json:"causes"`           // see [causesOf]
+	Defect   string   `json:"defect,omitempty"` // empty if limits explain the violation
 }
 
-// sighting holds the first run that showed a kind, and the first in which the reference lock avoided it.
+// sighting holds the first run that showed a kind.
 type sighting struct {
 	kind
 	First   example  `json:"first"`
-	Differs *example `json:"differs,omitempty"`
+	Differs *example `json:"differs,omitempty"` // a second run, in older shards
 }
 
 // example is enough of a run to repeat it.
 type example struct {
-	Source string `json:"source"`
-	Seed   uint64 `json:"seed"`
-	Text   string `json:"text,omitempty"` // describes the violation
-	Fenced bool   `json:"fenced,omitempty"`
+	Source string   `json:"source"`
+	Seed   uint64   `json:"seed"`
+	Text   string   `json:"text,omitempty"` // describes the violation
+	Why    []string `json:"why,omitempty"`  // its causes
 }
 
 // clientPrefix marks a cause that is a key of `client:`.
@@ -163,13 +152,53 @@ func causesOf(s draft) (causes []string) {
 	return slices.Compact(causes)
 }
 
-func (k kind) String() string { return strings.Join(append([]string{k.Property}, k.Causes...), " ") }
+func (k kind) String() string {
+	return strings.TrimSpace(strings.Join(append([]string{k.Defect, k.Property}, k.Causes...), " "))
+}
 
-func (k kind) same(as kind) bool { return k.covered(as) && as.covered(k) }
-
-// covered reports whether the kind by explains k: both have the same property, and k has all its
-// causes. A kind without causes does not explain the effect of a fault.
+// covered reports whether the kind by makes k needless. A defect is reported once, with its worst
+// harm and its fewest faults. Otherwise both must have the same property, and k all causes of by. A
+// kind without causes does not explain the effect of a fault.
 func (k kind) covered(by kind) bool {
-	return by.Property == k.Property && (len(by.Causes) > 0 || len(k.Causes) == 0) &&
-		!slices.ContainsFunc(by.Causes, func(cause string) bool { return !slices.Contains(k.Causes, cause) })
+	if k.Defect != by.Defect {
+		return false
+	}
+	if cause.KindOf(k.Defect) == cause.Defect {
+		return cmp.Or(check.Compare(by.Property, k.Property), len(by.Causes)-len(k.Causes)) <= 0
+	}
+	lacks := func(name string) bool { return !slices.Contains(k.Causes, name) }
+	return by.Property == k.Property && (len(by.Causes) > 0 || len(k.Causes) == 0) && !slices.ContainsFunc(by.Causes, lacks)
+}
+
+// kindsOf returns a kind for each defect of a signature, or one for its limits. An abort that a
+// limit explains is no violation.
+func kindsOf(signature string) (kinds []kind) {
+	words := strings.Fields(signature)
+	for _, name := range words[1:] {
+		if cause.KindOf(name) != cause.Limit {
+			kinds = append(kinds, kind{Property: words[0], Defect: name})
+		}
+	}
+	if kinds == nil && words[0] != check.Aborted {
+		return []kind{{Property: words[0]}}
+	}
+	return kinds
+}
+
+// in returns the signature by which a run shows the kind, or "".
+func (k kind) in(r pool.TrialResult) string {
+	for _, signature := range sortedKeys(r.Explained) {
+		if slices.ContainsFunc(kindsOf(signature), func(o kind) bool { return o.Property == k.Property && o.Defect == k.Defect }) {
+			return signature
+		}
+	}
+	return ""
+}
+
+// bySeed holds the runs of one scenario.
+type bySeed = map[uint64]pool.TrialResult
+
+// seedsIn lists the seeds that show the kind.
+func (k kind) seedsIn(runs bySeed) []uint64 {
+	return slices.DeleteFunc(sortedKeys(runs), func(seed uint64) bool { return k.in(runs[seed]) == "" })
 }

@@ -20,8 +20,8 @@ var (
 	times  = flag.Int("explore.seeds", 3, "how many seeds -explore.runs tries")
 )
 
-// Each planted mistake shows as a breach of the right property, under every fault at once: one that neither the
-// reference lock shares, nor the planted lock without its flaw.
+// Each planted mistake shows as a breach of the right property, under every fault at once: one that no
+// limit explains, and that the planted lock does not show without its flaw.
 func TestFindsPlantedMistakes(t *testing.T) {
 	for _, f := range flaws {
 		t.Run(f.name, func(t *testing.T) {
@@ -89,11 +89,12 @@ func hunt(t *testing.T, f flaw, o Search) (found *run) {
 
 // shows reports whether the flaw is why the run breached one of its properties.
 func shows(t *testing.T, s *search, f flaw, r *run) bool {
-	if r.Other == nil || r.Other.Unknown != "" {
-		return false
-	}
+
 	return slices.ContainsFunc(f.shows, func(property string) bool {
-		if !s.differs(r, property) {
+		blamed := func(signature string) bool {
+			return slices.ContainsFunc(kindsOf(signature), func(k kind) bool { return k.Property == property && k.Defect != "" })
+		}
+		if !slices.ContainsFunc(sortedKeys(r.Explained), blamed) {
 			return false
 		}
 		_, unfired := r.fired()

@@ -1,11 +1,13 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -27,19 +29,20 @@ type Found struct {
 	Faults   []string `json:"faults"`
 	Client   []string `json:"client,omitempty"` // the keys of the scenario's `client:` that the violation needs
 	// Runs counts the runs of Scenario, one for each seed.
-	Runs    int     `json:"runs"`
-	Broken  int     `json:"broken"`
-	Unknown int     `json:"unknown,omitempty"` // too little evidence, without the breach
-	Rate    float64 `json:"rate"`              // Broken / (Runs - Unknown)
-	Low     float64 `json:"rate_low"`          // the rate's 95 % interval (Wilson)
-	High    float64 `json:"rate_high"`
-	Verdict Verdict `json:"verdict"`
-	// AvoidableBy is the simplest reference lock that avoids the violation with the same seeds.
-	// If the verdict is NotJudged, only the best comparable lock was tried, and only with Seed.
+	Runs    int      `json:"runs"`
+	Broken  int      `json:"broken"`
+	Unknown int      `json:"unknown,omitempty"` // too little evidence, without the breach
+	Rate    float64  `json:"rate"`              // Broken / (Runs - Unknown)
+	Low     float64  `json:"rate_low"`          // the rate's 95 % interval (Wilson)
+	High    float64  `json:"rate_high"`
+	Verdict Verdict  `json:"verdict"`
+	Defect  string   `json:"defect,omitempty"` // or "unexplained"; empty if limits explain the violation
+	Causes  []string `json:"causes"`           // all defects and limits behind the violation of Seed
+	// AvoidableBy is the simplest reference lock without the defect.
 	AvoidableBy string `json:"avoidable_by,omitempty"`
 	// ByFencing is true if AvoidableBy relies on fencing tokens, which the tested lock lacks.
 	ByFencing bool `json:"by_fencing,omitempty"`
-	// Accepted is true if the lock's reference, with the same lease and renewals, does no better.
+	// Accepted is true if the lock accepts the defect.
 	Accepted bool   `json:"accepted,omitempty"`
 	Scenario string `json:"scenario"` // a file beside found.json, or the YAML text if there is no folder
 	Seed     uint64 `json:"seed"`     // a seed that shows the violation
@@ -54,25 +57,18 @@ func (f Found) kind() kind {
 	for _, key := range f.Client {
 		causes = append(causes, clientPrefix+key)
 	}
-	return kind{f.Property, causes}
+	return kind{f.Property, causes, f.Defect}
 }
 
-// Fails reports whether a lock of the same kind is proven to avoid the breach.
-func (f Found) Fails() bool { return f.Verdict == Avoidable && !f.ByFencing && !f.Accepted }
+// Name returns the cause of an avoidable violation.
+func (f Found) Name() string { return cmp.Or(f.Defect, "no-fencing") }
 
-// Suspect reports whether a lock of the same kind avoided the breach in one run, and judging
-// ended before it could tell a mistake from luck.
-func (f Found) Suspect() bool { return f.Verdict == NotJudged && f.AvoidableBy != "" }
+// Fails reports whether the violation has a defect that the lock does not accept.
+func (f Found) Fails() bool { return f.Verdict == Avoidable && !f.ByFencing && !f.Accepted }
 
 // rank is lowest for what matters most to the lock's owner.
 func (f Found) rank() int {
-	switch {
-	case f.Fails():
-		return 0
-	case f.Suspect():
-		return 1
-	}
-	return 2 + slices.Index([]Verdict{Avoidable, Unclear, Inherent, NotJudged}, f.Verdict)
+	return slices.Index([]bool{f.Fails(), f.Accepted, f.ByFencing, true}, true)
 }
 
 // Verdict says whose fault a breach is.
@@ -80,10 +76,8 @@ type Verdict string
 
 // The verdicts.
 const (
-	Avoidable Verdict = "avoidable"  // another lock avoids it with the same seeds
-	Inherent  Verdict = "inherent"   // the best reference locks fail too
-	Unclear   Verdict = "unclear"    // too few runs broke to tell
-	NotJudged Verdict = "not judged" // time was up, or the search interrupted
+	Avoidable Verdict = "avoidable" // a defect, or the lack of fencing tokens
+	Inherent  Verdict = "inherent"  // a limit of all leases
 )
 
 func (f *Found) rate() {
@@ -98,21 +92,17 @@ const FoundFile = "found.json"
 
 // Verdict says whether the lock has a mistake, and why. The command line and go test share it.
 func (r *Result) Verdict() (v results.Verdict, why string) {
-	fails, suspects := 0, 0
+	var defects []string
 	for _, f := range r.Found {
-		if f.Fails() {
-			fails++
-		} else if f.Suspect() {
-			suspects++
+		if f.Fails() && !slices.Contains(defects, f.Name()) {
+			defects = append(defects, f.Name())
 		}
 	}
 	switch {
-	case fails > 0:
-		return results.Fail, fmt.Sprintf("a lock of the same kind avoids %d of the violations", fails)
+	case len(defects) > 0:
+		return results.Fail, text.Count(len(defects), "defect") + ": " + strings.Join(defects, ", ")
 	case r.GivenUp != "":
 		return results.Unknown, r.GivenUp
-	case suspects > 0:
-		return results.Unknown, fmt.Sprintf("the search ended early; %d of the violations may be avoidable", suspects)
 	case r.Unknown == r.Runs:
 		return results.Unknown, "no run gave enough evidence"
 	case len(r.Found) > 0:
@@ -124,17 +114,16 @@ func (r *Result) Verdict() (v results.Verdict, why string) {
 // Blame says in a word or two whose fault the breach is.
 func (f Found) Blame() string {
 	switch {
-	case f.Suspect():
-		return "possibly avoidable"
+
 	case f.Accepted:
-		return "no worse than its reference"
+		return "accepted"
 	case f.ByFencing:
 		return "avoidable only by fencing"
 	}
 	return string(f.Verdict)
 }
 
-// Tally counts the kinds of a result by their blame: "3 inherent, 12 not judged".
+// Tally counts the kinds of a result by their blame: "1 accepted, 3 inherent".
 func Tally(found []Found) string {
 	var blames []string
 	count := map[string]int{}

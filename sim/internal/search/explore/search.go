@@ -34,7 +34,7 @@ func Run(ctx context.Context, o Search) (Result, error) {
 
 // judge judges the sightings and saves the result.
 func (s *search) judge(ctx context.Context) (Result, error) {
-	j := &judge{session: s.session, found: []Found{}}
+	j := &reducer{session: s.session, found: []Found{}}
 	err := j.all(ctx, s.seen, s.For)
 	slices.SortStableFunc(j.found, func(a, b Found) int {
 		return cmp.Or(a.rank()-b.rank(), check.Compare(a.Property, b.Property), len(a.Faults)-len(b.Faults), strings.Compare(a.Under(), b.Under()))
@@ -58,7 +58,6 @@ const window = 32
 type run struct {
 	Nth int `json:"nth"`
 	pool.TrialResult
-	Other *pool.TrialResult `json:"other,omitempty"` // the reference lock's, if the run showed a new kind
 
 	scenario draft
 	source   []byte
@@ -89,8 +88,8 @@ func (r *run) faultIDs() (ids []string) {
 	return ids
 }
 
-func (r *run) example(property string) example {
-	return example{Source: string(r.source), Seed: r.seed, Text: r.Breaches[property], Fenced: r.Fenced}
+func exampleOf(source string, seed uint64, r pool.TrialResult, signature string) example {
+	return example{Source: source, Seed: seed, Text: r.Explained[signature], Why: strings.Fields(signature)[1:]}
 }
 
 // search runs scenarios and collects sightings.
@@ -99,14 +98,11 @@ type search struct {
 	drawer drawer
 	corpus corpus
 
-	kept     []*run               // the runs that did something new, without their unfired faults
-	lacking  []string             // the keys of `client:` that the lock does not support
-	marks    map[uint32]int       // how many runs showed each mark of behaviour
-	seen     map[string]*sighting // by kind
-	compared map[string]int       // how often the reference lock showed each kind too
-	avoided  []kind               // the reference lock avoided these at least once
-	shared   []kind               // the reference lock showed these so often that comparing has stopped
-	stalls   int
+	kept    []*run               // the runs that did something new, without their unfired faults
+	lacking []string             // the keys of `client:` that the lock does not support
+	marks   map[uint32]int       // how many runs showed each mark of behaviour
+	seen    map[string]*sighting // by kind
+	stalls  int
 
 	known   []*run           // results from a shard's file, which need not run again
 	learned func(*run) error // gets each run that is not in known, in order; may be nil
@@ -115,7 +111,7 @@ type search struct {
 func newSearch(o Search) *search {
 	s := &search{
 		session: open(o), corpus: corpus{dir: o.Dir}, drawer: drawer{happened: map[string]int{}},
-		marks: map[uint32]int{}, seen: map[string]*sighting{}, compared: map[string]int{},
+		marks: map[uint32]int{}, seen: map[string]*sighting{},
 	}
 	if o.Strategy.Quorum {
 		s.drawer.servers = quorumServers
@@ -141,11 +137,11 @@ func (s *search) work(ctx context.Context) error {
 		nth := s.tally.Runs + len(pending)
 		over := ctx.Err() != nil || s.Runs > 0 && nth >= s.Runs || s.For > 0 && time.Now().After(end) || s.givenUp()
 		if !over && len(pending) < window {
-			r, avoided, shared := s.next(nth), s.avoided, s.shared
+			r := s.next(nth)
 			pending = append(pending, r)
 			busy <- struct{}{}
 			workers.Go(func() {
-				r.done <- s.try(ctx, r, avoided, shared)
+				r.done <- s.try(ctx, r)
 				<-busy
 			})
 			continue
@@ -219,26 +215,13 @@ func (s *search) parent(d *drawer) (best *run) {
 	return best
 }
 
-// try runs the lock. If it shows a kind that is neither avoided nor shared, the reference lock runs too.
-func (s *search) try(ctx context.Context, r *run, avoided, shared []kind) (err error) {
+// try plays a run, unless a shard has its result.
+func (s *search) try(ctx context.Context, r *run) (err error) {
 	if r.Nth < len(s.known) {
-		r.TrialResult, r.Other = s.known[r.Nth].TrialResult, s.known[r.Nth].Other
+		r.TrialResult = s.known[r.Nth].TrialResult
 		return nil
 	}
 	r.TrialResult, err = s.Try(ctx, pool.Trial{Source: r.source, Strategy: s.Strategy.Name, Seed: r.seed, Watch: true, Optional: r.faultIDs()})
-	fired, unfired := r.fired()
-	isNew := slices.ContainsFunc(sortedKeys(r.Breaches), func(property string) bool {
-		k := kind{property, causesOf(fired)}
-		return !slices.ContainsFunc(avoided, k.covered) && !slices.ContainsFunc(shared, k.same)
-	})
-	if err != nil || !isNew || s.yardstick.name(r.Fenced) == "" {
-		return err
-	}
-	reference, err := s.yardstick.in(ctx, r.scenario, r.Fenced)
-	if err == nil {
-		r.Other = &pool.TrialResult{}
-		*r.Other, err = s.Try(ctx, pool.Trial{Source: r.source, Strategy: reference.name, Timing: reference.timing, Seed: r.seed, Optional: unfired})
-	}
 	return err
 }
 
@@ -263,9 +246,7 @@ func (s *search) learn(r *run) error {
 		s.lacking = append(s.lacking, keys[0])
 	}
 	r.scenario, _ = r.fired()
-	for _, property := range sortedKeys(r.Breaches) {
-		s.sight(r, kind{property, causesOf(r.scenario)})
-	}
+	s.sight(r)
 	if r.Behaviour == nil {
 		return nil
 	}
@@ -280,31 +261,24 @@ func (s *search) learn(r *run) error {
 	if s.kept = append(s.kept, r); r.Nth < len(s.corpus.old) {
 		return nil
 	}
-	return s.corpus.add(r.example(""))
+	return s.corpus.add(example{Source: string(r.source), Seed: r.seed})
 }
 
-// sight records that a run showed a kind, and how the reference lock did.
-func (s *search) sight(r *run, k kind) {
-	const enough = 20 // comparisons, to conclude that the reference lock shares the kind
-	name, seen := k.String(), &sighting{kind: k, First: r.example(k.Property)}
-	if cmp.Or(s.seen[name], seen).Differs == nil && r.Other != nil && r.Other.Unknown == "" {
-		if s.differs(r, k.Property) {
-			seen.Differs, s.avoided = &seen.First, append(s.avoided, k)
-		} else if s.compared[name]++; s.compared[name] == enough {
-			s.shared = append(s.shared, k)
+// sight records the kinds that a run showed.
+func (s *search) sight(r *run) {
+	for _, signature := range sortedKeys(r.Explained) {
+		for _, k := range kindsOf(signature) {
+			k.Causes = causesOf(r.scenario)
+			s.note(&sighting{kind: k, First: exampleOf(string(r.source), r.seed, r.TrialResult, signature)})
 		}
 	}
-	s.note(seen)
 }
 
-// note adds a sighting. It drops sightings that the judge would skip because a kind with fewer
+// note adds a sighting. It drops sightings that the reducer would skip because a kind with fewer
 // causes explains them; they would pile up in a long search.
 func (s *search) note(seen *sighting) {
-	if old := s.seen[seen.String()]; old != nil {
-		old.Differs = cmp.Or(old.Differs, seen.Differs)
-		return
-	}
-	explains := func(a, b *sighting) bool { return b.Differs == nil && b.covered(a.kind) }
+
+	explains := func(a, b *sighting) bool { return b.covered(a.kind) }
 	for _, other := range s.seen {
 		if explains(other, seen) {
 			return
@@ -317,8 +291,3 @@ func (s *search) note(seen *sighting) {
 // givenUp reports whether the lock stalls too often. A stall costs seconds of real time and proves
 // nothing.
 func (s *search) givenUp() bool { return s.stalls >= 5 && s.stalls*10 > s.tally.Runs }
-
-// differs reports whether the lock did worse than its reference in this run.
-func (s *search) differs(r *run, property string) bool {
-	return len(worseThan(s.yardstick.name(r.Fenced), bySeed{r.seed: r.TrialResult}, bySeed{r.seed: *r.Other}, property)) > 0
-}

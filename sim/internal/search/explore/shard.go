@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
 
@@ -24,6 +25,7 @@ type savedPlan struct {
 	Runs     int           `json:"runs"`
 	For      time.Duration `json:"for"`
 	Faults   []string      `json:"faults"`
+	Accept   []string      `json:"accept,omitempty"`
 	Corpus   string        `json:"corpus"` // a hash of the initial corpus
 }
 
@@ -53,7 +55,7 @@ func RunShard(ctx context.Context, o Search, file string, h shard.Header) (Progr
 		return Progress{}, err
 	}
 	h.Shard = o.Shard
-	h.Plan, _ = json.Marshal(savedPlan{o.Strategy.Name, o.Seed, o.Runs, o.For, o.Faults, s.corpus.hash()}) // strings and integers cannot fail
+	h.Plan, _ = json.Marshal(savedPlan{o.Strategy.Name, o.Seed, o.Runs, o.For, o.Faults, o.Strategy.Accept, s.corpus.hash()}) // strings and integers cannot fail
 	first, end := o.Shard.Share(len(s.corpus.old))
 	s.corpus = corpus{old: s.corpus.old[first:end]}
 	first, end = o.Shard.Share(o.Runs)
@@ -110,6 +112,7 @@ func Searched(parts []shard.Part) (Search, error) {
 	if err == nil && !known {
 		err = fmt.Errorf("strategy %q is not registered", p.Strategy)
 	}
+	lock.Accept = slices.Concat(lock.Accept, p.Accept)
 	return Search{Strategy: lock, Seed: p.Seed, Runs: p.Runs, For: p.For, Faults: p.Faults}, err
 }
 
@@ -126,7 +129,7 @@ func Merge(ctx context.Context, o Search, parts []shard.Part) (Result, error) {
 				return err
 			}
 			whole = true
-			return s.merge(l.Search)
+			return s.merge(ctx, l.Search)
 		})
 		if err == nil && !whole {
 			err = errors.New("its search is not over")
@@ -140,18 +143,36 @@ func Merge(ctx context.Context, o Search, parts []shard.Part) (Result, error) {
 }
 
 // merge adds the sightings and the corpus of one shard.
-func (s *search) merge(l *savedSearch) error {
+func (s *search) merge(ctx context.Context, l *savedSearch) error {
 	s.tally.Runs += l.Runs
 	s.tally.Broken += l.Broken
 	s.tally.Unknown += l.Unknown
 	s.stalls += l.Stalls
 	for _, seen := range l.Seen {
-		s.note(&seen)
+		if len(seen.First.Why) > 0 {
+			s.note(&seen)
+		} else if err := s.sightAgain(ctx, *cmp.Or(seen.Differs, &seen.First)); err != nil {
+			return err
+		}
 	}
 	for _, e := range l.Kept[:min(len(l.Kept), maxCorpus-len(s.corpus.added))] {
 		if err := s.corpus.add(e); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// sightAgain plays an example of an older shard, which does not name its causes.
+func (s *search) sightAgain(ctx context.Context, e example) (err error) {
+	r := &run{source: []byte(e.Source), seed: e.Seed}
+	if r.scenario, err = scenarios.ReadDraft("", r.source); err != nil {
+		return err
+	}
+	if err := s.try(ctx, r); err != nil {
+		return err
+	}
+	r.scenario, _ = r.fired()
+	s.sight(r)
 	return nil
 }

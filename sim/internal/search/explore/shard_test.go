@@ -80,13 +80,13 @@ func TestARunIsRecalledWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	var r run
-	if err := (&search{known: []*run{&saved}}).try(t.Context(), &r, nil, nil); err != nil {
+	if err := (&search{known: []*run{&saved}}).try(t.Context(), &r); err != nil {
 		t.Fatal(err)
 	}
 	want := pool.TrialResult{
 		Breaches: map[string]string{"overlap": "two"}, Unknown: "why", Fenced: true, Lacking: true, Stalled: true, Behaviour: &pool.Behaviour{Events: 7},
 	}
-	if diff := cmp.Diff(want, r.TrialResult); diff != "" || !r.Other.Fenced {
-		t.Errorf("the reference lock's run is %+v\n%s", r.Other, diff)
+	if diff := cmp.Diff(want, r.TrialResult); diff != "" {
+		t.Error(diff)
 	}
 }

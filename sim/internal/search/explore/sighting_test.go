@@ -7,10 +7,10 @@ import (
 
 // A search keeps what judging needs, which does not grow with the runs.
 func TestSightingsThatOthersExplainAreNotKept(t *testing.T) {
-	seen := func(differs bool, property string, causes ...string) *sighting {
-		s := &sighting{kind: kind{property, causes}}
-		if differs {
-			s.Differs = &s.First
+	seen := func(defective bool, property string, causes ...string) *sighting {
+		s := &sighting{kind: kind{Property: property, Causes: causes}}
+		if defective {
+			s.Defect = "no-margin"
 		}
 		return s
 	}
@@ -22,13 +22,13 @@ func TestSightingsThatOthersExplainAreNotKept(t *testing.T) {
 		seen(false, "overlap", "pause"),                   // explains the first
 		seen(false, "overlap", "client.threads", "pause"), // explained
 		seen(false, "stuck", "pause", "toxic"),            // another property
-		seen(true, "overlap", "crash", "pause"),           // the reference lock avoids it
-		seen(false, "overlap", "crash"),                   // does not explain what the reference lock avoids
+		seen(true, "overlap", "crash", "pause"),           // a defect
+		seen(false, "overlap", "crash"),                   // does not explain a defect
 		seen(false, "overlap", "crash", "delete"),         // explained
 	} {
 		s.note(one)
 	}
-	want := []string{"overlap", "overlap crash", "overlap crash pause", "overlap pause", "stuck pause toxic"}
+	want := []string{"no-margin overlap crash pause", "overlap", "overlap crash", "overlap pause", "stuck pause toxic"}
 	if got := sortedKeys(s.seen); !slices.Equal(got, want) {
 		t.Errorf("kept %q, want %q", got, want)
 	}

@@ -10,8 +10,10 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
@@ -50,7 +52,7 @@ func TestKnownBreaches(t *testing.T) {
 	if !*update {
 		t.Skip("runs with -update")
 	}
-	sweep(t, "../../../../internal/strategy/known.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
+	sweep(t, "../../../../internal/dev/known/known.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
 		if !hasKnown(s, st) {
 			t.SkipNow()
 		}
@@ -64,7 +66,7 @@ func TestKnownBreaches(t *testing.T) {
 	})
 }
 
-// hasKnown reports whether the cell has a row in known.txt: users' locks are compared with it.
+// hasKnown reports whether the cell has a row in known.txt.
 func hasKnown(s *scenarios.Scenario, st strategy.Strategy) bool {
 	return slices.Contains(strategy.Ladder(), st.Name) || st.Quorum && s.Servers > 1
 }
@@ -85,7 +87,7 @@ func newCell(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) *cell {
 	_, named := s.Expect[st.Name]
 	return &cell{
 		t: t, job: engine.Job{Scenario: s, Strategy: st, Record: true},
-		judged: named || !st.OnRequest && !st.Quorum, expected: st.Terms(s, false).Expected,
+		judged: named || !st.OnRequest && !st.Quorum, expected: s.Expect[st.Name],
 		seeds: map[uint64]bool{}, shown: map[string]int{}, breached: map[string]uint64{},
 	}
 }
@@ -99,6 +101,14 @@ func (c *cell) run(seed uint64) engine.Outcome {
 	out := virtual.Run(bubble.In(c.t), c.job)
 	if c.judged {
 		c.checkEvidence(seed, out.Report)
+	}
+	if len(out.Report.Violations)+len(out.Report.Aborts) > 0 {
+		st, probed := c.job.Strategy, out.Header
+		if traits[st.Name] == nil {
+			traits[st.Name] = engine.Probe(st, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(c.t), j) })
+		}
+		probed.Traits = traits[st.Name]
+		c.checkCauses(seed, cause.Of(probed, out.Events))
 	}
 	shown := map[string]bool{}
 	for _, o := range check.Observations {
@@ -170,11 +180,27 @@ func (c *cell) checkKnown() {
 	if !hasKnown(s, st) {
 		return
 	}
-	known, ok := strategy.KnownBreaches(s.Name, st.Name)
-	for _, seed := range known {
+	listed, ok := known.Violations(s.Name, st.Name)
+	for _, seed := range listed {
 		c.run(seed)
 	}
-	if !ok || !maps.Equal(known, c.breached) {
-		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v: go test ./sim/internal/suites/library -run TestKnownBreaches/%s -update", c.breached, known, s.Name)
+	if !ok || !maps.Equal(listed, c.breached) {
+		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v: go test ./sim/internal/suites/library -run TestKnownBreaches/%s -update", c.breached, listed, s.Name)
 	}
 }
+
+// checkCauses holds the locks of package lock to the judge: they have no defects but those that
+// Like accepts in their name.
+func (c *cell) checkCauses(seed uint64, r check.Report) {
+	lock := strategy.Strategy{Like: c.job.Strategy.Name}
+	for _, v := range slices.Concat(r.Violations, r.Aborts) {
+		for _, why := range v.Causes {
+			if lock.Blames(why.Name, "") && !strings.HasPrefix(lock.Like, "published/") {
+				c.t.Errorf("seed %d: %s: %s: %s", seed, why.Name, why.Evidence, v.Text)
+			}
+		}
+	}
+}
+
+// traits has the probe of each lock.
+var traits = map[string]*history.Traits{}

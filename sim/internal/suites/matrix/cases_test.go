@@ -23,7 +23,7 @@ type lockCase struct {
 	sim.Strategy
 	scenario string
 	fails    string // with this property; empty: it passes
-	aborts   bool   // it aborts all work, so the scenario passes as not applicable
+	aborts   bool   // it does no work, so the scenario passes as not applicable
 }
 
 func variant(name string, s sim.Strategy, in style, scenario, fails string, change func(*mutex)) lockCase {
@@ -56,8 +56,18 @@ func cases() []lockCase {
 		variant("one-chance/half", sim.Strategy{}, renewing(everyHalf), "renewal-fails-once", "", patient),
 		variant("one-chance/late", sim.Strategy{}, renewing(nearTheEnd), "renewal-fails-once", "", patient),
 		variant("second-chance-unused", sim.Strategy{}, renewing(everyThird), "renewal-fails-once", "aborted", stops),
+		variant("wait/patient", sim.Strategy{}, renewing(everyThird), "failover", "", replicated(10*time.Second, true)),
+		variant("wait/leaves-key", sim.Strategy{}, renewing(everyThird), "failover", "orphan", replicated(time.Second, false)),
+		variant("stops-early", sim.Strategy{Like: "token"}, renewing(everyThird), "partition", "", func(m *mutex) { planted("error-aborts")(m); planted("releases-once")(m) }),
+		variant("mute/renews", sim.Strategy{Accept: []string{"loss-not-reported"}}, renewing(everyThird), "partition", "", planted("never-tells")),
+		variant("mute/renewal-dead", sim.Strategy{Accept: []string{"loss-not-reported"}}, renewing(never), "expiry", "overlap", planted("never-tells")),
+		variant("claims-fencing", sim.Strategy{Like: "fenced"}, renewing(everyThird), "pause-before-write", "stale-write", none.plant),
+		variant("hands-over", sim.Strategy{}, renewing(everyThird), "cancelled-release", "", handsOver(200*time.Millisecond)),
 		variant("first-key-expires", sim.Strategy{}, style{commands: scripts, renewal: never, waiter: polls, lease: 10 * time.Second}, "two-keys", "", none.plant),
 	)
+	strict := variant("wait/gives-up", sim.Strategy{}, renewing(everyThird), "failover", "", replicated(time.Second, true))
+	strict.aborts = true
+	all = append(all, strict)
 	return slices.Concat(all, semaphores(), takeOvers(), shortLeases())
 }
 

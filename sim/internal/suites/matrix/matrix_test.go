@@ -23,6 +23,11 @@ func TestMain(m *testing.M) {
 	for _, c := range cases() {
 		sim.Register(c.Strategy)
 	}
+	for _, p := range pairs() {
+		sim.Register(p.strategy())
+	}
+	registerSpecimens()
+	registerOddities()
 	register()
 	os.Exit(m.Run())
 }

@@ -19,6 +19,7 @@ type trial struct {
 	scenarios  []*scenarios.Scenario
 	seeds      int
 	procs      int
+	children   *pool.Pool
 	onlyLikely bool // leave out the scenarios that are not likely to catch a mistake
 	// spoilt lists, by style, the scenarios that its sound lock does not pass. They prove
 	// nothing about a mistake.
@@ -28,6 +29,8 @@ type trial struct {
 // judge sets the outcome of each cell, and then calls done with it.
 func (t *trial) judge(ctx context.Context, cells []*cell, done func(*cell)) error {
 	t.spoilt = map[string][]string{}
+	t.children = pool.New(pool.Options{Procs: t.procs})
+	defer t.children.Close()
 	for _, m := range mistakes {
 		row := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return c.mistake.name != m.name })
 		for _, r := range t.rounds(m) {
@@ -89,7 +92,7 @@ func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 	plan := gotest.PlanFor(strategy.Strategy(open[0].strategy()), runner.Input{Scenario: r.scenario})
 	plan.Strategies = func(*scenarios.Scenario) []string { return names } // they share the child processes
 	plan.First, plan.Count, plan.Repeat = 1, r.seeds, 0
-	got, err := runner.Run(ctx, plan, runner.Options{Options: pool.Options{Procs: t.procs}})
+	got, err := runner.Run(ctx, plan, runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children})
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err
 	}

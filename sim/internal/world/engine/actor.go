@@ -118,7 +118,11 @@ func (a *Actor) Run() {
 			a.Emit(history.Event{Kind: history.Left})
 		}
 		a.Emit(history.Event{Kind: history.Releasing})
-		a.Emit(history.Event{Kind: history.Released, Detail: a.release()})
+		released := history.Event{Kind: history.Released, Detail: a.release()}
+		if c := a.scenario.Client; c.ReleaseCancelled || (c.RequestDeadline.Max > 0 && a.clock.Now() >= a.deadline) {
+			released.Value = history.ContextEnded
+		}
+		a.Emit(released)
 		a.commitLate()
 	}
 	a.section.Store(0)
@@ -143,6 +147,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		a.Emit(history.Event{Kind: history.Waiting})
 		a.occupy()
 		try := a.try()
+		deadline := a.clock.Now() + cmp.Or(try.Ends, try.Wait)
 		fence, class := a.driver.Acquire(try)
 		a.awaitResume()
 		if class == "" {
@@ -157,7 +162,13 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			a.cannot(withoutWaiting)
 			continue
 		}
-		a.Emit(history.Event{Kind: history.Refused, Detail: class})
+		refused := history.Event{Kind: history.Refused, Detail: class}
+		if a.clock.Now() >= deadline {
+			refused.Value = history.ContextEnded
+		} else if try.Once {
+			refused.Value = history.NoWaiting
+		}
+		a.Emit(refused)
 		if refusals++; refusals == a.scenario.Client.Attempts || a.life.Closed.Load() {
 			a.Emit(history.Event{Kind: history.GaveUp})
 			return 0, false, true
@@ -197,7 +208,9 @@ func (a *Actor) try() Try {
 // occupy makes the client's pool busy, if the scenario says so.
 func (a *Actor) occupy() {
 	if busy := a.scenario.Client.PoolBusy; busy.Max > 0 {
-		a.driver.Occupy(Draw(a.rng, busy))
+		d := Draw(a.rng, busy)
+		a.Emit(history.Event{Kind: history.Occupied, Dur: int64(d)})
+		a.driver.Occupy(d)
 	}
 }
 

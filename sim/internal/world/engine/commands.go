@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
 )
 
@@ -63,12 +64,17 @@ type Replies struct {
 // try the digest first, so the first such errors are no failure.
 const usualMisses = 3
 
-// Errored returns the event of a reply in Redis's protocol, if that reply is an error.
+var denials = map[string]string{":0\r\n": "0", "$-1\r\n": "nil", "_\r\n": "nil"}
+
+// Errored returns the event of a reply in Redis's protocol, if that reply is an error or a no.
 func (r *Replies) Errored(client, command string, reply []byte) (history.Event, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if command == "eval" || command == "eval_ro" || command == "script" {
 		delete(r.misses, client)
+	}
+	if answer, isNo := denials[string(reply)]; isNo && check.Inquires(command) {
+		return history.Event{Kind: history.Denied, Client: client, Detail: command, Text: answer}, true
 	}
 	// In its greeting a client probes for features, and expects errors.
 	if command == "" || !bytes.HasPrefix(reply, []byte("-")) || chaos.Greets(command) {

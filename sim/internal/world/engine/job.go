@@ -17,6 +17,8 @@ type Job struct {
 	Strategy strategy.Strategy
 	Seed     uint64
 	Record   bool // keep the events in Outcome.Events
+	// Traits is the result of [Probe], or nil.
+	Traits *history.Traits
 	// Optional lists the ids of faults that need not fire. If one does not, the run is
 	// judged as if the scenario lacked it.
 	Optional []string
@@ -49,6 +51,9 @@ func (j Job) Header(mode string) history.Header {
 		Lease:       int64(s.Lease),
 		Stock:       s.Stock,
 		Bounds:      map[string]int64{},
+		Latency:     int64(s.Network.Max),
+		Effects:     map[string][]chaos.Effect{},
+		Traits:      j.Traits,
 	}
 	if s.Servers > 1 {
 		h.Servers = s.Servers
@@ -62,6 +67,9 @@ func (j Job) Header(mode string) history.Header {
 		h.MinSections = 0
 	}
 	for _, f := range s.Faults {
+		if !slices.Equal(f.Effects(), f.Spec.Effects) {
+			h.Effects[f.ID] = f.Effects()
+		}
 		if !slices.Contains(j.Optional, f.ID) {
 			h.Faults = append(h.Faults, f.ID)
 		}

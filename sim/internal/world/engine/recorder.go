@@ -6,7 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/cause"
 )
 
 var progress, entered atomic.Uint64
@@ -31,7 +31,8 @@ type Recorder struct {
 	keep   bool
 
 	mu        sync.Mutex
-	judge     *check.Judge
+	judge     *cause.Judge
+	deprived  sync.Map // the clients that have lost their key, and not yet been denied
 	events    []history.Event
 	seq       int
 	closed    bool
@@ -40,7 +41,7 @@ type Recorder struct {
 
 // NewRecorder makes a recorder, which keeps the events themselves if keep is true.
 func NewRecorder(c *Clock, h history.Header, keep bool) *Recorder {
-	return &Recorder{clock: c, header: h, keep: keep, judge: check.NewJudge(h)}
+	return &Recorder{clock: c, header: h, keep: keep, judge: cause.NewJudge(h)}
 }
 
 // Emit stamps an event and records it. Events after the end are dropped.
@@ -72,6 +73,12 @@ func (r *Recorder) Emit(e history.Event) {
 	}
 	r.closed = e.Kind == history.End
 	switch e.Kind {
+	case history.Expired, history.Unlocked:
+		if e.Owner != e.Client {
+			r.deprived.Store(e.Owner, true)
+		}
+	case history.Locked, history.Releasing, history.Refused:
+		r.deprived.Delete(e.Client)
 	case history.Entered:
 		entered.Add(1)
 	case history.Finding, history.Residue, history.Crashed:
@@ -79,10 +86,12 @@ func (r *Recorder) Emit(e history.Event) {
 	}
 	r.mu.Unlock()
 	if r.Notify != nil && !e.Kind.Note() {
-		if script != "" {
-			e.Text = script
+		notice := &e
+		if script != "" { // the judge keeps e as it is
+			notice = new(e)
+			notice.Text = script
 		}
-		r.Notify(&e)
+		r.Notify(notice)
 	}
 }
 

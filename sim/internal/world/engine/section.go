@@ -24,7 +24,7 @@ func (a *Actor) inside(fence int64) (more bool) {
 	}
 	checked, cause, lost := a.lastCheck()
 	if lost {
-		a.Emit(history.Event{Kind: history.Noticed, Detail: cause})
+		a.Emit(history.Event{Kind: history.Noticed, Detail: cause, Dur: checked.Dur})
 		a.driver.Spend(Draw(a.rng, a.scenario.Rollback)) // the client is still inside
 		a.Emit(history.Event{Kind: history.Aborted})
 		return true
@@ -128,14 +128,17 @@ func (a *Actor) lost() (cause string, lost bool) {
 // of the loss.
 func (a *Actor) lastCheck() (checked history.Event, cause string, lost bool) {
 	checked.Kind = history.Checked
-	// A built-in scenario uses each lock as intended, so it asks a lock that never signals a loss.
-	asks := a.scenario.Client.AsksHeld || a.scenario.File == "" && a.driver.Silent()
+	// A client uses each lock as intended, so it asks a lock that never signals a loss.
+	asks := a.scenario.Client.AsksHeld || a.driver.Silent()
 	if cause, lost = a.lost(); lost || !asks || a.life.Closed.Load() {
 		return checked, cause, lost
 	}
 	began := a.clock.Now()
 	held, class := a.driver.Held()
 	a.awaitResume()
+	if class != errclass.Unsupported {
+		checked.Dur = int64(a.clock.Now() - began)
+	}
 	switch {
 	case class == errclass.Unsupported:
 		a.cannot("say whether it is still held")
@@ -144,7 +147,7 @@ func (a *Actor) lastCheck() (checked history.Event, cause string, lost bool) {
 	case !held:
 		return checked, errclass.NotHeld, true
 	default:
-		checked.Detail, checked.Dur = history.Asked, int64(a.clock.Now()-began)
+		checked.Detail = history.Asked
 	}
 	return checked, "", false
 }

@@ -72,6 +72,11 @@ func (s *Stage[P]) Emit(e history.Event) {
 // EmitAt returns an Emit for the events of one server, counted from 0.
 func (s *Stage[P]) EmitAt(server int) func(history.Event) {
 	return func(e history.Event) {
+		if e.Kind == history.Denied { // a waiter hears no at each try
+			if _, news := s.deprived.LoadAndDelete(e.Client); !news {
+				return
+			}
+		}
 		if s.Scenario.Servers > 1 {
 			e.Server = server + 1
 		}

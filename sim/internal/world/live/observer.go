@@ -67,6 +67,7 @@ func (o *observer) options() tap.Options {
 			o.made = false
 		},
 		Command: func(client, name string, args []string) {
+			o.watch.Hear(client, name, args)
 			o.emit(o.scripts.Command(client, name, args))
 			if why := keyobserver.Leaves(name, args); why != "" {
 				o.breaks(errors.New(why))

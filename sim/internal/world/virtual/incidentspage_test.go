@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -55,7 +55,7 @@ func selects(pattern, name string) bool {
 // which TestLibraryHolds checks.
 func breaches(t *testing.T, name, lock, property string) bool {
 	t.Helper()
-	if known, ok := strategy.KnownBreaches(name, lock); ok {
+	if known, ok := known.Violations(name, lock); ok {
 		return known[property] > 0
 	}
 	t.Errorf("nothing is known of %s in %s", lock, name)

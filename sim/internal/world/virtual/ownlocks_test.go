@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
@@ -121,7 +123,7 @@ func (p *polling) drop(ctx context.Context, token string) error {
 // counterOf is the key of a counter of fences, which stays.
 func counterOf(key string) string { return key + ":counter" }
 
-// unforgiven lists what a lock breaches and the rung that it is held to does not,
+// unforgiven lists the violations that no limit explains (in a file: all),
 // how it misbehaved, and why its run is no evidence.
 func unforgiven(t *testing.T, s *scenarios.Scenario, seed uint64, newLock func(strategy.Env) lock.Locker) map[string]string {
 	t.Helper()
@@ -133,12 +135,16 @@ func unforgiven(t *testing.T, s *scenarios.Scenario, seed uint64, newLock func(s
 
 func unforgivenOf(t *testing.T, s *scenarios.Scenario, seed uint64, st strategy.Strategy) map[string]string {
 	t.Helper()
-	r := virtual.Run(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: seed}).Report
-	terms := st.Terms(s, r.Counters.Fenced > 0).Given(r.Counters)
+	play := func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) }
+	job := engine.Job{Scenario: s, Strategy: st, Seed: seed}
+	if s.File == "" {
+		job.Traits = engine.Probe(st, play)
+	}
+	r := play(job).Report
 	found := map[string]string{}
 	for _, v := range r.Violations {
-		if terms.Expected[v.Property] == scenarios.None || !terms.Tolerate(v.Property) || s.File != "" {
-			found[v.Property] = v.Text
+		if slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return st.Blames(c.Name, s.Name) }) || s.File != "" {
+			found[v.Property] = fmt.Sprint(v.Text, v.Causes)
 		}
 	}
 	for _, f := range r.Findings {

@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
@@ -43,8 +44,9 @@ type redisServer struct {
 	idle    atomic.Int64  // commands since a client last entered
 	most    int64         // limit of idle
 
-	sender   atomic.Pointer[conn] // of the command whose event is being emitted
-	tampered atomic.Bool          // a fault has tampered with messages
+	pushed   atomic.Pointer[string] // the queue that the present command has added to
+	sender   atomic.Pointer[conn]   // of the command whose event is being emitted
+	tampered atomic.Bool            // a fault has tampered with messages
 
 	mu     sync.Mutex // never held while calling mini
 	open   map[*conn]bool
@@ -69,6 +71,7 @@ type conn struct {
 
 	// Only the goroutine that serves the connection uses the rest.
 	pending []string // the lock's keys that the current command may touch
+	queued  bool     // the previous command added to a queue
 	greets  bool     // the current command only sets up the connection
 	mute    bool     // replies are dropped
 }
@@ -139,17 +142,23 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	}
 	c.greets = chaos.Greets(name)
 	c.expire(name, args)
+	if !c.greets {
+		c.srv.watch.Hear(c.client, name, args)
+	}
 	c.record(name, args)
 	if c.arrives(to, name, args) {
 		to.Do(name, args)
 	}
 }
 
-// tries tells a key's observer of a command that may create the key.
+// tries tells a key's observer of a command that may create the key. It also notes the queue, if
+// the command adds to one.
 func (s *redisServer) tries(name string, args []string) {
 	if keyobserver.Makes(name) && len(args) > 0 {
 		if i := slices.Index(s.keys, args[0]); i >= 0 {
 			s.watch[i].Try()
+		} else if name == "rpush" || name == "lpush" || name == "zadd" {
+			s.pushed.Store(&args[0])
 		}
 	}
 }
@@ -202,6 +211,11 @@ func (c *conn) replied(b []byte) ([]byte, error) {
 		c.reads(c.pending)
 		c.pending = c.pending[:0]
 	}
+	queue := c.srv.pushed.Swap(nil)
+	if queue != nil && !c.queued {
+		c.srv.emit(history.Event{Kind: history.Queued, Client: c.client, Text: errclass.Scrub(*queue)})
+	}
+	c.queued = queue != nil
 	b, err := c.leaves(b)
 	if name := c.command.Swap(nil); name != nil {
 		if e, ok := c.srv.replies.Errored(c.client, *name, b); ok {

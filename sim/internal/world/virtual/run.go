@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -148,10 +149,10 @@ func (w *world) closeLocks() {
 			defer close(done)
 			_ = c.Close()
 		}()
-		if !within(releaseTimeout, done, nil) {
+		if !within(engine.Settling, done, nil) {
 			w.Emit(history.Event{
 				Kind: history.Finding, Client: d.actor.Name, Detail: "blocked",
-				Text: "Close of client " + d.actor.Name + " did not return",
+				Text: "Close of client " + d.actor.Name + " did not return within " + text.Duration(engine.Settling),
 			})
 		}
 	}

@@ -1,0 +1,24 @@
+package chaos
+
+// Effect is what a fault does to a lock. The judge excuses a violation only by a matching effect,
+// on the fault's victim and for the fault's time.
+type Effect string
+
+// The effects.
+const (
+	Stops       Effect = "stops"        // the client's process stands still
+	Hangs       Effect = "hangs"        // the client's work stands still, and its lock runs
+	Blocks      Effect = "blocks"       // commands or replies are lost, late or refused
+	LosesKey    Effect = "loses-key"    // Redis may lose the lock's key
+	LosesData   Effect = "loses-data"   // Redis may lose any write
+	SkewsClock  Effect = "skews-clock"  // keys expire early or late
+	DelaysWrite Effect = "delays-write" // a write to the resource is late
+)
+
+// Effects returns the effects of the fault with its parameters.
+func (p *Plan) Effects() []Effect {
+	if f, ok := p.Fault.(interface{ effects() []Effect }); ok {
+		return f.effects()
+	}
+	return p.Spec.Effects
+}

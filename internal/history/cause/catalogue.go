@@ -1,0 +1,92 @@
+package cause
+
+// Catalogue lists all defects and limits. The first entry that matches answers a question, so an
+// entry stands before the more general ones. README.md says how to add one.
+var Catalogue = []*Entry{
+	// Defects that no fault excuses.
+	&shortLease,
+	&refusalIgnored,
+	&lateGrantTrusted,
+	&scriptNotReloaded,
+
+	// The caller's mistakes.
+	&earlyClose,
+	&lockOrder,
+	&foreignKey,
+
+	// Limits of all leases.
+	&lostKey,
+	&clockSkew,
+	&pausedHolder,
+	&lateWrite,
+	&lateRequest,
+	&cutOff,
+	&lostCounter,
+	&unfencedRead,
+
+	// Trade-offs.
+	&noFencing,
+	&renewalCap,
+	&noCap,
+	&fixedLease,
+	&slowRollback,
+	&fairTurn,
+
+	// Defects that touch another client's key.
+	&checkThenDelete,
+	&sharedToken,
+	&reusedToken,
+	&earlyRelease,
+	&checkThenExtend,
+	&uncheckedRenewal,
+	&uncheckedRelease,
+	&nonAtomicAcquire,
+	&waiterDeletesKey,
+	&waiterRenewsKey,
+
+	// Defects that let a client in, or leave it inside.
+	&failsOpen,
+	&entersWithoutGrant,
+	&renewalUnderAcquireContext,
+	&noRenewal,
+	&givesUpEarly,
+	&falseAlarm,
+	&renewalStops,
+	&renewalRetakesKey,
+	&renewsAfterRelease,
+	&lossNotReported,
+	&renewalResultIgnored,
+	&noMargin,
+	&leaseCountedFromReply,
+	&noDeadline,
+
+	// Defects that mislead the caller or the store.
+	&uncheckedHeld,
+	&releaseHidesLoss,
+	&lateFence,
+	&fenceRepeats,
+
+	// Defects that lock clients out.
+	&renewalDropsExpiry,
+	&noExpiry,
+	&longLease,
+	&releaseNotRetried,
+	&releaseUnderEndedContext,
+	&unclaimedGrant,
+	&acquireNotIdempotent,
+	&releaseLeavesKey,
+	&acquireLeavesKey,
+	&livelock,
+	&stickyError,
+	&missedWakeup,
+	&longBackoff,
+	&staleQueueEntry,
+
+	// Defects of the lock as a program.
+	&ignoresContext,
+	&goroutineLeak,
+	&keyLeak,
+	&subscriptionLeak,
+	&busyLoop,
+	&panics,
+}

@@ -1,0 +1,137 @@
+// Package cause finds out why each violation of a history happened.
+//
+// A cause is a defect of the lock, a limit that no lock of its kind avoids, or unexplained. The
+// history is the only input: no other lock runs, and the scenario's name does not matter.
+//
+// A violation raises up to three questions, such as "why did the key expire?" and "why did its
+// holder stay inside?". Each question is a type that holds the relevant events; see the files
+// question_*.go. The first entry of the [Catalogue] with a rule that matches gives the answer.
+package cause
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+// Kind says who is to blame.
+type Kind string
+
+// The kinds of cause.
+const (
+	Defect      Kind = "defect"      // the lock's author can repair it
+	Limit       Kind = "limit"       // a limit of all leases, a trade-off, or the caller's mistake
+	Unexplained Kind = "unexplained" // no entry matches; it fails as a defect does
+)
+
+// Entry is one defect or limit.
+type Entry struct {
+	Name     string // users accept a defect by this name, so it never changes
+	Kind     Kind
+	Harm     string // what happens, and when
+	Evidence string // how a history shows it
+	Repair   string // for a limit: how to live with it
+	Wrong    string // a defect, in pseudocode
+	Right    string // its repair, in pseudocode
+
+	rules []rule
+}
+
+// rule returns the evidence for its entry, or nil.
+type rule func(question any) *clue
+
+// on makes a rule for one type of question.
+func on[Q any](match func(*Q) *clue) rule {
+	return func(question any) *clue {
+		if q, ok := question.(*Q); ok {
+			return match(q)
+		}
+		return nil
+	}
+}
+
+// clue is a sentence and the events that support it.
+type clue struct {
+	text   string
+	events []*event
+}
+
+// when returns a clue if the condition holds, and otherwise nil.
+func when(condition bool, format string, args ...any) *clue {
+	if !condition {
+		return nil
+	}
+	return &clue{text: fmt.Sprintf(format, args...)}
+}
+
+// see adds events to a clue. The clue and each event may be nil.
+func (c *clue) see(events ...*event) *clue {
+	if c != nil {
+		c.events = append(c.events, events...)
+	}
+	return c
+}
+
+// span is a time in nanoseconds that formats itself.
+type span int64
+
+func (s span) String() string { return text.Measured(time.Duration(s)) }
+
+// answer returns the first entry that answers the question.
+func answer(question any) check.Attribution {
+	for _, entry := range Catalogue {
+		for _, match := range entry.rules {
+			if found := match(question); found != nil {
+				return check.Attribution{Name: entry.Name, Evidence: found.text, Events: numbers(found.events)}
+			}
+		}
+	}
+	return noAnswer
+}
+
+var noAnswer = check.Attribution{Name: string(Unexplained)}
+
+// numbers returns the sorted Seq of the events that are not nil.
+func numbers(events []*event) (all []int) {
+	for _, e := range events {
+		if e != nil {
+			all = append(all, e.Seq)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// Lookup finds an entry. For any other name it returns the entry "unexplained" and false.
+func Lookup(name string) (Entry, bool) {
+	for _, entry := range Catalogue {
+		if entry.Name == name {
+			return *entry, true
+		}
+	}
+	return Entry{
+		Name: string(Unexplained), Kind: Unexplained,
+		Harm:   "a violation that matches no known defect or limit",
+		Repair: "the cause is uncertain; the replay shows all steps",
+	}, false
+}
+
+// KindOf returns the kind of the named cause.
+func KindOf(name string) Kind {
+	entry, _ := Lookup(name)
+	return entry.Kind
+}
+
+// Names lists the entries of one kind in alphabetical order.
+func Names(kind Kind) (names []string) {
+	for _, entry := range Catalogue {
+		if entry.Kind == kind {
+			names = append(names, entry.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

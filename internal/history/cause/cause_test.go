@@ -1,0 +1,102 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// step is an event at a time in seconds.
+type step struct {
+	at float64
+	history.Event
+}
+
+const lease = int64(30 * time.Second)
+
+func does(at float64, client string, kinds ...history.Kind) (steps []step) {
+	for _, kind := range kinds {
+		e := history.Event{Kind: kind, Client: client, Section: 1}
+		switch kind {
+		case history.Locked:
+			e.Dur = lease
+		case history.Expired:
+			e.Client, e.Owner = "", client
+		case history.Unlocked:
+			e.Owner = client
+		}
+		steps = append(steps, step{at, e})
+	}
+	return steps
+}
+
+func enters(at float64, client string) []step {
+	return does(at, client, history.Waiting, history.Locked, history.Acquired, history.Entered)
+}
+
+func suffers(client, name string, from, until float64) []step {
+	return []step{
+		{from, history.Event{Kind: history.Fired, Client: client, Fault: "1:" + name, Dur: int64((until - from) * 1e9)}},
+		{until, history.Event{Kind: history.Over, Client: client, Fault: "1:" + name}},
+	}
+}
+
+// play judges the history of a lock that neither renews nor tells its holder.
+func play(parts ...[]step) *Judge {
+	steps := slices.Concat(parts...)
+	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
+	j := NewJudge(history.Header{Clients: []string{"A", "B", "C"}, Lease: lease, Traits: &history.Traits{Keyed: true}})
+	for i, s := range steps {
+		s.Seq, s.At = i+1, int64(s.at*1e9)
+		j.Event(&s.Event)
+	}
+	return j
+}
+
+func overlaps(j *Judge) (signatures []string) {
+	for _, v := range j.Report().Violations {
+		if v.Property == "overlap" {
+			signatures = append(signatures, v.Signature())
+		}
+	}
+	return slices.Compact(signatures)
+}
+
+func TestALimitCoversOnlyItsClientAndItsTime(t *testing.T) {
+	for _, tt := range []struct {
+		name          string
+		fault         []step
+		loses, leaves float64
+		want          string
+	}{
+		{"the holder is paused", suffers("A", "pause", 5, 40), 30, 40.1, "paused-holder"},
+		{"it works on afterwards", suffers("A", "pause", 5, 40), 30, 50, "paused-holder loss-not-reported"},
+		{"another client is paused", suffers("C", "pause", 5, 40), 30, 40.1, "no-renewal loss-not-reported"},
+		{"the pause is long over", suffers("A", "pause", 5, 20), 30, 40.1, "no-renewal loss-not-reported"},
+		{"the pause comes too late", suffers("A", "pause", 35, 40), 30, 40.1, "no-renewal loss-not-reported"},
+		{"Redis loses the key", suffers("", "failover", 5, 5), 5, 20, "lost-key"},
+		{"the holder outstays its lease too", suffers("", "failover", 5, 5), 5, 33, "lost-key loss-not-reported"},
+		{"the key is gone for no reason", nil, 5, 20, "unexplained"},
+	} {
+		j := play(enters(0, "A"), tt.fault, does(tt.loses, "A", history.Expired), enters(tt.loses, "B"), does(tt.leaves, "A", history.Left))
+		if got := overlaps(j); !slices.Equal(got, []string{"overlap " + tt.want}) {
+			t.Errorf("%s: got %q, want %s", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestALongRunForgetsEventsButNoCause(t *testing.T) {
+	const sections = window / 3
+	parts := [][]step{enters(0, "A"), suffers("A", "pause", 1, sections+40), does(30, "A", history.Expired)}
+	for i := range sections {
+		at := float64(31 + i)
+		parts = append(parts, enters(at, "B"), does(at+0.5, "B", history.Left, history.Releasing, history.Unlocked, history.Released))
+	}
+	j := play(parts...)
+	if got := overlaps(j); !slices.Equal(got, []string{"overlap paused-holder"}) || j.run.kept > window {
+		t.Errorf("got %q, and kept %d events", got, j.run.kept)
+	}
+}

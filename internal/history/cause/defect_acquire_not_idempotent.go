@@ -1,0 +1,32 @@
+package cause
+
+import (
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+var acquireNotIdempotent = Entry{
+	Name:     "acquire-not-idempotent",
+	Kind:     Defect,
+	Harm:     "everybody waits for a lease if an acquire is sent twice",
+	Evidence: "the answer to an acquire is lost, and its second copy finds the key taken or counts twice",
+	Repair:   "treat your own token in the key as success: Redis clients resend a command whose answer is lost",
+	Wrong:    "won = SET key token NX PX lease",
+	Right:    "old = SET key token NX GET PX lease\nwon = (old == nil or old == token)",
+	rules: []rule{
+		on(func(o *orphan) *clue {
+			lost := o.faults(at(o.locked)-o.slack, at(o.locked)+o.slack+2*o.h.Latency, chaos.Blocks, chaos.Stops)
+			if o.afterRelease() {
+				lost = o.faults(at(o.asked), at(o.releasing), chaos.Blocks)
+				frees := o.latest(never, func(e *event) bool { return e.Kind == history.Unlocked && e.Client == e.Owner }) != nil
+				succeeded := o.released != nil && o.released.Detail == ""
+				return when(lost.any() && succeeded && frees, "one release did not undo %s's repeated request", o.who).see(lost.fired())
+			}
+			waited := lost.spare(o.from, min(at(o.refused), o.until)) > o.bound
+			turnedAway := at(o.refused) > lost.end() && o.refused != nil && history.Busy(o.refused)
+			askedAgain := o.refused != nil && o.refused.Value == history.ContextEnded &&
+				o.log.after(o.locked).during(lost.end(), o.refused.At).first(isRequest) != nil
+			return when(lost.any() && (waited || turnedAway || askedAgain), "%s did not recognize its own key", o.who).see(lost.fired())
+		}),
+	},
+}

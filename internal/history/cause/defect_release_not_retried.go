@@ -1,0 +1,19 @@
+package cause
+
+import "github.com/lockchaos/simrun/chaos"
+
+var releaseNotRetried = Entry{
+	Name:     "release-not-retried",
+	Kind:     Defect,
+	Harm:     "others wait for a whole lease after one failed release",
+	Evidence: "a fault hits the release, and the key stays after Redis is reachable again",
+	Repair:   "retry a failed release until Redis answers or the lease is over",
+	Wrong:    "remove(token)",
+	Right:    "until the lease is over: if remove(token) gets an answer: break",
+	rules: []rule{
+		on(func(o *orphan) *clue {
+			failed := o.faults(at(o.releasing), min(at(o.released), o.until), chaos.Blocks, chaos.Stops)
+			return when(o.afterRelease() && failed.any(), "%s's release failed, and was not repeated in time", o.who).see(failed.fired())
+		}),
+	},
+}

@@ -1,0 +1,21 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var releaseUnderEndedContext = Entry{
+	Name:     "release-under-ended-context",
+	Kind:     Defect,
+	Harm:     "others wait for a whole lease after a cancelled request",
+	Evidence: "the caller's context ends before the release returns, and the key stays",
+	Repair:   "release under context.WithoutCancel, with a timeout",
+	Wrong:    "Unlock(ctx): remove(ctx, token)",
+	Right:    "Unlock(ctx): remove(WithTimeout(WithoutCancel(ctx), 5s), token)",
+	rules: []rule{
+		on(func(o *orphan) *clue {
+			ended := o.released != nil && o.released.Value == history.ContextEnded
+			// A release that reached Redis was not stopped by its context.
+			sent := !o.threads && o.log.after(o.releasing).upTo(o.released).first(isRequest) != nil
+			return when(o.afterRelease() && ended && (!sent || o.released.Detail != ""), "%s's context had ended, and its release gave up", o.who)
+		}),
+	},
+}

@@ -1,0 +1,37 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var renewsAfterRelease = Entry{
+	Name:     "renews-after-release",
+	Kind:     Defect,
+	Harm:     "renewals pile up, and can keep a released key alive",
+	Evidence: "the lock renews, or tries to, after its release has returned",
+	Repair:   "stop the renewals at the start of the release, whether it succeeds or not",
+	Wrong:    "Unlock: remove(token)",
+	Right:    "Unlock: stop the renewals\n        remove(token)",
+	rules: []rule{
+		on(func(n *renewal) *clue {
+			return when(!n.foreign(), "%s renewed its key after the release", n.who).see(n.event)
+		}),
+		on(func(b *breach) *clue {
+			if !b.leaks("goroutine ") {
+				return nil
+			}
+			return b.lingering()
+		}),
+		on(func(s *stay) *clue {
+			if s.warned == nil || !s.traits().Signals { // the command may have been for an earlier hold
+				return nil
+			}
+			return s.lingering()
+		}),
+	},
+}
+
+// lingering finds a command that comes long after all clients have finished.
+func (r *run) lingering() *clue {
+	sent, busy := r.latest(never, isRequest), r.latest(never, is(history.Waiting, history.Released, history.Over, history.Finding))
+	late := sent != nil && sent.At > at(busy)+r.lease() && r.latest(never, is(history.End)) != nil
+	return when(late && r.traits().Renews, "a client still sent commands more than a lease after its last release").see(sent)
+}

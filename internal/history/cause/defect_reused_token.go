@@ -1,0 +1,21 @@
+package cause
+
+var reusedToken = Entry{
+	Name:     "reused-token",
+	Kind:     Defect,
+	Harm:     "a late release, or another thread's, removes the process's next key",
+	Evidence: "two acquires of one process count as the same owner",
+	Repair:   "draw a new token for each acquire, not for each process or lock object",
+	Wrong:    "New: token = random()",
+	Right:    "Lock: token = random()",
+	rules: []rule{
+		on(func(m *removal) *clue {
+			// While the holder is inside, a delayed removal belongs to an earlier acquire.
+			earlier := m.phase != holding || (m.delays(m.event).any() && m.delays(m.event)[0].fired.Seq < m.acquired.Seq)
+			return when(m.own() && earlier && !m.bare(), "an earlier acquire of %s removed the key of a later one", m.process).see(m.event)
+		}),
+		on(func(a *admission) *clue {
+			return when(!a.keyless() && a.threads, "%s entered on the key of another thread", a.who)
+		}),
+	},
+}

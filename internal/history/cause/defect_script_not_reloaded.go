@@ -1,0 +1,34 @@
+package cause
+
+var scriptNotReloaded = Entry{
+	Name:     "script-not-reloaded",
+	Kind:     Defect,
+	Harm:     "the lock stops working after Redis restarts or fails over",
+	Evidence: "Redis answers NOSCRIPT, and the lock does not send the script",
+	Repair:   "on NOSCRIPT send the script again, as go-redis's Script.Run does",
+	Wrong:    "EVALSHA digest",
+	Right:    "EVALSHA digest\non NOSCRIPT: EVAL script",
+	rules: []rule{
+		on(func(o *orphan) *clue {
+			return o.log.during(o.from, o.until).unknownScript()
+		}),
+		on(func(w *wait) *clue {
+			return w.log.unknownScript()
+		}),
+		on(func(x *expiry) *clue {
+			return x.log.during(x.set.At, x.due).unknownScript()
+		}),
+		on(func(a *abort) *clue {
+			return a.log.during(a.set.At, a.noticed.At).unknownScript()
+		}),
+	},
+}
+
+// unknownScript finds a NOSCRIPT error after which the client did not send the script.
+func (l log) unknownScript() *clue {
+	e := l.first(lacksScript)
+	if e == nil || l.after(e).first(command("eval", "script")) != nil {
+		return nil
+	}
+	return when(true, "%s got NOSCRIPT, and did not send its script again", e.Client).see(e)
+}

@@ -1,0 +1,37 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var sharedToken = Entry{
+	Name:     "shared-token",
+	Kind:     Defect,
+	Harm:     "clients take each other's key for their own",
+	Evidence: "two clients store or present the same value",
+	Repair:   "draw a random token for each acquire",
+	Wrong:    "token = \"locked\"  # or the time, or the host's name",
+	Right:    "token = random(16 bytes)  # for each acquire",
+	rules: []rule{
+		on(func(a *admission) *clue {
+			same := a.sameToken(a.entered)
+			joined := a.log.after(a.asked).upTo(a.entered).last(by(a.process, history.Joined, history.Renewed))
+			if joined != nil && joined.Kind == history.Joined {
+				same = joined
+			}
+			return when(same != nil && (joined != nil || !a.failed().any()), "%s and the holder had the same token", a.who).see(same)
+		}),
+		on(func(m *removal) *clue {
+			same := m.sameToken(m.event)
+			return when(same != nil && (m.threads || !m.own()) && !m.bare() && !m.overwrites, "%s and %s stored the same value", m.who, m.event.Owner).see(same, m.event)
+		}),
+		on(func(n *renewal) *clue {
+			same := n.sameToken(n.event)
+			sent := n.log.after(n.asked).upTo(n.event)
+			bare := isExpire(sent.last(isRequest)) && sent.checkThenAct(isExpire) == nil
+			return when(same != nil && n.foreign() && !bare, "%s and %s stored the same value", n.who, n.event.Owner).see(same, n.event)
+		}),
+		on(func(a *assurance) *clue {
+			same := a.sameToken(a.checked)
+			return when(same != nil, "%s and the holder had the same token", a.who).see(same)
+		}),
+	},
+}

@@ -1,0 +1,16 @@
+package cause
+
+var shortLease = Entry{
+	Name:     "short-lease",
+	Kind:     Defect,
+	Harm:     "two holders at once, because the key expires almost immediately",
+	Evidence: "the key lives for a tiny part of the lease",
+	Repair:   "check the unit: PX and PEXPIRE take milliseconds, and a Go Duration counts nanoseconds",
+	Wrong:    "SET key token NX PX 30",
+	Right:    "SET key token NX PX 30000",
+	rules: []rule{
+		on(func(x *earlyEnd) *clue {
+			return when(x.keyed() && x.tooShort(x.set.Dur), "%s's key lived for %s, and the lease is %s", x.who, span(x.set.Dur), span(x.h.Lease)).see(x.set)
+		}),
+	},
+}

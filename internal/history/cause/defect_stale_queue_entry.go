@@ -1,0 +1,29 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var staleQueueEntry = Entry{
+	Name:     "stale-queue-entry",
+	Kind:     Defect,
+	Harm:     "everybody waits behind a client that has left the queue",
+	Evidence: "waiters are refused a free lock after another acquire failed, or its client fell silent",
+	Repair:   "remove the entry on every way out of the acquire, and let each entry expire soon",
+	Wrong:    "RPUSH queue ticket\non timeout: LREM queue ticket",
+	Right:    "RPUSH queue ticket, valid for 3 s after its last try\non any error: LREM queue ticket",
+	rules: []rule{
+		on(func(w *wait) *clue {
+			left := w.latest(w.from+w.bound, is(history.Refused))
+			if absent := w.absentees(); len(absent) > 0 {
+				left = absent[0]
+			}
+			if left == nil {
+				return nil
+			}
+			if queued := w.logOf(left.Client).during(0, w.At).last(is(history.Queued)); queued != nil {
+				return when(true, "a failed acquire of %s left an entry in %s", left.Client, queued.Text).see(w.logOf(left.Client).upTo(left).last(is(history.Queued)), left)
+			}
+			// Live mode does not see the commands of a script.
+			return when(w.h.Mode == "live", "%s was refused a free lock after %s had stopped waiting", w.who, left.Client).see(left)
+		}),
+	},
+}

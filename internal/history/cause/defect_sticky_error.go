@@ -1,0 +1,26 @@
+package cause
+
+import (
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+var stickyError = Entry{
+	Name:     "sticky-error",
+	Kind:     Defect,
+	Harm:     "acquires keep failing after Redis is well again",
+	Evidence: "a healthy client is refused again and again, at once or with an old error",
+	Repair:   "do not remember a failed connection or subscription; make a new one for the next acquire",
+	Wrong:    "once: sub, err = subscribe()\nif err: return err",
+	Right:    "if sub is missing or broken: sub, err = subscribe()",
+	rules: []rule{
+		on(func(w *wait) *clue {
+			failed := w.log.all(func(e *event) bool { return e.Kind == history.Refused && e.Value != history.ContextEnded })
+			earlier := w.hit(w.who, 0, w.from, chaos.Blocks)
+			if len(failed) < 3 || (history.Busy(failed[1]) && !w.traits().Waits) {
+				return nil
+			}
+			return when(earlier.any(), "%d acquires of %s failed after the fault was over", len(failed), w.who).see(earlier.fired())
+		}),
+	},
+}

@@ -1,0 +1,18 @@
+package cause
+
+import "strings"
+
+var subscriptionLeak = Entry{
+	Name:     "subscription-leak",
+	Kind:     Defect,
+	Harm:     "connections pile up in Redis",
+	Evidence: "a subscription is left after the run",
+	Repair:   "close the subscription on every way out of the acquire",
+	Wrong:    "sub = subscribe()",
+	Right:    "sub = subscribe()\ndefer sub.Close()",
+	rules: []rule{
+		on(func(b *breach) *clue {
+			return when(b.Property == "leak" && strings.Contains(b.Text, "subscription"), "%s", b.Text)
+		}),
+	},
+}

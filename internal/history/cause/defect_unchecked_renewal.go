@@ -1,0 +1,25 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var uncheckedRenewal = Entry{
+	Name:     "unchecked-renewal",
+	Kind:     Defect,
+	Harm:     "a former holder extends or overwrites the next holder's key, and works on",
+	Evidence: "a renewal changes another client's key",
+	Repair:   "compare the owner when renewing, in the same script",
+	Wrong:    "PEXPIRE key lease  # or SET key token XX",
+	Right:    "EVAL \"if GET key == token then PEXPIRE key lease\"",
+	rules: []rule{
+		on(func(m *removal) *clue {
+			return when(m.overwrites && m.phase != asking, "%s's renewal overwrote the key of %s", m.who, m.event.Owner).see(m.event)
+		}),
+		on(func(n *renewal) *clue {
+			did := "extended"
+			if n.event.Kind == history.Unlocked {
+				did = "overwrote"
+			}
+			return when(n.foreign() && n.phase != asking, "%s's renewal %s the key of %s", n.who, did, n.event.Owner).see(n.event)
+		}),
+	},
+}

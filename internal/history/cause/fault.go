@@ -1,0 +1,128 @@
+package cause
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// fault is one firing of a fault. It excuses only its victim, and only for its time.
+type fault struct {
+	fired   *event
+	until   int64
+	effects []chaos.Effect
+}
+
+func (r *run) addFault(e *event) {
+	f := &fault{fired: e, until: e.At}
+	switch e.Kind {
+	case history.Over:
+		for _, f := range r.faults {
+			if f.until == never && f.fired.Fault == e.Fault && f.fired.Client == e.Client && f.fired.Server == e.Server {
+				f.until = e.At
+				break
+			}
+		}
+		return
+	case history.Occupied:
+		f.until, f.effects = e.At+e.Dur, []chaos.Effect{busy}
+	default:
+		if e.Dur > 0 {
+			f.until = never
+		}
+		if spec, known := chaos.Lookup(history.FaultName(e.Fault)); known {
+			f.effects = spec.Effects
+		}
+		if effects, recorded := r.h.Effects[e.Fault]; recorded {
+			f.effects = effects
+		}
+	}
+	r.faults = append(r.faults, f)
+}
+
+// busy is the effect of a connection pool that other requests have emptied.
+const busy chaos.Effect = "busy"
+
+// Groups of effects.
+var (
+	stops   = []chaos.Effect{chaos.Stops, chaos.Hangs}        // the holder's work stands still
+	hinders = []chaos.Effect{chaos.Stops, chaos.Blocks, busy} // the lock cannot talk to Redis
+)
+
+func (f *fault) has(effects ...chaos.Effect) bool {
+	return slices.ContainsFunc(f.effects, func(e chaos.Effect) bool { return slices.Contains(effects, e) })
+}
+
+// faults is a list in the order of firing.
+type faults []*fault
+
+// hit returns the faults with one of the effects that lay on a client or on Redis at some time
+// between from and until.
+func (r *run) hit(client string, from, until int64, effects ...chaos.Effect) (found faults) {
+	for _, f := range r.faults {
+		if f.fired.At > until {
+			break
+		}
+		aimed := f.fired.Client == "" || history.Process(f.fired.Client) == history.Process(client)
+		if f.until >= from && aimed && f.has(effects...) {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// with returns the faults that have one of the effects.
+func (fs faults) with(effects ...chaos.Effect) faults {
+	return slices.DeleteFunc(slices.Clone(fs), func(f *fault) bool { return !f.has(effects...) })
+}
+
+func (fs faults) any() bool { return len(fs) > 0 }
+
+// fired returns the event of the last fault, or nil.
+func (fs faults) fired() *event {
+	if !fs.any() {
+		return nil
+	}
+	return fs[len(fs)-1].fired
+}
+
+// end returns when all faults were over.
+func (fs faults) end() (end int64) {
+	for _, f := range fs {
+		end = max(end, f.until)
+	}
+	return end
+}
+
+// length returns the time from the start of the first fault to the end of the last.
+func (fs faults) length() int64 {
+	if !fs.any() {
+		return 0
+	}
+	return fs.end() - fs[0].fired.At
+}
+
+// spare returns how much of an interval no fault covers.
+func (fs faults) spare(from, until int64) (free int64) {
+	for _, f := range fs {
+		free += max(0, min(f.fired.At, until)-from)
+		from = max(from, f.until)
+	}
+	return free + max(0, until-from)
+}
+
+// recovery returns how long a client may need to see that the faults are over: its pauses between
+// retries grow with an outage, up to go-redis's timeout.
+func (fs faults) recovery() (sum int64) {
+	var last *event
+	for _, f := range fs {
+		// One firing has an event for each thread and server.
+		if last == nil || last.Fault != f.fired.Fault || last.At != f.fired.At {
+			sum += min(f.until-f.fired.At+int64(time.Second), int64(5*time.Second))
+		}
+		last = f.fired
+	}
+	return sum
+}

@@ -1,0 +1,99 @@
+package cause
+
+import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// hold is a turn that entered, with the life of its key. If the history does not show the key, the
+// holder's commands stand in for the grant and the renewals.
+type hold struct {
+	*turn
+	locked   *event // nil if the client had no key
+	renewals log
+	set      *event // the grant or the last renewal
+	lost     *event // nil if the key's end is not shown
+
+	life int64 // from set, as the holder counts it
+	due  int64 // the end of that life
+	gone int64 // when the key ended; never if it did not
+}
+
+// holdAt returns the hold that a client's event belongs to, or nil.
+func (r *run) holdAt(e *event) *hold {
+	h := &hold{turn: r.turnAt(e), gone: never}
+	switch {
+	case h.entered == nil || h.acquired == nil:
+		return nil
+	case r.keyed():
+		h.followKey()
+	default:
+		h.lost = h.log.after(h.log.upTo(h.acquired).last(by(h.process, history.Locked))).first(h.endsKey)
+		h.estimate(at(h.lost))
+	}
+	return h
+}
+
+func (h *hold) followKey() {
+	h.locked = h.log.upTo(h.acquired).last(by(h.process, history.Locked))
+	h.lost = h.log.after(h.locked).first(h.endsKey)
+	if h.locked == nil || (h.lost != nil && h.lost.Seq < h.asked.Seq) {
+		h.locked, h.lost = nil, nil
+		return
+	}
+	h.renewals = h.log.after(h.locked).upTo(h.lost).all(func(e *event) bool {
+		return e.Owner == h.process && (e.Kind == history.Renewed || e.Kind == history.Shortened)
+	})
+	h.set = cmp.Or(h.renewals.last(by(h.process, history.Renewed, history.Shortened)), h.locked)
+	h.gone, h.life = at(h.lost), h.set.Dur
+	if h.life == 0 || h.tooShort(h.life) || h.tooLong(h.life) {
+		h.life = h.lease()
+	}
+	if h.faults(h.set.At, h.gone, chaos.SkewsClock, chaos.LosesData).any() {
+		h.life = max(h.life, h.lease())
+	}
+	h.due = h.set.At + h.life
+}
+
+// estimate fills in a hold whose key is not shown, and was gone by the given time.
+func (h *hold) estimate(gone int64) {
+	h.gone = min(h.gone, gone)
+	h.locked = cmp.Or(h.log.after(h.asked).upTo(h.acquired).during(0, h.gone).last(isRequest), h.asked)
+	h.set, h.renewals = h.locked, nil
+	if h.traits().Renews && !h.threads {
+		h.renewals = h.log.after(h.entered).upTo(cmp.Or(h.noticed, h.left)).during(0, h.gone).all(isRequest)
+		h.set = cmp.Or(h.renewals.last(h.undisturbed), h.set)
+	}
+	h.life = h.lease()
+	h.due = h.set.At + h.life
+	// The lock's real lease may be shorter than the one that it was given.
+	if h.faults(h.gone, h.gone, hinders...).any() && !h.faults(h.asked.At, h.gone, chaos.LosesKey, chaos.SkewsClock).any() {
+		h.due = min(h.due, h.gone)
+	}
+}
+
+// undisturbed reports whether no fault touched a command or its reply.
+func (h *hold) undisturbed(e *event) bool {
+	return !h.faults(e.At-h.slack, e.At+h.slack+2*h.h.Latency, hinders...).any()
+}
+
+// keyless reports whether the client entered although Redis never had the key for it.
+func (h *hold) keyless() bool { return h.locked == nil }
+
+// partial reports whether the history shows only a part of the lock's state in Redis.
+func (h *hold) partial() bool { return !h.keyed() || h.h.Servers > 1 || h.h.Keys > 1 }
+
+// capped reports whether the lock ended its renewals on purpose. It either says so, or has renewed
+// several times, met no fault, and can tell its holder.
+func (h *hold) capped(hindrances faults) bool {
+	if h.noticed != nil && h.noticed.Detail == history.RenewalCapped {
+		return true
+	}
+	const least = 2 // a single renewal suggests a timer in place of a ticker
+	return h.traits().Signals && len(h.renewals.after(h.entered)) >= least && !hindrances.any()
+}
+
+// slowNetwork reports whether the usual latency leaves a lock too little time to renew.
+func (h *hold) slowNetwork() bool { return 16*h.h.Latency > h.life/5 }

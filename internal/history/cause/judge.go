@@ -1,0 +1,136 @@
+package cause
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+// Judge finds the violations of a history and their causes.
+type Judge struct {
+	checker *check.Judge
+	run     *run
+	notices []*event // of losses; not yet examined
+	aborts  []check.Violation
+	told    map[string]bool // the signatures that have steps
+}
+
+// NewJudge returns the judge of a run that has not begun.
+func NewJudge(h history.Header) *Judge {
+	return &Judge{checker: check.NewJudge(h), run: newRun(h), told: map[string]bool{}}
+}
+
+// Of judges a whole history.
+func Of(h history.Header, events []history.Event) check.Report {
+	j := NewJudge(h)
+	for i := range events {
+		j.Event(&events[i])
+	}
+	return j.Report()
+}
+
+// Event takes the next event. It keeps the pointer, so the caller must not change the event.
+func (j *Judge) Event(e *history.Event) {
+	j.checker.Event(e)
+	if e.Kind == history.Noticed {
+		j.notices = append(j.notices, e)
+	}
+	if j.run.add(e); j.run.full() {
+		for v := range j.checker.Fresh() {
+			j.explain(v)
+		}
+		j.examineAborts()
+		j.run.forget()
+	}
+}
+
+// Report ends the history and returns what it shows. Call it once.
+func (j *Judge) Report() check.Report {
+	r := j.checker.Report()
+	for i := range r.Violations {
+		if v := &r.Violations[i]; v.Causes == nil {
+			j.explain(v)
+		}
+	}
+	if j.examineAborts(); r.Unknown == "" {
+		r.Aborts = j.aborts
+	}
+	return r
+}
+
+func (j *Judge) explain(v *check.Violation) {
+	questions := j.run.questions(v)
+	for _, q := range questions {
+		found := answer(q)
+		if !slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return c.Name == found.Name }) {
+			found.Evidence = j.run.h.Reword(found.Evidence)
+			v.Causes = append(v.Causes, found)
+		}
+	}
+	if len(questions) == 0 {
+		v.Causes = []check.Attribution{noAnswer}
+	}
+	if signature := v.Signature(); !j.told[signature] {
+		j.told[signature] = true
+		v.Steps = check.Brief(j.run.h, j.run.excerpt(v))
+	}
+}
+
+// examineAborts explains each section that was rolled back although its key stood.
+func (j *Judge) examineAborts() {
+	for _, e := range j.notices {
+		h := j.run.holdAt(e)
+		if h == nil || h.keyless() || h.gone <= e.At {
+			continue
+		}
+		v := check.Violation{
+			Property: check.Aborted, At: e.At, Size: 1, Clients: []string{e.Client},
+			Events: numbers([]*event{h.entered, e}),
+			Text:   fmt.Sprintf("%s gave up its work after %s", e.Client, span(e.At-h.entered.At)),
+		}
+		j.explain(&v)
+		j.aborts = append(j.aborts, v)
+	}
+	j.notices = nil
+}
+
+// questions returns what must be answered to explain a violation.
+func (r *run) questions(v *check.Violation) []any {
+	b := r.breachOf(v)
+	if b.last == nil {
+		return nil
+	}
+	switch v.Property {
+	case "overlap", "stale-write", "lost-update":
+		return b.aboutRivals()
+	case "late-notice", "ignored-loss", "no-lease":
+		return b.aboutHolder()
+	case "foreign-release":
+		return []any{r.removalAt(b.last)}
+	case "foreign-renewal", "zombie":
+		return []any{r.renewalAt(b.last)}
+	case "false-release":
+		return b.aboutRelease()
+	case "false-hold":
+		return []any{&assurance{r.turnAt(b.last)}}
+	case "old-fence":
+		return b.aboutTokens()
+	case "orphan":
+		return b.aboutOrphan()
+	case "stuck", "false-refusal":
+		return b.aboutWait()
+	case "leak":
+		return b.aboutLeak()
+	case check.Aborted:
+		return []any{r.holdAt(b.last).abort()}
+	}
+	return []any{b}
+}
+
+// OfFinding returns the defect behind a lock's misbehaviour as a program, if there is one.
+func OfFinding(f check.Finding) (check.Attribution, bool) {
+	found := answer(&f)
+	return found, found.Name != noAnswer.Name
+}

@@ -1,0 +1,31 @@
+package cause
+
+import "github.com/lockchaos/simrun/chaos"
+
+var clockSkew = Entry{
+	Name:     "clock-skew",
+	Kind:     Limit,
+	Harm:     "a key expires early or late if Redis's clock jumps or drifts",
+	Evidence: "a clock fault hit Redis during the key's life",
+	Repair:   "let NTP slew the server's clock instead of stepping it; use fencing tokens",
+	rules: []rule{
+		on(func(x *earlyEnd) *clue {
+			skew := x.struck(chaos.SkewsClock)
+			return when(skew.any(), "Redis's clock ended the key of %s early", x.who).see(skew.fired())
+		}),
+		on(func(a *abort) *clue {
+			skew := a.struck(chaos.SkewsClock)
+			return when(a.partial() && skew.any(), "Redis's clock ended the key of %s early", a.who).see(skew.fired())
+		}),
+		on(func(o *overdue) *clue {
+			skew := o.hit("", o.set.At, o.until, chaos.SkewsClock)
+			return when(skew.any() && !o.endless() && !o.tooLong(o.traits().Lease), "Redis's clock kept the key of %s alive", o.locked.Client).see(skew.fired())
+		}),
+		on(func(w *wait) *clue {
+			// The history shows neither the keys of some locks, nor the times in a queue.
+			hidden := !w.keyed() || w.h.Servers > 1 || !w.asleep()
+			skew := w.hit("", w.from-2*w.lease(), w.At, chaos.SkewsClock)
+			return when(skew.any() && hidden, "Redis's clock was wrong while %s waited", w.who).see(skew.fired())
+		}),
+	},
+}

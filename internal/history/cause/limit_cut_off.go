@@ -1,0 +1,44 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var cutOff = Entry{
+	Name:     "cut-off",
+	Kind:     Limit,
+	Harm:     "a client that cannot reach Redis can neither renew nor release",
+	Evidence: "a fault lay on this client, or on Redis, for the time in question",
+	Repair:   "choose a lease that outlasts the usual outage",
+	rules: []rule{
+		on(func(x *expiry) *clue {
+			return when(x.prevented() || (x.traits().Renews && x.slowNetwork()), "%s could not reach Redis to renew", x.who).see(x.hindrances.fired())
+		}),
+		on(func(a *abort) *clue {
+			needless := a.blip() && !a.calling() && (a.hasty() || a.idle())
+			return when((a.hindrances.any() && !needless) || a.slowNetwork(), "%s could not reach Redis to renew", a.who).see(a.hindrances.fired())
+		}),
+		on(func(s *stay) *clue {
+			blocked := s.faults(s.due, s.due, hinders...)
+			return when(s.traits().Times && s.calling() && blocked.any(), "%s waited for Redis when its lease ended", s.who).see(blocked.fired())
+		}),
+		on(func(o *orphan) *clue {
+			blocked := o.faults(o.from, o.until, hinders...)
+			prompt := blocked.spare(o.from, o.until) <= o.bound+blocked.recovery()+16*o.h.Latency
+			// A lock that never cleans up must not pass because its key happened to expire soon.
+			tried := blocked.length() > 0 || o.log.during(o.until-o.slack, o.until).first(is(history.Expired)) == nil
+			return when(prompt && tried, "%s could not reach Redis sooner", o.who).see(blocked.fired())
+		}),
+		on(func(r *receipt) *clue {
+			blocked := r.faults(at(r.releasing), at(r.released), hinders...)
+			return when(blocked.any(), "%s could not know whether an earlier copy of its release had worked", r.who).see(blocked.fired())
+		}),
+		on(func(w *wait) *clue {
+			blocked := w.hit(w.who, w.from-w.grace, w.At, hinders...)
+			allowed := w.bound
+			if w.log.first(command("hello")) != nil { // it had to notice a dead connection first
+				allowed += blocked.recovery()
+			}
+			prompt := blocked.spare(w.from, w.At) <= allowed
+			return when(blocked.any() && prompt, "%s had to find its way back to Redis", w.who).see(blocked.fired())
+		}),
+	},
+}

@@ -1,0 +1,35 @@
+package cause
+
+import "time"
+
+var lateRequest = Entry{
+	Name:     "late-request",
+	Kind:     Limit,
+	Harm:     "the key stays for a lease if a request arrives after its client has cleaned up",
+	Evidence: "a delayed request was overtaken by the client's later ones, or took more than two minutes",
+	Repair:   "choose a lease that you can afford to wait for",
+	rules: []rule{
+		on(func(o *orphan) *clue {
+			if !o.afterAcquire() {
+				return nil
+			}
+			delays := o.delays(o.locked)
+			if !delays.any() {
+				return nil
+			}
+			// The last request may be the late one itself.
+			earlier := o.log.after(delays[0].fired).upTo(o.locked).all(isRequest)
+			overtaken := len(earlier) > 1 || (len(earlier) == 1 && earlier[0].At < o.locked.At-o.slack)
+			// A client cannot clean up for ever.
+			ancient := o.locked.At-delays[0].fired.At > int64(2*time.Minute)
+			return when(overtaken || ancient, "a request of %s reached Redis after the client had given it up", o.who).see(delays.fired())
+		}),
+		on(func(n *renewal) *clue {
+			return when(n.late.any() && !n.foreign(), "a request of %s reached Redis after its release", n.who).see(n.late.fired())
+		}),
+		on(func(o *overdue) *clue {
+			delays := o.senderOf(o.set).delays(o.set)
+			return when(delays.any() && o.until <= o.set.At+min(o.set.Dur, o.lease()), "a late request of %s renewed its key", o.set.Client).see(delays.fired())
+		}),
+	},
+}

@@ -1,0 +1,29 @@
+package cause
+
+import "github.com/lockchaos/simrun/chaos"
+
+var lostKey = Entry{
+	Name:     "lost-key",
+	Kind:     Limit,
+	Harm:     "two holders until the first one next hears from Redis",
+	Evidence: "an eviction, restart or failover took the key, or brought an old one back",
+	Repair:   "use fencing tokens or a constraint in the database; turn eviction off",
+	rules: []rule{
+		on(func(x *earlyEnd) *clue {
+			lost := x.struck(chaos.LosesKey)
+			return when(lost.any(), "Redis lost the key of %s", x.who).see(lost.fired())
+		}),
+		on(func(a *abort) *clue {
+			lost := a.struck(chaos.LosesKey)
+			return when(a.partial() && lost.any(), "Redis lost the key of %s", a.who).see(lost.fired())
+		}),
+		on(func(a *admission) *clue {
+			lost := a.faults(a.asked.At, a.entered.At, chaos.LosesKey, chaos.SkewsClock)
+			return when(a.h.Servers > 1 && lost.any(), "a server lost the key that it had granted to %s", a.who).see(lost.fired())
+		}),
+		on(func(o *orphan) *clue {
+			restored := o.faults(at(o.locked)-o.slack, at(o.locked)+o.slack, chaos.LosesData)
+			return when(restored.any(), "a failover brought back an old key of %s", o.who).see(restored.fired())
+		}),
+	},
+}

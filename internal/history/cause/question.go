@@ -1,0 +1,157 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+// breach is a violation with its events. It is itself the question of a property that needs no
+// other.
+type breach struct {
+	*run
+	*check.Violation
+	proof log
+	last  *event
+}
+
+func (r *run) breachOf(v *check.Violation) *breach {
+	b := &breach{run: r, Violation: v}
+	for _, seq := range v.Events {
+		if e := r.event(seq); e != nil {
+			b.proof, b.last = append(b.proof, e), e
+		}
+	}
+	return b
+}
+
+// holds returns the holds of the proving events of these kinds, in the order of their keys.
+func (b *breach) holds(kinds ...history.Kind) (all []*hold) {
+	for _, e := range b.proof.all(is(kinds...)) {
+		h := b.holdAt(e)
+		if h != nil && !slices.ContainsFunc(all, func(other *hold) bool { return other.entered == h.entered }) {
+			all = append(all, h)
+		}
+	}
+	slices.SortStableFunc(all, func(x, y *hold) int {
+		return cmp.Or(x.locked, x.entered).Seq - cmp.Or(y.locked, y.entered).Seq
+	})
+	return all
+}
+
+// aboutRivals asks why the holder of the older key was still at work, and why its write counted.
+func (b *breach) aboutRivals() (questions []any) {
+	holds := b.holds(history.Entered, history.Wrote)
+	if len(holds) < 2 {
+		return nil
+	}
+	if i := slices.IndexFunc(holds, (*hold).keyless); i >= 0 {
+		return []any{&admission{holds[i]}}
+	}
+	older, newer := holds[0], holds[len(holds)-1]
+	if older.locked == newer.locked && older.who != newer.who {
+		return []any{&admission{newer}}
+	}
+	if !b.keyed() {
+		// Among the holders of a semaphore, a fault points at the one that lost its place.
+		hindered := func(h *hold) bool { return h.faults(h.locked.At, newer.locked.At, hinders...).length() > h.life/2 }
+		older = holds[max(0, slices.IndexFunc(holds[:len(holds)-1], hindered))]
+		older.estimate(newer.locked.At)
+	}
+	questions = b.aboutLoss(older)
+	if len(questions) > 0 && b.Property != "overlap" {
+		questions = append(questions, &tokens{older, newer})
+	}
+	return questions
+}
+
+// aboutHolder asks why one client was inside without its key.
+func (b *breach) aboutHolder() []any {
+	holds := b.holds(history.Entered)
+	switch {
+	case len(holds) == 0:
+		return nil
+	case holds[0].keyless() || b.Property == "no-lease":
+		return []any{&admission{holds[0]}}
+	}
+	return b.aboutLoss(holds[0])
+}
+
+// aboutLoss asks why a holder lost its key, and why it went on.
+func (b *breach) aboutLoss(h *hold) (questions []any) {
+	released := at(h.releasing) <= h.gone
+	if !released {
+		loss := h.loss()
+		if m, removed := loss.(*removal); removed && m.own() { // the lock has already ended this hold
+			return []any{loss}
+		}
+		questions = append(questions, loss)
+	}
+	s := b.stayOf(h)
+	switch {
+	case s.misled != nil:
+		return append(questions, b.renewalAt(s.misled))
+	case s.assured():
+		return append(questions, &assurance{h.turn})
+	case released || s.couldKnow():
+		return append(questions, s)
+	}
+	return questions
+}
+
+// aboutRelease asks why a release succeeded after a loss.
+func (b *breach) aboutRelease() []any {
+	t := b.turnAt(b.last)
+	if removed := t.log.after(t.releasing).upTo(b.last).first(by(t.process, history.Unlocked)); removed != nil {
+		return []any{b.removalAt(removed)}
+	}
+	return []any{&receipt{t}}
+}
+
+// aboutTokens asks why fencing tokens were out of order.
+func (b *breach) aboutTokens() []any {
+	if holds := b.holds(history.Acquired); len(holds) == 2 {
+		return []any{&tokens{holds[0], holds[1]}}
+	}
+	return nil
+}
+
+// aboutLeak asks why something was left behind. The lock's own key is left if it never expires.
+func (b *breach) aboutLeak() []any {
+	if key := b.keyAt(b.At); key != nil && key.set.Dur == 0 && b.leaks("key ") {
+		return []any{key}
+	}
+	return []any{b}
+}
+
+// leaks reports whether the violation is a leak whose description begins with the prefix.
+func (b *breach) leaks(prefix string) bool {
+	return b.Property == "leak" && strings.HasPrefix(b.last.Detail, prefix)
+}
+
+// admission asks why a client entered without a key of its own.
+type admission struct{ *hold }
+
+// assurance asks why the lock told a former holder that it still held the lock.
+type assurance struct{ *turn }
+
+// receipt asks why a release that removed nothing reported success.
+type receipt struct{ *turn }
+
+// tokens asks why fencing tokens did not keep two holders apart.
+type tokens struct{ older, newer *hold }
+
+// disordered reports whether both holders had tokens, and the newer one was not greater.
+func (t *tokens) disordered() bool {
+	return t.newer.acquired.Fence > 0 && t.newer.acquired.Fence <= t.older.acquired.Fence
+}
+
+// failed returns the faults that hit the last request of the acquire.
+func (a *admission) failed() faults {
+	last := cmp.Or(a.log.after(a.asked).upTo(a.acquired).last(isRequest), a.asked)
+	return a.faults(last.At, a.acquired.At, chaos.Blocks)
+}

@@ -1,0 +1,168 @@
+package cause
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// loss returns the question of why the holder's key ended.
+func (h *hold) loss() any {
+	if e := h.lost; e != nil && e.Client != "" && h.keyed() {
+		takeover := e.At >= h.due-h.life/100 && e.Client != h.process && h.senderOf(e).phaseAt(e) == asking
+		// A lock may free its key once it has told its holder, and given it time to leave.
+		told := at(h.noticed) < e.At-h.life/200 || h.faults(e.At, e.At, stops...).any()
+		if e.Client == h.process && told && h.traits().Signals && h.senderOf(e).entered == h.entered && !h.delays(e).any() {
+			return h.expiry()
+		}
+		if !takeover {
+			return h.removalAt(e)
+		}
+	}
+	early := h.gone < h.due-h.life/100-h.slack
+	if early && h.keyed() {
+		if cut := h.renewals.after(h.set).last(is(history.Shortened)); cut != nil {
+			return h.renewalAt(cut)
+		}
+	}
+	if early || (h.partial() && h.struck(chaos.LosesKey, chaos.SkewsClock).any()) {
+		return &earlyEnd{h}
+	}
+	return h.expiry()
+}
+
+// earlyEnd asks why a key ended before its lease did, although no client removed it.
+type earlyEnd struct{ *hold }
+
+// struck returns the faults of Redis that can have ended the key. A loss on one of several servers
+// may show only later.
+func (h *hold) struck(effects ...chaos.Effect) faults {
+	from, until := h.set.At, min(h.gone, at(h.left))
+	if h.partial() {
+		from = h.asked.At
+	}
+	return h.faults(from, until+h.slack, effects...)
+}
+
+// expiry asks why a key was not renewed in time.
+type expiry struct {
+	*hold
+	hindrances faults // since the last renewal
+}
+
+func (h *hold) expiry() *expiry { return &expiry{h, h.faults(h.set.At-h.grace, h.due, hinders...)} }
+
+// prevented reports whether the faults left the lock no fair chance to renew. A lock must retry
+// after a short fault. After a long one, it needs half of the lease.
+func (x *expiry) prevented() bool {
+	left := x.due - x.hindrances.end()
+	switch {
+	case !x.hindrances.any():
+		return false
+	case !x.traits().Renews:
+		return left <= x.slack
+	}
+	long := x.hindrances.length() >= x.life/5
+	return left <= 2*x.grace || (long && left < x.life/2)
+}
+
+// abort asks why a holder gave up although its key stood.
+type abort struct {
+	*hold
+	hindrances faults // since the last renewal that the holder can be sure of
+	left       int64  // of the lease of that renewal
+}
+
+func (h *hold) abort() *abort {
+	sure := cmp.Or(h.renewals.upTo(h.noticed).last(h.undisturbed), h.locked)
+	due := sure.At + h.life
+	a := &abort{hold: h, left: due - h.noticed.At}
+	if h.faults(sure.At-h.grace, h.noticed.At, hinders...).any() {
+		a.hindrances = h.faults(sure.At-h.grace, due, hinders...)
+	}
+	return a
+}
+
+// blip reports whether faults hit the holder, but were so short that the lease could outlast them.
+func (a *abort) blip() bool {
+	longest := a.life / 5
+	if a.partial() { // the real lease is not known
+		longest = min(longest, int64(time.Second))
+	}
+	afterwards := a.noticed.At + a.left - a.hindrances.end()
+	return a.hindrances.any() && a.hindrances.length() < longest && afterwards > a.grace
+}
+
+// hasty reports whether the holder gave up well before the end of its lease.
+func (a *abort) hasty() bool { return a.left > a.life/6 }
+
+// idle reports whether the lock had more than half of its lease to renew after the faults.
+func (a *abort) idle() bool {
+	return a.noticed.At+a.left-a.hindrances.end() > max(a.life/2, 2*a.grace)
+}
+
+// removal asks why a client removed or overwrote a key that it did not own.
+type removal struct {
+	*turn
+	event      *event
+	phase      phase  // of the client when it sent the command
+	command    *event // may be nil
+	overwrites bool
+	victim     *event // the creation of the removed key
+}
+
+func (r *run) removalAt(e *event) *removal {
+	t := r.senderOf(e)
+	m := &removal{turn: t, event: e, phase: t.phaseAt(e), command: t.log.upTo(e).last(isRequest)}
+	m.victim = r.logOf(e.Owner).upTo(e).last(by(e.Owner, history.Locked))
+	next := t.log.after(e).first(by(t.process, history.Locked, history.Command))
+	m.overwrites = e.Value == history.Overwritten || (next != nil && next.Kind == history.Locked)
+	if m.overwrites && r.threads && m.phase != holding {
+		m.phase = asking
+	}
+
+	// A release may arrive, or be retried, when its client has moved on.
+	if delays := t.delays(e); delays.any() && m.phase != releasing && !m.overwrites {
+		if sent := t.log.during(delays[0].fired.At-r.grace, e.At).last(is(history.Releasing)); sent != nil {
+			m.turn, m.phase = r.turnAt(sent), releasing
+		}
+	}
+	if m.phase == over {
+		m.phase = releasing
+	}
+	return m
+}
+
+// own reports whether the process removed its own key.
+func (m *removal) own() bool { return m.event.Owner == m.process }
+
+// read returns the read by which the client checked the owner before it deleted the key, or nil.
+func (m *removal) read() *event {
+	return m.log.after(cmp.Or(m.releasing, m.asked)).upTo(m.event).checkThenAct(isDelete)
+}
+
+// bare reports whether the client deleted the key without a look at it.
+func (m *removal) bare() bool { return isDelete(m.command) && m.read() == nil }
+
+// renewal asks why a client renewed a key that it did not hold.
+type renewal struct {
+	*turn
+	event *event
+	phase phase // of the client when it sent the command
+	late  faults
+}
+
+func (r *run) renewalAt(e *event) *renewal {
+	t := r.senderOf(e)
+	n := &renewal{turn: t, event: e, phase: t.phaseAt(e), late: t.delays(e)}
+	if n.late.any() && n.phase != holding {
+		if left := t.log.during(n.late[0].fired.At, e.At).first(is(history.Left)); left != nil {
+			n.turn, n.phase = r.turnAt(left), holding
+		}
+	}
+	return n
+}
+
+func (n *renewal) foreign() bool { return n.event.Owner != n.process }

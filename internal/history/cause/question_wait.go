@@ -1,0 +1,141 @@
+package cause
+
+import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+// orphan asks why a key stood although its owner held no lease.
+type orphan struct {
+	*turn
+	locked      *event // nil if the history does not show the key
+	from, until int64
+	bound       int64
+}
+
+func (b *breach) aboutOrphan() []any {
+	locked := b.proof.first(is(history.Locked))
+	if locked == nil {
+		return nil
+	}
+	o := b.orphanOf(locked)
+	// An owner that is cut off for the rest of its lease may rely on the key's expiry.
+	blocked := o.faults(o.from, o.from+b.grace, hinders...)
+	helpless := o.closed != nil || blocked.end() >= o.from+b.lease()/2
+	if key := b.keyAt(b.At - 1); key != nil && b.keyed() && helpless {
+		if key.set.Client != locked.Client {
+			return []any{b.renewalAt(key.set)}
+		} else if key.endless() || b.tooLong(key.set.Dur) {
+			return []any{key}
+		}
+	}
+	return []any{o}
+}
+
+// orphanOf finds the turn that left a key: the last one that held it, or else the one that created it.
+func (b *breach) orphanOf(locked *event) *orphan {
+	o := &orphan{turn: b.senderOf(locked), locked: locked, from: locked.At, until: b.At, bound: check.Bound(b.h, "orphan")}
+	if release := o.log.after(locked).during(0, b.At-b.Size/2).last(is(history.Releasing)); release != nil {
+		o.turn, o.from = b.turnAt(release), release.At
+	}
+	return o
+}
+
+// afterRelease reports whether a release should have removed the key.
+func (o *orphan) afterRelease() bool { return o.releasing != nil && o.releasing.At == o.from }
+
+// afterAcquire reports whether an acquire created the key, and did not hand it to its caller.
+func (o *orphan) afterAcquire() bool { return o.locked != nil && !o.afterRelease() }
+
+// overdue asks why a key outlived its lease.
+type overdue struct {
+	*run
+	locked, set *event // set gave the key its present life
+	until       int64
+}
+
+// keyAt returns the key that stood at a time, or nil.
+func (r *run) keyAt(now int64) *overdue {
+	locked := r.latest(now, is(history.Locked, history.Unlocked, history.Expired))
+	if locked == nil || locked.Kind != history.Locked {
+		return nil
+	}
+	set := r.logOf(locked.Client).after(locked).during(0, now).last(is(history.Renewed, history.Shortened))
+	return &overdue{r, locked, cmp.Or(set, locked), now}
+}
+
+// endless reports whether the key has no expiry.
+func (o *overdue) endless() bool { return o.keyed() && o.set.Dur == 0 }
+
+// wait asks why a client did not get a lock that was free.
+type wait struct {
+	*breach
+	who   string
+	from  int64
+	log   log // of its process, during the violation
+	bound int64
+}
+
+func (b *breach) aboutWait() []any {
+	if len(b.Clients) == 0 {
+		return nil
+	}
+	w := &wait{breach: b, who: b.Clients[len(b.Clients)-1], from: b.At - b.Size, bound: check.Bound(b.h, b.Property)}
+	w.log = b.logOf(w.who).during(w.from, b.At)
+	if b.Property != "stuck" {
+		return []any{w}
+	}
+	// A key that blocks only the start of the wait does not explain the rest.
+	key := b.keyAt(max(w.from+b.slack, b.At-w.bound))
+	if key == nil || !b.keyed() {
+		failed := b.proof.last(func(e *event) bool { return e.Kind == history.Released && e.Detail != "" })
+		if failed != nil && !b.keyed() {
+			t := b.turnAt(failed)
+			return []any{&orphan{turn: t, from: at(t.releasing), until: b.At, bound: w.bound}}
+		}
+		return []any{w}
+	}
+	zombie := key.set != key.locked && b.senderOf(key.set).phaseAt(key.set) == over
+	if key.set.Client != key.locked.Client || zombie {
+		return []any{b.renewalAt(key.set)}
+	}
+	crashed := b.logOf(key.locked.Client).after(key.locked).during(0, b.At).first(is(history.Crashed)) != nil
+	withinLife := key.until <= key.set.At+key.set.Dur && !b.tooLong(key.set.Dur)
+	if withinLife && !crashed && !b.hit("", key.locked.At, b.At, chaos.SkewsClock).any() {
+		return []any{b.orphanOf(key.locked)}
+	}
+	return []any{key}
+}
+
+// asleep reports whether the waiter was silent for most of the violation, or for longer
+// than its bound.
+func (w *wait) asleep() bool {
+	longest, last := int64(0), w.from
+	for _, e := range w.log.all(isRequest) {
+		if !history.Blocks(e.Detail) {
+			longest, last = max(longest, e.At-last), e.At
+		}
+	}
+	return w.Property == "stuck" && max(longest, w.At-last) > min(w.bound, w.Size*3/4)
+}
+
+// absentees returns the faults that hit other clients while they waited, shortly before or during
+// the violation. Each client counts once.
+func (w *wait) absentees() (found log) {
+	for _, thread := range w.h.Clients {
+		if history.Process(thread) == history.Process(w.who) {
+			continue
+		}
+		e := w.logOf(thread).during(0, w.At).last(by(thread, history.Crashed))
+		if e == nil {
+			e = w.hit(thread, w.from, w.At, chaos.Stops, chaos.Blocks).fired()
+		}
+		if e != nil && e.Client != "" && w.turnOf(thread, e).phaseAt(e) != holding {
+			found = append(found, e)
+		}
+	}
+	return found
+}

@@ -1,0 +1,171 @@
+package cause
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+type event = history.Event
+
+// never is later than every event. Sums of a few times stay below the overflow.
+const never = math.MaxInt64 / 2
+
+// run holds the recent events of a history.
+type run struct {
+	h      history.Header
+	logs   map[string]log // by process: its events, and those of its key; "" has the rest
+	faults []*fault       // in the order of firing
+	kept   int            // events in all logs
+	room   int            // see [run.full]
+
+	threads bool   // clients have several threads
+	owner   string // the process that has the key of such clients
+	sawKey  bool
+	seen    history.Traits // stands in for a probe
+
+	slack int64 // the error of an event's time
+	grace int64 // enough for a lock to ask Redis and tell its holder
+}
+
+// window is how many events a run keeps before it forgets the older ones.
+const window = 100_000
+
+func newRun(h history.Header) *run {
+	r := &run{h: h, logs: map[string]log{}, room: window, slack: int64(2 * time.Millisecond)}
+	r.threads = slices.ContainsFunc(h.Clients, func(name string) bool { return history.Process(name) != name })
+	if h.Mode == "live" {
+		r.slack = h.Lease / 20
+	}
+	r.grace = int64(time.Second) + r.slack + 16*h.Latency
+	return r
+}
+
+func (r *run) add(e *event) {
+	switch e.Kind {
+	case history.Fired, history.Over, history.Occupied:
+		r.addFault(e)
+	case history.Changed:
+		if e.Detail == history.KeyOverwritten && r.owner != "" && r.owner != e.Client {
+			r.add(&event{Seq: e.Seq, At: e.At, Kind: history.Unlocked, Client: e.Client, Owner: r.owner, Value: history.Overwritten})
+			e = &event{Seq: e.Seq, At: e.At, Client: e.Client, Detail: history.KeyCreated, Dur: r.lease()}
+		}
+		e = r.keyEvent(e)
+	case history.Renewed:
+		r.seen.Renews = true
+	case history.Noticed:
+		r.seen.Signals = r.seen.Signals || e.Dur == 0
+	}
+	r.sawKey = r.sawKey || e.Kind == history.Locked
+	r.kept++
+	client := history.Process(e.Client)
+	r.logs[client] = append(r.logs[client], e)
+	if e.Owner != "" && e.Owner != client {
+		r.logs[e.Owner] = append(r.logs[e.Owner], e)
+	}
+}
+
+var keyEvents = map[string]history.Kind{
+	history.KeyCreated: history.Locked, history.KeyRenewed: history.Renewed, history.KeyShortened: history.Shortened,
+	history.KeyRemoved: history.Unlocked, history.KeyExpired: history.Expired,
+}
+
+// keyEvent translates the change of a key that threads share. Such a key names no thread, but it
+// still belongs to the process that created it.
+func (r *run) keyEvent(e *event) *event {
+	kind, known := keyEvents[e.Detail]
+	if !known || !r.threads || !r.traits().Keyed || r.h.Servers > 1 {
+		return e
+	}
+	if kind == history.Locked {
+		r.owner = e.Client
+	}
+	return &event{Seq: e.Seq, At: e.At, Kind: kind, Client: e.Client, Owner: r.owner, Dur: e.Dur}
+}
+
+// traits returns what the probe saw of the lock, or else what this history suggests.
+func (r *run) traits() history.Traits {
+	if r.h.Traits != nil {
+		return *r.h.Traits
+	}
+	guess := r.seen
+	guess.Renews = guess.Renews || !r.keyed()
+	guess.Times = guess.Signals
+	return guess
+}
+
+// keyed reports whether the history shows who has the key, and for how long.
+func (r *run) keyed() bool { return r.sawKey && !r.h.Told }
+
+// lease returns the lease that the lock means to take.
+func (r *run) lease() int64 {
+	if own := r.traits().Lease; own > int64(history.ShortestLease) && !r.tooLong(own) {
+		return own
+	}
+	return r.h.Lease
+}
+
+// tooShort and tooLong report whether a key's life suggests a wrong unit.
+func (r *run) tooShort(life int64) bool { return life > 0 && life <= r.h.Lease/200 }
+
+func (r *run) tooLong(life int64) bool { return life > max(2*r.h.Lease, int64(check.LongestOwnLease)) }
+
+func (r *run) logOf(client string) log { return r.logs[history.Process(client)] }
+
+// event finds an event by its Seq; nil if it is forgotten.
+func (r *run) event(seq int) *event {
+	for _, l := range r.logs {
+		if i := l.index(seq); i < len(l) && l[i].Seq == seq {
+			return l[i]
+		}
+	}
+	return nil
+}
+
+// latest returns the last event of any client that matches, up to a time.
+func (r *run) latest(until int64, match func(*event) bool) (found *event) {
+	for _, l := range r.logs {
+		if e := l.during(0, until).last(match); e != nil && (found == nil || e.Seq > found.Seq) {
+			found = e
+		}
+	}
+	return found
+}
+
+// excerpt returns the events that prove a violation and its causes, in order.
+func (r *run) excerpt(v *check.Violation) (events []event) {
+	for _, seq := range v.Proof() {
+		if e := r.event(seq); e != nil {
+			events = append(events, *e)
+		}
+	}
+	return events
+}
+
+// full reports whether it is time to forget.
+func (r *run) full() bool { return r.kept > r.room }
+
+// forget bounds the memory of a long run. Each log keeps its newest events. Of the older ones it
+// keeps the turns that still matter, without their commands.
+func (r *run) forget() {
+	share := window / 2 / len(r.logs)
+	r.kept = 0
+	for name, l := range r.logs {
+		if old := len(l) - share; old > 0 {
+			l = slices.Concat(l[l.firstOpen(old):old].all(not(is(history.Command))), l[old:])
+		}
+		r.logs[name] = l
+		r.kept += len(l)
+	}
+	r.room = max(window, 2*r.kept)
+
+	const faults = 1000
+	if old := len(r.faults) - faults; old > 0 {
+		active := slices.DeleteFunc(slices.Clone(r.faults[:old]), func(f *fault) bool { return f.until != never && !f.has(chaos.LosesData) })
+		r.faults = append(active, r.faults[old:]...)
+	}
+}

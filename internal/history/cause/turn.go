@@ -1,0 +1,133 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// turn is one call of Acquire and all that follows from it. Events that did not happen are nil.
+type turn struct {
+	*run
+	who     string // the thread
+	process string
+	log     log // of the process
+
+	asked, acquired, refused        *event
+	entered, checked, noticed, left *event
+	closed, releasing, released     *event
+}
+
+// turnAt returns the turn that a client's event belongs to.
+func (r *run) turnAt(e *event) *turn {
+	if e.Kind == history.Wrote || e.Kind == history.Rejected { // a write may arrive turns later
+		write := e
+		e = cmp.Or(r.logOf(e.Client).upTo(e).last(func(x *event) bool {
+			return x.Kind == history.Entered && x.Client == write.Client && x.Section == write.Section
+		}), e)
+	}
+	return r.turnOf(e.Client, e)
+}
+
+// turnOf returns a thread's latest turn at the time of an event.
+func (r *run) turnOf(thread string, now *event) *turn {
+	t := &turn{run: r, who: thread, process: history.Process(thread), log: r.logOf(thread)}
+	t.asked = t.log.upTo(now).last(by(thread, history.Waiting))
+	for _, e := range t.log.after(t.asked) {
+		if e.Kind == history.Closed { // one thread closes the client of all
+			t.closed = e
+		}
+		if e.Client != thread {
+			continue
+		}
+		switch e.Kind {
+		case history.Waiting, history.Restarted:
+			return t
+		case history.Acquired:
+			t.acquired = e
+		case history.Refused:
+			t.refused = e
+		case history.Entered:
+			t.entered = e
+		case history.Checked:
+			t.checked = e
+		case history.Noticed:
+			t.noticed = e
+		case history.Left, history.Crashed:
+			t.left = cmp.Or(t.left, e)
+		case history.Releasing:
+			t.releasing = e
+		case history.Released:
+			t.released = e
+		}
+	}
+	return t
+}
+
+// phase is how far a turn has got.
+type phase int
+
+const (
+	over phase = iota
+	asking
+	holding
+	releasing
+)
+
+func (t *turn) phaseAt(e *event) phase {
+	passed := func(x *event) bool { return x != nil && x.Seq <= e.Seq }
+	switch {
+	case !passed(t.asked), passed(t.released):
+		return over
+	case passed(t.releasing):
+		return releasing
+	case passed(t.acquired):
+		return holding
+	}
+	return asking
+}
+
+// senderOf returns the turn behind an event at Redis. Redis sees only the process, so among
+// threads it picks the one that has got the furthest.
+func (r *run) senderOf(e *event) *turn {
+	best := r.turnOf(e.Client, e)
+	for _, thread := range r.h.Clients {
+		if thread != e.Client && history.Process(thread) == e.Client {
+			if t := r.turnOf(thread, e); t.phaseAt(e) >= best.phaseAt(e) {
+				best = t
+			}
+		}
+	}
+	return best
+}
+
+// faults returns the faults with one of the effects that hit the turn's client in an interval.
+func (t *turn) faults(from, until int64, effects ...chaos.Effect) faults {
+	return t.hit(t.who, from, until, effects...)
+}
+
+// running returns for how much of an interval the holder's work could go on.
+func (t *turn) running(from, until int64) int64 {
+	return t.faults(from, until, stops...).spare(from, until)
+}
+
+// delays returns the faults that may have held up the command behind an event at Redis.
+func (t *turn) delays(e *event) faults {
+	found := t.faults(e.At-t.slack-2*t.h.Latency, e.At, chaos.Blocks, chaos.Stops)
+	return slices.DeleteFunc(found, func(f *fault) bool { return f.fired.Seq > e.Seq || f.fired.Dur == 0 })
+}
+
+// sameToken returns the event that shows that the client and another one used one token.
+func (t *turn) sameToken(until *event) *event {
+	if t.threads { // the history does not show which thread did
+		return t.log.last(is(history.SameToken))
+	}
+	return t.log.after(t.asked).upTo(until).last(is(history.SameToken))
+}
+
+// endsKey reports whether the event ends the key of the turn's process.
+func (t *turn) endsKey(e *event) bool {
+	return e.Owner == t.process && (e.Kind == history.Unlocked || e.Kind == history.Expired)
+}

@@ -1,0 +1,97 @@
+package check
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+)
+
+// false-refusal: the acquires of a healthy client failed three times or more in a row, for longer than
+// the bound, without a reason. The size is the time from the first to the last.
+//
+// An acquire has a reason to fail if a fault is near, if its context leaves no time to ask Redis, or if
+// the lock is taken. A taken lock is no reason for a network error, nor for a lock that usually waits
+// to fail at once.
+var falseRefusalProperty = Property{
+	Name: "false-refusal", Unit: Nanoseconds, Severity: Delay,
+	Broken:    "a healthy client's acquires kept failing without a reason",
+	DependsOn: "how often the client asks, and for how long",
+	Bound:     5 * time.Second,
+	commands:  true,
+	watch:     func(b breaches) checker { return &falseRefusal{breaches: b, calls: map[*client]*calls{}} },
+}
+
+type falseRefusal struct {
+	breaches
+	calls map[*client]*calls
+	taken ref // when the lock was last seen taken
+}
+
+// calls describes a client's present acquire, and the failed ones before it.
+type calls struct {
+	began, sent ref // of the present acquire: its call, and its first command
+	failed      int
+	first, last ref
+}
+
+func (f *falseRefusal) event(e *history.Event) {
+	st, c := f.st, f.st.who
+	if st.keyExists || st.lost != nil || len(st.inside) > 0 {
+		f.taken = st.now
+	}
+	switch k := f.calls[c]; {
+	case e.Kind == history.Waiting && c != nil:
+		k = cmp.Or(k, &calls{})
+		k.began, k.sent = st.now, ref{}
+		f.calls[c] = k
+	case k == nil:
+	case e.Kind == history.Command && !story.Housekeeping(e.Detail):
+		k.sent = cmp.Or(k.sent, st.now)
+	case e.Kind == history.Refused && f.groundless(e, k):
+		k.failed++
+		k.first, k.last = cmp.Or(k.first, st.now), st.now
+	case e.Kind == history.Refused, e.Kind == history.Acquired, e.Kind == history.Crashed:
+		f.close(c)
+	}
+}
+
+// groundless reports whether a refusal has no reason.
+func (f *falseRefusal) groundless(e *history.Event, k *calls) bool {
+	st, c := f.st, f.st.who
+	if c.hit > 0 || c.hitAt.seq > k.began.seq {
+		return false
+	}
+	moment := int64(200*time.Millisecond) + 16*st.h.Latency // enough to connect and try
+	free := st.seesAll() && f.taken.seq < k.began.seq
+	switch {
+	case e.Value == history.ContextEnded:
+		return free && k.sent.known() && e.At-k.sent.at > moment
+	case e.Detail == history.NetworkError:
+		return true
+	}
+	waits := st.h.Traits != nil && st.h.Traits.Waits && e.Value != history.NoWaiting && history.Process(c.name) == c.name
+	return free || (waits && c.hitAt.known() && e.Detail == history.OtherError && e.At-k.began.at < min(moment, st.h.Lease/100))
+}
+
+func (f *falseRefusal) close(c *client) {
+	const least = 3
+	k := f.calls[c]
+	delete(f.calls, c)
+	// Older histories do not say whether a context had ended.
+	if k == nil || k.failed < least || f.st.h.Version < 3 {
+		return
+	}
+	if size := k.last.at - k.first.at; size > f.bound {
+		f.add(size, named(c), proof(k.first, k.last), "%d acquires of %s failed in %s, with no fault in their way", k.failed, c.name, span(size))
+		f.found[len(f.found)-1].At = k.last.at
+	}
+}
+
+func (f *falseRefusal) end() []Violation {
+	for _, c := range f.st.clients {
+		f.close(c)
+	}
+	return f.found
+}

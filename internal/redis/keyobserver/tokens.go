@@ -1,0 +1,81 @@
+package keyobserver
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// senders maps each argument of recent commands to the client that sent it, or to "" if several did.
+// It recognizes a release that hands the key to a waiter, whatever the lock's tokens look like.
+type senders map[string]string
+
+// Bounds on the memory of senders.
+const (
+	longestToken = 200
+	mostTokens   = 1 << 16
+)
+
+func (s senders) add(client, token string) {
+	if len(s) >= mostTokens {
+		clear(s)
+	}
+	if earlier, known := s[token]; !known {
+		s[token] = client
+	} else if earlier != client && earlier != "" {
+		s[token] = ""
+	}
+}
+
+// heir returns the client whose token has replaced that of owner in the key, or "".
+func (s senders) heir(was, now State, owner string) string {
+	if !was.There || !now.There || s[was.token()] != owner || s[now.token()] == owner {
+		return ""
+	}
+	if _, err := strconv.ParseInt(now.token(), 10, 16); err == nil { // a count
+		return ""
+	}
+	return s[now.token()]
+}
+
+// token returns the key's only entry, or else its value.
+func (s State) token() string {
+	if len(s.Entries) == 1 {
+		return s.Entries[0]
+	}
+	return s.Value
+}
+
+// Hear shows the observers a client's command before Redis applies it.
+func (g Group) Hear(client, command string, args []string) {
+	if strings.HasPrefix(command, "eval") || strings.HasPrefix(command, "fcall") {
+		args = args[min(2, len(args)):] // after the script and its number of keys
+	}
+	for _, o := range g {
+		emit := o.emit
+		if o.diary != nil {
+			emit = o.diary.emit
+		}
+		if owner := o.hear(client, args); owner != "" {
+			emit(history.Event{Kind: history.SameToken, Client: client, Owner: owner})
+		}
+	}
+}
+
+// hear returns the key's owner if another client presents that owner's token for the first time.
+func (o *Observer) hear(client string, args []string) (owner string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, arg := range args {
+		if arg == "" || len(arg) > longestToken {
+			continue
+		}
+		o.senders.add(client, arg)
+		if o.owner != "" && o.owner != client && !o.last.Told && arg == o.last.token() && !slices.Contains(o.twins, client) {
+			o.twins, owner = append(o.twins, client), o.owner
+		}
+	}
+	return owner
+}

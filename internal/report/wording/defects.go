@@ -1,0 +1,231 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Review is what the owner of a lock needs to know: its defects, and what it guarantees.
+type Review struct {
+	Lock     string
+	Open     []results.Defect // those that fail the lock, the worst first
+	Accepted []results.Defect // accepted by the owner, or expected by the scenarios
+	Gone     []string         // entries of Accept that nothing needed
+	Unknown  []Item           // too little evidence, and not accepted
+	Others   []Item           // failed for a reason that is no defect, such as an expectation
+	Holds    []string         // scenarios
+	Limited  []string         // scenarios in which limits explain all violations
+	Skipped  []string         // scenarios that do not apply
+	Limits   []Limit
+	stacks   map[string]string // by the command that replays them
+}
+
+// Limit is a limit that a lock has met.
+type Limit struct {
+	Name string
+	Harm check.Harm // the worst
+}
+
+// ReviewOf sums up the results of one lock.
+func ReviewOf(r results.Results, lock string) Review {
+	v := Review{Lock: lock, stacks: map[string]string{}}
+	for _, d := range verdict.Defects(r) {
+		if d.Strategy == lock && d.Fails {
+			v.Open = append(v.Open, d)
+		} else if d.Strategy == lock {
+			v.Accepted = append(v.Accepted, d)
+		}
+	}
+	var needed []string
+	for _, item := range itemsOf(r, lock) {
+		scenario := ScenariosOf([]Item{item})[0]
+		v.Gone = slices.Clone(item.Cell.Accept)
+		for _, name := range v.add(scenario, item) {
+			needed = append(needed, name, name+":"+scenario)
+		}
+	}
+	v.Gone = slices.DeleteFunc(v.Gone, func(entry string) bool { return slices.Contains(needed, entry) })
+	slices.SortStableFunc(v.Limits, func(a, b Limit) int { return a.Harm.Compare(b.Harm) })
+	return v
+}
+
+// add files the result of one scenario, and returns the names of all that it showed.
+func (v *Review) add(scenario string, item Item) (shown []string) {
+	cell, defective := item.Cell, false
+	for _, f := range cell.Findings {
+		v.stacks[f.Class+f.Replay] = f.Stack
+	}
+	for _, x := range cell.Explained {
+		shown = append(shown, Map(x.Causes, func(c results.Cause) string { return c.Name })...)
+		if slices.ContainsFunc(x.Causes, func(c results.Cause) bool { return c.Fails || c.Kind != string(cause.Limit) }) {
+			defective = true
+		} else {
+			v.meet(x)
+		}
+	}
+	if cell.UnknownReason != "" {
+		shown = append(shown, strategy.Unknown)
+	}
+	switch {
+	case cell.Verdict == results.Fail && len(Blamed(cell)) == 0:
+		v.Others = append(v.Others, item)
+	case cell.Verdict == results.Unknown:
+		v.Unknown = append(v.Unknown, item)
+	case defective:
+	case cell.Guarantee == results.Holds:
+		v.Holds = append(v.Holds, scenario)
+	case cell.Guarantee == results.NotApplicable:
+		v.Skipped = append(v.Skipped, scenario)
+	case cell.Guarantee == results.Broken:
+		v.Limited = append(v.Limited, scenario)
+	}
+	// A defect hides too little evidence until it is accepted.
+	if len(Blamed(cell)) > 0 && cell.UnknownReason != "" && !slices.Contains(cell.Accept, strategy.Unknown+":"+scenario) {
+		v.Unknown = append(v.Unknown, item)
+	}
+	return shown
+}
+
+// meet notes the first limit behind a violation that does harm.
+func (v *Review) meet(x results.Explanation) {
+	harm := check.HarmOf(x.Property)
+	if harm == check.OtherFlaw || len(x.Causes) == 0 {
+		return
+	}
+	if i := slices.IndexFunc(v.Limits, func(l Limit) bool { return l.Name == x.Causes[0].Name }); i < 0 {
+		v.Limits = append(v.Limits, Limit{x.Causes[0].Name, harm})
+	} else if harm.Compare(v.Limits[i].Harm) < 0 {
+		v.Limits[i].Harm = harm
+	}
+}
+
+// Blamed names the causes that fail a cell.
+func Blamed(cell results.Strategy) (names []string) {
+	for _, x := range cell.Explained {
+		for _, c := range x.Causes {
+			if c.Fails && !slices.Contains(names, c.Name) {
+				names = append(names, c.Name)
+			}
+		}
+	}
+	return names
+}
+
+// Headline counts the defects and the scenarios: "2 defects (31 scenarios hold, 9 meet a limit of all leases)".
+func (v Review) Headline() string {
+	defects := text.Count(len(v.Open), "defect")
+	if len(v.Open) == 0 && len(v.Accepted) > 0 {
+		defects = "no new defect"
+	} else if len(v.Open) == 0 {
+		defects = "no defect found"
+	}
+	var counts []string
+	count := func(n int, one, many string) {
+		subject := strconv.Itoa(n)
+		if len(counts) == 0 {
+			subject = text.Count(n, "scenario")
+		}
+		if n == 1 {
+			counts = append(counts, subject+" "+one)
+		} else if n > 1 {
+			counts = append(counts, subject+" "+many)
+		}
+	}
+	count(len(v.Others), "fails for another reason", "fail for another reason")
+	count(len(v.Unknown), "is unknown", "are unknown")
+	count(len(v.Holds), "holds", "hold")
+	count(len(v.Limited), "meets a limit of all leases", "meet a limit of all leases")
+	count(len(v.Skipped), "does not apply", "do not apply")
+	if len(counts) == 0 {
+		return defects
+	}
+	return defects + " (" + strings.Join(counts, ", ") + ")"
+}
+
+// DefectTitle says what a defect does, and where it showed.
+func DefectTitle(d results.Defect) string {
+	entry, _ := cause.Lookup(d.Name)
+	where := text.Count(len(d.Scenarios), "scenario")
+	if len(d.Scenarios) == 1 {
+		where = d.Scenarios[0]
+	}
+	if entry.Kind == cause.Limit {
+		where = "a limit, but not allowed in " + where
+	}
+	if check.Harm(d.Harm) == check.WrongData {
+		where = d.Harm + "; " + where
+	}
+	return fmt.Sprintf("%s: %s (%s)", d.Name, entry.Harm, where)
+}
+
+// Proof returns the steps of a defect, or the lock's calls if it has a stack.
+func (v Review) Proof(d results.Defect) []string {
+	if frames := StackFrames(v.stacks[d.Proof.Property+d.Proof.Replay]); len(frames) > 0 {
+		return Map(frames, func(f frame) string { return "  " + f.Call + "  " + f.Place })
+	}
+	return d.Proof.Steps
+}
+
+// DefectLines describes a defect below its title.
+func (v Review) DefectLines(d results.Defect) []string {
+	return slices.Concat(v.Proof(d), []string{"cause:  " + cmp.Or(d.Evidence, d.Proof.Text), "repair: " + d.Repair, "replay: " + d.Proof.Replay})
+}
+
+// ToAccept lists the entries that Accept lacks for the lock to pass.
+func (v Review) ToAccept() (entries []string) {
+	for _, d := range v.Open {
+		if d.Kind == string(cause.Defect) {
+			entries = append(entries, d.Name)
+		} else {
+			entries = append(entries, Map(d.Scenarios, func(scenario string) string { return d.Name + ":" + scenario })...)
+		}
+	}
+	return append(entries, Map(ScenariosOf(v.Unknown), func(scenario string) string { return strategy.Unknown + ":" + scenario })...)
+}
+
+// AcceptedText names the defects that do not fail the lock, or returns "".
+func (v Review) AcceptedText() string {
+	return strings.Join(Map(v.Accepted, func(d results.Defect) string { return d.Name }), ", ")
+}
+
+// GoneText is the note on accepted defects that did not show, or "".
+func (v Review) GoneText() string {
+	if len(v.Gone) == 0 {
+		return ""
+	}
+	return "accepted, but not seen in these runs: " + strings.Join(v.Gone, ", ") + "; stop accepting what is repaired"
+}
+
+// Guarantee says what the runs have shown that the lock can be trusted with, or returns "".
+func (v Review) Guarantee() string {
+	if len(v.Holds)+len(v.Limited) == 0 {
+		return ""
+	}
+	except := func(harms ...check.Harm) string {
+		var but []string
+		defects := slices.DeleteFunc(slices.Concat(v.Open, v.Accepted), func(d results.Defect) bool { return !slices.Contains(harms, check.Harm(d.Harm)) })
+		if len(defects) > 0 {
+			but = append(but, text.Count(len(defects), "defect"))
+		}
+		for _, l := range v.Limits {
+			if slices.Contains(harms, l.Harm) {
+				but = append(but, l.Name)
+			}
+		}
+		if len(but) == 0 {
+			return ""
+		}
+		return ", except for " + text.List(but)
+	}
+	return "mutual exclusion" + except(check.WrongData, check.TwoInside) + "; nobody is locked out" + except(check.LockedOut)
+}

@@ -1,0 +1,110 @@
+package strategy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Unknown is the name by which a user accepts too little evidence in one scenario.
+const Unknown = "unknown"
+
+// The defects that [Strategy].Like accepts: those of the reference lock, and those that cannot
+// make a lock worse than it.
+var (
+	likeWatchdog = []string{"no-deadline", "no-margin", "lease-counted-from-reply", "late-grant-trusted"}
+	likeToken    = slices.Concat(likeWatchdog, []string{
+		"no-renewal", "renewal-stops", "renewal-under-acquire-context", "gives-up-early",
+		"loss-not-reported", "renewal-result-ignored", "renewal-retakes-key",
+		"release-not-retried", "acquire-not-idempotent",
+	})
+	likeNaive = slices.Concat(likeToken, []string{
+		"unchecked-release", "check-then-delete", "shared-token", "reused-token", "unchecked-held",
+		"release-hides-loss", "release-under-ended-context", "acquire-leaves-key",
+	})
+	like = map[string][]string{"naive": likeNaive, "token": likeToken, "watchdog": likeWatchdog, "capped": likeWatchdog}
+)
+
+// DefectsLike lists the defects that a lock accepts if it is like the named one.
+func DefectsLike(name string) []string {
+	if s, known := Lookup(name); known && !IsBuiltin(name) {
+		return slices.Concat(like[s.Like], s.Accept)
+	}
+	return like[name]
+}
+
+// IsBuiltin reports whether the lock comes with simrun.
+func IsBuiltin(name string) bool {
+	named := func(s Strategy) bool { return s.Name == name }
+	return slices.ContainsFunc(ladder, named) || slices.ContainsFunc(others, named)
+}
+
+// Accepts reports whether Accept has the cause, for all scenarios or for this one.
+func (s Strategy) Accepts(name, scenario string) bool {
+	return slices.Contains(s.Accept, name) || slices.Contains(s.Accept, name+":"+scenario)
+}
+
+// Blames reports whether a cause fails the lock: it is no limit, and the lock does not accept it.
+func (s Strategy) Blames(name, scenario string) bool {
+	return cause.KindOf(name) != cause.Limit && !s.Accepts(name, scenario) && !slices.Contains(DefectsLike(s.Like), name)
+}
+
+// CheckAccept returns an error for the first entry that is not valid in [Strategy].Accept.
+func CheckAccept(entries []string) error {
+	for _, entry := range entries {
+		name, scenario, _ := strings.Cut(entry, ":")
+		_, known := cause.Lookup(name)
+		vague := name == Unknown || name == string(cause.Unexplained)
+		switch {
+		case vague && scenario == "":
+			return fmt.Errorf("%q would hide any defect; accept it for one scenario, as %q", name, name+":SCENARIO")
+		case !vague && !known:
+			return fmt.Errorf("%.40q is no defect; %s", name, text.Suggest(name, cause.Names(cause.Defect)))
+		}
+	}
+	return nil
+}
+
+// Reference names the lock whose expectations the strategy inherits in a scenario that does not
+// name it: Like, or else the best reference lock of its kind.
+func (s Strategy) Reference(in *scenarios.Scenario, fences bool) string {
+	_, spans := in.Expect["redlock"]
+	switch {
+	case s.Like != "":
+		return s.Like
+	case s.Quorum && in.Servers > 1 && spans:
+		return "redlock"
+	case fences:
+		return "fenced"
+	}
+	return "guarded"
+}
+
+// Without names the simplest reference lock that could replace s, and has none of these causes'
+// defects. It returns "" if there is none.
+func (s Strategy) Without(causes []string) string {
+	has := func(names ...string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(causes, name) })
+	}
+	candidates := Ladder()[1:]
+	switch {
+	case s.Permits > 1:
+		return ""
+	case s.Quorum:
+		candidates = []string{"redlock"}
+	case has("late-fence", "fence-repeats"):
+		candidates = []string{"fenced"}
+	case has("loss-not-reported") && has("cut-off"): // a watchdog hears of a loss only from Redis
+		candidates = []string{"guarded"}
+	}
+	for _, name := range candidates {
+		if name != s.Name && !has(like[name]...) {
+			return name
+		}
+	}
+	return ""
+}

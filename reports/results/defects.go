@@ -1,0 +1,32 @@
+package results
+
+// Explanation sums the violations of one property that have the same causes.
+type Explanation struct {
+	Property string   `json:"property"` // or "aborted", or the class of a finding
+	Causes   []Cause  `json:"causes"`
+	Count    int      `json:"count"`
+	Runs     int      `json:"runs"`
+	Seed     uint64   `json:"seed"`            // the first that shows it
+	Text     string   `json:"text"`            // what happened with that seed
+	Steps    []string `json:"steps,omitempty"` // its proof
+	Replay   string   `json:"replay"`
+}
+
+// Cause is one reason for a violation. "simrun explain NAME" describes it.
+type Cause struct {
+	Name     string `json:"name"`
+	Kind     string `json:"kind"`               // "defect", "limit" or "unexplained"
+	Evidence string `json:"evidence,omitempty"` // one sentence
+	Fails    bool   `json:"fails,omitempty"`    // it fails the lock in this scenario
+}
+
+// Defect is one defect of a lock, over all scenarios. An unexplained violation counts as a defect,
+// and so does a limit that a scenario forbids.
+type Defect struct {
+	Strategy string `json:"strategy"`
+	Cause
+	Harm      string      `json:"harm"`      // the worst that was seen, such as "wrong data"
+	Scenarios []string    `json:"scenarios"` // those that show it
+	Repair    string      `json:"repair"`
+	Proof     Explanation `json:"proof"` // the shortest one of that harm
+}

@@ -1,0 +1,145 @@
+package pool
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+)
+
+// lockState is what a pool has learned of one lock.
+type lockState struct {
+	// stateful means that a run has changed the outcome of a later one in the same process, as
+	// through a package variable. Each run then gets a new process.
+	stateful atomic.Bool
+
+	mu        sync.Mutex
+	probed    bool
+	traits    *history.Traits
+	confirmed map[[2]string]uint64 // by scenario and failure: the smallest seed that a new process has shown it with
+}
+
+func (p *Pool) lock(name string) *lockState {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.locks[name] == nil {
+		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}}
+	}
+	return p.locks[name]
+}
+
+// Traits probes a lock once. The result is nil if the lock does not survive the probe.
+func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error) {
+	l := p.lock(name)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for try := 0; !l.probed; try++ {
+		got, err := p.once(ctx, Order{Strategy: name, Probe: true, First: 1})
+		if err != nil {
+			return nil, err
+		}
+		l.traits, l.probed = got.Traits, !got.Outside || try > 0
+	}
+	return l.traits, nil
+}
+
+// once runs the first seed of an order. A user's lock gets a new process for it.
+func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
+	builtin := strategy.IsBuiltin(o.Strategy)
+	c, err := p.take(ctx, !builtin)
+	if err != nil {
+		return nil, err
+	}
+	o.Count = 1
+	c.send(o)
+	got, err := c.outcome(ctx, o)
+	if err != nil || got.Dead || !builtin {
+		c.kill()
+		return got, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle = append(p.idle, c)
+	return got, nil
+}
+
+// confirm makes sure that a failure also shows in a new process, as it must for the user who
+// replays it. used says that got comes from a process with earlier runs. If those runs caused the
+// failure, confirm returns the outcome of the new process.
+func (p *Pool) confirm(ctx context.Context, o Order, got *Outcome, used bool) (*Outcome, error) {
+	l, failures := p.lock(o.Strategy), got.failures()
+	if strategy.IsBuiltin(o.Strategy) || got.Outside || l.knows(o, failures) {
+		return got, nil
+	}
+	if used {
+		fresh, err := p.once(ctx, o)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Equal(fresh.failures(), failures) {
+			// A lock that draws unseeded numbers differs in any process. Its failure is real.
+			again, err := p.once(ctx, o)
+			if err != nil {
+				return nil, err
+			}
+			if !fresh.Outside && again.Counters == fresh.Counters {
+				l.stateful.Store(true)
+				return fresh, nil
+			}
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, f := range failures {
+		key := [2]string{o.Scenario.Name, f}
+		l.confirmed[key] = min(o.First, cmp.Or(l.confirmed[key], o.First))
+	}
+	return got, nil
+}
+
+// knows reports whether each failure is confirmed with this seed or a smaller one. Reports show
+// the smallest.
+func (l *lockState) knows(o Order, failures []string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !slices.ContainsFunc(failures, func(f string) bool {
+		seed := l.confirmed[[2]string{o.Scenario.Name, f}]
+		return seed == 0 || seed > o.First
+	})
+}
+
+// failures lists all that can fail the lock in this run, sorted.
+func (o *Outcome) failures() (all []string) {
+	for signature := range o.signatures() {
+		if slices.ContainsFunc(strings.Fields(signature)[1:], func(name string) bool { return cause.KindOf(name) != cause.Limit }) {
+			all = append(all, signature)
+		}
+	}
+	if o.Unknown != "" && !o.Dead {
+		all = append(all, strategy.Unknown)
+	}
+	slices.Sort(all)
+	return all
+}
+
+// signatures has a sentence for each signature of the run's violations, aborts and findings.
+func (o *Outcome) signatures() map[string]string {
+	all := map[string]string{}
+	for signature, b := range o.Explained {
+		all[signature] = b.First.Text
+	}
+	for _, f := range o.Findings {
+		repeats := o.Breaches[f.Class].Count > 0 || f.Class == check.FalseAlarm // a violation or an abort says the same
+		if why, _ := cause.OfFinding(f); !check.OfSurroundings(f.Class) && !repeats {
+			all[f.Class+" "+why.Name] = f.Detail
+		}
+	}
+	return all
+}

@@ -1,0 +1,143 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// probeLease is a lease that no lock has by default, so a key that lives this long follows Env.Lease.
+const probeLease = 21 * time.Second
+
+// Probe plays up to three short runs of a lock, and returns what they show. It returns nil if the
+// lock lets nobody in. The runs are not judged.
+func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
+	p := prober{s, play}
+	const longEnough = 65 * time.Second // for the longest lease that scenarios test
+	calm := p.watch(longEnough, "clients: 2\nwait: 2s\nclient: {attempts: 1}")
+	if calm.entered == 0 {
+		return nil
+	}
+	t := &history.Traits{Keyed: calm.keyed, Waits: calm.waited >= time.Second, Renews: calm.renews(), Answers: calm.asked}
+	lease := probeLease
+	if calm.life > 0 && (calm.life-probeLease).Abs() > probeLease/20 {
+		t.Lease = int64(calm.life.Round(time.Millisecond))
+		if calm.life > history.ShortestLease && calm.life < longEnough { // else its unit is wrong
+			lease = calm.life
+		}
+	}
+	work := 2*lease + 2*ReplyTimeout
+	if !calm.keyed {
+		work = max(work, longEnough)
+	}
+
+	if !t.Renews && !calm.live { // a live lock runs in another process, out of reach
+		p.strategy = keepingContext(s)
+		t.NeedsContext = p.watch(work, "clients: 1").renews()
+	}
+	cutOff := calm
+	if t.Renews || t.NeedsContext {
+		cutOff = p.watch(work, fmt.Sprintf("clients: 1\nfaults: [{partition: {on: entered, for: %v}}]", work))
+	}
+	t.Signals = cutOff.stopped > 0
+	t.Times = t.Signals && (!calm.keyed || cutOff.stopped <= lease+lease/20)
+	if t.Renews && !t.Signals {
+		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
+	}
+	return t
+}
+
+type prober struct {
+	strategy strategy.Strategy
+	play     func(Job) Outcome
+}
+
+// sighting is what one probe run shows of its first holder.
+type sighting struct {
+	live    bool
+	entered time.Duration // 0: nobody did
+	keyed   bool
+	life    time.Duration // of its key when it entered
+	renewed bool          // its key got a new life before its end
+	asked   bool          // it asked its lock before the write
+	spoke   bool          // it sent a command during its work
+	stopped time.Duration // how long after its entry the lock interrupted it; 0: never
+	waited  time.Duration // when the other client was refused
+}
+
+func (s sighting) renews() bool { return s.renewed || (s.spoke && !s.keyed) }
+
+// watch plays one section of each client, with further keys of a scenario file.
+func (p prober) watch(work time.Duration, keys string) (s sighting) {
+	source := fmt.Sprintf("name: probe\nsummary: A probe.\nsections: 1\nthink: 0s\nlease: %v\nwork: %v\nlimit: %v\n%s\n", probeLease, work, 3*work, keys)
+	if p.strategy.Quorum {
+		source += "servers: 3\n"
+	}
+	sc, err := scenarios.Parse("probe.yaml", []byte(source))
+	if err != nil {
+		panic(err) // the text is ours
+	}
+	out := p.play(Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true})
+	s.live = out.Header.Mode == "live"
+	holder := ""
+	if i := slices.IndexFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Entered }); i >= 0 {
+		holder, s.entered = out.Events[i].Client, max(1, time.Duration(out.Events[i].At))
+	}
+	const tidying = 50 * time.Millisecond // commands right after a grant are no renewals
+	for _, e := range out.Events {
+		inside := time.Duration(e.At) - s.entered
+		switch {
+		case e.Kind == history.Refused && s.waited == 0:
+			s.waited = time.Duration(e.At)
+		case e.Client != holder:
+		case e.Kind == history.Left:
+			return s
+		case e.Kind == history.Locked, e.Kind == history.Renewed, e.Kind == history.Shortened:
+			if inside <= 0 {
+				s.keyed, s.life = !out.Header.Told, time.Duration(e.Dur)
+			}
+			s.renewed = s.renewed || (inside > tidying && e.Kind != history.Locked)
+		case e.Kind == history.Command && !story.Housekeeping(e.Detail):
+			s.spoke = s.spoke || (inside > tidying && inside < work)
+		case (e.Kind == history.Noticed || e.Kind == history.Checked) && e.Dur > 0:
+			s.asked = true
+		case e.Kind == history.Noticed && inside < work:
+			s.stopped = max(1, inside)
+		}
+	}
+	return s
+}
+
+// keepingContext returns the strategy with an acquire whose context never ends.
+func keepingContext(s strategy.Strategy) strategy.Strategy {
+	build := s.New
+	s.New = func(e strategy.Env) (lock.Locker, error) {
+		l, err := build(e)
+		if l == nil || err != nil {
+			return l, err
+		}
+		return contextKeeper{l}, nil
+	}
+	return s
+}
+
+type contextKeeper struct{ lock.Locker }
+
+func (k contextKeeper) Acquire(ctx context.Context) (lock.Lease, error) {
+	return k.Locker.Acquire(context.WithoutCancel(ctx))
+}
+
+func (k contextKeeper) Close() error {
+	if c, ok := k.Locker.(io.Closer); ok {
+		return c.Close()
+	}
+	return nil
+}
