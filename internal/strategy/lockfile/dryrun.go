@@ -179,8 +179,9 @@ func (r *rehearsal) checkUnit(a attempt) error {
 }
 
 func (r *rehearsal) checkRelease(a attempt) {
-	if !r.bySections && slices.Contains(r.contents(r.holder.key), r.holder.token) {
-		r.warn(r.lines["release"], `the key still names the holder after release%s; if it stays on purpose, add "by-sections: true"`, a.last().suspect(""))
+	intended := r.bySections || slices.Contains(r.accept, "release-leaves-key")
+	if !intended && slices.Contains(r.contents(r.holder.key), r.holder.token) {
+		r.warn(r.lines["release"], `the key still names the holder after release%s; if it stays on purpose, add "accept: release-leaves-key"`, a.last().suspect(""))
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/history/cause"
 )
 
 const (
@@ -160,7 +162,7 @@ func TestWarnings(t *testing.T) {
 		release + "acquire: SET KEY TOKEN PX LEASE":                                   "", // a broken lock is for the scenarios
 		release + "acquire: SADD KEY TOKEN":                                           "",
 		acquire + "release: PEXPIRE KEY 5000":                                         "2: the key still names the holder",
-		acquire + "release: PEXPIRE KEY 5000\nby-sections: true":                      "",
+		acquire + "release: PEXPIRE KEY 5000\naccept: release-leaves-key":             "",
 		acquire + "release: |\n  GET KEY\n  DEL KEY":                                  "3: this step accepts any client's token",
 		acquire + "release:\n  script: return redis.call('DEL', KEY)\n  args: THREAD": "4: THREAD is sent as text",
 	}
@@ -192,21 +194,23 @@ func TestDryRunIsBounded(t *testing.T) {
 	expect("", "f.yaml:2: Redis does not answer")
 }
 
-func TestMendsLeadToTheFencedLock(t *testing.T) {
-	for _, p := range Presets() {
-		last := p.Text
-		for _, m := range Mends([]byte(p.Text)) {
-			last = m.Text
-		}
-		if _, err := Check(p.Name, []byte(last)); err != nil {
-			t.Error(err)
-		}
-		for key := range new(spec).fields() {
-			_, got, _ := cutKey(last, key)
-			if _, want, _ := cutKey(PresetText("fenced"), key); got != want && key != "retry" {
-				t.Errorf("%s: the last proposal has %q, want %q", p.Name, got, want)
+func TestRepairsNameKnownCauses(t *testing.T) {
+	for _, r := range repairs {
+		for name := range strings.FieldsSeq(r.causes) {
+			if _, known := cause.Lookup(name); !known {
+				t.Errorf("%q is no cause", name)
 			}
 		}
+	}
+}
+
+func TestMendsKeepTheKindOfLock(t *testing.T) {
+	fenced := release + "fence: true\nacquire: |\n  SETNX KEY TOKEN\n  INCR KEY:n"
+	if _, err := DryRun([]byte(Mends([]byte(fenced), "no-expiry")[0].Text)); err != nil {
+		t.Errorf("the mended lock with fencing tokens: %v", err)
+	}
+	if got := Mends([]byte(acquire+release+"permits: 2"), "no-expiry"); got != nil {
+		t.Errorf("a semaphore becomes %v", got)
 	}
 }
 

@@ -57,15 +57,19 @@ func answer(h bubble.Host, request []byte, progress func(findings)) (any, error)
 	if err != nil {
 		return nil, err
 	}
+	p, err := profileOf(h, r.Lock, job.Strategy)
+	if err != nil {
+		return nil, err
+	}
 	switch r.Op {
 	case "judge":
-		return play(h, job).verdict(), nil
+		return play(h, job, p).verdict(), nil
 	case "show":
-		return play(h, job).view(command), nil
+		return play(h, job, p).view(command, r.Cause), nil
 	case "mends":
-		return lockfile.Mends([]byte(r.Lock)), nil
+		return lockfile.Mends([]byte(r.Lock), r.Cause), nil
 	case "search":
-		return search(h, job.Strategy, job.Seed, progress)
+		return search(h, job.Strategy, p, job.Seed, progress)
 	}
 	return nil, fmt.Errorf("unknown operation %q", r.Op)
 }

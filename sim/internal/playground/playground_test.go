@@ -5,12 +5,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
@@ -117,10 +119,50 @@ func TestEachFailureOfASearchOpens(t *testing.T) {
 	if f.Runs != searchRuns || len(f.Found) == 0 {
 		t.Fatalf("%d runs found %d failures: %s", f.Runs, len(f.Found), r.Error)
 	}
-	for property, found := range f.Found {
-		v, _ := ask[View](t, "show", Setup{Lock: plain, Source: found.Source, Seed: found.Seed})
-		if v.Harm != found.Harm || v.Reason != found.Title {
-			t.Errorf("%s opens as %s: %s", property, v.Harm, v.Reason)
+	for name, found := range f.Found {
+		v, _ := ask[View](t, "show", Setup{Lock: plain, Source: found.Source, Seed: found.Seed, Cause: name})
+		if len(v.Causes) == 0 || v.Causes[0] != found.Cause {
+			t.Errorf("%s opens with %v", name, v.Causes)
+		}
+	}
+}
+
+func TestDefectsStandApartFromLimits(t *testing.T) {
+	for _, c := range []struct{ lock, scenario, name, kind string }{
+		{plain, "expiry", "no-renewal", defect},
+		{plain + "accept: no-renewal", "expiry", "no-renewal", accepted},
+		{lockfile.PresetText("guarded"), "gc-pause", "paused-holder", limit},
+	} {
+		v, _ := ask[View](t, "show", Setup{Lock: c.lock, Scenario: c.scenario, Cause: c.name})
+		if len(v.Causes) == 0 || v.Causes[0].Name != c.name || v.Causes[0].Kind != c.kind {
+			t.Errorf("%s: got %v, want %s as %s", c.scenario, v.Causes, c.name, c.kind)
+		}
+	}
+}
+
+func TestRepairsLeadEachPresetToNoDefects(t *testing.T) {
+	testneeds.Nightly(t)
+	catalog := NewCatalog()
+	for _, preset := range catalog.Presets {
+		lock := preset.Text
+		for i := 0; i < len(catalog.Stories); i++ {
+			s := Setup{Lock: lock, Scenario: catalog.Stories[i].Name}
+			v, _ := ask[Verdict](t, "judge", s)
+			if len(v.Causes) == 0 || v.Causes[0].Kind != defect {
+				continue
+			}
+			s.Cause = v.Causes[0].Name
+			mends, _ := ask[[]lockfile.Mend](t, "mends", s)
+			at := slices.IndexFunc(mends, func(m lockfile.Mend) bool {
+				v, r := ask[Verdict](t, "judge", Setup{Lock: m.Text, Scenario: s.Scenario})
+				return r.Error == "" && !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == s.Cause })
+			})
+			if at < 0 {
+				t.Errorf("%s: nothing repairs %s in %s", preset.Name, s.Cause, s.Scenario)
+				continue
+			}
+			t.Logf("%s: %s in %s: %q", preset.Name, s.Cause, s.Scenario, mends[at].Advice)
+			lock, i = mends[at].Text, -1 // a repair may uncover a defect in an earlier scenario
 		}
 	}
 }

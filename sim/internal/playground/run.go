@@ -2,10 +2,13 @@ package playground
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
@@ -21,49 +24,100 @@ import (
 // run is one seed, played and judged.
 type run struct {
 	engine.Outcome
+	profile
 	scenario results.Scenario
 	cell     results.Strategy
 }
 
-func play(h bubble.Host, job engine.Job) run {
-	player := &pool.Player{Host: h}
-	got, out := player.Play(job, pool.Order{Traits: player.Probe(job.Strategy)})
+func play(h bubble.Host, job engine.Job, p profile) run {
+	got, out := (&pool.Player{Host: h}).Play(job, pool.Order{Traits: p.traits})
+	sc := judge(job, got)
+	return run{out, p, sc, sc.Strategies[0]}
+}
+
+func judge(job engine.Job, got *pool.Outcome) results.Scenario {
 	cell := &verdict.Cell{
 		Scenario: job.Scenario, Strategy: job.Strategy, Planned: 1, FewSeeds: true,
 		Sum: verdict.NewSum(), Replay: func(string, uint64) string { return "" },
 	}
 	cell.Add(&got.Run)
-	sc := verdict.Scenario(job.Scenario, cell)
-	return run{out, sc, sc.Strategies[0]}
+	return verdict.Scenario(job.Scenario, cell)
 }
 
 // Verdict is the result of one run.
 type Verdict struct {
 	Guarantee results.Guarantee `json:"guarantee"`
 	Harm      check.Harm        `json:"harm"`
-	Rank      int               `json:"rank"` // 0 for the worst harm
+	Rank      int               `json:"rank"`   // 0 for the worst harm
+	Causes    []Cause           `json:"causes"` // the defects first, and of each kind the worst first
+}
+
+// Cause is a defect or a limit, with the worst harm that it did in a run.
+type Cause struct {
+	Name   string     `json:"name"`
+	Kind   string     `json:"kind"`
+	Text   string     `json:"text"`
+	Repair string     `json:"repair"`
+	Harm   check.Harm `json:"harm"`
+	Rank   int        `json:"rank"`
+
+	property string // that was violated
+}
+
+// The kinds of a [Cause].
+const (
+	defect   = "defect"
+	accepted = "accepted"
+	limit    = "limit"
+)
+
+func causesOf(cell results.Strategy) []Cause {
+	all := []Cause{}
+	if cell.Guarantee == results.Broken && len(cell.Explained) == 0 { // a finding without a known cause
+		cell.Explained = []results.Explanation{{Property: cell.Harm, Causes: []results.Cause{{Name: string(cause.Unexplained), Fails: true}}}}
+	}
+	for _, x := range cell.Explained {
+		for _, why := range x.Causes {
+			entry, _ := cause.Lookup(why.Name)
+			kind := accepted
+			if entry.Kind == cause.Limit {
+				kind = limit
+			} else if why.Fails {
+				kind = defect
+			}
+			harmless := kind == limit && x.Property == check.Aborted // the lock was right to stop
+			if !harmless && !slices.ContainsFunc(all, func(c Cause) bool { return c.Name == why.Name }) {
+				harm := check.HarmOf(x.Property)
+				all = append(all, Cause{why.Name, kind, entry.Harm, entry.Repair, harm, wording.Rank(harm), x.Property})
+			}
+		}
+	}
+	order := []string{defect, accepted, limit}
+	slices.SortStableFunc(all, func(a, b Cause) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
+	return all
 }
 
 func (r run) verdict() Verdict {
 	harm := wording.HarmOf(r.cell)
-	return Verdict{r.cell.Guarantee, harm, wording.Rank(harm)}
+	return Verdict{r.cell.Guarantee, harm, wording.Rank(harm), causesOf(r.cell)}
 }
 
 // View is all that the page shows of a run.
 type View struct {
 	Verdict
-	Title    string   `json:"title"`
-	Reason   string   `json:"reason"`
-	Damage   string   `json:"damage"`
-	Caveats  string   `json:"caveats"` // what was not tested
-	Relief   string   `json:"relief"`  // what is known of the reference locks here
-	Hash     string   `json:"hash"`    // of the history
-	Command  string   `json:"command"`
-	Faults   []string `json:"faults"`
-	Wide     string   `json:"wide"` // the picture of the damage
-	Narrow   string   `json:"narrow"`
-	Steps    []step   `json:"steps"`
-	Timeline any      `json:"timeline"`
+	Title      string   `json:"title"`
+	Reason     string   `json:"reason"`
+	Damage     string   `json:"damage"`
+	Caveats    string   `json:"caveats"` // what was not tested
+	Warnings   []string `json:"warnings"`
+	FixedLease bool     `json:"fixedLease"`
+	Hash       string   `json:"hash"` // of the history
+	Command    string   `json:"command"`
+	Faults     []string `json:"faults"`
+	Wide       string   `json:"wide"` // the picture of the damage
+	Narrow     string   `json:"narrow"`
+	Steps      []step   `json:"steps"`
+	Timeline   any      `json:"timeline"`
 }
 
 type step struct {
@@ -79,18 +133,28 @@ const (
 	hashDigits   = 16
 )
 
-func (r run) view(command string) View {
+// view shows a violation with the named cause, or else the worst one.
+func (r run) view(command, name string) View {
 	v := View{
 		Verdict: r.verdict(), Hash: history.Hash(r.Header, r.Events)[:hashDigits], Command: command,
 		Caveats: sentences(wording.LimitText(r.cell), wording.UnjudgedText(r.cell)),
 		Faults:  append([]string{}, r.scenario.Faults...), Steps: []step{},
+		Warnings: []string{}, FixedLease: r.FixedLease,
 	}
-	if lock := r.cell.AvoidableBy; lock != "" {
-		v.Relief = "The reference lock “" + lock + "” does better."
-	} else if r.cell.Inherent != "" {
-		v.Relief = sentences(wording.RemedyText(r.cell))
+	for _, w := range r.Warnings {
+		v.Warnings = append(v.Warnings, fmt.Sprintf("Line %d: %s", w.Line, w.Msg))
 	}
-	e := evidence.First(r.Header, r.Events, r.cell.Harm)
+	var e *evidence.Run
+	if i := slices.IndexFunc(v.Causes, func(c Cause) bool { return c.Name == name }); i >= 0 {
+		chosen := v.Causes[i]
+		v.Causes = slices.Insert(slices.Delete(v.Causes, i, i+1), 0, chosen)
+		if e = r.proofOf(chosen); e != nil {
+			v.Harm, v.Rank = chosen.Harm, chosen.Rank
+		}
+	}
+	if e == nil {
+		e = evidence.First(r.Header, r.Events, r.cell.Harm)
+	}
 	v.Title, v.Reason = r.headline(e)
 	if damage := picture.Damage(r.scenario, r.cell, e); damage != nil {
 		v.Damage = sentences(e.Violation.Text, e.Damage.Text)
@@ -105,6 +169,16 @@ func (r run) view(command string) View {
 	}
 	v.Timeline = picture.Timeline(lanes, e)
 	return v
+}
+
+// proofOf returns the run with the first violation that shows a cause's harm, or nil.
+func (r run) proofOf(c Cause) *evidence.Run {
+	for _, v := range r.Report.Violations {
+		if v.Property == c.property && slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return why.Name == c.Name }) {
+			return evidence.New(r.Header, r.Events, &v)
+		}
+	}
+	return nil
 }
 
 func (r run) headline(e *evidence.Run) (title, reason string) {

@@ -3,12 +3,10 @@ package playground
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -20,7 +18,7 @@ import (
 // searchRuns is the length of a search. Tests shorten it.
 var searchRuns = 200
 
-// findings has the simplest run for each property that was the worst violation of some run.
+// findings has the simplest run for each cause.
 type findings struct {
 	Runs    int                `json:"runs"`
 	Planned int                `json:"planned"`
@@ -28,18 +26,15 @@ type findings struct {
 }
 
 type failure struct {
-	Harm   check.Harm `json:"harm"`
-	Rank   int        `json:"rank"`
-	Title  string     `json:"title"`
-	Note   string     `json:"note"`
-	Source string     `json:"source"`
-	Seed   uint64     `json:"seed"`
+	Cause
+	Note   string `json:"note"`
+	Source string `json:"source"`
+	Seed   uint64 `json:"seed"`
 }
 
 // search lets package explore choose the runs, and reports after each. It ends before explore
-// compares the lock with the reference locks, which takes minutes in a browser. The page instead
-// looks for a fix of the failure that the visitor opens.
-func search(h bubble.Host, lock strategy.Strategy, seed uint64, progress func(findings)) (findings, error) {
+// shrinks the failures, which takes minutes in a browser.
+func search(h bubble.Host, lock strategy.Strategy, p profile, seed uint64, progress func(findings)) (findings, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	f := findings{Planned: searchRuns, Found: map[string]failure{}}
@@ -52,8 +47,8 @@ func search(h bubble.Host, lock strategy.Strategy, seed uint64, progress func(fi
 			return pool.TrialResult{}, err
 		}
 		job := engine.Job{Scenario: sc, Strategy: lock, Seed: t.Seed}
-		got, _ := (&pool.Player{Host: h}).Play(job, pool.Order{Watch: true, Optional: t.Optional})
-		if f.add(t, got); f.Runs == f.Planned {
+		got, _ := (&pool.Player{Host: h}).Play(job, pool.Order{Watch: true, Optional: t.Optional, Traits: p.traits})
+		if f.add(t, got, causesOf(judge(job, got).Strategies[0])); f.Runs == f.Planned {
 			stop()
 		}
 		progress(f)
@@ -63,20 +58,14 @@ func search(h bubble.Host, lock strategy.Strategy, seed uint64, progress func(fi
 	return f, err
 }
 
-func (f *findings) add(t pool.Trial, got *pool.Outcome) {
+func (f *findings) add(t pool.Trial, got *pool.Outcome, causes []Cause) {
 	f.Runs++
-	if len(got.Breaches) == 0 {
-		return
-	}
-	property := slices.MinFunc(slices.Collect(maps.Keys(got.Breaches)), check.Compare)
-	if known, ok := f.Found[property]; ok && len(known.Source) <= len(t.Source) {
-		return
-	}
 	faults := wording.Map(got.Behaviour.Fired, history.FaultName)
 	slices.Sort(faults)
-	harm := check.HarmOf(property)
-	f.Found[property] = failure{
-		Harm: harm, Rank: wording.Rank(harm), Title: meaning(property),
-		Note: "Faults: " + cmp.Or(text.List(slices.Compact(faults)), "none"), Source: string(t.Source), Seed: t.Seed,
+	note := "faults: " + cmp.Or(text.List(slices.Compact(faults)), "none")
+	for _, c := range causes {
+		if known, ok := f.Found[c.Name]; !ok || len(t.Source) < len(known.Source) {
+			f.Found[c.Name] = failure{c, note, string(t.Source), t.Seed}
+		}
 	}
 }

@@ -8,9 +8,13 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -27,6 +31,7 @@ type Setup struct {
 	Source   string           `json:"source"`   // or the text of one that the search found
 	Numbers  map[string]int64 `json:"numbers"`  // changed parameters, in milliseconds
 	Seed     uint64           `json:"seed"`
+	Cause    string           `json:"cause"` // the cause to show or repair; it does not change the run
 }
 
 // job returns the run, and the shell command that replays it.
@@ -36,9 +41,6 @@ func (s Setup) job() (job engine.Job, command string, err error) {
 	}
 	job = engine.Job{Seed: max(s.Seed, 1), Record: true}
 	if job.Strategy, err = lockfile.Parse(LockFile, []byte(s.Lock)); err != nil {
-		return job, "", err
-	}
-	if _, err := notesOn(s.Lock); err != nil {
 		return job, "", err
 	}
 	source, err := s.source()
@@ -55,19 +57,26 @@ func (s Setup) job() (job engine.Job, command string, err error) {
 	return job, command + fmt.Sprintf("simrun -scenario %s -strategy %s -seed %d", name, LockFile, job.Seed), err
 }
 
-// tried has the [lockfile.Notes] of each valid lock, by its text.
-var tried sync.Map
+// profile is what the dry run and the probe runs show of a lock.
+type profile struct {
+	lockfile.Notes
+	traits *history.Traits
+}
 
-// notesOn does a lock's dry run once, although the page plays the lock many times.
-func notesOn(lock string) (lockfile.Notes, error) {
-	if notes, ok := tried.Load(lock); ok {
-		return notes.(lockfile.Notes), nil
+// profiles has the profile of each valid lock by its text, because the page plays a lock many times.
+var profiles sync.Map
+
+func profileOf(h bubble.Host, text string, lock strategy.Strategy) (profile, error) {
+	if p, ok := profiles.Load(text); ok {
+		return p.(profile), nil
 	}
-	notes, err := lockfile.DryRun([]byte(lock))
-	if err == nil {
-		tried.Store(lock, notes)
+	notes, err := lockfile.DryRun([]byte(text))
+	if err != nil {
+		return profile{}, err
 	}
-	return notes, err
+	p := profile{notes, (&pool.Player{Host: h}).Probe(lock)}
+	profiles.Store(text, p)
+	return p, nil
 }
 
 // source returns the scenario's text, or "" for an unchanged built-in scenario.

@@ -151,10 +151,13 @@ const Draw = (() => {
     if (data.at >= 0) el("line", { class: "tl-at", x1: x(data.at), x2: x(data.at), y1: RAIL, y2: h - AXIS }, svg);
     const proof = new Set(data.proof);
     const late = [];
+    // Renewals that stand close together would cover the owner's name.
+    const renewals = data.marks.filter((m) => m[3] === "renewed");
+    const crowded = renewals.filter((m) => x(m[2]) >= 0 && x(m[2]) <= width).length > width / 40;
     for (const m of data.marks) {
       const flags = { proof: proof.has(m[0]), selected: m[0] === selected };
       if (flags.proof || flags.selected) late.push([m, flags]);
-      else mark(svg, data, m, x, flags, width);
+      else if (!crowded || m[3] !== "renewed") mark(svg, data, m, x, flags, width);
     }
     const chosen = data.marks.find((m) => m[0] === selected);
     if (chosen) el("line", { class: "tl-cursor", x1: x(chosen[2]), x2: x(chosen[2]), y1: RAIL, y2: h - AXIS }, svg);

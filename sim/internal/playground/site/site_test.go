@@ -24,9 +24,9 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/playground"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
-	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
 const plain = "retry: 1s\nacquire: SET KEY TOKEN NX PX LEASE\nrelease: DEL KEY"
@@ -46,8 +46,10 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 			}
 			lock, err := lockfile.Parse(playground.LockFile, []byte(preset.Text))
 			must(t, err)
+			player := &pool.Player{Host: bubble.In(t)}
+			order := pool.Order{Traits: player.Probe(lock)}
 			for seed := uint64(1); seed <= 3; seed++ {
-				out := virtual.Run(bubble.In(t), engine.Job{Scenario: sc, Strategy: lock, Seed: seed, Record: true})
+				_, out := player.Play(engine.Job{Scenario: sc, Strategy: lock, Seed: seed, Record: true}, order)
 				native = append(native, history.Hash(out.Header, out.Events)[:16])
 				requests = append(requests, playground.Request{Op: "show", Setup: playground.Setup{Lock: preset.Text, Scenario: name, Seed: seed}})
 			}
@@ -125,8 +127,7 @@ func TestVisitorBreaksMendsAndShares(t *testing.T) {
 
 	p.click("#use-mend")
 	p.expect("#verdict", "held")
-	p.click("#survey")
-	p.until("/broke in [1-9]/.test($('#tally').textContent)")
+	p.until("$('#found-limit li')")
 	p.click("#search")
 	p.click("#found button")
 	p.click("#stop-search")
@@ -136,12 +137,42 @@ func TestVisitorBreaksMendsAndShares(t *testing.T) {
 	colleague := visit(t, link, 400)
 	colleague.expect("#hash", hash)
 	colleague.expect("#steps", steps)
-	if got := colleague.eval("[$('#notice').hidden, $('#slider-work').value, document.documentElement.scrollWidth <= 400]"); got != "true,50000,true" {
-		t.Errorf("no notice, slider, fits the screen: %s", got)
+	if got := colleague.eval("[$('#notice').hidden, $('#slider-work').value, document.documentElement.scrollWidth <= 400, $('#result').offsetTop < 400]"); got != "true,50000,true,true" {
+		t.Errorf("no notice, slider, fits the screen, verdict first: %s", got)
 	}
 	colleague.eval("location = %q", p.copied("#copy-link"))
 	colleague.until("!$('#slider-work')")
 	colleague.expect("#hash", p.text("#hash"))
+}
+
+func TestRepairsLeadToALockWithoutDefects(t *testing.T) {
+	t.Parallel()
+	_, page := publish(t)
+	p := visit(t, page, 1280)
+	p.expect("#harm", "wrong data")
+	p.typeLock("retry: 500ms\nrelease: DEL KEY\nacquire: |\nSETNX KEY TOKEN\nEXPIRE KEY 30")
+	p.expect("#causes", "no-renewal")
+	p.until("/ignores/.test($('#finding-lease').textContent)")
+	for repairs := 1; ; repairs++ {
+		p.until("$('#use-mend, #no-mend')")
+		p.expect("#offer", "Apply this change")
+		t.Log(p.text("#causes li"), p.text("#offer span"))
+		p.click("#use-mend")
+		p.until("$('#defects-left')")
+		left := p.text("#defects-left")
+		if t.Log(left); strings.HasPrefix(left, "No defects") {
+			break
+		}
+		if repairs == 10 {
+			t.Fatalf("after ten repairs: %s", p.text("#found-defect"))
+		}
+		p.click("#found-defect button")
+		p.expect("#causes li", "Defect")
+	}
+	p.expect("#found-limit", "paused-holder")
+	if lock := p.eval("$('#lock').value"); strings.Contains(lock, "SETNX") || strings.Contains(lock, "DEL KEY") {
+		t.Errorf("the page calls this lock sound:\n%s", lock)
+	}
 }
 
 // replay runs the page's command with the simrun in bin, and compares the histories.

@@ -26,12 +26,13 @@ var notRun = []struct{ pattern, reason string }{
 	{` -update\b|^export SIMRUN_NIGHTLY`, "rewrites the checkout; the same tests run at night without -update"},
 	{`^go run ./sim/internal/suites/matrix *(#|$)`, "takes many minutes; TestWholeMatrix does the same at night"},
 	{`simrun play\b`, "serves until it is interrupted"},
+	{`^go install `, "writes outside the test's folder"},
 	{`^make bench`, "takes minutes on a quiet machine"},
 }
 
 var (
 	// slow matches the commands that run only at night.
-	slow = regexp.MustCompile(`^go |^simrun (explore|margin|risk|shrink)|published/`)
+	slow = regexp.MustCompile(`^go |^simrun (explore|margin|risk|shrink)|published/|^simrun all -strategy lock`)
 	// live matches the commands that run in real time, also only at night.
 	live = regexp.MustCompile(`-mode (live|both)|worker-check`)
 

@@ -34,3 +34,12 @@ export function say(id, text) {
 
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/** @param {string} phrase */
+export const sentence = (phrase) => phrase.charAt(0).toUpperCase() + phrase.slice(1) + ".";
+
+/**
+ * @param {number} n
+ * @param {string} noun
+ */
+export const count = (n, noun) => `${n} ${noun}${n === 1 ? "" : "s"}`;

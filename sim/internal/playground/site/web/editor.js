@@ -2,7 +2,7 @@
 import { $, el, field, say } from "./dom.js";
 
 const MAX_LINES = 1000;
-const INDENTED_SETTING = /^ +(acquire|renew|release|retry|fence|keeps|[a-z]+-[a-z-]+)$/;
+const INDENTED_SETTING = /^ +(acquire|renew|release|retry|fence|keeps|permits|accept|[a-z]+-[a-z-]+)$/;
 
 /** @param {string} text */
 export function showLock(text) {

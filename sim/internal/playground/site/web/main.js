@@ -35,7 +35,7 @@ let shown = ""; // the fragment of the run on the screen
  */
 function update(change, delay = 0, hash = "") {
   const before = setup;
-  setup = { ...setup, ...change };
+  setup = { ...setup, cause: "", ...change };
   showControls(before);
   say("notice", "");
   showState("running");
@@ -57,6 +57,15 @@ function jump(change) {
 function open(change) {
   jump(change);
   goToResult();
+}
+
+/**
+ * repair takes a changed lock, and counts the defects that are left.
+ * @param {string} lock
+ */
+function repair(lock) {
+  open({ lock });
+  finder.survey(setup, stories);
 }
 
 /** @param {Setup} before */
@@ -92,7 +101,7 @@ async function play(signal, hash) {
     followUp(run, signal).catch((error) => {
       if (signal.aborted) return;
       $("seeds").append(" Further runs failed. " + messageOf(error));
-      $("fix").hidden ||= !document.getElementById("use-mend");
+      $("offer").hidden ||= $("fix").hidden;
     });
   } catch (error) {
     if (signal.aborted) return;
@@ -109,13 +118,14 @@ async function play(signal, hash) {
 async function followUp(run, signal) {
   /** @type {import("./mend.js").Ask} */
   const ask = (op, change) => background.ask(op, { ...setup, ...change }, signal);
-  await (run.guarantee === "broken" ? findMend(ask, setup, run, open) : tryOtherSeeds(ask, setup, open));
+  await (run.guarantee === "broken" || run.causes.length ? findMend(ask, setup, run, repair) : tryOtherSeeds(ask, setup, open));
   for (const slider of sliders) await slider.sweep(ask, setup, run);
 }
 
 function followLink() {
   try {
     const link = location.hash ? readLink(location.hash, stories) : { setup: example, hash: "" };
+    document.body.classList.toggle("is-shared", Boolean(location.hash));
     update(link.setup, 0, link.hash);
   } catch (error) {
     update(example);

@@ -1,5 +1,5 @@
 // Follows a verdict up: looks for a fix of a broken lock, or for a seed that breaks a lock that held.
-import { $, chip, el } from "./dom.js";
+import { $, chip, el, sentence } from "./dom.js";
 import { Mistake } from "./engine.js";
 import { showTimeline } from "./result.js";
 
@@ -28,46 +28,37 @@ export async function tryOtherSeeds(ask, setup, open) {
 }
 
 /**
- * findMend shows the smallest change that holds, or else the change that does the least harm.
+ * findMend offers the smallest change that removes the run's first cause.
  * @param {Ask} ask
  * @param {Setup} setup
  * @param {Run} run
- * @param {Open} open
+ * @param {(lock: string) => void} apply
  */
-export async function findMend(ask, setup, run, open) {
-  const status = el("p", { className: "quiet" }, "Trying changes to your lock…");
-  $("mend").replaceChildren(status);
-  /** @type {Verdict} */
-  let best = run;
-  let { relief } = run;
-  const seeds = [setup.seed, ...otherSeeds(setup)];
-  for (let mend of (await ask("mends", {})) ?? []) {
-    let verdict = await improvement(ask, mend.Text, seeds, best);
-    if (!verdict) continue;
-    // Needless advice would blame a sound step. The last advice is what made the difference.
-    for (const advice of mend.Advice.slice(0, -1)) {
-      const smaller = await applyAdvice(ask, setup.lock, mend.Advice.filter((a) => a !== advice)).catch(ignoreMistake);
-      if (!smaller) continue;
-      const without = await improvement(ask, smaller.Text, seeds, best);
-      if (without && without.rank >= verdict.rank) [mend, verdict] = [smaller, without];
-    }
-    best = verdict;
-    const timeline = el("div", {}), holds = verdict.guarantee === "holds";
-    const mended = await ask("show", { lock: mend.Text });
-    relief = mended.relief;
-    showTimeline(timeline, { ...mended, steps: [] }, "Timeline of the changed lock");
-    $("mend").replaceChildren(
-      el("ul", {}, ...mend.Advice.map((a) => el("li", {}, a[0].toUpperCase() + a.slice(1) + "."))),
-      diff(setup.lock, mend.Text),
-      el("p", { className: "actions" },
-        el("button", { id: "use-mend", className: "primary", onclick: () => open({ lock: mend.Text }) }, "Use this lock"),
-        chip(verdict.harm), holds ? `It held in ${SEEDS} runs of this scenario.` : `It did less harm in ${SEEDS} runs, but still breaks.`),
-      el("details", {}, el("summary", {}, "The same seed with this lock"), timeline));
-    if (holds) return;
-    $("mend").append(status);
+export async function findMend(ask, setup, run, apply) {
+  const [first] = run.causes;
+  if (!first) return;
+  $("offer").hidden = false;
+  $("offer").replaceChildren(el("span", { className: "quiet" }, "Trying changes to your lock…"));
+  const proposals = [];
+  // No change removes a pause, but fencing tokens remove the limit that comes with it.
+  for (const cause of first.kind === "limit" ? run.causes : [first]) {
+    for (const mend of (await ask("mends", { cause: cause.name })) ?? []) proposals.push({ cause, mend });
   }
-  status.className = "";
-  status.textContent = `${best === run ? "None of the usual changes helps" : "No further change helped"} here. ${relief}`;
+  for (const { cause, mend } of proposals) {
+    if (!(await removes(ask, mend.Text, [setup.seed, ...otherSeeds(setup)], cause))) continue;
+    const mended = await ask("show", { lock: mend.Text }), timeline = el("div", {});
+    const button = (/** @type {string} */ id) => el("button", { id, className: cause.kind === "defect" ? "primary" : "", onclick: () => apply(mend.Text) }, "Apply this change");
+    showTimeline(timeline, { ...mended, steps: [] }, "Timeline of the changed lock");
+    $("offer").replaceChildren(button("use-mend"), el("span", {}, mend.Advice.map(sentence).join(" ")));
+    $("mend").replaceChildren(
+      diff(setup.lock, mend.Text),
+      el("p", { className: "actions" }, button("use-diff"), `With it, ${cause.name} is gone in ${SEEDS} runs of this scenario.`),
+      el("details", {}, el("summary", {}, "The same seed with this lock"), timeline));
+    $("fix").hidden = false;
+    return;
+  }
+  $("offer").replaceChildren(el("span", { id: "no-mend" },
+    first.kind === "limit" ? "This is no defect of your lock. " : "The page has no change for this. ", sentence(first.repair)));
 }
 
 /**
@@ -79,33 +70,20 @@ function ignoreMistake(error) {
 }
 
 /**
- * applyAdvice makes only the given changes to a lock.
- * @param {Ask} ask
- * @param {string} lock
- * @param {string[]} advice
- */
-async function applyAdvice(ask, lock, advice) {
-  for (const line of advice) {
-    lock = (await ask("mends", { lock }))?.find((m) => m.Advice.join() === line)?.Text ?? lock;
-  }
-  return { Advice: advice, Text: lock };
-}
-
-/**
- * improvement returns a lock's worst verdict, if every seed gives a better one than the rival.
+ * removes reports whether a lock gets a verdict with some seed, and shows the cause with none.
  * @param {Ask} ask
  * @param {string} lock
  * @param {number[]} seeds
- * @param {Verdict} rival
+ * @param {Cause} cause
  */
-async function improvement(ask, lock, seeds, rival) {
-  let worst;
+async function removes(ask, lock, seeds, cause) {
+  let tested = false;
   for (const seed of seeds) {
     const verdict = await ask("judge", { lock, seed }).catch(ignoreMistake);
-    if (!verdict || !["holds", "broken"].includes(verdict.guarantee) || verdict.rank <= rival.rank) return undefined;
-    if (!worst || verdict.rank < worst.rank) worst = verdict;
+    if (!verdict || verdict.causes.some((c) => c.name === cause.name)) return false;
+    tested ||= verdict.guarantee !== "unknown";
   }
-  return worst;
+  return tested;
 }
 
 /**

@@ -1,6 +1,9 @@
 // Shows a run: its verdict, picture, steps and timeline.
 import { $, chip, el, say } from "./dom.js";
 
+const KINDS = { defect: "Defect", accepted: "Accepted defect", limit: "Limit" };
+const MAX_CAUSES = 3; // more would push the picture off the screen
+
 /** @param {"running" | "done" | "failed"} state */
 export function showState(state) {
   if (state !== "running" && document.activeElement === $("stop")) $("result").focus({ preventScroll: true });
@@ -8,6 +11,7 @@ export function showState(state) {
   $("stop").hidden = state !== "running";
   $("again").hidden = true;
   $("copied").textContent = "";
+  $("offer").inert = $("fix").inert = state !== "done"; // their change belongs to the former lock
   if (state === "running") $("peek").textContent = "Running…";
 }
 
@@ -33,7 +37,7 @@ function showHeadline(harm, title, reason) {
 export function showNoVerdict(title, reason, retry) {
   showState("failed");
   showHeadline("no verdict", title, reason);
-  $("try-others").hidden = true;
+  say("warnings", "");
   delete $("result").dataset.harm;
   $("again").hidden = !retry;
 }
@@ -49,8 +53,10 @@ export function showRun(run) {
   say("hash", run.hash);
   $("seeds").replaceChildren();
   $("faults").replaceChildren(...run.faults.map((fault) => el("li", {}, `A fault ${fault}.`)));
-  $("fix").hidden = run.guarantee !== "broken";
-  $("try-others").hidden = run.guarantee === "broken";
+  say("warnings", run.warnings.join("\n"));
+  $("causes").replaceChildren(...run.causes.slice(0, MAX_CAUSES).map((c) => el("li", {}, KINDS[c.kind] + " ", el("code", {}, c.name), `: ${c.text}.`)));
+  $("fix").hidden = $("offer").hidden = true;
+  $("offer").replaceChildren();
   $("proof").hidden = !run.wide;
   if (!run.wide) {
     showTimeline($("picture"), run, "Timeline of the run");

@@ -45,9 +45,13 @@ export class SliderView {
    * sweep tries values across the slider, and then narrows down where the lock begins to break.
    * @param {import("./mend.js").Ask} ask
    * @param {Setup} setup
-   * @param {Verdict} verdict of the setup
+   * @param {Run} verdict of the setup
    */
   async sweep(ask, setup, verdict) {
+    if (this.#slider.name === "lease" && verdict.fixedLease) {
+      this.#finding.textContent = "Your acquire ignores this slider. Write LEASE or SECONDS for its expiry.";
+      return;
+    }
     this.#add(this.#input.valueAsNumber, verdict);
     this.#finding.textContent ||= "Trying other values…";
     for (let ms; (ms = this.#next());) {

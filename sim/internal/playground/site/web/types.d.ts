@@ -7,11 +7,14 @@ interface Setup {
   source: string;
   numbers: Record<string, number>;
   seed: number;
+  /** The cause to show and to repair. It does not change the run. */
+  cause?: string;
 }
 interface Slider { name: string; label: string; min: number; max: number; step: number; value: number }
 interface Story { name: string; title: string; summary: string; sliders: Slider[] }
 interface Catalog { presets: { Name: string; Title: string; Text: string }[]; stories: Story[] }
-interface Verdict { guarantee: string; harm: string; rank: number }
+interface Cause { name: string; kind: "defect" | "accepted" | "limit"; text: string; repair: string; harm: string; rank: number }
+interface Verdict { guarantee: string; harm: string; rank: number; causes: Cause[] }
 interface Run extends Verdict {
   title: string;
   reason: string;
@@ -19,7 +22,8 @@ interface Run extends Verdict {
   hash: string;
   caveats: string;
   faults: string[];
-  relief: string;
+  warnings: string[];
+  fixedLease: boolean;
   command: string;
   wide: string;
   narrow: string;
@@ -27,7 +31,7 @@ interface Run extends Verdict {
   timeline: object;
 }
 interface Mend { Advice: string[]; Text: string }
-interface Failure { harm: string; rank: number; title: string; note: string; source: string; seed: number }
+interface Failure extends Cause { note: string; source: string; seed: number }
 interface Search { runs: number; planned: number; found: Record<string, Failure> }
 interface Answers { judge: Verdict; show: Run; mends: Mend[] | null; search: Search }
 
