@@ -378,7 +378,7 @@
 
 - name: 'check: a history without its end is enough evidence'
   file: internal/history/check/tally.go
-  old: '	if !t.st.ended {'
+  old: '	if !t.st.Ended {'
   new: '	if t.st == nil {'
   tests:
     - ./internal/history/check TestTooLittleEvidence
@@ -392,17 +392,17 @@
 
 - name: 'check: a network fault excuses every orphan'
   file: internal/history/check/orphan.go
-  old: 'c.phase == held && !cause.known() && o.stood'
+  old: 'c.Phase == state.Held && !cause.Known() && o.stood'
   new: 'o.stood'
   tests:
     - ./internal/history/check TestProperties/orphan
 
 - name: 'damage: one sale too many is counted'
-  file: internal/history/check/damage.go
+  file: internal/history/narrate/damage.go
   old: 'numeral(best-int(s.Version)+1)'
   new: 'numeral(best-int(s.Version)+2)'
   tests:
-    - ./internal/history/check TestDamage
+    - ./internal/history/narrate TestDamage
 
 - name: 'junit: an unknown cell passes'
   file: internal/report/junit/junit.go
@@ -455,11 +455,11 @@
     - ./sim/internal/search/explore TestReportsWhatItCannotJudge
 
 - name: 'check: a restarted client is blamed for the key of its dead process'
-  file: internal/history/check/client.go
+  file: internal/history/state/client.go
   old: |-
-    return c.crashed || c.inherits
+    return c.Crashed || c.inherits
   new: |-
-    return c.crashed
+    return c.Crashed
   tests:
     - ./sim/internal/world/live TestExamplesInVirtualTime/restart
 

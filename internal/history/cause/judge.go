@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/narrate"
 )
 
 // Judge finds the violations of a history and their causes.
@@ -74,7 +75,7 @@ func (j *Judge) explain(v *check.Violation) {
 	}
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Steps = check.Brief(j.run.h, j.run.excerpt(v))
+		v.Steps = narrate.Brief(j.run.h, j.run.excerpt(v))
 	}
 }
 

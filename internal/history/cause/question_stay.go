@@ -4,6 +4,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // stay asks why a holder worked on after the end of its key.
@@ -33,7 +34,7 @@ func (b *breach) stayOf(h *hold) *stay {
 		return e.Client == h.process && e.Owner != h.process && (e.Kind == history.Renewed || e.Kind == history.Unlocked)
 	})
 	s.warned = since.first(func(e *event) bool {
-		asks := (e.Kind == history.Command && check.Inquires(e.Detail)) || e.Kind == history.Locked
+		asks := (e.Kind == history.Command && state.Inquires(e.Detail)) || e.Kind == history.Locked
 		return asks && !h.faults(e.At-h.grace, e.At+h.grace, chaos.Blocks, busy).any()
 	})
 	if b.Property != check.IgnoredLoss && (asks || s.chance(at(s.warned)) <= h.grace) {

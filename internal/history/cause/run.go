@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 type event = history.Event
@@ -112,7 +113,7 @@ func (r *run) lease() int64 {
 // tooShort and tooLong report whether a key's life suggests a wrong unit.
 func (r *run) tooShort(life int64) bool { return life > 0 && life <= r.h.Lease/200 }
 
-func (r *run) tooLong(life int64) bool { return life > max(2*r.h.Lease, int64(check.LongestOwnLease)) }
+func (r *run) tooLong(life int64) bool { return life > max(2*r.h.Lease, int64(state.LongestOwnLease)) }
 
 func (r *run) logOf(client string) log { return r.logs[history.Process(client)] }
 

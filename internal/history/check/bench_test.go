@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/historytest"
 )
 
 // BenchmarkReadAndCheck is the path of `simrun check`: its time for an event
@@ -11,8 +13,8 @@ import (
 func BenchmarkReadAndCheck(b *testing.B) {
 	for _, n := range []int{10_000, 100_000, 1_000_000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
-			h, events := busy(n)
-			f := file(b, h, events)
+			h, events := historytest.Busy(n)
+			f := historytest.File(b, h, events)
 			b.SetBytes(int64(len(f)))
 			b.ReportAllocs()
 			b.ResetTimer()
@@ -30,7 +32,7 @@ func BenchmarkReadAndCheck(b *testing.B) {
 // BenchmarkJudge is judging alone, as a run does while it goes on.
 func BenchmarkJudge(b *testing.B) {
 	const n = 100_000
-	h, events := busy(n)
+	h, events := historytest.Busy(n)
 	b.ReportAllocs()
 	for b.Loop() {
 		All(h, events)

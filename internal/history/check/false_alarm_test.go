@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/historytest"
 )
 
 func TestFalseAlarm(t *testing.T) {
@@ -25,7 +27,7 @@ func TestFalseAlarm(t *testing.T) {
 		{"one of several servers may be the reason", "header servers=3\n" + got + "2s A noticed", false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			h, events := script(t, tt.script)
+			h, events := historytest.Script(t, tt.script)
 			j := NewJudge(h)
 			for i := range events {
 				j.Event(&events[i])
@@ -57,7 +59,7 @@ func TestWhatRedisLacksExcuses(t *testing.T) {
 		{"nothing was lacking", well + "3s B locked\n4s A unlocked owner=B", false, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			h, events := script(t, "header stock=0\n"+tt.script)
+			h, events := historytest.Script(t, "header stock=0\n"+tt.script)
 			j := NewJudge(h)
 			for i := range events {
 				j.Event(&events[i])

@@ -13,12 +13,12 @@ var falseHoldProperty = Property{
 }
 
 func falseHold(b *breaches, e *history.Event) {
-	c := b.st.who
-	if e.Detail != history.Asked || c == nil || !c.lost.known() {
+	c := b.st.Who
+	if e.Detail != history.Asked || c == nil || !c.Lost.Known() {
 		return
 	}
-	if size := e.At - e.Dur - c.lost.at; size > 0 {
-		b.add(size, named(c), proof(c.entered, c.lost, b.st.now),
-			"%s was told that it still held the lock, which it had lost %s before it asked", c.name, span(size))
+	if size := e.At - e.Dur - c.Lost.At; size > 0 {
+		b.add(size, named(c), proof(c.Entered, c.Lost, b.st.Now),
+			"%s was told that it still held the lock, which it had lost %s before it asked", c.Name, span(size))
 	}
 }

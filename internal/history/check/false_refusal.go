@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
@@ -20,38 +21,38 @@ var falseRefusalProperty = Property{
 	DependsOn: "how often the client asks, and for how long",
 	Bound:     5 * time.Second,
 	commands:  true,
-	watch:     func(b breaches) checker { return &falseRefusal{breaches: b, calls: map[*client]*calls{}} },
+	watch:     func(b breaches) checker { return &falseRefusal{breaches: b, calls: map[*state.Client]*calls{}} },
 }
 
 type falseRefusal struct {
 	breaches
-	calls map[*client]*calls
-	taken ref // when the lock was last seen taken
+	calls map[*state.Client]*calls
+	taken state.Ref // when the lock was last seen taken
 }
 
 // calls describes a client's present acquire, and the failed ones before it.
 type calls struct {
-	began, sent ref // of the present acquire: its call, and its first command
+	began, sent state.Ref // of the present acquire: its call, and its first command
 	failed      int
-	first, last ref
+	first, last state.Ref
 }
 
 func (f *falseRefusal) event(e *history.Event) {
-	st, c := f.st, f.st.who
-	if st.keyExists || st.lost != nil || len(st.inside) > 0 {
-		f.taken = st.now
+	st, c := f.st, f.st.Who
+	if st.KeyExists || st.Lost != nil || len(st.Inside) > 0 {
+		f.taken = st.Now
 	}
 	switch k := f.calls[c]; {
 	case e.Kind == history.Waiting && c != nil:
 		k = cmp.Or(k, &calls{})
-		k.began, k.sent = st.now, ref{}
+		k.began, k.sent = st.Now, state.Ref{}
 		f.calls[c] = k
 	case k == nil:
 	case e.Kind == history.Command && !story.Housekeeping(e.Detail):
-		k.sent = cmp.Or(k.sent, st.now)
+		k.sent = cmp.Or(k.sent, st.Now)
 	case e.Kind == history.Refused && f.groundless(e, k):
 		k.failed++
-		k.first, k.last = cmp.Or(k.first, st.now), st.now
+		k.first, k.last = cmp.Or(k.first, st.Now), st.Now
 	case e.Kind == history.Refused, e.Kind == history.Acquired, e.Kind == history.Crashed:
 		f.close(c)
 	}
@@ -59,38 +60,38 @@ func (f *falseRefusal) event(e *history.Event) {
 
 // groundless reports whether a refusal has no reason.
 func (f *falseRefusal) groundless(e *history.Event, k *calls) bool {
-	st, c := f.st, f.st.who
-	if c.hit > 0 || c.hitAt.seq > k.began.seq {
+	st, c := f.st, f.st.Who
+	if c.Hit > 0 || c.HitAt.Seq > k.began.Seq {
 		return false
 	}
-	moment := int64(200*time.Millisecond) + 16*st.h.Latency // enough to connect and try
-	free := st.seesAll() && f.taken.seq < k.began.seq
+	moment := int64(200*time.Millisecond) + 16*st.Header.Latency // enough to connect and try
+	free := st.SeesAll() && f.taken.Seq < k.began.Seq
 	switch {
 	case e.Value == history.ContextEnded:
-		return free && k.sent.known() && e.At-k.sent.at > moment
+		return free && k.sent.Known() && e.At-k.sent.At > moment
 	case e.Detail == history.NetworkError:
 		return true
 	}
-	waits := st.h.Traits != nil && st.h.Traits.Waits && e.Value != history.NoWaiting && history.Process(c.name) == c.name
-	return free || (waits && c.hitAt.known() && e.Detail == history.OtherError && e.At-k.began.at < min(moment, st.h.Lease/100))
+	waits := st.Header.Traits != nil && st.Header.Traits.Waits && e.Value != history.NoWaiting && history.Process(c.Name) == c.Name
+	return free || (waits && c.HitAt.Known() && e.Detail == history.OtherError && e.At-k.began.At < min(moment, st.Header.Lease/100))
 }
 
-func (f *falseRefusal) close(c *client) {
+func (f *falseRefusal) close(c *state.Client) {
 	const least = 3
 	k := f.calls[c]
 	delete(f.calls, c)
 	// Older histories do not say whether a context had ended.
-	if k == nil || k.failed < least || f.st.h.Version < 3 {
+	if k == nil || k.failed < least || f.st.Header.Version < 3 {
 		return
 	}
-	if size := k.last.at - k.first.at; size > f.bound {
-		f.add(size, named(c), proof(k.first, k.last), "%d acquires of %s failed in %s, with no fault in their way", k.failed, c.name, span(size))
-		f.found[len(f.found)-1].At = k.last.at
+	if size := k.last.At - k.first.At; size > f.bound {
+		f.add(size, named(c), proof(k.first, k.last), "%d acquires of %s failed in %s, with no fault in their way", k.failed, c.Name, span(size))
+		f.found[len(f.found)-1].At = k.last.At
 	}
 }
 
 func (f *falseRefusal) end() []Violation {
-	for _, c := range f.st.clients {
+	for _, c := range f.st.Clients {
 		f.close(c)
 	}
 	return f.found

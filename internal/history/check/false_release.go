@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // false-release: a release succeeded, although the client had lost its key before the call and had not
 // noticed. A key that the client removed itself, or lost during the call, does not count. The size is
@@ -10,30 +13,30 @@ var falseReleaseProperty = Property{
 	Broken:    "a client was told that it had released a lock that it had lost before",
 	DependsOn: "whether a holder loses its lease before it releases",
 	watch: func(b breaches) checker {
-		return &falseRelease{breaches: b, own: map[*client]ref{}, late: map[*client]ref{}}
+		return &falseRelease{breaches: b, own: map[*state.Client]state.Ref{}, late: map[*state.Client]state.Ref{}}
 	},
 }
 
 type falseRelease struct {
 	breaches
-	own  map[*client]ref // when the client last removed its own key
-	late map[*client]ref // the loss that preceded the client's release
+	own  map[*state.Client]state.Ref // when the client last removed its own key
+	late map[*state.Client]state.Ref // the loss that preceded the client's release
 }
 
 func (f *falseRelease) event(e *history.Event) {
-	switch c := f.st.who; {
+	switch c := f.st.Who; {
 	case c == nil:
-	case e.Kind == history.Unlocked && f.st.lost == c:
-		f.own[c] = c.lost
-	case e.Kind == history.Releasing && c.lost == f.own[c]:
+	case e.Kind == history.Unlocked && f.st.Lost == c:
+		f.own[c] = c.Lost
+	case e.Kind == history.Releasing && c.Lost == f.own[c]:
 		delete(f.late, c)
 	case e.Kind == history.Releasing:
-		f.late[c] = c.lost
+		f.late[c] = c.Lost
 	case e.Kind == history.Released && e.Detail == "":
-		if lost := f.late[c]; lost.known() && c.noticed.seq <= lost.seq {
-			size := e.At - lost.at
-			f.add(size, named(c), proof(c.locked, lost, f.st.now),
-				"%s was told that it had released the lock, which it had lost %s before", c.name, span(size))
+		if lost := f.late[c]; lost.Known() && c.Noticed.Seq <= lost.Seq {
+			size := e.At - lost.At
+			f.add(size, named(c), proof(c.Locked, lost, f.st.Now),
+				"%s was told that it had released the lock, which it had lost %s before", c.Name, span(size))
 		}
 	}
 }

@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // foreign-release: a client removed a key that another client owned. It may remove a key that a
 // release left behind (see orphan), or a key that it has joined as the same owner. A waiter may also
@@ -13,14 +16,14 @@ var foreignReleaseProperty = Property{
 }
 
 func foreignRelease(b *breaches, e *history.Event) {
-	if e.Client == "" || !foreign(e) {
+	if e.Client == "" || !state.Foreign(e) {
 		return
 	}
-	st, c, owner := b.st, b.st.who, b.st.clientNamed(e.Owner)
+	st, c, owner := b.st, b.st.Who, b.st.ClientNamed(e.Owner)
 	// A lock that times the lease itself starts a little before Redis sees the key.
-	overdue := st.watches(owner) && e.At >= st.leaseOver()-st.lease/100 && st.promisedUntil() > st.leaseOver()
-	takesOver := c.waits() && (owner.abandoned() || overdue)
-	if !owner.hasReleased() && !c.shares(owner) && !takesOver {
-		b.add(1, named(c, owner), proof(owner.locked, st.now), "%s removed the key that %s owned", e.Client, e.Owner)
+	overdue := st.Watches(owner) && e.At >= st.LeaseOver()-st.Lease/100 && st.PromisedUntil() > st.LeaseOver()
+	takesOver := c.Waits() && (owner.Abandoned() || overdue)
+	if !owner.HasReleased() && !c.Shares(owner) && !takesOver {
+		b.add(1, named(c, owner), proof(owner.Locked, st.Now), "%s removed the key that %s owned", e.Client, e.Owner)
 	}
 }

@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // foreign-renewal: a holder lost its key and then extended another client's key. A key that a release
 // left behind belongs to nobody. For renewals after a release, see zombie.
@@ -12,11 +15,11 @@ var foreignRenewalProperty = Property{
 }
 
 func foreignRenewal(b *breaches, e *history.Event) {
-	c := b.st.who
-	if c == nil || c.phase != held || !c.lost.known() {
+	c := b.st.Who
+	if c == nil || c.Phase != state.Held || !c.Lost.Known() {
 		return
 	}
-	if owner := b.st.clientNamed(e.Owner); owner != nil && owner != c && !owner.hasReleased() {
-		b.add(1, named(c, owner), proof(c.lost, owner.locked, b.st.now), "%s renewed the key that %s owned", c.name, owner.name)
+	if owner := b.st.ClientNamed(e.Owner); owner != nil && owner != c && !owner.HasReleased() {
+		b.add(1, named(c, owner), proof(c.Lost, owner.Locked, b.st.Now), "%s renewed the key that %s owned", c.Name, owner.Name)
 	}
 }

@@ -16,9 +16,9 @@ var ignoredLossProperty = Property{
 const IgnoredLoss = "ignored-loss"
 
 func ignoredLoss(b *breaches, e *history.Event) {
-	if v := b.st.answer; v != nil && v.warned.known() {
-		size := e.At - v.warned.at
-		b.add(size, named(v.client), proof(v.entered, v.lost, v.warned, b.st.now),
-			"%s wrote after it had lost its key; its lock had asked Redis since, %s before the write, and did not stop it", v.client.name, span(size))
+	if v := b.st.Answer; v != nil && v.Warned.Known() {
+		size := e.At - v.Warned.At
+		b.add(size, named(v.Client), proof(v.Entered, v.Lost, v.Warned, b.st.Now),
+			"%s wrote after it had lost its key; its lock had asked Redis since, %s before the write, and did not stop it", v.Client.Name, span(size))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
@@ -37,6 +38,12 @@ func Lookup(name string) (Property, bool) {
 		return Properties[i], true
 	}
 	return Property{}, false
+}
+
+// BoundOf returns the bound of the named property in a run, in nanoseconds.
+func BoundOf(name string, h history.Header) int64 {
+	p, _ := Lookup(name)
+	return p.bound(h)
 }
 
 func place(name string) int {
@@ -72,7 +79,7 @@ func WhatDecides(name string) string {
 
 // Judge watches a history event by event.
 type Judge struct {
-	st        *state
+	st        *state.State
 	tally     tally
 	witness   *story.Witness
 	props     []Property
@@ -118,7 +125,7 @@ func (j *Judge) Event(e *history.Event) {
 		return
 	}
 	j.tally.advance(e.At)
-	j.st.update(e)
+	j.st.Update(e)
 	j.tally.event(e)
 	j.witness.Event(e)
 	checkers := j.checkers
@@ -179,4 +186,13 @@ func (j *Judge) violations() (all []Violation) {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Property, b.Property))
 	})
 	return all
+}
+
+func newState(h history.Header) *state.State { return state.New(h, lateNoticeProperty.bound(h)) }
+
+func oneIf(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
 }

@@ -10,11 +10,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/lockchaos/simrun/internal/dev/historytest"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 func TestReport(t *testing.T) {
-	h, events := script(t, `
+	h, events := historytest.Script(t, `
 		1s  A waiting
 		1s  A command detail=SET
 		2s  A locked
@@ -46,7 +48,7 @@ func TestReport(t *testing.T) {
 }
 
 func TestAWaitNeedsItsBeginning(t *testing.T) {
-	if got := All(script(t, "5s A acquired")).Waits; got != nil {
+	if got := All(historytest.Script(t, "5s A acquired")).Waits; got != nil {
 		t.Errorf("waits %v, want none: nobody knows since when A waited", got)
 	}
 }
@@ -57,7 +59,7 @@ func TestSoldOutNeedsAStock(t *testing.T) {
 		"header stock=3\n1s - end": 1,
 		"1s - end value=1":         0,
 	} {
-		if got := All(script(t, text)).SoldOut; got != want {
+		if got := All(historytest.Script(t, text)).SoldOut; got != want {
 			t.Errorf("%q: sold out is %d, want %d", text, got, want)
 		}
 	}
@@ -80,7 +82,7 @@ func TestTooLittleEvidenceIsUnknown(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := All(script(t, tt.history)).Unknown; got != tt.want {
+			if got := All(historytest.Script(t, tt.history)).Unknown; got != tt.want {
 				t.Errorf("unknown %q, want %q", got, tt.want)
 			}
 		})
@@ -88,7 +90,7 @@ func TestTooLittleEvidenceIsUnknown(t *testing.T) {
 }
 
 func TestFindings(t *testing.T) {
-	h, events := script(t, "1s A finding detail=panic text=boom\n2s - finding detail=spin:_in_a_loop text=stack")
+	h, events := historytest.Script(t, "1s A finding detail=panic text=boom\n2s - finding detail=spin:_in_a_loop text=stack")
 	events[0].Text = "boom\ngoroutine 1"
 	want := []Finding{{"panic", "boom", "boom\ngoroutine 1"}, {"spin", "in a loop", "stack"}}
 	if d := cmp.Diff(want, All(h, events).Findings); d != "" {
@@ -98,7 +100,7 @@ func TestFindings(t *testing.T) {
 
 func TestViolationsComeInOrder(t *testing.T) {
 	for seed := range uint64(50) {
-		h, events := wild(seed, 300)
+		h, events := historytest.Wild(seed, 300)
 		found := All(h, events).Violations
 		if len(found) == 0 {
 			t.Errorf("seed %d: a wild history breaks nothing", seed)
@@ -127,13 +129,13 @@ func TestViolationsComeInOrder(t *testing.T) {
 // each pair of sections of two clients, do they meet, and for how long.
 func TestOverlapAgainstEveryPair(t *testing.T) {
 	for seed := range uint64(200) {
-		h, events := wild(seed, 120)
+		h, events := historytest.Wild(seed, 120)
 		want := map[int64]int{} // size → how many
 		sections := intervals(events)
 		for i, a := range sections {
 			for _, b := range sections[i+1:] {
-				if a.client != b.client && a.from.seq < b.to.seq && b.from.seq < a.to.seq {
-					want[min(a.to.at, b.to.at)-max(a.from.at, b.from.at)]++
+				if a.client != b.client && a.from.Seq < b.to.Seq && b.from.Seq < a.to.Seq {
+					want[min(a.to.At, b.to.At)-max(a.from.At, b.from.At)]++
 				}
 			}
 		}
@@ -151,7 +153,7 @@ func TestOverlapAgainstEveryPair(t *testing.T) {
 
 type interval struct {
 	client   string
-	from, to ref
+	from, to state.Ref
 }
 
 // intervals lists the sections; one that is open at the end ends after it.
@@ -164,9 +166,9 @@ func intervals(events []history.Event) []interval {
 		case e.Client == "":
 		case e.Kind == history.Entered && !inside:
 			open[e.Client] = len(out)
-			out = append(out, interval{e.Client, ref{e.At, e.Seq}, ref{events[len(events)-1].At, len(events) + 1}})
+			out = append(out, interval{e.Client, state.Ref{At: e.At, Seq: e.Seq}, state.Ref{At: events[len(events)-1].At, Seq: len(events) + 1}})
 		case inside && (e.Kind == history.Left || e.Kind == history.Crashed):
-			out[i].to = ref{e.At, e.Seq}
+			out[i].to = state.Ref{At: e.At, Seq: e.Seq}
 			delete(open, e.Client)
 		}
 	}
@@ -185,40 +187,12 @@ func TestBounds(t *testing.T) {
 	if got := starvedProperty.bound(h); got != math.MaxInt64 {
 		t.Errorf("starved with a lease without end: %d, want %d", got, int64(math.MaxInt64))
 	}
-	if got := after(5, -3); got != 2 {
+	if got := state.After(5, -3); got != 2 {
 		t.Errorf("3 before 5 is %d", got)
 	}
-	if got := after(math.MaxInt64-1, 5); got != math.MaxInt64 {
+	if got := state.After(math.MaxInt64-1, 5); got != math.MaxInt64 {
 		t.Errorf("a deadline beyond the end of time is %d", got)
 	}
-}
-
-// FuzzJudge: whatever the reader accepts can be judged and told.
-func FuzzJudge(f *testing.F) {
-	for seed := range uint64(8) {
-		h, events := wild(seed, 60)
-		f.Add(file(f, h, events))
-	}
-	h, events := busy(100)
-	f.Add(file(f, h, events))
-	f.Fuzz(func(t *testing.T, b []byte) {
-		h, events, _ := history.ReadAll(bytes.NewReader(b), "fuzz") // the events before an error count too
-		violations := All(h, events).Violations
-		for _, v := range violations[:min(5, len(violations))] {
-			if len(Narrate(h, events, v)) == 0 {
-				t.Errorf("no story of %+v", v)
-			}
-		}
-	})
-}
-
-func file(t testing.TB, h history.Header, events []history.Event) []byte {
-	t.Helper()
-	var b bytes.Buffer
-	if err := history.Write(&b, h, events); err != nil {
-		t.Fatal(err)
-	}
-	return b.Bytes()
 }
 
 // readAndCheck is the whole path from a file to its report.
@@ -228,8 +202,8 @@ func readAndCheck(src io.Reader) (Report, error) {
 }
 
 func TestABusyHistoryIsClean(t *testing.T) {
-	h, events := busy(20000)
-	r, err := readAndCheck(bytes.NewReader(file(t, h, events)))
+	h, events := historytest.Busy(20000)
+	r, err := readAndCheck(bytes.NewReader(historytest.File(t, h, events)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,15 +222,15 @@ func TestABusyHistoryIsClean(t *testing.T) {
 // be trusted.
 func TestASpoiltHistoryProvesNothing(t *testing.T) {
 	const overlap = "1s A locked\n1s A entered\n2s B entered\n3s A left\n4s B left"
-	if r := All(script(t, overlap)); len(r.Violations) == 0 {
+	if r := All(historytest.Script(t, overlap)); len(r.Violations) == 0 {
 		t.Fatal("two inside at once is no violation")
 	}
 	for _, class := range []string{Standstill, Unwatched} {
-		if r := All(script(t, overlap+"\n5s - finding detail="+class)); len(r.Violations) > 0 || r.Unknown == "" {
+		if r := All(historytest.Script(t, overlap+"\n5s - finding detail="+class)); len(r.Violations) > 0 || r.Unknown == "" {
 			t.Errorf("%s: violations %v, unknown %q", class, r.Violations, r.Unknown)
 		}
 	}
-	if r := All(script(t, overlap+"\n5s - finding detail="+StuckTime)); len(r.Violations) == 0 {
+	if r := All(historytest.Script(t, overlap+"\n5s - finding detail="+StuckTime)); len(r.Violations) == 0 {
 		t.Error("a violation before virtual time stood still is none")
 	}
 }

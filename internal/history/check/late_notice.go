@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // late-notice: a client stayed inside without its key for longer than the bound, and did not notice.
@@ -17,23 +18,23 @@ var lateNoticeProperty = Property{
 	// One second allows for a slice of work and a round trip.
 	Bound: time.Second,
 	watch: func(b breaches) checker {
-		return &lateNotice{breaches: b, since: map[*client]ref{}}
+		return &lateNotice{breaches: b, since: map[*state.Client]state.Ref{}}
 	},
 }
 
 type lateNotice struct {
 	breaches
-	since map[*client]ref // clients inside that have not noticed their loss
+	since map[*state.Client]state.Ref // clients inside that have not noticed their loss
 }
 
 func (l *lateNotice) event(e *history.Event) {
-	if c := l.st.lost; c != nil && c.inside && !c.noticed.known() {
-		l.since[c] = l.st.now
+	if c := l.st.Lost; c != nil && c.Inside && !c.Noticed.Known() {
+		l.since[c] = l.st.Now
 	}
-	switch c := l.st.who; e.Kind {
+	switch c := l.st.Who; e.Kind {
 	case history.Entered:
-		if c != nil && c.entered == l.st.now && c.lost.known() {
-			l.since[c] = l.st.now
+		if c != nil && c.Entered == l.st.Now && c.Lost.Known() {
+			l.since[c] = l.st.Now
 		}
 	case history.Noticed, history.Aborted:
 		l.close(c, "noticed only %s later that its lease was lost")
@@ -46,17 +47,17 @@ func (l *lateNotice) event(e *history.Event) {
 	}
 }
 
-func (l *lateNotice) close(c *client, how string) {
+func (l *lateNotice) close(c *state.Client, how string) {
 	since, open := l.since[c]
 	delete(l.since, c)
-	if size := l.st.now.at - since.at; open && size > l.bound {
-		lost := cmp.Or(c.lost, since) // c.lost is zero if the client has the key again
-		l.add(size, named(c), proof(c.entered, lost, l.st.now), "%s "+how, c.name, span(size))
+	if size := l.st.Now.At - since.At; open && size > l.bound {
+		lost := cmp.Or(c.Lost, since) // c.lost is zero if the client has the key again
+		l.add(size, named(c), proof(c.Entered, lost, l.st.Now), "%s "+how, c.Name, span(size))
 	}
 }
 
 func (l *lateNotice) end() []Violation {
-	for _, c := range l.st.inside {
+	for _, c := range l.st.Inside {
 		l.close(c, "was still inside at the end, %s after its lease was lost, and never noticed")
 	}
 	return l.found

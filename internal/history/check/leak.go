@@ -17,6 +17,6 @@ var leakProperty = Property{
 
 func leak(b *breaches, e *history.Event) {
 	if e.Value == 0 {
-		b.add(1, named(b.st.who), proof(b.st.now), "%s", cmp.Or(e.Detail, "something was left behind"))
+		b.add(1, named(b.st.Who), proof(b.st.Now), "%s", cmp.Or(e.Detail, "something was left behind"))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // lost-update: the resource accepted a write that was computed from an old version, which undid the
@@ -19,15 +20,15 @@ var lostUpdateProperty = Property{
 type lostUpdate struct {
 	breaches
 	version int64
-	readers []*visit // visits that have read since the last accepted write
-	writer  *client  // of the newest accepted write
-	write   ref
+	readers []*state.Visit // visits that have read since the last accepted write
+	writer  *state.Client  // of the newest accepted write
+	write   state.Ref
 	stock   int64 // at the end
 }
 
 func (l *lostUpdate) event(e *history.Event) {
-	if v := l.st.first; v != nil {
-		for len(l.readers) > 0 && l.readers[0].over() {
+	if v := l.st.First; v != nil {
+		for len(l.readers) > 0 && l.readers[0].Over() {
 			l.readers = l.readers[1:]
 		}
 		l.readers = append(l.readers, v)
@@ -40,31 +41,31 @@ func (l *lostUpdate) event(e *history.Event) {
 			l.breach(e)
 		}
 		l.version++
-		l.writer, l.write = l.st.who, l.st.now
+		l.writer, l.write = l.st.Who, l.st.Now
 		for _, v := range l.readers {
-			v.undoes, v.undone = l.writer, l.write
+			v.Undoes, v.Undone = l.writer, l.write
 		}
 		l.readers = l.readers[:0]
 	}
 }
 
 func (l *lostUpdate) breach(e *history.Event) {
-	var read ref
+	var read state.Ref
 	writer, undone := l.writer, l.write
-	if v := l.st.answer; v != nil {
-		read, writer, undone = v.read, v.undoes, v.undone
+	if v := l.st.Answer; v != nil {
+		read, writer, undone = v.Read, v.Undoes, v.Undone
 	}
 	text := fmt.Sprintf("%s wrote what it had computed from version %d over version %d", e.Client, e.Version, l.version)
 	if writer != nil {
-		text += ", and so undid what " + writer.name + " had written"
+		text += ", and so undid what " + writer.Name + " had written"
 	}
-	l.add(1, named(l.st.who, writer), proof(read, undone, l.st.now), "%s", text)
+	l.add(1, named(l.st.Who, writer), proof(read, undone, l.st.Now), "%s", text)
 }
 
 func (l *lostUpdate) end() []Violation {
-	sold := l.st.h.Stock - l.stock
-	if l.st.ended && len(l.found) == 0 && sold != l.version {
-		l.add(1, named(l.writer), proof(l.write, l.st.now), "gone from the stock: %d, accepted writes: %d", sold, l.version)
+	sold := l.st.Header.Stock - l.stock
+	if l.st.Ended && len(l.found) == 0 && sold != l.version {
+		l.add(1, named(l.writer), proof(l.write, l.st.Now), "gone from the stock: %d, accepted writes: %d", sold, l.version)
 	}
 	return l.found
 }

@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // no-lease: a client entered, although Redis had not held the key for it since it asked. Either there
 // was no key, or it belonged to another holder that was not yet releasing.
@@ -13,7 +16,7 @@ var noLeaseProperty = Property{
 	Broken:    "a client entered although Redis never held the key for it",
 	DependsOn: "whether Redis takes the key, and what the lock makes of the answer",
 	commands:  true,
-	watch:     func(b breaches) checker { return &noLease{breaches: b, granted: map[*client]map[int]bool{}} },
+	watch:     func(b breaches) checker { return &noLease{breaches: b, granted: map[*state.Client]map[int]bool{}} },
 }
 
 type noLease struct {
@@ -22,19 +25,19 @@ type noLease struct {
 	locked bool // the key existed at least once
 	unkept bool // see [history.Unkept]
 
-	granted          map[*client]map[int]bool // the servers that granted the key since the client asked
-	command, dropped action                   // the latest command, and the latest vote that a client lost
+	granted          map[*state.Client]map[int]bool // the servers that granted the key since the client asked
+	command, dropped action                         // the latest command, and the latest vote that a client lost
 }
 
 // action identifies an event of a client at one of several servers.
 type action struct {
-	client *client
+	client *state.Client
 	server int
 	at     int64
 }
 
 func (n *noLease) event(e *history.Event) {
-	st, c := n.st, n.st.who
+	st, c := n.st, n.st.Who
 	switch e.Kind {
 	case history.Locked:
 		n.locked = true
@@ -51,38 +54,38 @@ func (n *noLease) event(e *history.Event) {
 			n.grant(d.client, d.server)
 		}
 	case history.Entered:
-		if c == nil || c.entered != st.now || c.lost.known() {
+		if c == nil || c.Entered != st.Now || c.Lost.Known() {
 			return
 		}
-		switch o := st.owner; {
+		switch o := st.Owner; {
 		case o == c:
 			n.with = true
-		case !st.keyExists && 2*len(n.granted[c]) > st.h.Servers:
-		case !st.keyExists:
-			n.add(1, named(c), proof(c.asked, st.now), "%s entered although Redis had not held the key for it", c.name)
-		case o == nil || o.phase != held || o.releasing || o.crashed:
-		case c.joined == o:
-			n.add(1, named(c, o), proof(c.asked, o.locked, c.join, st.now), "%s entered on the key of %s: to the lock, both are the owner %s", c.name, o.name, o.name)
+		case !st.KeyExists && 2*len(n.granted[c]) > st.Header.Servers:
+		case !st.KeyExists:
+			n.add(1, named(c), proof(c.Asked, st.Now), "%s entered although Redis had not held the key for it", c.Name)
+		case o == nil || o.Phase != state.Held || o.Releasing || o.Crashed:
+		case c.Joined == o:
+			n.add(1, named(c, o), proof(c.Asked, o.Locked, c.Join, st.Now), "%s entered on the key of %s: to the lock, both are the owner %s", c.Name, o.Name, o.Name)
 		default:
-			n.add(1, named(c, o), proof(c.asked, o.locked, st.now), "%s entered although Redis held the key for %s", c.name, o.name)
+			n.add(1, named(c, o), proof(c.Asked, o.Locked, st.Now), "%s entered although Redis held the key for %s", c.Name, o.Name)
 		}
 	}
 }
 
 // vote applies a server's vote. A client that removes its own key has given up the whole attempt.
 func (n *noLease) vote(e *history.Event) {
-	if lost := (action{n.st.clientNamed(e.Owner), e.Server, e.At}); lost == n.command {
+	if lost := (action{n.st.ClientNamed(e.Owner), e.Server, e.At}); lost == n.command {
 		delete(n.granted, lost.client)
 	} else if lost.client != nil {
 		delete(n.granted[lost.client], e.Server)
 		n.dropped = lost
 	}
 	if e.Client != "" {
-		n.grant(n.st.who, e.Server)
+		n.grant(n.st.Who, e.Server)
 	}
 }
 
-func (n *noLease) grant(c *client, server int) {
+func (n *noLease) grant(c *state.Client, server int) {
 	if n.granted[c] == nil {
 		n.granted[c] = map[int]bool{}
 	}

@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // old-fence: a lease got a fencing token no greater than that of an earlier lease, so the resource
 // cannot tell which holder is newer. Leases are ordered by when Redis created their keys, because
@@ -19,26 +22,26 @@ type oldFence struct {
 
 // grant is a lease with a token.
 type grant struct {
-	client           *client
+	client           *state.Client
 	token            int64
-	locked, acquired ref
+	locked, acquired state.Ref
 }
 
 func (o *oldFence) event(e *history.Event) {
-	c := o.st.who
+	c := o.st.Who
 	if e.Kind != history.Acquired || e.Fence == 0 || c == nil {
 		return
 	}
-	g := grant{client: c, token: e.Fence, locked: c.locked, acquired: o.st.now}
+	g := grant{client: c, token: e.Fence, locked: c.Locked, acquired: o.st.Now}
 	switch {
 	case g.token > o.top.token:
-		if c.asked.seq < g.locked.seq && g.locked.seq < o.top.locked.seq {
+		if c.Asked.Seq < g.locked.Seq && g.locked.Seq < o.top.locked.Seq {
 			o.add(1, named(c, o.top.client), proof(g.locked, o.top.locked, o.top.acquired, g.acquired),
-				"%s was given the fencing token %d, although %s had the key after it and was given %d", c.name, g.token, o.top.client.name, o.top.token)
+				"%s was given the fencing token %d, although %s had the key after it and was given %d", c.Name, g.token, o.top.client.Name, o.top.token)
 		}
 		o.top = g
-	case g.locked.seq > o.top.locked.seq && o.top.locked.known():
+	case g.locked.Seq > o.top.locked.Seq && o.top.locked.Known():
 		o.add(1, named(c, o.top.client), proof(o.top.locked, o.top.acquired, g.locked, g.acquired),
-			"%s was given the fencing token %d, after %s had been given %d", c.name, g.token, o.top.client.name, o.top.token)
+			"%s was given the fencing token %d, after %s had been given %d", c.Name, g.token, o.top.client.Name, o.top.token)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // orphan: a key existed for longer than the bound while its owner held no lease. Either the owner
@@ -26,8 +27,8 @@ var orphanProperty = Property{
 
 type orphan struct {
 	breaches
-	owner  *client // of the orphan; nil if there is none
-	locked ref
+	owner  *state.Client // of the orphan; nil if there is none
+	locked state.Ref
 	stood  int64 // how long it has been an orphan, without the owner's pauses
 	delay  int64 // the part of stood with a fault in the owner's network
 	last   int64 // the time of the last update
@@ -36,26 +37,26 @@ type orphan struct {
 	met    bool  // somebody was inside meanwhile
 	free   bool  // its owner released it, so its value may mean "free"
 
-	release, retry ref // the start of the owner's release, and a command long after it
+	release, retry state.Ref // the start of the owner's release, and a command long after it
 }
 
 // endless finds a release that retries until the key expires, although no fault hinders it.
 func (o *orphan) endless(e *history.Event) {
 	st := o.st
 	switch {
-	case st.lastFault == st.now || st.active > 0:
-		o.release = ref{}
-	case e.Kind == history.Releasing && st.who == st.owner:
-		o.release, o.retry = st.now, ref{}
-	case e.Kind == history.Command && st.who == st.owner && e.At-o.release.at > max(o.bound, st.answerTime()):
-		o.retry = st.now
-	case st.lost != nil:
-		if c := st.lost; e.Kind == history.Expired && c.releasing && o.release.known() && o.retry.known() {
-			size := e.At - o.release.at
-			o.add(size, named(c), proof(c.locked, o.release, o.retry, st.now),
-				"%s tried for %s to release its key, with no fault in its way, until the key expired", c.name, span(size))
+	case st.LastFault == st.Now || st.Active > 0:
+		o.release = state.Ref{}
+	case e.Kind == history.Releasing && st.Who == st.Owner:
+		o.release, o.retry = st.Now, state.Ref{}
+	case e.Kind == history.Command && st.Who == st.Owner && e.At-o.release.At > max(o.bound, st.AnswerTime()):
+		o.retry = st.Now
+	case st.Lost != nil:
+		if c := st.Lost; e.Kind == history.Expired && c.Releasing && o.release.Known() && o.retry.Known() {
+			size := e.At - o.release.At
+			o.add(size, named(c), proof(c.Locked, o.release, o.retry, st.Now),
+				"%s tried for %s to release its key, with no fault in its way, until the key expired", c.Name, span(size))
 		}
-		o.release = ref{}
+		o.release = state.Ref{}
 	}
 }
 
@@ -67,27 +68,27 @@ func (o *orphan) event(e *history.Event) {
 			o.delay += e.At - o.last
 		}
 	}
-	c := o.st.owner
+	c := o.st.Owner
 	if !o.leaseless(c) {
 		o.close()
 		return
 	}
 	if c != o.owner {
 		o.close()
-		o.owner, o.locked, o.stood, o.delay = c, c.locked, 0, 0
-		o.met, o.free = false, c.hasReleased()
+		o.owner, o.locked, o.stood, o.delay = c, c.Locked, 0, 0
+		o.met, o.free = false, c.HasReleased()
 	}
-	replicating := c.phase == waiting && history.Replicates(c.command)
-	o.last, o.slowed = e.At, c.slowed > 0
-	o.paused = c.paused > 0 || replicating
-	o.met = o.met || len(o.st.inside) > 0
+	replicating := c.Phase == state.Waiting && history.Replicates(c.Command)
+	o.last, o.slowed = e.At, c.Slowed > 0
+	o.paused = c.Paused > 0 || replicating
+	o.met = o.met || len(o.st.Inside) > 0
 }
 
 // leaseless reports whether neither c nor a client that shares its key holds a lease. A client that
 // needs several keys may keep one while it waits for the rest.
-func (o *orphan) leaseless(c *client) bool {
-	return c != nil && c.phase != held && !c.abandoned() && !(o.st.h.Keys > 1 && c.phase == waiting) &&
-		!slices.ContainsFunc(o.st.clients, func(other *client) bool { return other.shares(c) })
+func (o *orphan) leaseless(c *state.Client) bool {
+	return c != nil && c.Phase != state.Held && !c.Abandoned() && !(o.st.Header.Keys > 1 && c.Phase == state.Waiting) &&
+		!slices.ContainsFunc(o.st.Clients, func(other *state.Client) bool { return other.Shares(c) })
 }
 
 func (o *orphan) close() {
@@ -96,34 +97,34 @@ func (o *orphan) close() {
 	if c == nil || o.stood <= o.bound {
 		return
 	}
-	cause := c.refused
-	if c.released.seq > cause.seq {
-		cause = c.released
+	cause := c.Refused
+	if c.Released.Seq > cause.Seq {
+		cause = c.Released
 	}
-	if cause.seq < o.locked.seq {
-		cause = ref{}
+	if cause.Seq < o.locked.Seq {
+		cause = state.Ref{}
 	}
 	const timeout = int64(5 * time.Second) // go-redis waits this long for a reply
-	delayedGrant := c.phase == held && !cause.known() && o.stood <= timeout && o.stood-o.delay <= o.bound
-	if delayedGrant || o.circular(c, cause) || o.free && o.st.marksFree {
+	delayedGrant := c.Phase == state.Held && !cause.Known() && o.stood <= timeout && o.stood-o.delay <= o.bound
+	if delayedGrant || o.circular(c, cause) || o.free && o.st.MarksFree {
 		return
 	}
 	left := ""
-	if o.st.keyExists && o.st.owner == c && o.st.expires > after(o.st.now.at, o.st.h.Lease) {
-		left = ", and would stand for another " + span(o.st.expires-o.st.now.at)
+	if o.st.KeyExists && o.st.Owner == c && o.st.Expires > state.After(o.st.Now.At, o.st.Header.Lease) {
+		left = ", and would stand for another " + span(o.st.Expires-o.st.Now.At)
 	}
-	if o.free && cause == c.released && c.releasedOK {
+	if o.free && cause == c.Released && c.ReleasedOK {
 		left += " (if the lock is free with the key as the release left it, set Holders, or by-sections in a lock file)"
 	}
-	o.add(o.stood, named(c), proof(o.locked, cause, o.st.now),
-		"the key of %s stood for %s although %s held no lease%s", c.name, span(o.stood), c.name, left)
+	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
+		"the key of %s stood for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)
 }
 
 // circular reports whether c waited with its key, and others waited behind it, before any fault. The
 // property stuck reports such a deadlock.
-func (o *orphan) circular(c *client, cause ref) bool {
-	return !o.st.faulty && !o.met && !cause.known() && (c.phase == waiting || c.phase == held) && o.stood > stuckProperty.bound(o.st.h) &&
-		slices.ContainsFunc(o.st.clients, func(other *client) bool { return other != c && other.asks() })
+func (o *orphan) circular(c *state.Client, cause state.Ref) bool {
+	return !o.st.Faulty && !o.met && !cause.Known() && (c.Phase == state.Waiting || c.Phase == state.Held) && o.stood > stuckProperty.bound(o.st.Header) &&
+		slices.ContainsFunc(o.st.Clients, func(other *state.Client) bool { return other != c && other.Asks() })
 }
 
 func (o *orphan) end() []Violation {

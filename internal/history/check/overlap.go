@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // overlap: two clients are inside at once. Each overlapping pair of sections is one violation,
@@ -14,25 +15,25 @@ var overlapProperty = Property{
 	Name: "overlap", Unit: Nanoseconds, Severity: Exclusion, LeaseLimit: true,
 	Broken:    "two clients are inside at once",
 	DependsOn: "whether the next client enters before the last holder has learned of its loss and left",
-	turning:   history.Entered,
+	Turning:   history.Entered,
 	watch:     func(b breaches) checker { return &overlap{b} },
 }
 
 type overlap struct{ breaches }
 
 func (o *overlap) event(*history.Event) {
-	if c := o.st.exited; c != nil && o.st.h.Permits > 1 {
-		o.crowd(append([]*client{c}, o.st.inside...))
+	if c := o.st.Exited; c != nil && o.st.Header.Permits > 1 {
+		o.crowd(append([]*state.Client{c}, o.st.Inside...))
 	} else if c != nil {
-		for _, other := range o.st.inside {
+		for _, other := range o.st.Inside {
 			o.pair(c, other)
 		}
 	}
 }
 
 func (o *overlap) end() []Violation {
-	in := o.st.inside
-	if o.st.h.Permits > 1 {
+	in := o.st.Inside
+	if o.st.Header.Permits > 1 {
 		o.crowd(in)
 		return o.found
 	}
@@ -45,36 +46,36 @@ func (o *overlap) end() []Violation {
 }
 
 // crowd judges the clients of a semaphore that were inside until the present event.
-func (o *overlap) crowd(in []*client) {
-	permits := o.st.h.Permits
+func (o *overlap) crowd(in []*state.Client) {
+	permits := o.st.Header.Permits
 	if len(in) <= permits {
 		return
 	}
-	in = slices.SortedFunc(slices.Values(in), func(a, b *client) int { return a.entered.seq - b.entered.seq })
-	refs := []ref{o.st.now}
+	in = slices.SortedFunc(slices.Values(in), func(a, b *state.Client) int { return a.Entered.Seq - b.Entered.Seq })
+	refs := []state.Ref{o.st.Now}
 	for _, c := range in {
-		refs = append(refs, c.entered)
+		refs = append(refs, c.Entered)
 	}
 	names := named(in...)
-	size := o.st.now.at - in[permits].entered.at
+	size := o.st.Now.At - in[permits].Entered.At
 	o.add(size, names, proof(refs...), "%s were inside at once for %s, where the semaphore admits %d", strings.Join(names, ", "), span(size), permits)
 }
 
-func (o *overlap) pair(a, b *client) {
-	if b.entered.seq < a.entered.seq {
+func (o *overlap) pair(a, b *state.Client) {
+	if b.Entered.Seq < a.Entered.Seq {
 		a, b = b, a
 	}
 	culprit, other := a, b
-	if !a.lost.known() && b.lost.known() {
+	if !a.Lost.Known() && b.Lost.Known() {
 		culprit, other = b, a
 	}
-	size := o.st.now.at - b.entered.at
-	why, joint := "", ref{}
-	for _, c := range []*client{a, b} {
-		if owner := c.joined; owner == a || owner == b {
-			why, joint = ": to the lock, both are the owner "+owner.name, c.join
+	size := o.st.Now.At - b.Entered.At
+	why, joint := "", state.Ref{}
+	for _, c := range []*state.Client{a, b} {
+		if owner := c.Joined; owner == a || owner == b {
+			why, joint = ": to the lock, both are the owner "+owner.Name, c.Join
 		}
 	}
-	o.add(size, named(culprit, other), proof(a.entered, culprit.lost, b.locked, joint, b.entered, o.st.now),
-		"%s and %s were both inside for %s%s", a.name, b.name, span(size), why)
+	o.add(size, named(culprit, other), proof(a.Entered, culprit.Lost, b.Locked, joint, b.Entered, o.st.Now),
+		"%s and %s were both inside for %s%s", a.Name, b.Name, span(size), why)
 }

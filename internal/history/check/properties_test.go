@@ -1,4 +1,4 @@
-package check
+package check_test
 
 import (
 	"flag"
@@ -8,18 +8,23 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/lockchaos/simrun/internal/dev/historytest"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/narrate"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden parts of testdata")
 
 // TestProperties judges the histories of testdata/properties/NAME.txt. A file is a
-// list of cases: "# what happens", a history as [script] reads it, and "=> " before
+// list of cases: "# what happens", a history as [historytest.Script] reads it, and "=> " before
 // each violation of NAME in it, or "=> kept". After a first line "tell", it is
 // instead the steps of the story of its first violation, with "*" after a proof.
 func TestProperties(t *testing.T) {
-	for _, p := range Properties {
+	for _, p := range check.Properties {
 		t.Run(p.Name, func(t *testing.T) {
 			path := filepath.Join("testdata", "properties", p.Name+".txt")
 			file, err := os.ReadFile(path)
@@ -60,18 +65,18 @@ func TestProperties(t *testing.T) {
 
 // judgeCase lists the violations of p, or the story of the first. A judge of all properties and one of p
 // alone must find the same.
-func judgeCase(t *testing.T, p Property, c testCase) string {
+func judgeCase(t *testing.T, p check.Property, c testCase) string {
 	t.Helper()
-	h, events := script(t, strings.TrimPrefix(c.history, "tell\n"))
+	h, events := historytest.Script(t, strings.TrimPrefix(c.history, "tell\n"))
 	var out string
-	var found []Violation
-	for _, v := range All(h, events).Violations {
+	var found []check.Violation
+	for _, v := range check.All(h, events).Violations {
 		if v.Property == p.Name {
-			out += "=> " + v.line() + "\n"
+			out += "=> " + line(v) + "\n"
 			found = append(found, v)
 		}
 	}
-	alone := newJudge(h, p)
+	alone := check.JudgeOf(h, p)
 	for i := range events {
 		alone.Event(&events[i])
 	}
@@ -79,21 +84,21 @@ func judgeCase(t *testing.T, p Property, c testCase) string {
 	if d := cmp.Diff(found, own); d != "" {
 		t.Errorf("a judge of all properties finds another %s than one of it alone (-all +alone):\n%s", p.Name, d)
 	}
-	if !slices.IsSortedFunc(own, func(a, b Violation) int { return int(a.At - b.At) }) {
+	if !slices.IsSortedFunc(own, func(a, b check.Violation) int { return int(a.At - b.At) }) {
 		t.Errorf("%s: violations are not in the order of At: %v", p.Name, own)
 	}
 	switch {
 	case c.tell && len(own) == 0:
 		t.Errorf("%s: no violation of %s to tell", c.name, p.Name)
 	case c.tell:
-		return narration(Narrate(h, events, found[0]))
+		return narration(narrate.Narrate(h, events, found[0]))
 	case out == "":
 		return "=> kept\n"
 	}
 	return out
 }
 
-func narration(steps []Step) (out string) {
+func narration(steps []narrate.Step) (out string) {
 	for i, s := range steps {
 		mark := ""
 		if s.Key {
@@ -129,4 +134,15 @@ func splitCases(t *testing.T, file string) []testCase {
 		}
 	}
 	return cases
+}
+
+// line tells a violation as the files in testdata do.
+func line(v check.Violation) string {
+	p, _ := check.Lookup(v.Property)
+	size := fmt.Sprint(v.Size)
+	if p.Unit == check.Nanoseconds {
+		size = time.Duration(v.Size).String()
+	}
+	return fmt.Sprintf("at %s size %s clients %s events %v: %s",
+		time.Duration(v.At), size, strings.Join(v.Clients, ","), v.Events, v.Text)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // Property is something that must never happen, or must happen in time.
@@ -35,7 +36,7 @@ type Property struct {
 	Bound       time.Duration
 	BoundLeases int64
 
-	turning  history.Kind           // the proof that the steps mark as the violation; by default the last
+	Turning  history.Kind           // the proof that the steps mark as the violation; by default the last
 	commands bool                   // the checker also gets Command events, which are most of a history
 	watch    func(breaches) checker // makes the checker for one history
 }
@@ -130,7 +131,7 @@ type checker interface {
 
 // breaches is embedded in every checker.
 type breaches struct {
-	st    *state
+	st    *state.State
 	bound int64 // the time allowed, in nanoseconds
 	found []Violation
 	seen  int // see fresh
@@ -139,7 +140,7 @@ type breaches struct {
 // add records a violation that is complete with the present event.
 func (b *breaches) add(size int64, clients []string, events []int, format string, args ...any) {
 	b.found = append(b.found, Violation{
-		At: b.st.now.at, Size: size, Clients: clients, Events: events, Text: b.st.h.Reword(fmt.Sprintf(format, args...)),
+		At: b.st.Now.At, Size: size, Clients: clients, Events: events, Text: b.st.Header.Reword(fmt.Sprintf(format, args...)),
 	})
 }
 
@@ -173,10 +174,10 @@ func (s *stateless) event(e *history.Event) {
 func span(ns int64) string { return text.Measured(time.Duration(ns)) }
 
 // proof lists the known events, in order, each once.
-func proof(refs ...ref) (out []int) {
+func proof(refs ...state.Ref) (out []int) {
 	for _, r := range refs {
-		if r.known() {
-			out = append(out, r.seq)
+		if r.Known() {
+			out = append(out, r.Seq)
 		}
 	}
 	slices.Sort(out)
@@ -184,10 +185,10 @@ func proof(refs ...ref) (out []int) {
 }
 
 // named lists the known clients, each once.
-func named(clients ...*client) (out []string) {
+func named(clients ...*state.Client) (out []string) {
 	for _, c := range clients {
 		if c != nil {
-			out = appendNew(out, c.name)
+			out = appendNew(out, c.Name)
 		}
 	}
 	return out

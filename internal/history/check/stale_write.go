@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // stale-write: the resource accepted a write after a later holder (see [visit.follows]) had read it,
 // so that holder works on outdated data. A write belongs to the section that sent it, however late it
@@ -13,43 +16,43 @@ var staleWriteProperty = Property{
 }
 
 func staleWrite(b *breaches, e *history.Event) {
-	switch st, v := b.st, b.st.answer; {
-	case st.first != nil:
-		overtake(st, st.first)
-	case e.Kind == history.Noticed && st.who != nil && st.who.inside:
-		withdraw(st, st.who.current)
-	case v != nil && v.overtaken != nil:
-		later := v.overtaken
-		size := e.At - later.read.at
-		b.add(size, named(v.client, later.client), proof(v.entered, v.lost, later.entered, later.read, st.now),
-			"the resource accepted a write of %s %s after the later holder %s had read it", v.client.name, span(size), later.client.name)
+	switch st, v := b.st, b.st.Answer; {
+	case st.First != nil:
+		overtake(st, st.First)
+	case e.Kind == history.Noticed && st.Who != nil && st.Who.Inside:
+		withdraw(st, st.Who.Current)
+	case v != nil && v.Overtaken != nil:
+		later := v.Overtaken
+		size := e.At - later.Read.At
+		b.add(size, named(v.Client, later.Client), proof(v.Entered, v.Lost, later.Entered, later.Read, st.Now),
+			"the resource accepted a write of %s %s after the later holder %s had read it", v.Client.Name, span(size), later.Client.Name)
 	}
 }
 
 // overtake marks the older open visits of other clients as overtaken.
-func overtake(st *state, by *visit) {
-	for _, c := range st.clients {
-		if c == by.client {
+func overtake(st *state.State, by *state.Visit) {
+	for _, c := range st.Clients {
+		if c == by.Client {
 			continue
 		}
-		for len(c.order) > 0 && by.follows(c.order[0]) {
-			c.order[0].overtaken = by
-			c.order = c.order[1:]
+		for len(c.Order) > 0 && by.Follows(c.Order[0]) {
+			c.Order[0].Overtaken = by
+			c.Order = c.Order[1:]
 		}
-		if v := c.current; v != nil && v.overtaken == nil && by.follows(v) {
-			v.overtaken = by
+		if v := c.Current; v != nil && v.Overtaken == nil && by.Follows(v) {
+			v.Overtaken = by
 		}
 	}
 }
 
 // withdraw forgets the read of a client that entered on an expired grant and now rolls back. The write
 // of the key's real owner then harms nobody.
-func withdraw(st *state, by *visit) {
-	owner := st.owner
-	if owner == nil || !owner.inside || !by.lost.known() || by.lost.seq > by.entered.seq {
+func withdraw(st *state.State, by *state.Visit) {
+	owner := st.Owner
+	if owner == nil || !owner.Inside || !by.Lost.Known() || by.Lost.Seq > by.Entered.Seq {
 		return
 	}
-	if v := owner.current; v.overtaken == by && !v.lost.known() && st.reader == by {
-		v.overtaken = nil
+	if v := owner.Current; v.Overtaken == by && !v.Lost.Known() && st.Reader == by {
+		v.Overtaken = nil
 	}
 }

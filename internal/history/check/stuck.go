@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // stuck: a healthy client waited while the lock was free, and nobody got it within the bound. The size is
@@ -25,7 +27,7 @@ var stuckProperty = Property{
 	Bound:    5 * time.Second,
 	commands: true,
 	watch: func(b breaches) checker {
-		s := &stuck{breaches: b, drops: map[*client][]ref{}}
+		s := &stuck{breaches: b, drops: map[*state.Client][]state.Ref{}}
 		s.places.breaches = &s.breaches
 		return s
 	},
@@ -35,64 +37,64 @@ type stuck struct {
 	breaches
 	places vacancy
 
-	open     bool              // a healthy client waits, and nobody is inside
-	waiter   *client           // the one that has waited the longest
-	drops    map[*client][]ref // the keys that each client has won during its present acquire
-	closed   bool              // a client has closed its connections
-	releases ref               // the start of the last release
-	since    int64             // when that period began
-	free     int64             // when the key ended, or when its lease ends
-	quiet    ref               // since when all waiters have been refused
-	key      ref               // the event that set the field free
-	owner    *client           // of the key; kept if the key outlives its lease
-	gone     ref               // the end of a key that outlived its lease
+	open     bool                          // a healthy client waits, and nobody is inside
+	waiter   *state.Client                 // the one that has waited the longest
+	drops    map[*state.Client][]state.Ref // the keys that each client has won during its present acquire
+	closed   bool                          // a client has closed its connections
+	releases state.Ref                     // the start of the last release
+	since    int64                         // when that period began
+	free     int64                         // when the key ended, or when its lease ends
+	quiet    state.Ref                     // since when all waiters have been refused
+	key      state.Ref                     // the event that set the field free
+	owner    *state.Client                 // of the key; kept if the key outlives its lease
+	gone     state.Ref                     // the end of a key that outlived its lease
 
-	life   int64   // how long the key lives; 0: for ever
-	by     *client // a client that renewed the key without holding it
-	keeper *client // a client that has the key but was not granted the lock
+	life   int64         // how long the key lives; 0: for ever
+	by     *state.Client // a client that renewed the key without holding it
+	keeper *state.Client // a client that has the key but was not granted the lock
 }
 
 func (s *stuck) event(e *history.Event) {
 	st := s.st
-	if st.h.Permits > 1 {
+	if st.Header.Permits > 1 {
 		s.places.event(e)
 	}
 	if e.Kind == history.Command {
-		if history.Replicates(e.Detail) && st.who == st.owner { // it has a reason to keep the key, and to drop it
+		if history.Replicates(e.Detail) && st.Who == st.Owner { // it has a reason to keep the key, and to drop it
 			s.keeper = nil
 			clear(s.drops)
 		}
 		return
 	}
-	renewed := e.Kind == history.Renewed && st.holderRenewed()
+	renewed := e.Kind == history.Renewed && st.HolderRenewed()
 	got := e.Kind == history.Acquired || e.Kind == history.Locked || renewed
 	s.livelock(e)
 	waiter := s.waiter
-	if waiter == nil || !s.open || got || !waiter.asks() || waiter.hit > 0 {
-		waiter = st.longestWaiter()
+	if waiter == nil || !s.open || got || !waiter.Asks() || waiter.Hit > 0 {
+		waiter = st.LongestWaiter()
 	}
 	// A fault's victim may have the lock without the history showing it.
-	mayBeTaken := st.active > 0 && !st.seesAll()
-	open := len(st.inside) == 0 && waiter != nil && !mayBeTaken
+	mayBeTaken := st.Active > 0 && !st.SeesAll()
+	open := len(st.Inside) == 0 && waiter != nil && !mayBeTaken
 	if s.open && (got || !open) {
 		s.close()
 	}
 	if got || !s.open {
-		s.since, s.quiet = e.At, ref{}
+		s.since, s.quiet = e.At, state.Ref{}
 	}
 	s.open, s.waiter = open, waiter
 	switch {
-	case slices.ContainsFunc(st.clients, func(c *client) bool { return c.waits() && c.hit == 0 }):
-		s.quiet = ref{}
-	case !s.quiet.known():
-		s.quiet = st.now
+	case slices.ContainsFunc(st.Clients, func(c *state.Client) bool { return c.Waits() && c.Hit == 0 }):
+		s.quiet = state.Ref{}
+	case !s.quiet.Known():
+		s.quiet = st.Now
 	}
-	if st.seesKey() {
+	if st.SeesKey() {
 		s.watchKey(e)
 	} else {
 		s.watchHolder(e)
 	}
-	if c := s.keeper; c != nil && (c.phase == held || c.inside || c.crashed) {
+	if c := s.keeper; c != nil && (c.Phase == state.Held || c.Inside || c.Crashed) {
 		s.keeper = nil
 	}
 }
@@ -103,67 +105,67 @@ func (s *stuck) event(e *history.Event) {
 func (s *stuck) watchHolder(e *history.Event) {
 	switch e.Kind {
 	case history.Acquired:
-		s.owner = s.st.who
+		s.owner = s.st.Who
 	case history.Closed:
 		s.closed = true
 	case history.Releasing:
-		if s.owner == s.st.who {
-			s.releases = s.st.now
+		if s.owner == s.st.Who {
+			s.releases = s.st.Now
 		}
 	case history.Released:
-		c := s.st.who
-		undisturbed := c != nil && !s.closed && c.hit == 0 && c.hitAt.seq < s.releases.seq
+		c := s.st.Who
+		undisturbed := c != nil && !s.closed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
 		if s.owner == c && (e.Detail == "" || undisturbed) {
-			s.free, s.key, s.owner = e.At, s.st.now, nil
+			s.free, s.key, s.owner = e.At, s.st.Now, nil
 			return
 		}
 		fallthrough
 	case history.Left, history.Fired, history.Over, history.Crashed:
-		s.free, s.key = after(e.At, s.st.h.Lease), s.st.now
+		s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
 	}
 }
 
 func (s *stuck) watchKey(e *history.Event) {
 	switch e.Kind {
 	case history.Renewed:
-		if s.st.holderRenewed() {
+		if s.st.HolderRenewed() {
 			s.beginLease(e)
 		} else {
-			s.by = s.st.who
+			s.by = s.st.Who
 		}
 	case history.Locked:
-		s.keeper = s.st.owner // until it is granted the lock
-		s.owner = s.st.owner
+		s.keeper = s.st.Owner // until it is granted the lock
+		s.owner = s.st.Owner
 		s.beginLease(e)
 	case history.Unlocked, history.Expired:
 		if e.At <= s.free {
-			s.free, s.key, s.owner = e.At, s.st.now, nil
+			s.free, s.key, s.owner = e.At, s.st.Now, nil
 		} else {
-			s.gone = s.st.now
+			s.gone = s.st.Now
 		}
 	}
 }
 
 func (s *stuck) beginLease(e *history.Event) {
-	s.free, s.key = s.st.leaseOver(), s.st.now
+	s.free, s.key = s.st.LeaseOver(), s.st.Now
 	s.life = e.Dur
-	s.gone, s.by = ref{}, nil
+	s.gone, s.by = state.Ref{}, nil
 }
 
 // livelock finds an acquire that wins the key again and again, while nobody gets the lock.
 func (s *stuck) livelock(e *history.Event) {
 	const often = 10
-	st, c := s.st, s.st.who
+	st, c := s.st, s.st.Who
 	switch {
-	case e.Kind == history.Acquired, st.active > 0, st.lastFault == st.now, st.h.Keys > 1:
+	case e.Kind == history.Acquired, st.Active > 0, st.LastFault == st.Now, st.Header.Keys > 1:
 		clear(s.drops)
 	case e.Kind == history.Refused && e.Value == history.ContextEnded:
 		delete(s.drops, c)
-	case e.Kind == history.Locked && c != nil && c.waits():
-		won := append(s.drops[c], st.now)
+	case e.Kind == history.Locked && c != nil && c.Waits():
+		won := append(s.drops[c], st.Now)
 		s.drops[c] = won
-		if size := e.At - won[0].at; len(won) >= often && size > s.bound {
-			s.add(size, named(c), proof(c.asked, won[0], won[1], st.now), "nobody got the lock for %s, although %s took the key %d times", span(size), c.name, len(won))
+		if size := e.At - won[0].At; len(won) >= often && size > s.bound {
+			s.add(size, named(c), proof(c.Asked, won[0], won[1], st.Now), "nobody got the lock for %s, although %s took the key %d times", span(size), c.Name, len(won))
 			clear(s.drops)
 		}
 	}
@@ -171,65 +173,69 @@ func (s *stuck) livelock(e *history.Event) {
 
 // close ends the period with the present event.
 func (s *stuck) close() {
-	end := cmp.Or(s.quiet, s.st.now)
-	size := end.at - s.since
-	if s.keeper == nil || s.st.faulty {
-		size = end.at - max(s.since, s.free)
+	end := cmp.Or(s.quiet, s.st.Now)
+	size := end.At - s.since
+	if s.keeper == nil || s.st.Faulty {
+		size = end.At - max(s.since, s.free)
 	}
 	if size <= s.bound {
 		return
 	}
 	waiter := s.waiter
-	clients, died := []*client{s.owner, waiter}, ref{}
+	clients, died := []*state.Client{s.owner, waiter}, state.Ref{}
 	var why string
 	switch {
-	case s.keeper != nil && !s.st.faulty:
+	case s.keeper != nil && !s.st.Faulty:
 		clients, why = s.circle()
 	case s.owner != nil:
-		died = s.owner.died
-		why = fmt.Sprintf(" after the lease of %s was over, although clients waited%s", s.owner.name, s.outlived())
-	case s.st.h.BySections && s.st.h.Keys > 1: // a waiter may have had one of the keys
+		died = s.owner.Died
+		why = fmt.Sprintf(" after the lease of %s was over, although clients waited%s", s.owner.Name, s.outlived())
+	case s.st.Header.BySections && s.st.Header.Keys > 1: // a waiter may have had one of the keys
 		why = ", although nobody was inside and clients waited" + s.answer(waiter)
 	default:
 		why = ", although it was free and clients waited" + s.answer(waiter)
 	}
-	refs := []ref{s.key, died, waiter.asked, s.gone, end}
+	refs := []state.Ref{s.key, died, waiter.Asked, s.gone, end}
 	for _, c := range clients[1:] {
-		refs = append(refs, c.asked)
+		refs = append(refs, c.Asked)
 	}
 	s.add(size, named(clients...), proof(refs...), "nobody got the lock for %s%s", span(size), why)
-	s.found[len(s.found)-1].At = end.at
+	s.found[len(s.found)-1].At = end.At
 }
 
 // circle describes a deadlock: the keeper waits with its key, and others wait for that key.
-func (s *stuck) circle() (clients []*client, why string) {
-	clients = []*client{s.keeper}
+func (s *stuck) circle() (clients []*state.Client, why string) {
+	clients = []*state.Client{s.keeper}
 	var others []string
-	for _, c := range s.st.clients {
-		if c != s.keeper && (c.asks() || c == s.st.who && c.asked.seq > s.key.seq) && len(others) < 3 {
-			clients, others = append(clients, c), append(others, c.name)
+	for _, c := range s.st.Clients {
+		if c != s.keeper && (c.Asks() || c == s.st.Who && c.Asked.Seq > s.key.Seq) && len(others) < 3 {
+			clients, others = append(clients, c), append(others, c.Name)
 		}
 	}
-	return clients, ": " + s.keeper.name + " had its key and went on waiting" + optional(", while %s waited for that key", strings.Join(others, ", "))
+	said := ": " + s.keeper.Name + " had its key and went on waiting"
+	if len(others) > 0 {
+		said += ", while " + strings.Join(others, ", ") + " waited for that key"
+	}
+	return clients, said
 }
 
 // outlived says why a key stood after its lease, if that is known.
 func (s *stuck) outlived() string {
 	switch {
 	case s.by != nil:
-		return ": " + s.by.name + " renewed its key"
-	case !s.st.seesKey():
-	case !s.gone.known() && s.life == 0:
+		return ": " + s.by.Name + " renewed its key"
+	case !s.st.SeesKey():
+	case !s.gone.Known() && s.life == 0:
 		return ": its key never expires"
-	case s.life/10 > s.st.h.Lease:
-		return ": its key lives for " + length(s.life)
+	case s.life/10 > s.st.Header.Lease:
+		return ": its key lives for " + text.Duration(time.Duration(s.life))
 	}
 	return ""
 }
 
 // answer quotes the Redis error code, such as OOM, that last refused the waiter.
-func (s *stuck) answer(waiter *client) string {
-	if w := waiter.refusal; w != "" && w == strings.ToUpper(w) && waiter.refused.at >= s.since {
+func (s *stuck) answer(waiter *state.Client) string {
+	if w := waiter.Refusal; w != "" && w == strings.ToUpper(w) && waiter.Refused.At >= s.since {
 		return ": Redis answered " + w
 	}
 	return ""

@@ -8,26 +8,27 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // tally collects all parts of a report except the violations.
 type tally struct {
 	Report
-	st      *state
+	st      *state.State
 	unfired map[string]string // required faults that have not fired → the first reason
 	lacking *Finding          // of class Lacking or Elsewhere
 	alarmed bool              // there was a false alarm
 	locked  bool              // the key was taken at least once
 	keyed   bool              // a client entered with the key
-	shut    ref               // since when clients have waited and none has entered
+	shut    state.Ref         // since when clients have waited and none has entered
 }
 
 // advance counts the time up to an event. Call it before the state applies that event.
 func (t *tally) advance(now int64) {
-	for _, c := range t.st.inside {
+	for _, c := range t.st.Inside {
 		t.Inside += now - t.Virtual
-		if c.lost.known() {
+		if c.Lost.Known() {
 			t.Lost += now - t.Virtual
 		}
 	}
@@ -37,29 +38,29 @@ func (t *tally) advance(now int64) {
 // lockOut measures how long running clients wait while none enters. Unlike the waiting times, it
 // includes a wait that never ends, and does not grow with the length of the queue.
 func (t *tally) lockOut(e *history.Event) {
-	if t.shut.known() {
-		t.LockOut = max(t.LockOut, e.At-t.shut.at)
+	if t.shut.Known() {
+		t.LockOut = max(t.LockOut, e.At-t.shut.At)
 	}
 	switch {
 	case e.Kind == history.Command:
-	case !slices.ContainsFunc(t.st.clients, func(c *client) bool { return c.asks() && c.paused == 0 }):
-		t.shut = ref{}
-	case e.Kind == history.Entered, !t.shut.known():
-		t.shut = t.st.now
+	case !slices.ContainsFunc(t.st.Clients, func(c *state.Client) bool { return c.Asks() && c.Paused == 0 }):
+		t.shut = state.Ref{}
+	case e.Kind == history.Entered, !t.shut.Known():
+		t.shut = t.st.Now
 	}
 }
 
 func (t *tally) event(e *history.Event) {
 	t.lockOut(e)
-	switch st, c := t.st, t.st.who; e.Kind {
+	switch st, c := t.st, t.st.Who; e.Kind {
 	case history.Acquired:
-		if c != nil && c.asked.known() {
-			t.Waits = append(t.Waits, e.At-c.asked.at)
+		if c != nil && c.Asked.Known() {
+			t.Waits = append(t.Waits, e.At-c.Asked.At)
 		}
 		t.Fenced += oneIf(e.Fence > 0)
 	case history.Entered:
 		t.Sections++
-		t.keyed = t.keyed || c != nil && c == st.owner
+		t.keyed = t.keyed || c != nil && c == st.Owner
 	case history.Noticed:
 		t.falseAlarm(e)
 	case history.Aborted:
@@ -84,8 +85,8 @@ func (t *tally) event(e *history.Event) {
 	case history.Finding:
 		t.finding(e)
 	case history.End:
-		t.Keyless = oneIf(t.Sections > 0 && !t.keyed && !st.h.BySections)
-		t.SoldOut = oneIf(e.Value == 0 && st.h.Stock > 0)
+		t.Keyless = oneIf(t.Sections > 0 && !t.keyed && !st.Header.BySections)
+		t.SoldOut = oneIf(e.Value == 0 && st.Header.Stock > 0)
 	}
 }
 
@@ -104,7 +105,7 @@ func (t *tally) finding(e *history.Event) {
 
 // doubts lists why the history is too little evidence.
 func (t *tally) doubts() (why []string) {
-	if !t.st.ended {
+	if !t.st.Ended {
 		why = append(why, "the history stops before its end")
 	}
 	seen := map[string]bool{}
@@ -115,7 +116,7 @@ func (t *tally) doubts() (why []string) {
 		}
 	}
 	explained := t.Story.NotApplicable != "" || t.Story.Missing.Kind() == story.LongLease
-	for _, id := range t.st.h.Faults {
+	for _, id := range t.st.Header.Faults {
 		if reason, unfired := t.unfired[id]; unfired && !explained {
 			why = append(why, strings.TrimSuffix("fault "+id+" never fired: "+reason, ": "))
 		}
@@ -123,8 +124,8 @@ func (t *tally) doubts() (why []string) {
 	if t.Sections > 0 && !t.locked && t.Commands == 0 {
 		why = append(why, "the lock never asked Redis, so nothing is known of whose it was")
 	}
-	if t.Sections < t.st.h.MinSections && t.Story.NotApplicable != story.Unconfirmed {
-		why = append(why, fmt.Sprintf("only %s entered, of the %d that a verdict needs", text.Count(t.Sections, "section"), t.st.h.MinSections))
+	if t.Sections < t.st.Header.MinSections && t.Story.NotApplicable != story.Unconfirmed {
+		why = append(why, fmt.Sprintf("only %s entered, of the %d that a verdict needs", text.Count(t.Sections, "section"), t.st.Header.MinSections))
 	}
 	return why
 }
@@ -137,16 +138,16 @@ const FalseAlarm = "false-alarm"
 // It may also be cautious after a fault, but not right after an undisturbed grant.
 func (t *tally) falseAlarm(e *history.Event) {
 	const atOnce = 5 * time.Millisecond // no news of a loss arrives sooner
-	st, c := t.st, t.st.who
-	if t.alarmed || c == nil || !c.inside || st.owner != c || c.lost.known() || !st.seesKey() || st.h.Servers > 1 || st.h.Keys > 1 {
+	st, c := t.st, t.st.Who
+	if t.alarmed || c == nil || !c.Inside || st.Owner != c || c.Lost.Known() || !st.SeesKey() || st.Header.Servers > 1 || st.Header.Keys > 1 {
 		return
 	}
-	early := e.At-c.locked.at < st.h.Lease/2 && (st.expires == 0 || st.expires-e.At > st.h.Lease/2)
-	undisturbed := st.active == 0 && st.lastFault.seq < c.asked.seq && e.At-c.entered.at < int64(atOnce)
-	if early && (!st.faulty || undisturbed) {
+	early := e.At-c.Locked.At < st.Header.Lease/2 && (st.Expires == 0 || st.Expires-e.At > st.Header.Lease/2)
+	undisturbed := st.Active == 0 && st.LastFault.Seq < c.Asked.Seq && e.At-c.Entered.At < int64(atOnce)
+	if early && (!st.Faulty || undisturbed) {
 		t.alarmed = true
 		t.Findings = append(t.Findings, Finding{Class: FalseAlarm, Detail: fmt.Sprintf(
 			"%s was told %s after it had the lock that its lease was lost, but its key stood, and no fault explains it (event %d)",
-			c.name, span(e.At-c.locked.at), e.Seq)})
+			c.Name, span(e.At-c.Locked.At), e.Seq)})
 	}
 }

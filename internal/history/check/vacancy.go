@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // vacancy finds a place that a semaphore has lost. The other places still change hands, so no single
@@ -11,59 +12,59 @@ import (
 // starts over when the number of holders reaches a new high.
 type vacancy struct {
 	*breaches
-	cause   ref     // the latest event that may leave a place taken for one more lease
-	holders int     // after the last event
-	next    *client // waits beside a free place after the last event; nil: nobody does
-	last    int64   // the time of the last event
+	cause   state.Ref     // the latest event that may leave a place taken for one more lease
+	holders int           // after the last event
+	next    *state.Client // waits beside a free place after the last event; nil: nobody does
+	last    int64         // the time of the last event
 
 	most          int   // the most holders while clients waited
 	waited        int64 // the time waited with that many holders
-	waiter        *client
-	after, before ref // the cause that preceded those waits, and the end of the last wait
-	asked         ref
+	waiter        *state.Client
+	after, before state.Ref // the cause that preceded those waits, and the end of the last wait
+	asked         state.Ref
 }
 
 func (v *vacancy) event(e *history.Event) {
 	st := v.st
 	v.count()
-	if st.lastFault == st.now || e.Kind == history.Crashed || e.Kind == history.Released && e.Detail != "" {
-		v.cause = st.now
+	if st.LastFault == st.Now || e.Kind == history.Crashed || e.Kind == history.Released && e.Detail != "" {
+		v.cause = st.Now
 	}
 	v.holders, v.next, v.last = 0, nil, e.At
-	for _, c := range st.clients {
-		if c.phase == held && !c.crashed {
+	for _, c := range st.Clients {
+		if c.Phase == state.Held && !c.Crashed {
 			v.holders++
 		}
 	}
 	if v.holders > v.most {
 		v.close()
 	}
-	if len(st.inside) > 0 && v.holders < st.h.Permits && st.active == 0 && slices.ContainsFunc(st.clients, (*client).waits) {
-		v.next = st.longestWaiter()
+	if len(st.Inside) > 0 && v.holders < st.Header.Permits && st.Active == 0 && slices.ContainsFunc(st.Clients, (*state.Client).Waits) {
+		v.next = st.LongestWaiter()
 	}
 }
 
 // count adds the time since the last event.
 func (v *vacancy) count() {
 	from := v.last
-	if v.cause.known() {
-		from = max(from, after(v.cause.at, v.st.h.Lease))
+	if v.cause.Known() {
+		from = max(from, state.After(v.cause.At, v.st.Header.Lease))
 	}
-	if v.next == nil || v.holders < v.most || v.st.now.at <= from {
+	if v.next == nil || v.holders < v.most || v.st.Now.At <= from {
 		return
 	}
 	if v.waited == 0 {
-		v.most, v.waiter, v.asked, v.after = v.holders, v.next, v.next.asked, v.cause
+		v.most, v.waiter, v.asked, v.after = v.holders, v.next, v.next.Asked, v.cause
 	}
-	v.waited += v.st.now.at - from
-	v.before = v.st.now
+	v.waited += v.st.Now.At - from
+	v.before = v.st.Now
 }
 
 func (v *vacancy) close() {
 	if v.waited > v.bound {
 		v.add(v.waited, named(v.waiter), proof(v.after, v.asked, v.before),
-			"clients waited for %s beside a free place: the semaphore admits %d, and let in only %d at a time", span(v.waited), v.st.h.Permits, v.most)
-		v.found[len(v.found)-1].At = v.before.at
+			"clients waited for %s beside a free place: the semaphore admits %d, and let in only %d at a time", span(v.waited), v.st.Header.Permits, v.most)
+		v.found[len(v.found)-1].At = v.before.At
 	}
 	v.most, v.waited = 0, 0
 }

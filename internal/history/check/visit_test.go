@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // TestMemoryIsBoundedByWhatIsOpen: sections that are over leave nothing behind.
@@ -14,7 +15,7 @@ func TestMemoryIsBoundedByWhatIsOpen(t *testing.T) {
 	emit := func(kind history.Kind, section int) {
 		seq++
 		e := history.Event{Seq: seq, At: int64(seq), Kind: kind, Client: "A", Section: section}
-		st.update(&e)
+		st.Update(&e)
 		stale.event(&e)
 		lost.event(&e)
 	}
@@ -27,7 +28,7 @@ func TestMemoryIsBoundedByWhatIsOpen(t *testing.T) {
 	for range 1000 { // sections without an accepted write
 		do(history.Entered, history.Read, history.Noticed, history.Aborted, history.Left)
 	}
-	bounded(t, st.clients[0], lost)
+	bounded(t, st.Clients[0], lost)
 	for range 1000 {
 		do(history.Entered, history.Checked, history.Wrote, history.Left)
 		do(history.Entered, history.Checked, history.Left)
@@ -37,12 +38,12 @@ func TestMemoryIsBoundedByWhatIsOpen(t *testing.T) {
 		do(history.Entered, history.Left)
 		emit(history.Rejected, section-1)
 	}
-	bounded(t, st.clients[0], lost)
+	bounded(t, st.Clients[0], lost)
 }
 
-func bounded(t *testing.T, c *client, lost *lostUpdate) {
+func bounded(t *testing.T, c *state.Client, lost *lostUpdate) {
 	t.Helper()
-	if len(c.late) > 2 || len(c.order) > 2 || len(lost.readers) > 2 {
-		t.Errorf("kept of a thousand sections and more: %d late visits, %d not overtaken, %d readers", len(c.late), len(c.order), len(lost.readers))
+	if len(c.Late) > 2 || len(c.Order) > 2 || len(lost.readers) > 2 {
+		t.Errorf("kept of a thousand sections and more: %d late visits, %d not overtaken, %d readers", len(c.Late), len(c.Order), len(lost.readers))
 	}
 }

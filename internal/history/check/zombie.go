@@ -1,6 +1,9 @@
 package check
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
 
 // zombie: a client renewed a key after its release had returned. Once the client asks for the lock
 // again, only another client's key counts, because its own key may be the new grant.
@@ -12,17 +15,17 @@ var zombieProperty = Property{
 }
 
 func zombie(b *breaches, e *history.Event) {
-	switch c := b.st.who; {
+	switch c := b.st.Who; {
 	case c == nil:
-	case c.phase == released:
-		b.add(1, named(c), proof(c.released, b.st.now),
-			"%s renewed the key %s after it had released it", c.name, span(e.At-c.released.at))
-	case c.phase.asking() && c.released.known() && foreign(e) && !c.counted:
-		owner, whose := b.st.clientNamed(e.Owner), e.Owner
-		if owner.crashed {
+	case c.Phase == state.Released:
+		b.add(1, named(c), proof(c.Released, b.st.Now),
+			"%s renewed the key %s after it had released it", c.Name, span(e.At-c.Released.At))
+	case c.Phase.Asking() && c.Released.Known() && state.Foreign(e) && !c.Counted:
+		owner, whose := b.st.ClientNamed(e.Owner), e.Owner
+		if owner.Crashed {
 			whose = "the dead " + whose
 		}
-		b.add(1, named(c, owner), proof(owner.locked, owner.died, c.asked, b.st.now),
-			"the key of %s was renewed by %s, which waits for it", whose, c.name)
+		b.add(1, named(c, owner), proof(owner.Locked, owner.Died, c.Asked, b.st.Now),
+			"the key of %s was renewed by %s, which waits for it", whose, c.Name)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/narrate"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 )
 
@@ -20,13 +21,13 @@ func Judge(h history.Header, events []history.Event) check.Report { return cause
 
 // Explanation says how a violation came about and what it cost.
 type Explanation struct {
-	Steps  []check.Step
-	Damage check.Damage
+	Steps  []narrate.Step
+	Damage narrate.Damage
 }
 
 // Explain finds the steps and the damage of a violation.
 func Explain(h history.Header, events []history.Event, v check.Violation) Explanation {
-	return Explanation{check.Narrate(h, events, v), check.DamageOf(h, events, v)}
+	return Explanation{narrate.Narrate(h, events, v), narrate.DamageOf(h, events, v)}
 }
 
 // Text returns the numbered steps and the damage, without a final newline.
@@ -103,7 +104,7 @@ func (e *Run) IsClient(name string) bool {
 
 // HasDiagram reports whether a client takes part in the steps. A space-time diagram needs one.
 func (e *Run) HasDiagram() bool {
-	return slices.ContainsFunc(e.Steps, func(s check.Step) bool {
+	return slices.ContainsFunc(e.Steps, func(s narrate.Step) bool {
 		x := e.Event(s.Seq)
 		return e.IsClient(x.Client) || e.IsClient(x.Owner)
 	})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/narrate"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/timeline"
@@ -125,7 +126,7 @@ func (d *damageChart) drawLane(l timeline.Lane, y float64) float64 {
 	for _, s := range l.Spans {
 		k := stateKey(d.Header, s.State)
 		from, wide, h := d.at(s.From), d.at(s.To)-d.at(s.From), float64(high)
-		if s.State == check.Waiting || s.State == check.Releasing {
+		if s.State == narrate.Waiting || s.State == narrate.Releasing {
 			h = thin
 		}
 		if k.label == "" || h == thin && wide < 4 || wide < 1 && (s.From < d.from || s.To > d.to) {
@@ -272,7 +273,7 @@ func (w window) spanLabels(s timeline.Span) []string {
 	switch cause := w.Event(s.Seq); {
 	case s.State == timeline.Owned:
 		return []string{"key belongs to " + s.Owner, s.Owner + "'s key", s.Owner}
-	case s.State != check.Lost:
+	case s.State != narrate.Lost:
 		return []string{states[s.State].label}
 	case cause.Kind == history.Expired && cause.Dur == 0:
 		return []string{"inside, lock expired", "lock expired", "expired"}

@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/narrate"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -107,14 +108,14 @@ type key struct {
 }
 
 var states = map[timeline.State]key{
-	check.Waiting:   {look{fill: canvas.Rule, text: canvas.Ink}, "waits"},
-	check.Releasing: {look{fill: canvas.Rule, text: canvas.Ink}, "releases"},
-	check.Inside:    {look{fill: canvas.Held, text: canvas.White}, "has the lock"},
-	check.Lost:      {look{canvas.Lost, canvas.White, canvas.LostHatch}, "inside, lock lost"},
-	check.Rollback:  {look{fill: canvas.Rollback, text: canvas.White}, "rolls back"},
-	check.Dead:      {look{fill: canvas.Ink, text: canvas.Paper}, "crashed"},
-	timeline.Owned:  {look{fill: canvas.Owner, text: canvas.White}, "key in Redis"},
-	timeline.Fault:  {look{fill: canvas.FaultSoft, text: canvas.Fault}, "fault"},
+	narrate.Waiting:   {look{fill: canvas.Rule, text: canvas.Ink}, "waits"},
+	narrate.Releasing: {look{fill: canvas.Rule, text: canvas.Ink}, "releases"},
+	narrate.Inside:    {look{fill: canvas.Held, text: canvas.White}, "has the lock"},
+	narrate.Lost:      {look{canvas.Lost, canvas.White, canvas.LostHatch}, "inside, lock lost"},
+	narrate.Rollback:  {look{fill: canvas.Rollback, text: canvas.White}, "rolls back"},
+	narrate.Dead:      {look{fill: canvas.Ink, text: canvas.Paper}, "crashed"},
+	timeline.Owned:    {look{fill: canvas.Owner, text: canvas.White}, "key in Redis"},
+	timeline.Fault:    {look{fill: canvas.FaultSoft, text: canvas.Fault}, "fault"},
 }
 
 // stateKey returns the key of a state in a run, whose server may not be Redis.

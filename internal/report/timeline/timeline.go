@@ -10,11 +10,11 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/narrate"
 )
 
 // State is what a lane shows during a span: a client's activity, [Owned] or [Fault].
-type State = check.Activity
+type State = narrate.Activity
 
 // The states of Redis's lane and of the faults.
 const (
@@ -64,7 +64,7 @@ type Timeline struct {
 // Build makes the lanes of a history. Commands and their errors are too many to draw, so
 // they get a mark only if keep lists their Seq.
 func Build(h history.Header, events []history.Event, keep ...int) Timeline {
-	b := &builder{follower: check.Follow(h), running: map[target]int{}}
+	b := &builder{follower: narrate.Follow(h), running: map[target]int{}}
 	b.t.Redis.Name = h.Reword("Redis")
 	b.follow(&history.Event{}) // gives idle clients a lane too
 	for i := range events {
@@ -88,7 +88,7 @@ type target struct {
 
 type builder struct {
 	t        Timeline
-	follower check.Follower
+	follower narrate.Follower
 	open     []Span         // the current span of each of t.Clients
 	owned    *Span          // the current span of the key; nil if it has no owner
 	running  map[target]int // index in t.Faults of a fault in force

@@ -1,4 +1,4 @@
-package check
+package narrate
 
 import (
 	"cmp"
@@ -8,6 +8,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // weight ranks steps. A long explanation drops its lightest steps.
@@ -40,7 +42,7 @@ var plain = map[history.Kind]struct {
 }
 
 // sentence describes one event, and weighs it. The state is as the event left it.
-func (st *state) sentence(e *history.Event) (string, weight) {
+func (st *scene) sentence(e *history.Event) (string, weight) {
 	who := "client " + e.Client
 	if p, ok := plain[e.Kind]; ok {
 		return who + " " + p.text, p.weight
@@ -54,7 +56,7 @@ func (st *state) sentence(e *history.Event) (string, weight) {
 	}
 	switch e.Kind {
 	case history.Fired:
-		if cut := partitionText(e); cut != "" && st.h.Servers <= 1 {
+		if cut := partitionText(e); cut != "" && st.Header.Servers <= 1 {
 			return "fault " + e.Fault + " fires: " + cut + faultLength(e), major
 		}
 		return "fault " + e.Fault + " fires" + target + faultLength(e) + optional(" (%s)", e.Detail), major
@@ -90,8 +92,8 @@ func (st *state) sentence(e *history.Event) (string, weight) {
 	return st.lockSentence(who, e)
 }
 
-func (st *state) lockSentence(who string, e *history.Event) (string, weight) {
-	c := st.who
+func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
+	c := st.Who
 	switch e.Kind {
 	case history.Command:
 		return who + " sends " + strings.ToUpper(e.Detail), routine
@@ -100,7 +102,7 @@ func (st *state) lockSentence(who string, e *history.Event) (string, weight) {
 		if e.Fence != 0 {
 			s += fmt.Sprintf(", with fencing token %d", e.Fence)
 		}
-		if c == nil || !c.locked.known() || c.lost.known() || e.At-c.locked.at > orphanProperty.bound(st.h) {
+		if c == nil || !c.Locked.Known() || c.Lost.Known() || e.At-c.Locked.At > check.BoundOf("orphan", st.Header) {
 			return s, minor
 		}
 		return s, trivial
@@ -119,16 +121,16 @@ func (st *state) lockSentence(who string, e *history.Event) (string, weight) {
 		}
 		return who + " does not get the lock" + failure(e), routine
 	case history.Entered:
-		for _, other := range st.inside {
+		for _, other := range st.Inside {
 			if other != c {
-				return who + " enters while client " + other.name + " is inside", major
+				return who + " enters while client " + other.Name + " is inside", major
 			}
 		}
 		return who + " enters", major
 	case history.Noticed:
 		s := who + " notices that its lease is lost" + failure(e)
-		if c != nil && c.lost.known() {
-			s += ", " + span(e.At-c.lost.at) + " after the loss"
+		if c != nil && c.Lost.Known() {
+			s += ", " + span(e.At-c.Lost.At) + " after the loss"
 		}
 		return s, major
 	}
@@ -138,15 +140,15 @@ func (st *state) lockSentence(who string, e *history.Event) (string, weight) {
 	return who + " has released the lock", trivial
 }
 
-func (st *state) keySentence(who string, e *history.Event) (string, weight) {
+func (st *scene) keySentence(who string, e *history.Event) (string, weight) {
 	persists := e.Kind == history.Renewed && e.Dur == 0 && st.sent() != ""
 	kept := optional("; it still has %s", e.Detail)
 	switch {
 	case e.Kind == history.Locked && e.Client == history.Outsider:
 		return "a third party, " + who + ", sets the key" + st.keyLife(e.Dur), major
-	case e.Kind == history.Locked && st.lost != nil:
-		return who + " takes the key of client " + st.lost.name + " over", major
-	case e.Kind == history.Locked && st.who != nil && st.who.inside:
+	case e.Kind == history.Locked && st.Lost != nil:
+		return who + " takes the key of client " + st.Lost.Name + " over", major
+	case e.Kind == history.Locked && st.Who != nil && st.Who.Inside:
 		return who + " sets the key again" + st.sent() + " while it is still inside", cause
 	case e.Kind == history.Locked:
 		return who + " acquires the lock" + st.keyLife(e.Dur) + optional(" by %s", e.Detail), major
@@ -154,9 +156,9 @@ func (st *state) keySentence(who string, e *history.Event) (string, weight) {
 		return who + " counts itself in the key of client " + e.Owner + ", as if it were " + e.Owner, major
 	case persists:
 		return who + " removes the expiry of " + whoseKey(e) + st.sent(), cause
-	case e.Kind == history.Renewed && foreign(e):
+	case e.Kind == history.Renewed && state.Foreign(e):
 		return who + " renews the key of client " + e.Owner, major
-	case e.Kind == history.Renewed && st.who != nil && st.who.phase == released:
+	case e.Kind == history.Renewed && st.Who != nil && st.Who.Phase == state.Released:
 		return who + " renews the key after its release", major
 	case e.Kind == history.Renewed && st.overlong(e.Dur):
 		return who + " renews its lease" + st.keyLife(e.Dur), major
@@ -164,31 +166,31 @@ func (st *state) keySentence(who string, e *history.Event) (string, weight) {
 		return who + " renews its lease", routine
 	case e.Kind == history.Expired && e.Dur > 0:
 		return "the key of client " + e.Owner + " is gone, " + span(e.Dur) + " before its time" + kept, major
-	case e.Kind == history.Expired && st.lost != nil && st.lost.forgotRenewal():
+	case e.Kind == history.Expired && st.Lost != nil && st.Lost.ForgotRenewal():
 		return "the key of client " + e.Owner + " expires: unlike an earlier lease, this one was never renewed" + kept, cause
 	case e.Kind == history.Expired:
 		return "the key of client " + e.Owner + " expires" + kept, major
 	case e.Client == "":
 		return "a third party removes the key of client " + e.Owner, major
-	case foreign(e) && e.Value == history.Overwritten:
+	case state.Foreign(e) && e.Value == history.Overwritten:
 		return who + " overwrites the key of client " + e.Owner, major
-	case foreign(e):
+	case state.Foreign(e):
 		return who + " removes the key of client " + e.Owner + kept, major
-	case st.who.inside:
+	case st.Who.Inside:
 		return who + " removes its key" + st.sent() + " while it is still inside", cause
 	}
 	return who + " removes its key", major
 }
 
 // keyLife says how long a key lives, and adds the lease if the two differ greatly.
-func (st *state) keyLife(dur int64) string {
-	if st.overlong(dur) || dur > 0 && dur < st.h.Lease/10 {
-		return fmt.Sprintf(" (its key lives for %s, the lease is %s)", length(dur), length(st.h.Lease))
+func (st *scene) keyLife(dur int64) string {
+	if st.overlong(dur) || dur > 0 && dur < st.Header.Lease/10 {
+		return fmt.Sprintf(" (its key lives for %s, the lease is %s)", length(dur), length(st.Header.Lease))
 	}
 	return optional(" (lease %s)", length(dur))
 }
 
-func (st *state) overlong(life int64) bool { return st.h.Lease > 0 && life/10 > st.h.Lease }
+func (st *scene) overlong(life int64) bool { return st.Header.Lease > 0 && life/10 > st.Header.Lease }
 
 // failure quotes the error of a call into the lock, or else names its class.
 func failure(e *history.Event) string {
@@ -198,9 +200,9 @@ func failure(e *history.Event) string {
 	return optional(" (%s)", e.Detail)
 }
 
-func (st *state) resourceSentence(who string, e *history.Event) (string, weight) {
-	c, v := st.who, st.answer
-	lost := c != nil && c.lost.known()
+func (st *scene) resourceSentence(who string, e *history.Event) (string, weight) {
+	c, v := st.Who, st.Answer
+	lost := c != nil && c.Lost.Known()
 	switch {
 	case e.Kind == history.Read:
 		return fmt.Sprintf("%s reads stock %d, version %d", who, e.Value, e.Version), minor
@@ -212,14 +214,14 @@ func (st *state) resourceSentence(who string, e *history.Event) (string, weight)
 		return who + " checks its lease one last time", routine
 	case e.Kind == history.Rejected:
 		return fmt.Sprintf("the resource refuses a write of %s: fencing token %d is old", who, e.Fence), major
-	case v != nil && (c.current != v || !c.inside):
-		s := fmt.Sprintf("a write that %s sent in its section %d arrives, stock %d", who, v.section, e.Value)
-		if v.lost.known() {
-			s += ", " + span(e.At-v.lost.at) + " after its lease ended"
+	case v != nil && (c.Current != v || !c.Inside):
+		s := fmt.Sprintf("a write that %s sent in its section %d arrives, stock %d", who, v.Section, e.Value)
+		if v.Lost.Known() {
+			s += ", " + span(e.At-v.Lost.At) + " after its lease ended"
 		}
 		return s, major
 	case v != nil && lost:
-		return fmt.Sprintf("%s writes stock %d with a lease it lost %s ago", who, e.Value, span(e.At-c.lost.at)), major
+		return fmt.Sprintf("%s writes stock %d with a lease it lost %s ago", who, e.Value, span(e.At-c.Lost.At)), major
 	}
 	return fmt.Sprintf("%s writes stock %d", who, e.Value), major
 }
@@ -249,7 +251,7 @@ func length(ns int64) string {
 }
 
 // noteSentence describes a note; see [history.Kind.Note].
-func (st *state) noteSentence(who string, e *history.Event) (string, weight) {
+func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 	server, where := "Redis", ""
 	if e.Server > 0 {
 		server = fmt.Sprintf("server %d", e.Server)
@@ -278,7 +280,7 @@ func (st *state) noteSentence(who string, e *history.Event) (string, weight) {
 }
 
 func whoseKey(e *history.Event) string {
-	if foreign(e) {
+	if state.Foreign(e) {
 		return "the key of client " + e.Owner
 	}
 	return "its key"
@@ -286,24 +288,24 @@ func whoseKey(e *history.Event) string {
 
 // shortening describes a cut in the key's life. That counts as a cause, unless about a whole lease
 // remains, as after SETNX and EXPIRE.
-func (st *state) shortening(who, key string, e *history.Event) (string, weight) {
+func (st *scene) shortening(who, key string, e *history.Event) (string, weight) {
 	s := fmt.Sprintf("%s shortens the life of %s to %s%s", who, key, span(e.Dur), st.sent())
-	if e.Dur >= st.h.Lease/10*9 {
+	if e.Dur >= st.Header.Lease/10*9 {
 		return s, routine
 	}
-	return s + " (the lease is " + length(st.h.Lease) + ")", cause
+	return s + " (the lease is " + length(st.Header.Lease) + ")", cause
 }
 
 // sent names the command by which the event's client changed the key.
-func (st *state) sent() string {
-	if st.who == nil {
+func (st *scene) sent() string {
+	if st.Who == nil {
 		return ""
 	}
-	return optional(" with %s", strings.ToUpper(st.who.command))
+	return optional(" with %s", strings.ToUpper(st.Who.Command))
 }
 
 // changeSentence describes a change of a key that has no single owner.
-func (st *state) changeSentence(who string, e *history.Event) (string, weight) {
+func (st *scene) changeSentence(who string, e *history.Event) (string, weight) {
 	if e.Client == "" {
 		who = "Redis or a third party"
 	}
@@ -329,7 +331,7 @@ func (st *state) changeSentence(who string, e *history.Event) (string, weight) {
 	case history.EntryAdded:
 		return fmt.Sprintf("%s adds an entry to the key, which now has %d", who, e.Value), major
 	case history.EntryDropped:
-		if foreign(e) {
+		if state.Foreign(e) {
 			return fmt.Sprintf("%s removes the entry of client %s from the key, which now has %d", who, e.Owner, e.Value), cause
 		}
 		return fmt.Sprintf("%s removes an entry from the key, which now has %d", who, e.Value), major
@@ -351,4 +353,13 @@ func partitionText(e *history.Event) string {
 		return "nothing from Redis reaches client " + e.Client
 	}
 	return ""
+}
+
+func span(ns int64) string { return text.Measured(time.Duration(ns)) }
+
+func oneIf(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
 }

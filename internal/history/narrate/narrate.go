@@ -1,4 +1,5 @@
-package check
+// Package narrate tells a violation to people: its steps, and the damage that it did.
+package narrate
 
 import (
 	"cmp"
@@ -10,6 +11,8 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // Step is one line in the explanation of a violation.
@@ -34,32 +37,32 @@ const maxSteps = 16
 
 // Narrate explains a violation step by step, from when its clients asked for the lock. Each proof is a
 // step. Routine steps are merged, or dropped if there are too many.
-func Narrate(h history.Header, events []history.Event, v Violation) []Step {
+func Narrate(h history.Header, events []history.Event, v check.Violation) []Step {
 	if len(v.Events) == 0 {
 		return nil
 	}
-	p, _ := Lookup(v.Property)
+	p, _ := check.Lookup(v.Property)
 	n := narrator{v: v, from: map[string]int{}, start: math.MaxInt}
 	last := slices.Max(v.Events)
 	mark, causes := last, v.Proof()
-	st := newState(h)
+	st := newScene(h)
 	var lines []line
 	var waiter *wait
-	lockedOut := HarmOf(p.Name) == LockedOut && p.Unit == Nanoseconds
+	lockedOut := check.HarmOf(p.Name) == check.LockedOut && p.Unit == check.Nanoseconds
 	for i := range events {
 		e := &events[i]
 		if e.Seq > last {
 			break
 		}
 		if middle := v.At - v.Size/2; lockedOut && waiter == nil && e.At > middle {
-			waiter = st.waitOf(v.Clients, max(middle, st.now.at))
+			waiter = st.waitOf(v.Clients, max(middle, st.Now.At))
 		}
-		st.update(e)
+		st.Update(e)
 		l := line{event: e, Step: Step{At: e.At, Seq: e.Seq}}
 		l.Text, l.weight = st.sentence(e)
 		if slices.Contains(v.Events, e.Seq) {
 			l.Key, l.weight = true, proven
-			if e.Kind == p.turning {
+			if e.Kind == p.Turning {
 				mark = e.Seq
 			}
 			n.admit(st, e)
@@ -102,7 +105,7 @@ type line struct {
 }
 
 type narrator struct {
-	v     Violation
+	v     check.Violation
 	from  map[string]int // client → Seq of its first event to show
 	start int            // the least Seq in from
 	lines []line
@@ -111,13 +114,13 @@ type narrator struct {
 // admit adds the clients of a proof to the steps, starting at their requests for the lock. It adds a
 // client that the violation does not name only if that client removed another's key, or died while
 // it held a semaphore.
-func (n *narrator) admit(st *state, e *history.Event) {
-	caused := e.Kind == history.Unlocked && e.Owner != e.Client || e.Kind == history.Crashed && st.h.BySections
-	for _, c := range []*client{st.who, st.clientNamed(e.Owner)} {
-		if c != nil && n.from[c.name] == 0 && (slices.Contains(n.v.Clients, c.name) || caused && c == st.who) {
-			from := cmp.Or(c.asked.seq, e.Seq)
-			n.from[c.name], n.start = from, min(n.start, from)
-			process := history.Process(c.name) // Redis sees processes, not threads
+func (n *narrator) admit(st *scene, e *history.Event) {
+	caused := e.Kind == history.Unlocked && e.Owner != e.Client || e.Kind == history.Crashed && st.Header.BySections
+	for _, c := range []*state.Client{st.Who, st.ClientNamed(e.Owner)} {
+		if c != nil && n.from[c.Name] == 0 && (slices.Contains(n.v.Clients, c.Name) || caused && c == st.Who) {
+			from := cmp.Or(c.Asked.Seq, e.Seq)
+			n.from[c.Name], n.start = from, min(n.start, from)
+			process := history.Process(c.Name) // Redis sees processes, not threads
 			n.from[process] = min(cmp.Or(n.from[process], from), from)
 		}
 	}
@@ -253,7 +256,7 @@ func (n *narrator) recallFaults(lines []line, lease int64) {
 	}
 	// A fault's effect on a key ends within a lease. Lost scripts or a dead connection can block a lock for good.
 	for h, l := range past {
-		if (h.client == "" || slices.Contains(n.v.Clients, h.client)) && (began-l.At <= lease || HarmOf(n.v.Property) == LockedOut) {
+		if (h.client == "" || slices.Contains(n.v.Clients, h.client)) && (began-l.At <= lease || check.HarmOf(n.v.Property) == check.LockedOut) {
 			l.wanted = true
 		}
 	}
@@ -268,27 +271,27 @@ type wait struct {
 }
 
 // waitOf finds the first of the clients that waits at this time.
-func (st *state) waitOf(clients []string, at int64) *wait {
+func (st *scene) waitOf(clients []string, at int64) *wait {
 	for _, name := range clients {
-		if c := st.byName[name]; c != nil && c.asks() {
-			return &wait{name, c.asked.seq, at, st.keyClause(c)}
+		if c := st.ByName[name]; c != nil && c.Asks() {
+			return &wait{name, c.Asked.Seq, at, st.keyClause(c)}
 		}
 	}
 	return nil
 }
 
-func (st *state) keyClause(waiter *client) string {
-	switch owner := st.owner; {
-	case st.h.BySections, st.keyExists && owner == nil:
+func (st *scene) keyClause(waiter *state.Client) string {
+	switch owner := st.Owner; {
+	case st.Header.BySections, st.KeyExists && owner == nil:
 		return ""
 	case owner == nil:
 		return "nobody has the key"
 	case owner == waiter:
 		return "it has the key itself"
-	case owner.crashed:
-		return "the dead client " + owner.name + " has the key"
+	case owner.Crashed:
+		return "the dead client " + owner.Name + " has the key"
 	}
-	return "client " + st.owner.name + " has the key"
+	return "client " + st.Owner.Name + " has the key"
 }
 
 // explain rewrites one line to say how the client waits in the interval [from, until].

@@ -1,4 +1,4 @@
-package check
+package narrate
 
 import (
 	"reflect"
@@ -6,15 +6,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/historytest"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 // TestStoriesHoldTheirProofs: whatever the history, each proof is told once, in
 // order, and a story is no longer than it may be.
 func TestStoriesHoldTheirProofs(t *testing.T) {
 	for seed := range uint64(20) {
-		h, events := wild(seed, 400)
-		for _, v := range All(h, events).Violations {
+		h, events := historytest.Wild(seed, 400)
+		for _, v := range judge(h, events).Violations {
 			steps := Narrate(h, events, v)
 			var proofs []int
 			for _, s := range steps {
@@ -36,8 +38,8 @@ func TestStoriesHoldTheirProofs(t *testing.T) {
 }
 
 func TestNarrateWithoutProofsIsEmpty(t *testing.T) {
-	h, events := wild(1, 50)
-	if steps := Narrate(h, events, Violation{Property: "overlap"}); len(steps) != 0 {
+	h, events := historytest.Wild(1, 50)
+	if steps := Narrate(h, events, check.Violation{Property: "overlap"}); len(steps) != 0 {
 		t.Errorf("got %v", steps)
 	}
 }
@@ -46,9 +48,9 @@ func TestNarrateWithoutProofsIsEmpty(t *testing.T) {
 func TestStoriesBeginTheirFaults(t *testing.T) {
 	text := "0s A fired fault=1:partition dur=50s\n1s A waiting\n1s A locked\n1s A acquired\n1s A entered\n" +
 		strings.Repeat("2s A wrote\n", 2*maxSteps) + "50s A over fault=1:partition\n51s B entered\n52s A left"
-	h, events := script(t, text)
-	found := All(h, events).Violations
-	v := found[slices.IndexFunc(found, func(v Violation) bool { return v.Property == "overlap" })]
+	h, events := historytest.Script(t, text)
+	found := judge(h, events).Violations
+	v := found[slices.IndexFunc(found, func(v check.Violation) bool { return v.Property == "overlap" })]
 	if steps := Narrate(h, events, v); !strings.Contains(steps[0].Text, "partition fires") {
 		t.Errorf("got %v", steps)
 	}
@@ -56,9 +58,9 @@ func TestStoriesBeginTheirFaults(t *testing.T) {
 
 func TestNotesChangeNoVerdict(t *testing.T) {
 	for seed := range uint64(20) {
-		h, events := wild(seed, 400)
-		with := All(h, events)
-		without := All(h, slices.DeleteFunc(events, func(e history.Event) bool { return e.Kind.Note() }))
+		h, events := historytest.Wild(seed, 400)
+		with := judge(h, events)
+		without := judge(h, slices.DeleteFunc(events, func(e history.Event) bool { return e.Kind.Note() }))
 		if !reflect.DeepEqual(with, without) {
 			t.Errorf("seed %d: %+v with notes, %+v without", seed, with, without)
 		}
@@ -71,9 +73,18 @@ func TestEachNoteHasItsSentence(t *testing.T) {
 		"1s A at-replica detail=get dur=2s": "client A sends GET to the replica, which is 2 s behind",
 		"1s A shortened dur=10s":            "client A shortens the life of its key to 10.0 s",
 	} {
-		h, events := script(t, line)
+		h, events := historytest.Script(t, line)
 		if got := Follow(h).Event(&events[0]); got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
 	}
+}
+
+// judge judges a whole history that is in memory.
+func judge(h history.Header, events []history.Event) check.Report {
+	j := check.NewJudge(h)
+	for i := range events {
+		j.Event(&events[i])
+	}
+	return j.Report()
 }

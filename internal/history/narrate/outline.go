@@ -1,4 +1,4 @@
-package check
+package narrate
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 const (
@@ -16,34 +17,34 @@ const (
 
 // Outline explains a violation in a few short steps: its proofs, their causes, and the reads and
 // writes that lead to the damage. [Narrate] gives the full explanation.
-func Outline(h history.Header, events []history.Event, v Violation, d Damage) []Step {
+func Outline(h history.Header, events []history.Event, v check.Violation, d Damage) []Step {
 	narrated := map[int]bool{}
 	for _, s := range Narrate(h, events, v) {
 		narrated[s.Seq] = true
 	}
-	return outline(h, events, func(st *state, e *history.Event) bool {
+	return outline(h, events, func(st *scene, e *history.Event) bool {
 		explains := narrated[e.Seq] && st.explains(e)
-		effect := d.Harm == WrongData && e.At < d.At && slices.Contains(d.Events, e.Seq)
+		effect := d.Harm == check.WrongData && e.At < d.At && slices.Contains(d.Events, e.Seq)
 		return explains || effect || slices.Contains(v.Events, e.Seq)
 	})
 }
 
 // Brief describes an excerpt of a history in a few lines, each with its time.
 func Brief(h history.Header, excerpt []history.Event) (lines []string) {
-	for _, s := range outline(h, excerpt, func(*state, *history.Event) bool { return true }) {
+	for _, s := range outline(h, excerpt, func(*scene, *history.Event) bool { return true }) {
 		lines = append(lines, fmt.Sprintf("%5.1f s  %s", float64(s.At)/1e9, s.Text))
 	}
 	return lines
 }
 
 // outline describes the events that shown selects, and joins those of one moment.
-func outline(h history.Header, events []history.Event, shown func(*state, *history.Event) bool) []Step {
+func outline(h history.Header, events []history.Event, shown func(*scene, *history.Event) bool) []Step {
 	var steps []Step
 	subject := "" // of the last clause
-	st := newState(h)
+	st := newScene(h)
 	for i := range events {
 		e := &events[i]
-		if st.update(e); !shown(st, e) {
+		if st.Update(e); !shown(st, e) {
 			continue
 		}
 		clause := st.clause(e)
@@ -66,19 +67,19 @@ func outline(h history.Header, events []history.Event, shown func(*state, *histo
 }
 
 // explains reports whether an event is a fault or another cause.
-func (st *state) explains(e *history.Event) bool {
+func (st *scene) explains(e *history.Event) bool {
 	_, w := st.sentence(e)
 	return w == cause || e.Kind == history.Fired || e.Kind == history.Crashed
 }
 
-// clause is a shorter [state.sentence].
-func (st *state) clause(e *history.Event) string {
+// clause is a shorter [scene.sentence].
+func (st *scene) clause(e *history.Event) string {
 	switch {
-	case e.Kind == history.Entered && len(st.inside) > 1:
+	case e.Kind == history.Entered && len(st.Inside) > 1:
 		return e.Client + " enters too"
 	case e.Kind == history.Read:
 		return fmt.Sprintf("%s reads stock %d", e.Client, e.Value)
-	case e.Kind == history.Locked && st.lost == nil:
+	case e.Kind == history.Locked && st.Lost == nil:
 		return e.Client + " takes the key"
 	case e.Kind == history.Expired && e.Dur == 0:
 		return e.Owner + "'s key expires"
@@ -86,7 +87,7 @@ func (st *state) clause(e *history.Event) string {
 		return "the " + history.FaultName(e.Fault) + " fault hits" + optional(" %s", e.Client) + faultLength(e)
 	}
 	sentence, _ := st.sentence(e)
-	sentence = st.h.Reword(sentence)
+	sentence = st.Header.Reword(sentence)
 	quote := strings.IndexByte(sentence+`"`, '"') // an error's text stays as it is
 	return strings.ReplaceAll(sentence[:quote], "client ", "") + sentence[quote:]
 }

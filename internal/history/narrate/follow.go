@@ -1,20 +1,27 @@
-package check
+package narrate
 
 import (
 	"iter"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
+// scene is the state of a history, which this package puts into words.
+type scene struct{ *state.State }
+
+// newScene needs no time of notice, because no sentence depends on it.
+func newScene(h history.Header) *scene { return &scene{state.New(h, 0)} }
+
 // Follower follows a history event by event, for renderers.
-type Follower struct{ st *state }
+type Follower struct{ st *scene }
 
 // Follow makes a follower.
-func Follow(h history.Header) Follower { return Follower{newState(h)} }
+func Follow(h history.Header) Follower { return Follower{newScene(h)} }
 
 // Event takes the next event, and describes it in one sentence.
 func (f Follower) Event(e *history.Event) string {
-	f.st.update(e)
+	f.st.Update(e)
 	text, _ := f.st.sentence(e)
 	return text
 }
@@ -35,27 +42,27 @@ const (
 // Activities yields each client and its activity, in the order of the header, then of appearance.
 func (f Follower) Activities() iter.Seq2[string, Activity] {
 	return func(yield func(string, Activity) bool) {
-		for _, c := range f.st.clients {
-			if !yield(c.name, f.st.activity(c)) {
+		for _, c := range f.st.Clients {
+			if !yield(c.Name, f.st.activity(c)) {
 				return
 			}
 		}
 	}
 }
 
-func (st *state) activity(c *client) Activity {
+func (st *scene) activity(c *state.Client) Activity {
 	switch {
-	case c.crashed:
+	case c.Crashed:
 		return Dead
-	case c.inside && c.noticed.known():
+	case c.Inside && c.Noticed.Known():
 		return Rollback
-	case c.inside && (st.owner == c || st.h.BySections):
+	case c.Inside && (st.Owner == c || st.Header.BySections):
 		return Inside
-	case c.inside:
+	case c.Inside:
 		return Lost
-	case c.releasing:
+	case c.Releasing:
 		return Releasing
-	case c.phase == waiting:
+	case c.Phase == state.Waiting:
 		return Waiting
 	}
 	return ""

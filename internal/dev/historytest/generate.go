@@ -1,14 +1,16 @@
-package check
+package historytest
 
 import (
+	"bytes"
 	"math/rand/v2"
+	"testing"
 
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// busy makes a history of n events as a long run has them: clients that wait,
+// Busy makes a history of n events as a long run has them: clients that wait,
 // hold, renew, work and release in turn, now and then past their lease.
-func busy(n int) (history.Header, []history.Event) {
+func Busy(n int) (history.Header, []history.Event) {
 	g := &generator{rng: rand.New(rand.NewPCG(1, 2)), stock: 1 << 30}
 	h := history.Header{
 		Version: history.FormatVersion, Mode: "sim", Scenario: "busy", Strategy: "watchdog", Clients: []string{"A", "B", "C"},
@@ -72,8 +74,8 @@ func (g *generator) section(c string, n int) {
 	do(history.Released)
 }
 
-// wild makes a history of n events in which anything may follow anything.
-func wild(seed uint64, n int) (history.Header, []history.Event) {
+// Wild makes a history of n events in which anything may follow anything.
+func Wild(seed uint64, n int) (history.Header, []history.Event) {
 	rng := rand.New(rand.NewPCG(seed, 3))
 	names := []string{"A", "B", "C", "D", ""}
 	faults := []string{"1:pause", "2:partition", ""}
@@ -94,11 +96,12 @@ func wild(seed uint64, n int) (history.Header, []history.Event) {
 	return h, events
 }
 
-// All judges a whole history that is in memory.
-func All(h history.Header, events []history.Event) Report {
-	j := NewJudge(h)
-	for i := range events {
-		j.Event(&events[i])
+// File returns a history as it is stored.
+func File(t testing.TB, h history.Header, events []history.Event) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	if err := history.Write(&b, h, events); err != nil {
+		t.Fatal(err)
 	}
-	return j.Report()
+	return b.Bytes()
 }

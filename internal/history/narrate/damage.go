@@ -1,4 +1,4 @@
-package check
+package narrate
 
 import (
 	"cmp"
@@ -8,15 +8,17 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // Damage is what a violation cost in its run. Each client sells one item per section:
 // it reads the stock and writes the stock less one.
 type Damage struct {
-	Harm  Harm   // what followed in this run; it may differ from [HarmOf] the property
-	Title string // for a picture: "Two sold, stock down by one"
-	Text  string // follows the steps: "C writes 999 too: two sold, stock down by one"
-	At    int64  // when the damage was complete; often later than the violation
+	Harm  check.Harm // what followed in this run; it may differ from [HarmOf] the property
+	Title string     // for a picture: "Two sold, stock down by one"
+	Text  string     // follows the steps: "C writes 999 too: two sold, stock down by one"
+	At    int64      // when the damage was complete; often later than the violation
 
 	Clients []string // the clients to draw, those of the violation first
 	Events  []int    // Seq of the reads, writes and rollbacks that show the damage, in order
@@ -34,15 +36,15 @@ func (d Damage) Line() string {
 
 // DamageOf follows the history beyond a violation and reports the worst thing that
 // happened to the sections involved. It claims only what the events show.
-func DamageOf(h history.Header, events []history.Event, v Violation) Damage {
-	d := Damage{Harm: OtherFlaw, At: v.At, Clients: slices.Clone(v.Clients)}
+func DamageOf(h history.Header, events []history.Event, v check.Violation) Damage {
+	d := Damage{Harm: check.OtherFlaw, At: v.At, Clients: slices.Clone(v.Clients)}
 	if len(events) == 0 {
 		d.Title, d.Text = "Damage not known", "not known: the history is empty"
 		return d
 	}
 	l := newLedger(h, events, v)
 	worstFirst := []func(*Damage) bool{l.lostSale, l.staleRead, l.wrongStock, l.twoInside, l.refusedWrite, l.prolonged, l.unprotected}
-	if HarmOf(v.Property) == LockedOut {
+	if check.HarmOf(v.Property) == check.LockedOut {
 		worstFirst = []func(*Damage) bool{l.lockedOut}
 	}
 	if !slices.ContainsFunc(worstFirst, func(find func(*Damage) bool) bool { return find(&d) }) {
@@ -53,10 +55,16 @@ func DamageOf(h history.Header, events []history.Event, v Violation) Damage {
 	return d
 }
 
+func (d *Damage) involve(client string) {
+	if !slices.Contains(d.Clients, client) {
+		d.Clients = append(d.Clients, client)
+	}
+}
+
 // show adds the client, reads and writes of each [pass].
 func (d *Damage) show(passes ...*pass) {
 	for _, p := range passes {
-		d.Clients = appendNew(d.Clients, p.client)
+		d.involve(p.client)
 		for _, e := range []*history.Event{p.read, p.write, p.aborted} {
 			if e != nil {
 				d.Events = append(d.Events, e.Seq)
@@ -104,7 +112,7 @@ func (l *ledger) lostSale(d *Damage) bool {
 	}
 	// The write is one less than the stock that was read, however many were sold since.
 	cost := numeral(best-int(s.Version)+1) + " sold, stock down by one"
-	d.Harm, d.At, d.Title = WrongData, s.At, text.Capital(cost)
+	d.Harm, d.At, d.Title = check.WrongData, s.At, text.Capital(cost)
 	d.Text = fmt.Sprintf("%s writes %d %s: %s", s.Client, s.Value, how, cost)
 	l.markInside(d, undone.by, s.by)
 	return true
@@ -113,7 +121,7 @@ func (l *ledger) lostSale(d *Damage) bool {
 // staleRead finds a holder whose stock changed after it had read, although no sale was lost.
 func (l *ledger) staleRead(d *Damage) bool {
 	w := l.proof
-	if HarmOf(l.v.Property) != WrongData || w == nil || w.Kind != history.Wrote {
+	if check.HarmOf(l.v.Property) != check.WrongData || w == nil || w.Kind != history.Wrote {
 		return false
 	}
 	i := slices.IndexFunc(l.sections, func(p *pass) bool { return p.client != w.Client && p.read != nil && p.read.Seq < w.Seq })
@@ -121,7 +129,7 @@ func (l *ledger) staleRead(d *Damage) bool {
 		return false
 	}
 	reader := l.sections[i]
-	d.Harm, d.Title = WrongData, "A client wrote after the next holder had read"
+	d.Harm, d.Title = check.WrongData, "A client wrote after the next holder had read"
 	d.Text = fmt.Sprintf("%s read stock %d, and %s changed it to %d; %s", reader.client, reader.read.Value, w.Client, w.Value, l.spared(reader))
 	l.markInside(d, l.sections...)
 	return true
@@ -130,11 +138,11 @@ func (l *ledger) staleRead(d *Damage) bool {
 // wrongStock finds a final stock that does not match the number of sales.
 func (l *ledger) wrongStock(d *Damage) bool {
 	gone := int(l.h.Stock - l.last.Value)
-	if HarmOf(l.v.Property) != WrongData || l.last.Kind != history.End || gone == len(l.sales) {
+	if check.HarmOf(l.v.Property) != check.WrongData || l.last.Kind != history.End || gone == len(l.sales) {
 		return false
 	}
 	cost := fmt.Sprintf("%s sold, stock down by %s", numeral(len(l.sales)), numeral(gone))
-	d.Harm, d.At, d.Title, d.Text = WrongData, l.last.At, text.Capital(cost), "at the end: "+cost
+	d.Harm, d.At, d.Title, d.Text = check.WrongData, l.last.At, text.Capital(cost), "at the end: "+cost
 	return true
 }
 
@@ -153,7 +161,7 @@ func (l *ledger) twoInside(d *Damage) bool {
 	if l.h.Permits > 1 {
 		outcome = "the semaphore admits " + numeral(l.h.Permits)
 	}
-	d.Harm, d.At = TwoInside, max(d.At, d.Until)
+	d.Harm, d.At = check.TwoInside, max(d.At, d.Until)
 	d.Title = text.Capital(numeral(len(crowd))) + " inside for " + length
 	d.Text = fmt.Sprintf("%s are inside together for %s; %s", text.List(names), length, outcome)
 	return true
@@ -197,7 +205,7 @@ func (l *ledger) spared(passes ...*pass) string {
 func (l *ledger) refusedWrite(d *Damage) bool {
 	for _, p := range l.sections {
 		if p.write != nil && p.write.Kind == history.Rejected && p.lost == nil {
-			d.Harm, d.At, d.Title = LockedOut, max(d.At, p.write.At), "The holder cannot write"
+			d.Harm, d.At, d.Title = check.LockedOut, max(d.At, p.write.At), "The holder cannot write"
 			d.Text = p.client + " holds the lock, but the resource refuses its write: its work is lost"
 			d.show(p)
 			return true
@@ -235,7 +243,7 @@ func (l *ledger) unprotected(d *Damage) bool {
 
 // lockedOut finds the clients that waited while the violation lasted.
 func (l *ledger) lockedOut(d *Damage) bool {
-	if p, _ := Lookup(l.v.Property); p.Unit != Nanoseconds {
+	if p, _ := check.Lookup(l.v.Property); p.Unit != check.Nanoseconds {
 		return false
 	}
 	var longest *pass
@@ -263,8 +271,8 @@ func (l *ledger) lockedOut(d *Damage) bool {
 	if longest == nil {
 		return false
 	}
-	d.Clients = appendNew(d.Clients, longest.client)
-	d.Harm, d.During = LockedOut, "locked out for "+span(d.Until-d.From)
+	d.involve(longest.client)
+	d.Harm, d.During = check.LockedOut, "locked out for "+span(d.Until-d.From)
 	d.Title, d.Text = text.Capital(d.During), longest.client+" is "+d.During
 	if longest.answered == nil {
 		d.Text += " and still waits at the end"
@@ -279,16 +287,16 @@ func (l *ledger) lockedOut(d *Damage) bool {
 
 // nothing describes a violation after which the history shows no further cost.
 func (l *ledger) nothing(d *Damage) {
-	p, _ := Lookup(l.v.Property)
+	p, _ := check.Lookup(l.v.Property)
 	d.Title = text.Capital(p.Broken)
-	switch harm := HarmOf(p.Name); {
-	case p.Severity == Leftover:
+	switch harm := check.HarmOf(p.Name); {
+	case p.Severity == check.Leftover:
 		d.Text = "none in this run, but leftovers add up in a long-running service"
 	case l.last.Kind != history.End:
 		d.Text = "not known: the history stops before the end of the run"
-	case harm == LockedOut && p.Unit == Nanoseconds:
+	case harm == check.LockedOut && p.Unit == check.Nanoseconds:
 		d.Text = "none this time: no client waits for the lock meanwhile"
-	case harm != OtherFlaw: // the violation is its own damage
+	case harm != check.OtherFlaw: // the violation is its own damage
 		d.Harm, d.Text = harm, l.v.Text
 	default:
 		d.Text = "none this time: no other client is inside, and no sale is lost"
@@ -318,7 +326,7 @@ type pass struct {
 // ledger lists the passes and the accepted writes of a whole history.
 type ledger struct {
 	h        history.Header
-	v        Violation
+	v        check.Violation
 	passes   []*pass
 	sections []*pass        // the involved passes that entered
 	sales    []sale         // sales[i] replaced version i of the stock
@@ -332,35 +340,35 @@ type sale struct {
 	by *pass
 }
 
-func newLedger(h history.Header, events []history.Event, v Violation) *ledger {
+func newLedger(h history.Header, events []history.Event, v check.Violation) *ledger {
 	l := &ledger{h: h, v: v, last: &events[len(events)-1]}
-	st := newState(h)
-	current, ofVisit := map[*client]*pass{}, map[*visit]*pass{}
+	st := newScene(h)
+	current, ofVisit := map[*state.Client]*pass{}, map[*state.Visit]*pass{}
 	for i := range events {
 		e := &events[i]
-		st.update(e)
-		if p := current[st.lost]; p != nil && p.lost == nil && p.left == nil {
+		st.Update(e)
+		if p := current[st.Lost]; p != nil && p.lost == nil && p.left == nil {
 			p.lost = e
 		}
 		isProof := slices.Contains(v.Events, e.Seq)
 		if isProof {
 			l.proof = e
 		}
-		c := st.who
+		c := st.Who
 		if c == nil {
 			continue
 		}
 		p := current[c]
-		if p == nil || c.asked == st.now && !c.inside || p.left != nil && c.entered == st.now {
-			p = &pass{client: c.name}
+		if p == nil || c.Asked == st.Now && !c.Inside || p.left != nil && c.Entered == st.Now {
+			p = &pass{client: c.Name}
 			current[c], l.passes = p, append(l.passes, p)
 		}
-		if c.entered == st.now {
-			p.entered, ofVisit[c.current] = e, p
+		if c.Entered == st.Now {
+			p.entered, ofVisit[c.Current] = e, p
 		}
-		p = cmp.Or(ofVisit[st.answer], p) // a write may arrive after its section
+		p = cmp.Or(ofVisit[st.Answer], p) // a write may arrive after its section
 		p.record(e, st)
-		p.involved = p.involved || isProof && slices.Contains(v.Clients, c.name)
+		p.involved = p.involved || isProof && slices.Contains(v.Clients, c.Name)
 		if e.Kind == history.Wrote {
 			l.sales = append(l.sales, sale{e, p})
 		}
@@ -369,11 +377,11 @@ func newLedger(h history.Header, events []history.Event, v Violation) *ledger {
 	return l
 }
 
-func (p *pass) record(e *history.Event, st *state) {
-	if st.exited != nil {
+func (p *pass) record(e *history.Event, st *scene) {
+	if st.Exited != nil {
 		p.left = e
 	}
-	if st.first != nil {
+	if st.First != nil {
 		p.read = e
 	}
 	switch e.Kind {

@@ -1,7 +1,7 @@
-package check
+// Package historytest makes histories for tests.
+package historytest
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// script reads a history from lines for people:
+// Script reads a history from lines for people:
 //
 //	header lease=10s stock=100 stuck=5s
 //	1.5s A read version=3 value=97 s=2
@@ -21,7 +21,7 @@ import (
 // key that is renewed or unlocked is the client unless owner= says otherwise.
 // Without an end event of its own a history ends with its last event, unless its
 // header says cut=yes.
-func script(t testing.TB, text string) (history.Header, []history.Event) {
+func Script(t testing.TB, text string) (history.Header, []history.Event) {
 	t.Helper()
 	h := history.Header{
 		Version: history.FormatVersion, Clients: []string{"A", "B", "C"}, Lease: int64(10 * time.Second), Stock: 100,
@@ -106,10 +106,7 @@ func readHeader(t testing.TB, h *history.Header, words []string) {
 			h.BySections = v == "sections"
 		case "fault":
 			h.Faults = append(h.Faults, v)
-		default:
-			if _, ok := Lookup(k); !ok {
-				t.Fatalf("header field %q", w)
-			}
+		default: // the bound of a property
 			h.Bounds[k] = duration(t, v)
 		}
 	}
@@ -159,15 +156,4 @@ func number(t testing.TB, s string) int64 {
 		t.Fatal(err)
 	}
 	return n
-}
-
-// line tells a violation as the files in testdata do.
-func (v Violation) line() string {
-	p, _ := Lookup(v.Property)
-	size := fmt.Sprint(v.Size)
-	if p.Unit == Nanoseconds {
-		size = time.Duration(v.Size).String()
-	}
-	return fmt.Sprintf("at %s size %s clients %s events %v: %s",
-		time.Duration(v.At), size, strings.Join(v.Clients, ","), v.Events, v.Text)
 }
