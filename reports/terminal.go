@@ -14,8 +14,8 @@ import (
 )
 
 // Terminal writes results for people at a terminal. It says first whether the locks are
-// safe, then what went wrong and how to fix it, and last whether the scenarios expected
-// these results. No line is wider than the width, unless one word is.
+// safe, then what went wrong and how to fix it, and last why the run passes or
+// fails. No line is wider than the width, except for one long word or the line that accepts defects.
 func Terminal(w io.Writer, r Results, o TerminalOptions) error {
 	r = wording.NameWorkers(r)
 	t := terminal{o: o}

@@ -48,7 +48,7 @@ func (t *terminal) locks(sc results.Scenario) {
 		if s.Guarantee != results.NotApplicable { // that reason is too long for a column
 			result = strings.TrimSpace(result + " " + text.OneLine(wording.Extent(s)))
 		}
-		if s.Expectation == results.Changed {
+		if s.Expectation == results.Changed && !wording.FailsByDefects(s) {
 			result += ", " + t.paint(harm, "not as expected")
 		}
 		grid.rows = append(grid.rows, t.countsRow("", s, result))

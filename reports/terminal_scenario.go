@@ -14,32 +14,54 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// scenario writes the results of a single scenario: a line for each lock, the violation
-// that the page features, and the fix.
+// scenario writes the results of a single scenario: a line for each lock, then the defects of the
+// user's lock, or the violation that the page features and its fix.
 func (t *terminal) scenario(r Results) {
 	sc := r.Scenarios[0]
 	t.line(t.strong(sc.Name+":"), " ", text.OneLine(sc.Summary))
 	t.headline(wording.Headline(r))
 	t.gap()
 	t.locks(sc)
+	listed := func(s results.Strategy) bool {
+		return wording.FailsByDefects(s) && slices.Contains(wording.Subjects(r), s.Name)
+	}
 	shown, found := picture.Featured(sc)
+	found = found && !listed(shown)
 	replay := ""
 	if found {
 		replay = shown.FirstViolation.Replay
 	}
 	for _, s := range sc.Strategies {
+		if listed(s) { // its defects tell these
+			s.Mismatches = nil
+			s.Findings = slices.DeleteFunc(slices.Clone(s.Findings), func(f results.Finding) bool { return wording.ProvesDefect(s, f) })
+			s.Explained = nil
+		}
 		t.problems(s, s.Name, replay, s.Runs == 1 || len(sc.Strategies) == 1)
 	}
 	for _, remark := range slices.Concat(wording.Remarks(sc, wording.LimitText), wording.Remarks(sc, wording.UnjudgedText)) {
 		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
 	}
 	t.gap()
+	for _, s := range sc.Strategies {
+		if !listed(s) {
+			continue
+		}
+		v := wording.ReviewOf(r, s.Name)
+		if len(sc.Strategies) > 1 {
+			t.line(t.strong(s.Name + " has " + text.Count(len(v.Open), "defect")))
+		}
+		t.defects(v)
+		t.accept(v)
+	}
+	sc.Strategies = slices.DeleteFunc(slices.Clone(sc.Strategies), listed)
 	if found {
 		t.outline(shown.Name, shown)
 	}
 	fixes, label := wording.Remarks(sc, wording.RemedyText), "fix"
+	afterAnother := found || slices.ContainsFunc(r.Scenarios[0].Strategies, listed)
 	for _, fix := range fixes {
-		if len(fixes) > 1 || found && !slices.Contains(fix.Names, shown.Name) {
+		if len(fixes) > 1 || (afterAnother && !slices.Contains(fix.Names, shown.Name)) {
 			fix.Text = strings.Join(fix.Names, ", ") + ": " + fix.Text
 		}
 		t.hang(t.label(label), text.OneLine(fix.Text))
@@ -182,6 +204,9 @@ func (t *terminal) problems(s results.Strategy, head, footerReplay string, stack
 				t.line("    ", text.OneLine(fr.Call), "  ", t.dim(text.OneLine(fr.Place)))
 			}
 		}
+	}
+	if blamed := wording.Blamed(s); len(blamed) > 0 && s.Expectation == results.NotAsked {
+		t.note(harm, "! "+head, "fails for "+text.List(blamed), "")
 	}
 	for _, m := range joinMismatches(s) {
 		if m.Replay == footerReplay {

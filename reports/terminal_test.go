@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// ownLock is a user's lock with one result of each kind.
+// ownLock is a user's lock with one result of each kind, from a version that named no causes.
 func ownLock() (r results.Results) {
 	broken := func(property string, verdict results.Verdict, cure, inherent string) results.Strategy {
 		s := results.Strategy{
@@ -55,7 +55,7 @@ func TestTerminal(t *testing.T) {
 	}{
 		{"one", recorded, TerminalOptions{Dir: dir, Exit: true}},
 		{"details", recorded, TerminalOptions{Dir: dir, Details: true}},
-		{"todo", ownLock(), TerminalOptions{Width: 80, Exit: true}},
+		{"no-causes", ownLock(), TerminalOptions{Width: 80, Exit: true}},
 		{"narrow", reporttest.Results(t, t.TempDir(), "gc-pause"), TerminalOptions{Width: 60}},
 		{"colour", reporttest.Results(t, t.TempDir(), "gc-pause"), TerminalOptions{Colour: true}},
 		{"misfits", reporttest.WithMisfits(t, t.TempDir(), "expiry"), TerminalOptions{Dir: "out"}},

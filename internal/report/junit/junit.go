@@ -8,6 +8,7 @@ import (
 	"io"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -147,6 +148,10 @@ func cellCase(sc results.Scenario, s results.Strategy, e *evidence.Run) testCase
 		}
 		return c
 	}
+	if wording.FailsByDefects(s) {
+		c.Failures, c.Out = defects(sc, s), c.Out+steps
+		s.Mismatches = nil // they follow from the defects
+	}
 	for _, m := range s.Mismatches {
 		c.Failures = append(c.Failures, problem{
 			Message: cmp.Or(m.Text, wording.MismatchText(s, m)), Type: m.Property,
@@ -168,6 +173,23 @@ func cellCase(sc results.Scenario, s results.Strategy, e *evidence.Run) testCase
 		})
 	}
 	return c
+}
+
+// defects returns a failure for each defect that fails a cell. A finding is an error instead.
+func defects(sc results.Scenario, s results.Strategy) (all []problem) {
+	sc.Strategies = []results.Strategy{s}
+	v := wording.ReviewOf(results.Results{Scenarios: []results.Scenario{sc}}, s.Name)
+	where, line := v.AcceptLine()
+	for _, d := range v.Open {
+		if slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return f.Class == d.Proof.Property }) {
+			continue
+		}
+		all = append(all, problem{
+			Message: wording.DefectTitle(d), Type: d.Proof.Property,
+			Text: strings.Join(v.DefectLines(d), "\n") + "\n" + where + ":\n" + line + "\n",
+		})
+	}
+	return all
 }
 
 // measurements lists what a cell measured. A case that passes has this output too.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
@@ -34,6 +35,8 @@ var templates = sync.OnceValue(func() *template.Template {
 		"clock":          timeline.Clock,
 		"countsText":     wording.CountsText,
 		"idle":           wording.Idle,
+		"entry":          func(name string) cause.Entry { entry, _ := cause.Lookup(name); return entry },
+		"asHarm":         func(harm string) check.Harm { return check.Harm(harm) },
 		"date":           date,
 		"expectation":    wording.ExpectationText,
 		"extent":         wording.Extent,
@@ -80,6 +83,7 @@ type reportView struct {
 	Links                                []link // to files about all scenarios
 	Agreement                            string // address of the page that compares this report with others
 	Scenarios                            []scenarioView
+	Reviews                              []reviewView
 	Counts                               *picture.Picture // nil if nothing was counted
 	cells                                map[store.Cell]*cellView
 
@@ -87,14 +91,13 @@ type reportView struct {
 	Many   bool
 	Worst  *cellView // nil if there is no violation
 	Basis  string
-	Todos  []todoView
 	Matrix *matrixView // nil for a single lock
 }
 
-// todoView is the to-do list of one lock.
-type todoView struct {
-	Lock   string
-	Groups []wording.Group
+// reviewView is the list of a lock's defects.
+type reviewView struct {
+	wording.Review
+	Where, Accept string // see [wording.Review.AcceptLine]
 }
 
 // matrixView compares locks. Scenarios with the same results share a row.
@@ -133,6 +136,12 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		}
 		v.Scenarios = append(v.Scenarios, view)
 	}
+	for _, lock := range wording.Subjects(r) {
+		if review := wording.ReviewOf(r, lock); v.Many || len(review.Open) > 0 {
+			where, line := review.AcceptLine()
+			v.Reviews = append(v.Reviews, reviewView{review, where, line})
+		}
+	}
 	if v.Many {
 		v.Links = files.in(".", ".json", ".xml", ".png")
 		v.addOverview()
@@ -145,9 +154,6 @@ func (v *reportView) addOverview() {
 	v.Basis = picture.Basis(r)
 	if worst, found := wording.Worst(r); found {
 		v.Worst = v.Cell(worst.Scenario, worst.Cell.Name)
-	}
-	for _, lock := range wording.Subjects(r) {
-		v.Todos = append(v.Todos, todoView{lock, wording.Todo(r, lock)})
 	}
 	if locks, rare := wording.Columns(r); len(locks)+len(rare) > 1 {
 		v.Matrix = &matrixView{Locks: locks, Rows: wording.Patterns(r, locks)}
@@ -177,6 +183,9 @@ func (v reportView) Index() [][]searchEntry {
 		all[i] = []searchEntry{}
 		for _, s := range sc.Strategies {
 			words := append(wording.Violated(s), string(wording.HarmOf(s)), s.Harm, wording.RemedyText(s), s.UnknownReason, sc.Summary)
+			for _, x := range s.Explained {
+				words = append(words, wording.Map(x.Causes, func(c results.Cause) string { return c.Name })...)
+			}
 			all[i] = append(all[i], searchEntry{s.Name, s.Guarantee, s.Expectation == results.Changed, strings.Join(append(words, sc.Faults...), " ")})
 		}
 	}

@@ -92,12 +92,14 @@ func TestSummaryGroupsScenarios(t *testing.T) {
 	mustSay(t, Summary(r), "live. Interrupted")
 }
 
-func TestSummaryOfOwnLockIsATodoList(t *testing.T) {
+func TestSummaryOfOwnLockListsItsDefects(t *testing.T) {
 	r := matrix()
 	s := &r.Scenarios[0].Strategies[0]
 	s.Name, s.Verdict, s.AvoidableBy = "ours", results.Fail, "watchdog"
-	r.Scenarios[1].Strategies[0] = results.Strategy{Name: "ours", Guarantee: results.NotApplicable, NotApplicable: "the lock never renews"}
-	mustSay(t, Summary(r), "|Fix these (1)|expiry|watchdog avoids this|wrong data|", "|crash|the lock never renews|does not apply|")
+	r.Scenarios[1].Strategies[0] = results.Strategy{Name: "ours", Verdict: results.Pass, Guarantee: results.NotApplicable, NotApplicable: "the lock never renews"}
+	mustSay(t, Summary(r), "|Fails|watchdog avoids this|expiry|wrong data|", "|the lock never renews|crash|does not apply|")
+	s.Explained = []results.Explanation{{Property: "orphan", Causes: []results.Cause{{Name: "release-not-retried", Kind: "defect", Fails: true}}}}
+	mustSay(t, Summary(r), "|Defects, and their repairs|release-not-retried: ", "|locked out|")
 }
 
 func TestBrokenShowsShares(t *testing.T) {
@@ -220,18 +222,5 @@ func TestTicksAreRound(t *testing.T) {
 		if s := strings.Join(got, " "); s != want {
 			t.Errorf("%v: %q, want %q", ends, s, want)
 		}
-	}
-}
-
-func TestATodoRowShowsTheViolationToFix(t *testing.T) {
-	for property, want := range map[string][]string{
-		"orphan":        {"|locked out|"},
-		"false-release": {"|other flaw|", "|false-release: token avoids"},
-	} {
-		s := results.Strategy{
-			Name: "ours", Guarantee: results.Broken, Verdict: results.Fail, Harm: "stale-write", AvoidableBy: "token",
-			FirstViolation: &results.FirstViolation{Property: property},
-		}
-		mustSay(t, Summary(results.Results{Scenarios: []results.Scenario{{Name: "job", Strategies: []results.Strategy{s}}}}), want...)
 	}
 }

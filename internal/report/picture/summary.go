@@ -15,14 +15,16 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Summary draws the results of several scenarios: a to-do list if they are about one
+// Summary draws the results of several scenarios: the defects if they are about one
 // lock, or else a table in which scenarios with the same results share a row.
 func Summary(r results.Results) *Picture {
 	p := &Picture{Command: command(r.Made)}
 	_, p.Title = wording.Headline(r)
 	if subjects := wording.Subjects(r); len(subjects) == 1 {
 		p.Subtitle = Basis(r)
-		p.draw = func(c *canvas.Canvas, width float64) float64 { return drawTodo(c, width, wording.Todo(r, subjects[0])) }
+		p.draw = func(c *canvas.Canvas, width float64) float64 {
+			return drawReview(c, width, wording.ReviewOf(r, subjects[0]))
+		}
 		return p
 	}
 	locks, rare := wording.Columns(r)
@@ -64,6 +66,9 @@ func Basis(r results.Results) string {
 func Advice(s results.Strategy) string {
 	if s.AvoidableBy != "" {
 		return "Fix: " + sentence(wording.RemedyText(s))
+	}
+	if len(s.Explained) > 0 { // it begins with the name of a cause
+		return sentence(wording.RemedyText(s))
 	}
 	return sentence(text.Capital(wording.RemedyText(s)))
 }
@@ -146,22 +151,35 @@ func (t table) sometimes(scenarios []string, lock string) bool {
 	})
 }
 
-func drawTodo(c *canvas.Canvas, width float64, groups []wording.Group) (y float64) {
+func drawReview(c *canvas.Canvas, width float64, v wording.Review) (y float64) {
 	const left = column + 10
-	for _, g := range groups {
-		y = c.Paragraph(0, y, width, fmt.Sprintf("%s (%d)", g.Heading, len(g.Items)), canvas.Bold(16, canvas.Ink)) + 5
-		for _, row := range g.Rows() {
-			wide := width - left
-			if row.Advice != "" {
-				wide /= 2
-			}
-			c.Line(left, y-1.5, width, y-1.5, 1, canvas.Soft)
-			bottom := 4 + max(c.Paragraph(left, y+4, wide-16, wording.Some(row.Scenarios), labelStyle),
-				c.Paragraph(left+wide, y+4, wide, row.Advice, labelStyle))
-			drawHarm(c, 0, y, bottom-y, row.Harm, "")
-			y = bottom + 3
+	heading := func(title string) { y = c.Paragraph(0, y, width, title, canvas.Bold(16, canvas.Ink)) + 5 }
+	row := func(h check.Harm, texts ...string) {
+		texts = slices.DeleteFunc(texts, func(s string) bool { return s == "" })
+		wide, bottom := (width-left)/float64(len(texts)), y
+		c.Line(left, y-1.5, width, y-1.5, 1, canvas.Soft)
+		for i, what := range texts {
+			bottom = max(bottom, c.Paragraph(left+wide*float64(i), y+4, wide-16, what, labelStyle)+4)
+		}
+		drawHarm(c, 0, y, bottom-y, h, "")
+		y = bottom + 3
+	}
+	if len(v.Open) > 0 {
+		heading("Defects, and their repairs")
+		for _, d := range v.Open {
+			row(check.Harm(d.Harm), wording.DefectTitle(d), d.Repair)
 		}
 		y += 14
+	}
+	for _, g := range v.Groups() {
+		heading(g.Heading)
+		for _, r := range g.Rows {
+			row(r.Harm, r.Text, wording.Some(r.Scenarios))
+		}
+		y += 14
+	}
+	if guarantee := v.Guarantee(); guarantee != "" {
+		return c.Paragraph(0, y, width, "Guaranteed in these runs: "+guarantee+".", labelStyle)
 	}
 	return y - 14
 }

@@ -17,10 +17,11 @@ import (
 const (
 	Unknown       check.Harm = "unknown"
 	NotApplicable check.Harm = "does not apply"
+	NothingDone   check.Harm = "ok, 0 done" // see [Idle]
 )
 
-// Harms lists what [HarmOf] returns, the worst first.
-var Harms = []check.Harm{check.WrongData, check.TwoInside, check.LockedOut, check.OtherFlaw, Unknown, check.OK, NotApplicable}
+// Harms lists all results, the worst first.
+var Harms = []check.Harm{check.WrongData, check.TwoInside, check.LockedOut, check.OtherFlaw, Unknown, check.OK, NothingDone, NotApplicable}
 
 // Rank is the place of a harm in [Harms].
 func Rank(h check.Harm) int { return slices.Index(Harms, h) }
@@ -42,6 +43,14 @@ func HarmOf(s results.Strategy) check.Harm {
 		return worst
 	}
 	return Unknown
+}
+
+// shownHarm is [HarmOf] for a table that has no room for the [Extent].
+func shownHarm(s results.Strategy) check.Harm {
+	if Idle(s) {
+		return NothingDone
+	}
+	return HarmOf(s)
 }
 
 // Result is the harm of a cell and its [Extent]: "wrong data in 35 of 100 runs".

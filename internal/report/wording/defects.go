@@ -26,19 +26,22 @@ type Review struct {
 	Holds    []string         // scenarios
 	Limited  []string         // scenarios in which limits explain all violations
 	Skipped  []string         // scenarios that do not apply
+	Uncaused []Item           // broken and passed, in older results that name no causes
 	Limits   []Limit
+	items    []Item
 	stacks   map[string]string // by the command that replays them
 }
 
 // Limit is a limit that a lock has met.
 type Limit struct {
-	Name string
-	Harm check.Harm // the worst
+	Name      string
+	Harm      check.Harm // the worst
+	Scenarios []string
 }
 
 // ReviewOf sums up the results of one lock.
 func ReviewOf(r results.Results, lock string) Review {
-	v := Review{Lock: lock, stacks: map[string]string{}}
+	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}}
 	for _, d := range verdict.Defects(r) {
 		if d.Strategy == lock && d.Fails {
 			v.Open = append(v.Open, d)
@@ -47,14 +50,13 @@ func ReviewOf(r results.Results, lock string) Review {
 		}
 	}
 	var needed []string
-	for _, item := range itemsOf(r, lock) {
-		scenario := ScenariosOf([]Item{item})[0]
-		v.Gone = slices.Clone(item.Cell.Accept)
+	for _, item := range v.items {
+		scenario := item.Scenario
 		for _, name := range v.add(scenario, item) {
 			needed = append(needed, name, name+":"+scenario)
 		}
 	}
-	v.Gone = slices.DeleteFunc(v.Gone, func(entry string) bool { return slices.Contains(needed, entry) })
+	v.Gone = slices.DeleteFunc(v.accepts(), func(entry string) bool { return slices.Contains(needed, entry) })
 	slices.SortStableFunc(v.Limits, func(a, b Limit) int { return a.Harm.Compare(b.Harm) })
 	return v
 }
@@ -70,7 +72,7 @@ func (v *Review) add(scenario string, item Item) (shown []string) {
 		if slices.ContainsFunc(x.Causes, func(c results.Cause) bool { return c.Fails || c.Kind != string(cause.Limit) }) {
 			defective = true
 		} else {
-			v.meet(x)
+			v.meet(scenario, x)
 		}
 	}
 	if cell.UnknownReason != "" {
@@ -81,6 +83,8 @@ func (v *Review) add(scenario string, item Item) (shown []string) {
 		v.Others = append(v.Others, item)
 	case cell.Verdict == results.Unknown:
 		v.Unknown = append(v.Unknown, item)
+	case lacksCauses(item):
+		v.Uncaused = append(v.Uncaused, item)
 	case defective:
 	case cell.Guarantee == results.Holds:
 		v.Holds = append(v.Holds, scenario)
@@ -97,17 +101,44 @@ func (v *Review) add(scenario string, item Item) (shown []string) {
 }
 
 // meet notes the first limit behind a violation that does harm.
-func (v *Review) meet(x results.Explanation) {
+func (v *Review) meet(scenario string, x results.Explanation) {
 	harm := check.HarmOf(x.Property)
 	if harm == check.OtherFlaw || len(x.Causes) == 0 {
 		return
 	}
-	if i := slices.IndexFunc(v.Limits, func(l Limit) bool { return l.Name == x.Causes[0].Name }); i < 0 {
-		v.Limits = append(v.Limits, Limit{x.Causes[0].Name, harm})
-	} else if harm.Compare(v.Limits[i].Harm) < 0 {
-		v.Limits[i].Harm = harm
+	i := slices.IndexFunc(v.Limits, func(l Limit) bool { return l.Name == x.Causes[0].Name })
+	if i < 0 {
+		i, v.Limits = len(v.Limits), append(v.Limits, Limit{Name: x.Causes[0].Name, Harm: harm})
 	}
+	l := &v.Limits[i]
+	if harm.Compare(l.Harm) < 0 {
+		l.Harm = harm
+	}
+	l.Scenarios = slices.Compact(append(l.Scenarios, scenario))
 }
+
+// accepts returns what the lock's owner accepts.
+func (v Review) accepts() []string {
+	if len(v.items) == 0 {
+		return nil
+	}
+	return slices.Clone(v.items[0].Cell.Accept)
+}
+
+func lacksCauses(i Item) bool {
+	return i.Cell.Guarantee == results.Broken && len(i.Cell.Explained) == 0
+}
+
+// HasCauses is false for older results, in which a lock broke without a recorded cause.
+func (v Review) HasCauses() bool {
+	return len(v.Open) > 0 || !slices.ContainsFunc(v.items, lacksCauses)
+}
+
+// Named reports whether the scenario's expect names the lock, and so decides its verdict.
+func Named(cell results.Strategy) bool { return cell.HeldTo == "" && len(cell.Expected) > 0 }
+
+// FailsByDefects reports whether the list of defects says all about a cell's failure.
+func FailsByDefects(cell results.Strategy) bool { return !Named(cell) && len(Blamed(cell)) > 0 }
 
 // Blamed names the causes that fail a cell.
 func Blamed(cell results.Strategy) (names []string) {
@@ -193,6 +224,24 @@ func (v Review) ToAccept() (entries []string) {
 	return append(entries, Map(ScenariosOf(v.Unknown), func(scenario string) string { return strategy.Unknown + ":" + scenario })...)
 }
 
+// AcceptLine says where to accept the open defects, and gives the exact text. Both are empty if
+// accepting changes nothing.
+func (v Review) AcceptLine() (where, line string) {
+	if !slices.ContainsFunc(v.items, func(i Item) bool { return FailsByDefects(i.Cell) }) {
+		return "", ""
+	}
+	// More runs may settle what an interrupt left unknown.
+	v.Unknown = slices.DeleteFunc(slices.Clone(v.Unknown), func(i Item) bool { return i.Cell.UnknownRuns == 0 && i.Cell.Missing == "" })
+	entries := append(v.accepts(), v.ToAccept()...)
+	switch {
+	case strategy.IsPath(v.Lock):
+		return "To live with these, write in " + v.Lock, "accept: " + strings.Join(entries, ", ")
+	case strings.HasPrefix(v.Open[0].Proof.Replay, "go test "):
+		return "To live with these, set in the Strategy", fmt.Sprintf("Accept: %#v", entries)
+	}
+	return "To live with these, pass", "-accept " + strings.Join(entries, ",")
+}
+
 // AcceptedText names the defects that do not fail the lock, or returns "".
 func (v Review) AcceptedText() string {
 	return strings.Join(Map(v.Accepted, func(d results.Defect) string { return d.Name }), ", ")
@@ -208,7 +257,7 @@ func (v Review) GoneText() string {
 
 // Guarantee says what the runs have shown that the lock can be trusted with, or returns "".
 func (v Review) Guarantee() string {
-	if len(v.Holds)+len(v.Limited) == 0 {
+	if len(v.Holds)+len(v.Limited) == 0 || slices.ContainsFunc(v.items, lacksCauses) {
 		return ""
 	}
 	except := func(harms ...check.Harm) string {
@@ -228,4 +277,14 @@ func (v Review) Guarantee() string {
 		return ", except for " + text.List(but)
 	}
 	return "mutual exclusion" + except(check.WrongData, check.TwoInside) + "; nobody is locked out" + except(check.LockedOut)
+}
+
+// DefectsOf lists the defects that a lock showed in one scenario.
+func DefectsOf(scenario string, s results.Strategy) []results.Defect {
+	return verdict.Defects(results.Results{Scenarios: []results.Scenario{{Name: scenario, Strategies: []results.Strategy{s}}}})
+}
+
+// ProvesDefect reports whether a finding is the proof of a defect that fails the cell.
+func ProvesDefect(s results.Strategy, f results.Finding) bool {
+	return slices.ContainsFunc(DefectsOf("", s), func(d results.Defect) bool { return d.Fails && d.Proof.Property == f.Class })
 }

@@ -61,6 +61,9 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		}
 		return " in " + OutOf(n, t.Cells) + " scenarios"
 	}
+	if v := ReviewOf(r, lock); IsOwn(lock) && t.Cells > 1 && v.HasCauses() && t.Broken+len(v.Open) > 0 {
+		return v.sign(), lock + ": " + v.Headline()
+	}
 	switch g = t.Guarantee(); g {
 	case results.Unclear:
 		return g, lock + " is not known to hold" + in(t.Unknown)
@@ -73,15 +76,21 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		return g, sentence
 	}
 	sentence = lock + " is broken" + in(t.Broken)
-	switch first := Todo(r, lock)[0]; {
-	case t.Cells == 1:
-		return g, sentence + ": " + string(HarmOf(first.Items[0].Cell))
-	case first.Heading == Fix:
-		return g, fmt.Sprintf("%s: %d to fix", sentence, len(first.Items))
-	case t.Avoidable > 0:
-		return g, fmt.Sprintf("%s; a stronger lock avoids %d", sentence, t.Avoidable)
+	if t.Cells == 1 {
+		sentence += ": " + string(HarmOf(itemsOf(r, lock)[0].Cell))
 	}
 	return g, sentence
+}
+
+// sign returns the guarantee whose sign stands before [Review.Headline].
+func (v Review) sign() results.Guarantee {
+	switch {
+	case len(v.Open)+len(v.Others) > 0:
+		return results.Broken
+	case len(v.Unknown) > 0:
+		return results.Unclear
+	}
+	return results.Holds
 }
 
 // contrast compares the weakest lock with the strongest over several scenarios, by the worst
@@ -113,40 +122,6 @@ func contrast(r results.Results) string {
 		}
 	}
 	return ""
-}
-
-// Outcome explains the verdict, and so the exit code. A scenario may expect a lock to
-// break, so the sentence for a pass also says which locks are not safe.
-func Outcome(r results.Results) string {
-	asked, changed := false, 0
-	for _, s := range Cells(r) {
-		asked = asked || s.Expectation != results.NotAsked
-		if s.Expectation == results.Changed {
-			changed++
-		}
-	}
-	checks, where := "the scenario's checks", "not safe here"
-	if len(r.Scenarios) > 1 {
-		checks, where = "the checks", "broken in some scenarios"
-	}
-	switch count, locks := guarantees(r); {
-	case r.Verdict == results.Unknown && r.Interrupted:
-		return "interrupted: these results are correct but incomplete"
-	case r.Verdict == results.Unknown:
-		return "unknown: too little evidence"
-	case r.Verdict == results.Fail && changed == 0:
-		return "a lock is broken, and the scenario does not expect that"
-	case r.Verdict == results.Fail:
-		return checks + " fail: " + text.Count(changed, "result") + " not as expected"
-	case count[results.Broken] == 0 && !asked:
-		return "no lock broke"
-	case count[results.Broken] == 0:
-		return checks + " pass: as expected, no lock broke"
-	case locks == 1:
-		return checks + " pass: as expected, " + StrategyNames(r)[0] + " is " + where
-	default:
-		return checks + " pass: as expected, " + locksAre(count[results.Broken], locks) + " " + where
-	}
 }
 
 // NextStep says how to get the evidence that the results lack. It returns "" if they

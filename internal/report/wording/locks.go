@@ -38,8 +38,8 @@ func itemsOf(r results.Results, lock string) (items []Item) {
 
 // Tally counts the results of one lock over all scenarios that were planned for it.
 type Tally struct {
-	Harms                             map[check.Harm]int
-	Cells, Broken, Avoidable, Unknown int
+	Harms                  map[check.Harm]int
+	Cells, Broken, Unknown int
 }
 
 // TallyOf counts the results of the named lock. A scenario that did not start is unknown.
@@ -50,9 +50,6 @@ func TallyOf(r results.Results, lock string) Tally {
 		t.Harms[HarmOf(item.Cell)]++
 		if item.Cell.Guarantee == results.Broken {
 			t.Broken++
-		}
-		if item.Cell.AvoidableBy != "" {
-			t.Avoidable++
 		}
 	}
 	t.Unknown = t.Harms[Unknown]
@@ -76,7 +73,7 @@ func (t Tally) Guarantee() results.Guarantee {
 const Worker = "worker"
 
 // LockName returns the name that reports give a lock. Results list a user's worker under the
-// name of the reference lock that it must match.
+// name of the reference lock whose defects it accepts.
 func LockName(r results.Results, lock string) string {
 	if r.Setup == nil || r.Setup.Worker == "" || lock == Worker {
 		return lock
@@ -175,7 +172,7 @@ func Patterns(r results.Results, locks []string) (all []Pattern) {
 		harms, ran := make([]check.Harm, len(locks)), false
 		for i, lock := range locks {
 			if s := FindStrategy(sc, lock); s != nil {
-				harms[i], ran = HarmOf(*s), true
+				harms[i], ran = shownHarm(*s), true
 			}
 		}
 		if i := slices.IndexFunc(all, func(p Pattern) bool { return slices.Equal(p.Harms, harms) }); i >= 0 {

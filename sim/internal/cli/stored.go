@@ -14,6 +14,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -115,13 +116,24 @@ func judgeHistories(e *env) (int, error) {
 		printCounts(e, r)
 		shown := map[string]bool{}
 		for _, v := range r.Violations {
-			if !shown[v.Property] || e.flags.verbose {
+			if !shown[v.Signature()] || e.flags.verbose {
 				fmt.Fprintf(e.out, "\n%s: %s\n%s\n", v.Property, v.Text, evidence.Explain(h, events, v).Text())
+				printCauses(e, v)
 			}
-			shown[v.Property] = true
+			shown[v.Signature()] = true
 		}
 	}
 	return codeOf(verdict), nil
+}
+
+func printCauses(e *env, v check.Violation) {
+	for _, why := range v.Causes {
+		if kind := cause.KindOf(why.Name); kind == cause.Unexplained {
+			fmt.Fprintf(e.out, "cause: %s\n", kind)
+		} else {
+			fmt.Fprintf(e.out, "cause: %s (%s): %s\n", why.Name, kind, text.OneLine(why.Evidence))
+		}
+	}
 }
 
 // readHistory reads the history that a user names, which may be a pipe.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -30,7 +31,7 @@ type verb struct {
 	run func(*env) (int, error)
 }
 
-const runExits = "0 if every lock did what the scenario expects, even if the scenario expects it to break; 1 if not; 2 if there is too little evidence or no scenario applies"
+const runExits = "0 if no lock has a new defect, and each lock that a scenario names does what it expects, even if that is to break; 1 if not; 2 if there is too little evidence or no scenario applies"
 
 // verbs lists the verbs, the default first.
 func verbs() []verb {
@@ -39,10 +40,10 @@ func verbs() []verb {
 		usage: "SCENARIO... [flags]", example: "expiry -strategy naive -seed 1", exits: runExits,
 		flags: map[string]string{"faults": "`none` runs the scenarios without their faults"},
 	}, {
-		name: "list", run: printList, summary: "list the built-in scenarios and the locks",
+		name: "list", run: printList, summary: "list the built-in scenarios, locks, defects and limits",
 	}, {
-		name: "explain", run: printScenarios, summary: "describe a scenario and what it expects of each lock",
-		usage: "SCENARIO...", example: "gc-pause",
+		name: "explain", run: explainNames, summary: "describe a scenario, a defect or a limit",
+		usage: "NAME...", example: "gc-pause no-renewal",
 	}, {
 		name: verbNew, run: writeStarter, summary: "write a lock file, a worker or a CI workflow to start from",
 		usage: "PRESET|python|node|java|workflow [flags]", example: "redis-py",
@@ -99,10 +100,10 @@ func verbs() []verb {
 		name: "report", run: drawAgain, summary: "write the page and the pictures of a result folder again",
 		usage: "FOLDER", example: "results/latest",
 	}, {
-		name: verbCheck, run: judgeHistories, summary: "check recorded histories for violations",
+		name: verbCheck, run: judgeHistories, summary: "check recorded histories for violations and their causes",
 		usage: "FILE... [flags]", example: "results/latest/expiry/naive/history.jsonl",
 		exits: "0 if there is no violation; 1 if there is one; 2 if there is too little evidence",
-		flags: map[string]string{"v": "print every violation, not only the first of each property"},
+		flags: map[string]string{"v": "print every violation, not only the first of each property and cause"},
 	}, {
 		name: verbWorkerCheck, run: checkWorker, summary: "check that a program follows the worker protocol",
 		usage: "'COMMAND' [flags]", example: "'python3 worker.py'",
@@ -176,8 +177,8 @@ func generalHelp() string {
 		section("verbs", verbRows) +
 		section("flags", flagRows) +
 		section("exit codes", [][2]string{
-			{strconv.Itoa(ExitPass), "every lock did what the scenario expects; a scenario may expect a lock to break"},
-			{strconv.Itoa(ExitFail), "a lock did better or worse than expected, or it panicked, hung or leaked; for -baseline and diff: something got worse"},
+			{strconv.Itoa(ExitPass), "every violation is a limit of leases, an accepted defect, or what the scenario expects"},
+			{strconv.Itoa(ExitFail), "a lock has a defect, or did better or worse than the scenario expects; for -baseline and diff: something got worse"},
 			{strconv.Itoa(ExitUnknown), "too little evidence, or interrupted"},
 			{strconv.Itoa(ExitUsage), "bad arguments or a bad file; nothing ran"},
 			{strconv.Itoa(ExitInternal), "simrun could not write the results, or has a bug"},
@@ -259,25 +260,10 @@ func printList(e *env) (int, error) {
 	for _, p := range presets() {
 		fmt.Fprintf(w, "  %s\t%s\n", p.Name, p.Title)
 	}
+	for _, kind := range []cause.Kind{cause.Defect, cause.Limit} {
+		fmt.Fprintf(w, "\n%ss (explain NAME describes one)\n%s\n", kind, text.Wrap("  "+strings.Join(cause.Names(kind), ", "), columns, 2, ""))
+	}
 	return ExitPass, w.Flush()
-}
-
-// printScenarios describes scenarios in words.
-func printScenarios(e *env) (int, error) {
-	if len(e.args) == 0 {
-		return 0, usagef("explain needs the name or the file of a scenario; %s list shows the built-in ones", program())
-	}
-	for i, name := range e.args {
-		in, err := readScenario(e, name)
-		if err != nil {
-			return 0, err
-		}
-		if i > 0 {
-			fmt.Fprintln(e.out)
-		}
-		fmt.Fprintln(e.out, strings.TrimRight(scenarios.Explain(in.Scenario), "\n"))
-	}
-	return ExitPass, nil
 }
 
 // printVersion shows what this program is and what it was built with.

@@ -1,0 +1,98 @@
+package wording
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Outcome explains the verdict, and so the exit code. A lock can break and pass, so the
+// sentence for a pass says why.
+func Outcome(r results.Results) string {
+	switch {
+	case r.Verdict == results.Unknown && r.Interrupted:
+		return "interrupted: these results are correct but incomplete"
+	case r.Verdict == results.Unknown:
+		return "unknown: too little evidence"
+	case r.Verdict == results.Fail:
+		return whyRunFails(r)
+	}
+	return whyRunPasses(r)
+}
+
+func checksOf(r results.Results) string {
+	if len(r.Scenarios) > 1 {
+		return "the checks"
+	}
+	return "the scenario's checks"
+}
+
+func whyRunFails(r results.Results) string {
+	var reasons, defective []string
+	changed := 0
+	for _, s := range Cells(r) {
+		switch {
+		case !FailsByDefects(s) && s.Expectation == results.Changed:
+			changed++
+		case FailsByDefects(s) && !slices.Contains(defective, s.Name):
+			defective = append(defective, s.Name)
+		}
+	}
+	if len(defective) == 1 {
+		reasons = append(reasons, defective[0]+" has "+text.Count(len(ReviewOf(r, defective[0]).Open), "defect")+" to repair or accept")
+	} else if len(defective) > 1 {
+		reasons = append(reasons, text.List(defective)+" have defects to repair or accept")
+	}
+	if changed > 0 {
+		reasons = append(reasons, checksOf(r)+" fail: "+text.Count(changed, "result")+" not as expected")
+	}
+	if len(reasons) == 0 {
+		return "a lock is broken, and the scenario does not expect that"
+	}
+	return strings.Join(reasons, "; ")
+}
+
+func whyRunPasses(r results.Results) string {
+	var named, expected, excused, accepted, unknown bool
+	for _, s := range Cells(r) {
+		broken := s.Guarantee == results.Broken
+		if Named(s) || lacksCauses(Item{Cell: s}) {
+			named, expected = true, expected || broken
+			continue
+		}
+		excused, unknown = excused || broken, unknown || s.UnknownReason != ""
+		accepted = accepted || len(DefectsOf("", s)) > 0
+	}
+	said := "no lock broke"
+	switch {
+	case accepted:
+		said = "no new defect: each violation comes from an accepted defect or a limit of all leases"
+	case excused:
+		said = "no defect found: each violation comes from a limit of all leases"
+	case expected:
+		return checksOf(r) + " pass: as expected, " + brokenLocks(r)
+	case named:
+		said = checksOf(r) + " pass: as expected, no lock broke"
+	}
+	if expected {
+		said = checksOf(r) + " pass: each violation is expected, accepted, or a limit of all leases"
+	}
+	if unknown {
+		said += "; some results are accepted as unknown"
+	}
+	return said
+}
+
+func brokenLocks(r results.Results) string {
+	where := " not safe here"
+	if len(r.Scenarios) > 1 {
+		where = " broken in some scenarios"
+	}
+	count, locks := guarantees(r)
+	if locks == 1 {
+		return StrategyNames(r)[0] + " is" + where
+	}
+	return locksAre(count[results.Broken], locks) + where
+}
