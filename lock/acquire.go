@@ -2,6 +2,7 @@ package lock
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -90,6 +91,8 @@ func (a *attempt) yield() {
 	a.sleep(headStart(a.cfg.lease), nil)
 }
 
+var errLateGrant = errors.New("the reply took longer than the lease")
+
 // request asks Redis for the lock once. If it returns no entry, error or refusal, the caller
 // should ask again at once.
 func (a *attempt) request(sent time.Time) (*entry, answer, error) {
@@ -110,6 +113,9 @@ func (a *attempt) request(sent time.Time) (*entry, answer, error) {
 		}
 		a.undo() // granted, but over before it could be handed out
 		got.spent = true
+		if a.once {
+			err = errLateGrant
+		}
 	}
 	if got.spent {
 		a.stopListening(false) // the place names the old claim

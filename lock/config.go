@@ -65,7 +65,7 @@ func checkClient(rdb redis.UniversalClient) error {
 	if _, ring := rdb.(*redis.Ring); ring {
 		return fmt.Errorf("%w: a redis.Ring cannot keep a lock", ErrInvalidOption)
 	}
-	if !reflect.TypeOf(rdb).Comparable() { // the client is a key of the map of hubs
+	if !reflect.ValueOf(rdb).Comparable() { // the client is a key of the map of hubs
 		return fmt.Errorf("%w: the redis client is a %T, not a pointer", ErrInvalidOption, rdb)
 	}
 	return nil

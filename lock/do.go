@@ -83,6 +83,10 @@ func Context(parent context.Context, lease Lease) (ctx context.Context, cancel c
 	if lost == nil {
 		return ctx, done
 	}
+	if isClosed(lost) { // the work must not begin before the goroutine has run
+		end(Cause(lease))
+		return ctx, done
+	}
 	go func() {
 		select {
 		case <-lost:

@@ -158,3 +158,15 @@ func TestHeld(t *testing.T) {
 		}
 	})
 }
+
+func TestContextOfALostLeaseHasEnded(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		k, _ := w.lock(s, "a")
+		l := w.acquire(k)
+		w.m.Del(key)
+		w.lostBy(l, time.Minute)
+		ctx, cancel := lock.Context(w.t.Context(), l)
+		defer cancel()
+		w.wantErr(context.Cause(ctx), lock.ErrLeaseLost)
+	})
+}

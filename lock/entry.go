@@ -111,11 +111,13 @@ func (e *entry) Release(ctx context.Context) error {
 		r.send = func(ctx context.Context) (bool, error) {
 			return hd.unlessLost(ctx, func(ctx context.Context) (bool, error) { return hd.store.recount(ctx, hd.id, left) })
 		}
-		return e.finish(new(releaser).run(ctx, r))
+		held, err := new(releaser).run(ctx, r)
+		return e.finish(left, held, err)
 	}
 	r.retry = isTransient
 	r.send = func(ctx context.Context) (bool, error) { return hd.leave(ctx, &hd.leaving, hd.late) }
-	err = e.finish(hd.releaser.run(ctx, r))
+	held, err := hd.releaser.run(ctx, r)
+	err = e.finish(left, held, err)
 	hd.line.released(hd)
 	hd.cfg.emit(Released, hd.id, hd.start, err)
 	return err
@@ -126,21 +128,21 @@ func (e *entry) begin() (left int, err error) {
 	hd := e.hold
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
-	switch {
-	case e.released:
+	if e.released {
 		return 0, fmt.Errorf("release lock %q: %w: released before", hd.cfg.key, ErrNotHeld)
-	case hd.forfeited, hd.over && (hd.entries > 1 || e.owed):
-		e.released = true
-		hd.entries--
-		return 0, e.notHeldLocked("release")
 	}
 	e.released = true
 	hd.entries--
-	if e.owed {
+	repeated := e.owed
+	if repeated {
 		e.owed = false
 		hd.owed--
 	}
-	if hd.entries > hd.owed {
+	othersInside := hd.entries > hd.owed
+	switch {
+	case hd.forfeited, hd.over && (othersInside || repeated):
+		return 0, e.notHeldLocked("release")
+	case othersInside:
 		return hd.entries, nil
 	}
 	// The last release also covers the failed ones. Their callers may never retry, and the lock
@@ -154,15 +156,15 @@ func (e *entry) begin() (left int, err error) {
 	return 0, nil
 }
 
-// finish turns Redis's answer into the result of Release.
-func (e *entry) finish(held bool, err error) error {
+// finish turns Redis's answer into the result of Release; left is the result of begin.
+func (e *entry) finish(left int, held bool, err error) error {
 	hd := e.hold
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
 	if err != nil && !errors.Is(err, errReplyLost) { // Release may be called again
 		e.released = false
 		hd.entries++
-		if !hd.over {
+		if left > 0 {
 			e.owed = true
 			hd.owed++
 		}

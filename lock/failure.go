@@ -33,7 +33,7 @@ func isContextError(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// isHopeless reports whether an error is permanent, so that a retry cannot help.
+// isHopeless reports whether an error is probably permanent, so that an Acquire should report it.
 func isHopeless(err error) bool {
 	if errors.Is(err, redis.ErrClosed) {
 		return true
@@ -47,12 +47,15 @@ func isHopeless(err error) bool {
 }
 
 // isTransient reports whether another try to free a lock can help. That includes errors at
-// which an Acquire fails at once: a server that has just started may not know its users yet.
+// which an Acquire fails at once: a server that has just started may not know its users yet,
+// and a proxy may begin the report of its timeout with ERR.
 func isTransient(err error) bool {
 	if errors.Is(err, errReplyLost) || errors.Is(err, redis.ErrClosed) {
 		return false
 	}
-	return !isHopeless(err) || isUnauthorized(err)
+	says := func(text string) bool { return strings.Contains(err.Error(), text) }
+	cannotRun := says("unknown command") || says("user_script")
+	return !isHopeless(err) || isUnauthorized(err) || !cannotRun
 }
 
 // isLocal reports whether a command failed for its context or for a busy connection pool, and

@@ -278,3 +278,17 @@ func TestNoCallOutlivesTheLease(t *testing.T) {
 		asked.Wait()
 	})
 }
+
+func TestTryEndsAtALateGrant(t *testing.T) {
+	each(t, []string{"guarded", "fenced", "fair", "redlock"}, func(w *world, s string) {
+		k, link := w.lock(s, "a", lock.WithLease(100*time.Millisecond), lock.WithWait(time.Minute))
+		w.warm(k)
+		link.setLatency(60 * time.Millisecond)
+		_, err := k.(lock.Trier).TryAcquire(w.t.Context())
+		w.wantErr(err, lock.ErrNoAnswer)
+		if w.now() > time.Second {
+			w.t.Errorf("TryAcquire took %v", w.now())
+		}
+		w.wantOwner("")
+	})
+}

@@ -24,6 +24,7 @@ type hold struct {
 	over      bool          // released or lost: nothing can enter it
 	forfeited bool          // taken away at the cap
 	lost      chan struct{} // nil until lostLocked makes it; most sections need none
+	ended     chan struct{} // nil until done makes it
 	cause     error         // set before lost is closed
 	believed  time.Time     // the holder may rely on its lease until then
 	expiry    time.Time     // the latest time at which Redis may expire the key, if nobody else renews it
@@ -60,6 +61,19 @@ func (hd *hold) isOver() bool {
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
 	return hd.over
+}
+
+// done returns a channel that is closed when the hold is over.
+func (hd *hold) done() <-chan struct{} {
+	hd.mu.Lock()
+	defer hd.mu.Unlock()
+	if hd.ended == nil {
+		hd.ended = make(chan struct{})
+		if hd.over {
+			close(hd.ended)
+		}
+	}
+	return hd.ended
 }
 
 var (
@@ -105,6 +119,9 @@ func (hd *hold) endLocked(cause error) bool {
 		return false
 	}
 	hd.over = true
+	if hd.ended != nil {
+		close(hd.ended)
+	}
 	for _, t := range []*time.Timer{hd.next, hd.guard} {
 		if t != nil {
 			t.Stop()

@@ -3,6 +3,7 @@ package lock
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net"
 	"slices"
@@ -57,7 +58,10 @@ var errSilent = errors.New("the subscription does not answer")
 // listen passes messages on. It returns nil when the hub is over, or why the connection is useless.
 func (h *hub) listen() error {
 	ctx := context.Background()
-	sub := h.rdb.Subscribe(ctx)
+	sub, err := h.open(ctx)
+	if err != nil {
+		return err
+	}
 	defer func() { _ = sub.Close() }()
 	for silence := 1; silence <= ticksToReplace; silence++ {
 		heard, err := h.receive(ctx, sub, time.Now().Add(tick))
@@ -82,6 +86,17 @@ func (h *hub) listen() error {
 		}
 	}
 	return errSilent
+}
+
+// open makes a PubSub without channels. A Ring panics at that, and a wrapper hides a Ring from
+// checkClient. The service could not recover from a panic in the hub's goroutine.
+func (h *hub) open(ctx context.Context) (_ *redis.PubSub, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("subscribe: %v", p)
+		}
+	}()
+	return h.rdb.Subscribe(ctx), nil
 }
 
 // receive subscribes to new channels and delivers messages until end. It reports whether Redis

@@ -30,8 +30,8 @@
 //   - Only the reply to its own request makes a client the holder.
 //   - A renewal or release changes the lock only if it carries the caller's id.
 //   - No renewal or extension shortens the key's life.
-//   - A second copy of a command does no harm. If a request may still be on its way, the release
-//     leaves a tombstone, which refuses that id for a minute.
+//   - A second copy of a command takes the lock from nobody. If a request may still be on its way,
+//     the release leaves a tombstone, which refuses that id for a minute.
 //   - A guarded holder counts its lease from before it sent the request, so its lease ends before
 //     its key does.
 //   - One script draws the fencing token and then writes the key.

@@ -12,7 +12,8 @@ import (
 // channel and its fencing token.
 //
 // Pass an Owner only to the functions that may enter again. Goroutines that
-// must exclude each other need an Owner each, or the lock itself.
+// must exclude each other need an Owner each, or the lock itself. If goroutines of one Owner release
+// at the same time, a release that the last one overtakes fails with [ErrNotHeld].
 type Owner struct {
 	base *base
 	turn chan struct{}        // a semaphore: one goroutine enters at a time
@@ -63,8 +64,13 @@ func (o *Owner) takeTurn(ctx context.Context, once bool) bool {
 		return true
 	default:
 	}
-	if once && o.current() == nil {
-		return false
+	var over <-chan struct{}
+	if once {
+		hd := o.current()
+		if hd == nil {
+			return false
+		}
+		over = hd.done() // from then on, the other goroutine waits for the lock
 	}
 	select {
 	case o.turn <- struct{}{}:
@@ -72,6 +78,7 @@ func (o *Owner) takeTurn(ctx context.Context, once bool) bool {
 			return true
 		}
 		<-o.turn
+	case <-over:
 	case <-ctx.Done():
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -61,8 +62,13 @@ type quorum struct{ servers []*member }
 // because only their releases need a tombstone.
 type member struct {
 	*store
-	doubtful sync.Map // by id: a channel that is closed when enter has returned
-	refused  sync.Map // ids that it refused or never got, so they have nothing to leave
+	requests sync.Map // by id: the latest *request, unless it was granted beyond doubt
+}
+
+// request is one call of a member's enter.
+type request struct {
+	returned chan struct{}
+	refused  atomic.Bool // the server refused it or never got it, so there is nothing to leave
 }
 
 // patience is how long the quorum waits for the server.
@@ -71,38 +77,58 @@ func (m *member) patience() time.Duration { return max(m.cfg.lease/10, 3*time.Mi
 // prepare returns the function that asks for the lock. From now on leave waits for that
 // function, even if its goroutine has not started yet.
 func (m *member) prepare(id string) (enter func(context.Context) (bool, error)) {
-	returned := make(chan struct{})
-	_, doubted := m.doubtful.Swap(id, returned)
-	m.refused.Delete(id)
+	r := &request{returned: make(chan struct{})}
+	earlier, ok := m.requests.Swap(id, r)
+	doubted := ok && !earlier.(*request).refused.Load()
 	return func(ctx context.Context) (bool, error) {
-		defer close(returned)
+		defer close(r.returned)
 		c := &claim{id: id}
 		got, err := m.enter(ctx, c)
 		if copies := c.copies.Load(); !doubted && (copies == 0 || copies == 1 && err == nil) {
-			if !got.held {
-				m.refused.Store(id, true)
+			r.refused.Store(!got.held)
+			if got.held {
+				m.requests.CompareAndDelete(id, r)
 			}
-			m.doubtful.Delete(id)
 		}
 		return got.held, err
 	}
 }
 
+// restore puts a missing key back. It waits only a while, since the renewal counts only when it has
+// returned. If it fails, the next renewal tries again.
+func (m *member) restore(ctx context.Context, id string) {
+	enter := m.prepare(id)
+	go func() { _, _ = enter(ctx) }()
+	m.await(id)
+}
+
+// await waits a while for the id's pending request, and reports whether that was refused.
+func (m *member) await(id string) (refused bool) {
+	latest, ok := m.requests.Load(id)
+	if !ok {
+		return false
+	}
+	r := latest.(*request)
+	select {
+	case <-r.returned:
+	case <-time.After(m.patience()):
+	}
+	return r.refused.Load()
+}
+
 // leave waits a while for a pending enter, and then releases the id.
 func (m *member) leave(ctx context.Context, id string) (bool, error) {
-	if returned, ok := m.doubtful.Load(id); ok {
-		select {
-		case <-returned.(chan struct{}):
-		case <-time.After(m.patience()):
-		}
-	}
-	if _, nothing := m.refused.LoadAndDelete(id); nothing {
+	if refused := m.await(id); refused {
+		m.requests.Delete(id)
 		return false, nil
 	}
-	_, late := m.doubtful.Load(id)
+	_, late := m.requests.Load(id)
 	held, err := m.store.leave(ctx, &claim{id: id}, late)
-	if err == nil {
-		m.doubtful.Delete(id)
+	switch {
+	case err == nil:
+		m.requests.Delete(id)
+	case late: // another try needs the request, but none comes if a majority has answered
+		time.AfterFunc(max(m.cfg.lease, tombstoneLife), func() { m.requests.Delete(id) })
 	}
 	return held, err
 }
@@ -218,7 +244,7 @@ func (q *quorum) renew(ctx context.Context, id string, d time.Duration) (bool, e
 		select {
 		case r := <-replies:
 			if r.missing {
-				_, _ = r.from.prepare(id)(ctx) // if that fails, the next renewal tries again
+				r.from.restore(ctx, id)
 			}
 		case <-late:
 			return true, nil

@@ -315,3 +315,50 @@ func TestRedlockContenders(t *testing.T) {
 		}
 	})
 }
+
+// gatedRedlock makes a lock over three servers, with a gate before the first.
+func gatedRedlock(servers []*world) (*lock.Redlock, *gate) {
+	a, _ := servers[0].client()
+	b, _ := servers[1].client()
+	c, _ := servers[2].client()
+	g := &gate{Client: a}
+	k, err := lock.NewRedlock([]redis.UniversalClient{g, b, c}, key)
+	servers[0].wantErr(err, nil)
+	return k, g
+}
+
+func TestRedlockOutlivesAServerThatHangsWhileItsKeyIsPutBack(t *testing.T) {
+	inWorlds(t, 3, func(servers []*world) {
+		w := servers[0]
+		k, g := gatedRedlock(servers)
+		l := w.acquire(k)
+		time.Sleep(time.Second)
+		w.m.Del(key)
+		g.set(func(keys []string) error {
+			if acquires := len(keys) == 2; acquires {
+				time.Sleep(20 * time.Second) // four read timeouts
+			}
+			return nil
+		})
+		time.Sleep(time.Minute)
+		w.wantErr(cause(l), nil)
+		w.release(l)
+	})
+}
+
+func TestRedlockForgetsItsRequestsToADeadServer(t *testing.T) {
+	inWorlds(t, 3, func(servers []*world) {
+		k, g := gatedRedlock(servers)
+		g.set(func([]string) error {
+			time.Sleep(5 * time.Second)
+			return context.DeadlineExceeded
+		})
+		for range 10 {
+			servers[0].warm(k)
+		}
+		time.Sleep(10 * time.Minute)
+		if n := k.Remembered(); n > 0 {
+			servers[0].t.Errorf("the lock remembers %d requests", n)
+		}
+	})
+}

@@ -192,3 +192,61 @@ func TestAnInnerReleaseThatFailedIsMadeUpFor(t *testing.T) {
 		w.wantErr(inner.Release(context.Background()), lock.ErrNotHeld)
 	})
 }
+
+// owing returns the outer lease of a hold whose inner release has failed.
+func (w *world) owing(k lock.Locker, g *gate) lock.Lease {
+	o := owned(k)
+	outer, inner := w.acquire(o), w.acquire(o)
+	g.failNext("upstream failure")
+	w.wantErr(inner.Release(w.t.Context()), lock.ErrNoAnswer)
+	return outer
+}
+
+func TestLostHoldIsFreedAfterAFailedInnerRelease(t *testing.T) {
+	inWorld(t, func(w *world) {
+		outer := w.owing(w.gated("capped"))
+		w.lostBy(outer, 61*time.Second)
+		w.release(outer)
+		w.wantOwner("")
+	})
+}
+
+func TestLastReleaseIsRepeatedAfterAFailedInnerRelease(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		k, g := w.gated(s)
+		outer := w.owing(k, g)
+		g.failNext("ERR unknown command")
+		w.wantErr(outer.Release(w.t.Context()), lock.ErrNoAnswer)
+		w.release(outer)
+		w.wantOwner("")
+	})
+}
+
+// A documented limit: the inner release cannot tell this from a loss.
+func TestInnerReleaseThatTheLastOvertakesIsNotConfirmed(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		k, g := w.gated(s)
+		o := owned(k)
+		first, second := w.acquire(o), w.acquire(o)
+		g.next(func() error { return second.Release(w.t.Context()) })
+		w.wantErr(first.Release(w.t.Context()), lock.ErrNotHeld)
+		w.wantOwner("")
+	})
+}
+
+func TestTryDoesNotWaitBehindAFailedReentry(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		k, _ := w.lock(s, "a", lock.WithWait(time.Minute))
+		o := owned(k)
+		w.acquire(o)
+		w.m.Del(key)
+		w.m.HSet(key, "other", "1")
+		go func() { _, _ = o.Acquire(w.t.Context()) }()
+		time.Sleep(time.Microsecond)
+		_, err := o.TryAcquire(w.t.Context())
+		w.wantErr(err, lock.ErrNotAcquired)
+		if w.now() > time.Second {
+			w.t.Errorf("TryAcquire took %v", w.now())
+		}
+	})
+}

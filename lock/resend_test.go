@@ -327,3 +327,24 @@ func TestProxyErrorLeavesNoOrphan(t *testing.T) {
 		w.wantOwner("")
 	})
 }
+
+// A documented limit: only the fencing tokens show that another holder came in between.
+func TestLateCopyOfAnAcquireCanHideALoss(t *testing.T) {
+	inWorld(t, func(w *world) {
+		a, link := w.lock("fenced", "a")
+		b, _ := w.lock("fenced", "b")
+		w.warm(a)
+		link.cutOpenConns()
+		first := w.acquire(a)
+		w.m.Del(key)
+		second := w.acquire(b)
+		w.release(second)
+		link.setCut(false)
+		time.Sleep(time.Minute)
+		w.wantOwner("a")
+		w.release(first)
+		if third := w.acquire(b); first.Fence() >= second.Fence() || second.Fence() >= third.Fence() {
+			w.t.Errorf("the tokens are %d, %d and %d", first.Fence(), second.Fence(), third.Fence())
+		}
+	})
+}

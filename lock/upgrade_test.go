@@ -92,3 +92,27 @@ func TestThreeVersionsShareAKey(t *testing.T) {
 	t.Logf("%s", out)
 	must(t, err)
 }
+
+// Without a message, a waiter of an older version sleeps for a lease.
+func TestOldWaiterBehindAFrozenOneIsTold(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		const frozen, live = "{sale}:wake:frozen#1", "{sale}:wake:live#1"
+		ctx := w.t.Context()
+		k, _ := w.lock(s, "a")
+		l := w.acquire(k)
+		old, _ := w.client()
+		sub := old.Subscribe(ctx, frozen, live)
+		defer func() { _ = sub.Close() }()
+		old.ZAdd(ctx, "{sale}:queue", redis.Z{Score: 1, Member: "frozen#2@" + frozen}, redis.Z{Score: 2, Member: "live#2@" + live})
+		w.release(l)
+		for {
+			got, err := sub.ReceiveTimeout(ctx, time.Second)
+			if err != nil {
+				w.t.Fatalf("the second waiter got no message: %v", err)
+			}
+			if m, ok := got.(*redis.Message); ok && m.Payload == "0 live#2@"+live {
+				return
+			}
+		}
+	})
+}

@@ -7,18 +7,24 @@
 -- the places that have asked during that turn. Its remaining life tells when the turn began.
 local roll_life = 86400000
 
+-- is_old tells whether a waiter is of an older version: its channel ends in #<number>.
+local function is_old(place)
+  return string.find(place, '#%d+$')
+end
+
 -- notify tells a waiter to ask, and returns false if the waiter is known to be gone. That is known
--- only of older versions, which subscribe before they queue. Their channels end in #<number>.
+-- only of older versions, which subscribe before they queue.
 local function notify(place)
   local listeners = redis.pcall('publish', string.match(place, '^[^#]*#%d+@(.*)$'), '0 ' .. place)
-  return listeners ~= 0 or not string.find(place, '#%d+$')
+  return listeners ~= 0 or not is_old(place)
 end
 
 -- call_first returns the first place. It begins that place's turn if it has not begun, or if
 -- anew is set.
 local function call_first(queue, roll, anew)
   while true do
-    local first = redis.call('zrange', queue, '0', '0')[1]
+    local places = redis.call('zrange', queue, '0', '1')
+    local first, second = places[1], places[2]
     if not first or not anew and redis.call('hget', roll, 'first') == first then
       return first
     end
@@ -26,6 +32,9 @@ local function call_first(queue, roll, anew)
     if notify(first) then
       redis.call('hset', roll, 'first', first)
       redis.call('pexpire', roll, roll_life)
+      if second and is_old(second) then -- it would sleep for a lease if the first is frozen
+        notify(second)
+      end
       return first
     end
     redis.call('zrem', queue, first)
