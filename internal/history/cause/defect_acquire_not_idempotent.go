@@ -22,6 +22,10 @@ var acquireNotIdempotent = Entry{
 				succeeded := o.released != nil && o.released.Detail == ""
 				return when(lost.any() && succeeded && frees, "one release did not undo %s's repeated request", o.who).see(lost.fired())
 			}
+			// A late request may belong to an earlier acquire, which had another token.
+			if lost.any() && o.log.after(lost[0].fired).upTo(o.locked).first(is(history.Refused)) != nil {
+				return nil
+			}
 			waited := lost.spare(o.from, min(at(o.refused), o.until)) > o.bound
 			turnedAway := at(o.refused) > lost.end() && o.refused != nil && history.Busy(o.refused)
 			askedAgain := o.refused != nil && o.refused.Value == history.ContextEnded &&

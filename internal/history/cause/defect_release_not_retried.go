@@ -13,7 +13,7 @@ var releaseNotRetried = Entry{
 	rules: []rule{
 		on(func(o *orphan) *clue {
 			failed := o.faults(at(o.releasing), min(at(o.released), o.until), chaos.Blocks, chaos.Stops)
-			return when(o.afterRelease() && failed.any(), "%s's release failed, and was not repeated in time", o.who).see(failed.fired())
+			return when(o.afterRelease() && failed.any(), "%s's release failed, and was not repeated in time", o.who).see(failed.fired(), o.released)
 		}),
 	},
 }

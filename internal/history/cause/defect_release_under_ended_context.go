@@ -15,7 +15,7 @@ var releaseUnderEndedContext = Entry{
 			ended := o.released != nil && o.released.Value == history.ContextEnded
 			// A release that reached Redis was not stopped by its context.
 			sent := !o.threads && o.log.after(o.releasing).upTo(o.released).first(isRequest) != nil
-			return when(o.afterRelease() && ended && (!sent || o.released.Detail != ""), "%s's context had ended, and its release gave up", o.who)
+			return when(o.afterRelease() && ended && (!sent || o.released.Detail != ""), "%s's context had ended, and its release gave up", o.who).see(o.released)
 		}),
 	},
 }

@@ -16,9 +16,15 @@ var scriptNotReloaded = Entry{
 			return w.log.unknownScript()
 		}),
 		on(func(x *expiry) *clue {
+			if x.prevented() {
+				return nil
+			}
 			return x.log.during(x.set.At, x.due).unknownScript()
 		}),
 		on(func(a *abort) *clue {
+			if a.hindrances.any() && !a.blip() {
+				return nil
+			}
 			return a.log.during(a.set.At, a.noticed.At).unknownScript()
 		}),
 	},

@@ -55,7 +55,8 @@ func (j *Judge) Report() check.Report {
 			j.explain(v)
 		}
 	}
-	if j.examineAborts(); r.Unknown == "" {
+	j.examineAborts()
+	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
 	}
 	return r

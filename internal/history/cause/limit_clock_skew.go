@@ -15,7 +15,7 @@ var clockSkew = Entry{
 		}),
 		on(func(a *abort) *clue {
 			skew := a.struck(chaos.SkewsClock)
-			return when(a.partial() && skew.any(), "Redis's clock ended the key of %s early", a.who).see(skew.fired())
+			return when(skew.any() && (a.partial() || a.life > a.lease()), "Redis's clock changed the life of %s's key", a.who).see(skew.fired())
 		}),
 		on(func(o *overdue) *clue {
 			skew := o.hit("", o.set.At, o.until, chaos.SkewsClock)

@@ -11,7 +11,7 @@ var lateWrite = Entry{
 	rules: []rule{
 		on(func(s *stay) *clue {
 			delays := s.faults(at(s.checked), s.until, chaos.DelaysWrite)
-			late := delays.any() || at(s.releasing) <= s.until || s.slowNetwork()
+			late := delays.any() || at(s.left) < s.until || s.slowNetwork()
 			return when(s.committed() && late, "%s's write took effect %s after its last check", s.who, span(s.until-at(s.checked))).see(delays.fired())
 		}),
 	},

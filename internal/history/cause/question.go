@@ -83,8 +83,8 @@ func (b *breach) aboutHolder() []any {
 
 // aboutLoss asks why a holder lost its key, and why it went on.
 func (b *breach) aboutLoss(h *hold) (questions []any) {
-	released := at(h.releasing) <= h.gone
-	if !released {
+	left := at(h.left) <= h.gone // or died, so only its write outlived its key
+	if !left {
 		loss := h.loss()
 		if m, removed := loss.(*removal); removed && m.own() { // the lock has already ended this hold
 			return []any{loss}
@@ -97,7 +97,7 @@ func (b *breach) aboutLoss(h *hold) (questions []any) {
 		return append(questions, b.renewalAt(s.misled))
 	case s.assured():
 		return append(questions, &assurance{h.turn})
-	case released || s.couldKnow():
+	case left || s.couldKnow():
 		return append(questions, s)
 	}
 	return questions

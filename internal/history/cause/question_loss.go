@@ -79,8 +79,9 @@ func (h *hold) abort() *abort {
 	sure := cmp.Or(h.renewals.upTo(h.noticed).last(h.undisturbed), h.locked)
 	due := sure.At + h.life
 	a := &abort{hold: h, left: due - h.noticed.At}
-	if h.faults(sure.At-h.grace, h.noticed.At, hinders...).any() {
-		a.hindrances = h.faults(sure.At-h.grace, due, hinders...)
+	from := max(sure.At-h.grace, h.asked.At)
+	if h.faults(from, h.noticed.At, hinders...).any() {
+		a.hindrances = h.faults(from, due, hinders...)
 	}
 	return a
 }

@@ -129,9 +129,9 @@ func TestAChildSendsOnlyNewAndWholeHistories(t *testing.T) {
 		{verdict.Run{Unknown: "too few sections"}, 1, true},
 		{verdict.Run{}, 1, true},
 		{verdict.Run{}, 1, false},
-		{verdict.Run{Breaches: overlap}, maxTape + 5, false},
-		{verdict.Run{Breaches: overlap}, 1, true},
-		{verdict.Run{Breaches: overlap}, 1, false},
+		{verdict.Run{Explained: overlap}, maxTape + 5, false},
+		{verdict.Run{Explained: overlap}, 1, true},
+		{verdict.Run{Explained: overlap}, 1, false},
 	} {
 		var p Player
 		for range tt.events {

@@ -99,7 +99,11 @@ func pairs() (all []pair) {
 }
 
 // masked says why the second mistake of a pair cannot show beside the first.
-var masked = map[[2]string]string{}
+var masked = map[[2]string]string{
+	{"renews-under-acquire", "trusts-late-renewal"}: "no renewal is sent",
+	{"lease-too-short", "check-then-delete"}:        "the key is gone before the check",
+	{"renewal-drops-expiry", "release-unread"}:      "the key never expires, and a renewal each second sees any other loss first",
+}
 
 func TestAcceptingHidesNothingElse(t *testing.T) {
 	children := newPool(t)
@@ -107,6 +111,9 @@ func TestAcceptingHidesNothingElse(t *testing.T) {
 		t.Run(p.name(), func(t *testing.T) {
 			s := p.strategy()
 			s.Accept = strings.Fields(p.accepted.defects)
+			if p.accepted.name == "no-own-clock" && renews(p.style) { // its renewals still report a loss
+				s.Accept = []string{"no-deadline", "late-grant-trusted"}
+			}
 			got := review(t, children, s, 2, p.other.likelyScenarios()...)
 			if len(got) == 0 {
 				got = review(t, children, s, 3, played()...)
