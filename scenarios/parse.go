@@ -77,7 +77,7 @@ func (s *Scenario) keys() []key {
 		{"faults", none, custom(s.readFaults, s.writeFaults), "what goes wrong, and when"},
 		{"happens", none, custom(s.readHappens, func() string { return writeList(s.Happens, inFlow) }), "`[taken-over]`: the facts that make the story"},
 		{"allow", none, custom(s.readAllow, func() string { return writeList(s.Allow, inFlow) }), "`[lost-key]`: the limits that excuse a lock from an inherited `none`"},
-		{"expect", otherwise("a broken lock fails"), custom(s.readExpect, s.writeExpect), "strategy → property → how many runs show it"},
+		{"expect", otherwise("a defect fails"), custom(s.readExpect, s.writeExpect), "strategy → property → how many runs show it"},
 	}
 }
 

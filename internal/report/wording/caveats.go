@@ -51,7 +51,7 @@ func caveatsOf(sc results.Scenario) (all []string) {
 func controlText(s results.Strategy) string {
 	c := s.WithoutFaults
 	switch {
-	case c == nil:
+	case c == nil, IsOwn(s.Name) && !Named(s) && len(DefectsOf("", s)) > 0: // its defects name the cause
 		return ""
 	case len(c.Properties) == 0:
 		return "rolled back every section"

@@ -185,7 +185,7 @@ func ScopeText(r results.Results) string {
 	for _, s := range Cells(r) {
 		runs += s.Runs
 	}
-	return fmt.Sprintf("%s, %s, %s", text.Count(len(r.Scenarios), "scenario"), text.Count(len(StrategyNames(r)), "strategy"), text.Count(runs, "run"))
+	return fmt.Sprintf("%s, %s, %s", text.Count(len(r.Scenarios), "scenario"), text.Count(len(StrategyNames(r)), "lock"), text.Count(runs, "run"))
 }
 
 // PaceText compares the scenarios' time with real time.

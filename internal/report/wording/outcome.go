@@ -41,9 +41,9 @@ func whyRunFails(r results.Results) string {
 		}
 	}
 	if len(defective) == 1 {
-		reasons = append(reasons, defective[0]+" has "+text.Count(len(ReviewOf(r, defective[0]).Open), "defect")+" to repair or accept")
+		reasons = append(reasons, text.Count(len(ReviewOf(r, defective[0]).Open), "defect")+" of "+defective[0]+" to repair or accept")
 	} else if len(defective) > 1 {
-		reasons = append(reasons, text.List(defective)+" have defects to repair or accept")
+		reasons = append(reasons, "defects of "+text.List(defective)+" to repair or accept")
 	}
 	if changed > 0 {
 		reasons = append(reasons, checksOf(r)+" fail: "+text.Count(changed, "result")+" not as expected")

@@ -12,7 +12,9 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/dev/known"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
@@ -26,6 +28,10 @@ func TestTables(t *testing.T) {
 		{"README.md", "locks", lockRows()},
 		{"docs/guarantees.md", "scenarios", scenarioRows()},
 		{"docs/reports.md", "properties", propertyRows()},
+		{"docs/verdict.md", "defects", defectRows()},
+		{"docs/verdict.md", "limits", limitRows()},
+		{"docs/verdict.md", "likes", likeRows()},
+		{"docs/defects.md", "forms", defectForms()},
 		{"chaos/README.md", "faults", faultRows()},
 	} {
 		t.Run(table.name, func(t *testing.T) {
@@ -143,6 +149,48 @@ func faultRows() string {
 			lasts = "yes"
 		}
 		out += fmt.Sprintf("| `%s` | %s | %s | %s |\n", s.Name, s.Doc, strings.Join(params, "; "), lasts)
+	}
+	return out
+}
+
+func defectRows() string {
+	out := "| defect | harm |\n| --- | --- |\n"
+	for _, name := range cause.Names(cause.Defect) {
+		entry, _ := cause.Lookup(name)
+		out += fmt.Sprintf("| [`%s`](defects.md#%[1]s) | %s |\n", name, entry.Harm)
+	}
+	return out
+}
+
+func limitRows() string {
+	out := "| limit | harm | applies if | what helps |\n| --- | --- | --- | --- |\n"
+	for _, name := range cause.Names(cause.Limit) {
+		entry, _ := cause.Lookup(name)
+		out += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, entry.Harm, entry.Evidence, entry.Repair)
+	}
+	return out
+}
+
+// likeRows lists what each reference lock accepts beyond the next stronger one.
+func likeRows() string {
+	out := "| like | accepts the rows above, and |\n| --- | --- |\n"
+	var above []string
+	for _, name := range slices.Backward(strategy.Ladder()) {
+		all, entry := strategy.DefectsLike(name), "–"
+		if more := slices.DeleteFunc(slices.Clone(all), func(d string) bool { return slices.Contains(above, d) }); len(more) > 0 {
+			entry = "`" + strings.Join(more, "`, `") + "`"
+		}
+		out, above = out+fmt.Sprintf("| `%s` | %s |\n", name, entry), all
+	}
+	return out
+}
+
+func defectForms() (out string) {
+	indent := strings.NewReplacer("\n", "\n       ").Replace
+	for _, name := range cause.Names(cause.Defect) {
+		e, _ := cause.Lookup(name)
+		out += fmt.Sprintf("\n## %s\n\n%s. **Evidence:** %s. **Repair:** %s.\n\n```pseudocode\nwrong  %s\nright  %s\n```\n",
+			name, text.Capital(e.Harm), e.Evidence, e.Repair, indent(e.Wrong), indent(e.Right))
 	}
 	return out
 }
