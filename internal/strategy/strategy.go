@@ -72,9 +72,9 @@ func All() []Strategy { return slices.Clone(registered) }
 
 // Lookup finds a strategy by name, first in own and then in the registry.
 func Lookup(name string, own ...Strategy) (Strategy, bool) {
-	for _, s := range slices.Concat(own, registered) {
-		if s.Name == name {
-			return s, true
+	for _, list := range [][]Strategy{own, registered} {
+		if i := slices.IndexFunc(list, func(s Strategy) bool { return s.Name == name }); i >= 0 {
+			return list[i], true
 		}
 	}
 	return Strategy{}, false

@@ -75,7 +75,8 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 // failure, confirm returns the outcome of the new process.
 func (p *Pool) confirm(ctx context.Context, o Order, got *Outcome, used bool) (*Outcome, error) {
 	l, failures := p.lock(o.Strategy), got.failures()
-	if strategy.IsBuiltin(o.Strategy) || got.Outside || l.knows(o, failures) {
+	stateless := p.opt.Stateless || strategy.IsBuiltin(o.Strategy) || strategy.IsPath(o.Strategy)
+	if stateless || got.Outside || l.knows(o, failures) {
 		return got, nil
 	}
 	if used {

@@ -24,6 +24,8 @@ type Options struct {
 	Stall   time.Duration             // CPU or idle time allowed while virtual time stands still; default 10 s
 	Silence time.Duration             // real time without a reply after which a child is killed; default 30 s
 	Recycle int                       // seeds after which a child is replaced; default 2000
+	// Stateless promises that no lock keeps state between runs, so no failure needs a new process.
+	Stateless bool
 }
 
 // Pool starts children on demand and keeps the idle ones, because a new child costs as much

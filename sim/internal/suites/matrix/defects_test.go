@@ -39,7 +39,7 @@ func review(t *testing.T, children *pool.Pool, s sim.Strategy, seeds int, in ...
 }
 
 func newPool(t *testing.T) *pool.Pool {
-	children := pool.New(pool.Options{})
+	children := pool.New(pool.Options{Stateless: true})
 	t.Cleanup(children.Close)
 	return children
 }

@@ -17,7 +17,7 @@ func TestExploreBlamesNoStyleForBadLuck(t *testing.T) {
 	for name, scenario := range map[string]string{
 		"hash/none": "# seed 379687\nclients: 1\nlease: 1500ms\nwork: 1350ms..1650ms\n" +
 			"faults: [redis-restart: {data: lost, for: 4696ms, on: entered, after: 500ms}]",
-		"third/none": "clients: 2\nlease: 5s\nwork: 1us\nfaults: [delayed-write: {by: 5s, on: entered}, crash: {on: entered, after: 1s}]",
+		"third/none": "clients: 2\nlease: 5s\nwork: 1us\nfaults: [delayed-write: {by: 9s, on: entered}, crash: {on: entered, after: 1s}]",
 		"half/none": "clients: 2\nlease: 2s\nwork: 3s\nthink: 0s\n" +
 			"faults: [clock-rate: {rate: 4, for: 1s, on: entered}, partition: {for: 2s, on: entered, after: 5ms}]",
 		"fencing/none": "# seed 516801\nclients: 2\nlease: 900ms\nwork: 500ms\nthink: 0s\n" +

@@ -29,7 +29,7 @@ type trial struct {
 // judge sets the outcome of each cell, and then calls done with it.
 func (t *trial) judge(ctx context.Context, cells []*cell, done func(*cell)) error {
 	t.spoilt = map[string][]string{}
-	t.children = pool.New(pool.Options{Procs: t.procs})
+	t.children = pool.New(pool.Options{Stateless: true, Procs: t.procs})
 	defer t.children.Close()
 	for _, m := range mistakes {
 		row := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return c.mistake.name != m.name })
