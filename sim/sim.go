@@ -78,3 +78,6 @@ func (m *Methods) Reenters() bool { return (*simtest.Methods)(m).Reenters() }
 
 // ForOneThread tells simrun whether each thread of a client needs its own lock.
 func (m *Methods) ForOneThread() bool { return (*simtest.Methods)(m).ForOneThread() }
+
+// Closer gives simrun the field Close.
+func (m *Methods) Closer() func() error { return (*simtest.Methods)(m).Closer() }

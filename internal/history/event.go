@@ -104,7 +104,7 @@ const (
 	Over        Kind = "over"        // a fault that lasted has ended; Fault, Client
 	Unfired     Kind = "unfired"     // a fault could not take effect on its target; Fault, Client, Detail says why
 	Finding     Kind = "finding"     // the lock misbehaved as a program: Detail is the class (panic, blocked, spin, ...), Text the stack
-	Residue     Kind = "residue"     // the run left Detail behind; Value is 1 if that happens only once per process
+	Residue     Kind = "residue"     // the run left Detail behind; Value is 1 if that happens only once per process or Redis client
 	End         Kind = "end"         // the last event; Value is the resource's stock
 )
 
@@ -169,6 +169,8 @@ type Header struct {
 	Keys        int              `json:"keys,omitempty"`        // how many keys an acquire takes, if more than one; the first is watched
 
 	UnfencedReads bool   `json:"unfenced_reads,omitempty"` // the store sees fencing tokens only in writes
+	SilentRelease bool   `json:"silent_release,omitempty"` // the lock's release has no result
+	Claim         bool   `json:"claim,omitempty"`          // the key stays on purpose until it expires
 	OwnServer     bool   `json:"own_server,omitempty"`     // the lock's own server stands in for Redis
 	NotApplicable string `json:"does_not_apply,omitempty"` // why the scenario was not played
 

@@ -15,4 +15,11 @@ type Traits struct {
 	Answers      bool  `json:"answers,omitempty"`       // its holder asks it before each write
 	Signals      bool  `json:"signals,omitempty"`       // it can interrupt a holder that has lost the lock
 	Times        bool  `json:"times,omitempty"`         // it does so by the end of the lease, without an answer from Redis
+
+	Key          string `json:"key,omitempty"`           // the key that shows its holder, if the probe had to find it
+	Endless      bool   `json:"endless,omitempty"`       // its key has no expiry
+	RoundsDown   bool   `json:"rounds_down,omitempty"`   // it cuts its lease to whole seconds
+	Tries        bool   `json:"tries,omitempty"`         // an acquire fails at once while the lock is taken
+	Overdue      int64  `json:"overdue,omitempty"`       // how long an acquire went on waiting after its context had ended
+	SharedClient bool   `json:"shared_client,omitempty"` // all clients send their commands over the connections of one
 }

@@ -24,6 +24,20 @@ func IsPersonal(l lock.Locker) bool {
 	return ok && p.ForOneThread()
 }
 
+// Closer returns the function that closes a lock, or nil.
+func Closer(l lock.Locker) func() error {
+	switch c := l.(type) {
+	case io.Closer:
+		return c.Close
+	case interface{ Closer() func() error }:
+		return c.Closer()
+	}
+	return nil
+}
+
+// ErrNoUnlock is the mistake of an adapter that cannot release, unless its lock is a claim.
+var ErrNoUnlock = errors.New("its New returned Methods without Unlock; set it to the function that releases the lock, or set Strategy.Claim if the key stays on purpose")
+
 // TryAcquire asks for the lock without waiting, or fails with [errors.ErrUnsupported].
 func TryAcquire(ctx context.Context, l lock.Locker) (lock.Lease, error) {
 	if t, ok := l.(lock.Trier); ok {
@@ -73,7 +87,9 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 		}
 		// An adapter with a missing function would panic later, and look like a bug in simrun.
 		if a, ok := l.(interface{ Incomplete() error }); ok && err == nil {
-			err = a.Incomplete()
+			if err = a.Incomplete(); s.Claim && errors.Is(err, ErrNoUnlock) {
+				err = nil
+			}
 		}
 		if err != nil {
 			return nil, errors.Join(err, all.Close())
@@ -147,8 +163,8 @@ func (s several) ForOneThread() bool { return slices.ContainsFunc(s.locks, IsPer
 func (s several) Close() error {
 	var errs []error
 	for _, l := range s.locks {
-		if c, ok := l.(io.Closer); ok {
-			errs = append(errs, c.Close())
+		if closeLock := Closer(l); closeLock != nil {
+			errs = append(errs, closeLock())
 		}
 	}
 	return errors.Join(errs...)

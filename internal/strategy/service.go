@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -18,8 +19,11 @@ func (s Strategy) Reaches(fault *chaos.Spec) bool {
 	return s.Serve == nil || slices.Contains(anyServer, fault.Name)
 }
 
-// NotApplicable says why the scenario cannot be played on the strategy's server, or returns "".
+// NotApplicable says why the scenario cannot be played with the strategy, or returns "".
 func (s Strategy) NotApplicable(sc *scenarios.Scenario) string {
+	if s.Claim && needsRelease(sc) {
+		return "the lock is a claim, and the scenario needs a release"
+	}
 	if s.Serve == nil {
 		return ""
 	}
@@ -27,6 +31,15 @@ func (s Strategy) NotApplicable(sc *scenarios.Scenario) string {
 		return "the lock has its own server, and " + what + " needs Redis"
 	}
 	return ""
+}
+
+// needsRelease reports whether a fault waits for a release, or for a later grant that clients
+// with few attempts get only after a release.
+func needsRelease(sc *scenarios.Scenario) bool {
+	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool {
+		atRelease := f.On == chaos.Unlocking || f.On == string(history.Unlocked)
+		return atRelease || (f.On == string(history.Locked) && f.Nth > 1 && sc.Client.Attempts > 0)
+	})
 }
 
 // redisOnly names the first part of the scenario that needs Redis.

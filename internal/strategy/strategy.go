@@ -128,6 +128,7 @@ func (s Strategy) Asked(clients []string) func(context.Context, *redis.Client, s
 // Describe records in a history's header how to judge the lock.
 func (s Strategy) Describe(h *history.Header) {
 	h.BySections, h.Told = !s.Keyed(), s.Keyed() && s.Holders != nil
+	h.SilentRelease, h.Claim = s.SilentRelease, s.Claim
 	h.OwnServer = s.Serve != nil
 	if s.Permits > 1 {
 		h.Permits = s.Permits

@@ -58,8 +58,8 @@ type Strategy struct {
 	Keeps func(key string) []string
 	// OnRequest means that the lock runs only if -strategy names it or is "all".
 	OnRequest bool
-	// Watches, if set, names the keys that the lock uses instead of Env.Key: a prefixed key,
-	// or several keys of which the holder has a majority.
+	// Watches, if set, names the keys that the lock uses instead of Env.Key: one key, or several
+	// of which the holder has a majority. In virtual time, simrun finds a prefixed key by itself.
 	Watches func(key string) []string
 	// BySections means that the key does not identify the holder, as with a timestamp, a sorted
 	// set, a channel or a list. simrun then judges only who is inside.
@@ -83,4 +83,9 @@ type Strategy struct {
 	// ShutsDown means that a lock with Serve has a Close method that shuts its client down. Otherwise
 	// a scenario that closes the client during the work does not apply to such a lock.
 	ShutsDown bool
+	// SilentRelease means that the lock's release has no result, so it cannot mislead its caller.
+	SilentRelease bool
+	// Claim means that the key stays on purpose until it expires, as for a job that must run once
+	// in each period. Such a lock needs no Unlock.
+	Claim bool
 }

@@ -5,11 +5,12 @@ import (
 	"errors"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 )
 
 // Methods adapts a lock that does not implement [lock.Locker]. [Strategy].New returns one
-// value for each client, with at least Lock and Unlock set.
+// value for each client, with Unlock and one of Lock and TryLock, or else with Do.
 type Methods struct {
 	Lock   func(context.Context) error // blocks until the lock is held, or fails
 	Unlock func(context.Context) error // gives the lock up; fails if it was no longer held
@@ -18,8 +19,8 @@ type Methods struct {
 	Lost func() <-chan struct{}
 	// Fence returns the fencing token of the latest Lock. It may be nil.
 	Fence func() int64
-	// TryLock is Lock without waiting. TryLock, Extend and Held may be nil; clients then
-	// do without them.
+	// TryLock is Lock without waiting; see also [Try]. If Lock is nil, clients repeat TryLock.
+	// TryLock, Extend and Held may be nil; clients then do without them.
 	TryLock func(context.Context) error
 	// Extend makes the lease last at least this long from now.
 	Extend func(context.Context, time.Duration) error
@@ -31,6 +32,14 @@ type Methods struct {
 	Shared bool
 	// Reentrant allows a holder to call Lock again.
 	Reentrant bool
+	// Do replaces Lock and Unlock for a lock that runs a callback. The holder stops when the
+	// context that work gets ends.
+	Do func(ctx context.Context, work func(context.Context) error) error
+	// KeepContext says that the hold lasts as long as the context of Lock. That context then lives
+	// until Unlock has returned. Otherwise it ends when Lock returns, as a timeout for the wait does.
+	KeepContext bool
+	// Close ends the lock's goroutines and connections when its process shuts down. It may be nil.
+	Close func() error
 }
 
 // Incomplete tells simrun which required method is missing, before a call would panic.
@@ -38,12 +47,15 @@ func (m *Methods) Incomplete() error {
 	switch {
 	case m == nil:
 		return errors.New("its New returned a nil *Methods and no error; return &Methods{Lock: …, Unlock: …}")
-	case m.Lock == nil && m.Unlock == nil:
-		return errors.New("its New returned Methods without Lock and Unlock; set both")
-	case m.Lock == nil:
-		return errors.New("its New returned Methods without Lock; set it to the function that takes the lock")
+	case m.Do != nil && (m.Lock != nil || m.TryLock != nil || m.Unlock != nil):
+		return errors.New("its New returned Methods with Do beside Lock, TryLock or Unlock; test each way to lock on its own")
+	case m.Do != nil:
+	case m.Lock == nil && m.TryLock == nil && m.Unlock == nil:
+		return errors.New("its New returned Methods without Lock and Unlock; set both, or Do for a lock that runs a callback")
+	case m.Lock == nil && m.TryLock == nil:
+		return errors.New("its New returned Methods without Lock; set it, or TryLock, to the function that takes the lock")
 	case m.Unlock == nil:
-		return errors.New("its New returned Methods without Unlock; set it to the function that releases the lock")
+		return strategy.ErrNoUnlock
 	}
 	return nil
 }
@@ -54,8 +66,16 @@ func (m *Methods) Reenters() bool { return m.Reentrant }
 // ForOneThread tells simrun whether each thread of a client needs its own lock.
 func (m *Methods) ForOneThread() bool { return !m.Shared }
 
+// Closer gives simrun the field Close.
+func (m *Methods) Closer() func() error { return m.Close }
+
 // Acquire implements [lock.Locker].
-func (m *Methods) Acquire(ctx context.Context) (lock.Lease, error) { return m.acquire(ctx, m.Lock) }
+func (m *Methods) Acquire(ctx context.Context) (lock.Lease, error) {
+	if m.Lock == nil {
+		return m.acquire(ctx, m.TryLock)
+	}
+	return m.acquire(ctx, m.Lock)
+}
 
 // TryAcquire implements [lock.Trier].
 func (m *Methods) TryAcquire(ctx context.Context) (lock.Lease, error) {
@@ -66,10 +86,19 @@ func (m *Methods) TryAcquire(ctx context.Context) (lock.Lease, error) {
 }
 
 func (m *Methods) acquire(ctx context.Context, by func(context.Context) error) (lock.Lease, error) {
-	if err := by(ctx); err != nil {
+	l := &lease{of: m, release: m.unlock}
+	var err error
+	switch {
+	case m.Do != nil:
+		err = l.enterCallback(ctx)
+	case m.KeepContext:
+		err = l.lockForJob(ctx, by)
+	default:
+		err = by(ctx)
+	}
+	if err != nil {
 		return nil, err
 	}
-	l := &lease{of: m}
 	if m.Lost != nil {
 		l.lost = m.Lost()
 	}
@@ -79,14 +108,35 @@ func (m *Methods) acquire(ctx context.Context, by func(context.Context) error) (
 	return l, nil
 }
 
+func (m *Methods) unlock(ctx context.Context) error {
+	if m.Unlock == nil { // a claim
+		return nil
+	}
+	return m.Unlock(ctx)
+}
+
+// Try adapts a method that answers false when the lock is taken:
+//
+//	&simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}
+func Try(try func(context.Context) (bool, error)) func(context.Context) error {
+	return func(ctx context.Context) error {
+		won, err := try(ctx)
+		if err == nil && !won {
+			return lock.ErrNotAcquired
+		}
+		return err
+	}
+}
+
 type lease struct {
-	of    *Methods
-	lost  <-chan struct{}
-	fence int64
+	release func(context.Context) error
+	of      *Methods
+	lost    <-chan struct{}
+	fence   int64
 }
 
 func (l *lease) Release(ctx context.Context) error {
-	return l.of.Unlock(ctx)
+	return l.release(ctx)
 }
 
 // Extend implements [lock.Extender].

@@ -34,9 +34,9 @@ type Env = adapter.Env
 // built-in scenarios, unless you name some or give YAML files. The lock needs no hook:
 // it gets its Redis from [Env], and time.Now, timers and deadlines are virtual.
 //
-// A subtest fails if the lock does worse than its reference lock. The reference is
-// [Strategy].Like, or else fenced for a lock with fencing tokens and guarded for others.
-// An unknown result fails too. A failure shows its steps and the command that replays it.
+// The test fails for each defect of the lock that [Strategy].Accept does not name, and for an
+// unknown result. Limits of all leases pass. The test lists each defect once, with its steps, its
+// repair and the command that replays it.
 //
 // Test runs the calling test again in child processes, so a lock that panics or hangs
 // fails one subtest only. Keep the code before the call short: each child repeats it,
@@ -55,8 +55,8 @@ func Test(t *testing.T, s Strategy, scenarios ...string) {
 }
 
 // Explore tries random schedules of faults on the lock for the real time d. Judging the
-// violations may take as long again. The test fails for each violation that a reference
-// lock avoids, and prints a small scenario for it. Limits of all leases are only logged.
+// violations may take as long again. The test fails for each defect that the lock does
+// not accept, and prints a small scenario for it. Limits of all leases are only logged.
 //
 // If the folder testdata/explore exists, Explore keeps the useful scenarios there and
 // runs them first the next time. As with [Test], the lock runs in child processes.

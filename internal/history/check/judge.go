@@ -90,7 +90,7 @@ type Judge struct {
 // NotJudged lists the properties that do not apply to the header's kind of lock.
 func NotJudged(h history.Header) (names []string) {
 	for _, p := range Properties {
-		if (h.BySections && p.NeedsKey) || (h.Told && p.NeedsRenewals) || (h.Permits > 1 && p.NeedsOneHolder) {
+		if (h.BySections && p.NeedsKey) || (h.Told && p.NeedsRenewals) || (h.Permits > 1 && p.NeedsOneHolder) || waived(h, p.Name) {
 			names = append(names, p.Name)
 		}
 	}
@@ -162,6 +162,10 @@ func (j *Judge) Report() Report {
 		return r
 	}
 	r.Violations = j.violations()
+	if f, unfit := j.unfit(r); unfit {
+		return Report{Counters: r.Counters, Findings: []Finding{f}, Unknown: doubtful[Unfit] + ": " + f.Detail}
+	}
+	j.blameOverdue(&r)
 	wentWrong := len(r.Violations) > 0 || len(r.Findings) > 0 || r.Unknown != "" || r.Story.Missing != ""
 	if f := j.tally.lacking; f != nil && wentWrong && (f.Class == Lacking || !j.tally.locked) {
 		// The simulation's limits may be the cause, so the lock is not blamed.

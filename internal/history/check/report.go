@@ -37,6 +37,7 @@ const (
 	Elsewhere  = "elsewhere"  // the lock used an unwatched database; reported like Lacking, if its key was never seen
 	Standstill = "standstill" // the machine stalled, or its clock was set
 	Unwatched  = "unwatched"  // the key could not be watched all the time
+	Unfit      = "unfit"      // the lock does not use the connections that its client was given
 )
 
 // NotDeterministic is the class of the finding that one seed gave two different runs. It is no
@@ -55,6 +56,7 @@ var doubtful = map[string]string{
 	Elsewhere:  "the lock's key was not seen",
 	Standstill: "the machine disturbed the run",
 	Unwatched:  "the key could not be watched all the time",
+	Unfit:      "the lock cannot be tested in virtual time",
 }
 
 // spoilt reports whether the history cannot be trusted. After [StuckTime], it is short but sound.

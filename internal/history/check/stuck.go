@@ -115,7 +115,8 @@ func (s *stuck) watchHolder(e *history.Event) {
 	case history.Released:
 		c := s.st.Who
 		undisturbed := c != nil && !s.closed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
-		if s.owner == c && (e.Detail == "" || undisturbed) {
+		confirmed := e.Detail == "" && !s.st.Header.SilentRelease
+		if s.owner == c && (confirmed || undisturbed) && !s.st.Header.Claim {
 			s.free, s.key, s.owner = e.At, s.st.Now, nil
 			return
 		}

@@ -23,6 +23,9 @@ type excuse func(*Witness) Reason
 // Asked is the fact that the lock answered whether it is still held.
 const Asked = "asked"
 
+// NoTimeout says that the fact timed-out is missing.
+const NoTimeout Reason = "no acquire failed when its time was up, so the lock may ignore its context"
+
 // Facts lists all facts.
 var Facts = []Fact{
 	{
@@ -30,7 +33,7 @@ var Facts = []Fact{
 		func(w *Witness) bool { return w.contended }, nil,
 	},
 	{
-		"timed-out", "an acquire fails because its time is up", "no acquire failed when its time was up, so the lock may ignore its context",
+		"timed-out", "an acquire fails because its time is up", NoTimeout,
 		func(w *Witness) bool { return w.timedOut }, []excuse{givesUp},
 	},
 	{

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -71,6 +71,9 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 			t.Helper()
 			all.subtest(ctx, t, &jobs[i])
 		})
+		if all.obstacle != "" {
+			break
+		}
 	}
 	if kept && len(all.judged) > 0 {
 		all.report(write, began)
@@ -149,6 +152,8 @@ type session struct {
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
 	reported []string                // the defects and doubts that have failed a subtest
+	traits   *history.Traits         // nil if the probe failed
+	obstacle string                  // why no scenario can judge the lock
 	giveUp   context.CancelCauseFunc // skips the remaining scenarios
 }
 
@@ -194,8 +199,13 @@ func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
 	}
 	sc := r.Scenarios[0]
 	s.judged = append(s.judged, sc)
-	if verdict.Stalls(sc.Strategies[0]) { // each stall costs seconds
-		s.giveUp(fmt.Errorf("the lock keeps stopping virtual time in %s; gave up", sc.Name))
+	// The runs have probed the lock, so only the end of ctx can be an error here.
+	s.traits, _ = s.children.Traits(ctx, s.strategy.Name)
+	if s.obstacle = obstacle(sc.Strategies[0], s.traits); s.obstacle != "" {
+		t.FailNow() // conclude says why
+	}
+	if alwaysStalls(s.judged) {
+		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))
 	}
 	s.tell(t, sc)
 }

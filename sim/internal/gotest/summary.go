@@ -22,6 +22,10 @@ import (
 // conclude counts the results, and fails the test if scenarios were skipped for this cause.
 func (s *session) conclude(cause error) {
 	s.t.Helper()
+	if s.obstacle != "" {
+		s.t.Error(s.obstacle)
+		return
+	}
 	if len(s.judged) < len(s.done) {
 		advice := "choose other scenarios with -run"
 		if errors.Is(cause, errNoTime) {
@@ -83,6 +87,7 @@ func (s *session) summary(v wording.Review) string {
 		add("Note: ", v.GoneText())
 	}
 	add("Guaranteed in these runs: ", v.Guarantee())
+	add("Seen: ", seen(s.traits))
 	return strings.Join(lines, "\n")
 }
 

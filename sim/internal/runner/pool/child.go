@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"reflect"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -50,17 +51,22 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	}
 	debug.SetMaxStack(limits.GoStack)
 	in, out := proc.TakeStreams()
-	s := &server{Player: Player{Host: h}, own: own, out: out}
+	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
 	go s.monitor.watch(stall, s.send)
 	_ = s.send(reply{Error: s.serve(in).Error()})
 	os.Exit(1)
 }
 
+// maxLeftovers bounds the goroutines that finished runs leave in a child, such as those of an
+// unclosed Redis client. They keep their runs in memory, and slow each search for leaks down.
+const maxLeftovers = 300
+
 // server is the child's end of the protocol.
 type server struct {
 	Player
-	own     []strategy.Strategy
-	monitor monitor
+	own        []strategy.Strategy
+	monitor    monitor
+	goroutines int // before the first run
 
 	signature string
 	mu        sync.Mutex // guards out
@@ -136,6 +142,7 @@ func (s *server) run(o Order) (err error) {
 		s.monitor.begin(seed)
 		got, out := s.Play(engine.Job{Scenario: s.scenario, Strategy: st, Seed: seed}, o)
 		s.monitor.end()
+		got.Tainted = got.Tainted || runtime.NumGoroutine() > s.goroutines+maxLeftovers
 		o.attachHistory(got, out)
 		if err := s.send(reply{Seed: seed, Outcome: got}); err != nil {
 			return err

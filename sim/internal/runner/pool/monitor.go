@@ -2,6 +2,7 @@ package pool
 
 import (
 	"os"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,10 @@ import (
 // ticksToStall is the number of ticks without progress that make a stall. The monitor counts
 // ticks instead of reading the clock, so a suspended process does not look stalled.
 const ticksToStall = 10
+
+// ticksToDeadlock replaces ticksToStall if nothing runs and a goroutine waits for a mutex. The
+// holder of that mutex waits for virtual time, so more patience would not help.
+const ticksToDeadlock = 2
 
 // monitor watches the progress of virtual time from outside the bubble.
 type monitor struct {
@@ -77,9 +82,12 @@ func (s *standstill) tick() (f check.Finding, stalled bool) {
 	spent := now-s.began >= s.bound
 	idle := now-s.last < s.bound/ticksToStall/50 // the monitor itself needs a little
 	s.last = now
-	if s.ticks++; s.ticks < ticksToStall || !spent && !idle {
+	if s.ticks++; s.ticks < ticksToDeadlock || !spent && !idle {
 		return f, false
 	}
 	f = s.examine()
+	if s.ticks < ticksToStall {
+		return f, idle && strings.HasPrefix(f.Detail, mutexHeld)
+	}
 	return f, spent || f.Class != verdict.Spin
 }

@@ -56,10 +56,12 @@ func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
 	return check.Finding{Class: class, Detail: detail, Stack: stack.Scrub(strings.Join(texts, "\n\n"))}
 }
 
+const mutexHeld = "virtual time is stuck: a mutex is held across I/O"
+
 // heldAcrossIO blames the holder of the mutex that blocks the waiters.
 func heldAcrossIO(waiters, others []stack.Goroutine) check.Finding {
 	found, call := holders(waiters, others)
-	detail := "virtual time is stuck: a mutex is held across I/O"
+	detail := mutexHeld
 	if len(found) > 0 {
 		detail += " or a sleep, most likely in " + call.Func
 	}

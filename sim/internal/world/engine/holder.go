@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -234,10 +233,10 @@ func (h *Holder) Lost() (cause string, lost bool) {
 func (h *Holder) Silent() bool { return strategy.Silent(h.latest().Lease) }
 
 func (h *Holder) Close() {
-	if c, ok := h.Lock.(io.Closer); ok {
+	if closeLock := strategy.Closer(h.Lock); closeLock != nil {
 		h.LockClosed.Store(true)
 		h.calling.Store("Close")
-		_ = c.Close()
+		_ = closeLock()
 		h.calling.Store("")
 	}
 	for _, rdb := range h.Clients {

@@ -17,6 +17,7 @@ type Job struct {
 	Strategy strategy.Strategy
 	Seed     uint64
 	Record   bool // keep the events in Outcome.Events
+	Survey   bool // fill in Outcome.Keys; in virtual time only
 	// Traits is the result of [Probe], or nil.
 	Traits *history.Traits
 	// Optional lists the ids of faults that need not fire. If one does not, the run is
@@ -31,6 +32,7 @@ type Outcome struct {
 	Header history.Header
 	Report check.Report
 	Events []history.Event // if Record
+	Keys   []string        // if Survey: the strings and hashes with an expiry at the first grant
 	// Declared is the job's strategy with what its workers have declared; nil in virtual time.
 	Declared *strategy.Strategy
 }
@@ -87,6 +89,9 @@ const maxThreads = 200
 // for each further permit. Otherwise nobody would wait.
 func (j Job) Fitted() Job {
 	j.Strategy = j.Strategy.In(j.Scenario)
+	if j.Traits != nil && j.Traits.Key != "" {
+		j.Strategy = watching(j.Strategy, j.Traits.Key)
+	}
 	if j.Strategy.Permits > 1 && len(j.Scenario.Happens) > 0 {
 		s := *j.Scenario
 		s.Clients += max(0, min(j.Strategy.Permits-1, maxThreads/max(s.Client.Threads, s.Servers)-s.Clients))

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -14,21 +13,35 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// probeLease is a lease that no lock has by default, so a key that lives this long follows Env.Lease.
-const probeLease = 21 * time.Second
+// ProbeLease is a lease that no lock has by default, so a key that lives this long follows Env.Lease.
+const ProbeLease = 21 * time.Second
 
-// Probe plays up to three short runs of a lock, and returns what they show. It returns nil if the
+// probeWait is how long the rival of the first holder waits.
+const probeWait = 2 * time.Second
+
+// Probe plays a few short runs of a lock, and returns what they show. It returns nil if the
 // lock lets nobody in. The runs are not judged.
 func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
-	p := prober{s, play}
+	p := prober{s, play, ProbeLease}
 	const longEnough = 65 * time.Second // for the longest lease that scenarios test
-	calm := p.watch(longEnough, "clients: 2\nwait: 2s\nclient: {attempts: 1}")
+	rivals := fmt.Sprintf("clients: 2\nwait: %v\nclient: {attempts: 1}", probeWait)
+	calm := p.watch(longEnough, rivals)
 	if calm.entered == 0 {
 		return nil
 	}
+	if p.sharesClient(calm.run) {
+		return &history.Traits{SharedClient: true}
+	}
+	key := p.findKey(calm.run)
+	if key != "" {
+		p.strategy = watching(s, key)
+		calm = p.watch(longEnough, rivals)
+	}
 	t := &history.Traits{Keyed: calm.keyed, Waits: calm.waited >= time.Second, Renews: calm.renews(), Answers: calm.asked}
-	lease := probeLease
-	if calm.life > 0 && (calm.life-probeLease).Abs() > probeLease/20 {
+	t.Key, t.Endless = key, calm.keyed && calm.life == 0
+	t.Tries, t.Overdue = patience(calm.run.Events)
+	lease := ProbeLease
+	if calm.life > 0 && (calm.life-ProbeLease).Abs() > ProbeLease/20 {
 		t.Lease = int64(calm.life.Round(time.Millisecond))
 		if calm.life > history.ShortestLease && calm.life < longEnough { // else its unit is wrong
 			lease = calm.life
@@ -40,7 +53,7 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 	}
 
 	if !t.Renews && !calm.live { // a live lock runs in another process, out of reach
-		p.strategy = keepingContext(s)
+		p.strategy = keepingContext(p.strategy)
 		t.NeedsContext = p.watch(work, "clients: 1").renews()
 	}
 	cutOff := calm
@@ -52,16 +65,21 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 	if t.Renews && !t.Signals {
 		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
 	}
+	if calm.life > 0 && t.Lease == 0 && !calm.live {
+		t.RoundsDown = p.roundsDown(calm.life)
+	}
 	return t
 }
 
 type prober struct {
 	strategy strategy.Strategy
 	play     func(Job) Outcome
+	lease    time.Duration
 }
 
 // sighting is what one probe run shows of its first holder.
 type sighting struct {
+	run     Outcome
 	live    bool
 	entered time.Duration // 0: nobody did
 	keyed   bool
@@ -75,9 +93,9 @@ type sighting struct {
 
 func (s sighting) renews() bool { return s.renewed || (s.spoke && !s.keyed) }
 
-// watch plays one section of each client, with further keys of a scenario file.
-func (p prober) watch(work time.Duration, keys string) (s sighting) {
-	source := fmt.Sprintf("name: probe\nsummary: A probe.\nsections: 1\nthink: 0s\nlease: %v\nwork: %v\nlimit: %v\n%s\n", probeLease, work, 3*work, keys)
+// run plays a scenario with these keys.
+func (p prober) run(keys string) Outcome {
+	source := fmt.Sprintf("name: probe\nsummary: A probe.\nthink: 0s\nlease: %v\n%s\n", p.lease, keys)
 	if p.strategy.Quorum {
 		source += "servers: 3\n"
 	}
@@ -85,7 +103,13 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 	if err != nil {
 		panic(err) // the text is ours
 	}
-	out := p.play(Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true})
+	return p.play(Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true})
+}
+
+// watch plays one section of each client, with further keys of a scenario file.
+func (p prober) watch(work time.Duration, keys string) (s sighting) {
+	out := p.run(fmt.Sprintf("sections: 1\nwork: %v\nlimit: %v\n%s", work, 3*work, keys))
+	s.run = out
 	s.live = out.Header.Mode == "live"
 	holder := ""
 	if i := slices.IndexFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Entered }); i >= 0 {
@@ -136,8 +160,8 @@ func (k contextKeeper) Acquire(ctx context.Context) (lock.Lease, error) {
 }
 
 func (k contextKeeper) Close() error {
-	if c, ok := k.Locker.(io.Closer); ok {
-		return c.Close()
+	if closeLock := strategy.Closer(k.Locker); closeLock != nil {
+		return closeLock()
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func TestRealRedisIsOutOfReach(t *testing.T) {
 				t.Errorf("reached the server of others: %v, want %v", reached, tt.reaches)
 			}
 			for _, f := range out.Report.Findings {
-				if f.Class == "broken" && strings.Contains(f.Detail, "did not dial through its environment") {
+				if strings.Contains(f.Detail, "did not dial through its environment") {
 					return
 				}
 			}

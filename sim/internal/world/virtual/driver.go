@@ -26,6 +26,7 @@ type driver struct {
 	thread int             // from 0
 	stop   <-chan struct{} // closed when the run must end
 	actor  *engine.Actor
+	world  *world
 
 	returned atomic.Bool // an Acquire has returned
 	bypassed atomic.Bool // a call has failed at the unreachable address
@@ -38,9 +39,13 @@ func (d *driver) afterCall(call string, err error) {
 			time.Sleep(time.Duration(d.thread*1009) * time.Nanosecond)
 		}
 		d.returned.Store(true)
+		if err == nil {
+			d.world.noteGrant()
+		}
 	}
 	if err != nil && strings.Contains(err.Error(), unreachable) {
 		d.bypassed.Store(true)
+		d.world.End() // the rest of the run would show nothing
 	}
 }
 

@@ -3,11 +3,13 @@ package virtual
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
@@ -34,14 +36,22 @@ func (w *world) reportBypass() {
 		returned = returned || d.returned.Load() && d.p.Alive() // a dead client cannot dial
 	}
 	dialed := slices.ContainsFunc(w.pools(), func(l *pool) bool { return l.dialed.Load() > 0 })
-	if bypassed || returned && !dialed {
-		use := "Env.Redis, or dial with Env.Redis.Options().Dialer"
-		if w.Strategy.Serve != nil {
-			use = "Env.Dial"
-		}
-		w.Finding("broken", "the lock did not dial through its environment: use "+use)
+	use := useRedis
+	if w.Strategy.Serve != nil {
+		use = "use Env.Dial"
+	}
+	switch absent := returned && !dialed; {
+	case bypassed, absent && !w.granted.Load():
+		w.Finding(check.Unfit, didNotDial+use)
+	case absent: // it let a client in without the server
+		w.Finding("broken", didNotDial+use)
 	}
 }
+
+const (
+	didNotDial = "the lock did not dial through its environment: "
+	useRedis   = "use Env.Redis, or dial with Env.Redis.Options().Dialer; a lock that takes only an address needs live mode"
+)
 
 // reportLeftovers records what the clients' locks left behind: subscriptions,
 // keys that never expire, goroutines.
@@ -62,10 +72,28 @@ func (w *world) reportLeftovers() {
 		time.Sleep(leakGrace)
 		left = lockGoroutines()
 	}
+	started := map[string]int{}
 	for _, g := range left {
-		w.Emit(history.Event{Kind: history.Residue, Detail: "goroutine started by " + g.Creator().Func + " is still there", Text: g.Text})
+		started[g.Creator().Place]++
+	}
+	// More goroutines than this mean that the lock makes a Redis client for each use.
+	usual := poolsOfLock * len(w.drivers()) * w.Scenario.Client.Keys * len(w.reachable())
+	for _, g := range left {
+		by := g.Creator()
+		e := history.Event{Kind: history.Residue, Detail: "goroutine started by " + by.Func + " is still there", Text: g.Text}
+		if poolPackage.MatchString(by.Package()) && started[by.Place] <= usual {
+			e.Value, e.Text = 1, ""
+		}
+		w.Emit(e)
 	}
 }
+
+// poolPackage matches the packages whose goroutines live as long as a Redis client does.
+var poolPackage = regexp.MustCompile(`^github\.com/(go-redis/redis(/v\d)?/internal/pool|redis/rueidis)$`)
+
+// poolsOfLock is how many such goroutines of one kind a lock may have for each server. rueidis
+// has one for each of up to four connections.
+const poolsOfLock = 4
 
 // leftovers lists the subscriptions and the keys without expiry, except those in keeps.
 func (s *redisServer) leftovers(keeps []string) (left []string) {

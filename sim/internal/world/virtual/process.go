@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -44,7 +46,7 @@ func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *proces
 		p.pools, clients = append(p.pools, pool), append(clients, pool.rdb)
 	}
 	for thread := range w.Scenario.Client.Threads {
-		d := &driver{p: p, thread: thread, stop: w.Over.Done()}
+		d := &driver{p: p, thread: thread, stop: w.Over.Done(), world: w}
 		d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Returned: d.afterCall}
 		d.actor = w.AddThread(l, place, d)
 		p.drivers = append(p.drivers, d)
@@ -101,6 +103,9 @@ func unmade(err error) history.Event {
 	e := history.Event{Kind: history.Finding, Detail: "broken", Text: err.Error()}
 	if m := (misbehaviour{}); errors.As(err, &m) {
 		e.Detail, e.Text = m.class, stack.Scrub(m.text)
+	}
+	if strings.Contains(err.Error(), unreachable) {
+		e.Detail, e.Text = check.Unfit, didNotDial+useRedis
 	}
 	return e
 }

@@ -6,7 +6,6 @@ package virtual
 import (
 	"context"
 	"fmt"
-	"io"
 	"math/rand"
 	"runtime"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -42,6 +42,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 	j = j.Fitted()
 	header := j.Header("sim")
 	var rec *engine.Recorder
+	var keys []string
 	err := h.Run(func() {
 		if header.NotApplicable != "" {
 			rec = engine.NewRecorder(engine.NewClock(1), header, j.Record)
@@ -57,6 +58,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		}
 		rec = w.Recorder
 		w.run()
+		keys = w.firstKeys
 	})
 	if waited.Swap(false) {
 		// go-redis keeps the timers of such waits in a sync.Pool, but a timer works only in the
@@ -65,6 +67,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		runtime.GC()
 	}
 	out := rec.Outcome()
+	out.Keys = keys
 	if err != nil && !rec.Explained() {
 		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: "leak", Detail: err.Error()})
 	}
@@ -133,12 +136,12 @@ func within(d time.Duration, done, other <-chan struct{}) bool {
 	}
 }
 
-// closeLocks closes each lock that is an io.Closer. A Close that does not return is a finding.
+// closeLocks closes each lock that has a Close. A Close that does not return is a finding.
 func (w *world) closeLocks() {
 	closed := false
 	for _, d := range w.drivers() {
-		c, ok := d.Lock.(io.Closer)
-		if !ok || d.Shared || !d.p.Alive() {
+		closeLock := strategy.Closer(d.Lock)
+		if closeLock == nil || d.Shared || !d.p.Alive() {
 			continue
 		}
 		if closed = true; d.LockClosed.Load() {
@@ -147,7 +150,7 @@ func (w *world) closeLocks() {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			_ = c.Close()
+			_ = closeLock()
 		}()
 		if !within(engine.Settling, done, nil) {
 			w.Emit(history.Event{

@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
@@ -14,6 +15,25 @@ type world struct {
 	*engine.Stage[*process]
 	servers []*redisServer
 	replica *redisServer // the replica that locks can read, or nil
+
+	granted   atomic.Bool // an Acquire has succeeded
+	firstKeys []string    // see [engine.Outcome].Keys
+}
+
+// noteGrant runs after each Acquire that succeeds.
+func (w *world) noteGrant() {
+	if w.granted.Swap(true) || !w.Survey {
+		return
+	}
+	for _, r := range w.servers {
+		for _, key := range r.mini.Mini.Keys() {
+			kind := r.mini.Mini.Type(key)
+			expires := !r.mini.Key(key).Expires.IsZero()
+			if expires && (kind == "string" || kind == "hash") && !slices.Contains(w.firstKeys, key) {
+				w.firstKeys = append(w.firstKeys, key)
+			}
+		}
+	}
 }
 
 const (

@@ -1,0 +1,45 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+)
+
+// This file applies what a lock declares of its shape, and what the probe has seen of it.
+
+// waived reports whether the lock's declaration rules a property out.
+func waived(h history.Header, property string) bool {
+	switch property {
+	case falseReleaseProperty.Name:
+		return h.SilentRelease || h.Claim
+	case orphanProperty.Name, starvedProperty.Name:
+		return h.Claim
+	}
+	return false
+}
+
+const sharedClient = "all clients use the connections of one, as with a Redis client in a package variable; " +
+	"keep Env.Redis in the lock that New returns, or use live mode, where each client is a process"
+
+// unfit returns the reason why the run says nothing about the lock. With a shared Redis client,
+// commands are credited to the wrong client and faults miss their victim. Only a calm and flawless
+// run counts then.
+func (j *Judge) unfit(r Report) (Finding, bool) {
+	if i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Class == Unfit }); i >= 0 {
+		return Finding{Class: Unfit, Detail: r.Findings[i].Detail}, true
+	}
+	shared := j.st.Header.Traits != nil && j.st.Header.Traits.SharedClient
+	flawless := len(r.Violations)+len(r.Findings) == 0 && r.Unknown == ""
+	return Finding{Class: Unfit, Detail: sharedClient}, shared && (j.st.Faulty || !flawless)
+}
+
+// blameOverdue makes a finding of a story that did not happen because the lock ignores its context.
+func (j *Judge) blameOverdue(r *Report) {
+	if t := j.st.Header.Traits; t != nil && t.Overdue > 0 && r.Story.Missing == story.NoTimeout {
+		detail := "no acquire failed when its time was up; in a run without faults, one returned " + span(t.Overdue) + " after its context had ended"
+		r.Findings = append(r.Findings, Finding{Class: "blocked", Detail: detail})
+		r.Story.Missing = ""
+	}
+}

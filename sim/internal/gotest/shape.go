@@ -1,0 +1,78 @@
+package gotest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// obstacle returns what must change before any scenario can judge the lock, or "".
+func obstacle(cell results.Strategy, probed *history.Traits) string {
+	if cell.Verdict == results.Pass {
+		return ""
+	}
+	for _, f := range cell.Findings {
+		switch {
+		case f.Class == check.Unfit && (probed == nil || probed.SharedClient):
+			return "unknown, which is no pass: " + f.Detail + " (see simrun's docs/own-lock.md)"
+		case f.Class == "broken" && probed == nil && cell.Sections == 0:
+			return "simrun cannot make the lock: " + f.Detail
+		}
+	}
+	if probed != nil && probed.NeedsContext && story.Reason(cell.Missing).Kind() == story.NoWork {
+		return "renewal-under-acquire-context: each hold ended at once, because simrun ends the context of Lock when Lock returns.\n" +
+			"If your callers keep that context for the whole job, add to Methods: KeepContext: true\n" +
+			"If it only bounds the wait, renew under context.WithoutCancel."
+	}
+	return ""
+}
+
+// alwaysStalls reports whether further scenarios would only cost time: each stall takes seconds.
+func alwaysStalls(judged []results.Scenario) bool {
+	const enough = 3
+	ran := func(sc results.Scenario) bool { return !verdict.Stalls(sc.Strategies[0]) }
+	return len(judged) >= enough && !slices.ContainsFunc(judged, ran)
+}
+
+// seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.
+func seen(t *history.Traits) string {
+	if t == nil {
+		return ""
+	}
+	if t.SharedClient {
+		return "all clients share one Redis client"
+	}
+	var parts []string
+	add := func(so bool, part string) {
+		if so {
+			parts = append(parts, part)
+		}
+	}
+	key, lease := "its key", "Env.Lease"
+	if t.Key != "" {
+		key = fmt.Sprintf("its key %.80q", t.Key)
+	}
+	if t.Lease > 0 {
+		lease = text.Duration(time.Duration(t.Lease)) + " when Env.Lease is " + text.Duration(engine.ProbeLease)
+	}
+	add(t.Keyed && !t.Endless, key+" lives for "+lease)
+	add(t.RoundsDown, "it cuts the lease to whole seconds, so a lease of 900 ms would become 0")
+	add(t.Endless, key+" has no expiry")
+	add(!t.Keyed, "no single key shows its holder")
+	add(t.Renews, "it renews")
+	add(t.NeedsContext, "it renews only while the context of Lock lives (if that is meant, set Methods.KeepContext)")
+	add(!t.Renews && !t.NeedsContext, "it never renewed")
+	add(t.Signals, "it reports a loss")
+	add(t.Waits, "Lock waits")
+	add(t.Tries, "Lock never waited, so simrun did the retrying")
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,127 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/strategy"
+)
+
+// This file holds the probes of a lock's shape: its key, its connections and its way to wait.
+
+// takingTurns lets each client wait and enter. Its rounds are more than a minute apart, which
+// exposes a key that is named after the time.
+const takingTurns = "clients: 2\nsections: 2\nwork: 100ms\nlimit: 10m\nclient: {ask-every: 70s}"
+
+// findKey returns the key that shows the holder of a lock that does not use Env.Key. A wrong key
+// would blame a sound lock, so the result is "" unless exactly one key qualifies.
+func (p prober) findKey(calm Outcome) string {
+	const maxCandidates = 4
+	s := p.strategy
+	declared := s.Watches != nil || s.Holders != nil || !s.Keyed()
+	usesOwn := slices.ContainsFunc(calm.Events, func(e history.Event) bool { return e.Kind == history.Locked })
+	if declared || usesOwn || len(calm.Keys) > maxCandidates {
+		return ""
+	}
+	var found []string
+	for _, key := range calm.Keys {
+		if p.strategy = watching(s, key); showsHolder(p.run(takingTurns)) {
+			found = append(found, key)
+		}
+	}
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0]
+}
+
+func watching(s strategy.Strategy, key string) strategy.Strategy {
+	s.Watches = func(string) []string { return []string{key} }
+	return s
+}
+
+// showsHolder reports whether each holder took the watched key, and its release removed the key.
+func showsHolder(out Outcome) bool {
+	took := map[string]bool{}
+	for _, e := range out.Events {
+		switch e.Kind {
+		case history.Locked:
+			took[e.Client] = true
+		case history.Entered:
+			if !took[e.Client] {
+				return false
+			}
+			delete(took, e.Client)
+		}
+	}
+	broke := func(property string) bool {
+		return slices.ContainsFunc(out.Report.Violations, func(v check.Violation) bool { return v.Property == property })
+	}
+	// If the key changes hands while the lock does keep its clients apart, the key misleads.
+	misleads := (broke("no-lease") || broke("foreign-release")) && !broke("overlap")
+	return out.Report.Unknown == "" && !broke("orphan") && !misleads
+}
+
+// sharesClient reports whether a client gets the lock over the connections of another. If the first
+// holder owns those connections, it takes a second run to see that.
+func (p prober) sharesClient(calm Outcome) bool {
+	if calm.Header.Mode == "live" || len(speakers(calm.Events)) != 1 {
+		return false
+	}
+	return entersByProxy(calm.Events) || entersByProxy(p.run(takingTurns).Events)
+}
+
+// speakers returns the clients that sent commands after the constructors had returned.
+func speakers(events []history.Event) map[string]bool {
+	spoke, begun := map[string]bool{}, false
+	for _, e := range events {
+		begun = begun || e.Kind == history.Waiting
+		if begun && e.Kind == history.Command && !story.Housekeeping(e.Detail) {
+			spoke[e.Client] = true
+		}
+	}
+	return spoke
+}
+
+// entersByProxy reports whether a client that never sent a command entered after another's command.
+func entersByProxy(events []history.Event) bool {
+	spoke, asked, lastCommand := speakers(events), map[string]int{}, 0
+	for _, e := range events {
+		switch {
+		case e.Kind == history.Waiting:
+			asked[e.Client] = e.Seq
+		case e.Kind == history.Command:
+			lastCommand = e.Seq
+		case e.Kind == history.Acquired && !spoke[e.Client] && lastCommand > asked[e.Client]:
+			return true
+		}
+	}
+	return false
+}
+
+// patience returns [history.Traits].Tries and Overdue for a run whose clients wait for probeWait.
+func patience(events []history.Event) (tries bool, overdue int64) {
+	const atOnce = 20 * time.Millisecond // enough to connect and ask
+	asked := map[string]int64{}
+	for _, e := range events {
+		switch took := time.Duration(e.At - asked[e.Client]); e.Kind {
+		case history.Waiting:
+			asked[e.Client] = e.At
+		case history.Acquired, history.Refused:
+			tries = tries || (e.Kind == history.Refused && took < atOnce)
+			if late := took - probeWait; late > probeWait {
+				overdue = int64(late.Round(time.Second))
+			}
+		}
+	}
+	return tries, overdue
+}
+
+// roundsDown reports whether a fraction of a second more leaves the key's life as it was.
+func (p prober) roundsDown(life time.Duration) bool {
+	p.lease += 900 * time.Millisecond
+	return life.Round(time.Millisecond) == ProbeLease && (p.watch(time.Second, "clients: 1").life-life).Abs() < time.Millisecond
+}

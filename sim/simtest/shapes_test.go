@@ -1,0 +1,214 @@
+package simtest_test
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/simtest"
+)
+
+// shape is a lock as people write it, and what its test must say.
+type shape struct {
+	strategy  simtest.Strategy // it also accepts the defects of token, unless Like is set
+	build     func(*plain) *simtest.Methods
+	scenarios string // "" means all; at night, a lock that passes plays all
+	passes    bool
+	once      []string // the output has each of these exactly once
+	never     string
+	slow      bool
+}
+
+var appRedis *redis.Client
+
+func prefixed(p *plain) *simtest.Methods {
+	p.Key = "app:" + p.Key
+	return p.methods()
+}
+
+func global(p *plain) *simtest.Methods {
+	return &simtest.Methods{Unlock: p.unlock, Lock: func(ctx context.Context) error {
+		p.Redis = appRedis
+		return p.lock(ctx)
+	}}
+}
+
+func silent(p *plain) *simtest.Methods {
+	return &simtest.Methods{Lock: p.lock, Unlock: func(ctx context.Context) error {
+		_ = p.unlock(ctx)
+		return nil
+	}}
+}
+
+func deaf(p *plain) *simtest.Methods {
+	return &simtest.Methods{Unlock: p.unlock, Lock: func(context.Context) error { return p.lock(context.Background()) }}
+}
+
+func lockOnly(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.lock} }
+
+var shapes = map[string]shape{
+	"try-only": {
+		build: func(p *plain) *simtest.Methods {
+			return &simtest.Methods{TryLock: simtest.Try(p.try), Unlock: p.unlock}
+		},
+		scenarios: "check-then-delete", passes: true, once: []string{"Lock never waited"},
+	},
+	"callback": {
+		build:     func(p *plain) *simtest.Methods { return p.callback(p.unlock) },
+		scenarios: "eviction cancelled-release cancelled-acquire", passes: true, once: []string{"it renews; it reports a loss; Lock waits"},
+	},
+	"callback-releases-under-context": {
+		build: func(p *plain) *simtest.Methods {
+			return p.callback(func(ctx context.Context) error { return p.eval(ctx, remove) })
+		},
+		scenarios: "cancelled-release", once: []string{"release-under-ended-context: "},
+	},
+	"callback-skips": {
+		build: func(p *plain) *simtest.Methods {
+			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+				if won, err := p.try(ctx); !won {
+					return err
+				}
+				return cmp.Or(work(ctx), p.unlock(ctx))
+			}}
+		},
+		scenarios: "check-then-delete", passes: true, once: []string{"Lock never waited"},
+	},
+	"job-context": {
+		build:     func(p *plain) *simtest.Methods { return p.forJob(true) },
+		scenarios: "expiry cancelled-acquire", passes: true, once: []string{"it renews; "},
+	},
+	"job-context-undeclared": {
+		build: func(p *plain) *simtest.Methods { return p.forJob(false) },
+		once:  []string{"KeepContext: true", "--- FAIL: TestShape/"},
+	},
+	"close": {
+		build: func(p *plain) *simtest.Methods {
+			m, closed := p.methods(), make(chan struct{})
+			go func() { <-closed }()
+			m.Close = func() error { close(closed); return nil }
+			return m
+		},
+		scenarios: "early-close two-keys check-then-delete", passes: true,
+	},
+	"silent-release":            {strategy: simtest.Strategy{SilentRelease: true}, build: silent, scenarios: "eviction", passes: true},
+	"silent-release-undeclared": {build: silent, scenarios: "eviction", once: []string{"release-hides-loss: "}},
+	"claim":                     {strategy: simtest.Strategy{Claim: true}, build: lockOnly, scenarios: "crash shared-object check-then-delete cancelled-acquire", passes: true},
+	"claim-undeclared":          {build: lockOnly, once: []string{"Strategy.Claim", "--- FAIL: TestShape/"}},
+	"claim-without-expiry": {
+		strategy:  simtest.Strategy{Claim: true},
+		build:     func(p *plain) *simtest.Methods { p.Lease = 0; return lockOnly(p) },
+		scenarios: "crash", once: []string{"no-expiry: ", "Seen: its key has no expiry"},
+	},
+	"prefix": {build: prefixed, scenarios: "eviction", passes: true, once: []string{`its key "app:lock:item" lives for Env.Lease; it never renewed`}},
+	"prefix-and-one-token": {
+		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },
+		scenarios: "expiry", once: []string{"shared-token: "},
+	},
+	"prefix-and-other-keys": {
+		build: func(p *plain) *simtest.Methods {
+			m := prefixed(p)
+			m.Lock = func(ctx context.Context) error {
+				p.Redis.Set(ctx, "a:last-caller", p.Owner, time.Hour)
+				p.Redis.Set(ctx, "a:alive:"+p.Owner, 1, time.Hour)
+				return p.lock(ctx)
+			}
+			return m
+		},
+		scenarios: "eviction", passes: true, once: []string{`its key "app:lock:item"`},
+	},
+	"global-client": {
+		build: func(p *plain) *simtest.Methods { appRedis = p.Redis; return global(p) },
+		once:  []string{"unknown", "all clients use the connections of one", "--- FAIL: TestShape/"}, never: "defect",
+	},
+	"global-client-set-once": {
+		build: func(p *plain) *simtest.Methods { appRedis = cmp.Or(appRedis, p.Redis); return global(p) },
+		once:  []string{"unknown", "all clients use the connections of one", "--- FAIL: TestShape/"}, never: "defect",
+	},
+	"address-in-new": {
+		strategy: simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) { return nil, unreachable(e) }},
+		once:     []string{"unknown", "takes only an address", "--- FAIL: TestShape/"}, never: "defect",
+	},
+	"address-in-lock": {
+		build: func(p *plain) *simtest.Methods {
+			return &simtest.Methods{Lock: func(context.Context) error { return unreachable(p.Env) }, Unlock: p.unlock}
+		},
+		scenarios: "check-then-delete crash", once: []string{"unknown", "takes only an address", "--- FAIL: TestShape/"}, never: "defect",
+	},
+	"ignores-context":          {build: deaf, scenarios: "failed-acquire", once: []string{"ignores-context: "}, never: "unknown"},
+	"ignores-context-accepted": {strategy: simtest.Strategy{Accept: []string{"ignores-context"}}, build: deaf, scenarios: "failed-acquire", passes: true},
+	"whole-seconds": {
+		build:     func(p *plain) *simtest.Methods { p.Lease = p.Lease.Truncate(time.Second); return p.methods() },
+		scenarios: "check-then-delete", passes: true, once: []string{"it cuts the lease to whole seconds"},
+	},
+	"mutex": {
+		build: func(p *plain) *simtest.Methods {
+			var mu sync.Mutex
+			return &simtest.Methods{Shared: true, Unlock: p.unlock, TryLock: func(ctx context.Context) error {
+				mu.Lock()
+				defer mu.Unlock()
+				return simtest.Try(p.try)(ctx)
+			}}
+		},
+		scenarios: "shared-object crash", slow: true, once: []string{"1 holds"}, never: "gave up",
+	},
+}
+
+// unreachable is the error of a lock that dials the address by itself.
+func unreachable(e simtest.Env) error {
+	return fmt.Errorf("dial tcp %s: network is unreachable", e.Redis.Options().Addr)
+}
+
+var shapeName = flag.String("shape", "", "the lock that TestShape tests")
+
+// TestShape is a user's test. TestShapes runs it in another process, because it often must fail.
+func TestShape(t *testing.T) {
+	sh, ok := shapes[*shapeName]
+	if !ok {
+		t.Skip("run by TestShapes")
+	}
+	s := sh.strategy
+	s.Like = cmp.Or(s.Like, "token")
+	if s.New == nil {
+		s.New = func(e simtest.Env) (lock.Locker, error) { return sh.build(newPlain(e)), nil }
+	}
+	if sh.passes {
+		sh.scenarios = testneeds.Size(sh.scenarios, "")
+	}
+	simtest.Test(t, s, strings.Fields(sh.scenarios)...)
+}
+
+func TestShapes(t *testing.T) {
+	for name, sh := range shapes {
+		t.Run(name, func(t *testing.T) {
+			if sh.slow {
+				testneeds.Nightly(t)
+			}
+			seeds := testneeds.Size("-simrun.seeds=1", "-simrun.seeds=3")
+			out, err := exec.Command(os.Args[0], "-test.run=^TestShape$", "-shape="+name, seeds).CombinedOutput()
+			t.Logf("%s", out)
+			if passes := err == nil; passes != sh.passes {
+				t.Errorf("the test passes: %v, want %v", passes, sh.passes)
+			}
+			for _, want := range sh.once {
+				if n := strings.Count(string(out), want); n != 1 {
+					t.Errorf("the output has %q %d times, want once", want, n)
+				}
+			}
+			if sh.never != "" && strings.Contains(string(out), sh.never) {
+				t.Errorf("the output has %q", sh.never)
+			}
+		})
+	}
+}
