@@ -55,6 +55,29 @@ func deaf(p *plain) *simtest.Methods {
 	return &simtest.Methods{Unlock: p.unlock, Lock: func(context.Context) error { return p.lock(context.Background()) }}
 }
 
+// reentrant counts its entries. An inner release gives the key this many milliseconds to live.
+func reentrant(p *plain, life int64) *simtest.Methods {
+	depth := 0
+	return &simtest.Methods{
+		Reentrant: true,
+		Lock: func(ctx context.Context) (err error) {
+			if depth == 0 {
+				err = p.lock(ctx)
+			}
+			if err == nil {
+				depth++
+			}
+			return err
+		},
+		Unlock: func(ctx context.Context) error {
+			if depth--; depth > 0 {
+				return p.Redis.Eval(ctx, prolong, []string{p.Key}, p.token, life).Err()
+			}
+			return p.unlock(ctx)
+		},
+	}
+}
+
 func lockOnly(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.lock} }
 
 var shapes = map[string]shape{
@@ -151,6 +174,35 @@ var shapes = map[string]shape{
 	"whole-seconds": {
 		build:     func(p *plain) *simtest.Methods { p.Lease = p.Lease.Truncate(time.Second); return p.methods() },
 		scenarios: "check-then-delete", passes: true, once: []string{"it cuts the lease to whole seconds"},
+	},
+	"reenters-and-extends": {
+		build: func(p *plain) *simtest.Methods {
+			m := reentrant(p, p.Lease.Milliseconds())
+			m.Extend = func(ctx context.Context, _ time.Duration) error { return p.eval(ctx, prolong) }
+			return m
+		},
+		scenarios: "extend nested-crash", passes: true,
+	},
+	"try-and-extend-panic": {
+		build: func(p *plain) *simtest.Methods {
+			m := p.methods()
+			m.TryLock = func(context.Context) error { panic("in TryLock") }
+			m.Extend = func(context.Context, time.Duration) error { panic("in Extend") }
+			return m
+		},
+		scenarios: "try-lock extend", once: []string{"panic: the service crashes (2 scenarios)"},
+	},
+	"bare-extend": {
+		build: func(p *plain) *simtest.Methods {
+			m := p.methods()
+			m.Extend = func(ctx context.Context, d time.Duration) error { return p.Redis.PExpire(ctx, p.Key, d).Err() }
+			return m
+		},
+		scenarios: "extend", once: []string{"unchecked-renewal: "},
+	},
+	"inner-release-in-nanoseconds": {
+		build:     func(p *plain) *simtest.Methods { return reentrant(p, p.Lease.Nanoseconds()) },
+		scenarios: "nested-crash", once: []string{"long-lease: "},
 	},
 	"mutex": {
 		build: func(p *plain) *simtest.Methods {

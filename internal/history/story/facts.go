@@ -73,6 +73,14 @@ var Facts = []Fact{
 		func(w *Witness) bool { return w.reentered }, []excuse{cannot, givesUp},
 	},
 	{
+		"tried", "the lock can be asked without waiting", "no client entered",
+		func(w *Witness) bool { return w.unsupported == "" && w.sections > 0 }, []excuse{cannot},
+	},
+	{
+		"extended", "a holder asks its lock to extend the lease", "no holder asked its lock to extend the lease",
+		func(w *Witness) bool { return w.extended }, []excuse{cannot, givesUp},
+	},
+	{
 		Asked, "the lock can say whether it is still held", "no holder reached the end of its section",
 		func(w *Witness) bool { return w.unsupported == "" && (w.finished || w.aborted > 0) }, []excuse{cannot},
 	},

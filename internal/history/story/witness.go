@@ -26,7 +26,7 @@ type Witness struct {
 
 	contended, outlived, holderHit, leaseLost, takenOver   bool
 	triedRenewal, renewed, subscribed, reentered, finished bool
-	released, sentRelease, timedOut, replicates            bool
+	released, sentRelease, timedOut, replicates, extended  bool
 }
 
 // stay is one thread's time inside.
@@ -123,6 +123,8 @@ func (w *Witness) section(e *history.Event) {
 		}
 	case history.Reentered:
 		w.reentered = true
+	case history.Extended:
+		w.extended = true
 	case history.Checked:
 		w.finished = true
 	case history.Aborted:
