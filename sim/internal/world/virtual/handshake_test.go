@@ -13,6 +13,7 @@ import (
 
 func TestConnectingTakesOneRoundTrip(t *testing.T) {
 	s := scenario(t, "name: x\nsummary: y\nclients: 1\nsections: 1\nwork: 1s\nnetwork: 100ms")
+	s.File = "x.yaml" // no probe, which would make the lock again
 	var took []time.Duration
 	unforgiven(t, s, 1, func(e strategy.Env) lock.Locker {
 		for _, timeout := range []time.Duration{time.Second, 150 * time.Millisecond} {
@@ -36,6 +37,7 @@ func TestConnectingTakesOneRoundTrip(t *testing.T) {
 func TestAnUndoDoesNotOvertakeItsCommand(t *testing.T) {
 	const tries = 400 // with free connections, about one undo in 70 would be first
 	s := scenario(t, "name: x\nsummary: y\nclients: 1\nsections: 1\nwork: 1s\nnetwork: 200us..2ms\nclient: {context-timeout: enabled}")
+	s.File = "x.yaml" // no probe, which would make the lock again
 	undone := 0
 	unforgiven(t, s, 1, func(e strategy.Env) lock.Locker {
 		e.Redis.Ping(context.Background())
