@@ -34,9 +34,9 @@ func (s Strategy) NotApplicable(sc *scenarios.Scenario) string {
 }
 
 // needsRelease reports whether a fault waits for a release, or for a later grant that clients
-// with few attempts get only after a release.
+// with few attempts get only after a release. A client with several keys must be able to give one back.
 func needsRelease(sc *scenarios.Scenario) bool {
-	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool {
+	return sc.Client.Keys > 1 || slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool {
 		atRelease := f.On == chaos.Unlocking || f.On == string(history.Unlocked)
 		return atRelease || (f.On == string(history.Locked) && f.Nth > 1 && sc.Client.Attempts > 0)
 	})

@@ -127,7 +127,7 @@ var shapes = map[string]shape{
 	},
 	"silent-release":            {strategy: simtest.Strategy{SilentRelease: true}, build: silent, scenarios: "eviction", passes: true},
 	"silent-release-undeclared": {build: silent, scenarios: "eviction", once: []string{"release-hides-loss: "}},
-	"claim":                     {strategy: simtest.Strategy{Claim: true}, build: lockOnly, scenarios: "crash shared-object check-then-delete cancelled-acquire", passes: true},
+	"claim":                     {strategy: simtest.Strategy{Claim: true}, build: lockOnly, scenarios: "crash two-keys shared-object check-then-delete cancelled-acquire", passes: true},
 	"claim-undeclared":          {build: lockOnly, once: []string{"Strategy.Claim", "--- FAIL: TestShape/"}},
 	"claim-without-expiry": {
 		strategy:  simtest.Strategy{Claim: true},
