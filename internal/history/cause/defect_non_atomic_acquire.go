@@ -1,5 +1,7 @@
 package cause
 
+import "github.com/lockchaos/simrun/internal/history"
+
 var nonAtomicAcquire = Entry{
 	Name:     "non-atomic-acquire",
 	Kind:     Defect,
@@ -12,5 +14,21 @@ var nonAtomicAcquire = Entry{
 		on(func(m *removal) *clue {
 			return when(m.overwrites, "%s's acquire overwrote the key of %s", m.who, m.event.Owner).see(m.event)
 		}),
+		on(func(a *admission) *clue {
+			read := a.outdatedCheck()
+			return when(read != nil, "%s looked at the key before the holder took it, and set it afterwards", a.who).see(read)
+		}),
 	},
+}
+
+// outdatedCheck returns the read after which an acquire set a key that another client had just
+// taken, or nil. If both store the same value, the key does not change hands.
+func (a *admission) outdatedCheck() *event {
+	sent := a.log.after(a.asked).upTo(a.entered)
+	wrote := sent.last(by(a.process, history.Renewed, history.SameToken))
+	read := sent.checkThenAct(command("set", "setex", "psetex"))
+	if wrote == nil || read == nil || a.logOf(wrote.Owner).after(read).upTo(wrote).first(is(history.Locked)) == nil {
+		return nil
+	}
+	return read
 }

@@ -12,6 +12,9 @@ var sharedToken = Entry{
 	Right:    "token = random(16 bytes)  # for each acquire",
 	rules: []rule{
 		on(func(a *admission) *clue {
+			if a.outdatedCheck() != nil { // random tokens would not have kept it out
+				return nil
+			}
 			same := a.sameToken(a.entered)
 			joined := a.log.after(a.asked).upTo(a.entered).last(by(a.process, history.Joined, history.Renewed))
 			if joined != nil && joined.Kind == history.Joined {
