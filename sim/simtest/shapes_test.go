@@ -204,6 +204,12 @@ var shapes = map[string]shape{
 		build:     func(p *plain) *simtest.Methods { return reentrant(p, p.Lease.Nanoseconds()) },
 		scenarios: "nested-crash", once: []string{"long-lease: "},
 	},
+	"process-token": {
+		build:     func(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.lock, Unlock: p.unlock, Shared: true} },
+		scenarios: "shared-eviction", once: []string{"reused-token: "},
+	},
+	"thread-token":             {build: (*plain).methods, scenarios: "shared-eviction", passes: true},
+	"thread-token-by-sections": {strategy: simtest.Strategy{BySections: true}, build: (*plain).methods, scenarios: "shared-eviction extend", passes: true},
 	"mutex": {
 		build: func(p *plain) *simtest.Methods {
 			var mu sync.Mutex

@@ -1,6 +1,9 @@
 package cause
 
-import "github.com/lockchaos/simrun/chaos"
+import (
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
 
 var releaseNotRetried = Entry{
 	Name:     "release-not-retried",
@@ -13,7 +16,9 @@ var releaseNotRetried = Entry{
 	rules: []rule{
 		on(func(o *orphan) *clue {
 			failed := o.faults(at(o.releasing), min(at(o.released), o.until), chaos.Blocks, chaos.Stops)
-			return when(o.afterRelease() && failed.any(), "%s's release failed, and was not repeated in time", o.who).see(failed.fired(), o.released)
+			// Some clients notice a broken connection only at its next use.
+			stale := o.released != nil && o.released.Detail == history.NetworkError && o.released.Value != history.ContextEnded
+			return when(o.afterRelease() && (failed.any() || stale), "%s's release failed, and was not repeated in time", o.who).see(failed.fired(), o.released)
 		}),
 	},
 }

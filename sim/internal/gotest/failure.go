@@ -105,7 +105,8 @@ func findings(cell results.Strategy) string {
 			continue
 		}
 		fmt.Fprintf(&b, "\n%s: %s\nreplay: %s", f.Class, f.Detail, f.Replay)
-		if f.Stack != "" {
+		// The stacks of a stall fill pages, and its detail says where it is. A replay shows them.
+		if f.Stack != "" && (f.Class != check.StuckTime || options.seed > 0) {
 			b.WriteString("\n" + strings.TrimSpace(f.Stack))
 		}
 	}
