@@ -3,7 +3,7 @@
 -- The queue is a sorted set of places, in the order of arrival. A place is <id>@<channel>.
 -- Only the waiters of a fair lock queue, and all waiters of older versions.
 --
--- The roll is a hash. Its field "first" is the place whose turn it is, and its other fields are
+-- The roll is a hash. Its field "turn PLACE" says whose turn it is, and its other fields are
 -- the places that have asked during that turn. Its remaining life tells when the turn began.
 local roll_life = 86400000
 
@@ -19,18 +19,22 @@ local function notify(place)
   return listeners ~= 0 or not is_old(place)
 end
 
+local function has_turn(roll, place)
+  return redis.call('hexists', roll, 'turn ' .. place) == 1
+end
+
 -- call_first returns the first place. It begins that place's turn if it has not begun, or if
 -- anew is set.
 local function call_first(queue, roll, anew)
   while true do
     local places = redis.call('zrange', queue, '0', '1')
     local first, second = places[1], places[2]
-    if not first or not anew and redis.call('hget', roll, 'first') == first then
+    if not first or not anew and has_turn(roll, first) then
       return first
     end
     redis.call('del', roll)
     if notify(first) then
-      redis.call('hset', roll, 'first', first)
+      redis.call('hset', roll, 'turn ' .. first, '1')
       redis.call('pexpire', roll, roll_life)
       if second and is_old(second) then -- it would sleep for a lease if the first is frozen
         notify(second)

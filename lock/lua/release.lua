@@ -17,7 +17,7 @@ if tombstone then
 end
 if place ~= '' then
   redis.call('zrem', queue, place)
-  if redis.call('hget', roll, 'first') == place then
+  if has_turn(roll, place) then
     redis.call('del', roll)
   end
 end
