@@ -1,6 +1,8 @@
 package cause
 
 import (
+	"strings"
+
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -15,7 +17,7 @@ var acquireNotIdempotent = Entry{
 	Right:    "old = SET key token NX GET PX lease\nwon = (old == nil or old == token)",
 	rules: []rule{
 		on(func(o *orphan) *clue {
-			lost := o.faults(at(o.locked)-o.slack, at(o.locked)+o.slack+2*o.h.Latency, chaos.Blocks, chaos.Stops)
+			lost := o.faults(at(o.locked)-o.slack, at(o.locked)+o.trip(), chaos.Blocks, chaos.Stops)
 			if o.afterRelease() {
 				lost = o.faults(at(o.asked), at(o.releasing), chaos.Blocks)
 				frees := o.latest(never, func(e *event) bool { return e.Kind == history.Unlocked && e.Client == e.Owner }) != nil
@@ -27,7 +29,10 @@ var acquireNotIdempotent = Entry{
 				return nil
 			}
 			waited := lost.spare(o.from, min(at(o.refused), o.until)) > o.bound
-			turnedAway := at(o.refused) > lost.end() && o.refused != nil && history.Busy(o.refused)
+			// If the client had to connect again only afterwards, its acquire had ended with the connection.
+			broken := command("hello")(o.log.after(o.refused).first(is(history.Command))) ||
+				(o.log.after(o.locked).upTo(o.refused).first(isRequest) == nil && o.refused != nil && strings.HasSuffix(o.refused.Text, "EOF"))
+			turnedAway := at(o.refused) > lost.end() && o.refused != nil && history.Busy(o.refused) && !broken
 			askedAgain := o.refused != nil && o.refused.Value == history.ContextEnded &&
 				o.log.after(o.locked).during(lost.end(), o.refused.At).first(isRequest) != nil
 			return when(lost.any() && (waited || turnedAway || askedAgain), "%s did not recognize its own key", o.who).see(lost.fired())

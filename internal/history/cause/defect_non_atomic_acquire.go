@@ -11,6 +11,10 @@ var nonAtomicAcquire = Entry{
 	Wrong:    "if not EXISTS key: SET key token PX lease",
 	Right:    "SET key token NX PX lease",
 	rules: []rule{
+		on(func(a *admission) *clue {
+			overwrite := a.overwrote(a.asked, a.acquired)
+			return when(overwrite != nil && a.threads, "%s's acquire overwrote the key of another thread", a.who).see(overwrite)
+		}),
 		on(func(m *removal) *clue {
 			return when(m.overwrites, "%s's acquire overwrote the key of %s", m.who, m.event.Owner).see(m.event)
 		}),

@@ -13,7 +13,8 @@ var renewalRetakesKey = Entry{
 			return when(s.retaken() != nil, "%s took the key again, and was not told of the gap", s.who).see(s.retaken())
 		}),
 		on(func(o *orphan) *clue {
-			return when(o.afterAcquire() && at(o.entered) < o.locked.At && o.traits().Renews, "%s created the key again after its acquire", o.who)
+			renewed := o.afterAcquire() && (at(o.entered) < o.locked.At || o.lateRenewal(o.locked) != nil)
+			return when(renewed && o.traits().Renews, "%s created the key again after its acquire", o.who)
 		}),
 	},
 }

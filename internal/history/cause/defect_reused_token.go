@@ -1,5 +1,7 @@
 package cause
 
+import "github.com/lockchaos/simrun/internal/history"
+
 var reusedToken = Entry{
 	Name:     "reused-token",
 	Kind:     Defect,
@@ -12,10 +14,13 @@ var reusedToken = Entry{
 		on(func(m *removal) *clue {
 			// While the holder is inside, a delayed removal belongs to an earlier acquire.
 			earlier := m.phase != holding || (m.delays(m.event).any() && m.delays(m.event)[0].fired.Seq < m.acquired.Seq)
-			return when(m.own() && earlier && !m.bare(), "an earlier acquire of %s removed the key of a later one", m.process).see(m.event)
+			return when(m.own() && earlier && !m.bare() && !m.overwrites, "an earlier acquire of %s removed the key of a later one", m.process).see(m.event)
 		}),
 		on(func(a *admission) *clue {
-			return when(!a.keyless() && a.threads, "%s entered on the key of another thread", a.who)
+			// The lock either answered at once, or Redis took its request for the holder's.
+			welcomed := a.acquired.At-a.asked.At <= a.grace ||
+				a.log.during(a.acquired.At-2*a.trip(), a.acquired.At).first(is(history.Renewed, history.Changed)) != nil
+			return when(!a.keyless() && a.threads && welcomed && a.overwrote(a.asked, a.acquired) == nil, "%s entered on the key of another thread", a.who)
 		}),
 	},
 }

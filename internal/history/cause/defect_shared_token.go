@@ -1,6 +1,10 @@
 package cause
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
 
 var sharedToken = Entry{
 	Name:     "shared-token",
@@ -23,7 +27,7 @@ var sharedToken = Entry{
 			return when(same != nil && (joined != nil || !a.failed().any()), "%s and the holder had the same token", a.who).see(same)
 		}),
 		on(func(m *removal) *clue {
-			same := m.sameToken(m.event)
+			same := cmp.Or(m.sameToken(m.event), m.logOf(m.event.Owner).after(m.victim).upTo(m.event).first(is(history.SameToken)))
 			return when(same != nil && (m.threads || !m.own()) && !m.bare() && !m.overwrites, "%s and %s stored the same value", m.who, m.event.Owner).see(same, m.event)
 		}),
 		on(func(n *renewal) *clue {

@@ -113,6 +113,9 @@ func (fs faults) spare(from, until int64) (free int64) {
 	return free + max(0, until-from)
 }
 
+// timeout is how long go-redis waits for a reply.
+const timeout = int64(5 * time.Second)
+
 // recovery returns how long a client may need to see that the faults are over: its pauses between
 // retries grow with an outage, up to go-redis's timeout.
 func (fs faults) recovery() (sum int64) {
@@ -120,7 +123,7 @@ func (fs faults) recovery() (sum int64) {
 	for _, f := range fs {
 		// One firing has an event for each thread and server.
 		if last == nil || last.Fault != f.fired.Fault || last.At != f.fired.At {
-			sum += min(f.until-f.fired.At+int64(time.Second), int64(5*time.Second))
+			sum += min(f.until-f.fired.At+int64(time.Second), timeout)
 		}
 		last = f.fired
 	}

@@ -47,6 +47,10 @@ func (h *hold) followKey() {
 		return e.Owner == h.process && (e.Kind == history.Renewed || e.Kind == history.Shortened)
 	})
 	h.set = cmp.Or(h.renewals.last(by(h.process, history.Renewed, history.Shortened)), h.locked)
+	if h.set.Dur == 0 && h.traits().Renews && !h.threads { // a key without expiry does not show its renewals
+		sent := h.log.after(h.set).upTo(h.lost).upTo(h.left).all(isRequest)
+		h.set = cmp.Or(sent.last(h.undisturbed), h.set)
+	}
 	h.gone, h.life = at(h.lost), h.set.Dur
 	if h.life == 0 || h.tooShort(h.life) || h.tooLong(h.life) {
 		h.life = h.lease()
@@ -76,7 +80,7 @@ func (h *hold) estimate(gone int64) {
 
 // undisturbed reports whether no fault touched a command or its reply.
 func (h *hold) undisturbed(e *event) bool {
-	return !h.faults(e.At-h.slack, e.At+h.slack+2*h.h.Latency, hinders...).any()
+	return !h.faults(e.At-h.slack, e.At+h.trip(), hinders...).any()
 }
 
 // keyless reports whether the client entered although Redis never had the key for it.

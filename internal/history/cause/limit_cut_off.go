@@ -22,10 +22,14 @@ var cutOff = Entry{
 		}),
 		on(func(o *orphan) *clue {
 			blocked := o.faults(o.from, o.until, hinders...)
-			prompt := blocked.spare(o.from, o.until) <= o.bound+blocked.recovery()+16*o.h.Latency
-			// A lock that never cleans up must not pass because its key happened to expire soon.
-			tried := blocked.length() > 0 || o.log.during(o.until-o.slack, o.until).first(is(history.Expired)) == nil
-			return when(prompt && tried, "%s could not reach Redis sooner", o.who).see(blocked.fired())
+			allowed := o.bound + blocked.recovery() + 16*o.h.Latency
+			// A lock that never cleans up must not pass because its key happens to expire soon.
+			returned := min(at(o.refused), at(o.released))
+			if returned < o.until && o.log.during(returned, o.until).first(is(history.Command)) == nil {
+				allowed = max(o.grace, min(blocked.length(), timeout))
+			}
+			prompt := blocked.spare(o.from, o.until) <= allowed
+			return when(prompt, "%s could not reach Redis sooner", o.who).see(blocked.fired())
 		}),
 		on(func(r *receipt) *clue {
 			blocked := r.faults(at(r.releasing), at(r.released), hinders...)

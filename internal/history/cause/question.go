@@ -89,6 +89,9 @@ func (b *breach) aboutLoss(h *hold) (questions []any) {
 		if m, removed := loss.(*removal); removed && m.own() { // the lock has already ended this hold
 			return []any{loss}
 		}
+		if _, early := loss.(*earlyEnd); early && b.keyed() && b.tooShort(h.set.Dur) { // the lease that it meant is not known
+			return []any{loss}
+		}
 		questions = append(questions, loss)
 	}
 	s := b.stayOf(h)

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -124,6 +125,17 @@ func (r *run) removalAt(e *event) *removal {
 		m.phase = asking
 	}
 
+	if m.own() && t.overwrote(m.victim, e) != nil { // the key had changed threads before
+		m.overwrites, m.phase = true, asking
+		return m
+	}
+	if m.phase == holding && r.threads && !m.overwrites && isDelete(m.command) && r.anyAsks(e) {
+		m.phase = asking
+	}
+	if m.overwrites && t.lateRenewal(e) != nil {
+		m.phase = holding
+	}
+
 	// A release may arrive, or be retried, when its client has moved on.
 	if delays := t.delays(e); delays.any() && m.phase != releasing && !m.overwrites {
 		if sent := t.log.during(delays[0].fired.At-r.grace, e.At).last(is(history.Releasing)); sent != nil {
@@ -134,6 +146,13 @@ func (r *run) removalAt(e *event) *removal {
 		m.phase = releasing
 	}
 	return m
+}
+
+// anyAsks reports whether a thread of the event's process is asking for the lock.
+func (r *run) anyAsks(e *event) bool {
+	return slices.ContainsFunc(r.h.Clients, func(thread string) bool {
+		return history.Process(thread) == e.Client && r.turnOf(thread, e).phaseAt(e) == asking
+	})
 }
 
 // own reports whether the process removed its own key.

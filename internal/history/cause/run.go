@@ -51,7 +51,7 @@ func (r *run) add(e *event) {
 	case history.Fired, history.Over, history.Occupied:
 		r.addFault(e)
 	case history.Changed:
-		if e.Detail == history.KeyOverwritten && r.owner != "" && r.owner != e.Client {
+		if replacesHolder(e) && r.owner != "" && r.owner != e.Client {
 			r.add(&event{Seq: e.Seq, At: e.At, Kind: history.Unlocked, Client: e.Client, Owner: r.owner, Value: history.Overwritten})
 			e = &event{Seq: e.Seq, At: e.At, Client: e.Client, Detail: history.KeyCreated, Dur: r.lease()}
 		}
@@ -68,6 +68,12 @@ func (r *run) add(e *event) {
 	if e.Owner != "" && e.Owner != client {
 		r.logs[e.Owner] = append(r.logs[e.Owner], e)
 	}
+}
+
+// replacesHolder reports whether a key that threads share got another value, or lost its only entry
+// to a new one.
+func replacesHolder(e *event) bool {
+	return e.Kind == history.Changed && (e.Detail == history.KeyOverwritten || (e.Detail == history.EntryDropped && e.Value == 0))
 }
 
 var keyEvents = map[string]history.Kind{

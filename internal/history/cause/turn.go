@@ -115,7 +115,7 @@ func (t *turn) running(from, until int64) int64 {
 
 // delays returns the faults that may have held up the command behind an event at Redis.
 func (t *turn) delays(e *event) faults {
-	found := t.faults(e.At-t.slack-2*t.h.Latency, e.At, chaos.Blocks, chaos.Stops)
+	found := t.faults(e.At-t.trip(), e.At, chaos.Blocks, chaos.Stops)
 	return slices.DeleteFunc(found, func(f *fault) bool { return f.fired.Seq > e.Seq || f.fired.Dur == 0 })
 }
 
@@ -130,4 +130,24 @@ func (t *turn) sameToken(until *event) *event {
 // endsKey reports whether the event ends the key of the turn's process.
 func (t *turn) endsKey(e *event) bool {
 	return e.Owner == t.process && (e.Kind == history.Unlocked || e.Kind == history.Expired)
+}
+
+// trip returns the longest time between a command's effect and its answer, if no fault is near.
+func (r *run) trip() int64 { return r.slack + 2*r.h.Latency }
+
+// overwrote returns the event by which an acquire replaced the value of another thread of its process.
+func (t *turn) overwrote(since, until *event) *event {
+	return t.log.after(since).upTo(until).last(func(e *event) bool {
+		return replacesHolder(e) && t.log.during(e.At, e.At+2*t.trip()).first(is(history.Acquired)) != nil
+	})
+}
+
+// lateRenewal returns the end of the hold whose renewal a fault delivered as this event, or nil. A
+// hold that spent half a lease in the fault has sent one.
+func (t *turn) lateRenewal(e *event) *event {
+	delays := t.delays(e)
+	if !delays.any() || !t.traits().Renews {
+		return nil
+	}
+	return t.log.during(delays[0].fired.At+t.lease()/2, e.At).first(is(history.Left))
 }

@@ -114,7 +114,7 @@ func (o *orphan) close() {
 		left = ", and would stand for another " + span(o.st.Expires-o.st.Now.At)
 	}
 	if o.free && cause == c.Released && c.ReleasedOK {
-		left += " (if the lock is free with the key as the release left it, set Holders, or by-sections in a lock file)"
+		left += " (if the key stays on purpose, accept release-leaves-key; if its value marks the lock as free, set Holders)"
 	}
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
 		"the key of %s stood for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)

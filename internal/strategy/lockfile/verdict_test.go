@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
@@ -20,7 +21,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// judge runs a scenario, and returns the verdict and how many runs violated each property.
+// judge runs a scenario, and returns the verdict and how many runs violated each property. It counts
+// the runs of each defect too.
 func judge(t *testing.T, scenario, lock string, seeds int, flags ...string) (verdict string, violated map[string]int) {
 	t.Helper()
 	var out strings.Builder
@@ -34,6 +36,13 @@ func judge(t *testing.T, scenario, lock string, seeds int, flags ...string) (ver
 	violated = map[string]int{}
 	for property, v := range cell.Violations {
 		violated[property] = v.Runs
+	}
+	for _, x := range cell.Explained {
+		for _, why := range x.Causes {
+			if why.Kind != "limit" {
+				violated[why.Name] = max(violated[why.Name], x.Runs)
+			}
+		}
 	}
 	return string(cell.Guarantee), violated
 }
@@ -88,7 +97,7 @@ func TestKindsOfLocks(t *testing.T) {
 	}
 }
 
-// A preset gets the verdicts that its original gets in live mode. examples/workers.sh builds the
+// A preset gets the verdicts and the defects that its original gets in live mode. examples/workers.sh builds the
 // libraries and runs this test.
 func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 	if os.Getenv("SIMRUN_REDIS_PY") == "" || os.Getenv("SIMRUN_REDISSON") == "" {
@@ -114,8 +123,8 @@ func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 				if typed != live {
 					t.Errorf("typed %v, live %v", typedViolated, liveViolated)
 				}
-				for _, property := range []string{"overlap", "stale-write", "foreign-release", "foreign-renewal", "false-release"} {
-					if c.preset == "set-nx" && property == "false-release" {
+				for _, property := range append(cause.Names(cause.Defect), "unexplained", "overlap", "stale-write", "foreign-release", "foreign-renewal", "false-release") {
+					if c.preset == "set-nx" && (property == "false-release" || property == "release-hides-loss") {
 						continue // the preset reads the reply of DEL, and naive does not
 					}
 					// A violation in only some seeds depends on timing, so the live run may go either way.

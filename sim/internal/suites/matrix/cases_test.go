@@ -74,18 +74,9 @@ func cases() []lockCase {
 // shortLeases leave their sections early, so faults hit them at other steps than the reference lock.
 func shortLeases() []lockCase {
 	plain := style{commands: setNX, renewal: never, waiter: polls, lease: 10 * time.Second}
-	// A partition delivers a failed try when it heals, which may be several leases later.
-	undoesUntilAnswered := func(m *mutex) {
-		undo := m.undo
-		m.undo = func(token string) {
-			for end := time.Now().Add(2 * time.Minute); time.Now().Before(end) && m.Redis.Ping(context.Background()).Err() != nil; {
-				time.Sleep(retryPause)
-			}
-			undo(token)
-		}
-	}
-	forgotten := variant("late-try/forgotten", sim.Strategy{}, plain, "partition", "orphan", none.plant) // it gives up after one lease
-	undone := variant("late-try/undone", sim.Strategy{}, plain, "partition", "", undoesUntilAnswered)
+	undoesForOneLease := func(m *mutex) { m.undo = func(token string) { _, _ = m.release(context.Background(), token) } }
+	forgotten := variant("late-try/forgotten", sim.Strategy{}, plain, "partition", "orphan", undoesForOneLease)
+	undone := variant("late-try/undone", sim.Strategy{}, plain, "partition", "", none.plant)
 	plain.lease = 8 * time.Second
 	slow := variant("slow-reply", sim.Strategy{}, plain, "missed-wakeup", "", none.plant)
 	undone.aborts, slow.aborts = true, true

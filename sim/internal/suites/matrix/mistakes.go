@@ -307,7 +307,7 @@ var mistakes = []mistake{
 	},
 	{
 		name: "error-renews", summary: "counts a renewal that failed as done",
-		defects: "no-deadline",
+		defects: "no-deadline renewal-stops",
 		fits:    outstays, likely: "last-moment", needs: renews,
 		plant: func(m *mutex) { m.extend = hopeful(m.extend) },
 	},

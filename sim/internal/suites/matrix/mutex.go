@@ -69,7 +69,12 @@ func newMutex(e sim.Env) *mutex {
 	m.release = m.insist
 	m.undo = func(token string) {
 		time.Sleep(10 * time.Millisecond) // the try may still be on its way
-		_, _ = m.release(context.Background(), token)
+		// A partition delivers the try when it heals, which may be several leases later.
+		for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(retryPause) {
+			if _, err := m.release(context.Background(), token); err == nil || errors.Is(err, redis.ErrClosed) {
+				return
+			}
+		}
 	}
 	m.Methods = sim.Methods{
 		Lock: m.lock, Unlock: m.unlock,

@@ -52,6 +52,11 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 		work = max(work, longEnough)
 	}
 
+	robbed := func(e history.Event) bool { return e.Kind == history.Unlocked && e.Client != e.Owner }
+	if !t.Renews && slices.ContainsFunc(calm.run.Events, robbed) { // the rival left nothing to renew
+		calm = p.watch(longEnough, "clients: 1")
+		t.Renews = calm.renews()
+	}
 	if !t.Renews && !calm.live { // a live lock runs in another process, out of reach
 		p.strategy = keepingContext(p.strategy)
 		t.NeedsContext = p.watch(work, "clients: 1").renews()
