@@ -1,8 +1,6 @@
 package cause
 
 import (
-	"strings"
-
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -29,9 +27,9 @@ var acquireNotIdempotent = Entry{
 				return nil
 			}
 			waited := lost.spare(o.from, min(at(o.refused), o.until)) > o.bound
-			// If the client had to connect again only afterwards, its acquire had ended with the connection.
+			// An error is no answer: the client then connects again, or Redis has said what is wrong.
 			broken := command("hello")(o.log.after(o.refused).first(is(history.Command))) ||
-				(o.log.after(o.locked).upTo(o.refused).first(isRequest) == nil && o.refused != nil && strings.HasSuffix(o.refused.Text, "EOF"))
+				o.log.after(o.locked).upTo(o.refused).first(is(history.Errored)) != nil
 			turnedAway := at(o.refused) > lost.end() && o.refused != nil && history.Busy(o.refused) && !broken
 			askedAgain := o.refused != nil && o.refused.Value == history.ContextEnded &&
 				o.log.after(o.locked).during(lost.end(), o.refused.At).first(isRequest) != nil

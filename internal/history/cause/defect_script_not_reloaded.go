@@ -1,5 +1,11 @@
 package cause
 
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
 var scriptNotReloaded = Entry{
 	Name:     "script-not-reloaded",
 	Kind:     Defect,
@@ -10,6 +16,9 @@ var scriptNotReloaded = Entry{
 	Right:    "EVALSHA digest\non NOSCRIPT: EVAL script",
 	rules: []rule{
 		on(func(o *orphan) *clue {
+			if o.h.Keys > 1 { // the script may belong to a key that is not watched
+				return nil
+			}
 			return o.log.during(o.from, o.until).unknownScript()
 		}),
 		on(func(w *wait) *clue {
@@ -36,5 +45,9 @@ func (l log) unknownScript() *clue {
 	if e == nil || l.after(e).first(command("eval", "script")) != nil {
 		return nil
 	}
-	return when(true, "%s got NOSCRIPT, and did not send its script again", e.Client).see(e)
+	// The caller's context may have ended before the client could send the script.
+	outOfTime := func(x *event) bool {
+		return (x.Kind == history.Refused || x.Kind == history.Released) && x.Value == history.ContextEnded
+	}
+	return when(l.during(e.At, e.At+int64(time.Second)).first(outOfTime) == nil, "%s got NOSCRIPT, and did not send its script again", e.Client).see(e)
 }

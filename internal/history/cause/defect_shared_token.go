@@ -27,7 +27,8 @@ var sharedToken = Entry{
 			return when(same != nil && (joined != nil || !a.failed().any()), "%s and the holder had the same token", a.who).see(same)
 		}),
 		on(func(m *removal) *clue {
-			same := cmp.Or(m.sameToken(m.event), m.logOf(m.event.Owner).after(m.victim).upTo(m.event).first(is(history.SameToken)))
+			// A client that compares the token itself shows it only with its next acquire.
+			same := cmp.Or(m.sameToken(m.event), m.log.after(m.event).first(is(history.SameToken)))
 			return when(same != nil && (m.threads || !m.own()) && !m.bare() && !m.overwrites, "%s and %s stored the same value", m.who, m.event.Owner).see(same, m.event)
 		}),
 		on(func(n *renewal) *clue {

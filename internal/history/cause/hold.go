@@ -39,7 +39,9 @@ func (r *run) holdAt(e *event) *hold {
 func (h *hold) followKey() {
 	h.locked = h.log.upTo(h.acquired).last(by(h.process, history.Locked))
 	h.lost = h.log.after(h.locked).first(h.endsKey)
-	if h.locked == nil || (h.lost != nil && h.lost.Seq < h.asked.Seq) {
+	earlier := h.lost != nil && h.lost.Seq < h.asked.Seq
+	undone := h.lost != nil && h.lost.Seq < h.acquired.Seq && h.lost.Client == h.who
+	if h.locked == nil || earlier || undone {
 		h.locked, h.lost = nil, nil
 		return
 	}

@@ -84,7 +84,8 @@ func (j *Judge) explain(v *check.Violation) {
 func (j *Judge) examineAborts() {
 	for _, e := range j.notices {
 		h := j.run.holdAt(e)
-		if h == nil || h.keyless() || h.gone <= e.At {
+		// Of several keys only the first is watched, so the holder may have lost another.
+		if h == nil || h.keyless() || h.gone <= e.At || j.run.h.Keys > 1 {
 			continue
 		}
 		v := check.Violation{

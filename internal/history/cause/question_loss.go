@@ -78,6 +78,9 @@ type abort struct {
 
 func (h *hold) abort() *abort {
 	sure := cmp.Or(h.renewals.upTo(h.noticed).last(h.undisturbed), h.locked)
+	if h.set.Kind == history.Command && h.set.Seq < h.noticed.Seq {
+		sure = h.set
+	}
 	due := sure.At + h.life
 	a := &abort{hold: h, left: due - h.noticed.At}
 	from := max(sure.At-h.grace, h.asked.At)

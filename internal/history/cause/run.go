@@ -117,7 +117,9 @@ func (r *run) lease() int64 {
 }
 
 // tooShort and tooLong report whether a key's life suggests a wrong unit.
-func (r *run) tooShort(life int64) bool { return life > 0 && life <= r.h.Lease/200 }
+func (r *run) tooShort(life int64) bool {
+	return life > 0 && life <= max(r.h.Lease/200, min(r.h.Lease/10, int64(history.ShortestLease)))
+}
 
 func (r *run) tooLong(life int64) bool { return life > max(2*r.h.Lease, int64(state.LongestOwnLease)) }
 

@@ -135,10 +135,11 @@ func (t *turn) endsKey(e *event) bool {
 // trip returns the longest time between a command's effect and its answer, if no fault is near.
 func (r *run) trip() int64 { return r.slack + 2*r.h.Latency }
 
-// overwrote returns the event by which an acquire replaced the value of another thread of its process.
+// overwrote returns the event by which an acquire replaced the value of another thread.
 func (t *turn) overwrote(since, until *event) *event {
 	return t.log.after(since).upTo(until).last(func(e *event) bool {
-		return replacesHolder(e) && t.log.during(e.At, e.At+2*t.trip()).first(is(history.Acquired)) != nil
+		ofRival := t.threads && e.Kind == history.Unlocked && e.Value == history.Overwritten && e.Client == t.process
+		return (replacesHolder(e) || ofRival) && t.log.during(e.At, e.At+2*t.trip()).first(is(history.Acquired)) != nil
 	})
 }
 

@@ -124,7 +124,7 @@ var mistakes = []mistake{
 	},
 	{
 		name: "enters-on-timeout", summary: "enters when its wait is over",
-		defects: "enters-without-grant",
+		defects: "enters-without-grant fails-open",
 		fits:    twoHolders, likely: "failed-acquire cancelled-acquire",
 		plant: func(m *mutex) {
 			m.Lock = func(ctx context.Context) error {
