@@ -236,24 +236,24 @@ func TestBrokenLocksAreCaughtAndReplayed(t *testing.T) {
 		return string(out)
 	}
 	replay := regexp.MustCompile(`(?m)^ *replay: go test -run '(.*)' ` + pkg + ` (.*)$`)
-	story := regexp.MustCompile(`(?m)^ *\*? *\d+\. .*$`)
-	for _, tt := range []struct{ test, scenario, property string }{
-		{"TestHasty", "flash-sale", "overlap"},
-		{"TestCareless", "eviction", "foreign-release"},
-		{"TestStubborn", "bare-extend", "late-notice"},
+	story := regexp.MustCompile(`(?m)(^ *\d+\.\d s  .*\n)+ *cause: .*$`)
+	for _, tt := range []struct{ test, scenario, defect string }{
+		{"TestHasty", "flash-sale", "non-atomic-acquire"},
+		{"TestCareless", "^eviction", "unchecked-release"},
+		{"TestStubborn", "bare-extend", "unchecked-renewal"},
 	} {
 		t.Run(tt.test, func(t *testing.T) {
 			first := fails(t, "-test.short", "-test.run="+tt.test+"/"+tt.scenario, "-broken")
-			if !regexp.MustCompile(`(?m)^ *broken: .*\b` + tt.property + ` in \d+ of`).MatchString(first) {
-				t.Errorf("%s is not said to be broken:\n%s", tt.property, first)
+			if !strings.Contains(first, tt.defect+": ") {
+				t.Errorf("%s is not named:\n%s", tt.defect, first)
 			}
 			command := replay.FindStringSubmatch(first)
 			if command == nil {
 				t.Fatalf("there is no command to replay it:\n%s", first)
 			}
-			steps := strings.Join(story.FindAllString(first, -1), "\n")
+			steps := story.FindString(first)
 			again := fails(t, append(strings.Fields(command[2]), "-test.run="+command[1])...)
-			if again = strings.Join(story.FindAllString(again, -1), "\n"); steps == "" || again != steps {
+			if steps == "" || !strings.Contains(again, steps) {
 				t.Errorf("%s shows\n%s\nbut the first run showed\n%s", command[0], again, steps)
 			}
 		})
