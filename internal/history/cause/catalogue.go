@@ -46,6 +46,7 @@ var Catalogue = []*Entry{
 
 	// Defects that let a client in, or leave it inside.
 	&failsOpen,
+	&absoluteExpiry,
 	&entersWithoutGrant,
 	&renewalUnderAcquireContext,
 	&noRenewal,

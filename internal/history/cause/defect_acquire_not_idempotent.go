@@ -1,6 +1,8 @@
 package cause
 
 import (
+	"strings"
+
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -29,7 +31,7 @@ var acquireNotIdempotent = Entry{
 			waited := lost.spare(o.from, min(at(o.refused), o.until)) > o.bound
 			// An error is no answer: the client then connects again, or Redis has said what is wrong.
 			broken := command("hello")(o.log.after(o.refused).first(is(history.Command))) ||
-				o.log.after(o.locked).upTo(o.refused).first(is(history.Errored)) != nil
+				(o.refused != nil && strings.Contains(o.refused.Text, "ERR "))
 			turnedAway := at(o.refused) > lost.end() && o.refused != nil && history.Busy(o.refused) && !broken
 			askedAgain := o.refused != nil && o.refused.Value == history.ContextEnded &&
 				o.log.after(o.locked).during(lost.end(), o.refused.At).first(isRequest) != nil

@@ -1,6 +1,9 @@
 package cause
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+)
 
 var cutOff = Entry{
 	Name:     "cut-off",
@@ -27,6 +30,8 @@ var cutOff = Entry{
 			returned := min(at(o.refused), at(o.released))
 			if returned < o.until && o.log.during(returned, o.until).first(is(history.Command)) == nil {
 				allowed = max(o.grace, min(blocked.length(), timeout))
+			} else if returned < o.until && o.log.during(o.until, o.until).first(is(history.Expired)) != nil {
+				allowed = o.grace + blocked.with(chaos.Blocks, chaos.Stops).recovery()
 			}
 			prompt := blocked.spare(o.from, o.until) <= allowed
 			return when(prompt, "%s could not reach Redis sooner", o.who).see(blocked.fired())

@@ -107,3 +107,10 @@ func replicated(patience time.Duration, cleansUp bool) func(*mutex) {
 		}
 	}
 }
+
+func expiresByOwnClock(m *mutex) {
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		reply, err := m.Redis.Do(ctx, "set", m.Key, token, "nx", "pxat", time.Now().Add(m.Lease).UnixMilli()).Text()
+		return reply == "OK", unlessNil(err)
+	}
+}

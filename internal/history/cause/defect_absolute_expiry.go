@@ -1,0 +1,20 @@
+package cause
+
+import "github.com/lockchaos/simrun/chaos"
+
+var absoluteExpiry = Entry{
+	Name:     "absolute-expiry",
+	Kind:     Defect,
+	Harm:     "everybody enters if Redis's clock is more than a lease ahead of the client's",
+	Evidence: "after a clock fault, Redis accepts the acquire and keeps no key",
+	Repair:   "send the lease as a duration, not as a time by the client's clock",
+	Wrong:    "SET key token NX PXAT now() + lease",
+	Right:    "SET key token NX PX lease",
+	rules: []rule{
+		on(func(a *admission) *clue {
+			skew := a.faults(0, a.acquired.At, chaos.SkewsClock)
+			return when(skew.any() && !a.failed().any() && a.keyAt(a.acquired.At) == nil,
+				"%s's key was gone at once, after Redis's clock had moved", a.who).see(skew.fired())
+		}),
+	},
+}
