@@ -47,6 +47,8 @@ func record(h bubble.Host, s *scenarios.Scenario, seeds int) []script {
 			for _, e := range out.Events {
 				if e.Kind == history.Command && e.Detail == "subscribe" {
 					sc.clients[e.Client] = append(sc.clients[e.Client], op{at: time.Duration(e.At), subscribe: true})
+				} else if e.Kind == history.Command && e.Detail == "ping" { // of a subscription, which no hook sees
+					sc.clients[e.Client] = append(sc.clients[e.Client], op{at: time.Duration(e.At), args: []any{"ping"}})
 				}
 			}
 			sc.names = out.Header.Clients

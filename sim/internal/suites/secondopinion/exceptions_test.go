@@ -1,6 +1,10 @@
 package secondopinion
 
-import "github.com/lockchaos/simrun/internal/history"
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
 
 // exception is a kind of history about which the two are meant to disagree.
 type exception struct {
@@ -18,6 +22,9 @@ var exceptions = []exception{
 	// Package check blames no release for it, as nobody took anything from the client; if
 	// harm follows, it shows as overlap or late-notice.
 	{"the lock let go by itself", "lease", false, letGo},
+	// Threads share a key, so the history does not say whose it was when it vanished. The model
+	// misses that loss, and package check does not judge these properties.
+	{"a key without an owner was lost", "lease", false, lostUnowned},
 	// A client enters without the key, which is that of another one that does not hold by it:
 	// its release is on its way, and may have freed the lock already, or it never heard that
 	// it was granted the lock. Package check does not take that for no-lease, and waits for
@@ -141,4 +148,8 @@ func removedAnothers(events []history.Event) bool {
 		}
 	}
 	return false
+}
+
+func lostUnowned(events []history.Event) bool {
+	return slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Changed && e.Client == "" })
 }
