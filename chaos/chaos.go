@@ -49,6 +49,7 @@ type World interface {
 // [ErrUnsupported] if the world lacks its optional method.
 type FullWorld interface {
 	World
+	callCanceller
 	clientKiller
 	commandHolder
 	keyDeleter

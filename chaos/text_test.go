@@ -105,6 +105,8 @@ func TestDescribe(t *testing.T) {
 			"has Redis hold every client's commands for 5 s, 1 s into the run"},
 		{"overwrite", chaos.Plan{At: &chaos.Range{Min: time.Second, Max: time.Second}}, chaos.Args{},
 			"sets the lock's key for one lease, as a third party, 1 s into the run"},
+		{"cancel", chaos.Plan{Client: "A", On: "releasing"}, chaos.Args{},
+			"cancels the acquire or release of client A, as soon as it began to release, the first time"},
 		{"noop", chaos.Plan{Client: "any", On: "acquired"}, chaos.Args{},
 			"marks a moment of the client, as soon as an acquire by it succeeded, the first time"},
 	}

@@ -7,6 +7,7 @@ var vocabulary = []*Spec{
 	&pauseSpec,
 	&hangSpec,
 	&crashSpec,
+	&cancelSpec,
 	&partitionSpec,
 	&toxicSpec,
 	&resetSpec,

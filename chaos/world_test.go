@@ -46,6 +46,14 @@ func (w *fakeWorld) Hang(client string) (func(), string, error) {
 
 func (w *fakeWorld) Crash(client string) (string, error) { return w.call("crash %s", client) }
 
+func (w *fakeWorld) CancelCall(client string, fired func(string)) error {
+	proof, err := w.call("cancel %s", client)
+	if err == nil {
+		fired(proof)
+	}
+	return err
+}
+
 func (w *fakeWorld) AddToxic(client string, t chaos.Toxic) (func(), string, error) {
 	var attributes []string
 	for _, name := range slices.Sorted(maps.Keys(t.Attributes)) {

@@ -121,8 +121,12 @@ func (s *stuck) watchHolder(e *history.Event) {
 			return
 		}
 		fallthrough
-	case history.Left, history.Fired, history.Over, history.Crashed:
+	case history.Left, history.Over, history.Crashed:
 		s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
+	case history.Fired:
+		if s.st.LastFault == s.st.Now {
+			s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
+		}
 	}
 }
 

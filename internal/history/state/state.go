@@ -94,6 +94,9 @@ func (st *State) Update(e *history.Event) {
 		st.lose(st.Owner)
 		st.Owner, st.KeyExists = nil, false
 	case history.Fired:
+		if history.FaultName(e.Fault) == chaos.Cancel {
+			break
+		}
 		st.Faulty, st.LastFault = true, st.Now
 		st.countFault(e, oneIf(e.Dur != 0))
 	case history.Over:

@@ -25,7 +25,7 @@ func (st *State) updateWarnings(e *history.Event) {
 	if c := st.Lost; c != nil && st.Watches(c) {
 		c.inquiry = Ref{}
 	}
-	if c := st.Who; e.Kind == history.Fired {
+	if c := st.Who; e.Kind == history.Fired && st.LastFault == st.Now {
 		st.loseReplies()
 	} else if c != nil && c.Inside {
 		st.warnHolder(c, e)

@@ -118,7 +118,8 @@ func newSearch(o Search) *search {
 	}
 	for _, spec := range chaos.Specs() {
 		// A noop causes nothing, and no lock is to blame for a foreign key that never expires.
-		usual := spec.Name != "noop" && spec.Name != "overwrite" && o.Strategy.Reaches(spec)
+		// A cancel seldom meets a running call; the drawn contexts of acquires do that.
+		usual := spec.Name != "noop" && spec.Name != "overwrite" && spec.Name != chaos.Cancel && o.Strategy.Reaches(spec)
 		if len(o.Faults) == 0 && usual || slices.Contains(o.Faults, spec.Name) {
 			s.drawer.faults = append(s.drawer.faults, spec)
 		}

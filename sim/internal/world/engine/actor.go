@@ -62,6 +62,9 @@ type Actor struct {
 	deadline time.Duration   // when the current request times out
 	refusal  string          // the class of a failed Extend in this section
 	reported map[string]bool // the lock's shortcomings that are recorded already
+
+	calling   atomic.Bool // it is in a section's acquire or release
+	cancelled atomic.Bool // a fault has cancelled that call
 }
 
 // takeOver records a restart. The actor plays the dead actor's remaining sections, at least one.
@@ -117,9 +120,10 @@ func (a *Actor) Run() {
 			}
 			a.Emit(history.Event{Kind: history.Left})
 		}
+		a.beginCall()
 		a.Emit(history.Event{Kind: history.Releasing})
 		released := history.Event{Kind: history.Released, Detail: a.release()}
-		if c := a.scenario.Client; c.ReleaseCancelled || (c.RequestDeadline.Max > 0 && a.clock.Now() >= a.deadline) {
+		if c := a.scenario.Client; a.endCall() || c.ReleaseCancelled || (c.RequestDeadline.Max > 0 && a.clock.Now() >= a.deadline) {
 			released.Value = history.ContextEnded
 		}
 		a.Emit(released)
@@ -144,11 +148,13 @@ const badToken = "the lock gave the fencing token %d: they are above 0, and 0 sa
 func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 	for refusals := 0; a.running(); {
 		a.awaitResume()
+		a.beginCall()
 		a.Emit(history.Event{Kind: history.Waiting})
 		a.occupy()
 		try := a.try()
 		deadline := a.clock.Now() + cmp.Or(try.Ends, try.Wait)
 		fence, class := a.driver.Acquire(try)
+		cancelled := a.endCall()
 		a.awaitResume()
 		if class == "" {
 			a.Emit(history.Event{Kind: history.Acquired, Fence: max(fence, 0)})
@@ -163,7 +169,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			continue
 		}
 		refused := history.Event{Kind: history.Refused, Detail: class}
-		if a.clock.Now() >= deadline {
+		if cancelled || a.clock.Now() >= deadline {
 			refused.Value = history.ContextEnded
 		} else if try.Once {
 			refused.Value = history.NoWaiting

@@ -52,6 +52,8 @@ type Holder struct {
 	leases   []lease      // not released yet, the latest last
 	released lease        // the lease of the last Release
 	calling  atomic.Value // see Calling
+
+	cancel atomic.Pointer[context.CancelFunc] // of the running call
 }
 
 type lease struct {
@@ -134,11 +136,14 @@ func (h *Holder) stretch(d time.Duration) time.Duration {
 // begin starts a call into the lock and returns its context.
 func (h *Holder) begin(call string, timeout time.Duration) (context.Context, context.CancelFunc) {
 	h.calling.Store(call)
-	return context.WithTimeout(h.Context, h.stretch(timeout))
+	ctx, cancel := context.WithTimeout(h.Context, h.stretch(timeout))
+	h.cancel.Store(&cancel)
+	return ctx, cancel
 }
 
 // end ends the call and returns the class of its error.
 func (h *Holder) end(err error) (class string) {
+	h.cancel.Store(nil)
 	h.Returned(h.calling.Swap("").(string), err)
 	return errclass.Reason(err)
 }

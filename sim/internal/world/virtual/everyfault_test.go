@@ -19,7 +19,11 @@ import (
 func TestEveryFaultFires(t *testing.T) {
 	for _, spec := range chaos.Specs() {
 		t.Run(spec.Name, func(t *testing.T) {
-			file := fmt.Sprintf("name: one-fault\nsummary: one fault\nwork: 5s\nfaults:\n  - %s: {on: entered, after: 1s%s}\n", spec.Name, example(spec))
+			when := "on: entered, after: 1s"
+			if spec.Name == chaos.Cancel { // a holder is in no call
+				when = "on: waiting"
+			}
+			file := fmt.Sprintf("name: one-fault\nsummary: one fault\nwork: 5s\nfaults:\n  - %s: {%s%s}\n", spec.Name, when, example(spec))
 			s, err := scenarios.Parse("one-fault.yaml", []byte(file))
 			if err != nil {
 				t.Fatalf("%v\n%s", err, file)

@@ -1,0 +1,28 @@
+package chaos
+
+// Cancel names the fault that ends a caller's context. It comes from the caller and hinders neither
+// the lock nor Redis, so it excuses nothing.
+const Cancel = "cancel"
+
+var cancelSpec = Spec{
+	Name:   Cancel,
+	Doc:    "cancels the context of the acquire or release that a client is in",
+	Target: true,
+	New:    func(Args) (Fault, error) { return cancel{}, nil },
+	Text:   func(Args) string { return "cancels the acquire or release of {client}" },
+}
+
+type callCanceller interface {
+	// CancelCall cancels the context of each acquire and release that the client is in. It calls
+	// fired if such a call is still running by then.
+	CancelCall(client string, fired func(proof string)) error
+}
+
+type cancel struct{}
+
+func (cancel) Inject(w World, client string, fired func(string)) (func(), error) {
+	if c, ok := w.(callCanceller); ok {
+		return nil, c.CancelCall(client, fired)
+	}
+	return nil, ErrUnsupported
+}
