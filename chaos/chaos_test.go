@@ -305,7 +305,7 @@ func TestNewRefuses(t *testing.T) {
 			"part: a reply cannot be duplicated: the connection would be out of step", nil},
 		{"a delay of no length", "message", words("do", "delay"), "do: a delay needs its length, as by: 10s", nil},
 		{"a loss with a length", "message", chaos.Args{Words: map[string]string{"do": "drop"}, Durations: map[string]time.Duration{"by": 1}},
-			"by: only a delay has a length", nil},
+			"by: goes only with do: delay or half-open", nil},
 		{"a replica that is up to date", "failover", duration("lag", 0), "lag: must be above 0s", nil},
 		{"an unknown toxic", "toxic", toxic("lag", "", 0, nil), `type: unknown toxic "lag"`,
 			[]string{"bandwidth", "latency", "limit_data", "reset_peer", "slicer", "slow_close", "timeout"}},

@@ -24,6 +24,7 @@ var triggers = []trigger{
 	{"unlocked", "{client} removed the lock's key"},
 	{"expired", "the lock ran out on {client}"},
 	{"command", "a command from {client} reached Redis"},
+	{published, "Redis sent a published message to {client}"},
 }
 
 // Triggers lists the events that `on:` and `until:` may name.
@@ -93,4 +94,13 @@ type Plan struct {
 func (p *Plan) HasLength() bool {
 	m, _ := p.Fault.(Message)
 	return p.Spec.Lasts || m.Do == Delay
+}
+
+// Make sets Fault from Spec and Args. It fails as [Spec.New] does.
+func (p *Plan) Make() (err error) {
+	if p.Spec == &messageSpec && p.On == published && p.Args.Words["part"] == "" {
+		p.Args.Words["part"] = published
+	}
+	p.Fault, err = p.Spec.New(p.Args)
+	return err
 }

@@ -3,6 +3,8 @@ package chaos
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -19,6 +21,7 @@ const (
 	KindWord                        // one of OneOf
 	KindAttributes                  // a mapping of names to whole numbers
 	KindCommands                    // names of Redis's commands
+	KindCount                       // a whole number from 1, in [Args.Numbers]
 )
 
 // Param describes one of a fault's own parameters, beside those that every fault
@@ -30,6 +33,8 @@ type Param struct {
 	Signed   bool     // a KindDuration that may be negative
 	OneOf    []string // for a KindWord
 	Doc      string   // one line
+	// With lists the values of the fault's first parameter that this one goes with; nil means all.
+	With []string
 }
 
 // Args holds the values of a fault's parameters, which the reader has checked
@@ -92,6 +97,18 @@ func (e *ParamError) Error() string {
 func positive(name string, d time.Duration) error {
 	if d <= 0 {
 		return &ParamError{Param: name, Msg: "must be above 0s"}
+	}
+	return nil
+}
+
+// misplaced rejects a parameter that does not go with the first one; see [Param.With].
+func misplaced(params []Param, a Args) error {
+	first := params[0].Name
+	for _, p := range params {
+		set := a.Durations[p.Name] != 0 || a.Numbers[p.Name] != 0 || a.Words[p.Name] != ""
+		if set && p.With != nil && !slices.Contains(p.With, a.Words[first]) {
+			return &ParamError{Param: p.Name, Msg: "goes only with " + first + ": " + strings.Join(p.With, " or ")}
+		}
 	}
 	return nil
 }

@@ -66,6 +66,10 @@ func (f faultKeys) argument(p chaos.Param) value {
 			func(d time.Duration) any { return either(p.Signed && d > 0, "+", "") + writeDuration(d) })
 	case chaos.KindNumber:
 		return inMap(f.Args.Numbers, p.Name, (*reader).number, func(n float64) any { return n })
+	case chaos.KindCount:
+		return inMap(f.Args.Numbers, p.Name,
+			func(r *reader, e entry) float64 { return float64(r.integer(e, 1, math.MaxInt32)) },
+			func(n float64) any { return int(n) })
 	case chaos.KindWord:
 		return inMap(f.Args.Words, p.Name,
 			func(r *reader, e entry) string { return r.word(p.Name, e.value, p.OneOf) },

@@ -58,8 +58,7 @@ func (r *reader) fault(s *Scenario, number int, item *node) chaos.Plan {
 		Words: map[string]string{}, Attributes: map[string]int64{}, Commands: map[string][]string{}}
 	f.readKeys(body, faultKeys{&f.plan, s}.keys())
 	f.checkTiming()
-	var err error
-	if f.plan.Fault, err = spec.New(f.plan.Args); err != nil {
+	if err := f.plan.Make(); err != nil {
 		f.reject(err)
 	}
 	f.checkEnd()

@@ -149,6 +149,7 @@ func faultSchema(spec *chaos.Spec) object {
 		kinds := map[chaos.ParamKind]object{
 			chaos.KindDuration:   durationSchema(),
 			chaos.KindNumber:     {"type": "number"},
+			chaos.KindCount:      atLeast(1),
 			chaos.KindWord:       {"enum": p.OneOf},
 			chaos.KindAttributes: {"type": "object", "additionalProperties": atLeast(0)},
 			chaos.KindCommands:   {"anyOf": []object{commandSchema(), {"type": "array", "items": commandSchema(), "minItems": 1}}},

@@ -94,6 +94,8 @@ const (
 	SameToken Kind = "same-token" // Client sent or stored the value by which Owner has, or had, the key
 	Queued    Kind = "queued"     // Client added an entry to a list or sorted set beside the lock's key; Text names it
 	Occupied  Kind = "occupied"   // other requests of Client take all its connections for Dur
+	Published Kind = "published"  // Redis sent a published message to Client
+	Scripted  Kind = "scripted"   // the script of Client's command made Value calls; Detail names them; only in a survey
 )
 
 // Events of the harness.
@@ -113,7 +115,7 @@ var Kinds = []Kind{
 	Waiting, Acquired, Refused, Entered, Read, Checked, Wrote, Rejected, Unanswered, SoldOut,
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied,
+	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied, Published, Scripted,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
 
@@ -187,10 +189,11 @@ func (h Header) Reword(sentence string) string {
 	return strings.ReplaceAll(sentence, "Redis", "the server")
 }
 
-// Note reports whether events of this kind only explain a run. No violation and no fault depends on them.
+// Note reports whether events of this kind only explain a run. No violation depends on them, and
+// only [Published] can trigger a fault.
 func (k Kind) Note() bool {
 	switch k {
-	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied:
+	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied, Published, Scripted:
 		return true
 	}
 	return false

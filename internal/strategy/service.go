@@ -60,7 +60,9 @@ func (s Strategy) redisOnly(sc *scenarios.Scenario) string {
 			return "the fault " + f.Spec.Name
 		case m.Do == chaos.Duplicate:
 			return "a duplicated command"
-		case f.Script != "" || f.On == chaos.Subscribing:
+		case m.Do == chaos.Error || m.Do == chaos.HalfOpen:
+			return "a message fault with do: " + m.Do
+		case f.Script != "" || f.On == chaos.Subscribing || f.On == string(history.Published) || m.Published:
 			return "a fault at a script or subscription"
 		}
 	}

@@ -7,14 +7,24 @@ import (
 
 // Refusal is a state in which a server answers some commands with an error.
 type Refusal struct {
-	Error    string   // the error's code, one of [Errors]
+	Error    string   // the error's code, one of [Errors] or of the errors of one command
 	Commands []string // if set, exactly these are refused, when a client sends them
 }
 
 // Errors lists the codes of refusals.
 var Errors = []string{"MISCONF", "OOM", "READONLY", "BUSY", "LOADING", "NOAUTH", "CLUSTERDOWN"}
 
+// Errors that one command can get without a state of the server.
+const (
+	ProxyError    = "ERR"
+	NoScriptError = "NOSCRIPT"
+	NoPermError   = "NOPERM"
+)
+
 var errorTexts = map[string]string{
+	ProxyError:    "upstream failure",
+	NoScriptError: "No matching script. Please use EVAL.",
+	NoPermError:   "User default has no permissions to run this command",
 	"MISCONF": "Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. " +
 		"Commands that may modify the data set are disabled, because this instance is configured to report errors during writes " +
 		"if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.",
@@ -67,7 +77,7 @@ func (d *Dialect) Refuse(r Refusal, q Request) string {
 		return ""
 	}
 	text := r.Error + " " + strings.ReplaceAll(errorTexts[r.Error], "Redis", d.Product)
-	if q.Name == "exec" && len(r.Commands) == 0 && r.Error != "CLUSTERDOWN" {
+	if q.Name == "exec" && len(r.Commands) == 0 && r.Error != "CLUSTERDOWN" && r.Error != ProxyError {
 		return Aborted + text
 	}
 	return text
@@ -96,6 +106,12 @@ func (d *Dialect) refuses(r Refusal, q Request) bool {
 		return !q.Has(NoAuth)
 	case "CLUSTERDOWN":
 		return q.Has(Keyed)
+	case NoScriptError:
+		return strings.HasPrefix(q.Name, "evalsha") && !q.InMulti
+	case NoPermError: // no ACL that lets a lock work denies a part of its transaction's frame
+		return !q.Has(NoAuth) && q.Name != "multi" && q.Name != "exec" && q.Name != "discard"
+	case ProxyError: // a proxy sends a transaction on as a whole
+		return q.Name == "exec" || !q.InMulti && q.Name != "multi" && q.Name != "discard"
 	}
 	return false
 }

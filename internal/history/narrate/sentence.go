@@ -268,6 +268,10 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 		return fmt.Sprintf("%s answers %s of %s with %s", server, strings.ToUpper(e.Detail), who, e.Text), trivial
 	case e.Kind == history.SameToken:
 		return who + " uses the same token as client " + e.Owner, trivial
+	case e.Kind == history.Published:
+		return server + " sends a published message to " + who, trivial
+	case e.Kind == history.Scripted:
+		return "the script of " + who + " calls " + strings.ToUpper(e.Detail), trivial
 	case e.Kind == history.Queued:
 		return who + " adds an entry to " + e.Text, trivial
 	case e.Kind == history.Occupied:

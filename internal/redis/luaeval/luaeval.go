@@ -43,6 +43,7 @@ type Script struct {
 	SHA                string
 	Declares           bool // it begins with #!lua, and so declares its flags:
 	NoWrites, AllowOOM bool
+	AsksACL            bool // it may call redis.acl_check_cmd, which always says yes
 
 	proto *lua.FunctionProto
 	tidy  bool // it cannot change its interpreter
@@ -65,7 +66,7 @@ func Compile(text string) (*Script, error) {
 	if s, ok := scripts.Load(text); ok {
 		return s.(*Script), nil
 	}
-	s := &Script{SHA: sha1Hex(text)}
+	s := &Script{AsksACL: strings.Contains(text, "acl_check_cmd"), SHA: sha1Hex(text)}
 	body, err := s.readFlags(text)
 	if err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,8 @@ type Options struct {
 	Stretch func(time.Duration) time.Duration
 	// Handle gets each command in place of [Client.Do], with its name in lower case.
 	Handle func(c *Client, name string, args []string)
+	// Publish sends a published message, which is encoded, in place of the connection's Write.
+	Publish func(message []byte)
 	// OnClose runs when the connection has ended.
 	OnClose func()
 }
@@ -26,15 +29,21 @@ type Options struct {
 // Client is one connection. Only its [Options].Handle may call its methods.
 type Client struct {
 	Options
-	server *Server
-	conn   net.Conn
-	in     commandReader
-	out    []byte        // buffer for replies
-	peer   *mini.Peer    // the connection as miniredis sees it
-	closed atomic.Bool   // the connection ends after the current command
-	silent atomic.Bool   // the connection has ended: replies are dropped
-	probe  chan struct{} // closed when await no longer reads from in
-	done   chan struct{}
+	server  *Server
+	conn    net.Conn
+	in      commandReader
+	out     []byte        // buffer for replies
+	peer    *mini.Peer    // the connection as miniredis sees it
+	closed  atomic.Bool   // the connection ends after the current command
+	silent  atomic.Bool   // the connection has ended: replies are dropped
+	probe   chan struct{} // closed when await no longer reads from in
+	done    chan struct{}
+	sending sync.Mutex // keeps published messages in order, and behind the confirmation of their subscription
+
+	// Only the connection's goroutine uses these.
+	failing   *refusal  // for the current command only, or nil
+	calls     []call    // that the current command's script has made
+	receivers []*Client // of what the current command has published
 
 	// The server's mutex guards the rest.
 	id       int
@@ -44,6 +53,7 @@ type Client struct {
 	watches  []*watch
 	channels map[string]bool // "subscribe NAME" or "psubscribe PATTERN"; nil before the first
 	wrote    time.Time       // of the last write
+	inbox    []reply         // published messages that are not sent yet
 	after    []func()        // run before the reply, without the mutex
 }
 
@@ -58,6 +68,9 @@ func (s *Server) Serve(conn net.Conn, o Options) {
 	}
 	c := &Client{Options: o, server: s, conn: conn, in: commandReader{from: conn}, done: make(chan struct{})}
 	c.peer = mini.NewPeer(bufio.NewWriter(c))
+	if c.Publish == nil {
+		c.Publish = func(message []byte) { _, _ = c.Write(message) }
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.clients[c] = true
@@ -118,6 +131,21 @@ func (c *Client) end() {
 
 // Do applies a command and sends the reply.
 func (c *Client) Do(name string, args []string) {
+	if c.channels != nil {
+		c.deliver() // a reply must not overtake an earlier message
+	}
+	c.answer(name, args)
+	for _, to := range c.receivers {
+		to.deliver()
+	}
+	c.receivers = nil
+}
+
+func (c *Client) answer(name string, args []string) {
+	if strings.HasSuffix(name, "subscribe") {
+		c.sending.Lock()
+		defer c.sending.Unlock()
+	}
 	r, w := c.server.process(c, name, args)
 	for _, f := range c.after {
 		f()
@@ -147,11 +175,6 @@ func (c *Client) Resp3() bool { return c.peer.Resp3 }
 
 // Reply sends an encoded reply.
 func (c *Client) Reply(text string) {
-	if c.channels != nil { // miniredis's goroutines write published messages to the peer
-		c.peer.WriteRaw(text)
-		c.peer.Flush()
-		return
-	}
 	c.out = append(c.out[:0], text...)
 	_, _ = c.Write(c.out)
 }

@@ -25,7 +25,7 @@ func (s *Server) process(c *Client, name string, args []string) (r reply, w *wai
 		s.lastID++
 		c.id = s.lastID
 	}
-	c.resp3 = c.Resp3()
+	c.resp3, c.calls = c.Resp3(), c.calls[:0]
 	q := call{s.dialect.Lookup(name, args), args}
 	if r = s.reject(c, name, q); r != "" {
 		c.abort(name)
@@ -70,7 +70,7 @@ func (s *Server) reject(c *Client, name string, q call) reply {
 		return wrongArity(q)
 	case c.tx != nil && q.Has(dialect.NoMulti):
 		return failure("ERR Command not allowed inside a transaction")
-	case len(s.refusals) == 0:
+	case len(s.refusals) == 0 && c.failing == nil:
 		return ""
 	}
 	request := s.request(q)
@@ -153,9 +153,10 @@ func init() {
 		"rpoplpush lmove": (*Server).move,
 		"zinterstore zunionstore sinterstore sunionstore sdiffstore": (*Server).storeResult,
 
-		"select": (*Server).selectDB,
-		"info":   (*Server).info,
-		"wait":   (*Server).wait,
+		"publish": (*Server).publish,
+		"select":  (*Server).selectDB,
+		"info":    (*Server).info,
+		"wait":    (*Server).wait,
 		"client|id client|setinfo client|setname client|getname": (*Server).identify,
 	} {
 		for name := range strings.FieldsSeq(names) {

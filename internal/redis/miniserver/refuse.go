@@ -11,12 +11,13 @@ import (
 type refusal struct {
 	dialect.Refusal
 	fired func(proof string) // nil after the first refused command
+	call  int                // if not 0, only this call of a script fails
 }
 
 // Refuse makes the server refuse commands until end is called. It calls fired, unless
 // that is nil, for the first refused command.
 func (s *Server) Refuse(r dialect.Refusal, fired func(proof string)) (end func()) {
-	own := &refusal{r, fired}
+	own := &refusal{Refusal: r, fired: fired}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.refusals = append(s.refusals, own)
@@ -51,16 +52,58 @@ func (s *Server) refuse(c *Client, q dialect.Request) reply {
 		return ""
 	}
 	for _, r := range s.refusals {
-		text := s.dialect.Refuse(r.Refusal, q)
-		if text == "" {
-			continue
+		if text := s.dialect.Refuse(r.Refusal, q); text != "" {
+			return r.hit(c, q.Name, text)
 		}
-		if fired := r.fired; fired != nil {
-			r.fired = nil
-			proof := fmt.Sprintf("%s of client %s answered with %s and not applied", q.Name, c.Name, r.Error)
-			c.after = append(c.after, func() { fired(proof) })
+	}
+	if r := c.failing; r != nil && r.call == 0 {
+		if text := s.dialect.Refuse(r.Refusal, q); text != "" {
+			return r.hit(c, q.Name, text)
 		}
-		return failure("%s", text)
 	}
 	return ""
+}
+
+// hit reports the first refused command, and returns the error.
+func (r *refusal) hit(c *Client, what, text string) reply {
+	if fired := r.fired; fired != nil {
+		r.fired = nil
+		proof := fmt.Sprintf("%s of client %s answered with %s and not applied", what, c.Name, r.Error)
+		c.after = append(c.after, func() { fired(proof) })
+	}
+	return failure("%s", text)
+}
+
+// Fail is like [Client.Do], but answers with the error of that code if Redis could, and then calls
+// fired. If call is not 0, an ACL denies that call of the command's script instead.
+func (c *Client) Fail(name string, args []string, code string, call int, fired func(proof string)) {
+	c.failing = &refusal{dialect.Refusal{Error: code}, fired, call}
+	defer func() { c.failing = nil }()
+	c.Do(name, args)
+}
+
+// denies returns the error of a script's latest call if [Client.Fail] aims at it, or "". An ACL
+// cannot deny what it has allowed earlier in the script.
+func (c *Client) denies() reply {
+	n := len(c.calls)
+	if c.failing == nil || c.failing.call != n {
+		return ""
+	}
+	q := c.calls[n-1]
+	same := func(o call) bool {
+		return o.Name == q.Name && (len(o.args) == 0 || len(q.args) == 0 || o.args[0] == q.args[0])
+	}
+	if slices.ContainsFunc(c.calls[:n-1], same) {
+		return ""
+	}
+	text := "ERR ACL failure in script: User default has no permissions to run the '" + q.Name + "' command"
+	return c.failing.hit(c, fmt.Sprintf("call %d (%s) in a script", n, q.Name), text)
+}
+
+// Calls returns the names of the commands that the last command's script has called.
+func (c *Client) Calls() (names []string) {
+	for _, q := range c.calls {
+		names = append(names, q.Name)
+	}
+	return names
 }

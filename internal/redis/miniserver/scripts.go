@@ -1,6 +1,7 @@
 package miniserver
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"strings"
@@ -80,6 +81,9 @@ func (s *Server) eval(c *Client, q call) reply {
 	db, resp3 := c.db, c.resp3
 	defer func() { c.db, c.resp3 = db, resp3 }()
 	c.resp3 = false
+	if script.AsksACL && c.failing != nil && c.failing.call > 0 {
+		c.failing = nil // an ACL does not deny what it has promised
+	}
 	host := &running{server: s, client: c, readOnly: readOnly || script.NoWrites, committed: script.Declares}
 	return reply(script.Run(luaeval.Env{Host: host, Dialect: s.dialect, Random: &s.random, Keys: args[:n], Args: args[n:], Resp3: resp3}))
 }
@@ -109,7 +113,8 @@ func (r *running) Call(name string, args []string) string {
 	if s.InScript != nil {
 		s.InScript(q.Name, args)
 	}
-	if rejected := r.reject(q); rejected != "" {
+	r.client.calls = append(r.client.calls, q)
+	if rejected := cmp.Or(r.client.denies(), r.reject(q)); rejected != "" {
 		return string(rejected)
 	}
 	r.committed = r.committed || q.Has(dialect.Write)

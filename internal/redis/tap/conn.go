@@ -140,7 +140,7 @@ func (c *conn) pass(args []string) bool {
 		return false
 	}
 	raw := c.fromClient.raw.Bytes()
-	if r, text := c.path.faults.refuse(c.request(name, args[1:])); r != nil {
+	if r, text := c.path.faults.refuse(c.request(name, args[1:]), t); r != nil {
 		f.refused, raw = text, []byte(proto.Strings(r.Instead(name)))
 		r.fired(fmt.Sprintf("%s on connection %s answered with %s", name, c.name, r.Error))
 	}
@@ -167,6 +167,8 @@ func (c *conn) replies() {
 			if report := c.path.o.Reply; report != nil {
 				report(c.path.client, f.name, b)
 			}
+		} else if !c.mute && publication.Match(b) {
+			b = c.tamperPublished(b)
 		}
 		if !c.mute {
 			c.deliver(b)

@@ -42,6 +42,8 @@ type Options struct {
 	Command func(client, name string, args []string)
 	// Reply is called with each reply to a command, before the client gets it.
 	Reply func(client, name string, reply []byte)
+	// Published is called with each published message, before the client gets it.
+	Published func(client string)
 	// Strange is called with each unexpected error.
 	Strange func(err error)
 }

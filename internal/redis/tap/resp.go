@@ -180,3 +180,6 @@ func confirms(raw []byte) (yes, last bool) {
 
 // confirmation matches an array or push of a subscribing command, a channel and a count.
 var confirmation = regexp.MustCompile(`(?s)^[*>]3\r\n\$\d+\r\n[ps]?(un)?subscribe\r\n.*\r\n:(\d+)\r\n$`)
+
+// publication matches the start of a published message.
+var publication = regexp.MustCompile(`^[*>][34]\r\n\$\d\r\n[ps]?message\r\n`)

@@ -16,6 +16,7 @@ import (
 type faults struct {
 	mu       sync.Mutex
 	awaits   map[bool][]*tampering // for the next commands (false) and the next replies (true)
+	listens  []*tampering          // for the next published messages
 	refusals []*refusal
 	held     []chan struct{} // each is closed when its hold ends
 }
@@ -34,10 +35,15 @@ type refusal struct {
 }
 
 // Tamper applies m to the client's next message on any connection, and then calls fired. During
-// [Options.Command] it hits that command or its reply. It skips the messages of subscriptions.
+// [Options.Command] it hits that command or its reply. During [Options.Published] it hits
+// that message. It cannot leave a connection half open, or fail a call inside a script.
 func (t *Tap) Tamper(m chaos.Message, fired func(proof string)) {
 	t.faults.mu.Lock()
 	defer t.faults.mu.Unlock()
+	if m.Published {
+		t.faults.listens = append(t.faults.listens, &tampering{m, fired})
+		return
+	}
 	t.faults.awaits[m.Reply] = append(t.faults.awaits[m.Reply], &tampering{m, fired})
 }
 
@@ -107,11 +113,16 @@ func (f *faults) next(name string, reply bool) *tampering {
 	return f.take(reply, 0)
 }
 
-// refuse returns the refusal that hits a command at the tap, or nil, and its error.
-func (f *faults) refuse(q dialect.Request) (*refusal, string) {
+// refuse returns the refusal that hits a command at the tap, or nil, and its error. own is the
+// command's own fault, or nil.
+func (f *faults) refuse(q dialect.Request, own *tampering) (*refusal, string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, r := range f.refusals {
+	all := f.refusals
+	if own != nil && own.Do == chaos.Error {
+		all = append(slices.Clip(all), &refusal{Refusal: chaos.Refusal{Error: own.Error}, fired: own.fired})
+	}
+	for _, r := range all {
 		if text := dialect.Default.Refuse(dialect.Refusal(r.Refusal), q); text != "" && !r.server {
 			return r, text
 		}
@@ -122,6 +133,7 @@ func (f *faults) refuse(q dialect.Request) (*refusal, string) {
 // request describes a command for refuse. An EXEC stands for the commands since MULTI.
 func (c *conn) request(name string, args []string) dialect.Request {
 	q := dialect.Default.Request(name, args)
+	q.InMulti = c.tx.open && name != "multi"
 	switch name {
 	case "multi":
 		c.queued = q
@@ -196,14 +208,48 @@ func (c *conn) tamperReply(f *inflight, reply []byte) []byte {
 	if t == nil {
 		return reply
 	}
-	c.flush() // deliver the earlier replies first
 	what := fmt.Sprintf("reply of %d bytes to %s on connection %s ", len(reply), f.name, c.name)
+	if t.Do != chaos.Error {
+		return c.spoil(t, what, reply)
+	}
+	if failure := t.Replace(f.name, reply); failure != nil {
+		t.fired(what + "replaced by a proxy's error")
+		return failure
+	}
+	return reply
+}
+
+// tamperPublished reports a published message, applies any fault to it, and returns the bytes for
+// the client.
+func (c *conn) tamperPublished(message []byte) []byte {
+	if report := c.path.o.Published; report != nil {
+		report(c.path.client)
+	}
+	f := &c.path.faults
+	f.mu.Lock()
+	if len(f.listens) == 0 {
+		f.mu.Unlock()
+		return message
+	}
+	t := f.listens[0]
+	f.listens = f.listens[1:]
+	f.mu.Unlock()
+	return c.spoil(t, "published message on connection "+c.name+" ", message)
+}
+
+// spoil delays or loses a message for the client, and returns the bytes to send.
+func (c *conn) spoil(t *tampering, what string, reply []byte) []byte {
+	c.flush() // deliver the earlier replies first
 	switch t.Do {
 	case chaos.Delay:
 		t.fired(fmt.Sprintf("%sdelayed by %v", what, t.Length()))
 		t.Wait(c.path.ctx.Done())
 		return reply
 	case chaos.Drop:
+		if t.Published { // the connection stays in step without it
+			t.fired(what + "dropped")
+			break
+		}
 		t.fired(what + "dropped, with all that follow")
 		c.mute = true
 	case chaos.Reset:

@@ -61,7 +61,7 @@ type Timeline struct {
 	Harness    []Mark // findings and residue that name no client
 }
 
-// Build makes the lanes of a history. Commands and their errors are too many to draw, so
+// Build makes the lanes of a history. Commands, errors and published messages are too many to draw, so
 // they get a mark only if keep lists their Seq.
 func Build(h history.Header, events []history.Event, keep ...int) Timeline {
 	b := &builder{follower: narrate.Follow(h), running: map[target]int{}}
@@ -71,7 +71,8 @@ func Build(h history.Header, events []history.Event, keep ...int) Timeline {
 		e := &events[i]
 		text := h.Reword(b.follower.Event(e))
 		b.follow(e)
-		if e.Kind != history.Command && e.Kind != history.Errored || e.Client != "" && slices.Contains(keep, e.Seq) {
+		message := e.Kind == history.Command || e.Kind == history.Errored || e.Kind == history.Published
+		if !message || e.Client != "" && slices.Contains(keep, e.Seq) {
 			marks := b.event(e)
 			*marks = append(*marks, Mark{Seq: e.Seq, At: e.At, Kind: e.Kind, Text: text})
 		}

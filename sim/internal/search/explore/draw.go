@@ -222,7 +222,8 @@ func (d *drawer) params(spec *chaos.Spec, on string) (p draft) {
 		p = p.With("for", d.length())
 	}
 	for _, param := range spec.Params {
-		if param.Required || d.chance(50) {
+		fits := param.With == nil || slices.Contains(param.With, p.Text(spec.Params[0].Name))
+		if param.Required || fits && d.chance(50) {
 			p = p.With(param.Name, d.argument(param, p.Text("type")))
 		}
 	}
@@ -245,6 +246,8 @@ func (d *drawer) argument(p chaos.Param, toxic string) any {
 		return d.length()
 	case chaos.KindNumber:
 		return pick(d, 0.1, 0.5, 0.9, 1.1, 2, 10)
+	case chaos.KindCount:
+		return pick(d, 1, 2, 2, 3, 4)
 	case chaos.KindWord:
 		return pick(d, p.OneOf...)
 	case chaos.KindAttributes:

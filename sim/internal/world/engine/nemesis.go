@@ -114,7 +114,7 @@ func (n *Nemesis) Observe(e *history.Event) {
 		}
 	}
 	step := ""
-	if n.steps != nil {
+	if n.steps != nil && !e.Kind.Note() {
 		step = n.steps.Event(e)
 	}
 	var now []func()

@@ -20,7 +20,7 @@ func Entered() uint64 { return entered.Load() }
 
 // Recorder records the events of one run, in their order.
 type Recorder struct {
-	// Notify, if not nil, gets each event that is not a note. It runs without the mutex. Set it before
+	// Notify, if not nil, gets each event that can trigger a fault. It runs without the mutex. Set it before
 	// the first event.
 	Notify func(*history.Event)
 	// Listen is like Notify, but runs under the recorder's lock: it sees the history in order.
@@ -85,7 +85,7 @@ func (r *Recorder) Emit(e history.Event) {
 		r.explained = true
 	}
 	r.mu.Unlock()
-	if r.Notify != nil && !e.Kind.Note() {
+	if r.Notify != nil && (!e.Kind.Note() || e.Kind == history.Published) {
 		notice := &e
 		if script != "" { // the judge keeps e as it is
 			notice = new(e)

@@ -96,6 +96,9 @@ func (w view) Tamper(name string, m chaos.Message, fired func(string)) error {
 	if err != nil {
 		return err
 	}
+	if m.Do == chaos.HalfOpen || m.Call > 0 {
+		return fmt.Errorf("a half-open connection, or an error inside a script: %w", chaos.ErrUnsupported)
+	}
 	end := ""
 	if m.Do == chaos.Reset {
 		end = asEnd

@@ -73,6 +73,7 @@ func (o *observer) options() tap.Options {
 				o.breaks(errors.New(why))
 			}
 		},
+		Published: func(client string) { o.emit(history.Event{Kind: history.Published, Client: client}) },
 		Reply: func(client, name string, reply []byte) {
 			if e, ok := o.replies.Errored(client, name, reply); ok {
 				o.emit(e)

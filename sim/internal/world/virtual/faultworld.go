@@ -240,6 +240,7 @@ func (w view) Promote() (string, error) {
 // still arrive.
 func (w view) hangUp() int {
 	n := w.redis.cut()
+	w.redis.endHalfOpen()
 	for _, p := range w.Processes() {
 		for _, c := range p.pools[w.redis.place].takeConns() {
 			_ = c.far.Close()

@@ -85,7 +85,7 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	if err := l.handshake(ctx, l.latency(id+" handshake"), up, down); err != nil {
 		return nil, err
 	}
-	c := &conn{srv: l.server, client: l.client.Name, id: id, slot: up, fates: map[bool]*tampering{}}
+	c := &conn{srv: l.server, client: l.client.Name, id: id, slot: up}
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
 	near.Stopped = l.client.Stop.IsStopped
 	far := memnet.End{Send: l.latency(id + " down"), Slot: down, OnWrite: c.replied}

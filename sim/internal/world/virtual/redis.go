@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,6 +38,7 @@ type redisServer struct {
 	emit    func(history.Event)
 	scripts engine.Scripts
 	replies engine.Replies
+	survey  bool         // record the calls of scripts
 	down    atomic.Bool  // refuses connections
 	hold    *engine.Gate // stopped while the server applies no commands
 
@@ -46,11 +48,13 @@ type redisServer struct {
 
 	pushed   atomic.Pointer[string] // the queue that the present command has added to
 	sender   atomic.Pointer[conn]   // of the command whose event is being emitted
+	receiver atomic.Pointer[conn]   // of the published message whose event is being emitted
 	tampered atomic.Bool            // a fault has tampered with messages
 
 	mu     sync.Mutex // never held while calling mini
 	open   map[*conn]bool
 	awaits map[flow][]*tampering // for the next messages
+	halves []*halfOpen
 }
 
 // rounding bounds the error of an expiry time while the server's clock drifts.
@@ -64,16 +68,17 @@ type conn struct {
 	slot      int64        // memnet slot of the client's messages
 	near, far *memnet.Conn // the client's end and the server's
 
-	cut      atomic.Bool              // the server applies no more commands
-	command  atomic.Pointer[string]   // name of the command whose reply comes next
-	tracking atomic.Pointer[tracking] // nil without client-side caching
-	fates    map[bool]*tampering      // for the current command (false) and its reply (true); srv.mu guards it
+	cut      atomic.Bool               // the server applies no more commands
+	command  atomic.Pointer[string]    // name of the command whose reply comes next
+	tracking atomic.Pointer[tracking]  // nil without client-side caching
+	half     atomic.Pointer[halfOpen]  // nil unless a fault has left the connection half open
+	mute     atomic.Bool               // replies and published messages are dropped
+	fates    [published + 1]*tampering // for the current message of each part; srv.mu guards it
 
 	// Only the goroutine that serves the connection uses the rest.
 	pending []string // the lock's keys that the current command may touch
 	queued  bool     // the previous command added to a queue
 	greets  bool     // the current command only sets up the connection
-	mute    bool     // replies are dropped
 }
 
 func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot, emit func(history.Event)) (*redisServer, error) {
@@ -111,7 +116,7 @@ func (s *redisServer) accept(c *conn) {
 		return
 	}
 	stretch := func(d time.Duration) time.Duration { return memnet.Stretch(d, c.slot) }
-	s.mini.Serve(c.far, miniserver.Options{Name: c.client, Stretch: stretch, Handle: c.handle, OnClose: c.forget})
+	s.mini.Serve(serverEnd{c.far, c}, miniserver.Options{Name: c.client, Stretch: stretch, Handle: c.handle, Publish: c.publish, OnClose: c.forget})
 }
 
 func (c *conn) forget() {
@@ -146,8 +151,14 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 		c.srv.watch.Hear(c.client, name, args)
 	}
 	c.record(name, args)
-	if c.arrives(to, name, args) {
-		to.Do(name, args)
+	if !c.arrives(to, name, args) {
+		return
+	}
+	to.Do(name, args)
+	if c.srv.survey && strings.HasPrefix(name, "eval") {
+		if calls := to.Calls(); len(calls) > 0 {
+			c.srv.emit(history.Event{Kind: history.Scripted, Client: c.client, Value: int64(len(calls)), Detail: strings.Join(calls, " ")})
+		}
 	}
 }
 

@@ -111,6 +111,11 @@ func (w *world) run() {
 		}
 	}
 	w.Settle(context.Background())
+	for _, r := range w.servers {
+		if r.endHalfOpen() { // what Redis keeps of them is no leak of the lock
+			time.Sleep(drainTime)
+		}
+	}
 	w.closeLocks()
 	w.reportBypass()
 	for _, r := range w.servers {

@@ -5,6 +5,7 @@ import (
 	"syscall"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
@@ -15,41 +16,63 @@ type tampering struct {
 	fired func(proof string)
 }
 
-// flow is a client's commands, or the replies to them.
-type flow struct {
-	client string
-	reply  bool
+// part is a kind of message.
+type part int
+
+const (
+	requests part = iota
+	replies
+	published
+)
+
+func partOf(m chaos.Message) part {
+	switch {
+	case m.Published:
+		return published
+	case m.Reply:
+		return replies
+	}
+	return requests
 }
 
-// tamper applies a fault to the client's next message on any connection. If a command's event
-// triggered the fault, it hits that command or its reply.
+// flow is a client's messages of one kind.
+type flow struct {
+	client string
+	part   part
+}
+
+// tamper applies a fault to the client's next message on any connection. If the event of a command
+// or of a published message triggered the fault, it hits that message, or the command's reply.
 func (s *redisServer) tamper(client string, m chaos.Message, fired func(proof string)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.tampered.Store(true)
-	t := &tampering{m, fired}
-	if c := s.sender.Load(); c != nil && c.client == client {
-		c.fates[m.Reply] = t
+	t, c := &tampering{m, fired}, s.sender.Load()
+	if m.Published {
+		c = s.receiver.Load()
+	}
+	if c != nil && c.client == client {
+		c.fates[partOf(m)] = t
 		return
 	}
-	to := flow{client, m.Reply}
+	to := flow{client, partOf(m)}
 	s.awaits[to] = append(s.awaits[to], t)
 }
 
 // fate takes the fault that awaits the connection's current message, or returns nil.
-func (c *conn) fate(reply bool) *tampering {
+func (c *conn) fate(p part) *tampering {
 	if !c.srv.tampered.Load() {
 		return nil
 	}
 	c.srv.mu.Lock()
 	defer c.srv.mu.Unlock()
-	if t := c.fates[reply]; t != nil {
-		delete(c.fates, reply)
+	if t := c.fates[p]; t != nil {
+		c.fates[p] = nil
 		return t
 	}
-	of := flow{c.client, reply}
+	of := flow{c.client, p}
 	all := c.srv.awaits[of]
-	if c.greets || len(all) == 0 {
+	if c.greets && p != published || len(all) == 0 {
 		return nil
 	}
 	c.srv.awaits[of] = all[1:]
@@ -58,7 +81,7 @@ func (c *conn) fate(reply bool) *tampering {
 
 // arrives applies any fault to a command, and reports whether the server gets the command.
 func (c *conn) arrives(to *miniserver.Client, name string, args []string) bool {
-	t := c.fate(false)
+	t := c.fate(requests)
 	if t == nil {
 		return true
 	}
@@ -74,10 +97,9 @@ func (c *conn) arrives(to *miniserver.Client, name string, args []string) bool {
 		c.expire(name, args)
 	case chaos.Duplicate:
 		t.fired(what + "applied twice, the first reply dropped")
-		was := c.mute
-		c.mute = true
+		was := c.mute.Swap(true)
 		to.Do(name, args)
-		c.mute = was
+		c.mute.Store(was)
 		c.expire(name, args)
 	case chaos.Drop:
 		t.fired(what + "dropped before it is applied, with all that follows")
@@ -87,20 +109,49 @@ func (c *conn) arrives(to *miniserver.Client, name string, args []string) bool {
 		t.fired(what + "dropped before it is applied, connection reset")
 		c.reset()
 		return false
+	case chaos.HalfOpen:
+		t.fired(what + "dropped before it is applied, connection " + t.Remains())
+		c.leaveHalfOpen(t.Message)
+		return false
+	case chaos.Error:
+		to.Fail(name, args, t.Error, t.Call, t.fired)
+		return false
 	}
 	return true
 }
 
 // leaves applies any fault to a reply, and returns the bytes to send.
 func (c *conn) leaves(b []byte) ([]byte, error) {
-	if c.mute {
+	if c.mute.Load() {
 		return nil, nil
 	}
-	t := c.fate(true)
-	if t == nil {
-		return b, nil
+	if t := c.fate(replies); t != nil {
+		return c.spoil(t, fmt.Sprintf("reply of %d bytes on connection %s ", len(b), c.id), b)
 	}
-	what := fmt.Sprintf("reply of %d bytes on connection %s ", len(b), c.id)
+	return b, nil
+}
+
+// publish records a published message, applies any fault to it, and sends it. Without a fault of its
+// own, it counts as the next reply.
+func (c *conn) publish(b []byte) {
+	if c.mute.Load() {
+		return
+	}
+	c.srv.receiver.Store(c)
+	c.srv.emit(history.Event{Kind: history.Published, Client: c.client})
+	c.srv.receiver.Store(nil)
+	if t := c.fate(published); t != nil {
+		b, _ = c.spoil(t, "published message on connection "+c.id+" ", b)
+	} else {
+		b, _ = c.leaves(b)
+	}
+	if len(b) > 0 {
+		_ = c.far.Push(b) // fails only after a close
+	}
+}
+
+// spoil applies a fault to a message for the client, and returns the bytes to send.
+func (c *conn) spoil(t *tampering, what string, b []byte) ([]byte, error) {
 	switch t.Do {
 	case chaos.Delay:
 		t.fired(fmt.Sprintf("%sdelayed by %v", what, t.Length()))
@@ -113,9 +164,22 @@ func (c *conn) leaves(b []byte) ([]byte, error) {
 			}()
 		}
 	case chaos.Drop:
+		if t.Published { // the connection stays in step without it
+			t.fired(what + "dropped")
+			return nil, nil
+		}
 		t.fired(what + "dropped, with all that follow")
-		c.mute = true
+		c.mute.Store(true)
 		return nil, nil
+	case chaos.HalfOpen:
+		t.fired(what + "dropped, connection " + t.Remains())
+		c.leaveHalfOpen(t.Message)
+		return nil, nil
+	case chaos.Error:
+		if name := c.command.Load(); name != nil && t.Replace(*name, b) != nil {
+			t.fired(what + "replaced by a proxy's error")
+			return t.Replace(*name, b), nil
+		}
 	case chaos.Reset:
 		t.fired(what + "dropped, connection reset")
 		c.reset()

@@ -95,6 +95,7 @@ func (w *world) openServers(threads []string) error {
 		if err != nil {
 			return err
 		}
+		r.survey = w.Survey
 		r.most = int64(limits.Idle * len(threads))
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
 		if w.Strategy.Serve != nil {
