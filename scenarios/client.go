@@ -35,7 +35,14 @@ type Client struct {
 	Restart          chaos.Range   // the delay before a crashed client restarts
 	RestartRenames   bool          // the lock gets a new owner name at each restart
 	UnfencedReads    bool          // the store sees the fencing token only in writes
+	Neighbours       string        // unjudged copies of the client use OtherKeys or an OtherDatabase
 }
+
+// The values of [Client].Neighbours.
+const (
+	OtherKeys     = "keys"
+	OtherDatabase = "database"
+)
 
 // keys lists the keys of `client:`. A new way to use a lock needs a row here, a field of Client,
 // and its behaviour in package engine.
@@ -44,6 +51,7 @@ func (c *Client) keys() []key {
 	objects := either(c.OwnLocks, "with a lock object each", "that share a lock object")
 	order := either(c.Crosswise, "every second client in the opposite order", "all in one order")
 	ends := either(c.AcquireCancelled, "cancels an acquire after", "acquires within")
+	place := either(c.Neighbours == OtherKeys, "at each of two related keys", "in another database")
 	never := otherwise("never")
 	return []key{
 		{"threads", byDefault("1"), integer(&c.Threads, 1, 16).does("has %d threads %s", c.Threads, objects),
@@ -90,6 +98,8 @@ func (c *Client) keys() []key {
 			"`Env.Owner` after a restart: `same`, or `new` (A~2, A~3, …). Faults and reports still say A"},
 		{"fence", byDefault("reads-and-writes"), toggle(&c.UnfencedReads, "reads-and-writes", "writes").does("sends its fencing token only with writes"),
 			"the store sees the fencing token in `reads-and-writes`, or only in `writes`"},
+		{"neighbours", otherwise("none"), word(&c.Neighbours, "neighbours", []string{OtherKeys, OtherDatabase}).does("has a neighbour %s", place),
+			"unjudged copies of each client lock related `keys` through its Redis client, or the same key in another `database`"},
 	}
 }
 

@@ -105,6 +105,9 @@ func (s *Scenario) checkServers(r *reader, e entry) {
 	}
 }
 
+// maxNeighbourPairs leaves the virtual world room to tell the neighbours' connections apart.
+const maxNeighbourPairs = 15
+
 func (s *Scenario) readClient(r *reader, e entry) {
 	for _, kv := range r.mapping("client", e.value, "{depth: 3}") {
 		r.lookup("key of client", kv, s.Client.keys()).read(r, kv)
@@ -112,6 +115,9 @@ func (s *Scenario) readClient(r *reader, e entry) {
 	if s.Client.Threads > 1 && !s.Client.OwnLocks && s.Client.Depth > 1 {
 		r.fail(e.value.place, ErrValue, "threads that share a lock object cannot enter it several deep: it would take them for one owner",
 			"add lock-objects: own")
+	}
+	if most := maxNeighbourPairs / s.Servers; s.Client.Neighbours != "" && (s.Client.Keys > 1 || s.Clients > most) {
+		r.fail(e.value.place, ErrValue, "neighbours need few clients with one key each", fmt.Sprintf("use at most %d clients, and remove keys", most))
 	}
 	if s.threads() > maxClients {
 		r.fail(e.value.place, ErrValue, fmt.Sprintf("%d clients with %d threads each are too many", s.Clients, s.Client.Threads),

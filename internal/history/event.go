@@ -93,6 +93,7 @@ const (
 	Denied    Kind = "denied"     // Redis said no to a command of Client, which had lost its key; Detail is the command's name, Text the answer
 	SameToken Kind = "same-token" // Client sent or stored the value by which Owner has, or had, the key
 	Queued    Kind = "queued"     // Client added an entry to a list or sorted set beside the lock's key; Text names it
+	Neighbour Kind = "neighbour"  // a neighbour of Client entered or began to release, as Detail says; Text names its key or database
 	Occupied  Kind = "occupied"   // other requests of Client take all its connections for Dur
 	Published Kind = "published"  // Redis sent a published message to Client
 	Scripted  Kind = "scripted"   // the script of Client's command made Value calls; Detail names them; only in a survey
@@ -115,7 +116,7 @@ var Kinds = []Kind{
 	Waiting, Acquired, Refused, Entered, Read, Checked, Wrote, Rejected, Unanswered, SoldOut,
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied, Published, Scripted,
+	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Neighbour, Occupied, Published, Scripted,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
 
@@ -168,7 +169,8 @@ type Header struct {
 	BySections  bool             `json:"by_sections,omitempty"` // no key says who holds the lock
 	Told        bool             `json:"told,omitempty"`        // the strategy says who holds the lock; its renewals are not known
 	Permits     int              `json:"permits,omitempty"`     // how many clients may be inside at once, if more than one
-	Keys        int              `json:"keys,omitempty"`        // how many keys an acquire takes, if more than one; the first is watched
+	Keys        int              `json:"keys,omitempty"`        // how many keys a client uses, if more than one; the first is watched
+	Independent bool             `json:"independent,omitempty"` // neighbours use the other keys; otherwise an acquire takes them all
 
 	UnfencedReads bool   `json:"unfenced_reads,omitempty"` // the store sees fencing tokens only in writes
 	SilentRelease bool   `json:"silent_release,omitempty"` // the lock's release has no result
@@ -193,7 +195,7 @@ func (h Header) Reword(sentence string) string {
 // only [Published] can trigger a fault.
 func (k Kind) Note() bool {
 	switch k {
-	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Occupied, Published, Scripted:
+	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Neighbour, Occupied, Published, Scripted:
 		return true
 	}
 	return false

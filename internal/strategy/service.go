@@ -49,6 +49,8 @@ func (s Strategy) redisOnly(sc *scenarios.Scenario) string {
 		return "a scenario with several servers"
 	case sc.ReplicaLag > 0:
 		return "a replica"
+	case c.Neighbours != "":
+		return "a neighbour"
 	case c.Pool > 0 || c.PoolBusy.Max > 0:
 		return "a limited connection pool"
 	case c.Closes && !s.ShutsDown:

@@ -45,6 +45,7 @@ var Catalogue = []*Entry{
 	&waiterRenewsKey,
 
 	// Defects that let a client in, or leave it inside.
+	&crossedGrant,
 	&failsOpen,
 	&absoluteExpiry,
 	&entersWithoutGrant,

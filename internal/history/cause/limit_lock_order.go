@@ -10,12 +10,12 @@ var lockOrder = Entry{
 	Repair:   "take keys in one agreed order",
 	rules: []rule{
 		on(func(o *orphan) *clue {
-			return when(o.h.Keys > 1 && o.afterAcquire() && min(at(o.refused), at(o.acquired)) >= o.until-check.Bound(o.h, "stuck"),
+			return when(o.h.Keys > 1 && !o.h.Independent && o.afterAcquire() && min(at(o.refused), at(o.acquired)) >= o.until-check.Bound(o.h, "stuck"),
 				"%s kept one key while it waited for another", o.who)
 		}),
 		on(func(w *wait) *clue {
 			// Only the first key is watched, so another one may be taken.
-			return when(w.h.Keys > 1, "%s needed %d keys at once", w.who, w.h.Keys)
+			return when(w.h.Keys > 1 && !w.h.Independent, "%s needed %d keys at once", w.who, w.h.Keys)
 		}),
 	},
 }

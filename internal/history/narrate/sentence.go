@@ -274,6 +274,10 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 		return "the script of " + who + " calls " + strings.ToUpper(e.Detail), trivial
 	case e.Kind == history.Queued:
 		return who + " adds an entry to " + e.Text, trivial
+	case e.Kind == history.Neighbour && e.Detail == string(history.Releasing):
+		return who + " releases another lock, at " + e.Text, trivial
+	case e.Kind == history.Neighbour:
+		return who + " enters another lock, at " + e.Text, trivial
 	case e.Kind == history.Occupied:
 		return "other requests take all connections of " + who + " for " + span(e.Dur), trivial
 	case e.Kind == history.Changed:

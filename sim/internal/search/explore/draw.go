@@ -171,6 +171,8 @@ var clientKeys = sync.OnceValue(func() map[string]schema {
 		"pool", "pool-busy", "request-deadline",
 		// A lock may rightly rule these out: it may demand unique owner names, or a single Release.
 		"ask-every", "late-commit", "release-retry", "restart", "restart-name",
+		// These have scenarios and workloads of their own, and do not apply to many locks.
+		"neighbours", "readers", "shutdown",
 	} {
 		delete(keys, name)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -88,6 +89,7 @@ func entryCases() map[string]entryCase {
 		"slow-rollback": limit("plain", two+"work: 45s\nrollback: 5s", with("no-margin", "")),
 		"fair-turn":     {specimen{"third", silentWaiters, queues(8 * time.Second)}, specimen{plant: queues(time.Hour)}},
 	}
+	maps.Copy(all, ownCases())
 	// The other defects are mistakes of the matrix.
 	for _, c := range slices.DeleteFunc(allCells(), (*cell).sound) {
 		name := strings.Fields(c.mistake.defects)[0]
@@ -110,10 +112,19 @@ func styleNamed(name string) style {
 }
 
 func (s specimen) register(name string) {
+	if own, ok := ownLocks()[s.style]; ok {
+		own.Name = s.style + "/" + name
+		sim.Register(own)
+		return
+	}
 	sim.Register((&cell{style: styleNamed(s.style), mistake: mistake{name: name, plant: s.plant}}).strategy())
 }
 
 func registerSpecimens() {
+	for name, own := range ownLocks() {
+		own.Name = name
+		sim.Register(own)
+	}
 	for name, c := range entryCases() {
 		c.has.register("has:" + name)
 		c.miss.register("lacks:" + name)

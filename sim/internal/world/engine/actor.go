@@ -55,6 +55,8 @@ type Actor struct {
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the resource
 
+	neighbourhood string // where it locks, if it is a neighbour
+
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
 	last     int             // its last section
@@ -89,7 +91,11 @@ func (a *Actor) Emit(e history.Event) {
 	if class, text := errclass.Split(e.Detail); class == errclass.Other {
 		e.Detail, e.Text = class, text
 	}
-	if a.life.Alive() {
+	kept := a.life.Alive()
+	if kept && a.neighbourhood != "" {
+		e, kept = a.asNeighbour(e)
+	}
+	if kept {
 		a.life.record(e)
 	}
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,6 +24,8 @@ type Job struct {
 	// Optional lists the ids of faults that need not fire. If one does not, the run is
 	// judged as if the scenario lacked it.
 	Optional []string
+	// Unplayable, if not empty, is the world's reason why the scenario does not apply.
+	Unplayable string
 	// Listen, if not nil, is the [Recorder.Listen] of a run in virtual time.
 	Listen func(*history.Event)
 }
@@ -63,9 +66,12 @@ func (j Job) Header(mode string) history.Header {
 	if s.Client.Keys > 1 {
 		h.Keys = s.Client.Keys
 	}
+	if s.Client.Neighbours == scenarios.OtherKeys {
+		h.Keys, h.Independent = 1+len(Neighbourhoods(s.Client, "")), true
+	}
 	h.UnfencedReads = s.Client.UnfencedReads
 	j.Strategy.Describe(&h)
-	if h.NotApplicable = j.Strategy.NotApplicable(s); h.NotApplicable != "" {
+	if h.NotApplicable = cmp.Or(j.Strategy.NotApplicable(s), j.Unplayable); h.NotApplicable != "" {
 		h.MinSections = 0
 	}
 	for _, f := range s.Faults {

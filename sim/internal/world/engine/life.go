@@ -25,6 +25,8 @@ type Life struct {
 	once     sync.Once
 	previous *Life // nil for the client's first process
 	restarts int   // the number of earlier processes
+
+	neighbours int // their numbers follow those of the threads
 }
 
 // NewLife makes a client that runs.

@@ -170,8 +170,8 @@ func (s *Stage[P]) Arm(view func(server int) chaos.FullWorld) {
 	s.Notify = s.Nemesis.Observe
 }
 
-// Play starts the faults and calls run for each thread in a new goroutine. If the scenario restarts
-// killed clients, restart makes their next process. The channel is closed when all have finished.
+// Play starts the faults and calls run for each thread and neighbour in a new goroutine. If the scenario
+// restarts killed clients, restart makes their next process. The channel is closed when all have finished.
 func (s *Stage[P]) Play(run func(p P, thread int), restart func(dead P, next *Life) P) <-chan struct{} {
 	var working sync.WaitGroup
 	spawn := func(f func()) { // not WaitGroup.Go, whose goroutines count as leaked by the lock
@@ -190,6 +190,9 @@ func (s *Stage[P]) Play(run func(p P, thread int), restart func(dead P, next *Li
 				defer func() { ended <- struct{}{} }()
 				run(p, thread)
 			})
+		}
+		for i := range l.neighbours {
+			spawn(func() { run(p, len(l.Actors)+i) })
 		}
 		if s.Scenario.Client.Restart.Max > 0 && l.restarts < maxRestarts {
 			spawn(func() {

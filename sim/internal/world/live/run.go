@@ -22,6 +22,9 @@ const attempts = 3
 // If the machine stalls, Run repeats the seed at half the speed. If the last attempt stalls too,
 // its outcome has a finding that makes the verdict unknown.
 func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) {
+	if j.Unplayable = j.NeedsVirtualTime(); j.Unplayable != "" {
+		return j.Unplayed("live"), nil
+	}
 	room := roomFor(j.Fitted().Scenario, s.options.Scale)
 	if err := s.room.Acquire(ctx, room); err != nil {
 		return engine.Outcome{}, err

@@ -56,7 +56,7 @@ const (
 // reportLeftovers records what the clients' locks left behind: subscriptions,
 // keys that never expire, goroutines.
 func (w *world) reportLeftovers() {
-	keeps := w.Strategy.Kept(lockKey, w.Scenario.Client.Keys)
+	keeps := w.kept()
 	for _, r := range w.servers {
 		for _, left := range r.leftovers(keeps) {
 			w.EmitAt(r.place)(history.Event{Kind: history.Residue, Detail: left})

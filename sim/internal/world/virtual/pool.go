@@ -41,13 +41,14 @@ type pool struct {
 	conns []*conn
 }
 
-func newPool(p *process, r *redisServer) *pool {
+func newPool(p *process, r *redisServer, database int) *pool {
 	l := &pool{client: p, server: r, name: p.Name, dead: deadSwitch{life: p.Life}}
 	if r.place > 0 {
 		l.name += fmt.Sprintf("@%d", r.place+1)
 	}
 	l.rdb = redis.NewClient(&redis.Options{
 		Addr:            unreachable,
+		DB:              database,
 		Protocol:        2,
 		DisableIdentity: true,
 		// Equal bounds, because go-redis draws the backoff from a generator without a seed.
@@ -84,6 +85,9 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	up, down := l.slots(n)
 	if err := l.handshake(ctx, l.latency(id+" handshake"), up, down); err != nil {
 		return nil, err
+	}
+	if l.rdb.Options().DB != 0 {
+		return l.connectTwin(id, up, down), nil
 	}
 	c := &conn{srv: l.server, client: l.client.Name, id: id, slot: up}
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
@@ -179,8 +183,11 @@ func (l *pool) handshake(ctx context.Context, latency memnet.Latency, up, down i
 func (l *pool) slots(dialed int64) (up, down int64) {
 	s := l.client.scenario
 	pair, row := int64(l.client.place+s.Clients*l.server.place), rowOfSlots(s)
+	if l.rdb.Options().DB != 0 { // after the pairs of database 0
+		pair += int64(s.Clients * len(l.client.pools) / 2)
+	}
 	up = pair%row + row*(dialed%(memnet.Slots/row/2)*2)
-	if c := s.Client; c.Threads > 1 || c.Keys > 1 {
+	if c := s.Client; c.Threads > 1 || c.Keys > 1 || c.Neighbours == scenarios.OtherKeys {
 		up += memnet.Moving // several renewals of one client at a time, see memnet
 	}
 	return up, up + row

@@ -24,8 +24,8 @@ type process struct {
 	place    int // among the clients
 	seed     uint64
 	scenario *scenarios.Scenario
-	pools    []*pool   // one for each server, in their order, and then for the replica
-	drivers  []*driver // one for each thread
+	pools    []*pool   // one for each server, in their order, then for the replica; then those of a twin
+	drivers  []*driver // one for each thread, and then for each neighbour
 }
 
 // crash ends the process: the kernel closes its sockets, its code no longer runs.
@@ -41,18 +41,25 @@ func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *proces
 	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario}
 	var clients []*redis.Client
 	for _, r := range w.reachable() {
-		pool := newPool(p, r)
+		pool := newPool(p, r, 0)
 		setUp(pool)
 		p.pools, clients = append(p.pools, pool), append(clients, pool.rdb)
 	}
-	for thread := range w.Scenario.Client.Threads {
-		d := &driver{p: p, thread: thread, stop: w.Over.Done(), world: w}
-		d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Returned: d.afterCall}
+	for range w.Scenario.Client.Threads {
+		d := w.addDriver(p, clients)
 		d.actor = w.AddThread(l, place, d)
-		p.drivers = append(p.drivers, d)
 	}
+	w.addNeighbours(p, clients)
 	w.Add(p)
 	return p
+}
+
+// addDriver gives a process its next driver, which has no actor yet.
+func (w *world) addDriver(p *process, clients []*redis.Client) *driver {
+	d := &driver{p: p, thread: len(p.drivers), stop: w.Over.Done(), world: w}
+	d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Returned: d.afterCall}
+	p.drivers = append(p.drivers, d)
+	return d
 }
 
 // makeLocks gives each thread of the processes its lock.
@@ -69,10 +76,13 @@ func (w *world) makeLocks(processes []*process) error {
 			plan.Env.Dial = p.pools[0].rdb.Options().Dialer
 		}
 		var threads []*engine.Holder
-		for _, d := range p.drivers {
+		for _, d := range p.drivers[:c.Threads] {
 			threads = append(threads, &d.Holder)
 		}
 		if err := plan.Make(threads); err != nil {
+			return err
+		}
+		if err := w.makeNeighbours(p, plan); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,43 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var crossedGrant = Entry{
+	Name:     "crossed-grant",
+	Kind:     Defect,
+	Harm:     "two holders if a lock with another key or database is in use",
+	Evidence: "an acquire succeeds without the key, right after the release of another lock",
+	Repair:   "name the key and the database in each queue, channel and grant; channels span all databases",
+	Wrong:    "Unlock: PUBLISH grants next",
+	Right:    "Unlock: PUBLISH grants:database:key next",
+	rules: []rule{
+		on(func(a *admission) *clue { return a.crossed() }),
+		on(func(x *earlyEnd) *clue { // without a key to watch, the rival's entry is all that shows
+			if x.keyed() || x.h.Keys > 1 {
+				return nil
+			}
+			entry := x.latest(at(x.left), func(e *event) bool { return e.Kind == history.Entered && e.Client != x.who })
+			if entry == nil {
+				return nil
+			}
+			return x.turnAt(entry).crossed()
+		}),
+	},
+}
+
+// crossed returns a clue if the acquire succeeded just after a neighbour's release, and Redis had no
+// request to answer.
+func (t *turn) crossed() *clue {
+	if t.acquired == nil {
+		return nil
+	}
+	release := t.latest(t.acquired.At, func(e *event) bool {
+		return e.Kind == history.Neighbour && e.Detail == string(history.Releasing)
+	})
+	if release == nil || t.acquired.At-release.At > 4*t.trip() {
+		return nil
+	}
+	// The commands of a neighbour with another key count as its client's.
+	unasked := t.h.Keys > 1 || t.log.after(release).upTo(t.acquired).first(isRequest) == nil
+	return when(unasked, "%s took a release at %s for its own grant", t.who, release.Text).see(release)
+}

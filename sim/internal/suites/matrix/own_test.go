@@ -1,0 +1,24 @@
+package main
+
+import (
+	"maps"
+
+	"github.com/lockchaos/simrun/sim/simtest"
+)
+
+// ownLocks are the locks whose shape no style has. A specimen names one in place of its style.
+func ownLocks() map[string]simtest.Strategy {
+	all := map[string]simtest.Strategy{}
+	maps.Copy(all, neighbourLocks())
+	return all
+}
+
+// ownCases are the cases of the catalogue that need such locks.
+func ownCases() map[string]entryCase {
+	pair := func(broken, sound, scenario string) entryCase {
+		return entryCase{specimen{style: broken, scenario: scenario}, specimen{style: sound}}
+	}
+	return map[string]entryCase{
+		"crossed-grant": pair("channel-of-key", "channel-of-its-own", withNeighbours("database")),
+	}
+}

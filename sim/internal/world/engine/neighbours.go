@@ -1,0 +1,97 @@
+package engine
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// A neighbour is an unjudged copy of a client that uses another key or database. It has the owner's
+// name and the random numbers of its client. The copies are symmetric, so a grant that can cross from
+// one lock to another also crosses into the watched one.
+
+// TwinDatabase is the database of the neighbours. Few locks select it by themselves.
+const TwinDatabase = 11
+
+// Neighbourhood is the place of one neighbour's lock.
+type Neighbourhood struct {
+	Key      string
+	Database int
+}
+
+// Neighbourhoods lists the places of the neighbours of a client that locks key.
+func Neighbourhoods(c scenarios.Client, key string) []Neighbourhood {
+	switch c.Neighbours {
+	case scenarios.OtherKeys:
+		return []Neighbourhood{{Key: "{" + key + "}"}, {Key: key + ":2"}}
+	case scenarios.OtherDatabase:
+		return []Neighbourhood{{key, TwinDatabase}}
+	}
+	return nil
+}
+
+func (n Neighbourhood) String() string {
+	if n.Database != 0 {
+		return "database " + strconv.Itoa(n.Database)
+	}
+	return "key " + n.Key
+}
+
+// AddNeighbour gives a process its next neighbour. Call it after the last AddThread.
+func (s *Stage[P]) AddNeighbour(l *Life, at Neighbourhood, d Driver) *Actor {
+	quiet := *s.Scenario // a neighbour does nothing to the process that it shares
+	quiet.Client.Closes, quiet.Client.PoolBusy, quiet.Client.AskEvery = false, chaos.Range{}, 0
+	name := l.ID() + " at " + at.String()
+	a := &Actor{
+		Name: l.Actors[0].Name, life: l, driver: d, last: quiet.Sections, reported: map[string]bool{}, neighbourhood: at.String(),
+		scenario: &quiet, clock: s.Clock, over: s.Over.Done(),
+		resource: &resource{emit: func(history.Event) {}, stock: quiet.Stock},
+		rng:      Generator(s.Seed, "worker "+name), net: Generator(s.Seed, "resource "+name),
+	}
+	l.neighbours++
+	return a
+}
+
+// asNeighbour returns what the history keeps of a neighbour's event.
+func (a *Actor) asNeighbour(e history.Event) (_ history.Event, kept bool) {
+	switch e.Kind {
+	case history.Entered, history.Releasing:
+		return history.Event{Kind: history.Neighbour, Client: e.Client, Detail: string(e.Kind), Text: a.neighbourhood}, true
+	}
+	return e, e.Kind == history.Finding
+}
+
+// Dependence returns why the job's neighbours would take the clients' own lock, or "". It plays one
+// short run, in which all ask at once. A lock that ignores Env.Key or the database lets only some in.
+func (j Job) Dependence(play func(Job) Outcome) string {
+	s, places := *j.Scenario, len(Neighbourhoods(j.Scenario.Client, ""))
+	if places == 0 {
+		return ""
+	}
+	s.Clients, s.Sections, s.Faults, s.Happens = max(j.Strategy.Permits, 1), 1, nil, nil
+	s.Think, s.Work = chaos.Range{}, chaos.Range{Min: s.Lease / 2, Max: s.Lease / 2}
+	s.Client = scenarios.Client{Threads: 1, Depth: 1, Keys: 1, Attempts: 1, Neighbours: s.Client.Neighbours}
+	out := play(Job{Scenario: &s, Strategy: j.Strategy, Seed: 1, Record: true})
+	did := func(e history.Event, kind history.Kind) bool {
+		return e.Kind == kind || (e.Kind == history.Neighbour && e.Detail == string(kind))
+	}
+	inside := 0
+	for _, e := range out.Events {
+		if did(e, history.Releasing) {
+			break
+		} else if did(e, history.Entered) {
+			inside++
+		}
+	}
+	misbehaves := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Finding })
+	switch {
+	case inside == s.Clients*(1+places), misbehaves:
+		return ""
+	case s.Client.Neighbours == scenarios.OtherKeys:
+		return "locks with different values of Env.Key keep each other out"
+	}
+	return "the lock does not use the database of Env.Redis"
+}

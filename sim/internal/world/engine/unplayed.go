@@ -1,0 +1,25 @@
+package engine
+
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
+)
+
+// NeedsVirtualTime returns why workers cannot play the job's clients, or "".
+func (j Job) NeedsVirtualTime() string {
+	if j.Scenario.Client.Neighbours != "" {
+		return "neighbours need virtual time"
+	}
+	return ""
+}
+
+// Unplayed returns the outcome of a job whose scenario does not apply.
+func (j Job) Unplayed(mode string) Outcome {
+	h := j.Header(mode)
+	events := []history.Event{{Seq: 1, Kind: history.End, Value: j.Scenario.Stock}}
+	out := Outcome{Header: h, Report: cause.Of(h, events)}
+	if j.Record {
+		out.Events = events
+	}
+	return out
+}
