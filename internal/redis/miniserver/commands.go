@@ -12,7 +12,7 @@ import (
 const databases = 16
 
 func (s *Server) selectDB(c *Client, q call) reply {
-	if what := keyobserver.Leaves(q.Name, q.args); what != "" {
+	if what := keyobserver.Leaves(q.Name, q.args); what != "" && !c.Exempt {
 		s.lack.CompareAndSwap(nil, &harm{check.Elsewhere, what})
 	}
 	n, valid := parseInt(q.args[0])

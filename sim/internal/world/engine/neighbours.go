@@ -86,9 +86,9 @@ func (j Job) Dependence(play func(Job) Outcome) string {
 			inside++
 		}
 	}
-	misbehaves := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Finding })
+	panics := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Finding && e.Detail == "panic" })
 	switch {
-	case inside == s.Clients*(1+places), misbehaves:
+	case inside == s.Clients*(1+places), panics:
 		return ""
 	case s.Client.Neighbours == scenarios.OtherKeys:
 		return "locks with different values of Env.Key keep each other out"
