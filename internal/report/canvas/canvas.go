@@ -203,5 +203,18 @@ func (t Text) svg(b *strings.Builder) {
 	if t.Turn != 0 {
 		fmt.Fprintf(b, ` transform="rotate(%s %s %s)"`, num(t.Turn), num(t.X), num(t.Y))
 	}
+	if t.needsWidth() {
+		fmt.Fprintf(b, ` textLength="%s" lengthAdjust="spacingAndGlyphs"`, num(t.Width(t.Text)))
+	}
 	b.WriteString(">" + escape(t.Text) + "</text>")
+}
+
+// needsWidth reports whether the SVG states the text's width. Without Arial's widths, as with
+// DejaVu Sans on many Linux systems, a long text would run into its neighbour.
+func (t Text) needsWidth() bool {
+	const long = 10
+	// Other characters are only estimated, and a viewer drops extra spaces.
+	isASCII := !strings.ContainsFunc(t.Text, func(r rune) bool { return r < ' ' || r > '~' })
+	isMeasured := isASCII && t.Text == strings.Join(strings.Fields(t.Text), " ")
+	return len(t.Text) >= long && !t.Mono && isMeasured
 }

@@ -16,3 +16,19 @@ func TestWrap(t *testing.T) {
 		t.Errorf("%d lines, want %d", n, maxLines)
 	}
 }
+
+func TestSVGStatesTheWidthOfLongText(t *testing.T) {
+	for line, want := range map[string]bool{
+		"violations of mutual exclusion": true,
+		"naive":                          false,
+		"shortened by an ellipsis…":      false,
+		"two  spaces in a row":           false,
+	} {
+		var c Canvas
+		style := Sans(12, Ink)
+		c.Text(0, 0, line, style)
+		if got := strings.Contains(c.Inline(), `textLength="`+num(style.Width(line))+`"`); got != want {
+			t.Errorf("%q: got %s", line, c.Inline())
+		}
+	}
+}

@@ -233,7 +233,7 @@ var lockDescriptions = map[string]string{
 	"watchdog": "renews the lease until the holder releases the lock",
 	"capped":   "renews the lease a limited number of times (the cap), then tells the holder to roll back",
 	"guarded":  "is a watchdog that also times the lease on its own clock",
-	"fenced":   "is guarded, with fencing tokens that the resource checks",
+	"fenced":   "is guarded, with fencing tokens that the store checks",
 }
 
 // Describe describes a lock to a reader who does not know it. The text follows the lock's name.

@@ -114,8 +114,12 @@ func contrast(r results.Results) string {
 		byCount := func(a, b string) int { return count(a) - count(b) }
 		weak, strong := slices.MaxFunc(locks, byCount), slices.MinFunc(locks, byCount)
 		if count(weak) > count(strong) {
+			// Naming one of two equal locks would favour it.
+			equals := func(to string) string {
+				return either(slices.DeleteFunc(slices.Clone(locks), func(lock string) bool { return count(lock) != count(to) }))
+			}
 			return fmt.Sprintf("%s in %s scenarios with %s, in %d with %s",
-				text.Capital(string(harm)), OutOf(count(weak), len(r.Scenarios)), weak, count(strong), strong)
+				text.Capital(string(harm)), OutOf(count(weak), len(r.Scenarios)), equals(weak), count(strong), equals(strong))
 		}
 		if count(weak) > 0 {
 			break

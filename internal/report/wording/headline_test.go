@@ -29,14 +29,15 @@ func resultsOf(rows ...string) (r results.Results) {
 
 func TestHeadline(t *testing.T) {
 	for want, rows := range map[string][]string{
-		"✗ Wrong data in 1 of 2 scenarios with naive, in 0 with fenced": {"naive=stale-write fenced=holds", "naive=holds fenced=holds redlock=overlap"},
-		"✗ 1 of 2 locks is broken":                                      {"naive=stale-write fenced=unknown", "naive=holds fenced=holds"},
-		"✗ 2 of 3 locks are broken":                                     {"naive=overlap token=overlap redlock=holds"},
-		"✗ ours is broken: locked out":                                  {"naive=holds ours=orphan"},
-		"✓ ours holds":                                                  {"naive=overlap ours=holds"},
-		"✓ ours holds in 1 of 2 scenarios; the rest do not apply":       {"ours=holds", "ours=does-not-apply"},
-		"? ours is not known to hold in 1 of 2 scenarios":               {"ours=holds", "ours=unknown"},
-		"– No scenario applies to ours":                                 {"ours=does-not-apply"},
+		"✗ Wrong data in 1 of 2 scenarios with naive, in 0 with fenced":           {"naive=stale-write fenced=holds", "naive=holds fenced=holds redlock=overlap"},
+		"✗ Two inside in 1 of 2 scenarios with naive, in 0 with capped or fenced": {"naive=overlap capped=holds fenced=holds", "naive=holds capped=holds fenced=holds"},
+		"✗ 1 of 2 locks is broken":                                                {"naive=stale-write fenced=unknown", "naive=holds fenced=holds"},
+		"✗ 2 of 3 locks are broken":                                               {"naive=overlap token=overlap redlock=holds"},
+		"✗ ours is broken: locked out":                                            {"naive=holds ours=orphan"},
+		"✓ ours holds":                                                            {"naive=overlap ours=holds"},
+		"✓ ours holds in 1 of 2 scenarios; the rest do not apply":                 {"ours=holds", "ours=does-not-apply"},
+		"? ours is not known to hold in 1 of 2 scenarios":                         {"ours=holds", "ours=unknown"},
+		"– No scenario applies to ours":                                           {"ours=does-not-apply"},
 	} {
 		if g, sentence := Headline(resultsOf(rows...)); Sign(g)+" "+sentence != want {
 			t.Errorf("%q: got %s %s, want %s", rows, Sign(g), sentence, want)

@@ -33,10 +33,10 @@ func whyRunFails(r results.Results) string {
 	var reasons, defective []string
 	changed := 0
 	for _, s := range Cells(r) {
-		switch {
-		case !FailsByDefects(s) && s.Expectation == results.Changed:
+		if s.Expectation == results.Changed {
 			changed++
-		case FailsByDefects(s) && !slices.Contains(defective, s.Name):
+		}
+		if FailsByDefects(s) && !slices.Contains(defective, s.Name) {
 			defective = append(defective, s.Name)
 		}
 	}
@@ -45,8 +45,10 @@ func whyRunFails(r results.Results) string {
 	} else if len(defective) > 1 {
 		reasons = append(reasons, "defects of "+text.List(defective)+" to repair or accept")
 	}
-	if changed > 0 {
-		reasons = append(reasons, checksOf(r)+" fail: "+text.Count(changed, "result")+" not as expected")
+	if unexpected := text.Count(changed, "result") + " not as expected"; changed > 0 && len(reasons) > 0 {
+		reasons = append(reasons, unexpected)
+	} else if changed > 0 {
+		reasons = append(reasons, checksOf(r)+" fail: "+unexpected)
 	}
 	if len(reasons) == 0 {
 		return "a lock is broken, and the scenario does not expect that"
