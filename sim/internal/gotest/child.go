@@ -34,15 +34,21 @@ var calls sync.Map
 // enter identifies a call, and names an unnamed strategy after the test. In a child that was
 // started for this call, it serves the parent and never returns.
 func enter(t *testing.T, s *strategy.Strategy) (at call, child bool) {
+	return enterWith(t, s, func(s strategy.Strategy) { pool.ChildIn(bubble.In(t), s) })
+}
+
+// enterWith is enter with another way to serve the parent.
+func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)) (at call, child bool) {
 	count, _ := calls.LoadOrStore(t, new(atomic.Int64))
 	t.Cleanup(func() { calls.Delete(t) })
 	at = call{t.Name(), count.(*atomic.Int64).Add(1)}
 	s.Name = cmp.Or(s.Name, t.Name())
-	if pool.IsChild() && os.Getenv(callEnv) == at.String() {
+	wanted := os.Getenv(callEnv)
+	if wanted == at.String() {
 		os.Unsetenv(callEnv)
-		pool.ChildIn(bubble.In(t), *s)
+		serve(*s)
 	}
-	return at, pool.IsChild()
+	return at, wanted != "" || pool.IsChild()
 }
 
 // fatalIf ends the test after an error of the harness.

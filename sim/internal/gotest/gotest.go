@@ -28,10 +28,11 @@ import (
 // scenarios that are [About] the lock.
 func Test(t *testing.T, s strategy.Strategy, names ...string) {
 	t.Helper()
-	withoutPNG := func(dir string, r results.Results) ([]string, error) {
-		return report.Write(context.Background(), dir, r, report.Options{})
-	}
 	TestWith(t, s, withoutPNG, names...)
+}
+
+func withoutPNG(dir string, r results.Results) ([]string, error) {
+	return report.Write(context.Background(), dir, r, report.Options{})
 }
 
 // TestWith is [Test] with another writer of the results.
@@ -41,15 +42,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	if child {
 		return
 	}
-	inputs, err := prepare(s, names)
-	if err != nil {
-		t.Fatalf("simrun: %v", err)
-	}
-	for _, in := range inputs {
-		for _, w := range scenarios.Warnings(in.Scenario.File, in.Source) {
-			t.Logf("simrun: warning: %v", w)
-		}
-	}
+	inputs := inputsFor(t, s, names)
 	began := time.Now()
 	dir, kept := resultFolder(t, at)
 	ctx, stop := beforeTimeout(t)
@@ -79,6 +72,21 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 		all.report(write, began)
 	}
 	all.conclude(context.Cause(ctx))
+}
+
+// inputsFor reads the scenarios of a test, and logs their warnings.
+func inputsFor(t *testing.T, s strategy.Strategy, names []string) []runner.Input {
+	t.Helper()
+	inputs, err := prepare(s, names)
+	if err != nil {
+		t.Fatalf("simrun: %v", err)
+	}
+	for _, in := range inputs {
+		for _, w := range scenarios.Warnings(in.Scenario.File, in.Source) {
+			t.Logf("simrun: warning: %v", w)
+		}
+	}
+	return inputs
 }
 
 // prepare checks the strategy and reads the scenarios.
@@ -155,6 +163,7 @@ type session struct {
 	traits   *history.Traits         // nil if the probe failed
 	obstacle string                  // why no scenario can judge the lock
 	giveUp   context.CancelCauseFunc // skips the remaining scenarios
+	live     Player                  // nil in virtual time
 }
 
 func (s *session) close() {
@@ -204,7 +213,7 @@ func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
 	if s.obstacle = obstacle(sc.Strategies[0], s.traits); s.obstacle != "" {
 		t.FailNow() // conclude says why
 	}
-	if alwaysStalls(s.judged) {
+	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once
 		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))
 	}
 	s.tell(t, sc)

@@ -23,7 +23,7 @@ import (
 func (s *session) conclude(cause error) {
 	s.t.Helper()
 	if s.obstacle != "" {
-		s.t.Error(s.obstacle)
+		s.t.Error(strings.TrimSpace(s.obstacle + "\n" + s.wayIn()))
 		return
 	}
 	if len(s.judged) < len(s.done) {
@@ -79,11 +79,14 @@ func (s *session) summary(v wording.Review) string {
 	for _, alike := range wording.GroupBy(v.Unknown, func(i wording.Item) string { return i.Cell.UnknownReason }) {
 		add("unknown: ", alike[0].Cell.UnknownReason+" ("+strings.Join(wording.ScenariosOf(alike), ", ")+")")
 	}
+	add("", s.wayIn())
 	if entries := v.ToAccept(); len(entries) > 0 {
 		add("To live with these: ", fmt.Sprintf("Accept: %#v", slices.Concat(s.strategy.Accept, entries)))
 	}
 	add("Accepted: ", v.AcceptedText())
-	if options.seed == 0 && !filtersSubtests(s.t) {
+	if s.live != nil { // an accepted defect need not show in each live test
+		add("Note: ", s.live.Note())
+	} else if options.seed == 0 && !filtersSubtests(s.t) {
 		add("Note: ", v.GoneText())
 	}
 	add("Guaranteed in these runs: ", v.Guarantee())

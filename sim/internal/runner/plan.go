@@ -71,8 +71,9 @@ type Options struct {
 	// Progress is called at the start, after each run and at the end, never concurrently.
 	Progress func(Progress)
 	// Live, if set, replaces the children: it runs one seed in real time, up to Procs at once.
-	Live  func(context.Context, engine.Job) (engine.Outcome, error)
-	Setup *results.Setup // describes live runs
+	Live   func(context.Context, engine.Job) (engine.Outcome, error)
+	Setup  *results.Setup // describes live runs
+	Probed bool           // Live probes the lock itself
 }
 
 func (o Options) replay(in Input, strategy, flag string, n uint64) string {

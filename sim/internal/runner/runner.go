@@ -107,7 +107,7 @@ func (q *queue) playLive(ctx context.Context, t task) error {
 	if err != nil {
 		return fmt.Errorf("scenario %s, strategy %s: %w", c.Scenario.Name, c.Strategy.Name, err)
 	}
-	if len(out.Events) > 0 && len(out.Report.Violations)+len(out.Report.Aborts) > 0 {
+	if !q.opt.Probed && len(out.Events) > 0 && len(out.Report.Violations)+len(out.Report.Aborts) > 0 {
 		out.Header.Traits = q.liveTraits(ctx, c)
 		explained := cause.Of(out.Header, out.Events)
 		out.Report.Violations, out.Report.Aborts = explained.Violations, explained.Aborts

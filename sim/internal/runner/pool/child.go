@@ -53,6 +53,7 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	in, out := proc.TakeStreams()
 	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
 	go s.monitor.watch(stall, s.send)
+	go s.monitor.watchMutexes(s.send)
 	_ = s.send(reply{Error: s.serve(in).Error()})
 	os.Exit(1)
 }

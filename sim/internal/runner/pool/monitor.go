@@ -60,6 +60,30 @@ func (m *monitor) watch(bound time.Duration, send func(reply) error) {
 	}
 }
 
+// glanceInterval is the time between two looks for a deadlock.
+const glanceInterval = 40 * time.Millisecond
+
+// watchMutexes ends the process as soon as two looks in a row show a deadlock. A lock that holds
+// a mutex during I/O stalls in many scenarios, and watch would need seconds for each.
+func (m *monitor) watchMutexes(send func(reply) error) {
+	var lastProgress uint64
+	lastCPU, looks := proc.CPUTime(), 0
+	for ; ; time.Sleep(glanceInterval) {
+		run, progress := m.current.Load(), engine.Progress()
+		idle := proc.CPUTime()-lastCPU < glanceInterval/20
+		if run == nil || progress != lastProgress || !idle {
+			looks = 0
+		} else if dump := stack.All(); !deadlocked(dump) {
+			looks = 0
+			time.Sleep(10 * glanceInterval) // a dump is costly
+		} else if looks++; looks == 2 && m.current.Load() == run {
+			_ = send(reply{Seed: run.seed, Stall: new(classify(dump))})
+			os.Exit(3)
+		}
+		lastProgress, lastCPU = progress, proc.CPUTime()
+	}
+}
+
 // standstill decides when a run without progress has stalled: it has used up its CPU
 // time, or it has nothing left to run. A run that only waits for a core has not stalled.
 type standstill struct {
@@ -87,7 +111,7 @@ func (s *standstill) tick() (f check.Finding, stalled bool) {
 	}
 	f = s.examine()
 	if s.ticks < ticksToStall {
-		return f, idle && strings.HasPrefix(f.Detail, mutexHeld)
+		return f, idle && strings.HasPrefix(f.Detail, MutexHeld)
 	}
 	return f, spent || f.Class != verdict.Spin
 }

@@ -28,7 +28,7 @@ func classify(dump string) check.Finding {
 		case g.Bubble == "":
 		case g.State == "running" || g.State == "runnable" || strings.HasPrefix(g.State, "GC "): // a loop that allocates assists the collector
 			spinning = append(spinning, g)
-		case strings.HasPrefix(g.State, "sync.Mutex") || strings.HasPrefix(g.State, "sync.RWMutex") || g.State == "semacquire":
+		case awaitsMutex(g):
 			waiters = append(waiters, g)
 		default:
 			others = append(others, g)
@@ -56,12 +56,36 @@ func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
 	return check.Finding{Class: class, Detail: detail, Stack: stack.Scrub(strings.Join(texts, "\n\n"))}
 }
 
-const mutexHeld = "virtual time is stuck: a mutex is held across I/O"
+// MutexHeld begins the finding for a goroutine that waits for a mutex.
+const MutexHeld = "virtual time is stuck: a mutex is held across I/O"
+
+func awaitsMutex(g stack.Goroutine) bool {
+	return strings.HasPrefix(g.State, "sync.Mutex") || strings.HasPrefix(g.State, "sync.RWMutex") || g.State == "semacquire"
+}
+
+// deadlocked reports whether a goroutine of the bubble waits for a mutex, while all others wait for
+// virtual time. The first goroutine of the dump is the caller.
+func deadlocked(dump string) bool {
+	waits := false
+	for i, g := range stack.Parse(dump) {
+		switch {
+		case g.Bubble == "":
+			if i > 0 && g.State == "runnable" { // it may hold the mutex
+				return false
+			}
+		case awaitsMutex(g):
+			waits = true
+		case !g.Durable:
+			return false
+		}
+	}
+	return waits
+}
 
 // heldAcrossIO blames the holder of the mutex that blocks the waiters.
 func heldAcrossIO(waiters, others []stack.Goroutine) check.Finding {
 	found, call := holders(waiters, others)
-	detail := mutexHeld
+	detail := MutexHeld
 	if len(found) > 0 {
 		detail += " or a sleep, most likely in " + call.Func
 	}

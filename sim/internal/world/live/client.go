@@ -65,7 +65,14 @@ type driver struct {
 	cause  string          // why the lease is lost, once the worker has said so
 	holds  bool            // the thread holds a lease
 	silent bool            // that lease reveals a loss only through Held
+
+	granted func() // runs after each Acquire that succeeds
+	paced   bool   // the pause after a refusal lasts at least leastPause
+	refused bool   // the thread has not paused since its last refusal
 }
+
+// leastPause keeps the waiters of many runs from overloading the machine.
+const leastPause = 100 * time.Millisecond
 
 // ask sends a request. If the worker fails, ask records a finding and kills the client.
 func (d *driver) ask(r worker.Request) worker.Answer {
@@ -105,8 +112,10 @@ func (d *driver) Acquire(t engine.Try) (fence int64, class string) {
 	}
 	d.cause = ""
 	a := d.ask(r)
+	d.refused = !a.OK && !d.holds
 	if a.OK {
 		d.holds, d.silent = true, a.Silent
+		d.granted()
 	}
 	return a.Fence, a.Error
 }
@@ -160,7 +169,15 @@ func (d *driver) Work(t time.Duration) {
 	d.c.Hang.Pass()
 }
 
-func (d *driver) Spend(t time.Duration) { d.c.Spend(d.clock.Real(t), nil, d.over) }
-func (d *driver) Send()                 { d.ask(worker.Request{Do: worker.DoSend}) }
-func (d *driver) Close()                { d.askExtended(worker.Request{Do: worker.DoClose}) }
-func (d *driver) Silent() bool          { return d.silent }
+func (d *driver) Spend(t time.Duration) {
+	t = d.clock.Real(t)
+	if d.paced && d.refused {
+		t = max(t, leastPause)
+	}
+	d.refused = false
+	d.c.Spend(t, nil, d.over)
+}
+
+func (d *driver) Send()        { d.ask(worker.Request{Do: worker.DoSend}) }
+func (d *driver) Close()       { d.askExtended(worker.Request{Do: worker.DoClose}) }
+func (d *driver) Silent() bool { return d.silent }

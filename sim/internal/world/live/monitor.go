@@ -46,12 +46,22 @@ func (m *monitor) note(one failure) {
 	m.failures = append(m.failures, one)
 }
 
-// longest returns the longest failure that overlaps a period, or the zero value.
-func (m *monitor) longest(from, to time.Time) (most failure) {
+// during returns the failures that overlap a period.
+func (m *monitor) during(from, to time.Time) (found []failure) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, f := range m.failures {
-		if f.from.Before(to) && from.Before(f.to) && f.length() > most.length() {
+		if f.from.Before(to) && from.Before(f.to) {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// longest returns the longest failure that overlaps a period, or the zero value.
+func (m *monitor) longest(from, to time.Time) (most failure) {
+	for _, f := range m.during(from, to) {
+		if f.length() > most.length() {
 			most = f
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -198,4 +199,11 @@ func (o *observer) err() error {
 		return *err
 	}
 	return nil
+}
+
+// seesKey reports whether one of the lock's keys was there at the last look.
+func (o *observer) seesKey() bool {
+	o.serial.Lock()
+	defer o.serial.Unlock()
+	return slices.ContainsFunc(o.last, func(s keyobserver.State) bool { return s.There })
 }

@@ -65,6 +65,29 @@ func roomFor(s *scenarios.Scenario, scale float64) int64 {
 func (w *world) run(ctx context.Context) (stalled bool, err error) {
 	defer w.close()
 	begun := time.Now()
+	done := w.start(ctx)
+	select {
+	case <-done:
+	case <-time.After(w.Clock.Real(w.Scenario.Limit)):
+		w.End()
+		w.Nemesis.Stop() // so that no client waits for a fault to end
+	case <-ctx.Done():
+		w.abandon()
+	}
+	<-done // every request to a worker is bounded
+	if w.Settle(ctx); ctx.Err() != nil {
+		return false, ctx.Err()
+	}
+	w.reportLeftovers()
+	stall := w.session.stalls.longest(begun, time.Now())
+	w.conclude(begun, stall)
+	// The lock would harm the server on a faster machine too.
+	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
+	return stall.length() > 0 && !harmed, ctx.Err()
+}
+
+// start lets the clients begin. The channel is closed when all have finished.
+func (w *world) start(ctx context.Context) <-chan struct{} {
 	done := w.Play(
 		func(c *client, thread int) { c.Actors[thread].Run() },
 		func(dead *client, next *engine.Life) *client { return w.restart(ctx, dead, next) })
@@ -77,28 +100,16 @@ func (w *world) run(ctx context.Context) (stalled bool, err error) {
 			}
 		}()
 	}
-	select {
-	case <-done:
-	case <-time.After(w.Clock.Real(w.Scenario.Limit)):
-		w.End()
-		w.Nemesis.Stop() // so that no client waits for a fault to end
-	case <-ctx.Done():
-		w.Nemesis.Stop()
-		for _, c := range w.Processes() {
-			c.MarkDead()
-			_, _ = c.proc.Kill()
-		}
+	return done
+}
+
+// abandon ends the faults and kills the clients, without a trace in the history.
+func (w *world) abandon() {
+	w.Nemesis.Stop()
+	for _, c := range w.Processes() {
+		c.MarkDead()
+		_, _ = c.proc.Kill()
 	}
-	<-done // every request to a worker is bounded
-	if w.Settle(ctx); ctx.Err() != nil {
-		return false, ctx.Err()
-	}
-	w.reportLeftovers()
-	stall := w.session.stalls.longest(begun, time.Now())
-	w.conclude(begun, stall)
-	// The lock would harm the server on a faster machine too.
-	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
-	return stall.length() > 0 && !harmed, ctx.Err()
 }
 
 // reportLeftovers records subscriptions and keys without expiry. Leaks inside a worker are invisible.

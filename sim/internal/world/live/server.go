@@ -44,6 +44,19 @@ func (s *server) atAllTaps(start func(*tap.Tap) (end func())) func() {
 	}
 }
 
+// expiring lists the strings and hashes that have an expiry.
+func (s *server) expiring() (keys []string) {
+	ctx, cancel := context.WithTimeout(context.Background(), lookTimeout)
+	defer cancel()
+	for _, key := range s.admin.Keys(ctx, "*"+s.redis.Prefix()+"*").Val() {
+		kind := s.admin.Type(ctx, key).Val()
+		if (kind == "string" || kind == "hash") && s.admin.PTTL(ctx, key).Val() > 0 {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
 // leftovers describes the remaining subscriptions and keys without expiry. It skips the keys in
 // keeps.
 func (s *server) leftovers(ctx context.Context, keeps []string) (left []string) {

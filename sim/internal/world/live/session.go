@@ -50,6 +50,8 @@ type Session struct {
 	room    *semaphore.Weighted
 	starts  *semaphore.Weighted // one run starts at a time, because starting processes delay others
 
+	crowd *semaphore.Weighted // the processes of [Session.Play]
+
 	declared map[string]worker.Declaration // each strategy's latest declaration; guarded by starts
 }
 
@@ -69,6 +71,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	o.Scale = cmp.Or(o.Scale, DefaultScale)
 	o.Redis = cmp.Or(o.Redis, redisserver.Miniredis)
 	s := &Session{options: o, stalls: startMonitor(stallInterval, detectStall), room: semaphore.NewWeighted(capacity), starts: semaphore.NewWeighted(1)}
+	s.crowd = semaphore.NewWeighted(maxProcesses)
 	s.declared = map[string]worker.Declaration{}
 	if err := s.open(ctx, self.Path); err != nil {
 		return nil, errors.Join(err, s.Close())

@@ -26,12 +26,15 @@ type world struct {
 	servers     []*server
 	replicaTaps []*tap.Tap  // one for each client, if locks can read a replica
 	network     []io.Closer // all taps and proxies
+	survey      sync.Once
+	firstKeys   []string // see [engine.Outcome].Keys
 }
 
 func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *world, err error) {
 	header := j.Header("live")
 	widenBounds(header, scale)
 	w := &world{Stage: engine.NewStage[*client](ctx, j, header, scale), session: s}
+	w.Recorder.Listen = j.Listen
 	defer func() {
 		if err != nil {
 			w.close()
@@ -50,6 +53,9 @@ func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *
 		}
 		w.addThreads(ctx, c, j.Scenario.Client.Threads)
 		w.Add(c)
+	}
+	if err := w.awaitWorkers(); err != nil {
+		return nil, err
 	}
 	w.Clock.Reset()
 	if err := w.connect(header.Clients); err != nil {
@@ -73,9 +79,35 @@ func (w *world) startWorker(ctx context.Context, threads int) (*worker.Process, 
 	return worker.Start(ctx, s.options.Worker, worker.Options{Bound: s.options.Bound, Reaper: s.reaper, Threads: threads})
 }
 
+// awaitWorkers lets the workers of a test run up to its call, which is no part of the scenario.
+func (w *world) awaitWorkers() error {
+	if !w.session.options.Worker.Test {
+		return nil
+	}
+	for _, c := range w.Processes() {
+		if err := c.proc.Ready(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// noteGrant runs after each Acquire that succeeds.
+func (w *world) noteGrant() {
+	if !w.Survey {
+		return
+	}
+	w.survey.Do(func() {
+		for _, s := range w.servers {
+			w.firstKeys = append(w.firstKeys, s.expiring()...)
+		}
+		w.firstKeys = slices.Compact(slices.Sorted(slices.Values(w.firstKeys)))
+	})
+}
+
 func (w *world) addThreads(ctx context.Context, c *client, n int) {
 	for thread := range n {
-		w.AddThread(c.Life, c.place, &driver{c: c, thread: thread, clock: w.Clock, ctx: ctx, over: w.Over.Done()})
+		w.AddThread(c.Life, c.place, &driver{c: c, thread: thread, clock: w.Clock, ctx: ctx, over: w.Over.Done(), granted: w.noteGrant, paced: w.session.options.Worker.Test})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/kballard/go-shellquote"
@@ -30,6 +31,9 @@ type Command struct {
 	Path string // as exec.Command takes it
 	Args []string
 	Env  []string // added to this program's environment
+	Dir  string   // default: the current folder
+	// Test means that the program is a test binary that calls [RunInTest].
+	Test bool
 }
 
 // Self is this program, started again with [Verb]. One thread for Go code is
@@ -39,11 +43,18 @@ func Self() (Command, error) {
 	if err != nil {
 		return Command{}, fmt.Errorf("%w: finding this program: %w", ErrCommand, err)
 	}
-	return Command{Path: exe, Args: []string{Verb}, Env: []string{"GOMAXPROCS=1", "GOTRACEBACK=single"}}, nil
+	return Command{Path: exe, Args: []string{Verb}, Env: goEnv}, nil
 }
 
-// IsSelf reports whether the command is [Self].
-func (c Command) IsSelf() bool { return len(c.Args) == 1 && c.Args[0] == Verb }
+var goEnv = []string{"GOMAXPROCS=1", "GOTRACEBACK=single"}
+
+// OfTest is a test binary, started by cmd, that calls [RunInTest].
+func OfTest(cmd *exec.Cmd) Command {
+	return Command{Path: cmd.Path, Args: cmd.Args[1:], Env: slices.Concat(cmd.Env, goEnv), Dir: cmd.Dir, Test: true}
+}
+
+// IsSelf reports whether the command is [Self] or [OfTest].
+func (c Command) IsSelf() bool { return c.Test || len(c.Args) == 1 && c.Args[0] == Verb }
 
 // String is the command line without quotes.
 func (c Command) String() string { return strings.Join(append([]string{c.Path}, c.Args...), " ") }
@@ -64,7 +75,7 @@ func (c Command) Check() error {
 
 func (c Command) launch(ctx context.Context, o proc.Options) (*proc.Child, error) {
 	cmd := exec.Command(c.Path, c.Args...)
-	cmd.Env = append(os.Environ(), c.Env...)
+	cmd.Env, cmd.Dir = append(os.Environ(), c.Env...), c.Dir
 	o.Memory = limits.Worker
 	if c.IsSelf() {
 		o.Memory = limits.Process()

@@ -100,10 +100,11 @@ func TestSpendNothing(t *testing.T) {
 }
 
 func TestStoppedTimeDoesNotCountAsWork(t *testing.T) {
+	slice := sliceOf(time.Second)
 	for took, want := range map[time.Duration]time.Duration{
-		slice: slice, slice + time.Millisecond: slice + time.Millisecond, 40 * time.Second: mostCounted,
+		slice: slice, slice + time.Millisecond: slice + time.Millisecond, 40 * time.Second: 2 * slice,
 	} {
-		if got := counted(took); got != want {
+		if got := counted(took, slice); got != want {
 			t.Errorf("a slice that took %v counts %v, want %v", took, got, want)
 		}
 	}

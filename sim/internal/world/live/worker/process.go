@@ -27,6 +27,7 @@ var (
 	ErrRefused = errors.New("worker refused to start")
 	ErrSilent  = errors.New("worker did not answer")
 	ErrStays   = errors.New("worker did not exit")
+	ErrAbsent  = errors.New("each client is a process that must reach the same call of the test again")
 )
 
 // Options bound how long the harness waits.
@@ -52,6 +53,7 @@ type Process struct {
 	opts     Options
 
 	threads   []*Thread
+	greeted   chan struct{} // closed once the protocol has begun
 	closing   chan struct{} // closed once nobody will receive lines
 	reading   sync.WaitGroup
 	closeOnce sync.Once
@@ -89,17 +91,45 @@ func Start(ctx context.Context, c Command, o Options) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Process{Child: child, opts: o, closing: make(chan struct{}), asked: map[int64]*Thread{}}
+	p := &Process{Child: child, opts: o, greeted: make(chan struct{}), closing: make(chan struct{}), asked: map[int64]*Thread{}}
 	for i := range max(o.Threads, 1) {
 		p.threads = append(p.threads, &Thread{process: p, number: i, lines: make(chan outputLine), turn: make(chan struct{}, 1)})
 	}
 	p.Thread = p.threads[0]
-	p.reading.Go(p.read)
+	p.reading.Go(func() { p.read(c.Test) })
 	return p, nil
 }
 
+// Ready waits until a test's worker has reached its call. It fails with [ErrAbsent].
+func (p *Process) Ready() error {
+	over, stop := p.timeout(p.opts.Bound)
+	defer stop()
+	select {
+	case <-p.greeted:
+		return nil
+	case <-over:
+	case <-p.Done():
+	}
+	p.Close()
+	return fmt.Errorf("%w. One did not, and printed:\n%s", ErrAbsent, p.Log())
+}
+
+// awaitGreeting logs the lines before the greeting, and reports whether it came.
+func (p *Process) awaitGreeting(lines *bufio.Reader) bool {
+	for {
+		text, err := lines.ReadSlice('\n')
+		if string(text) == greeting {
+			return true
+		}
+		_, _ = p.Log().Write(text)
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			return false
+		}
+	}
+}
+
 // read passes lines on until the process closes its output.
-func (p *Process) read() {
+func (p *Process) read(greets bool) {
 	defer func() { _ = p.Out.Close() }()
 	defer func() {
 		for _, t := range p.threads {
@@ -107,6 +137,10 @@ func (p *Process) read() {
 		}
 	}()
 	lines := bufio.NewReaderSize(p.Out, limits.Answer)
+	if greets && !p.awaitGreeting(lines) {
+		return
+	}
+	close(p.greeted)
 	for {
 		text, err := lines.ReadSlice('\n')
 		long := errors.Is(err, bufio.ErrBufferFull)

@@ -31,6 +31,12 @@ const (
 	DoStop    = "stop"
 )
 
+// Only the workers of a test know these; see [RunInTest].
+const (
+	DoCloseLock = "close-lock" // as DoClose, but the Redis clients stay open
+	greeting    = "simrun-worker ready\n"
+)
+
 // Request is one line to a worker. docs/worker-protocol.md defines the fields.
 type Request struct {
 	ID int64  `json:"id"`

@@ -35,12 +35,21 @@ func Run() {
 	os.Exit(Main(in, out, os.Stderr))
 }
 
-// Main serves requests with the lock of a registered strategy. It returns after a stop request or at
+// RunInTest is [Run] for the lock of a test. The test may have printed before, so a greeting marks
+// where the protocol begins.
+func RunInTest(own strategy.Strategy) {
+	debug.SetMaxStack(limits.GoStack)
+	in, out := proc.TakeStreams()
+	fmt.Fprint(out, "\n", greeting)
+	os.Exit(Main(in, out, os.Stderr, own))
+}
+
+// Main serves requests with the lock of a registered strategy, or of one in own. It returns after a stop request or at
 // the end of the input, even if the lock is busy. The result is the exit code: 0, or 2 for a
 // malformed request.
-func Main(in io.Reader, out, log io.Writer) int {
+func Main(in io.Reader, out, log io.Writer, own ...strategy.Strategy) int {
 	ctx, end := context.WithCancelCause(context.Background())
-	s := &server{ctx: ctx, out: json.NewEncoder(out), log: log}
+	s := &server{ctx: ctx, out: json.NewEncoder(out), log: log, own: own}
 	requests := make(chan Request)
 	go func() { end(s.read(in, requests)) }()
 	go s.serve(requests, end)
@@ -56,6 +65,7 @@ func Main(in io.Reader, out, log io.Writer) int {
 type server struct {
 	ctx context.Context // ends with Main
 	log io.Writer
+	own []strategy.Strategy
 
 	answering sync.Mutex // guards out
 	out       *json.Encoder
@@ -170,6 +180,10 @@ func (s *server) do(h *engine.Holder, r Request) (a Answer) {
 		h.Occupy(duration(r.MS))
 	case DoClose:
 		h.Close()
+	case DoCloseLock:
+		if closeLock := strategy.Closer(h.Lock); closeLock != nil && !h.LockClosed.Swap(true) {
+			_ = closeLock()
+		}
 	case DoSend:
 	default:
 		a.Error = "unknown request"
@@ -188,7 +202,7 @@ func (s *server) start(c *Config) error {
 	case !(c.Scale >= 1):
 		return fmt.Errorf("the scale is %v, less than 1", c.Scale)
 	}
-	st, ok := strategy.Lookup(c.Strategy)
+	st, ok := strategy.Lookup(c.Strategy, s.own...)
 	if !ok {
 		return fmt.Errorf("unknown strategy %q", c.Strategy)
 	}
@@ -274,17 +288,16 @@ func redisOptions(c *Config, addr string) *redis.Options {
 	}
 }
 
-const (
-	// slice is how long the process works between looks at the lease.
-	slice = 5 * time.Millisecond
-	// mostCounted caps the work that one slice counts as. A longer slice means that the process was
-	// stopped, and that time is not work.
-	mostCounted = 2 * slice
-)
+// sliceOf returns how long a process works at a stretch. Long work has longer slices, because
+// hundreds of workers may share the machine.
+func sliceOf(work time.Duration) time.Duration {
+	return min(max(work/100, 5*time.Millisecond), 100*time.Millisecond)
+}
 
 // spend works for d and reports whether the lease lasted that long. It returns
 // early if the lease is lost or ctx is done.
 func spend(ctx context.Context, d time.Duration, lost <-chan struct{}) bool {
+	slice := sliceOf(d)
 	for d > 0 && !engine.Closed(lost) && ctx.Err() == nil {
 		begun := time.Now()
 		select {
@@ -292,10 +305,11 @@ func spend(ctx context.Context, d time.Duration, lost <-chan struct{}) bool {
 		case <-lost:
 		case <-ctx.Done():
 		}
-		d -= counted(time.Since(begun))
+		d -= counted(time.Since(begun), slice)
 	}
 	return !engine.Closed(lost)
 }
 
-// counted returns the part of a slice's duration d that counts as work.
-func counted(d time.Duration) time.Duration { return min(d, mostCounted) }
+// counted returns the part of a slice's duration d that counts as work. A slice that takes far
+// longer than planned means that the process was stopped, and that time is not work.
+func counted(d, slice time.Duration) time.Duration { return min(d, 2*slice) }

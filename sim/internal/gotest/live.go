@@ -1,0 +1,191 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// Live is live mode. The caller supplies it, because package simtest must not import it.
+type Live struct {
+	// Serve makes this process a client, and never returns.
+	Serve func(strategy.Strategy)
+	// Open starts live mode. Each client is a copy of the command.
+	Open func(ctx context.Context, s strategy.Strategy, client *exec.Cmd) (Player, error)
+}
+
+// Player plays the live runs of one lock, many at once.
+type Player interface {
+	Run(context.Context, engine.Job) (engine.Outcome, error)
+	Setup() *results.Setup
+	Traits() *history.Traits // nil until the probe is complete
+	Note() string            // what the results do not say; may be empty
+	Close() error
+}
+
+// TestLive is [Test] in real time. All scenarios run side by side.
+func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
+	t.Helper()
+	at, child := enterWith(t, &s, mode.Serve)
+	if child {
+		return
+	}
+	inputs := inputsFor(t, s, names)
+	began := time.Now()
+	dir, kept := resultFolder(t, at)
+	ctx, stop := beforeTimeout(t)
+	defer stop()
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+	client, err := at.start()
+	at.fatalIf(t, err)
+	player, err := mode.Open(ctx, s, client)
+	at.fatalIf(t, err)
+	defer func() {
+		if err := player.Close(); err != nil {
+			t.Errorf("simrun: %v", err)
+		}
+	}()
+	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, live: player}
+	all.sideBySide(ctx, inputs)
+	all.traits = player.Traits()
+	if kept && len(all.judged) > 0 {
+		all.report(withoutPNG, began)
+	}
+	all.conclude(context.Cause(ctx))
+}
+
+// sideBySide starts all subtests at once; t.Parallel would admit only one for each core. They end
+// in order, so the same subtest fails for a defect each time.
+func (s *session) sideBySide(ctx context.Context, inputs []runner.Input) {
+	s.t.Helper()
+	var progress roster
+	defer progress.show(s.t.Name())()
+	var all sync.WaitGroup
+	previous := make(chan struct{})
+	close(previous)
+	for _, in := range inputs {
+		turn, ended := previous, make(chan struct{})
+		previous = ended
+		all.Go(func() {
+			defer func() { <-turn; close(ended) }()
+			s.t.Run(in.Scenario.Name, func(t *testing.T) {
+				t.Helper()
+				done := progress.add(in.Scenario.Name)
+				r, err := s.runLive(ctx, in, t.Name())
+				done()
+				<-turn
+				s.judgeLive(ctx, t, r, err)
+			})
+		})
+	}
+	all.Wait()
+}
+
+func (s *session) runLive(ctx context.Context, in runner.Input, subtest string) (results.Results, error) {
+	plan := PlanFor(s.strategy, in)
+	plan.First, plan.Count, plan.Repeat, plan.Replay = 1, int(max(options.seeds, 1)), 0, true
+	if options.seed > 0 {
+		plan.First, plan.Count = options.seed, 1
+	}
+	o := runner.Options{Dir: s.dir, Replay: replayer(subtest), Live: s.live.Run, Setup: s.live.Setup(), Probed: true}
+	o.Procs = plan.Count
+	return runner.Run(ctx, plan, o)
+}
+
+var errFailFast = errors.New("stopped at the first failure")
+
+func (s *session) judgeLive(ctx context.Context, t *testing.T, r results.Results, err error) {
+	t.Helper()
+	s.at.fatalIf(t, err)
+	s.done = append(s.done, r)
+	if r.Interrupted && len(r.NotRun) > 0 && r.Verdict != results.Fail {
+		t.Skipf("not judged: %v", context.Cause(ctx)) // conclude fails the test
+	}
+	s.judged = append(s.judged, r.Scenarios[0])
+	if r.Verdict != results.Pass && testFlag("failfast") == "true" {
+		s.giveUp(errFailFast)
+	}
+	s.tell(t, r.Scenarios[0])
+}
+
+// roster knows which scenarios are running.
+type roster struct {
+	mu      sync.Mutex
+	started int
+	running []string
+}
+
+func (r *roster) add(name string) (done func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.started++
+	r.running = append(r.running, name)
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.running = slices.DeleteFunc(r.running, func(other string) bool { return other == name })
+	}
+}
+
+func (r *roster) String() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	line := fmt.Sprintf("%d of %s done", r.started-len(r.running), text.Count(r.started, "scenario"))
+	if n := len(r.running); n > 0 && n <= 5 {
+		line += "; waiting for " + text.List(slices.Sorted(slices.Values(r.running)))
+	}
+	return line
+}
+
+// show prints the progress until stop is called.
+func (r *roster) show(test string) (stop func()) {
+	const interval = 20 * time.Second
+	stopped := make(chan struct{})
+	go func() {
+		began, ticks := time.Now(), time.Tick(interval)
+		for {
+			select {
+			case <-ticks:
+				fmt.Printf("%s: live for %v: %v\n", test, time.Since(began).Round(time.Second), r)
+			case <-stopped:
+				return
+			}
+		}
+	}()
+	return func() { close(stopped) }
+}
+
+// wayIn says how to test a lock for which virtual time is not enough, or returns "".
+func (s *session) wayIn() string {
+	unfit := func(f results.Finding) bool { return f.Class == check.Unfit || f.Class == check.StuckTime }
+	needsLive := slices.ContainsFunc(s.judged, func(sc results.Scenario) bool {
+		cell := sc.Strategies[0]
+		return cell.Verdict != results.Pass && slices.ContainsFunc(cell.Findings, unfit)
+	})
+	if !needsLive || s.strategy.Serve != nil {
+		return ""
+	}
+	return "To test this lock live, with a process for each client and a real address in e.Redis.Options().Addr,\n" +
+		"    replace simtest.Test( with livetest.Test( and import \"github.com/lockchaos/simrun/sim/livetest\""
+}
+
+// holdsMutex reports whether a mutex of the lock has stopped virtual time.
+func holdsMutex(sc results.Scenario) bool {
+	return slices.ContainsFunc(sc.Strategies[0].Findings, func(f results.Finding) bool { return strings.HasPrefix(f.Detail, pool.MutexHeld) })
+}

@@ -1,0 +1,92 @@
+// Package livemode plays the live runs of a go test.
+//
+// A lock from elsewhere has intervals of its own, which no scale shortens, and the machine may be
+// busy. Neither may lead to blame. So only long scenarios run faster than real time, and a failure
+// counts only after an undisturbed run in real time has shown it.
+package livemode
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"sync"
+	"time"
+
+	"github.com/redis/go-redis/v9/logging"
+
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/live"
+	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
+)
+
+// Mode is live mode for [gotest.TestLive]. The test binary must call [ServeHelper] at its start.
+var Mode = gotest.Live{Serve: worker.RunInTest, Open: open}
+
+// ServeHelper does not return in a process that was started as a Redis server or as the reaper.
+func ServeHelper() {
+	switch args := os.Args[1:]; {
+	case proc.IsReaper(args):
+		proc.RunReaper()
+	case redisserver.IsHost(args):
+		redisserver.RunHost()
+	}
+}
+
+// playFunc is [live.Session.Play].
+type playFunc func(ctx context.Context, j engine.Job, scale float64, peek func(live.Played)) (live.Played, error)
+
+// player implements [gotest.Player].
+type player struct {
+	session *live.Session
+	play    playFunc
+	probe   *probe
+	seen    sightings
+
+	end     context.CancelFunc // ends the probe
+	probing sync.WaitGroup
+}
+
+// patience is how long a call into the lock may outlast its context. A lock that ignores its
+// context returns when the others are done, which may take minutes.
+const patience = 8 * time.Minute
+
+func open(ctx context.Context, s strategy.Strategy, client *exec.Cmd) (gotest.Player, error) {
+	if s.Serve != nil {
+		return nil, errors.New("a lock with Serve runs only in virtual time; use simtest.Test")
+	}
+	logging.Disable() // the results report what happens to simrun's own connections
+	session, err := live.Open(ctx, live.Options{Scale: 1, Worker: worker.OfTest(client), Bound: patience})
+	if err != nil {
+		return nil, err
+	}
+	p := &player{session: session, play: session.Play}
+	ctx, p.end = context.WithCancel(ctx)
+	if p.probe, err = startProbe(ctx, s, p.play, &p.probing); err != nil {
+		return nil, errors.Join(err, p.Close())
+	}
+	return p, nil
+}
+
+func (p *player) Setup() *results.Setup { return p.session.Setup() }
+
+func (p *player) Traits() *history.Traits {
+	if !engine.Closed(p.probe.done) {
+		return nil
+	}
+	return p.probe.exact.traits
+}
+
+func (p *player) Note() string { return p.seen.note() }
+
+func (p *player) Close() error {
+	p.end()
+	p.probing.Wait()
+	return p.session.Close()
+}

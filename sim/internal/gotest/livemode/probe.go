@@ -1,0 +1,195 @@
+package livemode
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// probe plays [engine.Probe] three times at once:
+//
+//   - A glance cuts each run short. Within seconds it finds the key and the lease, so that the
+//     scenarios can begin.
+//   - The exact probe takes more than a minute of real time. The verdict rests on it.
+//   - The fast probe shows whether the lock is the same at a higher speed.
+//
+// The quicker probes start the exact runs that they foresee, so those overlap.
+type probe struct {
+	first shape // from the glance
+	exact shape // set before done is closed
+	err   error // likewise
+	done  chan struct{}
+
+	ctx     context.Context
+	play    playFunc
+	running *sync.WaitGroup
+	runs    sync.Map // the exact runs, each a func() (engine.Outcome, error)
+}
+
+// shape is what a probe has shown.
+type shape struct {
+	traits *history.Traits // nil if the lock lets nobody in
+	scales bool            // its times follow Env.Lease
+	poll   time.Duration   // the longest pause between a waiter's tries; 0: it does not poll
+}
+
+// probeScale turns [engine.ProbeLease] into shortestLease.
+const probeScale = float64(engine.ProbeLease / shortestLease)
+
+// startProbe returns after the glance.
+func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running *sync.WaitGroup) (*probe, error) {
+	p := &probe{ctx: ctx, play: play, running: running, done: make(chan struct{})}
+	var fast *history.Traits
+	var fastProbe sync.WaitGroup
+	fastProbe.Go(func() { fast, _ = traitsOf(s, p.fastRun) }) // after an error the lock runs in real time
+	running.Go(fastProbe.Wait)
+	var calm []history.Event
+	traits, err := traitsOf(s, func(j engine.Job) (engine.Outcome, error) {
+		out, err := p.shortRun(j)
+		if calm == nil && err == nil {
+			calm, err = out.Events, unmade(out)
+		}
+		return out, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	p.first = shape{traits, traits != nil && traits.Lease == 0, pollOf(calm)}
+	running.Go(func() {
+		defer close(p.done)
+		traits, p.err = traitsOf(s, func(j engine.Job) (engine.Outcome, error) { return p.exactRun(j)() })
+		fastProbe.Wait()
+		if sameFit(traits, p.first.traits) && traits != nil && p.first.traits != nil {
+			traits.Lease = p.first.traits.Lease
+		}
+		p.exact = shape{traits, scales(traits, fast), p.first.poll}
+	})
+	return p, nil
+}
+
+// await returns the result of the exact probe.
+func (p *probe) await(ctx context.Context) (shape, error) {
+	select {
+	case <-p.done:
+		return p.exact, p.err
+	case <-ctx.Done():
+		return shape{}, ctx.Err()
+	}
+}
+
+// traitsOf is [engine.Probe] with runs that may fail.
+func traitsOf(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)) (_ *history.Traits, err error) {
+	t := engine.Probe(s, func(j engine.Job) (out engine.Outcome) {
+		if err == nil {
+			out, err = play(j)
+		}
+		return out
+	})
+	if t == nil || err != nil {
+		return nil, err
+	}
+	// A measured lease lacks the time that the answer took.
+	unit := 10 * time.Millisecond
+	if t.Lease > int64(time.Second) {
+		unit = 250 * time.Millisecond
+	}
+	if t.Lease > int64(unit) {
+		t.Lease = int64(time.Duration(t.Lease).Round(unit))
+	}
+	return t, nil
+}
+
+// unmade returns the error of the strategy's New, if it failed in this run.
+func unmade(out engine.Outcome) error {
+	for _, f := range out.Report.Findings {
+		if f.Class == "refused" && out.Report.Sections == 0 {
+			return fmt.Errorf("cannot make the lock: %s", f.Detail)
+		}
+	}
+	return nil
+}
+
+// exactRun starts a run in real time, unless it has begun. The function waits for it.
+func (p *probe) exactRun(j engine.Job) func() (engine.Outcome, error) {
+	const halfMinute = 35 * time.Second // two such rounds still outlast a key that is named after the minute
+	id := verdict.Digest(j.Scenario) + strings.Join(j.Strategy.Watched(""), " ")
+	run := sync.OnceValues(func() (engine.Outcome, error) { return p.run(j, 1, j.Scenario.Work.Max, halfMinute, 3*time.Minute) })
+	if earlier, started := p.runs.LoadOrStore(id, run); started {
+		return earlier.(func() (engine.Outcome, error))
+	}
+	p.running.Go(func() { _, _ = run() })
+	return run
+}
+
+func (p *probe) shortRun(j engine.Job) (engine.Outcome, error) {
+	const work = 2500 * time.Millisecond // the rival gives up before
+	if j.Scenario.Clients > 1 {          // later runs depend on what a short one cannot show
+		p.exactRun(j)
+	}
+	return p.run(j, 1, work, 500*time.Millisecond, 10*time.Second)
+}
+
+func (p *probe) fastRun(j engine.Job) (engine.Outcome, error) {
+	p.exactRun(j)
+	s := j.Scenario
+	return p.run(j, probeScale, s.Work.Max, s.Client.AskEvery, s.Limit)
+}
+
+// run plays a probe run with upper bounds for its times.
+func (p *probe) run(j engine.Job, scale float64, work, round, limit time.Duration) (engine.Outcome, error) {
+	s := *j.Scenario
+	s.Work.Min, s.Work.Max = min(s.Work.Min, work), min(s.Work.Max, work)
+	s.Client.AskEvery, s.Limit = min(s.Client.AskEvery, round), min(s.Limit, limit+work)
+	j.Scenario = &s
+	played, err := p.play(p.ctx, j.Fitted(), scale, nil)
+	return played.Outcome, err
+}
+
+// pollOf returns the longest pause between two commands of a client that was refused. A waiter
+// that asks only at the start does not poll.
+func pollOf(events []history.Event) (longest time.Duration) {
+	i := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Refused })
+	if i < 0 {
+		return 0
+	}
+	var last int64
+	for _, e := range events[:i] {
+		if e.Kind == history.Command && e.Client == events[i].Client && !story.Housekeeping(e.Detail) {
+			if last > 0 {
+				longest = max(longest, time.Duration(e.At-last))
+			}
+			last = e.At
+		}
+	}
+	return longest
+}
+
+// sameFit reports whether both traits fit a scenario to the lock in the same way.
+func sameFit(a, b *history.Traits) bool {
+	var none history.Traits
+	if a == nil {
+		a = &none
+	}
+	if b == nil {
+		b = &none
+	}
+	return a.Key == b.Key && time.Duration(a.Lease-b.Lease).Abs() <= time.Duration(a.Lease/20)
+}
+
+// scales reports whether a lock does at a higher speed what it does in real time.
+func scales(exact, fast *history.Traits) bool {
+	if exact == nil || fast == nil {
+		return false
+	}
+	followsLease := exact.Lease == 0 && fast.Lease == 0
+	return followsLease && exact.Renews == fast.Renews && exact.Signals == fast.Signals
+}

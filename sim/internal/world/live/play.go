@@ -1,0 +1,187 @@
+package live
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
+)
+
+// This file plays runs at or near real speed, for the workers of a test. Such runs last a minute
+// and mostly sleep, so many share the machine, and a stall need not spoil them.
+
+// maxProcesses bounds the clients and servers of all such runs. Each needs about 5 MB of its own.
+const maxProcesses = 400
+
+// Stall is a period in which the machine stood still, in the run's time.
+type Stall struct{ From, To time.Duration }
+
+// Played is a run with the stalls that it met.
+type Played struct {
+	engine.Outcome
+	Stalls []Stall
+}
+
+// peekInterval is the real time between two calls of peek.
+const peekInterval = 3 * time.Second
+
+// Play plays a fitted job once at the given scale, and leaves the stalls to the caller. peek, if not
+// nil, sees the history so far every few seconds, without a report.
+func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek func(Played)) (Played, error) {
+	header := j.Header("live")
+	if header.NotApplicable != "" {
+		return Played{Outcome: Unplayed(j)}, nil
+	}
+	widenBounds(header, scale)
+	room := min(int64(j.Scenario.Clients+j.Scenario.Servers), maxProcesses)
+	if err := s.crowd.Acquire(ctx, room); err != nil {
+		return Played{}, err
+	}
+	defer s.crowd.Release(room)
+	var mu sync.Mutex
+	var events []history.Event
+	if peek != nil {
+		j.Listen = func(e *history.Event) {
+			mu.Lock()
+			defer mu.Unlock()
+			events = append(events, *e)
+		}
+	}
+	if err := s.starts.Acquire(ctx, 1); err != nil {
+		return Played{}, err
+	}
+	w, err := newWorld(ctx, s, j, scale)
+	s.starts.Release(1)
+	if err != nil {
+		return Played{}, err
+	}
+	defer w.close()
+	begun := time.Now()
+	w.work(ctx, func() {
+		if peek != nil {
+			mu.Lock()
+			soFar := slices.Clone(events)
+			mu.Unlock()
+			peek(Played{engine.Outcome{Header: header, Events: soFar}, w.stalls()})
+		}
+	})
+	if w.settle(ctx); ctx.Err() != nil {
+		return Played{}, ctx.Err()
+	}
+	w.closeLocks(ctx)
+	w.reportLeftovers()
+	w.conclude(begun, failure{})
+	out := w.Outcome()
+	out.Keys = w.firstKeys
+	return Played{out, w.stalls()}, ctx.Err()
+}
+
+// Unplayed returns the outcome of a job in which nothing happens.
+func Unplayed(j engine.Job) engine.Outcome {
+	r := engine.NewRecorder(engine.NewClock(1), j.Header("live"), true)
+	r.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
+	return r.Outcome()
+}
+
+// lastWords is the real time that the clients get to finish after the scenario's limit.
+const lastWords = 5 * time.Second
+
+// work lets the clients work until they are done or reach the scenario's limit.
+func (w *world) work(ctx context.Context, tick func()) {
+	done, ticks := w.start(ctx), time.Tick(peekInterval)
+	limit := time.After(w.Clock.Real(w.Scenario.Limit))
+	var overdue <-chan time.Time
+	for {
+		select {
+		case <-done:
+			return
+		case <-ticks:
+			tick()
+			continue
+		case <-limit:
+			w.End()
+			w.Nemesis.Stop()
+			overdue = time.After(lastWords)
+			continue
+		case <-overdue: // a waiter's context may last for many more minutes
+		case <-ctx.Done():
+		}
+		w.abandon()
+		<-done
+		return
+	}
+}
+
+// moment is longer than the bound of a key that a release leaves behind.
+const moment = 1500 * time.Millisecond
+
+// Aftermath is how long a run goes on after its last section, at least. A renewal that survives
+// the release shows within that time, and delayed messages arrive.
+func Aftermath(s *scenarios.Scenario) time.Duration {
+	wait := s.Renew
+	for _, f := range s.Faults {
+		if m, _ := f.Fault.(chaos.Message); f.Until == "" {
+			wait = max(wait, m.By)
+		}
+		if slices.Contains(f.Effects(), chaos.DelaysWrite) {
+			wait = engine.Settling
+		}
+	}
+	return min(wait+moment, engine.Settling)
+}
+
+// settle is [engine.Stage.Settle] without the minutes in which nothing can happen.
+func (w *world) settle(ctx context.Context) {
+	wait, keyWait := Aftermath(w.Scenario), min(w.Scenario.Lease+moment, engine.Settling)
+	if w.Survey { // a probe run is not judged
+		wait, keyWait = 0, moment
+	}
+	w.Clock.Within(wait, ctx.Done())
+	if w.Nemesis.Stop() {
+		w.Clock.Within(wait, ctx.Done())
+	}
+	locked := func(s *server) bool { return s.observer.seesKey() }
+	for end := w.Clock.Now() + keyWait; w.Clock.Now() < end && ctx.Err() == nil && slices.ContainsFunc(w.servers, locked); {
+		w.Clock.Within(moment/3, ctx.Done())
+	}
+}
+
+// closeLocks closes each lock that has a Close, so that its subscriptions are no leftovers.
+func (w *world) closeLocks(ctx context.Context) {
+	var closing sync.WaitGroup
+	for _, c := range w.Processes() {
+		for thread := range c.Actors {
+			closing.Go(func() {
+				if !c.Alive() {
+					return
+				}
+				if _, err := c.proc.Of(thread).Ask(ctx, worker.Request{Do: worker.DoCloseLock}); err != nil {
+					c.failed(thread, "close", err)
+				}
+			})
+		}
+	}
+	closing.Wait()
+	// Redis needs a moment to see that a connection is closed.
+	for range 20 {
+		if !slices.ContainsFunc(w.servers, func(s *server) bool { return len(s.admin.PubSubChannels(ctx, "*").Val()) > 0 }) {
+			return
+		}
+		time.Sleep(maxSchedulerDelay)
+	}
+}
+
+// stalls lists the stalls of the machine since the run began.
+func (w *world) stalls() (all []Stall) {
+	now, at := time.Now(), w.Clock.Now()
+	for _, f := range w.session.stalls.during(now.Add(-w.Clock.Real(at)), now) {
+		all = append(all, Stall{at - w.Clock.Scaled(now.Sub(f.from)), at - w.Clock.Scaled(now.Sub(f.to))})
+	}
+	return all
+}
