@@ -14,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -33,8 +34,9 @@ type Live struct {
 type Player interface {
 	Run(context.Context, engine.Job) (engine.Outcome, error)
 	Setup() *results.Setup
-	Traits() *history.Traits // nil until the probe is complete
-	Note() string            // what the results do not say; may be empty
+	Traits() *history.Traits                  // nil until the probe is complete
+	ProvedIn(defect string) (scenario string) // where a run in real time has shown it; may be empty
+	Note() string                             // what the results do not say; may be empty
 	Close() error
 }
 
@@ -122,6 +124,25 @@ func (s *session) judgeLive(ctx context.Context, t *testing.T, r results.Results
 		s.giveUp(errFailFast)
 	}
 	s.tell(t, r.Scenarios[0])
+}
+
+// withSolidProof returns the defect with a proof from the scenario that has shown it in real time.
+// In another scenario, the scale or a stall may have imitated it.
+func (s *session) withSolidProof(d results.Defect) results.Defect {
+	if s.live == nil {
+		return d
+	}
+	for _, sc := range s.judged {
+		if sc.Name != s.live.ProvedIn(d.Name) {
+			continue
+		}
+		for _, shown := range wording.DefectsOf(sc.Name, sc.Strategies[0]) {
+			if shown.Name == d.Name {
+				d.Cause, d.Proof = shown.Cause, shown.Proof
+			}
+		}
+	}
+	return d
 }
 
 // roster knows which scenarios are running.

@@ -72,7 +72,7 @@ func (s *session) summary(v wording.Review) string {
 	}
 	for _, d := range v.Open {
 		add("", wording.DefectTitle(d))
-		for _, line := range v.DefectLines(d) {
+		for _, line := range v.DefectLines(s.withSolidProof(d)) {
 			add("    ", line)
 		}
 	}

@@ -83,6 +83,8 @@ func (p *player) Traits() *history.Traits {
 	return p.probe.exact.traits
 }
 
+func (p *player) ProvedIn(defect string) string { return p.seen.solidIn(failure{cause: defect}) }
+
 func (p *player) Note() string { return p.seen.note() }
 
 func (p *player) Close() error {

@@ -140,8 +140,7 @@ func (p *probe) shortRun(j engine.Job) (engine.Outcome, error) {
 
 func (p *probe) fastRun(j engine.Job) (engine.Outcome, error) {
 	p.exactRun(j)
-	s := j.Scenario
-	return p.run(j, probeScale, s.Work.Max, s.Client.AskEvery, s.Limit)
+	return p.run(j, probeScale, j.Scenario.Work.Max, time.Second, time.Minute)
 }
 
 // run plays a probe run with upper bounds for its times.

@@ -1,7 +1,6 @@
 package livemode
 
 import (
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -70,12 +69,18 @@ func (s *sightings) unproven(of []failure) (open []failure, news <-chan struct{}
 	return slices.DeleteFunc(slices.Clone(of), func(f failure) bool { return s.all[f].proven() }), s.news
 }
 
+func (s *sightings) solidIn(f failure) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.all[f].solidIn
+}
+
 // note names the failures that one good run has shown, and no other.
 func (s *sightings) note() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var once []string
-	for f, seen := range maps.All(s.all) {
+	for f, seen := range s.all {
 		if seen.solidIn != "" && !seen.proven() {
 			once = append(once, f.cause+" in "+seen.solidIn)
 		}

@@ -19,6 +19,10 @@ import (
 // maxProcesses bounds the clients and servers of all such runs. Each needs about 5 MB of its own.
 const maxProcesses = 400
 
+// crowdedDelay replaces maxSchedulerDelay in the bounds. A command passes several processes, and
+// each may be late without a stall that simrun can see.
+const crowdedDelay = 400 * time.Millisecond
+
 // Stall is a period in which the machine stood still, in the run's time.
 type Stall struct{ From, To time.Duration }
 
@@ -34,11 +38,10 @@ const peekInterval = 3 * time.Second
 // Play plays a fitted job once at the given scale, and leaves the stalls to the caller. peek, if not
 // nil, sees the history so far every few seconds, without a report.
 func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek func(Played)) (Played, error) {
-	header := j.Header("live")
+	header := s.header(j, scale)
 	if header.NotApplicable != "" {
 		return Played{Outcome: Unplayed(j)}, nil
 	}
-	widenBounds(header, scale)
 	room := min(int64(j.Scenario.Clients+j.Scenario.Servers), maxProcesses)
 	if err := s.crowd.Acquire(ctx, room); err != nil {
 		return Played{}, err
@@ -53,11 +56,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 			events = append(events, *e)
 		}
 	}
-	if err := s.starts.Acquire(ctx, 1); err != nil {
-		return Played{}, err
-	}
-	w, err := newWorld(ctx, s, j, scale)
-	s.starts.Release(1)
+	w, err := s.worldInTurn(ctx, j, scale)
 	if err != nil {
 		return Played{}, err
 	}
@@ -80,6 +79,17 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	out := w.Outcome()
 	out.Keys = w.firstKeys
 	return Played{out, w.stalls()}, ctx.Err()
+}
+
+// worldInTurn builds one world at a time. A probe run goes ahead, because all others wait for it.
+func (s *Session) worldInTurn(ctx context.Context, j engine.Job, scale float64) (*world, error) {
+	if !j.Survey {
+		if err := s.starts.Acquire(ctx, 1); err != nil {
+			return nil, err
+		}
+		defer s.starts.Release(1)
+	}
+	return newWorld(ctx, s, j, scale)
 }
 
 // Unplayed returns the outcome of a job in which nothing happens.

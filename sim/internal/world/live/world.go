@@ -31,8 +31,7 @@ type world struct {
 }
 
 func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *world, err error) {
-	header := j.Header("live")
-	widenBounds(header, scale)
+	header := s.header(j, scale)
 	w := &world{Stage: engine.NewStage[*client](ctx, j, header, scale), session: s}
 	w.Recorder.Listen = j.Listen
 	defer func() {
@@ -111,8 +110,12 @@ func (w *world) addThreads(ctx context.Context, c *client, n int) {
 	}
 }
 
-// widenBounds adds the delay of a real machine to the bounds of the properties.
-func widenBounds(h history.Header, scale float64) {
+// header returns a run's header. The bounds of its properties include the delay of a real machine.
+func (s *Session) header(j engine.Job, scale float64) history.Header {
+	h, delay := j.Header("live"), maxSchedulerDelay
+	if s.options.Worker.Test {
+		delay = crowdedDelay
+	}
 	for _, p := range check.Properties {
 		if p.Bound == 0 {
 			continue
@@ -120,8 +123,9 @@ func widenBounds(h history.Header, scale float64) {
 		if _, set := h.Bounds[p.Name]; !set {
 			h.Bounds[p.Name] = int64(p.Bound)
 		}
-		h.Bounds[p.Name] += int64(float64(maxSchedulerDelay) * scale)
+		h.Bounds[p.Name] += int64(float64(delay) * scale)
 	}
+	return h
 }
 
 // connect gives each server its observer, and a route from each client.
