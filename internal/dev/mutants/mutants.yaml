@@ -567,3 +567,16 @@
   new: "if false {"
   tests:
     - ./sim/internal/search/explore TestReportsWhatItCannotReduce
+
+- name: "live test: a faster run proves a failure"
+  file: sim/internal/gotest/livemode/sightings.go
+  old: "	if scale > 1 {"
+  new: "	if scale < 1 {"
+  tests:
+    - ./sim/internal/gotest/livemode
+- name: "live test: a stall cannot cause a violation"
+  file: sim/internal/gotest/livemode/sightings.go
+  old: "return long || slices.ContainsFunc(moments, near)"
+  new: "return long && slices.ContainsFunc(moments, near) && false"
+  tests:
+    - ./sim/internal/gotest/livemode

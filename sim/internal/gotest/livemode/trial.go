@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -208,7 +207,7 @@ func (t *trial) count(a attempt, counted []failure) attempt {
 
 // unknown returns an outcome that says nothing about the lock.
 func (t *trial) unknown(reason string) engine.Outcome {
-	out := live.Unplayed(t.job)
-	out.Report.Unknown = text.OneLine(reason)
+	out := t.job.Unplayed("live")
+	out.Report.Unknown = reason
 	return out
 }

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -38,9 +39,10 @@ const peekInterval = 3 * time.Second
 // Play plays a fitted job once at the given scale, and leaves the stalls to the caller. peek, if not
 // nil, sees the history so far every few seconds, without a report.
 func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek func(Played)) (Played, error) {
+	j.Unplayable = cmp.Or(j.NeedsVirtualTime(), virtualFault(j.Scenario))
 	header := s.header(j, scale)
 	if header.NotApplicable != "" {
-		return Played{Outcome: Unplayed(j)}, nil
+		return Played{Outcome: j.Unplayed("live")}, nil
 	}
 	room := min(int64(j.Scenario.Clients+j.Scenario.Servers), maxProcesses)
 	if err := s.crowd.Acquire(ctx, room); err != nil {
@@ -92,11 +94,14 @@ func (s *Session) worldInTurn(ctx context.Context, j engine.Job, scale float64) 
 	return newWorld(ctx, s, j, scale)
 }
 
-// Unplayed returns the outcome of a job in which nothing happens.
-func Unplayed(j engine.Job) engine.Outcome {
-	r := engine.NewRecorder(engine.NewClock(1), j.Header("live"), true)
-	r.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
-	return r.Outcome()
+// virtualFault returns why a fault of the scenario cannot fire live, or "".
+func virtualFault(s *scenarios.Scenario) string {
+	for _, f := range s.Faults {
+		if m, _ := f.Fault.(chaos.Message); f.Spec.Name == chaos.Cancel || m.Do == chaos.HalfOpen || m.Call > 0 {
+			return "its fault " + f.Spec.Name + " needs virtual time"
+		}
+	}
+	return ""
 }
 
 // lastWords is the real time that the clients get to finish after the scenario's limit.
