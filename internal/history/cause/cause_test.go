@@ -45,10 +45,16 @@ func suffers(client, name string, from, until float64) []step {
 }
 
 // play judges the history of a lock that neither renews nor tells its holder.
-func play(parts ...[]step) *Judge {
+func play(parts ...[]step) *Judge { return playIn(header(), parts...) }
+
+func header() history.Header {
+	return history.Header{Clients: []string{"A", "B", "C"}, Lease: lease, Traits: &history.Traits{Keyed: true}}
+}
+
+func playIn(h history.Header, parts ...[]step) *Judge {
 	steps := slices.Concat(parts...)
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
-	j := NewJudge(history.Header{Clients: []string{"A", "B", "C"}, Lease: lease, Traits: &history.Traits{Keyed: true}})
+	j := NewJudge(h)
 	for i, s := range steps {
 		s.Seq, s.At = i+1, int64(s.at*1e9)
 		j.Event(&s.Event)
@@ -98,5 +104,23 @@ func TestALongRunForgetsEventsButNoCause(t *testing.T) {
 	j := play(parts...)
 	if got := overlaps(j); !slices.Equal(got, []string{"overlap paused-holder"}) || j.run.kept > window {
 		t.Errorf("got %q, and kept %d events", got, j.run.kept)
+	}
+}
+
+func TestALongRunKeepsTheOriginOfAKeyThatStands(t *testing.T) {
+	endless := []step{{0, history.Event{Kind: history.Locked, Client: "A"}}}
+	parts := [][]step{does(0, "A", history.Waiting), endless, suffers("A", "partition", 0, 1), does(1, "A", history.Refused)}
+	for i := range window / 2 {
+		at := 2 + float64(i)/100
+		parts = append(parts, does(at, "A", history.Waiting, history.Command, history.Refused))
+	}
+	parts = append(parts, does(1000, "", history.End))
+	var got []string
+	for _, v := range play(parts...).Report().Violations {
+		got = append(got, v.Signature())
+	}
+	slices.Sort(got)
+	if want := []string{"orphan acquire-leaves-key", "stuck no-expiry"}; !slices.Equal(slices.Compact(got), want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

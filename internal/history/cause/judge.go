@@ -58,8 +58,24 @@ func (j *Judge) Report() check.Report {
 	j.examineAborts()
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
+		if slices.ContainsFunc(r.Violations, j.cutsShort) {
+			r.Unknown, r.Story.Missing = "", ""
+		}
 	}
 	return r
+}
+
+// cutsShort reports whether a defect turned a fault into a lock-out for the rest of the run. The
+// run then lacks sections and later faults because of that defect, so it is not unknown.
+func (j *Judge) cutsShort(v check.Violation) bool {
+	if v.Property != "stuck" || slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return KindOf(c.Name) != Defect }) {
+		return false
+	}
+	began := v.At - v.Size
+	struck := len(j.run.faults) > 0 && j.run.faults[0].fired.At <= began
+	entered := j.run.latest(never, is(history.Entered))
+	final := (entered == nil || entered.At <= began) && j.run.latest(never, is(history.End)) != nil
+	return struck && final && v.Size > 2*j.run.lease()
 }
 
 func (j *Judge) explain(v *check.Violation) {

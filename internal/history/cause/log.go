@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -99,6 +100,24 @@ func (l log) firstOpen(n int) int {
 		n = min(n, i)
 	}
 	return n
+}
+
+// standingKey returns the turn in which a process created a key that has not ended, and the key's
+// last renewal.
+func (l log) standingKey(process string) log {
+	locked := l.last(by(process, history.Locked))
+	since := l.after(locked)
+	ends := func(e *event) bool { return e.Owner == process && is(history.Unlocked, history.Expired)(e) }
+	if locked == nil || since.first(ends) != nil {
+		return nil
+	}
+	asked := cmp.Or(l.upTo(locked).last(is(history.Waiting)), locked)
+	next := since.first(is(history.Waiting))
+	turn := l[l.index(asked.Seq):].upTo(next)
+	if set := l.after(next).last(is(history.Renewed, history.Shortened)); set != nil {
+		return slices.Concat(turn, log{set})
+	}
+	return turn
 }
 
 // at returns the time of an event, or never for nil.

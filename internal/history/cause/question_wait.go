@@ -36,11 +36,25 @@ func (b *breach) aboutOrphan() []any {
 }
 
 // orphanOf finds the turn that left a key: the last one that held it, or else the one that created it.
+// A lock that counts its entries carries a surplus entry from turn to turn. So if nothing disturbed
+// the last release, the first turn is to blame.
 func (b *breach) orphanOf(locked *event) *orphan {
 	o := &orphan{turn: b.senderOf(locked), locked: locked, from: locked.At, until: b.At, bound: check.Bound(b.h, "orphan")}
-	if release := o.log.after(locked).during(0, b.At-b.Size/2).last(is(history.Releasing)); release != nil {
-		o.turn, o.from = b.turnAt(release), release.At
+	releases := o.log.after(locked).during(0, b.At-b.Size/2).all(is(history.Releasing))
+	if len(releases) == 0 {
+		return o
 	}
+	last := b.turnAt(releases[len(releases)-1])
+	succeeded := last.released != nil && last.released.Detail == ""
+	switch {
+	case !succeeded || b.threads || last.faults(last.releasing.At, last.released.At, hinders...).any():
+		o.turn = last
+	case o.refused != nil:
+		return o
+	default:
+		o.turn = b.turnAt(releases[0])
+	}
+	o.from = at(o.releasing)
 	return o
 }
 
@@ -113,7 +127,7 @@ func (b *breach) aboutWait() []any {
 // asleep reports whether the waiter was silent for most of the violation, or for longer
 // than its bound.
 func (w *wait) asleep() bool {
-	longest, last := int64(0), w.from
+	longest, last := int64(0), max(w.from, w.horizon[history.Process(w.who)])
 	for _, e := range w.log.all(isRequest) {
 		if !history.Blocks(e.Detail) {
 			longest, last = max(longest, e.At-last), e.At

@@ -24,6 +24,8 @@ type run struct {
 	kept   int            // events in all logs
 	room   int            // see [run.full]
 
+	horizon map[string]int64 // by process: its commands before this time are forgotten
+
 	threads bool   // clients have several threads
 	owner   string // the process that has the key of such clients
 	sawKey  bool
@@ -37,7 +39,7 @@ type run struct {
 const window = 100_000
 
 func newRun(h history.Header) *run {
-	r := &run{h: h, logs: map[string]log{}, room: window, slack: int64(2 * time.Millisecond)}
+	r := &run{h: h, logs: map[string]log{}, horizon: map[string]int64{}, room: window, slack: int64(2 * time.Millisecond)}
 	r.threads = slices.ContainsFunc(h.Clients, func(name string) bool { return history.Process(name) != name })
 	if h.Mode == "live" {
 		r.slack = h.Lease / 20
@@ -159,13 +161,15 @@ func (r *run) excerpt(v *check.Violation) (events []event) {
 func (r *run) full() bool { return r.kept > r.room }
 
 // forget bounds the memory of a long run. Each log keeps its newest events. Of the older ones it
-// keeps the turns that still matter, without their commands.
+// keeps the turns that still matter, without their commands, and the origin of a key that stands.
 func (r *run) forget() {
 	share := window / 2 / len(r.logs)
 	r.kept = 0
 	for name, l := range r.logs {
 		if old := len(l) - share; old > 0 {
-			l = slices.Concat(l[l.firstOpen(old):old].all(not(is(history.Command))), l[old:])
+			open := l.firstOpen(old)
+			r.horizon[name] = l[old].At
+			l = slices.Concat(slices.Concat(l[:open].standingKey(name), l[open:old]).all(not(is(history.Command))), l[old:])
 		}
 		r.logs[name] = l
 		r.kept += len(l)

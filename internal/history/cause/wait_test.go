@@ -1,0 +1,47 @@
+package cause
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+func TestASurplusEntryIsBlamedOnTheTurnThatAddedIt(t *testing.T) {
+	failure := func(at float64, kind history.Kind) []step {
+		return []step{{at, history.Event{Kind: kind, Client: "A", Detail: history.NetworkError}}}
+	}
+	leaves := func(at float64) []step { return does(at, "A", history.Left, history.Releasing) }
+	for want, first := range map[string][]step{
+		"release-not-retried": slices.Concat(enters(0, "A"), leaves(1), suffers("A", "partition", 1, 1.1), failure(1.1, history.Released)),
+		"acquire-leaves-key":  slices.Concat(does(0, "A", history.Waiting, history.Locked), failure(0.5, history.Refused)),
+		"release-leaves-key":  slices.Concat(enters(0, "A"), leaves(1), does(1, "A", history.Released)),
+	} {
+		second := slices.Concat(does(1.4, "A", history.Waiting, history.Command, history.Acquired, history.Entered), leaves(2), does(2, "A", history.Released))
+		found := play(first, second, does(30, "A", history.Expired)).Report().Violations
+		if len(found) == 0 || found[len(found)-1].Signature() != "orphan "+want {
+			t.Errorf("got %v, want %s", found, want)
+		}
+	}
+}
+
+func TestALockOutByADefectIsNotUnknown(t *testing.T) {
+	endless := slices.Concat(does(0, "A", history.Waiting), []step{{0, history.Event{Kind: history.Locked, Client: "A"}}})
+	for _, tt := range []struct {
+		name    string
+		fault   []step
+		end     float64
+		unknown bool
+	}{
+		{"a fault starts it", suffers("A", "partition", 0, 1), 300, false},
+		{"no fault fires", nil, 300, true},
+		{"the run ends soon", suffers("A", "partition", 0, 1), 50, true},
+	} {
+		h := header()
+		h.MinSections = 1
+		r := playIn(h, endless, tt.fault, does(1, "A", history.Refused), does(2, "B", history.Waiting), does(tt.end, "", history.End)).Report()
+		if (r.Unknown != "") != tt.unknown || len(r.Violations) == 0 {
+			t.Errorf("%s: unknown is %q, with %d violations", tt.name, r.Unknown, len(r.Violations))
+		}
+	}
+}
