@@ -45,6 +45,13 @@ func (t *terminal) footer(r Results) {
 	if t.o.Details {
 		t.hang(t.label("ran"), wording.ScopeText(r)+"; "+wording.PaceText(r))
 	}
+	for _, s := range r.Sweeps {
+		said := wording.SweepText(s)
+		if len(wording.StrategyNames(r)) > 1 {
+			said = s.Strategy + ": " + said
+		}
+		t.hang(t.label("swept"), text.OneLine(said))
+	}
 	t.repeats(r)
 	for _, caveat := range wording.Caveats(r) {
 		t.hang(t.label("note"), text.OneLine(caveat))

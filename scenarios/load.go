@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/sweep"
 )
 
 //go:embed library/*.yaml
@@ -74,8 +75,8 @@ func Load(pathOrName string) (*Scenario, error) {
 func Read(pathOrName string) (*Scenario, []byte, error) {
 	ext := filepath.Ext(pathOrName)
 	isPath := strings.ContainsRune(pathOrName, os.PathSeparator) || ext == ".yaml" || ext == ".yml"
-	if !isPath && slices.Contains(catalogue(), pathOrName) {
-		s, err := Parse(pathOrName+".yaml", Text(pathOrName))
+	if src := Text(pathOrName); !isPath && src != nil {
+		s, err := Parse(pathOrName+".yaml", src)
 		return s, nil, err
 	}
 	f, err := os.Open(pathOrName)
@@ -98,8 +99,12 @@ func Read(pathOrName string) (*Scenario, []byte, error) {
 	return s, text.Decode(src), nil
 }
 
-// Text returns the text of a built-in scenario, or nil if there is none of that name.
+// Text returns the text of a built-in scenario, or nil if there is none of that name. The runs
+// of a sweep, such as sweep-tiny-a-set1-drop, are built in too, but [Names] does not list them.
 func Text(name string) []byte {
+	if c, ok := sweep.Parse(name); ok {
+		return c.YAML()
+	}
 	src, _ := library.ReadFile("library/" + name + ".yaml") // nil after an error
 	return src
 }

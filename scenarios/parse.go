@@ -89,11 +89,11 @@ func withDefaults() *Scenario {
 }
 
 // validName matches names that are safe as a folder and on a command line.
-var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,63}$`)
+var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,99}$`)
 
 func (s *Scenario) readName(r *reader, e entry) {
 	if s.Name = r.scalar(e, "my-scenario"); !validName.MatchString(s.Name) {
-		r.fail(e.value.place, ErrValue, "name "+shown(s.Name)+" is not allowed", "use a to z, 0 to 9 and -, at most 64 of them")
+		r.fail(e.value.place, ErrValue, "name "+shown(s.Name)+" is not allowed", "use a to z, 0 to 9 and -, at most 100 of them")
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -43,9 +44,11 @@ func IsBuiltin(name string) bool {
 	return slices.ContainsFunc(ladder, named) || slices.ContainsFunc(others, named)
 }
 
-// Accepts reports whether Accept has the cause, for all scenarios or for this one.
+// Accepts reports whether Accept has the cause, for all scenarios or for this one. The workload of a
+// sweep stands for each of its runs.
 func (s Strategy) Accepts(name, scenario string) bool {
-	return slices.Contains(s.Accept, name) || slices.Contains(s.Accept, name+":"+scenario)
+	entries := []string{name, name + ":" + scenario, name + ":" + sweep.Family(scenario)}
+	return slices.ContainsFunc(s.Accept, func(entry string) bool { return slices.Contains(entries, entry) })
 }
 
 // Blames reports whether a cause fails the lock: it is no limit, and the lock does not accept it.

@@ -28,6 +28,7 @@ type Results struct {
 	VirtualSeconds float64      `json:"virtual_seconds"`       // of all runs
 	WallSeconds    float64      `json:"wall_seconds"`          // real seconds from the start to the end
 	Defects        []Defect     `json:"defects,omitempty"`     // of each lock, the worst first
+	Sweeps         []Sweep      `json:"sweeps,omitempty"`      // one for each lock that was swept
 	Scenarios      []Scenario   `json:"scenarios"`             // those with at least one run
 }
 

@@ -29,9 +29,10 @@ type object = map[string]any
 
 // kinds are the types whose JSON is a word of a fixed set.
 var kinds = map[reflect.Type]object{
-	reflect.TypeFor[Verdict]():     {"enum": words},
-	reflect.TypeFor[Guarantee]():   {"enum": []Guarantee{Holds, Broken, Unclear, NotApplicable}},
-	reflect.TypeFor[Expectation](): {"enum": []Expectation{AsExpected, Changed, NotAsked}},
+	reflect.TypeFor[Verdict]():      {"enum": words},
+	reflect.TypeFor[SweepOutcome](): {"enum": sweepOutcomes},
+	reflect.TypeFor[Guarantee]():    {"enum": []Guarantee{Holds, Broken, Unclear, NotApplicable}},
+	reflect.TypeFor[Expectation]():  {"enum": []Expectation{AsExpected, Changed, NotAsked}},
 }
 
 // generator makes a schema, with a definition for each struct.

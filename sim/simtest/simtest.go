@@ -31,7 +31,8 @@ type Strategy = adapter.Strategy
 type Env = adapter.Env
 
 // Test runs a lock in virtual time, with one subtest for each scenario. It takes the
-// built-in scenarios, unless you name some or give YAML files. The lock needs no hook:
+// built-in scenarios and the subtest "sweep", which tries every fault at every message,
+// unless you name some of these or give YAML files. The lock needs no hook:
 // it gets its Redis from [Env], and time.Now, timers and deadlines are virtual.
 //
 // The test fails for each defect of the lock that [Strategy].Accept does not name, and for an
@@ -42,10 +43,11 @@ type Env = adapter.Env
 // fails one subtest only. Keep the code before the call short: each child repeats it,
 // and also TestMain and init.
 //
-// A test binary that imports this package has three more flags:
+// A test binary that imports this package has four more flags:
 //
 //	-simrun.seed N   run only this seed
 //	-simrun.seeds N  run N seeds of each scenario (default 20; 5 with -short or -race)
+//	-simrun.sweep N  sweep N faults at a time: 0 for no sweep, 2 for pairs (default 1)
 //	-simrun.out DIR  keep the results, the histories and report.html in this folder
 //
 // Without -simrun.out, go test's flag -artifacts keeps the results in T.ArtifactDir.

@@ -20,6 +20,7 @@ var groups = []string{
 	"chaos",
 	"internal/history",
 	"internal/redis",
+	"internal/sweep",
 	"scenarios",
 	"sim/adapter",
 	"reports/results",

@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -28,6 +29,7 @@ type Review struct {
 	Skipped  []string         // scenarios that do not apply
 	Uncaused []Item           // broken and passed, in older results that name no causes
 	Limits   []Limit
+	Sweep    *results.Sweep // nil if the lock was not swept
 	items    []Item
 	stacks   map[string]string // by the command that replays them
 }
@@ -41,7 +43,7 @@ type Limit struct {
 
 // ReviewOf sums up the results of one lock.
 func ReviewOf(r results.Results, lock string) Review {
-	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}}
+	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock)}
 	for _, d := range verdict.Defects(r) {
 		if d.Strategy == lock && d.Fails {
 			v.Open = append(v.Open, d)
@@ -50,10 +52,13 @@ func ReviewOf(r results.Results, lock string) Review {
 		}
 	}
 	var needed []string
+	if v.Sweep != nil {
+		needed = slices.Clone(v.Sweep.Accepted)
+	}
 	for _, item := range v.items {
 		scenario := item.Scenario
 		for _, name := range v.add(scenario, item) {
-			needed = append(needed, name, name+":"+scenario)
+			needed = append(needed, name, name+":"+scenario, name+":"+sweep.Family(scenario))
 		}
 	}
 	v.Gone = slices.DeleteFunc(v.accepts(), func(entry string) bool { return slices.Contains(needed, entry) })
@@ -218,10 +223,11 @@ func (v Review) ToAccept() (entries []string) {
 		if d.Kind == string(cause.Defect) {
 			entries = append(entries, d.Name)
 		} else {
-			entries = append(entries, Map(d.Scenarios, func(scenario string) string { return d.Name + ":" + scenario })...)
+			entries = append(entries, Map(d.Scenarios, func(scenario string) string { return d.Name + ":" + sweep.Family(scenario) })...)
 		}
 	}
-	return append(entries, Map(ScenariosOf(v.Unknown), func(scenario string) string { return strategy.Unknown + ":" + scenario })...)
+	entries = append(entries, Map(ScenariosOf(v.Unknown), func(scenario string) string { return strategy.Unknown + ":" + sweep.Family(scenario) })...)
+	return slices.Compact(entries)
 }
 
 // AcceptLine says where to accept the open defects, and gives the exact text. Both are empty if
@@ -244,7 +250,11 @@ func (v Review) AcceptLine() (where, line string) {
 
 // AcceptedText names the defects that do not fail the lock, or returns "".
 func (v Review) AcceptedText() string {
-	return strings.Join(Map(v.Accepted, func(d results.Defect) string { return d.Name }), ", ")
+	names := Map(v.Accepted, func(d results.Defect) string { return d.Name })
+	if v.Sweep != nil {
+		names = append(names, slices.DeleteFunc(slices.Clone(v.Sweep.Accepted), func(name string) bool { return slices.Contains(names, name) })...)
+	}
+	return strings.Join(names, ", ")
 }
 
 // GoneText is the note on accepted defects that did not show, or "".

@@ -29,6 +29,9 @@ func exploreFaults(e *env) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	if e.flags.sweep > 0 {
+		return sweepAlone(e, s)
+	}
 	if s.Shard.Whole() {
 		return runSearch(e, s, explore.Run)
 	}
@@ -168,12 +171,16 @@ func printFound(out io.Writer, dir string, r explore.Result, why string) error {
 
 // mergeSearches judges what the shards of a search saw.
 func mergeSearches(e *env, parts []shard.Part) (int, error) {
-	s, err := explore.Searched(parts)
-	if err != nil {
-		return 0, usagef("merge: %s: %w", parts[0], err)
-	}
 	if e.flags.given("baseline") || e.flags.verbose {
 		return 0, usagef("-baseline and -v do not work with the shards of %s", verbExplore)
+	}
+	swept, isSweep, err := explore.Swept(parts)
+	if isSweep && err == nil {
+		return runSweep(e, swept)
+	}
+	s, searchErr := explore.Searched(parts)
+	if err := cmp.Or(err, searchErr); err != nil {
+		return 0, usagef("merge: %s: %w", parts[0], err)
 	}
 	return runSearch(e, s, func(ctx context.Context, s explore.Search) (explore.Result, error) {
 		r, err := explore.Merge(ctx, s, parts)

@@ -185,6 +185,9 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		}
 		runs += len(names) * p.Count
 	}
+	if err == nil {
+		p.Sweep, err = toSweep(f, p)
+	}
 	if !p.MayVary { // the user asked for the check, so repeat at least one run
 		p.Repeat = max(f.repeat, 100/float64(max(runs, 1)))
 	}
@@ -239,6 +242,16 @@ func chooseShard(e *env) (s shard.Shard, err error) {
 // perMachine lists the flags in which the shards of one run may differ.
 var perMachine = []string{"shard", "out", "procs", "q", "v"}
 
+// shardHeader identifies this program and its arguments.
+func shardHeader(e *env, verb string) (shard.Header, error) {
+	h, err := shard.ThisProgram()
+	h.Verb, h.Began = verb, e.made(verb).Date
+	h.Flags = maps.Clone(e.flags.values)
+	maps.DeleteFunc(h.Flags, func(name, _ string) bool { return slices.Contains(perMachine, name) })
+	h.Locks = e.locks.checksums()
+	return h, err
+}
+
 // runShard lets run fill the file of a shard, and says what to do next. A shard judges nothing, so
 // it passes once it is complete.
 func runShard(e *env, verb string, s shard.Shard, run func(file string, h shard.Header) (runs int, err error)) (int, error) {
@@ -246,14 +259,10 @@ func runShard(e *env, verb string, s shard.Shard, run func(file string, h shard.
 	if err != nil {
 		return 0, err
 	}
-	h, err := shard.ThisProgram()
+	h, err := shardHeader(e, verb)
 	if err != nil {
 		return 0, err
 	}
-	h.Verb, h.Began = verb, e.made(verb).Date
-	h.Flags = maps.Clone(e.flags.values)
-	maps.DeleteFunc(h.Flags, func(name, _ string) bool { return slices.Contains(perMachine, name) })
-	h.Locks = e.locks.checksums()
 	file := filepath.Join(dir, s.File())
 	runs, err := run(file, h)
 	if err != nil {

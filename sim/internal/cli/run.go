@@ -92,6 +92,9 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Resul
 		return r, broken
 	}
 	noteLeftOut(&r, p, e.flags.strategy)
+	if broken == nil {
+		broken = addSweeps(e, &r, p, o)
+	}
 	r.RequireTested(wording.OwnLocks(r)...)
 	r.Made = e.made(verbRun)
 	return r, writeAndShow(e, dir, r, broken)

@@ -228,6 +228,9 @@ func mergeShards(e *env) (int, error) {
 	}
 	r.Made = &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
 	noteLeftOut(&r, s.Plan, first.Flags["strategy"])
+	if err == nil {
+		err = addSweeps(e, &r, s.Plan, o)
+	}
 	r.RequireTested(wording.OwnLocks(r)...)
 	if err := writeAndShow(e, o.Dir, r, err); err != nil {
 		return 0, err

@@ -55,11 +55,13 @@ func verbs() []verb {
 	}, {
 		name: verbExplore, run: exploreFaults, summary: "search for scenarios that break a lock",
 		usage: "-strategy NAME [flags]", example: "-strategy watchdog -faults pause,partition -for 30s",
-		exits: "0 if the search found no violation; 1 if it found one; 2 if there is too little evidence",
+		exits: "0 if the search found no violation, or the sweep no defect; 1 if it found one; 2 if there is too little evidence",
 		flags: map[string]string{
 			"strategy": "`name` of the lock",
 			"seed":     "start the search from seed `N` (default 1)",
 			"out":      "result `folder`; a search continues from the scenarios in it",
+			"sweep":    "instead of a random search, try every fault at every message: 1 `fault` at a time, or 2 for pairs",
+			"seeds":    "`number` of seeds for each workload of a sweep (default 1)",
 			"shard":    "run only this `share` of the search, such as 3/8; merge combines the shares",
 		},
 	}, {
@@ -130,7 +132,7 @@ func chooseVerb(args []string) (verb, []string, error) {
 		return all[i], args[1:], nil
 	}
 	builtin := append(scenarios.Names(), "all")
-	if slices.Contains(builtin, word) || strings.ContainsAny(word, `,./\`) {
+	if word == "all" || scenarios.Text(word) != nil || strings.ContainsAny(word, `,./\`) {
 		return all[0], args, nil
 	}
 	if near := text.Nearest(word, append(names, builtin...)); near != "" {

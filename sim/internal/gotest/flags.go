@@ -31,6 +31,7 @@ const (
 var options struct {
 	seed  uint64
 	seeds uint
+	sweep uint
 	out   string
 }
 
@@ -40,6 +41,7 @@ func init() {
 	}
 	flag.Uint64Var(&options.seed, "simrun.seed", 0, "run this one `seed`, as a failure says")
 	flag.UintVar(&options.seeds, "simrun.seeds", 0, fmt.Sprintf("run this `number` of seeds of each scenario (default %d, with -short or -race %d)", UsualSeeds, shortSeeds))
+	flag.UintVar(&options.sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout")
 	flag.StringVar(&options.out, "simrun.out", "", "keep simrun's results and report in this `folder` (default: with the -artifacts, if they are kept)")
 }
 

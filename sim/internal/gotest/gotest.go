@@ -42,6 +42,9 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	if child {
 		return
 	}
+	if name := sweptCase(t); name != "" && sweeps(names) {
+		names = []string{name}
+	}
 	inputs := inputsFor(t, s, names)
 	began := time.Now()
 	dir, kept := resultFolder(t, at)
@@ -68,7 +71,13 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 			break
 		}
 	}
-	if kept && len(all.judged) > 0 {
+	if sweeps(names) && all.obstacle == "" {
+		t.Run(sweepName, func(t *testing.T) {
+			t.Helper()
+			all.sweep(ctx, t)
+		})
+	}
+	if kept && (len(all.judged) > 0 || all.swept != nil) {
 		all.report(write, began)
 	}
 	all.conclude(context.Cause(ctx))
@@ -116,6 +125,9 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 		}
 	}
 	for _, name := range names {
+		if name == sweepName {
+			continue
+		}
 		sc, source, err := scenarios.Read(name)
 		if err == nil {
 			err = sc.CheckStrategies(known)
@@ -159,6 +171,7 @@ type session struct {
 	ahead    sync.WaitGroup // jobs that started before their subtests
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
+	swept    *results.Results        // nil without a sweep
 	reported []string                // the defects and doubts that have failed a subtest
 	traits   *history.Traits         // nil if the probe failed
 	obstacle string                  // why no scenario can judge the lock

@@ -36,12 +36,15 @@ func (s *session) conclude(cause error) {
 	if slices.ContainsFunc(s.judged, func(sc results.Scenario) bool { return slices.ContainsFunc(sc.Strategies[0].Findings, varies) }) {
 		announce(s.t, "runs of one seed differ, so a replay may differ too; "+results.Repeatable)
 	}
-	if len(s.judged) == 0 {
+	all := results.Results{Scenarios: slices.Clone(s.judged)}
+	if s.swept != nil {
+		all.Add(*s.swept)
+	}
+	if len(all.Scenarios) == 0 {
 		return
 	}
-	all := results.Results{Scenarios: s.judged}
 	if wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
-		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, s.judged[0].Strategies[0].NotApplicable)
+		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, all.Scenarios[0].Strategies[0].NotApplicable)
 	}
 	announce(s.t, s.summary(wording.ReviewOf(all, s.strategy.Name)))
 	if advice := wording.LongLeaseText(all, s.strategy.Name); advice != "" {
@@ -89,6 +92,9 @@ func (s *session) summary(v wording.Review) string {
 	} else if options.seed == 0 && !filtersSubtests(s.t) {
 		add("Note: ", v.GoneText())
 	}
+	if v.Sweep != nil {
+		add("Swept: ", wording.SweepText(*v.Sweep))
+	}
 	add("Guaranteed in these runs: ", v.Guarantee())
 	add("Seen: ", seen(s.traits))
 	return strings.Join(lines, "\n")
@@ -101,13 +107,13 @@ type WriteFunc func(dir string, r results.Results) ([]string, error)
 // report writes the results of all subtests, and the pages drawn from them.
 func (s *session) report(write WriteFunc, began time.Time) {
 	s.t.Helper()
-	r := s.done[0]
-	for _, part := range s.done[1:] {
-		r.Verdict = r.Verdict.Worse(part.Verdict)
-		r.Interrupted = r.Interrupted || part.Interrupted
-		r.NotRun = append(r.NotRun, part.NotRun...)
-		r.VirtualSeconds += part.VirtualSeconds
-		r.Scenarios = append(r.Scenarios, part.Scenarios...)
+	parts := s.done
+	if s.swept != nil {
+		parts = append(parts, *s.swept)
+	}
+	r := parts[0]
+	for _, part := range parts[1:] {
+		r.Add(part)
 	}
 	r.WallSeconds = time.Since(began).Seconds()
 	r.Defects = verdict.Defects(r)

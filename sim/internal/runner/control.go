@@ -46,7 +46,7 @@ func (q *queue) controlLock(ctx context.Context, calm Input, s *results.Strategy
 	order := pool.Order{Scenario: calm.definition(), Strategy: s.Name, First: seed, Count: 1}
 	return q.opt.Pool.Do(ctx, order, func(got *pool.Outcome) bool {
 		if c := sharedFailures(s, &got.Run); c.RolledBack || len(c.Properties) > 0 {
-			c.Replay = q.opt.replay(calm, s.Name, "seed", seed)
+			c.Replay = q.opt.ReplayOf(calm, s.Name, "seed", seed)
 			s.WithoutFaults = &c
 		}
 		return true

@@ -41,6 +41,7 @@ type Plan struct {
 	Shard      shard.Shard                        // the share of the seeds that [RunShard] runs
 	Repeat     float64                            // the percentage of virtual runs that run twice, to compare their histories
 	Accept     []string                           // every lock accepts these defects too
+	Sweep      []string                           // the strategies that the caller sweeps after the scenarios; shards store them for the merge
 	MayVary    bool                               // do not fail a lock just because two runs of a seed differ
 	Replay     bool                               // the seeds are too few to show that something never happens
 	Control    bool                               // in virtual time, find out which locks also fail without the faults
@@ -76,7 +77,8 @@ type Options struct {
 	Probed bool           // Live probes the lock itself
 }
 
-func (o Options) replay(in Input, strategy, flag string, n uint64) string {
+// ReplayOf returns the command that runs a cell with -seed n or -seeds n.
+func (o Options) ReplayOf(in Input, strategy, flag string, n uint64) string {
 	if o.Replay != nil {
 		return o.Replay(in, strategy, flag, n)
 	}
@@ -109,7 +111,7 @@ func (p Plan) Histories() (paths []string) {
 }
 
 // maxFolder bounds a folder's name, in bytes. The name of a valid scenario fits.
-const maxFolder = 64
+const maxFolder = 100
 
 var unsafeInName = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
 

@@ -76,7 +76,7 @@ func newQueue(p Plan, o Options) *queue {
 				Scenario: in.Scenario, Strategy: st, Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
 				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
 				Sum: verdict.NewSum(), History: histories[c.index],
-				Replay: func(flag string, n uint64) string { return o.replay(in, name, flag, n) },
+				Replay: func(flag string, n uint64) string { return o.ReplayOf(in, name, flag, n) },
 			}
 			if o.Dir != "" {
 				c.file = filepath.Join(o.Dir, filepath.FromSlash(c.History))

@@ -29,6 +29,7 @@ type savedPlan struct {
 	Count     int             `json:"count"`
 	Repeat    float64         `json:"repeat"`
 	Accept    []string        `json:"accept,omitempty"`
+	Sweep     []string        `json:"sweep,omitempty"`
 }
 
 type savedScenario struct {
@@ -64,7 +65,7 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	if pool.IsChild() { // before it touches its parent's file
 		return Progress{}, pool.ErrNotHooked
 	}
-	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept}
+	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Sweep: p.Sweep}
 	for _, in := range p.Scenarios {
 		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario), in.Flags})
 	}
@@ -168,7 +169,7 @@ func Planned(parts []shard.Part) (Shards, error) {
 	if err := json.Unmarshal(parts[0].Header.Plan, &saved); err != nil {
 		return Shards{}, err
 	}
-	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept}
+	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept, Sweep: saved.Sweep}
 	strategies := map[string][]string{}
 	p.Strategies = func(sc *scenarios.Scenario) []string { return strategies[sc.Name] }
 	for _, d := range saved.Scenarios {

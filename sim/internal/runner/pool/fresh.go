@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/sweep"
 )
 
 // lockState is what a pool has learned of one lock.
@@ -99,10 +100,18 @@ func (p *Pool) confirm(ctx context.Context, o Order, got *Outcome, used bool) (*
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, f := range failures {
-		key := [2]string{o.Scenario.Name, f}
+		key := [2]string{o.group(), f}
 		l.confirmed[key] = min(o.First, cmp.Or(l.confirmed[key], o.First))
 	}
 	return got, nil
+}
+
+// group names the runs whose failures are confirmed once. A sweep has thousands of scenarios.
+func (o Order) group() string {
+	if o.Sweep {
+		return sweep.Prefix
+	}
+	return o.Scenario.Name
 }
 
 // knows reports whether each failure is confirmed with this seed or a smaller one. Reports show
@@ -111,7 +120,7 @@ func (l *lockState) knows(o Order, failures []string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return !slices.ContainsFunc(failures, func(f string) bool {
-		seed := l.confirmed[[2]string{o.Scenario.Name, f}]
+		seed := l.confirmed[[2]string{o.group(), f}]
 		return seed == 0 || seed > o.First
 	})
 }
@@ -133,14 +142,26 @@ func (o *Outcome) failures() (all []string) {
 // signatures has a sentence for each signature of the run's violations, aborts and findings.
 func (o *Outcome) signatures() map[string]string {
 	all := map[string]string{}
-	for signature, b := range o.Explained {
-		all[signature] = b.First.Text
+	for _, v := range o.Violations() {
+		all[v.Signature()] = v.Text
+	}
+	return all
+}
+
+// Violations lists one violation or abort of each signature, and the lock's misbehaviour as a
+// program. The worst comes first.
+func (o *Outcome) Violations() (all []check.Violation) {
+	for _, b := range o.Explained {
+		all = append(all, b.First)
 	}
 	for _, f := range o.Findings {
 		repeats := o.Breaches[f.Class].Count > 0 || f.Class == check.FalseAlarm // a violation or an abort says the same
 		if why, _ := cause.OfFinding(f); !check.OfSurroundings(f.Class) && !repeats {
-			all[f.Class+" "+why.Name] = f.Detail
+			all = append(all, check.Violation{Property: f.Class, Text: f.Detail, Causes: []check.Attribution{why}})
 		}
 	}
+	slices.SortStableFunc(all, func(a, b check.Violation) int {
+		return cmp.Or(check.Compare(a.Property, b.Property), cmp.Compare(a.Signature(), b.Signature()))
+	})
 	return all
 }

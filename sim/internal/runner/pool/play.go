@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -39,11 +40,12 @@ func (p *Player) listen(e *history.Event) {
 func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	twice := slices.Contains(o.Twice, j.Seed)
 	j.Optional, j.Traits = o.Optional, o.Traits
+	j.Survey = j.Survey || o.Messages
 	j.Record = j.Record || twice || o.Watch || o.Record != ""
 	again := j
 	again.Record = true
 	p.tape = p.tape[:0]
-	if o.Proofs != nil {
+	if o.Proofs != nil || o.Sweep {
 		j.Listen = p.listen
 	}
 	out := Simulate(p.Host, j)
@@ -60,6 +62,12 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	}
 	if o.Watch {
 		got.Behaviour = behaviour(out.Events)
+	}
+	if o.Sweep {
+		got.Trace = sweep.Observe(out.Header, out.Events)
+		if !o.Messages {
+			got.Trace.Messages = nil
+		}
 	}
 	return got, out
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -29,6 +30,8 @@ type Order struct {
 	Proofs   *Proofs         // if set, return each history that shows something new
 	Twice    []uint64        // seeds to run twice, to compare their histories
 	Watch    bool            // report the behaviour of each run
+	Sweep    bool            // report the trace of each run
+	Messages bool            // with its messages
 	Optional []string        // ids of faults that need not fire
 	Traits   *history.Traits // [Pool.Do] sets them
 	Probe    bool            // probe the strategy instead of playing a scenario
@@ -60,6 +63,7 @@ func (d Definition) Read() (*scenarios.Scenario, error) {
 type Outcome struct {
 	verdict.Run
 	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
+	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
 	History    []byte          `json:",omitempty"` // for Order.Proofs
 	Unrecorded string          `json:",omitempty"` // why Order.Record was not written

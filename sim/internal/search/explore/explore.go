@@ -1,5 +1,5 @@
-// Package explore searches for scenarios in which a lock fails: seeded random schedules of
-// every fault, at random times and at the moments that matter.
+// Package explore searches for scenarios in which a lock fails. A [Sweep] tries every fault at
+// every message of small workloads. A [Search] draws random scenarios with several faults.
 //
 // A search varies the runs that did something new, as a coverage-guided fuzzer does. It
 // groups violations into kinds by their defect, or else by property and faults. For each kind

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -49,11 +48,6 @@ func (s *search) judge(ctx context.Context) (Result, error) {
 	return r, errors.Join(err, s.corpus.finish(&r))
 }
 
-// window is how many scenarios may be drawn before the oldest result is needed. The nth run depends
-// only on the runs up to n - window, so the number and speed of the processes do not change the
-// search.
-const window = 32
-
 // run is one run of the search. A shard stores its exported fields.
 type run struct {
 	Nth int `json:"nth"`
@@ -63,7 +57,6 @@ type run struct {
 	source   []byte
 	seed     uint64
 	varied   int // how many later runs are variations of this one
-	done     chan error
 }
 
 // fired returns the scenario with only the faults that took effect, and the ids of the others.
@@ -127,44 +120,24 @@ func newSearch(o Search) *search {
 	return s
 }
 
-// work runs scenarios until there are enough, time is up or ctx ends. An interrupted run does not
-// count, nor do the runs after it.
+// work runs scenarios until there are enough, time is up or ctx ends.
 func (s *search) work(ctx context.Context) error {
-	var workers sync.WaitGroup
-	defer workers.Wait()
-	var pending []*run
-	busy, end := make(chan struct{}, s.Pool.Procs), time.Now().Add(s.For)
-	for {
-		nth := s.tally.Runs + len(pending)
-		over := ctx.Err() != nil || s.Runs > 0 && nth >= s.Runs || s.For > 0 && time.Now().After(end) || s.givenUp()
-		if !over && len(pending) < window {
-			r := s.next(nth)
-			pending = append(pending, r)
-			busy <- struct{}{}
-			workers.Go(func() {
-				r.done <- s.try(ctx, r)
-				<-busy
-			})
-			continue
+	end := time.Now().Add(s.For)
+	next := func(pending int) (*run, bool) {
+		nth := s.tally.Runs + pending
+		spent := (s.Runs > 0 && nth >= s.Runs) || (s.For > 0 && time.Now().After(end))
+		if spent || s.givenUp() {
+			return nil, false
 		}
-		if len(pending) == 0 {
-			return nil
-		}
-		err := <-pending[0].done
-		if err == nil {
-			err = s.learn(pending[0])
-		} else if ctx.Err() != nil {
-			return nil
-		}
-		if pending = pending[1:]; err != nil {
-			return err
-		}
+		return s.next(nth), true
 	}
+	play := func(r *run) error { return s.try(ctx, r) }
+	return pipeline[*run]{s.Pool.Procs, next, play, s.learn}.work(ctx)
 }
 
 // next returns the nth run. The old corpus comes first, then variations and new scenarios.
 func (s *search) next(nth int) *run {
-	r := &run{Nth: nth, done: make(chan error, 1)}
+	r := &run{Nth: nth}
 	if old := s.corpus.old; nth < len(old) {
 		r.source, r.seed = []byte(old[nth].Source), old[nth].Seed
 		r.scenario, _ = scenarios.ReadDraft("", r.source) // corpus.read has checked it

@@ -1,0 +1,63 @@
+package sweep
+
+import "slices"
+
+// Workload is a scenario without faults that is small enough to try each fault at each message.
+type Workload struct {
+	Name    string // one word
+	Summary string
+	Quorum  bool // it is for locks that span several servers; the others are for locks that do not
+	// Calm, if above 0, is a number of seeds that replace the faults. Neighbours need that: they disturb
+	// each other by timing alone, and their messages cannot be told from the watched lock's.
+	Calm int
+	keys string // of its scenario file
+}
+
+// commonKeys completes each workload. A crash may leave a single section, and the limit spares a
+// client that is locked out the many polls of the default.
+const commonKeys = "lease: 30s\nlimit: 5m\nrequire: {sections: 1}"
+
+// crowd makes the waits for different locks overlap in many ways.
+const crowd = "clients: 3\nsections: 8\nthink: 0s..1ms\nwork: 1ms..3ms\nnetwork: 100us..300us"
+
+// Workloads lists the workloads, the smallest first. Their names are part of replay commands and
+// of accepted entries, so a workload never changes: add another.
+var Workloads = []Workload{{
+	Name: "tiny", Summary: "Two clients want the lock once, for 3 ms.",
+	keys: "clients: 2\nsections: 1\nthink: 0s\nwork: 3ms",
+}, {
+	Name: "brisk", Summary: "Three clients use their lock again and again, for 3 ms.",
+	keys: "clients: 3\nsections: 2\nthink: 0s\nwork: 3ms",
+}, {
+	Name: "long", Summary: "Two clients work for longer than the lease.",
+	keys: "clients: 2\nsections: 1\nthink: 0s\nwork: 35s",
+}, {
+	Name: "threads", Summary: "Two threads of one client share a lock object.",
+	keys: "clients: 1\nsections: 2\nclient: {threads: 2}\nthink: 0s\nwork: 2s",
+}, {
+	Name: "pool", Summary: "Two threads of each client have a lock object each, and share two connections.",
+	keys: "clients: 2\nsections: 1\nclient: {threads: 2, lock-objects: own, pool: 2}\nthink: 0s\nwork: 3ms",
+}, {
+	Name: "hasty", Summary: "Waiters give up after 3 s, and ask again.",
+	keys: "clients: 2\nsections: 1\nthink: 0s\nwait: 3s\nwork: 8s",
+}, {
+	Name: "keys", Summary: "The clients also lock related keys, through the same connections.", Calm: 16,
+	keys: crowd + "\nclient: {neighbours: keys}",
+}, {
+	Name: "twin", Summary: "Twins of the clients lock the same key in another database.", Calm: 8,
+	keys: crowd + "\nclient: {neighbours: database}",
+}, {
+	Name: "quorum", Summary: "Two clients use three servers twice, for 3 ms.", Quorum: true,
+	keys: "clients: 2\nservers: 3\nsections: 2\nthink: 0s\nwork: 3ms",
+}, {
+	Name: "longquorum", Summary: "Two clients use three servers, and work for longer than the lease.", Quorum: true,
+	keys: "clients: 2\nservers: 3\nsections: 1\nthink: 0s\nwork: 35s",
+}}
+
+// Lookup returns the workload with this name, or nil.
+func Lookup(name string) *Workload {
+	if i := slices.IndexFunc(Workloads, func(w Workload) bool { return w.Name == name }); i >= 0 {
+		return &Workloads[i]
+	}
+	return nil
+}

@@ -1,0 +1,67 @@
+package gotest
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/search/explore"
+)
+
+// sweepName names the subtest of the sweep, and asks for it in a list of scenarios.
+const sweepName = "sweep"
+
+// sweeps reports whether a test of these scenarios includes the sweep.
+func sweeps(names []string) bool {
+	return options.sweep > 0 && (len(names) == 0 || slices.Contains(names, sweepName))
+}
+
+// sweptCase returns the run of a sweep that -run selects, as a replay does, or "".
+func sweptCase(t *testing.T) string {
+	patterns, depth := strings.Split(testFlag("run"), "/"), strings.Count(t.Name(), "/")+1
+	if depth >= len(patterns) {
+		return ""
+	}
+	name := strings.Trim(patterns[depth], "^$")
+	if _, isCase := sweep.Parse(name); !isCase {
+		return ""
+	}
+	return name
+}
+
+// sweep is the subtest that tries each fault at each message.
+func (s *session) sweep(ctx context.Context, t *testing.T) {
+	t.Helper()
+	if ctx.Err() != nil && len(s.judged) < len(s.done) {
+		t.Skipf("not swept: %v", context.Cause(ctx)) // conclude fails the test
+	}
+	replay := func(in runner.Input, lock, flag string, n uint64) string {
+		return replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
+	}
+	o := explore.Sweep{
+		Strategy: s.strategy, First: options.seed, Pairs: options.sweep > 1, Beside: results.Results{Scenarios: s.judged},
+		Options: runner.Options{Dir: s.dir, Pool: s.children, Replay: replay},
+	}
+	if end, bounded := ctx.Deadline(); bounded {
+		o.For = max(time.Until(end)/2, 1) // other tests need time too
+	}
+	r, err := o.Run(ctx)
+	s.at.fatalIf(t, err)
+	s.swept = &r
+	switch {
+	case r.Interrupted:
+		t.Errorf("%v during the sweep; raise -timeout, or pass -simrun.sweep=0", context.Cause(ctx))
+	case r.Verdict != results.Pass:
+		t.Fail() // conclude lists the defects
+	case len(r.Sweeps[0].Defects) > 0:
+		t.Skip("fails as an earlier scenario did: " + strings.Join(r.Sweeps[0].Defects, ", "))
+	default:
+		t.Log(wording.SweepBound(r.Sweeps[0]))
+	}
+}

@@ -1,0 +1,24 @@
+package runner
+
+import (
+	"context"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Judge returns the results of one run that a search has played. It plays the seed again only for
+// its history, so the verdict stands even if the lock does not repeat itself.
+func Judge(ctx context.Context, in Input, s strategy.Strategy, run *verdict.Run, o Options) (results.Results, error) {
+	q := newQueue(Plan{
+		Scenarios: []Input{in}, Strategies: func(*scenarios.Scenario) []string { return []string{s.Name} },
+		Own: []strategy.Strategy{s}, First: run.Seed, Count: 1, Replay: true, MayVary: true,
+	}, o)
+	c := q.cells[0]
+	c.Add(run)
+	q.skip(c, 1)
+	q.closeCell(c)
+	return q.run(ctx)
+}
