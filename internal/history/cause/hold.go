@@ -37,7 +37,7 @@ func (r *run) holdAt(e *event) *hold {
 }
 
 func (h *hold) followKey() {
-	h.locked = h.log.upTo(h.acquired).last(by(h.process, history.Locked))
+	h.locked = h.grant()
 	h.lost = h.log.after(h.locked).first(h.endsKey)
 	earlier := h.lost != nil && h.lost.Seq < h.asked.Seq
 	undone := h.lost != nil && h.lost.Seq < h.acquired.Seq && h.lost.Client == h.who
@@ -61,6 +61,27 @@ func (h *hold) followKey() {
 		h.life = max(h.life, h.lease())
 	}
 	h.due = h.set.At + h.life
+}
+
+// grant returns the creation of the key with which the client entered, or nil. Threads that ask together
+// may hear of their grants together. If another thread has claimed the latest key, and nobody the
+// one before, that one is this thread's.
+func (h *hold) grant() *event {
+	created := h.log.upTo(h.acquired).all(by(h.process, history.Locked))
+	if len(created) == 0 {
+		return nil
+	}
+	latest := created[len(created)-1]
+	if len(created) == 1 || h.log.after(latest).first(is(history.Acquired)) == h.acquired {
+		return latest
+	}
+	earlier := created[len(created)-2]
+	undone := func(e *event) bool { return h.endsKey(e) && e.Client == h.process }
+	between := h.log.after(earlier).upTo(latest)
+	if earlier.Seq < h.asked.Seq || between.first(is(history.Acquired)) != nil || between.first(undone) != nil {
+		return latest
+	}
+	return earlier
 }
 
 // estimate fills in a hold whose key is not shown, and was gone by the given time.

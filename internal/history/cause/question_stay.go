@@ -81,7 +81,10 @@ func (s *stay) denied() *event {
 
 // retaken returns the event by which the holder created its key again, or nil.
 func (s *stay) retaken() *event {
-	return s.log.after(s.lost).during(0, s.unaware).first(by(s.process, history.Locked))
+	return s.log.after(s.lost).during(0, s.unaware).first(func(e *event) bool {
+		ofRival := s.threads && s.anyAsks(e)
+		return e.Kind == history.Locked && e.Client == s.process && !ofRival
+	})
 }
 
 // committed reports whether the holder decided to write while it had every reason to trust its lease.
