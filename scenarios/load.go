@@ -53,13 +53,21 @@ func Names() []string { return slices.Clone(catalogue()) }
 func Builtin() []*Scenario {
 	all := make([]*Scenario, len(catalogue()))
 	for i, name := range catalogue() {
-		s, err := Parse(name+".yaml", Text(name))
+		s, err := parseBuiltin(name)
 		if err != nil {
 			panic(fmt.Sprintf("scenarios: built-in: %v", err)) // the package's tests read them all
 		}
 		all[i] = s
 	}
 	return all
+}
+
+func parseBuiltin(name string) (*Scenario, error) {
+	s, err := Parse(name+".yaml", Text(name))
+	if err == nil {
+		s.builtin = true
+	}
+	return s, err
 }
 
 // Load reads a built-in scenario by its name, or one from a file. A path separator
@@ -75,8 +83,8 @@ func Load(pathOrName string) (*Scenario, error) {
 func Read(pathOrName string) (*Scenario, []byte, error) {
 	ext := filepath.Ext(pathOrName)
 	isPath := strings.ContainsRune(pathOrName, os.PathSeparator) || ext == ".yaml" || ext == ".yml"
-	if src := Text(pathOrName); !isPath && src != nil {
-		s, err := Parse(pathOrName+".yaml", src)
+	if !isPath && Text(pathOrName) != nil {
+		s, err := parseBuiltin(pathOrName)
 		return s, nil, err
 	}
 	f, err := os.Open(pathOrName)

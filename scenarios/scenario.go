@@ -57,7 +57,12 @@ type Scenario struct {
 	Expect map[string]map[string]Expectation
 
 	strategyPlaces map[string]place // of each strategy under expect
+	builtin        bool
 }
+
+// IsBuiltin reports whether the scenario comes from the library, and not from a file or a change.
+// Only such a scenario is scaled to a lock's own lease.
+func (s *Scenario) IsBuiltin() bool { return s.builtin }
 
 // ClientNames lists the clients of a run: A to Z, then A1, B1 and so on.
 func (s *Scenario) ClientNames() []string {

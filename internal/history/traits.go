@@ -1,9 +1,15 @@
 package history
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // ShortestLease is the shortest lease that a lock may choose. A shorter one has the wrong unit.
 const ShortestLease = 150 * time.Millisecond
+
+// LongestLease is the longest lease that a lock may choose without declaring it.
+const LongestLease = 5 * time.Minute
 
 // Traits is what probe runs have shown of a lock. They help to name the cause of a violation.
 type Traits struct {
@@ -17,9 +23,41 @@ type Traits struct {
 	Times        bool  `json:"times,omitempty"`         // it does so by the end of the lease, without an answer from Redis
 
 	Key          string `json:"key,omitempty"`           // the key that shows its holder, if the probe had to find it
+	Database     int    `json:"database,omitempty"`      // the database of its keys
+	Fixed        bool   `json:"fixed,omitempty"`         // Lease is the same whatever lease it is given
+	Declared     int64  `json:"declared,omitempty"`      // the lease that its strategy declares
+	Eager        bool   `json:"eager,omitempty"`         // a waiter sends thousands of commands during one lease
 	Endless      bool   `json:"endless,omitempty"`       // its key has no expiry
 	RoundsDown   bool   `json:"rounds_down,omitempty"`   // it cuts its lease to whole seconds
 	Tries        bool   `json:"tries,omitempty"`         // an acquire fails at once while the lock is taken
 	Overdue      int64  `json:"overdue,omitempty"`       // how long an acquire went on waiting after its context had ended
+	Barred       string `json:"barred,omitempty"`        // the error with which it refuses even a lone client
+	AdmitsAll    bool   `json:"admits_all,omitempty"`    // no key shows its holder, and a second client enters at once
 	SharedClient bool   `json:"shared_client,omitempty"` // all clients send their commands over the connections of one
+}
+
+// Longest returns the longest life of a key that suggests no wrong unit. t may be nil.
+func (t *Traits) Longest() int64 {
+	if t == nil {
+		return int64(LongestLease)
+	}
+	return max(int64(LongestLease), 2*t.Declared)
+}
+
+// Declaration returns the sentence that tells how to declare a fixed lease, or "" for any other. t may be nil.
+func (t *Traits) Declaration() string {
+	if t == nil || !t.Fixed {
+		return ""
+	}
+	lease := time.Duration(t.Lease)
+	unit, name := time.Millisecond, "Millisecond"
+	switch {
+	case lease%time.Hour == 0:
+		unit, name = time.Hour, "Hour"
+	case lease%time.Minute == 0:
+		unit, name = time.Minute, "Minute"
+	case lease%time.Second == 0:
+		unit, name = time.Second, "Second"
+	}
+	return fmt.Sprintf("; if that is meant, add to Strategy: Lease: %d * time.%s (in a lock file: lease: %v)", lease/unit, name, lease)
 }

@@ -51,6 +51,10 @@ type Strategy struct {
 	Like string
 	// New makes the lock of one client. It is the only field that a test must set.
 	New func(Env) (lock.Locker, error)
+	// Lease is the lease to which the built-in scenarios are scaled; they also pass it as Env.Lease.
+	// simrun finds a fixed lease of 200 ms to 5 minutes by itself. Any other may have the wrong unit,
+	// and is a defect until you declare it here.
+	Lease time.Duration
 	// Quorum means that the lock spans Env.Servers, and its holder has the key on a majority
 	// of them. Otherwise the key on the first server decides.
 	Quorum bool

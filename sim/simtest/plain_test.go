@@ -20,9 +20,10 @@ const (
 type plain struct {
 	simtest.Env
 	token string
+	poll  time.Duration
 }
 
-func newPlain(e simtest.Env) *plain { return &plain{e, rand.Text()} }
+func newPlain(e simtest.Env) *plain { return &plain{e, rand.Text(), 250 * time.Millisecond} }
 
 func (p *plain) methods() *simtest.Methods { return &simtest.Methods{Lock: p.lock, Unlock: p.unlock} }
 
@@ -35,7 +36,7 @@ func (p *plain) lock(ctx context.Context) error {
 		if won, err := p.try(ctx); won || err != nil {
 			return err
 		}
-		if !sleep(ctx, 250*time.Millisecond) {
+		if !sleep(ctx, p.poll) {
 			return ctx.Err()
 		}
 	}

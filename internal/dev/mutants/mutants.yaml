@@ -580,3 +580,17 @@
   new: "return long && slices.ContainsFunc(moments, near) && false"
   tests:
     - ./sim/internal/gotest/livemode
+
+- name: "scaling: a user's file is scaled"
+  file: sim/internal/world/engine/job.go
+  old: "own != j.Scenario.Lease && j.Scenario.IsBuiltin()"
+  new: "own != j.Scenario.Lease"
+  tests:
+    - ./sim/internal/world/engine TestScaling
+
+- name: "scaling: an undeclared lease of an hour passes"
+  file: internal/history/check/shape.go
+  old: "if scaled && died && h.Lease > h.Traits.Longest() {"
+  new: "if scaled && died && false {"
+  tests:
+    - ./sim/simtest TestShapes/lease-1h-undeclared

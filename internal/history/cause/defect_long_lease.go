@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 var longLease = Entry{
@@ -17,7 +19,17 @@ var longLease = Entry{
 	rules: []rule{
 		on(func(o *overdue) *clue {
 			life := max(o.set.Dur, o.locked.Dur)
-			return when(life > o.lease(), "%s gave its key a life of %s, and the lease is %s", o.set.Client, text.Duration(time.Duration(life)), span(o.h.Lease)).see(o.set)
+			return when(life > o.lease(), "%s gave its key a life of %s, and the lease is %s%s",
+				o.set.Client, text.Duration(time.Duration(life)), span(o.h.Lease), declaration(o.h.Traits, life)).see(o.set)
 		}),
+		on(func(f *check.Finding) *clue { return when(f.Class == check.Undeclared, "%s", f.Detail) }),
 	},
+}
+
+// declaration tells how to declare a key's life, if that is the lock's usual one.
+func declaration(t *history.Traits, life int64) string {
+	if t == nil || max(life-t.Lease, t.Lease-life) > t.Lease/4 {
+		return ""
+	}
+	return t.Declaration()
 }

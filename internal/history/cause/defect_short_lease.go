@@ -10,7 +10,8 @@ var shortLease = Entry{
 	Right:    "SET key token NX PX 30000",
 	rules: []rule{
 		on(func(x *earlyEnd) *clue {
-			return when(x.keyed() && x.tooShort(x.set.Dur), "%s's key lived for %s, and the lease is %s", x.who, span(x.set.Dur), span(x.h.Lease)).see(x.set)
+			return when(x.keyed() && x.tooShort(x.set.Dur), "%s's key lived for %s, and the lease is %s%s",
+				x.who, span(x.set.Dur), span(x.h.Lease), declaration(x.h.Traits, x.set.Dur)).see(x.set)
 		}),
 	},
 }

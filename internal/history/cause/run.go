@@ -8,7 +8,6 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 type event = history.Event
@@ -112,7 +111,9 @@ func (r *run) keyed() bool { return r.sawKey && !r.h.Told }
 
 // lease returns the lease that the lock means to take.
 func (r *run) lease() int64 {
-	if own := r.traits().Lease; own > int64(history.ShortestLease) && !r.tooLong(own) {
+	own := r.traits().Lease
+	belied := r.traits().Declared > 0 && r.tooShort(own)
+	if own > int64(history.ShortestLease) && !r.tooLong(own) && !belied {
 		return own
 	}
 	return r.h.Lease
@@ -123,7 +124,7 @@ func (r *run) tooShort(life int64) bool {
 	return life > 0 && life <= max(r.h.Lease/200, min(r.h.Lease/10, int64(history.ShortestLease)))
 }
 
-func (r *run) tooLong(life int64) bool { return life > max(2*r.h.Lease, int64(state.LongestOwnLease)) }
+func (r *run) tooLong(life int64) bool { return life > max(2*r.h.Lease, r.h.Traits.Longest()) }
 
 func (r *run) logOf(client string) log { return r.logs[history.Process(client)] }
 

@@ -166,6 +166,7 @@ func (j *Judge) Report() Report {
 		return Report{Counters: r.Counters, Findings: []Finding{f}, Unknown: doubtful[Unfit] + ": " + f.Detail}
 	}
 	j.blameOverdue(&r)
+	j.blameUndeclared(&r)
 	wentWrong := len(r.Violations) > 0 || len(r.Findings) > 0 || r.Unknown != "" || r.Story.Missing != ""
 	if f := j.tally.lacking; f != nil && wentWrong && (f.Class == Lacking || !j.tally.locked) {
 		// The simulation's limits may be the cause, so the lock is not blamed.

@@ -2,8 +2,11 @@ package check
 
 import (
 	"slices"
+	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/state"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
@@ -41,5 +44,21 @@ func (j *Judge) blameOverdue(r *Report) {
 		detail := "no acquire failed when its time was up; in a run without faults, one returned " + span(t.Overdue) + " after its context had ended"
 		r.Findings = append(r.Findings, Finding{Class: "blocked", Detail: detail})
 		r.Story.Missing = ""
+	}
+}
+
+// Undeclared is the class of the finding that a lock has a very long lease of its own, and does not
+// declare it.
+const Undeclared = "undeclared-lease"
+
+// blameUndeclared reports such a lease if the run was scaled to it, and a client died. The
+// properties then take the lease for granted, although its unit may be wrong.
+func (j *Judge) blameUndeclared(r *Report) {
+	h := j.st.Header
+	scaled := h.Traits != nil && h.Traits.Fixed && h.Traits.Declared == 0 && h.Traits.Lease == h.Lease
+	died := slices.ContainsFunc(j.st.Clients, func(c *state.Client) bool { return c.Crashed })
+	if scaled && died && h.Lease > h.Traits.Longest() {
+		detail := "its key lives for " + text.Duration(time.Duration(h.Lease)) + " whatever Env.Lease is" + h.Traits.Declaration()
+		r.Findings = append(r.Findings, Finding{Class: Undeclared, Detail: detail})
 	}
 }

@@ -114,10 +114,6 @@ func (st *State) Update(e *history.Event) {
 	st.updateWarnings(e)
 }
 
-// LongestOwnLease is the longest lease that a lock may choose instead of the scenario's.
-// A key that lives longer was probably given the wrong unit.
-const LongestOwnLease = 5 * time.Minute
-
 // lock gives the key to the event's client.
 func (st *State) lock(e *history.Event) {
 	if st.Owner != st.Who {
@@ -126,7 +122,7 @@ func (st *State) lock(e *history.Event) {
 	st.Owner = st.Who
 	st.leaseStart, st.Lease = e.At, st.Header.Lease
 	st.KeyExists, st.keySeen = true, true
-	if e.Dur <= int64(LongestOwnLease) {
+	if e.Dur <= st.Header.Traits.Longest() {
 		st.Lease = max(st.Lease, e.Dur)
 	}
 	st.setExpiry(e)

@@ -67,6 +67,7 @@ func (s *Server) Serve(conn net.Conn, o Options) {
 		o.Stretch = func(d time.Duration) time.Duration { return d }
 	}
 	c := &Client{Options: o, server: s, conn: conn, in: commandReader{from: conn}, done: make(chan struct{})}
+	c.use(0)
 	c.peer = mini.NewPeer(bufio.NewWriter(c))
 	if c.Publish == nil {
 		c.Publish = func(message []byte) { _, _ = c.Write(message) }

@@ -2,6 +2,7 @@ package miniserver
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -12,7 +13,7 @@ import (
 const databases = 16
 
 func (s *Server) selectDB(c *Client, q call) reply {
-	if what := keyobserver.Leaves(q.Name, q.args); what != "" && !c.Exempt {
+	if what := keyobserver.Leaves(q.Name, q.args); what != "" && !c.Exempt && q.args[0] != strconv.Itoa(s.watchedDB) {
 		s.lack.CompareAndSwap(nil, &harm{check.Elsewhere, what})
 	}
 	n, valid := parseInt(q.args[0])
@@ -22,7 +23,7 @@ func (s *Server) selectDB(c *Client, q call) reply {
 	if n < 0 || n >= databases {
 		return failure("ERR DB index is out of range")
 	}
-	c.db = int(n)
+	c.use(int(n))
 	return okay
 }
 

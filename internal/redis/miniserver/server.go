@@ -2,7 +2,7 @@
 // Miniredis holds the data and applies plain commands. This package adds the clock, restarts,
 // a replica, refusals, transactions, scripts, blocking and newer commands.
 //
-// The replica is a series of snapshots of database 0. It has no streams or HyperLogLogs,
+// The replica is a series of snapshots of the watched database. It has no streams or HyperLogLogs,
 // because locks do not use them.
 package miniserver
 
@@ -32,6 +32,7 @@ type Server struct {
 	mu           sync.Mutex // held for a whole command; taken before miniredis's lock
 	dialect      *dialect.Dialect
 	store        *store
+	watchedDB    int // see Watch
 	clients      map[*Client]bool
 	lastID       int                        // of a client
 	scripts      map[string]*luaeval.Script // by SHA-1

@@ -234,6 +234,7 @@ var findingVerbs = map[string]string{
 	"not-deterministic": "ran differently when repeated",
 	"panic":             "panicked",
 	"blocked":           "blocked forever",
+	"undeclared-lease":  "took a long lease without declaring it",
 	"spin":              "spun without yielding",
 	"stuck-time":        "stopped virtual time",
 	"leak":              "leaked goroutines",

@@ -52,7 +52,8 @@ type spec struct {
 	maxRenewals                 int // 0: no limit
 	stopOnLoss, cleanUp, fence  bool
 	keeps                       []string
-	permits                     int // 0: a mutex
+	lease                       time.Duration // 0: the scenario's
+	permits                     int           // 0: a mutex
 	bySections                  bool
 	lines                       map[string]int // where each key stands
 }
@@ -64,7 +65,7 @@ func (s *spec) fields() map[string]any {
 		"acquire": &s.acquire, "renew": &s.renew, "release": &s.release,
 		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
 		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence,
-		"permits": &s.permits, "by-sections": &s.bySections,
+		"permits": &s.permits, "by-sections": &s.bySections, "lease": &s.lease,
 	}
 }
 
@@ -102,7 +103,7 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 		New:   func(e strategy.Env) (lock.Locker, error) { return &locker{s, e}, nil },
 		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
 
-		Permits: s.permits, BySections: s.bySections || s.storesTimes(),
+		Lease: s.lease, Permits: s.permits, BySections: s.bySections || s.storesTimes(),
 	}, nil
 }
 
@@ -220,6 +221,9 @@ func readField(n ast.Node, field any) (err error) {
 	case *int:
 		*field, _ = strconv.Atoi(v.text)
 		valid, want = *field > 0, "a number above 0"
+	case *time.Duration:
+		*field, _ = time.ParseDuration(v.text) // 0 after an error
+		valid, want = *field >= time.Millisecond && *field <= 24*time.Hour, "a time from 1ms to 24h"
 	case *period:
 		*field, valid = parsePeriod(v.text)
 		want = "a time from 1ms to 24h, or a share of the lease such as 1/3 or 90%"

@@ -37,7 +37,7 @@ func TestSubject(t *testing.T) {
 		return lock.NewToken(e.Redis, e.Key, lock.WithLease(e.Lease))
 	}
 	long := strategy.Strategy{Like: "token", New: func(e strategy.Env) (lock.Locker, error) {
-		e.Lease = 5 * time.Minute
+		e.Lease *= 9 // no scenario can be scaled to it
 		return token(e)
 	}}
 	switch *subject {

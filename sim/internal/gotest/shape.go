@@ -8,8 +8,11 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -26,7 +29,18 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 			return "unknown, which is no pass: " + f.Detail + " (see simrun's docs/own-lock.md)"
 		case f.Class == "broken" && probed == nil && cell.Sections == 0:
 			return "simrun cannot make the lock: " + f.Detail
+		case f.Class == "panic" && probed == nil && cell.Sections == 0:
+			return "the lock panics before any client has entered; check New and the methods that it returns" + findings(cell)
 		}
+	}
+	if probed != nil && probed.Barred != "" && cell.Sections == 0 {
+		return fmt.Sprintf("no client gets the lock, even alone and without a fault: the acquire fails with %q.\n", probed.Barred) +
+			"Check Methods.Lock or TryLock: it must return nil once it holds the lock. Do must call work."
+	}
+	if probed != nil && probed.AdmitsAll && slices.Contains(wording.Blamed(cell), string(cause.Unexplained)) {
+		return "a second client enters beside the holder at once, without a fault, and no key shows who holds the lock.\n" +
+			"If each client has a key of its own, pass Env.Key to the lock.\n" +
+			"If the lock is a semaphore, add to Strategy: Permits: N"
 	}
 	if probed != nil && probed.NeedsContext && story.Reason(cell.Missing).Kind() == story.NoWork {
 		return "renewal-under-acquire-context: each hold ended at once, because simrun ends the context of Lock when Lock returns.\n" +
@@ -64,7 +78,13 @@ func seen(t *history.Traits) string {
 	if t.Lease > 0 {
 		lease = text.Duration(time.Duration(t.Lease)) + " when Env.Lease is " + text.Duration(engine.ProbeLease)
 	}
+	if t.Fixed {
+		lease = text.Duration(time.Duration(t.Lease)) + " whatever Env.Lease is"
+	}
+	add(t.Database > 0, fmt.Sprintf("it uses database %d", t.Database))
 	add(t.Keyed && !t.Endless, key+" lives for "+lease)
+	scale := engine.OwnLease(strategy.Strategy{Lease: time.Duration(t.Declared)}, t)
+	add(scale > 0, "the built-in scenarios are scaled to a lease of "+text.Duration(scale))
 	add(t.RoundsDown, "it cuts the lease to whole seconds, so a lease of 900 ms would become 0")
 	add(t.Endless, key+" has no expiry")
 	add(!t.Keyed, "no single key shows its holder")

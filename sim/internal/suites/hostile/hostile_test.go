@@ -135,7 +135,7 @@ var virtually = []harm{
 	{"reads-input", results.Pass, "", ""},
 	{"recurses", results.Fail, "panic", "stack exceeds"},
 	{"says-without-end", results.Pass, "", ""},
-	{"selects-database", results.Unknown, "elsewhere", "database 0"},
+	{"selects-database", results.Pass, "", ""},
 	{"sleeps", results.Fail, "blocked", "Acquire of client"},
 	{"stops", results.Unknown, "stuck-time", ""},
 	{"tries-functions", results.Pass, "", ""},

@@ -51,6 +51,7 @@ type Actor struct {
 	scenario *scenarios.Scenario
 	clock    *Clock
 	resource *resource
+	pace     pace
 	over     <-chan struct{} // closed when the run must end
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the resource
@@ -152,12 +153,14 @@ const badToken = "the lock gave the fencing token %d: they are above 0, and 0 sa
 // acquire tries until the thread holds the lock or the run ends. It gives up after the scenario's
 // number of attempts, or when another thread closes the client.
 func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
+	began := a.clock.Now()
 	for refusals := 0; a.running(); {
 		a.awaitResume()
 		a.beginCall()
 		a.Emit(history.Event{Kind: history.Waiting})
 		a.occupy()
 		try := a.try()
+		try.Wait = a.pace.wait(try.Wait, a.clock.Now()-began)
 		deadline := a.clock.Now() + cmp.Or(try.Ends, try.Wait)
 		fence, class := a.driver.Acquire(try)
 		cancelled := a.endCall()
@@ -185,7 +188,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			a.Emit(history.Event{Kind: history.GaveUp})
 			return 0, false, true
 		}
-		a.driver.Spend(10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond))))
+		a.driver.Spend(a.pace.pause(a.clock.Now()-began) + 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond))))
 	}
 	return 0, false, false
 }

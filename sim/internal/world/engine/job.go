@@ -18,7 +18,7 @@ type Job struct {
 	Strategy strategy.Strategy
 	Seed     uint64
 	Record   bool // keep the events in Outcome.Events
-	Survey   bool // fill in Outcome.Keys; in virtual time only
+	Survey   bool // fill in Outcome.Survey; in virtual time only
 	// Traits is the result of [Probe], or nil.
 	Traits *history.Traits
 	// Optional lists the ids of faults that need not fire. If one does not, the run is
@@ -28,6 +28,9 @@ type Job struct {
 	Unplayable string
 	// Listen, if not nil, is the [Recorder.Listen] of a run in virtual time.
 	Listen func(*history.Event)
+
+	settling time.Duration // see [Job.scaled]
+	pace     pace
 }
 
 // Outcome is the result of one run.
@@ -35,9 +38,23 @@ type Outcome struct {
 	Header history.Header
 	Report check.Report
 	Events []history.Event // if Record
-	Keys   []string        // if Survey: the strings and hashes with an expiry at the first grant
+	Survey Survey          // if Job.Survey
 	// Declared is the job's strategy with what its workers have declared; nil in virtual time.
 	Declared *strategy.Strategy
+}
+
+// Survey is what Redis holds at the first grant.
+type Survey struct {
+	Keys      []string // the strings and hashes with an expiry, in the watched database
+	Databases []int    // those with any key
+}
+
+// Database returns the number of the database to watch.
+func (j Job) Database() int {
+	if j.Traits == nil {
+		return 0
+	}
+	return j.Traits.Database
 }
 
 // Header returns the header of the run's history. Mode is "sim" or "live".
@@ -91,9 +108,17 @@ func (j Job) Header(mode string) history.Header {
 // maxThreads is the limit for all clients of a scenario together.
 const maxThreads = 200
 
-// Fitted adapts the job to its lock. Stories assume one holder, so a semaphore gets one more client
-// for each further permit. Otherwise nobody would wait.
+// Fitted adapts the job to its lock: to its key, and in a built-in scenario to its lease. Stories assume
+// one holder, so a semaphore gets one more client for each further permit. Otherwise nobody would wait.
 func (j Job) Fitted() Job {
+	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.IsBuiltin() {
+		j = j.scaled(own)
+	}
+	if j.Traits != nil && j.Traits.Barred != "" && j.Scenario.IsBuiltin() { // hours of refusals show no more
+		s := *j.Scenario
+		s.Limit = min(s.Limit, 15*time.Second)
+		j.Scenario = &s
+	}
 	j.Strategy = j.Strategy.In(j.Scenario)
 	if j.Traits != nil && j.Traits.Key != "" {
 		j.Strategy = watching(j.Strategy, j.Traits.Key)

@@ -20,38 +20,62 @@ const ProbeLease = 21 * time.Second
 const probeWait = 2 * time.Second
 
 // Probe plays a few short runs of a lock, and returns what they show. It returns nil if the
-// lock lets nobody in. The runs are not judged.
+// lock lets nobody in, and gives no reason. The runs are not judged.
 func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
-	p := prober{s, play, ProbeLease}
-	const longEnough = 65 * time.Second // for the longest lease that scenarios test
+	p := prober{strategy: s, play: play, lease: ProbeLease}
 	rivals := fmt.Sprintf("clients: 2\nwait: %v\nclient: {attempts: 1}", probeWait)
 	calm := p.watch(longEnough, rivals)
 	if calm.entered == 0 {
-		return nil
+		return p.barred(calm)
 	}
 	if p.sharesClient(calm.run) {
 		return &history.Traits{SharedClient: true}
+	}
+	if p.database = p.findDatabase(calm.run); p.database > 0 {
+		calm = p.watch(longEnough, rivals)
 	}
 	key := p.findKey(calm.run)
 	if key != "" {
 		p.strategy = watching(s, key)
 		calm = p.watch(longEnough, rivals)
 	}
-	t := &history.Traits{Keyed: calm.keyed, Waits: calm.waited >= time.Second, Renews: calm.renews(), Answers: calm.asked}
-	t.Key, t.Endless = key, calm.keyed && calm.life == 0
+	t := &history.Traits{Keyed: calm.keyed, Waits: calm.waited >= time.Second, Answers: calm.asked}
+	t.Key, t.Database, t.Endless = key, p.database, calm.keyed && calm.life == 0
+	t.AdmitsAll = !calm.keyed && !calm.live && p.admitsAll()
+	t.Declared = int64(max(s.Lease, 0))
 	t.Tries, t.Overdue = patience(calm.run.Events)
-	lease := ProbeLease
 	if calm.life > 0 && (calm.life-ProbeLease).Abs() > ProbeLease/20 {
 		t.Lease = int64(calm.life.Round(time.Millisecond))
-		if calm.life > history.ShortestLease && calm.life < longEnough { // else its unit is wrong
-			lease = calm.life
+	}
+	if calm.life > 0 && !calm.live {
+		p.measureLease(t, calm.life)
+	}
+	if own := OwnLease(s, t); own > 0 && !calm.live {
+		p.lease = own
+		t.Eager = p.isEager()
+		if own > longEnough-ReplyTimeout {
+			calm = p.watch(own+ReplyTimeout, "clients: 1")
 		}
+	}
+	p.watchHolder(t, calm)
+	return t
+}
+
+// longEnough outlasts the leases that locks usually choose.
+const longEnough = 65 * time.Second
+
+// watchHolder finds out whether the lock renews, and how it tells its holder of a loss.
+func (p prober) watchHolder(t *history.Traits, calm sighting) {
+	lease := p.lease
+	if calm.life > history.ShortestLease && calm.life < longEnough && t.Lease > 0 { // else its unit is wrong
+		lease = calm.life
 	}
 	work := 2*lease + 2*ReplyTimeout
 	if !calm.keyed {
 		work = max(work, longEnough)
 	}
 
+	t.Renews = calm.renews()
 	robbed := func(e history.Event) bool { return e.Kind == history.Unlocked && e.Client != e.Owner }
 	if !t.Renews && slices.ContainsFunc(calm.run.Events, robbed) { // the rival left nothing to renew
 		calm = p.watch(longEnough, "clients: 1")
@@ -70,22 +94,20 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 	if t.Renews && !t.Signals {
 		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
 	}
-	if calm.life > 0 && t.Lease == 0 && !calm.live {
-		t.RoundsDown = p.roundsDown(calm.life)
-	}
-	return t
 }
 
 type prober struct {
 	strategy strategy.Strategy
 	play     func(Job) Outcome
 	lease    time.Duration
+	database int
 }
 
 // sighting is what one probe run shows of its first holder.
 type sighting struct {
 	run     Outcome
 	live    bool
+	holder  string
 	entered time.Duration // 0: nobody did
 	keyed   bool
 	life    time.Duration // of its key when it entered
@@ -108,17 +130,20 @@ func (p prober) run(keys string) Outcome {
 	if err != nil {
 		panic(err) // the text is ours
 	}
-	return p.play(Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true})
+	job := Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true}
+	if p.database > 0 {
+		job.Traits = &history.Traits{Database: p.database}
+	}
+	return p.play(job)
 }
 
 // watch plays one section of each client, with further keys of a scenario file.
 func (p prober) watch(work time.Duration, keys string) (s sighting) {
-	out := p.run(fmt.Sprintf("sections: 1\nwork: %v\nlimit: %v\n%s", work, 3*work, keys))
+	out := p.run(fmt.Sprintf("sections: 1\nwork: %v\nlimit: %v\n%s", work, max(3*work, time.Second), keys))
 	s.run = out
 	s.live = out.Header.Mode == "live"
-	holder := ""
 	if i := slices.IndexFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Entered }); i >= 0 {
-		holder, s.entered = out.Events[i].Client, max(1, time.Duration(out.Events[i].At))
+		s.holder, s.entered = out.Events[i].Client, max(1, time.Duration(out.Events[i].At))
 	}
 	const tidying = 50 * time.Millisecond // commands right after a grant are no renewals
 	for _, e := range out.Events {
@@ -126,7 +151,7 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 		switch {
 		case e.Kind == history.Refused && s.waited == 0:
 			s.waited = time.Duration(e.At)
-		case e.Client != holder:
+		case e.Client != s.holder:
 		case e.Kind == history.Left:
 			return s
 		case e.Kind == history.Locked, e.Kind == history.Renewed, e.Kind == history.Shortened:

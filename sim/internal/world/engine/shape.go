@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 )
 
-// This file holds the probes of a lock's shape: its key, its connections and its way to wait.
+// This file holds the probes of a lock's shape: its database, key, lease, connections and its way to wait.
 
 // takingTurns lets each client wait and enter. Its rounds are more than a minute apart, which
 // exposes a key that is named after the time.
@@ -22,12 +23,12 @@ func (p prober) findKey(calm Outcome) string {
 	const maxCandidates = 4
 	s := p.strategy
 	declared := s.Watches != nil || s.Holders != nil || !s.Keyed()
-	usesOwn := slices.ContainsFunc(calm.Events, func(e history.Event) bool { return e.Kind == history.Locked })
-	if declared || usesOwn || len(calm.Keys) > maxCandidates {
+	usesOwn := slices.ContainsFunc(calm.Events, isGrant)
+	if declared || usesOwn || len(calm.Survey.Keys) > maxCandidates {
 		return ""
 	}
 	var found []string
-	for _, key := range calm.Keys {
+	for _, key := range calm.Survey.Keys {
 		if p.strategy = watching(s, key); showsHolder(p.run(takingTurns)) {
 			found = append(found, key)
 		}
@@ -120,8 +121,75 @@ func patience(events []history.Event) (tries bool, overdue int64) {
 	return tries, overdue
 }
 
-// roundsDown reports whether a fraction of a second more leaves the key's life as it was.
-func (p prober) roundsDown(life time.Duration) bool {
-	p.lease += 900 * time.Millisecond
-	return life.Round(time.Millisecond) == ProbeLease && (p.watch(time.Second, "clients: 1").life-life).Abs() < time.Millisecond
+// findDatabase returns the database of a lock that keeps its keys in another one than 0. It tries
+// each, because a lock may have other keys in other databases.
+func (p prober) findDatabase(calm Outcome) int {
+	if slices.ContainsFunc(calm.Events, isGrant) {
+		return 0
+	}
+	used := calm.Survey.Databases
+	if len(used) == 1 {
+		return used[0]
+	}
+	for _, p.database = range used {
+		if out := p.watch(time.Second, "clients: 1"); out.keyed || p.findKey(out.run) != "" {
+			return p.database
+		}
+	}
+	return 0
+}
+
+func isGrant(e history.Event) bool { return e.Kind == history.Locked }
+
+// measureLease gives the lock a second lease, and compares the lives of its key.
+func (p prober) measureLease(t *history.Traits, life time.Duration) {
+	p.lease = 3*ProbeLease + 900*time.Millisecond
+	second := p.watch(time.Millisecond, "clients: 1").life
+	t.RoundsDown = life.Round(time.Millisecond) == ProbeLease && second.Round(time.Millisecond) == p.lease.Truncate(time.Second)
+	if t.Fixed = (second - life).Abs() < life/4; t.Fixed { // a lock may add jitter
+		t.Lease = int64(life.Round(time.Millisecond))
+	}
+}
+
+// isEager reports whether a waiter would send thousands of commands during one lease.
+func (p prober) isEager() bool {
+	const (
+		work   = 2 * time.Minute
+		enough = 2000
+	)
+	if p.lease <= work {
+		return false
+	}
+	calm, polls := p.watch(work, "clients: 2"), 0
+	for _, e := range calm.run.Events {
+		late := time.Duration(e.At) > work/2 && time.Duration(e.At) < work // a back-off has reached its limit
+		if late && e.Kind == history.Command && e.Client != calm.holder {
+			polls++
+		}
+	}
+	return polls*int(p.lease/(work/2)) > enough
+}
+
+// barred returns the traits of a lock that refuses a lone client again and again, or else nil.
+func (p prober) barred(calm sighting) *history.Traits {
+	refusedAtOnce := calm.waited > 0 && calm.waited < probeWait
+	if calm.live || !refusedAtOnce || len(calm.run.Report.Findings) > 0 {
+		return nil
+	}
+	alone := p.watch(longEnough/3, "clients: 1")
+	if alone.entered > 0 || alone.run.Report.Story.NotApplicable != "" {
+		return nil
+	}
+	for _, e := range alone.run.Events {
+		if e.Kind == history.Refused {
+			return &history.Traits{Barred: cmp.Or(e.Text, e.Detail)}
+		}
+	}
+	return nil
+}
+
+// admitsAll reports whether a client that comes shortly after the holder enters too.
+func (p prober) admitsAll() bool {
+	late := p.watch(100*time.Millisecond, "clients: 2\nfaults: [{hang: {client: B, at: 0s, for: 50ms}}]")
+	return slices.ContainsFunc(late.run.Report.Violations, func(v check.Violation) bool { return v.Property == "overlap" })
 }

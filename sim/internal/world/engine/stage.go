@@ -150,7 +150,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 	name := s.header.Clients[place*s.Scenario.Client.Threads+thread]
 	a := &Actor{
 		Name: name, life: l, driver: d, last: s.Scenario.Sections, reported: map[string]bool{},
-		scenario: s.Scenario, clock: s.Clock, resource: s.resource, over: s.Over.Done(),
+		scenario: s.Scenario, clock: s.Clock, resource: s.resource, pace: s.pace, over: s.Over.Done(),
 		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name),
 	}
 	l.Actors, l.record = append(l.Actors, a), s.Emit
@@ -238,9 +238,9 @@ func (s *Stage[P]) awaitRestart(l *Life, threadEnded <-chan struct{}) *Life {
 
 // Settle waits for messages in flight and ends the faults. It stops waiting when ctx is done.
 func (s *Stage[P]) Settle(ctx context.Context) {
-	s.Clock.Within(Settling, ctx.Done())
+	s.Clock.Within(s.Settling(), ctx.Done())
 	if s.Nemesis.Stop() {
-		s.Clock.Within(Settling, ctx.Done())
+		s.Clock.Within(s.Settling(), ctx.Done())
 	}
 }
 

@@ -79,7 +79,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	w.reportLeftovers()
 	w.conclude(begun, failure{})
 	out := w.Outcome()
-	out.Keys = w.firstKeys
+	out.Survey.Keys = w.firstKeys
 	return Played{out, w.stalls()}, ctx.Err()
 }
 

@@ -27,7 +27,7 @@ type world struct {
 	replicaTaps []*tap.Tap  // one for each client, if locks can read a replica
 	network     []io.Closer // all taps and proxies
 	survey      sync.Once
-	firstKeys   []string // see [engine.Outcome].Keys
+	firstKeys   []string // see [engine.Survey].Keys
 }
 
 func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *world, err error) {

@@ -43,7 +43,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 	j = j.Fitted()
 	header := j.Header("sim")
 	var rec *engine.Recorder
-	var keys []string
+	var survey engine.Survey
 	err := h.Run(func() {
 		if header.NotApplicable != "" {
 			rec = engine.NewRecorder(engine.NewClock(1), header, j.Record)
@@ -59,7 +59,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		}
 		rec = w.Recorder
 		w.run()
-		keys = w.firstKeys
+		survey = w.survey
 	})
 	if waited.Swap(false) {
 		// go-redis keeps the timers of such waits in a sync.Pool, but a timer works only in the
@@ -68,7 +68,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		runtime.GC()
 	}
 	out := rec.Outcome()
-	out.Keys = keys
+	out.Survey = survey
 	if err != nil && !rec.Explained() {
 		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: "leak", Detail: err.Error()})
 	}
@@ -158,10 +158,10 @@ func (w *world) closeLocks() {
 			defer close(done)
 			_ = closeLock()
 		}()
-		if !within(engine.Settling, done, nil) {
+		if !within(w.Settling(), done, nil) {
 			w.Emit(history.Event{
 				Kind: history.Finding, Client: d.actor.Name, Detail: "blocked",
-				Text: "Close of client " + d.actor.Name + " did not return within " + text.Duration(engine.Settling),
+				Text: "Close of client " + d.actor.Name + " did not return within " + text.Duration(w.Settling()),
 			})
 		}
 	}

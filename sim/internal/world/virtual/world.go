@@ -16,8 +16,8 @@ type world struct {
 	servers []*redisServer
 	replica *redisServer // the replica that locks can read, or nil
 
-	granted   atomic.Bool // an Acquire has succeeded
-	firstKeys []string    // see [engine.Outcome].Keys
+	granted atomic.Bool // an Acquire has succeeded
+	survey  engine.Survey
 }
 
 // noteGrant runs after each Acquire that succeeds.
@@ -25,12 +25,13 @@ func (w *world) noteGrant() {
 	if w.granted.Swap(true) || !w.Survey {
 		return
 	}
+	w.survey.Databases = w.servers[0].mini.UsedDatabases()
 	for _, r := range w.servers {
 		for _, key := range r.mini.Mini.Keys() {
 			kind := r.mini.Mini.Type(key)
 			expires := !r.mini.Key(key).Expires.IsZero()
-			if expires && (kind == "string" || kind == "hash") && !slices.Contains(w.firstKeys, key) {
-				w.firstKeys = append(w.firstKeys, key)
+			if expires && (kind == "string" || kind == "hash") && !slices.Contains(w.survey.Keys, key) {
+				w.survey.Keys = append(w.survey.Keys, key)
 			}
 		}
 	}
@@ -97,6 +98,7 @@ func (w *world) openServers(threads []string) error {
 		}
 		r.survey = w.Survey
 		r.most = int64(limits.Idle * len(threads))
+		r.mini.Watch(w.Database())
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
 		if w.Strategy.Serve != nil {
 			r.service = &service{serve: w.Strategy.Serve, now: r.mini.Tick, emit: w.Emit}
@@ -118,6 +120,7 @@ func (w *world) openReplica() (err error) {
 		return err
 	}
 	primary.mini.Replicate(lag)
+	w.replica.mini.Watch(w.Database())
 	w.replica.mini.Follow(primary.mini)
 	w.replica.most = primary.most
 	return nil

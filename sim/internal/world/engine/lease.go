@@ -1,0 +1,212 @@
+package engine
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// This file scales a built-in scenario to a lock that has a lease of its own.
+
+// longestScaled bounds the leases that are scaled to without a declaration.
+const longestScaled = time.Hour + time.Minute
+
+// OwnLease returns the lease to which built-in scenarios are scaled: the declared one, or else the
+// fixed one that the probe saw. It is 0 if the lock follows Env.Lease, or its unit is surely wrong.
+func OwnLease(s strategy.Strategy, t *history.Traits) time.Duration {
+	if s.Lease > 0 || t == nil || !t.Fixed {
+		return max(s.Lease, 0)
+	}
+	if own := time.Duration(t.Lease); own > history.ShortestLease && own <= longestScaled {
+		return own
+	}
+	return 0
+}
+
+// scaled returns the job with a scenario that tells the same story for another lease.
+func (j Job) scaled(lease time.Duration) Job {
+	old := j.Scenario
+	s, t := *old, timingOf(old, lease)
+	s.Lease, s.Renew = lease, times(old.Renew, t.ratio)
+	s.Work, s.Think = t.work(old.Work), t.ofRange(old.Think)
+	s.Limit = times(old.Limit, max(t.ratio, 1))
+	s.Wait, s.WriteTimeout = t.wait(old.Wait), min(old.WriteTimeout, t.of(old.WriteTimeout))
+	// A caller stops no slower because its lease is long. It must stop faster if the lease is short.
+	s.Rollback = rangeTimes(old.Rollback, min(t.ratio, 1))
+	s.Network = rangeTimes(old.Network, min(1, float64(max(lease/50, time.Millisecond))/float64(old.Network.Max)))
+	c := &s.Client
+	c.Extend, c.AskEvery, c.Restart = t.of(c.Extend), t.of(c.AskEvery), t.ofRange(c.Restart)
+	c.AcquireEnds, c.RequestDeadline, c.PoolBusy = t.ofRange(c.AcquireEnds), t.ofRange(c.RequestDeadline), t.ofRange(c.PoolBusy)
+	s.Bounds = t.bounds(old)
+	s.Faults = slices.Clone(old.Faults)
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		if t.fault(f); f.At != nil && t.inner < 1 { // it may now fall between two of the lock's polls
+			j.Optional = append(slices.Clip(j.Optional), f.ID)
+		}
+	}
+	if s.Work.Min < 2*time.Second { // the lock may sleep through so short a timeout
+		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })
+	}
+	j.Scenario, j.settling = &s, times(Settling, max(t.ratio, 1))
+	if j.Traits != nil && j.Traits.Eager {
+		j.pace = pace{rest: lease / 30}
+		s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.pace.rest
+	}
+	return j
+}
+
+// timing converts the times of a scenario.
+type timing struct {
+	lease time.Duration // of the scenario
+	ratio float64       // of the lock's lease to the scenario's
+	inner float64       // the factor for times below a lease
+}
+
+// timingOf changes as little as it can. If the work takes a small part of the lease, the story is
+// about commands and timeouts. Its short times then only have to fit into the lock's lease.
+func timingOf(s *scenarios.Scenario, lease time.Duration) timing {
+	ratio := float64(lease) / float64(s.Lease)
+	t := timing{lease: s.Lease, ratio: ratio, inner: ratio}
+	if s.Work.Max > s.Lease/3 {
+		return t
+	}
+	longest := max(s.Work.Max, s.Client.RequestDeadline.Max)
+	for _, f := range s.Faults {
+		for _, length := range []time.Duration{f.For.Max, f.Args.Durations["by"]} {
+			if length < s.Lease {
+				longest = max(longest, length)
+			}
+		}
+	}
+	t.inner = min(1, max(ratio, float64(lease/3)/float64(longest)))
+	return t
+}
+
+// of converts one time. What outlasts the lease must also outlast a waiter's sleep, which is no
+// shorter because the lease is.
+func (t timing) of(d time.Duration) time.Duration {
+	const (
+		longestSleep = 3 * time.Second
+		roundTrip    = 2 * time.Millisecond
+	)
+	if d < t.lease {
+		return max(times(d, t.inner), min(d, roundTrip))
+	}
+	return times(d, t.ratio) + times(min(d-t.lease, longestSleep), max(1-t.ratio, 0))
+}
+
+func (t timing) ofRange(r chaos.Range) chaos.Range {
+	return chaos.Range{Min: t.of(r.Min), Max: t.of(r.Max)}
+}
+
+// work converts the work. If it ends just after its lease, it must also end during the next holder's.
+func (t timing) work(r chaos.Range) chaos.Range {
+	work := t.ofRange(r)
+	if r.Max < t.lease*5/4 {
+		most := times(t.lease*8/5, t.ratio)
+		work.Min, work.Max = min(work.Min, most), min(work.Max, most)
+	}
+	return work
+}
+
+// wait converts the limit of an acquire. It stays on its side of the lease.
+func (t timing) wait(d time.Duration) time.Duration {
+	if d >= t.lease {
+		return times(d, max(t.ratio, 1))
+	}
+	if d > t.lease/3 {
+		return min(t.of(d), times(d, t.ratio))
+	}
+	return t.of(d)
+}
+
+// ofOutage converts the length of a network fault. One that go-redis sits out must not grow into a timeout.
+func (t timing) ofOutage(d time.Duration) time.Duration {
+	if d < ReplyTimeout {
+		return min(d, t.of(d))
+	}
+	return t.of(d)
+}
+
+// bounds converts the bounds that count in leases. None gets tighter, because they also allow for
+// the lock's own polls and for go-redis's timeouts.
+func (t timing) bounds(s *scenarios.Scenario) map[string]time.Duration {
+	bounds := map[string]time.Duration{"starved": time.Duration(check.Bound(history.Header{Lease: int64(s.Lease)}, "starved"))}
+	maps.Copy(bounds, s.Bounds)
+	for property, bound := range bounds {
+		if bound >= s.Lease {
+			bounds[property] = times(bound, max(t.ratio, 1))
+		}
+	}
+	return bounds
+}
+
+// fault converts a plan. It changes nothing that the plan shares with its original.
+func (t timing) fault(f *chaos.Plan) {
+	length := t.of
+	if f.Spec.Network {
+		length = t.ofOutage
+	}
+	f.After, f.Plus = t.ofRange(f.After), t.ofRange(f.Plus)
+	f.For = chaos.Range{Min: length(f.For.Min), Max: length(f.For.Max)}
+	if f.At != nil {
+		f.At = new(t.ofRange(*f.At))
+	}
+	args := f.Args
+	args.Durations, args.Attributes = maps.Clone(args.Durations), maps.Clone(args.Attributes)
+	for name, d := range args.Durations {
+		if args.Durations[name] = length(d); slices.Contains(f.Spec.Effects, chaos.SkewsClock) {
+			args.Durations[name] = times(d, t.ratio)
+		}
+	}
+	if ms, set := args.Attributes["latency"]; set {
+		args.Attributes["latency"] = length(time.Duration(ms) * time.Millisecond).Milliseconds()
+	}
+	if fault, err := f.Spec.New(args); err == nil { // else a time has become 0, and the original serves
+		f.Args, f.Fault = args, fault
+	}
+}
+
+func times(d time.Duration, factor float64) time.Duration {
+	return time.Duration(float64(d) * factor).Round(time.Microsecond)
+}
+
+func rangeTimes(r chaos.Range, factor float64) chaos.Range {
+	return chaos.Range{Min: times(r.Min, factor), Max: times(r.Max, factor)}
+}
+
+// Settling is how long this run waits after its last section. A lock's timers count in its leases.
+func (j Job) Settling() time.Duration { return cmp.Or(j.settling, Settling) }
+
+// pace keeps a waiter from polling through a lease of an hour, which would cost seconds of CPU time
+// in each run. Once it has waited for a while, it asks briefly and rests in between, as any caller may.
+type pace struct {
+	rest time.Duration // 0: the waiter never rests
+}
+
+// unrested outlasts go-redis's timeouts, and the short faults of the built-in scenarios.
+const unrested = 20 * time.Second
+
+// wait shortens the wait of a try, for a client that has waited so long already.
+func (p pace) wait(usual, waited time.Duration) time.Duration {
+	if p.rest == 0 {
+		return usual
+	}
+	return min(usual, max(unrested-waited, 400*time.Millisecond))
+}
+
+// pause returns the rest before the next try.
+func (p pace) pause(waited time.Duration) time.Duration {
+	if waited < unrested {
+		return 0
+	}
+	return p.rest
+}

@@ -1,0 +1,38 @@
+package engine
+
+import (
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+func TestScaling(t *testing.T) {
+	for _, s := range scenarios.Builtin() {
+		before := scenarios.Format(s)
+		file, err := scenarios.Parse("copy.yaml", scenarios.Text(s.Name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, lease := range []time.Duration{200 * time.Millisecond, time.Hour} {
+			fixed := &history.Traits{Fixed: true, Lease: int64(lease), Eager: true}
+			got := Job{Scenario: s, Traits: fixed}.Fitted().Scenario
+			if got.Lease != lease || got.Renew >= lease || got.Network.Max > s.Network.Max || got.Rollback.Max > s.Rollback.Max {
+				t.Errorf("for a lease of %v:\n%s", lease, scenarios.Format(got))
+			}
+			if outlasts := s.Work.Min > s.Lease; outlasts != (got.Work.Min > lease) {
+				t.Errorf("%s: work of %v for a lease of %v tells another story", s.Name, got.Work, lease)
+			}
+			if (Job{Scenario: file, Traits: fixed}).Fitted().Scenario != file {
+				t.Errorf("%s: a file is scaled", s.Name)
+			}
+			if (Job{Scenario: s, Traits: &history.Traits{Lease: int64(lease)}}).Fitted().Scenario != s {
+				t.Errorf("%s is scaled to a lease that depends on Env.Lease", s.Name)
+			}
+		}
+		if scenarios.Format(s) != before {
+			t.Errorf("scaling has changed the original of %s", s.Name)
+		}
+	}
+}
