@@ -50,12 +50,15 @@ type World interface {
 type FullWorld interface {
 	World
 	callCanceller
+	clientClockStepper
 	clientKiller
 	commandHolder
+	demoter
 	keyDeleter
 	keyWriter
 	refusalPreparer
 	refuser
+	replicaStaller
 	scriptFlusher
 }
 

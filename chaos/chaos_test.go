@@ -82,6 +82,13 @@ func TestInject(t *testing.T) {
 		{"restart without data", "redis-restart", words("data", "lost"), []string{"restart, data kept false"}, []string{"undo restart"}},
 		{"failover", "failover", duration("lag", time.Second), []string{"promote"}, nil},
 		{
+			"a primary that hangs", "failover",
+			chaos.Args{Durations: map[string]time.Duration{"lag": time.Second}, Words: map[string]string{"old": "hangs"}},
+			[]string{"demote, hangs true"}, nil,
+		},
+		{"a replica that stalls", "replica-stall", chaos.Args{}, []string{"stall replica"}, []string{"undo stall replica"}},
+		{"a client's clock", "client-clock", duration("by", -time.Minute), []string{"step clock of A by -1m0s"}, nil},
+		{
 			"a partition holds both directions", "partition", chaos.Args{},
 			[]string{"upstream latency A 1 [latency=" + hour + "]", "downstream latency A 1 [latency=" + hour + "]"},
 			[]string{"undo downstream latency", "undo upstream latency"},

@@ -6,13 +6,15 @@ type Effect string
 
 // The effects.
 const (
-	Stops       Effect = "stops"        // the client's process stands still
-	Hangs       Effect = "hangs"        // the client's work stands still, and its lock runs
-	Blocks      Effect = "blocks"       // commands or replies are lost, late or refused
-	LosesKey    Effect = "loses-key"    // Redis may lose the lock's key
-	LosesData   Effect = "loses-data"   // Redis may lose any write
-	SkewsClock  Effect = "skews-clock"  // keys expire early or late
-	DelaysWrite Effect = "delays-write" // a write to the resource is late
+	Stops         Effect = "stops"          // the client's process stands still
+	Hangs         Effect = "hangs"          // the client's work stands still, and its lock runs
+	Blocks        Effect = "blocks"         // commands or replies are lost, late or refused
+	LosesKey      Effect = "loses-key"      // Redis may lose the lock's key
+	LosesData     Effect = "loses-data"     // Redis may lose any write
+	SkewsClock    Effect = "skews-clock"    // keys expire early or late
+	DelaysWrite   Effect = "delays-write"   // a write to the resource is late
+	SkewsClient   Effect = "skews-client"   // the client's wall clock is wrong
+	StallsReplica Effect = "stalls-replica" // WAIT blocks and fails; other commands work
 )
 
 // Effects returns the effects of the fault with its parameters.

@@ -1,37 +1,72 @@
 package chaos
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 )
 
-// failoverSpec kills the Redis server and puts its replica in its place, as
+// failoverSpec puts the replica in the place of the Redis server, as
 // Sentinel, a cluster or a cloud's hosted Redis does. Replication is
 // asynchronous: writes that the dead server had acknowledged but not yet replicated
 // are lost (Redis documentation, "Distributed locks", "Why failover-based
 // implementations are not enough"; redisson#5256).
 var failoverSpec = Spec{
 	Name:    "failover",
-	Doc:     "kills Redis and promotes its replica, which lags behind",
+	Doc:     "promotes the replica of Redis, which lags behind",
 	Effects: []Effect{Blocks, LosesKey, LosesData},
 	Params: []Param{
-		{Name: "lag", Kind: KindDuration, Required: true, Doc: "how far behind the replica is, such as 500ms; the same for all failovers of a scenario"},
+		{Name: "lag", Kind: KindDuration, Required: true, Doc: "how far behind the replica is, such as 500ms, unless WAIT has confirmed more; the same for all failovers of a scenario"},
+		{Name: "old", Kind: KindWord, OneOf: []string{dies, hangs, demoted},
+			Doc: "dies: the old primary's connections close; hangs: they stay open and silent; replica: they stay open and read-only; dies if absent"},
 	},
 	New: func(a Args) (Fault, error) {
 		lag := a.Durations["lag"]
-		return failover{lag}, positive("lag", lag)
+		return failover{lag, cmp.Or(a.Words["old"], dies)}, positive("lag", lag)
 	},
 	Text: func(a Args) string {
-		return "kills Redis and promotes its replica, which is " + text.Duration(a.Durations["lag"]) + " behind"
+		does := map[string]string{dies: "kills Redis", hangs: "lets Redis hang", demoted: "makes Redis read-only"}[cmp.Or(a.Words["old"], dies)]
+		return does + " and promotes its replica, which is " + text.Duration(a.Durations["lag"]) + " behind"
 	},
 }
 
-type failover struct{ lag time.Duration }
+// What becomes of the old primary.
+const (
+	dies    = "dies"
+	hangs   = "hangs"
+	demoted = "replica"
+)
+
+type failover struct {
+	lag time.Duration
+	old string
+}
+
+type demoter interface {
+	// Demote is like [World.Promote], but the connections stay with the old primary, which hangs or
+	// becomes a replica. It calls met when a connection first fails for that reason.
+	Demote(hangs bool, met func(proof string)) (proof string, err error)
+}
+
+// Lingers implements [Lingering]: a client learns of a hung server only by its timeout.
+func (f failover) Lingers() time.Duration {
+	if f.old == hangs {
+		return patience
+	}
+	return 0
+}
 
 // Prepare gives Redis its replica from the start of the run.
 func (f failover) Prepare(w World) error { return w.Replicate(f.lag) }
 
+// Inject fires again for each old connection that fails, because a client may use it much later.
 func (f failover) Inject(w World, _ string, fired func(string)) (func(), error) {
-	return once(fired)(w.Promote())
+	if f.old == dies {
+		return once(fired)(w.Promote())
+	}
+	if d, ok := w.(demoter); ok {
+		return once(fired)(d.Demote(f.old == hangs, fired))
+	}
+	return nil, ErrUnsupported
 }

@@ -61,6 +61,8 @@ type Spec struct {
 	StopsProcess bool
 	// Network: it hits a client's connections, and can be limited to some servers.
 	Network bool
+	// Virtual means that only virtual time has the fault. A scenario with it does not apply in live mode.
+	Virtual bool
 	// Effects lists all that the fault can do, with any parameters.
 	Effects []Effect
 	Params  []Param

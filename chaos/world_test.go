@@ -132,3 +132,18 @@ func (w *fakeWorld) OverwriteKey(expires bool) (string, error) {
 func (w *fakeWorld) PrepareRefusal(chaos.Refusal) error { return nil }
 
 var _ chaos.FullWorld = (*fakeWorld)(nil)
+
+func (w *fakeWorld) Demote(hangs bool, _ func(string)) (string, error) {
+	return w.call("demote, hangs %t", hangs)
+}
+
+func (w *fakeWorld) EnsureReplica() error { return nil }
+
+func (w *fakeWorld) StallReplica() (func(), string, error) {
+	proof, err := w.call("stall replica")
+	return w.undo("stall replica", err), proof, err
+}
+
+func (w *fakeWorld) StepClientClock(client string, d time.Duration) (string, error) {
+	return w.call("step clock of %s by %s", client, d)
+}

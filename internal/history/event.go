@@ -56,6 +56,12 @@ const (
 	NoWaiting    = 2 // the caller had asked the lock not to wait
 )
 
+// The Detail of [Misread].
+const (
+	Ahead  = "ahead"
+	Behind = "behind"
+)
+
 // Overwritten is the Value of [Unlocked] if the client replaced the key with its own.
 const Overwritten = 1
 
@@ -97,6 +103,7 @@ const (
 	Occupied  Kind = "occupied"   // other requests of Client take all its connections for Dur
 	Published Kind = "published"  // Redis sent a published message to Client
 	Scripted  Kind = "scripted"   // the script of Client's command made Value calls; Detail names them; only in a survey
+	Misread   Kind = "misread"    // the lock of Client first read its clock, which is wrong by Dur; Detail is Ahead or Behind
 )
 
 // Events of the harness.
@@ -116,7 +123,7 @@ var Kinds = []Kind{
 	Waiting, Acquired, Refused, Entered, Read, Checked, Wrote, Rejected, Unanswered, SoldOut,
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Neighbour, Occupied, Published, Scripted,
+	Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Neighbour, Occupied, Published, Scripted, Misread,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
 
@@ -195,7 +202,7 @@ func (h Header) Reword(sentence string) string {
 // only [Published] can trigger a fault.
 func (k Kind) Note() bool {
 	switch k {
-	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Neighbour, Occupied, Published, Scripted:
+	case Shortened, Changed, Retrying, AtReplica, Errored, Denied, SameToken, Queued, Neighbour, Occupied, Published, Scripted, Misread:
 		return true
 	}
 	return false

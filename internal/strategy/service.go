@@ -11,7 +11,7 @@ import (
 // anyServer lists the faults that need no Redis. A new fault is for Redis only until it is added.
 var anyServer = []string{
 	"pause", "hang", "crash", "cancel", "partition", "toxic", "reset", "reply-lost", "message", "delayed-write",
-	"clock-jump", "clock-rate", "redis-restart", "client-kill", "client-pause", "noop",
+	"clock-jump", "clock-rate", "client-clock", "redis-restart", "client-kill", "client-pause", "noop",
 }
 
 // Reaches reports whether the fault can reach the strategy's server.

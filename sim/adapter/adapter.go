@@ -28,6 +28,9 @@ type Env struct {
 	// refuses its own holder, the client continues without the inner entry.
 	Depth  int
 	Jitter func() float64 // in [0,1), from the client's own seeded generator
+	// Now is the client's wall clock, which the fault client-clock steps. Pass it to a lock that sends
+	// times to Redis or compares them with stored ones. Measure durations with time.Now and time.Since.
+	Now func() time.Time
 	// Scale is the speed-up of a live run; 0 means 1. Lease and Renew are already scaled.
 	// A strategy must divide its own pauses by Scale.
 	Scale float64

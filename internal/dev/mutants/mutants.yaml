@@ -594,3 +594,17 @@
   new: "if scaled && died && false {"
   tests:
     - ./sim/simtest TestShapes/lease-1h-undeclared
+
+- name: 'replica: what WAIT has confirmed is lost in a failover'
+  file: internal/redis/miniserver/failover.go
+  old: "r := s.replica.Load(); !r.steady {"
+  new: "r := s.replica.Load(); r.steady {"
+  tests:
+    - ./internal/redis/miniserver TestWhatWaitConfirmsSurvivesAFailover
+
+- name: 'cause: a wrong clock explains nothing'
+  file: internal/history/cause/defect_trusts_client_clock.go
+  old: "if read == nil {"
+  new: "if read == nil || condition {"
+  tests:
+    - ./sim/internal/suites/matrix TestCatalogue/trusts-client-clock

@@ -8,6 +8,7 @@ var Catalogue = []*Entry{
 	&refusalIgnored,
 	&lateGrantTrusted,
 	&scriptNotReloaded,
+	&trustsClientClock,
 
 	// The caller's mistakes.
 	&earlyClose,

@@ -10,6 +10,10 @@ var acquireLeavesKey = Entry{
 	Right:    "won, err = take(token)\nif err: remove(token) until Redis answers; return err",
 	rules: []rule{
 		on(func(o *orphan) *clue {
+			wait := o.confirming()
+			return when(o.afterAcquire() && wait != nil, "%s got the key, and left it when WAIT did not confirm it", o.who).see(wait)
+		}),
+		on(func(o *orphan) *clue {
 			return when(o.afterAcquire(), "%s got the key, and neither entered nor removed it", o.who)
 		}),
 	},

@@ -24,6 +24,9 @@ var acquireNotIdempotent = Entry{
 				succeeded := o.released != nil && o.released.Detail == ""
 				return when(lost.any() && succeeded && frees, "one release did not undo %s's repeated request", o.who).see(lost.fired())
 			}
+			if o.confirming() != nil { // it knew that it had the key
+				return nil
+			}
 			// A late request may belong to an earlier acquire, which had another token.
 			if lost.any() && o.log.after(lost[0].fired).upTo(o.locked).first(is(history.Refused)) != nil {
 				return nil

@@ -51,6 +51,8 @@ func (r *run) add(e *event) {
 	switch e.Kind {
 	case history.Fired, history.Over, history.Occupied:
 		r.addFault(e)
+	case history.Command:
+		r.meetStall(e)
 	case history.Changed:
 		if replacesHolder(e) && r.owner != "" && r.owner != e.Client {
 			r.add(&event{Seq: e.Seq, At: e.At, Kind: history.Unlocked, Client: e.Client, Owner: r.owner, Value: history.Overwritten})

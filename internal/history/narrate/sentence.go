@@ -272,6 +272,8 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 		return server + " sends a published message to " + who, trivial
 	case e.Kind == history.Scripted:
 		return "the script of " + who + " calls " + strings.ToUpper(e.Detail), trivial
+	case e.Kind == history.Misread:
+		return who + " reads its clock (" + length(e.Dur) + " " + e.Detail + ")", trivial
 	case e.Kind == history.Queued:
 		return who + " adds an entry to " + e.Text, trivial
 	case e.Kind == history.Neighbour && e.Detail == string(history.Releasing):

@@ -49,7 +49,7 @@ func (s *Server) block(c *Client, q call, r reply) *waiter {
 	switch {
 	case q.Name == "wait" && !r.failed():
 		timeout, r, waits = s.acknowledgement(c, q, r)
-		q = call{}
+		q = call{Command: q.Command} // no write serves it
 	case q.Has(dialect.Blocking) && r.isNull():
 		timeout, waits = timeoutOf(q)
 		r = c.null(nullArray)
@@ -167,35 +167,4 @@ func (s *Server) await(w *waiter) reply {
 	defer s.mu.Unlock()
 	s.release(func(o *waiter) bool { return o == w })
 	return w.reply
-}
-
-// wait counts the replicas that have the client's writes now.
-func (s *Server) wait(c *Client, q call) reply {
-	r := s.pass(c, q) // checks the arguments
-	if lag, has := s.Lag(); has && !r.failed() && time.Since(c.wrote) >= lag {
-		return integer(1)
-	}
-	return r
-}
-
-// acknowledgement returns how long a WAIT blocks, and its answer after that.
-func (s *Server) acknowledgement(c *Client, q call, now reply) (timeout time.Duration, then reply, waits bool) {
-	wanted, _ := parseInt(q.args[0])
-	if now.number() >= wanted {
-		return 0, now, false
-	}
-	ms, _ := parseInt(q.args[1])
-	timeout = time.Duration(min(ms, longest.Milliseconds())) * time.Millisecond
-	lag, has := s.Lag()
-	if !has || wanted > 1 {
-		s.Lack("replicas for WAIT " + q.args[0] + " in this scenario")
-	}
-	left := max(lag-time.Since(c.wrote), 1)
-	switch {
-	case !has || 0 < timeout && timeout < left:
-		return timeout, now, true
-	case wanted > 1:
-		return timeout, integer(1), true
-	}
-	return left, integer(1), true
 }

@@ -53,6 +53,7 @@ type Client struct {
 	watches  []*watch
 	channels map[string]bool // "subscribe NAME" or "psubscribe PATTERN"; nil before the first
 	wrote    time.Time       // of the last write
+	demoted  *refusal        // nil unless the connection has stayed with a former primary
 	inbox    []reply         // published messages that are not sent yet
 	after    []func()        // run before the reply, without the mutex
 }

@@ -48,11 +48,15 @@ func (s *Server) info(c *Client, q call) reply {
 	if s.replica.Load() != nil {
 		replicas = 1
 	}
+	role := "master"
+	if c.demoted != nil {
+		role, replicas = "slave", 0
+	}
 	section, known := map[string]string{
 		"":            clients + stats,
 		"clients":     clients,
 		"stats":       stats,
-		"replication": fmt.Sprintf("# Replication\r\nrole:master\r\nconnected_slaves:%d\r\n", replicas),
+		"replication": fmt.Sprintf("# Replication\r\nrole:%s\r\nconnected_slaves:%d\r\n", role, replicas),
 		"server": fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:standalone\r\nuptime_in_seconds:%d\r\n",
 			s.dialect.Release, int(s.now.Sub(s.started).Seconds())),
 	}[strings.ToLower(strings.Join(q.args, " "))]

@@ -70,7 +70,7 @@ func (s *Server) reject(c *Client, name string, q call) reply {
 		return wrongArity(q)
 	case c.tx != nil && q.Has(dialect.NoMulti):
 		return failure("ERR Command not allowed inside a transaction")
-	case len(s.refusals) == 0 && c.failing == nil:
+	case len(s.refusals) == 0 && c.failing == nil && c.demoted == nil:
 		return ""
 	}
 	request := s.request(q)

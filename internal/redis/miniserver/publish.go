@@ -14,6 +14,9 @@ func (s *Server) publish(c *Client, q call) reply {
 	var receivers []*Client
 	var n int64
 	for to := range s.clients {
+		if c.demoted != nil && to.demoted == nil { // a replica sends nothing to its primary
+			continue
+		}
 		had := len(to.inbox)
 		if to.channels["subscribe "+channel] {
 			to.inbox = append(to.inbox, to.pushOf("message", channel, message))
@@ -24,7 +27,10 @@ func (s *Server) publish(c *Client, q call) reply {
 			}
 		}
 		if len(to.inbox) > had {
-			receivers, n = append(receivers, to), n+int64(len(to.inbox)-had)
+			receivers = append(receivers, to)
+		}
+		if (c.demoted == nil) == (to.demoted == nil) { // a server counts only its own subscribers
+			n += int64(len(to.inbox) - had)
 		}
 	}
 	slices.SortFunc(receivers, func(a, b *Client) int { return cmp.Compare(a.id, b.id) })

@@ -48,15 +48,13 @@ func (s *Server) request(q call) dialect.Request {
 
 // refuse returns the error with which a request is refused, or "".
 func (s *Server) refuse(c *Client, q dialect.Request) reply {
-	if c.Exempt {
+	if c.Exempt || len(s.refusals) == 0 && c.demoted == nil && c.failing == nil {
 		return ""
 	}
-	for _, r := range s.refusals {
-		if text := s.dialect.Refuse(r.Refusal, q); text != "" {
-			return r.hit(c, q.Name, text)
+	for _, r := range slices.Concat(s.refusals, []*refusal{c.demoted, c.failing}) {
+		if r == nil || r.call > 0 {
+			continue
 		}
-	}
-	if r := c.failing; r != nil && r.call == 0 {
 		if text := s.dialect.Refuse(r.Refusal, q); text != "" {
 			return r.hit(c, q.Name, text)
 		}

@@ -9,10 +9,14 @@ import (
 	"github.com/lockchaos/simrun/internal/base/dialect"
 )
 
-// replica is always lag behind its primary. The primary's mutex guards held.
+// replica is lag behind its primary, unless WAIT has confirmed more or it has stalled. The primary's
+// mutex guards its changing fields.
 type replica struct {
-	lag  time.Duration
-	held []moment // the first is the replica's state, the last the primary's
+	lag     time.Duration
+	held    []moment  // the first is the replica's state, the last the primary's
+	steady  bool      // clients read it, so WAIT does not hurry it
+	stalls  int       // in force
+	stalled time.Time // when the first of them began
 }
 
 // moment is a state of the primary, and when it began.
@@ -36,11 +40,26 @@ func (r *replica) note(now time.Time, s snapshot) {
 }
 
 // catchUp drops the states that the replica has passed.
-func (r *replica) catchUp(now time.Time) {
-	for len(r.held) > 1 && now.Sub(r.held[1].since) >= r.lag {
+func (r *replica) catchUp(now time.Time) { r.receive(now.Add(-r.lag)) }
+
+// receive gives the replica the writes up to a time, as far as it can get them.
+func (r *replica) receive(until time.Time) {
+	for len(r.held) > 1 && !r.held[1].since.After(until) && r.gets(r.held[1].since) {
 		r.held[0] = moment{}
 		r.held = r.held[1:]
 	}
+}
+
+// gets reports whether a write of that time can reach the replica now.
+func (r *replica) gets(written time.Time) bool { return r.stalls == 0 || !written.After(r.stalled) }
+
+// delay is how long after a write the replica confirms it to WAIT. The lag of a failover is only the
+// worst that can happen to a write that nobody asked about.
+func (r *replica) delay() time.Duration {
+	if r.steady {
+		return r.lag
+	}
+	return min(r.lag, time.Millisecond)
 }
 
 // promote returns the replica's state, and how it differs from last, the primary's state.
@@ -78,7 +97,8 @@ func (l Loss) String() string {
 	return fmt.Sprintf("of %d keys %d are lost and %d as they were before; %d that were gone are back", l.Keys, l.Gone, l.Older, l.Back)
 }
 
-// Replicate gives the server a new replica, which starts in sync and gets changes after lag.
+// Replicate gives the server a new replica, which starts in sync and gets changes after lag, or when
+// WAIT asks for them.
 func (s *Server) Replicate(lag time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,6 +145,7 @@ func (s *Server) Promote() (lag time.Duration, loss Loss, err error) {
 // [Server.Replicate], and before s gets a command.
 func (s *Server) Follow(primary *Server) {
 	s.primary, s.dialect = primary, primary.dialect
+	primary.replica.Load().steady = true
 	s.Refuse(dialect.Refusal{Error: "READONLY"}, nil)
 }
 

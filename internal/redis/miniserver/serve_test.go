@@ -100,18 +100,37 @@ func TestRandomNumbersRepeatAfterARestart(t *testing.T) {
 	})
 }
 
-func TestWaitOutlastsTheLag(t *testing.T) {
+func TestWhatWaitConfirmsSurvivesAFailover(t *testing.T) {
 	served(t, func(t *testing.T, s *Server, expect func(string, ...string)) {
-		s.Replicate(time.Second)
-		expect(proto.Int(1), "ZADD", "z", "1", "acknowledged")
+		s.Replicate(time.Minute)
+		expect(proto.Int(1), "ZADD", "z", "1", "confirmed")
+		expect(proto.Int(1), "WAIT", "1", "300")
+		time.Sleep(time.Second)
+		resume := s.Stall()
+		time.AfterFunc(5*time.Second, resume)
+		expect(proto.Int(1), "WAIT", "1", "300") // the replica has this client's writes
+		time.Sleep(time.Second)
+		expect(proto.Int(1), "ZADD", "z", "2", "late")
 		expect(proto.Int(0), "WAIT", "1", "300")
 		expect(proto.Int(1), "WAIT", "1", "0")
-		expect(proto.Int(1), "ZADD", "z", "2", "lost")
+		time.Sleep(time.Second)
+		expect(proto.Int(1), "ZADD", "z", "3", "lost")
 		if _, _, err := s.Promote(); err != nil {
 			t.Fatal(err)
 		}
-		expect(proto.Strings("acknowledged"), "ZRANGE", "z", "0", "-1")
+		expect(proto.Strings("confirmed", "late"), "ZRANGE", "z", "0", "-1")
 	})
+}
+
+func TestPatterns(t *testing.T) {
+	for pattern, names := range map[string][2]string{ // one that matches, and one that does not
+		"lock:*": {"lock:", "lock"}, "*:a*b": {"x:a:ab", "x:a:abc"}, "h?t": {"hat", "ht"},
+		"[a-c]x": {"bx", "dx"}, "[^ab]": {"c", "a"}, `a\*`: {"a*", "ab"}, `[\]]`: {"]", "["},
+	} {
+		if !matches(pattern, names[0]) || matches(pattern, names[1]) {
+			t.Errorf("%q must match %q, and not %q", pattern, names[0], names[1])
+		}
+	}
 }
 
 func TestAWaiterThatHasGoneTakesNothing(t *testing.T) {

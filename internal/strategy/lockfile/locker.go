@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -20,6 +21,14 @@ import (
 type locker struct {
 	*spec
 	env strategy.Env
+}
+
+// now reads the client's wall clock.
+func (l *locker) now() time.Time {
+	if l.env.Now == nil {
+		return time.Now()
+	}
+	return l.env.Now()
 }
 
 // Reenters implements [strategy.Entrant].
@@ -144,7 +153,9 @@ func (h *lease) remove(ctx context.Context) error {
 func (h *lease) run(ctx context.Context, steps []step, refused error) (reply string, err error) {
 	ok, err := follow(steps, func(s step) (bool, error) {
 		v := h.values
-		v.now = time.Now()
+		if slices.Contains(s.uses, "NOW") {
+			v.now = h.of.now()
+		}
 		args := make([]any, 0, 2+len(s.words))
 		for _, word := range s.command(v) {
 			args = append(args, word)

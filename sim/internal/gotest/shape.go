@@ -91,6 +91,7 @@ func seen(t *history.Traits) string {
 	add(t.Renews, "it renews")
 	add(t.NeedsContext, "it renews only while the context of Lock lives (if that is meant, set Methods.KeepContext)")
 	add(!t.Renews && !t.NeedsContext, "it never renewed")
+	add(t.OwnClock, "it sends its own time.Now to Redis, so it depends on synchronised clocks unless that is only a name (pass it Env.Now to test that)")
 	add(t.Signals, "it reports a loss")
 	add(t.Waits, "Lock waits")
 	add(t.Tries, "Lock never waited, so simrun did the retrying")

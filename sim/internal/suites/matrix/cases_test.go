@@ -57,7 +57,10 @@ func cases() []lockCase {
 		variant("one-chance/late", sim.Strategy{}, renewing(nearTheEnd), "renewal-fails-once", "", patient),
 		variant("second-chance-unused", sim.Strategy{}, renewing(everyThird), "renewal-fails-once", "aborted", stops),
 		variant("wait/patient", sim.Strategy{}, renewing(everyThird), "failover", "", replicated(10*time.Second, true)),
-		variant("wait/leaves-key", sim.Strategy{}, renewing(everyThird), "failover", "orphan", replicated(time.Second, false)),
+		variant("wait/leaves-key", sim.Strategy{}, renewing(everyThird), "replica-stall", "orphan", replicated(time.Second, false)),
+		variant("wait/cleans-up", sim.Strategy{}, renewing(everyThird), "replica-stall", "", replicated(time.Second, true)),
+		variant("wait/outlasts-stall", sim.Strategy{}, renewing(everyThird), "replica-stall", "", replicated(time.Minute, true)),
+		variant("wait/hasty", sim.Strategy{}, renewing(everyThird), "failover", "", replicated(100*time.Millisecond, true)),
 		variant("stops-early", sim.Strategy{Like: "token"}, renewing(everyThird), "partition", "", func(m *mutex) { planted("error-aborts")(m); planted("releases-once")(m) }),
 		variant("mute/renews", sim.Strategy{Accept: []string{"loss-not-reported"}}, renewing(everyThird), "partition", "", planted("never-tells")),
 		variant("mute/renewal-dead", sim.Strategy{Accept: []string{"loss-not-reported"}}, renewing(never), "expiry", "overlap", planted("never-tells")),
@@ -65,9 +68,6 @@ func cases() []lockCase {
 		variant("hands-over", sim.Strategy{}, renewing(everyThird), "cancelled-release", "", handsOver(200*time.Millisecond)),
 		variant("first-key-expires", sim.Strategy{}, style{commands: scripts, renewal: never, waiter: polls, lease: 10 * time.Second}, "two-keys", "", none.plant),
 	)
-	strict := variant("wait/gives-up", sim.Strategy{}, renewing(everyThird), "failover", "", replicated(time.Second, true))
-	strict.aborts = true
-	all = append(all, strict)
 	return slices.Concat(all, semaphores(), takeOvers(), shortLeases())
 }
 

@@ -52,6 +52,7 @@ func entryCases() map[string]entryCase {
 	all := map[string]entryCase{
 		"lease-counted-from-reply": mended("third", "slow-replies", planted("trusts-late-renewal")),
 		"absolute-expiry":          mended("third", "clock-jump", expiresByOwnClock),
+		"trusts-client-clock":      {specimen{"third", "skewed-clocks", expiresByEnvClock}, specimen{plant: namesTokenByEnvClock}},
 		"no-renewal":               mended("plain", "expiry", planted("never-tells")),
 		"late-fence":               mended("fencing", "late-grant", planted("late-fence")),
 		"refusal-ignored":          {specimen{"third", two + "work: 20s", takesLong(regardless)}, specimen{plant: takesLong(func(s step) step { return s })}},

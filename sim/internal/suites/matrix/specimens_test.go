@@ -114,3 +114,16 @@ func expiresByOwnClock(m *mutex) {
 		return reply == "OK", unlessNil(err)
 	}
 }
+
+func expiresByEnvClock(m *mutex) {
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		reply, err := m.Redis.Do(ctx, "set", m.Key, token, "nx", "pxat", m.Now().Add(m.Lease).UnixMilli()).Text()
+		return reply == "OK", unlessNil(err)
+	}
+}
+
+// namesTokenByEnvClock reads the wrong clock, and does not depend on it.
+func namesTokenByEnvClock(m *mutex) {
+	unique := m.newToken
+	m.newToken = func() string { return fmt.Sprint(unique(), m.Now().UnixMilli()) }
+}

@@ -75,6 +75,9 @@ type LockPlan struct {
 
 // Make gives each thread of the process its lock.
 func (p LockPlan) Make(threads []*Holder) (err error) {
+	if p.Env.Now == nil {
+		p.Env.Now = time.Now
+	}
 	for i, h := range threads {
 		if first := threads[0]; i > 0 && !p.OwnLocks && !strategy.IsPersonal(first.Lock) {
 			h.Lock, h.LockClosed, h.Shared = first.Lock, first.LockClosed, true

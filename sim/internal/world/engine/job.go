@@ -18,7 +18,7 @@ type Job struct {
 	Strategy strategy.Strategy
 	Seed     uint64
 	Record   bool // keep the events in Outcome.Events
-	Survey   bool // fill in Outcome.Survey; in virtual time only
+	Survey   bool // fill in Outcome.Survey, and record the calls of scripts; in virtual time only
 	// Traits is the result of [Probe], or nil.
 	Traits *history.Traits
 	// Optional lists the ids of faults that need not fire. If one does not, the run is
@@ -47,6 +47,7 @@ type Outcome struct {
 type Survey struct {
 	Keys      []string // the strings and hashes with an expiry, in the watched database
 	Databases []int    // those with any key
+	SentTime  bool     // an argument of a command was close to time.Now
 }
 
 // Database returns the number of the database to watch.

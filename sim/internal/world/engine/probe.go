@@ -43,6 +43,7 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 	t.Key, t.Database, t.Endless = key, p.database, calm.keyed && calm.life == 0
 	t.AdmitsAll = !calm.keyed && !calm.live && p.admitsAll()
 	t.Declared = int64(max(s.Lease, 0))
+	t.OwnClock = calm.run.Survey.SentTime && p.sendsOwnTime()
 	t.Tries, t.Overdue = patience(calm.run.Events)
 	if calm.life > 0 && (calm.life-ProbeLease).Abs() > ProbeLease/20 {
 		t.Lease = int64(calm.life.Round(time.Millisecond))
@@ -121,8 +122,11 @@ type sighting struct {
 func (s sighting) renews() bool { return s.renewed || (s.spoke && !s.keyed) }
 
 // run plays a scenario with these keys.
-func (p prober) run(keys string) Outcome {
-	source := fmt.Sprintf("name: probe\nsummary: A probe.\nthink: 0s\nlease: %v\n%s\n", p.lease, keys)
+func (p prober) run(keys string) Outcome { return p.runThinking("0s", keys) }
+
+// runThinking is like run, with a pause before each section.
+func (p prober) runThinking(think, keys string) Outcome {
+	source := fmt.Sprintf("name: probe\nsummary: A probe.\nthink: %s\nlease: %v\n%s\n", think, p.lease, keys)
 	if p.strategy.Quorum {
 		source += "servers: 3\n"
 	}

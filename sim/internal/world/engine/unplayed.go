@@ -5,10 +5,15 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 )
 
-// NeedsVirtualTime returns why workers cannot play the job's clients, or "".
+// NeedsVirtualTime returns why live mode cannot play the job, or "".
 func (j Job) NeedsVirtualTime() string {
 	if j.Scenario.Client.Neighbours != "" {
 		return "neighbours need virtual time"
+	}
+	for _, f := range j.Scenario.Faults {
+		if f.Spec.Virtual {
+			return "the fault " + f.Spec.Name + " needs virtual time"
+		}
 	}
 	return ""
 }

@@ -289,3 +289,15 @@ func (w view) Promote() (string, error) {
 	}
 	return proof, err
 }
+
+// The faults that only virtual time has.
+
+func (view) Demote(bool, func(string)) (string, error) {
+	return "", fmt.Errorf("a primary that outlives its failover: %w", chaos.ErrUnsupported)
+}
+
+func (view) EnsureReplica() error { return chaos.ErrUnsupported }
+
+func (view) StallReplica() (func(), string, error) { return nil, "", chaos.ErrUnsupported }
+
+func (view) StepClientClock(string, time.Duration) (string, error) { return "", chaos.ErrUnsupported }

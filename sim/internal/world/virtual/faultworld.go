@@ -3,6 +3,7 @@ package virtual
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -25,6 +26,11 @@ func (w view) pool(client string) (*pool, error) {
 		return nil, err
 	}
 	return p.pools[w.redis.place], nil
+}
+
+// serverPools lists the pools of all processes that lead to the server.
+func (w view) serverPools() []*pool {
+	return slices.DeleteFunc(w.pools(), func(p *pool) bool { return p.server != w.redis })
 }
 
 var (
@@ -209,40 +215,13 @@ func (w view) Restart(keepData bool) (start func(), proof string, err error) {
 	return func() { r.down.Store(false) }, proof, nil
 }
 
-func (w view) Replicate(lag time.Duration) error {
-	if has, ok := w.redis.mini.Lag(); ok && has != lag {
-		return fmt.Errorf("a replica that is %v behind: there is one that is %v behind", lag, has)
-	} else if !ok {
-		w.redis.mini.Replicate(lag)
-	}
-	return nil
-}
-
-func (w view) Promote() (string, error) {
-	r := w.redis
-	if _, ok := r.mini.Lag(); !ok {
-		return "", errNoReplica
-	}
-	if r.down.Load() {
-		return "", errDown
-	}
-	n := w.hangUp()
-	lag, loss, err := r.mini.Promote()
-	if err != nil {
-		return "", err
-	}
-	r.mini.Replicate(lag)
-	r.watch.Replaced()
-	return fmt.Sprintf("Redis is dead, %d connections closed; its replica, %v behind, has taken its place: %s", n, lag, loss), nil
-}
-
 // hangUp closes all connections at Redis's end and returns how many were open. Replies in flight
 // still arrive.
 func (w view) hangUp() int {
 	n := w.redis.cut()
-	w.redis.endHalfOpen()
-	for _, p := range w.Processes() {
-		for _, c := range p.pools[w.redis.place].takeConns() {
+	w.redis.endHalfOpen(anyHalf)
+	for _, p := range w.serverPools() {
+		for _, c := range p.takeConns() {
 			_ = c.far.Close()
 		}
 	}

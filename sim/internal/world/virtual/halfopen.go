@@ -39,17 +39,21 @@ func (c *conn) leaveHalfOpen(m chaos.Message) {
 	}
 }
 
-// endHalfOpen closes the half-open connections, and reports whether there were any.
-func (s *redisServer) endHalfOpen() bool {
+// endHalfOpen closes the half-open connections that match, and reports whether there were any.
+func (s *redisServer) endHalfOpen(match func(*halfOpen) bool) (ended bool) {
 	s.mu.Lock()
 	halves := s.halves
-	s.halves = nil
 	s.mu.Unlock()
 	for _, h := range halves {
-		h.end()
+		if match(h) {
+			h.end()
+			ended = true
+		}
 	}
-	return len(halves) > 0
+	return ended
 }
+
+func anyHalf(*halfOpen) bool { return true }
 
 // serverEnd is a connection as Redis sees it. While it is half open, no close passes.
 type serverEnd struct {

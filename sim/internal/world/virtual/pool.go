@@ -91,7 +91,7 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	}
 	c := &conn{srv: l.server, client: l.client.Name, id: id, slot: up}
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
-	near.Stopped = l.client.Stop.IsStopped
+	near.Stopped, near.OnWrite = l.client.Stop.IsStopped, c.sends
 	far := memnet.End{Send: l.latency(id + " down"), Slot: down, OnWrite: c.replied}
 	if l.server.service != nil {
 		far.OnWrite = c.leaves
@@ -137,8 +137,11 @@ type skipsPings struct {
 	stopped func() bool
 }
 
+// ping is that health check on the wire.
+const ping = "*1\r\n$4\r\nping\r\n"
+
 func (c skipsPings) Write(b []byte) (int, error) {
-	if c.stopped() && string(b) == "*1\r\n$4\r\nping\r\n" && feedsChannel() {
+	if c.stopped() && string(b) == ping && feedsChannel() {
 		return len(b), nil
 	}
 	return c.Conn.Write(b)
@@ -207,6 +210,13 @@ func (l *pool) latency(direction string) memnet.Latency {
 	return func() time.Duration { return engine.Draw(r, l.client.scenario.Network) }
 }
 
+// connections returns all connections, in the order of dialling.
+func (l *pool) connections() []*conn {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.conns
+}
+
 // takeConns returns all connections and forgets them.
 func (l *pool) takeConns() []*conn {
 	l.mu.Lock()
@@ -228,10 +238,7 @@ func (l *pool) reset() (open int) {
 
 // close closes the sockets of a dead process, as the kernel would.
 func (l *pool) close() {
-	l.mu.Lock()
-	conns := l.conns
-	l.mu.Unlock()
-	for _, c := range conns {
+	for _, c := range l.connections() {
 		c.near.Die()
 	}
 }

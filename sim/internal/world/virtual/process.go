@@ -24,6 +24,7 @@ type process struct {
 	place    int // among the clients
 	seed     uint64
 	scenario *scenarios.Scenario
+	clock    *wallClock
 	pools    []*pool   // one for each server, in their order, then for the replica; then those of a twin
 	drivers  []*driver // one for each thread, and then for each neighbour
 }
@@ -38,7 +39,7 @@ func (p *process) crash() {
 
 // addProcess adds a process whose threads have no locks yet.
 func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
-	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario}
+	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, clock: new(wallClock)}
 	var clients []*redis.Client
 	for _, r := range w.reachable() {
 		pool := newPool(p, r, 0)
@@ -72,6 +73,7 @@ func (w *world) makeLocks(processes []*process) error {
 			Env:    strategy.Env{Key: lockKey, Owner: p.Owner, Lease: s.Lease, Renew: s.Renew, Cap: s.Cap, Depth: c.Depth},
 			Jitter: func(_ int, suffix string) *rand.Rand { return engine.Generator(w.Seed, "lock "+p.ID()+suffix) },
 		}
+		plan.Env.Now = w.nowOf(p)
 		if w.Strategy.Serve != nil {
 			plan.Env.Dial = p.pools[0].rdb.Options().Dialer
 		}
@@ -97,6 +99,7 @@ func (w *world) restart(dead *process, l *engine.Life) *process {
 		next.toxics = old.toxics
 		next.dialed.Store(old.dialed.Load())
 	})
+	p.clock = dead.clock
 	if err := w.construct(p); err != nil && p.Alive() {
 		if errors.As(err, new(misbehaviour)) {
 			w.Emit(unmade(err))

@@ -39,6 +39,7 @@ type redisServer struct {
 	scripts engine.Scripts
 	replies engine.Replies
 	survey  bool         // record the calls of scripts
+	sawTime atomic.Bool  // in a survey, a command has carried the time
 	down    atomic.Bool  // refuses connections
 	hold    *engine.Gate // stopped while the server applies no commands
 
@@ -68,12 +69,13 @@ type conn struct {
 	slot      int64        // memnet slot of the client's messages
 	near, far *memnet.Conn // the client's end and the server's
 
-	cut      atomic.Bool               // the server applies no more commands
-	command  atomic.Pointer[string]    // name of the command whose reply comes next
-	tracking atomic.Pointer[tracking]  // nil without client-side caching
-	half     atomic.Pointer[halfOpen]  // nil unless a fault has left the connection half open
-	mute     atomic.Bool               // replies and published messages are dropped
-	fates    [published + 1]*tampering // for the current message of each part; srv.mu guards it
+	cut      atomic.Bool                        // the server applies no more commands
+	command  atomic.Pointer[string]             // name of the command whose reply comes next
+	tracking atomic.Pointer[tracking]           // nil without client-side caching
+	half     atomic.Pointer[halfOpen]           // nil unless a fault has left the connection half open
+	hung     atomic.Pointer[func(proof string)] // set while the client has yet to meet its hung server
+	mute     atomic.Bool                        // replies and published messages are dropped
+	fates    [published + 1]*tampering          // for the current message of each part; srv.mu guards it
 
 	// Only the goroutine that serves the connection uses the rest.
 	pending []string // the lock's keys that the current command may touch
@@ -146,6 +148,9 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 		return
 	}
 	c.greets = chaos.Greets(name)
+	if c.srv.survey && slices.ContainsFunc(args, isNow) {
+		c.srv.sawTime.Store(true)
+	}
 	c.expire(name, args)
 	if !c.greets {
 		c.srv.watch.Hear(c.client, name, args)

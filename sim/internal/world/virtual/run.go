@@ -60,6 +60,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		rec = w.Recorder
 		w.run()
 		survey = w.survey
+		survey.SentTime = w.servers[0].sawTime.Load()
 	})
 	if waited.Swap(false) {
 		// go-redis keeps the timers of such waits in a sync.Pool, but a timer works only in the
@@ -113,7 +114,7 @@ func (w *world) run() {
 	}
 	w.Settle(context.Background())
 	for _, r := range w.servers {
-		if r.endHalfOpen() { // what Redis keeps of them is no leak of the lock
+		if r.endHalfOpen(anyHalf) { // what Redis keeps of them is no leak of the lock
 			time.Sleep(drainTime)
 		}
 	}
