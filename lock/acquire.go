@@ -163,8 +163,12 @@ func (a *attempt) giveUp() error {
 // undo gives up what the claim has, or may yet get.
 func (a *attempt) undo() {
 	b, id, place, late := a.b, a.claim.id, a.claim.place, a.late
+	patience := b.cfg.lease
+	if late { // a partition may deliver the request after a lease, and the key lives from then
+		patience = max(patience, tombstoneLife)
+	}
 	release{
-		cfg: b.cfg, retry: isTransient, expiry: time.Now().Add(b.cfg.lease),
+		cfg: b.cfg, retry: isTransient, expiry: time.Now().Add(patience),
 		send: func(ctx context.Context) (bool, error) {
 			return b.leave(ctx, &claim{id: id, place: place}, late)
 		},

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/sweep"
 )
 
 // Change says how a cell differs between two results.
@@ -53,6 +54,9 @@ func Compare(older, newer Results) Diff {
 			c.Shifts = c.shifts(older.unchecked())
 			before = slices.Delete(before, i, i+1)
 		}
+		if c.Was == nil && older.knowsSweptDefects(c) {
+			continue
+		}
 		c.Change = c.change()
 		// Users who change a scenario themselves want to know whether the lock still copes.
 		if c.ScenarioChanged && c.builtIn && c.Change != Unchanged {
@@ -66,6 +70,23 @@ func Compare(older, newer Results) Diff {
 	}
 	slices.SortStableFunc(d.Cells, func(a, b CellDiff) int { return cmp.Compare(a.Change, b.Change) })
 	return d
+}
+
+// knowsSweptDefects reports whether a cell is a sweep's proof of defects that r has too. After a
+// harmless edit of the lock, another run proves the same defect.
+func (r Results) knowsSweptDefects(c CellDiff) bool {
+	if _, swept := sweep.Parse(c.Scenario); !swept || c.Is.Verdict != Fail {
+		return false
+	}
+	for _, x := range c.Is.Explained {
+		for _, why := range x.Causes {
+			same := func(d Defect) bool { return d.Strategy == c.Strategy && d.Name == why.Name }
+			if why.Fails && !slices.ContainsFunc(r.Defects, same) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // cells lists the cells of r, as if each were added.

@@ -135,3 +135,21 @@ func TestAcceptUnknown(t *testing.T) {
 		}
 	}
 }
+
+func TestASweepIsWorseOnlyByANewDefect(t *testing.T) {
+	proving := func(scenario, defect string) Results {
+		why := Cause{Name: defect, Fails: true}
+		cell := breaching("orphan")
+		cell.Verdict, cell.Explained = Fail, []Explanation{{Property: "orphan", Causes: []Cause{why}}}
+		r := of(breaching())
+		r.Add(Results{Scenarios: []Scenario{{Name: scenario, Strategies: []Strategy{cell}}}})
+		r.Defects = []Defect{{Strategy: cell.Name, Cause: why}}
+		return r
+	}
+	older := proving("sweep-tiny-a-set1-busy", "acquire-leaves-key")
+	for defect, want := range map[string]Verdict{"acquire-leaves-key": Pass, "release-not-retried": Fail} {
+		if got := Compare(older, proving("sweep-tiny-a-set2-busy", defect)).Verdict(); got != want {
+			t.Errorf("with %s in another run: %s, want %s", defect, got, want)
+		}
+	}
+}

@@ -14,6 +14,7 @@ var Catalogue = []*Entry{
 	&earlyClose,
 	&lockOrder,
 	&foreignKey,
+	&forbiddenCommand,
 
 	// Limits of all leases.
 	&lostKey,

@@ -41,6 +41,7 @@ type stuck struct {
 	waiter   *state.Client                 // the one that has waited the longest
 	drops    map[*state.Client][]state.Ref // the keys that each client has won during its present acquire
 	closed   bool                          // a client has closed its connections
+	crash    state.Ref                     // the last one
 	releases state.Ref                     // the start of the last release
 	since    int64                         // when that period began
 	free     int64                         // when the key ended, or when its lease ends
@@ -108,6 +109,9 @@ func (s *stuck) watchHolder(e *history.Event) {
 		s.owner = s.st.Who
 	case history.Closed:
 		s.closed = true
+	case history.Crashed:
+		s.crash = s.st.Now
+		s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
 	case history.Releasing:
 		if s.owner == s.st.Who {
 			s.releases = s.st.Now
@@ -116,12 +120,14 @@ func (s *stuck) watchHolder(e *history.Event) {
 		c := s.st.Who
 		undisturbed := c != nil && !s.closed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
 		confirmed := e.Detail == "" && !s.st.Header.SilentRelease
-		if s.owner == c && (confirmed || undisturbed) && !s.st.Header.Claim {
+		// The last request of a client that has just died may take the key after this release.
+		inherited := s.crash.Known() && s.crash.At >= s.releases.At-2*s.st.Header.Latency
+		if s.owner == c && (confirmed || undisturbed) && !inherited && !s.st.Header.Claim {
 			s.free, s.key, s.owner = e.At, s.st.Now, nil
 			return
 		}
 		fallthrough
-	case history.Left, history.Over, history.Crashed:
+	case history.Left, history.Over:
 		s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
 	case history.Fired:
 		if s.st.LastFault == s.st.Now {

@@ -108,6 +108,8 @@ func TestSubject(t *testing.T) {
 	case "fails in a scenario that started early":
 		naive, _ := strategy.Lookup("naive")
 		Test(t, strategy.Strategy{New: naive.New})
+	case "is swept":
+		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "release-not-retried", "late-grant-trusted"}}, "sweep")
 	case "accepts":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "no-expiry", "unknown:few"}}, "expiry", "testdata/few.yaml")
 	case "accepts too much":
@@ -186,6 +188,8 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{"meets no scenario", "", []string{results.NoneApplies, "1 scenario does not apply"}, false},
 		{"has a long lease", "-simrun.seeds=1", []string{"4 scenarios are unknown, 1 holds", "too long for 4 scenarios", "pass Env.Lease"}, false},
 		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
+		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "acquire-not-idempotent: ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'", "Swept: all ", ": 1 defect"}, false},
+		{"is swept", "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", []string{"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "the reply is lost", "1 defect"}, false},
 		{"accepts", "", []string{"no new defect", "Accepted: loss-not-reported, no-renewal", "not seen in these runs: no-expiry;"}, true},
 		{"accepts too much", "", []string{`accept it for one scenario, as "unknown:SCENARIO"`}, false},
 		{"misspells", "", []string{`did you mean "expiry"?`}, false},

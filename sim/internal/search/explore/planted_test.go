@@ -22,6 +22,7 @@ func TestMain(m *testing.M) {
 		plant(f.name, f.mistake, f.spoil)
 	}
 	registerStyles()
+	plantForSweeps()
 	if pool.IsChild() {
 		pool.Child()
 	}

@@ -1,0 +1,34 @@
+package cause
+
+import (
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+var forbiddenCommand = Entry{
+	Name:     "forbidden-command",
+	Kind:     Limit,
+	Harm:     "a key stays if an ACL stops a release, or a script before it sets the expiry",
+	Evidence: "an ACL denied one of the lock's commands, and Redis does not undo half a script",
+	Repair:   "allow the lock's user all commands of its scripts",
+	rules: []rule{
+		on(func(o *orphan) *clue {
+			denial := o.log.after(o.releasing).during(0, o.until).first(isDenial)
+			return when(o.afterRelease() && denial != nil, "an ACL denied the release of %s, so another try seemed pointless", o.who).see(denial)
+		}),
+		on(func(o *overdue) *clue {
+			denial := o.logOf(o.set.Client).during(o.set.At, o.set.At).first(isDenial)
+			return when(o.endless() && denial != nil, "an ACL stopped the script of %s before it set the expiry", o.set.Client).see(denial)
+		}),
+		on(func(b *breach) *clue {
+			denial := b.latest(b.At, isDenial)
+			return when(b.leaks("key ") && denial != nil, "an ACL stopped a script halfway").see(denial)
+		}),
+	},
+}
+
+// isDenial reports whether an ACL has denied a command, or a call inside a script.
+func isDenial(e *event) bool {
+	return e.Kind == history.Errored && (strings.HasPrefix(e.Text, "NOPERM") || strings.Contains(e.Text, "ACL failure"))
+}

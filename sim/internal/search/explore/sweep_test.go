@@ -1,0 +1,202 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+)
+
+// plantForSweeps registers locks that go wrong only after one fault at one message.
+func plantForSweeps() {
+	plant("forgets-failed-try", "leaves the key of a try that got an error", func(p *planted) {
+		p.abandon = func(context.Context, *hold) {}
+	})
+	plant("floods-after-error", "asks without end once a try has failed", func(p *planted) {
+		p.abandon = func(_ context.Context, h *hold) {
+			for p.Redis.Ping(context.Background()).Err() == nil {
+			}
+		}
+	})
+	plant("livelocks", "gives each grant back", func(p *planted) {
+		p.since = func(asked time.Time) time.Time {
+			time.Sleep(100 * time.Millisecond)
+			return asked.Add(-p.Lease)
+		}
+	})
+}
+
+func tinySweep(t *testing.T, lock string, accept ...string) Sweep {
+	t.Helper()
+	s, known := strategy.Lookup(lock)
+	if !known {
+		t.Fatalf("no lock %s", lock)
+	}
+	s.Accept = accept
+	return Sweep{Strategy: s, Workloads: []string{"tiny"}, Options: runner.Options{Options: pool.Options{Stateless: true}}}
+}
+
+func swept(t *testing.T, s Sweep) (results.Results, results.Sweep) {
+	t.Helper()
+	r, err := s.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r, r.Sweeps[0]
+}
+
+func TestSweepProvesADefectByARunThatReplays(t *testing.T) {
+	s := tinySweep(t, "forgets-failed-try")
+	s.Options.Dir = t.TempDir()
+	r, sweep := swept(t, s)
+	if r.Verdict != results.Fail || !slices.Equal(sweep.Defects, []string{"acquire-leaves-key"}) || sweep.Workloads[0].Outcome != results.SweptHolds {
+		t.Fatalf("%s: %s", r.Verdict, wording.SweepText(sweep))
+	}
+	proof, cell := r.Defects[0], r.Scenarios[0].Strategies[0]
+	if want := "simrun -scenario " + proof.Scenarios[0] + " -strategy forgets-failed-try -seed 1"; proof.Proof.Replay != want || len(proof.Proof.Steps) == 0 {
+		t.Errorf("the proof is %+v, want steps and the replay %q", proof.Proof, want)
+	}
+	if cell.History == "" || len(cell.Findings) > 0 {
+		t.Errorf("a second run of %s did not give the same history: %+v", proof.Scenarios[0], cell)
+	}
+
+	s.Beside, s.Options.Procs = r, 1
+	again, sweepAgain := swept(t, s)
+	if diff := cmp.Diff(sweep, sweepAgain); diff != "" {
+		t.Errorf("one process sweeps differently:\n%s", diff)
+	}
+	if len(again.Scenarios) > 0 {
+		t.Errorf("%s proves a defect that the other scenarios show", again.Scenarios[0].Name)
+	}
+}
+
+func TestSweepPassesWhatIsSoundOrAccepted(t *testing.T) {
+	for lock, want := range map[string]string{"guarded": ": no defect", "forgets-failed-try": ": no new defect"} {
+		r, sweep := swept(t, tinySweep(t, lock, "acquire-leaves-key"))
+		if bound := wording.SweepBound(sweep); r.Verdict != results.Pass || !strings.HasPrefix(bound, "all ") || !strings.HasSuffix(bound, want) {
+			t.Errorf("%s: %s: %s", lock, r.Verdict, wording.SweepText(sweep))
+		}
+		if gone := wording.ReviewOf(r, lock).Gone; (len(gone) == 0) != (lock != "guarded") {
+			t.Errorf("%s: the accepted defects that did not show are %v", lock, gone)
+		}
+	}
+}
+
+func TestSweepEndsWithALivelock(t *testing.T) {
+	r, sweep := swept(t, tinySweep(t, "livelocks"))
+	if r.Verdict != results.Fail || !slices.Contains(sweep.Defects, "livelock") || sweep.Workloads[0].GivenUp == "" {
+		t.Errorf("%s: %s", r.Verdict, wording.SweepText(sweep))
+	}
+}
+
+func TestSweepEndsWithAFlood(t *testing.T) {
+	testneeds.Nightly(t)
+	r, sweep := swept(t, tinySweep(t, "floods-after-error"))
+	if said := wording.SweepText(sweep); r.Verdict == results.Pass || !strings.Contains(said, "commands without end") || sweep.Singles()[results.SweptNotReached] == 0 {
+		t.Errorf("%s: %s", r.Verdict, said)
+	}
+	if entries := wording.ReviewOf(r, "floods-after-error").ToAccept(); !slices.Contains(entries, "unknown:sweep-tiny") {
+		t.Errorf("to accept it takes %v", entries)
+	}
+}
+
+// A budget of one run ends the pairs after one first fault.
+func TestPairsResumeAndShardsAddUp(t *testing.T) {
+	s := tinySweep(t, "token", strategy.DefectsLike("token")...)
+	s.Options.Pool = pool.New(s.Options.Options)
+	defer s.Options.Pool.Close()
+	s.Pairs, s.Runs, s.Head = true, 1, shard.Header{Verb: "explore"}
+	dir := t.TempDir()
+
+	s.Log = filepath.Join(dir, "whole")
+	_, first := swept(t, s)
+	_, resumed := swept(t, s)
+	if first.Pairs.Done != 1 || resumed.Pairs.Done != 2 || resumed.Pairs.Outcomes[results.SweptHolds] <= first.Pairs.Outcomes[results.SweptHolds] {
+		t.Fatalf("first %+v, then %+v", first.Pairs, resumed.Pairs)
+	}
+	if said := wording.SweepText(resumed); !strings.Contains(said, "only 2 of ") {
+		t.Errorf("the bound hides the rest: %s", said)
+	}
+
+	var files []string
+	for n := range 2 {
+		s.Shard = shard.Shard{Number: n + 1, Of: 2}
+		s.Log = filepath.Join(dir, s.Shard.File())
+		files = append(files, s.Log)
+		swept(t, s)
+	}
+	parts, err := shard.Open(files, s.Head)
+	if err != nil {
+		t.Fatal(err)
+	}
+	merge, isSweep, err := Swept(parts)
+	if !isSweep || err != nil {
+		t.Fatalf("the shards are not those of a sweep: %v", err)
+	}
+	merge.Options = s.Options
+	if _, merged := swept(t, merge); !cmp.Equal(merged, resumed) {
+		t.Errorf("the shards give other results:\n%s", cmp.Diff(resumed, merged))
+	}
+
+	s.Seeds = 2
+	if _, err := s.Run(t.Context()); !errors.Is(err, shard.ErrForeign) {
+		t.Errorf("another sweep resumed from the file: %v", err)
+	}
+}
+
+func TestAnInterruptedSweepKeepsWhatIsDone(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	s := tinySweep(t, "guarded")
+	s.Options.Progress = func(p runner.Progress) {
+		if p.Ran >= 5 {
+			interrupt()
+		}
+	}
+	r, err := s.Run(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := r.Sweeps[0].Singles(); r.Verdict != results.Unknown || !r.Interrupted || n[results.SweptHolds] == 0 || n[results.SweptNotReached] == 0 {
+		t.Errorf("%s, with the outcomes %v", r.Verdict, n)
+	}
+}
+
+func TestOurLocksPassEverySingleFault(t *testing.T) {
+	testneeds.Nightly(t)
+	for _, lock := range []string{"guarded", "fenced", "fair", "redlock"} {
+		s := tinySweep(t, lock)
+		s.Workloads = nil
+		r, sweep := swept(t, s)
+		t.Logf("%s: %s", lock, wording.SweepText(sweep))
+		if r.Verdict != results.Pass || sweep.Singles()[results.SweptUnknown] > 0 {
+			t.Errorf("%s: %s: %+v", lock, r.Verdict, r.Defects)
+		}
+	}
+}
+
+func TestOurLocksPassEveryPairOfFaults(t *testing.T) {
+	testneeds.Nightly(t)
+	for _, lock := range []string{"guarded", "fenced", "fair"} {
+		s := tinySweep(t, lock)
+		s.Pairs = true
+		r, sweep := swept(t, s)
+		t.Logf("%s: %s", lock, wording.SweepText(sweep))
+		if p := sweep.Pairs; r.Verdict != results.Pass || p.Done < p.Firsts || p.Firsts == 0 {
+			t.Errorf("%s: %s: %+v", lock, r.Verdict, r.Defects)
+		}
+	}
+}
