@@ -426,3 +426,24 @@ func TestFullWorldHasEveryOptionalMethod(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsFitCommands(t *testing.T) {
+	for _, tt := range []struct {
+		m          chaos.Message
+		fit, unfit string
+	}{
+		{chaos.Message{Error: "OOM"}, "set evalsha exec", "multi del get eval_ro"},
+		{chaos.Message{Error: "READONLY"}, "set del eval", "get subscribe"},
+		{chaos.Message{Error: "LOADING"}, "get evalsha", "multi subscribe"},
+		{chaos.Message{Error: "NOSCRIPT"}, "evalsha", "eval set"},
+		{chaos.Message{Error: "ERR", Reply: true}, "set exec", "multi subscribe"},
+		{chaos.Message{Error: "NOPERM", Call: 2}, "eval evalsha", "set"},
+	} {
+		tt.m.Do = chaos.Error
+		for command := range strings.FieldsSeq(tt.fit + " " + tt.unfit) {
+			if got := tt.m.Fits(command); got != slices.Contains(strings.Fields(tt.fit), command) {
+				t.Errorf("%+v fits %s: %t", tt.m, command, got)
+			}
+		}
+	}
+}

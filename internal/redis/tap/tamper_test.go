@@ -28,6 +28,8 @@ func TestTamper(t *testing.T) {
 		"a late reply":             {chaos.Message{Do: chaos.Delay, By: 20 * time.Millisecond, Reply: true}, "1", "1", "reply of 4 bytes to incr on connection A#1 delayed by 20ms"},
 		"a command that is let go": {chaos.Message{Do: chaos.Delay, By: time.Hour, Until: over}, "1", "1", "incr on connection A#1 delayed by at most 1h0m0s"},
 		"a reply that is let go":   {chaos.Message{Do: chaos.Delay, By: time.Hour, Until: over, Reply: true}, "1", "1", "reply of 4 bytes to incr on connection A#1 delayed by at most 1h0m0s"},
+		"a refused command":        {chaos.Message{Do: chaos.Error, Error: "ERR"}, "-ERR upstream fa", "0", "incr on connection A#1 answered with ERR"},
+		"a replaced reply":         {chaos.Message{Do: chaos.Error, Error: "ERR", Reply: true}, "-ERR upstream fa", "1", "reply of 4 bytes to incr on connection A#1 replaced by a proxy's error"},
 		"a duplicate command":      {chaos.Message{Do: chaos.Duplicate}, "2", "2", "incr on connection A#1 sent twice, the first reply dropped"},
 	}
 	for name, tt := range tests {
@@ -143,6 +145,31 @@ func TestHold(t *testing.T) {
 		got := make([]byte, 4)
 		if _, err := conn.Read(got); err != nil || string(got) != ":1\r\n" {
 			t.Errorf("answered %q, %v", got, err)
+		}
+	})
+}
+
+func TestTamperWithOnePublishedMessage(t *testing.T) {
+	servers(t, func(t *testing.T, addr string) {
+		var tap *Tap
+		var seen atomic.Int32
+		o := silent("")
+		o.Published = func(string) {
+			if seen.Add(1) == 2 {
+				tap.Tamper(chaos.Message{Do: chaos.Drop, Published: true}, func(string) {})
+			}
+		}
+		tap = newTestTap(t, "A", addr, o)
+		sub := dial(t, tap.Addr()).Subscribe(t.Context(), "news")
+		defer sub.Close()
+		must(sub.Receive(t.Context()))
+		for _, word := range []string{"first", "second", "third"} {
+			must(dial(t, addr).Publish(t.Context(), "news", word).Result())
+		}
+		for _, want := range []string{"first", "third"} {
+			if got := must(sub.ReceiveMessage(t.Context())).Payload; got != want {
+				t.Errorf("heard %s, want %s", got, want)
+			}
 		}
 	})
 }
