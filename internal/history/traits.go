@@ -47,7 +47,7 @@ func (t *Traits) Longest() int64 {
 
 // Declaration returns the sentence that tells how to declare a fixed lease, or "" for any other. t may be nil.
 func (t *Traits) Declaration() string {
-	if t == nil || !t.Fixed {
+	if t == nil || !t.Fixed || t.Declared > 0 {
 		return ""
 	}
 	lease := time.Duration(t.Lease)

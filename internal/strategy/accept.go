@@ -21,7 +21,7 @@ var (
 	likeToken    = slices.Concat(likeWatchdog, []string{
 		"no-renewal", "renewal-stops", "renewal-under-acquire-context", "gives-up-early",
 		"loss-not-reported", "renewal-result-ignored", "renewal-retakes-key",
-		"release-not-retried", "acquire-not-idempotent",
+		"release-not-retried", "acquire-not-idempotent", "lease-rounded-down",
 	})
 	likeNaive = slices.Concat(likeToken, []string{
 		"unchecked-release", "check-then-delete", "shared-token", "reused-token", "unchecked-held",

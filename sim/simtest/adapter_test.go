@@ -62,7 +62,7 @@ func inDatabase(build func(*plain) *simtest.Methods) func(*plain) *simtest.Metho
 
 var databaseShapes = map[string]shape{
 	"database": {
-		build: inDatabase(prefixed), scenarios: "eviction failover", passes: true,
+		build: inDatabase(prefixed), scenarios: "eviction failover", passes: true, part: true,
 		once: []string{`it uses database 3; its key "app:lock:item" lives for Env.Lease`},
 	},
 	"database-plain-delete": {build: inDatabase(plainDelete), scenarios: "foreign-delete", once: []string{"unchecked-release: "}},

@@ -36,7 +36,7 @@ func init() { maps.Copy(shapes, leaseShapes) }
 var leaseShapes = map[string]shape{
 	"lease-200ms": {
 		strategy:  simtest.Strategy{Like: "guarded", New: guardedFor(200 * time.Millisecond)},
-		scenarios: "expiry partition last-moment failed-acquire slow-replies", passes: true, never: "not apply",
+		scenarios: "expiry partition last-moment failed-acquire slow-replies", passes: true, part: true, never: "not apply",
 		once: []string{"lives for 200 ms whatever Env.Lease is; the built-in scenarios are scaled to a lease of 200 ms"},
 	},
 	"lease-200ms-never-renewed": {
@@ -50,7 +50,7 @@ var leaseShapes = map[string]shape{
 	"lease-2m": {build: fixed(2*time.Minute, plainDelete), scenarios: "foreign-delete", once: []string{"unchecked-release: "}, never: "unknown"},
 	"lease-1h": {
 		strategy: simtest.Strategy{Lease: time.Hour}, build: fixed(time.Hour, renewing),
-		scenarios: "foreign-delete crash-between-commands", passes: true, never: "not apply",
+		scenarios: "foreign-delete crash-between-commands", passes: true, part: true, never: "not apply",
 		once: []string{"scaled to a lease of 1 h; it renews"},
 	},
 	"lease-1h-plain-delete": {
@@ -63,7 +63,7 @@ var leaseShapes = map[string]shape{
 	},
 	"lease-1h-in-a-file": { // a file keeps its times, and the declaration spares the lock the blame
 		strategy: simtest.Strategy{Lease: time.Hour}, build: fixed(time.Hour, (*plain).methods),
-		scenarios: "testdata/short-wait.yaml", passes: true,
+		scenarios: "testdata/short-wait.yaml", passes: true, part: true,
 	},
 	"lease-30ms-undeclared": {
 		build: fixed(30*time.Millisecond, (*plain).methods), scenarios: "check-then-delete",

@@ -28,6 +28,8 @@ type shape struct {
 	once      []string // the output has each of these exactly once
 	never     string
 	slow      bool
+	seeds     int  // at least so many
+	part      bool // the lock is not meant to pass the other scenarios
 }
 
 var appRedis *redis.Client
@@ -139,6 +141,54 @@ var shapes = map[string]shape{
 		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },
 		scenarios: "expiry", once: []string{"shared-token: "},
 	},
+	"owner-and-count": {
+		build: func(p *plain) *simtest.Methods {
+			const both = ifOwner + `redis.call('DEL', KEYS[2]) return redis.call('DEL', KEYS[1])`
+			count := p.Key + ":count"
+			p.Key += ":owner"
+			return &simtest.Methods{
+				Lock: func(ctx context.Context) error {
+					if err := p.lock(ctx); err != nil {
+						return err
+					}
+					return p.Redis.Set(ctx, count, 1, p.Lease).Err()
+				},
+				Unlock: func(ctx context.Context) error {
+					return p.Redis.Eval(context.WithoutCancel(ctx), both, []string{p.Key, count}, p.token).Err()
+				},
+			}
+		},
+		strategy: simtest.Strategy{SilentRelease: true}, scenarios: "eviction", once: []string{`its key "lock:item:owner"`}, passes: true, part: true,
+	},
+	"stalls-in-the-probe": {
+		build: func(p *plain) *simtest.Methods {
+			p.Key = "app:" + p.Key
+			var mu sync.Mutex
+			var end context.CancelFunc
+			alone := func(script string) error {
+				mu.Lock()
+				defer mu.Unlock()
+				return p.eval(context.Background(), script)
+			}
+			return &simtest.Methods{
+				Lock: func(ctx context.Context) error {
+					if err := p.lock(ctx); err != nil {
+						return err
+					}
+					ctx, end = context.WithCancel(ctx)
+					go func() {
+						for sleep(ctx, p.Renew) {
+							_ = alone(prolong)
+						}
+					}()
+					return nil
+				},
+				Unlock: func(context.Context) error { end(); return alone(remove) },
+			}
+		},
+		strategy: simtest.Strategy{Like: "guarded"}, scenarios: "foreign-delete",
+		once: []string{"renewal-under-acquire-context: ", `its key "app:lock:item"`},
+	},
 	"prefix-and-other-keys": {
 		build: func(p *plain) *simtest.Methods {
 			m := prefixed(p)
@@ -171,10 +221,6 @@ var shapes = map[string]shape{
 	},
 	"ignores-context":          {build: deaf, scenarios: "failed-acquire", once: []string{"ignores-context: "}, never: "unknown"},
 	"ignores-context-accepted": {strategy: simtest.Strategy{Accept: []string{"ignores-context"}}, build: deaf, scenarios: "failed-acquire", passes: true},
-	"whole-seconds": {
-		build:     func(p *plain) *simtest.Methods { p.Lease = p.Lease.Truncate(time.Second); return p.methods() },
-		scenarios: "check-then-delete", passes: true, once: []string{"it cuts the lease to whole seconds"},
-	},
 	"reenters-and-extends": {
 		build: func(p *plain) *simtest.Methods {
 			m := reentrant(p, p.Lease.Milliseconds())
@@ -241,7 +287,7 @@ func TestShape(t *testing.T) {
 	if s.New == nil {
 		s.New = func(e simtest.Env) (lock.Locker, error) { return sh.build(newPlain(e)), nil }
 	}
-	if sh.passes {
+	if sh.passes && !sh.part {
 		sh.scenarios = testneeds.Size(sh.scenarios, "")
 	}
 	simtest.Test(t, s, strings.Fields(sh.scenarios)...)
@@ -253,7 +299,7 @@ func TestShapes(t *testing.T) {
 			if sh.slow {
 				testneeds.Nightly(t)
 			}
-			seeds := testneeds.Size("-simrun.seeds=1", "-simrun.seeds=3")
+			seeds := fmt.Sprint("-simrun.seeds=", max(sh.seeds, testneeds.Size(1, 3)))
 			out, err := exec.Command(os.Args[0], "-test.run=^TestShape$", "-shape="+name, seeds).CombinedOutput()
 			t.Logf("%s", out)
 			if passes := err == nil; passes != sh.passes {

@@ -5,6 +5,7 @@ package cause
 var Catalogue = []*Entry{
 	// Defects that no fault excuses.
 	&shortLease,
+	&leaseRoundedDown,
 	&refusalIgnored,
 	&lateGrantTrusted,
 	&scriptNotReloaded,

@@ -14,7 +14,8 @@ var reusedToken = Entry{
 		on(func(m *removal) *clue {
 			// While the holder is inside, a delayed removal belongs to an earlier acquire.
 			earlier := m.phase != holding || (m.delays(m.event).any() && m.delays(m.event)[0].fired.Seq < m.acquired.Seq)
-			return when(m.own() && earlier && !m.bare() && !m.overwrites, "an earlier acquire of %s removed the key of a later one", m.process).see(m.event)
+			cleansUp := m.threads && m.phase == asking && m.endsAcquire()
+			return when(m.own() && earlier && !cleansUp && !m.bare() && !m.overwrites, "an earlier acquire of %s removed the key of a later one", m.process).see(m.event)
 		}),
 		on(func(a *admission) *clue {
 			// The lock either answered at once, or Redis took its request for the holder's.

@@ -132,7 +132,7 @@ func (r *run) removalAt(e *event) *removal {
 		m.overwrites, m.phase = true, asking
 		return m
 	}
-	if m.phase == holding && r.threads && !m.overwrites && isDelete(m.command) && r.anyAsks(e) {
+	if m.phase == holding && r.threads && !m.overwrites && (isDelete(m.command) || m.endsAcquire()) && r.anyAsks(e) {
 		m.phase = asking
 	}
 	if m.overwrites && t.lateRenewal(e) != nil {
@@ -156,6 +156,11 @@ func (r *run) anyAsks(e *event) bool {
 	return slices.ContainsFunc(r.h.Clients, func(thread string) bool {
 		return history.Process(thread) == e.Client && r.turnOf(thread, e).phaseAt(e) == asking
 	})
+}
+
+// endsAcquire reports whether an acquire of the process failed as soon as the removal was answered.
+func (m *removal) endsAcquire() bool {
+	return m.log.after(m.event).during(0, m.event.At+m.trip()).first(is(history.Refused)) != nil
 }
 
 // own reports whether the process removed its own key.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
@@ -134,7 +135,8 @@ func (s *server) run(o Order) (err error) {
 	}
 	if o.Probe {
 		s.monitor.begin(o.First)
-		got := &Outcome{Run: verdict.Run{Seed: o.First}, Traits: s.Probe(st)}
+		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
+		got := &Outcome{Run: verdict.Run{Seed: o.First}, Traits: engine.ProbeInSteps(st, s.probeRun, soFar)}
 		s.monitor.end()
 		return s.send(reply{Seed: o.First, Outcome: got})
 	}

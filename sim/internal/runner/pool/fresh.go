@@ -36,7 +36,7 @@ func (p *Pool) lock(name string) *lockState {
 	return p.locks[name]
 }
 
-// Traits probes a lock once. The result is nil if the lock does not survive the probe.
+// Traits probes a lock once. The result is nil if the lock does not survive its first runs.
 func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error) {
 	l := p.lock(name)
 	l.mu.Lock()

@@ -73,9 +73,9 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 }
 
 // Probe plays the probe runs of a lock.
-func (p *Player) Probe(s strategy.Strategy) *history.Traits {
-	return engine.Probe(s, func(j engine.Job) engine.Outcome { return virtual.Run(p.Host, j) })
-}
+func (p *Player) Probe(s strategy.Strategy) *history.Traits { return engine.Probe(s, p.probeRun) }
+
+func (p *Player) probeRun(j engine.Job) engine.Outcome { return virtual.Run(p.Host, j) }
 
 func isLeak(v check.Violation) bool { return v.Property == classLeak }
 

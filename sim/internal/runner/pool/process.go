@@ -17,6 +17,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -163,6 +164,7 @@ func (p *process) send(v any) {
 
 // outcome waits for the outcome of the seed o.First.
 func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error) {
+	var soFar *history.Traits
 	for got == nil {
 		stop := context.AfterFunc(ctx, p.child.End)
 		r, err := p.receive()
@@ -179,9 +181,14 @@ func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error
 			got = diedOf(o.First, *r.Stall)
 		case r.Outcome != nil:
 			got = r.Outcome
+		case r.Traits != nil:
+			soFar = r.Traits
 		case o.Pace != nil:
 			o.Pace(o.First, r.Sections, time.Since(p.began))
 		}
+	}
+	if got.Dead {
+		got.Traits = soFar
 	}
 	p.seeds++
 	got.Wall, p.began = time.Since(p.began), time.Now()

@@ -61,6 +61,10 @@ func entryCases() map[string]entryCase {
 			m.free = m.eval(when(m.layout.mine, luaDelete))
 			m.newToken = func() string { return m.Owner }
 		}),
+		"lease-rounded-down": mended("plain", "odd-lease", func(m *mutex) {
+			planted("never-tells")(m)
+			m.Lease = m.Lease.Truncate(time.Second)
+		}),
 		"false-alarm":        mended("third", two+"work: 20s", func(m *mutex) { m.margin = m.Lease * 9 / 10 }),
 		"release-leaves-key": mended("third", "shared-object", func(m *mutex) { m.free = m.absent }),
 		"unclaimed-grant":    {specimen{"third", two + "work: 1s", handsOver(time.Minute)}, specimen{plant: handsOver(200 * time.Millisecond)}},

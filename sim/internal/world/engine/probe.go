@@ -22,7 +22,13 @@ const probeWait = 2 * time.Second
 // Probe plays a few short runs of a lock, and returns what they show. It returns nil if the
 // lock lets nobody in, and gives no reason. The runs are not judged.
 func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
-	p := prober{strategy: s, play: play, lease: ProbeLease}
+	return ProbeInSteps(s, play, func(history.Traits) {})
+}
+
+// ProbeInSteps is [Probe] for a lock that may end its process. Before each late run, it
+// passes on the traits that hold if it never returns.
+func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Traits)) *history.Traits {
+	p := prober{strategy: s, play: play, soFar: soFar, lease: ProbeLease}
 	rivals := fmt.Sprintf("clients: 2\nwait: %v\nclient: {attempts: 1}", probeWait)
 	calm := p.watch(longEnough, rivals)
 	if calm.entered == 0 {
@@ -65,7 +71,7 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 // longEnough outlasts the leases that locks usually choose.
 const longEnough = 65 * time.Second
 
-// watchHolder finds out whether the lock renews, and how it tells its holder of a loss.
+// watchHolder finds out whether the lock renews.
 func (p prober) watchHolder(t *history.Traits, calm sighting) {
 	lease := p.lease
 	if calm.life > history.ShortestLease && calm.life < longEnough && t.Lease > 0 { // else its unit is wrong
@@ -83,23 +89,32 @@ func (p prober) watchHolder(t *history.Traits, calm sighting) {
 		t.Renews = calm.renews()
 	}
 	if !t.Renews && !calm.live { // a live lock runs in another process, out of reach
+		p.soFar(*t)
 		p.strategy = keepingContext(p.strategy)
 		t.NeedsContext = p.watch(work, "clients: 1").renews()
 	}
+	p.watchLoss(t, calm, lease, work)
+}
+
+// watchLoss finds out how the lock tells its holder of a loss. The partition comes last, because
+// it stalls a lock that holds a mutex during I/O.
+func (p prober) watchLoss(t *history.Traits, calm sighting, lease, work time.Duration) {
 	cutOff := calm
 	if t.Renews || t.NeedsContext {
+		p.soFar(*t)
+		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
+		t.Times = t.Signals // as the judge assumes without a probe
+		p.soFar(*t)
 		cutOff = p.watch(work, fmt.Sprintf("clients: 1\nfaults: [{partition: {on: entered, for: %v}}]", work))
 	}
-	t.Signals = cutOff.stopped > 0
-	t.Times = t.Signals && (!calm.keyed || cutOff.stopped <= lease+lease/20)
-	if t.Renews && !t.Signals {
-		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
-	}
+	t.Signals = t.Signals || cutOff.stopped > 0
+	t.Times = cutOff.stopped > 0 && (!calm.keyed || cutOff.stopped <= lease+lease/20)
 }
 
 type prober struct {
 	strategy strategy.Strategy
 	play     func(Job) Outcome
+	soFar    func(history.Traits)
 	lease    time.Duration
 	database int
 }

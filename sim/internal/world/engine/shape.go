@@ -27,11 +27,20 @@ func (p prober) findKey(calm Outcome) string {
 	if declared || usesOwn || len(calm.Survey.Keys) > maxCandidates {
 		return ""
 	}
-	var found []string
+	var found, personal []string
 	for _, key := range calm.Survey.Keys {
-		if p.strategy = watching(s, key); showsHolder(p.run(takingTurns)) {
-			found = append(found, key)
+		p.strategy = watching(s, key)
+		out := p.run(takingTurns)
+		if !showsHolder(out) {
+			continue
 		}
+		found = append(found, key)
+		if !slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.SameToken }) {
+			personal = append(personal, key)
+		}
+	}
+	if len(found) > 1 { // a key with one value for all clients, such as a count, only accompanies the owner's
+		found = personal
 	}
 	if len(found) != 1 {
 		return ""
