@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
 // tell ends the subtest of a scenario. One defect shows in many scenarios, so it fails only the
@@ -24,7 +25,9 @@ func (s *session) tell(t *testing.T, sc results.Scenario) {
 		return
 	}
 	reasons := wording.Blamed(cell)
-	if len(reasons) == 0 {
+	if len(reasons) == 0 && holdsMutex(sc) { // its reason names a function, which varies
+		reasons = []string{pool.MutexHeld}
+	} else if len(reasons) == 0 {
 		reasons = []string{reason(cell)}
 	}
 	if !slices.ContainsFunc(reasons, func(r string) bool { return !slices.Contains(s.reported, r) }) {

@@ -26,8 +26,8 @@ import (
 type Live struct {
 	// Serve makes this process a client, and never returns.
 	Serve func(strategy.Strategy)
-	// Open starts live mode. Each client is a copy of the command.
-	Open func(ctx context.Context, s strategy.Strategy, client *exec.Cmd) (Player, error)
+	// Open starts live mode. Each client is a copy of the command. log gets the details of the progress.
+	Open func(ctx context.Context, s strategy.Strategy, client *exec.Cmd, log func(string)) (Player, error)
 }
 
 // Player plays the live runs of one lock, many at once.
@@ -56,7 +56,11 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	defer giveUp(nil)
 	client, err := at.start()
 	at.fatalIf(t, err)
-	player, err := mode.Open(ctx, s, client)
+	player, err := mode.Open(ctx, s, client, func(line string) {
+		if testing.Verbose() {
+			fmt.Printf("%s: live for %v: %s\n", t.Name(), time.Since(began).Round(time.Second), line)
+		}
+	})
 	at.fatalIf(t, err)
 	defer func() {
 		if err := player.Close(); err != nil {
@@ -64,7 +68,7 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 		}
 	}()
 	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, live: player}
-	all.sideBySide(ctx, inputs)
+	all.sideBySide(ctx, inputs, began)
 	all.traits = player.Traits()
 	if kept && len(all.judged) > 0 {
 		all.report(withoutPNG, began)
@@ -74,10 +78,10 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 
 // sideBySide starts all subtests at once; t.Parallel would admit only one for each core. They end
 // in order, so the same subtest fails for a defect each time.
-func (s *session) sideBySide(ctx context.Context, inputs []runner.Input) {
+func (s *session) sideBySide(ctx context.Context, inputs []runner.Input, began time.Time) {
 	s.t.Helper()
 	var progress roster
-	defer progress.show(s.t.Name())()
+	defer progress.show(s.t.Name(), began)()
 	var all sync.WaitGroup
 	previous := make(chan struct{})
 	close(previous)
@@ -175,11 +179,11 @@ func (r *roster) String() string {
 }
 
 // show prints the progress until stop is called.
-func (r *roster) show(test string) (stop func()) {
+func (r *roster) show(test string, began time.Time) (stop func()) {
 	const interval = 20 * time.Second
 	stopped := make(chan struct{})
 	go func() {
-		began, ticks := time.Now(), time.Tick(interval)
+		ticks := time.Tick(interval)
 		for {
 			select {
 			case <-ticks:

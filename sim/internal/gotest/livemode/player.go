@@ -48,6 +48,7 @@ type player struct {
 	play    playFunc
 	probe   *probe
 	seen    sightings
+	log     func(string)
 
 	end     context.CancelFunc // ends the probe
 	probing sync.WaitGroup
@@ -57,7 +58,7 @@ type player struct {
 // context returns when the others are done, which may take minutes.
 const patience = 8 * time.Minute
 
-func open(ctx context.Context, s strategy.Strategy, client *exec.Cmd) (gotest.Player, error) {
+func open(ctx context.Context, s strategy.Strategy, client *exec.Cmd, log func(string)) (gotest.Player, error) {
 	if s.Serve != nil {
 		return nil, errors.New("a lock with Serve runs only in virtual time; use simtest.Test")
 	}
@@ -66,7 +67,7 @@ func open(ctx context.Context, s strategy.Strategy, client *exec.Cmd) (gotest.Pl
 	if err != nil {
 		return nil, err
 	}
-	p := &player{session: session, play: session.Play}
+	p := &player{session: session, play: session.Play, log: log}
 	ctx, p.end = context.WithCancel(ctx)
 	if p.probe, err = startProbe(ctx, s, p.play, &p.probing); err != nil {
 		return nil, errors.Join(err, p.Close())

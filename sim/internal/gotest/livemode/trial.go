@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -66,6 +67,7 @@ func (t *trial) decide(ctx context.Context) (engine.Outcome, error) {
 		case len(open) == 0:
 			t.seed += seedStep // a story need not happen with each seed
 		}
+		t.say("is repeated, because a run at scale %v left a doubt: %s", last.scale, doubt(last, open))
 		var next attempt
 		next, err = t.repeat(ctx, last, open)
 		hopeless := next.unknown == last.unknown && len(open) == 0 && next.scale == 1 && length(t.fitted().Scenario) > usualRun/2
@@ -75,6 +77,17 @@ func (t *trial) decide(ctx context.Context) (engine.Outcome, error) {
 		last = next
 	}
 	return engine.Outcome{}, err
+}
+
+func (t *trial) say(format string, args ...any) {
+	t.log(t.job.Scenario.Name + " " + fmt.Sprintf(format, args...))
+}
+
+func doubt(a attempt, open []failure) string {
+	if len(open) == 0 {
+		return a.unknown
+	}
+	return strings.Join(wording.Map(open, func(f failure) string { return f.cause }), ", ")
 }
 
 // first plays the first attempt, on what the glance has shown. If the exact probe contradicts the
@@ -102,6 +115,7 @@ func (t *trial) first(ctx context.Context) (attempt, error) {
 			run.Report = cause.Of(run.Header, run.Events)
 			return t.count(t.judge(run, scale), nil), nil
 		}
+		t.say("starts again, because the probe has shown another key, lease or pace")
 	}
 }
 
