@@ -71,6 +71,9 @@ func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running
 		if sameFit(traits, p.first.traits) && traits != nil && p.first.traits != nil {
 			traits.Lease = p.first.traits.Lease
 		}
+		if traits != nil && traits.Lease == 0 && !scales(traits, fast) { // a stall may have spoilt it
+			fast, _ = traitsOf(s, p.fastRun)
+		}
 		p.exact = shape{traits, scales(traits, fast), p.first.poll}
 	})
 	return p, nil
@@ -189,6 +192,9 @@ func scales(exact, fast *history.Traits) bool {
 	if exact == nil || fast == nil {
 		return false
 	}
-	followsLease := exact.Lease == 0 && fast.Lease == 0
-	return followsLease && exact.Renews == fast.Renews && exact.Signals == fast.Signals
+	// The scale multiplies the delay of a measurement, which makes the lease look shorter.
+	near := engine.ProbeLease*3/4 < time.Duration(fast.Lease) && time.Duration(fast.Lease) < engine.ProbeLease*5/4
+	followsLease := exact.Lease == 0 && (fast.Lease == 0 || near)
+	keepsUp := (fast.Renews || !exact.Renews) && (fast.Signals || !exact.Signals)
+	return followsLease && keepsUp
 }
