@@ -36,7 +36,7 @@ type Player interface {
 	Setup() *results.Setup
 	Traits() *history.Traits                  // nil until the probe is complete
 	ProvedIn(defect string) (scenario string) // where a run in real time has shown it; may be empty
-	Note() string                             // what the results do not say; may be empty
+	Notes() []string                          // what the results do not say; each may be empty
 	Close() error
 }
 
@@ -46,6 +46,9 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	at, child := enterWith(t, &s, mode.Serve)
 	if child {
 		return
+	}
+	if slices.Contains(names, sweepName) {
+		t.Fatal("simrun: the sweep needs virtual time; use simtest.Test for it")
 	}
 	inputs := inputsFor(t, s, names)
 	began := time.Now()

@@ -88,7 +88,9 @@ func (s *session) summary(v wording.Review) string {
 	}
 	add("Accepted: ", v.AcceptedText())
 	if s.live != nil { // an accepted defect need not show in each live test
-		add("Note: ", s.live.Note())
+		for _, note := range s.live.Notes() {
+			add("Note: ", note)
+		}
 	} else if options.seed == 0 && !filtersSubtests(s.t) {
 		add("Note: ", v.GoneText())
 	}

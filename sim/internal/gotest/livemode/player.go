@@ -8,6 +8,7 @@ package livemode
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"sync"
@@ -50,6 +51,9 @@ type player struct {
 	seen    sightings
 	log     func(string)
 
+	mu      sync.Mutex
+	leftOut time.Duration // the length of the longest scenario that did not fit
+
 	end     context.CancelFunc // ends the probe
 	probing sync.WaitGroup
 }
@@ -86,7 +90,23 @@ func (p *player) Traits() *history.Traits {
 
 func (p *player) ProvedIn(defect string) string { return p.seen.solidIn(failure{cause: defect}) }
 
-func (p *player) Note() string { return p.seen.note() }
+func (p *player) Notes() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	notes := []string{p.seen.note()}
+	if p.leftOut > 0 {
+		enough := (p.leftOut*3/2 + 5*time.Minute).Round(time.Minute) // for the probe and a repetition too
+		notes = append(notes, fmt.Sprintf("to leave nothing out, pass -timeout %.0fm to this test alone, or let the lock use Env.Lease", enough.Minutes()))
+	}
+	return notes
+}
+
+// leaveOut notes the length of a scenario that did not fit.
+func (p *player) leaveOut(length time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.leftOut = max(p.leftOut, length)
+}
 
 func (p *player) Close() error {
 	p.end()

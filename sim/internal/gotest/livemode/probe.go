@@ -1,10 +1,10 @@
 package livemode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/story"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -53,7 +54,7 @@ func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running
 	fastProbe.Go(func() { fast, _ = traitsOf(s, p.fastRun) }) // after an error the lock runs in real time
 	running.Go(fastProbe.Wait)
 	var calm []history.Event
-	traits, err := traitsOf(s, func(j engine.Job) (engine.Outcome, error) {
+	traits, err := p.measured(s, func(j engine.Job) (engine.Outcome, error) {
 		out, err := p.shortRun(j)
 		if calm == nil && err == nil {
 			calm, err = out.Events, unmade(out)
@@ -66,7 +67,7 @@ func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running
 	p.first = shape{traits, traits != nil && traits.Lease == 0, pollOf(calm)}
 	running.Go(func() {
 		defer close(p.done)
-		traits, p.err = traitsOf(s, func(j engine.Job) (engine.Outcome, error) { return p.exactRun(j)() })
+		traits, p.err = p.measured(s, func(j engine.Job) (engine.Outcome, error) { return p.exactRun(j)() })
 		fastProbe.Wait()
 		if sameFit(traits, p.first.traits) && traits != nil && p.first.traits != nil {
 			traits.Lease = p.first.traits.Lease
@@ -97,18 +98,54 @@ func traitsOf(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)
 		}
 		return out
 	})
-	if t == nil || err != nil {
+	if err != nil {
 		return nil, err
 	}
-	// A measured lease lacks the time that the answer took.
+	return t, nil
+}
+
+// measured is traitsOf, and also finds out whether the lock has a fixed lease.
+func (p *probe) measured(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)) (*history.Traits, error) {
+	var calm *scenarios.Scenario
+	t, err := traitsOf(s, func(j engine.Job) (engine.Outcome, error) {
+		calm = cmp.Or(calm, j.Scenario)
+		return play(j)
+	})
+	if t == nil || !t.Keyed || t.Endless {
+		return t, err
+	}
+	lone := *calm
+	lone.Clients, lone.MinSections, lone.Lease, lone.Renew = 1, 1, 3*calm.Lease, 3*calm.Renew
+	out, err := p.run(engine.Job{Scenario: &lone, Strategy: s, Traits: t, Seed: 1, Record: true, Survey: true}, 1, time.Millisecond, 0, 10*time.Second)
+	life, second := cmp.Or(time.Duration(t.Lease), engine.ProbeLease), firstLife(out.Events)
+	if t.Fixed = (second - life).Abs() < life/4; t.Fixed { // a lock may add jitter
+		t.Lease = int64(max(second, time.Duration(t.Lease)))
+	}
+	t.Lease = int64(roundUp(time.Duration(t.Lease)))
+	return t, err
+}
+
+// firstLife returns the life of the key when the first client enters.
+func firstLife(events []history.Event) (life time.Duration) {
+	for _, e := range events {
+		switch e.Kind {
+		case history.Locked, history.Renewed, history.Shortened:
+			life = time.Duration(e.Dur)
+		case history.Entered:
+			return life
+		}
+	}
+	return 0
+}
+
+// roundUp restores a lease from the life that was left when simrun looked.
+func roundUp(life time.Duration) time.Duration {
 	unit := 10 * time.Millisecond
-	if t.Lease > int64(time.Second) {
+	if life > time.Second {
 		unit = 250 * time.Millisecond
 	}
-	if t.Lease > int64(unit) {
-		t.Lease = int64(time.Duration(t.Lease).Round(unit))
-	}
-	return t, nil
+	const clockError = 3 * time.Millisecond
+	return (life - clockError + unit).Truncate(unit)
 }
 
 // unmade returns the error of the strategy's New, if it failed in this run.
@@ -124,7 +161,7 @@ func unmade(out engine.Outcome) error {
 // exactRun starts a run in real time, unless it has begun. The function waits for it.
 func (p *probe) exactRun(j engine.Job) func() (engine.Outcome, error) {
 	const halfMinute = 35 * time.Second // two such rounds still outlast a key that is named after the minute
-	id := verdict.Digest(j.Scenario) + strings.Join(j.Strategy.Watched(""), " ")
+	id := fmt.Sprint(verdict.Digest(j.Scenario), j.Strategy.Watched(""), j.Database())
 	run := sync.OnceValues(func() (engine.Outcome, error) { return p.run(j, 1, j.Scenario.Work.Max, halfMinute, 3*time.Minute) })
 	if earlier, started := p.runs.LoadOrStore(id, run); started {
 		return earlier.(func() (engine.Outcome, error))
@@ -184,7 +221,8 @@ func sameFit(a, b *history.Traits) bool {
 	if b == nil {
 		b = &none
 	}
-	return a.Key == b.Key && time.Duration(a.Lease-b.Lease).Abs() <= time.Duration(a.Lease/20)
+	sameLease := a.Fixed == b.Fixed && time.Duration(a.Lease-b.Lease).Abs() <= time.Duration(a.Lease/4)
+	return a.Key == b.Key && a.Database == b.Database && sameLease
 }
 
 // scales reports whether a lock does at a higher speed what it does in real time.

@@ -69,6 +69,16 @@ func (s *sightings) unproven(of []failure) (open []failure, news <-chan struct{}
 	return slices.DeleteFunc(slices.Clone(of), func(f failure) bool { return s.all[f].proven() }), s.news
 }
 
+// settle lets single sightings count, because no time is left for a second. It reports whether
+// all the failures count now.
+func (s *sightings) settle(failures []failure) bool {
+	for _, f := range failures {
+		s.add(f, sighting{runs: 1})
+	}
+	open, _ := s.unproven(failures)
+	return len(open) == 0
+}
+
 func (s *sightings) solidIn(f failure) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

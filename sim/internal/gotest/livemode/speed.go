@@ -3,8 +3,12 @@ package livemode
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 )
@@ -36,10 +40,21 @@ func length(s *scenarios.Scenario) time.Duration {
 	return min(total+hindered, s.Limit) + live.Aftermath(s)
 }
 
-// limited returns the scenario with a limit that a stuck run reaches in reasonable time.
+// limited returns the scenario with a limit that a stuck run reaches in reasonable time. A built-in
+// fault ends soon after it has starved the waiters, because nothing new happens later.
 func limited(s *scenarios.Scenario) *scenarios.Scenario {
 	short := *s
-	short.Limit = min(s.Limit, 2*length(s)+3*s.Lease)
+	if s.IsBuiltin() {
+		starved := time.Duration(check.Bound(history.Header{Lease: int64(s.Lease)}, "starved"))
+		enough := max(starved, s.Bounds["starved"]) + s.Lease
+		short.Faults = slices.Clone(s.Faults)
+		for i, f := range short.Faults {
+			if f.Until == "" {
+				short.Faults[i].For = chaos.Range{Min: min(f.For.Min, enough), Max: min(f.For.Max, enough)}
+			}
+		}
+	}
+	short.Limit = min(s.Limit, 2*length(&short)+3*s.Lease)
 	return &short
 }
 
@@ -61,6 +76,7 @@ func scaleFor(s *scenarios.Scenario, d time.Duration) (scale float64, fits bool)
 
 // firstScale returns the scale of a scenario's first run, if the real time left is enough for one.
 func (l shape) firstScale(s *scenarios.Scenario, left time.Duration) (scale float64, fits bool) {
+	left -= left / 10 // the length is an estimate
 	if !l.scales {
 		return 1, length(s) <= left
 	}

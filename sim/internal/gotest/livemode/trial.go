@@ -49,6 +49,7 @@ func (p *player) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) 
 	t := trial{player: p, job: j, lock: p.probe.first, seed: j.Seed}
 	out, err := t.decide(inTime)
 	if ctx.Err() == nil && (errors.Is(err, errLeftOut) || err != nil && inTime.Err() != nil) {
+		p.leaveOut(length(t.fitted().Scenario))
 		return t.unknown(errLeftOut.Error()), nil
 	}
 	out.Header.Seed = j.Seed // the same seed leads to the same attempts
@@ -70,6 +71,9 @@ func (t *trial) decide(ctx context.Context) (engine.Outcome, error) {
 		t.say("is repeated, because a run at scale %v left a doubt: %s", last.scale, doubt(last, open))
 		var next attempt
 		next, err = t.repeat(ctx, last, open)
+		if err != nil && ctx.Err() != nil && t.seen.settle(open) {
+			return last.Outcome, nil
+		}
 		hopeless := next.unknown == last.unknown && len(open) == 0 && next.scale == 1 && length(t.fitted().Scenario) > usualRun/2
 		if hopeless {
 			n = max(n, maxAttempts-1)
@@ -115,7 +119,7 @@ func (t *trial) first(ctx context.Context) (attempt, error) {
 			run.Report = cause.Of(run.Header, run.Events)
 			return t.count(t.judge(run, scale), nil), nil
 		}
-		t.say("starts again, because the probe has shown another key, lease or pace")
+		t.say("starts again, because the lock has another key or lease than it seemed, or needs real time")
 	}
 }
 

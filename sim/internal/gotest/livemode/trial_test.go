@@ -78,7 +78,7 @@ func TestOnlyRealTimeBlames(t *testing.T) {
 			if !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
 				t.Errorf("the result is %q, want %q", got, tt.want)
 			}
-			if note := p.Note(); !strings.Contains(note, tt.note) || (note == "") != (tt.note == "") {
+			if note := p.seen.note(); !strings.Contains(note, tt.note) || (note == "") != (tt.note == "") {
 				t.Errorf("the note is %q, want %q", note, tt.note)
 			}
 		})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -70,7 +71,7 @@ func (o *observer) options() tap.Options {
 		Command: func(client, name string, args []string) {
 			o.watch.Hear(client, name, args)
 			o.emit(o.scripts.Command(client, name, args))
-			if why := keyobserver.Leaves(name, args); why != "" {
+			if why := keyobserver.Leaves(name, args); why != "" && args[0] != strconv.Itoa(o.admin.Options().DB) {
 				o.breaks(errors.New(why))
 			}
 		},

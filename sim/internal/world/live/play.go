@@ -79,7 +79,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	w.reportLeftovers()
 	w.conclude(begun, failure{})
 	out := w.Outcome()
-	out.Survey.Keys = w.firstKeys
+	out.Survey = w.survey
 	return Played{out, w.stalls()}, ctx.Err()
 }
 
@@ -145,15 +145,15 @@ func Aftermath(s *scenarios.Scenario) time.Duration {
 			wait = max(wait, m.By)
 		}
 		if slices.Contains(f.Effects(), chaos.DelaysWrite) {
-			wait = engine.Settling
+			wait = max(wait, f.Args.Durations["by"])
 		}
 	}
-	return min(wait+moment, engine.Settling)
+	return wait + moment
 }
 
 // settle is [engine.Stage.Settle] without the minutes in which nothing can happen.
 func (w *world) settle(ctx context.Context) {
-	wait, keyWait := Aftermath(w.Scenario), min(w.Scenario.Lease+moment, engine.Settling)
+	wait, keyWait := Aftermath(w.Scenario), min(w.Scenario.Lease+moment, w.Settling())
 	if w.Survey { // a probe run is not judged
 		wait, keyWait = 0, moment
 	}

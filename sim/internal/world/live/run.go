@@ -25,12 +25,13 @@ func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error)
 	if j.Unplayable = j.NeedsVirtualTime(); j.Unplayable != "" {
 		return j.Unplayed("live"), nil
 	}
-	room := roomFor(j.Fitted().Scenario, s.options.Scale)
+	fitted := j.Fitted().Scenario
+	room := roomFor(fitted, s.options.Scale)
 	if err := s.room.Acquire(ctx, room); err != nil {
 		return engine.Outcome{}, err
 	}
 	defer s.room.Release(room)
-	scale := min(s.options.Scale, max(1, float64(j.Scenario.Lease)/float64(LeastLease)))
+	scale := min(s.options.Scale, max(1, float64(fitted.Lease)/float64(LeastLease)))
 	for attempt := 1; ; attempt++ {
 		w, err := s.declaredWorld(ctx, j, scale)
 		if err != nil {

@@ -57,6 +57,30 @@ func (s *server) expiring() (keys []string) {
 	return keys
 }
 
+// usedDatabases lists the databases that have a key.
+func (s *server) usedDatabases() (used []int) {
+	const databases = 16
+	ctx, cancel := context.WithTimeout(context.Background(), lookTimeout)
+	defer cancel()
+	rdb := redis.NewClient(s.redis.Options()) // the admin's connections must stay in their database
+	defer func() { _ = rdb.Close() }()
+	pipe := rdb.Pipeline()
+	var sizes []*redis.IntCmd
+	for db := range databases {
+		pipe.Do(ctx, "select", db)
+		sizes = append(sizes, pipe.DBSize(ctx))
+	}
+	if _, err := pipe.Exec(ctx); err != nil {
+		return nil
+	}
+	for db, size := range sizes {
+		if size.Val() > 0 {
+			used = append(used, db)
+		}
+	}
+	return used
+}
+
 // leftovers describes the remaining subscriptions and keys without expiry. It skips the keys in
 // keeps.
 func (s *server) leftovers(ctx context.Context, keeps []string) (left []string) {

@@ -26,8 +26,8 @@ type world struct {
 	servers     []*server
 	replicaTaps []*tap.Tap  // one for each client, if locks can read a replica
 	network     []io.Closer // all taps and proxies
-	survey      sync.Once
-	firstKeys   []string // see [engine.Survey].Keys
+	surveying   sync.Once
+	survey      engine.Survey
 }
 
 func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *world, err error) {
@@ -96,11 +96,13 @@ func (w *world) noteGrant() {
 	if !w.Survey {
 		return
 	}
-	w.survey.Do(func() {
+	w.surveying.Do(func() {
+		var keys []string
 		for _, s := range w.servers {
-			w.firstKeys = append(w.firstKeys, s.expiring()...)
+			keys = append(keys, s.expiring()...)
 		}
-		w.firstKeys = slices.Compact(slices.Sorted(slices.Values(w.firstKeys)))
+		slices.Sort(keys)
+		w.survey = engine.Survey{Keys: slices.Compact(keys), Databases: w.servers[0].usedDatabases()}
 	})
 }
 
@@ -248,7 +250,9 @@ func (w *world) openServers(ctx context.Context) error {
 			return err
 		}
 		prefix = r.Prefix()
-		w.servers = append(w.servers, &server{redis: r, admin: redis.NewClient(r.Options())})
+		admin := *r.Options()
+		admin.DB = w.Database()
+		w.servers = append(w.servers, &server{redis: r, admin: redis.NewClient(&admin)})
 	}
 	w.key = prefix + "lock:item"
 	return nil
