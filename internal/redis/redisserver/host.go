@@ -111,9 +111,16 @@ type effect = struct {
 // harm is what clients have done to the server; see [Server.Harm].
 type harm = struct{ Class, What string }
 
-// Open chooses the simulated server by its name, and returns the address.
-func (h *host) Open(name string, addr *string) error {
-	h.mini.Simulate(dialect.Named(name))
+// opening has the [Options] that a host needs.
+type opening = struct {
+	Dialect  string
+	Database int
+}
+
+// Open chooses the simulated server, and returns the address.
+func (h *host) Open(o opening, addr *string) error {
+	h.mini.Simulate(dialect.Named(o.Dialect))
+	h.mini.Watch(o.Database)
 	*addr = h.addr
 	return nil
 }

@@ -58,7 +58,7 @@ func startHosted(ctx context.Context, o Options) (*hosted, error) {
 		return nil, err
 	}
 	s := &hosted{child: child, calls: rpc.NewClient(duplex{child.Out, child.In}), harmed: make(chan struct{})}
-	if s.addr, err = request[string](ctx, s, "Open", o.Dialect); err != nil {
+	if s.addr, err = request[string](ctx, s, "Open", opening{o.Dialect, o.Database}); err != nil {
 		if ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
 			<-child.Done() // Close would hide why it ended
 		}

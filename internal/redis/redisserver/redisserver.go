@@ -52,6 +52,8 @@ type Options struct {
 	Prefix string
 	// Dialect names the server that miniredis simulates; a real server ignores it.
 	Dialect string
+	// Database is the one with the lock's keys. A miniredis reports the use of any other.
+	Database int
 	// Reaper is told of the processes and directories of a server started
 	// here. It may be nil.
 	Reaper *proc.Reaper

@@ -50,6 +50,7 @@ type player struct {
 	probe   *probe
 	seen    sightings
 	log     func(string)
+	linger  time.Duration // before a repetition, because many runs are judged at once when the probe ends
 
 	mu      sync.Mutex
 	leftOut time.Duration // the length of the longest scenario that did not fit
@@ -71,7 +72,7 @@ func open(ctx context.Context, s strategy.Strategy, client *exec.Cmd, log func(s
 	if err != nil {
 		return nil, err
 	}
-	p := &player{session: session, play: session.Play, log: log}
+	p := &player{session: session, play: session.Play, log: log, linger: time.Second}
 	ctx, p.end = context.WithCancel(ctx)
 	if p.probe, err = startProbe(ctx, s, p.play, &p.probing); err != nil {
 		return nil, errors.Join(err, p.Close())

@@ -1,6 +1,7 @@
 package livemode
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -20,6 +21,8 @@ const (
 	shortestLease = 3 * time.Second
 	// longestPoll is the longest pause of a waiter in the scenario's time: half the bound of stuck.
 	longestPoll = 2500 * time.Millisecond
+	// maxClients bounds the clients of a built-in scenario, because simrun looks at the key for each poll.
+	maxClients = 12
 )
 
 // length estimates how long a run of a sound lock takes, in the scenario's time.
@@ -41,20 +44,23 @@ func length(s *scenarios.Scenario) time.Duration {
 }
 
 // limited returns the scenario with a limit that a stuck run reaches in reasonable time. A built-in
-// fault ends soon after it has starved the waiters, because nothing new happens later.
+// scenario also loses its crowd, and a long fault ends soon after it has starved the waiters.
 func limited(s *scenarios.Scenario) *scenarios.Scenario {
 	short := *s
 	if s.IsBuiltin() {
+		if s.Clients > maxClients {
+			short.Clients, short.MinSections = maxClients, s.MinSections*maxClients/s.Clients
+		}
 		starved := time.Duration(check.Bound(history.Header{Lease: int64(s.Lease)}, "starved"))
-		enough := max(starved, s.Bounds["starved"]) + s.Lease
+		enough := cmp.Or(s.Bounds["starved"], starved) + s.Lease
 		short.Faults = slices.Clone(s.Faults)
 		for i, f := range short.Faults {
-			if f.Until == "" {
-				short.Faults[i].For = chaos.Range{Min: min(f.For.Min, enough), Max: min(f.For.Max, enough)}
+			if f.Until == "" && f.For.Min > 2*enough {
+				short.Faults[i].For = chaos.Range{Min: enough, Max: enough}
 			}
 		}
 	}
-	short.Limit = min(s.Limit, 2*length(&short)+3*s.Lease)
+	short.Limit = min(s.Limit, length(&short)+3*max(s.Lease, min(s.Wait, 30*time.Second)))
 	return &short
 }
 

@@ -59,6 +59,9 @@ func (p *player) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) 
 func (t *trial) decide(ctx context.Context) (engine.Outcome, error) {
 	last, err := t.first(ctx)
 	for n := 1; err == nil; n++ {
+		moment, stop := context.WithTimeout(ctx, t.linger)
+		t.awaitProof(moment, last.failures, stop)
+		stop()
 		open, _ := t.seen.unproven(last.failures)
 		switch {
 		case len(open) == 0 && (last.unknown == "" || n == maxAttempts):

@@ -67,12 +67,12 @@ type driver struct {
 	silent bool            // that lease reveals a loss only through Held
 
 	granted func() // runs after each Acquire that succeeds
-	paced   bool   // the pause after a refusal lasts at least leastPause
+	paced   bool   // the pause after a refusal is longer by extraPause
 	refused bool   // the thread has not paused since its last refusal
 }
 
-// leastPause keeps the waiters of many runs from overloading the machine.
-const leastPause = 100 * time.Millisecond
+// extraPause keeps the waiters of many runs from overloading the machine.
+const extraPause = 100 * time.Millisecond
 
 // ask sends a request. If the worker fails, ask records a finding and kills the client.
 func (d *driver) ask(r worker.Request) worker.Answer {
@@ -172,7 +172,7 @@ func (d *driver) Work(t time.Duration) {
 func (d *driver) Spend(t time.Duration) {
 	t = d.clock.Real(t)
 	if d.paced && d.refused {
-		t = max(t, leastPause)
+		t += extraPause
 	}
 	d.refused = false
 	d.c.Spend(t, nil, d.over)

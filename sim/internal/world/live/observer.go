@@ -27,6 +27,7 @@ type observer struct {
 	watch   keyobserver.Group // one observer for each key
 	serial  tap.Serializer
 	broken  atomic.Pointer[error] // the first reason why the key could not be watched
+	there   atomic.Bool           // one of the keys was there at the last look
 
 	// Under serial:
 	last []keyobserver.State // each key as last seen
@@ -131,6 +132,7 @@ func (o *observer) look(i int) keyobserver.State {
 	} else if !o.down { // a restarting server may listen before it is ready
 		o.breaks(err)
 	}
+	o.there.Store(slices.ContainsFunc(o.last, func(s keyobserver.State) bool { return s.There }))
 	now := o.last[i]
 	now.Made = o.made
 	return now
@@ -202,9 +204,11 @@ func (o *observer) err() error {
 	return nil
 }
 
-// seesKey reports whether one of the lock's keys was there at the last look.
-func (o *observer) seesKey() bool {
-	o.serial.Lock()
-	defer o.serial.Unlock()
-	return slices.ContainsFunc(o.last, func(s keyobserver.State) bool { return s.There })
+// awaitTurn waits for the commands that are queuing to be watched, or for the end of ctx.
+func (o *observer) awaitTurn(ctx context.Context) {
+	select {
+	case o.serial <- struct{}{}:
+		o.serial.Unlock()
+	case <-ctx.Done():
+	}
 }

@@ -63,13 +63,15 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 		return Played{}, err
 	}
 	defer w.close()
-	begun := time.Now()
+	defer context.AfterFunc(ctx, w.dropCommands)()
+	begun, queues := time.Now(), startMonitor(crowdedDelay, w.detectQueue)
+	defer queues.close()
 	w.work(ctx, func() {
 		if peek != nil {
 			mu.Lock()
 			soFar := slices.Clone(events)
 			mu.Unlock()
-			peek(Played{engine.Outcome{Header: header, Events: soFar}, w.stalls()})
+			peek(Played{engine.Outcome{Header: header, Events: soFar}, w.stalls(queues)})
 		}
 	})
 	if w.settle(ctx); ctx.Err() != nil {
@@ -80,7 +82,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	w.conclude(begun, failure{})
 	out := w.Outcome()
 	out.Survey = w.survey
-	return Played{out, w.stalls()}, ctx.Err()
+	return Played{out, w.stalls(queues)}, ctx.Err()
 }
 
 // worldInTurn builds one world at a time. A probe run goes ahead, because all others wait for it.
@@ -104,10 +106,19 @@ func virtualFault(s *scenarios.Scenario) string {
 	return ""
 }
 
+// dropCommands closes the taps, so that nothing waits for a long queue of commands.
+func (w *world) dropCommands() {
+	for _, s := range w.servers {
+		for _, r := range s.routes {
+			go func() { _ = r.tap.Close() }() // the world's close waits for it
+		}
+	}
+}
+
 // lastWords is the real time that the clients get to finish after the scenario's limit.
 const lastWords = 5 * time.Second
 
-// work lets the clients work until they are done or reach the scenario's limit.
+// work lets the clients work until they are done, or nobody has got the lock for the scenario's limit.
 func (w *world) work(ctx context.Context, tick func()) {
 	done, ticks := w.start(ctx), time.Tick(peekInterval)
 	limit := time.After(w.Clock.Real(w.Scenario.Limit))
@@ -120,6 +131,10 @@ func (w *world) work(ctx context.Context, tick func()) {
 			tick()
 			continue
 		case <-limit:
+			if left := w.Scenario.Limit - (w.Clock.Now() - time.Duration(w.lastGrant.Load())); left > 0 {
+				limit = time.After(w.Clock.Real(left))
+				continue
+			}
 			w.End()
 			w.Nemesis.Stop()
 			overdue = time.After(lastWords)
@@ -161,7 +176,7 @@ func (w *world) settle(ctx context.Context) {
 	if w.Nemesis.Stop() {
 		w.Clock.Within(wait, ctx.Done())
 	}
-	locked := func(s *server) bool { return s.observer.seesKey() }
+	locked := func(s *server) bool { return s.observer.there.Load() }
 	for end := w.Clock.Now() + keyWait; w.Clock.Now() < end && ctx.Err() == nil && slices.ContainsFunc(w.servers, locked); {
 		w.Clock.Within(moment/3, ctx.Done())
 	}
@@ -192,10 +207,22 @@ func (w *world) closeLocks(ctx context.Context) {
 	}
 }
 
-// stalls lists the stalls of the machine since the run began.
-func (w *world) stalls() (all []Stall) {
+// detectQueue notes a failure if commands queue for long before simrun has looked at the key for
+// each. To the clients, that is a stall.
+func (w *world) detectQueue(ctx context.Context, m *monitor, _, now time.Time) {
+	for _, s := range w.servers {
+		s.observer.awaitTurn(ctx)
+	}
+	if time.Since(now) > crowdedDelay {
+		m.note(failure{from: now, to: time.Now()})
+	}
+}
+
+// stalls lists the stalls of the machine and of the run's queues since the run began.
+func (w *world) stalls(queues *monitor) (all []Stall) {
 	now, at := time.Now(), w.Clock.Now()
-	for _, f := range w.session.stalls.during(now.Add(-w.Clock.Real(at)), now) {
+	begun := now.Add(-w.Clock.Real(at))
+	for _, f := range append(w.session.stalls.during(begun, now), queues.during(begun, now)...) {
 		all = append(all, Stall{at - w.Clock.Scaled(now.Sub(f.from)), at - w.Clock.Scaled(now.Sub(f.to))})
 	}
 	return all

@@ -92,7 +92,7 @@ func (s *Session) open(ctx context.Context, exe string) (err error) {
 	}
 	password := ""
 	for place := range slices.Compact(specs) {
-		probe, err := s.openServer(ctx, place, "", "")
+		probe, err := s.openServer(ctx, place, redisserver.Options{})
 		if err != nil {
 			return err
 		}
@@ -109,15 +109,16 @@ func (s *Session) open(ctx context.Context, exe string) (err error) {
 	return nil
 }
 
-// openServer opens one Redis of a run. prefix is empty for the run's first server.
-func (s *Session) openServer(ctx context.Context, place int, prefix, dialect string) (redisserver.Server, error) {
+// openServer opens one Redis of a run. o.Prefix is empty for the run's first server.
+func (s *Session) openServer(ctx context.Context, place int, o redisserver.Options) (redisserver.Server, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 	specs, err := redisserver.List(s.options.Redis, place+1)
 	if err != nil {
 		return nil, err
 	}
-	return redisserver.Open(ctx, specs[place], redisserver.Options{Shared: s.options.Shared, Prefix: prefix, Dialect: dialect, Reaper: s.reaper})
+	o.Shared, o.Reaper = s.options.Shared, s.reaper
+	return redisserver.Open(ctx, specs[place], o)
 }
 
 // Setup describes what the runs use.

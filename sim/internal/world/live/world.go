@@ -7,12 +7,14 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/internal/redis/tap"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
@@ -24,8 +26,9 @@ type world struct {
 	session     *Session
 	key         string
 	servers     []*server
-	replicaTaps []*tap.Tap  // one for each client, if locks can read a replica
-	network     []io.Closer // all taps and proxies
+	replicaTaps []*tap.Tap   // one for each client, if locks can read a replica
+	network     []io.Closer  // all taps and proxies
+	lastGrant   atomic.Int64 // in the run's time
 	surveying   sync.Once
 	survey      engine.Survey
 }
@@ -93,6 +96,7 @@ func (w *world) awaitWorkers() error {
 
 // noteGrant runs after each Acquire that succeeds.
 func (w *world) noteGrant() {
+	w.lastGrant.Store(int64(w.Clock.Now()))
 	if !w.Survey {
 		return
 	}
@@ -102,7 +106,9 @@ func (w *world) noteGrant() {
 			keys = append(keys, s.expiring()...)
 		}
 		slices.Sort(keys)
-		w.survey = engine.Survey{Keys: slices.Compact(keys), Databases: w.servers[0].usedDatabases()}
+		if w.survey.Keys = slices.Compact(keys); len(keys) == 0 { // Redis reports each look at another database
+			w.survey.Databases = w.servers[0].usedDatabases()
+		}
 	})
 }
 
@@ -245,7 +251,7 @@ func (w *world) close() {
 func (w *world) openServers(ctx context.Context) error {
 	prefix := ""
 	for place := range w.Scenario.Servers {
-		r, err := w.session.openServer(ctx, place, prefix, w.Scenario.Redis)
+		r, err := w.session.openServer(ctx, place, redisserver.Options{Prefix: prefix, Dialect: w.Scenario.Redis, Database: w.Database()})
 		if err != nil {
 			return err
 		}
