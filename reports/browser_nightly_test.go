@@ -40,9 +40,11 @@ func TestPagesAreAccessible(t *testing.T) {
 	if err := WriteAgreement(root, reporttest.TwoWorlds(), "sim", "live"); err != nil {
 		t.Fatal(err)
 	}
+	swept := t.TempDir()
+	swept = writeReport(t, swept, reporttest.Swept(t, swept, 2))
 	for scheme, name := range []string{"dark", "light"} {
 		browse(t, filepath.Join(one, ReportFile), 1400, func(ctx context.Context) {
-			for _, page := range []string{filepath.Join(one, ReportFile), filepath.Join(many, ReportFile), filepath.Join(root, AgreementPage)} {
+			for _, page := range []string{filepath.Join(one, ReportFile), filepath.Join(many, ReportFile), filepath.Join(root, AgreementPage), swept} {
 				for _, width := range []int64{1400, 400} {
 					do(t, ctx, chromedp.EmulateViewport(width, 900), chromedp.Navigate("file://"+page), evaluate(`dispatchEvent(new Event("beforeprint"))`))
 					until(t, ctx, `[...document.querySelectorAll(".timeline")].every((t) => t.querySelector("svg .ev"))`)

@@ -50,6 +50,7 @@ const (
 	HeatMapFile    = store.HeatMapFile    // the summary of several scenarios
 	BrokenFile     = store.BrokenFile     // the share of broken runs in each of several scenarios
 	ViolationsFile = store.ViolationsFile // each lock's counts and price; each scenario's folder has one too
+	SweepFile      = store.SweepFile      // each fault at each message; sweep-LOCK.png if several locks were swept
 	AgreementFile  = store.AgreementFile  // of runs in both modes
 	AgreementPage  = store.AgreementPage
 	MarginFile     = store.MarginFile // written by simrun margin
@@ -97,6 +98,7 @@ func HTML(w io.Writer, dir string, r Results) error { return report.HTML(w, dir,
 // JUnit writes results as JUnit XML: a suite for each scenario, a case for each strategy, and
 // a failure for each unmet expectation. Findings such as a panic, unknown results and cases
 // that did not run are errors, so they cannot be mistaken for a pass. Suites count cases.
+// The suite "sweep" has a case with the bound of each sweep.
 func JUnit(w io.Writer, r Results) error { return junit.Write(w, "", r, nil) }
 
 // SpaceTime writes a violation of a recorded run as a space-time diagram, an SVG that

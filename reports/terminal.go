@@ -3,7 +3,6 @@ package reports
 import (
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -27,7 +26,9 @@ func Terminal(w io.Writer, r Results, o TerminalOptions) error {
 			t.allSteps(sc)
 		}
 	}
-	switch {
+	switch s := wording.SweepAlone(r); {
+	case s != nil:
+		t.sweep(r, *s)
 	case len(r.Scenarios) == 1:
 		t.scenario(r)
 	case len(r.Scenarios) > 1:
@@ -45,13 +46,7 @@ func (t *terminal) footer(r Results) {
 	if t.o.Details {
 		t.hang(t.label("ran"), wording.ScopeText(r)+"; "+wording.PaceText(r))
 	}
-	for _, s := range r.Sweeps {
-		said := wording.SweepText(s)
-		if len(wording.StrategyNames(r)) > 1 {
-			said = s.Strategy + ": " + said
-		}
-		t.hang(t.label("swept"), text.OneLine(said))
-	}
+	t.swept(r)
 	t.repeats(r)
 	for _, caveat := range wording.Caveats(r) {
 		t.hang(t.label("note"), text.OneLine(caveat))
@@ -63,10 +58,7 @@ func (t *terminal) footer(r Results) {
 		t.hang(t.label("next"), next)
 	}
 	if t.o.Dir != "" {
-		chart := filepath.Join(t.o.Dir, ViolationsFile)
-		if _, err := os.Stat(chart); err == nil { // an interrupt leaves the pictures out
-			t.hang(t.label("chart"), chart)
-		}
+		t.charts(r)
 		t.hang(t.label("report"), filepath.Join(t.o.Dir, ReportFile))
 		if t.o.Details {
 			t.hang(t.label("data"), filepath.Join(t.o.Dir, ResultsFile)+" "+filepath.Join(t.o.Dir, JUnitFile))

@@ -138,10 +138,7 @@ func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []
 	}
 	r := wording.NameWorkers(stored)
 	many := len(r.Scenarios) > 1
-	if many && len(wording.StrategyNames(r)) > 0 {
-		out = append(out, drawing(store.HeatMapFile, picture.Summary(r), png), drawing(store.BrokenFile, picture.Broken(r), png))
-	}
-	out = append(out, drawing(store.ViolationsFile, picture.Violations(r), png))
+	out = append(out, overviews(r, png)...)
 	drawn := evidence.Drawn(r)
 	for _, sc := range r.Scenarios {
 		if len(sc.Strategies) == 0 || !drawn[sc.Name] {
@@ -169,6 +166,20 @@ func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []
 	}
 	small := len(r.Scenarios) <= evidence.MaxDrawn
 	return append(out, output{name: store.ReportFile, vital: small, write: func(w io.Writer) error { return page.Report(w, dir, r, runs, linked) }})
+}
+
+// overviews lists the pictures of the results as a whole.
+func overviews(r results.Results, png PNG) (out []output) {
+	for i, name := range page.SweepFiles(r) {
+		out = append(out, drawing(name, picture.Sweep(r, r.Sweeps[i]), png))
+	}
+	if wording.SweepAlone(r) != nil {
+		return append(out, drawing(store.HeatMapFile, nil, png), drawing(store.BrokenFile, nil, png), drawing(store.ViolationsFile, nil, png))
+	}
+	if len(r.Scenarios) > 1 && len(wording.StrategyNames(r)) > 0 {
+		out = append(out, drawing(store.HeatMapFile, picture.Summary(r), png), drawing(store.BrokenFile, picture.Broken(r), png))
+	}
+	return append(out, drawing(store.ViolationsFile, picture.Violations(r), png))
 }
 
 // cellOutputs lists the files beside the history of one lock in one scenario.

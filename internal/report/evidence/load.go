@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -15,22 +16,24 @@ import (
 const MaxDrawn = 100
 
 // Drawn returns the names of the scenarios that get pictures: first those that fail, then
-// those with a violation.
+// those with a violation. The workloads of a sweep that hold get none.
 func Drawn(r results.Results) map[string]bool {
 	violated := func(s results.Strategy) bool { return s.FirstViolation != nil }
 	var failed, broken, others []string
 	for _, sc := range r.Scenarios {
+		_, isCase := sweep.Parse(sc.Name)
+		swept := isCase && len(r.Sweeps) > 0
 		switch {
 		case sc.Verdict == results.Fail:
 			failed = append(failed, sc.Name)
 		case slices.ContainsFunc(sc.Strategies, violated):
 			broken = append(broken, sc.Name)
-		default:
+		case !swept || sc.Verdict != results.Pass:
 			others = append(others, sc.Name)
 		}
 	}
-	drawn := map[string]bool{}
-	for _, name := range slices.Concat(failed, broken, others)[:min(len(r.Scenarios), MaxDrawn)] {
+	drawn, all := map[string]bool{}, slices.Concat(failed, broken, others)
+	for _, name := range all[:min(len(all), MaxDrawn)] {
 		drawn[name] = true
 	}
 	return drawn

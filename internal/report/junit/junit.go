@@ -104,6 +104,9 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 			add(name, 0, wording.Map(cells, notRunCase))
 		}
 	}
+	if len(r.Sweeps) > 0 {
+		add(sweepSuite, 0, wording.Map(r.Sweeps, func(s results.Sweep) testCase { return sweepCase(r, s) }))
+	}
 	b, err := xml.MarshalIndent(all, "", "  ")
 	if err != nil {
 		return err

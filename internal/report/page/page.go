@@ -87,6 +87,9 @@ type reportView struct {
 	Counts                               *picture.Picture // nil if nothing was counted
 	cells                                map[store.Cell]*cellView
 
+	Swept      []sweepView
+	SweepAlone bool // the scenarios are only the workloads and proofs of a sweep
+
 	// The overview of several scenarios.
 	Many   bool
 	Worst  *cellView // nil if there is no violation
@@ -117,6 +120,9 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		Agreement: files.agreement(), Many: len(r.Scenarios) > 1, Counts: picture.Counts(r),
 	}
 	v.Guarantee, v.Headline = wording.Headline(r)
+	if v.SweepAlone = wording.SweepAlone(r) != nil; v.SweepAlone {
+		v.Counts, v.Facts = nil, v.Facts[1:] // both count scenarios
+	}
 	if locks := wording.Unrepeatable(r); len(locks) > 0 {
 		v.Note = "The same seed gives different runs of " + text.List(locks) + "; " + results.Repeatable + "."
 	}
@@ -127,6 +133,9 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 	}
 	v.cells = map[store.Cell]*cellView{}
 	for _, sc := range r.Scenarios {
+		if v.SweepAlone && !drawn[sc.Name] {
+			continue
+		}
 		if !v.Many {
 			v.Title += ": " + sc.Name
 		}
@@ -137,7 +146,9 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		v.Scenarios = append(v.Scenarios, view)
 	}
 	for _, lock := range wording.Subjects(r) {
-		if review := wording.ReviewOf(r, lock); v.Many || len(review.Open) > 0 {
+		review := wording.ReviewOf(r, lock)
+		hasNews := !v.SweepAlone || len(review.Groups())+len(review.Gone) > 0
+		if v.Many && hasNews || len(review.Open) > 0 {
 			where, line := review.AcceptLine()
 			v.Reviews = append(v.Reviews, reviewView{review, where, line})
 		}
@@ -146,12 +157,15 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		v.Links = files.in(".", ".json", ".xml", ".png")
 		v.addOverview()
 	}
+	v.addSweeps(files)
 	return templates().ExecuteTemplate(w, "report.tmpl", v)
 }
 
 func (v *reportView) addOverview() {
 	r := v.Results
-	v.Basis = picture.Basis(r)
+	if !v.SweepAlone {
+		v.Basis = picture.Basis(r)
+	}
 	if worst, found := wording.Worst(r); found {
 		v.Worst = v.Cell(worst.Scenario, worst.Cell.Name)
 	}

@@ -28,6 +28,7 @@ const (
 	HeatMapFile    = "heatmap.png"    // the summary of several scenarios
 	BrokenFile     = "broken.png"     // the share of broken runs in each of several scenarios
 	ViolationsFile = "violations.png" // each lock's counts and price; each scenario's folder has one too
+	SweepFile      = "sweep.png"      // each fault at each message; sweep-LOCK.png if several locks were swept
 	AgreementFile  = "agreement.json" // of runs in both modes
 	AgreementPage  = "agreement.html"
 	MarginFile     = "margin.json"

@@ -30,6 +30,7 @@ type Review struct {
 	Uncaused []Item           // broken and passed, in older results that name no causes
 	Limits   []Limit
 	Sweep    *results.Sweep // nil if the lock was not swept
+	alone    bool           // the results are that sweep alone, so its scenarios are only samples of its runs
 	items    []Item
 	stacks   map[string]string // by the command that replays them
 }
@@ -43,7 +44,7 @@ type Limit struct {
 
 // ReviewOf sums up the results of one lock.
 func ReviewOf(r results.Results, lock string) Review {
-	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock)}
+	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock), alone: SweepAlone(r) != nil}
 	for _, d := range verdict.Defects(r) {
 		if d.Strategy == lock && d.Fails {
 			v.Open = append(v.Open, d)
@@ -267,7 +268,7 @@ func (v Review) GoneText() string {
 
 // Guarantee says what the runs have shown that the lock can be trusted with, or returns "".
 func (v Review) Guarantee() string {
-	if len(v.Holds)+len(v.Limited) == 0 || slices.ContainsFunc(v.items, lacksCauses) {
+	if v.alone || len(v.Holds)+len(v.Limited) == 0 || slices.ContainsFunc(v.items, lacksCauses) {
 		return ""
 	}
 	except := func(harms ...check.Harm) string {

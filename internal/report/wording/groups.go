@@ -24,6 +24,9 @@ type Row struct {
 
 // Groups returns what follows the open defects in a report. It leaves out empty groups.
 func (v Review) Groups() []Group {
+	if v.alone {
+		v.Accepted, v.Limits, v.Holds = nil, nil, nil
+	}
 	accepted := "Accepted defects"
 	if slices.ContainsFunc(v.items, func(i Item) bool { return Named(i.Cell) }) {
 		accepted = "Expected or accepted defects"

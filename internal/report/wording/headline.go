@@ -13,6 +13,9 @@ import (
 
 // Headline says whether the locks are safe. If the user brought one lock, it speaks of that lock alone.
 func Headline(r results.Results) (g results.Guarantee, sentence string) {
+	if s := SweepAlone(r); s != nil {
+		return SweepHeadline(r, *s)
+	}
 	if subjects := Subjects(r); len(subjects) == 1 {
 		return LockHeadline(r, subjects[0])
 	}
@@ -131,7 +134,7 @@ func contrast(r results.Results) string {
 // NextStep says how to get the evidence that the results lack. It returns "" if they
 // lack none, or if each unknown result already gives its remedy.
 func NextStep(r results.Results) string {
-	if r.Interrupted {
+	if r.Interrupted && SweepAlone(r) == nil {
 		return "use fewer -seeds for a shorter run"
 	}
 	advice := ""
@@ -147,7 +150,7 @@ func NextStep(r results.Results) string {
 			advice = `check the scenario's "limit", its "require" and the triggers of its faults`
 		}
 	}
-	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass {
+	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && SweepAlone(r) == nil {
 		return "one scenario proves little; try -scenario all"
 	}
 	return advice

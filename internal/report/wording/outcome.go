@@ -67,6 +67,9 @@ func whyRunPasses(r results.Results) string {
 		excused, unknown = excused || broken, unknown || s.UnknownReason != ""
 		accepted = accepted || len(DefectsOf("", s)) > 0
 	}
+	for _, s := range r.Sweeps {
+		accepted, excused = accepted || len(s.Accepted) > 0, excused || SweptRuns(s)[results.SweptLimit] > 0
+	}
 	said := "no lock broke"
 	switch {
 	case accepted:

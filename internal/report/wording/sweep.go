@@ -1,11 +1,13 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -20,14 +22,11 @@ func SweepOf(r results.Results, lock string) *results.Sweep {
 // SweepBound says what a sweep has tried, and what it found: "all 1,214 single faults at 71 messages
 // of 5 workloads: no defect".
 func SweepBound(s results.Sweep) string {
-	var messages, calm int
+	messages, calm := extentOf(s)
 	var workloads []string
 	for _, w := range s.Workloads {
-		if messages += len(w.Messages); len(w.Messages) > 0 && !slices.Contains(workloads, w.Scenario) {
+		if len(w.Messages) > 0 && !slices.Contains(workloads, w.Scenario) {
 			workloads = append(workloads, w.Scenario)
-		}
-		if len(w.Messages) == 0 && w.GivenUp == "" {
-			calm++
 		}
 	}
 	said := fmt.Sprintf("%s at %s of %s", judgedOf(s.Singles(), "single fault", true), text.Count(messages, "message"), text.Count(len(workloads), "workload"))
@@ -39,13 +38,33 @@ func SweepBound(s results.Sweep) string {
 	}
 	switch {
 	case len(s.Defects) > 0:
-		return said + ": " + text.Count(len(s.Defects), "defect") + " (" + strings.Join(s.Defects, ", ") + ")"
+		return said + ": " + sweepFound(s) + " (" + strings.Join(s.Defects, ", ") + ")"
 	case messages+calm == 0:
-		return "no fault was tried"
-	case len(s.Accepted) > 0:
-		return said + ": no new defect"
+		return nothingTried
 	}
-	return said + ": no defect"
+	return said + ": " + sweepFound(s)
+}
+
+const nothingTried = "no fault was tried"
+
+// extentOf counts the messages that got faults, and the runs of the workloads that get none.
+func extentOf(s results.Sweep) (messages, calm int) {
+	for _, w := range s.Workloads {
+		if messages += len(w.Messages); len(w.Messages) == 0 && w.GivenUp == "" {
+			calm++
+		}
+	}
+	return messages, calm
+}
+
+func sweepFound(s results.Sweep) string {
+	switch {
+	case len(s.Defects) > 0:
+		return text.Count(len(s.Defects), "defect")
+	case len(s.Accepted) > 0:
+		return "no new defect"
+	}
+	return "no defect"
 }
 
 // judgedOf counts the runs that got a verdict: "all 12 pairs" or "10 of 12 pairs".
@@ -99,4 +118,122 @@ func SweepGaps(s results.Sweep) (gaps []string) {
 // SweepText is [SweepBound] with its gaps.
 func SweepText(s results.Sweep) string {
 	return strings.Join(append([]string{SweepBound(s)}, SweepGaps(s)...), "; ")
+}
+
+// SweepAlone returns the sweep if the results are nothing else, or nil. Their scenarios are then only
+// its workloads and proofs, so a count of them says nothing.
+func SweepAlone(r results.Results) *results.Sweep {
+	if len(r.Sweeps) != 1 || len(r.NotRun) > 0 {
+		return nil
+	}
+	s := &r.Sweeps[0]
+	for sc, cell := range Cells(r) {
+		_, isCase := sweep.Parse(sc.Name)
+		blamed := Blamed(cell)
+		failsBeyondSweep := Fails(cell) && len(blamed) == 0 || slices.ContainsFunc(blamed, func(name string) bool { return DefectNumber(*s, name) == 0 })
+		if !isCase || cell.Name != s.Strategy || cell.Runs > 1 || failsBeyondSweep {
+			return nil
+		}
+	}
+	return s
+}
+
+// DefectNumber returns the place of a cause among the defects of a sweep, from 1, or 0.
+func DefectNumber(s results.Sweep, cause string) int {
+	return 1 + slices.IndexFunc(s.Defects, func(entry string) bool { return entry == cause || strings.HasPrefix(entry, cause+":") })
+}
+
+// SweepHeadline says in short what a sweep has found: "token: 2 defects after all 1,214 single faults at 71 messages".
+func SweepHeadline(r results.Results, s results.Sweep) (g results.Guarantee, sentence string) {
+	messages, calm := extentOf(s)
+	sentence = s.Strategy + ": " + sweepFound(s) + " after "
+	switch {
+	case messages > 0:
+		sentence += judgedOf(s.Singles(), "single fault", true) + " at " + text.Count(messages, "message")
+	case calm > 0:
+		sentence += text.Count(calm, "run") + " without faults"
+	case len(s.Defects) > 0:
+		sentence += "its runs without faults"
+	default:
+		return results.Unclear, s.Strategy + ": " + nothingTried
+	}
+	if p := s.Pairs; p != nil {
+		sentence += ", and " + judgedOf(p.Outcomes, "pair", p.Done == p.Firsts)
+	}
+	gaveUp := slices.ContainsFunc(s.Workloads, func(w results.SweptWorkload) bool { return w.GivenUp != "" })
+	switch {
+	case len(s.Defects) > 0:
+		return results.Broken, sentence
+	case r.Verdict != results.Pass && (r.Interrupted || gaveUp || SweepAlone(r) != nil):
+		return results.Unclear, sentence
+	}
+	return results.Holds, sentence
+}
+
+// SweepOutcomes lists the outcomes of a sweep's runs, the worst first.
+var SweepOutcomes = []results.SweepOutcome{
+	results.SweptDefect, results.SweptAccepted, results.SweptUnknown, results.SweptLimit, results.SweptHolds, results.SweptNotReached,
+}
+
+// SweptText says what an outcome means.
+func SweptText(o results.SweepOutcome) string {
+	return cmp.Or(map[results.SweepOutcome]string{
+		results.SweptAccepted: "accepted defect", results.SweptLimit: "limit of all leases", results.SweptHolds: "ok", results.SweptNotReached: "not reached",
+	}[o], string(o))
+}
+
+// SweptCounts counts runs by their outcome: "12 with a defect, 9 at a limit, 67 ok".
+func SweptCounts(outcomes map[results.SweepOutcome]int) string {
+	words := map[results.SweepOutcome]string{results.SweptDefect: "with a defect", results.SweptAccepted: "accepted", results.SweptLimit: "at a limit"}
+	var counts []string
+	for _, o := range SweepOutcomes {
+		if outcomes[o] > 0 {
+			counts = append(counts, text.Number(outcomes[o])+" "+cmp.Or(words[o], SweptText(o)))
+		}
+	}
+	return strings.Join(counts, ", ")
+}
+
+// SweptRuns counts all runs of a sweep by their outcome: those with no fault, with one and with two.
+func SweptRuns(s results.Sweep) map[results.SweepOutcome]int {
+	outcomes := s.Singles()
+	for _, w := range s.Workloads {
+		outcomes[w.Outcome]++
+	}
+	if s.Pairs != nil {
+		for outcome, n := range s.Pairs.Outcomes {
+			outcomes[outcome] += n
+		}
+	}
+	return outcomes
+}
+
+// WorkloadName returns the name that -workloads takes for a scenario of a sweep.
+func WorkloadName(scenario string) string {
+	return strings.TrimPrefix(sweep.Family(scenario), sweep.Prefix)
+}
+
+// SweepGapsIn is [SweepGaps] with what the sweep's scenarios in r could not check or do.
+func SweepGapsIn(r results.Results, s results.Sweep) []string {
+	gaps := SweepGaps(s)
+	cases := slices.DeleteFunc(itemsOf(r, s.Strategy), func(i Item) bool {
+		_, isCase := sweep.Parse(i.Scenario)
+		return !isCase
+	})
+	unjudged := func(cell results.Strategy) string {
+		if n := len(cell.NotJudged); n > 3 && !cell.KeyUnused {
+			return fmt.Sprintf("%s and %d more properties are not judged", cell.NotJudged[0], n-1)
+		}
+		return UnjudgedText(cell)
+	}
+	for _, about := range []func(results.Strategy) string{LimitText, unjudged} {
+		for _, items := range GroupBy(cases, func(i Item) string { return about(i.Cell) }) {
+			if remark := about(items[0].Cell); remark != "" {
+				names := Map(ScenariosOf(items), WorkloadName)
+				slices.Sort(names)
+				gaps = append(gaps, remark+" (in "+text.List(slices.Compact(names))+")")
+			}
+		}
+	}
+	return gaps
 }

@@ -29,6 +29,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1", true},
 		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50", true},
 		{"heatmap", "heatmap.png", "-scenario all -seeds 20", true},
+		{"sweep", "sweep.png", "explore -strategy token -sweep 1", true},
 		{"margin", "margin.png", "margin -scenario partition -vary partition.for -to 60s -seeds 10", true},
 		{"margin-map", "margin.png", "margin -scenario gc-pause -vary pause.for,lease -from 0s,10s -to 60s,60s -strategy naive,fenced -seeds 5", true},
 	} {
@@ -40,7 +41,8 @@ func TestPicturesOfTheDocs(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(cmd.Dir, "examples", "redlock"), os.DirFS("../../../examples/redlock")); err != nil {
 				t.Fatal(err)
 			}
-			if out, err := cmd.CombinedOutput(); err != nil {
+			failing := tt.name == "sweep" // it shows defects
+			if out, err := cmd.CombinedOutput(); (err != nil) != failing {
 				t.Fatalf("%v\n%s", err, out)
 			}
 			want, err := os.ReadFile(filepath.Join(cmd.Dir, "results", "latest", tt.file))
