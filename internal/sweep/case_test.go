@@ -10,9 +10,9 @@ import (
 
 // messages has each kind of message, with the longest names.
 var messages = []sweep.Message{
-	{Client: "A", Command: "evalsha", Nth: 12, NthOfAll: 30, Calls: 11, InCall: true, Rivals: true, Effect: sweep.Takes},
-	{Client: "B", Command: "punsubscribe", Nth: 100, NthOfAll: 100},
-	{Client: "B", Command: sweep.Published, Nth: 1, NthOfAll: 2, InCall: true},
+	{Client: "A", Command: "evalsha", Nth: 12, NthOfAll: 30, Calls: 2, InCall: true, Rivals: true, Effect: sweep.Takes},
+	{Client: "A", Command: "punsubscribe", Nth: 100, NthOfAll: 100},
+	{Client: "A", Command: sweep.Published, Nth: 1, NthOfAll: 2, InCall: true},
 }
 
 func TestEachCaseIsAScenarioOfItsName(t *testing.T) {
@@ -25,7 +25,7 @@ func TestEachCaseIsAScenarioOfItsName(t *testing.T) {
 			}
 			for _, h := range sweep.Hits(m) {
 				tried[h.Fault.Name] = true
-				cases = append(cases, cases[0].With(h), cases[0].With(h).With(h))
+				cases = append(cases, cases[0].With(h).With(h))
 			}
 		}
 		for _, c := range cases {

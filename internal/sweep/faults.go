@@ -41,6 +41,8 @@ var Faults = []Fault{
 	{Name: "pause", Text: "the client is paused for longer than the lease", Kind: "pause", params: "for: 41s"},
 	{Name: "crash", Text: "the client crashes", Kind: "crash", fits: func(m Message) bool { return m.Rivals }},
 	{Name: "evict", Text: "Redis evicts the key", Kind: "delete", params: "keys: lock", fits: leavesKey, ofRedis: true},
+	{Name: "failover", Text: "Redis hangs, and Sentinel promotes its replica", Kind: "failover", params: "lag: 1ms, old: hangs",
+		fits: func(m Message) bool { return leavesKey(m) || (isCommand(m) && listens(m)) }, ofRedis: true},
 }
 
 func isCommand(m Message) bool { return m.Command != Published }

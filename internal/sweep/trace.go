@@ -46,9 +46,9 @@ const (
 	Frees  = "frees"
 )
 
-// Observe reads the history of a case.
-func Observe(h history.Header, events []history.Event) *Trace {
-	o := observer{counts: map[source]int{}, series: map[source][]int{}, calling: map[string]bool{}}
+// Observe reads the history of a case. Most runs get no further fault, and need no messages.
+func Observe(h history.Header, events []history.Event, messages bool) *Trace {
+	o := observer{counts: map[source]int{}, calling: map[string]bool{}}
 	o.working = slices.Clone(h.Clients)
 	var fired []string
 	for i := range events {
@@ -58,46 +58,61 @@ func Observe(h history.Header, events []history.Event) *Trace {
 		case history.Fired:
 			if !slices.Contains(fired, e.Fault) {
 				fired = append(fired, e.Fault)
-				o.restart()
+				o.messages, o.sent = nil, 0 // a further fault comes after this one
 			}
 		}
 		// What follows the last section cannot hurt a client.
-		if len(o.working) > 0 {
+		if messages && len(o.working) > 0 {
 			o.event(&events[i])
 		}
 	}
-	t := &Trace{Fired: len(fired), Unfinished: len(o.working) > 0}
-	for i, m := range o.messages {
-		if o.repeated[i] {
-			t.Thinned++
-		} else {
-			t.Messages = append(t.Messages, m)
-		}
-	}
+	t := &Trace{Fired: len(fired), Unfinished: len(o.working) > 0, Messages: thin(o.messages)}
+	t.Thinned = len(o.messages) - len(t.Messages)
 	return t
 }
 
-// source is a kind of message of one client, or of all if client is empty.
-type source struct {
-	client, command string
-	server          int // only in a series
+// observed is a message with its place among the others.
+type observed struct {
+	Message
+	phase  int    // counts how often the key or a holder has changed its state
+	script string // names the calls of its script
 }
+
+// thin keeps the first two and the last of each series, such as a waiter's polls or a holder's
+// renewals. The messages of a series are alike, and nothing of weight happens between them.
+func thin(all []observed) (kept []Message) {
+	type series struct {
+		source
+		server, phase int
+		script        string
+	}
+	of := func(m observed) series { return series{source{m.Client, m.Command}, m.Server, m.phase, m.script} }
+	last, seen := map[series]int{}, map[series]int{}
+	for i, m := range all {
+		last[of(m)] = i
+	}
+	for i, m := range all {
+		if seen[of(m)]++; seen[of(m)] <= 2 || last[of(m)] == i {
+			kept = append(kept, m.Message)
+		}
+	}
+	return kept
+}
+
+// source is a kind of message of one client, or of all if client is empty.
+type source struct{ client, command string }
 
 type observer struct {
 	working  []string // the threads that have sections left
 	counts   map[source]int
 	calling  map[string]bool // by thread: it is in an acquire or a release
-	messages []Message
-	repeated []bool           // for each of messages
-	series   map[source][]int // the messages since a client or the key last changed its state
-	sent     int              // the position of the latest command in messages, from 1; 0 if it is not there
+	messages []observed
+	phase    int
+	sent     int // the position of the latest command in messages, from 1; 0 if it is not there
 }
 
-// restart forgets the messages so far, because a further fault comes after the present one.
-func (o *observer) restart() {
-	o.messages, o.repeated, o.sent = nil, nil, 0
-	clear(o.series)
-}
+// turningPoints end a series. A refusal does not, or a lock that only tries would have none.
+var turningPoints = []history.Kind{history.Acquired, history.Noticed, history.Releasing, history.Released, history.Expired, history.Over}
 
 func (o *observer) event(e *history.Event) {
 	switch e.Kind {
@@ -112,17 +127,17 @@ func (o *observer) event(e *history.Event) {
 	case e.Kind == history.Published:
 		o.add(o.count(e, Published))
 	case e.Kind == history.Scripted && o.sent > 0:
-		o.messages[o.sent-1].Calls = int(e.Value)
+		o.messages[o.sent-1].Calls, o.messages[o.sent-1].script = int(e.Value), e.Detail
 	case e.Kind == history.Renewed, e.Kind == history.Changed && e.Detail == history.KeyRenewed:
 		o.effect(e, Renews)
 	case e.Kind == history.Locked, e.Kind == history.Changed && e.Detail == history.KeyCreated:
 		o.effect(e, Takes)
-		clear(o.series)
+		o.phase++
 	case e.Kind == history.Unlocked, e.Kind == history.Changed && e.Detail == history.KeyRemoved:
 		o.effect(e, Frees)
-		clear(o.series)
-	case !e.Kind.Note():
-		clear(o.series)
+		o.phase++
+	case slices.Contains(turningPoints, e.Kind):
+		o.phase++
 	}
 }
 
@@ -141,7 +156,7 @@ func (o *observer) command(e *history.Event) {
 // count numbers a message as a fault's nth does.
 func (o *observer) count(e *history.Event, command string) Message {
 	client := history.Process(e.Client)
-	own, all := source{client: client, command: command}, source{command: command}
+	own, all := source{client, command}, source{"", command}
 	o.counts[own]++
 	o.counts[all]++
 	m := Message{Client: client, Command: command, Nth: o.counts[own], NthOfAll: o.counts[all], Server: e.Server, At: time.Duration(e.At)}
@@ -152,14 +167,8 @@ func (o *observer) count(e *history.Event, command string) Message {
 	return m
 }
 
-// add adds a message. Of a series of polls or renewals, it keeps the first two and the last.
 func (o *observer) add(m Message) {
-	of := source{m.Client, m.Command, m.Server}
-	if series := o.series[of]; len(series) > 2 {
-		o.repeated[series[len(series)-1]] = true
-	}
-	o.series[of] = append(o.series[of], len(o.messages))
-	o.messages, o.repeated = append(o.messages, m), append(o.repeated, false)
+	o.messages = append(o.messages, observed{Message: m, phase: o.phase})
 }
 
 // effect notes what the latest command did to the key.

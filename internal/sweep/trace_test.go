@@ -24,7 +24,7 @@ func observe(clients, events string) *Trace {
 		e.At = now
 		all = append(all, e)
 	}
-	return Observe(history.Header{Clients: strings.Fields(clients)}, all)
+	return Observe(history.Header{Clients: strings.Fields(clients)}, all, true)
 }
 
 func TestObserve(t *testing.T) {
@@ -37,6 +37,8 @@ func TestObserve(t *testing.T) {
 		{"each client counts its own", "A command set, B command set, A command set", "A set1, B set1, A set2", 0},
 		{"a series keeps its first two and its last", strings.Repeat(poll, 6) + "B locked", "B set1, B set2, B set6 takes", 3},
 		{"a release begins a new series", strings.Repeat(poll, 3) + "A command del, A unlocked," + poll + "B locked", "B set1, B set2, B set3, A del1 frees, B set4 takes", 0},
+		{"so are the tries of a lock that never waits", strings.Repeat("B waiting, B command set, B refused,", 4) + "A left", "B set1, B set2, B set4", 1},
+		{"another script is no repetition", strings.Repeat("B command eval, B scripted get,", 2) + "B command eval, B scripted zrem, B command eval, B scripted get", "B eval1, B eval2, B eval3, B eval4", 0},
 		{"renewals are a series too", strings.Repeat("A command eval, A renewed,", 4) + "A left", "A eval1 renews, A eval2 renews, A eval4 renews", 1},
 		{"a published message is one", "B published, B published", "B published1, B published2", 0},
 		{"an odd name counts all commands", "A command hello, A command eval_ro", "A command2", 0},

@@ -608,3 +608,17 @@
   new: "if read == nil || condition {"
   tests:
     - ./sim/internal/suites/matrix TestCatalogue/trusts-client-clock
+
+- name: "sweep: a defect counts as accepted"
+  file: sim/internal/search/explore/findings.go
+  old: "case s.Strategy.Blames(why.Name, t.Name()):"
+  new: "case s.Strategy.Blames(why.Name, t.Name()) && len(t.Hits) == 0:"
+  tests:
+    - ./sim/internal/search/explore TestSweepProvesADefect
+
+- name: "sweep: the last message of a series is thinned out"
+  file: internal/sweep/trace.go
+  old: "seen[of(m)] <= 2 || last[of(m)] == i"
+  new: "seen[of(m)] <= 2 || last[of(m)] < i"
+  tests:
+    - ./internal/sweep TestObserve

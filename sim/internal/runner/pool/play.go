@@ -64,10 +64,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		got.Behaviour = behaviour(out.Events)
 	}
 	if o.Sweep {
-		got.Trace = sweep.Observe(out.Header, out.Events)
-		if !o.Messages {
-			got.Trace.Messages = nil
-		}
+		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages)
 	}
 	return got, out
 }
