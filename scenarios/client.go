@@ -36,6 +36,8 @@ type Client struct {
 	RestartRenames   bool          // the lock gets a new owner name at each restart
 	UnfencedReads    bool          // the store sees the fencing token only in writes
 	Neighbours       string        // unjudged copies of the client use OtherKeys or an OtherDatabase
+	Readers          int           // the first clients take the lock for reading; this many
+	ShutsDown        bool          // during the last section, another goroutine ends the job's context and closes the lock
 }
 
 // The values of [Client].Neighbours.
@@ -100,6 +102,10 @@ func (c *Client) keys() []key {
 			"the store sees the fencing token in `reads-and-writes`, or only in `writes`"},
 		{"neighbours", otherwise("none"), word(&c.Neighbours, "neighbours", []string{OtherKeys, OtherDatabase}).does("has a neighbour %s", place),
 			"unjudged copies of each client lock related `keys` through its Redis client, or the same key in another `database`"},
+		{"readers", otherwise("none"), integer(&c.Readers, 1, maxClients).does("only reads if it is among the first %d", c.Readers),
+			"the first N clients take a read-write lock for reading, and write nothing"},
+		{"shutdown", byDefault("never"), toggle(&c.ShutsDown, "never", "inside").does("shuts down in the middle of its last section"),
+			"`inside` the last section, another goroutine cancels the job's context and calls `Close`; the Redis client stays open"},
 	}
 }
 

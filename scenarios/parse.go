@@ -116,6 +116,12 @@ func (s *Scenario) readClient(r *reader, e entry) {
 		r.fail(e.value.place, ErrValue, "threads that share a lock object cannot enter it several deep: it would take them for one owner",
 			"add lock-objects: own")
 	}
+	if c := s.Client; c.Readers > s.Clients || (c.Readers > 0 && (c.Threads > 1 || c.Keys > 1)) {
+		r.fail(e.value.place, ErrValue, "readers are clients with one thread and one key", fmt.Sprintf("use at most %d, and remove threads and keys", s.Clients))
+	}
+	if s.Client.Closes && s.Client.ShutsDown {
+		r.fail(e.value.place, ErrValue, "a client cannot both close and shut down inside", "remove close or shutdown")
+	}
 	if most := maxNeighbourPairs / s.Servers; s.Client.Neighbours != "" && (s.Client.Keys > 1 || s.Clients > most) {
 		r.fail(e.value.place, ErrValue, "neighbours need few clients with one key each", fmt.Sprintf("use at most %d clients, and remove keys", most))
 	}

@@ -37,7 +37,7 @@ const (
 	Reentered     Kind = "reentered"      // the client, inside, acquired the lock once more; Value is how deep it is now
 	InnerReleased Kind = "inner-released" // the client, inside, released one of several entries; Value is how deep it still is; Detail is the error's class, empty for success
 	Extended      Kind = "extended"       // the client, inside, extended its lease itself; Detail is the error's class, empty for success
-	Closed        Kind = "closed"         // the client, inside, closed its lock and its connections to Redis
+	Closed        Kind = "closed"         // the client, inside, closed its lock and its connections to Redis; or Detail is Shutdown
 	Left          Kind = "left"           // the client is outside its critical section again
 	Releasing     Kind = "releasing"      // Release was called
 	Released      Kind = "released"       // Release returned; Detail is the error's class, empty for success; Value, see ContextEnded
@@ -49,6 +49,10 @@ const (
 
 // Asked is the Detail of [Checked] if the lock was asked whether it still held, and said yes.
 const Asked = "asked"
+
+// Shutdown is the Detail of [Closed] if another goroutine begins to close the lock, and the
+// connections stay open.
+const Shutdown = "shutdown"
 
 // The Value of [Refused] and [Released].
 const (
@@ -176,6 +180,7 @@ type Header struct {
 	BySections  bool             `json:"by_sections,omitempty"` // no key says who holds the lock
 	Told        bool             `json:"told,omitempty"`        // the strategy says who holds the lock; its renewals are not known
 	Permits     int              `json:"permits,omitempty"`     // how many clients may be inside at once, if more than one
+	Readers     []string         `json:"readers,omitempty"`     // the clients that take the lock for reading
 	Keys        int              `json:"keys,omitempty"`        // how many keys a client uses, if more than one; the first is watched
 	Independent bool             `json:"independent,omitempty"` // neighbours use the other keys; otherwise an acquire takes them all
 

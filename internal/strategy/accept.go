@@ -95,7 +95,7 @@ func (s Strategy) Without(causes []string) string {
 	}
 	candidates := Ladder()[1:]
 	switch {
-	case s.Permits > 1:
+	case s.Permits > 1, has("reader-forgotten", "writer-not-alone", "readers-take-turns", "dead-reader-blocks"):
 		return ""
 	case s.Quorum:
 		candidates = []string{"redlock"}

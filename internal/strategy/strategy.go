@@ -86,9 +86,9 @@ func (s Strategy) Keyed() bool {
 }
 
 // In returns the strategy as it is judged in a scenario. The key cannot distinguish the threads of
-// one client.
+// one client, nor name all readers.
 func (s Strategy) In(sc *scenarios.Scenario) Strategy {
-	if sc.Client.Threads > 1 {
+	if sc.Client.Threads > 1 || sc.Client.Readers > 0 {
 		s.BySections, s.Holders = true, nil
 	}
 	return s

@@ -52,6 +52,7 @@ func (j job) begin(ctx context.Context, take func() error, release func(context.
 // lockForJob takes the lock under a context that lives until the release.
 func (l *lease) lockForJob(ctx context.Context, take func(context.Context) error) error {
 	j := newJob(ctx)
+	l.endJob = j.end
 	l.release = func(ctx context.Context) error {
 		defer j.end()
 		return j.during(ctx, func() error { return l.of.unlock(ctx) })
@@ -62,6 +63,7 @@ func (l *lease) lockForJob(ctx context.Context, take func(context.Context) error
 // enterCallback starts Do, and returns when its callback begins. The release ends the callback.
 func (l *lease) enterCallback(ctx context.Context) error {
 	j := newJob(ctx)
+	l.endJob = j.end
 	inside := make(chan context.Context)
 	working, leave := context.WithCancel(context.Background())
 	returned := make(chan struct{})

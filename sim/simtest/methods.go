@@ -40,6 +40,10 @@ type Methods struct {
 	KeepContext bool
 	// Close ends the lock's goroutines and connections when its process shuts down. It may be nil.
 	Close func() error
+	// RLock and RUnlock are the reading side of a read-write lock, and Lock is the writing side.
+	// TryRLock and RLost are to RLock what TryLock and Lost are to Lock. All four may be nil.
+	RLock, TryRLock, RUnlock func(context.Context) error
+	RLost                    func() <-chan struct{}
 }
 
 // Incomplete tells simrun which required method is missing, before a call would panic.
@@ -49,6 +53,8 @@ func (m *Methods) Incomplete() error {
 		return errors.New("its New returned a nil *Methods and no error; return &Methods{Lock: …, Unlock: …}")
 	case m.Do != nil && (m.Lock != nil || m.TryLock != nil || m.Unlock != nil):
 		return errors.New("its New returned Methods with Do beside Lock, TryLock or Unlock; test each way to lock on its own")
+	case m.HasReaders() != (m.RUnlock != nil):
+		return errHalfReader
 	case m.Do != nil:
 	case m.Lock == nil && m.TryLock == nil && m.Unlock == nil:
 		return errors.New("its New returned Methods without Lock and Unlock; set both, or Do for a lock that runs a callback")
@@ -68,6 +74,9 @@ func (m *Methods) ForOneThread() bool { return !m.Shared }
 
 // Closer gives simrun the field Close.
 func (m *Methods) Closer() func() error { return m.Close }
+
+// FollowsJob tells simrun that a shutdown reaches the lock through its caller's context.
+func (m *Methods) FollowsJob() bool { return m.KeepContext || m.Do != nil }
 
 // Acquire implements [lock.Locker].
 func (m *Methods) Acquire(ctx context.Context) (lock.Lease, error) {
@@ -133,6 +142,14 @@ type lease struct {
 	of      *Methods
 	lost    <-chan struct{}
 	fence   int64
+	endJob  func() // nil unless the hold follows its caller's context
+}
+
+// EndJob lets simrun cancel the caller's context during the hold.
+func (l *lease) EndJob() {
+	if l.endJob != nil {
+		l.endJob()
+	}
 }
 
 func (l *lease) Release(ctx context.Context) error {

@@ -35,10 +35,17 @@ var Catalogue = []*Entry{
 	&slowRollback,
 	&fairTurn,
 
+	// Defects of read-write locks.
+	&readerForgotten,
+	&writerNotAlone,
+	&readersTakeTurns,
+	&deadReaderBlocks,
+
 	// Defects that touch another client's key.
 	&checkThenDelete,
 	&sharedToken,
 	&reusedToken,
+	&closeFreesKey,
 	&earlyRelease,
 	&checkThenExtend,
 	&uncheckedRenewal,

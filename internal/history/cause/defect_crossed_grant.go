@@ -25,8 +25,8 @@ var crossedGrant = Entry{
 	},
 }
 
-// crossed returns a clue if the acquire succeeded just after a neighbour's release, and Redis had no
-// request to answer.
+// crossed returns a clue if the acquire succeeded just after a neighbour's release, by a message or
+// without a new request.
 func (t *turn) crossed() *clue {
 	if t.acquired == nil {
 		return nil
@@ -37,7 +37,7 @@ func (t *turn) crossed() *clue {
 	if release == nil || t.acquired.At-release.At > 4*t.trip() {
 		return nil
 	}
-	// The commands of a neighbour with another key count as its client's.
-	unasked := t.h.Keys > 1 || t.log.after(release).upTo(t.acquired).first(isRequest) == nil
-	return when(unasked, "%s took a release at %s for its own grant", t.who, release.Text).see(release)
+	since := t.log.after(release).upTo(t.acquired)
+	told := since.first(is(history.Published)) != nil || since.first(isRequest) == nil
+	return when(told, "%s took a release at %s for its own grant", t.who, release.Text).see(release)
 }

@@ -10,7 +10,8 @@ import (
 
 // overlap: two clients are inside at once. Each overlapping pair of sections is one violation,
 // complete when the first client leaves or dies. The size is how long both were inside. For a
-// semaphore, all clients inside make one violation if they outnumber the permits.
+// semaphore, all clients inside make one violation if they outnumber the permits. Two readers
+// make none.
 var overlapProperty = Property{
 	Name: "overlap", Unit: Nanoseconds, Severity: Exclusion, LeaseLimit: true,
 	Broken:    "two clients are inside at once",
@@ -62,6 +63,9 @@ func (o *overlap) crowd(in []*state.Client) {
 }
 
 func (o *overlap) pair(a, b *state.Client) {
+	if a.SharesWith(b) {
+		return
+	}
 	if b.Entered.Seq < a.Entered.Seq {
 		a, b = b, a
 	}

@@ -17,6 +17,7 @@ var staleWriteProperty = Property{
 
 func staleWrite(b *breaches, e *history.Event) {
 	switch st, v := b.st, b.st.Answer; {
+	case st.First != nil && st.First.Client.Reads: // it writes nothing, so the data stays right
 	case st.First != nil:
 		overtake(st, st.First)
 	case e.Kind == history.Noticed && st.Who != nil && st.Who.Inside:

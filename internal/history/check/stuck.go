@@ -13,7 +13,7 @@ import (
 )
 
 // stuck: a healthy client waited while the lock was free, and nobody got it within the bound. The size is
-// the length of that period. For a semaphore, see also [vacancy].
+// the length of that period. For a semaphore, see also [vacancy], and for readers [sharing].
 //
 // A client is healthy while no fault lies on it or on Redis. The lock is free while nobody is inside,
 // and the key is gone or has outlived its lease in true time.
@@ -28,14 +28,15 @@ var stuckProperty = Property{
 	commands: true,
 	watch: func(b breaches) checker {
 		s := &stuck{breaches: b, drops: map[*state.Client][]state.Ref{}}
-		s.places.breaches = &s.breaches
+		s.places.breaches, s.readers.breaches = &s.breaches, &s.breaches
 		return s
 	},
 }
 
 type stuck struct {
 	breaches
-	places vacancy
+	places  vacancy
+	readers sharing
 
 	open     bool                          // a healthy client waits, and nobody is inside
 	waiter   *state.Client                 // the one that has waited the longest
@@ -45,6 +46,7 @@ type stuck struct {
 	releases state.Ref                     // the start of the last release
 	since    int64                         // when that period began
 	free     int64                         // when the key ended, or when its lease ends
+	lingers  int64                         // until when a reader that has not released may keep its place
 	quiet    state.Ref                     // since when all waiters have been refused
 	key      state.Ref                     // the event that set the field free
 	owner    *state.Client                 // of the key; kept if the key outlives its lease
@@ -66,6 +68,9 @@ func (s *stuck) event(e *history.Event) {
 			clear(s.drops)
 		}
 		return
+	}
+	if len(st.Header.Readers) > 0 {
+		s.readers.event()
 	}
 	renewed := e.Kind == history.Renewed && st.HolderRenewed()
 	got := e.Kind == history.Acquired || e.Kind == history.Locked || renewed
@@ -122,17 +127,27 @@ func (s *stuck) watchHolder(e *history.Event) {
 		confirmed := e.Detail == "" && !s.st.Header.SilentRelease
 		// The last request of a client that has just died may take the key after this release.
 		inherited := s.crash.Known() && s.crash.At >= s.releases.At-2*s.st.Header.Latency
-		if s.owner == c && (confirmed || undisturbed) && !inherited && !s.st.Header.Claim {
-			s.free, s.key, s.owner = e.At, s.st.Now, nil
+		last := s.owner == c || (c != nil && c.Reads)
+		if last && (confirmed || undisturbed) && !inherited && !s.st.Header.Claim {
+			s.free, s.key, s.owner = max(e.At, s.lingers), s.st.Now, nil
 			return
 		}
-		fallthrough
+		s.block(e)
 	case history.Left, history.Over:
-		s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
+		s.block(e)
 	case history.Fired:
 		if s.st.LastFault == s.st.Now {
-			s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
+			s.block(e)
 		}
+	}
+}
+
+// block notes that the lock may stay taken for one more lease. Among readers, the next release does
+// not disprove that.
+func (s *stuck) block(e *history.Event) {
+	s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
+	if len(s.st.Header.Readers) > 0 && e.Kind != history.Left {
+		s.lingers = s.free
 	}
 }
 
@@ -257,6 +272,7 @@ func (s *stuck) end() []Violation {
 		s.close()
 	}
 	s.places.close()
+	s.readers.close()
 	slices.SortStableFunc(s.found, func(a, b Violation) int { return cmp.Compare(a.At, b.At) })
 	return s.found
 }

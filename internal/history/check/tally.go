@@ -69,6 +69,8 @@ func (t *tally) event(e *history.Event) {
 		t.Rejected++
 	case history.Command:
 		t.Commands++
+	case history.Checked:
+		t.Finished += oneIf(c != nil && c.Reads)
 	case history.Wrote:
 		t.Finished++
 	case history.Unsupported:

@@ -44,6 +44,9 @@ var plain = map[history.Kind]struct {
 // sentence describes one event, and weighs it. The state is as the event left it.
 func (st *scene) sentence(e *history.Event) (string, weight) {
 	who := "client " + e.Client
+	if e.Kind == history.Closed && e.Detail == history.Shutdown {
+		return who + " begins to shut down, while its work goes on", major
+	}
 	if p, ok := plain[e.Kind]; ok {
 		return who + " " + p.text, p.weight
 	}
@@ -121,8 +124,11 @@ func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
 		}
 		return who + " does not get the lock" + failure(e), routine
 	case history.Entered:
+		if c != nil && c.Reads {
+			who += ", a reader,"
+		}
 		for _, other := range st.Inside {
-			if other != c {
+			if other != c && !other.SharesWith(c) {
 				return who + " enters while client " + other.Name + " is inside", major
 			}
 		}

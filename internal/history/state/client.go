@@ -25,6 +25,7 @@ func (p phase) Asking() bool { return p == Waiting || p == refused }
 // Client is what the history has shown of one client so far.
 type Client struct {
 	Name       string
+	Reads      bool // it takes the lock for reading
 	Phase      phase
 	Releasing  bool // Release is running
 	Crashed    bool
@@ -56,6 +57,9 @@ type Client struct {
 
 // Shares reports whether the client holds the lock because the lock mistakes it for owner.
 func (c *Client) Shares(owner *Client) bool { return c.Joined == owner && c.Phase == Held }
+
+// SharesWith reports whether both clients are readers, which may be inside at once.
+func (c *Client) SharesWith(other *Client) bool { return c.Reads && other != nil && other.Reads }
 
 // HasReleased reports whether the client is releasing its key, or has released it.
 func (c *Client) HasReleased() bool {

@@ -64,7 +64,7 @@ func (st *State) ClientNamed(name string) *Client {
 	}
 	c, ok := st.ByName[name]
 	if !ok {
-		c = &Client{Name: name, Late: map[int]*Visit{}}
+		c = &Client{Name: name, Reads: slices.Contains(st.Header.Readers, name), Late: map[int]*Visit{}}
 		st.ByName[name] = c
 		st.Clients = append(st.Clients, c)
 	}
@@ -280,7 +280,7 @@ func (st *State) updateVisit(c *Client, e *history.Event) {
 			v.Read, st.First = st.Now, v
 		}
 	case history.Checked, history.Unanswered:
-		v.sent = true
+		v.sent = !c.Reads
 	case history.Wrote, history.Rejected:
 		v.answered, st.Answer = true, v
 		delete(c.Late, v.Section)

@@ -10,6 +10,8 @@ import (
 func ownLocks() map[string]simtest.Strategy {
 	all := map[string]simtest.Strategy{}
 	maps.Copy(all, neighbourLocks())
+	maps.Copy(all, readWriteLocks())
+	maps.Copy(all, closingLocks())
 	return all
 }
 
@@ -19,6 +21,11 @@ func ownCases() map[string]entryCase {
 		return entryCase{specimen{style: broken, scenario: scenario}, specimen{style: sound}}
 	}
 	return map[string]entryCase{
-		"crossed-grant": pair("channel-of-key", "channel-of-its-own", withNeighbours("database")),
+		"crossed-grant":      pair("channel-of-key", "channel-of-its-own", withNeighbours("database")),
+		"reader-forgotten":   pair("marks-not-renewed", "marks", "long-readers"),
+		"writer-not-alone":   pair("count-outlives-key", "sorted-set", "dead-reader"),
+		"dead-reader-blocks": pair("shared-count", "sorted-set", "dead-reader"),
+		"readers-take-turns": pair("exclusive-readers", "sorted-set", "readers-share"),
+		"close-frees-key":    pair("close-tells-and-frees", "close-waits", "shutdown"),
 	}
 }

@@ -43,6 +43,12 @@ type Driver interface {
 	Send()
 }
 
+// shutter is a [Driver] that can play a shutdown.
+type shutter interface {
+	// ShutDown has another goroutine end the job's context and close the lock. It does not wait.
+	ShutDown()
+}
+
 // Actor plays the critical sections of one thread.
 type Actor struct {
 	Name     string
@@ -56,6 +62,7 @@ type Actor struct {
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the resource
 
+	reads         bool   // it takes the lock for reading, and writes nothing
 	neighbourhood string // where it locks, if it is a neighbour
 
 	section  atomic.Int64
@@ -204,7 +211,7 @@ func (a *Actor) cannot(what string) {
 // try draws the context of the next acquire, and the deadline of the request that it begins.
 func (a *Actor) try() Try {
 	c := a.scenario.Client
-	t := Try{Wait: a.scenario.Wait, Once: c.Tries && !a.reported[withoutWaiting]}
+	t := Try{Wait: a.scenario.Wait, Read: a.reads, Once: c.Tries && !a.reported[withoutWaiting]}
 	if c.AcquireEnds.Max > 0 {
 		if ends := max(1, Draw(a.rng, c.AcquireEnds)); ends < t.Wait {
 			t.Ends, t.Cancelled = ends, c.AcquireCancelled

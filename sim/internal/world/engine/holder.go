@@ -33,6 +33,7 @@ type Try struct {
 	Ends      time.Duration // the context ends this early; 0 means after Wait
 	Cancelled bool          // at Ends the context is cancelled instead of timing out
 	Once      bool          // do not wait for a held lock
+	Read      bool          // take the lock for reading
 }
 
 // Holder makes one thread's calls into the lock under test and keeps that thread's leases. It runs
@@ -164,7 +165,9 @@ func (h *Holder) Acquire(t Try) (fence int64, class string) {
 		defer time.AfterFunc(h.stretch(t.Ends), cancel).Stop()
 	}
 	ask := h.Lock.Acquire
-	if t.Once {
+	if t.Read {
+		ask = func(ctx context.Context) (lock.Lease, error) { return strategy.AcquireRead(ctx, h.Lock, t.Once) }
+	} else if t.Once {
 		ask = func(ctx context.Context) (lock.Lease, error) { return strategy.TryAcquire(ctx, h.Lock) }
 	}
 	got, err := ask(ctx)
@@ -216,6 +219,9 @@ func (h *Holder) ReleaseAgain() (class string) {
 	return h.Release(false, 0)
 }
 
+// Lease returns the latest lease, or nil between sections.
+func (h *Holder) Lease() lock.Lease { return h.latest().Lease }
+
 // Loss returns the latest lease's Lost channel, or nil between sections.
 func (h *Holder) Loss() <-chan struct{} { return h.latest().lost }
 
@@ -247,6 +253,11 @@ func (h *Holder) Close() {
 		_ = closeLock()
 		h.calling.Store("")
 	}
+	h.CloseClients()
+}
+
+// CloseClients closes the process's Redis clients.
+func (h *Holder) CloseClients() {
 	for _, rdb := range h.Clients {
 		_ = rdb.Close()
 	}

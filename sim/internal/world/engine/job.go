@@ -87,6 +87,9 @@ func (j Job) Header(mode string) history.Header {
 	if s.Client.Neighbours == scenarios.OtherKeys {
 		h.Keys, h.Independent = 1+len(Neighbourhoods(s.Client, "")), true
 	}
+	if s.Client.Readers > 0 {
+		h.Readers = h.Clients[:s.Client.Readers]
+	}
 	h.UnfencedReads = s.Client.UnfencedReads
 	j.Strategy.Describe(&h)
 	if h.NotApplicable = cmp.Or(j.Strategy.NotApplicable(s), j.Unplayable); h.NotApplicable != "" {

@@ -43,7 +43,8 @@ func (n Neighbourhood) String() string {
 // AddNeighbour gives a process its next neighbour. Call it after the last AddThread.
 func (s *Stage[P]) AddNeighbour(l *Life, at Neighbourhood, d Driver) *Actor {
 	quiet := *s.Scenario // a neighbour does nothing to the process that it shares
-	quiet.Client.Closes, quiet.Client.PoolBusy, quiet.Client.AskEvery = false, chaos.Range{}, 0
+	quiet.Client.Closes, quiet.Client.ShutsDown = false, false
+	quiet.Client.PoolBusy, quiet.Client.AskEvery = chaos.Range{}, 0
 	name := l.ID() + " at " + at.String()
 	a := &Actor{
 		Name: l.Actors[0].Name, life: l, driver: d, last: quiet.Sections, reported: map[string]bool{}, neighbourhood: at.String(),

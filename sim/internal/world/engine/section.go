@@ -30,6 +30,9 @@ func (a *Actor) inside(fence int64) (more bool) {
 		return true
 	}
 	a.Emit(checked)
+	if a.reads {
+		return true
+	}
 	if a.scenario.Client.LateCommit.Max > 0 {
 		a.commit = func() { a.send(got, fence) }
 		return true
@@ -68,7 +71,7 @@ func (a *Actor) reenter(depth int) bool {
 		return false
 	}
 	// If the lock is not reentrant, the client waits for itself. That must end long before the lease.
-	_, class := a.driver.Acquire(Try{Wait: min(a.scenario.Lease/10, 3*time.Second)})
+	_, class := a.driver.Acquire(Try{Read: a.reads, Wait: min(a.scenario.Lease/10, 3*time.Second)})
 	a.awaitResume()
 	if class, text := errclass.Split(class); class != "" {
 		a.Emit(history.Event{Kind: history.Unsupported, Detail: "enter the lock again while it holds it (" + class + ")", Text: text})
@@ -80,17 +83,27 @@ func (a *Actor) reenter(depth int) bool {
 
 // workStep works for d. If the scenario says so, it closes the client during the last section.
 func (a *Actor) workStep(d time.Duration) {
-	if a.scenario.Client.Closes && !a.life.Closed.Load() && a.Section() == a.last {
+	if c := a.scenario.Client; (c.Closes || c.ShutsDown) && !a.life.Closed.Load() && a.Section() == a.last {
 		a.workAndExtend(d / 2)
 		if !a.running() {
 			return
 		}
 		a.life.Closed.Store(true)
-		a.driver.Close()
-		a.Emit(history.Event{Kind: history.Closed})
+		a.close()
 		d -= d / 2
 	}
 	a.workAndExtend(d)
+}
+
+// close closes the client, or begins its shutdown.
+func (a *Actor) close() {
+	if s, ok := a.driver.(shutter); ok && a.scenario.Client.ShutsDown {
+		a.Emit(history.Event{Kind: history.Closed, Detail: history.Shutdown})
+		s.ShutDown()
+		return
+	}
+	a.driver.Close()
+	a.Emit(history.Event{Kind: history.Closed})
 }
 
 // workAndExtend works for d and extends the lease every so often, until that fails.

@@ -7,8 +7,13 @@ import (
 
 // NeedsVirtualTime returns why live mode cannot play the job, or "".
 func (j Job) NeedsVirtualTime() string {
-	if j.Scenario.Client.Neighbours != "" {
+	switch c := j.Scenario.Client; {
+	case c.Neighbours != "":
 		return "neighbours need virtual time"
+	case c.Readers > 0:
+		return "readers need virtual time"
+	case c.ShutsDown:
+		return "a shutdown from another goroutine needs virtual time"
 	}
 	for _, f := range j.Scenario.Faults {
 		if f.Spec.Virtual {

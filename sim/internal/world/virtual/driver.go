@@ -27,6 +27,7 @@ type driver struct {
 	stop   <-chan struct{} // closed when the run must end
 	actor  *engine.Actor
 	world  *world
+	closed chan struct{} // closed when Close has returned; nil unless the thread has called it
 
 	returned atomic.Bool // an Acquire has returned
 	bypassed atomic.Bool // a call has failed at the unreachable address
@@ -62,6 +63,7 @@ func (d *driver) run() {
 		d.p.crash()
 	}()
 	d.actor.Run()
+	d.awaitClose()
 	returned = true
 }
 

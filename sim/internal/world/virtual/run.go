@@ -42,19 +42,22 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 	defer oneWorld.Unlock()
 	j = j.Fitted()
 	header := j.Header("sim")
+	if header.NotApplicable != "" {
+		return j.Unplayed("sim")
+	}
 	var rec *engine.Recorder
 	var survey engine.Survey
 	err := h.Run(func() {
-		if header.NotApplicable != "" {
-			rec = engine.NewRecorder(engine.NewClock(1), header, j.Record)
-			rec.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
-			return
-		}
 		w, err := newWorld(j, header, viaToxics)
 		if err != nil {
 			rec = engine.NewRecorder(engine.NewClock(1), header, j.Record)
 			rec.Emit(unmade(err))
 			rec.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
+			return
+		}
+		if j.Unplayable = strategy.Lacks(w.drivers()[0].Lock, j.Scenario.Client); j.Unplayable != "" {
+			w.closeLocks()
+			w.takeDown()
 			return
 		}
 		rec = w.Recorder
@@ -67,6 +70,9 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		// bubble that made it. Two collections empty all pools.
 		runtime.GC()
 		runtime.GC()
+	}
+	if j.Unplayable != "" {
+		return j.Unplayed("sim")
 	}
 	out := rec.Outcome()
 	out.Survey = survey

@@ -1,0 +1,21 @@
+package cause
+
+var closeFreesKey = Entry{
+	Name:     "close-frees-key",
+	Kind:     Defect,
+	Harm:     "two holders at each shutdown, because the lock frees its key while the work winds down",
+	Evidence: "the key goes when the lock is closed or the job's context ends, and the holder is still inside",
+	Repair:   "at a shutdown only tell the holder; leave the key to its release, or to the expiry",
+	Wrong:    "Close: remove the key",
+	Right:    "Close: stop the holder; wait for its Unlock",
+	rules: []rule{
+		on(func(m *removal) *clue {
+			// A holder that closes its own lock records that when Close has returned.
+			closing := at(m.closed) <= m.event.At+m.grace
+			return when(m.own() && m.phase == holding && closing, "the shutdown of %s removed its key while it was inside", m.who).see(m.closed, m.event)
+		}),
+		on(func(x *earlyEnd) *clue {
+			return when(!x.keyed() && at(x.closed) <= x.gone+x.grace, "the shutdown of %s freed the lock while it was inside", x.who).see(x.closed)
+		}),
+	},
+}

@@ -1,0 +1,41 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var readerForgotten = Entry{
+	Name:     "reader-forgotten",
+	Kind:     Defect,
+	Harm:     "a writer enters beside a reader, after another reader has left or an expiry has passed",
+	Evidence: "a reader keeps the writer waiting at first, and no longer does so within its lease",
+	Repair:   "give each reader an entry with its own expiry, renew that entry, and free the lock only when no live entry is left",
+	Wrong:    "RUnlock: if DECR readers <= 0: DEL key\nrenew:   PEXPIRE key lease",
+	Right:    "RUnlock: ZREM readers token\nrenew:   ZADD readers XX now+lease token\nLock:    drop entries before now; take if none is left",
+	rules: append(onIntrusion((*hold).forgotten),
+		on(func(a *abort) *clue {
+			if !a.reads(a.who) || a.intruder() != nil {
+				return nil
+			}
+			left := a.otherReaderLeft(a.noticed)
+			return when(left != nil && a.left > a.life/2, "reader %s lost its place after another reader had left", a.who).see(left)
+		}),
+	),
+}
+
+// forgotten returns a clue if a reader kept a writer out, and then no longer did.
+func (h *hold) forgotten() *clue {
+	entry := h.intruder()
+	if !h.reads(h.who) || entry == nil || !h.keptOut(entry) {
+		return nil
+	}
+	if left := h.otherReaderLeft(entry); left != nil {
+		return when(true, "writer %s got in when reader %s had left, although reader %s was still inside", entry.Client, left.Client, h.who).see(left)
+	}
+	return when(true, "the lock forgot reader %s %s after it had entered", h.who, span(entry.At-h.entered.At))
+}
+
+// otherReaderLeft returns the last release by another reader between the hold's entry and an event.
+func (h *hold) otherReaderLeft(before *event) *event {
+	return h.latest(before.At, func(e *event) bool {
+		return e.Kind == history.Releasing && e.Client != h.who && h.reads(e.Client) && e.Seq > h.entered.Seq
+	})
+}

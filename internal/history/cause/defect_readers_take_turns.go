@@ -1,0 +1,22 @@
+package cause
+
+import "github.com/lockchaos/simrun/internal/history"
+
+var readersTakeTurns = Entry{
+	Name:     "readers-take-turns",
+	Kind:     Defect,
+	Harm:     "readers wait for each other, as if they were writers",
+	Evidence: "a reader waits while one other reader is inside, and no writer has asked",
+	Repair:   "refuse a reader only for a writer",
+	Wrong:    "RLock: SET key token NX PX lease",
+	Right:    "RLock: if no writer: ZADD readers now+lease token",
+	rules: []rule{
+		on(func(w *wait) *clue {
+			entry := w.proof.first(is(history.Entered))
+			if entry == nil || entry.Client == w.who || entry.At > w.from || !w.reads(entry.Client) {
+				return nil
+			}
+			return when(w.reads(w.who), "reader %s waited for reader %s", w.who, entry.Client)
+		}),
+	},
+}

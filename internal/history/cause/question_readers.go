@@ -1,0 +1,95 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// reads reports whether a client takes the lock for reading.
+func (r *run) reads(client string) bool { return slices.Contains(r.h.Readers, client) }
+
+// traits returns the traits of the turn's side of the lock. The probe sees only writers, so a reader's
+// own commands must show whether it renews.
+func (t *turn) traits() history.Traits {
+	traits := t.run.traits()
+	if !t.reads(t.who) || t.entered == nil {
+		return traits
+	}
+	renews := t.log.during(t.entered.At+t.trip(), never).upTo(t.left).first(isRequest) != nil
+	if renews || at(t.left)-t.entered.At > t.lease()/2 {
+		traits.Renews = renews
+	}
+	if !renews && at(t.left)-t.entered.At > t.lease() { // nothing stopped it
+		traits.Signals, traits.Times = t.noticed != nil, false
+	}
+	traits.Answers, traits.NeedsContext = false, traits.NeedsContext && !renews
+	return traits
+}
+
+// during returns the first event of another client that came while the holder was inside. It is nil
+// if there was none, or if the run has no readers.
+func (h *hold) during(match func(*event) bool) (found *event) {
+	if len(h.h.Readers) == 0 {
+		return nil
+	}
+	for _, l := range h.logs {
+		e := l.after(h.entered).upTo(h.left).first(func(e *event) bool { return e.Client != h.who && match(e) })
+		if e != nil && (found == nil || e.Seq < found.Seq) {
+			found = e
+		}
+	}
+	return found
+}
+
+// intruder returns the first entry of the other side during the hold: a writer's for a reader, and
+// a reader's for a writer. It is nil if there was none.
+func (h *hold) intruder() *event {
+	return h.during(h.ofOtherSide(history.Entered))
+}
+
+// onIntrusion makes the rules of a defect by which one side enters beside the other. match gets the
+// hold that came first. The intrusion also explains why that holder stayed, and why either gave up.
+func onIntrusion(match func(*hold) *clue) []rule {
+	return []rule{
+		on(func(x *earlyEnd) *clue { return match(x.hold) }),
+		on(func(s *stay) *clue {
+			if _, early := s.loss().(*earlyEnd); !early {
+				return nil
+			}
+			return match(s.hold)
+		}),
+		on(func(a *abort) *clue {
+			first := a.hold
+			if left := a.during(a.ofOtherSide(history.Releasing)); left != nil && a.intruder() == nil {
+				first = cmp.Or(a.holdAt(left), first)
+			}
+			return match(first)
+		}),
+	}
+}
+
+func (h *hold) ofOtherSide(kind history.Kind) func(*event) bool {
+	return func(e *event) bool { return e.Kind == kind && h.reads(e.Client) != h.reads(h.who) }
+}
+
+// keptOut reports whether the hold made a client wait before that entry.
+func (h *hold) keptOut(entry *event) bool {
+	asked := entry
+	for _, e := range slices.Backward(h.logOf(entry.Client).upTo(entry)) { // a wait spans refusals
+		if e.Kind == history.Released || e.Kind == history.GaveUp || e.Kind == history.Restarted {
+			break
+		} else if e.Kind == history.Waiting {
+			asked = e
+		}
+	}
+	return entry.At-max(asked.At, h.entered.At) > h.grace
+}
+
+// deadReader returns the latest death of a reader that held the lock, up to a time.
+func (r *run) deadReader(until int64) *event {
+	return r.latest(until, func(e *event) bool {
+		return e.Kind == history.Crashed && r.reads(e.Client) && r.turnAt(e).phaseAt(e) != over
+	})
+}

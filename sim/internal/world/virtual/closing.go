@@ -1,0 +1,64 @@
+package virtual
+
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+)
+
+// closePatience is how long a holder waits for its own Close. A sound Close may wait for the holder.
+const closePatience = time.Second
+
+// Close closes the lock and then the process's Redis clients.
+func (d *driver) Close() {
+	d.closeLock(func() {}, d.CloseClients)
+	within(d.alone(closePatience), d.closed, nil)
+}
+
+// ShutDown ends the job's context and closes the lock, while the holder goes on.
+func (d *driver) ShutDown() {
+	lease, delay := d.Lease(), d.alone(1)
+	d.closeLock(func() {
+		time.Sleep(delay) // so that the lock does not race with its holder
+		strategy.EndJob(lease)
+	}, func() {})
+}
+
+// closeLock calls before, the lock's Close and after in a new goroutine.
+func (d *driver) closeLock(before, after func()) {
+	closeLock, closed := strategy.Closer(d.Lock), make(chan struct{})
+	d.closed = closed
+	d.LockClosed.Store(true)
+	go func() {
+		returned := false
+		defer close(closed)
+		defer func() {
+			if !returned && !panickedInSimrun() {
+				d.actor.Emit(history.Event{Kind: history.Finding, Detail: "panic", Text: panicked("Close", "its goroutine", recover())})
+				d.p.crash()
+			}
+		}()
+		before()
+		if closeLock != nil {
+			_ = closeLock()
+		}
+		after()
+		returned = true
+	}()
+}
+
+// awaitClose waits for a Close that the thread has begun. One that outlasts the run is a finding.
+func (d *driver) awaitClose() {
+	if d.closed == nil || !d.p.Alive() {
+		return
+	}
+	select {
+	case <-d.closed:
+	case <-d.stop:
+		if !within(d.alone(time.Minute), d.closed, nil) {
+			text := "Close of client " + d.actor.Name + " did not return, though its holder had released the lock"
+			d.actor.Emit(history.Event{Kind: history.Finding, Detail: "blocked", Text: text})
+		}
+	}
+}
