@@ -25,3 +25,7 @@ expect:
   guarded:  {overlap: none}
   fenced:   {overlap: none}
   fair:     {overlap: none}
+  redlock:  {overlap: none}
+  published/capped:          {overlap: none}
+  published/queue:           {overlap: none}
+  published/redisson-2.2.12: {overlap: none}

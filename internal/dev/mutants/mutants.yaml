@@ -622,3 +622,40 @@
   new: "seen[of(m)] <= 2 || last[of(m)] < i"
   tests:
     - ./internal/sweep TestObserve
+
+# Readers, neighbours and shutdowns.
+
+- name: 'a reader may share with a writer'
+  file: internal/history/state/client.go
+  old: "c.Reads && other != nil && other.Reads"
+  new: "c.Reads"
+  tests:
+    - ./sim/internal/suites/matrix TestReadWriteLocks
+
+- name: 'a release ends the lease of a dead reader'
+  file: internal/history/check/stuck.go
+  old: "max(e.At, s.lingers)"
+  new: "e.At"
+  tests:
+    - ./sim/internal/suites/matrix TestReadWriteLocks
+
+- name: 'readers may wait for each other'
+  file: internal/history/check/sharing.go
+  old: "len(st.Inside) == 1"
+  new: "len(st.Inside) == 2"
+  tests:
+    - ./sim/internal/suites/matrix TestReadWriteLocks
+
+- name: 'a lock that ignores its key gets neighbours'
+  file: sim/internal/world/engine/neighbours.go
+  old: "inside == s.Clients*(1+places)"
+  new: "inside > 0"
+  tests:
+    - ./sim/internal/suites/matrix TestNeighbours
+
+- name: 'a shutdown spares the context of the job'
+  file: sim/internal/world/virtual/closing.go
+  old: "strategy.EndJob(lease)"
+  new: "_ = lease"
+  tests:
+    - ./sim/internal/suites/matrix TestShutdown

@@ -47,11 +47,12 @@ var featured = map[string]struct{ title, parameter, label string }{
 	"check-then-delete":  {title: "The holder freezes while it releases"},
 }
 
-// NewCatalog lists the presets and the scenarios with one server, because a lock file uses only one.
+// NewCatalog lists the presets and the scenarios that apply to a lock file. It uses one server, and has
+// neither readers nor a Close.
 func NewCatalog() Catalog {
 	c := Catalog{Presets: lockfile.Presets()}
 	for _, sc := range scenarios.Builtin() {
-		if sc.Servers > 1 {
+		if sc.Servers > 1 || sc.Client.Readers > 0 || sc.Client.ShutsDown {
 			continue
 		}
 		f := featured[sc.Name]

@@ -35,7 +35,7 @@ func TestLibraryHolds(t *testing.T) {
 		}
 		c := newCell(t, s, st)
 		first := c.run(1)
-		if st.Name == "naive" && history.Hash(first.Header, first.Events) == history.Hash(first.Header, c.run(2).Events) {
+		if st.Name == "naive" && first.Header.NotApplicable == "" && history.Hash(first.Header, first.Events) == history.Hash(first.Header, c.run(2).Events) {
 			t.Error("seeds 1 and 2 give the same history")
 		}
 		if c.judged && !limits.Race {
