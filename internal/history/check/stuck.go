@@ -116,7 +116,7 @@ func (s *stuck) watchHolder(e *history.Event) {
 		s.closed = true
 	case history.Crashed:
 		s.crash = s.st.Now
-		s.free, s.key = state.After(e.At, s.st.Header.Lease), s.st.Now
+		s.block(e)
 	case history.Releasing:
 		if s.owner == s.st.Who {
 			s.releases = s.st.Now

@@ -195,9 +195,20 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			a.Emit(history.Event{Kind: history.GaveUp})
 			return 0, false, true
 		}
-		a.driver.Spend(a.pace.pause(a.clock.Now()-began) + 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond))))
+		a.driver.Spend(a.pace.pause(a.clock.Now()-began) + a.backoff(refusals))
 	}
 	return 0, false, false
+}
+
+// backoff draws the pause before the next try. After about a minute of refusals it grows to a second
+// at most, or a lock that stays taken would cost 100,000 events.
+func (a *Actor) backoff(refusals int) time.Duration {
+	const many = 1200
+	pause := 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond)))
+	if refusals > many {
+		return 10 * pause
+	}
+	return pause
 }
 
 // cannot records once that the lock lacks a feature. The client goes on without it.

@@ -48,7 +48,7 @@ func (s *Stage[P]) AddNeighbour(l *Life, at Neighbourhood, d Driver) *Actor {
 	name := l.ID() + " at " + at.String()
 	a := &Actor{
 		Name: l.Actors[0].Name, life: l, driver: d, last: quiet.Sections, reported: map[string]bool{}, neighbourhood: at.String(),
-		scenario: &quiet, clock: s.Clock, over: s.Over.Done(),
+		scenario: &quiet, clock: s.Clock, pace: s.pace, over: s.Over.Done(),
 		resource: &resource{emit: func(history.Event) {}, stock: quiet.Stock},
 		rng:      Generator(s.Seed, "worker "+name), net: Generator(s.Seed, "resource "+name),
 	}
