@@ -264,8 +264,8 @@
 
 - name: 'world: a failover loses nothing'
   file: internal/redis/miniserver/replica.go
-  old: '	for len(r.held) > 1 && now.Sub(r.held[1].since) >= r.lag {'
-  new: '	for len(r.held) > 1 {'
+  old: 'r.receive(now.Add(-r.lag))'
+  new: 'r.receive(now)'
   tests:
     - ./internal/redis/miniserver .
     - ./sim/internal/suites/library TestLibraryHolds/failover/naive
@@ -280,8 +280,8 @@
 
 - name: 'world: a lost reply arrives'
   file: sim/internal/world/virtual/tampering.go
-  old: "\tt := c.fate(true)\n\tif t == nil {"
-  new: "\tt := c.fate(true)\n\tif true {"
+  old: "t := c.fate(replies); t != nil {"
+  new: "t := c.fate(replies); t != nil && false {"
   tests:
     - ./sim/internal/suites/library TestLibraryHolds/reply-lost
 
