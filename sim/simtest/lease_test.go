@@ -39,6 +39,10 @@ var leaseShapes = map[string]shape{
 		scenarios: "expiry partition last-moment failed-acquire slow-replies", passes: true, part: true, never: "not apply",
 		once: []string{"lives for 200 ms whatever Env.Lease is; the built-in scenarios are scaled to a lease of 200 ms"},
 	},
+	"lease-200ms-evicted-among-threads": {
+		strategy:  simtest.Strategy{Like: "guarded", New: guardedFor(200 * time.Millisecond)},
+		scenarios: "sweep-threads-evalsha6-evict", passes: true, part: true,
+	},
 	"lease-200ms-never-renewed": {
 		build:     fixed(200*time.Millisecond, (*plain).methods),
 		scenarios: "check-then-delete delayed-write two-keys crash", passes: true,

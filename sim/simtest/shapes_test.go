@@ -128,9 +128,15 @@ var shapes = map[string]shape{
 		scenarios: "early-close two-keys check-then-delete", passes: true,
 	},
 	"silent-release":            {strategy: simtest.Strategy{SilentRelease: true}, build: silent, scenarios: "eviction", passes: true},
-	"silent-release-undeclared": {build: silent, scenarios: "eviction", once: []string{"release-hides-loss: "}},
+	"silent-release-undeclared": {build: silent, scenarios: "eviction", once: []string{"release-hides-loss: ", "SilentRelease: true"}},
 	"claim":                     {strategy: simtest.Strategy{Claim: true}, build: lockOnly, scenarios: "crash two-keys shared-object check-then-delete cancelled-acquire", passes: true},
 	"claim-undeclared":          {build: lockOnly, once: []string{"Strategy.Claim", "--- FAIL: TestShape/"}},
+	"claim-with-empty-unlock": {
+		build: func(p *plain) *simtest.Methods {
+			return &simtest.Methods{Lock: p.lock, Unlock: func(context.Context) error { return nil }}
+		},
+		scenarios: "crash", once: []string{"release-leaves-key: ", "Claim: true"},
+	},
 	"claim-without-expiry": {
 		strategy:  simtest.Strategy{Claim: true},
 		build:     func(p *plain) *simtest.Methods { p.Lease = 0; return lockOnly(p) },

@@ -50,6 +50,12 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 	return ""
 }
 
+// declarations names, for a defect, the shape of lock that only seems to have it.
+var declarations = map[string]string{
+	"release-hides-loss": "if your release has no result, add to Strategy: SilentRelease: true",
+	"release-leaves-key": "if the key stays on purpose until it expires, add to Strategy: Claim: true",
+}
+
 // alwaysStalls reports whether further scenarios would only cost time: each stall takes seconds.
 func alwaysStalls(judged []results.Scenario) bool {
 	const enough = 3

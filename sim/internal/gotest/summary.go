@@ -78,6 +78,7 @@ func (s *session) summary(v wording.Review) string {
 		for _, line := range v.DefectLines(s.withSolidProof(d)) {
 			add("    ", line)
 		}
+		add("    or:     ", declarations[d.Name])
 	}
 	for _, alike := range wording.GroupBy(v.Unknown, func(i wording.Item) string { return i.Cell.UnknownReason }) {
 		add("unknown: ", alike[0].Cell.UnknownReason+" ("+strings.Join(wording.ScenariosOf(alike), ", ")+")")

@@ -118,7 +118,7 @@ func (j Job) Fitted() Job {
 	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.IsBuiltin() {
 		j = j.scaled(own)
 	}
-	if j.Traits != nil && j.Traits.Barred != "" && j.Scenario.IsBuiltin() { // hours of refusals show no more
+	if j.futile() {
 		s := *j.Scenario
 		s.Limit = min(s.Limit, 15*time.Second)
 		j.Scenario = &s
@@ -133,6 +133,15 @@ func (j Job) Fitted() Job {
 		j.Scenario = &s
 	}
 	return j
+}
+
+// futile reports whether hours of a built-in scenario would show no more than its first seconds.
+func (j Job) futile() bool {
+	if j.Traits == nil || !j.Scenario.IsBuiltin() {
+		return false
+	}
+	missesVictim := j.Traits.SharedClient && len(j.Scenario.Faults) > 0
+	return j.Traits.Barred != "" || missesVictim
 }
 
 // Faults returns the scenario's faults. If the lock never shows the event that a fault waits for,
