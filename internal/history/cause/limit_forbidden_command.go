@@ -14,8 +14,9 @@ var forbiddenCommand = Entry{
 	Repair:   "allow the lock's user all commands of its scripts",
 	rules: []rule{
 		on(func(o *orphan) *clue {
-			denial := o.log.after(o.releasing).during(0, o.until).first(isDenial)
-			return when(o.afterRelease() && denial != nil, "an ACL denied the release of %s, so another try seemed pointless", o.who).see(denial)
+			// A denial in the very script that took the key is an error like any other, and needs a clean-up.
+			denial := o.log.during(o.from+1, o.until).first(isDenial)
+			return when(denial != nil, "an ACL kept %s from removing its key, so another try seemed pointless", o.who).see(denial)
 		}),
 		on(func(o *overdue) *clue {
 			denial := o.logOf(o.set.Client).during(o.set.At, o.set.At).first(isDenial)

@@ -36,10 +36,11 @@ func TestSoundLocksPassTheHardestRunsOfTheirSweeps(t *testing.T) {
 	children := pool.New(pool.Options{Stateless: true})
 	defer children.Close()
 	for _, tt := range []struct{ lock, scenario string }{
-		{"subscriber/none", "sweep-threads-evalsha5-evict"}, // two threads hear of their grants together
-		{"guarded", "sweep-pool-b-evalsha4-crash"},          // the dead client's request takes the key after a release
-		{"guarded", "sweep-tiny-a-eval2-fail-call1"},        // an ACL denies the release
-		{"guarded", "sweep-hasty-b-subscribe1-cut"},         // a partition holds a try for longer than the lease
+		{"subscriber/none", "sweep-threads-evalsha5-evict"},              // two threads hear of their grants together
+		{"guarded", "sweep-pool-b-evalsha4-crash"},                       // the dead client's request takes the key after a release
+		{"guarded", "sweep-tiny-a-eval2-fail-call1"},                     // an ACL denies the release
+		{"guarded", "sweep-tiny-a-eval1-proxy-error-a-eval2-fail-call1"}, // or the clean-up
+		{"guarded", "sweep-hasty-b-subscribe1-cut"},                      // a partition holds a try for longer than the lease
 	} {
 		sc, err := scenarios.Load(tt.scenario)
 		if err != nil {
