@@ -251,11 +251,17 @@ func (v Review) AcceptLine() (where, line string) {
 
 // AcceptedText names the defects that do not fail the lock, or returns "".
 func (v Review) AcceptedText() string {
-	names := Map(v.Accepted, func(d results.Defect) string { return d.Name })
-	if v.Sweep != nil {
-		names = append(names, slices.DeleteFunc(slices.Clone(v.Sweep.Accepted), func(name string) bool { return slices.Contains(names, name) })...)
+	return strings.Join(append(Map(v.Accepted, func(d results.Defect) string { return d.Name }), v.acceptedInSweep()...), ", ")
+}
+
+// acceptedInSweep lists the accepted defects that only the sweep has shown.
+func (v Review) acceptedInSweep() []string {
+	if v.Sweep == nil {
+		return nil
 	}
-	return strings.Join(names, ", ")
+	return slices.DeleteFunc(slices.Clone(v.Sweep.Accepted), func(name string) bool {
+		return slices.ContainsFunc(v.Accepted, func(d results.Defect) bool { return d.Name == name })
+	})
 }
 
 // GoneText is the note on accepted defects that did not show, or "".
@@ -287,7 +293,11 @@ func (v Review) Guarantee() string {
 		}
 		return ", except for " + text.List(but)
 	}
-	return "mutual exclusion" + except(check.WrongData, check.TwoInside) + "; nobody is locked out" + except(check.LockedOut)
+	said := "mutual exclusion" + except(check.WrongData, check.TwoInside) + "; nobody is locked out" + except(check.LockedOut)
+	if swept := v.acceptedInSweep(); len(swept) > 0 {
+		said += "; the sweep also showed " + text.List(swept)
+	}
+	return said
 }
 
 // DefectsOf lists the defects that a lock showed in one scenario.
