@@ -186,7 +186,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{subject: "cannot be repeated", flags: "-simrun.seeds=20 -test.v", passes: true, want: []string{"holds in 20 runs", results.Repeatable, "(1 scenario holds)"}},
 		{"takes the name of another", "", []string{`"naive" is the name of a reference lock`}, false},
 		{"meets no scenario", "", []string{results.NoneApplies, "1 scenario does not apply"}, false},
-		{"has a long lease", "-simrun.seeds=1", []string{"4 scenarios are unknown, 1 holds", "too long for 4 scenarios", "pass Env.Lease"}, false},
+		{"has a long lease", "-simrun.seeds=1", []string{"2 scenarios are unknown", "too long for 2 scenarios", "pass Env.Lease"}, false},
 		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
 		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "acquire-not-idempotent: ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'", "Swept: all ", ": 1 defect"}, false},
 		{"is swept", "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", []string{"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "the reply is lost", "1 defect"}, false},

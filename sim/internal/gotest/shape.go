@@ -29,7 +29,7 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 			return "unknown, which is no pass: " + f.Detail + " (see simrun's docs/own-lock.md)"
 		case f.Class == "broken" && probed == nil && cell.Sections == 0:
 			return "simrun cannot make the lock: " + f.Detail
-		case f.Class == "panic" && probed == nil && cell.Sections == 0:
+		case panicsAtOnce(f) && probed == nil && cell.Sections == 0:
 			return "the lock panics before any client has entered; check New and the methods that it returns" + findings(cell)
 		}
 	}
@@ -48,6 +48,11 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 			"If it only bounds the wait, renew under context.WithoutCancel."
 	}
 	return ""
+}
+
+// panicsAtOnce reports whether a finding is a panic in one of the adapter's first calls.
+func panicsAtOnce(f results.Finding) bool {
+	return strings.HasPrefix(f.Detail, "panic in New") || strings.HasPrefix(f.Detail, "panic in Acquire")
 }
 
 // declarations names, for a defect, the shape of lock that only seems to have it.
