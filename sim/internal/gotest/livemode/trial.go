@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 )
@@ -126,14 +127,11 @@ func (t *trial) first(ctx context.Context) (attempt, error) {
 	}
 }
 
-// repeat plays the scenario again, in real time if that fits. As soon as the open failures of the
+// repeat plays the scenario again. As soon as the open failures of the
 // last attempt are proven, here or in another scenario, repeat stops and returns that attempt.
 func (t *trial) repeat(ctx context.Context, last attempt, open []failure) (attempt, error) {
 	job := t.fitted()
-	scale := 1.0
-	if t.lock.scales && len(open) == 0 || t.lock.scales && last.scale > 1 && late(last, open) > timeLeft(ctx) {
-		scale, _ = scaleFor(job.Scenario, timeLeft(ctx))
-	}
+	scale := t.nextScale(job.Scenario, last, open, timeLeft(ctx)*9/10)
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	if len(open) > 0 {
@@ -157,6 +155,22 @@ func (t *trial) repeat(ctx context.Context, last attempt, open []failure) (attem
 		return attempt{}, err
 	}
 	return t.count(t.judge(run, scale), counted), nil
+}
+
+// nextScale returns the scale of a repetition. Only real time can prove a failure, but a faster run
+// can show sooner that a stall was the cause.
+func (t *trial) nextScale(s *scenarios.Scenario, last attempt, open []failure, left time.Duration) float64 {
+	undisturbed := func(f failure) bool { return sightingOf(f.cause, last.Played, 1).solidIn != "" }
+	switch {
+	case !t.lock.scales || last.scale == 1:
+		return 1
+	case len(open) > 0 && !slices.ContainsFunc(open, undisturbed):
+		left = min(left, time.Duration(2*float64(length(s))/last.scale))
+	case len(open) > 0 && late(last, open) < left:
+		return 1
+	}
+	scale, _ := scaleFor(s, left)
+	return scale
 }
 
 // late returns when the last of the failures first showed, with time to see it.
