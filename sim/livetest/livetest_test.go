@@ -70,7 +70,7 @@ func expect(t *testing.T, cmd *exec.Cmd, passes bool, want ...string) string {
 }
 
 func TestVirtualTimeGivesTheLineToChange(t *testing.T) {
-	for lock, scenarios := range map[string]string{"address": "crash", "global": "crash", "mutex": "partition standby slow-grant bare-extend"} {
+	for lock, scenarios := range map[string]string{"address": "crash", "global": "check-then-delete", "mutex": "partition standby slow-grant bare-extend"} {
 		t.Run(lock, func(t *testing.T) {
 			cmd := command(t, lock, "-virtual", "-like=token", "-simrun.seeds=3", "-scenarios="+scenarios+" "+brief)
 			out := expect(t, cmd, false, "replace simtest.Test( with livetest.Test(")
