@@ -21,6 +21,7 @@ func TestMethodsMustBeComplete(t *testing.T) {
 		want string
 	}{
 		{"complete", &Methods{Lock: does, Unlock: does}, nil, ""},
+		{"without RUnlock", &Methods{Lock: does, Unlock: does, RLock: does}, nil, "half a read lock; "},
 		{"without Unlock", &Methods{Lock: does}, nil, "without Unlock; "},
 		{"without Lock", &Methods{Unlock: does}, nil, "without Lock; "},
 		{"empty", &Methods{}, nil, "without Lock and Unlock; "},

@@ -31,10 +31,16 @@ func (t *turn) crossed() *clue {
 	if t.acquired == nil {
 		return nil
 	}
-	release := t.latest(t.acquired.At, func(e *event) bool {
-		return e.Kind == history.Neighbour && e.Detail == string(history.Releasing)
-	})
-	if release == nil || t.acquired.At-release.At > 4*t.trip() {
+	var release *event
+	for _, l := range t.logs {
+		e := l.during(t.acquired.At-4*t.trip(), t.acquired.At).last(func(e *event) bool {
+			return e.Kind == history.Neighbour && e.Detail == string(history.Releasing)
+		})
+		if e != nil && (release == nil || e.Seq > release.Seq) {
+			release = e
+		}
+	}
+	if release == nil {
 		return nil
 	}
 	since := t.log.after(release).upTo(t.acquired)

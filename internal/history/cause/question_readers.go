@@ -55,10 +55,14 @@ func onIntrusion(match func(*hold) *clue) []rule {
 	return []rule{
 		on(func(x *earlyEnd) *clue { return match(x.hold) }),
 		on(func(s *stay) *clue {
+			found := match(s.hold)
+			if found == nil {
+				return nil
+			}
 			if _, early := s.loss().(*earlyEnd); !early {
 				return nil
 			}
-			return match(s.hold)
+			return found
 		}),
 		on(func(a *abort) *clue {
 			first := a.hold
@@ -89,6 +93,9 @@ func (h *hold) keptOut(entry *event) bool {
 
 // deadReader returns the latest death of a reader that held the lock, up to a time.
 func (r *run) deadReader(until int64) *event {
+	if len(r.h.Readers) == 0 {
+		return nil
+	}
 	return r.latest(until, func(e *event) bool {
 		return e.Kind == history.Crashed && r.reads(e.Client) && r.turnAt(e).phaseAt(e) != over
 	})
