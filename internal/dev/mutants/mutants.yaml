@@ -570,8 +570,8 @@
 
 - name: "live test: a faster run proves a failure"
   file: sim/internal/gotest/livemode/sightings.go
-  old: "	if scale > 1 {"
-  new: "	if scale < 1 {"
+  old: "\tif scale > 1 {"
+  new: "\tif scale < 1 {"
   tests:
     - ./sim/internal/gotest/livemode
 - name: "live test: a stall cannot cause a violation"

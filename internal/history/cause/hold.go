@@ -67,15 +67,15 @@ func (h *hold) followKey() {
 // may hear of their grants together. If another thread has claimed the latest key, and nobody the
 // one before, that one is this thread's.
 func (h *hold) grant() *event {
-	created := h.log.upTo(h.acquired).all(by(h.process, history.Locked))
-	if len(created) == 0 {
+	creates := by(h.process, history.Locked)
+	latest := h.log.upTo(h.acquired).last(creates)
+	if latest == nil {
 		return nil
 	}
-	latest := created[len(created)-1]
-	if len(created) == 1 || h.log.after(latest).first(is(history.Acquired)) == h.acquired {
+	earlier := h.log[:h.log.index(latest.Seq)].last(creates)
+	if earlier == nil || h.log.after(latest).first(is(history.Acquired)) == h.acquired {
 		return latest
 	}
-	earlier := created[len(created)-2]
 	undone := func(e *event) bool { return h.endsKey(e) && e.Client == h.process }
 	between := h.log.after(earlier).upTo(latest)
 	if earlier.Seq < h.asked.Seq || between.first(is(history.Acquired)) != nil || between.first(undone) != nil {
