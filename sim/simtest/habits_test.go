@@ -95,6 +95,15 @@ var habits = map[string]shape{
 		},
 		scenarios: "check-then-delete", passes: true, part: true,
 	},
+	"close-panics": {
+		build: func(p *plain) *simtest.Methods {
+			m := p.methods()
+			m.Close = func() error { panic("closed twice") }
+			return m
+		},
+		scenarios: "foreign-delete", once: []string{"panic in Close: closed twice", "no-renewal: "}, never: "unknown",
+		strategy: simtest.Strategy{Like: "guarded"},
+	},
 	"nothing-accepted": {
 		strategy: simtest.Strategy{Like: "guarded"}, build: (*plain).methods, scenarios: "foreign-delete refused-release",
 		once: []string{"no-renewal: ", "release-not-retried: ", "To live with these: Accept: "}, never: "unexplained",

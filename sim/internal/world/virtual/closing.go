@@ -25,7 +25,8 @@ func (d *driver) ShutDown() {
 	}, func() {})
 }
 
-// closeLock calls before, the lock's Close and after in a new goroutine.
+// closeLock calls before, the lock's Close and after in a new goroutine. A panic ends only the
+// client's process, so the run still counts.
 func (d *driver) closeLock(before, after func()) {
 	closeLock, closed := strategy.Closer(d.Lock), make(chan struct{})
 	d.closed = closed

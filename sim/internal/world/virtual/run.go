@@ -153,19 +153,14 @@ func within(d time.Duration, done, other <-chan struct{}) bool {
 func (w *world) closeLocks() {
 	closed := false
 	for _, d := range w.drivers() {
-		closeLock := strategy.Closer(d.Lock)
-		if closeLock == nil || d.Shared || !d.p.Alive() {
+		if strategy.Closer(d.Lock) == nil || d.Shared || !d.p.Alive() {
 			continue
 		}
 		if closed = true; d.LockClosed.Load() {
 			continue // the client has closed it, and few locks can be closed twice
 		}
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			_ = closeLock()
-		}()
-		if !within(w.Settling(), done, nil) {
+		d.closeLock(func() {}, func() {})
+		if !within(w.Settling(), d.closed, nil) {
 			w.Emit(history.Event{
 				Kind: history.Finding, Client: d.actor.Name, Detail: "blocked",
 				Text: "Close of client " + d.actor.Name + " did not return within " + text.Duration(w.Settling()),
