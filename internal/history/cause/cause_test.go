@@ -124,3 +124,25 @@ func TestALongRunKeepsTheOriginOfAKeyThatStands(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func sends(at float64, client, name string) []step {
+	return []step{{at, history.Event{Kind: history.Command, Client: client, Detail: name}}}
+}
+
+func TestALockThatReadsItsConstantTokenBack(t *testing.T) {
+	twin := []step{{1, history.Event{Kind: history.SameToken, Client: "B", Owner: "A"}}}
+	for _, tt := range []struct {
+		earlier, later []step
+		want           string
+	}{
+		{twin, nil, "shared-token"},
+		{twin, suffers("B", "partition", 2, 9), "shared-token"},
+		{nil, suffers("B", "partition", 2, 9), "enters-without-grant"},
+	} {
+		second := slices.Concat(does(2, "B", history.Waiting), sends(2, "B", "set"), sends(2, "B", "get"), does(2, "B", history.Acquired, history.Entered))
+		j := play(enters(0, "A"), does(1, "B", history.Waiting), tt.earlier, does(1, "B", history.Refused), second, tt.later, does(5, "A", history.Left))
+		if got := overlaps(j); !slices.Equal(got, []string{"overlap " + tt.want}) {
+			t.Errorf("got %q, want %s", got, tt.want)
+		}
+	}
+}

@@ -18,7 +18,22 @@ var releaseNotRetried = Entry{
 			failed := o.faults(at(o.releasing), min(at(o.released), o.until), chaos.Blocks, chaos.Stops)
 			// Some clients notice a broken connection only at its next use.
 			stale := o.released != nil && o.released.Detail == history.NetworkError && o.released.Value != history.ContextEnded
+			if o.afterRelease() && !failed.any() {
+				failed = o.brokeIdleConnection()
+			}
 			return when(o.afterRelease() && (failed.any() || stale), "%s's release failed, and was not repeated in time", o.who).see(failed.fired(), o.released)
 		}),
 	},
+}
+
+// brokeIdleConnection returns the faults that came between the client's last command and a release
+// that never reached Redis. It serves locks whose release hides the class of its error.
+func (o *orphan) brokeIdleConnection() faults {
+	r := o.released
+	failed := r != nil && r.Value != history.ContextEnded && (r.Detail != "" || o.h.SilentRelease)
+	last := o.log.upTo(r).last(isRequest)
+	if !failed || at(last) >= o.releasing.At {
+		return nil
+	}
+	return o.faults(last.At, o.releasing.At, chaos.Blocks)
 }

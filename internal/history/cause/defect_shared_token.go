@@ -20,6 +20,11 @@ var sharedToken = Entry{
 				return nil
 			}
 			same := a.sameToken(a.entered)
+			// The history notes an equal token once for each key, maybe in an earlier turn.
+			compared := isRead(a.log.after(a.asked).upTo(a.acquired).last(isRequest))
+			if key := a.keyAt(a.acquired.At); same == nil && compared && key != nil {
+				same = a.log.after(key.locked).upTo(a.entered).last(is(history.SameToken))
+			}
 			joined := a.log.after(a.asked).upTo(a.entered).last(by(a.process, history.Joined, history.Renewed))
 			if joined != nil && joined.Kind == history.Joined {
 				same = joined

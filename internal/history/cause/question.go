@@ -156,5 +156,5 @@ func (t *tokens) disordered() bool {
 // failed returns the faults that hit the last request of the acquire.
 func (a *admission) failed() faults {
 	last := cmp.Or(a.log.after(a.asked).upTo(a.acquired).last(isRequest), a.asked)
-	return a.faults(last.At, a.acquired.At, chaos.Blocks)
+	return slices.DeleteFunc(a.faults(last.At, a.acquired.At, chaos.Blocks), func(f *fault) bool { return f.fired.Seq > a.acquired.Seq })
 }

@@ -45,3 +45,13 @@ func TestALockOutByADefectIsNotUnknown(t *testing.T) {
 		}
 	}
 }
+
+func TestAReleaseOnABrokenIdleConnection(t *testing.T) {
+	for want, fault := range map[string][]step{"release-not-retried": suffers("A", "partition", 2, 2.1), "release-leaves-key": nil} {
+		failure := []step{{6, history.Event{Kind: history.Released, Client: "A", Detail: history.OtherError}}}
+		j := play(enters(0, "A"), sends(0, "A", "set"), fault, does(6, "A", history.Left, history.Releasing), failure, does(30, "A", history.Expired))
+		if found := j.Report().Violations; len(found) != 1 || found[0].Signature() != "orphan "+want {
+			t.Errorf("got %v, want %s", found, want)
+		}
+	}
+}
