@@ -146,3 +146,14 @@ func TestALockThatReadsItsConstantTokenBack(t *testing.T) {
 		}
 	}
 }
+
+func TestARepeatedAcquireIsNoRenewal(t *testing.T) {
+	h := header()
+	h.Traits = nil
+	refresh := []step{{0, history.Event{Kind: history.Renewed, Client: "A", Owner: "A", Dur: lease}}}
+	first := slices.Concat(does(0, "A", history.Waiting, history.Locked), refresh, does(0, "A", history.Acquired, history.Entered))
+	j := playIn(h, first, does(30, "A", history.Expired), enters(30, "B"), does(40, "A", history.Left))
+	if got := overlaps(j); !slices.Equal(got, []string{"overlap no-renewal loss-not-reported"}) {
+		t.Errorf("got %q", got)
+	}
+}

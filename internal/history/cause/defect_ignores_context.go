@@ -17,6 +17,9 @@ var ignoresContext = Entry{
 		on(func(f *check.Finding) *clue {
 			return when(f.Class == "blocked", "%s", f.Detail)
 		}),
+		on(func(w *wait) *clue {
+			return when(w.asleep() && w.hung() != nil, "%s took the key, and its acquire never returned", w.who).see(w.hung())
+		}),
 		on(func(b *breach) *clue {
 			blocked := b.latest(b.At, func(e *event) bool { return e.Kind == history.Finding && e.Detail == "blocked" })
 			return when(b.Property == "leak" && blocked != nil, "a call that never returned left this behind")

@@ -10,7 +10,7 @@ var longBackoff = Entry{
 	Right:    "pause = min(2 * pause, 1s)",
 	rules: []rule{
 		on(func(w *wait) *clue {
-			return when(w.asleep(), "%s did not try while the lock was free", w.who)
+			return when(w.asleep() && w.hung() == nil, "%s did not try while the lock was free", w.who)
 		}),
 	},
 }

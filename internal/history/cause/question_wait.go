@@ -136,6 +136,21 @@ func (w *wait) asleep() bool {
 	return w.Property == "stuck" && max(longest, w.At-last) > min(w.bound, w.Size*3/4)
 }
 
+// hung returns the grant after which the waiter neither returned nor asked Redis again, or nil.
+func (w *wait) hung() *event {
+	l := w.logOf(w.who)
+	asked := l.during(0, w.At).last(by(w.who, history.Waiting))
+	since := l.after(asked)
+	locked := since.last(by(history.Process(w.who), history.Locked))
+	if locked == nil || w.threads || since.first(is(history.Acquired, history.Refused, history.Crashed)) != nil {
+		return nil
+	}
+	if since.during(locked.At+w.grace, never).first(isRequest) != nil {
+		return nil
+	}
+	return locked
+}
+
 // absentees returns the faults that hit other clients while they waited, shortly before or during
 // the violation. Each client counts once.
 func (w *wait) absentees() (found log) {

@@ -59,8 +59,8 @@ func (r *run) add(e *event) {
 			e = &event{Seq: e.Seq, At: e.At, Client: e.Client, Detail: history.KeyCreated, Dur: r.lease()}
 		}
 		e = r.keyEvent(e)
-	case history.Renewed:
-		r.seen.Renews = true
+	case history.Renewed: // a repeated acquire may refresh its key, too
+		r.seen.Renews = r.seen.Renews || r.senderOf(e).phaseAt(e) != asking
 	case history.Noticed:
 		r.seen.Signals = r.seen.Signals || e.Dur == 0
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 func TestASurplusEntryIsBlamedOnTheTurnThatAddedIt(t *testing.T) {
@@ -51,6 +52,18 @@ func TestAReleaseOnABrokenIdleConnection(t *testing.T) {
 		failure := []step{{6, history.Event{Kind: history.Released, Client: "A", Detail: history.OtherError}}}
 		j := play(enters(0, "A"), sends(0, "A", "set"), fault, does(6, "A", history.Left, history.Releasing), failure, does(30, "A", history.Expired))
 		if found := j.Report().Violations; len(found) != 1 || found[0].Signature() != "orphan "+want {
+			t.Errorf("got %v, want %s", found, want)
+		}
+	}
+}
+
+func TestAnAcquireThatHangsAfterItsGrantIsNoBackoff(t *testing.T) {
+	for want, grant := range map[string][]step{
+		"ignores-context": slices.Concat(does(0, "A", history.Locked), does(30, "A", history.Expired)),
+		"long-backoff":    nil,
+	} {
+		found := play(does(0, "A", history.Waiting), sends(0, "A", "set"), grant, does(300, "", history.End)).Report().Violations
+		if !slices.ContainsFunc(found, func(v check.Violation) bool { return v.Signature() == "stuck "+want }) {
 			t.Errorf("got %v, want %s", found, want)
 		}
 	}
