@@ -7,10 +7,19 @@ type Workload struct {
 	Name    string // one word
 	Summary string
 	Quorum  bool // it is for locks that span several servers; the others are for locks that do not
-	// Calm, if above 0, is a number of seeds that replace the faults. Neighbours need that: they disturb
-	// each other by timing alone, and their messages cannot be told from the watched lock's.
-	Calm int
-	keys string // of its scenario file
+	// Seeds, if above 0, multiplies the seeds. A race needs many timings, and pays for them with fewer faults.
+	Seeds int
+	// Calm means that it gets no faults. Neighbours disturb each other by timing alone, and their
+	// messages cannot be told from the watched lock's.
+	Calm bool
+
+	only func(Hit) bool // selects its faults; nil means all
+	keys string         // of its scenario file
+}
+
+// Hits lists the faults that the workload tries at a message.
+func (w *Workload) Hits(m Message) []Hit {
+	return slices.DeleteFunc(Hits(m), func(h Hit) bool { return w.only != nil && !w.only(h) })
 }
 
 // commonKeys completes each workload. A crash may leave a single section, and the limit spares a
@@ -41,10 +50,14 @@ var Workloads = []Workload{{
 	Name: "hasty", Summary: "Waiters give up after 3 s, and ask again.",
 	keys: "clients: 2\nsections: 1\nthink: 0s\nwait: 3s\nwork: 8s",
 }, {
-	Name: "keys", Summary: "The clients also lock related keys, through the same connections.", Calm: 16,
+	Name: "relay", Summary: "Three clients pass the lock on so fast that wake-ups cross their requests.", Seeds: 8,
+	only: func(h Hit) bool { return h.Command == Published && h.Fault.Name == "drop" },
+	keys: "clients: 3\nsections: 3\nthink: 0s\nwork: 3ms\nnetwork: 100us..300us",
+}, {
+	Name: "keys", Summary: "The clients also lock related keys, through the same connections.", Seeds: 16, Calm: true,
 	keys: crowd + "\nclient: {neighbours: keys}",
 }, {
-	Name: "twin", Summary: "Twins of the clients lock the same key in another database.", Calm: 8,
+	Name: "twin", Summary: "Twins of the clients lock the same key in another database.", Seeds: 8, Calm: true,
 	keys: crowd + "\nclient: {neighbours: database}",
 }, {
 	Name: "quorum", Summary: "Two clients use three servers twice, for 3 ms.", Quorum: true,

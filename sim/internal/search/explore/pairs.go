@@ -118,7 +118,7 @@ func (s *sweeper) playPairs(ctx context.Context, firsts []*trial, save func(any)
 		}
 		var seconds []*trial
 		for _, m := range first.got.Trace.Messages {
-			for _, h := range sweep.Hits(m) {
+			for _, h := range first.Workload.Hits(m) {
 				seconds = append(seconds, &trial{Case: first.With(h), seed: first.seed})
 			}
 		}

@@ -110,8 +110,8 @@ func (s *sweeper) workloads() (all []*trial) {
 	for i := range sweep.Workloads {
 		w := &sweep.Workloads[i]
 		if slices.Contains(s.Workloads, w.Name) || (len(s.Workloads) == 0 && w.Quorum == s.Strategy.Quorum) {
-			for n := range max(s.Seeds, 1) * max(w.Calm, 1) {
-				all = append(all, &trial{Case: sweep.Case{Workload: w}, seed: max(s.First, 1) + uint64(n), expands: w.Calm == 0})
+			for n := range max(s.Seeds, 1) * max(w.Seeds, 1) {
+				all = append(all, &trial{Case: sweep.Case{Workload: w}, seed: max(s.First, 1) + uint64(n), expands: !w.Calm})
 			}
 		}
 	}
@@ -171,7 +171,10 @@ func (s *sweeper) plan(calm *trial) (w results.SweptWorkload, trials []*trial) {
 	}
 	w.Thinned = calm.got.Trace.Thinned
 	for _, m := range calm.got.Trace.Messages {
-		hits := sweep.Hits(m)
+		hits := calm.Workload.Hits(m)
+		if len(hits) == 0 {
+			continue
+		}
 		if len(trials)+len(hits) > maxRuns {
 			w.GivenUp = "the lock sends too many messages; the later ones got no fault"
 			break
