@@ -50,6 +50,10 @@ var Workloads = []Workload{{
 	Name: "hasty", Summary: "Waiters give up after 3 s, and ask again.",
 	keys: "clients: 2\nsections: 1\nthink: 0s\nwait: 3s\nwork: 8s",
 }, {
+	Name: "line", Summary: "Three clients wait behind a holder, and none asks twice.",
+	only: func(h Hit) bool { return h.Fault.Name == "pause" || h.Fault.Name == "cancel" },
+	keys: "clients: 4\nsections: 1\nclient: {attempts: 1}\nthink: 0s\nwork: 1s",
+}, {
 	Name: "relay", Summary: "Three clients pass the lock on so fast that wake-ups cross their requests.", Seeds: 8,
 	only: func(h Hit) bool { return h.Command == Published && h.Fault.Name == "drop" },
 	keys: "clients: 3\nsections: 3\nthink: 0s\nwork: 3ms\nnetwork: 100us..300us",

@@ -659,3 +659,10 @@
   new: "_ = lease"
   tests:
     - ./sim/internal/suites/matrix TestShutdown
+
+- name: 'a key that half a script left counts as held'
+  file: internal/history/cause/limit_forbidden_command.go
+  old: "denial != nil && !granted"
+  new: "denial != nil && granted"
+  tests:
+    - ./sim/internal/suites/subtle TestHalfAScriptGrantsNothing

@@ -22,6 +22,15 @@ var forbiddenCommand = Entry{
 			denial := o.logOf(o.set.Client).during(o.set.At, o.set.At).first(isDenial)
 			return when(o.endless() && denial != nil, "an ACL stopped the script of %s before it set the expiry", o.set.Client).see(denial)
 		}),
+		on(func(m *removal) *clue {
+			if m.victim == nil {
+				return nil
+			}
+			owner := m.logOf(m.event.Owner)
+			denial := owner.during(m.victim.At, m.victim.At).first(isDenial)
+			granted := owner.after(m.victim).upTo(m.event).first(is(history.Acquired)) != nil
+			return when(denial != nil && !granted, "an ACL stopped the script of %s halfway, so its key had no holder", m.event.Owner).see(denial)
+		}),
 		on(func(b *breach) *clue {
 			denial := b.latest(b.At, isDenial)
 			return when(b.leaks("key ") && denial != nil, "an ACL stopped a script halfway").see(denial)

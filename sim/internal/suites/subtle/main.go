@@ -1,5 +1,5 @@
-// Command subtle is simrun with pairs of locks. Each NAME has one subtle mistake from a public bug
-// report, and NAME-mended lacks it. docs/incidents.md lists them.
+// Command subtle is simrun with pairs of locks. Each NAME has one subtle mistake, and NAME-mended
+// lacks it. docs/incidents.md lists them.
 //
 //	go run ./sim/internal/suites/subtle -scenario all -strategy local-mutex,local-mutex-mended -seeds 3
 package main
