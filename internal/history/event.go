@@ -182,6 +182,7 @@ type Header struct {
 	Permits     int              `json:"permits,omitempty"`     // how many clients may be inside at once, if more than one
 	Readers     []string         `json:"readers,omitempty"`     // the clients that take the lock for reading
 	Keys        int              `json:"keys,omitempty"`        // how many keys a client uses, if more than one; the first is watched
+	Parts       int              `json:"parts,omitempty"`       // how many keys make up the lock, if more than one; events show only a majority
 	Independent bool             `json:"independent,omitempty"` // neighbours use the other keys; otherwise an acquire takes them all
 
 	UnfencedReads bool   `json:"unfenced_reads,omitempty"` // the store sees fencing tokens only in writes

@@ -130,6 +130,9 @@ func (s Strategy) Describe(h *history.Header) {
 	h.BySections, h.Told = !s.Keyed(), s.Keyed() && s.Holders != nil
 	h.SilentRelease, h.Claim = s.SilentRelease, s.Claim
 	h.OwnServer = s.Serve != nil
+	if parts := len(s.Watched("key")); parts > 1 {
+		h.Parts = parts
+	}
 	if s.Permits > 1 {
 		h.Permits = s.Permits
 	}

@@ -666,3 +666,10 @@
   new: "denial != nil && granted"
   tests:
     - ./sim/internal/suites/subtle TestHalfAScriptGrantsNothing
+
+- name: 'a minority of the keys keeps nobody out'
+  file: internal/history/check/stuck.go
+  old: "st.Header.Parts > 1 &&"
+  new: "false &&"
+  tests:
+    - ./sim/internal/suites/subtle TestOneOfTwoKeysMayOutliveItsClient

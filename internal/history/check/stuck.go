@@ -47,6 +47,7 @@ type stuck struct {
 	since    int64                         // when that period began
 	free     int64                         // when the key ended, or when its lease ends
 	lingers  int64                         // until when a reader that has not released may keep its place
+	partly   int64                         // until when a fault's victim may have some of the lock's keys
 	quiet    state.Ref                     // since when all waiters have been refused
 	key      state.Ref                     // the event that set the field free
 	owner    *state.Client                 // of the key; kept if the key outlives its lease
@@ -152,6 +153,10 @@ func (s *stuck) block(e *history.Event) {
 }
 
 func (s *stuck) watchKey(e *history.Event) {
+	// No event shows a minority of the keys, but it keeps out a lock that needs them all.
+	if st := s.st; st.Header.Parts > 1 && (st.Active > 0 || st.LastFault == st.Now) {
+		s.partly = state.After(e.At, st.Header.Lease)
+	}
 	switch e.Kind {
 	case history.Renewed:
 		if s.st.HolderRenewed() {
@@ -202,7 +207,7 @@ func (s *stuck) close() {
 	end := cmp.Or(s.quiet, s.st.Now)
 	size := end.At - s.since
 	if s.keeper == nil || s.st.Faulty {
-		size = end.At - max(s.since, s.free)
+		size = end.At - max(s.since, s.free, s.partly)
 	}
 	if size <= s.bound {
 		return

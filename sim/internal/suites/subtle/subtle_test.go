@@ -78,6 +78,18 @@ func TestHalfAScriptGrantsNothing(t *testing.T) {
 	}
 }
 
+func TestOneOfTwoKeysMayOutliveItsClient(t *testing.T) {
+	o := options(t)
+	p := pair{simtest.Strategy{Name: "first-expires", Watches: bothKeys}, firstExpires}
+	for _, fault := range []string{"crash", "pause", "cut"} {
+		sc, err := scenarios.Load("sweep-brisk-a-set1-" + fault)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantPass(t, play(t, o, p.mended(), 1, 1, sc))
+	}
+}
+
 func TestTheDefaultTestTellsEachPairApart(t *testing.T) {
 	testneeds.Nightly(t)
 	for _, p := range pairs() {
