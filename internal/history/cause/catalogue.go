@@ -6,6 +6,7 @@ var Catalogue = []*Entry{
 	// Defects that no fault excuses.
 	&shortLease,
 	&leaseRoundedDown,
+	&fractionalLease,
 	&refusalIgnored,
 	&lateGrantTrusted,
 	&scriptNotReloaded,

@@ -157,3 +157,13 @@ func TestARepeatedAcquireIsNoRenewal(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAShutdownIsAReasonToStopTheHolder(t *testing.T) {
+	shutdown := []step{{5, history.Event{Kind: history.Closed, Client: "A", Detail: history.Shutdown}}}
+	for want, before := range [][]step{shutdown, nil} {
+		r := play(enters(0, "A"), before, does(5, "A", history.Noticed, history.Aborted, history.Left)).Report()
+		if len(r.Findings) != want {
+			t.Errorf("got %v, want %d", r.Findings, want)
+		}
+	}
+}

@@ -61,6 +61,9 @@ func entryCases() map[string]entryCase {
 			m.free = m.eval(when(m.layout.mine, luaDelete))
 			m.newToken = func() string { return m.Owner }
 		}),
+		"fractional-lease": mended("plain", two+"lease: 4900ms\nlimit: 20s", func(m *mutex) {
+			m.take = m.script(when(luaAbsent, `redis.call('set', KEYS[1], ARGV[1], 'ex', tostring(ARGV[2] / 1000)) `))
+		}),
 		"lease-rounded-down": mended("plain", "odd-lease", func(m *mutex) {
 			planted("never-tells")(m)
 			m.Lease = m.Lease.Truncate(time.Second)
