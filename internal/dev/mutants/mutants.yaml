@@ -673,3 +673,10 @@
   new: "false &&"
   tests:
     - ./sim/internal/suites/subtle TestOneOfTwoKeysMayOutliveItsClient
+
+- name: 'a short lock-out excuses a run without evidence'
+  file: internal/history/cause/judge.go
+  old: "return struck && final && v.Size > 2*j.run.lease()"
+  new: "return struck && final"
+  tests:
+    - ./internal/history/cause TestALockOutByADefectIsNotUnknown

@@ -18,7 +18,7 @@ var fractionalLease = Entry{
 	rules: []rule{
 		on(func(w *wait) *clue {
 			refusal := w.log.first(func(e *event) bool {
-				return e.Kind == history.Errored && strings.Contains(e.Text, "not an integer")
+				return is(history.Errored, history.Refused)(e) && strings.Contains(e.Text, "not an integer")
 			})
 			fraction := w.h.Lease%int64(time.Second) > 0
 			return when(fraction && refusal != nil, "Redis refused %s's lease of %s", w.who, span(w.h.Lease)).see(refusal)
