@@ -162,8 +162,8 @@ func TestAShutdownIsAReasonToStopTheHolder(t *testing.T) {
 	shutdown := []step{{5, history.Event{Kind: history.Closed, Client: "A", Detail: history.Shutdown}}}
 	for want, before := range [][]step{shutdown, nil} {
 		r := play(enters(0, "A"), before, does(5, "A", history.Noticed, history.Aborted, history.Left)).Report()
-		if len(r.Findings) != want {
-			t.Errorf("got %v, want %d", r.Findings, want)
+		if len(r.Findings) != want || (before != nil && r.Story.Missing != "") {
+			t.Errorf("got %v and %q, want %d findings", r.Findings, r.Story.Missing, want)
 		}
 	}
 }

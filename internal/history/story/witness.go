@@ -127,6 +127,11 @@ func (w *Witness) section(e *history.Event) {
 		w.extended = true
 	case history.Checked:
 		w.finished = true
+	case history.Closed:
+		if s, inside := w.stays[e.Client]; inside && e.Detail == history.Shutdown { // a reason to abort
+			s.disturbed = true
+			w.stays[e.Client] = s
+		}
 	case history.Aborted:
 		w.aborted++
 		if s := w.stays[e.Client]; !s.disturbed {
