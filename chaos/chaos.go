@@ -23,7 +23,7 @@ type World interface {
 	// Tamper applies m to the client's next command or reply, and then calls fired. It skips
 	// greetings (see [Greets]). During the event of a command, it hits that command or its reply.
 	Tamper(client string, m Message, fired func(proof string)) error
-	// DelayWrite keeps the client's next write to the resource in the network
+	// DelayWrite keeps the client's next write to the store in the network
 	// for d. fired is called once a write was delayed.
 	DelayWrite(client string, d time.Duration, fired func(proof string)) error
 	// JumpClock steps Redis's clock by d, which may be negative.

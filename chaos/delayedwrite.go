@@ -6,11 +6,11 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 )
 
-// delayedWriteSpec keeps a write to the resource in the network, as a switch kept
+// delayedWriteSpec keeps a write to the store in the network, as a switch kept
 // GitHub's packets for 90 seconds in 2012 (reported in Kleppmann 2016).
 var delayedWriteSpec = Spec{
 	Name:    "delayed-write",
-	Doc:     "keeps a client's next write to the resource in the network",
+	Doc:     "keeps a client's next write to the store in the network",
 	Effects: []Effect{DelaysWrite},
 	Target:  true,
 	Params: []Param{

@@ -12,7 +12,7 @@ const (
 	LosesKey      Effect = "loses-key"      // Redis may lose the lock's key
 	LosesData     Effect = "loses-data"     // Redis may lose any write
 	SkewsClock    Effect = "skews-clock"    // keys expire early or late
-	DelaysWrite   Effect = "delays-write"   // a write to the resource is late
+	DelaysWrite   Effect = "delays-write"   // a write to the store is late
 	SkewsClient   Effect = "skews-client"   // the client's wall clock is wrong
 	StallsReplica Effect = "stalls-replica" // WAIT blocks and fails; other commands work
 )

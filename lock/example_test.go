@@ -12,7 +12,7 @@ import (
 )
 
 // A service takes a fenced lock, works until it is done or the lease is lost, and
-// hands the token to the resource with every write.
+// hands the token to the store with every write.
 func Example() {
 	rdb := redis.NewClient(&redis.Options{Addr: "localhost:6379"})
 	sale, err := lock.NewFenced(rdb, "sale:42",

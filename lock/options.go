@@ -78,7 +78,7 @@ func WithReleaseWait(d time.Duration) Option {
 // and the counter expires a minute after its last use. Default: tokens count from 1.
 //
 // While the counter is missing, the tokens rely on the clock: it must not be behind the last
-// token, also on a replica that takes over. The resource needs 64 bits for a token. Set the
+// token, also on a replica that takes over. The store needs 64 bits for a token. Set the
 // option in all clients of a key, and keep it: without it, an expired counter restarts at 1.
 func WithClockFences() Option {
 	return set(func(c *config) { c.clockFences = true })

@@ -69,7 +69,7 @@ func (s *Scenario) keys() []key {
 		{"rollback", byDefault("5ms..20ms"), durations(&s.Rollback, 0), "how long an aborted section stays inside"},
 		{"network", byDefault("200us..1ms"), durations(&s.Network, 1), "latency of each message; one way"},
 		{"write-timeout", byDefault("5s"), duration(&s.WriteTimeout, ms), "how long a client waits for its write"},
-		{"stock", otherwise("1000, or more if more is sold"), integer(&s.Stock, 1, math.MaxInt32), "stock of the resource; each section sells one"},
+		{"stock", otherwise("1000, or more if more is sold"), integer(&s.Stock, 1, math.MaxInt32), "stock of the store; each section sells one"},
 		{"limit", otherwise("enough for all sections"), duration(&s.Limit, time.Second), "how long a run may take; in virtual time"},
 		{"require", otherwise("one for each client"), custom(s.readRequire, s.writeRequire), "`{sections: N}`: a run with fewer is unknown"},
 		{"bounds", otherwise("1s, 5s, ten leases, 1s"), custom(s.readBounds, s.writeBounds),

@@ -40,8 +40,8 @@ type Scenario struct {
 	Think        chaos.Range              // between sections
 	Rollback     chaos.Range              // how long an aborted section stays inside
 	Network      chaos.Range              // latency of a message in one direction
-	WriteTimeout time.Duration            // the limit of a write to the resource
-	Stock        int64                    // the resource's initial stock
+	WriteTimeout time.Duration            // the limit of a write to the store
+	Stock        int64                    // the store's initial stock
 	Limit        time.Duration            // virtual time after which a run is stopped
 	MinSections  int                      // a run that enters fewer sections is unknown
 	Bounds       map[string]time.Duration // the time allowed, by property

@@ -1,5 +1,5 @@
 # The next holder reads before the commit, and so works on old data, although no two clients are
-# ever inside. Commit before the release, or let the resource check fencing tokens.
+# ever inside. Commit before the release, or let the store check fencing tokens.
 name: late-commit
 summary: A transaction encloses the lock, and commits after the release.
 clients: 2

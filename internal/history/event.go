@@ -26,11 +26,11 @@ const (
 	Acquired      Kind = "acquired"       // Acquire returned a lease; Fence
 	Refused       Kind = "refused"        // Acquire returned an error; Detail is its class; Value, see ContextEnded
 	Entered       Kind = "entered"        // the client is inside its critical section
-	Read          Kind = "read"           // the resource answered a read; Value is the stock, Version its version; Fence
+	Read          Kind = "read"           // the store answered a read; Value is the stock, Version its version; Fence
 	Checked       Kind = "checked"        // the client passed its last check before the write; if it asked its lock, Detail is Asked and Dur the call's duration
-	Wrote         Kind = "wrote"          // the resource accepted a write; Value is the new stock, Version the version it was computed from; Fence
-	Rejected      Kind = "rejected"       // the resource refused a write for its old fencing token; Fence
-	Unanswered    Kind = "unanswered"     // the client gave up waiting for the resource's answer
+	Wrote         Kind = "wrote"          // the store accepted a write; Value is the new stock, Version the version it was computed from; Fence
+	Rejected      Kind = "rejected"       // the store refused a write for its old fencing token; Fence
+	Unanswered    Kind = "unanswered"     // the client gave up waiting for the store's answer
 	SoldOut       Kind = "sold-out"       // the client read a stock of 0 and has nothing to write
 	Noticed       Kind = "noticed"        // the client saw that its lease is lost; Detail is the cause; if it had to ask its lock, Dur is the call's duration
 	Aborted       Kind = "aborted"        // the client rolled its section back after a loss; it is inside until Left
@@ -119,7 +119,7 @@ const (
 	Unfired     Kind = "unfired"     // a fault could not take effect on its target; Fault, Client, Detail says why
 	Finding     Kind = "finding"     // the lock misbehaved as a program: Detail is the class (panic, blocked, spin, ...), Text the stack
 	Residue     Kind = "residue"     // the run left Detail behind; Value is 1 if that happens only once per process or Redis client
-	End         Kind = "end"         // the last event; Value is the resource's stock
+	End         Kind = "end"         // the last event; Value is the store's stock
 )
 
 // Kinds lists every kind of event, in the order of declaration. End is last.

@@ -17,7 +17,7 @@ var ladder = []Strategy{
 	{Name: "capped", Summary: "watchdog that cancels its holder after a fixed number of renewals", New: reference(lock.NewCapped, capped)},
 	{Name: "guarded", Summary: "watchdog that counts its lease on its own clock too", New: reference(lock.NewGuarded, renewed)},
 	{
-		Name: "fenced", Summary: "guarded, with fencing tokens that the resource checks", New: reference(lock.NewFenced, renewed),
+		Name: "fenced", Summary: "guarded, with fencing tokens that the store checks", New: reference(lock.NewFenced, renewed),
 		Keeps: fenceCounter,
 	},
 }

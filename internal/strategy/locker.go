@@ -110,7 +110,7 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 // If one acquisition fails, it releases the earlier keys.
 type several struct {
 	locks []lock.Locker
-	first int // index of the lock on Env.Key; the resource checks its fencing tokens
+	first int // index of the lock on Env.Key; the store checks its fencing tokens
 }
 
 func (s several) Acquire(ctx context.Context) (lock.Lease, error) {

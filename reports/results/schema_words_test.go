@@ -110,7 +110,7 @@ var described = map[string]string{
 	"Strategy.broken_runs":      "number of runs with any violation or misbehaviour; absent if none, and in old files",
 	"Strategy.sections":         "number of critical sections entered, all runs",
 	"Strategy.aborted":          "number of sections rolled back for a lost lease, all runs",
-	"Strategy.rejected_writes":  "number of writes that the resource refused, all runs",
+	"Strategy.rejected_writes":  "number of writes that the store refused, all runs",
 	"Strategy.aborted_runs":     "number of runs in which a section was rolled back",
 	"Strategy.rejected_runs":    "number of runs in which a write was refused",
 	"Strategy.sold_out_runs":    "number of runs that ended at stock 0",

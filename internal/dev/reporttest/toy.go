@@ -20,7 +20,7 @@ type ToyLock struct {
 	Name   string
 	renews bool // while the holder runs
 	owned  bool // release only removes its own key
-	fenced bool // the resource refuses older tokens
+	fenced bool // the store refuses older tokens
 }
 
 // ToyLocks imitate the reference locks.

@@ -1,7 +1,5 @@
 package cause
 
-import "github.com/lockchaos/simrun/internal/history"
-
 var livelock = Entry{
 	Name:     "livelock",
 	Kind:     Defect,
@@ -12,8 +10,7 @@ var livelock = Entry{
 	Right:    "loop: take(); if unsure: remove(); sleep a random time",
 	rules: []rule{
 		on(func(w *wait) *clue {
-			won := w.log.all(by(history.Process(w.who), history.Locked))
-			return when(len(won) > 2 && w.log.first(is(history.Entered)) == nil, "%s took the key %d times, and never entered", w.who, len(won))
+			return when(w.futileWins() > 2, "%s took the key %d times, and never entered", w.who, w.futileWins())
 		}),
 	},
 }

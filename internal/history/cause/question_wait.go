@@ -99,7 +99,7 @@ func (b *breach) aboutWait() []any {
 	}
 	w := &wait{breach: b, who: b.Clients[len(b.Clients)-1], from: b.At - b.Size, bound: check.Bound(b.h, b.Property)}
 	w.log = b.logOf(w.who).during(w.from, b.At)
-	if b.Property != "stuck" {
+	if b.Property != "stuck" || w.futileWins() > 2 { // a livelock has many keys, and none explains it
 		return []any{w}
 	}
 	// A key that blocks only the start of the wait does not explain the rest.
@@ -122,6 +122,14 @@ func (b *breach) aboutWait() []any {
 		return []any{b.orphanOf(key.locked)}
 	}
 	return []any{key}
+}
+
+// futileWins counts the keys that the waiter took, if it never entered.
+func (w *wait) futileWins() int {
+	if w.log.first(is(history.Entered)) != nil {
+		return 0
+	}
+	return len(w.log.all(by(history.Process(w.who), history.Locked)))
 }
 
 // asleep reports whether the waiter was silent for most of the violation, or for longer

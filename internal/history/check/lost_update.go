@@ -7,7 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/state"
 )
 
-// lost-update: the resource accepted a write that was computed from an old version, which undid the
+// lost-update: the store accepted a write that was computed from an old version, which undid the
 // writes in between. Versions start at 0, and each accepted write adds one. If no write did so, a
 // final stock that does not match the sales is one violation.
 var lostUpdateProperty = Property{

@@ -5,7 +5,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/state"
 )
 
-// old-fence: a lease got a fencing token no greater than that of an earlier lease, so the resource
+// old-fence: a lease got a fencing token no greater than that of an earlier lease, so the store
 // cannot tell which holder is newer. Leases are ordered by when Redis created their keys, because
 // replies may be late.
 var oldFenceProperty = Property{

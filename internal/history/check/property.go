@@ -25,7 +25,7 @@ type Property struct {
 	DependsOn string   // the timing that decides whether a run shows a violation
 
 	LeaseLimit     bool // a long pause makes every lease violate at least one property with this flag
-	DefeatsFence   bool // a violation means that fencing tokens did not protect the resource
+	DefeatsFence   bool // a violation means that fencing tokens did not protect the store
 	NeedsFence     bool // only a lock with fencing tokens can violate it
 	NeedsKey       bool // it is judged only if a key says who holds the lock
 	NeedsRenewals  bool // it is judged only if the history shows renewals
@@ -50,7 +50,7 @@ const (
 	Exclusion                          // a client enters or changes the key without the right to
 	Blockage                           // a key without a holder keeps clients out
 	Delay                              // waiters do not get in
-	Misinformation                     // the lock misleads its holder or the resource
+	Misinformation                     // the lock misleads its holder or the store
 	Leftover                           // something is left behind
 )
 

@@ -74,7 +74,7 @@ type Counters struct {
 	Sections    int   `json:"sections,omitempty"`    // sections entered
 	Finished    int   `json:"finished,omitempty"`    // sections whose write was accepted, or that had nothing to write
 	Aborted     int   `json:"aborted,omitempty"`     // sections rolled back for a lost lease
-	Rejected    int   `json:"rejected,omitempty"`    // writes that the resource refused
+	Rejected    int   `json:"rejected,omitempty"`    // writes that the store refused
 	Commands    int   `json:"commands,omitempty"`    // commands that reached Redis
 	Fenced      int   `json:"fenced,omitempty"`      // leases with a fencing token
 	SoldOut     int   `json:"sold_out,omitempty"`    // runs that ended at stock 0

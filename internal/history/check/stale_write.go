@@ -5,12 +5,12 @@ import (
 	"github.com/lockchaos/simrun/internal/history/state"
 )
 
-// stale-write: the resource accepted a write after a later holder (see [visit.follows]) had read it,
+// stale-write: the store accepted a write after a later holder (see [visit.follows]) had read it,
 // so that holder works on outdated data. A write belongs to the section that sent it, however late it
 // arrives. The size is the time since the later holder's read.
 var staleWriteProperty = Property{
 	Name: "stale-write", Unit: Nanoseconds, Severity: Corruption, DefeatsFence: true, LeaseLimit: true, NeedsOneHolder: true,
-	Broken:    "the resource accepted a write after a later holder had read it",
+	Broken:    "the store accepted a write after a later holder had read it",
 	DependsOn: "whether the next holder has read before the last one's write arrives",
 	watch:     each(staleWrite, history.Read, history.Noticed, history.Wrote),
 }
@@ -26,7 +26,7 @@ func staleWrite(b *breaches, e *history.Event) {
 		later := v.Overtaken
 		size := e.At - later.Read.At
 		b.add(size, named(v.Client, later.Client), proof(v.Entered, v.Lost, later.Entered, later.Read, st.Now),
-			"the resource accepted a write of %s %s after the later holder %s had read it", v.Client.Name, span(size), later.Client.Name)
+			"the store accepted a write of %s %s after the later holder %s had read it", v.Client.Name, span(size), later.Client.Name)
 	}
 }
 

@@ -201,12 +201,12 @@ func (l *ledger) spared(passes ...*pass) string {
 	return "no sale is lost this time"
 }
 
-// refusedWrite finds a rightful holder whose write the resource refused.
+// refusedWrite finds a rightful holder whose write the store refused.
 func (l *ledger) refusedWrite(d *Damage) bool {
 	for _, p := range l.sections {
 		if p.write != nil && p.write.Kind == history.Rejected && p.lost == nil {
 			d.Harm, d.At, d.Title = check.LockedOut, max(d.At, p.write.At), "The holder cannot write"
-			d.Text = p.client + " holds the lock, but the resource refuses its write: its work is lost"
+			d.Text = p.client + " holds the lock, but the store refuses its write: its work is lost"
 			d.show(p)
 			return true
 		}

@@ -67,7 +67,7 @@ func TestDamage(t *testing.T) {
 		{"late-notice", alone + "10s - expired owner=A\n15s A left", check.OtherFlaw, "A stays inside for 5.00 s after losing the lock; no other client enters this time"},
 		{"false-release", alone + "9s A left\n10s - expired owner=A\n11s A releasing\n11s A released", check.OtherFlaw, "none this time: no other client is inside, and no sale is lost"},
 		{"old-fence", released + "2s B waiting\n2s B locked\n2s B acquired fence=1\n2s B entered\n3s B rejected\n3s B left",
-			check.LockedOut, "B holds the lock, but the resource refuses its write: its work is lost"},
+			check.LockedOut, "B holds the lock, but the store refuses its write: its work is lost"},
 		{"zombie", released + "2s A renewed dur=10s", check.OtherFlaw, "A's renewal can keep other clients out for 10.0 s more"},
 		{"orphan", orphaned + "4s B waiting\n5s C waiting\n10s - expired owner=A\n11s B acquired", check.LockedOut, "B is locked out for 6.00 s; two clients wait in all"},
 		{"orphan", orphaned + "10s - expired owner=A", check.OtherFlaw, "none this time: no client waits for the lock meanwhile"},

@@ -30,7 +30,7 @@ var plain = map[history.Kind]struct {
 	weight weight
 }{
 	history.Waiting:    {"asks for the lock", routine},
-	history.Unanswered: {"gives up waiting for the resource's answer", minor},
+	history.Unanswered: {"gives up waiting for the store's answer", minor},
 	history.SoldOut:    {"finds nothing left to sell", minor},
 	history.Aborted:    {"has rolled its section back", minor},
 	history.Left:       {"leaves", major},
@@ -219,7 +219,7 @@ func (st *scene) resourceSentence(who string, e *history.Event) (string, weight)
 	case e.Kind == history.Checked:
 		return who + " checks its lease one last time", routine
 	case e.Kind == history.Rejected:
-		return fmt.Sprintf("the resource refuses a write of %s: fencing token %d is old", who, e.Fence), major
+		return fmt.Sprintf("the store refuses a write of %s: fencing token %d is old", who, e.Fence), major
 	case v != nil && (c.Current != v || !c.Inside):
 		s := fmt.Sprintf("a write that %s sent in its section %d arrives, stock %d", who, v.Section, e.Value)
 		if v.Lost.Known() {

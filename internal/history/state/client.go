@@ -78,7 +78,7 @@ func (c *Client) GaveUp() bool { return c.Phase == refused && !c.Crashed }
 // Asks reports whether the client is alive and waits, or was refused.
 func (c *Client) Asks() bool { return c.Phase.Asking() && !c.Crashed }
 
-// Visit is one section as the resource sees it. It may outlive the section: a
+// Visit is one section as the store sees it. It may outlive the section: a
 // write can stay in the network long after its client has left.
 type Visit struct {
 	Client    *Client
@@ -92,7 +92,7 @@ type Visit struct {
 	retaken   Ref   // when its lock recreated the key after a later holder's read
 	sent      bool
 	answered  bool
-	Overtaken *Visit  // the first later holder to read the resource
+	Overtaken *Visit  // the first later holder to read the store
 	Undone    Ref     // the first accepted write after its read
 	Undoes    *Client // whose write that was
 }

@@ -36,16 +36,16 @@ type State struct {
 	LastFault Ref               // when a fault last fired or ended
 
 	notice int64   // the time that a holder has to learn of a loss
-	trip   int64   // the longest latency to the resource, as an estimate of network delay
+	trip   int64   // the longest latency to the store, as an estimate of network delay
 	sender *Client // the client of the last event, if that was a command
-	Reader *Visit  // the section that last read the resource
+	Reader *Visit  // the section that last read the store
 
 	// What this event caused; nil for nothing.
 	Who    *Client // the event's client
 	Exited *Client // its section ended, by leaving or by death
 	Lost   *Client // it lost its key
-	First  *Visit  // the resource answered its first read
-	Answer *Visit  // the resource answered its write
+	First  *Visit  // the store answered its first read
+	Answer *Visit  // the store answered its write
 }
 
 // New returns the state before the first event. A holder has notice nanoseconds to learn of a loss.
@@ -268,7 +268,7 @@ func (st *State) LongestWaiter() (longest *Client) {
 	return longest
 }
 
-// updateVisit applies an exchange between a client and the resource.
+// updateVisit applies an exchange between a client and the store.
 func (st *State) updateVisit(c *Client, e *history.Event) {
 	v := c.visit(e.Section)
 	if v == nil {

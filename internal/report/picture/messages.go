@@ -14,7 +14,7 @@ import (
 // The lanes other than clients. No client has such a name.
 const (
 	redisLane    = "Redis"
-	resourceLane = "resource"
+	resourceLane = "store"
 )
 
 // message is an arrow of a space-time diagram.

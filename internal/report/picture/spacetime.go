@@ -31,7 +31,7 @@ const (
 )
 
 // SpaceTime draws the steps of a violation as a space-time diagram: clients, Redis and
-// the resource as vertical lines, messages as arrows, and each step in words beside it.
+// the store as vertical lines, messages as arrows, and each step in words beside it.
 // It returns nil if no client takes part in the steps.
 func SpaceTime(e *evidence.Run) *Picture {
 	if e == nil || !e.HasDiagram() {
@@ -208,7 +208,7 @@ func newDiagram(e *evidence.Run, words bool) *diagram {
 }
 
 // chooseLanes puts Redis between the first client and the others, so that few arrows cross
-// a line, and the resource last.
+// a line, and the store last.
 func (d *diagram) chooseLanes() {
 	var clients []string
 	resource := false

@@ -36,6 +36,9 @@ func SweepBound(s results.Sweep) string {
 	if calm > 0 {
 		said += ", and " + text.Count(calm, "run") + " without faults"
 	}
+	if messages+calm == 0 {
+		said = nothingTried
+	}
 	switch {
 	case len(s.Defects) > 0:
 		return said + ": " + sweepFound(s) + " (" + strings.Join(s.Defects, ", ") + ")"

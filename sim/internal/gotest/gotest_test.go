@@ -188,7 +188,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{"meets no scenario", "", []string{results.NoneApplies, "1 scenario does not apply"}, false},
 		{"has a long lease", "-simrun.seeds=1", []string{"2 scenarios are unknown", "too long for 2 scenarios", "pass Env.Lease"}, false},
 		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
-		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "acquire-not-idempotent: ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'", "Swept: all ", ": 1 defect"}, false},
+		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "acquire-not-idempotent: ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'", "Swept: ", " single faults at ", ": 1 defect"}, false},
 		{"is swept", "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", []string{"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "the reply is lost", "1 defect"}, false},
 		{"accepts", "", []string{"no new defect", "Accepted: loss-not-reported, no-renewal", "not seen in these runs: no-expiry;"}, true},
 		{"accepts too much", "", []string{`accept it for one scenario, as "unknown:SCENARIO"`}, false},

@@ -200,7 +200,7 @@ func (r run) headline(e *evidence.Run) (title, reason string) {
 	}
 }
 
-// meaning describes a violation. The page has no glossary, so it avoids the word "resource".
+// meaning describes a violation in words that need no glossary.
 func meaning(property string) string {
 	if property == "stale-write" {
 		return "A client wrote the stock after the next holder had already read it."

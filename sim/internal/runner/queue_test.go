@@ -70,10 +70,10 @@ func TestACellThatKeepsStallingIsGivenUp(t *testing.T) {
 func TestReplayCommand(t *testing.T) {
 	builtin := Input{Scenario: &scenarios.Scenario{Name: "expiry"}}
 	file := Input{Scenario: &scenarios.Scenario{Name: "mine", File: "my scenarios/it's.yaml"}, Source: []byte("x")}
-	if got, want := (Options{}).replay(builtin, "naive", "seed", 3), "simrun -scenario expiry -strategy naive -seed 3"; got != want {
+	if got, want := (Options{}).ReplayOf(builtin, "naive", "seed", 3), "simrun -scenario expiry -strategy naive -seed 3"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got, want := (Options{}).replay(file, "naive", "seeds", 20), `simrun -scenario 'my scenarios/it'\''s.yaml' -strategy naive -seeds 20`; got != want {
+	if got, want := (Options{}).ReplayOf(file, "naive", "seeds", 20), `simrun -scenario 'my scenarios/it'\''s.yaml' -strategy naive -seeds 20`; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

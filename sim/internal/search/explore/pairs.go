@@ -135,7 +135,9 @@ func (s *sweeper) playPairs(ctx context.Context, firsts []*trial, save func(any)
 		for _, n := range done.Outcomes {
 			missed -= n
 		}
-		done.Outcomes[results.SweptNotReached] += missed
+		if missed > 0 {
+			done.Outcomes[results.SweptNotReached] += missed
+		}
 		s.addPairs(done)
 		if err := save(done); err != nil {
 			return err

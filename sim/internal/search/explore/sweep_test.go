@@ -115,7 +115,7 @@ func TestSweepEndsWithAFlood(t *testing.T) {
 
 // A budget of one run ends the pairs after one first fault.
 func TestPairsResumeAndShardsAddUp(t *testing.T) {
-	s := tinySweep(t, "token", strategy.DefectsLike("token")...)
+	s := tinySweep(t, "guarded")
 	s.Options.Pool = pool.New(s.Options.Options)
 	defer s.Options.Pool.Close()
 	s.Pairs, s.Runs, s.Head = true, 1, shard.Header{Verb: "explore"}
@@ -124,7 +124,7 @@ func TestPairsResumeAndShardsAddUp(t *testing.T) {
 	s.Log = filepath.Join(dir, "whole")
 	_, first := swept(t, s)
 	_, resumed := swept(t, s)
-	if first.Pairs.Done != 1 || resumed.Pairs.Done != 2 || resumed.Pairs.Outcomes[results.SweptHolds] <= first.Pairs.Outcomes[results.SweptHolds] {
+	if first.Pairs.Done != 1 || resumed.Pairs.Done != 2 || cmp.Equal(first.Pairs.Outcomes, resumed.Pairs.Outcomes) {
 		t.Fatalf("first %+v, then %+v", first.Pairs, resumed.Pairs)
 	}
 	if said := wording.SweepText(resumed); !strings.Contains(said, "only 2 of ") {

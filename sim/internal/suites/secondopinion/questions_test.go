@@ -5,7 +5,7 @@
 //
 //	mutex    do the critical sections fit a mutex?                      overlap
 //	counter  do the sections that wrote fit a counter, each in one step? lost-update
-//	order    did the resource see the holders in their order?           stale-write
+//	order    did the store see the holders in their order?           stale-write
 //	lease    do the answers of the lock fit a mutex with leases?        false-release, foreign-release, no-lease
 //
 // Goals: a mistake in a checker shows as a disagreement; what the two are meant to see
@@ -120,7 +120,7 @@ var counter = porcupine.Model{
 	},
 }
 
-// accesses: what reached the resource, when it did.
+// accesses: what reached the store, when it did.
 func accesses(events []history.Event) (calls []porcupine.Operation) {
 	entry := map[section]int{}
 	for _, e := range events {

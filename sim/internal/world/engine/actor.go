@@ -60,7 +60,7 @@ type Actor struct {
 	pace     pace
 	over     <-chan struct{} // closed when the run must end
 	rng      *rand.Rand      // draws the durations of the sections
-	net      *rand.Rand      // draws the latencies to the resource
+	net      *rand.Rand      // draws the latencies to the store
 
 	reads         bool   // it takes the lock for reading, and writes nothing
 	neighbourhood string // where it locks, if it is a neighbour

@@ -17,7 +17,7 @@ import (
 	"github.com/lockchaos/simrun/lock"
 )
 
-// A client's timeouts, in the run's time. They are the defaults of go-redis v9.22. Fixing them
+// A client's timeouts, in the run's time. They are the defaults of go-redis. Fixing them
 // here keeps a seed's history independent of the version of go-redis.
 const (
 	DialTimeout  = 5 * time.Second
