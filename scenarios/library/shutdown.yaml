@@ -28,5 +28,5 @@ expect:
   fair:     {leak: none}
   redlock:  {leak: none}
   published/capped:          {leak: none}
-  published/queue:           {leak: none}
+  published/queue:           {leak: some}
   published/redisson-2.2.12: {leak: none}

@@ -23,6 +23,7 @@ type lockCase struct {
 	sim.Strategy
 	scenario string
 	fails    string // with this property; empty: it passes
+	asFile   bool   // the scenario keeps its times, although the lock has a lease of its own
 	aborts   bool   // it does no work, so the scenario passes as not applicable
 }
 
@@ -80,6 +81,7 @@ func shortLeases() []lockCase {
 	plain.lease = 8 * time.Second
 	slow := variant("slow-reply", sim.Strategy{}, plain, "missed-wakeup", "", none.plant)
 	undone.aborts, slow.aborts = true, true
+	forgotten.asFile, undone.asFile, slow.asFile = true, true, true
 	return []lockCase{forgotten, undone, slow}
 }
 
@@ -137,7 +139,11 @@ func TestCases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			plan := gotest.PlanFor(strategy.Strategy(c.Strategy), runner.Input{Scenario: in})
+			input := runner.Input{Scenario: in}
+			if c.asFile {
+				input.Source = scenarios.Text(c.scenario)
+			}
+			plan := gotest.PlanFor(strategy.Strategy(c.Strategy), input)
 			plan.First, plan.Count = 1, testneeds.Size(2, gotest.UsualSeeds)
 			got, err := runner.Run(t.Context(), plan, runner.Options{Options: pool.Options{Procs: 1}})
 			if err != nil {

@@ -5,6 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
@@ -12,6 +14,8 @@ import (
 // No two messages of different connections, nor a message and the end of a context, may share an
 // instant, as no seed decides which of them comes first.
 func TestInstantsAreApart(t *testing.T) {
+	rdb := redis.NewClient(&redis.Options{}) // never dials
+	defer rdb.Close()
 	for _, tt := range []struct{ clients, servers, connections int }{{31, 1, 32}, {6, 5, 32}, {200, 1, 8}, {40, 5, 8}} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &scenarios.Scenario{Clients: tt.clients, Servers: tt.servers}
@@ -19,7 +23,7 @@ func TestInstantsAreApart(t *testing.T) {
 			for client := range tt.clients {
 				p := &process{place: client, scenario: s}
 				for server := range tt.servers {
-					l := &pool{client: p, server: &redisServer{place: server}}
+					l := &pool{client: p, rdb: rdb, server: &redisServer{place: server}}
 					for n := range tt.connections {
 						up, down := l.slots(int64(n + 1))
 						if taken[up] || taken[down] {
