@@ -36,6 +36,17 @@ type Cell struct {
 // Complete reports whether all planned seeds have run.
 func (c *Cell) Complete() bool { return c.Runs == c.Planned }
 
+// Churns reports whether a run has flooded Redis, or failed by a livelock. Such a run takes seconds,
+// and further seeds would not change the verdict.
+func (c *Cell) Churns() bool {
+	for _, b := range c.Explained {
+		if slices.ContainsFunc(b.First.Causes, func(why check.Attribution) bool { return why.Name == cause.Livelock }) {
+			return !c.named() && c.lock().Blames(cause.Livelock, c.Scenario.Name)
+		}
+	}
+	return c.Findings[check.Flood].Count > 0
+}
+
 // lock returns the strategy as it is judged.
 func (c *Cell) lock() strategy.Strategy {
 	s := *cmp.Or(c.Declared, &c.Strategy)

@@ -1,7 +1,10 @@
 package cause
 
+// Livelock names the defect whose runs are so long that a test ends early.
+const Livelock = "livelock"
+
 var livelock = Entry{
-	Name:     "livelock",
+	Name:     Livelock,
 	Kind:     Defect,
 	Harm:     "clients take the key and give it back, and nobody enters",
 	Evidence: "one acquire wins and drops the key many times",

@@ -27,7 +27,7 @@ var stuckProperty = Property{
 	Bound:    5 * time.Second,
 	commands: true,
 	watch: func(b breaches) checker {
-		s := &stuck{breaches: b, drops: map[*state.Client][]state.Ref{}}
+		s := &stuck{breaches: b, drops: map[*state.Client][]state.Ref{}, sent: map[string]int64{}, dead: map[string]bool{}}
 		s.places.breaches, s.readers.breaches = &s.breaches, &s.breaches
 		return s
 	},
@@ -42,7 +42,9 @@ type stuck struct {
 	waiter   *state.Client                 // the one that has waited the longest
 	drops    map[*state.Client][]state.Ref // the keys that each client has won during its present acquire
 	closed   bool                          // a client has closed its connections
-	crash    state.Ref                     // the last one
+	sent     map[string]int64              // by process: when its last command arrived
+	dead     map[string]bool               // by process
+	bequest  state.Ref                     // the last command that arrived as its client died, or later
 	releases state.Ref                     // the start of the last release
 	since    int64                         // when that period began
 	free     int64                         // when the key ended, or when its lease ends
@@ -62,6 +64,9 @@ func (s *stuck) event(e *history.Event) {
 	st := s.st
 	if st.Header.Permits > 1 {
 		s.places.event(e)
+	}
+	if !st.SeesKey() {
+		s.watchDead(e)
 	}
 	if e.Kind == history.Command {
 		if history.Replicates(e.Detail) && st.Who == st.Owner { // it has a reason to keep the key, and to drop it
@@ -106,6 +111,23 @@ func (s *stuck) event(e *history.Event) {
 	}
 }
 
+// watchDead notes the requests that no client will hear the answer to. Each may take the key for a lease.
+func (s *stuck) watchDead(e *history.Event) {
+	process := history.Process(e.Client)
+	switch e.Kind {
+	case history.Command:
+		s.sent[process] = e.At
+	case history.Crashed, history.Restarted:
+		s.dead[process] = e.Kind == history.Crashed
+	default:
+		return
+	}
+	if s.dead[process] && s.sent[process] == e.At {
+		s.bequest = s.st.Now
+		s.block(e)
+	}
+}
+
 // watchHolder replaces watchKey if the key's life is unknown. The last client to acquire holds the
 // lock until it releases. A crash or a fault may block it for one more lease. A release that
 // fails without a fault has no such excuse.
@@ -115,9 +137,6 @@ func (s *stuck) watchHolder(e *history.Event) {
 		s.owner = s.st.Who
 	case history.Closed:
 		s.closed = true
-	case history.Crashed:
-		s.crash = s.st.Now
-		s.block(e)
 	case history.Releasing:
 		if s.owner == s.st.Who {
 			s.releases = s.st.Now
@@ -126,15 +145,14 @@ func (s *stuck) watchHolder(e *history.Event) {
 		c := s.st.Who
 		undisturbed := c != nil && !s.closed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
 		confirmed := e.Detail == "" && !s.st.Header.SilentRelease
-		// The last request of a client that has just died may take the key after this release.
-		inherited := s.crash.Known() && s.crash.At >= s.releases.At-2*s.st.Header.Latency
+		inherited := s.bequest.Seq > s.releases.Seq
 		last := s.owner == c || (c != nil && c.Reads)
 		if last && (confirmed || undisturbed) && !inherited && !s.st.Header.Claim {
 			s.free, s.key, s.owner = max(e.At, s.lingers), s.st.Now, nil
 			return
 		}
 		s.block(e)
-	case history.Left, history.Over:
+	case history.Left, history.Over, history.Crashed:
 		s.block(e)
 	case history.Fired:
 		if s.st.LastFault == s.st.Now {

@@ -229,6 +229,9 @@ func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
 	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once
 		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))
 	}
+	if churns(s.judged) {
+		s.giveUp(errors.New("the lock floods Redis or livelocks; gave up"))
+	}
 	s.tell(t, sc)
 }
 

@@ -110,6 +110,8 @@ func TestSubject(t *testing.T) {
 		Test(t, strategy.Strategy{New: naive.New})
 	case "is swept":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "release-not-retried", "late-grant-trusted"}}, "sweep")
+	case "livelocks":
+		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) { return doubter{door{e}}, nil }}, calm, "crash", "expiry", "overrun")
 	case "accepts":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "no-expiry", "unknown:few"}}, "expiry", "testdata/few.yaml")
 	case "accepts too much":
@@ -154,6 +156,19 @@ func (r restless) Acquire(ctx context.Context) (lock.Lease, error) {
 	return r.Locker.Acquire(ctx)
 }
 
+// doubter gives each grant back.
+type doubter struct{ door }
+
+func (d doubter) Acquire(ctx context.Context) (lock.Lease, error) {
+	for ctx.Err() == nil {
+		if d.Redis.SetNX(context.Background(), d.Key, d.Owner, d.Lease).Val() {
+			d.Redis.Del(context.Background(), d.Key)
+		}
+		time.Sleep(2 * time.Second)
+	}
+	return nil, ctx.Err()
+}
+
 type spinner struct{}
 
 func (spinner) Acquire(context.Context) (lock.Lease, error) {
@@ -190,6 +205,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
 		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "acquire-not-idempotent: ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'", "Swept: ", " single faults at ", ": 1 defect"}, false},
 		{"is swept", "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", []string{"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "the reply is lost", "1 defect"}, false},
+		{"livelocks", "", []string{"floods Redis or livelocks; gave up after 3 of 4 scenarios", "livelock: "}, false},
 		{"accepts", "", []string{"no new defect", "Accepted: loss-not-reported, no-renewal", "not seen in these runs: no-expiry;"}, true},
 		{"accepts too much", "", []string{`accept it for one scenario, as "unknown:SCENARIO"`}, false},
 		{"misspells", "", []string{`did you mean "expiry"?`}, false},

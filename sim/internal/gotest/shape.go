@@ -68,6 +68,21 @@ func alwaysStalls(judged []results.Scenario) bool {
 	return len(judged) >= enough && !slices.ContainsFunc(judged, ran)
 }
 
+// churns reports whether so many scenarios have ended in a flood or a livelock that the others would
+// use up the timeout.
+func churns(judged []results.Scenario) bool {
+	const enough = 3
+	n := 0
+	for _, sc := range judged {
+		cell := sc.Strategies[0]
+		floods := slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == check.Flood })
+		if (floods && cell.Verdict != results.Pass) || slices.Contains(wording.Blamed(cell), cause.Livelock) {
+			n++
+		}
+	}
+	return n >= enough
+}
+
 // seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.
 func seen(t *history.Traits) string {
 	if t == nil {

@@ -9,16 +9,18 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// Judge returns the results of one run that a search has played. It plays the seed again only for
-// its history, so the verdict stands even if the lock does not repeat itself.
-func Judge(ctx context.Context, in Input, s strategy.Strategy, run *verdict.Run, o Options) (results.Results, error) {
+// Judge returns the results of runs that a search has played in one scenario. It plays a seed again only
+// for its history, so the verdict stands even if the lock does not repeat itself.
+func Judge(ctx context.Context, in Input, s strategy.Strategy, runs []*verdict.Run, o Options) (results.Results, error) {
 	q := newQueue(Plan{
 		Scenarios: []Input{in}, Strategies: func(*scenarios.Scenario) []string { return []string{s.Name} },
-		Own: []strategy.Strategy{s}, First: run.Seed, Count: 1, Replay: true, MayVary: true,
+		Own: []strategy.Strategy{s}, First: runs[0].Seed, Count: len(runs), Replay: true, MayVary: true,
 	}, o)
 	c := q.cells[0]
-	c.Add(run)
-	q.skip(c, 1)
+	for _, run := range runs {
+		c.Add(run)
+	}
+	q.skip(c, len(runs))
 	q.closeCell(c)
 	return q.run(ctx)
 }

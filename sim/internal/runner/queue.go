@@ -44,7 +44,7 @@ type cell struct {
 	closed  bool
 }
 
-func (c *cell) givenUp() bool { return c.Stalls >= verdict.MaxStalls }
+func (c *cell) givenUp() bool { return c.Stalls >= verdict.MaxStalls || c.Churns() }
 
 func (c *cell) hasSeeds() bool { return c.left > 0 && !c.givenUp() }
 

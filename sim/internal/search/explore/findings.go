@@ -126,3 +126,14 @@ func (s *sweeper) weigh(t *trial, v check.Violation, into *findings) results.Swe
 	}
 	return outcome
 }
+
+// runsOf returns the run of each seed among the proofs of one scenario.
+func runsOf(scenario string, proofs []proof) (runs []*verdict.Run) {
+	for _, p := range proofs {
+		if p.Scenario == scenario && !slices.ContainsFunc(runs, func(r *verdict.Run) bool { return r.Seed == p.Run.Seed }) {
+			p.Run.Dead = p.Dead
+			runs = append(runs, p.Run)
+		}
+	}
+	return runs
+}

@@ -277,9 +277,8 @@ func (s *sweeper) results(ctx context.Context) (results.Results, error) {
 		if err != nil {
 			return r, err
 		}
-		p.Run.Dead = p.Dead
 		// A history takes a moment, and even an interrupted sweep must show its proofs.
-		one, err := runner.Judge(context.WithoutCancel(ctx), runner.Input{Scenario: sc}, s.Strategy, p.Run, o)
+		one, err := runner.Judge(context.WithoutCancel(ctx), runner.Input{Scenario: sc}, s.Strategy, runsOf(p.Scenario, proofs), o)
 		errs = append(errs, err)
 		r.Add(one)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -92,6 +93,16 @@ func TestSweepPassesWhatIsSoundOrAccepted(t *testing.T) {
 		if gone := wording.ReviewOf(r, lock).Gone; (len(gone) == 0) != (lock != "guarded") {
 			t.Errorf("%s: the accepted defects that did not show are %v", lock, gone)
 		}
+	}
+}
+
+func TestEachSeedThatProvesADefectIsJudged(t *testing.T) {
+	of := func(scenario string, seed uint64) proof {
+		return proof{Scenario: scenario, Run: &verdict.Run{Seed: seed}}
+	}
+	runs := runsOf("a", []proof{of("a", 3), of("b", 1), of("a", 3), of("a", 6)})
+	if len(runs) != 2 || runs[0].Seed != 3 || runs[1].Seed != 6 {
+		t.Errorf("got %d runs, want those of the seeds 3 and 6", len(runs))
 	}
 }
 
