@@ -680,3 +680,10 @@
   new: "return struck && final"
   tests:
     - ./internal/history/cause TestALockOutByADefectIsNotUnknown
+
+- name: 'an overlap excuses a run without evidence although clients waited'
+  file: internal/history/cause/judge.go
+  old: " && !j.run.keptOut()"
+  new: ""
+  tests:
+    - ./internal/history/cause TestALockThatAdmitsAllIsNotUnknown

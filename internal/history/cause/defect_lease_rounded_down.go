@@ -25,5 +25,5 @@ var leaseRoundedDown = Entry{
 // roundedDown returns a clue if the lost fraction of a second mattered.
 func (h *hold) roundedDown(mattered bool) *clue {
 	cut := h.traits().RoundsDown && h.keyed() && h.h.Lease%int64(time.Second) > 0
-	return when(cut && mattered, "%s's key lived for %s, and the lease is %s", h.who, span(h.life), span(h.h.Lease)).see(h.set)
+	return when(cut && mattered, "%s's key lived for %s, and the lease is %s: the lock or its adapter drops the fraction", h.who, span(h.life), span(h.h.Lease)).see(h.set)
 }

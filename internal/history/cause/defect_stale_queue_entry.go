@@ -22,8 +22,11 @@ var staleQueueEntry = Entry{
 			if queued := w.logOf(left.Client).during(0, w.At).last(is(history.Queued)); queued != nil {
 				return when(true, "a failed acquire of %s left an entry in %s", left.Client, queued.Text).see(w.logOf(left.Client).upTo(left).last(is(history.Queued)), left)
 			}
-			// Live mode does not see the commands of a script.
-			return when(w.h.Mode == "live", "%s was refused a free lock after %s had stopped waiting", w.who, left.Client).see(left)
+			// Live mode does not see the commands of a script. But a queue explains neither an error
+			// of Redis, nor a lock that nobody ever got.
+			worked := w.latest(w.At, is(history.Acquired)) != nil
+			plausible := worked && w.log.first(is(history.Errored)) == nil
+			return when(w.h.Mode == "live" && plausible, "%s was refused a free lock after %s had stopped waiting", w.who, left.Client).see(left)
 		}),
 	},
 }

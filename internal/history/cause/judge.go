@@ -58,7 +58,7 @@ func (j *Judge) Report() check.Report {
 	j.examineAborts()
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
-		if slices.ContainsFunc(r.Violations, j.cutsShort) {
+		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) {
 			r.Unknown, r.Story.Missing = "", ""
 		}
 	}
@@ -76,6 +76,30 @@ func (j *Judge) cutsShort(v check.Violation) bool {
 	entered := j.run.latest(never, is(history.Entered))
 	final := (entered == nil || entered.At <= began) && j.run.latest(never, is(history.End)) != nil
 	return struck && final && v.Size > 2*j.run.lease()
+}
+
+// admitsAll reports whether a defect let every client in at once. A story that needs a waiter then
+// cannot happen because of that defect, so the run is not unknown.
+func (j *Judge) admitsAll(r check.Report) bool {
+	admits := func(c check.Attribution) bool { return c.Name == sharedToken.Name || c.Name == entersWithoutGrant.Name }
+	admitted := func(v check.Violation) bool { return v.Property == "overlap" && slices.ContainsFunc(v.Causes, admits) }
+	doubted := r.Unknown != "" || r.Story.Missing != ""
+	return doubted && len(r.Findings) == 0 && slices.ContainsFunc(r.Violations, admitted) && !j.run.keptOut()
+}
+
+// keptOut reports whether the lock refused or delayed a client that no fault hindered.
+func (r *run) keptOut() bool {
+	prompt := r.slack + 16*r.h.Latency
+	for _, l := range r.logs {
+		for _, asked := range l.all(is(history.Waiting)) {
+			answered := l.after(asked).first(by(asked.Client, history.Acquired, history.Refused, history.Crashed))
+			atOnce := answered != nil && answered.Kind != history.Refused && answered.At-asked.At <= prompt
+			if !atOnce && !r.hit(asked.Client, asked.At, at(answered), hinders...).any() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (j *Judge) explain(v *check.Violation) {

@@ -68,3 +68,45 @@ func TestAnAcquireThatHangsAfterItsGrantIsNoBackoff(t *testing.T) {
 		}
 	}
 }
+
+func TestALockThatAdmitsAllIsNotUnknown(t *testing.T) {
+	joins := does(1, "B", history.Waiting, history.Acquired, history.Entered)
+	for name, keptOut := range map[string][]step{
+		"nobody waits": nil,
+		"C is refused": does(2, "C", history.Waiting, history.Refused),
+		"C waits":      does(2, "C", history.Waiting),
+	} {
+		h := header()
+		h.MinSections = 5
+		r := playIn(h, enters(0, "A"), joins, keptOut, does(3, "A", history.Left), does(3, "B", history.Left), does(4, "", history.End)).Report()
+		if (r.Unknown != "") != (keptOut != nil) || len(r.Violations) == 0 {
+			t.Errorf("%s: unknown is %q, with %v", name, r.Unknown, r.Violations)
+		}
+	}
+}
+
+func TestLiveModeBlamesAQueueOnlyIfOneCanExplainTheWait(t *testing.T) {
+	gaveUp := append(does(2.5, "A", history.Waiting), step{3, history.Event{Kind: history.Refused, Client: "A", Value: history.ContextEnded}})
+	worked := slices.Concat(enters(0, "C"), does(0.5, "C", history.Left, history.Releasing, history.Unlocked, history.Released))
+	for _, tt := range []struct {
+		name   string
+		before []step
+		queue  bool
+	}{
+		{"the lock worked before", worked, true},
+		{"nobody ever got it", nil, false},
+		{"Redis answers with an error", slices.Concat(worked, does(100, "B", history.Errored)), false},
+	} {
+		polls := does(2, "B", history.Waiting)
+		for now := 2.0; now < 200; now++ {
+			polls = append(polls, sends(now, "B", "evalsha")...)
+		}
+		h := header()
+		h.Mode = "live"
+		found := playIn(h, tt.before, gaveUp, polls, does(200, "", history.End)).Report().Violations
+		blamed := slices.ContainsFunc(found, func(v check.Violation) bool { return v.Signature() == "stuck stale-queue-entry" })
+		if blamed != tt.queue || len(found) == 0 {
+			t.Errorf("%s: got %v", tt.name, found)
+		}
+	}
+}
