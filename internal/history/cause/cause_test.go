@@ -3,6 +3,7 @@ package cause
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -164,6 +165,33 @@ func TestAShutdownIsAReasonToStopTheHolder(t *testing.T) {
 		r := play(enters(0, "A"), before, does(5, "A", history.Noticed, history.Aborted, history.Left)).Report()
 		if len(r.Findings) != want || (before != nil && r.Story.Missing != "") {
 			t.Errorf("got %v and %q, want %d findings", r.Findings, r.Story.Missing, want)
+		}
+	}
+}
+
+func TestALateCopyOfAnAcquireIsNoRenewal(t *testing.T) {
+	for renews, want := range map[bool]string{false: "loss-not-reported", true: "renewal-retakes-key"} {
+		h := header()
+		h.Traits.Renews = renews
+		rival := slices.Concat(enters(31, "B"), does(61, "B", history.Expired))
+		j := playIn(h, enters(0, "A"), does(30, "A", history.Expired), rival, does(62, "A", history.Locked), does(70, "A", history.Left))
+		if got := overlaps(j); len(got) != 1 || !strings.HasSuffix(got[0], want) {
+			t.Errorf("got %q, want %s", got, want)
+		}
+	}
+}
+
+func TestAKeyThatIsLostBeforeItsGrantArrivesIsNoReusedToken(t *testing.T) {
+	for want, fault := range map[string][]step{"lost-key": suffers("", "delete", 1.001, 1.001), "reused-token": nil} {
+		h := header()
+		h.Clients, h.Latency = []string{"A.1", "A.2"}, int64(time.Millisecond)
+		created := func(at float64) []step {
+			return []step{{at, history.Event{Kind: history.Changed, Client: "A", Detail: history.KeyCreated, Dur: lease}}}
+		}
+		j := playIn(h, does(1, "A.1", history.Waiting), created(1.001), fault, does(1.001, "A.2", history.Waiting),
+			does(1.002, "A.1", history.Acquired, history.Entered), does(1.003, "A.2", history.Acquired, history.Entered), does(3, "A.1", history.Left))
+		if got := overlaps(j); !slices.Equal(got, []string{"overlap " + want}) {
+			t.Errorf("got %q, want %s", got, want)
 		}
 	}
 }

@@ -1,5 +1,7 @@
 package cause
 
+import "github.com/lockchaos/simrun/internal/history"
+
 var renewalRetakesKey = Entry{
 	Name:     "renewal-retakes-key",
 	Kind:     Defect,
@@ -10,7 +12,9 @@ var renewalRetakesKey = Entry{
 	Right:    "renew: if key is mine: PEXPIRE key lease\n       else: stop the holder",
 	rules: []rule{
 		on(func(s *stay) *clue {
-			return when(s.retaken() != nil, "%s took the key again, and was not told of the gap", s.who).see(s.retaken())
+			// Without renewals, only a late copy of the acquire can create the key again.
+			renews := s.traits().Renews || s.log.after(s.entered).first(is(history.Extended)) != nil
+			return when(renews && s.retaken() != nil, "%s took the key again, and was not told of the gap", s.who).see(s.retaken())
 		}),
 		on(func(o *orphan) *clue {
 			renewed := o.afterAcquire() && (at(o.entered) < o.locked.At || o.lateRenewal(o.locked) != nil)
