@@ -195,3 +195,11 @@ func TestAKeyThatIsLostBeforeItsGrantArrivesIsNoReusedToken(t *testing.T) {
 		}
 	}
 }
+
+func TestAKeyFromALateTryIsNotTheFaultOfTheRelease(t *testing.T) {
+	late := slices.Concat(does(30, "A", history.Expired), does(31, "A", history.Locked))
+	j := play(enters(0, "A"), late, does(35, "A", history.Left, history.Releasing, history.Released), does(61, "A", history.Expired))
+	if found := j.Report().Violations; len(found) == 0 || found[len(found)-1].Signature() != "orphan acquire-leaves-key" {
+		t.Errorf("got %v", found)
+	}
+}

@@ -10,7 +10,7 @@ var releaseLeavesKey = Entry{
 	Right:    "Unlock: remove(hold.token)",
 	rules: []rule{
 		on(func(o *orphan) *clue {
-			return when(o.afterRelease(), "%s's release left its key, with no fault in its way", o.who).see(o.locked, o.released)
+			return when(o.afterRelease() && !o.ofEarlierTry(), "%s's release left its key, with no fault in its way", o.who).see(o.locked, o.released)
 		}),
 	},
 }
