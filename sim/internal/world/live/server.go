@@ -90,12 +90,7 @@ func (s *server) leftovers(ctx context.Context, keeps []string) (left []string) 
 	for _, c := range channels {
 		left = append(left, "subscription to "+c+" is still there")
 	}
-	var keys []string
-	scan := s.admin.Scan(ctx, 0, names, 100).Iterator()
-	for scan.Next(ctx) {
-		keys = append(keys, scan.Val())
-	}
-	slices.Sort(keys)
+	keys := slices.Sorted(s.admin.Scan(ctx, 0, names, 100).Iterator().Vals(ctx))
 	for _, k := range keys {
 		if life, err := s.admin.PTTL(ctx, k).Result(); err == nil && life == -1 && !slices.Contains(keeps, k) {
 			what := "key " + k + " is left without expiry"
