@@ -30,8 +30,12 @@ var nonAtomicAcquire = Entry{
 func (a *admission) outdatedCheck() *event {
 	sent := a.log.after(a.asked).upTo(a.entered)
 	wrote := sent.last(by(a.process, history.Renewed, history.SameToken))
-	read := sent.checkThenAct(command("set", "setex", "psetex"))
-	if wrote == nil || read == nil || a.logOf(wrote.Owner).after(read).upTo(wrote).first(is(history.Locked)) == nil {
+	sets := command("set", "setex", "psetex")
+	read := sent.checkThenAct(sets)
+	if wrote == nil || !sets(sent.upTo(wrote).last(isRequest)) { // a SET that Redis refused is no act
+		return nil
+	}
+	if read == nil || a.logOf(wrote.Owner).after(read).upTo(wrote).first(is(history.Locked)) == nil {
 		return nil
 	}
 	return read

@@ -109,6 +109,12 @@ func (h *hold) undisturbed(e *event) bool {
 // keyless reports whether the client entered although Redis never had the key for it.
 func (h *hold) keyless() bool { return h.locked == nil }
 
+// contested reports whether two threads had entered with the holder's key by the time of an event. The
+// key is then not that of both, so the lock is right to stop one.
+func (h *hold) contested(now *event) bool {
+	return h.threads && len(h.log.after(h.locked).upTo(now).all(is(history.Acquired))) > 1
+}
+
 // partial reports whether the history shows only a part of the lock's state in Redis.
 func (h *hold) partial() bool { return !h.keyed() || h.h.Servers > 1 || h.h.Keys > 1 }
 

@@ -125,7 +125,7 @@ func (j *Judge) examineAborts() {
 	for _, e := range j.notices {
 		h := j.run.holdAt(e)
 		// Of several keys only the first is watched, so the holder may have lost another.
-		if h == nil || h.keyless() || h.gone <= e.At || j.run.h.Keys > 1 {
+		if h == nil || h.keyless() || h.contested(e) || h.gone <= e.At || j.run.h.Keys > 1 {
 			continue
 		}
 		v := check.Violation{

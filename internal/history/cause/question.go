@@ -54,6 +54,9 @@ func (b *breach) aboutRivals() (questions []any) {
 	}
 	older, newer := holds[0], holds[len(holds)-1]
 	if older.locked == newer.locked && older.who != newer.who {
+		if older.acquired.Seq > newer.acquired.Seq { // the key was made for the first of them
+			newer = older
+		}
 		return []any{&admission{newer}}
 	}
 	if !b.keyed() {
@@ -156,5 +159,8 @@ func (t *tokens) disordered() bool {
 // failed returns the faults that hit the last request of the acquire.
 func (a *admission) failed() faults {
 	last := cmp.Or(a.log.after(a.asked).upTo(a.acquired).last(isRequest), a.asked)
+	if a.threads { // the last request may be another thread's
+		last = a.asked
+	}
 	return slices.DeleteFunc(a.faults(last.At, a.acquired.At, chaos.Blocks), func(f *fault) bool { return f.fired.Seq > a.acquired.Seq })
 }

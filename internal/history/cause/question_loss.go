@@ -132,6 +132,10 @@ func (r *run) removalAt(e *event) *removal {
 		m.overwrites, m.phase = true, asking
 		return m
 	}
+	if m.own() && r.threads && t.log.after(m.victim).upTo(e).first(replacesHolder) != nil { // by a renewal
+		m.overwrites, m.phase = true, releasing
+		return m
+	}
 	if m.phase == holding && r.threads && !m.overwrites && (isDelete(m.command) || m.endsAcquire()) && r.anyAsks(e) {
 		m.phase = asking
 	}
