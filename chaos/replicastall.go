@@ -22,12 +22,13 @@ type replicaStaller interface {
 	StallReplica() (resume func(), proof string, err error)
 }
 
-// Prepare gives Redis its replica from the start of the run.
+// Prepare gives Redis its replica from the start of the run. In a world that cannot stall it,
+// Inject says so.
 func (replicaStall) Prepare(w World) error {
 	if s, ok := w.(replicaStaller); ok {
 		return s.EnsureReplica()
 	}
-	return ErrUnsupported
+	return nil
 }
 
 func (replicaStall) Inject(w World, _ string, fired func(string)) (func(), error) {
