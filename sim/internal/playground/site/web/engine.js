@@ -1,6 +1,6 @@
 // Downloads the simulator and runs it in Web Workers.
 
-const PATIENCE = 30_000; // ms without a message, after which a run counts as endless
+const PATIENCE = 90_000; // ms without a message, after which a run counts as endless
 
 /** Mistake is an error in a lock or a scenario. */
 export class Mistake extends Error {
