@@ -90,6 +90,7 @@ var Catalogue = []*Entry{
 	&releaseLeavesKey,
 	&acquireLeavesKey,
 	&livelock,
+	&releaseKeepsState,
 	&stickyError,
 	&missedWakeup,
 	&longBackoff,

@@ -7,7 +7,7 @@ var reusedToken = Entry{
 	Kind:     Defect,
 	Harm:     "a late release, or another thread's, removes the process's next key",
 	Evidence: "two acquires of one process count as the same owner",
-	Repair:   "draw a new token for each acquire, not for each process or lock object",
+	Repair:   "draw a new token for each acquire and after each clean-up, not for each process or lock object",
 	Wrong:    "New: token = random()",
 	Right:    "Lock: token = random()",
 	rules: []rule{

@@ -67,6 +67,24 @@ func remembersError(m *mutex) {
 	}
 }
 
+// staysHeld refuses its own process until a release has succeeded.
+func staysHeld(m *mutex) {
+	held := false
+	m.Lock = func(ctx context.Context) error {
+		if held {
+			return errors.New("already held")
+		}
+		err := m.lock(ctx)
+		held = err == nil
+		return err
+	}
+	m.Unlock = func(ctx context.Context) error {
+		err := m.unlock(ctx)
+		held = err != nil
+		return err
+	}
+}
+
 // renewsOnly stops the renewals of a hold after n. Its timer still tells the holder.
 func renewsOnly(n int) func(*mutex) {
 	return func(m *mutex) {

@@ -35,7 +35,7 @@ var shown = map[string]struct {
 	"first-try":           {"check-then-delete", 1, "false-alarm"},
 	"growing-lease":       {"crash", 2, "long-lease"},
 	"late-watchdog":       {"request-deadline", 1, "acquire-leaves-key"},
-	"local-mutex":         {"gc-pause", 1, "long-backoff"},
+	"local-mutex":         {"gc-pause", 1, "release-keeps-state"},
 	"shared-listener":     {"shared-eviction", 1, "missed-wakeup"},
 	"drifting-turn":       {"sweep-brisk-b-eval1-cut", 1, "stale-queue-entry"},
 	"expelled-waiter":     {"hung-holder", 1, "unexplained"},
