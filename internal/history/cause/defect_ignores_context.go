@@ -1,6 +1,8 @@
 package cause
 
 import (
+	"strings"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 )
@@ -15,7 +17,8 @@ var ignoresContext = Entry{
 	Right:    "loop: try(); sleep(pause) unless ctx ends; if ctx ended: return its error",
 	rules: []rule{
 		on(func(f *check.Finding) *clue {
-			return when(f.Class == "blocked", "%s", f.Detail)
+			starts := strings.HasPrefix(f.Detail, "New ") || strings.HasPrefix(f.Detail, "start of ") // it has no context
+			return when(f.Class == "blocked" && !starts, "%s", f.Detail)
 		}),
 		on(func(w *wait) *clue {
 			return when(w.asleep() && w.hung() != nil, "%s took the key, and its acquire never returned", w.who).see(w.hung())

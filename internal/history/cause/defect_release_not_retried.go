@@ -35,5 +35,8 @@ func (o *orphan) brokeIdleConnection() faults {
 	if !failed || at(last) >= o.releasing.At {
 		return nil
 	}
-	return o.faults(last.At, o.releasing.At, chaos.Blocks)
+	if o.threads { // another thread's command may have taken another connection
+		last = o.acquired
+	}
+	return o.faults(at(last), o.releasing.At, chaos.Blocks)
 }

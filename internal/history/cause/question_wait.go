@@ -47,7 +47,7 @@ func (b *breach) orphanOf(locked *event) *orphan {
 	last := b.turnAt(releases[len(releases)-1])
 	succeeded := last.released != nil && last.released.Detail == ""
 	switch {
-	case !succeeded || b.threads || last.faults(last.releasing.At, last.released.At, hinders...).any():
+	case !succeeded || b.threads || last.faults(last.releasing.At, last.released.At, chaos.Stops, chaos.Blocks).any():
 		o.turn = last
 	case o.refused != nil:
 		return o

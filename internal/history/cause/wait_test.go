@@ -3,6 +3,7 @@ package cause
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -53,6 +54,45 @@ func TestAReleaseOnABrokenIdleConnection(t *testing.T) {
 		j := play(enters(0, "A"), sends(0, "A", "set"), fault, does(6, "A", history.Left, history.Releasing), failure, does(30, "A", history.Expired))
 		if found := j.Report().Violations; len(found) != 1 || found[0].Signature() != "orphan "+want {
 			t.Errorf("got %v, want %s", found, want)
+		}
+	}
+}
+
+func TestAReleaseOnAConnectionThatAnotherThreadDidNotUse(t *testing.T) {
+	h := header()
+	h.Clients = []string{"A.1", "A.2"}
+	changed := func(at float64, detail string) []step {
+		return []step{{at, history.Event{Kind: history.Changed, Client: "A", Detail: detail, Dur: lease}}}
+	}
+	holds := slices.Concat(does(0, "A.1", history.Waiting), changed(0, history.KeyCreated), does(0, "A.1", history.Acquired, history.Entered))
+	fails := append(does(6, "A.1", history.Left, history.Releasing), step{6, history.Event{Kind: history.Released, Client: "A.1", Detail: history.OtherError}})
+	j := playIn(h, holds, suffers("A.1", "partition", 2, 2.1), sends(5, "A", "set"), fails, changed(30, history.KeyExpired))
+	o := j.run.breachOf(&check.Violation{At: lease}).orphanOf(j.run.latest(never, is(history.Locked)))
+	if got := answer(o).Name; got != "release-not-retried" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestABusyPoolDoesNotExplainAnEntryThatAnEarlierReleaseLeft(t *testing.T) {
+	cancelled := []step{{1, history.Event{Kind: history.Released, Client: "A", Detail: history.OtherError, Value: history.ContextEnded}}}
+	occupied := []step{{3, history.Event{Kind: history.Occupied, Client: "A", Dur: int64(time.Second)}}}
+	first := slices.Concat(enters(0, "A"), does(1, "A", history.Left, history.Releasing), cancelled)
+	second := slices.Concat(does(2, "A", history.Waiting, history.Acquired, history.Entered), does(3, "A", history.Left, history.Releasing), occupied, does(4, "A", history.Released))
+	found := play(first, second, does(30, "A", history.Expired)).Report().Violations
+	misnamed := func(v check.Violation) bool { return v.Signature() != "orphan release-under-ended-context" }
+	if len(found) == 0 || slices.ContainsFunc(found, misnamed) {
+		t.Errorf("got %v", found)
+	}
+}
+
+func TestOnlyACallWithAContextCanIgnoreIt(t *testing.T) {
+	for detail, want := range map[string]bool{
+		"Acquire of client A did not return":       true,
+		"New did not return within 10m":            false,
+		"start of client A: worker did not answer": false,
+	} {
+		if _, got := OfFinding(check.Finding{Class: "blocked", Detail: detail}); got != want {
+			t.Errorf("%s: named is %v", detail, got)
 		}
 	}
 }
