@@ -32,7 +32,7 @@ type Traits struct {
 	Tries        bool   `json:"tries,omitempty"`         // an acquire fails at once while the lock is taken
 	Overdue      int64  `json:"overdue,omitempty"`       // how long an acquire went on waiting after its context had ended
 	Barred       string `json:"barred,omitempty"`        // the error with which it refuses even a lone client
-	AdmitsAll    bool   `json:"admits_all,omitempty"`    // no key shows its holder, and a second client enters at once
+	AdmitsAll    bool   `json:"admits_all,omitempty"`    // a second client enters beside the holder at once
 	OwnClock     bool   `json:"own_clock,omitempty"`     // it sends time.Now to Redis, and no fault can skew that clock
 	SharedClient bool   `json:"shared_client,omitempty"` // all clients send their commands over the connections of one
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"maps"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -71,7 +72,15 @@ func guarded(e simtest.Env) (lock.Locker, error) { return guardedFor(e.Lease)(e)
 
 var faultShapes = map[string]shape{
 	"whole-seconds": {
-		strategy: simtest.Strategy{Like: "guarded"}, build: wholeSeconds, scenarios: "odd-lease", once: []string{"lease-rounded-down: "},
+		strategy: simtest.Strategy{Like: "guarded"}, build: wholeSeconds, scenarios: "odd-lease",
+		once: []string{"lease-rounded-down: ", "round up in New: int(math.Ceil(e.Lease.Seconds()))"},
+	},
+	"whole-seconds-rounded-up": {
+		build: func(p *plain) *simtest.Methods {
+			p.Lease = time.Duration(math.Ceil(p.Lease.Seconds())) * time.Second
+			return wholeSeconds(p)
+		},
+		scenarios: "odd-lease", passes: true, never: "lease-rounded-down",
 	},
 	"whole-seconds-like-token": {
 		build: wholeSeconds, scenarios: "odd-lease", passes: true, once: []string{"it cuts the lease to whole seconds (lease-rounded-down)"},

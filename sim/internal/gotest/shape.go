@@ -37,7 +37,7 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 		return fmt.Sprintf("no client gets the lock, even alone and without a fault: the acquire fails with %q.\n", probed.Barred) +
 			"Check Methods.Lock or TryLock: it must return nil once it holds the lock. Do must call work."
 	}
-	if probed != nil && probed.AdmitsAll && slices.Contains(wording.Blamed(cell), string(cause.Unexplained)) {
+	if probed != nil && probed.AdmitsAll && !probed.Keyed && slices.Contains(wording.Blamed(cell), string(cause.Unexplained)) {
 		return "a second client enters beside the holder at once, without a fault, and no key shows who holds the lock.\n" +
 			"If each client has a key of its own, pass Env.Key to the lock.\n" +
 			"If the lock is a semaphore, add to Strategy: Permits: N"
@@ -57,6 +57,7 @@ func panicsAtOnce(f results.Finding) bool {
 
 // declarations names, for a defect, the shape of lock that only seems to have it.
 var declarations = map[string]string{
+	"lease-rounded-down": "if the lock takes whole seconds, round up in New: int(math.Ceil(e.Lease.Seconds()))",
 	"release-hides-loss": "if your release has no result, add to Strategy: SilentRelease: true",
 	"release-leaves-key": "if the key stays on purpose until it expires, add to Strategy: Claim: true",
 }

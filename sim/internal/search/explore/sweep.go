@@ -124,6 +124,10 @@ func (s *sweeper) singles(ctx context.Context) error {
 	for _, f := range sweep.Faults {
 		s.result.Faults = append(s.result.Faults, results.SweptFault{Name: f.Name, Text: f.Text})
 	}
+	traits, err := s.Options.Pool.Traits(ctx, s.Strategy.Name)
+	if err != nil {
+		return err
+	}
 	var planned [][]*trial
 	for _, calm := range s.workloads() {
 		if s.costly < verdict.MaxStalls {
@@ -133,6 +137,12 @@ func (s *sweeper) singles(ctx context.Context) error {
 		}
 		if calm.got == nil || applies(calm.got) {
 			w, trials := s.plan(calm)
+			// Each fault would be blamed for what such a lock does without it.
+			if traits != nil && traits.AdmitsAll && calm.got != nil && calm.got.Breaches["overlap"].Count > 0 {
+				w.Messages, w.Thinned, w.GivenUp = nil, 0, "a second client enters beside the holder without any fault"
+				s.result.Workloads = append(s.result.Workloads, w)
+				break
+			}
 			s.result.Workloads, planned = append(s.result.Workloads, w), append(planned, trials)
 			s.status.Runs += len(trials)
 		}

@@ -31,6 +31,19 @@ func TestSweepBlamesNoSoundStyle(t *testing.T) {
 	}
 }
 
+func TestSweepBlamesALockThatAdmitsAllOnlyForThat(t *testing.T) {
+	s := explore.Sweep{Options: runner.Options{Options: pool.Options{Stateless: true}}}
+	s.Strategy, _ = strategy.Lookup("plain/constant-token")
+	r, err := s.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := r.Sweeps[0]
+	if r.Verdict != results.Fail || !slices.Equal(got.Defects, []string{"shared-token"}) || len(got.Workloads) != 1 || got.Workloads[0].GivenUp == "" {
+		t.Errorf("%s: %s", r.Verdict, wording.SweepText(got))
+	}
+}
+
 // These runs of sweeps are close to a defect, and each needs a rule of the judge to tell it from one.
 func TestSoundLocksPassTheHardestRunsOfTheirSweeps(t *testing.T) {
 	children := pool.New(pool.Options{Stateless: true})

@@ -200,5 +200,9 @@ func (p prober) barred(calm sighting) *history.Traits {
 // admitsAll reports whether a client that comes shortly after the holder enters too.
 func (p prober) admitsAll() bool {
 	late := p.watch(100*time.Millisecond, "clients: 2\nfaults: [{hang: {client: B, at: 0s, for: 50ms}}]")
-	return slices.ContainsFunc(late.run.Report.Violations, func(v check.Violation) bool { return v.Property == "overlap" })
+	return overlaps(late.run)
+}
+
+func overlaps(run Outcome) bool {
+	return slices.ContainsFunc(run.Report.Violations, func(v check.Violation) bool { return v.Property == "overlap" })
 }
