@@ -118,6 +118,9 @@ func (j Job) Fitted() Job {
 	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.IsBuiltin() {
 		j = j.scaled(own)
 	}
+	if eager := j.Traits != nil && j.Traits.Eager; (eager || j.Strategy.Claim) && j.Scenario.IsBuiltin() {
+		j = j.paced()
+	}
 	if j.futile() {
 		s := *j.Scenario
 		s.Limit = min(s.Limit, 15*time.Second)

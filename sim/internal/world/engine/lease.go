@@ -56,10 +56,17 @@ func (j Job) scaled(lease time.Duration) Job {
 		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })
 	}
 	j.Scenario, j.settling = &s, times(Settling, max(t.ratio, 1))
-	if j.Traits != nil && j.Traits.Eager {
-		j.pace = pace{rest: lease / 30}
-		s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.pace.rest
-	}
+	return j
+}
+
+// paced returns the job with waiters that rest, and a bound that allows for the rest.
+func (j Job) paced() Job {
+	s := *j.Scenario
+	j.pace = pace{rest: s.Lease / 30}
+	s.Bounds = map[string]time.Duration{}
+	maps.Copy(s.Bounds, j.Scenario.Bounds)
+	s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.pace.rest
+	j.Scenario = &s
 	return j
 }
 
@@ -186,8 +193,8 @@ func rangeTimes(r chaos.Range, factor float64) chaos.Range {
 // Settling is how long this run waits after its last section. A lock's timers count in its leases.
 func (j Job) Settling() time.Duration { return cmp.Or(j.settling, Settling) }
 
-// pace keeps a waiter from polling through a lease of an hour, which would cost seconds of CPU time
-// in each run. Once it has waited for a while, it asks briefly and rests in between, as any caller may.
+// pace keeps a waiter from polling through a lease of an hour, or through the hundred leases that a claim
+// needs for a hundred sections. Once it has waited for a while, it asks briefly and rests in between, as any caller may.
 type pace struct {
 	rest time.Duration // 0: the waiter never rests
 }

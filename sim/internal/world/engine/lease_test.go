@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -33,6 +34,22 @@ func TestScaling(t *testing.T) {
 		}
 		if scenarios.Format(s) != before {
 			t.Errorf("scaling has changed the original of %s", s.Name)
+		}
+	}
+}
+
+func TestWaitersOfAClaimRest(t *testing.T) {
+	claim := strategy.Strategy{Claim: true}
+	for _, s := range scenarios.Builtin() {
+		before := scenarios.Format(s)
+		if got := (Job{Scenario: s, Strategy: claim}).Fitted().pace.pause(time.Minute); got != s.Lease/30 {
+			t.Errorf("%s: a waiter rests for %v, and the lease is %v", s.Name, got, s.Lease)
+		}
+		if got := (Job{Scenario: s}).Fitted().pace.pause(time.Minute); got != 0 {
+			t.Errorf("%s: a waiter of another lock rests for %v", s.Name, got)
+		}
+		if scenarios.Format(s) != before {
+			t.Errorf("the original of %s has changed", s.Name)
 		}
 	}
 }
