@@ -35,7 +35,7 @@ var clues = []func(stack.Frame, mutex) bool{
 	},
 	func(f stack.Frame, m mutex) bool { // the call has the same receiver as the locker
 		a, b := pointers(f), pointers(m.locker)
-		return len(a) > 0 && len(b) > 0 && a[0] == b[0]
+		return f.Package() == m.locker.Package() && len(a) > 0 && len(b) > 0 && a[0] == b[0]
 	},
 	func(f stack.Frame, m mutex) bool { return f.Func != "" && family(f.Func) == family(m.locker.Func) },
 	func(f stack.Frame, m mutex) bool { // the mutex lies near the start of the receiver
