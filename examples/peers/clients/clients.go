@@ -19,10 +19,14 @@ import (
 
 const timeout = 5 * time.Second
 
-// GoRedis8 returns a client of go-redis v8.
+// GoRedis8 returns a client of go-redis v8. Its pause between retries is fixed, because v8 draws
+// the jitter from a generator that simrun cannot seed.
 func GoRedis8(e simtest.Env) *redis8.Client {
 	o := e.Redis.Options()
-	return redis8.NewClient(&redis8.Options{Addr: o.Addr, Dialer: o.Dialer, ReadTimeout: timeout})
+	return redis8.NewClient(&redis8.Options{
+		Addr: o.Addr, Dialer: o.Dialer, ReadTimeout: timeout,
+		MinRetryBackoff: 16 * time.Millisecond, MaxRetryBackoff: 16 * time.Millisecond,
+	})
 }
 
 // GoRedis6 returns a client of go-redis v6.

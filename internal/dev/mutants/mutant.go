@@ -33,6 +33,9 @@ type result struct {
 	err     error
 }
 
+// quickBuild halves the compiler's time, which is most of what a mutant costs.
+const quickBuild = "-gcflags=github.com/lockchaos/simrun/...=-l -dwarf=false"
+
 // try runs the mutant's tests as on a push, then as at night, until one fails.
 func (m mutant) try(ctx context.Context) result {
 	dir, err := os.MkdirTemp("", "simrun-mutant")
@@ -47,7 +50,7 @@ func (m mutant) try(ctx context.Context) result {
 	for _, nightly := range []string{"", "1"} {
 		for _, test := range m.Tests {
 			pkg, pattern, _ := strings.Cut(test, " ")
-			cmd := exec.CommandContext(ctx, "go", "test", "-count=1", "-vet=off", "-failfast", "-timeout", "90s", "-overlay", overlay, "-run", pattern, pkg)
+			cmd := exec.CommandContext(ctx, "go", "test", quickBuild, "-count=1", "-vet=off", "-failfast", "-timeout", "90s", "-overlay", overlay, "-run", pattern, pkg)
 			cmd.Env = append(os.Environ(), testneeds.NightlyEnv+"="+nightly, "GOGC=400")
 			out, err := cmd.CombinedOutput()
 			switch _, failed := errors.AsType[*exec.ExitError](err); {

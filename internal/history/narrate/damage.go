@@ -31,7 +31,7 @@ type Damage struct {
 
 // Line formats the damage to stand below the lines of [Step.Line].
 func (d Damage) Line() string {
-	return fmt.Sprintf("damage%11.6f s  %s", float64(d.At)/1e9, d.Text)
+	return fmt.Sprintf("damage %10.6f s  %s", float64(d.At)/1e9, d.Text)
 }
 
 // DamageOf follows the history beyond a violation and reports the worst thing that

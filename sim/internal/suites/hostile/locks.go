@@ -67,7 +67,7 @@ var locks = map[string]hostile{
 
 	// The guards of the simulated Redis.
 	"garbles":             {acquired: func(_ context.Context, c *client) { garble(c.Redis) }},
-	"fills-redis-at-once": {asks: command("SETRANGE", "big", int64(1)<<45, "x")},
+	"fills-redis-at-once": {asks: askForTerabytes},
 	"fills-redis": {acquired: func(ctx context.Context, c *client) {
 		for i := range 1000 {
 			c.Redis.SetRange(ctx, strconv.Itoa(i), 64*megabyte, "x")
@@ -99,6 +99,12 @@ var eaten [][]byte
 // command returns a hook that sends one command and fails with its error.
 func command(args ...any) func(context.Context, *client) error {
 	return func(ctx context.Context, c *client) error { return c.Redis.Do(ctx, args...).Err() }
+}
+
+// askForTerabytes sends LPOS, for which miniredis reserves room for COUNT answers.
+func askForTerabytes(ctx context.Context, c *client) error {
+	c.Redis.RPush(ctx, "list", "x")
+	return c.Redis.Do(ctx, "LPOS", "list", "x", "COUNT", int64(1)<<42).Err()
 }
 
 func spin() {
