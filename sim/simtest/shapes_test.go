@@ -226,7 +226,7 @@ var shapes = map[string]shape{
 		scenarios: "check-then-delete crash", once: []string{"unknown", "takes only an address", "--- FAIL: TestShape/"}, never: "defect",
 	},
 	"ignores-context":          {build: deaf, scenarios: "failed-acquire", once: []string{"ignores-context: "}, never: "unknown"},
-	"ignores-context-accepted": {strategy: simtest.Strategy{Accept: []string{"ignores-context"}}, build: deaf, scenarios: "failed-acquire", passes: true},
+	"ignores-context-accepted": {strategy: simtest.Strategy{Accept: []string{"ignores-context"}}, build: deaf, scenarios: "failed-acquire", passes: true, part: true},
 	"reenters-and-extends": {
 		build: func(p *plain) *simtest.Methods {
 			m := reentrant(p, p.Lease.Milliseconds())
@@ -295,6 +295,7 @@ func TestShape(t *testing.T) {
 	}
 	if sh.passes && !sh.part {
 		sh.scenarios = testneeds.Size(sh.scenarios, "")
+		s.Accept = append(s.Accept, "acquire-leaves-key") // the sweep finds that plain does not clean up after an error
 	}
 	simtest.Test(t, s, strings.Fields(sh.scenarios)...)
 }

@@ -42,6 +42,7 @@ type stuck struct {
 	waiter   *state.Client                 // the one that has waited the longest
 	drops    map[*state.Client][]state.Ref // the keys that each client has won during its present acquire
 	closed   bool                          // a client has closed its connections
+	disputed bool                          // since the last acquire, a fault may have hidden a grant from another client
 	sent     map[string]int64              // by process: when its last command arrived
 	dead     map[string]bool               // by process
 	bequest  state.Ref                     // the last command that arrived as its client died, or later
@@ -134,7 +135,7 @@ func (s *stuck) watchDead(e *history.Event) {
 func (s *stuck) watchHolder(e *history.Event) {
 	switch e.Kind {
 	case history.Acquired:
-		s.owner = s.st.Who
+		s.owner, s.disputed = s.st.Who, false
 	case history.Closed:
 		s.closed = true
 	case history.Releasing:
@@ -143,7 +144,7 @@ func (s *stuck) watchHolder(e *history.Event) {
 		}
 	case history.Released:
 		c := s.st.Who
-		undisturbed := c != nil && !s.closed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
+		undisturbed := c != nil && !s.closed && !s.disputed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
 		confirmed := e.Detail == "" && !s.st.Header.SilentRelease
 		inherited := s.bequest.Seq > s.releases.Seq
 		last := s.owner == c || (c != nil && c.Reads)
@@ -155,7 +156,8 @@ func (s *stuck) watchHolder(e *history.Event) {
 	case history.Left, history.Over, history.Crashed:
 		s.block(e)
 	case history.Fired:
-		if s.st.LastFault == s.st.Now {
+		if c := s.st.Who; s.st.LastFault == s.st.Now {
+			s.disputed = s.disputed || (c != nil && c != s.owner && c.Waits())
 			s.block(e)
 		}
 	}
