@@ -96,6 +96,7 @@ func (leaseless) Acquire(context.Context) (lock.Lease, error) { return nil, nil 
 // Replays give the same history to the byte in every cell, and for every way in
 // which a lock may misbehave as a program.
 func TestReplays(t *testing.T) {
+	t.Parallel() // so it runs last: the goroutines that its locks leave slow down each later search for leaks
 	var jobs []engine.Job
 	for _, s := range scenarios.Builtin() {
 		if *replaysOf != "" && *replaysOf != s.Name {
