@@ -38,7 +38,8 @@ func TestRollingUpgrade(t *testing.T) {
 		k, _ := w.lock(s, "new")
 		held := w.acquire(k)
 		for _, section := range []time.Duration{0, 10 * time.Second} {
-			rdb.ZAdd(ctx, queue, redis.Z{Member: "gone:#1@gone#1"}) // the upgrade has ended its process
+			// The upgrade has ended their processes. There are two, because the second in line always gets a message.
+			rdb.ZAdd(ctx, queue, redis.Z{Member: "gone:#1@gone#1"}, redis.Z{Member: "gone:#2@gone#2"})
 			ask()
 			w.wantOwner("new")
 			time.Sleep(section)
