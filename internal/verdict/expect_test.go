@@ -24,6 +24,7 @@ func TestRule(t *testing.T) {
 		{"no run at all is not every run", scenarios.Every, evidence{}, true, undecided, 0},
 		{"none, never seen", scenarios.None, none, true, holds, 0},
 		{"none, seen", scenarios.None, few, true, broken, 17},
+		{"none, seen in one run", scenarios.None, evidence{runs: 100, with: 1, total: 1, first: 1, firstWith: 17, firstWithout: 1}, true, broken, 17},
 		{"none, seen before an interrupt", scenarios.None, few, false, broken, 17},
 		{"some, seen", scenarios.Some, few, true, holds, 0},
 		{"some, seen in all", scenarios.Some, all, true, holds, 0},

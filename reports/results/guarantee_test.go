@@ -16,7 +16,8 @@ func TestGuarantee(t *testing.T) {
 		harm     string
 	}{
 		{"every run without a breach", Strategy{Runs: 3}, true, Holds, ""},
-		{"one breach, the worst first", Strategy{Runs: 3, Violations: breached}, true, Broken, "overlap"},
+		{"one breach", Strategy{Runs: 3, Violations: map[string]Breach{"leak": {Runs: 1}}}, true, Broken, "leak"},
+		{"two breaches, the worst first", Strategy{Runs: 3, Violations: breached}, true, Broken, "overlap"},
 		{"a breach in too little evidence", Strategy{Runs: 3, UnknownRuns: 3, Violations: breached}, false, Broken, "overlap"},
 		{"a panic", Strategy{Runs: 3, Findings: []Finding{{Class: "panic"}}}, true, Broken, "panic"},
 		{"a machine that stood still", Strategy{Runs: 3, UnknownRuns: 1, Findings: []Finding{{Class: check.Standstill}}}, true, Unclear, ""},

@@ -424,7 +424,6 @@
   new: 'case len(s.Violations) > 1:'
   tests:
     - ./reports/results TestGuarantee
-    - ./internal/verdict TestWhatItTakes
 
 - name: 'guarantee: unknown runs hold'
   file: reports/results/results.go
@@ -447,12 +446,12 @@
   tests:
     - ./internal/history/story TestOutcome
 
-- name: 'explore: one run of another lock proves a mistake'
+- name: 'explore: a limit of all leases fails a lock'
   file: sim/internal/search/explore/result.go
   old: 'return f.Verdict == Avoidable && !f.ByFencing'
-  new: 'return f.AvoidableBy != "" && !f.ByFencing'
+  new: 'return !f.ByFencing'
   tests:
-    - ./sim/internal/search/explore TestReportsWhatItCannotJudge
+    - ./sim/internal/search/explore TestOnlyADefectFailsALock
 
 - name: 'check: a restarted client is blamed for the key of its dead process'
   file: internal/history/state/client.go
@@ -687,3 +686,10 @@
   new: ""
   tests:
     - ./internal/history/cause TestALockThatAdmitsAllIsNotUnknown
+
+- name: 'a failed release disproves a waiter''s lost grant'
+  file: internal/history/check/stuck.go
+  old: "!s.closed && !s.disputed"
+  new: "!s.closed"
+  tests:
+    - ./internal/history/check TestProperties/stuck
