@@ -75,8 +75,8 @@ func TestWhatNeedsRedisNeverPasses(t *testing.T) {
 	}
 }
 
-func TestAdviceNamesNoRedisLock(t *testing.T) {
-	const want = "fix     a lease with an owner and an expiry avoids this"
+func TestADeadHolderShowsThatTheObjectNeverExpires(t *testing.T) {
+	const want = "-accept no-expiry\n"
 	if out, _, _ := run(t, "-scenario crash -strategy mended -seeds 1"); !strings.Contains(out, want) {
 		t.Errorf("the output lacks %q:\n%s", want, out)
 	}

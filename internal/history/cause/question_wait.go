@@ -141,7 +141,11 @@ func (w *wait) asleep() bool {
 			longest, last = max(longest, e.At-last), e.At
 		}
 	}
-	return w.Property == "stuck" && max(longest, w.At-last) > min(w.bound, w.Size*3/4)
+	until := w.At
+	if e := w.log.last(by(w.who, history.Waiting, history.Refused)); e != nil && e.Kind == history.Refused {
+		until = e.At // it has stopped waiting, and others have not
+	}
+	return w.Property == "stuck" && max(longest, until-last) > min(w.bound, w.Size*3/4)
 }
 
 // hung returns the grant after which the waiter neither returned nor asked Redis again, or nil.

@@ -109,6 +109,22 @@ func TestAnAcquireThatHangsAfterItsGrantIsNoBackoff(t *testing.T) {
 	}
 }
 
+func TestAWaiterThatHasGivenUpIsNotAsleep(t *testing.T) {
+	polls := func(client string, from, until float64) []step {
+		steps := does(from, client, history.Waiting)
+		for now := from; now < until; now++ {
+			steps = append(steps, sends(now, client, "put")...)
+		}
+		return append(steps, does(until, client, history.Refused)...)
+	}
+	h := header()
+	h.Told = true
+	found := playIn(h, enters(0, "C"), does(1, "C", history.Crashed), polls("A", 2, 100), polls("B", 3, 200), does(200, "", history.End)).Report().Violations
+	if len(found) != 1 || found[0].Signature() != "stuck no-expiry" {
+		t.Errorf("got %v", found)
+	}
+}
+
 func TestALockThatAdmitsAllIsNotUnknown(t *testing.T) {
 	joins := does(1, "B", history.Waiting, history.Acquired, history.Entered)
 	for name, keptOut := range map[string][]step{
