@@ -152,11 +152,11 @@ func (a *attempt) stopListening(acquired bool) {
 // giveUp returns why there is no lease, and leaves nothing in Redis.
 func (a *attempt) giveUp() error {
 	err := a.err()
-	a.stopListening(false)
 	queued := a.claim.place != "" && a.claim.copies.Load() > 0
 	if a.late || queued {
 		a.undo()
 	}
+	a.stopListening(false) // this may wake another waiter, which should find the claim gone
 	return err
 }
 
