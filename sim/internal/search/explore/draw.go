@@ -52,7 +52,11 @@ func (d *drawer) scenario() draft {
 	if d.chance(10) {
 		s = s.With("wait", d.part(0.1, 2))
 	}
-	s = s.With("client", d.client())
+	client := d.client()
+	if count(client, "threads") > 1 && d.chance(50) { // a thread that gives up may disturb the one that holds
+		s = s.With("wait", d.part(0.1, 1))
+	}
+	s = s.With("client", client)
 	for range pick(d, 0, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3) {
 		s = s.With("faults", append(s.Faults(), d.fault()))
 	}
