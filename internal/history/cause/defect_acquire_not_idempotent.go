@@ -19,7 +19,8 @@ var acquireNotIdempotent = Entry{
 		on(func(o *orphan) *clue {
 			lost := o.faults(at(o.locked)-o.slack, at(o.locked)+o.trip(), chaos.Blocks, chaos.Stops)
 			if o.afterRelease() {
-				lost = o.faults(at(o.asked), at(o.releasing), chaos.Blocks)
+				since := min(at(o.asked), at(o.locked)) // the surplus entry may come from an earlier turn
+				lost = o.faults(since, at(o.releasing), chaos.Blocks)
 				frees := o.latest(never, func(e *event) bool { return e.Kind == history.Unlocked && e.Client == e.Owner }) != nil
 				succeeded := o.released != nil && o.released.Detail == ""
 				return when(lost.any() && succeeded && frees, "one release did not undo %s's repeated request", o.who).see(lost.fired())

@@ -12,17 +12,31 @@ var releaseKeepsState = Entry{
 	Right:    "held = false\nreturn remove(token)",
 	rules: []rule{
 		on(func(w *wait) *clue {
+			// The state belongs to the thread's own lock, or to one that the threads share.
+			ends := []history.Kind{history.Acquired, history.Released, history.Restarted}
 			l := w.logOf(w.who).during(0, w.At)
-			failed := l.last(is(history.Acquired, history.Released, history.Restarted))
-			if failed == nil || failed.Kind != history.Released || failed.Detail == "" || failed.At < w.horizon[history.Process(w.who)] {
-				return nil
+			for _, last := range []*event{l.last(by(w.who, ends...)), l.last(is(ends...))} {
+				if w.silentSinceFailed(last) {
+					return when(true, "%s's release failed, and later acquires never asked Redis", last.Client).see(last)
+				}
 			}
-			since := l.after(failed)
-			refused := since.last(by(w.who, history.Refused))
-			// A lock that keeps a broken connection is silent too.
-			local := refused != nil && refused.Detail != history.NetworkError
-			silent := since.after(since.first(by(w.who, history.Waiting))).first(isRequest) == nil
-			return when(local && silent, "%s's release failed, and its later acquires never asked Redis", w.who).see(failed)
+			return nil
 		}),
 	},
+}
+
+// silentSinceFailed reports whether the event is a failed release, after which the waiter was
+// refused without a request.
+func (w *wait) silentSinceFailed(e *event) bool {
+	if e == nil || e.Kind != history.Released || e.Detail == "" || e.At < w.horizon[history.Process(w.who)] {
+		return false
+	}
+	since := w.logOf(w.who).during(0, w.At).after(e)
+	asking := since.after(since.first(by(w.who, history.Waiting)))
+	if w.threads { // the others may have gone on for a while
+		asking = asking.during(w.from+w.bound, w.At)
+	}
+	refused := asking.last(by(w.who, history.Refused))
+	// A lock that keeps a broken connection is silent too.
+	return refused != nil && refused.Detail != history.NetworkError && asking.first(isRequest) == nil
 }

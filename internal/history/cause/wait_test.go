@@ -73,6 +73,39 @@ func TestAReleaseOnAConnectionThatAnotherThreadDidNotUse(t *testing.T) {
 	}
 }
 
+func TestAThreadWhoseFailedReleaseKeepsItOut(t *testing.T) {
+	h := header()
+	h.Clients = []string{"A.1", "A.2"}
+	fails := append(does(1, "A.1", history.Left, history.Releasing), step{1, history.Event{Kind: history.Released, Client: "A.1", Detail: history.OtherError}})
+	other := slices.Concat(sends(40, "A", "set"), does(40, "A.2", history.Waiting, history.Acquired, history.Entered), does(41, "A.2", history.Left, history.Releasing, history.Released))
+	first := does(0, "A.1", history.Waiting, history.Acquired, history.Entered)
+	for asks, requests := range map[bool][]step{false: nil, true: sends(100, "A", "set")} {
+		j := playIn(h, first, fails, does(2, "A.1", history.Waiting), other, requests, does(200, "A.1", history.Refused), does(200, "", history.End))
+		found := j.Report().Violations
+		named := slices.ContainsFunc(found, func(v check.Violation) bool { return v.Signature() == "stuck release-keeps-state" })
+		if named == asks || len(found) == 0 {
+			t.Errorf("asks Redis: %v; got %v", asks, found)
+		}
+	}
+}
+
+func TestASurplusEntryPassesFromThreadToThread(t *testing.T) {
+	h := header()
+	h.Clients = []string{"A.1", "A.2"}
+	changed := func(at float64, detail string) []step {
+		return []step{{at, history.Event{Kind: history.Changed, Client: "A", Detail: detail, Dur: lease}}}
+	}
+	section := func(at float64, thread string) []step {
+		return does(at, thread, history.Waiting, history.Acquired, history.Entered, history.Left, history.Releasing, history.Released)
+	}
+	j := playIn(h, does(0, "A.1", history.Waiting), changed(0, history.KeyCreated), suffers("A.1", "partition", 0, 1),
+		section(3, "A.2"), changed(40, history.KeyRemoved))
+	o := j.run.breachOf(&check.Violation{At: lease}).orphanOf(j.run.latest(never, is(history.Locked)))
+	if got := answer(o).Name; got != "acquire-not-idempotent" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestABusyPoolDoesNotExplainAnEntryThatAnEarlierReleaseLeft(t *testing.T) {
 	cancelled := []step{{1, history.Event{Kind: history.Released, Client: "A", Detail: history.OtherError, Value: history.ContextEnded}}}
 	occupied := []step{{3, history.Event{Kind: history.Occupied, Client: "A", Dur: int64(time.Second)}}}
