@@ -58,29 +58,38 @@ func TestAReleaseOnABrokenIdleConnection(t *testing.T) {
 	}
 }
 
-func TestAReleaseOnAConnectionThatAnotherThreadDidNotUse(t *testing.T) {
+func twoThreads() history.Header {
 	h := header()
 	h.Clients = []string{"A.1", "A.2"}
-	changed := func(at float64, detail string) []step {
-		return []step{{at, history.Event{Kind: history.Changed, Client: "A", Detail: detail, Dur: lease}}}
-	}
+	return h
+}
+
+// changed is a change of the key that the threads of A share.
+func changed(at float64, detail string) []step {
+	return []step{{at, history.Event{Kind: history.Changed, Client: "A", Detail: detail, Dur: lease}}}
+}
+
+// whyKeyStayed names the cause for the latest key, as if it had stood for a lease.
+func whyKeyStayed(j *Judge) string {
+	locked := j.run.latest(never, is(history.Locked))
+	return answer(j.run.breachOf(&check.Violation{At: lease}).orphanOf(locked)).Name
+}
+
+func TestAReleaseOnAConnectionThatAnotherThreadDidNotUse(t *testing.T) {
 	holds := slices.Concat(does(0, "A.1", history.Waiting), changed(0, history.KeyCreated), does(0, "A.1", history.Acquired, history.Entered))
 	fails := append(does(6, "A.1", history.Left, history.Releasing), step{6, history.Event{Kind: history.Released, Client: "A.1", Detail: history.OtherError}})
-	j := playIn(h, holds, suffers("A.1", "partition", 2, 2.1), sends(5, "A", "set"), fails, changed(30, history.KeyExpired))
-	o := j.run.breachOf(&check.Violation{At: lease}).orphanOf(j.run.latest(never, is(history.Locked)))
-	if got := answer(o).Name; got != "release-not-retried" {
+	j := playIn(twoThreads(), holds, suffers("A.1", "partition", 2, 2.1), sends(5, "A", "set"), fails, changed(30, history.KeyExpired))
+	if got := whyKeyStayed(j); got != "release-not-retried" {
 		t.Errorf("got %s", got)
 	}
 }
 
 func TestAThreadWhoseFailedReleaseKeepsItOut(t *testing.T) {
-	h := header()
-	h.Clients = []string{"A.1", "A.2"}
 	fails := append(does(1, "A.1", history.Left, history.Releasing), step{1, history.Event{Kind: history.Released, Client: "A.1", Detail: history.OtherError}})
 	other := slices.Concat(sends(40, "A", "set"), does(40, "A.2", history.Waiting, history.Acquired, history.Entered), does(41, "A.2", history.Left, history.Releasing, history.Released))
 	first := does(0, "A.1", history.Waiting, history.Acquired, history.Entered)
 	for asks, requests := range map[bool][]step{false: nil, true: sends(100, "A", "set")} {
-		j := playIn(h, first, fails, does(2, "A.1", history.Waiting), other, requests, does(200, "A.1", history.Refused), does(200, "", history.End))
+		j := playIn(twoThreads(), first, fails, does(2, "A.1", history.Waiting), other, requests, does(200, "A.1", history.Refused), does(200, "", history.End))
 		found := j.Report().Violations
 		named := slices.ContainsFunc(found, func(v check.Violation) bool { return v.Signature() == "stuck release-keeps-state" })
 		if named == asks || len(found) == 0 {
@@ -90,18 +99,12 @@ func TestAThreadWhoseFailedReleaseKeepsItOut(t *testing.T) {
 }
 
 func TestASurplusEntryPassesFromThreadToThread(t *testing.T) {
-	h := header()
-	h.Clients = []string{"A.1", "A.2"}
-	changed := func(at float64, detail string) []step {
-		return []step{{at, history.Event{Kind: history.Changed, Client: "A", Detail: detail, Dur: lease}}}
-	}
 	section := func(at float64, thread string) []step {
 		return does(at, thread, history.Waiting, history.Acquired, history.Entered, history.Left, history.Releasing, history.Released)
 	}
-	j := playIn(h, does(0, "A.1", history.Waiting), changed(0, history.KeyCreated), suffers("A.1", "partition", 0, 1),
+	j := playIn(twoThreads(), does(0, "A.1", history.Waiting), changed(0, history.KeyCreated), suffers("A.1", "partition", 0, 1),
 		section(3, "A.2"), changed(40, history.KeyRemoved))
-	o := j.run.breachOf(&check.Violation{At: lease}).orphanOf(j.run.latest(never, is(history.Locked)))
-	if got := answer(o).Name; got != "acquire-not-idempotent" {
+	if got := whyKeyStayed(j); got != "acquire-not-idempotent" {
 		t.Errorf("got %s", got)
 	}
 }
