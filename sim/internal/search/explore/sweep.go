@@ -136,15 +136,11 @@ func (s *sweeper) singles(ctx context.Context) error {
 			}
 		}
 		if calm.got == nil || applies(calm.got) {
-			w, trials := s.plan(calm)
-			// Each fault would be blamed for what such a lock does without it.
-			if traits != nil && traits.AdmitsAll && calm.got != nil && calm.got.Breaches["overlap"].Count > 0 {
-				w.Messages, w.Thinned, w.GivenUp = nil, 0, "a second client enters beside the holder without any fault"
-				s.result.Workloads = append(s.result.Workloads, w)
+			w, trials := s.plan(calm, traits != nil && traits.AdmitsAll)
+			s.result.Workloads, planned = append(s.result.Workloads, w), append(planned, trials)
+			if s.status.Runs += len(trials); w.GivenUp == keepsNobodyOut {
 				break
 			}
-			s.result.Workloads, planned = append(s.result.Workloads, w), append(planned, trials)
-			s.status.Runs += len(trials)
 		}
 	}
 	for i, trials := range planned {
@@ -164,7 +160,7 @@ func (s *sweeper) singles(ctx context.Context) error {
 func applies(got *pool.Outcome) bool { return got.Story.NotApplicable == "" || got.Virtual > 0 }
 
 // plan judges the run without a fault, and lists a trial for each fault at each of its messages.
-func (s *sweeper) plan(calm *trial) (w results.SweptWorkload, trials []*trial) {
+func (s *sweeper) plan(calm *trial, admitsAll bool) (w results.SweptWorkload, trials []*trial) {
 	w = results.SweptWorkload{Summary: calm.Workload.Summary, Seed: calm.seed, SweptRun: notReached(calm.Case)}
 	w.Replay = s.Options.ReplayOf(runner.Input{Scenario: &scenarios.Scenario{Name: calm.Name()}}, s.Strategy.Name, "seed", calm.seed)
 	if calm.got == nil {
@@ -175,6 +171,9 @@ func (s *sweeper) plan(calm *trial) (w results.SweptWorkload, trials []*trial) {
 	s.calm = append(s.calm, proofOf(calm, check.Violation{}))
 	if w.GivenUp = cmp.Or(calm.got.Unknown, s.spend(calm.got)); calm.got.Trace == nil {
 		w.GivenUp = cmp.Or(w.GivenUp, "the run without a fault ended its process")
+	}
+	if admitsAll && calm.got.Breaches[results.Overlap].Count > 0 {
+		w.GivenUp = keepsNobodyOut // each fault would be blamed for what the lock does without it
 	}
 	if w.GivenUp != "" || !calm.expands {
 		return w, nil
@@ -208,7 +207,10 @@ func notReached(c sweep.Case) results.SweptRun {
 	return r
 }
 
-const givenUp = "the lock stalled or flooded in other workloads"
+const (
+	givenUp        = "the lock stalled or flooded in other workloads"
+	keepsNobodyOut = "a second client enters beside the holder without any fault"
+)
 
 // spend counts the cost of a run. A stall or a flood takes seconds, so it returns a reason to stop.
 func (s *sweeper) spend(got *pool.Outcome) (stop string) {
