@@ -293,8 +293,8 @@ func TestShape(t *testing.T) {
 	if s.New == nil {
 		s.New = func(e simtest.Env) (lock.Locker, error) { return sh.build(newPlain(e)), nil }
 	}
-	if sh.passes && !sh.part {
-		sh.scenarios = testneeds.Size(sh.scenarios, "")
+	if sh.passes && !sh.part && testneeds.IsNightly() {
+		sh.scenarios = ""
 		s.Accept = append(s.Accept, "acquire-leaves-key") // the sweep finds that plain does not clean up after an error
 	}
 	simtest.Test(t, s, strings.Fields(sh.scenarios)...)
