@@ -133,6 +133,20 @@ func (m *member) leave(ctx context.Context, id string) (bool, error) {
 	return held, err
 }
 
+// undo leaves after a try that won no majority. If that fails, it goes on in the background: the
+// server may have the key, or get it from a request that go-redis is still trying to send.
+func (m *member) undo(ctx context.Context, id string) (bool, error) {
+	ctx = context.WithoutCancel(ctx)
+	held, err := m.leave(ctx, id)
+	if err != nil && isTransient(err) {
+		release{
+			cfg: m.cfg, retry: isTransient, expiry: time.Now().Add(max(m.cfg.lease, tombstoneLife)),
+			send: func(ctx context.Context) (bool, error) { return m.leave(ctx, id) },
+		}.start(ctx, err)
+	}
+	return held, err
+}
+
 // ask asks all servers at once. It returns as soon as a majority has said yes, or none
 // can any more.
 func (q *quorum) ask(do func(*member) (bool, error)) (yes, no int, err error) {
@@ -204,7 +218,7 @@ func (q *quorum) enter(ctx context.Context, c *claim) (answer, error) {
 		return answer{held: true}, nil
 	}
 	// Give a minority up at once, or two clients could block each other.
-	_, _ = q.leave(ctx, c, false)
+	_, _, _ = q.ask(func(m *member) (bool, error) { return m.undo(ctx, c.id) })
 	if no == 0 {
 		return answer{spent: true}, err
 	}

@@ -362,3 +362,27 @@ func TestRedlockForgetsItsRequestsToADeadServer(t *testing.T) {
 		}
 	})
 }
+
+// The servers grant the key, and are out of reach before their replies arrive.
+func TestRedlockUndoesATryUntilTheServersAnswer(t *testing.T) {
+	onServers(t, []int{1, 3, 5}, func(servers []*world) {
+		w := servers[0]
+		a, links := redlock(servers, "a")
+		w.warm(a)
+		time.Sleep(time.Second)
+		for _, l := range links {
+			l.delayNextReply(time.Second)
+			time.AfterFunc(100*time.Millisecond, func() { l.refuse(true) })
+			time.AfterFunc(12*time.Second, func() { l.refuse(false) })
+		}
+		_, err := a.TryAcquire(context.Background())
+		w.wantErr(err, lock.ErrNoAnswer)
+		if got := owners(servers); strings.Contains(","+got+",", ",,") {
+			w.t.Fatalf("before the servers are back the key is held by %q", got)
+		}
+		time.Sleep(20*time.Second - w.now())
+		if got := owners(servers); strings.Trim(got, ",") != "" {
+			w.t.Errorf("at %v the key is held by %q", w.now(), got)
+		}
+	})
+}

@@ -220,10 +220,17 @@
 
 - name: 'redlock: a failed try keeps its minority'
   file: lock/redlock.go
-  old: "\t_, _ = q.leave(ctx, c, false)"
-  new: ''
+  old: 'return m.undo(ctx, c.id)'
+  new: 'return false, nil'
   tests:
     - ./lock TestRedlock
+
+- name: 'redlock: undoes a failed try only once'
+  file: lock/redlock.go
+  old: 'if err != nil && isTransient(err) {'
+  new: 'if false {'
+  tests:
+    - ./lock TestRedlockUndoes
 
 # A world whose faults do not bite, or a resource that does not refuse.
 
