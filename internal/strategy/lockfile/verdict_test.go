@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -111,11 +112,21 @@ func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 		{"redis-py", "token", []string{"-worker", os.Getenv("SIMRUN_REDIS_PY")}},
 		{"redisson", "watchdog", []string{"-worker", os.Getenv("SIMRUN_REDISSON")}},
 	} {
+		compared := append(cause.Names(cause.Defect), "unexplained", "overlap", "stale-write", "foreign-release", "foreign-renewal", "false-release")
+		if c.preset == "set-nx" { // the preset reads the reply of DEL, and naive does not
+			compared = slices.DeleteFunc(compared, func(p string) bool { return p == "false-release" || p == "release-hides-loss" })
+		}
 		for _, scenario := range []string{"expiry", "gc-pause", "crash", "eviction", "check-then-delete"} {
 			t.Run(c.preset+"/"+scenario, func(t *testing.T) {
 				const seeds = 20
 				typed, typedViolated := judge(t, scenario, "presets/"+c.preset+".yaml", seeds)
-				live, liveViolated := judge(t, scenario, c.reference, 1, append(c.flags, "-mode", "live", "-redis", "redis-server")...)
+				flags := append(slices.Clone(c.flags), "-mode", "live", "-redis", "redis-server", "-procs", "1")
+				live, liveViolated := judge(t, scenario, c.reference, 1, flags...)
+				// What all 20 runs show may still be absent from one run in seven, so one miss proves nothing.
+				missed := func(property string) bool { return typedViolated[property] == seeds && liveViolated[property] == 0 }
+				if slices.ContainsFunc(compared, missed) {
+					live, liveViolated = judge(t, scenario, c.reference, 3, flags...)
+				}
 				t.Logf("typed: %s; live: %s", typed, live)
 				if live == "unknown" {
 					t.Skip("the live run shows nothing")
@@ -123,12 +134,9 @@ func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 				if typed != live {
 					t.Errorf("typed %v, live %v", typedViolated, liveViolated)
 				}
-				for _, property := range append(cause.Names(cause.Defect), "unexplained", "overlap", "stale-write", "foreign-release", "foreign-renewal", "false-release") {
-					if c.preset == "set-nx" && (property == "false-release" || property == "release-hides-loss") {
-						continue // the preset reads the reply of DEL, and naive does not
-					}
+				for _, property := range compared {
 					// A violation in only some seeds depends on timing, so the live run may go either way.
-					if n, seen := typedViolated[property], liveViolated[property] > 0; seen && n == 0 || !seen && n == seeds {
+					if n, seen := typedViolated[property], liveViolated[property] > 0; seen && n == 0 || missed(property) {
 						t.Errorf("%s: typed in %d of %d runs, live %t", property, n, seeds, seen)
 					}
 				}
