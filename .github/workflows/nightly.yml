@@ -9,7 +9,7 @@ permissions:
 jobs:
   nightly:
     runs-on: ubuntu-24.04 # has conda, which .ci/servers uses
-    timeout-minutes: 180
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v5
         with:
