@@ -122,10 +122,13 @@ func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 				typed, typedViolated := judge(t, scenario, "presets/"+c.preset+".yaml", seeds)
 				flags := append(slices.Clone(c.flags), "-mode", "live", "-redis", "redis-server", "-procs", "1")
 				live, liveViolated := judge(t, scenario, c.reference, 1, flags...)
-				// What all 20 runs show may still be absent from one run in seven, so one miss proves nothing.
+				// Live runs differ even with one seed: Redisson's overlap in eviction is absent from some.
 				missed := func(property string) bool { return typedViolated[property] == seeds && liveViolated[property] == 0 }
 				if slices.ContainsFunc(compared, missed) {
-					live, liveViolated = judge(t, scenario, c.reference, 3, flags...)
+					_, more := judge(t, scenario, c.reference, 3, flags...)
+					for property, runs := range more {
+						liveViolated[property] += runs
+					}
 				}
 				t.Logf("typed: %s; live: %s", typed, live)
 				if live == "unknown" {
