@@ -138,7 +138,8 @@ func (s *sweeper) singles(ctx context.Context) error {
 		if calm.got == nil || applies(calm.got) {
 			w, trials := s.plan(calm, traits != nil && traits.AdmitsAll)
 			s.result.Workloads, planned = append(s.result.Workloads, w), append(planned, trials)
-			if s.status.Runs += len(trials); w.GivenUp == keepsNobodyOut {
+			s.status.Runs += len(trials)
+			if w.GivenUp == keepsNobodyOut {
 				break
 			}
 		}
