@@ -69,6 +69,7 @@ func inWorlds(t *testing.T, n int, f func(servers []*world)) {
 				w.closeClients()
 			}
 			time.Sleep(time.Hour) // late copies arrive, timers end
+			synctest.Wait()       // to the race detector, a sleep does not put the last dial before Close
 			for _, w := range servers {
 				w.m.Close()
 			}
