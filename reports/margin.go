@@ -40,6 +40,7 @@ func (t *terminal) marginTable(m Margin) {
 	p := m.Parameters[0]
 	rows := [][]string{t.row(dim, "lock", "safe", "first failure seen", "property", "at worst", "runs")}
 	var notes, replays []string
+	anySafe := false
 	for _, l := range m.Locks {
 		if len(l.Boundaries) == 0 {
 			rows = append(rows, []string{text.OneLine(l.Name), "?", t.paint(warn, "?"), "", "", "0"})
@@ -59,6 +60,7 @@ func (t *terminal) marginTable(m Margin) {
 		}
 		rows = append(rows, []string{text.OneLine(l.Name), wording.SafeText(p, b), t.paint(code, wording.BoundaryText(p, b)), b.Harm, worst, text.Number(runs)})
 		if b.Safe != nil {
+			anySafe = true
 			notes = append(notes, fmt.Sprintf("%s: no failure in %s at %s", l.Name, text.Count(b.SafeRuns, "run"), wording.ValueText(p, *b.Safe)))
 		} else if b.Holds != nil && b.Breaks != nil && !m.Interrupted {
 			notes = append(notes, l.Name+": no value was confirmed as safe; widen the range with -from and -to")
@@ -69,6 +71,9 @@ func (t *terminal) marginTable(m Margin) {
 		if b.Replay != "" {
 			replays = append(replays, fmt.Sprintf("%s at %s  → %s", l.Name, wording.ValueText(p, *b.Breaks), b.Replay))
 		}
+	}
+	if anySafe {
+		notes = append(notes, "a value is safe in this scenario only; a fault at another moment can break the lock sooner")
 	}
 	t.table(table{rows: rows, fixed: 5, right: true})
 	t.bullets(append(notes, replays...))

@@ -37,11 +37,15 @@ func checksOf(r results.Results) string {
 func whyRunFails(r results.Results) string {
 	var reasons, defective []string
 	changed := 0
+	ofWhat := " of a sound lock" // unless a scenario expects something else of a lock
 	for _, s := range Cells(r) {
 		// Scripts look for "not as expected" after a test of the user's lock.
 		compared := FailsByDefects(s) && !IsOwn(s.Name)
 		if s.Expectation == results.Changed && !compared {
 			changed++
+			if Named(s) {
+				ofWhat = ""
+			}
 		}
 		if FailsByDefects(s) && !slices.Contains(defective, s.Name) {
 			defective = append(defective, s.Name)
@@ -58,7 +62,7 @@ func whyRunFails(r results.Results) string {
 		reasons = append(reasons, "defects of "+text.List(defective)+" to fix or accept")
 	}
 	if unexpected := text.Count(changed, "result") + " not as expected"; changed > 0 && len(reasons) > 0 {
-		reasons = append(reasons, unexpected)
+		reasons = append(reasons, unexpected+ofWhat)
 	} else if changed > 0 {
 		reasons = append(reasons, checksOf(r)+" fail: "+unexpected)
 	}

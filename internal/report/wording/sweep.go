@@ -110,7 +110,7 @@ func SweepGaps(s results.Sweep) (gaps []string) {
 		gaps = append(gaps, text.Count(n, "fault")+" not reached")
 	}
 	if n := outcomes[results.SweptUnknown]; n > 0 {
-		gaps = append(gaps, text.Count(n, "run")+" unknown")
+		gaps = append(gaps, text.Count(n, "run")+" unknown"+firstUnknown(s))
 	}
 	for _, alike := range GroupBy(s.Workloads, func(w results.SweptWorkload) string { return w.GivenUp }) {
 		if why := alike[0].GivenUp; why != "" {
@@ -119,6 +119,21 @@ func SweepGaps(s results.Sweep) (gaps []string) {
 		}
 	}
 	return gaps
+}
+
+// firstUnknown names the first unknown run with a single fault, and gives its reason. It returns ""
+// if there is none, because results keep only the counts of the runs with pairs.
+func firstUnknown(s results.Sweep) string {
+	for _, w := range s.Workloads {
+		for _, m := range w.Messages {
+			for _, run := range m.Runs {
+				if run.Outcome == results.SweptUnknown && run.Text != "" {
+					return " (" + run.Scenario + ": " + run.Text + ")"
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // SweepText is [SweepBound] with its gaps.

@@ -203,7 +203,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{"meets no scenario", "", []string{results.NoneApplies, "1 scenario does not apply"}, false},
 		{"has a long lease", "-simrun.seeds=1", []string{"5 scenarios: 2 are unknown", "too long for 2 scenarios", "pass Env.Lease"}, false},
 		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
-		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "Minor defects", "lock/naive.go:", "acquire-not-idempotent: ", "Swept: ", " single faults at ", ": 1 defect"}, false},
+		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "Minor defects", "lock/naive.go:", "acquire-not-idempotent: ", "Sweep (each fault at each Redis message): ", " single faults at ", ": 1 defect"}, false},
 		{"is swept", "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", []string{"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "the reply is lost", "1 minor defect", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'"}, false},
 		{"livelocks", "", []string{"floods Redis or livelocks; gave up after 3 of 4 scenarios", "livelock: "}, false},
 		{"accepts", "", []string{"no new defect", "Accepted: no-renewal, loss-not-reported", "not seen in these runs: no-expiry;"}, true},

@@ -113,7 +113,7 @@ func (s *session) summary(v wording.Review) string {
 		add("Note: ", v.GoneText())
 	}
 	if v.Sweep != nil {
-		add("Swept: ", wording.SweepText(*v.Sweep))
+		add("Sweep (each fault at each Redis message): ", wording.SweepText(*v.Sweep))
 	}
 	add("Guaranteed in these runs: ", v.Guarantee())
 	for _, limit := range v.RuleLimits() {
