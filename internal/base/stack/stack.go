@@ -95,6 +95,18 @@ func (g Goroutine) Creator() Frame {
 	return Frame{}
 }
 
+// Origin returns the outermost frame outside the standard library. That is the go statement, unless
+// the standard library started the goroutine for its caller, as [time.AfterFunc] does. If all frames
+// belong to the standard library, Origin returns the go statement.
+func (g Goroutine) Origin() Frame {
+	for _, f := range slices.Backward(g.Frames) {
+		if f.Owner() != Standard {
+			return f
+		}
+	}
+	return g.Creator()
+}
+
 // Calls reports whether the goroutine is inside f, a function or a method value.
 func (g Goroutine) Calls(f any) bool {
 	name := strings.TrimSuffix(runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name(), "-fm")

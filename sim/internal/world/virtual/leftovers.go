@@ -139,14 +139,17 @@ func (w *world) reportLeftovers() {
 	}
 	started := map[string]int{}
 	for _, g := range left {
-		started[g.Creator().Place]++
+		started[g.Origin().Place]++
 	}
 	// More goroutines than this mean that the lock makes a Redis client for each use.
 	usual := poolsOfLock * len(w.drivers()) * w.Scenario.Client.Keys * len(w.reachable())
 	for _, g := range left {
-		by := g.Creator()
-		e := history.NewResidue(history.LeftGoroutine, "goroutine started by "+by.Func+" is still there")
-		if poolPackage.MatchString(by.Package()) && started[by.Place] <= usual {
+		origin, verb := g.Origin(), "started by "
+		if !origin.Created {
+			verb = "that runs "
+		}
+		e := history.NewResidue(history.LeftGoroutine, "goroutine "+verb+origin.Func+" is still there")
+		if poolPackage.MatchString(origin.Package()) && started[origin.Place] <= usual {
 			e.Value = 1
 		} else {
 			e.Text += "\n\n" + g.Text

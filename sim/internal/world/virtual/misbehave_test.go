@@ -109,6 +109,15 @@ func TestMisbehavingLockIsAFinding(t *testing.T) {
 			stack:  "virtual_test.forgotten",
 		},
 		{
+			name: "leaves the goroutine of a timer",
+			lock: fake{release: func(context.Context, strategy.Env) error {
+				time.AfterFunc(time.Second, forgotten)
+				return nil
+			}},
+			detail: "goroutine that runs github.com/lockchaos/simrun/sim/internal/world/virtual_test.forgotten",
+			stack:  "created by time.goFunc",
+		},
+		{
 			name: "leaves a subscription",
 			lock: fake{acquire: func(ctx context.Context, e strategy.Env) error {
 				_, err := e.Redis.Subscribe(ctx, "wake").Receive(ctx)
