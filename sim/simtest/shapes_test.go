@@ -321,8 +321,12 @@ var shapes = map[string]shape{
 		build:     func(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.lock, Unlock: p.unlock, Shared: true} },
 		scenarios: "shared-eviction", once: []string{"reused-token: "},
 	},
-	"thread-token":             {build: (*plain).methods, scenarios: "shared-eviction", passes: true},
-	"thread-token-by-sections": {strategy: simtest.Strategy{BySections: true}, build: (*plain).methods, scenarios: "shared-eviction extend", passes: true},
+	"thread-token": {build: (*plain).methods, scenarios: "shared-eviction", passes: true},
+	"thread-token-by-sections": {
+		// plain reuses its token, so it breaks in late-release. To name that defect, simrun must know whose key it is.
+		strategy: simtest.Strategy{BySections: true, Accept: []string{"unexplained:late-release"}},
+		build:    (*plain).methods, scenarios: "shared-eviction extend", passes: true,
+	},
 	"mutex": {
 		build: func(p *plain) *simtest.Methods {
 			var mu sync.Mutex
