@@ -32,9 +32,9 @@ func TestAProgramBringsItsOwnLock(t *testing.T) {
 	if out, code := run("list"); code != ExitPass || !strings.Contains(out, "the lock of our service") {
 		t.Errorf("list exits %d:\n%s", code, out)
 	}
-	// No expectation names it: it is held to the highest rung that it could be.
+	// No scenario expects anything of this lock, so its defects decide the verdict.
 	out, code := run("-scenario", "expiry", "-strategy", "ours", "-seeds", "1", "-v")
-	if code != ExitFail || !strings.Contains(out, "-accept loss-not-reported,no-renewal") || !strings.Contains(out, "ownlock -scenario expiry -strategy ours -seed 1") ||
+	if code != ExitFail || !strings.Contains(out, "-accept no-renewal,loss-not-reported") || !strings.Contains(out, "ownlock -scenario expiry -strategy ours -seed 1") ||
 		!strings.Contains(out, "ours  ✗ wrong data in 1 of 1 run") || !strings.Contains(out, "1 result not as expected") ||
 		!strings.Contains(out, "expiry, ours, seed 1: stale-write: ") {
 		t.Errorf("exits %d:\n%s", code, out)
