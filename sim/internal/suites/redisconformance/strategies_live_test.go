@@ -292,14 +292,24 @@ func TestForgottenScriptsAreSentAgain(t *testing.T) {
 	})
 }
 
+// A string is another client's lock, of the kind that SET NX makes.
 func TestStringInPlaceOfALock(t *testing.T) {
 	onBoth(t, renewed, func(l live) {
-		ctx := context.Background()
-		note(l.T, "spoil", l.client().Set(ctx, key, "oops", 0).Err())
+		note(l.T, "take", l.client().Set(l.Context(), key, "theirs", 0).Err())
+		_, err := l.lock("a").(lock.Trier).TryAcquire(l.Context())
+		l.wantErr("try", err, lock.ErrNotAcquired)
+	})
+}
+
+func TestListInPlaceOfALock(t *testing.T) {
+	onBoth(t, renewed, func(l live) {
+		ctx, cancel := context.WithTimeout(l.Context(), time.Minute) // ends an Acquire that waits by mistake
+		defer cancel()
+		note(l.T, "spoil", l.client().RPush(ctx, key, "oops").Err())
 		_, err := l.lock("a").Acquire(ctx)
 		l.wantErr("acquire", err, lock.ErrNoAnswer)
-		if errors.Is(err, lock.ErrNotAcquired) {
-			l.Errorf("acquire: %v says that somebody holds the lock", err)
+		if errors.Is(err, lock.ErrNotAcquired) || ctx.Err() != nil {
+			l.Errorf("acquire: %v; want a failure without a wait", err)
 		}
 	})
 }
