@@ -296,14 +296,13 @@ func TestForgottenScriptsAreSentAgain(t *testing.T) {
 func TestStringInPlaceOfALock(t *testing.T) {
 	onBoth(t, renewed, func(l live) {
 		note(l.T, "take", l.client().Set(l.Context(), key, "theirs", 0).Err())
-		_, err := l.lock("a").(lock.Trier).TryAcquire(l.Context())
-		l.wantErr("try", err, lock.ErrNotAcquired)
+		l.wantErr("try", tryOnce(l.lock("a")), lock.ErrNotAcquired)
 	})
 }
 
 func TestListInPlaceOfALock(t *testing.T) {
 	onBoth(t, renewed, func(l live) {
-		ctx, cancel := context.WithTimeout(l.Context(), time.Minute) // ends an Acquire that waits by mistake
+		ctx, cancel := context.WithTimeout(l.Context(), bound) // ends an Acquire that waits by mistake
 		defer cancel()
 		note(l.T, "spoil", l.client().RPush(ctx, key, "oops").Err())
 		_, err := l.lock("a").Acquire(ctx)
