@@ -72,3 +72,16 @@ func TestABusyMachineSkipsOnAPushAndFailsAtNight(t *testing.T) {
 		}
 	}
 }
+
+func TestAllInCI(t *testing.T) {
+	for _, tt := range []struct {
+		ci, nightly string
+		want        int
+	}{{"", "", 2}, {"1", "", 6}, {"", "1", 6}} {
+		t.Setenv(testneeds.CI, tt.ci)
+		t.Setenv(testneeds.NightlyEnv, tt.nightly)
+		if got := len(testneeds.AllInCI(t, 3, make([]int, 6))); got != tt.want {
+			t.Errorf("%s=%q, %s=%q: %d cases, want %d", testneeds.CI, tt.ci, testneeds.NightlyEnv, tt.nightly, got, tt.want)
+		}
+	}
+}

@@ -1,6 +1,6 @@
-// Package testneeds finds the programs that tests need, and decides which tests run only at night. A
-// test without its program is skipped, or fails if [CI] is set. A live test on a busy machine is
-// skipped, or fails at night.
+// Package testneeds finds the programs that tests need, and decides when a test runs: in each go test,
+// in CI too, or only at night. A test without its program is skipped, or fails if [CI] is set. A live
+// test on a busy machine is skipped, or fails at night.
 package testneeds
 
 import (
@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// CI is the environment variable that forbids skipping if it is not empty.
+// CI is the environment variable that adds the wider tests of a push, and makes a missing program an error.
 const CI = "SIMRUN_CI"
 
 // Test is the part of *testing.T used here.
@@ -78,6 +78,17 @@ func Nightly(t Test) {
 	}
 }
 
+// IsCI reports whether the wider tests of a push run, too. They do in CI and at night.
+func IsCI() bool { return os.Getenv(CI) != "" || IsNightly() }
+
+// InCI skips a test that costs too much for a plain go test. It still runs on every push.
+func InCI(t Test) {
+	t.Helper()
+	if !IsCI() {
+		t.Skip("runs on every push; set " + CI + "=1 to run it now")
+	}
+}
+
 // tries is how often [Undisturbed] starts a run.
 const tries = 3
 
@@ -112,11 +123,23 @@ func Size[T any](push, nightly T) T {
 
 // Sample returns every nth case on a push, and all cases at night. The test's name
 // decides where the sample begins, so subtests cover different cases.
-func Sample[T any](t interface{ Name() string }, n int, all []T) (some []T) {
+func Sample[T any](t interface{ Name() string }, n int, all []T) []T {
 	if IsNightly() {
 		return all
 	}
-	first := crc32.ChecksumIEEE([]byte(t.Name())) % uint32(min(n, len(all)))
+	return everyNth(t.Name(), n, all)
+}
+
+// AllInCI is like [Sample], but returns all cases in CI, too.
+func AllInCI[T any](t interface{ Name() string }, n int, all []T) []T {
+	if IsCI() {
+		return all
+	}
+	return everyNth(t.Name(), n, all)
+}
+
+func everyNth[T any](name string, n int, all []T) (some []T) {
+	first := crc32.ChecksumIEEE([]byte(name)) % uint32(min(n, len(all)))
 	for i := int(first); i < len(all); i += n {
 		some = append(some, all[i])
 	}
