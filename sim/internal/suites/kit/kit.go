@@ -1,0 +1,134 @@
+// Package kit has the locks that simrun's own tests run: sound ones, and the same with planted mistakes.
+//
+// Most names have the form STYLE/CHANGE+CHANGE, such as "third/plain-delete". The style is one of
+// [Styles]. A change is one of [Mistakes], an entry of variants.go, or a declaration such as lease=2s.
+// Locks of another structure have a name of their own; see [Lock].
+package kit
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
+	"github.com/lockchaos/simrun/sim/simtest"
+)
+
+var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
+	all := map[string]simtest.Strategy{}
+	for _, some := range []map[string]simtest.Strategy{
+		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
+	} {
+		maps.Copy(all, some)
+	}
+	return all
+})
+
+// Lock returns the lock with a name. It panics if there is none.
+func Lock(name string) strategy.Strategy {
+	s, named := namedLocks()[name]
+	if !named {
+		s = compose(name)
+	}
+	s.Name, s.OnRequest = name, true
+	return strategy.Strategy(s)
+}
+
+// Register makes locks known by their names. It skips those that are known already, such as the built-in ones.
+func Register(names ...string) {
+	for _, name := range names {
+		if _, known := strategy.Lookup(name); known {
+			continue
+		}
+		if text, isSpec := specText(name); isSpec {
+			RegisterSpec(name, text)
+		} else {
+			strategy.Register(Lock(name))
+		}
+	}
+}
+
+// RegisterSpec makes a lock spec known by a name. It panics if the spec is not valid.
+func RegisterSpec(name string, text []byte) {
+	s, err := lockfile.Parse(name, text)
+	if err != nil {
+		panic(err)
+	}
+	s.OnRequest = true
+	strategy.RegisterSpec(s)
+}
+
+// compose builds the lock STYLE/CHANGE+CHANGE. It tells simrun no more than a user would.
+func compose(name string) simtest.Strategy {
+	styleName, changes, _ := strings.Cut(name, "/")
+	s := simtest.Strategy{Keeps: func(key string) []string { return []string{fenceKey(key)} }}
+	var plants []func(*mutex)
+	for change := range strings.SplitSeq(changes, "+") {
+		if declare(&s, change) {
+			continue
+		}
+		if m, ok := mistakeNamed(change); ok {
+			s.Summary, plants = m.Summary, append(plants, m.plant)
+		} else if plant, ok := variants[change]; ok {
+			plants = append(plants, plant)
+		} else {
+			panic(fmt.Sprintf("kit: lock %q: %q is no mistake, variant or declaration", name, change))
+		}
+	}
+	return styleNamed(styleName).with(s, plants...)
+}
+
+// declare sets a field of the strategy, and reports whether the change is such a declaration.
+func declare(s *simtest.Strategy, change string) bool {
+	switch key, value, _ := strings.Cut(change, "="); key {
+	case "accept":
+		s.Accept = append(s.Accept, value)
+	case "like":
+		s.Like = value
+	case "claim":
+		s.Claim = true
+	case "lease":
+		var err error
+		s.Lease, err = time.ParseDuration(value)
+		return err == nil
+	default:
+		return false
+	}
+	return true
+}
+
+// with gives a strategy the lock of this style, with changes.
+func (s Style) with(declared simtest.Strategy, plants ...func(*mutex)) simtest.Strategy {
+	declared.New = func(e simtest.Env) (lock.Locker, error) {
+		return &s.build(e, func(m *mutex) {
+			for _, plant := range plants {
+				plant(m)
+			}
+		}).Methods, nil
+	}
+	return declared
+}
+
+func styleNamed(name string) Style {
+	all := slices.Concat(Styles, otherStyles)
+	i := slices.IndexFunc(all, func(s Style) bool { return s.Name == name })
+	if i < 0 {
+		panic(fmt.Sprintf("kit: there is no lock or style %q", name))
+	}
+	return all[i]
+}
+
+func mistakeNamed(name string) (Mistake, bool) {
+	if i := slices.IndexFunc(Mistakes, func(m Mistake) bool { return m.Name == name }); i >= 0 {
+		return Mistakes[i], true
+	}
+	return Mistake{}, false
+}
+
+func soundMutex(e simtest.Env) *mutex { return styleNamed("third").build(e, None.plant) }

@@ -1,0 +1,81 @@
+package kit
+
+import (
+	"context"
+	"time"
+)
+
+// variants are the changes to a sound lock that the matrix has no row for. Some leave it sound.
+var variants = map[string]func(*mutex){
+	// Acquiring.
+	"asks-again":             asksAgain(false),
+	"asks-again-and-renews":  asksAgain(true),
+	"digest-in-package":      keepsDigestInPackage,
+	"expires-after-set":      expiresAfterSet,
+	"expires-by-env-clock":   expiresByEnvClock,
+	"expires-by-own-clock":   expiresByOwnClock,
+	"frees-what-it-takes":    func(m *mutex) { m.take = both(m.take, both(m.free, m.owns)) },
+	"hides-errors":           hidesErrors,
+	"owner-as-token":         usesOwnerAsToken,
+	"remembers-error":        remembersError,
+	"reuses-token":           reusesToken,
+	"rounds-lease-down":      func(m *mutex) { m.Lease = m.Lease.Truncate(time.Second) },
+	"spins":                  spins,
+	"takes-in-seconds":       takesInSeconds,
+	"takes-long":             takesLong(func(s step) step { return s }),
+	"takes-long-and-ignores": takesLong(regardless),
+	"token-by-env-clock":     namesTokenByEnvClock,
+	"tries-majority":         triesMajority,
+	"undoes-for-ever":        undoesForEver,
+	"undoes-for-one-lease":   undoesForOneLease,
+	"undoes-in-background":   undoesInBackground,
+
+	// Waiting for replicas.
+	"wait-100ms":      replicated(100*time.Millisecond, true),
+	"wait-1s":         replicated(time.Second, true),
+	"wait-1s-no-undo": replicated(time.Second, false),
+	"wait-10s":        replicated(10*time.Second, true),
+	"wait-1m":         replicated(time.Minute, true),
+	"wait-in-multi":   waitsInMulti,
+	"wait-in-script":  waitsInScript,
+
+	// Waiting for the lock.
+	"deadlocks":          deadlocks,
+	"hands-over":         handsOver(200 * time.Millisecond),
+	"hands-over-unheard": handsOver(time.Minute),
+	"queues-1h":          queues(time.Hour),
+	"queues-2s":          queues(2 * time.Second),
+	"queues-8s":          queues(8 * time.Second),
+	"sleeps-long":        sleepsLong,
+
+	// Renewing and holding.
+	"cap-1":                   renewsOnly(1),
+	"cap-3":                   renewsOnly(3),
+	"huge-margin":             func(m *mutex) { m.margin = m.Lease * 9 / 10 },
+	"only-asked":              func(m *mutex) { m.Lost = nil },
+	"renewal-error-skips":     func(m *mutex) { m.renewalFailed = func(h *hold) { _ = sleep(h.ctx, m.every) } },
+	"renewal-error-stops":     func(m *mutex) { m.renewalFailed = func(h *hold) { h.stop() } },
+	"renews-by-digest":        renewsByDigest,
+	"renews-in-seconds":       renewsInSeconds,
+	"renews-once":             renewsOnce,
+	"retakes-then-resigns":    retakesThenResigns,
+	"stops-only-after-errors": stopsOnlyAfterErrors,
+
+	// Releasing.
+	"deletes-through-one-goroutine": deletesThroughOneGoroutine,
+	"deletes-under-context":         func(m *mutex) { m.release = m.del },
+	"keeps-claim":                   keepsClaim,
+	"keeps-claim-for-ever":          claimsForEver,
+	"release-only-looks":            func(m *mutex) { m.free = m.absent },
+	"release-panics":                func(m *mutex) { m.release = nil },
+	"releases-for-10m":              releasesFor(10 * time.Minute),
+	"releases-for-ever":             releasesFor(100 * time.Hour),
+	"releases-from-renewer":         releasesFromRenewer,
+	"stays-held":                    staysHeld,
+
+	// Leaks, and the application.
+	"counts-tries":           func(m *mutex) { m.take = both(m.script(`return redis.call('incr', KEYS[1] .. ':tries')`), m.take) },
+	"leaves-goroutine":       func(m *mutex) { go func() { _ = sleep(context.Background(), 24*time.Hour) }() },
+	"checks-before-the-lock": chargesOnce(false),
+	"checks-inside":          chargesOnce(true),
+}
