@@ -9,6 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -33,7 +34,7 @@ func (c *loseReplies) EvalSha(ctx context.Context, sha string, keys []string, ar
 }
 
 func TestCleanUpOfAClientIsBounded(t *testing.T) {
-	each(t, []string{"guarded", "redlock"}, func(w *world, s string) {
+	each(t, testneeds.AllInCI(t, 2, []string{"guarded", "redlock"}), func(w *world, s string) {
 		rdb, _ := w.client()
 		c := &loseReplies{Client: rdb}
 		try := func(key string) error {

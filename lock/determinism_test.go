@@ -10,16 +10,21 @@ import (
 
 	"github.com/alicebob/miniredis/v2/server"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
 // Nothing in a lock may depend on which goroutine ran first: the same clients in
 // the same network send the same bytes at the same nanoseconds.
 func TestSameRunSendsTheSameCommands(t *testing.T) {
+	repeats := 1
+	if testneeds.IsCI() {
+		repeats = 10
+	}
 	for _, s := range all {
 		t.Run(s, func(t *testing.T) {
 			first := contend(t, s)
-			for range 10 {
+			for range repeats {
 				if again := contend(t, s); !slices.Equal(first, again) {
 					for i := range min(len(first), len(again)) {
 						if first[i] != again[i] {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -57,7 +58,7 @@ func TestLocksOfOneClientShareASubscription(t *testing.T) {
 }
 
 func TestManyWaitersOfOneClient(t *testing.T) {
-	each(t, renewed, func(w *world, s string) {
+	each(t, testneeds.AllInCI(t, 3, renewed), func(w *world, s string) {
 		k, _ := w.shared(s, key)
 		held := w.acquire(k[0])
 		var waiters []lock.Locker

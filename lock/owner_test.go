@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -53,7 +54,7 @@ func TestOwnersWaitIsLimited(t *testing.T) {
 
 // Goroutines of one owner enter and leave as they like, and others wait.
 func TestOwnersUnderConcurrentUse(t *testing.T) {
-	each(t, renewed, func(w *world, s string) {
+	each(t, testneeds.AllInCI(t, 5, renewed), func(w *world, s string) {
 		var owners []*lock.Owner
 		for _, name := range []string{"a", "b"} {
 			k, _ := w.lock(s, name)

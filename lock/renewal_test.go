@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -22,7 +23,7 @@ func TestRenewalOutlastsTheLease(t *testing.T) {
 }
 
 func TestWatchdogRenewsForEver(t *testing.T) {
-	each(t, []string{"watchdog", "guarded", "fenced"}, func(w *world, s string) {
+	each(t, testneeds.AllInCI(t, 3, []string{"watchdog", "guarded", "fenced"}), func(w *world, s string) {
 		a, _ := w.lock(s, "a")
 		l := w.acquire(a)
 		time.Sleep(time.Hour)

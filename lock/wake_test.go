@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -169,6 +170,7 @@ func TestFreeingAndWakingAreOneStep(t *testing.T) {
 }
 
 func TestTriesWinOnABusyLock(t *testing.T) {
+	testneeds.InCI(t)
 	inWorld(t, func(w *world) {
 		for _, name := range []string{"a", "b", "c"} {
 			k, _ := w.lock("fenced", name)

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -48,6 +49,7 @@ func runPlan(t *testing.T, p Plan, o Options) results.Results {
 }
 
 func TestResultDoesNotDependOnTheNumberOfProcesses(t *testing.T) {
+	t.Parallel()
 	expect := map[string]expectations{
 		"moody":  {"overlap": scenarios.Every, "stale-write": scenarios.None, "aborted": scenarios.Some},
 		"steady": {"overlap": scenarios.None},
@@ -55,7 +57,7 @@ func TestResultDoesNotDependOnTheNumberOfProcesses(t *testing.T) {
 	}
 	p := planOf(t, 40, expect, "moody", "steady", "panics")
 	one := runPlan(t, p, Options{Options: procs(1)})
-	for _, procs := range []int{2, 4} {
+	for _, procs := range testneeds.AllInCI(t, 2, []int{2, 4}) {
 		many := runPlan(t, p, Options{Options: pool.Options{Procs: procs, Recycle: 7}})
 		if diff := cmp.Diff(one, many, cmpopts.IgnoreFields(results.Results{}, "WallSeconds"), cmpopts.IgnoreFields(results.Strategy{}, "WallSeconds")); diff != "" {
 			t.Errorf("%d processes against one:\n%s", procs, diff)
@@ -111,6 +113,7 @@ func TestNoSeedFindsWhatAnotherHasLeft(t *testing.T) {
 }
 
 func TestMisbehaviourIsAFinding(t *testing.T) {
+	t.Parallel() // it mostly waits
 	quick := Options{Options: pool.Options{Procs: 1, Stall: 500 * time.Millisecond, Silence: 2 * time.Second}}
 	for _, tt := range []struct {
 		strategy, class, detail, stack string

@@ -73,6 +73,7 @@ func withoutTimes(r results.Results) results.Results {
 // A shard that is killed at any moment, or damaged, and started again counts each run once,
 // and all shards give what one run gives.
 func TestShardsGiveWhatOneRunGives(t *testing.T) {
+	t.Parallel()
 	p := planOf(t, 25, nil, "steady", "moody", "thin", "panics", "wavers")
 	p.Repeat = 30
 	p.Scenarios[0].Scenario, _ = scenarios.Load("expiry") // as the merge reads it

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -11,6 +12,7 @@ import (
 // What is drawn is mostly valid, and has every fault and every way to use a lock that there
 // is, new ones too.
 func TestDrawsTheWholeVocabulary(t *testing.T) {
+	testneeds.InCI(t)
 	const draws = 4000
 	d := &drawer{Rand: engine.Generator(1, "test"), faults: chaos.Specs(), commands: []string{"evalsha", "publish"}, servers: 1}
 	missing := map[string]bool{}

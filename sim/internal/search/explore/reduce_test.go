@@ -84,6 +84,9 @@ func TestBlame(t *testing.T) {
 		{"a plain DEL is no cure", "heir", "clients: 3\nwork: 5s\n", 0, results.Fail, "token"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.limit != noTime { // reducing takes many runs
+				testneeds.InCI(t)
+			}
 			r := judged(t, tt.lock, 1, tt.limit, tt.corpus)
 			if v, why := r.Verdict(); v != tt.want || len(r.Found) == 0 {
 				t.Fatalf("%s: %s: %+v", v, why, r.Found)

@@ -74,17 +74,21 @@ func TestSweepProvesADefectByARunThatReplays(t *testing.T) {
 		t.Errorf("a second run of %s did not give the same history: %+v", proof.Scenarios[0], cell)
 	}
 
-	s.Beside, s.Options.Procs = r, 1
-	again, sweepAgain := swept(t, s)
-	if diff := cmp.Diff(sweep, sweepAgain); diff != "" {
-		t.Errorf("one process sweeps differently:\n%s", diff)
-	}
-	if len(again.Scenarios) > 0 {
-		t.Errorf("%s proves a defect that the other scenarios show", again.Scenarios[0].Name)
-	}
+	t.Run("again in one process", func(t *testing.T) {
+		testneeds.InCI(t)
+		s.Beside, s.Options.Procs = r, 1
+		again, sweepAgain := swept(t, s)
+		if diff := cmp.Diff(sweep, sweepAgain); diff != "" {
+			t.Errorf("one process sweeps differently:\n%s", diff)
+		}
+		if len(again.Scenarios) > 0 {
+			t.Errorf("%s proves a defect that the other scenarios show", again.Scenarios[0].Name)
+		}
+	})
 }
 
 func TestSweepPassesWhatIsSoundOrAccepted(t *testing.T) {
+	testneeds.InCI(t)
 	for lock, want := range map[string]string{"guarded": ": no defect", "forgets-failed-try": ": no new defect"} {
 		r, sweep := swept(t, tinySweep(t, lock, "acquire-leaves-key"))
 		if bound := wording.SweepBound(sweep); r.Verdict != results.Pass || !strings.HasPrefix(bound, "all ") || !strings.HasSuffix(bound, want) {
@@ -107,6 +111,7 @@ func TestEachSeedThatProvesADefectIsJudged(t *testing.T) {
 }
 
 func TestSweepEndsWithALivelock(t *testing.T) {
+	testneeds.InCI(t)
 	r, sweep := swept(t, tinySweep(t, "livelocks"))
 	if r.Verdict != results.Fail || !slices.Contains(sweep.Defects, "livelock") || sweep.Workloads[0].GivenUp == "" {
 		t.Errorf("%s: %s", r.Verdict, wording.SweepText(sweep))
@@ -126,6 +131,7 @@ func TestSweepEndsWithAFlood(t *testing.T) {
 
 // A budget of one run ends the pairs after one first fault.
 func TestPairsResumeAndShardsAddUp(t *testing.T) {
+	testneeds.InCI(t)
 	s := tinySweep(t, "guarded")
 	s.Options.Pool = pool.New(s.Options.Options)
 	defer s.Options.Pool.Close()
@@ -213,6 +219,7 @@ func TestOurLocksPassEveryPairOfFaults(t *testing.T) {
 }
 
 func TestSweepNamesThePropertiesThatItCannotJudge(t *testing.T) {
+	testneeds.InCI(t)
 	s := tinySweep(t, "token")
 	s.Workloads, s.Strategy.SilentRelease = []string{"threads"}, true
 	if _, sweep := swept(t, s); len(sweep.Workloads[0].NotJudged) > 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -15,7 +16,7 @@ import (
 // clients and a section or two.
 func TestMinimizeRuns(t *testing.T) {
 	watchdog, _ := strategy.Lookup("watchdog")
-	for _, name := range []string{"gc-pause", "partition", "clock-jump", "eviction"} {
+	for _, name := range testneeds.AllInCI(t, 4, []string{"gc-pause", "partition", "clock-jump", "eviction"}) {
 		t.Run(name, func(t *testing.T) {
 			s, err := scenarios.Load(name)
 			if err != nil {

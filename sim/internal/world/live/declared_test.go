@@ -64,6 +64,7 @@ func runDeclaring(t *testing.T, lock, server string, clients int) (engine.Outcom
 }
 
 func TestAWorkerDeclaresItsLock(t *testing.T) {
+	t.Parallel()
 	type seen struct {
 		owner, leak, told bool
 		permits           int

@@ -109,6 +109,7 @@ func runOnce(t *testing.T, scenario, name string, o live.Options) engine.Outcome
 // A pause is a stopped process, a crash a killed one, a partition a toxic that
 // Toxiproxy's API lists: the fired event contains the proof.
 func TestFaultsAreReal(t *testing.T) {
+	t.Parallel()
 	tests := []struct{ scenario, strategy, proof string }{
 		{"gc-pause", "fenced", "state T"},
 		{"crash", "token", "killed by signal 9"},
@@ -185,6 +186,7 @@ func TestFaultsOfAnExternalServer(t *testing.T) {
 // An interrupt ends a run even while a fault holds its client up, and gives no
 // outcome.
 func TestInterrupt(t *testing.T) {
+	t.Parallel()
 	s, err := scenarios.Load("hung-holder")
 	if err != nil {
 		t.Fatal(err)

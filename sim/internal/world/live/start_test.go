@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -23,7 +24,7 @@ func TestAnInterruptWhileWorkersStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	st, _ := strategy.Lookup("naive")
-	session, err := live.Open(context.Background(), live.Options{Worker: worker.Command{Path: "sleep", Args: []string{"1000"}}})
+	session, err := live.Open(context.Background(), live.Options{Worker: worker.Command{Path: testneeds.Program(t, "sleep"), Args: []string{"1000"}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +45,7 @@ func TestWorkersThatDoNotStart(t *testing.T) {
 	} {
 		t.Run(tt.path, func(t *testing.T) {
 			t.Parallel()
-			c, bound := worker.Command{Path: tt.path}, time.Minute
+			c, bound := worker.Command{Path: testneeds.Program(t, tt.path)}, time.Minute
 			if tt.path == "sleep" {
 				c.Args, bound = []string{"1000"}, 50*time.Millisecond
 			}

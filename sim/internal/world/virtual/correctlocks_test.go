@@ -51,7 +51,7 @@ func TestCorrectLocksRaiseNoAlarm(t *testing.T) {
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			for _, s := range testneeds.Sample(t, 8, scenarios.Builtin()) {
+			for _, s := range testneeds.AllInCI(t, 5, testneeds.Sample(t, 8, scenarios.Builtin())) {
 				for seed := range uint64(*correctSeeds) {
 					for property, text := range unforgiven(t, s, seed+1, tt.new()) {
 						t.Errorf("%s, seed %d: %s: %s", s.Name, seed+1, property, text)

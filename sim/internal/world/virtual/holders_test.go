@@ -50,7 +50,7 @@ func TestHoldersShowWhatSectionsDoNot(t *testing.T) {
 	if found := unforgivenOf(t, builtin(t, "expiry"), 1, stamped(anybodys, true)); found["foreign-release"] == "" {
 		t.Errorf("a release of another's lock is none, but %q", found)
 	}
-	for _, name := range hard {
+	for _, name := range testneeds.AllInCI(t, 6, hard) {
 		if found := unforgivenOf(t, builtin(t, name), 1, stamped(stampDrop, false)); len(found) > 0 {
 			t.Errorf("%s: %q", name, found)
 		}
@@ -97,7 +97,7 @@ func TestHoldersThatFail(t *testing.T) {
 
 // A seed gives one history, also where holders are asked for again and again.
 func TestToldHistoriesReplay(t *testing.T) {
-	for _, name := range []string{"partition", "gc-pause", "crash"} {
+	for _, name := range testneeds.AllInCI(t, 3, []string{"partition", "gc-pause", "crash"}) {
 		for seed := uint64(1); seed <= testneeds.Size[uint64](1, 3); seed++ {
 			job := engine.Job{Scenario: builtin(t, name), Strategy: stamped(stampDrop, false), Seed: seed, Record: true}
 			if diff := cmp.Diff(virtual.Run(bubble.In(t), job).Events, virtual.Run(bubble.In(t), job).Events); diff != "" {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
@@ -106,7 +107,7 @@ faults:
 
 // Each flaw breaches its property, and the lock without it does not.
 func TestIncidents(t *testing.T) {
-	for _, i := range incidents {
+	for _, i := range testneeds.AllInCI(t, 3, incidents) {
 		t.Run(i.flaw, func(t *testing.T) {
 			breaches := func(st strategy.Strategy) map[string]string {
 				r := virtual.Run(bubble.In(t), engine.Job{Scenario: i.in(t), Strategy: st, Seed: 1}).Report

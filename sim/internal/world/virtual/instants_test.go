@@ -3,6 +3,7 @@ package virtual_test
 import (
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -154,7 +155,7 @@ faults:
   - toxic: {client: all, type: slow_close, attributes: {delay: 3000}, for: 10s, at: 3s}
   - toxic: {client: all, type: limit_data, attributes: {bytes: 300}, for: 10s, at: 4s}
 expect: {naive: {leak: none}}`)
-	for _, st := range strategy.All() {
+	for _, st := range testneeds.AllInCI(t, 8, strategy.All()) {
 		out := virtual.Run(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: 1})
 		for _, f := range out.Report.Findings {
 			t.Errorf("%s: %s: %s", st.Name, f.Class, f.Detail)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 )
@@ -106,7 +107,7 @@ while redis.call('exists',KEYS[1]..':alive:'..redis.call('lindex',queue,0))==0 d
 func TestMechanisms(t *testing.T) {
 	for _, m := range mechanisms {
 		t.Run(m.scenario+"/"+m.flaw, func(t *testing.T) {
-			for seed := uint64(1); seed <= 3; seed++ {
+			for _, seed := range seedsInCI(3) {
 				if found := breachesOf(t, builtin(t, m.scenario), seed, m.broken); found[m.property] == "" {
 					t.Errorf("seed %d: the flaw is no %s, but %q", seed, m.property, found)
 				}
@@ -244,4 +245,13 @@ func (w *notified) held(token string) lock.Lease {
 		}
 		return err
 	}}
+}
+
+// seedsInCI returns the seeds 1 to n in CI, and only the first in a plain go test.
+func seedsInCI(n uint64) []uint64 {
+	seeds := []uint64{1}
+	for seed := uint64(2); testneeds.IsCI() && seed <= n; seed++ {
+		seeds = append(seeds, seed)
+	}
+	return seeds
 }

@@ -215,6 +215,7 @@ func impatientSale(t *testing.T) *scenarios.Scenario {
 
 // A lock that lets nobody in is stuck, and one that does is not.
 func TestLocksThatLetNobodyIn(t *testing.T) {
+	testneeds.InCI(t) // its waiters poll until the run ends
 	for _, tt := range shutOut {
 		t.Run(tt.name, func(t *testing.T) {
 			for seed := uint64(1); seed <= testneeds.Size[uint64](1, 2); seed++ {

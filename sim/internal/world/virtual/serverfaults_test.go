@@ -47,7 +47,7 @@ var serverFaults = []struct {
 
 // What Redis may refuse, forget or be told twice breaks the locks that do not expect it.
 func TestServerFaults(t *testing.T) {
-	for _, f := range serverFaults {
+	for _, f := range testneeds.AllInCI(t, 2, serverFaults) {
 		t.Run(f.flaw, func(t *testing.T) {
 			s := builtin(t, f.scenario)
 			for seed := uint64(1); seed <= testneeds.Size[uint64](1, 3); seed++ {

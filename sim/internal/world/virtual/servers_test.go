@@ -20,10 +20,10 @@ func spanning(new func(strategy.Env) *majority) strategy.Strategy {
 }
 
 // breached runs some seeds and returns what was breached, with its story.
-func breached(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) map[string]string {
+func breached(t *testing.T, s *scenarios.Scenario, st strategy.Strategy, seeds []uint64) map[string]string {
 	t.Helper()
 	found := map[string]string{}
-	for seed := uint64(1); seed <= 5; seed++ {
+	for _, seed := range seeds {
 		run := virtual.Run(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: seed, Record: true})
 		if run.Report.Unknown != "" {
 			t.Errorf("%s, seed %d: too little evidence: %s", s.Name, seed, run.Report.Unknown)
@@ -84,8 +84,11 @@ func TestLocksOverSeveralServers(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if tt.breach == "stuck" { // its waiters poll five servers for whole leases
+				testneeds.InCI(t)
+			}
 			s := scenario(t, tt.scenario)
-			for property, text := range breached(t, s, spanning(func(e strategy.Env) *majority { return &majority{e: e} })) {
+			for property, text := range breached(t, s, spanning(func(e strategy.Env) *majority { return &majority{e: e} }), seedsInCI(5)) {
 				t.Errorf("the correct lock: %s: %s", property, text)
 			}
 			if tt.wrong == nil {
@@ -95,7 +98,7 @@ func TestLocksOverSeveralServers(t *testing.T) {
 				m := &majority{e: e}
 				tt.wrong(m)
 				return m
-			}))
+			}), []uint64{1, 2, 3, 4, 5})
 			if found[tt.breach] == "" {
 				t.Errorf("no %s, but %v", tt.breach, found)
 			}
@@ -126,7 +129,7 @@ faults:
 `)
 	token, _ := strategy.Lookup("watchdog")
 	for _, st := range []strategy.Strategy{spanning(func(e strategy.Env) *majority { return &majority{e: e} }), token} {
-		for seed := uint64(1); seed <= 3; seed++ {
+		for _, seed := range seedsInCI(3) {
 			seen := map[string]int{}
 			for range testneeds.Size(2, 5) {
 				run := virtual.Run(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: seed, Record: true})

@@ -13,6 +13,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -113,6 +114,9 @@ func TestOwnServerGetsEachFaultOrDoesNotApply(t *testing.T) {
 		r := virtual.Run(bubble.In(t), j).Report
 		if played := r.Story.NotApplicable == ""; played != j.Strategy.Info().Reaches(spec) || strings.Contains(r.Unknown, "never fired") || len(r.Findings) > 0 {
 			t.Errorf("%s: %+v", spec.Name, r)
+		}
+		if !testneeds.IsCI() {
+			continue
 		}
 		first, _ := recorded(t, j)
 		if second, _ := recorded(t, j); !bytes.Equal(first, second) {

@@ -16,12 +16,17 @@ import (
 // Toxiproxy's links without a toxic do not change a single byte, which is why a
 // scenario whose faults need no toxics runs without them.
 func TestLinksWithoutToxicsChangeNothing(t *testing.T) {
-	for _, name := range []string{"expiry", "gc-pause", "crash"} {
+	locks := testneeds.Sample(t, 4, strategy.All())
+	if !testneeds.IsCI() {
+		guarded, _ := strategy.Lookup("guarded") // it does not poll, so it sends few commands
+		locks = []strategy.Strategy{guarded}
+	}
+	for _, name := range testneeds.AllInCI(t, 3, []string{"expiry", "gc-pause", "crash"}) {
 		s, err := scenarios.Load(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, st := range testneeds.Sample(t, 4, strategy.All()) {
+		for _, st := range locks {
 			var hashes [2]string
 			for i, via := range []bool{false, true} {
 				out := runVia(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: 3, Record: true}, via)
@@ -109,7 +114,7 @@ limit: 1m4s
 
 // Toxiproxy may go on holding what was in flight where partitions overlapped: no fault of the lock.
 func TestPartitionsThatOverlapAreNoLeak(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	noFindings(t, 3, "partition: {client: all, for: 5s, on: command, every: 3}", "watchdog")
 }
 
@@ -146,5 +151,6 @@ func noFindings(t *testing.T, clients int, fault, lock string) {
 // SampleOfLocks samples the reference locks. The published locks poll so often that
 // a fault on each command would take minutes.
 func SampleOfLocks(t *testing.T) []strategy.Strategy {
-	return testneeds.Sample(t, 4, slices.DeleteFunc(strategy.All(), func(s strategy.Strategy) bool { return s.OnRequest }))
+	locks := slices.DeleteFunc(strategy.All(), func(s strategy.Strategy) bool { return s.OnRequest })
+	return testneeds.AllInCI(t, 2, testneeds.Sample(t, 4, locks))
 }

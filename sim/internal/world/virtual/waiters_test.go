@@ -202,7 +202,7 @@ func TestALeaseWithoutAKey(t *testing.T) {
 func TestAMutexThatStaysLockedIsStuck(t *testing.T) {
 	for _, name := range []string{"gc-pause", "partition", "standby"} {
 		s := builtin(t, name)
-		for seed := uint64(1); seed <= 4; seed++ {
+		for _, seed := range seedsInCI(4) {
 			found := unforgiven(t, s, seed, func(e strategy.Env) lock.Locker {
 				return &guardedByMutex{polling: polling{e: e}, turn: make(chan struct{}, 1)}
 			})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 func TestAPauseStopsTheProcess(t *testing.T) {
@@ -58,6 +59,7 @@ func TestAPauseStopsTheProcess(t *testing.T) {
 }
 
 func TestAPauseDoesNotCountAsSilence(t *testing.T) {
+	t.Parallel()
 	const bound = time.Second
 	p := open(t, command(t, ""), Options{Bound: bound})
 	if _, err := p.Pause(); err != nil {
@@ -74,6 +76,7 @@ func TestAPauseDoesNotCountAsSilence(t *testing.T) {
 }
 
 func TestAPauseStopsTheGroup(t *testing.T) {
+	testneeds.Program(t, "sleep") // the worker's child
 	p := open(t, command(t, "leaves a child"), Options{})
 	if _, err := p.Ask(t.Context(), Request{Do: DoSend}); err != nil {
 		t.Fatal(err)
@@ -125,6 +128,7 @@ func TestAKillKills(t *testing.T) {
 }
 
 func TestNothingOutlivesClose(t *testing.T) {
+	testneeds.Program(t, "sleep") // the worker's child
 	leave := func(how string) {
 		p, err := Start(t.Context(), command(t, how), Options{Grace: soon})
 		if err != nil {
