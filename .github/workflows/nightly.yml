@@ -1,4 +1,4 @@
-# Runs the checks that cost too much for every push.
+# Runs the checks that cost too much for every push. Each part of .ci/nightly is a job.
 name: nightly
 on:
   schedule:
@@ -7,9 +7,27 @@ on:
 permissions:
   contents: read
 jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      all: ${{ steps.list.outputs.all }}
+      newest: ${{ steps.list.outputs.newest }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: |
+          all=$(.ci/nightly --list)
+          newest=$(.ci/nightly --list newest)
+          printf 'all=%s\nnewest=%s\n' "$all" "$newest" >>"$GITHUB_OUTPUT"
   nightly:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.all) }}
     runs-on: ubuntu-24.04 # has conda, which .ci/servers and .ci/interpreter use
-    timeout-minutes: 300
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with:
@@ -18,15 +36,20 @@ jobs:
         with:
           go-version: "1.26" # with its latest fixes, or govulncheck reports the standard library
           check-latest: true
-      - run: make nightly
+      - run: .ci/nightly ${{ matrix.part }}
         env:
           FUZZTIME: 2m
   newest-go:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.newest) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-      - run: .ci/nightly newest
+      - run: .ci/nightly ${{ matrix.part }}

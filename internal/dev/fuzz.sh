@@ -4,6 +4,7 @@
 # A part that fails does not stop the others.
 #
 #	internal/dev/fuzz.sh [NAME...]    such as reports/FuzzRead; without one, all
+#	internal/dev/fuzz.sh --list       prints the names
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -25,6 +26,7 @@ fuzz() { # PACKAGE NAME
 
 failed=0
 all=$(grep -r --include='*_test.go' '^func Fuzz' . | sed -E 's|^\./(.*)/[^/]*:func (Fuzz[A-Za-z]*).*|\1/\2|' | sort)
+[ "${1:-}" != --list ] || { echo "$all"; exit; }
 for name in ${*:-$all}; do
   grep -qxF "$name" <<<"$all" || { echo "fuzz.sh: there is no $name; there are:" $all >&2; exit 2; }
   package=./${name%/*} name=${name##*/}
