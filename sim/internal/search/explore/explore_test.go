@@ -24,17 +24,20 @@ var (
 // Each planted mistake shows as a breach of the right property, under every fault at once: one that no
 // limit explains, and that the planted lock does not show without its flaw.
 func TestFindsPlantedMistakes(t *testing.T) {
+	onEachPush := []string{entersOnSignal, "fencing/plain-delete", "fencing/renews-by-delete-and-set"}
 	for _, f := range flaws {
-		t.Run(f.name, func(t *testing.T) {
+		t.Run(f.lock, func(t *testing.T) {
 			if *atMost > 0 {
 				measure(t, f)
 				return
 			}
-			if !slices.Contains([]string{"careless-release", "gap-in-renewal", "heir"}, f.name) {
+			if !slices.Contains(onEachPush, f.lock) {
 				testneeds.Nightly(t)
+			} else if f.lock != onEachPush[0] {
+				testneeds.InCI(t)
 			}
 			if found := hunt(t, f, Search{Seed: 1, Runs: 3000}); found == nil {
-				t.Errorf("a lock that %s was not told from a good one", f.mistake)
+				t.Errorf("%s was not distinguished from a sound lock", f.lock)
 			}
 		})
 	}
@@ -47,7 +50,7 @@ func measure(t *testing.T, f flaw) {
 	for seed := range *times {
 		found := hunt(t, f, Search{Seed: uint64(seed + 1), Runs: *atMost})
 		if found == nil {
-			t.Errorf("seed %d: a lock that %s was not told from a good one in %d runs", seed+1, f.mistake, *atMost)
+			t.Errorf("seed %d: %s was not distinguished from a sound lock in %d runs", seed+1, f.lock, *atMost)
 			continue
 		}
 		took = append(took, found.Nth+1)
@@ -59,16 +62,16 @@ func measure(t *testing.T, f flaw) {
 		}
 	}
 	if slices.Sort(took); len(took) > 0 {
-		fmt.Printf("| %s | %s | %d | %d |\n", f.mistake, strings.Join(sortedKeys(properties), ", "), took[len(took)/2], took[len(took)-1])
+		fmt.Printf("| %s | %s | %d | %d |\n", f.lock, strings.Join(sortedKeys(properties), ", "), took[len(took)/2], took[len(took)-1])
 	}
 }
 
 // hunt searches until a run shows the flaw.
 func hunt(t *testing.T, f flaw, o Search) (found *run) {
 	t.Helper()
-	s, ok := strategy.LookupInfo(f.name)
+	s, ok := strategy.LookupInfo(f.lock)
 	if !ok {
-		t.Fatalf("no strategy %s", f.name)
+		t.Fatalf("no strategy %s", f.lock)
 	}
 	o.Strategy = s
 	ctx, stop := context.WithCancel(t.Context())
@@ -90,7 +93,6 @@ func hunt(t *testing.T, f flaw, o Search) (found *run) {
 
 // shows reports whether the flaw is why the run breached one of its properties.
 func shows(t *testing.T, s *search, f flaw, r *run) bool {
-
 	return slices.ContainsFunc(f.shows, func(property string) bool {
 		blamed := func(v check.Violation) bool {
 			return slices.ContainsFunc(kindsOf(v), func(k kind) bool { return k.Property == property && k.Defect != "" })
@@ -99,7 +101,7 @@ func shows(t *testing.T, s *search, f flaw, r *run) bool {
 			return false
 		}
 		_, unfired := r.fired()
-		without, err := s.Try(t.Context(), pool.Trial{Source: r.source, Strategy: sound, Seed: r.seed, Optional: unfired})
+		without, err := s.Try(t.Context(), pool.Trial{Source: r.source, Strategy: f.sound(), Seed: r.seed, Optional: unfired})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -81,7 +81,7 @@ func TestBlame(t *testing.T) {
 		{"only fencing helps, and no time", "guarded", lateWrite, noTime, results.Pass, "fenced"},
 		{"the same below the best lock", "watchdog", lateWrite, noTime, results.Pass, "fenced"},
 		{"a key that is gone early", "token", "clients: 2\nlease: 3s\nwork: 2s\nfaults:\n  - clock-jump: {by: +2s, on: entered}\n", noTime, results.Pass, "fenced"},
-		{"a plain DEL is no cure", "heir", "clients: 3\nwork: 5s\n", 0, results.Fail, "token"},
+		{"a plain DEL is no cure", entersOnSignal, "clients: 3\nwork: 5s\n", 0, results.Fail, "token"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if tt.limit != noTime { // reducing takes many runs

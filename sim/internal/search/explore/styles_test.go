@@ -34,10 +34,11 @@ var styles = []struct {
 	{"own lease", "guarded", "", 8 * time.Second, time.Second, closed, results.Pass, false},
 	{"lease of hours", "guarded", "", 8 * time.Hour, time.Second, closed, results.Fail, true},
 	{"lease of milliseconds", "token", "", 2 * time.Millisecond, time.Millisecond, longWork, results.Fail, true},
-	{"own lease and a mistake", "heir", "", 8 * time.Second, time.Second, "clients: 3\nwork: 5s\n", results.Fail, true},
+	{"own lease and a mistake", entersOnSignal, "", 8 * time.Second, time.Second, "clients: 3\nwork: 5s\n", results.Fail, true},
 }
 
-func registerStyles() {
+// RegisterStyles registers the styles, for TestMain.
+func RegisterStyles() {
 	for _, style := range styles {
 		s, _ := strategy.Lookup(style.base)
 		s.Name, s.Like = style.name, style.like

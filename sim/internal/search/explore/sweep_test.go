@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -20,25 +19,6 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
-
-// plantForSweeps registers locks that go wrong only after one fault at one message.
-func plantForSweeps() {
-	plant("forgets-failed-try", "leaves the key of a try that got an error", func(p *planted) {
-		p.abandon = func(context.Context, *hold) {}
-	})
-	plant("floods-after-error", "asks without end once a try has failed", func(p *planted) {
-		p.abandon = func(_ context.Context, h *hold) {
-			for p.Redis.Ping(context.Background()).Err() == nil {
-			}
-		}
-	})
-	plant("livelocks", "gives each grant back", func(p *planted) {
-		p.since = func(asked time.Time) time.Time {
-			time.Sleep(100 * time.Millisecond)
-			return asked.Add(-p.Lease)
-		}
-	})
-}
 
 func tinySweep(t *testing.T, lock string, accept ...string) Sweep {
 	t.Helper()
@@ -60,14 +40,14 @@ func swept(t *testing.T, s Sweep) (results.Results, results.Sweep) {
 }
 
 func TestSweepProvesADefectByARunThatReplays(t *testing.T) {
-	s := tinySweep(t, "forgets-failed-try")
+	s := tinySweep(t, forgetsFailedTry)
 	s.Options.Dir = t.TempDir()
 	r, sweep := swept(t, s)
 	if r.Verdict != results.Fail || !slices.Equal(sweep.Defects, []string{"acquire-leaves-key"}) || sweep.Workloads[0].Outcome != results.SweptHolds {
 		t.Fatalf("%s: %s", r.Verdict, wording.SweepText(sweep))
 	}
 	proof, cell := r.Defects[0], r.Scenarios[0].Strategies[0]
-	if want := "simrun -scenario " + proof.Scenarios[0] + " -strategy forgets-failed-try -seed 1"; proof.Proof.Replay != want || len(proof.Proof.Steps) == 0 {
+	if want := "simrun -scenario " + proof.Scenarios[0] + " -strategy " + forgetsFailedTry + " -seed 1"; proof.Proof.Replay != want || len(proof.Proof.Steps) == 0 {
 		t.Errorf("the proof is %+v, want steps and the replay %q", proof.Proof, want)
 	}
 	if cell.History == "" || len(cell.Findings) > 0 {
@@ -89,7 +69,7 @@ func TestSweepProvesADefectByARunThatReplays(t *testing.T) {
 
 func TestSweepPassesWhatIsSoundOrAccepted(t *testing.T) {
 	testneeds.InCI(t)
-	for lock, want := range map[string]string{"guarded": ": no defect", "forgets-failed-try": ": no new defect"} {
+	for lock, want := range map[string]string{"guarded": ": no defect", forgetsFailedTry: ": no new defect"} {
 		r, sweep := swept(t, tinySweep(t, lock, "acquire-leaves-key"))
 		if bound := wording.SweepBound(sweep); r.Verdict != results.Pass || !strings.HasPrefix(bound, "all ") || !strings.HasSuffix(bound, want) {
 			t.Errorf("%s: %s: %s", lock, r.Verdict, wording.SweepText(sweep))
@@ -112,7 +92,7 @@ func TestEachSeedThatProvesADefectIsJudged(t *testing.T) {
 
 func TestSweepEndsWithALivelock(t *testing.T) {
 	testneeds.InCI(t)
-	r, sweep := swept(t, tinySweep(t, "livelocks"))
+	r, sweep := swept(t, tinySweep(t, livelocks))
 	if r.Verdict != results.Fail || !slices.Contains(sweep.Defects, "livelock") || sweep.Workloads[0].GivenUp == "" {
 		t.Errorf("%s: %s", r.Verdict, wording.SweepText(sweep))
 	}
@@ -120,11 +100,11 @@ func TestSweepEndsWithALivelock(t *testing.T) {
 
 func TestSweepEndsWithAFlood(t *testing.T) {
 	testneeds.Nightly(t)
-	r, sweep := swept(t, tinySweep(t, "floods-after-error"))
+	r, sweep := swept(t, tinySweep(t, floodsAfterError))
 	if said := wording.SweepText(sweep); r.Verdict == results.Pass || !strings.Contains(said, "commands without end") || sweep.Singles()[results.SweptNotReached] == 0 {
 		t.Errorf("%s: %s", r.Verdict, said)
 	}
-	if entries := wording.ReviewOf(r, "floods-after-error").ToAccept(); !slices.Contains(entries, "unknown:sweep-tiny") {
+	if entries := wording.ReviewOf(r, floodsAfterError).ToAccept(); !slices.Contains(entries, "unknown:sweep-tiny") {
 		t.Errorf("to accept it takes %v", entries)
 	}
 }

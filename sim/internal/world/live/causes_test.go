@@ -10,30 +10,30 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/narrate"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/sim/internal/suites/flawed"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
+)
+
+const (
+	typo     = "third/takes-for-zero+no-undo"
+	shortens = "third/lease-too-long+release-shortens"
+	places   = "plain/never-tells+two-places+release-only-looks"
 )
 
 // The workers are copies of this program, and need the locks too.
 func init() {
-	strategy.Register(flawed.New("typo", flawed.Typo))
-	strategy.Register(flawed.New("shortens", func(l *flawed.Lock) {
-		l.Take = `return redis.call('set',KEYS[1],ARGV[1],'NX','PX',600000) and 1 or 0`
-		l.Free = `return redis.call('pexpire',KEYS[1],60000)`
-	}))
-	semaphore := flawed.New("places", func(l *flawed.Lock) {
-		flawed.Semaphore(l)
-		l.Free = "return 1"
-	})
+	kit.Register(typo, shortens)
+	semaphore := kit.Lock(places)
 	semaphore.Permits = 2
 	strategy.Register(semaphore)
 }
 
 func TestLiveHistoriesHaveTheCause(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ lock, scenario, want string }{
-		{"typo", "sections: 1\nclient: {attempts: 1}", `Redis answers EVAL of client A with "ERR.*invalid expire time.*\n.*does not get the lock \("ERR`},
-		{"shortens", "sections: 1", `client A shortens the life of its key`},
-		{"places", "sections: 2", `(?s)creates the key.*adds an entry to the key, which now has 2`},
+		{typo, "sections: 1\nclient: {attempts: 1}", `Redis answers EVAL of client A with "ERR.*invalid expire time.*\n.*does not get the lock \("ERR`},
+		{shortens, "sections: 1", `client A shortens the life of its key`},
+		{places, "sections: 2", `(?s)creates the key.*adds an entry to the key, which now has 2`},
 		{"token", "sections: 1\nclient: {threads: 2}", `(?s)client A acquires the lock.*client A removes its key`},
 	} {
 		for _, server := range []string{"miniredis", "redis-server"} {

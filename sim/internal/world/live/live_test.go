@@ -3,6 +3,7 @@ package live_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -38,6 +39,9 @@ func TestMain(m *testing.M) {
 	}
 	if redisserver.IsHost(os.Args[1:]) {
 		redisserver.RunHost()
+	}
+	if !testneeds.IsNightly() {
+		_ = flag.Set("test.parallel", "6") // a live run mostly waits
 	}
 	os.Exit(m.Run())
 }

@@ -38,6 +38,7 @@ func TestAnInterruptWhileWorkersStart(t *testing.T) {
 
 // Workers that do not start give a finding per client, and end the run.
 func TestWorkersThatDoNotStart(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ path, class, says string }{
 		{"true", "died", "worker died: pid "},
 		{"cat", "rubbish", "worker broke the protocol: "},

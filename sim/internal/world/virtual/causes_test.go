@@ -1,20 +1,16 @@
 package virtual_test
 
 import (
-	"context"
-	"crypto/rand"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/narrate"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/sim/internal/suites/flawed"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
@@ -50,9 +46,10 @@ func TestStepsTellTheCause(t *testing.T) {
 		pair    = head + "clients: 2\nlease: 30s\nwork: 12s\n"
 		overrun = head + "lease: 2s\nwork: 5s\n"
 	)
-	with := func(change func(*flawed.Lock)) strategy.Strategy { return flawed.New("own", change) }
-	places := func(n int, change func(*flawed.Lock)) strategy.Strategy {
-		st := with(change)
+	// These holders work on after their lease, so that a second one can enter.
+	with := func(changes string) strategy.Strategy { return kit.Lock("third/no-own-clock+" + changes) }
+	places := func(n int, lock string) strategy.Strategy {
+		st := kit.Lock(lock)
 		st.Permits, st.BySections = n, true
 		return st
 	}
@@ -61,45 +58,25 @@ func TestStepsTellTheCause(t *testing.T) {
 		lock            strategy.Strategy
 		property, cause string
 	}{
-		{"error/typo", alone, with(flawed.Typo), "stuck", `does not get the lock \("ERR[^\n]*invalid expire time[^\n]*again \d+ times`},
-		{"error/of the lock", alone, with(func(l *flawed.Lock) {
-			flawed.Typo(l)
-			l.Failed = func(error) error { return fmt.Errorf("no quorum for %s at %p", rand.Text(), l) }
-		}), "stuck", `"no quorum for # at #"`},
-		{"error/hidden in a renewal", overrun, with(func(l *flawed.Lock) {
-			l.Extend = `redis.call('hexists',KEYS[1],ARGV[1]) return 1`
-		}), "overlap", `Redis answers EVAL of client . with "[^\n]*WRONGTYPE.*expires`},
+		{"error/typo", alone, with("takes-for-zero+no-undo"), "stuck", `does not get the lock \("ERR[^\n]*invalid expire time[^\n]*again \d+ times`},
+		{"error/of the lock", alone, with("takes-for-zero+no-undo+fails-with-random-text"), "stuck", `"no quorum for # at #"`},
+		{"error/hidden in a renewal", overrun, with("renews-wrong-type"), "overlap", `Redis answers EVAL of client . with "[^\n]*WRONGTYPE.*expires`},
 
-		{"life/units", pair, with(flawed.Units), "overlap", `shortens the life of its key to 30.0 ms with EVAL \(the lease is 30 s\).*expires`},
-		{"life/cut by a waiter", pair, with(func(l *flawed.Lock) {
-			l.Take = `redis.call('pexpire',KEYS[1],100) ` + l.Take
-		}), "overlap", `shortens the life of the key of client . to 100 ms`},
-		{"life/rounded to zero", pair, with(func(l *flawed.Lock) {
-			l.Extend = `return redis.call('expire',KEYS[1],0)`
-		}), "overlap", `removes its key with EVAL while it is still working`},
+		{"life/units", pair, with("renewal-too-short"), "overlap", `shortens the life of its key to 30.0 ms with EVAL \(the lease is 30 s\).*expires`},
+		{"life/cut by a waiter", pair, with("waiter-shortens"), "overlap", `shortens the life of the key of client . to 100 ms`},
+		{"life/rounded to zero", pair, with("renews-for-zero"), "overlap", `removes its key with EVAL while it is still working`},
 
 		{"key/threads", overrun + "clients: 1\nclient: {threads: 2}\n", reference("token"), "overlap", `A\.1 acquires the lock \(lease 2 s\).*the key of client A\.1 expires.*A\.2 acquires`},
-		{"key/semaphore", overrun, places(2, flawed.Semaphore), "overlap", `removes the entry of client . from the key.*adds an entry`},
-		{"key/counter", overrun, places(2, func(l *flawed.Lock) {
-			l.Take = `if tonumber(redis.call('get',KEYS[1]) or 0)>2 then return 0 end redis.call('incr',KEYS[1]) return 1`
-			l.Extend, l.Free = "", `redis.call('decr',KEYS[1]) return 1`
-		}), "overlap", `sets the key's count to 3`},
-		{"key/by sections", pair, places(1, flawed.Units), "overlap", `shortens the life of the key to 30.0 ms.*the key expires`},
+		{"key/semaphore", overrun, places(2, "plain/never-tells+two-places"), "overlap", `removes the entry of client . from the key.*adds an entry`},
+		{"key/counter", overrun, places(2, "plain/never-tells+counts-to-three"), "overlap", `sets the key's count to 3`},
+		{"key/by sections", pair, places(1, "third/no-own-clock+renewal-too-short"), "overlap", `shortens the life of the key to 30.0 ms.*the key expires`},
 
 		{"fault/partition", "partition", reference("published/capped"), "zombie", `partition fires.*asks for the lock.*partition on client . is over`},
 		{"fault/never over", overrun + "think: 1s\nfaults:\n  - toxic: {client: all, type: latency, attributes: {latency: 20}, at: 10ms, for: 1m}\n", reference("token"), "overlap", `toxic fires.*asks for the lock`},
 		{"fault/over at once", overrun + "think: 1s\nfaults:\n  - clock-jump: {by: 1s, at: 10ms}\n", reference("token"), "overlap", `clock-jump fires.*asks for the lock`},
 
-		{"wait/asleep", pair, with(func(l *flawed.Lock) {
-			l.Wait = func(context.Context) { time.Sleep(25 * time.Second) }
-		}), "stuck", `does not try again for 25.0 s; at [\d.]+ s nobody has the key`},
-		{"wait/subscribed", pair, with(func(l *flawed.Lock) {
-			l.Wait = func(ctx context.Context) {
-				sub := l.Redis.Subscribe(ctx, "released")
-				time.Sleep(25 * time.Second)
-				_ = sub.Close()
-			}
-		}), "stuck", `waits for a message on its subscription`},
+		{"wait/asleep", pair, with("sleeps-25s"), "stuck", `does not try again for 25.0 s; at [\d.]+ s nobody has the key`},
+		{"wait/subscribed", pair, with("listens-in-vain"), "stuck", `waits for a message on its subscription`},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantCause(t, tt.scenario, tt.lock, tt.property, tt.cause) })
 	}
