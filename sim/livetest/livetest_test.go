@@ -15,6 +15,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/livetest"
 	"github.com/lockchaos/simrun/sim/simtest"
 )
@@ -72,8 +74,11 @@ func expect(t *testing.T, cmd *exec.Cmd, passes bool, want ...string) string {
 func TestVirtualTimeGivesTheLineToChange(t *testing.T) {
 	for lock, scenarios := range map[string]string{"address": "crash", "global": "check-then-delete", "mutex": "partition standby slow-grant bare-extend"} {
 		t.Run(lock, func(t *testing.T) {
+			if lock == "mutex" { // each stall takes real time
+				testneeds.InCI(t)
+			}
 			cmd := command(t, lock, "-virtual", "-like=token", "-simrun.seeds=3", "-scenarios="+scenarios+" "+brief)
-			out := expect(t, cmd, false, "replace simtest.Test( with livetest.Test(")
+			out := expect(t, cmd, false, "livetest.Test(")
 			if strings.Contains(out, "repair:") || strings.Contains(out, "gave up") {
 				t.Errorf("the lock is blamed, or a stall ends the other scenarios:\n%s", out)
 			}
@@ -84,9 +89,14 @@ func TestVirtualTimeGivesTheLineToChange(t *testing.T) {
 func TestALockWithItsOwnClientRunsLive(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	expect(t, command(t, "address", "-scenarios="+brief, "-simrun.out="+dir), true, "no defect found (1 scenario passes)")
-	if _, err := os.Stat(filepath.Join(dir, "TestSubject", "simrun", "report.html")); err != nil {
+	expect(t, command(t, "address", "-scenarios="+brief, "-simrun.out="+dir), true)
+	dir = filepath.Join(dir, "TestSubject", "simrun")
+	if _, err := os.Stat(filepath.Join(dir, reports.ReportFile)); err != nil {
 		t.Error(err)
+	}
+	r, err := reports.Read(dir)
+	if err != nil || r.Mode != "live" || len(r.Scenarios) != 1 || r.Scenarios[0].Strategies[0].Guarantee != results.Holds {
+		t.Errorf("want one live scenario that passes, got %+v, %v", r, err)
 	}
 }
 
@@ -119,7 +129,7 @@ func TestAcceptMakesItGreen(t *testing.T) {
 		t.Fatalf("no line to accept in\n%s", out)
 	}
 	entries := strings.NewReplacer(`"`, "", ",", "").Replace(line[1])
-	expect(t, command(t, "careless", only, "-accept="+entries), true, "no new defect")
+	expect(t, command(t, "careless", only, "-accept="+entries), true)
 }
 
 func TestNoProcessOutlivesTheTest(t *testing.T) {

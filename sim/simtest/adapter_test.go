@@ -14,13 +14,13 @@ import (
 
 func init() { maps.Copy(shapes, adapterMistakes); maps.Copy(shapes, databaseShapes) }
 
-// mistake is an adapter that must stop the test in its first scenario, with this advice.
-func mistake(build func(*plain) *simtest.Methods, advice string) shape {
-	return shape{build: build, once: []string{advice, "--- FAIL: TestShape/"}, never: "defect"}
+// mistake is an adapter that must stop the test in its first scenario, with advice.
+func mistake(build func(*plain) *simtest.Methods) shape {
+	return shape{build: build, once: []string{"--- FAIL: TestShape/"}, golden: true, never: "defect"}
 }
 
-func mistakeInNew(build func(simtest.Env) (lock.Locker, error), advice string) shape {
-	sh := mistake(nil, advice)
+func mistakeInNew(build func(simtest.Env) (lock.Locker, error)) shape {
+	sh := mistake(nil)
 	sh.strategy.New = build
 	return sh
 }
@@ -28,24 +28,24 @@ func mistakeInNew(build func(simtest.Env) (lock.Locker, error), advice string) s
 var firstLock *plain
 
 var adapterMistakes = map[string]shape{
-	"adapter-nil":     mistake(func(*plain) *simtest.Methods { return nil }, "return &Methods{"),
-	"adapter-no-lock": mistake(func(p *plain) *simtest.Methods { return &simtest.Methods{Unlock: p.unlock} }, "without Lock"),
-	"adapter-swapped": mistake(func(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.unlock, Unlock: p.lock} }, "Check Methods.Lock"),
+	"adapter-nil":     mistake(func(*plain) *simtest.Methods { return nil }),
+	"adapter-no-lock": mistake(func(p *plain) *simtest.Methods { return &simtest.Methods{Unlock: p.unlock} }),
+	"adapter-swapped": mistake(func(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.unlock, Unlock: p.lock} }),
 	"adapter-no-call": mistake(func(p *plain) *simtest.Methods {
 		return &simtest.Methods{Do: func(ctx context.Context, _ func(context.Context) error) error {
 			return cmp.Or(p.lock(ctx), p.unlock(ctx))
 		}}
-	}, "must call work"),
-	"adapter-nil-field": mistake(func(p *plain) *simtest.Methods { p.Redis = nil; return p.methods() }, "check New and the methods"),
+	}),
+	"adapter-nil-field": mistake(func(p *plain) *simtest.Methods { p.Redis = nil; return p.methods() }),
 	"adapter-one-lock": mistake(func(p *plain) *simtest.Methods {
 		if firstLock == nil {
 			firstLock = p
 		}
 		return firstLock.methods()
-	}, "keep Env.Redis in the lock that New returns"),
-	"adapter-key-of-client": mistake(func(p *plain) *simtest.Methods { p.Key = p.Owner; return p.methods() }, "pass Env.Key"),
-	"adapter-new-fails":     mistakeInNew(func(simtest.Env) (lock.Locker, error) { return nil, errors.New("no settings") }, "no settings"),
-	"adapter-new-panics":    mistakeInNew(func(simtest.Env) (lock.Locker, error) { panic("no settings") }, "panic: panic in New: no settings"),
+	}),
+	"adapter-key-of-client": mistake(func(p *plain) *simtest.Methods { p.Key = p.Owner; return p.methods() }),
+	"adapter-new-fails":     mistakeInNew(func(simtest.Env) (lock.Locker, error) { return nil, errors.New("no settings") }),
+	"adapter-new-panics":    mistakeInNew(func(simtest.Env) (lock.Locker, error) { panic("no settings") }),
 }
 
 // inDatabase gives a lock a client of its own for database 3.
@@ -63,7 +63,7 @@ func inDatabase(build func(*plain) *simtest.Methods) func(*plain) *simtest.Metho
 var databaseShapes = map[string]shape{
 	"database": {
 		build: inDatabase(prefixed), scenarios: "eviction failover", passes: true, part: true,
-		once: []string{`it uses database 3; its key "app:lock:item" lives for Env.Lease`},
+		golden: true,
 	},
 	"database-plain-delete": {build: inDatabase(plainDelete), scenarios: "foreign-delete", once: []string{"unchecked-release: "}},
 }

@@ -73,7 +73,7 @@ func guarded(e simtest.Env) (lock.Locker, error) { return guardedFor(e.Lease)(e)
 var faultShapes = map[string]shape{
 	"whole-seconds": {
 		strategy: simtest.Strategy{Like: "guarded"}, build: wholeSeconds, scenarios: "odd-lease",
-		once: []string{"lease-rounded-down: ", "round up in New: int(math.Ceil(e.Lease.Seconds()))"},
+		once: []string{"lease-rounded-down: ", "int(math.Ceil(e.Lease.Seconds()))"},
 	},
 	"whole-seconds-rounded-up": {
 		build: func(p *plain) *simtest.Methods {
@@ -83,12 +83,12 @@ var faultShapes = map[string]shape{
 		scenarios: "odd-lease", passes: true, never: "lease-rounded-down",
 	},
 	"whole-seconds-like-token": {
-		build: wholeSeconds, scenarios: "odd-lease", passes: true, once: []string{"it cuts the lease to whole seconds (lease-rounded-down)"},
+		build: wholeSeconds, scenarios: "odd-lease", passes: true, golden: true,
 	},
 	"whole-seconds-trusts-the-rest": {
 		strategy:  simtest.Strategy{Like: "guarded"},
 		build:     func(p *plain) *simtest.Methods { return timed(p, p.Lease) },
-		scenarios: "odd-lease", once: []string{"lease-rounded-down: ", "1 defect"},
+		scenarios: "odd-lease", once: []string{"lease-rounded-down: "}, golden: true,
 	},
 	"whole-seconds-in-time": {
 		build:     func(p *plain) *simtest.Methods { return timed(p, p.Lease.Truncate(time.Second)) },
@@ -97,5 +97,5 @@ var faultShapes = map[string]shape{
 	"reads-back":         {build: readsBack, scenarios: "distant-redis", once: []string{"non-atomic-acquire: "}},
 	"cleans-up-for-all":  {build: func(p *plain) *simtest.Methods { return cleansUp(p, false) }, scenarios: "shared-outage", once: []string{"waiter-deletes-key: "}},
 	"cleans-up-its-own":  {build: func(p *plain) *simtest.Methods { return cleansUp(p, true) }, scenarios: "shared-outage", passes: true, part: true},
-	"sound-in-all-three": {strategy: simtest.Strategy{Like: "guarded", New: guarded}, scenarios: "odd-lease distant-redis shared-outage", passes: true, once: []string{"no defect found"}},
+	"sound-in-all-three": {strategy: simtest.Strategy{Like: "guarded", New: guarded}, scenarios: "odd-lease distant-redis shared-outage", passes: true, golden: true},
 }

@@ -73,11 +73,11 @@ func oneRenewer(p *plain) *simtest.Methods {
 var mute = simtest.Strategy{Like: "guarded", Accept: []string{"loss-not-reported"}}
 
 var habits = map[string]shape{
-	"never-waits": {build: neverWaits, scenarios: "check-then-delete", passes: true, part: true, once: []string{"Lock never waited, so simrun did the retrying"}},
+	"never-waits": {build: neverWaits, scenarios: "check-then-delete", passes: true, part: true, golden: true},
 	"dead-renewal": {
 		strategy:  mute,
 		build:     func(p *plain) *simtest.Methods { return renewsUnder(p, context.WithCancel) },
-		scenarios: "foreign-delete", once: []string{"no-renewal: ", "it never renewed"},
+		scenarios: "foreign-delete", once: []string{"no-renewal: "}, golden: true,
 	},
 	"renews-under-context": {
 		strategy: mute,
@@ -101,12 +101,12 @@ var habits = map[string]shape{
 			m.Close = func() error { panic("closed twice") }
 			return m
 		},
-		scenarios: "foreign-delete", once: []string{"panic in Close: closed twice", "no-renewal: "}, never: "unknown",
+		scenarios: "foreign-delete", once: []string{"closed twice", "no-renewal: "}, never: "unknown",
 		strategy: simtest.Strategy{Like: "guarded"},
 	},
 	"nothing-accepted": {
 		strategy: simtest.Strategy{Like: "guarded"}, build: (*plain).methods, scenarios: "foreign-delete refused-release",
-		once: []string{"no-renewal: ", "release-not-retried: ", "To accept these: Accept: "}, never: "unexplained",
+		once: []string{"no-renewal: ", "release-not-retried: ", "Accept: []string{"}, never: "unexplained",
 	},
 	"one-renewer":   {strategy: simtest.Strategy{Like: "guarded"}, build: oneRenewer, scenarios: "foreign-delete", seeds: 3, passes: true, part: true},
 	"cached-script": {build: cachesScript, scenarios: "crash", seeds: 3, passes: true, part: true},

@@ -37,7 +37,7 @@ var leaseShapes = map[string]shape{
 	"lease-200ms": {
 		strategy:  simtest.Strategy{Like: "guarded", New: guardedFor(200 * time.Millisecond)},
 		scenarios: "expiry partition last-moment failed-acquire slow-replies", passes: true, part: true, never: "not apply",
-		once: []string{"lives for 200 ms whatever Env.Lease is; the built-in scenarios are scaled to a lease of 200 ms"},
+		golden: true,
 	},
 	"lease-200ms-evicted-among-threads": {
 		strategy:  simtest.Strategy{Like: "guarded", New: guardedFor(200 * time.Millisecond)},
@@ -55,7 +55,7 @@ var leaseShapes = map[string]shape{
 	"lease-1h": {
 		strategy: simtest.Strategy{Lease: time.Hour}, build: fixed(time.Hour, renewing),
 		scenarios: "foreign-delete crash-between-commands", passes: true, part: true, never: "not apply",
-		once: []string{"scaled to a lease of 1 h; it renews"},
+		golden: true,
 	},
 	"lease-1h-plain-delete": {
 		strategy: simtest.Strategy{Lease: time.Hour}, build: fixed(time.Hour, plainDelete),
@@ -63,7 +63,7 @@ var leaseShapes = map[string]shape{
 	},
 	"lease-1h-undeclared": {
 		build: fixed(time.Hour, (*plain).methods), scenarios: "crash-between-commands nested-crash foreign-delete",
-		once: []string{"long-lease: ", "add to Strategy: Lease: 1 * time.Hour"}, never: "unknown",
+		once: []string{"long-lease: ", "Lease: 1 * time.Hour"}, never: "unknown",
 	},
 	"lease-1h-in-a-file": { // a file keeps its times, and the declaration spares the lock the blame
 		strategy: simtest.Strategy{Lease: time.Hour}, build: fixed(time.Hour, (*plain).methods),
@@ -71,11 +71,11 @@ var leaseShapes = map[string]shape{
 	},
 	"lease-30ms-undeclared": {
 		build: fixed(30*time.Millisecond, (*plain).methods), scenarios: "check-then-delete",
-		once: []string{"short-lease: ", "add to Strategy: Lease: 30 * time.Millisecond"},
+		once: []string{"short-lease: ", "Lease: 30 * time.Millisecond"},
 	},
 	"lease-in-wrong-unit": {
 		build:     func(p *plain) *simtest.Methods { p.Lease /= 1000; return p.methods() },
-		scenarios: "check-then-delete", once: []string{"short-lease: ", "these do not take seconds"}, never: "if that is meant",
+		scenarios: "check-then-delete", once: []string{"short-lease: "}, golden: true, never: "if that is meant",
 	},
 	"lease-declared-in-wrong-unit": {
 		strategy: simtest.Strategy{Lease: time.Hour}, build: fixed(3600*time.Millisecond, (*plain).methods),

@@ -3,18 +3,12 @@ package simtest_test
 import (
 	"cmp"
 	"context"
-	"flag"
 	"fmt"
-	"os"
-	"os/exec"
-	"strings"
 	"sync"
-	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/simtest"
 )
@@ -25,8 +19,9 @@ type shape struct {
 	build     func(*plain) *simtest.Methods
 	scenarios string // "" means all; at night, a lock that passes plays all
 	passes    bool
-	once      []string // the output has each of these exactly once
+	once      []string // names and code that the output has exactly once
 	never     string
+	golden    bool // testdata/shapes has the output, because a sentence in it matters
 	slow      bool
 	seeds     int  // at least so many
 	part      bool // the lock is not meant to pass the other scenarios
@@ -104,11 +99,11 @@ var shapes = map[string]shape{
 		build: func(p *plain) *simtest.Methods {
 			return &simtest.Methods{TryLock: simtest.Try(p.try), Unlock: p.unlock}
 		},
-		scenarios: "check-then-delete", passes: true, once: []string{"Lock never waited"},
+		scenarios: "check-then-delete", passes: true, golden: true,
 	},
 	"callback": {
 		build:     func(p *plain) *simtest.Methods { return p.callback(p.unlock) },
-		scenarios: "eviction cancelled-release cancelled-acquire", passes: true, once: []string{"it renews; it reports a loss; Lock waits"},
+		scenarios: "eviction cancelled-release cancelled-acquire", passes: true, golden: true,
 	},
 	"callback-releases-under-context": {
 		build: func(p *plain) *simtest.Methods {
@@ -125,11 +120,11 @@ var shapes = map[string]shape{
 				return cmp.Or(work(ctx), p.unlock(ctx))
 			}}
 		},
-		scenarios: "check-then-delete", passes: true, once: []string{"Lock never waited"},
+		scenarios: "check-then-delete", passes: true, golden: true,
 	},
 	"job-context": {
 		build:     func(p *plain) *simtest.Methods { return p.forJob(true) },
-		scenarios: "expiry cancelled-acquire", passes: true, once: []string{"it renews; "},
+		scenarios: "expiry cancelled-acquire", passes: true, golden: true,
 	},
 	"job-context-undeclared": {
 		build: func(p *plain) *simtest.Methods { return p.forJob(false) },
@@ -182,17 +177,17 @@ var shapes = map[string]shape{
 				return p.Redis.Do(ctx, "set", p.Key, p.token, "nx", "ttl", 5).Err()
 			}}
 		},
-		once: []string{`Redis answers the lock's command with "ERR syntax error"`, "--- FAIL: TestShape/"}, never: "Methods",
+		once: []string{"ERR syntax error", "--- FAIL: TestShape/"}, never: "Methods",
 	},
 	"claim-without-expiry": {
 		strategy:  simtest.Strategy{Claim: true},
 		build:     func(p *plain) *simtest.Methods { p.Lease = 0; return lockOnly(p) },
-		scenarios: "crash", once: []string{"no-expiry: ", "Seen: its key has no expiry"},
+		scenarios: "crash", once: []string{"no-expiry: "}, golden: true,
 	},
 	"baton": {strategy: simtest.Strategy{BySections: true}, build: baton, scenarios: "two-keys crash", passes: true, part: true},
 	"baton-undeclared": {
 		build: baton, scenarios: "two-keys crash",
-		once: []string{"set Strategy.Holders or Strategy.BySections", "--- FAIL: TestShape/"}, never: "defect",
+		once: []string{"--- FAIL: TestShape/"}, golden: true, never: "defect",
 	},
 	"overwrites-and-never-removes": {
 		build: func(p *plain) *simtest.Methods {
@@ -203,7 +198,7 @@ var shapes = map[string]shape{
 		},
 		scenarios: "crash", once: []string{"non-atomic-acquire: "}, never: "BySections",
 	},
-	"prefix": {build: prefixed, scenarios: "eviction", passes: true, once: []string{`its key "app:lock:item" lives for Env.Lease; it never renewed`}},
+	"prefix": {build: prefixed, scenarios: "eviction", passes: true, golden: true},
 	"prefix-and-one-token": {
 		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },
 		scenarios: "expiry", once: []string{"shared-token: "},
@@ -225,7 +220,7 @@ var shapes = map[string]shape{
 				},
 			}
 		},
-		strategy: simtest.Strategy{SilentRelease: true}, scenarios: "eviction", once: []string{`its key "lock:item:owner"`}, passes: true, part: true,
+		strategy: simtest.Strategy{SilentRelease: true}, scenarios: "eviction", golden: true, passes: true, part: true,
 	},
 	"stalls-in-the-probe": {
 		build: func(p *plain) *simtest.Methods {
@@ -254,7 +249,7 @@ var shapes = map[string]shape{
 			}
 		},
 		strategy: simtest.Strategy{Like: "guarded"}, scenarios: "foreign-delete",
-		once: []string{"renewal-under-acquire-context: ", `its key "app:lock:item"`},
+		once: []string{"renewal-under-acquire-context: "}, golden: true,
 	},
 	"prefix-and-other-keys": {
 		build: func(p *plain) *simtest.Methods {
@@ -266,25 +261,25 @@ var shapes = map[string]shape{
 			}
 			return m
 		},
-		scenarios: "eviction", passes: true, once: []string{`its key "app:lock:item"`},
+		scenarios: "eviction", passes: true, golden: true,
 	},
 	"global-client": {
 		build: func(p *plain) *simtest.Methods { appRedis = p.Redis; return global(p) },
-		once:  []string{"unknown", "all clients use the connections of one", "--- FAIL: TestShape/"}, never: "defect",
+		once:  []string{"unknown", "--- FAIL: TestShape/"}, golden: true, never: "defect",
 	},
 	"global-client-set-once": {
 		build: func(p *plain) *simtest.Methods { appRedis = cmp.Or(appRedis, p.Redis); return global(p) },
-		once:  []string{"unknown", "all clients use the connections of one", "--- FAIL: TestShape/"}, never: "defect",
+		once:  []string{"unknown", "--- FAIL: TestShape/"}, golden: true, never: "defect",
 	},
 	"address-in-new": {
 		strategy: simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) { return nil, unreachable(e) }},
-		once:     []string{"unknown", "takes only an address", "--- FAIL: TestShape/"}, never: "defect",
+		once:     []string{"unknown", "--- FAIL: TestShape/"}, golden: true, never: "defect",
 	},
 	"address-in-lock": {
 		build: func(p *plain) *simtest.Methods {
 			return &simtest.Methods{Lock: func(context.Context) error { return unreachable(p.Env) }, Unlock: p.unlock}
 		},
-		scenarios: "check-then-delete crash", once: []string{"unknown", "takes only an address", "--- FAIL: TestShape/"}, never: "defect",
+		scenarios: "check-then-delete crash", once: []string{"unknown", "--- FAIL: TestShape/"}, golden: true, never: "defect",
 	},
 	"ignores-context":          {build: deaf, scenarios: "failed-acquire", once: []string{"ignores-context: "}, never: "unknown"},
 	"ignores-context-accepted": {strategy: simtest.Strategy{Accept: []string{"ignores-context"}}, build: deaf, scenarios: "failed-acquire", passes: true, part: true},
@@ -303,7 +298,7 @@ var shapes = map[string]shape{
 			m.Extend = func(context.Context, time.Duration) error { panic("in Extend") }
 			return m
 		},
-		scenarios: "try-lock extend", once: []string{"panic: the lock's code panics, or ends its process (2 scenarios)"},
+		scenarios: "try-lock extend", golden: true,
 	},
 	"bare-extend": {
 		build: func(p *plain) *simtest.Methods {
@@ -343,49 +338,4 @@ var shapes = map[string]shape{
 // unreachable is the error of a lock that dials the address by itself.
 func unreachable(e simtest.Env) error {
 	return fmt.Errorf("dial tcp %s: network is unreachable", e.Redis.Options().Addr)
-}
-
-var shapeName = flag.String("shape", "", "the lock that TestShape tests")
-
-// TestShape is a user's test. TestShapes runs it in another process, because it often must fail.
-func TestShape(t *testing.T) {
-	sh, ok := shapes[*shapeName]
-	if !ok {
-		t.Skip("run by TestShapes")
-	}
-	s := sh.strategy
-	s.Like = cmp.Or(s.Like, "token")
-	if s.New == nil {
-		s.New = func(e simtest.Env) (lock.Locker, error) { return sh.build(newPlain(e)), nil }
-	}
-	if sh.passes && !sh.part && testneeds.IsNightly() {
-		sh.scenarios = ""
-		// plain does not clean up after an error, and has one token for all its acquires.
-		s.Accept = append(s.Accept, "acquire-leaves-key", "reused-token")
-	}
-	simtest.Test(t, s, strings.Fields(sh.scenarios)...)
-}
-
-func TestShapes(t *testing.T) {
-	for name, sh := range shapes {
-		t.Run(name, func(t *testing.T) {
-			if sh.slow {
-				testneeds.Nightly(t)
-			}
-			seeds := fmt.Sprint("-simrun.seeds=", max(sh.seeds, testneeds.Size(1, 3)))
-			out, err := exec.Command(os.Args[0], "-test.run=^TestShape$", "-shape="+name, seeds).CombinedOutput()
-			t.Logf("%s", out)
-			if passes := err == nil; passes != sh.passes {
-				t.Errorf("the test passes: %v, want %v", passes, sh.passes)
-			}
-			for _, want := range sh.once {
-				if n := strings.Count(string(out), want); n != 1 {
-					t.Errorf("the output has %q %d times, want once", want, n)
-				}
-			}
-			if sh.never != "" && strings.Contains(string(out), sh.never) {
-				t.Errorf("the output has %q", sh.never)
-			}
-		})
-	}
 }

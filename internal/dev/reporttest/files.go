@@ -14,13 +14,14 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files")
+// Update is the flag -update of each test that imports this package.
+var Update = flag.Bool("update", false, "rewrite the golden files and other generated files")
 
 // Golden compares got with the named file in testdata.
 func Golden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
-	if *update {
+	if *Update {
 		writeFile(t, path, got)
 	}
 	want, err := os.ReadFile(path)

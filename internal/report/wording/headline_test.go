@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
@@ -28,21 +29,28 @@ func resultsOf(rows ...string) (r results.Results) {
 }
 
 func TestHeadline(t *testing.T) {
-	for want, rows := range map[string][]string{
-		"✗ Wrong data in 1 of 2 scenarios with naive, never with fenced":            {"naive=stale-write fenced=holds", "naive=holds fenced=holds redlock=overlap"},
-		"✗ Two holders in 1 of 2 scenarios with naive, never with capped or fenced": {"naive=overlap capped=holds fenced=holds", "naive=holds capped=holds fenced=holds"},
-		"✗ 1 of 2 locks is broken":                                 {"naive=stale-write fenced=unknown", "naive=holds fenced=holds"},
-		"✗ 2 of 3 locks are broken":                                {"naive=overlap token=overlap redlock=holds"},
-		"✗ ours is broken: locked out":                             {"naive=holds ours=orphan"},
-		"✓ ours passes":                                            {"naive=overlap ours=holds"},
-		"✓ ours passes in 1 of 2 scenarios; the rest do not apply": {"ours=holds", "ours=does-not-apply"},
-		"? ours is inconclusive in 1 of 2 scenarios":               {"ours=holds", "ours=unknown"},
-		"– No scenario applies to ours":                            {"ours=does-not-apply"},
+	var sentences strings.Builder
+	for _, tt := range []struct {
+		want results.Guarantee
+		rows []string
+	}{
+		{results.Broken, []string{"naive=stale-write fenced=holds", "naive=holds fenced=holds redlock=overlap"}},
+		{results.Broken, []string{"naive=overlap capped=holds fenced=holds", "naive=holds capped=holds fenced=holds"}},
+		{results.Broken, []string{"naive=stale-write fenced=unknown", "naive=holds fenced=holds"}},
+		{results.Broken, []string{"naive=overlap token=overlap redlock=holds"}},
+		{results.Broken, []string{"naive=holds ours=orphan"}},
+		{results.Holds, []string{"naive=overlap ours=holds"}},
+		{results.Holds, []string{"ours=holds", "ours=does-not-apply"}},
+		{results.Unclear, []string{"ours=holds", "ours=unknown"}},
+		{results.NotApplicable, []string{"ours=does-not-apply"}},
 	} {
-		if g, sentence := Headline(resultsOf(rows...)); Sign(g)+" "+sentence != want {
-			t.Errorf("%q: got %s %s, want %s", rows, Sign(g), sentence, want)
+		g, sentence := Headline(resultsOf(tt.rows...))
+		if g != tt.want {
+			t.Errorf("%q: got %s, want %s", tt.rows, g, tt.want)
 		}
+		fmt.Fprintf(&sentences, "%q\n\t%s %s\n", tt.rows, Sign(g), sentence)
 	}
+	reporttest.Golden(t, "headlines.txt", []byte(sentences.String()))
 }
 
 func TestPatternsGroupScenariosByHarm(t *testing.T) {

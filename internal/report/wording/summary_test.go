@@ -3,6 +3,7 @@ package wording
 import (
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -28,10 +29,7 @@ func TestAHeadlineAccountsForEveryScenario(t *testing.T) {
 		s.Name = "ours"
 		r.Scenarios = append(r.Scenarios, results.Scenario{Name: name, Strategies: []results.Strategy{s}})
 	}
-	const want = "1 defect (8 scenarios: 1 fails, 2 are unknown, 2 pass, 1 shows only inherent limits, 1 does not apply, 1 shows accepted defects)"
-	if got := ReviewOf(r, "ours").Headline(); got != want {
-		t.Errorf("got  %s\nwant %s", got, want)
-	}
+	reporttest.Golden(t, "review-headline.txt", []byte(ReviewOf(r, "ours").Headline()+"\n"))
 }
 
 func TestOnlyAFailureHasACross(t *testing.T) {

@@ -82,8 +82,7 @@ func TestNotRunIsNoPass(t *testing.T) {
 	if g, sentence := Headline(r); g != results.Unclear {
 		t.Errorf("%s: %q", g, sentence)
 	}
-	_, got := LockHeadline(r, "watchdog")
-	if want := "watchdog is inconclusive in 2 of 3 scenarios"; got != want {
-		t.Errorf("%q, want %q", got, want)
+	if g, sentence := LockHeadline(r, "watchdog"); g != results.Unclear || !strings.Contains(sentence, "2 of 3") {
+		t.Errorf("%s: %q, want unknown in 2 of 3 scenarios", g, sentence)
 	}
 }

@@ -16,11 +16,12 @@ import (
 
 // The number of processes shows in the wall clock alone, in no other byte.
 func TestResultsDoNotDependOnTheNumberOfCores(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	root := t.TempDir()
 	load := func(procs string) (results.Results, []byte) {
 		dir := filepath.Join(root, procs)
-		Main([]string{"-scenario", "expiry,gc-pause", "-strategy", "naive,fenced", "-seeds", "4", "-procs", procs, "-out", dir, "-q"}, io.Discard, io.Discard)
+		Main([]string{"-scenario", "expiry,gc-pause", "-strategy", "naive,fenced", "-seeds", "4", "-procs", procs, "-out", dir, "-q", "-no-png"}, io.Discard, io.Discard)
 		r, err := reports.Read(dir)
 		if err != nil {
 			t.Fatal(err)

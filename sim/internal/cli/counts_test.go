@@ -42,14 +42,16 @@ func outputOf(t *testing.T, dir, args string) (string, int) {
 func TestCountsAreShown(t *testing.T) {
 	t.Parallel()
 	for name, args := range map[string]string{
-		"expiry":          "-scenario expiry -seeds 3",
-		"comparison":      Comparison + " -seeds 2",
+		"expiry":          "-scenario expiry -strategy naive,fenced -seeds 2",
+		"comparison":      testneeds.Size("expiry,hung-holder,pause-before-write,partition -strategy naive,capped", Comparison) + " -seeds 2",
 		"live-expiry":     "-scenario expiry -mode live",
 		"live-comparison": Comparison + " -mode live",
 	} {
 		t.Run(name, func(t *testing.T) {
 			if strings.HasPrefix(name, "live") {
 				testneeds.Nightly(t)
+			} else if name == "comparison" {
+				testneeds.InCI(t)
 			}
 			dir, terminal, r := runWithLostUpdates(t, args)
 			page, err := os.ReadFile(filepath.Join(dir, reports.ReportFile))

@@ -2,8 +2,8 @@ package cli
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -21,6 +23,7 @@ import (
 // The terminal, the page and the picture have the curves of results.json, and they rise at the
 // user's lease and cap.
 func TestCurvesAreShown(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
 	terminal, code := outputOf(t, dir, "curves -lease 6s -renew 2s -cap 4 -seeds 1 -q -out .")
@@ -28,20 +31,10 @@ func TestCurvesAreShown(t *testing.T) {
 	if err != nil || code != ExitPass {
 		t.Fatalf("exit code %d, %v:\n%s", code, err, terminal)
 	}
-	for _, lesson := range []string{
-		`naive +two holders and lost updates from 6(\.\d+)? s of work`,
-		`watchdog +no violation, and all work finishes, up to 2\d s of work`,
-		`capped +no violation, but unfinished work from 10 s of work`,
-	} {
-		if !regexp.MustCompile(lesson).MatchString(terminal) {
-			t.Errorf("the terminal lacks %s:\n%s", lesson, terminal)
-		}
-	}
-	stored, errResults := os.ReadFile(filepath.Join(dir, reports.ResultsFile))
-	page, errPage := os.ReadFile(filepath.Join(dir, reports.ReportFile))
-	if err := errors.Join(errResults, errPage, fitsSchema(t, "results.schema.json", stored)); err != nil {
-		t.Fatal(err)
-	}
+	reporttest.Golden(t, "curves.txt", []byte(terminal))
+	checkRises(t, *r.Curves)
+	page, err := os.ReadFile(filepath.Join(dir, reports.ReportFile))
+	must(t, err)
 	checkCurveRows(t, terminal, string(page), *r.Curves)
 
 	inline, file := picture.Curves(r).Chart(1000), picture.Curves(r).File()
@@ -60,6 +53,22 @@ func TestCurvesAreShown(t *testing.T) {
 	}
 	if again, code := outputOf(t, dir, "report ."); code != ExitPass || !strings.HasPrefix(again, terminal[:strings.Index(terminal, "exit 0")]) {
 		t.Errorf("report exits with %d, and prints:\n%s", code, again)
+	}
+}
+
+// checkRises checks the first length of work at which each lock has a count above 0.
+func checkRises(t *testing.T, c results.Curves) {
+	t.Helper()
+	rises := map[string]float64{}
+	for _, l := range c.Locks {
+		if i := slices.IndexFunc(l.Points, func(p results.CurvePoint) bool { return countsAt(p) != [3]int{} }); i >= 0 {
+			rises[l.Name] = l.Points[i].WorkMS
+		}
+	}
+	for lock, want := range map[string]float64{"naive": 6000, "watchdog": 0, "capped": 10_000} {
+		if got := rises[lock]; math.Abs(got-want) > want/10 {
+			t.Errorf("the counts of %s rise at %v ms of work, want about %v", lock, got, want)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockfile"
@@ -14,8 +15,13 @@ import (
 )
 
 func TestExplainKnowsEveryRegistry(t *testing.T) {
+	// Each call of explain builds the glossary anew, so only one of its names of each kind goes through explain.
+	defined := map[string][]string{}
+	for _, e := range glossary() {
+		defined[e.name] = append(defined[e.name], e.text)
+	}
 	for kind, names := range map[string][]string{
-		"":                append(scenarios.Names(), "sweep-brisk", "sweep-brisk-b-set2-drop-reply"),
+		"":                scenarios.Names(),
 		"Defect ":         cause.Names(cause.Defect),
 		"Inherent limit ": cause.Names(cause.Limit),
 		"Lock ":           strategyNames(),
@@ -29,8 +35,14 @@ func TestExplainKnowsEveryRegistry(t *testing.T) {
 		"Verdict ":        {"pass", "fail"},
 		"Result ":         {"unknown", "holds", "broken", "does-not-apply", "defect", "accepted", "limit"},
 	} {
-		for _, name := range names {
-			texts, err := explain(&env{err: io.Discard}, name)
+		if kind == "" {
+			names = append(testneeds.AllInCI(t, 10, names), "sweep-brisk", "sweep-brisk-b-set2-drop-reply")
+		}
+		for i, name := range names {
+			texts, err := defined[name], error(nil)
+			if i == 0 || kind == "" {
+				texts, err = explain(&env{err: io.Discard}, name)
+			}
 			got := "\n" + strings.Join(texts, "\n")
 			if title := "\n" + kind + name + ":"; err != nil || !strings.Contains(got, title) {
 				t.Errorf("explain %s lacks %q: %v%s", name, title, err, got)

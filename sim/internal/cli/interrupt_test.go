@@ -20,6 +20,7 @@ import (
 // Ctrl-C in the middle of a long run, or the hangup of its terminal, keeps what is
 // done, marks it, and exits as unknown.
 func TestInterrupt(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	for _, s := range testneeds.Size([]os.Signal{os.Interrupt}, []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}) {
 		t.Run(s.String(), func(t *testing.T) {
@@ -30,6 +31,7 @@ func TestInterrupt(t *testing.T) {
 
 // timeout(1) sends its signal twice. This sends it until the process has exited.
 func TestRepeatedSIGTERMLosesNothing(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	checkInterrupted(t, nil, func(p *os.Process) error {
 		go func() {

@@ -2,12 +2,9 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -16,7 +13,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 )
@@ -118,71 +114,6 @@ func (l *locker) Release(ctx context.Context) error {
 		return lock.ErrNotHeld
 	}
 	return err
-}
-
-func TestScripts(t *testing.T) {
-	t.Parallel()
-	runScripts(t, "testdata/script")
-}
-
-// runScripts runs the scripts of a folder. $EXAMPLES is the folder of that name,
-// $NOWHERE an address that refuses connections, and [nightly] a condition.
-func runScripts(t *testing.T, dir string) {
-	t.Helper()
-	examples, err := filepath.Abs("../../../examples")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed := nowhere(t)
-	testscript.Run(t, testscript.Params{
-		Dir: dir,
-		Setup: func(e *testscript.Env) error {
-			e.Setenv("EXAMPLES", examples)
-			e.Setenv("NOWHERE", closed)
-			e.Values["test"] = e.T()
-			return nil
-		},
-		Condition: func(name string) (bool, error) {
-			if name != "nightly" {
-				return false, fmt.Errorf("unknown condition %q", name)
-			}
-			return testneeds.IsNightly(), nil
-		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": exits,
-		},
-	})
-}
-
-// exits CODE runs simrun with the arguments that follow and wants that very
-// exit code, which `! exec` does not tell apart.
-func exits(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) < 1 {
-		ts.Fatalf("usage: exits CODE arguments...")
-	}
-	var err error
-	testneeds.Undisturbed(ts.Value("test").(testneeds.Test), func() string {
-		err = ts.Exec("simrun", args[1:]...)
-		return disturbance(ts.ReadFile("stdout"))
-	})
-	got := 0
-	if e := (*exec.ExitError)(nil); err != nil {
-		if !errors.As(err, &e) {
-			ts.Fatalf("%v", err)
-		}
-		got = e.ExitCode()
-	}
-	if fmt.Sprint(got) != args[0] {
-		ts.Fatalf("exit code is %d, want %s", got, args[0])
-	}
-}
-
-// disturbance returns simrun's output if it found the machine too busy for a live run, or else "".
-func disturbance(output string) string {
-	if strings.Contains(output, "the machine disturbed the run") {
-		return output
-	}
-	return ""
 }
 
 // bound ends a test that would otherwise wait for ever. Nothing asserts on it.

@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports"
 )
 
 // The example program tests a lock that simrun does not know, in children of
 // its own.
 func TestAProgramBringsItsOwnLock(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "ownlock")
@@ -33,10 +34,13 @@ func TestAProgramBringsItsOwnLock(t *testing.T) {
 		t.Errorf("list exits %d:\n%s", code, out)
 	}
 	// No scenario expects anything of this lock, so its defects decide the verdict.
-	out, code := run("-scenario", "expiry", "-strategy", "ours", "-seeds", "1", "-v")
-	if code != ExitFail || !strings.Contains(out, "-accept no-renewal,loss-not-reported") || !strings.Contains(out, "ownlock -scenario expiry -strategy ours -seed 1") ||
-		!strings.Contains(out, "ours  ✗ wrong data in 1 of 1 run") || !strings.Contains(out, "1 result not as expected") ||
-		!strings.Contains(out, "expiry, ours, seed 1: stale-write: ") {
+	out, code := run("-scenario", "expiry", "-strategy", "ours", "-seeds", "1", "-no-png", "-out", "r")
+	if code != ExitFail || !strings.Contains(out, "-accept no-renewal,loss-not-reported") || !strings.Contains(out, "ownlock -scenario expiry -strategy ours -seed 1") {
 		t.Errorf("exits %d:\n%s", code, out)
+	}
+	r, err := reports.Read(filepath.Join(dir, "r"))
+	must(t, err)
+	if cell := r.Scenarios[0].Strategies[0]; cell.Name != "ours" || cell.Violations["stale-write"].Runs != 1 {
+		t.Errorf("%s has the violations %v, want a stale write of ours", cell.Name, cell.Violations)
 	}
 }

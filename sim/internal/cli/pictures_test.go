@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim/internal/cli"
 )
@@ -52,7 +53,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 			}
 			file := "../../../docs/" + tt.name + ".png"
 			got, err := os.ReadFile(file)
-			if *update {
+			if *reporttest.Update {
 				got, err = want, os.WriteFile(file, want, 0o644)
 			}
 			if err != nil {

@@ -80,7 +80,7 @@ func TestLiveRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	dead, web := nowhere(t), webServer(t)
-	for _, tt := range []struct {
+	for _, tt := range testneeds.AllInCI(t, 5, []struct {
 		name string
 		args []string
 		says []string
@@ -104,7 +104,7 @@ func TestLiveRefuses(t *testing.T) {
 		{"a scale below none", []string{"-scale", "-30"}, []string{`"-30"`, "from 1 to 1000"}},
 		{"a scale that is no number", []string{"-scale", "NaN"}, []string{`"NaN"`, "from 1 to 1000"}},
 		{"a scale without bound", []string{"-scale", "+Inf"}, []string{`"+Inf"`, "from 1 to 1000"}},
-	} {
+	}) {
 		for _, mode := range testneeds.Size([]string{"live"}, []string{"live", "both"}) {
 			t.Run(tt.name+"/"+mode, func(t *testing.T) {
 				cmd := simrun(t, append([]string{"-scenario", "expiry", "-mode", mode, "-out", "r"}, tt.args...)...)

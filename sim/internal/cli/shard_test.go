@@ -65,6 +65,7 @@ func simrunIn(t *testing.T, dir string, env []string, args ...string) (*exec.Cmd
 // What docs/scale.md does on many machines, done on one: as many processes as pods, two of
 // which are killed and started again, give what one run gives.
 func TestManyProcessesGiveWhatOneGives(t *testing.T) {
+	testneeds.InCI(t)
 	run := manifestArguments(t, "shards.yaml", "$.spec.template.spec.containers[0]")
 	run[slices.Index(run, "-scenario")+1] = "expiry"
 	run[slices.Index(run, "-seeds")+1] = strconv.Itoa(10 * shardsOfTest)

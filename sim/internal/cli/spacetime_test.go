@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/scenarios"
@@ -37,7 +38,7 @@ faults:
 	if err := reports.SpaceTime(&want, out.Header, out.Events, out.Report.Violations[0]); err != nil {
 		t.Fatal(err)
 	}
-	if *update {
+	if *reporttest.Update {
 		if err := os.WriteFile(path, want.Bytes(), 0o644); err != nil {
 			t.Fatal(err)
 		}

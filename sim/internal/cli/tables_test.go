@@ -2,7 +2,6 @@ package cli_test
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/dev/known"
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/quote"
@@ -21,8 +21,6 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/cli"
 )
-
-var update = flag.Bool("update", false, "rewrite the tables and pictures of the docs")
 
 // The generated tables of the docs match the registries.
 func TestTables(t *testing.T) {
@@ -49,7 +47,7 @@ func TestTables(t *testing.T) {
 			case !found || !closed:
 				t.Fatalf("%s has no %q, or no %q after it", table.path, begin, end)
 			case rows == table.rows:
-			case *update:
+			case *reporttest.Update:
 				if err := os.WriteFile(path, []byte(before+begin+table.rows+end+after), 0o644); err != nil {
 					t.Fatal(err)
 				}

@@ -16,10 +16,11 @@ import (
 
 // A viewer drops slices of one track that overlap without one being in the other.
 func TestSlicesOfATraceNest(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
-	Main([]string{"-scenario", testneeds.Size("gc-pause", "expiry,gc-pause,standby,partition,redis-restart,slow-replies,failover"), "-seeds", "1", "-out", dir, "-q"}, io.Discard, io.Discard)
-	Main([]string{"-scenario", overlappingFaults(t), "-strategy", "naive,guarded", "-seeds", "1", "-out", filepath.Join(dir, "faults"), "-q"}, io.Discard, io.Discard)
+	Main([]string{"-scenario", testneeds.Size("gc-pause", "expiry,gc-pause,standby,partition,redis-restart,slow-replies,failover"), "-seeds", "1", "-out", dir, "-q", "-no-png"}, io.Discard, io.Discard)
+	Main([]string{"-scenario", overlappingFaults(t), "-strategy", "naive,guarded", "-seeds", "1", "-out", filepath.Join(dir, "faults"), "-q", "-no-png"}, io.Discard, io.Discard)
 	traces, _ := filepath.Glob(filepath.Join(dir, "*", "*", "trace.json"))
 	more, _ := filepath.Glob(filepath.Join(dir, "*", "*", "*", "trace.json"))
 	further := 0

@@ -17,7 +17,6 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
 )
 
@@ -34,7 +33,7 @@ func TestMain(m *testing.M) {
 // since much of it must fail.
 func TestSubject(t *testing.T) {
 	token := func(e strategy.Env) (lock.Locker, error) {
-		return lock.NewToken(e.Redis, e.Key, lock.WithLease(e.Lease))
+		return lock.NewToken(e.Redis, e.Key, lock.WithLease(e.Lease), lock.WithJitter(e.Jitter))
 	}
 	long := strategy.Strategy{Like: "token", New: func(e strategy.Env) (lock.Locker, error) {
 		e.Lease *= 9 // no scenario can be scaled to it
@@ -108,7 +107,7 @@ func TestSubject(t *testing.T) {
 	case "fails in a scenario that started early":
 		naive, _ := strategy.Lookup("naive")
 		Test(t, strategy.Strategy{New: naive.New})
-	case "is swept":
+	case "is swept", "replays a run of the sweep":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "release-not-retried", "late-grant-trusted"}}, "sweep")
 	case "livelocks":
 		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) { return doubter{door{e}}, nil }}, calm, "crash", "expiry", "overrun")
@@ -174,57 +173,6 @@ type spinner struct{}
 func (spinner) Acquire(context.Context) (lock.Lease, error) {
 	for spun := 0; ; spun++ {
 		spun &= 0xff
-	}
-}
-
-func TestWhatATestSaysOfItsLock(t *testing.T) {
-	t.Setenv("GODEBUG", "randseednop=1") // as in a module without a godebug line
-	for _, tt := range []struct {
-		subject string
-		flags   string
-		want    []string // in this order
-		passes  bool
-	}{
-		{"two locks of one name", "-test.count=2 -test.v", []string{
-			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
-			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
-		}, false},
-		{"panics", "", []string{"--- FAIL: TestSubject/calm ", "1 defect", "gotest_test.go:", "panic: ", "(2 scenarios)", "the lock is broken"}, false},
-		{"fails at the second start", "", []string{"--- FAIL: TestSubject/calm ", "TestSubject must reach this call again", "no port is free"}, false},
-		{"is explored", "", []string{"non-atomic-acquire: ", " without any fault, in ", "fix: ", "clients: 2\n", "1 run explored"}, false},
-		{"is explored too late", "", []string{"ran out of time after searching for 0s of 1h0m0s"}, false},
-		{"runs out of time", "-simrun.out=" + t.TempDir(), []string{"ran out of time after 1 of 3 scenarios", "(1 scenario passes)"}, false},
-		{"passes", "", []string{"TestSubject: no defect found (2 scenarios: 1 passes, 1 shows only inherent limits)\n", "except for paused-holder"}, true},
-		{"draws from math/rand", "-simrun.seeds=20", []string{"of a child\nTestSubject: no defect found (1 scenario passes)\n"}, true},
-		{"fails and cannot be repeated", "-simrun.seed=1", []string{"enters before client", "damage ", results.Repeatable, "1 defect", "no-renewal: ", "also:   causes loss-not-reported", "fix:    extend the key", `Accept: []string{"no-renewal", "loss-not-reported"}`}, false},
-		{"cannot be judged", "", []string{"--- FAIL: TestSubject/few ", "unknown, which does not pass: "}, false},
-		{subject: "cannot be repeated", flags: "-simrun.seeds=20 -test.v", passes: true, want: []string{"passes in 20 runs", results.Repeatable, "(1 scenario passes)"}},
-		{"takes the name of another", "", []string{`"naive" is the name of a reference lock`}, false},
-		{"meets no scenario", "", []string{results.NoneApplies, "1 scenario does not apply"}, false},
-		{"has a long lease", "-simrun.seeds=1", []string{"5 scenarios: 2 are unknown", "too long for 2 scenarios", "pass Env.Lease"}, false},
-		{"fails in a scenario that started early", "-test.failfast", []string{"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'"}, false},
-		{"is swept", "", []string{"--- FAIL: TestSubject/sweep ", "Minor defects", "lock/naive.go:", "acquire-not-idempotent: ", "Sweep (each fault at each Redis message): ", " single faults at ", ": 1 defect"}, false},
-		{"is swept", "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", []string{"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "the reply is lost", "1 minor defect", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'"}, false},
-		{"livelocks", "", []string{"floods Redis or livelocks; gave up after 3 of 4 scenarios", "livelock: "}, false},
-		{"accepts", "", []string{"no new defect", "Accepted: no-renewal, loss-not-reported", "not seen in these runs: no-expiry;"}, true},
-		{"accepts too much", "", []string{`accept it for one scenario, as "unknown:SCENARIO"`}, false},
-		{"misspells", "", []string{`did you mean "expiry"?`}, false},
-	} {
-		t.Run(tt.subject, func(t *testing.T) {
-			args := []string{"-test.run=^TestSubject$", "-subject=" + tt.subject, "-simrun.seeds=2"}
-			out, err := exec.Command(os.Args[0], append(args, strings.Fields(tt.flags)...)...).CombinedOutput()
-			if passes := err == nil; passes != tt.passes {
-				t.Errorf("the test passes: %v, want %v", passes, tt.passes)
-			}
-			rest := string(out)
-			for _, want := range tt.want {
-				_, after, found := strings.Cut(rest, want)
-				if !found {
-					t.Fatalf("no %q, in this order, in\n%s", want, out)
-				}
-				rest = after
-			}
-		})
 	}
 }
 

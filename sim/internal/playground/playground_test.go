@@ -87,6 +87,9 @@ func TestBothEndsOfEverySliderAreValid(t *testing.T) {
 		if want := featured[story.Name].parameter; want != "" && story.Sliders[0].Name != want {
 			t.Errorf("%s has no slider for %s", story.Name, want)
 		}
+		if story.Title == "" && !testneeds.IsCI() {
+			continue // a plain go test tries only the featured scenarios
+		}
 		for _, s := range story.Sliders {
 			for _, ms := range []int64{s.Min, s.Max} {
 				if _, err := (Setup{Scenario: story.Name, Numbers: map[string]int64{s.Name: ms}}).source(); err != nil || ms%s.Step != 0 {

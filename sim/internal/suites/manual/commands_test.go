@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -41,6 +42,9 @@ var (
 	commandLike = regexp.MustCompile(`(?m)^ *(\$|simrun|go|make|cd) `)
 )
 
+// everyTime lists the pages whose commands run in a plain go test. The others run in CI.
+var everyTime = []string{"docs/lock-specs.md"}
+
 func TestCommands(t *testing.T) {
 	for _, page := range pages(t) {
 		if page != "README.md" && !strings.HasPrefix(page, "docs/") && !strings.HasPrefix(page, "examples/") {
@@ -48,6 +52,7 @@ func TestCommands(t *testing.T) {
 		}
 		t.Run(strings.TrimPrefix(page, "docs/"), func(t *testing.T) {
 			sh, old := newShell(t), read(t, page)
+			sh.onlyInCI = !slices.Contains(everyTime, page)
 			now := fenced.ReplaceAllStringFunc(old, func(block string) string {
 				m := fenced.FindStringSubmatch(block)
 				return strings.Replace(block, m[2], runBlock(t, sh, m[1], m[2]), 1)
@@ -100,6 +105,9 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 	}
 	t.Run(strings.ReplaceAll(command, "/", " "), func(t *testing.T) {
 		skipUnlessRunnable(t, command)
+		if sh.onlyInCI {
+			testneeds.InCI(t)
+		}
 		want := "0"
 		if m := exitComment.FindStringSubmatch(command); m != nil {
 			want = m[1]

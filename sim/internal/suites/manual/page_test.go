@@ -1,5 +1,5 @@
 // Package manual tests the README and the pages under docs: their commands, quoted
-// output and links.
+// output, links and JSON Schemas.
 //
 // A block marked sh holds one command per line. In a block marked console, commands begin
 // with "$ " and are followed by their output; a line "…" stands for omitted lines. A

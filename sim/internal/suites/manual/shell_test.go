@@ -34,6 +34,8 @@ type shell struct {
 	bin    string // holds simrun and run-here
 	dir    string // the working directory
 	source string // the folder of the checkout that dir stands for
+
+	onlyInCI bool // a plain go test skips the commands
 }
 
 func newShell(t *testing.T) *shell {

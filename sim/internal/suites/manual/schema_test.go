@@ -1,4 +1,6 @@
-package cli
+//go:build unix
+
+package manual
 
 import (
 	"bytes"
@@ -9,14 +11,16 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim"
 )
 
 // fitsSchema checks a file against a published JSON Schema.
 func fitsSchema(t *testing.T, schema string, file []byte) error {
 	t.Helper()
-	s, err := jsonschema.NewCompiler().Compile(filepath.Join("../../../docs/schema", schema))
+	s, err := jsonschema.NewCompiler().Compile(filepath.Join(root, "docs", "schema", schema))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,17 +33,17 @@ func fitsSchema(t *testing.T, schema string, file []byte) error {
 
 func TestResultsFitTheirSchema(t *testing.T) {
 	t.Parallel()
-	root := t.TempDir()
+	folder := t.TempDir()
 	run := func(name string, args ...string) []byte {
-		dir := filepath.Join(root, name)
-		Main(append(args, "-out", dir, "-q"), io.Discard, io.Discard)
+		dir := filepath.Join(folder, name)
+		sim.Main(append(args, "-out", dir, "-q", "-no-png"), io.Discard, io.Discard)
 		b, err := os.ReadFile(filepath.Join(dir, reports.ResultsFile))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return b
 	}
-	strict := filepath.Join(root, "strict.yaml")
+	strict := filepath.Join(folder, "strict.yaml")
 	if err := os.WriteFile(strict, []byte("name: strict\nsummary: Fails.\nwork: 45s\nexpect:\n  token: {overlap: none}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -54,11 +58,17 @@ func TestResultsFitTheirSchema(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+	if testneeds.IsCI() {
+		curves := run("curves", "curves", "-lease", "2s", "-work", "1s..3s", "-seeds", "1")
+		if err := fitsSchema(t, "results.schema.json", curves); err != nil {
+			t.Errorf("curves: %v", err)
+		}
+	}
 	if fitsSchema(t, "results.schema.json", bytes.Replace(one, []byte(`"mode"`), []byte(`"moed"`), 1)) == nil {
 		t.Error("the schema accepts a field that does not exist")
 	}
 
-	virtual, err := reports.Read(filepath.Join(root, "many"))
+	virtual, err := reports.Read(filepath.Join(folder, "many"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,10 +84,10 @@ func TestResultsFitTheirSchema(t *testing.T) {
 	}
 	a := results.Agree(virtual, results.Side{Folder: "live", Results: live})
 	a.Made = virtual.Made
-	if err := reports.WriteAgreement(root, a, "sim", "live"); err != nil {
+	if err := reports.WriteAgreement(folder, a, "sim", "live"); err != nil {
 		t.Fatal(err)
 	}
-	b, err := os.ReadFile(filepath.Join(root, reports.AgreementFile))
+	b, err := os.ReadFile(filepath.Join(folder, reports.AgreementFile))
 	if err != nil || len(a.Verdicts) == 0 {
 		t.Fatal(err, a.Verdicts)
 	}

@@ -1,0 +1,3 @@
+acquire: SET KEY TOKEN NX PX LEASE
+release: DELEX KEY IFEQ TOKEN
+retry: 1s
