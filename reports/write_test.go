@@ -241,8 +241,11 @@ func TestReportSize(t *testing.T) {
 		{"all", 14, 1500, 5 << 20},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if tc.name != "expiry" {
+			switch tc.name {
+			case "one with long runs":
 				testneeds.InCI(t)
+			case "all":
+				testneeds.Nightly(t)
 			}
 			dir := t.TempDir()
 			var names []string
