@@ -34,7 +34,8 @@ func (c *loseReplies) EvalSha(ctx context.Context, sha string, keys []string, ar
 }
 
 func TestCleanUpOfAClientIsBounded(t *testing.T) {
-	each(t, testneeds.AllInCI(t, 2, []string{"guarded", "redlock"}), func(w *world, s string) {
+	testneeds.InCI(t)
+	each(t, []string{"guarded", "redlock"}, func(w *world, s string) {
 		rdb, _ := w.client()
 		c := &loseReplies{Client: rdb}
 		try := func(key string) error {

@@ -23,7 +23,7 @@ var styles = []struct {
 	lease, renew     time.Duration
 	scenario         string
 	want             results.Verdict
-	nightly          bool
+	inCI             bool
 }{
 	{"like token", "token", "token", 0, 0, longWork, results.Pass, false},
 	{"worse than token", "naive", "token", 0, 0, longWork, results.Fail, true},
@@ -57,8 +57,8 @@ func RegisterStyles() {
 func TestOnlyADefectFailsALock(t *testing.T) {
 	for _, style := range styles {
 		t.Run(style.name, func(t *testing.T) {
-			if style.nightly {
-				testneeds.Nightly(t)
+			if style.inCI {
+				testneeds.InCI(t)
 			}
 			r := judged(t, style.name, 1, 0, style.scenario)
 			if v, why := r.Verdict(); v != style.want || len(r.Found) == 0 {

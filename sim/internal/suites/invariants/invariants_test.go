@@ -70,6 +70,7 @@ var fixedTrials = map[string]trial{
 func drawAny(n int) trial { return draw(n, allFaults) }
 
 func TestLimitNeedsItsFault(t *testing.T) {
+	testneeds.InCI(t)
 	forTrials(t, fixedTrials, testneeds.Size(12, 1000), drawAny, func(t *testing.T, plain trial) {
 		variants := []trial{plain}
 		for _, a := range additions {

@@ -78,8 +78,9 @@ func TestAWorkerDeclaresItsLock(t *testing.T) {
 	} {
 		t.Run(lock, func(t *testing.T) {
 			if lock != full {
-				testneeds.Nightly(t)
+				testneeds.InCI(t)
 			}
+			t.Parallel()
 			out, err := runDeclaring(t, lock, "", 1)
 			if err != nil {
 				t.Fatal(err)

@@ -46,7 +46,8 @@ var keyless = []struct {
 
 // The flaws are found by who is inside.
 func TestLocksWithoutAnOwnersKeyAreJudgedBySections(t *testing.T) {
-	for _, l := range testneeds.AllInCI(t, 2, keyless) {
+	testneeds.InCI(t)
+	for _, l := range keyless {
 		t.Run(l.name, func(t *testing.T) {
 			if found := judged(t, builtin(t, l.scenario), l.permits, l.broken); found[l.property] == "" {
 				t.Errorf("the flaw is no %s, but %q", l.property, found)
@@ -64,8 +65,7 @@ var hard = []string{
 // Without the flaw there is no alarm and no doubt, also where a fault waits for the key to
 // be taken or removes it.
 func TestLocksWithoutAnOwnersKeyRaiseNoAlarm(t *testing.T) {
-	testneeds.InCI(t)
-	for _, l := range keyless {
+	for _, l := range testneeds.AllInCI(t, 5, keyless) {
 		t.Run(l.name, func(t *testing.T) {
 			for _, name := range append(testneeds.Sample(t, 3, hard), l.scenario) {
 				if found := judged(t, builtin(t, name), l.permits, l.mended); len(found) > 0 {

@@ -2,6 +2,7 @@ package virtual_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -84,7 +85,7 @@ func TestLocksOverSeveralServers(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if tt.breach == "stuck" { // its waiters poll five servers for whole leases
+			if tt.breach == "stuck" || strings.HasPrefix(tt.scenario, cutOff) { // waiters poll five servers for whole leases
 				testneeds.InCI(t)
 			}
 			s := scenario(t, tt.scenario)
