@@ -155,7 +155,7 @@ var prefixes = []struct {
 	{module + "/lock", Lock},
 	{module + "/examples", Lock},
 	{module + "/sim/internal/suites/hostile", Lock},
-	{module + "/sim/internal/suites/matrix", Lock},
+	{module + "/sim/internal/suites/kit", Lock},
 	{module, Simrun},
 	{miniredis, Bundled},
 	{"github.com/Shopify/toxiproxy/v2", Bundled},

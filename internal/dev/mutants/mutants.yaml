@@ -11,7 +11,7 @@
     if redis.call('exists', KEYS[1]) == 1 then
   tests:
     - ./lock .
-    - ./sim/internal/suites/library TestLibraryHolds/expiry/token
+    - ./sim/internal/suites/library TestLibraryHolds/token/expiry
 
 - name: 'watchdog: release without an owner check'
   file: lock/lua/release.lua
@@ -19,7 +19,7 @@
   new: "redis.call('del', lock)"
   tests:
     - ./lock TestRelease
-    - ./sim/internal/suites/library TestLibraryHolds/pause-before-write
+    - ./sim/internal/suites/library TestLibraryHolds//pause-before-write
 
 - name: 'watchdog: renewal without an owner check'
   file: lock/lua/renew.lua
@@ -29,7 +29,7 @@
     if redis.call('exists', KEYS[1]) == 0 then
   tests:
     - ./lock .
-    - ./sim/internal/suites/library TestLibraryHolds/gc-pause
+    - ./sim/internal/suites/library TestLibraryHolds//gc-pause
 
 - name: 'capped: releases before it cancels'
   file: lock/capped.go
@@ -37,7 +37,7 @@
   new: "\thd.forfeit(); hd.lose(ErrRenewalCapped)"
   tests:
     - ./lock TestCap
-    - ./sim/internal/suites/library TestLibraryHolds/overrun/capped
+    - ./sim/internal/suites/library TestLibraryHolds/capped/overrun
 
 - name: 'capped: does not wait for the rollback'
   file: lock/capped.go
@@ -45,7 +45,7 @@
   new: '0'
   tests:
     - ./lock TestCap
-    - ./sim/internal/suites/library TestLibraryHolds/overrun/capped
+    - ./sim/internal/suites/library TestLibraryHolds/capped/overrun
 
 - name: 'guarded: counts the lease from after the acquisition''s reply'
   file: lock/acquire.go
@@ -60,7 +60,7 @@
   new: 'hd.prolongLocked(time.Now(), hd.cfg.lease)'
   tests:
     - ./lock TestGuardCounts
-    - ./sim/internal/suites/library TestLibraryHolds/slow-replies/guarded
+    - ./sim/internal/suites/library TestLibraryHolds/guarded/slow-replies
 
 - name: 'guarded: no margin for drift'
   file: lock/guarded.go
@@ -82,7 +82,7 @@
   new: "counter and 1 or 0"
   tests:
     - ./lock TestFence
-    - ./sim/internal/suites/library TestLibraryHolds/pause-before-write/fenced
+    - ./sim/internal/suites/library TestLibraryHolds/fenced/pause-before-write
 
 - name: 'watchdog: a resent acquire is refused by its own key'
   file: lock/lua/acquire.lua
@@ -90,7 +90,7 @@
   new: 'if false then'
   tests:
     - ./lock TestResent
-    - ./sim/internal/suites/library TestLibraryHolds/reply-lost/watchdog
+    - ./sim/internal/suites/library TestLibraryHolds/watchdog/reply-lost
 
 - name: 'all locks: a release ends with its context'
   file: lock/release.go
@@ -238,7 +238,7 @@
   new: 'return false && canWin &&'
   tests:
     - ./lock TestSplitVote
-    - ./sim/internal/suites/library TestLibraryHolds/redlock-try/redlock
+    - ./sim/internal/suites/library TestLibraryHolds/redlock/redlock-try
 
 - name: 'all locks: each failed clean-up has a goroutine that retries'
   file: lock/cleaner.go
@@ -261,21 +261,21 @@
   old: "\tp.Stop.Stop()\n\treturn p.Stop.Open,"
   new: "\t_ = p\n\treturn func() {},"
   tests:
-    - ./sim/internal/suites/library TestLibraryHolds/gc-pause
+    - ./sim/internal/suites/library TestLibraryHolds//gc-pause
 
 - name: 'world: a clock jump does not move the clock'
   file: internal/redis/miniserver/clock.go
   old: '	c.shown = c.shown.Add(d)'
   new: ''
   tests:
-    - ./sim/internal/suites/library TestLibraryHolds/clock-jump
+    - ./sim/internal/suites/library TestLibraryHolds//clock-jump
 
 - name: 'world: a restart keeps the data'
   file: internal/redis/miniserver/server.go
   old: '	s.Mini.FlushAll()'
   new: ''
   tests:
-    - ./sim/internal/suites/library TestLibraryHolds/redis-restart/naive
+    - ./sim/internal/suites/library TestLibraryHolds/naive/redis-restart
 
 - name: 'world: OOM stops a script halfway'
   file: internal/redis/miniserver/scripts.go
@@ -297,7 +297,7 @@
   new: 'r.receive(now)'
   tests:
     - ./internal/redis/miniserver .
-    - ./sim/internal/suites/library TestLibraryHolds/failover/naive
+    - ./sim/internal/suites/library TestLibraryHolds/naive/failover
 
 - name: 'watchdog: one failed renewal ends them all'
   file: lock/watchdog.go
@@ -305,28 +305,28 @@
   new: "\tif !hd.over && err == nil {"
   tests:
     - ./lock TestLockIsKept
-    - ./sim/internal/suites/library TestLibraryHolds/redis-restart-kept/watchdog
+    - ./sim/internal/suites/library TestLibraryHolds/watchdog/redis-restart-kept
 
 - name: 'world: a lost reply arrives'
   file: sim/internal/world/virtual/tampering.go
   old: "t := c.fate(replies); t != nil {"
   new: "t := c.fate(replies); t != nil && false {"
   tests:
-    - ./sim/internal/suites/library TestLibraryHolds/reply-lost
+    - ./sim/internal/suites/library TestLibraryHolds//reply-lost
 
 - name: 'resource: an old fencing token is accepted'
   file: sim/internal/world/engine/resource.go
   old: '	refused := e.Fence > 0 && e.Fence < r.fence'
   new: '	refused := false'
   tests:
-    - ./sim/internal/suites/library TestLibraryHolds/delayed-write/fenced
+    - ./sim/internal/suites/library TestLibraryHolds/fenced/delayed-write
 
 - name: 'world: a fault never fires'
   file: sim/internal/world/engine/nemesis.go
   old: '		return who, f.seen%f.plan.Every == 0'
   new: '		return who, false'
   tests:
-    - ./sim/internal/suites/library TestLibraryHolds/gc-pause/naive
+    - ./sim/internal/suites/library TestLibraryHolds/naive/gc-pause
 
 # A live world that is wrong in one line.
 
@@ -601,14 +601,14 @@
   old: "const least = 2"
   new: "const least = 1"
   tests:
-    - ./sim/internal/suites/matrix TestCatalogue/^cap
+    - ./internal/history/cause TestRecorded
 
 - name: "cause: any fault excuses an abort"
   file: internal/history/cause/limit_cut_off.go
   old: "needless := a.blip() &&"
   new: "needless := false && a.blip() &&"
   tests:
-    - ./sim/internal/suites/matrix TestCatalogue/gives-up-early
+    - ./internal/history/cause TestRecorded
 
 - name: "pool: a failure is not confirmed in a new process"
   file: sim/internal/runner/pool/fresh.go
@@ -670,7 +670,7 @@
   old: "if read == nil {"
   new: "if read == nil || condition {"
   tests:
-    - ./sim/internal/suites/matrix TestCatalogue/trusts-client-clock
+    - ./internal/history/cause TestRecorded
 
 - name: "sweep: a defect counts as accepted"
   file: sim/internal/search/explore/findings.go
@@ -693,21 +693,21 @@
   old: "c.Reads && other != nil && other.Reads"
   new: "c.Reads"
   tests:
-    - ./sim/internal/suites/matrix TestReadWriteLocks
+    - ./internal/history/cause TestRecorded
 
 - name: 'a release ends the lease of a dead reader'
   file: internal/history/check/stuck.go
   old: "max(e.At, s.lingers)"
   new: "e.At"
   tests:
-    - ./sim/internal/suites/matrix TestReadWriteLocks
+    - ./internal/history/cause TestRecorded
 
 - name: 'readers may wait for each other'
   file: internal/history/check/sharing.go
   old: "len(st.Inside) == 1"
   new: "len(st.Inside) == 2"
   tests:
-    - ./sim/internal/suites/matrix TestReadWriteLocks
+    - ./internal/history/cause TestRecorded
 
 - name: 'a panic at a rival gives neighbours to a lock that ignores the database'
   file: sim/internal/world/engine/neighbours.go
@@ -742,42 +742,42 @@
   old: "strategy.EndJob(lease)"
   new: "_ = lease"
   tests:
-    - ./sim/internal/suites/matrix TestShutdown
+    - ./sim/internal/suites/matrix TestRecordAgain/shutdown
 
 - name: 'a shutdown excuses the end of the renewals'
   file: internal/history/cause/limit_early_close.go
   old: " && !a.abandoned(a.end())"
   new: ""
   tests:
-    - ./sim/internal/suites/matrix TestShutdown
+    - ./internal/history/cause TestRecorded
 
 - name: 'a cap that meets a shutdown counts as a defect'
   file: internal/history/cause/shutdown.go
   old: "!h.capped(nil) || h.workedLonger(due-h.entered.At)"
   new: "true"
   tests:
-    - ./sim/internal/suites/matrix TestShutdown
+    - ./internal/history/cause TestRecorded
 
 - name: 'a release may give back a permit that it has lost'
   file: internal/history/cause/permit.go
   old: "lost || t.repeatsChange(request)"
   new: "lost && t.repeatsChange(request)"
   tests:
-    - ./sim/internal/suites/presets TestCausesOfSemaphores
+    - ./internal/history/cause TestRecorded
 
 - name: 'a key that half a script left counts as held'
   file: internal/history/cause/limit_forbidden_command.go
   old: "denial != nil && !granted"
   new: "denial != nil && granted"
   tests:
-    - ./sim/internal/suites/subtle TestHalfAScriptGrantsNothing
+    - ./internal/history/cause TestRecorded
 
 - name: 'a minority of the keys keeps nobody out'
   file: internal/history/check/stuck.go
   old: "st.Header.Parts > 1 &&"
   new: "false &&"
   tests:
-    - ./sim/internal/suites/subtle TestOneOfTwoKeysMayOutliveItsClient
+    - ./internal/history/cause TestRecorded
 
 - name: 'a short lock-out excuses a run without evidence'
   file: internal/history/cause/judge.go
@@ -805,14 +805,14 @@
   old: 'late > history.LongestRetry(w.Scenario.Lease)'
   new: 'late > 10*history.LongestRetry(w.Scenario.Lease)'
   tests:
-    - ./sim/internal/suites/matrix TestPartialRepairsAreCaught/an_endless
+    - ./sim/internal/suites/matrix TestRecordAgain/partial-fixes
 
 - name: any acquire of two steps trusts its own token
   file: internal/history/cause/defect_own_token_trusted.go
   old: 'return e.Value == history.AskedAgain'
   new: 'return true'
   tests:
-    - ./sim/internal/suites/matrix TestPartialRepairsAreCaught/two_steps
+    - ./internal/history/cause TestRecorded
 
 - name: Claim is suggested for a release that fails
   file: sim/internal/gotest/shape.go
@@ -820,3 +820,12 @@
   new: 't != nil'
   tests:
     - ./sim/simtest TestShapes/release-with-wrong-token
+
+- name: an old primary excuses every later violation
+  file: internal/history/cause/question_split.go
+  old: |-
+    answered.At < b.proof.events[0].At-b.lease()
+  new: |-
+    false
+  tests:
+    - ./internal/history/cause TestRecorded/rules

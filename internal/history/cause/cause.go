@@ -11,6 +11,7 @@ package cause
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -45,17 +46,20 @@ type Entry struct {
 	rules []rule
 }
 
-// rule returns the evidence for its entry, or nil.
-type rule func(question any) *clue
+// rule answers one type of question.
+type rule struct {
+	about reflect.Type
+	match func(question any) *clue // returns the evidence for the rule's entry, or nil
+}
 
 // on makes a rule for one type of question.
 func on[Q any](match func(*Q) *clue) rule {
-	return func(question any) *clue {
+	return rule{reflect.TypeFor[Q](), func(question any) *clue {
 		if q, ok := question.(*Q); ok {
 			return match(q)
 		}
 		return nil
-	}
+	}}
 }
 
 // clue is a sentence and the events that support it.
@@ -125,8 +129,8 @@ func (s span) String() string { return text.Measured(time.Duration(s)) }
 func answer(question any) (check.Attribution, *event) {
 	fallback := noAnswer
 	for _, entry := range Catalogue {
-		for _, match := range entry.rules {
-			found := match(question)
+		for _, r := range entry.rules {
+			found := r.match(question)
 			switch {
 			case found == nil:
 				continue

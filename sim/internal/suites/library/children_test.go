@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -59,16 +60,16 @@ func (rows table) write(t *testing.T, file string) {
 	}
 }
 
-// sweep calls value for each cell, and compares the result with the cell's row in the
-// file. The worlds of one process take turns, so each scenario gets a child process.
-func sweep(t *testing.T, file string, value func(*testing.T, *scenarios.Scenario, strategy.Strategy) string) {
+// eachCell calls value for each cell, and compares the result with the cell's row in the file. The worlds
+// of one process take turns, so each lock gets a child process, which probes it once.
+func eachCell(t *testing.T, file string, value func(*testing.T, *scenarios.Scenario, strategy.Strategy) string) {
 	var mu sync.Mutex
 	rows, child := readTable(t, file), os.Getenv(childEnv) != ""
 	if *update && !child {
 		t.Cleanup(func() { rows.write(t, file) })
 	}
-	for _, s := range scenarios.Builtin() {
-		t.Run(s.Name, func(t *testing.T) {
+	for i, st := range strategy.All() {
+		t.Run(strings.ReplaceAll(st.Name, "/", "-"), func(t *testing.T) {
 			if !child {
 				t.Parallel()
 				out := runInChild(t)
@@ -77,13 +78,13 @@ func sweep(t *testing.T, file string, value func(*testing.T, *scenarios.Scenario
 				rows.add(out, rowMark)
 				return
 			}
-			for _, st := range strategy.All() {
-				t.Run(st.Name, func(t *testing.T) {
+			for _, s := range scenariosOf(i) {
+				t.Run(s.Name, func(t *testing.T) {
 					got, want := value(t, s, st), rows[[2]string{s.Name, st.Name}]
 					if *update {
 						fmt.Println(rowMark+s.Name, st.Name, got)
 					} else if got != want {
-						t.Errorf("got %q, but %s has %q; if the change is intended, run this test with -update", got, file, want)
+						t.Errorf("got %q, but %s has %q; if the change is intended, run make generate", got, file, want)
 					}
 				})
 			}
@@ -91,12 +92,24 @@ func sweep(t *testing.T, file string, value func(*testing.T, *scenarios.Scenario
 	}
 }
 
-// runInChild runs the subtest of one scenario in a new process, and returns its output.
+// scenariosOf returns the scenarios of the nth lock. CI runs all. In a plain go test, the locks take
+// turns, so that each scenario gets two.
+func scenariosOf(nth int) (some []*scenarios.Scenario) {
+	const locksPerScenario = 2
+	for i, s := range scenarios.Builtin() {
+		if testneeds.IsCI() || *update || (locksPerScenario*i+nth)%len(strategy.All()) < locksPerScenario {
+			some = append(some, s)
+		}
+	}
+	return some
+}
+
+// runInChild runs the subtest of one lock in a new process, and returns its output.
 func runInChild(t *testing.T) string {
 	t.Helper()
 	pattern := "^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$"
 	if asked := strings.SplitN(flag.Lookup("test.run").Value.String(), "/", 3); len(asked) == 3 && !strings.Contains(asked[1], "|Test") {
-		pattern += "/" + asked[2] // selects locks
+		pattern += "/" + asked[2] // selects scenarios
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run="+pattern, fmt.Sprint("-update=", *update),
 		"-test.timeout="+flag.Lookup("test.timeout").Value.String())

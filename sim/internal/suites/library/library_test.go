@@ -30,13 +30,13 @@ const (
 
 // Each cell does what its scenario expects, and seed 1 gives the pinned history.
 func TestLibraryHolds(t *testing.T) {
-	sweep(t, "testdata/histories.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
+	eachCell(t, "testdata/histories.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
 		if limits.Race && !hasKnown(s, st) {
 			t.Skip("too slow under the race detector")
 		}
 		c := newCell(t, s, st)
 		first := c.run(1)
-		if st.Name == "naive" && first.Header.NotApplicable == "" && history.Hash(first.Header, first.Events) == history.Hash(first.Header, c.run(2).Events) {
+		if st.Name == "naive" && first.Header.NotApplicable == "" && fingerprint(first.Header, first.Events) == fingerprint(first.Header, c.run(2).Events) {
 			t.Error("seeds 1 and 2 give the same history")
 		}
 		if c.judged && !limits.Race {
@@ -44,8 +44,38 @@ func TestLibraryHolds(t *testing.T) {
 			c.checkExpected()
 			c.checkKnown()
 		}
-		return history.Hash(first.Header, first.Events)
+		return fingerprint(first.Header, first.Events)
 	})
+}
+
+// fingerprint is the hash of a history without simrun's sentences, so that rewording one changes no row.
+func fingerprint(h history.Header, events []history.Event) string {
+	if h.NotApplicable != "" {
+		h.NotApplicable = "yes"
+	}
+	events = slices.Clone(events)
+	for i := range events {
+		switch e := &events[i]; e.Kind {
+		case history.Fired, history.Unfired, history.Unsupported:
+			e.Detail, e.Text = "", ""
+		case history.Finding, history.Residue:
+			e.Text = ""
+		}
+	}
+	return history.Hash(h, events)[:16]
+}
+
+func TestFingerprintHasFactsButNoSentences(t *testing.T) {
+	of := func(reason string, e history.Event) string {
+		return fingerprint(history.Header{NotApplicable: reason}, []history.Event{e})
+	}
+	fired := history.Event{Kind: history.Fired, At: 1, Detail: "a proof", Text: "a sentence"}
+	if of("a reason", fired) != of("another", history.Event{Kind: history.Fired, At: 1}) {
+		t.Error("a sentence changes the fingerprint")
+	}
+	if of("", fired) == of("a reason", fired) || of("", fired) == of("", history.Event{Kind: history.Fired, At: 2}) {
+		t.Error("a fact does not change the fingerprint")
+	}
 }
 
 // TestKnownBreaches writes known.txt, which TestLibraryHolds checks.
@@ -53,7 +83,7 @@ func TestKnownBreaches(t *testing.T) {
 	if !*update {
 		t.Skip("runs with -update")
 	}
-	sweep(t, "../../../../internal/dev/known/known.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
+	eachCell(t, "../../../../internal/dev/known/known.txt", func(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) string {
 		if !hasKnown(s, st) {
 			t.SkipNow()
 		}
@@ -186,7 +216,7 @@ func (c *cell) checkKnown() {
 		c.run(seed)
 	}
 	if !ok || !maps.Equal(listed, c.breached) {
-		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v: go test ./sim/internal/suites/library -run TestKnownBreaches/%s -update", c.breached, listed, s.Name)
+		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v; if the change is intended, run make generate", c.breached, listed)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 
 // The SQL of the manual does in a real database what the simulated store does.
 func TestFencingSQL(t *testing.T) {
+	testneeds.InCI(t)
 	recipe := fencingSQL(t)
 	strict := []string{recipe[0], strings.Replace(recipe[1], "<=", "<", 1), recipe[2]}
 	writesOnly := []string{

@@ -6,9 +6,8 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 // outcome is sim.Test's verdict on a lock. The greatest outcome of all scenarios counts.
@@ -23,17 +22,17 @@ const (
 
 // cell is one style with one mistake.
 type cell struct {
-	style   style
-	mistake mistake
+	style   kit.Style
+	mistake kit.Mistake
 	outcome outcome
 	reasons []string // for the outcome, one for each scenario
 }
 
 // allCells lists the cells, mistake by mistake.
 func allCells() (cells []*cell) {
-	for _, m := range mistakes {
-		for _, s := range styles {
-			if m.needs == nil || m.needs(s) {
+	for _, m := range kit.Mistakes {
+		for _, s := range kit.Styles {
+			if m.CanOccurIn(s) {
 				cells = append(cells, &cell{style: s, mistake: m})
 			}
 		}
@@ -41,21 +40,12 @@ func allCells() (cells []*cell) {
 	return cells
 }
 
-func (c *cell) name() string { return c.style.name + "/" + c.mistake.name }
+func (c *cell) name() string { return c.style.Name + "/" + c.mistake.Name }
 
-func (c *cell) sound() bool { return c.mistake.name == none.name }
+func (c *cell) sound() bool { return c.mistake.Name == kit.None.Name }
 
 // right reports whether simrun's verdict on the lock is correct.
 func (c *cell) right() bool { return c.outcome == caught || c.sound() && c.outcome == passed }
-
-// strategy tells simrun no more than a user would.
-func (c *cell) strategy() sim.Strategy {
-	return sim.Strategy{
-		Name: c.name(), Summary: c.mistake.summary, OnRequest: true,
-		Keeps: func(key string) []string { return []string{fenceKey(key)} },
-		New:   func(e sim.Env) (lock.Locker, error) { return &c.style.build(e, c.mistake.plant).Methods, nil },
-	}
-}
 
 // add takes the verdict of one scenario.
 func (c *cell) add(scenario string, r results.Strategy) {
@@ -66,7 +56,7 @@ func (c *cell) add(scenario string, r results.Strategy) {
 	if r.Verdict == results.Fail {
 		blamed := blamedFor(r)
 		got, why = failed, strings.Join(blamed, ", ")
-		if slices.ContainsFunc(strings.Fields(c.mistake.fits), func(p string) bool { return slices.Contains(blamed, p) }) {
+		if slices.ContainsFunc(strings.Fields(c.mistake.Fits), func(p string) bool { return slices.Contains(blamed, p) }) {
 			got = caught
 		}
 	}

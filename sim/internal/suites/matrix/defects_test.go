@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -10,17 +9,17 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // review plays scenarios with the seeds 1 to n, and returns the defects that fail the lock.
-func review(t *testing.T, children *pool.Pool, s sim.Strategy, seeds int, in ...*scenarios.Scenario) (names []string) {
+func review(t *testing.T, children *pool.Pool, s strategy.Strategy, seeds int, in ...*scenarios.Scenario) (names []string) {
 	t.Helper()
-	plan := gotest.PlanFor(strategy.Strategy(s), runner.Input{})
+	plan := gotest.PlanFor(s, runner.Input{})
 	plan.Scenarios, plan.Repeat = nil, 0
 	plan.First, plan.Count = 1, seeds
 	for _, sc := range in {
@@ -52,10 +51,13 @@ func newPool(t *testing.T) *pool.Pool {
 	return children
 }
 
-func (m mistake) names(defect string) bool { return slices.Contains(strings.Fields(m.defects), defect) }
+// explains reports whether the fix of a defect undoes the mistake.
+func explains(m kit.Mistake, defect string) bool {
+	return slices.Contains(strings.Fields(m.Defects), defect)
+}
 
-func (m mistake) likelyScenarios() []*scenarios.Scenario {
-	return slices.DeleteFunc(played(), func(s *scenarios.Scenario) bool { return !slices.Contains(strings.Fields(m.likely), s.Name) })
+func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {
+	return slices.DeleteFunc(played(), func(s *scenarios.Scenario) bool { return !slices.Contains(strings.Fields(m.Likely), s.Name) })
 }
 
 // A broken lock is told of its mistake first, and is given no repair that it already has.
@@ -64,15 +66,15 @@ func TestDefectsNameTheMistake(t *testing.T) {
 	children, broken, named := newPool(t), 0, 0
 	for _, c := range slices.DeleteFunc(allCells(), (*cell).sound) {
 		t.Run(c.name(), func(t *testing.T) {
-			got := review(t, children, c.strategy(), 1, played()...)
+			got := review(t, children, kit.Lock(c.name()), 1, played()...)
 			if len(got) == 0 {
-				got = review(t, children, c.strategy(), gotest.ManySeeds, c.mistake.likelyScenarios()...)
+				got = review(t, children, kit.Lock(c.name()), gotest.ManySeeds, likelyScenarios(c.mistake)...)
 			}
-			if broken++; len(got) > 0 && c.mistake.names(got[0]) {
+			if broken++; len(got) > 0 && explains(c.mistake, got[0]) {
 				named++
 			}
 			for _, name := range got {
-				if !c.mistake.names(name) && name != string(cause.Unexplained) {
+				if !explains(c.mistake, name) && name != string(cause.Unexplained) {
 					t.Errorf("%s is no part of the mistake: %v", name, got)
 				}
 			}
@@ -86,9 +88,11 @@ func TestDefectsNameTheMistake(t *testing.T) {
 
 // pair is a lock with two mistakes, of which it accepts the first.
 type pair struct {
-	cell
-	accepted, other mistake
+	style           kit.Style
+	accepted, other kit.Mistake
 }
+
+func (p pair) name() string { return p.style.Name + "/" + p.accepted.Name + "+" + p.other.Name }
 
 // pairs draws 100 locks. Their two mistakes have no defect in common.
 func pairs() (all []pair) {
@@ -96,12 +100,10 @@ func pairs() (all []pair) {
 	cells := slices.DeleteFunc(allCells(), (*cell).sound)
 	for len(all) < 100 {
 		a, b := cells[rng.IntN(len(cells))], cells[rng.IntN(len(cells))]
-		if a.style.name != b.style.name || slices.ContainsFunc(strings.Fields(a.mistake.defects), b.mistake.names) {
-			continue
+		common := slices.ContainsFunc(strings.Fields(a.mistake.Defects), func(name string) bool { return explains(b.mistake, name) })
+		if a.style.Name == b.style.Name && !common {
+			all = append(all, pair{a.style, a.mistake, b.mistake})
 		}
-		both := mistake{name: fmt.Sprintf("%s+%s-%d", a.mistake.name, b.mistake.name, len(all))}
-		both.plant = func(m *mutex) { a.mistake.plant(m); b.mistake.plant(m) }
-		all = append(all, pair{cell{style: a.style, mistake: both}, a.mistake, b.mistake})
 	}
 	return all
 }
@@ -114,22 +116,36 @@ var masked = map[[2]string]string{
 }
 
 func TestAcceptingHidesNothingElse(t *testing.T) {
+	testneeds.InCI(t)
 	children := newPool(t)
 	for _, p := range pairs()[:testneeds.Size(6, 100)] {
 		t.Run(p.name(), func(t *testing.T) {
-			s := p.strategy()
-			s.Accept = strings.Fields(p.accepted.defects)
-			if p.accepted.name == "no-own-clock" && renews(p.style) { // its renewals still report a loss
+			s := kit.Lock(p.name())
+			s.Accept = strings.Fields(p.accepted.Defects)
+			if p.accepted.Name == "no-own-clock" && p.style.Renews() { // its renewals still report a loss
 				s.Accept = []string{"no-deadline", "late-grant-trusted"}
 			}
-			got := review(t, children, s, 2, p.other.likelyScenarios()...)
+			got := review(t, children, s, 2, likelyScenarios(p.other)...)
 			if len(got) == 0 {
 				got = review(t, children, s, 3, played()...)
 			}
-			if why := masked[[2]string{p.accepted.name, p.other.name}]; (len(got) == 0) != (why != "") {
+			if why := masked[[2]string{p.accepted.Name, p.other.Name}]; (len(got) == 0) != (why != "") {
 				t.Errorf("fails for %v; the reason why it should not: %q", got, why)
 			}
 			t.Log(got)
 		})
+	}
+}
+
+func TestAcceptingASuspectedDefectAcceptsItsViolation(t *testing.T) {
+	sc, err := scenarios.Parse("case.yaml", []byte("name: case\nsummary: A case.\nclients: 2\nsections: 1\nthink: 0s\nwork: 1s\nwait: 1m"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	children, s := newPool(t), kit.Lock("third/deadlocks")
+	for accept, want := range map[string][]string{"long-backoff": nil, "sticky-error": {"unexplained"}} {
+		if s.Accept = []string{accept}; !slices.Equal(review(t, children, s, 2, sc), want) {
+			t.Errorf("with %s accepted, want the defects %q", accept, want)
+		}
 	}
 }

@@ -1,53 +1,18 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
-	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
-
-// digest outlives a run, as a package variable of a service does.
-var digest string
-
-// slowCloser takes half a lease to close.
-type slowCloser struct{ *mutex }
-
-func (c slowCloser) Close() error {
-	time.Sleep(c.Lease / 2)
-	return nil
-}
-
-func registerOddities() {
-	file, err := lockfile.Parse("set-nx.yaml", []byte("acquire: SET KEY TOKEN NX PX LEASE\nrelease: DEL KEY\nretry: 500ms\n"))
-	if err != nil {
-		panic(err)
-	}
-	strategy.Register(file)
-	specimen{style: "third", plant: func(m *mutex) {
-		m.take = func(ctx context.Context, token string) (bool, error) {
-			if digest == "" {
-				digest = m.Redis.ScriptLoad(ctx, when(m.layout.available(), m.layout.put+luaExpire)).Val()
-			}
-			return m.Redis.EvalSha(ctx, digest, []string{m.Key}, token, m.Lease.Milliseconds()).Bool()
-		}
-	}}.register("package-state")
-	sim.Register(sim.Strategy{Name: "slow-close", New: func(e sim.Env) (lock.Locker, error) {
-		return slowCloser{styleNamed("third").build(e, none.plant)}, nil
-	}})
-}
 
 func judge(t *testing.T, children *pool.Pool, name string, seeds int, in runner.Input) results.Strategy {
 	t.Helper()
@@ -71,26 +36,21 @@ func builtin(t *testing.T, name string) runner.Input {
 }
 
 func TestAnEarlierRunDoesNotFailALaterOne(t *testing.T) {
+	testneeds.InCI(t)
 	children := pool.New(pool.Options{Procs: 1})
 	defer children.Close()
-	if r := judge(t, children, "third/package-state", 3, builtin(t, "crash")); r.Verdict != results.Pass {
+	if r := judge(t, children, "third/digest-in-package", 3, builtin(t, "crash")); r.Verdict != results.Pass {
 		t.Errorf("%s: %+v", r.Verdict, r.Explained)
 	}
-	if r := judge(t, children, "third/package-state", 1, builtin(t, "scripts-lost")); r.Verdict != results.Fail {
+	if r := judge(t, children, "third/digest-in-package", 1, builtin(t, "scripts-lost")); r.Verdict != results.Fail {
 		t.Errorf("the real defect gets %s", r.Verdict)
-	}
-}
-
-func TestASlowCloseIsNoDefect(t *testing.T) {
-	if r := judge(t, newPool(t), "slow-close", 1, builtin(t, "crash")); r.Verdict != results.Pass {
-		t.Errorf("%s: %+v", r.Verdict, r.Findings)
 	}
 }
 
 func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 	children := newPool(t)
-	locks := []string{"presence-ok/string", "set-nx.yaml", "plain/none", "third/plain-delete", "token"}
-	for _, sc := range scenarios.Builtin() {
+	locks := []string{"patient/only-asked+like=watchdog", "spec/unchecked-release", "plain/none", "third/plain-delete", "token"}
+	for _, sc := range testneeds.AllInCI(t, 20, scenarios.Builtin()) {
 		copied, source, err := scenarios.Read("../../../../scenarios/library/" + sc.Name + ".yaml")
 		if err != nil {
 			t.Fatal(err)

@@ -4,12 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 func TestADefectStandsAtItsLine(t *testing.T) {
@@ -18,8 +17,8 @@ func TestADefectStandsAtItsLine(t *testing.T) {
 		{"third/plain-delete", "eviction", "m.Redis.Del(ctx, m.Key)"},
 		{"third/extends-any-key", "check-then-extend", "m.Redis.PExpire(ctx, m.Key, m.Lease)"},
 		{"third/script-loaded-once", "scripts-lost", "m.Redis.EvalSha("},
-		{"third/origin:a waiter that never wakes", "flash-sale", "<-ctx.Done()"},
-		{"third/origin:a release under the caller's context", "cancelled-release", "m.Redis.Del(ctx, m.Key)"},
+		{"third/deadlocks", "flash-sale", "<-ctx.Done()"},
+		{"third/deletes-under-context", "cancelled-release", "m.Redis.Del(ctx, m.Key)"},
 		{"drains-unrenewed", "drain", "<-released"},
 		{"subscriber/keeps-subscription", "cancelled-release", "Subscribe("},
 	} {
@@ -28,7 +27,7 @@ func TestADefectStandsAtItsLine(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			plan := gotest.PlanFor(strategy.Strategy(sim.Strategy{Name: tt.lock}), runner.Input{Scenario: sc})
+			plan := gotest.PlanFor(kit.Lock(tt.lock), runner.Input{Scenario: sc})
 			plan.First, plan.Count = 1, 1
 			got, err := runner.Run(t.Context(), plan, runner.Options{Pool: children})
 			if err != nil || len(got.Defects) == 0 {

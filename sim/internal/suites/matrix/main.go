@@ -4,7 +4,7 @@
 //	go run ./sim/internal/suites/matrix -style third,watch -mistake none,plain-delete -seeds 2
 //	go run ./sim/internal/suites/matrix simrun -scenario eviction -strategy third/plain-delete -seed 1
 //
-// The second form is simrun itself, with every lock of the matrix registered. To write
+// The second form is simrun itself, with the locks of the matrix and the subtle pairs. To write
 // docs/detection.md:
 //
 //	SIMRUN_NIGHTLY=1 go test ./sim/internal/suites/matrix -run TestWholeMatrix -update
@@ -15,6 +15,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -24,6 +25,8 @@ import (
 	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
 )
 
 func main() {
@@ -44,8 +47,9 @@ func main() {
 // register makes the locks known. In a child process it then serves the parent, and never returns.
 func register() {
 	for _, c := range allCells() {
-		sim.Register(c.strategy())
+		kit.Register(c.name())
 	}
+	kit.Register(slices.Sorted(maps.Keys(subtle.Locks()))...)
 	if pool.IsChild() {
 		pool.Child()
 	}
@@ -62,8 +66,8 @@ func run() error {
 	flag.BoolVar(&t.onlyLikely, "likely", false, "try a mistake only in the scenarios that are likely to catch it")
 	flag.Parse()
 
-	cells, badStyle := only(allCells(), *style, func(c *cell) string { return c.style.name })
-	cells, badMistake := only(cells, *mistake, func(c *cell) string { return c.mistake.name })
+	cells, badStyle := only(allCells(), *style, func(c *cell) string { return c.style.Name })
+	cells, badMistake := only(cells, *mistake, func(c *cell) string { return c.mistake.Name })
 	var badScenario error
 	t.scenarios, badScenario = only(played(), *scenario, func(s *scenarios.Scenario) string { return s.Name })
 	if err := errors.Join(badStyle, badMistake, badScenario); err != nil {

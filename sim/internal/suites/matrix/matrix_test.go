@@ -9,25 +9,30 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/detection.md")
+var update = flag.Bool("update", false, "rewrite docs/detection.md, or store the histories that are missing")
 
+// TestMain registers the locks, so that all tests can share their child processes.
 func TestMain(m *testing.M) {
-	for _, c := range cases() {
-		sim.Register(c.Strategy)
+	for _, c := range recordedCases() {
+		kit.Register(c.Lock)
 	}
 	for _, p := range pairs() {
-		sim.Register(p.strategy())
+		kit.Register(p.name())
 	}
-	registerSpecimens()
-	registerOddities()
+	for _, c := range neighbourCases {
+		kit.Register(c.lock)
+	}
+	kit.Register("third/digest-in-package", "shared/passes-key", "shared/one-sender", "forms/all/right")
+	registerSpecs()
 	register()
 	os.Exit(m.Run())
 }
@@ -69,17 +74,14 @@ func TestWholeMatrix(t *testing.T) {
 	}
 }
 
-// The sample has each mistake in one style, and two sound styles.
-func TestSample(t *testing.T) {
+// The sample has two sound styles. The recorded cases have each mistake.
+func TestSoundStylesPass(t *testing.T) {
+	testneeds.InCI(t)
 	cells, err := only(allCells(), "plain-watch/none,long/none", (*cell).name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, m := range mistakes[1:] {
-		row := slices.DeleteFunc(allCells(), func(c *cell) bool { return c.mistake.name != m.name })
-		cells = append(cells, row[i%len(row)])
-	}
-	sample := trial{scenarios: played(), seeds: 1, procs: 1}
+	sample := trial{scenarios: played(), seeds: 1}
 	err = sample.judge(t.Context(), cells, func(c *cell) {
 		if !c.right() {
 			t.Error(c)
@@ -90,17 +92,30 @@ func TestSample(t *testing.T) {
 	}
 }
 
+func TestEachMistakeIsRecorded(t *testing.T) {
+	cases := recordedCases()
+	for _, m := range kit.Mistakes[1:] {
+		shows := func(c recorded.Case) bool {
+			fits := func(property string) bool { return slices.Contains(strings.Fields(m.Fits), property) }
+			return strings.HasSuffix(c.Lock, "/"+m.Name) && fits(c.Fails) && slices.ContainsFunc(c.Causes(), func(name string) bool { return explains(m, name) })
+		}
+		if !slices.ContainsFunc(cases, shows) {
+			t.Errorf("%s: add a case that fails for it to internal/dev/recorded/cases/mistakes.yaml", m.Name)
+		}
+	}
+}
+
 func TestMistakesNameKnownPropertiesAndScenarios(t *testing.T) {
 	all := played()
-	for _, m := range mistakes {
-		for name := range strings.FieldsSeq(m.fits) {
+	for _, m := range kit.Mistakes {
+		for name := range strings.FieldsSeq(m.Fits) {
 			if name != "blocked" && !slices.Contains(check.Names(), name) {
-				t.Errorf("%s: there is no property %s", m.name, name)
+				t.Errorf("%s: there is no property %s", m.Name, name)
 			}
 		}
-		for name := range strings.FieldsSeq(m.likely) {
+		for name := range strings.FieldsSeq(m.Likely) {
 			if !slices.ContainsFunc(all, func(s *scenarios.Scenario) bool { return s.Name == name }) {
-				t.Errorf("%s: there is no scenario %s", m.name, name)
+				t.Errorf("%s: there is no scenario %s", m.Name, name)
 			}
 		}
 	}
@@ -114,7 +129,7 @@ func TestOnlyAFittingFailureIsACatch(t *testing.T) {
 		failed:  {Verdict: results.Fail, Violations: accepted, Mismatches: []results.Mismatch{{Property: "leak"}}},
 		caught:  {Verdict: results.Fail, Mismatches: []results.Mismatch{{Property: "overlap"}}},
 	} {
-		c := cell{mistake: mistake{fits: "overlap"}}
+		c := cell{mistake: kit.Mistake{Fits: "overlap"}}
 		if c.add("any", r); c.outcome != want {
 			t.Errorf("outcome %d, want %d", c.outcome, want)
 		}

@@ -1,140 +1,47 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/redis/go-redis/v9"
-
-	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
-	"github.com/lockchaos/simrun/sim/simtest"
 )
 
-// handingOver queues its waiters. A release gives the key to the next one, and tells it on a channel.
-func handingOver(channel func(simtest.Env) string) func(simtest.Env) (lock.Locker, error) {
-	const (
-		take = `if redis.call('set', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 1 end
-			redis.call('rpush', KEYS[2], ARGV[1]); redis.call('pexpire', KEYS[2], ARGV[2]); return 0`
-		pass = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return redis.error_reply('not held') end
-			local next = redis.call('lpop', KEYS[2])
-			if not next then return redis.call('del', KEYS[1]) end
-			redis.call('set', KEYS[1], next, 'PX', ARGV[2]); return redis.call('publish', ARGV[3], next)`
-	)
-	return func(e simtest.Env) (lock.Locker, error) {
-		id := ""
-		eval := func(ctx context.Context, lua string) *redis.Cmd {
-			return e.Redis.Eval(ctx, lua, []string{e.Key, e.Key + ":line"}, id, e.Lease.Milliseconds(), channel(e))
-		}
-		return &simtest.Methods{
-			Lock: func(ctx context.Context) error {
-				id = fmt.Sprint(e.Owner, "/", e.Jitter())
-				grants := e.Redis.Subscribe(ctx, channel(e))
-				defer func() { _ = grants.Close() }()
-				if _, err := grants.Receive(ctx); err != nil {
-					return err
-				}
-				won, err := eval(ctx, take).Bool()
-				for !won && err == nil {
-					var m *redis.Message
-					m, err = grants.ReceiveMessage(ctx)
-					won = err == nil && m.Payload == id
-				}
-				return err
-			},
-			Unlock: func(ctx context.Context) error { return eval(ctx, pass).Err() },
-		}, nil
-	}
+var neighbourCases = []struct{ lock, where, want string }{
+	{"channel-of-its-own", "keys", ""},
+	{"channel-of-its-own", "database", ""},
+	{"channel-of-key", "keys", ""},
+	{"channel-of-key", "database", "crossed-grant"},
+	{"channel-of-database", "keys", "crossed-grant"},
+	{"channel-of-database", "database", ""},
+	{"fixed-key", "keys", "keep each other out"},
+	{"fixed-key", "database", ""},
+	{"fixed-database", "database", "does not use the database"},
+	{"fixed-database-release-panics", "database", "does not use the database"},
+	{"fixed-database-refusal-panics", "database", "does not use the database"},
+	{"refusal-panics", "database", "panic"},
+	{"grant-panics", "database", "panic"},
+	{"fenced", "keys", ""},
+	{"fenced", "database", ""},
+	{"fair", "keys", ""},
+	{"fair", "database", ""},
 }
 
-// withoutDatabase gives a lock a client of its own, which does not select the database of Env.Redis.
-func withoutDatabase(build func(simtest.Env) (lock.Locker, error)) func(simtest.Env) (lock.Locker, error) {
-	return func(e simtest.Env) (lock.Locker, error) {
-		e.Redis = redis.NewClient(&redis.Options{Addr: e.Redis.Options().Addr, Dialer: e.Redis.Options().Dialer, Protocol: 2})
-		return build(e)
-	}
-}
-
-// panicking polls for its key, and panics at a moment: "grant", "refusal" or "release after a refusal".
-func panicking(moment string) func(simtest.Env) (lock.Locker, error) {
-	return func(e simtest.Env) (lock.Locker, error) {
-		refused := false
-		panicAt := func(now string, reached bool) {
-			if reached && now == moment {
-				panic("at a " + moment)
-			}
-		}
-		return &simtest.Methods{
-			TryLock: simtest.Try(func(ctx context.Context) (bool, error) {
-				won, err := e.Redis.SetNX(ctx, e.Key, e.Owner, e.Lease).Result()
-				refused = refused || !won
-				panicAt("grant", won)
-				panicAt("refusal", !won)
-				return won, err
-			}),
-			Unlock: func(ctx context.Context) error {
-				err := e.Redis.Del(ctx, e.Key).Err()
-				panicAt("release after a refusal", refused)
-				return err
-			},
-		}, nil
-	}
-}
-
-func neighbourLocks() map[string]simtest.Strategy {
-	apart := handingOver(func(e simtest.Env) string { return fmt.Sprint(e.Redis.Options().DB, ":", e.Key) })
-	return map[string]simtest.Strategy{
-		"channel-of-its-own":  {New: apart},
-		"channel-of-key":      {New: handingOver(func(e simtest.Env) string { return e.Key })},
-		"channel-of-database": {New: handingOver(func(e simtest.Env) string { return fmt.Sprint(e.Redis.Options().DB) })},
-		"fixed-key": {New: func(e simtest.Env) (lock.Locker, error) {
-			e.Key = "jobs"
-			return apart(e)
-		}},
-		"fixed-database":                {New: withoutDatabase(apart)},
-		"fixed-database-release-panics": {New: withoutDatabase(panicking("release after a refusal"))},
-		"fixed-database-refusal-panics": {New: withoutDatabase(panicking("refusal"))},
-		"refusal-panics":                {New: panicking("refusal")},
-		"grant-panics":                  {New: panicking("grant")},
-	}
-}
-
-func withNeighbours(where string) string {
-	return "clients: 3\nsections: 3\nwork: 2ms..20ms\nthink: 0s..5ms\nwait: 10s\nclient: {neighbours: " + where + "}"
-}
-
+// The engine decides from earlier runs whether a lock can have neighbours.
 func TestNeighbours(t *testing.T) {
 	children := newPool(t)
-	for _, c := range []struct{ lock, where, want string }{
-		{"channel-of-its-own", "keys", ""},
-		{"channel-of-its-own", "database", ""},
-		{"channel-of-key", "keys", ""},
-		{"channel-of-key", "database", "crossed-grant"},
-		{"channel-of-database", "keys", "crossed-grant"},
-		{"channel-of-database", "database", ""},
-		{"fixed-key", "keys", "keep each other out"},
-		{"fixed-key", "database", ""},
-		{"fixed-database", "database", "does not use the database"},
-		{"fixed-database-release-panics", "database", "does not use the database"},
-		{"fixed-database-refusal-panics", "database", "does not use the database"},
-		{"refusal-panics", "database", "panic"},
-		{"grant-panics", "database", "panic"},
-		{"fenced", "keys", ""},
-		{"fenced", "database", ""},
-		{"fair", "keys", ""},
-		{"fair", "database", ""},
-	} {
+	for _, c := range testneeds.AllInCI(t, 4, neighbourCases) {
 		got := ""
 		for seed := range uint64(3) {
-			source := "name: case\nsummary: A case.\n" + withNeighbours(c.where)
+			source := "name: case\nsummary: A case.\n" + "clients: 3\nsections: 3\nwork: 2ms..20ms\nthink: 0s..5ms\nwait: 10s\nclient: {neighbours: " + c.where + "}"
 			r, err := children.Run(t.Context(), pool.Trial{Source: []byte(source), Strategy: c.lock, Seed: seed + 1})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if got += r.Unknown; len(r.Breaches) > 0 {
-				got += fmt.Sprint(causeNames(r), r.Breaches)
+				got += fmt.Sprint(r.Violations, r.Breaches)
 			}
 		}
 		if !strings.Contains(got, c.want) || (c.want == "" && got != "") {

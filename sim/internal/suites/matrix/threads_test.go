@@ -1,15 +1,12 @@
 package main
 
 import (
-	"context"
 	"slices"
-	"sync"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 // withThreads gives each client of the scenarios a second thread, with a lock of its own.
@@ -27,6 +24,7 @@ func withThreads(t *testing.T, in []*scenarios.Scenario) (all []*scenarios.Scena
 }
 
 func TestThreadsGiveNoWrongName(t *testing.T) {
+	testneeds.InCI(t)
 	children, broken, named := newPool(t), 0, 0
 	cells := allCells()
 	for i, c := range cells {
@@ -34,12 +32,12 @@ func TestThreadsGiveNoWrongName(t *testing.T) {
 			continue
 		}
 		t.Run(c.name(), func(t *testing.T) {
-			in := c.mistake.likelyScenarios()
+			in := likelyScenarios(c.mistake)
 			if c.sound() {
 				in = played()
 			}
-			got := review(t, children, c.strategy(), 1, withThreads(t, in)...)
-			if i := slices.IndexFunc(got, func(name string) bool { return !c.mistake.names(name) }); i >= 0 {
+			got := review(t, children, kit.Lock(c.name()), 1, withThreads(t, in)...)
+			if i := slices.IndexFunc(got, func(name string) bool { return !explains(c.mistake, name) }); i >= 0 {
 				t.Errorf("%s is no part of the mistake: %v", got[i], got)
 			}
 			if broken++; len(got) > 0 {
@@ -53,76 +51,6 @@ func TestThreadsGiveNoWrongName(t *testing.T) {
 	}
 }
 
-// sharedLocks are sound locks whose threads work together.
-func sharedLocks() []sim.Strategy {
-	return []sim.Strategy{
-		{Name: "shared/passes-key", OnRequest: true, New: passesKeyOn},
-		{Name: "shared/one-sender", OnRequest: true, New: sendsFromOneGoroutine},
-	}
-}
-
-// passesKeyOn returns a lock that keeps its key for the next thread of its process, if one waits.
-func passesKeyOn(e sim.Env) (lock.Locker, error) {
-	m := styleNamed("third").build(e, none.plant)
-	var mu sync.Mutex
-	turn, waiting, kept := make(chan struct{}, 1), 0, false
-	count := func(n int) int {
-		mu.Lock()
-		defer mu.Unlock()
-		waiting += n
-		return waiting
-	}
-	m.Shared = true
-	m.Lock = func(ctx context.Context) error {
-		count(1)
-		turn <- struct{}{}
-		count(-1)
-		if kept && m.hold.lease.Err() == nil {
-			return nil
-		}
-		m.depth = 0
-		err := m.lock(ctx)
-		if kept = false; err != nil {
-			<-turn
-		}
-		return err
-	}
-	m.Unlock = func(ctx context.Context) error {
-		defer func() { <-turn }()
-		if kept = count(0) > 0 && m.hold.lease.Err() == nil; kept {
-			return nil
-		}
-		return m.unlock(ctx)
-	}
-	return &m.Methods, nil
-}
-
-// sendsFromOneGoroutine returns a lock whose requests name no thread, because the constructor has
-// started their sender.
-func sendsFromOneGoroutine(e sim.Env) (lock.Locker, error) {
-	m := styleNamed("third").build(e, none.plant)
-	jobs := make(chan func())
-	go func() {
-		for job := range jobs {
-			go job()
-		}
-	}()
-	delegate := func(s step) step {
-		return func(ctx context.Context, token string) (ok bool, err error) {
-			done := make(chan struct{})
-			jobs <- func() { ok, err = s(ctx, token); close(done) }
-			<-done
-			return ok, err
-		}
-	}
-	m.take, m.extend, m.free = delegate(m.take), delegate(m.extend), delegate(m.free)
-	m.Close = func() error {
-		close(jobs)
-		return nil
-	}
-	return &m.Methods, nil
-}
-
 func TestThreadsThatWorkTogetherAreNotBlamed(t *testing.T) {
 	var in []*scenarios.Scenario
 	for _, name := range []string{"shared-object", "shared-outage", "sweep-threads", "sweep-pool", "sweep-threads-a-eval1-pause"} {
@@ -133,9 +61,9 @@ func TestThreadsThatWorkTogetherAreNotBlamed(t *testing.T) {
 		in = append(in, sc)
 	}
 	children := newPool(t)
-	for _, s := range sharedLocks() {
-		if got := review(t, children, s, 5, in...); len(got) > 0 {
-			t.Errorf("%s fails for %q", s.Name, got)
+	for _, name := range []string{"shared/passes-key", "shared/one-sender"} {
+		if got := review(t, children, kit.Lock(name), 5, in...); len(got) > 0 {
+			t.Errorf("%s fails for %q", name, got)
 		}
 	}
 }

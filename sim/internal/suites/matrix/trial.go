@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 // trial judges cells as sim.Test would, but stops at the first fitting catch.
@@ -32,8 +32,8 @@ func (t *trial) judge(ctx context.Context, cells []*cell, done func(*cell)) erro
 	t.spoilt = map[string][]string{}
 	t.children = pool.New(pool.Options{Stateless: true, Procs: t.procs})
 	defer t.children.Close()
-	for _, m := range mistakes {
-		row := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return c.mistake.name != m.name })
+	for _, m := range kit.Mistakes {
+		row := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return c.mistake.Name != m.Name })
 		for _, r := range t.rounds(m) {
 			if err := t.play(ctx, r, row); err != nil {
 				return err
@@ -53,17 +53,17 @@ type round struct {
 }
 
 // rounds orders the work so that a catch comes early: likely scenarios first, one seed first.
-func (t *trial) rounds(m mistake) (all []round) {
+func (t *trial) rounds(m kit.Mistake) (all []round) {
 	var likely []*scenarios.Scenario
 	others := slices.Clone(t.scenarios)
-	for name := range strings.FieldsSeq(m.likely) {
+	for name := range strings.FieldsSeq(m.Likely) {
 		if i := slices.IndexFunc(others, func(s *scenarios.Scenario) bool { return s.Name == name }); i >= 0 {
 			likely = append(likely, others[i])
 			others = slices.Delete(others, i, i+1)
 		}
 	}
 	counts := slices.Compact([]int{1, t.seeds})
-	if m.name == none.name {
+	if m.Name == kit.None.Name {
 		counts = slices.Compact([]int{t.seeds, max(t.seeds, t.soundSeeds)})
 	} else if t.onlyLikely {
 		others = nil
@@ -81,7 +81,7 @@ func (t *trial) rounds(m mistake) (all []round) {
 // play runs the cells that are not caught yet.
 func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 	open := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool {
-		return c.outcome == caught || slices.Contains(t.spoilt[c.style.name], r.scenario.Name)
+		return c.outcome == caught || slices.Contains(t.spoilt[c.style.Name], r.scenario.Name)
 	})
 	if len(open) == 0 {
 		return nil
@@ -90,7 +90,7 @@ func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 	for _, c := range open {
 		names = append(names, c.name())
 	}
-	plan := gotest.PlanFor(strategy.Strategy(open[0].strategy()), runner.Input{Scenario: r.scenario})
+	plan := gotest.PlanFor(kit.Lock(names[0]), runner.Input{Scenario: r.scenario})
 	plan.Strategies = func(*scenarios.Scenario) []string { return names } // they share the child processes
 	plan.First, plan.Count = 1, r.seeds
 	got, err := runner.Run(ctx, plan, runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children})
@@ -104,7 +104,7 @@ func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 		}
 		c.add(r.scenario.Name, result)
 		if c.sound() && result.Verdict != results.Pass {
-			t.spoilt[c.style.name] = append(t.spoilt[c.style.name], r.scenario.Name)
+			t.spoilt[c.style.Name] = append(t.spoilt[c.style.Name], r.scenario.Name)
 		}
 	}
 	return nil

@@ -60,6 +60,18 @@ func violations(cell results.Strategy) map[string]int {
 	return violated
 }
 
+// causes returns the sorted names of the defects and limits of a result.
+func causes(cell results.Strategy) string {
+	var names []string
+	for _, x := range cell.Explained {
+		for _, why := range x.Causes {
+			names = append(names, why.Name)
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), " ")
+}
+
 // writeSpec writes a lock spec, and returns its path.
 func writeSpec(t *testing.T, src string) string {
 	t.Helper()
@@ -72,6 +84,7 @@ func writeSpec(t *testing.T, src string) string {
 
 // Each precaution acts if the file asks for it, and only then.
 func TestPrecautions(t *testing.T) {
+	testneeds.InCI(t)
 	for _, c := range testneeds.Sample(t, 3, []struct{ preset, line, scenario, property string }{
 		{"guarded", "valid-for: 90%", "partition", "overlap"},
 		{"guarded", "valid-for: 90%", "late-grant", "overlap"},
@@ -96,6 +109,7 @@ func TestPrecautions(t *testing.T) {
 
 // Each lock holds as it is written, and breaks after one change.
 func TestKindsOfLocks(t *testing.T) {
+	testneeds.InCI(t)
 	const (
 		timestamp = "acquire: |\n  SETNX KEY NOW+LEASE\n  else\n  GET KEY => < NOW\n  GETSET KEY NOW+LEASE => < NOW\nrelease: DEL KEY\n"
 		sorted    = "acquire:\n- ZREMRANGEBYSCORE KEY 0 NOW-LEASE => any\n- return redis.call('ZCARD', KEY) < %d and redis.call('ZADD', KEY, NOW, TOKEN)\nrelease: ZREM KEY TOKEN\n"

@@ -1,0 +1,193 @@
+# The causes of these runs depend on who sent a request, and when.
+
+- name: one key
+  lock: third/sleeps-long
+  scenario: |
+    clients: 3
+    sections: 3
+    work: 1s
+    think: 0s
+  violations: stuck
+  defects: long-backoff
+  simulate: ci
+
+- name: a waiter that never wakes
+  lock: third/deadlocks
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1s
+    wait: 1m
+  violations: stuck
+  defects: unexplained?long-backoff
+  near-miss: cut-off/wait/2 lock-order/wait
+  simulate: ci
+
+- name: two keys in one order
+  lock: third/sleeps-long
+  scenario: |
+    clients: 3
+    sections: 3
+    work: 1s
+    think: 0s
+    client: {keys: 2}
+  violations: stuck
+  defects: long-backoff
+  simulate: ci
+
+- name: a quick network
+  lock: third/renews-once
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    lease: 2s
+    work: 8s
+    network: 20ms
+  violations: aborted
+  defects: renewal-stops
+  near-miss: fixed-lease/abort
+  simulate: ci
+
+- name: a slower network
+  lock: third/renews-once
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    lease: 2s
+    work: 8s
+    network: 30ms
+  violations: aborted
+  defects: renewal-stops
+  near-miss: slow-network/abort
+  simulate: ci
+
+- name: a renewal on its way
+  lock: third/none
+  scenario: |
+    clients: 1
+    sections: 2
+    client: {close: inside}
+    lease: 2s
+    work: 620ms..660ms
+    network: 50ms
+  violations: orphan
+  limits: early-close
+  needs: early-close/orphan
+  simulate: ci
+
+- name: a clean-up just ahead
+  lock: half/none
+  scenario: |
+    clients: 1
+    sections: 1
+    client: {context-timeout: enabled, attempts: 1}
+    wait: 1s
+    faults: [message: {do: delay, by: 1014ms, on: command, command: SET}]
+    work: 1s
+  violations: orphan
+  limits: late-request
+  doubt: unknown
+  needs: late-request/orphan
+  simulate: ci
+
+- name: a clean-up for one lease
+  lock: half/undoes-for-one-lease
+  scenario: |
+    clients: 2
+    sections: 1
+    lease: 10s
+    work: 3s
+    think: 0s
+    faults: [partition: {client: all, for: 50s, on: entered, after: 1s}]
+  violations: orphan
+  limits: late-request
+  simulate: ci
+
+- name: a release under the context of the caller
+  lock: third/deletes-under-context
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    client: {release-context: cancelled}
+    work: 1s
+  violations: orphan
+  defects: release-under-ended-context
+  simulate: ci
+
+- name: an error that passes for a refusal
+  lock: third/hides-errors
+  scenario: |
+    clients: 1
+    sections: 1
+    faults: [message: {do: error, part: reply, error: ERR, on: locked}]
+    work: 1s
+  violations: orphan
+  defects: acquire-leaves-key?acquire-not-idempotent
+  simulate: ci
+
+- name: a retaken key and no release
+  lock: third/retakes-then-resigns
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 15s
+    faults: [delete: {keys: lock, on: entered, after: 1s}]
+  violations: late-notice orphan
+  defects: renewal-retakes-key
+  limits: lost-key
+  near-miss: early-close/orphan forbidden-command/orphan late-request/orphan/2 lock-order/orphan lost-key/orphan
+  simulate: ci
+
+- name: a release that is never sent
+  lock: third/releases-from-renewer
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 15s
+    faults: [refuse: {error: BUSY, for: 1s, at: 9500ms}]
+  violations: orphan
+  defects: release-leaves-key
+  simulate: ci
+
+- name: a refused release in the background
+  lock: third/releases-from-renewer
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1s
+    faults: [refuse: {error: BUSY, for: 1s, on: releasing}]
+  violations: orphan
+  defects: release-not-retried
+  simulate: ci
+
+- name: an expiry in a second command
+  lock: third/expires-after-set
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1500ms
+    faults: [message: {do: delay, by: 7s, on: command, command: PEXPIRE}]
+  violations: orphan zombie
+  defects: no-expiry
+  limits: cut-off
+  near-miss: late-request/renewal
+  simulate: ci
+
+- name: one goroutine sends all
+  lock: third/deletes-through-one-goroutine
+  scenario: |
+    clients: 2
+    sections: 3
+    work: 5s
+    faults: [delete: {keys: lock, on: entered, after: 1s, nth: 3}]
+  violations: false-release foreign-release late-notice lost-update overlap stale-write
+  defects: unchecked-release
+  limits: lost-key no-fencing
+  simulate: ci

@@ -1,0 +1,131 @@
+package cause_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/lockchaos/simrun/internal/dev/recorded"
+	"github.com/lockchaos/simrun/internal/history/cause"
+)
+
+var cases = sync.OnceValue(recorded.Cases)
+
+func judge(t *testing.T, c recorded.Case, file string) recorded.Diagnosis {
+	t.Helper()
+	h, events, err := recorded.Read(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c.Judge(h, events)
+}
+
+func TestRecorded(t *testing.T) {
+	for _, c := range cases() {
+		if c.Dies {
+			continue
+		}
+		t.Run(c.Name, func(t *testing.T) {
+			t.Parallel()
+			for _, file := range slices.Compact(append(c.Files(), c.File())) {
+				if diff := cmp.Diff(c.Diagnosis, judge(t, c, file)); diff != "" {
+					t.Errorf("%s (-want +got):\n%s", file, diff)
+				}
+			}
+		})
+	}
+}
+
+func TestEachHistoryHasACase(t *testing.T) {
+	used := map[string]bool{}
+	for _, c := range cases() {
+		for _, file := range c.Files() {
+			used[file] = true
+		}
+	}
+	for _, file := range recorded.AllFiles() {
+		if !used[file] {
+			t.Errorf("no case has the history %s; remove it", file)
+		}
+	}
+}
+
+func TestEachEntryIsComplete(t *testing.T) {
+	for _, entry := range cause.Catalogue {
+		isDefect := entry.Kind == cause.Defect
+		if entry.Harm == "" || entry.Evidence == "" || entry.Repair == "" || isDefect && entry.Mistake == "" {
+			t.Errorf("%s lacks a text", entry.Name)
+		}
+		if !isDefect {
+			continue
+		}
+		wrong, hasWrong := caseWhere(func(c recorded.Case) bool { return c.Name == "forms/"+entry.Name })
+		right, hasRight := caseWhere(func(c recorded.Case) bool { return c.Name == "forms/"+entry.Name+"_fixed" })
+		switch {
+		case !hasWrong || !hasRight:
+			t.Errorf("%s: add its wrong form to examples/forms, and two cases to internal/dev/recorded/cases/forms.yaml", entry.Name)
+		case !slices.Contains(wrong.Causes(), entry.Name):
+			t.Errorf("the wrong form of %s has the defects %q", entry.Name, wrong.Defects)
+		case right.Defects != "" || right.Doubt != "" || right.Scenario != wrong.Scenario:
+			t.Errorf("the right form of %s must pass the scenario of the wrong one", entry.Name)
+		}
+	}
+}
+
+func caseWhere(is func(recorded.Case) bool) (recorded.Case, bool) {
+	if i := slices.IndexFunc(cases(), is); i >= 0 {
+		return cases()[i], true
+	}
+	return recorded.Case{}, false
+}
+
+// Any rule of a limit can let a lock pass, so each has a history on either side of it.
+func TestRulesOfLimits(t *testing.T) {
+	rules := cause.LimitRules()
+	needs, nearMisses := map[string][]recorded.Case{}, map[string][]recorded.Case{}
+	for _, c := range cases() {
+		for name := range strings.FieldsSeq(c.Needs) {
+			needs[name] = append(needs[name], c)
+		}
+		for name := range strings.FieldsSeq(c.NearMiss) {
+			nearMisses[name] = append(nearMisses[name], c)
+		}
+		for name := range strings.FieldsSeq(c.Needs + " " + c.NearMiss) {
+			if _, known := rules[name]; !known {
+				t.Errorf("%s: no limit has the rule %s", c.Name, name)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(rules)) {
+		if len(needs[name]) == 0 || len(nearMisses[name]) == 0 {
+			t.Errorf("internal/dev/recorded/cases needs one case with \"needs: %s\", and one with \"near-miss: %[1]s\"", name)
+		}
+		t.Run(name+"/removed", func(t *testing.T) {
+			rules[name].Remove(t)
+			wantOtherDiagnosis(t, needs[name])
+		})
+		t.Run(name+"/widened", func(t *testing.T) {
+			if slices.ContainsFunc(nearMisses[name], func(c recorded.Case) bool { return c.Defects == "" }) {
+				t.Error("a near miss must have a defect")
+			}
+			// This rule has no condition. The near miss of its question is a mutant's test.
+			if name != "lost-key/twoPrimaries" {
+				rules[name].Widen(t)
+				wantOtherDiagnosis(t, nearMisses[name])
+			}
+		})
+	}
+}
+
+func wantOtherDiagnosis(t *testing.T, cases []recorded.Case) {
+	t.Helper()
+	for _, c := range cases {
+		if judge(t, c, c.File()) == c.Diagnosis {
+			t.Errorf("%s keeps its diagnosis, so it does not test the rule", c.Name)
+		}
+	}
+}
