@@ -2,7 +2,10 @@ package layout
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -31,5 +34,33 @@ func TestEachNightlyPartIsInOneGroup(t *testing.T) {
 	grouped := nightlyParts(t, strings.Fields("vulnerabilities topologies race workers only-go mutants newest languages peers tests fuzz")...)
 	if !slices.Equal(all, grouped) {
 		t.Errorf("the parts are %v, but the groups have %v", all, grouped)
+	}
+}
+
+// A test that is renamed would make its part fail only at night.
+func TestNightlyPartsNameFoldersAndTestsThatExist(t *testing.T) {
+	script, err := os.ReadFile(nightlyScript)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := regexp.MustCompile(`(?m)^(?:tests|peers)-\S+ +(\S+)(.*)$`).FindAllStringSubmatch(string(script), -1)
+	if len(rows) == 0 {
+		t.Fatal("the script has no table of parts")
+	}
+	for _, row := range rows {
+		folder := filepath.Join("../../..", row[1])
+		if _, err := os.Stat(folder); err != nil {
+			t.Error(err)
+		}
+		files, _ := filepath.Glob(filepath.Join(folder, "*_test.go")) // the pattern is valid
+		for name := range strings.FieldsSeq(row[2]) {
+			declares := func(file string) bool {
+				text, err := os.ReadFile(file)
+				return err == nil && strings.Contains(string(text), "\nfunc "+name+"(")
+			}
+			if !slices.ContainsFunc(files, declares) {
+				t.Errorf("%s has no %s", row[1], name)
+			}
+		}
 	}
 }
