@@ -1,5 +1,5 @@
-# Only dist, nightly, lint-shims, bench-locks, test-playground and bench-playground need more than Go.
-.PHONY: all build dist test nightly race lint lint-shims bench bench-locks report mutants fuzz playground test-playground bench-playground
+# Only dist, generate, nightly, lint-shims, bench-locks, test-playground and bench-playground need more than Go.
+.PHONY: all build dist test generate nightly race lint lint-shims bench bench-locks report mutants fuzz playground test-playground bench-playground
 
 all: build lint test
 
@@ -13,6 +13,10 @@ dist:
 
 test:
 	go test ./...
+
+# Rewrites all generated files. ARGS='output tables' rewrites only these; the script lists its steps.
+generate:
+	internal/dev/generate.sh $(ARGS)
 
 race:
 	go test -race ./...

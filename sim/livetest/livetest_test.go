@@ -159,7 +159,7 @@ func TestNoProcessOutlivesTheTest(t *testing.T) {
 func copyOf(t *testing.T, program string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "copy")
-	if out, err := exec.Command("cp", program, path).CombinedOutput(); err != nil {
+	if out, err := exec.Command(testneeds.Program(t, "cp"), program, path).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	return path

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 // owner is the argument that makes the test binary a process that is killed while
@@ -74,6 +76,7 @@ func exists(path string) bool {
 }
 
 func TestAKilledOwnerLeavesNoChildAndNoDirectory(t *testing.T) {
+	testneeds.Program(t, "sleep")
 	dir := tempDir(t)
 	cmd := exec.Command(os.Args[0], owner, dir)
 	out, err := cmd.StdoutPipe()
@@ -161,6 +164,7 @@ func TestWithoutAReaper(t *testing.T) {
 }
 
 func TestAReusedPidIsNotKilled(t *testing.T) {
+	testneeds.Program(t, "sleep")
 	child := exec.Command("sleep", "1000")
 	child.SysProcAttr = ownSession()
 	if err := child.Start(); err != nil {
@@ -180,6 +184,7 @@ func TestAReusedPidIsNotKilled(t *testing.T) {
 // A group's number is not reused while it has members: those that a dead leader has
 // left behind are ours.
 func TestAGroupWithoutItsLeaderIsKilled(t *testing.T) {
+	testneeds.Program(t, "sh")
 	leader := exec.Command("sh", "-c", "sleep 1000 >/dev/null 2>&1 & echo $!")
 	leader.SysProcAttr = ownSession()
 	out, err := leader.Output()
@@ -198,6 +203,7 @@ func TestAGroupWithoutItsLeaderIsKilled(t *testing.T) {
 
 // A process that leaves its group and its session is still told by its environment.
 func TestWhatAChildHasStartedEndsWithIt(t *testing.T) {
+	testneeds.Program(t, "sh")
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux shows the environment of a process")
 	}
@@ -225,6 +231,7 @@ func TestWhatAChildHasStartedEndsWithIt(t *testing.T) {
 
 // A process that nothing tells from others may go on writing for ever.
 func TestTheOutputOfAChildEndsWithIt(t *testing.T) {
+	testneeds.Program(t, "sh")
 	c, err := Start(t.Context(), exec.Command("sh", "-c", `env -i setsid sh -c 'while echo $$; do sleep 0.01; done' & sleep 0.1`), Options{Piped: true})
 	if err != nil {
 		t.Fatal(err)

@@ -56,7 +56,7 @@ var dir = func() string {
 	return filepath.Dir(file)
 }()
 
-// Cases returns all cases. It panics if a file is not valid, because a test's child process needs them too.
+// Cases returns all cases. It panics if a file is not valid.
 func Cases() (all []Case) {
 	files, err := filepath.Glob(filepath.Join(dir, "cases", "*.yaml"))
 	if err != nil || len(files) == 0 {

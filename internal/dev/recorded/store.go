@@ -37,7 +37,7 @@ func AllFiles() []string {
 func Read(file string) (history.Header, []history.Event, error) {
 	data, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%w; record it with make generate", err)
+		err = fmt.Errorf("%w; record it with make generate ARGS=histories", err)
 	}
 	if err != nil {
 		return history.Header{}, nil, err

@@ -84,7 +84,7 @@ func eachCell(t *testing.T, file string, value func(*testing.T, *scenarios.Scena
 					if *update {
 						fmt.Println(rowMark+s.Name, st.Name, got)
 					} else if got != want {
-						t.Errorf("got %q, but %s has %q; if the change is intended, run make generate", got, file, want)
+						t.Errorf("got %q, but %s has %q; if the change is intended, run make generate ARGS=hashes", got, file, want)
 					}
 				})
 			}

@@ -216,7 +216,7 @@ func (c *cell) checkKnown() {
 		c.run(seed)
 	}
 	if !ok || !maps.Equal(listed, c.breached) {
-		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v; if the change is intended, run make generate", c.breached, listed)
+		c.t.Errorf("the first seeds of its violations are %v, but known.txt has %v; if the change is intended, run make generate ARGS=known", c.breached, listed)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 // The manual in a release archive works offline.
@@ -46,7 +48,7 @@ func archive(t *testing.T) map[string]string {
 		Archives []struct{ Files []struct{ Src, Dst string } }
 	}
 	must(t, yaml.Unmarshal([]byte(read(t, ".goreleaser.yaml")), &config))
-	out, err := exec.Command("git", "-C", root, "ls-files", "-z").Output()
+	out, err := exec.Command(testneeds.Program(t, "git"), "-C", root, "ls-files", "-z").Output()
 	if err != nil || len(out) == 0 {
 		t.Skipf("needs git and a clone: %v", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim"
 )
 
@@ -68,7 +69,7 @@ func (s *shell) cd(t *testing.T, folder string) {
 func (s *shell) run(t *testing.T, command string) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, errs strings.Builder
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", prelude+command)
+	cmd := exec.CommandContext(t.Context(), testneeds.Program(t, "sh"), "-c", prelude+command)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.dir, &out, &errs
 	cmd.Env = append(cmd.Environ(), "PATH="+s.bin+":"+os.Getenv("PATH"), "SOURCE="+s.source, "SIMRUN_NIGHTLY=", "COLUMNS=", "NO_COLOR=1")
 	if err := cmd.Run(); cmd.ProcessState == nil {

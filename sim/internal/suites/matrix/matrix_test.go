@@ -15,16 +15,25 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/detection.md, or store the histories that are missing")
 
+// locksEnv gives child processes the locks of the recorded cases. Reading the cases costs as much as a probe.
+const locksEnv = "SIMRUN_TEST_LOCKS"
+
 // TestMain registers the locks, so that all tests can share their child processes.
 func TestMain(m *testing.M) {
-	for _, c := range recordedCases() {
-		kit.Register(c.Lock)
+	if !pool.IsChild() {
+		var names []string
+		for _, c := range recordedCases() {
+			names = append(names, c.Lock)
+		}
+		os.Setenv(locksEnv, strings.Join(names, " "))
 	}
+	kit.Register(strings.Fields(os.Getenv(locksEnv))...)
 	for _, p := range pairs() {
 		kit.Register(p.name())
 	}

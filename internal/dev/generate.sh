@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# Rewrites the generated files. Read the diff afterwards.
+#
+#	internal/dev/generate.sh [STEP...]    without a step, all of them
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+# Later steps read what earlier ones write. Those from known on take minutes each.
+steps=(schemas histories output tables known hashes pictures manual detection redis)
+
+update() { go test -vet=off -count=1 -timeout=60m "$@" -update; }
+export SIMRUN_CI=1
+
+schemas() { update ./scenarios ./reports/results ./internal/history/check; }
+
+# The histories of new recorded cases. To record a case again, remove its history first.
+histories() { update ./sim/internal/suites/matrix -run TestRecordAgain; }
+
+hashes() { SIMRUN_NIGHTLY='' update ./sim/internal/suites/library -run TestLibraryHolds; }
+
+# The stored results, and the golden files of all that simrun prints.
+output() {
+  update ./sim/internal/cli -run TestRecordStoredRuns
+  SIMRUN_CI='' update ./reports ./internal/report/wording
+  update ./sim/internal/gotest ./sim/simtest
+  update ./sim/internal/cli -run 'TestScripts|TestCurves|TestDiagram'
+}
+
+tables() { update ./sim/internal/cli -run TestTables; }
+
+# The first seed of each violation of each reference lock, and the tables that are made from them.
+known() {
+  update ./sim/internal/suites/library -run TestKnownBreaches
+  tables
+}
+
+pictures() { SIMRUN_NIGHTLY=1 update ./sim/internal/cli -run TestPicturesOfTheDocs; }
+
+# The output that the manual quotes. It needs redis-server, Python and Node.
+manual() {
+  SIMRUN_PYTHON=$(.ci/packages) SIMRUN_NIGHTLY=1 update ./sim/internal/suites/manual -run TestCommands
+  SIMRUN_NIGHTLY=1 update ./examples/redlock -run TestClaims
+}
+
+detection() { SIMRUN_NIGHTLY=1 update ./sim/internal/suites/matrix -run TestWholeMatrix; }
+
+# The command tables, the transcripts and the list of differences. It installs the real servers.
+redis() {
+  SIMRUN_SERVERS=$(.ci/servers)
+  export SIMRUN_SERVERS
+  SIMRUN_NIGHTLY=1 update ./sim/internal/suites/redisconformance -run TestCommandTables
+  SIMRUN_NIGHTLY=1 update ./sim/internal/suites/redisconformance
+}
+
+for step in "$@"; do
+  [[ " ${steps[*]} " == *" $step "* ]] || { echo "generate: no step \"$step\"; choose from: ${steps[*]}" >&2; exit 2; }
+done
+[ $# -gt 0 ] || set -- "${steps[@]}"
+for step in "$@"; do
+  "$step"
+done
