@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/reports/results"
@@ -63,6 +64,7 @@ func mustLead(t *testing.T, got []string, want ...string) {
 }
 
 func TestPageLeadsToEveryFile(t *testing.T) {
+	testneeds.InCI(t)
 	for _, names := range [][]string{{"expiry"}, {"expiry", "gc-pause"}} {
 		dir := t.TempDir()
 		r := reporttest.Results(t, dir, names...)
@@ -116,6 +118,7 @@ func TestPageLeadsNowhereElse(t *testing.T) {
 }
 
 func TestPagesOfBothModesLeadToEachOther(t *testing.T) {
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	for _, name := range []string{"sim", "live"} {
 		side := filepath.Join(dir, name)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
@@ -66,6 +67,7 @@ var claims = []struct{ by, text, scenario, lock, verdict string }{
 }
 
 func TestClaims(t *testing.T) {
+	testneeds.InCI(t)
 	seeds := 1
 	if nightly {
 		seeds = tableSeeds

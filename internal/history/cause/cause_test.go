@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -96,6 +97,7 @@ func TestALimitCoversOnlyItsClientAndItsTime(t *testing.T) {
 }
 
 func TestALongRunForgetsEventsButNoCause(t *testing.T) {
+	testneeds.InCI(t)
 	const sections = Window / 3
 	parts := [][]step{enters(0, "A"), suffers("A", "pause", 1, sections+40), does(30, "A", history.Expired)}
 	for i := range sections {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -73,6 +74,7 @@ func withoutTimes(r results.Results) results.Results {
 // A shard that is killed at any moment, or damaged, and started again counts each run once,
 // and all shards give what one run gives.
 func TestShardsGiveWhatOneRunGives(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	p := planOf(t, 25, nil, "steady", "moody", "thin", "panics", "wavers")
 	p.Repeat = 30

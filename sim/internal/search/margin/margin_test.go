@@ -36,6 +36,7 @@ func search(t *testing.T, file, lock string, r Range) *Finder {
 
 // What is measured is what arithmetic says, within 1 %.
 func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
+	testneeds.InCI(t)
 	tests := []struct {
 		name, file, lock string
 		vary             Range

@@ -39,6 +39,7 @@ func estimate(ctx context.Context, t *testing.T, lock, lease, pause string, work
 }
 
 func TestArithmeticLiesInTheInterval(t *testing.T) {
+	testneeds.InCI(t)
 	for _, tt := range []struct {
 		lock, lease, pause string
 		work               time.Duration

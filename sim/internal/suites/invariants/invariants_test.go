@@ -109,6 +109,7 @@ func excusedAnew(before, after []check.Violation, related []string) (property st
 }
 
 func TestAdditionExcusesNoDefect(t *testing.T) {
+	testneeds.InCI(t)
 	forTrials(t, fixedTrials, testneeds.Size(12, 1000), drawAny, func(t *testing.T, plain trial) {
 		before := map[uint64][]check.Violation{}
 		for _, a := range additions {

@@ -52,6 +52,7 @@ func TestThreadsGiveNoWrongName(t *testing.T) {
 }
 
 func TestThreadsThatWorkTogetherAreNotBlamed(t *testing.T) {
+	testneeds.InCI(t)
 	var in []*scenarios.Scenario
 	for _, name := range []string{"shared-object", "shared-outage", "sweep-threads", "sweep-pool", "sweep-threads-a-eval1-pause"} {
 		sc, err := scenarios.Load(name)

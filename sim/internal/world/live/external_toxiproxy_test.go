@@ -199,6 +199,7 @@ func (prefixed) Prefix() string { return "simrun:1:" }
 
 // The keys and channels that a lock leaves beside its key contain that in braces.
 func TestLeftoversUnderAPrefix(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel() // it waits for the subscription to end
 	s, err := redisserver.Open(t.Context(), redisserver.Miniredis, redisserver.Options{})
 	if err != nil {

@@ -23,6 +23,7 @@ var reported = []struct {
 
 // The scenario fails each broken lock and names the cause. It passes the mended lock.
 func TestReports(t *testing.T) {
+	testneeds.InCI(t)
 	for _, r := range reported {
 		t.Run(r.name, func(t *testing.T) {
 			broken, mended := kit.Lock(r.lock+"+"+r.flaw), kit.Lock(r.lock)
