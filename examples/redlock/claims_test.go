@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
@@ -67,7 +66,6 @@ var claims = []struct{ by, text, scenario, lock, verdict string }{
 }
 
 func TestClaims(t *testing.T) {
-	testneeds.InCI(t)
 	seeds := 1
 	if nightly {
 		seeds = tableSeeds
