@@ -67,6 +67,9 @@ func (c *Cell) Judge() results.Strategy {
 	r.JudgeGuarantee(c.Complete())
 	unsure := c.judgeTerms(&r)
 	r.Verdict, r.Expectation, r.UnknownReason = c.verdict(&r, unsure)
+	if why := c.lock().Untested(c.Scenario); why != "" && r.Guarantee == results.Holds {
+		r.Guarantee, r.NotApplicable = results.NotApplicable, why
+	}
 	r.FirstViolation = c.firstViolation(&r)
 	c.recommend(&r)
 	return r

@@ -43,6 +43,32 @@ func TestACellHoldsOnlyIfItsStoryHappened(t *testing.T) {
 	}
 }
 
+func TestOneServerPassesNoScenarioAboutAQuorum(t *testing.T) {
+	broken := check.Report{Violations: []check.Violation{{Property: "overlap"}}}
+	for _, tt := range []struct {
+		lock      string
+		quorum    bool
+		run       check.Report
+		guarantee results.Guarantee
+		verdict   results.Verdict
+	}{
+		{lock: "naive", guarantee: results.NotApplicable, verdict: results.Pass},
+		{lock: "own", guarantee: results.NotApplicable, verdict: results.Unknown},
+		{lock: "own", quorum: true, guarantee: results.Holds, verdict: results.Pass},
+		{lock: "naive", run: broken, guarantee: results.Broken, verdict: results.Fail},
+	} {
+		sc := &scenarios.Scenario{Servers: 5, Expect: map[string]expectations{"naive": {"overlap": scenarios.None}}}
+		c := newCell(sc, tt.lock, 1)
+		c.Strategy.Quorum = tt.quorum
+		c.Add(NewRun(1, tt.run))
+		alone := results.Results{Scenarios: []results.Scenario{{Strategies: []results.Strategy{c.Judge()}}}}
+		alone.RequireTested()
+		if r := alone.Scenarios[0].Strategies[0]; r.Guarantee != tt.guarantee || r.Verdict != tt.verdict {
+			t.Errorf("%+v: got %s, %s", tt, r.Guarantee, r.Verdict)
+		}
+	}
+}
+
 func TestFirstViolationIsTheOneThatMattersMost(t *testing.T) {
 	build := func(expect expectations) results.Strategy {
 		sc := &scenarios.Scenario{Expect: map[string]expectations{"x": expect}}

@@ -83,7 +83,7 @@ func (r *Results) RequireTested(locks ...string) {
 	tested := map[string]bool{}
 	for _, sc := range r.Scenarios {
 		for _, s := range sc.Strategies {
-			if s.Guarantee != NotApplicable {
+			if s.Guarantee != NotApplicable || s.wasHeldToExpectations() {
 				tested[s.Name] = true
 			}
 		}
@@ -98,4 +98,10 @@ func (r *Results) RequireTested(locks ...string) {
 			}
 		}
 	}
+}
+
+// wasHeldToExpectations reports whether the scenario names the lock, and some run had the required
+// events. A scenario with several servers can expect something of a single-server lock.
+func (s Strategy) wasHeldToExpectations() bool {
+	return len(s.Expected) > 0 && s.HeldTo == "" && s.MissedRuns < s.Runs
 }

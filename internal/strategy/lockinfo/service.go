@@ -36,6 +36,15 @@ func (l Lock) NotApplicable(sc *scenarios.Scenario) string {
 	return ""
 }
 
+// Untested says why runs without a violation are no pass, or returns "". A lock on one server
+// never meets the faults of the other servers.
+func (l Lock) Untested(sc *scenarios.Scenario) string {
+	if sc.Servers <= 1 || l.Quorum {
+		return ""
+	}
+	return "the lock uses one server, and the scenario is about a quorum"
+}
+
 // needsRelease reports whether a fault waits for a release, or for a later grant that clients
 // with few attempts get only after a release. A client with several keys must be able to give one back.
 func needsRelease(sc *scenarios.Scenario) bool {
