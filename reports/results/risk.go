@@ -14,7 +14,11 @@ type Risk struct {
 }
 
 // RiskLabel names a lease or a pause, and gives its values in words.
-type RiskLabel struct{ Name, Length, Detail string }
+type RiskLabel struct {
+	Name, Length, Detail string
+	Given                bool // the user chose the lock or lease, or gave the rate of the pause
+	NotRenewed           bool // the lease is that of a library that does not renew it
+}
 
 // RiskCell counts the runs of one lease under one kind of pause. Each run has one pause.
 type RiskCell struct {

@@ -9,7 +9,7 @@ import (
 
 // Risk draws a grid of pauses and leases. Each bar shows the share of pauses that let a second client in.
 func Risk(r results.Risk, made *results.Made) *Picture {
-	const names, column, high, gap = 150, 170, 28, 14
+	const names, column, high, gap = 210, 170, 28, 14
 	p := &Picture{
 		Title:    wording.RiskHeadline(r),
 		Subtitle: "Bars: the share of pauses that let a second client in. Below each: how many times a year that happens.",

@@ -33,7 +33,17 @@ func RiskHeadline(r results.Risk) string {
 		what = fmt.Sprintf("%s pauses of %s let", OutOf(worst.Overlaps, worst.Runs), r.Pauses[pause].Length)
 	}
 	l := r.Leases[lease]
-	return fmt.Sprintf("With %s (%s), %s a second client in: about %s times a year", l.Name, l.Detail, what, twoDigits(most, math.Round))
+	with := "a lease of " + l.Length // the default columns are only examples
+	if l.Given {
+		with = l.Name + " (" + l.Detail + ")"
+	} else if l.NotRenewed {
+		with += " that is not renewed"
+	}
+	headline := fmt.Sprintf("With %s, %s a second client in: about %s times a year", with, what, twoDigits(most, math.Round))
+	if r.Pauses[pause].Given {
+		headline += ", at the assumed rate of pauses"
+	}
+	return headline
 }
 
 // RiskText says how often a year two clients are inside. It rounds the interval outwards.

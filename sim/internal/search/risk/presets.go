@@ -14,6 +14,7 @@ type Pause struct {
 	Name     string
 	Min, Max time.Duration
 	Every    time.Duration // the mean time between two pauses of one process; 0: not published
+	Assumed  bool          // Every is the user's figure
 }
 
 // Lease is a lock with its settings.
@@ -21,18 +22,19 @@ type Lease struct {
 	Name, Strategy string
 	Length, Renew  time.Duration // Renew 0: the default of scenarios
 	Library        bool          // these are the defaults of the library Name
+	Chosen         bool          // the user named the lease or the lock
 	File           string        // if set, the text of the lock file Strategy, which the caller must register
 }
 
 // published lists the pauses that clouds have published. docs/risk.md links the sources.
 var published = []Pause{
 	// Ruprecht et al., "VM Live Migration At Scale", VEE 2018, abstract.
-	{"google-median", 50 * time.Millisecond, 50 * time.Millisecond, 0},
-	{"google-p99", 300 * time.Millisecond, 300 * time.Millisecond, 0},
+	{Name: "google-median", Min: 50 * time.Millisecond, Max: 50 * time.Millisecond},
+	{Name: "google-p99", Min: 300 * time.Millisecond, Max: 300 * time.Millisecond},
 	// "Maintenance for virtual machines in Azure". The first two lengths and the rate are upper bounds.
-	{"azure-migration", 5 * time.Second, 5 * time.Second, 0},
-	{"azure-update", 10 * time.Second, 10 * time.Second, 0},
-	{"azure-rare", 30 * time.Second, 30 * time.Second, 548 * 24 * time.Hour},
+	{Name: "azure-migration", Min: 5 * time.Second, Max: 5 * time.Second},
+	{Name: "azure-update", Min: 10 * time.Second, Max: 10 * time.Second},
+	{Name: "azure-rare", Min: 30 * time.Second, Max: 30 * time.Second, Every: 548 * 24 * time.Hour},
 }
 
 // defaults lists the default settings of libraries, each on a lock that renews alike.
@@ -67,6 +69,7 @@ func Pauses(words []string, every time.Duration) ([]Pause, error) {
 		return nil, fmt.Errorf("-pause takes 5s, 1s..20s or a name, %w", err)
 	}
 	for i, p := range all {
+		all[i].Assumed = p.Every == 0
 		if all[i].Every = cmp.Or(p.Every, every); all[i].Every == 0 {
 			return nil, fmt.Errorf("no rate is published for the pause %s; give yours, such as -every 30d", p.Name)
 		}
@@ -83,6 +86,9 @@ func Leases(words []string, strategies ...string) ([]Lease, error) {
 	})
 	if err != nil {
 		return nil, fmt.Errorf("-lease takes 30s, 30s/10s or a name, %w", err)
+	}
+	for i := range all {
+		all[i].Chosen = len(words)+len(strategies) > 0
 	}
 	if len(strategies) == 0 {
 		return all, nil

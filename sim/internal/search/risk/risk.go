@@ -127,7 +127,7 @@ func (l Lease) label() results.RiskLabel {
 	if l.File != "" {
 		lock = "not renewed"
 	}
-	return results.RiskLabel{Name: name, Length: length, Detail: lock + ", " + length}
+	return results.RiskLabel{Name: name, Length: length, Detail: lock + ", " + length, Given: l.Chosen, NotRenewed: l.File != ""}
 }
 
 func (p Pause) label() results.RiskLabel {
@@ -138,7 +138,11 @@ func (p Pause) label() results.RiskLabel {
 	if p.Every > day && p.Every%day == 0 {
 		every = text.Count(int(p.Every/day), "day")
 	}
-	return results.RiskLabel{Name: p.Name, Length: length, Detail: length + " every " + every}
+	detail := length + " every " + every
+	if p.Assumed {
+		detail = length + ", assumed every " + every
+	}
+	return results.RiskLabel{Name: p.Name, Length: length, Detail: detail, Given: p.Assumed}
 }
 
 func (q Question) cell(p Pause, paused, control results.Strategy) results.RiskCell {
