@@ -1,6 +1,7 @@
 package canvas
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -21,6 +22,7 @@ type Bar struct {
 	Y     float64 // its middle, from the top of the plotting area
 	Value float64 // from 0 to Max
 	Pale  float64 // the part of Value, from 0, that is drawn in the paint [Rule]
+	Fill  Paint   // zero for the chart's
 	Label string
 	Style Style
 }
@@ -49,7 +51,7 @@ type Part struct {
 
 // Parts returns what to draw for a bar. A later part covers an earlier one.
 func (b Bars) Parts(bar Bar) []Part {
-	return slices.DeleteFunc([]Part{{bar.Value, b.Fill}, {bar.Pale, Rule}}, func(p Part) bool { return p.Value <= 0 })
+	return slices.DeleteFunc([]Part{{bar.Value, cmp.Or(bar.Fill, b.Fill)}, {bar.Pale, Rule}}, func(p Part) bool { return p.Value <= 0 })
 }
 
 func (b Bars) svg(out *strings.Builder) {

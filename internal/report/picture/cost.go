@@ -72,7 +72,7 @@ func Waits(sc results.Scenario, made *results.Made) *Picture {
 		return nil
 	}
 	p := &Picture{Title: waitsTitle(rows), Subtitle: "Waiting time in " + sc.Name + ", from the median (filled) to the 99th percentile (open).", Command: command(made)}
-	longest := 0.0
+	longest := sc.LongestWorkMS // a wait is short if it is much shorter than the work
 	for _, r := range rows {
 		longest = max(longest, r.First.Wait.P99)
 		if r.First.Guarantee == results.Broken {

@@ -11,51 +11,12 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// measure is one panel of a chart.
-type measure struct {
-	title, meaning string
-	fill           canvas.Paint
-	of             func(results.Strategy) wording.Figure
-	share          bool                        // its values run from 0 to 1
-	byTiming       func(results.Strategy) bool // reports whether a count of 0 is luck; may be nil
-	uncontrolled   bool                        // it leaves out normal work itself, so it needs no comparison with runs without faults
-}
-
-// measures are the harm that a lock allows, then its cost.
-var measures = []measure{
-	{title: "Two holders", meaning: "violations of mutual exclusion", fill: canvas.TwoInside, of: wording.Overlaps},
-	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, byTiming: wording.SavedByTiming},
-	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, share: true},
-	{title: "Cost: locked out", meaning: "longest wait with no entry, beyond a holder's normal work", fill: canvas.LockedOut, of: wording.LockOut, uncontrolled: true},
-}
-
-// bar returns a lock's bar, with the part of it that the faults did not cause.
-func (m measure) bar(s results.Strategy, y, size float64, narrow bool) canvas.Bar {
-	shown := func(f wording.Figure) wording.Figure {
-		if narrow && m.share {
-			return percent(f)
-		}
-		return f
-	}
-	b := bar(y, shown(m.of(s)), size)
-	if calm, found := wording.FaultFreeCount(s, m.of); found && !m.uncontrolled {
-		b.Pale, b.Label = min(calm.Value, b.Value), b.Label+" ("+shown(calm).Text+")"
-	}
-	if m.byTiming != nil && m.byTiming(s) {
-		b.Label, b.Style.Fill = byTiming, canvas.Harm
-	}
-	return b
-}
-
-// byTiming labels a count of lost updates that may mislead; see [wording.SavedByTiming].
-const byTiming = "0, by timing"
-
 // countNotes explains the marks that the rows of a few scenarios have.
 func countNotes(r results.Results) (notes []string) {
 	var faultFree, lucky bool
-	for _, s := range wording.Cells(r) {
+	for sc, s := range wording.Cells(r) {
 		lucky = lucky || wording.SavedByTiming(s)
-		faultFree = faultFree || slices.ContainsFunc(measures, func(m measure) bool { return m.bar(s, 0, 0, false).Pale > 0 })
+		faultFree = faultFree || slices.ContainsFunc(measures, func(m measure) bool { return m.bar(sc, s, 0, 0, false).Pale > 0 })
 	}
 	if faultFree {
 		notes = append(notes, "Light grey bar and number in brackets: the count in the same runs without the fault. The fault added only the rest.")
@@ -64,22 +25,6 @@ func countNotes(r results.Results) (notes []string) {
 		notes = append(notes, byTiming+": "+wording.TimingNote+". Other lengths of work or pause can lose updates.")
 	}
 	return notes
-}
-
-// panel returns an empty chart whose scale fits all the scenarios.
-func (m measure) panel(scenarios []results.Scenario) canvas.Bars {
-	b := canvas.Bars{Max: 1, Fill: m.fill}
-	for _, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
-		b.Max = max(b.Max, m.of(s).Value)
-	}
-	return b
-}
-
-func bar(y float64, f wording.Figure, size float64) canvas.Bar {
-	if f.Value > 0 {
-		return canvas.Bar{Y: y, Value: f.Value, Label: f.Text, Style: canvas.Sans(size, canvas.Ink)}
-	}
-	return canvas.Bar{Y: y, Label: f.Text, Style: canvas.Sans(size, canvas.Quiet)}
 }
 
 // Counts draws each lock's violations, lost updates and cost: for each of a few scenarios, or
@@ -98,12 +43,13 @@ func Counts(r results.Results) *Picture {
 	switch {
 	case len(r.Scenarios) > results.FewScenarios:
 		chart = comparison{scenarios: []results.Scenario{totals}}
-		p.Subtitle = "Sums of " + totals.Name + ". " + p.Subtitle
+		p.Subtitle = "Sums of " + totals.Name + ", and the longest lock-out in any of them. " + p.Subtitle
 	case chart.explained:
 		p.minWidth, p.Subtitle = 1060, strings.TrimSpace(wording.LostUpdatesText(r)+" "+p.Subtitle)
 	}
+	p.Notes = []string{scaleNote(chart.scenarios)}
 	if len(r.Scenarios) <= results.FewScenarios {
-		p.Notes = countNotes(r)
+		p.Notes = append(p.Notes, countNotes(r)...)
 	}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
 		p.Subtitle = sentence(text.Capital(wording.Settings(sc))) + " " + p.Subtitle
@@ -121,17 +67,18 @@ func Violations(r results.Results) *Picture {
 	}
 	parts := []func(*canvas.Canvas, float64) float64{lockLegend(wording.Totals(r).Strategies).draw, p.draw}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
-		p.Subtitle = sc.Name + ": " + sentence(sc.Summary) + " " + p.Subtitle
+		p.Subtitle = strings.TrimSpace(sentence(sc.Summary) + " " + p.Subtitle)
+		p.Notes = append(p.Notes, untestedNotes(sc)...)
 	}
 	if len(r.Scenarios) > results.FewScenarios {
 		g := newGrid(r, measures...)
-		parts, p.minWidth, p.Notes = append(parts, g.draw), g.minWidth(), g.notes
-	}
-	if len(r.Scenarios) <= results.FewScenarios {
+		g.omit(isUneventful, "no two holders, lost update, unfinished work or lock-out of a tenth of the lease")
+		parts, p.minWidth, p.Notes = append(parts, g.draw), g.minWidth(), append(p.Notes, g.notes...)
+	} else {
 		p.Notes = append(p.Notes, unmeasuredCaveats(r)...)
 	}
 	for _, s := range wording.Cells(r) {
-		if slices.ContainsFunc(measures, func(m measure) bool { return m.of(s).Text == "?" || m.of(s).Text == "–" }) {
+		if slices.ContainsFunc(measures, func(m measure) bool { return m.figure(s).Text == "?" || m.figure(s).Text == "–" }) {
 			p.Notes = append(p.Notes, missingNote)
 			break
 		}
@@ -146,6 +93,22 @@ func Violations(r results.Results) *Picture {
 		return c.Origin.Y - top - gap
 	}
 	return p
+}
+
+// untestedNotes says why the scenario does not apply to some locks.
+func untestedNotes(sc results.Scenario) (notes []string) {
+	for _, r := range wording.Remarks(sc, func(s results.Strategy) string { return s.NotApplicable }) {
+		if r.First.Guarantee == results.NotApplicable {
+			notes = append(notes, "The scenario does not apply to "+text.List(r.Names)+": "+sentence(r.Text))
+		}
+	}
+	return notes
+}
+
+// isUneventful reports whether a lock's row in a scenario would have no bar worth a look.
+func isUneventful(sc results.Scenario, s results.Strategy) bool {
+	counted := wording.Overlaps(s).Value + wording.LostUpdates(s).Value + wording.Unfinished(s).Value
+	return s.Guarantee != results.Unclear && counted == 0 && isBriefLockOut(sc, s)
 }
 
 // unmeasuredCaveats returns the caveats of the results, without those that the bars show.
@@ -216,16 +179,20 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 				middle += 8
 			}
 			for i, m := range measures {
-				panels[i].Bars = append(panels[i].Bars, m.bar(s, middle, size, narrow))
+				panels[i].Bars = append(panels[i].Bars, m.bar(sc, s, middle, size, narrow))
 			}
 			y += rowHeight
 		}
 		y = max(y, beside)
 	}
+	full := step - 16 // the same in all panels, so that equal counts have equal bars
+	for _, b := range panels {
+		full = min(full, besideLabels(b, step-16))
+	}
 	for _, b := range panels {
 		b.W, b.H, b.Thickness, b.Above = step-10, y, 4, narrow
 		if !narrow {
-			b.W, b.Thickness = besideLabels(b, step-16), 14
+			b.W, b.Thickness = full, 14
 		}
 		c.Bars(b)
 	}

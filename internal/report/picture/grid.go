@@ -1,9 +1,7 @@
 package picture
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
@@ -11,34 +9,39 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Broken draws the share of the runs in which each lock broke.
+// Broken draws each lock's worst harm, and the share of the runs that showed it.
 func Broken(r results.Results) *Picture {
-	g := newGrid(r, measure{fill: canvas.Lost, of: brokenShare, share: true})
+	g := newGrid(r, measure{of: worstHarm, paint: harmPaint, kind: fraction})
+	if len(r.Scenarios) > results.FewScenarios {
+		g.omit(isHarmless, "no harm")
+	}
 	return &Picture{
-		Title: "The share of runs in which each lock broke", Subtitle: "Any violation or misbehaviour breaks a run. " + Basis(r),
-		Notes: append(g.notes, missingNote), Command: command(r.Made), minWidth: g.minWidth(), draw: g.draw,
+		Title:    "The worst harm with each lock, and the share of runs that showed it",
+		Subtitle: "Wrong data is the worst; then come two holders, a lock-out and other flaws. " + Basis(r),
+		Notes:    g.notes, Command: command(r.Made), minWidth: g.minWidth(), draw: g.draw,
 	}
 }
 
-func brokenShare(s results.Strategy) wording.Figure {
-	if s.Guarantee == results.Unclear || s.Guarantee == results.NotApplicable {
-		return wording.Figure{Text: wording.Sign(s.Guarantee)}
-	}
-	return wording.Figure{Value: float64(s.Broke()) / float64(max(s.Runs, 1)), Text: wording.OutOf(s.Broke(), s.Runs)}
-}
-
-// percent shortens a share. It rounds neither to none nor to all.
-func percent(f wording.Figure) wording.Figure {
+func worstHarm(s results.Strategy) wording.Figure {
 	switch {
-	case !strings.Contains(f.Text, " of "): // not known
-	case f.Value > 0 && f.Value < 0.01:
-		f.Text = "< 1 %"
-	case f.Value > 0.99 && f.Value < 1:
-		f.Text = "> 99 %"
-	default:
-		f.Text = fmt.Sprintf("%.0f %%", 100*f.Value)
+	case wording.Idle(s):
+		return wording.Figure{Value: 1, Text: "finishes nothing"}
+	case s.Guarantee != results.Broken:
+		return wording.Figure{Text: wording.HarmOf(s).String()}
 	}
-	return f
+	runs := wording.HarmedRuns(s).Value
+	return wording.Figure{Value: runs, Text: wording.HarmOf(s).String() + ", " + percent(runs)}
+}
+
+func harmPaint(s results.Strategy) canvas.Paint {
+	if wording.Idle(s) {
+		return canvas.Owner // as unfinished work
+	}
+	return harmLooks[wording.HarmOf(s)].fill
+}
+
+func isHarmless(_ results.Scenario, s results.Strategy) bool {
+	return s.Guarantee != results.Unclear && worstHarm(s).Value == 0
 }
 
 // grid has a row for each scenario, and for each measure a column for each lock.
@@ -65,15 +68,26 @@ func newGrid(r results.Results, measures ...measure) grid {
 	return g
 }
 
+// omit replaces the rows in which every lock is dull by a note that says what they have.
+func (g *grid) omit(dull func(results.Scenario, results.Strategy) bool, what string) {
+	var names []string
+	g.scenarios = slices.DeleteFunc(g.scenarios, func(sc results.Scenario) bool {
+		if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return !dull(sc, s) }) {
+			return false
+		}
+		names = append(names, sc.Name)
+		return true
+	})
+	if len(names) > 0 {
+		g.notes = append(g.notes, "Left out, because they show "+what+", or do not apply: "+wording.Some(names)+".")
+	}
+}
+
 // column returns the bars of one lock.
 func (g grid) column(m measure, lock string) (bars []canvas.Bar) {
 	for i, sc := range g.scenarios {
 		if s := wording.FindStrategy(sc, lock); s != nil {
-			f := m.of(*s)
-			if m.share {
-				f = percent(f)
-			}
-			bars = append(bars, bar(float64(i+1)*gridRow-5, f, gridFont))
+			bars = append(bars, m.plainBar(sc, *s, float64(i+1)*gridRow-5, gridFont, true))
 		}
 	}
 	return bars
@@ -99,6 +113,9 @@ func (g grid) minWidth() float64 {
 }
 
 func (g grid) draw(c *canvas.Canvas, width float64) float64 {
+	if len(g.scenarios) == 0 {
+		return 0
+	}
 	spare := (width - g.minWidth()) / float64(max(len(g.measures)*len(g.locks), 1))
 	head, top, longest := labelStyle, 20.0, 0.0
 	for _, lock := range g.locks {

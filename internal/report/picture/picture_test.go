@@ -102,8 +102,17 @@ func TestSummaryOfOwnLockListsItsDefects(t *testing.T) {
 	mustSay(t, Summary(r), "|Defects, and their fixes|release-not-retried: ", "|locked out|")
 }
 
-func TestBrokenShowsShares(t *testing.T) {
-	mustSay(t, Broken(matrix()), "|> 99 %|< 1 %|naive|0 %|50 %|watchdog|5 %|capped|?|fenced|")
+func TestBrokenTellsHarmsApart(t *testing.T) {
+	r := matrix()
+	mustSay(t, Broken(r), "|wrong data, > 99 %|locked out, < 1 %|naive|ok|other flaw, 50 %|watchdog|two holders, 5 %|capped|unknown|fenced|")
+	locks := r.Scenarios[0].Strategies
+	locks[0].Violations = map[string]results.Breach{"overlap": {Runs: 199}, "lost-update": {Runs: 20}}
+	locks[1].Sections, locks[1].Price = 3, &results.Price{}
+	mustSay(t, Broken(r), "|wrong data, 10 %|", "|finishes nothing|")
+	column := panels(Broken(r).File())
+	if wrongData, twoHolders := column[0].Bars[0].Fill, column[2].Bars[0].Fill; wrongData == twoHolders {
+		t.Error("wrong data and two holders have the same colour")
+	}
 }
 
 func TestViolationsOfFewAndManyScenarios(t *testing.T) {
@@ -115,7 +124,7 @@ func TestViolationsOfFewAndManyScenarios(t *testing.T) {
 			sc.Strategies[1].Sections, sc.Strategies[1].Price = 15, &results.Price{LockOutMS: 633000, ExcessLockOutMS: new(618000.0)}
 			r.Scenarios = append(r.Scenarios, sc)
 		}
-		mustSay(t, Violations(r), fmt.Sprintf("broke %d times with capped, never with naive or watchdog|", 7*n), fmt.Sprint("job-", n-1), "|7|", "|?|", "|10.3 min|")
+		mustSay(t, Violations(r), fmt.Sprintf("broke %d times with capped", 7*n), fmt.Sprint("job-", n-1), "|7|", "|?|", "|10.3 min|")
 		if narrow := textsOf(t, Counts(r).Chart(350)); !strings.Contains(narrow, "|100 %|") {
 			t.Errorf("the narrow chart hides that watchdog finished nothing: %s", narrow)
 		}

@@ -65,7 +65,7 @@ func Basis(r results.Results) string {
 // Advice says what to do about a broken lock; "" if that is not known.
 func Advice(s results.Strategy) string {
 	if s.AvoidableBy != "" {
-		return "Fix: " + sentence(wording.RemedyText(s))
+		return "Fix: " + sentence(wording.BriefRemedyText(s))
 	}
 	if len(s.Explained) > 0 { // it begins with the name of a cause
 		return sentence(wording.RemedyText(s))
@@ -124,15 +124,14 @@ func (t table) draw(c *canvas.Canvas, width float64) (y float64) {
 func (t table) drawCounts(c *canvas.Canvas, x func(int) float64, y float64) float64 {
 	for _, h := range check.Harms {
 		counts := wording.Map(t.locks, func(lock string) int { return wording.TallyOf(t.Results, lock).Harms[h] })
-		most := slices.Max(append(counts, 0))
-		if most == 0 {
+		if slices.Max(append(counts, 0)) == 0 {
 			continue
 		}
 		c.Text(0, y+16, fmt.Sprintf("%s in how many of %d scenarios", text.Capital(h.String()), len(t.Scenarios)), nameStyle)
 		for i, n := range counts {
 			c.Text(x(i)+column/2, y+12, strconv.Itoa(n), canvas.Bold(22, canvas.Ink).Centered())
 			c.Rect(x(i), y+27, column-3, 6, canvas.Soft)
-			c.Rect(x(i), y+27, (column-3)*float64(n)/float64(most), 6, harmLooks[h].fill)
+			c.Rect(x(i), y+27, (column-3)*float64(n)/float64(len(t.Scenarios)), 6, harmLooks[h].fill)
 		}
 		return y + 38
 	}

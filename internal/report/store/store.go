@@ -27,7 +27,7 @@ const (
 	JUnitFile      = "junit.xml"
 	SARIFFile      = "findings.sarif"
 	HeatMapFile    = "heatmap.png"    // the summary of several scenarios
-	BrokenFile     = "broken.png"     // the share of broken runs in each of several scenarios
+	BrokenFile     = "broken.png"     // the worst harm and its share of the runs, in each of several scenarios
 	ViolationsFile = "violations.png" // each lock's counts and price; each scenario's folder has one too
 	SweepFile      = "sweep.png"      // each fault at each message; sweep-LOCK.png if several locks were swept
 	CurvesFile     = "curves.png"     // the counts as the work grows

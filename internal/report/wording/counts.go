@@ -16,6 +16,7 @@ import (
 type Figure struct {
 	Value float64
 	Text  string
+	Share bool // the value runs from 0 to 1
 }
 
 var unknownFigure, noFigure = Figure{Text: "?"}, Figure{Text: "–"}
@@ -24,13 +25,19 @@ var unknownFigure, noFigure = Figure{Text: "?"}, Figure{Text: "–"}
 func Violations(s results.Strategy, property string) Figure {
 	switch n := s.Violations[property].Count; {
 	case n > 0:
-		return Figure{float64(n), text.Number(n)}
+		return countFigure(n)
 	case slices.Contains(s.NotJudged, property), s.Guarantee == results.NotApplicable:
 		return noFigure
 	case s.Guarantee == results.Unclear, s.Runs == s.UnknownRuns:
 		return unknownFigure
 	}
-	return Figure{0, "0"}
+	return countFigure(0)
+}
+
+func countFigure(n int) Figure { return Figure{Value: float64(n), Text: text.Number(n)} }
+
+func shareFigure(n, all int) Figure {
+	return Figure{Value: float64(n) / float64(max(all, 1)), Text: OutOf(n, all), Share: true}
 }
 
 // Overlaps counts the violations of mutual exclusion.
@@ -48,7 +55,7 @@ func measured(s results.Strategy, f Figure) Figure {
 }
 
 func ofSections(s results.Strategy, n int) Figure {
-	return measured(s, Figure{float64(n) / float64(max(s.Sections, 1)), OutOf(n, s.Sections)})
+	return measured(s, shareFigure(n, s.Sections))
 }
 
 // Finished is the share of the sections that did their work.
@@ -69,7 +76,7 @@ func Unfinished(s results.Strategy) Figure {
 
 // RolledBack counts the sections that stopped because the lock reported a loss.
 func RolledBack(s results.Strategy) Figure {
-	return measured(s, Figure{float64(s.Aborted), text.Number(s.Aborted)})
+	return measured(s, countFigure(s.Aborted))
 }
 
 // LockOut is the longest time in which clients waited and none entered, less the longest normal
@@ -79,9 +86,21 @@ func LockOut(s results.Strategy) Figure {
 	case s.Price == nil:
 		return measured(s, noFigure)
 	case s.Price.ExcessLockOutMS == nil:
-		return Figure{s.Price.LockOutMS, "≤ " + Millis(s.Price.LockOutMS)}
+		return Figure{Value: s.Price.LockOutMS, Text: "≤ " + Millis(s.Price.LockOutMS)}
 	}
-	return Figure{*s.Price.ExcessLockOutMS, Millis(*s.Price.ExcessLockOutMS)}
+	return Figure{Value: *s.Price.ExcessLockOutMS, Text: Millis(*s.Price.ExcessLockOutMS)}
+}
+
+// HarmedRuns is the share of the runs that showed the lock's worst harm. Older results give a lower bound.
+func HarmedRuns(s results.Strategy) Figure {
+	harm := HarmOf(s)
+	runs := s.HarmRuns[harm]
+	for property, b := range s.Violations {
+		if check.HarmOf(property) == harm {
+			runs = max(runs, b.Runs)
+		}
+	}
+	return shareFigure(cmp.Or(runs, s.Broke()), s.Runs)
 }
 
 // WithoutFaults returns a lock's figures in the same runs without the faults, if they were measured.
@@ -107,7 +126,7 @@ func FaultFreeCount(s results.Strategy, count func(results.Strategy) Figure) (Fi
 // SavedByTiming reports whether a lock lost no update although nothing prevented that: two clients
 // were inside, and the store would have accepted the writes of both.
 func SavedByTiming(s results.Strategy) bool {
-	return s.NoFencing && HarmOf(s) == check.TwoInside && LostUpdates(s) == Figure{0, "0"}
+	return s.NoFencing && HarmOf(s) == check.TwoInside && LostUpdates(s) == countFigure(0)
 }
 
 // TimingNote explains [SavedByTiming].
@@ -141,7 +160,12 @@ func JobCounts(s results.Strategy) string {
 // locks that ran in few scenarios, whose small sums would flatter them.
 func Totals(r results.Results) results.Scenario {
 	locks, _ := Columns(r)
+	longestLease := 0.0
+	for _, sc := range r.Scenarios {
+		longestLease = max(longestLease, sc.LeaseMS)
+	}
 	return results.Scenario{
+		LeaseMS:    longestLease,
 		Name:       "all " + text.Count(len(r.Scenarios), "scenario"),
 		Strategies: Map(locks, func(lock string) results.Strategy { return total(r, lock) }),
 	}
@@ -186,7 +210,8 @@ func CountsHeadline(r results.Results) string {
 	all := Totals(r).Strategies
 	locks := slices.DeleteFunc(slices.Clone(all), func(s results.Strategy) bool {
 		t := TallyOf(r, s.Name) // a lock with missing results must not look like the strongest
-		return t.Unknown > 0 || t.Cells < len(r.Scenarios) || Overlaps(s) == noFigure || Overlaps(s) == unknownFigure
+		incomplete := t.Unknown > 0 || t.Cells < len(r.Scenarios) || Overlaps(s) == noFigure || Overlaps(s) == unknownFigure
+		return incomplete || spared(r, s.Name, func(s results.Strategy) bool { return Overlaps(s).Value > 0 })
 	})
 	slices.SortStableFunc(locks, func(a, b results.Strategy) int { return cmp.Compare(Overlaps(b).Value, Overlaps(a).Value) })
 	if len(locks) == 0 || r.Interrupted {
@@ -194,16 +219,35 @@ func CountsHeadline(r results.Results) string {
 	}
 	groups := Remarks(results.Scenario{Strategies: locks}, func(s results.Strategy) string { return Overlaps(s).Text })
 	most := locks[0].Violations[results.Overlap].Count
-	if most == 0 {
-		return "Mutual exclusion held with " + text.List(groups[0].Names)
+	subject := "Mutual exclusion"
+	switch {
+	case len(r.Scenarios) == 1:
+		subject = "In the scenario " + r.Scenarios[0].Name + ", mutual exclusion"
+	case Overlaps(locks[len(locks)-1]).Value == 0: // other scenarios may break that lock
+		subject = "In these " + text.Count(len(r.Scenarios), "scenario") + ", mutual exclusion"
 	}
-	parts := []string{"Mutual exclusion broke " + text.Count(most, "time") + " with " + either(groups[0].Names)}
+	if most == 0 {
+		return subject + " held with " + text.List(groups[0].Names)
+	}
+	parts := []string{subject + " broke " + text.Count(most, "time") + " with " + either(groups[0].Names)}
 	for i, g := range groups[1:] {
 		if last := i == len(groups)-2; last || len(groups) <= mostInHeadline || slices.ContainsFunc(g.Names, IsOwn) {
 			parts = append(parts, countWith(g, "never"))
 		}
 	}
 	return strings.Join(parts, ", ")
+}
+
+// spared reports whether a lock shows a harm nowhere, but was not tested by a scenario in which
+// another lock shows it. Its count of 0 must not be compared with the other's.
+func spared(r results.Results, lock string, harmed func(results.Strategy) bool) bool {
+	if slices.ContainsFunc(itemsOf(r, lock), func(i Item) bool { return harmed(i.Cell) }) {
+		return false
+	}
+	return slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool {
+		s := FindStrategy(sc, lock)
+		return s != nil && s.Guarantee == results.NotApplicable && slices.ContainsFunc(sc.Strategies, harmed)
+	})
 }
 
 // LostUpdatesText gives each lock's sum of lost updates, or "" if none lost any or the locks are many.
@@ -214,7 +258,7 @@ func LostUpdatesText(r results.Results) string {
 	if !anyLost || len(groups) < 2 || len(groups) > mostInHeadline {
 		return ""
 	}
-	return "Lost updates: " + strings.Join(Map(groups, func(g Remark) string { return countWith(g, "none") }), ", ") + "."
+	return "Lost updates in these scenarios: " + strings.Join(Map(groups, func(g Remark) string { return countWith(g, "none") }), ", ") + "."
 }
 
 // mostInHeadline is the most counts that a headline gives, if it gives all.
@@ -295,10 +339,12 @@ func Lesson(sc results.Scenario) string {
 	say(locksThat(sc, func(s results.Strategy) bool { return s.Guarantee == results.Holds && !Idle(s) }), "is safe", "are safe")
 	say(locksThat(sc, Idle), "is safe but finishes nothing", "are safe but finish nothing")
 	blocking := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.LockedOut })
+	overlapping := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.TwoInside })
 	if len(blocking) > 0 {
 		say(blocking, "locks the others out", "lock the others out")
-		say(locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.TwoInside }),
-			"frees the lock, but allows two holders", "free the lock, but allow two holders")
+		say(overlapping, "frees the lock, but allows two holders", "free the lock, but allow two holders")
+	} else {
+		say(overlapping, "allows two holders", "allow two holders")
 	}
 	if all := allOverlap(sc); all != "" {
 		parts = []string{all}
@@ -312,6 +358,7 @@ func Lesson(sc results.Scenario) string {
 	if len(fenced) > 0 {
 		parts = append(parts, "the store refuses the late writes of "+text.List(fenced))
 	}
+	say(locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == NotApplicable }), "is not tested here", "are not tested here")
 	return strings.Join(parts, "; ")
 }
 

@@ -26,7 +26,7 @@ func (m CurveMeasure) At(p results.CurvePoint) Figure {
 	if m.Count(p) == 0 && p.Unknown {
 		return unknownFigure
 	}
-	return Figure{float64(m.Count(p)), text.Number(m.Count(p))}
+	return countFigure(m.Count(p))
 }
 
 // CurvesTitle is the title of the curves.

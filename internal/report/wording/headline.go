@@ -130,6 +130,11 @@ func contrast(r results.Results) string {
 	}
 	for _, harm := range []check.Harm{check.WrongData, check.TwoInside, check.LockedOut} {
 		count := func(lock string) int { return TallyOf(r, lock).Harms[harm] }
+		harmed := func(s results.Strategy) bool { return HarmOf(s) == harm }
+		locks := slices.DeleteFunc(slices.Clone(locks), func(lock string) bool { return spared(r, lock, harmed) })
+		if len(locks) == 0 {
+			break
+		}
 		byCount := func(a, b string) int { return count(a) - count(b) }
 		weak, strong := slices.MaxFunc(locks, byCount), slices.MinFunc(locks, byCount)
 		if count(weak) > count(strong) {
@@ -139,7 +144,7 @@ func contrast(r results.Results) string {
 			}
 			fewest := fmt.Sprintf("in %d with %s", count(strong), either(equals(strong)))
 			if count(strong) == 0 {
-				fewest = "never with " + others(equals(strong))
+				fewest = "in none of them with " + others(equals(strong))
 			}
 			return fmt.Sprintf("%s in %s scenarios with %s, %s",
 				text.Capital(harm.String()), OutOf(count(weak), len(r.Scenarios)), either(equals(weak)), fewest)
@@ -163,7 +168,7 @@ func NextStep(r results.Results) string {
 		case s.Verdict != results.Unknown:
 		case slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return f.Class == check.Standstill }):
 			return "the machine was too busy for live runs; repeat them with a lower -scale, or on a quieter one"
-		case len(s.Findings) > 0, s.Missing != "":
+		case len(s.Findings) > 0, s.Missing != "", s.Guarantee == results.NotApplicable:
 		case s.UnknownRuns == 0:
 			advice = "try more -seeds"
 		case sc.File != "":

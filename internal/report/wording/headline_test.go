@@ -38,6 +38,7 @@ func TestHeadline(t *testing.T) {
 		{results.Broken, []string{"naive=overlap capped=holds fenced=holds", "naive=holds capped=holds fenced=holds"}},
 		{results.Broken, []string{"naive=stale-write fenced=unknown", "naive=holds fenced=holds"}},
 		{results.Broken, []string{"naive=overlap token=overlap redlock=holds"}},
+		{results.Broken, []string{"naive=does-not-apply redlock=overlap", "naive=holds redlock=holds"}},
 		{results.Broken, []string{"naive=holds ours=orphan"}},
 		{results.Holds, []string{"naive=overlap ours=holds"}},
 		{results.Holds, []string{"ours=holds", "ours=does-not-apply"}},

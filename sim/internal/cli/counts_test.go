@@ -24,7 +24,7 @@ import (
 )
 
 // Comparison is the command of the README's chart, without its seeds.
-const Comparison = "expiry,overrun,hung-holder,gc-pause,pause-before-write,partition,clock-jump -strategy naive,watchdog,capped,fenced"
+const Comparison = "expiry,overrun,hung-holder,gc-pause,pause-before-write,partition,failover -strategy naive,watchdog,capped,fenced"
 
 // outputOf runs simrun in a folder, and returns its output and its exit code.
 func outputOf(t *testing.T, dir, args string) (string, int) {

@@ -125,7 +125,18 @@ func TestRenewalDoesNotSaveTheDataInALongPause(t *testing.T) {
 	try(t, "pause-before-write", "capped", withinCap, losesData)
 }
 
-func TestFencingLosesNoUpdate(t *testing.T) {
+func TestAFailoverLosesUpdatesEvenWithFencing(t *testing.T) {
+	// The scenario's work ends before the first renewal, which would reveal the loss.
+	beforeRenewal := slices.DeleteFunc(otherNumbers(), func(s settings) bool { return s.work < 3*time.Second || s.work >= s.renew })
+	if len(beforeRenewal) == 0 {
+		t.Fatal("no settings fit")
+	}
+	for _, lock := range []string{"naive", "watchdog", "capped", "fenced"} {
+		try(t, "failover", lock, beforeRenewal, func(_ settings, r trial) bool { return r.count("lost-update") > 0 })
+	}
+}
+
+func TestFencingLosesNoUpdateWhileItsCounterSurvives(t *testing.T) {
 	for _, scenario := range []string{"expiry", "hung-holder", "gc-pause", "pause-before-write", "partition", "clock-jump"} {
 		try(t, scenario, "fenced", otherNumbers(), func(_ settings, r trial) bool { return r.count("lost-update")+r.count("stale-write") == 0 })
 	}

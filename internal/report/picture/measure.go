@@ -1,0 +1,127 @@
+package picture
+
+import (
+	"fmt"
+
+	"github.com/lockchaos/simrun/internal/report/canvas"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// measure is one panel of a chart.
+type measure struct {
+	title, meaning string
+	fill           canvas.Paint
+	of             func(results.Strategy) wording.Figure
+	kind           quantity
+	byTiming       func(results.Strategy) bool         // reports whether a count of 0 is luck; may be nil
+	paint          func(results.Strategy) canvas.Paint // replaces fill; may be nil
+}
+
+// quantity decides what a full bar stands for. The largest value alone never does, because it
+// may be negligible.
+type quantity int
+
+const (
+	fraction quantity = iota // a full bar is all
+	count                    // a full bar is one for each critical section, or more
+	duration                 // a full bar is at least one lease
+)
+
+// measures are the harm that a lock allows, then its cost.
+var measures = []measure{
+	{title: "Two holders", meaning: "violations of mutual exclusion", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
+	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, byTiming: wording.SavedByTiming},
+	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
+	{title: "Cost: locked out", meaning: "longest wait with no entry, beyond a holder's normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
+}
+
+// byTiming labels a count of lost updates that may mislead; see [wording.SavedByTiming].
+const byTiming = "0, by timing"
+
+// figure returns a lock's figure. A scenario that did not run has none.
+func (m measure) figure(s results.Strategy) wording.Figure {
+	if s.Guarantee == results.NotApplicable && s.Sections == 0 {
+		return wording.Figure{Text: wording.Sign(s.Guarantee)}
+	}
+	return m.of(s)
+}
+
+// length converts a value of a lock to the scale of the panel.
+func (m measure) length(s results.Strategy, value float64) float64 {
+	if m.kind == count {
+		return min(value/float64(max(s.Sections, 1)), 1)
+	}
+	return value
+}
+
+// panel returns an empty chart whose scale fits all the scenarios.
+func (m measure) panel(scenarios []results.Scenario) canvas.Bars {
+	if m.kind == duration {
+		return canvas.Bars{Max: fullLockOut(scenarios), Fill: m.fill}
+	}
+	return canvas.Bars{Max: 1, Fill: m.fill}
+}
+
+// fullLockOut returns the milliseconds that a full bar of lock-out stands for.
+func fullLockOut(scenarios []results.Scenario) float64 {
+	full := 1.0
+	for sc, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
+		full = max(full, sc.LeaseMS, wording.LockOut(s).Value)
+	}
+	return full
+}
+
+func isBriefLockOut(sc results.Scenario, s results.Strategy) bool {
+	return wording.LockOut(s).Value <= sc.LeaseMS/10
+}
+
+// scaleNote says what the lengths of the bars mean.
+func scaleNote(scenarios []results.Scenario) string {
+	return "Scale: a full bar is one case per critical section, or a lock-out of " + wording.Millis(fullLockOut(scenarios)) + "."
+}
+
+// plainBar returns a lock's bar. With short, a share is labelled in per cent.
+func (m measure) plainBar(sc results.Scenario, s results.Strategy, y, size float64, short bool) canvas.Bar {
+	f := m.figure(s)
+	b := canvas.Bar{Y: y, Value: m.length(s, f.Value), Label: figureLabel(f, short), Style: canvas.Sans(size, canvas.Quiet)}
+	negligible := f.Value == 0 || m.kind == duration && isBriefLockOut(sc, s)
+	if !negligible {
+		b.Style.Fill = canvas.Ink
+	}
+	if m.paint != nil {
+		b.Fill = m.paint(s)
+	}
+	return b
+}
+
+// bar returns a lock's bar, with the part of it that the faults did not cause. A lock-out has no
+// such part, because it leaves out normal work itself.
+func (m measure) bar(sc results.Scenario, s results.Strategy, y, size float64, short bool) canvas.Bar {
+	b := m.plainBar(sc, s, y, size, short)
+	if calm, found := wording.FaultFreeCount(s, m.of); found && m.kind != duration {
+		b.Pale, b.Label = min(m.length(s, calm.Value), b.Value), b.Label+" ("+figureLabel(calm, short)+")"
+	}
+	if m.byTiming != nil && m.byTiming(s) {
+		b.Label, b.Style.Fill = byTiming, canvas.Harm
+	}
+	return b
+}
+
+func figureLabel(f wording.Figure, short bool) string {
+	if short && f.Share {
+		return percent(f.Value)
+	}
+	return f.Text
+}
+
+// percent formats a share. It rounds neither to none nor to all.
+func percent(part float64) string {
+	switch {
+	case part > 0 && part < 0.01:
+		return "< 1 %"
+	case part > 0.99 && part < 1:
+		return "> 99 %"
+	}
+	return fmt.Sprintf("%.0f %%", 100*part)
+}
