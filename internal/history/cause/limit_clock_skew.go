@@ -7,8 +7,8 @@ var clockSkew = Entry{
 	Kind:         Limit,
 	Harm:         "a key expires early or late if Redis's clock jumps or drifts",
 	Evidence:     "a clock fault hit Redis during the key's life",
-	Repair:       "let NTP slew the server's clock instead of stepping it; use fencing tokens",
-	FencedRepair: "let NTP slew the server's clock instead of stepping it",
+	Repair:       "keep the server's clock accurate, so that it neither drifts nor jumps; use fencing tokens",
+	FencedRepair: "keep the server's clock accurate, so that it neither drifts nor jumps",
 	rules: []rule{
 		on(func(x *earlyEnd) *clue {
 			skew := x.struck(chaos.SkewsClock)
