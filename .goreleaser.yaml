@@ -2,14 +2,9 @@ version: 2
 project_name: simrun
 before:
   hooks:
-    # The build tag "release" puts this folder into the program.
-    - rm -rf sim/internal/playground/site/bundle
-    - go run ./cmd/simrun play -out sim/internal/playground/site/bundle
-    # The manual links to examples and source files, so the archives have the whole tree (2.5 MB).
-    # A copy of the tracked files leaves out node_modules and build output.
-    - rm -rf .archive
-    - git checkout-index --all --prefix=.archive/
+    - make archive-files
 builds:
+  # The target dist-local in the Makefile has the same flags.
   - main: ./cmd/simrun
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
@@ -24,12 +19,8 @@ archives:
       - goos: windows
         formats: [zip]
     files:
-      - src: LICENSE
-      - src: .ci/MANUAL.txt
-        strip_parent: true
-      # In a folder, so that unpacking an archive in a project does not overwrite its go.mod.
       - src: .archive
-        dst: source
+        dst: .
 checksum:
   name_template: checksums.txt
 changelog:

@@ -1,5 +1,5 @@
-# Only dist, generate, nightly, lint-shims, bench-locks, test-playground and bench-playground need more than Go.
-.PHONY: all build dist test generate nightly race lint lint-shims bench bench-locks report mutants fuzz playground test-playground bench-playground
+# Only dist, dist-local, generate, nightly, lint-shims, bench-locks, test-playground and bench-playground need more than Go.
+.PHONY: all build dist dist-local archive-files test generate nightly race lint lint-shims bench bench-locks report mutants fuzz playground test-playground bench-playground
 
 all: build lint test
 
@@ -10,6 +10,19 @@ build:
 dist:
 	goreleaser release --snapshot --clean
 	rm -rf .archive
+
+# Builds the archive for this system in dist. It needs Git and tar, but not GoReleaser.
+dist-local: archive-files
+	CGO_ENABLED=0 go build -trimpath -tags release -ldflags '-s -w' -o .archive/ ./cmd/simrun
+	mkdir -p dist
+	cd .archive && tar -czf "../dist/simrun_$$(go env GOOS)_$$(go env GOARCH).tar.gz" *
+	rm -rf .archive
+
+# Prepares both kinds of dist: the playground, which the build tag "release" puts into the program, and the other files.
+archive-files:
+	rm -rf .archive sim/internal/playground/site/bundle
+	go run ./cmd/simrun play -out sim/internal/playground/site/bundle
+	.ci/archive-files .archive
 
 test:
 	go test ./...

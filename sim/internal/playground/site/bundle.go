@@ -4,7 +4,7 @@ package site
 
 import "embed"
 
-// bundle is the site that .goreleaser.yaml builds before the program.
+// bundle is the site that "make archive-files" builds before the program.
 //
 //go:embed bundle
 var bundle embed.FS

@@ -1,14 +1,14 @@
 package manual
 
 import (
-	"cmp"
+	"io/fs"
+	"os"
 	"os/exec"
 	"path"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/goccy/go-yaml"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
@@ -31,7 +31,7 @@ func TestArchiveHasTheTargetOfEachLink(t *testing.T) {
 		hasReadme = hasReadme || source == "README.md"
 		for _, m := range link.FindAllStringSubmatch(fenced.ReplaceAllString(read(t, source), ""), -1) {
 			if !has[path.Join(path.Dir(page), m[1])] {
-				t.Errorf("%s links to %s, which the archive lacks; add it to Git or to .goreleaser.yaml", source, m[1])
+				t.Errorf("%s links to %s, which the archive lacks; add it to Git or to .ci/archive-files", source, m[1])
 			}
 		}
 	}
@@ -43,32 +43,19 @@ func TestArchiveHasTheTargetOfEachLink(t *testing.T) {
 // archive maps each path in a release archive to its file in the repository.
 func archive(t *testing.T) map[string]string {
 	t.Helper()
-	var config struct {
-		Before   struct{ Hooks []string }
-		Archives []struct{ Files []struct{ Src, Dst string } }
-	}
-	must(t, yaml.Unmarshal([]byte(read(t, ".goreleaser.yaml")), &config))
-	out, err := exec.Command(testneeds.Program(t, "git"), "-C", root, "ls-files", "-z").Output()
-	if err != nil || len(out) == 0 {
+	if out, err := exec.Command(testneeds.Program(t, "git"), "-C", root, "ls-files").Output(); err != nil || len(out) == 0 {
 		t.Skipf("needs git and a clone: %v", err)
 	}
-	// The files that exist during a release, each with its file in the repository.
-	present := map[string]string{}
-	for file := range strings.SplitSeq(strings.TrimSuffix(string(out), "\x00"), "\x00") {
-		present[file] = file
-		for _, hook := range config.Before.Hooks {
-			if prefix, copies := strings.CutPrefix(hook, "git checkout-index --all --prefix="); copies {
-				present[prefix+file] = file
-			}
-		}
+	dir := t.TempDir()
+	if out, err := exec.Command(testneeds.Program(t, "bash"), filepath.Join(root, ".ci/archive-files"), dir).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
 	}
 	sources := map[string]string{}
-	for _, entry := range config.Archives[0].Files {
-		for file, source := range present {
-			if rest, within := strings.CutPrefix(file+"/", entry.Src+"/"); within {
-				sources[path.Join(cmp.Or(entry.Dst, entry.Src), rest)] = source
-			}
+	must(t, fs.WalkDir(os.DirFS(dir), ".", func(file string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			sources[file] = strings.TrimPrefix(file, "source/")
 		}
-	}
+		return err
+	}))
 	return sources
 }
