@@ -2,15 +2,11 @@
 package text
 
 import (
-	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/agnivade/levenshtein"
 )
 
 // Number formats a whole number, from 10 000 on in groups of three: "12 345".
@@ -55,9 +51,13 @@ func Capital(s string) string {
 }
 
 // OneLine makes untrusted text safe for a terminal: control characters and line breaks become spaces.
+// It drops the characters that change the direction of writing, which can make a line read as another.
 func OneLine(s string) string {
 	return strings.TrimSpace(strings.Map(func(c rune) rune {
-		if unicode.IsControl(c) || c == '\u2028' || c == '\u2029' {
+		switch {
+		case unicode.Is(unicode.Bidi_Control, c):
+			return -1
+		case unicode.IsControl(c) || c == '\u2028' || c == '\u2029':
 			return ' '
 		}
 		return c
@@ -72,39 +72,6 @@ func Lines(s string) string {
 		}
 		return c
 	}, s), " \n")
-}
-
-// Suggest proposes the valid word nearest to got, or lists all if none is near.
-func Suggest(got string, valid []string) string {
-	if word := Nearest(got, valid); word != "" {
-		return fmt.Sprintf("did you mean %q?", word)
-	}
-	return "use one of " + strings.Join(valid, ", ")
-}
-
-// Nearest returns the first valid word that got abbreviates, or else the one with
-// the fewest edits from got. In a tie it prefers a word of the same length. It returns ""
-// if more than half of the letters would change.
-func Nearest(got string, valid []string) string {
-	const longest = 64 // a longer word is no misspelling, and would cost time
-	if len(got) > longest {
-		return ""
-	}
-	got = strings.ReplaceAll(strings.ToLower(got), "_", "-")
-	best, least := "", len(got)/2+1
-	for _, word := range valid {
-		if len(got) > 1 && strings.HasPrefix(word, got) {
-			return word
-		}
-		edits := levenshtein.ComputeDistance(got, word)
-		if edits == 2 && slices.Equal(slices.Sorted(slices.Values([]byte(got))), slices.Sorted(slices.Values([]byte(word)))) {
-			edits = 1 // swapped letters are one slip
-		}
-		if edits < least || edits == least && best != "" && len(best) != len(got) && len(word) == len(got) {
-			best, least = word, edits
-		}
-	}
-	return best
 }
 
 var colours = regexp.MustCompile(`\x1b\[[0-9;]*m`)

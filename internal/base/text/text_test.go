@@ -26,6 +26,36 @@ func TestSuggest(t *testing.T) {
 	}
 }
 
+func TestNearestOffersNothingUnrelated(t *testing.T) {
+	words := []string{"require", "-work", "died", "list", "-mode", "clock", "goroutine-leak", "lock.cjs", "lock.py", "-strategy", "-seed", "-seeds"}
+	for got, want := range map[string]string{
+		"acquire": "", "-lock": "", "tied": "", "test": "", "-node": "", "go": "", "lock.yaml": "",
+		"-strategies": "-strategy", "-see": "-seed", "-seeds": "-seeds", "gorutine_leek": "goroutine-leak", "equire": "require",
+	} {
+		if near := Nearest(got, words); near != want {
+			t.Errorf("Nearest(%q) = %q, want %q", got, near, want)
+		}
+	}
+}
+
+func TestSameName(t *testing.T) {
+	for a, b := range map[string]string{
+		"Lost Updates": "lost-update", "lockout": "lock-out", "properties": "property", "crashes": "crash",
+		"leases": "lease", "losses": "loss", "callers_mistake": "caller's mistake",
+	} {
+		if !SameName(a, b) || SameName(a, b+"-x") {
+			t.Errorf("%q should be %q, and no longer name", a, b)
+		}
+	}
+}
+
+func TestUntrustedTextCannotChangeDirection(t *testing.T) {
+	const reversed = "a\u202eb\u2066c\u200fd\u061ce"
+	if line, lines := OneLine(reversed), Lines(reversed); line != "abcde" || lines != "a b c d e" {
+		t.Errorf("got %q and %q", line, lines)
+	}
+}
+
 func TestCount(t *testing.T) {
 	for want, got := range map[string]string{
 		"1 run": Count(1, "run"), "0 runs": Count(0, "run"), "2 strategies": Count(2, "strategy"), "2 keys": Count(2, "key"), "12\u00a0345 runs": Count(12345, "run"),

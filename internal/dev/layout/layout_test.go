@@ -17,6 +17,7 @@ import (
 // it, and imports only from that group and from earlier ones.
 var groups = []string{
 	"lock",
+	"docs",
 	"internal/base",
 	"chaos",
 	"internal/history",

@@ -17,7 +17,7 @@ func Presets() []Preset {
 		{Name: "get-del", Title: "GET, compare, DEL"},
 		{Name: "redis-py", Title: "redis-py's Lock (token)"},
 		{Name: "native", Title: "Native compare-and-delete (Redis 8.4)"},
-		{Name: "redlock", Title: "Redlock on one server"},
+		{Name: "one-server-redlock", Title: "Redlock on one server"},
 		{Name: "redisson", Title: "Redisson's RLock"},
 		{Name: "watchdog", Title: "Renewed (watchdog)"},
 		{Name: "capped", Title: "Renewed five times (capped)"},

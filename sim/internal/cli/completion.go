@@ -77,7 +77,7 @@ var (
 	onlyFolders   = values{file: hasExtension()}
 	resultFiles   = values{file: hasExtension(".json")}
 	oneScenario   = values{names: scenarios.Names, file: isYAML}
-	scenarioOrAll = values{names: func() []string { return append(scenarios.Names(), "all") }, file: isYAML, list: true}
+	scenarioOrAll = values{names: func() []string { return append(scenarios.Names(), "all") }, file: lockinfo.IsPath, list: true}
 )
 
 // valuesIn says what the flag's value can be for a verb.
@@ -139,7 +139,7 @@ func candidates(words []string) []string {
 	case word == "": // the scenarios would bury the verbs
 		return oneOf(verbNames()...).complete("", word)
 	}
-	return values{names: func() []string { return append(verbNames(), v.values.names()...) }, file: isYAML}.complete("", word)
+	return values{names: func() []string { return append(verbNames(), v.values.names()...) }, file: lockinfo.IsPath}.complete("", word)
 }
 
 // readUnfinished returns the first word that belongs to no flag, and the flag that still needs its value.
@@ -161,7 +161,7 @@ func readUnfinished(words []string) (first string, pending flagDef) {
 // flagNamed returns the flag for a word such as -seed or --seed, or the zero value.
 func flagNamed(word string) flagDef {
 	for _, d := range new(flags).defs() {
-		if word == "-"+d.name || word == "--"+d.name {
+		if slices.ContainsFunc(d.names(), func(name string) bool { return word == "-"+name || word == "--"+name }) {
 			return d
 		}
 	}

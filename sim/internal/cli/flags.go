@@ -79,6 +79,9 @@ type flags struct {
 // flagDef is one flag and where it may be given.
 type flagDef struct {
 	name, usage string
+	alias       string   // another name for it
+	synonyms    []string // what other programs call it; simrun suggests the name for them
+	instead     string   // the flag that does a similar job in the verbs that lack this one
 	verbs       []string // that accept it
 	listIn      []string // the verbs for which its value is a list
 	set         func(string) error
@@ -86,12 +89,19 @@ type flagDef struct {
 	live        bool // it needs -mode live or both
 }
 
+func (d flagDef) names() []string {
+	if d.alias == "" {
+		return []string{d.name}
+	}
+	return []string{d.name, d.alias}
+}
+
 // defs lists all flags, which set f.
 func (f *flags) defs() []flagDef {
 	return []flagDef{
 		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink, verbCurves}, listIn: []string{verbRun}, usage: "`names` or files of scenarios, separated by commas, or all", set: str(&f.scenario)},
-		{name: "strategy", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
-		{name: "out", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
+		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
+		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
 		{name: "accept", verbs: []string{verbRun, verbExplore}, listIn: []string{verbRun, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
@@ -100,9 +110,9 @@ func (f *flags) defs() []flagDef {
 			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
 		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",
 			shard.Parse, nil)},
-		{name: "procs", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
-		{name: "v", verbs: []string{verbRun, verbCheck, verbMerge}, usage: "also print every property, the waiting times and all steps", set: boolean(&f.verbose), toggle: true},
-		{name: "q", verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
+		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
+		{name: "v", synonyms: []string{"verbose"}, verbs: []string{verbRun, verbCheck, verbMerge}, usage: "also print every property, the waiting times and all steps", set: boolean(&f.verbose), toggle: true},
+		{name: "q", synonyms: []string{"quiet"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
 		{name: "no-png", verbs: []string{verbRun, verbExplore, verbMerge, verbCurves}, usage: "write no PNG files, which saves time; the page has its own pictures, and the command report adds the files", set: boolean(&f.noPNG), toggle: true},
 		{name: "check-determinism", verbs: []string{verbRun}, usage: fmt.Sprintf("`percent` of the runs to repeat, to check that a seed gives the same history; 0 for none (default %d)", defaultRepeat), set: number(&f.repeat, 0, 100)},
 		{name: "vary", verbs: []string{verbMargin}, listIn: []string{verbMargin}, usage: "`parameter` to vary, such as pause.for or lease; name two, separated by a comma, to get a map", set: str(&f.vary)},
@@ -119,13 +129,13 @@ func (f *flags) defs() []flagDef {
 		{name: "sweep", verbs: []string{verbRun, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: 1 for your own locks, if all scenarios run)", set: whole(&f.sweep, 0, 2)},
 		{name: "workloads", verbs: []string{verbExplore}, listIn: []string{verbExplore}, usage: "`names` of the workloads to sweep, separated by commas (default: all that suit the lock)", set: str(&f.workloads)},
 		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
-		{name: "runs", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
-		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for defects, and not for inherent limits", set: boolean(&f.avoidable), toggle: true},
+		{name: "runs", instead: "seeds", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
+		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for defects, and not for known risks", set: boolean(&f.avoidable), toggle: true},
 		{name: "faults", verbs: []string{verbRun, verbExplore}, listIn: []string{verbExplore}, usage: "`names` of the faults that may happen, separated by commas (default: all but overwrite and noop)", set: str(&f.faults)},
 		{name: "work", verbs: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`time` that the work in one critical section takes, such as 20s or 5s..20s (default: the scenario's)", set: durations(&f.work)},
 		{name: "every", verbs: []string{verbRisk}, usage: "mean `time` between two pauses of a process, such as 12h or 30d; a published rate takes precedence", set: duration(&f.every)},
 		{name: "pause", verbs: []string{verbRisk}, listIn: []string{verbRisk}, usage: "`lengths` of pauses, such as 5s,1s..20s,azure-rare (default: those that Google and Azure publish)", set: str(&f.pause)},
-		{name: "lease", verbs: []string{verbRun, verbMargin, verbRisk, verbCurves}, listIn: []string{verbRisk}, usage: "`time` until the lock's key expires, its TTL (default: the scenario's)", set: str(&f.lease)},
+		{name: "lease", synonyms: []string{"ttl"}, verbs: []string{verbRun, verbMargin, verbRisk, verbCurves}, listIn: []string{verbRisk}, usage: "`time` until the lock's key expires, its TTL (default: the scenario's)", set: str(&f.lease)},
 		{name: "renew", verbs: []string{verbRun, verbMargin, verbCurves}, usage: "`time` between two renewals of the lease (default: the scenario's share of the lease, usually a third)", set: duration(&f.renew)},
 		{name: "cap", verbs: []string{verbRun, verbMargin, verbCurves}, usage: "the `number` of renewals after which a capped lock stops its holder (default: the scenario's)", set: whole(&f.cap, 1, math.MaxInt32)},
 	}
@@ -181,16 +191,23 @@ func (f *flags) flagSet() *flag.FlagSet {
 	fs.BoolVar(&f.version, "version", false, "")
 	for _, d := range f.defs() {
 		set := func(s string) error {
-			f.values[d.name], f.typed[d.name] = s, append(f.typed[d.name], s)
+			f.note(d.name, s)
 			return d.set(s)
 		}
-		if d.toggle {
-			fs.BoolFunc(d.name, d.usage, set)
-		} else {
-			fs.Func(d.name, d.usage, set)
+		for _, name := range d.names() {
+			if d.toggle {
+				fs.BoolFunc(name, d.usage, set)
+			} else {
+				fs.Func(name, d.usage, set)
+			}
 		}
 	}
 	return fs
+}
+
+// note records that a flag was given a value.
+func (f *flags) note(name, value string) {
+	f.values[name], f.typed[name] = value, append(f.typed[name], value)
 }
 
 // parseFlags reads flags in any position, and returns the other arguments.
@@ -204,11 +221,29 @@ func parseFlags(args []string) (f *flags, rest []string, err error) {
 		return f, rest, nil
 	}
 	if name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: "); unknown {
-		var names []string
-		set.VisitAll(func(x *flag.Flag) { names = append(names, "-"+x.Name) })
-		err = fmt.Errorf("unknown flag %s; %s", name, text.Suggest(name, names))
+		err = f.unknownFlag(name, rest)
 	}
 	return nil, nil, usageError{err}
+}
+
+// unknownFlag suggests a flag of the verb in before, the arguments so far. Without them, any verb may follow.
+func (f *flags) unknownFlag(name string, before []string) error {
+	v, _, err := chooseVerb(before)
+	if err != nil {
+		return err
+	}
+	names := []string{"-help", "-version"}
+	for _, d := range f.defs() {
+		if len(before) > 0 && !slices.Contains(d.verbs, v.name) {
+			continue
+		}
+		if slices.Contains(d.synonyms, name[1:]) {
+			return fmt.Errorf("unknown flag %s; did you mean %q?", name, "-"+d.name)
+		}
+		names = append(names, mapped(d.names(), func(name string) string { return "-" + name })...)
+	}
+	slices.Sort(names)
+	return fmt.Errorf("unknown flag %s; %s", name, text.Suggest(name, names))
 }
 
 func (f *flags) given(name string) bool {
@@ -227,6 +262,8 @@ func (f *flags) check(name string) error {
 	for _, d := range f.defs() {
 		switch value, given := f.values[d.name]; {
 		case !given:
+		case !slices.Contains(d.verbs, name) && f.accepts(name, d.instead):
+			return usagef("-%s does not work with %s; use -%s", d.name, name, d.instead)
 		case !slices.Contains(d.verbs, name) && len(d.verbs) == 1 && d.verbs[0] != verbRun:
 			return usagef("-%s works only with %s; see %s help %[2]s", d.name, d.verbs[0], program())
 		case !slices.Contains(d.verbs, name):

@@ -22,9 +22,9 @@ import (
 // entry is one meaning of a name.
 type entry struct{ name, text string }
 
-// glossary describes each name that simrun prints, except for those of scenarios.
+// glossary describes each name that simrun prints, except for those of scenarios, and each term of the manual.
 func glossary() []entry {
-	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), faultEntries(), sweepEntries())
+	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), faultEntries(), sweepEntries(), termEntries())
 }
 
 // define makes an entry with a paragraph for the meaning, and one for each note that is not empty.
@@ -56,7 +56,7 @@ func describeCause(c cause.Entry) string {
 	title, repair, verdict := "Defect "+c.Name, "Fix", "It fails a lock, unless you accept it: -accept "+c.Name
 	switch c.Kind {
 	case cause.Limit:
-		title, repair, verdict = "Inherent limit "+c.Name, "What helps", "It fails a lock only if the scenario's expect forbids the violation."
+		title, repair, verdict = "Known risk "+c.Name, "What helps", "It fails a lock only if the scenario's expect forbids the violation."
 	case cause.Unexplained:
 		title, verdict = "Unexplained", verdict+":SCENARIO"
 	}
@@ -128,7 +128,7 @@ func findingEntries() (all []entry) {
 func resultEntries() []entry {
 	const verdict, result, expectation, outcome = "Verdict", "Result", "Expectation", "Sweep outcome"
 	return []entry{
-		define(verdict, results.Pass.String(), "each violation is an inherent limit, an accepted defect, or what the scenario expects", "The exit code is 0."),
+		define(verdict, results.Pass.String(), "each violation is a known risk, an accepted defect, or what the scenario expects", "The exit code is 0."),
 		define(verdict, results.Fail.String(), "a lock has a defect, or did better or worse than the scenario expects", "The exit code is 1."),
 		define(result, string(results.Unclear), "the runs give too little evidence, or lack the events that the scenario requires",
 			"It does not pass: the exit code is 2, unless something fails. To accept it for one scenario: -accept unknown:SCENARIO"),

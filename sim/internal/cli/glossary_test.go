@@ -2,6 +2,7 @@ package cli
 
 import (
 	"io"
+	"os"
 	"strings"
 	"testing"
 
@@ -15,15 +16,11 @@ import (
 )
 
 func TestExplainKnowsEveryRegistry(t *testing.T) {
-	// Each call of explain builds the glossary anew, so only one of its names of each kind goes through explain.
-	defined := map[string][]string{}
-	for _, e := range glossary() {
-		defined[e.name] = append(defined[e.name], e.text)
-	}
+	entries := glossary()
 	for kind, names := range map[string][]string{
-		"":                scenarios.Names(),
+		"Scenario ":       scenarios.Names(),
 		"Defect ":         cause.Names(cause.Defect),
-		"Inherent limit ": cause.Names(cause.Limit),
+		"Known risk ":     cause.Names(cause.Limit),
 		"Lock ":           strategyNames(),
 		"Preset ":         mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name }),
 		"Property ":       mapped(check.Properties, func(p check.Property) string { return p.Name }),
@@ -35,18 +32,39 @@ func TestExplainKnowsEveryRegistry(t *testing.T) {
 		"Verdict ":        {"pass", "fail"},
 		"Result ":         {"unknown", "holds", "broken", "does-not-apply", "defect", "accepted", "limit"},
 	} {
-		if kind == "" {
+		if kind == "Scenario " {
 			names = append(testneeds.AllInCI(t, 10, names), "sweep-brisk", "sweep-brisk-b-set2-drop-reply")
 		}
-		for i, name := range names {
-			texts, err := defined[name], error(nil)
-			if i == 0 || kind == "" {
-				texts, err = explain(&env{err: io.Discard}, name)
-			}
+		for _, name := range names {
+			texts, err := explain(&env{err: io.Discard}, entries, name)
 			got := "\n" + strings.Join(texts, "\n")
 			if title := "\n" + kind + name + ":"; err != nil || !strings.Contains(got, title) {
 				t.Errorf("explain %s lacks %q: %v%s", name, title, err, got)
 			}
 		}
+	}
+}
+
+func TestExplainKnowsEveryTermOfTheManual(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/glossary.md")
+	must(t, err)
+	entries, terms := glossary(), 0
+	for line := range strings.Lines(string(page)) {
+		cells := strings.Split(line, "|")
+		if len(cells) < 3 || strings.HasPrefix(line, "| term |") || strings.HasPrefix(line, "| ---") {
+			continue
+		}
+		names := strings.TrimSpace(cells[1])
+		for name := range strings.SplitSeq(names, ", ") {
+			terms++
+			texts, err := explain(&env{err: io.Discard}, entries, name)
+			_, meaning, found := strings.Cut(strings.Join(texts, "\n"), "Term "+names+": "+strings.Fields(cells[2])[0])
+			if err != nil || !found || strings.Contains(meaning, "](") || strings.Contains(meaning, "`") {
+				t.Errorf("explain %s lacks the term in plain text: %v\n%s", name, err, texts)
+			}
+		}
+	}
+	if terms == 0 {
+		t.Error("the glossary has no table")
 	}
 }

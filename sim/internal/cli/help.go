@@ -30,11 +30,11 @@ func printHelp(e *env) (int, error) {
 // generalHelp shows the first steps and the verbs, on one screen.
 func generalHelp(program string) string {
 	help := "simrun tests a Redis lock under faults, and shows when it fails and why.\n\n" +
-		"usage: " + program + " SCENARIO [flags], or " + program + " COMMAND [flags]. To start:\n" +
+		"usage: " + program + " SCENARIO|LOCK [flags], or " + program + " COMMAND [flags]. To start:\n" +
 		twoColumns([][2]string{
 			{program + " expiry", "compare the built-in locks in one scenario"},
 			{program + " new redis-py", "write lock.yaml, a lock spec to edit"},
-			{program + " all -strategy lock.yaml", "test that lock in all scenarios"},
+			{program + " lock.yaml", "test that lock in all scenarios"},
 		}, 0) + "\n"
 	group := ""
 	for _, v := range verbs() {
@@ -87,6 +87,9 @@ func (v verb) flagRows() (rows, live [][2]string) {
 }
 
 func (d flagDef) row() [2]string {
+	if d.alias != "" {
+		d.usage += "; also -" + d.alias
+	}
 	if d.toggle {
 		return [2]string{"-" + d.name, d.usage}
 	}

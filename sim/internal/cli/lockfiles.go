@@ -38,6 +38,11 @@ func (l lockFiles) read(list string, w io.Writer) error {
 			continue
 		}
 		src := lockfile.PresetText(name)
+		if src == "" && name != strategy.Every {
+			if advice := lockAdvice(name); advice != nil {
+				return advice
+			}
+		}
 		if lockinfo.IsPath(name) {
 			var err error
 			if src, err = readLockFile(name, w); err != nil {

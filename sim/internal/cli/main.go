@@ -10,10 +10,10 @@ package cli
 import (
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
@@ -27,7 +27,7 @@ func Main(args []string, stdout, stderr io.Writer) int {
 	if err == nil {
 		return code
 	}
-	fmt.Fprintf(stderr, "simrun: %s\n", strings.ReplaceAll(err.Error(), "\n", " "))
+	fmt.Fprintf(stderr, "simrun: %s\n", text.OneLine(err.Error()))
 	return exitCode(err)
 }
 
@@ -72,15 +72,12 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	rest = f.takeLocks(v.name, rest)
 	if err := mergeRepeated(e, v.name); err != nil {
 		return 0, err
 	}
-	if e.args = rest; len(rest) > 0 && f.accepts(v.name, "scenario") {
-		if f.given("scenario") {
-			return 0, usagef("unexpected %q; see %s help %s", rest[0], program(), v.name)
-		}
-		f.scenario, e.args = strings.Join(rest, ","), nil
-		f.values["scenario"] = f.scenario
+	if e.args, err = f.takeScenarios(v.name, rest); err != nil {
+		return 0, err
 	}
 	defer defaultsForWorker(f)()
 	if err := f.check(v.name); err != nil {

@@ -72,6 +72,8 @@ func splitList(list string) []string {
 func readScenario(e *env, name string) (in runner.Input, err error) {
 	if in.Scenario, in.Source, err = scenarios.Read(name); err == nil {
 		err = in.Scenario.CheckStrategies(strategyNames())
+	} else if advice := scenarioAdvice(name); advice != nil {
+		return in, advice
 	}
 	if errors.Is(err, scenarios.ErrNoScenario) && text.Nearest(name, scenarios.Names()) == "" {
 		// The error would list every built-in scenario.
@@ -171,7 +173,7 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		p.First, p.Count, p.Replay = f.seed, 1, true
 	}
 	if f.scenario == "" {
-		return p, usagef("-scenario is missing; %s list shows the built-in ones", program())
+		return p, usagef("-scenario is missing; name one, such as expiry; %s list shows the built-in ones", program())
 	}
 	p.Strategies, err = chooseStrategies(f.strategy)
 	p.Accept = splitList(f.accept)

@@ -57,6 +57,10 @@ func starters() map[string]starter {
 			},
 			steps("worker/Connect.java", "mvn -q -f worker/pom.xml compile", `java -cp "worker/target/4.8.0:worker/target/4.8.0/*" Worker`),
 		},
+		"scenario": {
+			map[string]string{"scenario.yaml": example("starter-scenario.yaml")},
+			[]string{"# put your own numbers and faults into scenario.yaml", program() + " scenario.yaml -seeds 20"},
+		},
 		"workflow": {
 			map[string]string{".github/workflows/simrun.yml": example("ci/simrun.yml")},
 			[]string{"# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in .github/workflows/simrun.yml", "git add .github/workflows/simrun.yml lock.yaml"},
@@ -80,13 +84,22 @@ func starters() map[string]starter {
 
 func starterNames() []string { return slices.Sorted(maps.Keys(starters())) }
 
+func starterKinds() string {
+	locks := mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name })
+	return "an adapter (lock.py, lock.mjs, lock.cjs), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
+}
+
 // writeStarter writes the files of a starter. If one of them exists, it writes none.
 func writeStarter(e *env) (int, error) {
 	if len(e.args) != 1 {
-		locks := mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name })
-		return 0, usagef("new needs one name: an adapter (lock.py, lock.mjs, lock.cjs), a lock spec (%s), a worker (python, node, java) or workflow", strings.Join(locks, ", "))
+		return 0, usagef("new needs one name: %s", starterKinds())
 	}
-	s, err := chooseStarter(e.args[0])
+	name := e.args[0]
+	if name == "redlock" { // the preset's other name, which is also that of the quorum lock
+		name = "one-server-redlock"
+		e.warnf("this is the preset %s; the quorum lock is -strategy redlock, and has no lock spec", name)
+	}
+	s, err := chooseStarter(name)
 	if err != nil {
 		return 0, err
 	}
@@ -127,6 +140,13 @@ func chooseStarter(name string) (starter, error) {
 	if s, isAdapter := all["lock"+filepath.Ext(name)].savedAs(name); isAdapter { // the user's package may have the name lock
 		return s, nil
 	}
+	if isYAML(name) {
+		return starter{}, usagef("say what to write into %s: %s for a lock spec, or %s", name,
+			commandLine(verbNew, "redis-py", "-out", name), commandLine(verbNew, "scenario", "-out", name))
+	}
+	if advice := languageAdvice(name, cmp.Or(filepath.Ext(name), name)); advice != nil {
+		return starter{}, advice
+	}
 	names := starterNames()
 	near := text.Nearest(name, slices.Concat(lockinfo.Ladder(), names))
 	for _, p := range lockfile.Presets() {
@@ -134,7 +154,10 @@ func chooseStarter(name string) (starter, error) {
 			return starter{}, usagef("unknown starter %q; did you mean %q, the preset of the lock %s?", name, p.Name, near)
 		}
 	}
-	return starter{}, checkKnown("starter", names, name)
+	if slices.Contains(names, near) {
+		return starter{}, usagef("unknown starter %q; did you mean %q?", name, near)
+	}
+	return starter{}, usagef("unknown starter %q; name %s", name, starterKinds())
 }
 
 // savedAs returns the starter with its only file at path, if path names a file of the same type.

@@ -93,6 +93,9 @@ func judgeHistories(e *env) (int, error) {
 	}
 	verdict := results.Pass
 	for _, path := range e.args {
+		if isLock(path) || isScenario(path) {
+			return 0, usagef("check reads histories; to test %s, run %s", path, commandLine(path))
+		}
 		h, events, err := readHistory(path)
 		if err != nil && !errors.Is(err, history.ErrTruncated) {
 			return 0, usageError{err}

@@ -27,6 +27,8 @@ type verb struct {
 	flags   map[string]string // descriptions of flags that mean something else for this verb
 	values  values            // what its arguments can be, for the shell's completion
 
+	synonyms []string // what other programs call it; simrun suggests the name for them
+
 	// run returns an exit code. If it returns an error, [exitCode] decides instead.
 	run func(*env) (int, error)
 }
@@ -35,7 +37,7 @@ type verb struct {
 type exitCodes struct{ pass, fail, unknown string }
 
 var runExits = exitCodes{
-	"each violation is an inherent limit, an accepted defect, or what the scenario expects",
+	"each violation is a known risk, an accepted defect, or what the scenario expects",
 	"a lock has a defect, or did better or worse than the scenario expects; with -baseline: something got worse",
 	"too little evidence, no scenario applies, or interrupted",
 }
@@ -54,18 +56,22 @@ func verbs() []verb { return slices.Concat(testVerbs(), searchVerbs(), resultVer
 func testVerbs() []verb {
 	return []verb{{
 		name: verbRun, group: groupTest, run: runSeeds, summary: "run scenarios and report how each lock does (the default)",
-		about: "A SCENARIO is the name of a built-in scenario, a YAML file, or all. You can leave out the word run.",
-		usage: "SCENARIO... [flags]", example: "expiry -strategy naive -seed 1", exits: runExits, values: scenarioOrAll,
+		synonyms: []string{"test", "verify", "simulate", "replay"},
+		about: "A SCENARIO is the name of a built-in scenario, a YAML file, or all. A LOCK is what -strategy takes; " +
+			"if you name only locks, all scenarios run. You can leave out the word run.",
+		usage: "[SCENARIO...] [LOCK...] [flags]", example: "expiry -strategy naive -seed 1", exits: runExits, values: scenarioOrAll,
 		flags: map[string]string{"faults": "`none` runs the scenarios without their faults"},
 	}, {
-		name: verbNew, group: groupTest, run: writeStarter, summary: "write an adapter, lock spec, worker or CI workflow to start from",
+		name: verbNew, group: groupTest, run: writeStarter, summary: "write a first adapter, lock spec, worker, scenario or workflow",
+		synonyms: []string{"init", "create", "generate"},
 		about: "NAME is lock.py, lock.mjs or lock.cjs for an adapter; a preset for a lock spec; python, node or java for a worker; " +
-			"or workflow for GitHub Actions. To see the presets, run simrun list. No file is overwritten.",
+			"scenario for a scenario; or workflow for GitHub Actions. To see the presets, run simrun list. No file is overwritten.",
 		usage: "NAME [flags]", example: "lock.py", values: values{names: starterNames},
 		flags: map[string]string{"out": "`folder` for the files (default: the current one), or the name of the only file, such as my.yaml"},
 	}, {
 		name: verbPlay, group: groupTest, run: openPlayground, summary: "open the playground: edit a lock and test it in the browser",
-		usage: "[flags]", example: "-out site",
+		synonyms: []string{"playground", "serve"},
+		usage:    "[flags]", example: "-out site",
 		flags: map[string]string{"out": "write the site to this `folder` for any web server (default: serve it on this machine)"},
 	}, {
 		name: verbWorkerCheck, group: groupTest, run: checkWorker, summary: "check that a program follows the worker protocol",
@@ -78,7 +84,8 @@ func testVerbs() []verb {
 func searchVerbs() []verb {
 	return []verb{{
 		name: verbExplore, group: groupSearch, run: exploreFaults, summary: "search for scenarios that break a lock",
-		usage: "-strategy NAME [flags]", example: "-strategy watchdog -faults pause,partition -for 30s",
+		synonyms: []string{"search", "fuzz"},
+		usage:    "-strategy NAME [flags]", example: "-strategy watchdog -faults pause,partition -for 30s",
 		exits: exitCodes{"the search found no violation, or the sweep found no defect", "the search found a violation, or the sweep found a defect", "too little evidence"},
 		flags: map[string]string{
 			"strategy": "`name` or file of the lock",
@@ -90,7 +97,8 @@ func searchVerbs() []verb {
 		},
 	}, {
 		name: verbShrink, group: groupSearch, run: shrinkScenario, summary: "find the smallest scenario that still breaks a lock",
-		usage: "SCENARIO -strategy NAME [flags]", example: "gc-pause -strategy watchdog -out small.yaml", values: oneScenario,
+		synonyms: []string{"minimize", "minimise", "reduce"},
+		usage:    "SCENARIO -strategy NAME [flags]", example: "gc-pause -strategy watchdog -out small.yaml", values: oneScenario,
 		exits: exitCodes{pass: "the smallest scenario was found", unknown: "the lock does not break, or interrupted"},
 		flags: map[string]string{
 			"scenario": "`name` or file of the scenario",
@@ -134,7 +142,8 @@ func resultVerbs() []verb {
 		usage: "FOLDER", example: "results/latest", values: onlyFolders,
 	}, {
 		name: "diff", group: groupResults, run: diffResults, summary: "compare two result folders and print the changes as Markdown",
-		usage: "OLD NEW", example: "main-report results/latest", values: resultFiles,
+		synonyms: []string{"compare"},
+		usage:    "OLD NEW", example: "main-report results/latest", values: resultFiles,
 		exits: exitCodes{"nothing got worse", "something got worse", "the results cannot be compared"},
 	}, {
 		name: verbMerge, group: groupResults, run: mergeShards, summary: "combine the shards from several machines into one report",
@@ -149,10 +158,13 @@ func resultVerbs() []verb {
 
 func otherVerbs() []verb {
 	return []verb{{
-		name: "list", group: groupOther, run: printList, summary: "list the scenarios, locks, presets, defects and inherent limits",
+		name: "list", group: groupOther, run: printList, summary: "list the scenarios, locks, presets, defects and known risks",
+		synonyms: []string{"ls", "scenarios", "locks", "strategies", "presets", "defects"},
 	}, {
-		name: "explain", group: groupOther, run: explainNames, summary: "describe a scenario, lock, defect or any name in a report",
-		usage: "NAME...", example: "gc-pause no-renewal", values: values{names: explainedNames, file: isYAML},
+		name: "explain", group: groupOther, run: explainNames, summary: "describe a scenario, lock, defect, or any term in a report",
+		synonyms: []string{"describe", "show", "info"},
+		about:    "A NAME can also be a term of the glossary, such as seed or two holders. Capitals, plurals and hyphens do not matter.",
+		usage:    "NAME...", example: "gc-pause no-renewal", values: values{names: explainedNames, file: isYAML},
 	}, {
 		name: "completion", group: groupOther, run: printCompletion, summary: "print the completion script for bash, zsh or fish",
 		about: "To turn completion on, load the script when your shell starts. The script's first lines say how.",
@@ -168,25 +180,20 @@ func otherVerbs() []verb {
 func verbNames() []string { return mapped(verbs(), func(v verb) string { return v.name }) }
 
 // chooseVerb splits the arguments into a verb and the rest. Without a verb, they name
-// the scenarios to run.
+// the scenarios and locks to run.
 func chooseVerb(args []string) (verb, []string, error) {
 	all := verbs()
 	if len(args) == 0 {
 		return all[0], nil, nil
 	}
 	word := args[0]
-	names := verbNames()
-	if i := slices.Index(names, word); i >= 0 {
+	if i := slices.Index(verbNames(), word); i >= 0 {
 		return all[i], args[1:], nil
 	}
-	builtin := append(scenarios.Names(), "all")
-	if word == "all" || scenarios.Text(word) != nil || strings.ContainsAny(word, `,./\`) {
+	if word == "all" || scenarios.Text(word) != nil || strings.ContainsAny(word, `,./\`) || isLock(word) {
 		return all[0], args, nil
 	}
-	if near := text.Nearest(word, append(names, builtin...)); near != "" {
-		return verb{}, nil, usagef("unknown command or scenario %q; did you mean %q?", word, near)
-	}
-	return verb{}, nil, usagef("unknown command or scenario %q; see %s help and %[2]s list", word, program())
+	return verb{}, nil, unknownCommand(word)
 }
 
 // printList prints what can be run.
@@ -224,7 +231,7 @@ func printList(e *env) (int, error) {
 		fmt.Fprintf(w, "\n%s (explain NAME describes one)\n%s\n", title, text.Wrap("  "+strings.Join(cause.Names(kind), ", "), columns, 2, ""))
 	}
 	causes("defects", cause.Defect)
-	causes("inherent limits", cause.Limit)
+	causes("known risks", cause.Limit)
 	return ExitPass, w.Flush()
 }
 

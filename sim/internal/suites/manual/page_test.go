@@ -89,7 +89,7 @@ func TestLinks(t *testing.T) {
 	files, err := fs.Glob(os.DirFS(root), "docs/[a-z]*.*")
 	must(t, err)
 	for _, file := range files {
-		if !linked[file] {
+		if !linked[file] && filepath.Ext(file) != ".go" {
 			t.Errorf("no page links to %s", file)
 		}
 	}
