@@ -24,8 +24,9 @@ type Cell struct {
 	MayVary  bool                               // do not fail a lock just because two runs of a seed differ
 
 	Live     bool
-	Worker   bool           // the user's program stands in for Strategy
-	Declared *lockinfo.Lock // Strategy as the live workers declared it, if they did
+	Worker   bool            // the user's program stands in for Strategy
+	Declared *lockinfo.Lock  // Strategy as the live workers declared it, if they did
+	Probed   *history.Traits // nil if the lock was not probed
 
 	Sum
 	History     string            // a path in the result folder
@@ -145,7 +146,7 @@ func (c *Cell) failsBy(f results.Finding, r *results.Strategy) bool {
 func (c *Cell) figures() results.Strategy {
 	r := results.Strategy{
 		Name: c.Strategy.Name, Summary: c.Strategy.Summary, OwnServer: c.Strategy.OwnServer, Accept: c.Strategy.Accept,
-		Spec: c.Strategy.Spec && !c.Worker,
+		Spec: c.Strategy.Spec && !c.Worker, Probed: c.Probed,
 		Runs: c.Runs, UnknownRuns: c.Unknown, BrokenRuns: c.Broken,
 		Sections: c.Sections, Aborted: c.Aborted, RejectedWrites: c.Rejected, ObservedRuns: c.ObservedRuns,
 		Commands: c.Commands, VirtualSeconds: float64(c.Virtual) / 1e9, WallSeconds: c.Wall.Seconds(),

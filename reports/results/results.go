@@ -7,13 +7,14 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,
 // so older files are read as they are.
-const SchemaVersion = 4
+const SchemaVersion = 5
 
 // FewScenarios is the most scenarios for which a report gives each lock a line in each.
 const FewScenarios = 8
@@ -144,9 +145,14 @@ type Strategy struct {
 	Scaled    bool       `json:"scaled,omitempty"`     // the scenario's times were scaled to the lock's own lease
 	Spec      bool       `json:"spec,omitempty"`       // the lock is a lock spec or a preset; absent in older files
 
+	Probed *Traits `json:"probed,omitempty"` // nil if the lock was not probed, or did not survive the probe
+
 	// OwnServer is true if the lock does not use Redis. The history's header stores it.
 	OwnServer bool `json:"-"`
 }
+
+// Traits is what probe runs have shown of a lock. The header of a history has the same.
+type Traits = history.Traits
 
 // Price says what a lock's safety cost. Like Sections and Aborted, it leaves out unknown runs.
 type Price struct {

@@ -59,6 +59,9 @@ func Read(dir string) (results.Results, error) {
 			// Package evidence reports a history that cannot be read.
 			h, _ := readWith(text.Open, decodeHeader, filepath.Join(dir, filepath.FromSlash(s.History)))
 			sc.Strategies[i].OwnServer = h.OwnServer
+			if r.Version < 5 { // only the history has the result of the probe
+				sc.Strategies[i].Probed = h.Traits
+			}
 		}
 	}
 	return r, err

@@ -40,12 +40,25 @@ func (q *queue) run(ctx context.Context) (results.Results, error) {
 	if err != nil && q.opt.Live == nil {
 		return results.Results{}, err
 	}
+	if q.opt.Live == nil {
+		q.addTraits(ctx)
+	}
 	r := q.assemble(ctx.Err() != nil || err != nil)
 	if q.plan.Control && q.opt.Live == nil && !r.Interrupted {
 		err = cmp.Or(q.control(ctx, &r), q.countFaultFree(ctx, &r))
 	}
 	r.WallSeconds = time.Since(began).Seconds()
 	return r, cmp.Or(err, q.historyErr)
+}
+
+// addTraits gives each cell the result of its lock's probe. The pool has it already, unless other
+// processes ran the seeds. If the probe fails or is interrupted, the results do without.
+func (q *queue) addTraits(ctx context.Context) {
+	for _, c := range q.cells {
+		if c.Runs > 0 {
+			c.Probed, _ = q.opt.Pool.Traits(ctx, c.Strategy.Name)
+		}
+	}
 }
 
 // usePool makes a pool if the queue has none. The returned function closes only such a pool.
@@ -116,7 +129,7 @@ func (q *queue) playLive(ctx context.Context, t task) error {
 		}
 	}
 	q.mu.Lock()
-	c.Declared = out.Declared
+	c.Declared, c.Probed = out.Declared, cmp.Or(out.Header.Traits, c.Probed)
 	q.mu.Unlock()
 	q.add(&t, got)
 	return nil
