@@ -208,6 +208,9 @@ func FaultName(id string) string {
 // files are converted when they are read.
 const FormatVersion = 4
 
+// Live is the Mode of a run with real processes.
+const Live = "live"
+
 // Header is the first line of a history. It describes the run. Times are in nanoseconds.
 type Header struct {
 	Version     int              `json:"version"`

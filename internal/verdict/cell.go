@@ -151,7 +151,7 @@ func (c *Cell) figures() results.Strategy {
 		Sections: c.Sections, Aborted: c.Aborted, RejectedWrites: c.Rejected, ObservedRuns: c.ObservedRuns,
 		Commands: c.Commands, VirtualSeconds: float64(c.Virtual) / 1e9, WallSeconds: c.Wall.Seconds(),
 		Violations: map[string]results.Breach{}, Findings: c.findings(),
-		NotJudged: append(c.lock().NotJudged(c.Scenario), c.unchecked()...),
+		NotJudged: append(c.lock().NotJudged(c.Scenario, c.Live), c.unchecked()...),
 		Cannot:    c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
 	}
 	if len(c.HarmRuns) > 0 {
@@ -204,7 +204,7 @@ func (c *Cell) judgeKey(r *results.Strategy) {
 	if c.Keyless == 0 || c.Keyless < c.Runs-c.Unknown {
 		return
 	}
-	for _, name := range check.NotJudged(history.Header{BySections: true}) {
+	for _, name := range check.Needing(check.KeyOwner) {
 		if c.Breaches[name].Count == 0 && !slices.Contains(r.NotJudged, name) {
 			r.KeyUnused = true
 			r.NotJudged = append(r.NotJudged, name)

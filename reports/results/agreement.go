@@ -48,7 +48,7 @@ type Side struct {
 }
 
 // Agree compares virtual results with one or more sets of live results. It covers each
-// property that a scenario has an expectation for, or that a run breached.
+// property that a scenario has an expectation for, or that a run breached, if both modes judge it.
 func Agree(virtual Results, live ...Side) Agreement {
 	a := Agreement{
 		Version:     SchemaVersion,
@@ -87,6 +87,7 @@ func (a *Agreement) compare(scenario string, v Strategy, live []Strategy) {
 	for _, s := range append(live, v) {
 		names = slices.AppendSeq(names, maps.Keys(s.Violations))
 	}
+	names = slices.DeleteFunc(names, func(name string) bool { return v.skips(name) || live[0].skips(name) })
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		c := AgreementCell{
@@ -146,6 +147,9 @@ func (a Agreement) Doubtful(scenario, strategy string) bool {
 			(!c.Agree || c.Why != "" && c.chance() < doubtful)
 	})
 }
+
+// skips reports whether the runs were not checked for a property.
+func (s *Strategy) skips(name string) bool { return slices.Contains(s.NotJudged, name) }
 
 // evidence counts the runs that are evidence on a property. An unknown run counts if it has a breach.
 func (s *Strategy) evidence(name string) int { return max(s.Runs-s.UnknownRuns, s.shown(name)) }

@@ -109,3 +109,15 @@ func TestAgreeCountsEvidenceOnly(t *testing.T) {
 		}
 	}
 }
+
+func TestAgreeLeavesOutWhatLiveModeDoesNotJudge(t *testing.T) {
+	with := func(s Strategy) Results {
+		s.Name, s.Runs = "eager", 1
+		return Results{Scenarios: []Scenario{{Name: "refused-tries", Strategies: []Strategy{s}}}}
+	}
+	virtual := with(Strategy{Violations: map[string]Breach{"storm": {Runs: 1}, "orphan": {Runs: 1}}})
+	a := Agree(virtual, Side{"live", with(Strategy{NotJudged: []string{"storm"}})})
+	if len(a.Cells) != 1 || a.Cells[0].Property != "orphan" {
+		t.Errorf("cells %+v: want only orphan", a.Cells)
+	}
+}

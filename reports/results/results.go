@@ -120,7 +120,7 @@ type Strategy struct {
 	VirtualSeconds float64           `json:"virtual_seconds"`
 	WallSeconds    float64           `json:"wall_seconds"`         // real seconds that the runs took, added up
 	Violations     map[string]Breach `json:"violations"`           // by property; a property without a breach is absent
-	NotJudged      []string          `json:"not_judged,omitempty"` // properties that cannot be judged for this lock
+	NotJudged      []string          `json:"not_judged,omitempty"` // properties that the runs could not be checked for
 	KeyUnused      bool              `json:"key_unused,omitempty"` // the lock never used its key, so only who is inside was judged
 	Cannot         []string          `json:"cannot,omitempty"`     // features that the clients wanted and the lock lacks
 	Expected       map[string]string `json:"expected,omitempty"`   // property → "some", "none" or "every"

@@ -122,7 +122,7 @@ var described = map[string]string{
 	"Strategy.wall_seconds":     "real time that the runs took, added up, in seconds; differs between equal runs",
 	"Strategy.violations":       "by property; one without a violation is absent",
 	"Strategy.cannot":           "what the clients had to go without, since the lock cannot do it: extend a lease, for example; absent if it can do all",
-	"Strategy.not_judged":       "properties that nothing can be said of for this lock: no key says who holds it, or it admits several clients at once; absent if all are judged",
+	"Strategy.not_judged":       "properties that the runs could not be checked for, for example because no key says who holds the lock, or because they were live; absent if all are judged",
 	"Strategy.key_unused":       "the key that the lock was given guarded nothing, so it was judged by who is inside alone; absent if false",
 	"Strategy.expected":         "by property or observation, in which runs it is expected: some, none or every",
 	"Strategy.mismatches":       "the expectations that did not hold",

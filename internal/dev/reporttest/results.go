@@ -217,7 +217,7 @@ func EndedEarly(t testing.TB, dir string) results.Results {
 func BySections(t testing.TB, dir string) results.Results {
 	r := Results(t, dir, "expiry")
 	s := &r.Scenarios[0].Strategies[2]
-	s.Name, s.NotJudged = "semaphore", check.NotJudged(history.Header{BySections: true, Permits: 2})
+	s.Name, s.NotJudged = "semaphore", check.Needing(check.KeyOwner|check.OneHolder)
 	return r
 }
 

@@ -11,7 +11,7 @@ import (
 //
 // The lock counts as free only if no server had its key when the first try began, and no fault is near.
 var allRefusedProperty = Property{
-	Name: "all-refused", Unit: Count, Severity: Delay, NeedsKey: true,
+	Name: "all-refused", Unit: Count, Severity: Delay, Needs: KeyOwner | Refusals,
 	Broken:    "all clients that tried a free lock were refused",
 	DependsOn: "the order in which the tries reach each server",
 	watch:     func(b breaches) checker { return &allRefused{breaches: b, taken: map[int]bool{}} },

@@ -8,7 +8,7 @@ import (
 // broken-rule: the application reported that one of its own rules is broken. The proof has the latest
 // uses of the shared record that its client used last.
 var brokenRuleProperty = Property{
-	Name: BrokenRule, Unit: Count, Severity: Corruption,
+	Name: BrokenRule, Unit: Count, Severity: Corruption, Needs: Rules,
 	Broken:    "the application broke a rule of its own",
 	DependsOn: "what the rule says",
 	watch: func(b breaches) checker {

@@ -6,7 +6,7 @@ import "github.com/lockchaos/simrun/internal/history"
 // asked. A loss during the question does not count. The size is the time from the loss to the
 // question.
 var falseHoldProperty = Property{
-	Name: "false-hold", Unit: Nanoseconds, Severity: Misinformation, NeedsKey: true,
+	Name: "false-hold", Unit: Nanoseconds, Severity: Misinformation, Needs: KeyOwner | Answers,
 	Broken:    "a client asked whether it still held a lock that it had lost, and was told yes",
 	DependsOn: "whether a holder loses its key before it asks",
 	watch:     each(falseHold, history.Checked),

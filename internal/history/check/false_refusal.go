@@ -16,7 +16,7 @@ import (
 // the lock is taken. A taken lock is no reason for a network error, nor for a lock that usually waits
 // to fail at once.
 var falseRefusalProperty = Property{
-	Name: "false-refusal", Unit: Nanoseconds, Severity: Delay,
+	Name: "false-refusal", Unit: Nanoseconds, Severity: Delay, Needs: Refusals,
 	Broken:    "a healthy client's acquires kept failing without a reason",
 	DependsOn: "how often the client asks, and for how long",
 	Bound:     5 * time.Second,
@@ -80,8 +80,7 @@ func (f *falseRefusal) close(c *state.Client) {
 	const least = 3
 	k := f.calls[c]
 	delete(f.calls, c)
-	// Older histories do not say whether a context had ended.
-	if k == nil || k.failed < least || f.st.Header.Version < 3 {
+	if k == nil || k.failed < least {
 		return
 	}
 	if size := k.last.At - k.first.At; size > f.bound {

@@ -9,7 +9,7 @@ import (
 // noticed. A key that the client removed itself, or lost during the call, does not count. The size is
 // the time from the loss until the release returned.
 var falseReleaseProperty = Property{
-	Name: "false-release", Unit: Nanoseconds, Severity: Misinformation, NeedsKey: true,
+	Name: "false-release", Unit: Nanoseconds, Severity: Misinformation, Needs: KeyOwner | ReleaseResult | Releases,
 	Broken:    "a client was told that it had released a lock that it had lost before",
 	DependsOn: "whether a holder loses its lease before it releases",
 	watch: func(b breaches) checker {

@@ -9,7 +9,7 @@ import (
 // release left behind (see orphan), or a key that it has joined as the same owner. A waiter may also
 // take over from a holder that is dead, or whose key has outlived its lease.
 var foreignReleaseProperty = Property{
-	Name: "foreign-release", Unit: Count, Severity: Exclusion, NeedsKey: true,
+	Name: "foreign-release", Unit: Count, Severity: Exclusion, Needs: KeyOwner,
 	Broken:    "a client removed a key that another owner held",
 	DependsOn: "whether the last holder releases before the next one has the key",
 	watch:     each(foreignRelease, history.Unlocked),

@@ -8,7 +8,7 @@ import (
 // foreign-renewal: a holder lost its key and then extended another client's key. A key that a release
 // left behind belongs to nobody. For renewals after a release, see zombie.
 var foreignRenewalProperty = Property{
-	Name: "foreign-renewal", Unit: Count, Severity: Exclusion, NeedsKey: true, NeedsRenewals: true,
+	Name: "foreign-renewal", Unit: Count, Severity: Exclusion, Needs: KeyOwner | Renewals,
 	Broken:    "a holder that had lost its key renewed the key of another client",
 	DependsOn: "whether the next client has the key when the last holder renews",
 	watch:     each(foreignRenewal, history.Renewed),

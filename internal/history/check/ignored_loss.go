@@ -6,7 +6,7 @@ import "github.com/lockchaos/simrun/internal/history"
 // the holder's last check (see warnings.go). The lock asked the wrong question, or did not pass the
 // answer on. The size is the time from the question to the write.
 var ignoredLossProperty = Property{
-	Name: IgnoredLoss, Unit: Nanoseconds, Severity: Misinformation, NeedsKey: true, NeedsRenewals: true,
+	Name: IgnoredLoss, Unit: Nanoseconds, Severity: Misinformation, Needs: KeyOwner | Renewals,
 	Broken:    "a holder wrote although its lock had asked Redis since the key was lost",
 	DependsOn: "whether the lock asks Redis between the loss and the write",
 	watch:     each(ignoredLoss, history.Wrote, history.Rejected),

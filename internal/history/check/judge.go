@@ -86,16 +86,6 @@ type Judge struct {
 	onCommand []checker // those that get commands
 }
 
-// NotJudged lists the properties that do not apply to the header's kind of lock.
-func NotJudged(h history.Header) (names []string) {
-	for _, p := range Properties {
-		if (h.BySections && p.NeedsKey) || (h.Told && p.NeedsRenewals) || (h.Permits > 1 && p.NeedsOneHolder) || waived(h, p.Name) {
-			names = append(names, p.Name)
-		}
-	}
-	return names
-}
-
 // NewJudge makes a judge with every property of [Properties] that can be judged.
 func NewJudge(h history.Header) *Judge {
 	unjudged := NotJudged(h)

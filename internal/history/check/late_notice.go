@@ -12,7 +12,7 @@ import (
 // The time counts from the loss, or from the entry if the key was lost before. It ends when the client
 // notices, leaves, dies or has the key again. The size is that time.
 var lateNoticeProperty = Property{
-	Name: "late-notice", Unit: Nanoseconds, Severity: Misinformation, LeaseLimit: true, NeedsKey: true,
+	Name: "late-notice", Unit: Nanoseconds, Severity: Misinformation, LeaseLimit: true, Needs: KeyOwner,
 	Broken:    "a holder learned too late, or never, that it had lost its lease",
 	DependsOn: "how soon the holder next gets a reply from Redis; in live mode, the bound is longer to allow for a slow machine",
 	// One second allows for a slice of work and a round trip.

@@ -11,7 +11,7 @@ import (
 // writes in between. Versions start at 0, and each accepted write adds one. If no write did so, a
 // final stock that does not match the sales is one violation.
 var lostUpdateProperty = Property{
-	Name: "lost-update", Unit: Count, Severity: Corruption, DefeatsFence: true, LeaseLimit: true, NeedsOneHolder: true,
+	Name: "lost-update", Unit: Count, Severity: Corruption, LeaseLimit: true, Needs: OneHolder,
 	Broken:    "an accepted write overwrote another write that it had not seen",
 	DependsOn: "whether two holders read the same version before either writes",
 	watch:     func(b breaches) checker { return &lostUpdate{breaches: b} },

@@ -12,7 +12,7 @@ import (
 // it tried to create the key and always failed. With several servers, a grant still counts after a
 // fault has removed it, because the client cannot know.
 var noLeaseProperty = Property{
-	Name: "no-lease", Unit: Count, Severity: Exclusion, NeedsKey: true,
+	Name: "no-lease", Unit: Count, Severity: Exclusion, Needs: KeyOwner,
 	Broken:    "a client entered although Redis never held the key for it",
 	DependsOn: "whether Redis takes the key, and what the lock makes of the answer",
 	commands:  true,

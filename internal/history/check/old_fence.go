@@ -9,7 +9,7 @@ import (
 // cannot tell which holder is newer. Leases are ordered by when Redis created their keys, because
 // replies may be late.
 var oldFenceProperty = Property{
-	Name: "old-fence", Unit: Count, Severity: Misinformation, DefeatsFence: true, NeedsFence: true, NeedsOneHolder: true,
+	Name: "old-fence", Unit: Count, Severity: Misinformation, Needs: OneHolder,
 	Broken:    "a lease was given a fencing token no greater than that of an earlier one",
 	DependsOn: "in what order things happen",
 	watch:     func(b breaches) checker { return &oldFence{breaches: b} },

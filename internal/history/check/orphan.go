@@ -16,7 +16,7 @@ import (
 // key whose grant was delayed by a network fault for less than a timeout. No lock can speed up that
 // reply.
 var orphanProperty = Property{
-	Name: "orphan", Unit: Nanoseconds, Severity: Blockage, NeedsKey: true,
+	Name: "orphan", Unit: Nanoseconds, Severity: Blockage, Needs: KeyOwner | Releases,
 	Broken:    "the key existed although its owner held no lease",
 	DependsOn: "whether a command that its client gave up still takes effect; in live mode, the bound is longer to allow for a slow machine",
 	// A client learns of a grant within one round trip. One second allows for a slow one.

@@ -24,12 +24,8 @@ type Property struct {
 	Broken    string   // the violation in one sentence: "two clients are in the critical section at once"
 	DependsOn string   // the timing that decides whether a run shows a violation
 
-	LeaseLimit     bool // a long pause makes every lease violate at least one property with this flag
-	DefeatsFence   bool // a violation means that fencing tokens did not protect the store
-	NeedsFence     bool // only a lock with fencing tokens can violate it
-	NeedsKey       bool // it is judged only if a key says who holds the lock
-	NeedsRenewals  bool // it is judged only if the history shows renewals
-	NeedsOneHolder bool // it is not judged for a semaphore
+	LeaseLimit bool  // a long pause makes every lease violate at least one property with this flag
+	Needs      Facts // it is judged only if the history shows all of them
 
 	// The time allowed, as a duration or in leases. Meeting the bound exactly is in time.
 	// A header's Bounds override it.

@@ -10,18 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/story"
 )
 
-// This file applies what a lock declares of its shape, and what the probe has seen of it.
-
-// waived reports whether the lock's declaration rules a property out.
-func waived(h history.Header, property string) bool {
-	switch property {
-	case falseReleaseProperty.Name:
-		return h.SilentRelease || h.Claim
-	case orphanProperty.Name, starvedProperty.Name:
-		return h.Claim
-	}
-	return false
-}
+// This file applies what the probe has seen of a lock's shape.
 
 const sharedClient = "all clients use the connections of one, as with a Redis client in a package variable; " +
 	"keep Env.Redis in the lock that New returns, or use live mode, where each client is a process"

@@ -9,7 +9,7 @@ import (
 // so that holder works on outdated data. A write belongs to the section that sent it, however late it
 // arrives. The size is the time since the later holder's read.
 var staleWriteProperty = Property{
-	Name: "stale-write", Unit: Nanoseconds, Severity: Corruption, DefeatsFence: true, LeaseLimit: true, NeedsOneHolder: true,
+	Name: "stale-write", Unit: Nanoseconds, Severity: Corruption, LeaseLimit: true, Needs: OneHolder,
 	Broken:    "the store accepted a write after a later holder had read it",
 	DependsOn: "whether the next holder has read before the last one's write arrives",
 	watch:     each(staleWrite, history.Read, history.Noticed, history.Wrote),

@@ -11,7 +11,7 @@ import (
 // until the holder leaves, dies or loses its key. Without a key to watch, the next grant ends it too.
 // The size is the longest wait within the hold.
 var starvedProperty = Property{
-	Name: "starved", Unit: Nanoseconds, Severity: Delay, LeaseLimit: true, NeedsOneHolder: true,
+	Name: "starved", Unit: Nanoseconds, Severity: Delay, LeaseLimit: true, Needs: OneHolder | Releases,
 	Broken:      "a holder kept others waiting for too long",
 	DependsOn:   "how long the others have waited already",
 	BoundLeases: 10, // a holder may renew a few times, but not keep others out for ten leases

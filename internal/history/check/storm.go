@@ -11,9 +11,9 @@ import (
 
 // storm: a process kept repeating the clean-up of its failed calls, for each call separately. Its load
 // on Redis then grows with every request that fails. The size is the number of calls whose clean-up
-// was repeated within one window. Only a run in virtual time shows which call a request belongs to.
+// was repeated within one window.
 var stormProperty = Property{
-	Name: "storm", Unit: Count, Severity: Leftover,
+	Name: "storm", Unit: Count, Severity: Leftover, Needs: Calls,
 	Broken:    "a process kept repeating the clean-up of many failed calls at once",
 	DependsOn: "how many calls fail while Redis refuses commands",
 	commands:  true,

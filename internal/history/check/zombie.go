@@ -8,7 +8,7 @@ import (
 // zombie: a client renewed a key after its release had returned. Its own key does not count if the
 // renewal was already on its way, or if the client asks for the lock again and the key may be the new grant.
 var zombieProperty = Property{
-	Name: "zombie", Unit: Count, Severity: Exclusion, NeedsKey: true, NeedsRenewals: true,
+	Name: "zombie", Unit: Count, Severity: Exclusion, Needs: KeyOwner | Renewals,
 	Broken:    "a key was renewed by a client that had released it",
 	DependsOn: "whether a renewal is under way when the release comes",
 	watch:     each(zombie, history.Renewed),

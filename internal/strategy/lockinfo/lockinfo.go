@@ -76,11 +76,14 @@ func (l Lock) Describe(h *history.Header) {
 }
 
 // NotJudged lists the properties that cannot be judged for this lock in a scenario.
-func (l Lock) NotJudged(sc *scenarios.Scenario) []string {
+func (l Lock) NotJudged(sc *scenarios.Scenario, live bool) []string {
 	if HidesHolders(sc.Client) {
 		l.BySections, l.HasHolders = true, false
 	}
-	var h history.Header
+	h := history.Header{Version: history.FormatVersion}
+	if live {
+		h.Mode = history.Live
+	}
 	l.Describe(&h)
 	return check.NotJudged(h)
 }

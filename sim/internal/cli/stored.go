@@ -116,7 +116,7 @@ func judgeHistories(e *env) (int, error) {
 		for _, f := range r.Findings {
 			fmt.Fprintf(e.out, "%s: %s\n%s\n", f.Class, f.Detail, f.Stack)
 		}
-		printCounts(e, r)
+		printCounts(e, r, check.NotJudged(h))
 		shown := map[string]bool{}
 		for _, v := range r.Violations {
 			if !shown[v.Signature()] || e.flags.verbose {
@@ -161,7 +161,7 @@ func verdictOf(r check.Report) results.Verdict {
 }
 
 // printCounts prints how often each property was breached, and how badly.
-func printCounts(e *env, r check.Report) {
+func printCounts(e *env, r check.Report, notJudged []string) {
 	n, worst := make(map[string]int), make(map[string]int64)
 	for _, v := range r.Violations {
 		n[v.Property]++
@@ -172,6 +172,8 @@ func printCounts(e *env, r check.Report) {
 		size := ""
 		if n[p.Name] > 0 && p.Unit == check.Nanoseconds {
 			size = fmt.Sprintf("worst %.3f s", float64(worst[p.Name])/1e9)
+		} else if slices.Contains(notJudged, p.Name) {
+			size = "not judged"
 		}
 		fmt.Fprintf(w, "  %s\t%d\t%s\t%s\n", p.Name, n[p.Name], size, p.Broken)
 	}

@@ -152,3 +152,29 @@ func TestALiveCellKeepsTheStderrOfTheRunThatWentWrong(t *testing.T) {
 		t.Errorf("silent workers leave the file of an earlier run: %q", got)
 	}
 }
+
+func TestOnlyVirtualTimeJudgesAStorm(t *testing.T) {
+	play := func(_ context.Context, j engine.Job) (engine.Outcome, error) { return liveRun(j), nil }
+	for mode, o := range map[string]Options{"sim": {}, "live": {Live: engine.ByName{Play: play}}} {
+		cell := runPlan(t, planOf(t, 1, nil, "steady"), o).Scenarios[0].Strategies[0]
+		if judged := !slices.Contains(cell.NotJudged, "storm"); judged != (mode == "sim") {
+			t.Errorf("%s: not judged: %v", mode, cell.NotJudged)
+		}
+	}
+}
+
+func TestResultsHaveTheProbe(t *testing.T) {
+	inVirtualTime := runPlan(t, planOf(t, 1, nil, "watchdog"), Options{}).Scenarios[0].Strategies[0].Probed
+	if inVirtualTime == nil || !inVirtualTime.Renews {
+		t.Errorf("virtual time: %+v", inVirtualTime)
+	}
+	want := &history.Traits{Keyed: true, Renews: true}
+	play := func(_ context.Context, j engine.Job) (engine.Outcome, error) {
+		j.Traits = want
+		return liveRun(j), nil
+	}
+	live := runPlan(t, planOf(t, 1, nil, "steady"), Options{Live: engine.ByName{Play: play}, Probed: true})
+	if diff := cmp.Diff(want, live.Scenarios[0].Strategies[0].Probed); diff != "" {
+		t.Errorf("live mode (-want +got):\n%s", diff)
+	}
+}

@@ -163,8 +163,8 @@ func (s *sweeper) singles(ctx context.Context) error {
 // Those that the lock's declarations rule out are no gap.
 func (s *sweeper) unjudged() []string {
 	anyClients := &scenarios.Scenario{}
-	waived := lockinfo.Lock{SilentRelease: s.Strategy.SilentRelease, Claim: s.Strategy.Claim}.NotJudged(anyClients)
-	return slices.DeleteFunc(s.Strategy.NotJudged(anyClients), func(name string) bool { return slices.Contains(waived, name) })
+	waived := lockinfo.Lock{SilentRelease: s.Strategy.SilentRelease, Claim: s.Strategy.Claim}.NotJudged(anyClients, false)
+	return slices.DeleteFunc(s.Strategy.NotJudged(anyClients, false), func(name string) bool { return slices.Contains(waived, name) })
 }
 
 // applies reports whether the lock can play the run's scenario at all.
