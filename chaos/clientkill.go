@@ -6,12 +6,12 @@ package chaos
 var clientKillSpec = Spec{
 	Name:    "client-kill",
 	Doc:     "has Redis close a client's connections, as CLIENT KILL does",
-	Brief:   "Redis closes {client}'s connections",
+	Brief:   "{server} closes {client}'s connections",
 	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,
 	New:     func(Args) (Fault, error) { return clientKill{}, nil },
-	Text:    func(Args) string { return "has Redis close the connections of {client}" },
+	Text:    func(Args) string { return "has {server} close the connections of {client}" },
 }
 
 type clientKiller interface {

@@ -5,11 +5,11 @@ package chaos
 var clientPauseSpec = Spec{
 	Name:    "client-pause",
 	Doc:     "has Redis hold every client's commands, as CLIENT PAUSE does",
-	Brief:   "Redis holds back all commands",
+	Brief:   "{server} holds back all commands",
 	Effects: []Effect{Blocks},
 	Lasts:   true,
 	New:     func(Args) (Fault, error) { return clientPause{}, nil },
-	Text:    func(Args) string { return "has Redis hold every client's commands" },
+	Text:    func(Args) string { return "has {server} hold every client's commands" },
 }
 
 type commandHolder interface {

@@ -12,7 +12,7 @@ import (
 var clockJumpSpec = Spec{
 	Name:    "clock-jump",
 	Doc:     "steps Redis's clock forward or back",
-	Brief:   "Redis's clock jumps",
+	Brief:   "{server}'s clock jumps",
 	Rare:    true,
 	Effects: []Effect{SkewsClock},
 	Params: []Param{
@@ -27,9 +27,9 @@ var clockJumpSpec = Spec{
 	},
 	Text: func(a Args) string {
 		if by := a.Durations["by"]; by < 0 {
-			return "sets Redis's clock back by " + text.Duration(-by)
+			return "sets {server}'s clock back by " + text.Duration(-by)
 		}
-		return "sets Redis's clock forward by " + text.Duration(a.Durations["by"])
+		return "sets {server}'s clock forward by " + text.Duration(a.Durations["by"])
 	},
 }
 

@@ -9,7 +9,7 @@ const maxClockRate = 1000
 var clockRateSpec = Spec{
 	Name:    "clock-rate",
 	Doc:     "lets Redis's clock run faster or slower than real time",
-	Brief:   "Redis's clock drifts",
+	Brief:   "{server}'s clock drifts",
 	Rare:    true,
 	Effects: []Effect{SkewsClock},
 	Lasts:   true,
@@ -27,7 +27,7 @@ var clockRateSpec = Spec{
 		return clockRate{rate}, nil
 	},
 	Text: func(a Args) string {
-		return "lets Redis's clock run at " + strconv.FormatFloat(a.Numbers["rate"], 'g', -1, 64) + " times real speed"
+		return "lets {server}'s clock run at " + strconv.FormatFloat(a.Numbers["rate"], 'g', -1, 64) + " times real speed"
 	},
 }
 

@@ -174,7 +174,7 @@ func newMessage(a Args) (Fault, error) {
 func messageText(a Args) string {
 	m, what := readMessage(a), "a command of {client}"
 	if m.Reply {
-		what = "a reply of Redis to {client}"
+		what = "a reply of {server} to {client}"
 	} else if m.Published {
 		what = "a published message to {client}"
 	}

@@ -10,7 +10,7 @@ const holdLatency = time.Hour
 var partitionSpec = Spec{
 	Name:        "partition",
 	Doc:         "cuts a client off from Redis, and from nothing else",
-	Brief:       "{client} is cut off from Redis",
+	Brief:       "{client} is cut off from {server}",
 	Effects:     []Effect{Blocks},
 	Target:      true,
 	Lasts:       true,
@@ -44,12 +44,12 @@ func partitionToxic(stream, mode string) Toxic {
 }
 
 func partitionText(a Args) string {
-	text := "cuts {client} off from Redis"
+	text := "cuts {client} off from {server}"
 	switch a.Words["direction"] {
 	case upstream:
-		text = "cuts the way from {client} to Redis"
+		text = "cuts the way from {client} to {server}"
 	case downstream:
-		text = "cuts the way from Redis to {client}"
+		text = "cuts the way from {server} to {client}"
 	}
 	if a.Words["mode"] == "drop" {
 		text += ", losing what was sent,"

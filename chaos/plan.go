@@ -19,12 +19,12 @@ var triggers = []trigger{
 	{"releasing", "{client} began to release"},
 	{"released", "{client} released"},
 	{"crashed", "{client} crashed"},
-	{"locked", "Redis gave the lock to {client}"},
-	{"renewed", "Redis renewed the lock for {client}"},
+	{"locked", "{server} gave the lock to {client}"},
+	{"renewed", "{server} renewed the lock for {client}"},
 	{"unlocked", "{client} removed the lock's key"},
 	{"expired", "the lock ran out on {client}"},
-	{"command", "a command from {client} reached Redis"},
-	{published, "Redis sent a published message to {client}"},
+	{"command", "a command from {client} reached {server}"},
+	{published, "{server} sent a published message to {client}"},
 }
 
 // Triggers lists the events that `on:` and `until:` may name.

@@ -8,7 +8,7 @@ package chaos
 var redisRestartSpec = Spec{
 	Name:    "redis-restart",
 	Doc:     "takes Redis down and starts it again, with its data or without",
-	Brief:   "Redis is down",
+	Brief:   "{server} is down",
 	Effects: []Effect{Blocks, LosesKey, LosesData},
 	Lasts:   true,
 	Params: []Param{
@@ -18,9 +18,9 @@ var redisRestartSpec = Spec{
 	New: func(a Args) (Fault, error) { return redisRestart{keep: a.Words["data"] == "kept"}, nil },
 	Text: func(a Args) string {
 		if a.Words["data"] == "kept" {
-			return "restarts Redis, which keeps its data and refuses everybody"
+			return "restarts {server}, which keeps its data and refuses everybody"
 		}
-		return "restarts Redis, which loses its data and refuses everybody"
+		return "restarts {server}, which loses its data and refuses everybody"
 	},
 }
 

@@ -12,7 +12,7 @@ var replyLostSpec = Spec{
 	Network: true,
 	New:     func(Args) (Fault, error) { return replyLost{}, nil },
 	Text: func(Args) string {
-		return "loses Redis's next reply to {client} and resets that connection"
+		return "loses {server}'s next reply to {client} and resets that connection"
 	},
 }
 

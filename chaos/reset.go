@@ -9,7 +9,7 @@ var resetSpec = Spec{
 	Target:  true,
 	Network: true,
 	New:     func(Args) (Fault, error) { return reset{}, nil },
-	Text:    func(Args) string { return "resets the connections of {client} to Redis" },
+	Text:    func(Args) string { return "resets the connections of {client} to {server}" },
 }
 
 type reset struct{}

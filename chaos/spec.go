@@ -52,8 +52,8 @@ type Args struct {
 type Spec struct {
 	Name string // as users type it
 	Doc  string // one line
-	// Brief says in a step of a proof what the fault has done. {client} stands for its victim, and {command}
-	// for the command that it hit.
+	// Brief says in a step of a proof what the fault has done. {client} stands for its victim, {command} for
+	// the command that it hit, {server} for the lock's server, and {context} for what a caller cancels.
 	Brief  string
 	Rare   bool // most services never meet it, so a defect that needs it ranks lower
 	Target bool // it hits a client, not the server
@@ -73,8 +73,8 @@ type Spec struct {
 	// New makes the fault. It fails with a [*ParamError] where a parameter is
 	// missing, out of bounds or at odds with another.
 	New func(Args) (Fault, error)
-	// Text describes the fault in a few words, in which {client} stands for the victim: "stops the whole
-	// process of {client}".
+	// Text describes the fault in a few words, in which {client} stands for the victim, and {server} for
+	// the lock's server: "cuts {client} off from {server}".
 	Text func(Args) string
 }
 

@@ -12,14 +12,20 @@ import (
 // Describe describes a plan in one sentence without a full stop: "stops the whole
 // process of the client for 40 s, 1–10 s after it entered, every 3rd time".
 func Describe(p Plan, a Args) string {
-	whom, who := names(p)
+	p.Args = a
+	return p.DescribeFor("Redis")
+}
+
+// DescribeFor is [Describe] with the plan's own Args, for a server of another name.
+func (p *Plan) DescribeFor(server string) string {
+	whom, who := names(*p)
 	var b strings.Builder
-	b.WriteString(strings.ReplaceAll(p.Spec.Text(a), "{client}", whom))
+	b.WriteString(fill(p.Spec.Text(p.Args), whom, server))
 	if p.Spec.Lasts {
 		b.WriteString(" for " + p.For.String())
 	}
 	if p.Until != "" {
-		b.WriteString(" at most (until " + untilText(p) + ")")
+		b.WriteString(" at most (until " + untilText(*p, server) + ")")
 	}
 	if servers := p.Server.String(); servers != "" {
 		b.WriteString(", at " + servers)
@@ -27,22 +33,26 @@ func Describe(p Plan, a Args) string {
 	if p.At != nil {
 		return b.String() + ", " + p.At.String() + " into the run"
 	}
-	when := strings.ReplaceAll(p.triggerText(), "{client}", who)
+	when := p.triggerText(who, server)
 	if p.After == (Range{}) {
 		b.WriteString(", as soon as " + when)
 	} else {
 		b.WriteString(", " + p.After.String() + " after " + when)
 	}
-	return b.String() + ", " + often(p)
+	return b.String() + ", " + often(*p)
+}
+
+func fill(template, client, server string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(template, "{client}", client), "{server}", server)
 }
 
 // untilText says what ends the fault.
-func untilText(p Plan) string {
+func untilText(p Plan, server string) string {
 	who := "another client"
 	if !p.Spec.Target || p.Until == "expired" {
 		who = "a client"
 	}
-	event := strings.ReplaceAll(textOf(p.Until), "{client}", who)
+	event := fill(textOf(p.Until), who, server)
 	if p.Plus == (Range{}) {
 		return event
 	}
@@ -100,15 +110,15 @@ func (r Range) String() string {
 }
 
 // triggerText says what sets off the fault.
-func (p *Plan) triggerText() string {
+func (p *Plan) triggerText(client, server string) string {
 	if p.Command != "" || p.Script != "" {
 		what := cmp.Or(strings.ToUpper(p.Command), "a script")
 		if p.Script != "" {
 			what += " with " + strconv.Quote(p.Script)
 		}
-		return what + " from {client} reached Redis"
+		return what + " from " + client + " reached " + server
 	}
-	return textOf(p.On)
+	return fill(textOf(p.On), client, server)
 }
 
 func textOf(word string) string {

@@ -110,9 +110,9 @@ func toxicText(a Args) string {
 		text += " (" + strings.Join(set, ", ") + ")"
 	}
 	if a.Words["stream"] == upstream {
-		return text + " on what {client} sends to Redis"
+		return text + " on what {client} sends to {server}"
 	}
-	return text + " on what Redis sends to {client}"
+	return text + " on what {server} sends to {client}"
 }
 
 // Inject adds all toxics, or none if the world refuses one.

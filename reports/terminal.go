@@ -104,7 +104,7 @@ func (t *terminal) outcome(v results.Verdict, reason string) {
 
 // repeats reports the runs that were done twice, if they differed or the user asked for them.
 func (t *terminal) repeats(r Results) {
-	asked := t.o.Details || r.Made != nil && strings.Contains(r.Made.Command, " -check-determinism ")
+	asked := t.o.Details || r.Determinism != nil && r.Determinism.Requested
 	if locks := wording.Unrepeatable(r); len(locks) > 0 {
 		t.hang(t.label("note"), "the same seed gives different runs of "+text.OneLine(text.List(locks))+"; "+results.Repeatable)
 	} else if d := r.Determinism; asked && d != nil && d.Runs > 0 && d.Differ == 0 {

@@ -22,6 +22,9 @@ func ownLock() (r results.Results) {
 				Seed: 2, Property: property, Violation: check.Violation{Text: "what happened"}, Replay: "go run . -seed 2",
 			},
 		}
+		if inherent == results.InherentInLeases {
+			s.InherentCode = results.FencingHelps
+		}
 		if verdict == results.Fail {
 			s.Expectation = results.Changed
 		}

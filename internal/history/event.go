@@ -273,14 +273,6 @@ func (h *Header) EffectsOf(fault string) []chaos.Effect {
 	return nil
 }
 
-// Reword adapts one of simrun's sentences to a lock that has its own server, or is not written in Go.
-func (h Header) Reword(sentence string) string {
-	if h.OwnServer {
-		return strings.ReplaceAll(sentence, "Redis", "the server")
-	}
-	return LanguageOf(h.Strategy).Reword(sentence)
-}
-
 // Note reports whether events of this kind only explain a run. No violation depends on them, and
 // only [Published] can trigger a fault.
 func (k Kind) Note() bool {

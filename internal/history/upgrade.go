@@ -7,6 +7,9 @@ import "strings"
 
 // upgrade gives an event of such a version the fields of the present one.
 func upgrade(e *Event) {
+	if class, detail, joined := strings.Cut(e.Detail, ": "); joined && e.Kind == Finding {
+		e.Detail, e.Text = class, strings.TrimSuffix(detail+"\n\n"+e.Text, "\n\n")
+	}
 	switch {
 	case e.Kind == Finding && e.Detail == "blocked" && e.Call == "":
 		e.Call = OldBlockedCall(e.Text)

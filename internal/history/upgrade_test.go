@@ -21,6 +21,7 @@ func TestOldSentencesBecomeFields(t *testing.T) {
 		{3, Event{Kind: Finding, Detail: "blocked", Text: "New did not return"}, Event{Kind: Finding, Detail: "blocked", Text: "New did not return", Call: InNew}},
 		{3, Event{Kind: Finding, Detail: "blocked", Text: "start of client A"}, Event{Kind: Finding, Detail: "blocked", Text: "start of client A", Call: InNew}},
 		{3, Event{Kind: Finding, Detail: "blocked", Text: "Release of client A"}, Event{Kind: Finding, Detail: "blocked", Text: "Release of client A", Call: InRelease}},
+		{1, Event{Kind: Finding, Detail: "panic: nil map", Text: "stack"}, Event{Kind: Finding, Detail: "panic", Text: "nil map\n\nstack"}},
 		{4, Event{Kind: Finding, Detail: "blocked", Text: "New words"}, Event{Kind: Finding, Detail: "blocked", Text: "New words"}},
 	} {
 		tt.stored.Seq, tt.want.Seq = 1, 1

@@ -126,7 +126,10 @@ func (c Case) YAML() []byte {
 }
 
 // Sentence says what happens.
-func (h Hit) Sentence() string {
+func (h Hit) Sentence() string { return h.Where() + ", " + h.What() + "." }
+
+// Where begins the sentence, and names the message that is hit.
+func (h Hit) Where() string {
 	message := fmt.Sprintf("%s %d", strings.ToUpper(h.Command), h.Nth)
 	switch {
 	case h.Command == Published:
@@ -140,7 +143,15 @@ func (h Hit) Sentence() string {
 	if h.Server > 0 {
 		message += " on server " + strconv.Itoa(h.Server)
 	}
-	return "At " + message + ", " + strings.Replace(h.Fault.Text, "a call", "call "+strconv.Itoa(h.Call), 1) + "."
+	return "At " + message
+}
+
+// What says what the fault does.
+func (h Hit) What() string {
+	if h.Fault.inScript {
+		return fmt.Sprintf("call %d inside the script fails", h.Call)
+	}
+	return h.Fault.Text
 }
 
 // yaml writes the hit as an item of a scenario's faults.

@@ -219,11 +219,11 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	switch {
 	case r.MissedRuns < c.Runs:
 	case c.NotApplicable.Runs > 0:
-		r.NotApplicable = string(c.NotApplicable.Reason)
-	case c.Missing.Reason.Kind() == story.NoWork && c.Scenario.Expect[c.Strategy.Name]["aborted"] == scenarios.Every:
+		r.NotApplicable, r.MissedCode = c.NotApplicable.Reason, c.NotApplicable.Code
+	case c.Missing.Code == story.NoWork && c.Scenario.Expect[c.Strategy.Name]["aborted"] == scenarios.Every:
 		r.NotApplicable = "the lock aborts all work of this length, as the scenario expects"
 	default:
-		r.Missing = string(c.Missing.Reason)
+		r.Missing, r.MissedCode = c.Missing.Reason, c.Missing.Code
 	}
 }
 
@@ -300,7 +300,7 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	}
 	usesRedis := slices.ContainsFunc(locks, func(l lockinfo.Lock) bool { return !l.OwnServer })
 	for _, f := range sc.Faults {
-		s.Faults = append(s.Faults, history.Header{OwnServer: !usesRedis}.Reword(f.Text))
+		s.Faults = append(s.Faults, f.DescribeFor(history.ServerName(!usesRedis)))
 	}
 	return s
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -77,7 +76,10 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 	})
 	if i < 0 {
 		entry, _ := cause.Lookup(why.Name)
-		repair := history.Header{OwnServer: cell.OwnServer}.Reword(entry.For(cell.Name, cell.Spec).Repair)
+		repair := entry.For(cell.Name, cell.Spec).Repair
+		if cell.OwnServer {
+			repair = cmp.Or(entry.OwnServerRepair, repair)
+		}
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Repair: repair})
 	}
 	d := &all[i]
@@ -115,10 +117,10 @@ func (c *Cell) recommend(r *results.Strategy) {
 	case has("no-fencing") && !twoInside:
 		r.AvoidableBy = "fenced"
 	case !twoInside || losesTokens || c.Scenario.Client.UnfencedReads:
-		r.Inherent = results.NoLockHolds
+		r.Inherent, r.InherentCode = results.NoLockHolds, results.NothingHelps
 	case c.Fenced > 0:
-		r.Inherent = results.InherentButFenced
+		r.Inherent, r.InherentCode = results.InherentButFenced, results.FencingHelped
 	default:
-		r.Inherent = results.InherentInLeases
+		r.Inherent, r.InherentCode = results.InherentInLeases, results.FencingHelps
 	}
 }

@@ -50,9 +50,10 @@ type Totals struct {
 
 // missed counts runs in which the story did not happen, and keeps the reason of the first.
 type missed struct {
-	Runs   int          `json:"runs"`
-	Seed   uint64       `json:"seed"`
-	Reason story.Reason `json:"reason"`
+	Runs   int        `json:"runs"`
+	Seed   uint64     `json:"seed"`
+	Reason string     `json:"reason"`
+	Code   story.Kind `json:"code,omitempty"`
 }
 
 func (m *missed) add(o missed) {
@@ -61,7 +62,7 @@ func (m *missed) add(o missed) {
 	}
 	m.Runs += o.Runs
 	if lower(&m.Seed, o.Seed) {
-		m.Reason = o.Reason
+		m.Reason, m.Code = o.Reason, o.Code
 	}
 }
 
@@ -96,13 +97,13 @@ func (s *Sum) Add(r *Run) {
 	if r.Explained != nil {
 		one.Explained, one.Judged = r.Explained, 1
 	}
-	one.Missing = missed{1, r.Seed, r.Story.Missing}
-	one.NotApplicable = missed{1, r.Seed, r.Story.NotApplicable}
+	one.Missing = missed{1, r.Seed, r.Story.Missing, r.Story.Code}
+	one.NotApplicable = missed{1, r.Seed, r.Story.NotApplicable, r.Story.Code}
 	if len(r.Breaches) > 0 || slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return !check.OfSurroundings(f.Class) }) {
 		one.Broken = 1
 	}
 	for _, f := range slices.Backward(r.Findings) { // the first of each class wins
-		one.Findings[f.Class] = results.Finding{Class: f.Class, Seed: r.Seed, Count: 1, Detail: f.Detail, Stack: f.Stack, Call: f.Call}
+		one.Findings[f.Class] = results.Finding{Class: f.Class, Seed: r.Seed, Count: 1, Detail: f.Detail, Stack: f.Stack, Call: f.Call, Code: f.Code}
 	}
 	for name := range r.Breaches {
 		one.HarmRuns[check.HarmOf(name)] = 1
@@ -179,7 +180,7 @@ func mergeMap[V any](into, from map[string]V, add func(V, V) V) {
 func addFindings(a, b results.Finding) results.Finding {
 	a.Count += b.Count
 	if lower(&a.Seed, b.Seed) {
-		a.Class, a.Detail, a.Stack, a.Call = b.Class, b.Detail, b.Stack, b.Call
+		a.Class, a.Detail, a.Stack, a.Call, a.Code = b.Class, b.Detail, b.Stack, b.Call, b.Code
 	}
 	return a
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -122,9 +121,9 @@ func TestSumsCombine(t *testing.T) {
 		}
 		switch reason := string(rune('a' + seed%26)); seed % 7 {
 		case 0:
-			r.Story.Missing = story.Reason(reason)
+			r.Story.Missing = reason
 		case 1:
-			r.Story.NotApplicable = story.Reason(reason)
+			r.Story.NotApplicable = reason
 		}
 		run := NewRun(seed, r)
 		run.Dead, run.Wall = rng.IntN(9) == 0, time.Second

@@ -3,7 +3,6 @@
 package results
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -13,7 +12,7 @@ import (
 )
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,
-// so older files are read as they are.
+// so older files stay readable.
 const SchemaVersion = 5
 
 // FewScenarios is the most scenarios for which a report gives each lock a line in each.
@@ -39,9 +38,10 @@ type Results struct {
 
 // Determinism counts the seeds that ran twice to compare their histories.
 type Determinism struct {
-	Percent float64 `json:"percent"` // the requested share of the runs
-	Runs    int     `json:"runs"`    // seeds that ran twice
-	Differ  int     `json:"differ"`  // seeds whose second run differed, including replays of recorded runs
+	Percent   float64 `json:"percent"`             // the requested share of the runs
+	Runs      int     `json:"runs"`                // seeds that ran twice
+	Requested bool    `json:"requested,omitempty"` // the user asked for the check
+	Differ    int     `json:"differ"`              // seeds whose second run differed, including replays of recorded runs
 }
 
 // Repeatable is the advice for a lock whose runs differ. An output gives it once.
@@ -145,7 +145,9 @@ type Strategy struct {
 	Scaled    bool       `json:"scaled,omitempty"`     // the scenario's times were scaled to the lock's own lease
 	Spec      bool       `json:"spec,omitempty"`       // the lock is a lock spec or a preset; absent in older files
 
-	Probed *Traits `json:"probed,omitempty"` // nil if the lock was not probed, or did not survive the probe
+	MissedCode   story.Kind   `json:"missed_code,omitempty"`   // of Missing or NotApplicable
+	InherentCode InherentCode `json:"inherent_code,omitempty"` // of Inherent
+	Probed       *Traits      `json:"probed,omitempty"`        // nil if the lock was not probed, or did not survive the probe
 
 	// OwnServer is true if the lock does not use Redis. The history's header stores it.
 	OwnServer bool `json:"-"`
@@ -252,13 +254,14 @@ type Mismatch struct {
 
 // Finding reports that a lock misbehaved as a program: it panicked, blocked, spun or leaked.
 type Finding struct {
-	Class  string `json:"class"` // see check.Finding
-	Seed   uint64 `json:"seed"`
-	Count  int    `json:"count"` // runs that showed this class
-	Detail string `json:"detail"`
-	Stack  string `json:"stack,omitempty"`
-	Replay string `json:"replay"`
-	Call   string `json:"call,omitempty"` // see check.Finding
+	Class  string            `json:"class"` // see check.Finding
+	Seed   uint64            `json:"seed"`
+	Count  int               `json:"count"` // runs that showed this class
+	Detail string            `json:"detail"`
+	Stack  string            `json:"stack,omitempty"`
+	Replay string            `json:"replay"`
+	Call   string            `json:"call,omitempty"` // see check.Finding
+	Code   check.FindingCode `json:"code,omitempty"`
 }
 
 // Quantiles of a waiting time, in milliseconds.
@@ -278,4 +281,4 @@ type FirstViolation struct {
 }
 
 // Missed returns the kind of reason for which the cell's story did not happen.
-func (s Strategy) Missed() story.Kind { return story.Reason(cmp.Or(s.NotApplicable, s.Missing)).Kind() }
+func (s Strategy) Missed() story.Kind { return s.MissedCode }

@@ -62,12 +62,15 @@ var described = map[string]string{
 	"Setup.scale":     "seconds of the scenario per real second",
 	"Setup.worker":    "command of the user's own worker",
 
-	"Determinism.percent": "part of the runs that were to be done twice, in percent",
-	"Determinism.runs":    "number of runs that were done twice",
-	"Determinism.differ":  "number of seeds that gave another history when run again, also when recorded",
+	"Determinism.percent":   "part of the runs that were to be done twice, in percent",
+	"Determinism.requested": "the user asked for the check; absent if false, and before version 5",
+	"Determinism.runs":      "number of runs that were done twice",
+	"Determinism.differ":    "number of seeds that gave another history when run again, also when recorded",
 
 	"Scenario.changed_by":     "the flags that changed the scenario; its expectations were dropped",
 	"Scenario.left_out":       "the locks that -strategy all did not run, because the scenario does not name them",
+	"Strategy.missed_code":    "identifies the reason in missing or does_not_apply: no-work, long-lease, no-timeout or unconfirmed; absent for other reasons, and before version 5",
+	"Strategy.inherent_code":  "identifies the reason in inherent: fencing-helps, fencing-helped or nothing-helps; absent before version 5",
 	"Strategy.probed":         "what probe runs have shown of the lock, as in the header of a history; absent if the lock was not probed, and before version 5",
 	"Strategy.without_faults": "the failures that remained when one seed ran again without the faults; only in virtual time",
 	"Control.properties":      "the properties that were violated with and without the faults, the worst first",
@@ -219,7 +222,8 @@ var described = map[string]string{
 	"Finding.count":  "number of runs that showed this class",
 	"Finding.detail": "what happened",
 	"Finding.stack":  "stack of the lock's goroutines",
-	"Finding.call":   "the call into the lock that did not return, such as acquire or new; absent in older files",
+	"Finding.call":   "the call into the lock that did not return or panicked, such as acquire or new; absent in older files",
+	"Finding.code":   "distinguishes findings of one class: mutex-held, or for a stall of simrun own-spin or own-wait; absent for other findings, and before version 5",
 	"Finding.replay": "the command that shows it",
 
 	"Quantiles.p50": "half of the acquisitions did not wait longer, in milliseconds of scenario time",

@@ -74,6 +74,16 @@ const (
 	NoLockHolds       = "no lock on this Redis holds"
 )
 
+// InherentCode identifies such a reason.
+type InherentCode string
+
+// The codes of those reasons.
+const (
+	FencingHelps  InherentCode = "fencing-helps"  // [InherentInLeases]
+	FencingHelped InherentCode = "fencing-helped" // [InherentButFenced]
+	NothingHelps  InherentCode = "nothing-helps"  // [NoLockHolds]
+)
+
 // NoneApplies is the reason of the unknown verdict that [Results.RequireTested] gives.
 const NoneApplies = "no scenario applies, so nothing was tested"
 

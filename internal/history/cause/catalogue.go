@@ -1,8 +1,14 @@
 package cause
 
+import (
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
 // Catalogue lists all defects and limits. The first entry that matches answers a question, so an
 // entry stands before the more general ones. README.md says how to add one.
-var Catalogue = []*Entry{
+var Catalogue = withServerNames([]*Entry{
 	// Defects that no fault excuses.
 	&shortLease,
 	&leaseRoundedDown,
@@ -110,4 +116,13 @@ var Catalogue = []*Entry{
 	&subscriptionLeak,
 	&busyLoop,
 	&panics,
+})
+
+// withServerNames fills in the fixes of the entries.
+func withServerNames(entries []*Entry) []*Entry {
+	for _, e := range entries {
+		e.OwnServerRepair = strings.ReplaceAll(e.Repair, "{server}", history.ServerName(true))
+		e.Repair = strings.ReplaceAll(e.Repair, "{server}", history.ServerName(false))
+	}
+	return entries
 }

@@ -37,6 +37,9 @@ type Entry struct {
 	Harm     string // what happens, and when
 	Evidence string // how a history shows it
 	Repair   string // the complete fix, with its bounds and margins; for a limit: what helps
+	// OwnServerRepair is Repair for a lock that does not use Redis. Both are made from the text that the
+	// entry gives as Repair, in which {server} stands for the server's name.
+	OwnServerRepair string
 	// SpecRepair is the fix for a lock spec, if a spec can have the defect. Each line of YAML to write
 	// stands in backquotes.
 	SpecRepair string

@@ -14,7 +14,7 @@ var absoluteExpiry = Entry{
 		on(func(a *admission) *clue {
 			skew := a.lastHit(a.who, 0, a.acquired.At, chaos.SkewsClock)
 			return when(skew != nil && !a.failed().any() && a.keyAt(a.acquired.At) == nil,
-				"%s's key was gone at once, after Redis's clock had moved", a.who).see(skew)
+				"%s's key was gone at once, after %s's clock had moved", a.who, a.server()).see(skew)
 		}),
 	},
 }

@@ -8,7 +8,7 @@ var crossedGrant = Entry{
 	Mistake:  "a waiter mistakes the release of another lock for its own grant",
 	Harm:     "two holders if a lock with another key or database is in use",
 	Evidence: "an acquire succeeds without the key, right after the release of another lock",
-	Repair:   "take a message only as a hint to try again, and enter only if Redis grants the key; put the key and the database into the name of each queue and channel, because channels span all databases",
+	Repair:   "take a message only as a hint to try again, and enter only if {server} grants the key; put the key and the database into the name of each queue and channel, because channels span all databases",
 	rules: []rule{
 		on(func(a *admission) *clue { return a.crossed() }),
 		on(func(x *earlyEnd) *clue { // without a key to watch, the rival's entry is all that shows

@@ -32,7 +32,7 @@ func (r *run) refusedFraction(who string, l log) *clue {
 		return nil
 	}
 	refusal := l.first(notAnInteger)
-	found := when(refusal != nil, "Redis refused %s's lease of %s", who, span(r.h.Lease)).see(refusal)
+	found := when(refusal != nil, "%s refused %s's lease of %s", r.server(), who, span(r.h.Lease)).see(refusal)
 	if refusal != nil && refusal.Kind == history.Errored {
 		return found.blame(refusal)
 	}

@@ -8,7 +8,7 @@ var readerForgotten = Entry{
 	Mistake:  "the lock forgets a reader that is still working",
 	Harm:     "a writer enters beside a reader, after another reader has left or an expiry has passed",
 	Evidence: "a reader keeps the writer waiting at first, and no longer does so within its lease",
-	Repair:   "keep each reader's token in a sorted set, scored by the end of its lease by Redis's TIME; renew and remove only that entry, stop a reader whose entry is gone, and admit a writer only if no live entry is left",
+	Repair:   "keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME; renew and remove only that entry, stop a reader whose entry is gone, and admit a writer only if no live entry is left",
 	rules: append(onIntrusion((*hold).forgotten),
 		on(func(a *abort) *clue {
 			if !a.reads(a.who) || a.intruder() != nil {

@@ -10,7 +10,7 @@ var refusalIgnored = Entry{
 	SpecRepair: "let each step of acquire fail if Redis refuses it, or acquire in one step, as in " + specAcquire,
 	rules: []rule{
 		on(func(s *stay) *clue {
-			return when(s.denied() != nil, "%s entered after Redis had refused its last command", s.who).see(s.denied()).blame(s.denied())
+			return when(s.denied() != nil, "%s entered after %s had refused its last command", s.who, s.server()).see(s.denied()).blame(s.denied())
 		}),
 	},
 }

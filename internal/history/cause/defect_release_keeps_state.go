@@ -8,7 +8,7 @@ var releaseKeepsState = Entry{
 	Mistake:  "a failed release leaves the lock marked as held in its process",
 	Harm:     "a process never gets the lock again after one failed release",
 	Evidence: "a release fails, and no later acquire of that process asks Redis",
-	Repair:   "at the start of the release, take the hold's token, stop its renewals, and clear the lock's own flag, entry or mutex, whatever Redis then answers",
+	Repair:   "at the start of the release, take the hold's token, stop its renewals, and clear the lock's own flag, entry or mutex, whatever {server} then answers",
 	rules: []rule{
 		on(func(w *wait) *clue {
 			// The state belongs to the thread's own lock, or to one that the threads share.
@@ -16,7 +16,7 @@ var releaseKeepsState = Entry{
 			l := w.logOfProcess(w.who).during(0, w.At)
 			for _, last := range []*event{l.last(by(w.who, ends...)), l.last(is(ends...))} {
 				if w.silentSinceFailed(last) {
-					return when(true, "%s's release failed, and later acquires never asked Redis", last.Client).see(last).blame(w.turnAt(last).lastRequest(last))
+					return when(true, "%s's release failed, and later acquires never asked %s", last.Client, w.server()).see(last).blame(w.turnAt(last).lastRequest(last))
 				}
 			}
 			return nil

@@ -10,7 +10,7 @@ var renewalResultIgnored = Entry{
 	SpecRepair: "write `stop-on-loss: true`; it acts when renew answers 0 or nil, as it must for a key without your TOKEN",
 	rules: []rule{
 		on(func(s *stay) *clue {
-			return when(s.warned != nil, "%s's lock asked Redis after the loss, and did not stop it", s.who).see(s.warned)
+			return when(s.warned != nil, "%s's lock asked %s after the loss, and did not stop it", s.who, s.server()).see(s.warned)
 		}),
 	},
 }

@@ -6,7 +6,7 @@ var renewalStops = Entry{
 	Mistake:    "the renewals stop while the holder still works",
 	Harm:       "the lease runs out although Redis is reachable",
 	Evidence:   "a lock that renews in a probe run lets this key run out, with time to spare after any fault",
-	Repair:     "renew each hold every third of the lease, also while Close waits for the job; after an error retry every 100 ms; stop only at the release, when Redis refuses one, or when the timer at 90 % of the lease stops the holder",
+	Repair:     "renew each hold every third of the lease, also while Close waits for the job; after an error retry every 100 ms; stop only at the release, when {server} refuses one, or when the timer at 90 % of the lease stops the holder",
 	SpecRepair: "renew with `renew-every: 1/3`; when the renewals end, as they do after max-renewals, stop the holder with `stop-on-loss: true` and `valid-for: 90%`",
 	rules: []rule{
 		on(func(x *expiry) *clue { return x.abandonment(x.due, x.hindrances) }),
@@ -17,7 +17,7 @@ var renewalStops = Entry{
 				see(x.hindrances.fired()).provenIf(x.run, x.silent(since, x.due) && !x.answeredLate())
 		}),
 		on(func(a *abort) *clue {
-			return when(a.traits().Renews, "%s let its lease run out although it could reach Redis", a.who).
+			return when(a.traits().Renews, "%s let its lease run out although it could reach %s", a.who, a.server()).
 				see(a.hindrances.fired()).provenIf(a.run, a.silent(max(a.set.At, a.hindrances.end()), a.noticed.At))
 		}),
 	},

@@ -11,7 +11,7 @@ var stickyError = Entry{
 	Mistake:  "acquires keep failing after the fault is over",
 	Harm:     "acquires keep failing after Redis has recovered",
 	Evidence: "a healthy client is refused again and again, at once or with an old error",
-	Repair:   "keep no error, broken connection or broken subscription for the next acquire; let each acquire ask Redis again, and connect or subscribe anew if necessary",
+	Repair:   "keep no error, broken connection or broken subscription for the next acquire; let each acquire ask {server} again, and connect or subscribe anew if necessary",
 	rules: []rule{
 		on(func(w *wait) *clue {
 			failed := w.log.all(where("refused in time", func(e *event) bool { return e.Value != history.ContextEnded }, history.Refused)).events

@@ -13,7 +13,7 @@ var trustsClientClock = Entry{
 	Mistake:    "the lock times the lease by a client's wall clock",
 	Harm:       "two holders, or a lock that stays too long, if the clients' clocks differ",
 	Evidence:   "the lock reads a client's wrong clock, and a lease then ends early or late without another reason",
-	Repair:     "let Redis time the lease: give the key a TTL with PX, or call TIME in the script; in the client, measure only durations, on a monotonic clock",
+	Repair:     "let {server} time the lease: give the key a TTL with PX, or call TIME in the script; in the client, measure only durations, on a monotonic clock",
 	SpecRepair: "use NOW in no step, and let Redis time the lease, as in " + specAcquire,
 	rules: []rule{
 		on(func(m *removal) *clue {

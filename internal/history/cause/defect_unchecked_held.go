@@ -21,7 +21,7 @@ var uncheckedHeld = Entry{
 			asked := a.log.during(a.checked.At-a.checked.Dur, a.checked.At).last(is(history.Command, history.AtReplica))
 			switch {
 			case asked == nil:
-				return when(true, "%s's lock answered without asking Redis", a.who)
+				return when(true, "%s's lock answered without asking %s", a.who, a.server())
 			case asked.Kind == history.AtReplica:
 				return when(true, "%s's lock asked a replica", a.who).see(asked)
 			}

@@ -120,7 +120,6 @@ func (j *Judge) explain(v *check.Violation) {
 	for _, q := range questions {
 		found, blamed := answer(q)
 		if !slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return c.Name == found.Name && c.Suspected == found.Suspected }) {
-			found.Evidence = j.run.h.Reword(found.Evidence)
 			v.Causes, culprits = append(v.Causes, found), append(culprits, blamed)
 		}
 	}
@@ -200,9 +199,6 @@ func (r *run) questions(v *check.Violation) []any {
 
 // OfFinding returns the defect behind a lock's misbehaviour as a program, if there is one.
 func OfFinding(f check.Finding) (check.Attribution, bool) {
-	if f.Call == "" {
-		f.Call = history.OldBlockedCall(f.Detail)
-	}
 	found, _ := answer(&f)
 	found.Source = stack.LineIn(f.Stack)
 	return found, found.Name != noAnswer.Name

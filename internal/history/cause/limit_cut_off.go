@@ -16,15 +16,15 @@ var cutOff = Entry{
 	Repair:   "choose a lease that outlasts the usual outage",
 	rules: []rule{
 		on(func(x *expiry) *clue {
-			return when(x.prevented(), "%s could not reach Redis to renew", x.who).see(x.hindrances.fired())
+			return when(x.prevented(), "%s could not reach %s to renew", x.who, x.server()).see(x.hindrances.fired())
 		}),
 		on(func(a *abort) *clue {
 			needless := a.blip() && !a.calling() && (a.hasty() || a.idle())
-			return when(a.hindrances.any() && !needless, "%s could not reach Redis to renew", a.who).see(a.hindrances.fired())
+			return when(a.hindrances.any() && !needless, "%s could not reach %s to renew", a.who, a.server()).see(a.hindrances.fired())
 		}),
 		on(func(s *stay) *clue {
 			blocked := s.faults(s.due, s.due, hinders...)
-			return when(s.traits().Times && s.calling() && blocked.any(), "%s waited for Redis when its lease ended", s.who).see(blocked.fired())
+			return when(s.traits().Times && s.calling() && blocked.any(), "%s waited for %s when its lease ended", s.who, s.server()).see(blocked.fired())
 		}),
 		on(func(o *orphan) *clue {
 			blocked := slices.DeleteFunc(o.faults(o.from, o.until, hinders...), func(f *fault) bool { return f.has(chaos.Repeats) })
@@ -40,7 +40,7 @@ var cutOff = Entry{
 			// Redis has answered an acquire that keeps repeating its request.
 			answered := o.log.during(blocked.end(), o.until).all(askedAgain).len() >= pattern
 			prompt := blocked.spare(o.from, o.until) <= allowed && !answered
-			return when(blocked.any() && prompt, "%s could not reach Redis sooner", o.who).see(blocked.fired())
+			return when(blocked.any() && prompt, "%s could not reach %s sooner", o.who, o.server()).see(blocked.fired())
 		}),
 		on(func(r *receipt) *clue {
 			blocked := r.faults(at(r.releasing), at(r.released), hinders...)
@@ -53,7 +53,7 @@ var cutOff = Entry{
 				allowed += blocked.recovery()
 			}
 			prompt := blocked.spare(w.from, w.At) <= allowed
-			return when(blocked.any() && prompt, "%s had to find its way back to Redis", w.who).see(blocked.fired())
+			return when(blocked.any() && prompt, "%s had to find its way back to %s", w.who, w.server()).see(blocked.fired())
 		}),
 		on(func(w *wait) *clue {
 			faults := w.constantFaults()

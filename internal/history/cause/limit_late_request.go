@@ -26,7 +26,7 @@ var lateRequest = Entry{
 			})
 			// A client cannot clean up for ever, and one lease is what locks allow for it.
 			ancient := o.locked.At-max(delays[0].fired.At, o.locked.Sent) > o.lease()
-			return when(overtaken || ancient, "a request of %s reached Redis after the client had given it up", o.who).see(delays.fired())
+			return when(overtaken || ancient, "a request of %s reached %s after the client had given it up", o.who, o.server()).see(delays.fired())
 		}),
 		on(func(o *orphan) *clue {
 			renewed := o.latest(o.until, is(history.Renewed))
@@ -40,7 +40,7 @@ var lateRequest = Entry{
 		}),
 		on(func(n *renewal) *clue {
 			delays := n.delays(n.event)
-			return when(delays.any() && !n.foreign(), "a request of %s reached Redis after its release", n.who).see(delays.fired())
+			return when(delays.any() && !n.foreign(), "a request of %s reached %s after its release", n.who, n.server()).see(delays.fired())
 		}),
 		on(func(o *keyOutlivedLease) *clue {
 			delays := o.originOf(o.set).delays(o.set)

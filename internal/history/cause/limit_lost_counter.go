@@ -11,7 +11,7 @@ var lostCounter = Entry{
 	rules: []rule{
 		on(func(t *tokens) *clue {
 			lost := t.newer.faults(t.older.asked.At, t.newer.acquired.At, chaos.LosesData)
-			return when(t.disordered() && lost.any(), "Redis lost the counter of the fencing tokens").see(lost.fired())
+			return when(t.disordered() && lost.any(), "%s lost the counter of the fencing tokens", t.newer.server()).see(lost.fired())
 		}),
 	},
 }

@@ -15,15 +15,15 @@ var lostKey = Entry{
 		}),
 		on(func(q *ruleBreach) *clue {
 			loss := q.dataLoss()
-			return when(loss != nil, "Redis may have lost what the application had recorded in it").see(loss)
+			return when(loss != nil, "%s may have lost what the application had recorded in it", q.server()).see(loss)
 		}),
 		on(func(x *earlyEnd) *clue {
 			lost := x.struck(chaos.LosesKey)
-			return when(lost.any(), "Redis lost the key of %s", x.who).see(lost.fired())
+			return when(lost.any(), "%s lost the key of %s", x.server(), x.who).see(lost.fired())
 		}),
 		on(func(a *abort) *clue {
 			lost := a.struck(chaos.LosesKey)
-			return when(a.partial() && lost.any(), "Redis lost the key of %s", a.who).see(lost.fired())
+			return when(a.partial() && lost.any(), "%s lost the key of %s", a.server(), a.who).see(lost.fired())
 		}),
 		on(func(a *admission) *clue {
 			lost := a.faults(a.asked.At, a.entered.At, chaos.LosesKey, chaos.SkewsClock)

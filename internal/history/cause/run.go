@@ -165,3 +165,6 @@ func (r *run) excerpt(v *check.Violation) (events []event) {
 	}
 	return events
 }
+
+// server is what sentences call the lock's server.
+func (r *run) server() string { return r.h.ServerName() }

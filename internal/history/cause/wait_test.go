@@ -124,15 +124,6 @@ func TestABusyPoolDoesNotExplainAnEntryThatAnEarlierReleaseLeft(t *testing.T) {
 }
 
 func TestOnlyACallWithAContextCanIgnoreIt(t *testing.T) {
-	for detail, want := range map[string]bool{
-		"Acquire of client A did not return":       true,
-		"New did not return within 10m":            false,
-		"start of client A: worker did not answer": false,
-	} {
-		if _, got := OfFinding(check.Finding{Class: "blocked", Detail: detail}); got != want {
-			t.Errorf("%s: named is %v", detail, got)
-		}
-	}
 	for call, want := range map[string]bool{history.InAcquire: true, history.InNew: false} {
 		if _, got := OfFinding(check.Finding{Class: "blocked", Detail: "in any words", Call: call}); got != want {
 			t.Errorf("%s: named is %v", call, got)

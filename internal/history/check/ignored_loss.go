@@ -7,7 +7,7 @@ import "github.com/lockchaos/simrun/internal/history"
 // answer on. The size is the time from the question to the write.
 var ignoredLossProperty = Property{
 	Name: IgnoredLoss, Unit: Nanoseconds, Severity: Misinformation, Needs: KeyOwner | Renewals,
-	Broken:    "a holder wrote although its lock had asked Redis since the key was lost",
+	Broken:    "a holder wrote although its lock had asked the server since the key was lost",
 	DependsOn: "whether the lock asks Redis between the loss and the write",
 	watch:     each(ignoredLoss, history.Wrote, history.Rejected),
 }
@@ -19,6 +19,7 @@ func ignoredLoss(b *breaches, e *history.Event) {
 	if v := b.st.Answer; v != nil && v.Warned.Known() {
 		size := e.At - v.Warned.At
 		b.add(size, named(v.Client), proof(v.Entered, v.Lost, v.Warned, b.st.Now),
-			"%s wrote after it had lost its key; its lock had asked Redis since, %s before the write, and did not stop it", v.Client.Name, span(size))
+			"%s wrote after it had lost its key; its lock had asked %s since, %s before the write, and did not stop it",
+			v.Client.Name, b.st.Header.ServerName(), span(size))
 	}
 }

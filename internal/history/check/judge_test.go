@@ -95,9 +95,9 @@ func TestTooLittleEvidenceIsUnknown(t *testing.T) {
 }
 
 func TestFindings(t *testing.T) {
-	h, events := historytest.Script(t, "1s A finding detail=panic text=boom\n2s - finding detail=spin:_in_a_loop text=stack")
+	h, events := historytest.Script(t, "1s A finding detail=panic text=boom\n2s - finding detail=spin text=in_a_loop")
 	events[0].Text = "boom\ngoroutine 1"
-	want := []Finding{{Class: "panic", Detail: "boom", Stack: "boom\ngoroutine 1"}, {Class: "spin", Detail: "in a loop", Stack: "stack"}}
+	want := []Finding{{Class: "panic", Detail: "boom", Stack: "boom\ngoroutine 1"}, {Class: "spin", Detail: "in a loop", Stack: "in a loop"}}
 	if d := cmp.Diff(want, All(h, events).Findings); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}

@@ -13,7 +13,7 @@ import (
 // fault has removed it, because the client cannot know.
 var noLeaseProperty = Property{
 	Name: "no-lease", Unit: Count, Severity: Exclusion, Needs: KeyOwner,
-	Broken:    "a client entered although Redis never held the key for it",
+	Broken:    "a client entered although the server never held the key for it",
 	DependsOn: "whether Redis takes the key, and what the lock makes of the answer",
 	commands:  true,
 	watch:     func(b breaches) checker { return &noLease{breaches: b, granted: map[*state.Client]map[int]bool{}} },
@@ -62,12 +62,12 @@ func (n *noLease) event(e *history.Event) {
 			n.with = true
 		case !st.KeyExists && len(n.granted[c]) >= st.Header.Majority():
 		case !st.KeyExists:
-			n.add(1, named(c), proof(c.Asked, st.Now), "%s entered although Redis had not held the key for it", c.Name)
+			n.add(1, named(c), proof(c.Asked, st.Now), "%s entered although %s had not held the key for it", c.Name, st.Header.ServerName())
 		case o == nil || o.Phase != state.Held || o.Releasing || o.Crashed:
 		case c.Joined == o:
 			n.add(1, named(c, o), proof(c.Asked, o.Locked, c.Join, st.Now), "%s entered on the key of %s: to the lock, both are the owner %s", c.Name, o.Name, o.Name)
 		default:
-			n.add(1, named(c, o), proof(c.Asked, o.Locked, st.Now), "%s entered although Redis held the key for %s", c.Name, o.Name)
+			n.add(1, named(c, o), proof(c.Asked, o.Locked, st.Now), "%s entered although %s held the key for %s", c.Name, st.Header.ServerName(), o.Name)
 		}
 	}
 }

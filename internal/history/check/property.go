@@ -172,7 +172,7 @@ type breaches struct {
 // add records a violation that is complete with the present event.
 func (b *breaches) add(size int64, clients []string, events []int, format string, args ...any) {
 	b.found = append(b.found, Violation{
-		At: b.st.Now.At, Size: size, Clients: clients, Events: events, Text: b.st.Header.Reword(fmt.Sprintf(format, args...)),
+		At: b.st.Now.At, Size: size, Clients: clients, Events: events, Text: fmt.Sprintf(format, args...),
 	})
 }
 

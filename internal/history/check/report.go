@@ -3,7 +3,6 @@ package check
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/story"
 )
@@ -22,11 +21,22 @@ type Report struct {
 
 // Finding is a failure of the lock as a program, or of the run's surroundings.
 type Finding struct {
-	Class  string `json:"class"` // panic, blocked, spin, leak; for a worker died, refused, rubbish; or a class below
-	Detail string `json:"detail"`
-	Stack  string `json:"stack,omitempty"`
-	Call   string `json:"call,omitempty"` // the call that was blocked, such as [history.InAcquire]
+	Class  string      `json:"class"` // panic, blocked, spin, leak; for a worker died, refused, rubbish; or a class below
+	Detail string      `json:"detail"`
+	Stack  string      `json:"stack,omitempty"`
+	Call   string      `json:"call,omitempty"` // the call that was blocked or panicked, such as [history.InAcquire]
+	Code   FindingCode `json:"code,omitempty"`
 }
+
+// FindingCode distinguishes the findings of one class, where that affects a verdict or its advice.
+type FindingCode string
+
+// The codes of findings.
+const (
+	OwnSpin   FindingCode = "own-spin"   // [Internal]: simrun stalled while it worked
+	OwnWait   FindingCode = "own-wait"   // [Internal]: simrun stalled while it waited
+	MutexHeld FindingCode = "mutex-held" // [StuckTime]: a mutex is held across I/O
+)
 
 // The classes of findings about the surroundings. They make a run unknown, and never blame the lock.
 const (
@@ -45,13 +55,8 @@ const (
 	PassedKey  = "passed-key" // the key passes from holder to holder, and the strategy does not say who holds the lock
 )
 
-// OwnStall begins the detail of an [Internal] finding if simrun stalled.
-const OwnStall = "simrun itself stalled"
-
 // IsOwnStall reports whether the finding is a stall of simrun's own code.
-func (f Finding) IsOwnStall() bool {
-	return f.Class == Internal && strings.HasPrefix(f.Detail, OwnStall)
-}
+func (f Finding) IsOwnStall() bool { return f.Code == OwnSpin || f.Code == OwnWait }
 
 // NotDeterministic is the class of the finding that one seed gave two different runs. It is no
 // violation, but the runs then cannot show that the lock holds.

@@ -15,9 +15,6 @@ import (
 const sharedClient = "all clients use the connections of one, as with a Redis client in a package variable; " +
 	"keep Env.Redis in the lock that New returns, or use live mode, where each client is a process"
 
-const passesKey = "a release leaves the key for the next holder to take over; " +
-	"set Strategy.Holders or Strategy.BySections (in a lock spec: by-sections: true)"
-
 // unfit returns the reason why the run says nothing about the lock. With a shared Redis client,
 // commands are credited to the wrong client and faults miss their victim. Only a calm and flawless
 // run counts then. With a key that does not show the holder, violations and their causes are guesses.
@@ -26,7 +23,8 @@ func (j *Judge) unfit(r Report) (Finding, bool) {
 		return Finding{Class: Unfit, Detail: r.Findings[i].Detail}, true
 	}
 	if t := j.st.Header.Traits; t != nil && t.PassesKey && len(r.Violations) > 0 {
-		return Finding{Class: PassedKey, Detail: j.st.Header.Reword(passesKey)}, true
+		detail := "a release leaves the key for the next holder to take over; set " + j.st.Header.Terms().BySections + " (in a lock spec: by-sections: true)"
+		return Finding{Class: PassedKey, Detail: detail}, true
 	}
 	shared := j.st.Header.Traits != nil && j.st.Header.Traits.SharedClient
 	flawless := len(r.Violations)+len(r.Findings) == 0 && r.Unknown == ""
@@ -35,10 +33,10 @@ func (j *Judge) unfit(r Report) (Finding, bool) {
 
 // blameOverdue makes a finding of a story that did not happen because the lock ignores its context.
 func (j *Judge) blameOverdue(r *Report) {
-	if t := j.st.Header.Traits; t != nil && t.Overdue > 0 && r.Story.Missing == story.NoTimeout {
-		detail := "no acquire failed when its time was up; in a run without faults, one returned " + span(t.Overdue) + " after its context had ended"
-		r.Findings = append(r.Findings, Finding{Class: "blocked", Detail: j.st.Header.Reword(detail), Call: history.InAcquire})
-		r.Story.Missing = ""
+	if t := j.st.Header.Traits; t != nil && t.Overdue > 0 && r.Story.Code == story.NoTimeout {
+		detail := "no acquire failed when its time was up; in a run without faults, one returned " + span(t.Overdue) + " after " + j.st.Header.Terms().HadEnded
+		r.Findings = append(r.Findings, Finding{Class: "blocked", Detail: detail, Call: history.InAcquire})
+		r.Story = story.Outcome{}
 	}
 }
 
@@ -53,7 +51,7 @@ func (j *Judge) blameUndeclared(r *Report) {
 	scaled := h.Traits != nil && h.Traits.Fixed && h.Traits.Declared == 0 && h.Traits.Lease == h.Lease
 	died := slices.ContainsFunc(j.st.Clients, func(c *state.Client) bool { return c.Crashed })
 	if scaled && died && h.Lease > h.Traits.Longest() {
-		detail := "its key lives for " + text.Duration(time.Duration(h.Lease)) + " whatever Env.Lease is" + h.Traits.Declaration(history.LanguageOf(h.Strategy))
-		r.Findings = append(r.Findings, Finding{Class: Undeclared, Detail: j.st.Header.Reword(detail)})
+		detail := "its key lives for " + text.Duration(time.Duration(h.Lease)) + " whatever " + h.Terms().Lease + " is" + h.Traits.Declaration(history.LanguageOf(h.Strategy))
+		r.Findings = append(r.Findings, Finding{Class: Undeclared, Detail: detail})
 	}
 }

@@ -287,7 +287,7 @@ func (s *stuck) outlived() string {
 // answer quotes the Redis error code, such as OOM, that last refused the waiter.
 func (s *stuck) answer(waiter *state.Client) string {
 	if w := waiter.Refusal; w != "" && w == strings.ToUpper(w) && waiter.Refused.At >= s.since {
-		return ": Redis answered " + w
+		return ": " + s.st.Header.ServerName() + " answered " + w
 	}
 	return ""
 }

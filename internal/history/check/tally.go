@@ -97,13 +97,10 @@ func (t *tally) event(e *history.Event) {
 	}
 }
 
-// finding reads a Detail of the form "class: detail". The detail defaults to the first line of Text.
+// finding takes the first line of the event's Text as the detail.
 func (t *tally) finding(e *history.Event) {
-	class, detail, ok := strings.Cut(e.Detail, ": ")
-	if !ok {
-		detail, _, _ = strings.Cut(e.Text, "\n")
-	}
-	if f := (Finding{Class: class, Detail: detail, Stack: e.Text, Call: e.Call}); class == Lacking || class == Elsewhere {
+	detail, _, _ := strings.Cut(e.Text, "\n")
+	if f := (Finding{Class: e.Detail, Detail: detail, Stack: e.Text, Call: e.Call}); f.Class == Lacking || f.Class == Elsewhere {
 		t.lacking = &f
 	} else {
 		t.Findings = append(t.Findings, f)
@@ -122,16 +119,16 @@ func (t *tally) doubts() (why []string) {
 			why = append(why, strings.TrimSuffix(doubtful[f.Class]+": "+f.Detail, ": "))
 		}
 	}
-	explained := t.Story.NotApplicable != "" || t.Story.Missing.Kind() == story.LongLease
+	explained := t.Story.NotApplicable != "" || t.Story.Code == story.LongLease
 	for _, id := range t.st.Header.Faults {
 		if reason, unfired := t.unfired[id]; unfired && !explained {
 			why = append(why, strings.TrimSuffix("fault "+id+" never fired: "+reason, ": "))
 		}
 	}
 	if t.Sections > 0 && !t.locked && t.Commands == 0 {
-		why = append(why, "the lock never asked Redis, so nothing is known of whose it was")
+		why = append(why, "the lock never asked "+t.st.Header.ServerName()+", so nothing is known of whose it was")
 	}
-	if needed := t.neededSections(); t.Sections < needed && t.Story.NotApplicable != story.Unconfirmed {
+	if needed := t.neededSections(); t.Sections < needed && t.Story.Code != story.Unconfirmed {
 		why = append(why, fmt.Sprintf("only %s entered, of the %d that a verdict needs", text.Count(t.Sections, "section"), needed))
 	}
 	return why

@@ -8,10 +8,21 @@ import (
 )
 
 // scene is the state of a history, which this package puts into words.
-type scene struct{ *state.State }
+type scene struct {
+	*state.State
+	brief bool // it is for an outline
+}
 
 // newScene needs no time of notice, because no sentence depends on it.
-func newScene(h history.Header) *scene { return &scene{state.New(h, 0)} }
+func newScene(h history.Header) *scene { return &scene{State: state.New(h, 0)} }
+
+// client names a client in a sentence.
+func (st *scene) client(name string) string {
+	if st.brief {
+		return name
+	}
+	return "client " + name
+}
 
 // Follower follows a history event by event, for renderers.
 type Follower struct{ st *scene }

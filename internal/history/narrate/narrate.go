@@ -75,13 +75,12 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 	}
 	n.recallFaults(lines, h.Lease)
 	if waiter != nil {
-		waiter.explain(lines, v.At-v.Size, v.At)
+		waiter.explain(lines, h.ServerName(), v.At-v.Size, v.At)
 	}
 	for _, l := range lines {
 		if !n.shows(&l) {
 			continue
 		}
-		l.Text = h.Reword(l.Text)
 		if l.Seq == mark {
 			l.Text += ": " + v.Property
 		}
@@ -297,7 +296,7 @@ func (st *scene) keyClause(waiter *state.Client) string {
 }
 
 // explain rewrites one line to say how the client waits in the interval [from, until].
-func (w *wait) explain(lines []line, from, until int64) {
+func (w *wait) explain(lines []line, server string, from, until int64) {
 	sent, until := w.commands(lines, until)
 	if len(sent) == 0 || !slices.ContainsFunc(lines, func(l line) bool { return l.event.Kind == history.Command }) {
 		return
@@ -324,9 +323,9 @@ func (w *wait) explain(lines []line, from, until int64) {
 		step, does = sent[first], "blocks in "+command+" again and again, waiting for an entry"
 	case polls:
 		step = sent[first]
-		does = fmt.Sprintf("polls Redis with %s in %s", text.Count(len(sent)-first, "command"), span(until-step.At))
+		does = fmt.Sprintf("polls %s with %s in %s", server, text.Count(len(sent)-first, "command"), span(until-step.At))
 	case last == 0:
-		step.Text += ", but Redis gets no command from it for " + lasts
+		step.Text += ", but " + server + " gets no command from it for " + lasts
 		step.weight = max(step.weight, cause)
 		return
 	case blocks:

@@ -88,3 +88,19 @@ func judge(h history.Header, events []history.Event) check.Report {
 	}
 	return j.Report()
 }
+
+func TestTermsOfALockLeaveQuotedTextAlone(t *testing.T) {
+	const queue, refusal = "client Redis queue", "Redis client 7 is gone"
+	h := history.Header{Clients: []string{"A"}, OwnServer: true}
+	events := []history.Event{
+		{Seq: 1, Kind: history.Errored, Client: "A", Detail: "take", Text: refusal},
+		{Seq: 2, At: 1e9, Kind: history.Queued, Client: "A", Text: queue},
+	}
+	steps := Brief(h, events, func(*history.Event) string { return "" })
+	if len(steps) != 2 || !strings.Contains(steps[0].Text, refusal) || !strings.Contains(steps[1].Text, queue) {
+		t.Fatalf("the quoted text has changed: %v", steps)
+	}
+	if !strings.HasPrefix(steps[0].Text, h.ServerName()) {
+		t.Errorf("the lock's server has another name: %v", steps[0])
+	}
+}

@@ -43,8 +43,9 @@ func Brief(h history.Header, excerpt []history.Event, source func(*history.Event
 // most one source.
 func outline(h history.Header, events []history.Event, shown func(*scene, *history.Event) bool, source func(*history.Event) string) []Step {
 	var steps []Step
-	subject := "" // of the last clause
+	last, subject := "", "" // the last clause, and its subject
 	st := newScene(h)
+	st.brief = true
 	var previous *history.Event // the last that was shown
 	command := 0                // the Seq of the last command
 	for i := range events {
@@ -63,7 +64,7 @@ func outline(h history.Header, events []history.Event, shown func(*scene, *histo
 		if previous = e; restates(e, before) {
 			continue
 		}
-		if n := len(steps) - 1; n >= 0 && e.Kind == history.Fired && e.At-steps[n].At < int64(moment) && strings.HasSuffix(steps[n].Text, clause) {
+		if n := len(steps) - 1; n >= 0 && e.Kind == history.Fired && e.At-steps[n].At < int64(moment) && clause == last {
 			continue // the same fault, on another server
 		}
 		joint := "; " + clause
@@ -71,7 +72,7 @@ func outline(h history.Header, events []history.Event, shown func(*scene, *histo
 		if first == subject && first == e.Client {
 			joint = " and " + rest
 		}
-		subject = first
+		last, subject = clause, first
 		next := Step{At: e.At, Seq: e.Seq, Text: clause, source: source(e)}
 		if n := len(steps) - 1; n >= 0 && steps[n].joins(next, joint) {
 			steps[n].Text, steps[n].source = steps[n].Text+joint, cmp.Or(steps[n].source, next.source)
@@ -120,7 +121,5 @@ func (st *scene) clause(e *history.Event) string {
 		return cmp.Or(e.Text, older) + faultLength(e)
 	}
 	sentence, _ := st.sentence(e)
-	sentence = st.Header.Reword(sentence)
-	quote := strings.IndexByte(sentence+`"`, '"') // an error's text stays as it is
-	return strings.ReplaceAll(sentence[:quote], "client ", "") + sentence[quote:]
+	return sentence
 }

@@ -38,14 +38,16 @@ var plain = map[history.Kind]struct {
 	history.Crashed:    {"dies", major},
 	history.Done:       {"is done", routine},
 	history.GaveUp:     {"goes on without the lock", routine},
-	history.Closed:     {"closes its lock and its connections to Redis", major},
 }
 
 // sentence describes one event, and weighs it. The state is as the event left it.
 func (st *scene) sentence(e *history.Event) (string, weight) {
-	who := "client " + e.Client
+	who := st.client(e.Client)
 	if e.Kind == history.Closed && e.Detail == history.Shutdown {
 		return who + " begins to shut down, while its work goes on", major
+	}
+	if e.Kind == history.Closed {
+		return who + " closes its lock and its connections to " + st.Header.ServerName(), major
 	}
 	if p, ok := plain[e.Kind]; ok {
 		return who + " " + p.text, p.weight
@@ -53,13 +55,16 @@ func (st *scene) sentence(e *history.Event) (string, weight) {
 	if e.Kind.Note() {
 		return st.noteSentence(who, e)
 	}
-	target := optional(" on client %s", e.Client)
+	target := ""
+	if e.Client != "" {
+		target = " on " + who
+	}
 	if e.Server > 0 {
 		target += fmt.Sprintf(" at server %d", e.Server)
 	}
 	switch e.Kind {
 	case history.Fired:
-		if cut := partitionText(e); cut != "" && st.Header.Servers <= 1 {
+		if cut := st.partitionText(e); cut != "" && st.Header.Servers <= 1 {
 			return "fault " + e.Fault + " fires: " + cut + faultLength(e), major
 		}
 		return "fault " + e.Fault + " fires" + target + faultLength(e) + optional(" (%s)", e.Detail), major
@@ -86,14 +91,14 @@ func (st *scene) sentence(e *history.Event) (string, weight) {
 	case history.Violated:
 		return fmt.Sprintf("%s breaks the rule %q", who, e.Detail), major
 	case history.Unkept:
-		return "Redis never held the key, which clients tried to make", major
+		return st.Header.ServerName() + " never held the key, which clients tried to make", major
 	case history.Locked, history.Renewed, history.Joined, history.Unlocked, history.Expired:
 		return st.keySentence(who, e)
 	case history.Voted:
 		if e.Client == "" {
-			return fmt.Sprintf("server %d no longer holds the key for client %s", e.Server, e.Owner), trivial
+			return fmt.Sprintf("server %d no longer holds the key for %s", e.Server, st.client(e.Owner)), trivial
 		}
-		return fmt.Sprintf("server %d holds the key for client %s", e.Server, e.Client), routine
+		return fmt.Sprintf("server %d holds the key for %s", e.Server, who), routine
 	case history.Read, history.Checked, history.Wrote, history.Rejected:
 		return st.resourceSentence(who, e)
 	}
@@ -134,7 +139,7 @@ func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
 		}
 		for _, other := range st.Inside {
 			if other != c && !other.SharesWith(c) {
-				return who + " enters before client " + other.Name + " has left", major
+				return who + " enters before " + st.client(other.Name) + " has left", major
 			}
 		}
 		return who + " enters", major
@@ -158,17 +163,17 @@ func (st *scene) keySentence(who string, e *history.Event) (string, weight) {
 	case e.Kind == history.Locked && e.Client == history.Outsider:
 		return "a third party, " + who + ", sets the key" + st.keyLife(e.Dur), major
 	case e.Kind == history.Locked && st.Lost != nil:
-		return who + " takes the key of client " + st.Lost.Name + " over", major
+		return who + " takes the key of " + st.client(st.Lost.Name) + " over", major
 	case e.Kind == history.Locked && st.Who != nil && st.Who.Inside:
 		return who + " sets the key again" + st.sent(e) + " while it is still working", cause
 	case e.Kind == history.Locked:
 		return who + " acquires the lock" + st.keyLife(e.Dur) + optional(" by %s", e.Detail), major
 	case e.Kind == history.Joined:
-		return who + " counts itself in the key of client " + e.Owner + ", as if it were " + e.Owner, major
+		return who + " counts itself in the key of " + st.client(e.Owner) + ", as if it were " + e.Owner, major
 	case persists:
-		return who + " removes the expiry of " + whoseKey(e) + st.sent(e), cause
+		return who + " removes the expiry of " + st.whoseKey(e) + st.sent(e), cause
 	case e.Kind == history.Renewed && state.Foreign(e):
-		return who + " renews the key of client " + e.Owner, major
+		return who + " renews the key of " + st.client(e.Owner), major
 	case e.Kind == history.Renewed && st.Who != nil && st.Who.Phase == state.Released:
 		return who + " renews the key after its release", major
 	case e.Kind == history.Renewed && st.overlong(e.Dur):
@@ -176,17 +181,17 @@ func (st *scene) keySentence(who string, e *history.Event) (string, weight) {
 	case e.Kind == history.Renewed:
 		return who + " renews its lease", routine
 	case e.Kind == history.Expired && e.Dur > 0:
-		return "the key of client " + e.Owner + " is gone, " + span(e.Dur) + " before its time" + kept, major
+		return "the key of " + st.client(e.Owner) + " is gone, " + span(e.Dur) + " before its time" + kept, major
 	case e.Kind == history.Expired && st.Lost != nil && st.Lost.ForgotRenewal():
-		return "the key of client " + e.Owner + " expires: unlike an earlier lease, this one was never renewed" + kept, cause
+		return "the key of " + st.client(e.Owner) + " expires: unlike an earlier lease, this one was never renewed" + kept, cause
 	case e.Kind == history.Expired:
-		return "the key of client " + e.Owner + " expires" + kept, major
+		return "the key of " + st.client(e.Owner) + " expires" + kept, major
 	case e.Client == "":
-		return "a third party removes the key of client " + e.Owner, major
+		return "a third party removes the key of " + st.client(e.Owner), major
 	case state.Foreign(e) && e.Value == history.Overwritten:
-		return who + " overwrites the key of client " + e.Owner, major
+		return who + " overwrites the key of " + st.client(e.Owner), major
 	case state.Foreign(e):
-		return who + " removes the key of client " + e.Owner + kept, major
+		return who + " removes the key of " + st.client(e.Owner) + kept, major
 	case st.Who.Inside:
 		return who + " removes its key" + st.sent(e) + " while it is still working", cause
 	}
@@ -263,7 +268,7 @@ func length(ns int64) string {
 
 // noteSentence describes a note; see [history.Kind.Note].
 func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
-	server, where := "Redis", ""
+	server, where := st.Header.ServerName(), ""
 	if e.Server > 0 {
 		server = fmt.Sprintf("server %d", e.Server)
 		where = "on " + server + ", "
@@ -282,7 +287,7 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 	case e.Kind == history.Denied:
 		return fmt.Sprintf("%s answers %s of %s with %s", server, strings.ToUpper(e.Detail), who, e.Text), trivial
 	case e.Kind == history.SameToken:
-		return who + " uses the same token as client " + e.Owner, trivial
+		return who + " uses the same token as " + st.client(e.Owner), trivial
 	case e.Kind == history.Published:
 		return server + " sends a published message to " + who, trivial
 	case e.Kind == history.Scripted:
@@ -305,12 +310,12 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 		s, w := st.changeSentence(who, e)
 		return where + s, w
 	}
-	return st.shortening(who, whoseKey(e), e)
+	return st.shortening(who, st.whoseKey(e), e)
 }
 
-func whoseKey(e *history.Event) string {
+func (st *scene) whoseKey(e *history.Event) string {
 	if state.Foreign(e) {
-		return "the key of client " + e.Owner
+		return "the key of " + st.client(e.Owner)
 	}
 	return "its key"
 }
@@ -339,7 +344,7 @@ func (st *scene) sent(e *history.Event) string {
 // changeSentence describes a change of a key that has no single owner.
 func (st *scene) changeSentence(who string, e *history.Event) (string, weight) {
 	if e.Client == "" {
-		who = "Redis or a third party"
+		who = st.Header.ServerName() + " or a third party"
 	}
 	switch e.Detail {
 	case history.KeyCreated:
@@ -364,7 +369,7 @@ func (st *scene) changeSentence(who string, e *history.Event) (string, weight) {
 		return fmt.Sprintf("%s adds an entry to the key, which now has %d", who, e.Value), major
 	case history.EntryDropped:
 		if state.Foreign(e) {
-			return fmt.Sprintf("%s removes the entry of client %s from the key, which now has %d", who, e.Owner, e.Value), cause
+			return fmt.Sprintf("%s removes the entry of %s from the key, which now has %d", who, st.client(e.Owner), e.Value), cause
 		}
 		return fmt.Sprintf("%s removes an entry from the key, which now has %d", who, e.Value), major
 	}
@@ -373,16 +378,17 @@ func (st *scene) changeSentence(who string, e *history.Event) (string, weight) {
 
 // partitionText says what a partition does to its client, or returns "" for another fault.
 // The event's detail names the toxics, which mean little to a reader.
-func partitionText(e *history.Event) string {
+func (st *scene) partitionText(e *history.Event) string {
 	up, down := strings.Contains(e.Detail, "upstream"), strings.Contains(e.Detail, "downstream")
+	server := st.Header.ServerName()
 	switch {
 	case history.FaultName(e.Fault) != "partition" || e.Client == "":
 	case up && down:
-		return "client " + e.Client + " is cut off from Redis"
+		return st.client(e.Client) + " is cut off from " + server
 	case up:
-		return "nothing from client " + e.Client + " reaches Redis"
+		return "nothing from " + st.client(e.Client) + " reaches " + server
 	case down:
-		return "nothing from Redis reaches client " + e.Client
+		return "nothing from " + server + " reaches " + st.client(e.Client)
 	}
 	return ""
 }

@@ -12,44 +12,50 @@ import (
 type Fact struct {
 	Name    string
 	Text    string // what happens
-	missing Reason // says that it did not
+	missing reason // says that it did not
 	shown   func(*Witness) bool
 	excuses []excuse
 }
 
-// excuse returns why a fact cannot happen to this lock, or "".
-type excuse func(*Witness) Reason
+// reason says why a fact did not happen. The zero value is no reason.
+type reason struct {
+	code Kind
+	text string
+}
+
+func (r reason) applies() bool { return r.text != "" }
+
+// excuse returns why a fact cannot happen to this lock, if it cannot.
+type excuse func(*Witness) reason
 
 // Asked is the fact that the lock answered whether it is still held.
 const Asked = "asked"
 
-// NoTimeout says that the fact timed-out is missing.
-const NoTimeout Reason = "no acquire failed when its time was up, so the lock may ignore its context"
-
 // Facts lists all facts.
 var Facts = []Fact{
 	{
-		"contended", "a client has to wait for the lock", "no client ever had to wait for the lock",
+		"contended", "a client has to wait for the lock", reason{text: "no client ever had to wait for the lock"},
 		func(w *Witness) bool { return w.contended }, nil,
 	},
 	{
-		"timed-out", "an acquire fails because its time is up", NoTimeout,
+		"timed-out", "an acquire fails because its time is up",
+		reason{NoTimeout, "no acquire failed when its time was up, so the lock may ignore its context"},
 		func(w *Witness) bool { return w.timedOut }, []excuse{givesUp},
 	},
 	{
-		"outlived", "a holder works for longer than one lease", "no holder worked for longer than one lease",
+		"outlived", "a holder works for longer than one lease", reason{text: "no holder worked for longer than one lease"},
 		func(w *Witness) bool { return w.outlived }, []excuse{longLease, givesUp},
 	},
 	{
-		"finished", "a holder finishes its work", "no holder finished its work",
+		"finished", "a holder finishes its work", reason{text: "no holder finished its work"},
 		func(w *Witness) bool { return w.finished }, []excuse{givesUp, capped},
 	},
 	{
-		"holder-hit", "a fault fires while the lock is held", "no fault fired while the lock was held",
+		"holder-hit", "a fault fires while the lock is held", reason{text: "no fault fired while the lock was held"},
 		func(w *Witness) bool { return w.holderHit }, []excuse{givesUp},
 	},
 	{
-		"lease-lost", "a holder's key expires or is taken away", "no holder ever lost its key",
+		"lease-lost", "a holder's key expires or is taken away", reason{text: "no holder ever lost its key"},
 		// Without a key to watch, the fault is all that can be seen. A lock that waits for its replicas
 		// keeps its key through a failover.
 		func(w *Witness) bool {
@@ -57,31 +63,31 @@ var Facts = []Fact{
 		}, []excuse{noExpiry, longLease, givesUp},
 	},
 	{
-		"taken-over", "another client enters while a fault holds up the holder", "no other client entered while a fault held up the holder",
+		"taken-over", "another client enters while a fault holds up the holder", reason{text: "no other client entered while a fault held up the holder"},
 		func(w *Witness) bool { return w.takenOver }, []excuse{noExpiry, longLease, givesUp, capped, noLease},
 	},
 	{
-		"renewal", "the lock tries to renew its lease", "the work ended before the lock tried to renew its lease",
+		"renewal", "the lock tries to renew its lease", reason{text: "the work ended before the lock tried to renew its lease"},
 		func(w *Witness) bool { return w.triedRenewal }, []excuse{neverRenews, longLease},
 	},
 	{
-		"subscription", "a waiter subscribes to releases", "no client waited, so none subscribed",
+		"subscription", "a waiter subscribes to releases", reason{text: "no client waited, so none subscribed"},
 		func(w *Witness) bool { return w.subscribed }, []excuse{neverSubscribes},
 	},
 	{
-		"reentry", "a holder enters the lock again", "no holder entered the lock again",
+		"reentry", "a holder enters the lock again", reason{text: "no holder entered the lock again"},
 		func(w *Witness) bool { return w.reentered }, []excuse{cannot, givesUp},
 	},
 	{
-		"tried", "the lock can be asked without waiting", "no client entered",
+		"tried", "the lock can be asked without waiting", reason{text: "no client entered"},
 		func(w *Witness) bool { return w.unsupported == "" && w.sections > 0 }, []excuse{cannot},
 	},
 	{
-		"extended", "a holder asks its lock to extend the lease", "no holder asked its lock to extend the lease",
+		"extended", "a holder asks its lock to extend the lease", reason{text: "no holder asked its lock to extend the lease"},
 		func(w *Witness) bool { return w.extended }, []excuse{cannot, givesUp},
 	},
 	{
-		Asked, "the lock can say whether it is still held", "no holder reached the end of its section",
+		Asked, "the lock can say whether it is still held", reason{text: "no holder reached the end of its section"},
 		func(w *Witness) bool { return w.unsupported == "" && (w.finished || w.aborted > 0) }, []excuse{cannot},
 	},
 }
@@ -103,24 +109,24 @@ func Lookup(name string) (Fact, bool) {
 	return Facts[i], true
 }
 
-func when(so bool, reason string) Reason {
+func when(so bool, sentence string) reason {
 	if so {
-		return Reason(reason)
+		return reason{text: sentence}
 	}
-	return ""
+	return reason{}
 }
 
 func span(ns int64) string { return text.Duration(time.Duration(ns).Round(100 * time.Millisecond)) }
 
-func noExpiry(w *Witness) Reason { return when(w.keyed && w.life == 0, "the lock's key has no expiry") }
+func noExpiry(w *Witness) reason { return when(w.keyed && w.life == 0, "the lock's key has no expiry") }
 
 // noLease excuses a keyless lock that depends on something other than a lease, such as a connection.
-func noLease(w *Witness) Reason {
+func noLease(w *Witness) reason {
 	switch {
 	case w.keyed:
-		return ""
+		return reason{}
 	case w.heldUp > w.header.Lease && w.contended:
-		return "the lock has no key to watch, and its holder kept it for longer than a lease"
+		return reason{text: "the lock has no key to watch, and its holder kept it for longer than a lease"}
 	}
 	return when(w.released && !w.sentRelease && !w.faulty, "the lock has no key to watch, and releases without a command")
 }
@@ -129,26 +135,28 @@ func noLease(w *Witness) Reason {
 // mistakes in every scenario, so the result is unknown.
 const longestTested = 61 * time.Second
 
-func longLease(w *Witness) Reason {
-	return when(w.life-w.header.Lease > w.header.Lease/20,
-		fmt.Sprintf(choosesLease+"%s, and the scenario is timed for %s", span(w.life), span(w.header.Lease)))
+func longLease(w *Witness) reason {
+	if w.life-w.header.Lease <= w.header.Lease/20 {
+		return reason{}
+	}
+	return reason{LongLease, fmt.Sprintf("the lock chooses a lease of %s, and the scenario is timed for %s", span(w.life), span(w.header.Lease))}
 }
 
 // givesUp excuses a lock that ends its holder's work near the end of the only lease.
-func givesUp(w *Witness) Reason {
+func givesUp(w *Witness) reason {
 	return when(!w.triedRenewal && w.gaveUp > max(w.life/2, tidying), "the lock never renews, and aborts work that is longer than its lease")
 }
 
-func capped(w *Witness) Reason {
+func capped(w *Witness) reason {
 	return when(w.triedRenewal && w.gaveUp > w.lease(), "the lock stops renewing after "+span(w.gaveUp)+", and the work is longer")
 }
 
-func neverRenews(w *Witness) Reason {
-	return when(w.outlived || givesUp(w) != "", "the lock never renews")
+func neverRenews(w *Witness) reason {
+	return when(w.outlived || givesUp(w).applies(), "the lock never renews")
 }
 
-func neverSubscribes(w *Witness) Reason {
+func neverSubscribes(w *Witness) reason {
 	return when(w.contended, "the lock does not subscribe while it waits")
 }
 
-func cannot(w *Witness) Reason { return when(w.unsupported != "", "the lock cannot "+w.unsupported) }
+func cannot(w *Witness) reason { return when(w.unsupported != "", "the lock cannot "+w.unsupported) }

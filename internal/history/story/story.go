@@ -6,56 +6,35 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 )
 
-// Outcome says why the story did not happen in a run. At most one field is set, and none
+// Outcome says why the story did not happen in a run. At most one sentence is set, and none
 // if it happened.
 type Outcome struct {
-	Missing       Reason `json:"missing,omitempty"`        // what did not happen
-	NotApplicable Reason `json:"does_not_apply,omitempty"` // why it cannot happen to this lock
+	Missing       string `json:"missing,omitempty"`        // what did not happen
+	NotApplicable string `json:"does_not_apply,omitempty"` // why it cannot happen to this lock
+	Code          Kind   `json:"code,omitempty"`           // of that sentence
 }
 
-// Reason says why a story did not happen. Results and shards store only this sentence.
-type Reason string
-
-// Kind identifies the reasons that affect a verdict.
-type Kind uint8
+// Kind identifies the reasons that affect a verdict or its advice. Results and shards store it.
+type Kind string
 
 // The kinds of reason.
 const (
-	Other     Kind = iota
-	NoWork         // the lock aborted every section, for no known cause
-	LongLease      // the lock chose a longer lease than the scenario is timed for
+	Other       Kind = ""
+	NoWork      Kind = "no-work"     // the lock aborted every section, for no known cause
+	LongLease   Kind = "long-lease"  // the lock chose a longer lease than the scenario is timed for
+	NoTimeout   Kind = "no-timeout"  // no acquire failed when its time was up
+	Unconfirmed Kind = "unconfirmed" // the lock prefers no holder to a grant that a failover could undo
 )
-
-// Stored results depend on this wording.
-const (
-	noWorkDone   = "no work was done: the lock aborted every section, even without a fault"
-	choosesLease = "the lock chooses a lease of "
-)
-
-// Unconfirmed is the reason of a lock that prefers no holder to a grant that a failover could undo.
-const Unconfirmed Reason = "the lock lets nobody in until a replica confirms the grant, and none does in time"
-
-// Kind classifies a new or stored reason.
-func (r Reason) Kind() Kind {
-	switch {
-	case r == noWorkDone:
-		return NoWork
-	case strings.HasPrefix(string(r), choosesLease):
-		return LongLease
-	}
-	return Other
-}
 
 // Outcome returns the outcome of the events so far. The first fact that is not shown decides.
 func (w *Witness) Outcome() Outcome {
-	if why := Reason(w.header.NotApplicable); why != "" {
+	if why := w.header.NotApplicable; why != "" {
 		return Outcome{NotApplicable: why}
 	}
 	if w.replicates && w.sections == 0 {
-		return Outcome{NotApplicable: Unconfirmed}
+		return Outcome{NotApplicable: "the lock lets nobody in until a replica confirms the grant, and none does in time", Code: Unconfirmed}
 	}
 	idle := w.noWork()
 	if idle.Missing != "" {
@@ -64,20 +43,20 @@ func (w *Witness) Outcome() Outcome {
 	for _, name := range w.header.Happens {
 		f, known := Lookup(name)
 		if !known {
-			return Outcome{Missing: Reason(fmt.Sprintf("the history names the fact %q, which this simrun does not know", name))}
+			return Outcome{Missing: fmt.Sprintf("the history names the fact %q, which this simrun does not know", name)}
 		}
 		if f.shown(w) {
 			continue
 		}
 		for _, excuse := range f.excuses {
 			switch why := excuse(w); {
-			case why.Kind() == LongLease && w.life > int64(longestTested):
-				return Outcome{Missing: why + "; pass Env.Lease (a worker's lease_ms) to the lock"}
-			case why != "":
-				return Outcome{NotApplicable: why}
+			case why.code == LongLease && w.life > int64(longestTested):
+				return Outcome{Missing: why.text + "; pass Env.Lease (a worker's lease_ms) to the lock", Code: LongLease}
+			case why.applies():
+				return Outcome{NotApplicable: why.text, Code: why.code}
 			}
 		}
-		return cmp.Or(idle, Outcome{Missing: f.missing})
+		return cmp.Or(idle, Outcome{Missing: f.missing.text, Code: f.missing.code})
 	}
 	return idle
 }
@@ -94,12 +73,15 @@ func (w *Witness) Unasked() bool {
 // noWork returns the outcome of a run that aborted every section, at least once without a fault and
 // within the first lease. Such a run violates nothing, but proves nothing either.
 func (w *Witness) noWork() Outcome {
-	if w.gaveUp == 0 || w.aborted < w.sections || capped(w) != "" {
+	if w.gaveUp == 0 || w.aborted < w.sections || capped(w).applies() {
 		return Outcome{}
 	}
-	if why := givesUp(w); why != "" {
-		return Outcome{NotApplicable: why}
+	if why := givesUp(w); why.applies() {
+		return Outcome{NotApplicable: why.text}
 	}
-	return Outcome{Missing: noWorkDone +
-		when(w.triedRenewal && !w.renewed && w.keyed && !w.header.Told, "; its renewals never extended the key, so Redis may have rejected them")}
+	const idle = "no work was done: the lock aborted every section, even without a fault"
+	if w.triedRenewal && !w.renewed && w.keyed && !w.header.Told {
+		return Outcome{Missing: idle + "; its renewals never extended the key, so Redis may have rejected them"}
+	}
+	return Outcome{Missing: idle, Code: NoWork}
 }

@@ -63,8 +63,8 @@ func TestOutcome(t *testing.T) {
 		for _, e := range events(t, tt.script) {
 			w.Event(e)
 		}
-		says := func(got Reason, want string) bool {
-			return strings.Contains(string(got), want) && (got == "") == (want == "")
+		says := func(got, want string) bool {
+			return strings.Contains(got, want) && (got == "") == (want == "")
 		}
 		if o := w.Outcome(); !says(o.Missing, tt.missing) || !says(o.NotApplicable, tt.notApplicable) {
 			t.Errorf("%s: %+v, want missing %q, not applicable %q", tt.name, o, tt.missing, tt.notApplicable)
@@ -90,17 +90,26 @@ func TestStepsAreLearned(t *testing.T) {
 	}
 }
 
-// These sentences are in stored results.
-func TestStoredReasonsKeepTheirKind(t *testing.T) {
-	const idle = "no work was done: the lock aborted every section, even without a fault"
-	for reason, want := range map[Reason]Kind{
-		"the lock chooses a lease of 60 s, and the scenario is timed for 30 s": LongLease,
-		idle: NoWork,
-		idle + "; its renewals never extended the key, so Redis may have rejected them": Other,
-		"the lock never renews": Other,
+func TestReasonsHaveTheirCode(t *testing.T) {
+	const in = "0 A waiting; 0 A locked 30s; 0 A acquired; 0 A entered;"
+	for _, tt := range []struct {
+		happens, script string
+		want            Kind
+	}{
+		{"taken-over", "0 A locked 1m; 1 A fired 40s", LongLease},
+		{"taken-over", "0 A locked 5m; 1 A fired 40s", LongLease},
+		{"", in + "2 A aborted", NoWork},
+		{"", in + "10 A command set; 27 A aborted", Other},
+		{"timed-out", in + "1 A left", NoTimeout},
+		{"contended", in + "1 A left", Other},
+		{"", "0 A waiting; 0 A command wait", Unconfirmed},
 	} {
-		if got := reason.Kind(); got != want {
-			t.Errorf("%q has kind %d, want %d", reason, got, want)
+		w := NewWitness(history.Header{Lease: int64(30 * time.Second), Happens: strings.Fields(tt.happens)})
+		for _, e := range events(t, tt.script) {
+			w.Event(e)
+		}
+		if got := w.Outcome(); got.Code != tt.want || got == (Outcome{}) {
+			t.Errorf("%s: %+v, want a reason with the code %q", tt.script, got, tt.want)
 		}
 	}
 }

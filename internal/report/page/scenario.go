@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
@@ -86,10 +85,9 @@ func firstLock(sc results.Scenario) string {
 	return sc.Strategies[i].Name
 }
 
-// Broken says what a violation of the property means for the scenario's locks.
+// Broken says what a violation of the property means.
 func (v scenarioView) Broken(property string) string {
-	own := slices.ContainsFunc(v.Strategies, func(s results.Strategy) bool { return s.OwnServer })
-	return history.Header{OwnServer: own}.Reword(wording.BrokenText(property))
+	return wording.BrokenText(property)
 }
 
 // Changed reports whether any lock did not do what was expected.

@@ -198,7 +198,7 @@ func phrases(workload string, run results.SweptRun) (place, fault [2]string) {
 		return [2]string{name, run.Scenario}, fault
 	}
 	label := c.Hits[0].Label()
-	where, what, _ := strings.Cut(c.Hits[0].Sentence(), ",")
+	where, what := c.Hits[0].Where(), " "+c.Hits[0].What()+"."
 	return [2]string{strings.TrimSuffix(name, label), where}, [2]string{label, "," + what}
 }
 

@@ -120,7 +120,10 @@ var states = map[timeline.State]key{
 
 // stateKey returns the key of a state in a run, whose server may not be Redis.
 func stateKey(h history.Header, s timeline.State) key {
-	return key{states[s].look, h.Reword(states[s].label)}
+	if s == timeline.Owned {
+		return key{states[s].look, "key in " + h.ServerName()}
+	}
+	return states[s]
 }
 
 // bar draws a bar with the first label that fits, and reports whether one did.

@@ -272,8 +272,10 @@ func (d *diagram) title(lane string) string {
 	switch {
 	case lane == redisLane && d.Header.Servers > 1:
 		return fmt.Sprintf("%d × Redis", d.Header.Servers)
-	case lane == redisLane, lane == resourceLane:
-		return d.Header.Reword(lane)
+	case lane == redisLane:
+		return d.Header.ServerName()
+	case lane == resourceLane:
+		return lane
 	}
 	return "client " + lane
 }

@@ -171,16 +171,7 @@ func Decode(in io.Reader) (r results.Results, err error) {
 	if err := unmarshalStrict(b, &r); err != nil {
 		return r, err
 	}
-	for _, sc := range r.Scenarios {
-		for i := range sc.Strategies {
-			if s := &sc.Strategies[i]; s.Guarantee == "" { // older files have only a verdict
-				s.JudgeGuarantee(s.Verdict != results.Unknown)
-				s.Expectation = map[results.Verdict]results.Expectation{
-					results.Pass: results.AsExpected, results.Fail: results.Changed, results.Unknown: results.NotAsked,
-				}[s.Verdict]
-			}
-		}
-	}
+	upgrade(&r)
 	return r, validate(r)
 }
 

@@ -3,12 +3,17 @@ package store
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -48,5 +53,30 @@ func TestVersion4TakesTheProbeFromItsHistories(t *testing.T) {
 	}
 	if diff := cmp.Diff(&results.Traits{Keyed: true, Waits: true}, r.Scenarios[0].Strategies[0].Probed); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestOnlyOldSentencesBecomeCodes(t *testing.T) {
+	const file = `{"version": %d, "made": {"command": "simrun -check-determinism 5"}, "determinism": {"percent": 5},
+		"scenarios": [{"name": "expiry", "strategies": [{
+			"name": "own", "guarantee": "broken", "expectation": "changed",
+			"inherent": "no lock on this Redis holds",
+			"does_not_apply": "the lock chooses a lease of 60 s, and the scenario is timed for 30 s",
+			"findings": [
+				{"class": "panic", "detail": "panic in Acquire: nil map"},
+				{"class": "stuck-time", "detail": "virtual time is stuck: a mutex is held across I/O"}]}]}]}`
+	for version, want := range map[int][]any{
+		4: {true, results.NothingHelps, story.LongLease, history.InAcquire, check.MutexHeld},
+		5: {false, results.InherentCode(""), story.Other, "", check.FindingCode("")},
+	} {
+		r, err := Decode(strings.NewReader(fmt.Sprintf(file, version)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := r.Scenarios[0].Strategies[0]
+		got := []any{r.Determinism.Requested, s.InherentCode, s.Missed(), s.Findings[0].Call, s.Findings[1].Code}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("version %d (-want +got):\n%s", version, diff)
+		}
 	}
 }

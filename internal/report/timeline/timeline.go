@@ -65,11 +65,11 @@ type Timeline struct {
 // they get a mark only if keep lists their Seq.
 func Build(h history.Header, events []history.Event, keep ...int) Timeline {
 	b := &builder{follower: narrate.Follow(h), running: map[target]int{}}
-	b.t.Redis.Name = h.Reword("Redis")
+	b.t.Redis.Name = h.ServerName()
 	b.follow(&history.Event{}) // gives idle clients a lane too
 	for i := range events {
 		e := &events[i]
-		text := h.Reword(b.follower.Event(e))
+		text := b.follower.Event(e)
 		b.follow(e)
 		message := e.Kind == history.Command || e.Kind == history.Errored || e.Kind == history.Published
 		if !message || e.Client != "" && slices.Contains(keep, e.Seq) {

@@ -284,12 +284,14 @@ func Wrongs(s results.Strategy) string {
 	}
 	if len(s.Findings) > 0 {
 		out = append(out, text.List(Map(s.Findings, func(f results.Finding) string {
-			verb := cmp.Or(findingVerbs[f.Class], "misbehaved ("+f.Class+")")
-			return fmt.Sprintf("%s in %s of %s", verb, text.Number(f.Count), text.Count(s.Runs, "run"))
+			return fmt.Sprintf("%s in %s of %s", FindingVerb(f.Class), text.Number(f.Count), text.Count(s.Runs, "run"))
 		})))
 	}
 	return strings.Join(out, ", and ")
 }
+
+// FindingVerb says what a lock with a finding of the class did, such as "panicked".
+func FindingVerb(class string) string { return cmp.Or(findingVerbs[class], "misbehaved ("+class+")") }
 
 // FindingText describes a finding and says how often it occurred.
 func FindingText(f results.Finding) string {

@@ -94,7 +94,7 @@ func limitAdvice(s results.Strategy, causes []results.Cause) string {
 	first, last := causes[0].Name, causes[len(causes)-1].Name
 	switch {
 	case first == "cap": // the lock gave the key up by its own setting
-	case s.Inherent == results.InherentButFenced:
+	case s.InherentCode == results.FencingHelped:
 		return reliefOf(s)
 	case slices.Contains(fencingLimits, last):
 		return RepairText(s, last)
@@ -109,7 +109,7 @@ var fencingLimits = []string{"no-fencing", "lost-counter", "unfenced-read"}
 func RepairText(s results.Strategy, name string) string {
 	entry, _ := cause.Lookup(name)
 	// Older files lack NoFencing, so InherentInLeases has to rule fencing tokens out.
-	if fenced := s.Sections > 0 && !s.NoFencing && s.Inherent != results.InherentInLeases; fenced && entry.FencedRepair != "" {
+	if fenced := s.Sections > 0 && !s.NoFencing && s.InherentCode != results.FencingHelps; fenced && entry.FencedRepair != "" {
 		return entry.FencedRepair
 	}
 	return entry.For(s.Name, s.Spec).Repair
@@ -124,9 +124,9 @@ func reliefOf(s results.Strategy) string {
 		return recommend(s, lock) + " writes no wrong data"
 	case err == nil:
 		return recommend(s, lock) + " does less harm"
-	case s.Inherent == results.InherentInLeases:
+	case s.InherentCode == results.FencingHelps:
 		return "a fencing token protects the data"
-	case s.Inherent == results.InherentButFenced:
+	case s.InherentCode == results.FencingHelped:
 		return "its fencing token protects the data"
 	}
 	return ""

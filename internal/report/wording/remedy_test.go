@@ -9,9 +9,9 @@ import (
 )
 
 func TestLimitAdviceFitsTheLock(t *testing.T) {
-	plain := results.Strategy{Sections: 1, NoFencing: true, Inherent: results.InherentInLeases}
-	fenced := results.Strategy{Sections: 1, Inherent: results.NoLockHolds}
-	protected := results.Strategy{Sections: 1, Inherent: results.InherentButFenced}
+	plain := results.Strategy{Sections: 1, NoFencing: true, InherentCode: results.FencingHelps}
+	fenced := results.Strategy{Sections: 1, InherentCode: results.NothingHelps}
+	protected := results.Strategy{Sections: 1, InherentCode: results.FencingHelped}
 	for _, c := range []struct {
 		lock         results.Strategy
 		causes, want string

@@ -113,8 +113,7 @@ func findingEntries() (all []entry) {
 			all = append(all, define("Finding", class, "the evidence for the defect of this name"))
 			continue
 		}
-		oneRun := results.Strategy{Runs: 1, Findings: []results.Finding{{Class: class, Count: 1}}}
-		did, _, _ := strings.Cut(wording.Wrongs(oneRun), " in 1 of ")
+		did := wording.FindingVerb(class)
 		defect := ""
 		if why, known := cause.OfFinding(check.Finding{Class: class}); known {
 			c, _ := cause.Lookup(why.Name)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,7 +17,6 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -216,5 +214,5 @@ func (s *session) wayIn() string {
 
 // holdsMutex reports whether a mutex of the lock has stopped virtual time.
 func holdsMutex(sc results.Scenario) bool {
-	return slices.ContainsFunc(sc.Strategies[0].Findings, func(f results.Finding) bool { return strings.HasPrefix(f.Detail, pool.MutexHeld) })
+	return slices.ContainsFunc(sc.Strategies[0].Findings, func(f results.Finding) bool { return f.Code == check.MutexHeld })
 }

@@ -42,7 +42,7 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 			"If the lock is a semaphore, add to Strategy: Permits: N\n" +
 			"Otherwise the lock is broken: it excludes nobody."
 	}
-	if probed != nil && probed.NeedsContext && story.Reason(cell.Missing).Kind() == story.NoWork {
+	if probed != nil && probed.NeedsContext && cell.Missed() == story.NoWork {
 		return "renewal-under-acquire-context: each hold ended at once, because simrun ends the context of Lock when Lock returns.\n" +
 			"If your callers keep that context for the whole job, add to Methods: KeepContext: true\n" +
 			"If it only bounds the wait, renew under context.WithoutCancel."
@@ -52,7 +52,7 @@ func obstacle(cell results.Strategy, probed *history.Traits) string {
 
 // panicsAtOnce reports whether a finding is a panic in one of the adapter's first calls.
 func panicsAtOnce(f results.Finding) bool {
-	return strings.HasPrefix(f.Detail, "panic in New") || strings.HasPrefix(f.Detail, "panic in Acquire")
+	return f.Class == "panic" && (f.Call == history.InNew || f.Call == history.InAcquire)
 }
 
 // declaration returns what to declare if the lock only seems to have a defect, or "". A declaration turns

@@ -19,9 +19,9 @@ func TestARunThatDiffersWithoutAViolation(t *testing.T) {
 		want    results.Determinism
 		verdict results.Verdict
 	}{
-		{100, results.Determinism{Percent: 100, Runs: 20, Differ: 8}, results.Fail},
-		{10, results.Determinism{Percent: 10, Runs: 2, Differ: 1}, results.Fail},
-		{1, results.Determinism{Percent: 1}, results.Pass},
+		{100, results.Determinism{Percent: 100, Requested: true, Runs: 20, Differ: 8}, results.Fail},
+		{10, results.Determinism{Percent: 10, Requested: true, Runs: 2, Differ: 1}, results.Fail},
+		{1, results.Determinism{Percent: 1, Requested: true}, results.Pass},
 	} {
 		p := planOf(t, 10, expect, "wavers", "steady")
 		p.Repeat = tt.percent

@@ -152,7 +152,7 @@ func (q *queue) liveTraits(ctx context.Context, c *cell) *history.Traits {
 // first run, only NotRun names that scenario.
 func (q *queue) assemble(interrupted bool) results.Results {
 	r := results.Results{Version: results.SchemaVersion, Mode: "sim", Verdict: results.Pass, Interrupted: interrupted, Scenarios: []results.Scenario{}}
-	repeats := results.Determinism{Percent: q.plan.Repeat}
+	repeats := results.Determinism{Percent: q.plan.Repeat, Requested: !q.plan.MayVary}
 	byScenario := make([][]*verdict.Cell, len(q.plan.Scenarios))
 	for _, c := range q.cells {
 		q.closeCell(c)

@@ -123,7 +123,7 @@ func (q *shardQueue) lines() (lines []any) {
 }
 
 // load reads one line of the file.
-func (q *shardQueue) load(_ shard.Header, line json.RawMessage) error {
+func (q *shardQueue) load(h shard.Header, line json.RawMessage) error {
 	var l savedLine
 	if err := json.Unmarshal(line, &l); err != nil {
 		return err
@@ -131,6 +131,9 @@ func (q *shardQueue) load(_ shard.Header, line json.RawMessage) error {
 	exists := func(cell int) bool { return cell >= 0 && cell < len(q.cells) }
 	switch {
 	case l.Cell != nil && exists(l.Cell.Index) && l.Cell.Valid() && l.Cell.Done.valid():
+		if h.LacksCodes() { // only a complete shard may be that old, and it has no single runs
+			l.Cell.Upgrade()
+		}
 		c := q.cells[l.Cell.Index]
 		q.skip(c, l.Cell.Runs-c.Runs)
 		c.done, c.Sum = l.Cell.Done, verdict.NewSum()

@@ -3,6 +3,7 @@ package runner
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -13,7 +14,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -156,5 +160,24 @@ func damage(t *testing.T, file string) {
 	}
 	if err := os.WriteFile(file, append(text, '['), 0o600); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestAShardOfVersion4GetsItsCodes(t *testing.T) {
+	sum := verdict.NewSum()
+	sum.Add(verdict.NewRun(1, check.Report{
+		Story:    story.Outcome{NotApplicable: "the lock chooses a lease of 60 s, and the scenario is timed for 30 s"},
+		Findings: []check.Finding{{Class: "blocked", Detail: "New did not return within 10m0s"}},
+	}))
+	line, err := json.Marshal(savedLine{Cell: &savedCell{Sum: sum}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	q := shardQueue{queue: newQueue(planOf(t, 1, nil, "steady"), Options{})}
+	if err := q.load(shard.Header{Format: 4}, line); err != nil {
+		t.Fatal(err)
+	}
+	if cell := q.cells[0].Judge(); cell.Missed() != story.LongLease || cell.Findings[0].Call != history.InNew {
+		t.Errorf("got the code %q and the findings %+v", cell.Missed(), cell.Findings)
 	}
 }

@@ -2,7 +2,6 @@ package pool
 
 import (
 	"os"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -102,7 +101,7 @@ func (s *standstill) reset() {
 }
 
 // working reports whether a finding is about code that runs, and may only lack a core.
-func working(f check.Finding) bool { return f.Class == verdict.Spin || f.Detail == ownSpin }
+func working(f check.Finding) bool { return f.Class == verdict.Spin || f.Code == check.OwnSpin }
 
 // tick counts a tick without progress.
 func (s *standstill) tick() (f check.Finding, stalled bool) {
@@ -115,7 +114,7 @@ func (s *standstill) tick() (f check.Finding, stalled bool) {
 	}
 	f = s.examine()
 	if s.ticks < ticksToStall {
-		return f, idle && strings.HasPrefix(f.Detail, MutexHeld)
+		return f, idle && f.Code == check.MutexHeld
 	}
 	return f, spent || !working(f)
 }

@@ -78,24 +78,24 @@ func TestAStallBetweenSimulationsIsInternal(t *testing.T) {
 // A process that gets little CPU time is slow, and not stalled.
 func TestAStallNeedsCPUTimeOrAnIdleProcess(t *testing.T) {
 	for _, tt := range []struct {
-		name   string
-		class  string // that the stacks suggest
-		detail string
-		cpu    time.Duration // in each tick of a second
-		want   int           // ticks until the stall; 0: none in 1000
+		name  string
+		class string // that the stacks suggest
+		code  check.FindingCode
+		cpu   time.Duration // in each tick of a second
+		want  int           // ticks until the stall; 0: none in 1000
 	}{
 		{"spinning", verdict.Spin, "", time.Second, 10},
 		{"running at a load of 25", verdict.Spin, "", 40 * time.Millisecond, 250},
 		{"starved", verdict.Spin, "", 0, 0},
 		{"blocked", check.StuckTime, "", 0, 10},
-		{"simrun is starved", check.Internal, ownSpin, 0, 0},
-		{"simrun is blocked", check.Internal, ownWait, 0, 10},
+		{"simrun is starved", check.Internal, check.OwnSpin, 0, 0},
+		{"simrun is blocked", check.Internal, check.OwnWait, 0, 10},
 		{"working, and seen in a system call", check.StuckTime, "", 40 * time.Millisecond, 250},
 	} {
 		var used time.Duration
 		s := standstill{
 			bound: 10 * time.Second, cpu: func() time.Duration { return used },
-			examine: func() check.Finding { return check.Finding{Class: tt.class, Detail: tt.detail} },
+			examine: func() check.Finding { return check.Finding{Class: tt.class, Code: tt.code} },
 		}
 		got := 0
 		for tick := 1; tick <= 1000 && got == 0; tick++ {

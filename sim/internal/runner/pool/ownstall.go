@@ -13,12 +13,6 @@ import (
 
 // This file tells a stall of simrun's own code from one of the lock.
 
-// The details of such a finding.
-const (
-	ownSpin = check.OwnStall + " while it worked, which is not the lock's fault: please report it with its stack"
-	ownWait = check.OwnStall + " while it waited, which is not the lock's fault: please report it with its stack"
-)
-
 // simulations counts the jobs that are running. Between them, no lock runs.
 var simulations atomic.Int32
 
@@ -57,10 +51,13 @@ func awake(all []stack.Goroutine) []stack.Goroutine {
 
 // ownStall returns the finding for goroutines that stall in simrun's code.
 func ownStall(goroutines []stack.Goroutine) check.Finding {
+	code, did := check.OwnWait, "waited"
 	if slices.ContainsFunc(goroutines, runs) {
-		return blame(check.Internal, ownSpin, goroutines)
+		code, did = check.OwnSpin, "worked"
 	}
-	return blame(check.Internal, ownWait, goroutines)
+	f := blame(check.Internal, "simrun itself stalled while it "+did+", which is not the lock's fault: please report it with its stack", goroutines)
+	f.Code = code
+	return f
 }
 
 // onlySimrun reports whether there are goroutines, and all of them run only simrun's code.

@@ -105,7 +105,9 @@ func heldAcrossIO(waiters, others []stack.Goroutine) check.Finding {
 	if call.Owner() == stack.Redis {
 		detail += ": go-redis froze the run, and not the lock's own code"
 	}
-	return blame(check.StuckTime, detail+"; try this lock in live mode", append(found, waiters...))
+	f := blame(check.StuckTime, detail+"; try this lock in live mode", append(found, waiters...))
+	f.Code = check.MutexHeld
+	return f
 }
 
 var crashRE = regexp.MustCompile(`(?m)^(panic: |fatal error: |runtime: |SIGQUIT: |SIG[A-Z]+: |unexpected fault address)`)

@@ -64,10 +64,15 @@ func (s *sweeper) pairs(ctx context.Context) error {
 		left = slices.DeleteFunc(left, func(*trial) bool { nth++; return nth%s.Shard.Of != s.Shard.Number%s.Shard.Of })
 	}
 	var lines []any
-	load := func(_ shard.Header, line json.RawMessage) error {
+	load := func(h shard.Header, line json.RawMessage) error {
 		var done savedFirst
 		if err := json.Unmarshal(line, &done); err != nil {
 			return err
+		}
+		for _, p := range done.Proofs {
+			if h.LacksCodes() && p.Run != nil {
+				p.Run.Upgrade()
+			}
 		}
 		// Two processes may have run the same shard for a while.
 		if i := slices.IndexFunc(left, func(t *trial) bool { return t.seed == done.Seed && t.Name() == done.Scenario }); i >= 0 {

@@ -137,11 +137,12 @@ func (s *sweeper) singles(ctx context.Context) error {
 			}
 		}
 		if calm.got == nil || applies(calm.got) {
-			w, trials := s.plan(calm, traits != nil && traits.AdmitsAll)
+			excludesNobody := traits != nil && traits.AdmitsAll && calm.got != nil && calm.got.Breaches[results.Overlap].Count > 0
+			w, trials := s.plan(calm, excludesNobody)
 			w.NotJudged = s.unjudged()
 			s.result.Workloads, planned = append(s.result.Workloads, w), append(planned, trials)
 			s.status.Runs += len(trials)
-			if w.GivenUp == keepsNobodyOut {
+			if excludesNobody {
 				break
 			}
 		}
@@ -171,7 +172,7 @@ func (s *sweeper) unjudged() []string {
 func applies(got *pool.Outcome) bool { return got.Story.NotApplicable == "" || got.Virtual > 0 }
 
 // plan judges the run without a fault, and lists a trial for each fault at each of its messages.
-func (s *sweeper) plan(calm *trial, admitsAll bool) (w results.SweptWorkload, trials []*trial) {
+func (s *sweeper) plan(calm *trial, excludesNobody bool) (w results.SweptWorkload, trials []*trial) {
 	w = results.SweptWorkload{Summary: calm.Workload.Summary, Seed: calm.seed, SweptRun: notReached(calm.Case)}
 	w.Replay = s.Options.ReplayOf(runner.Input{Scenario: &scenarios.Scenario{Name: calm.Name()}}, s.Strategy.Name, "seed", calm.seed)
 	if calm.got == nil {
@@ -183,7 +184,7 @@ func (s *sweeper) plan(calm *trial, admitsAll bool) (w results.SweptWorkload, tr
 	if w.GivenUp = cmp.Or(calm.got.Unknown, s.spend(calm.got)); calm.got.Trace == nil {
 		w.GivenUp = cmp.Or(w.GivenUp, "the run without a fault ended its process")
 	}
-	if admitsAll && calm.got.Breaches[results.Overlap].Count > 0 {
+	if excludesNobody {
 		w.GivenUp = keepsNobodyOut // each fault would be blamed for what the lock does without it
 	}
 	if w.GivenUp != "" || !calm.expands {

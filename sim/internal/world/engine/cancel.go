@@ -39,7 +39,7 @@ func (s *Stage[P]) CancelCall(client string, fired func(string)) error {
 				return false
 			}
 			a.cancelled.Store(true)
-			once.Do(func() { fired("the context of " + call + " is cancelled") })
+			once.Do(func() { fired(s.Terms().ContextOf(call) + " is cancelled") })
 			return true
 		})
 	}

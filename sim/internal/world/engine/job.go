@@ -105,7 +105,7 @@ func (j Job) Header(mode string) history.Header {
 	h.UnfencedReads, h.Period = s.Client.UnfencedReads, int64(s.Client.Period())
 	lock := j.Strategy.Info()
 	lock.Describe(&h)
-	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), history.LanguageOf(h.Strategy).Reword(j.Unplayable)); h.NotApplicable != "" {
+	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), j.Unplayable); h.NotApplicable != "" {
 		h.MinSections = 0
 	}
 	for _, f := range s.Faults {
@@ -193,3 +193,6 @@ func forLease(f *chaos.Plan, lease time.Duration) {
 		f.Fault = m
 	}
 }
+
+// Terms returns the terms of the lock's language.
+func (j Job) Terms() history.Terms { return history.LanguageOf(j.Strategy.Name).Terms() }

@@ -86,9 +86,9 @@ func (j Job) Dependence(play func(Job) Outcome) string {
 	case panics && !j.panicsAtRival(s, play): // it says nothing about the neighbours, and the run reports it
 		return ""
 	case s.Client.Neighbours == scenarios.OtherKeys:
-		return "locks with different values of Env.Key keep each other out"
+		return "locks with different values of " + j.Terms().Key + " keep each other out"
 	}
-	return "the lock does not use the database of Env.Redis"
+	return "the lock does not use " + j.Terms().Database
 }
 
 // firstRound runs a scenario, and counts who enters before the first release or panic.

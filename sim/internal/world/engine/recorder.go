@@ -54,6 +54,7 @@ type Recorder struct {
 // NewRecorder makes a recorder, which keeps the events themselves if keep is true.
 func NewRecorder(c *Clock, h history.Header, keep bool) *Recorder {
 	empty := links{turns: map[string]*turn{}, calls: map[label]*call{}, relayed: map[label]*stack.Site{}}
+	empty.server, empty.terms = h.ServerName(), h.Terms()
 	return &Recorder{clock: c, header: h, keep: keep, judge: cause.NewJudge(h), links: empty}
 }
 
@@ -72,9 +73,6 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 	e.Seq = r.seq
 	e.At = int64(r.clock.Now())
 	e.Detail = limits.Cut(e.Detail, limits.Line)
-	if e.Fault != "" {
-		e.Detail, e.Text = r.header.Reword(e.Detail), r.header.Reword(e.Text)
-	}
 	script := ""
 	if e.Kind == history.Command { // only faults need the script's text
 		script, e.Text = e.Text, ""

@@ -70,6 +70,9 @@ const (
 
 // links is a recorder's knowledge of calls and requests.
 type links struct {
+	server string // the name of the lock's server
+	terms  history.Terms
+
 	turns   map[string]*turn // the latest of each thread
 	calls   map[label]*call
 	relayed map[label]*stack.Site // see [Recorder.Relay]
@@ -330,7 +333,9 @@ func (l *links) link(e *history.Event) {
 		if e.Of > 0 {
 			command = strings.ToUpper(l.applied.Detail)
 		}
-		e.Text = strings.NewReplacer("{client}", history.Process(e.Client), "{command}", command).Replace(e.Text)
+		e.Text = strings.NewReplacer(
+			"{client}", history.Process(e.Client), "{command}", command, "{server}", l.server, "{context}", l.terms.Cancellable,
+		).Replace(e.Text)
 	}
 	if e.Kind == history.Locked || e.Kind == history.Unlocked || e.Kind == history.Expired {
 		for _, t := range l.turns {

@@ -39,7 +39,7 @@ func (d *driver) closeLock(before, after func()) {
 		defer close(closed)
 		defer func() {
 			if !returned && !panickedInSimrun() {
-				d.actor.Emit(history.Event{Kind: history.Finding, Detail: "panic", Text: panicked("Close", "its goroutine", recover())})
+				d.actor.Emit(history.Event{Kind: history.Finding, Detail: "panic", Call: history.InClose, Text: panicked("Close", "its goroutine", recover())})
 				d.p.crash()
 			}
 		}()
@@ -62,7 +62,7 @@ func (d *driver) awaitClose() {
 	case <-d.closed:
 	case <-d.stop:
 		if !within(d.alone(time.Minute), d.closed, nil) {
-			text := "Close of client " + d.actor.Name + " did not return, though its holder had released the lock"
+			text := d.world.Terms().Method("Close") + " of client " + d.actor.Name + " did not return, though its holder had released the lock"
 			d.actor.Emit(history.Event{Kind: history.Finding, Detail: "blocked", Call: history.InClose, Text: text})
 		}
 	}

@@ -71,7 +71,10 @@ func (d *driver) run() {
 		if returned || d.Calling() == "" || !d.NoLease && panickedInSimrun() {
 			return
 		}
-		d.actor.Emit(history.Event{Kind: history.Finding, Detail: "panic", Text: panicked(d.Calling(), "the client's goroutine", recover())})
+		d.actor.Emit(history.Event{
+			Kind: history.Finding, Detail: "panic", Call: history.CallOf(d.Calling()),
+			Text: panicked(d.Calling(), "the client's goroutine", recover()),
+		})
 		d.p.crash()
 	}()
 	d.actor.Run()

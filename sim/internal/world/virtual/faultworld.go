@@ -19,6 +19,8 @@ type view struct {
 	redis *redisServer
 }
 
+func (w view) serverName() string { return history.ServerName(w.redis.service != nil) }
+
 // pool returns a client's connections to the server, or engine.ErrGone if it has died.
 func (w view) pool(client string) (*pool, error) {
 	p, err := w.Living(client)
@@ -131,18 +133,18 @@ func (w view) KillConnections(client string) (string, error) {
 	if n == 0 {
 		return "", fmt.Errorf("client %s: no open connection to close", client)
 	}
-	return fmt.Sprintf("%d connections closed by Redis", n), nil
+	return fmt.Sprintf("%d connections closed by %s", n, w.serverName()), nil
 }
 
 func (w view) HoldCommands() (func(), string, error) {
 	w.redis.hold.Stop()
-	return w.redis.hold.Open, "Redis takes commands and applies none", nil
+	return w.redis.hold.Open, w.serverName() + " takes commands and applies none", nil
 }
 
 func (w view) JumpClock(d time.Duration) (string, error) {
 	w.redis.mini.Jump(d)
 	w.redis.watch.Sync("")
-	return fmt.Sprintf("Redis's clock stepped by %v", d), nil
+	return fmt.Sprintf("%s's clock stepped by %v", w.serverName(), d), nil
 }
 
 func (w view) SetClockRate(rate float64) (func(), string, error) {
@@ -151,7 +153,7 @@ func (w view) SetClockRate(rate float64) (func(), string, error) {
 	return func() {
 		undo()
 		w.redis.watch.Sync("")
-	}, fmt.Sprintf("Redis's clock runs at %g of real speed", rate), nil
+	}, fmt.Sprintf("%s's clock runs at %g of real speed", w.serverName(), rate), nil
 }
 
 func (w view) DeleteKeys(all bool) (string, error) {
@@ -211,7 +213,7 @@ func (w view) Restart(keepData bool) (start func(), proof string, err error) {
 		}
 	}
 	r.watch.Sync("")
-	proof = fmt.Sprintf("Redis is down: %d connections closed, new ones refused, %s", n, keys)
+	proof = fmt.Sprintf("%s is down: %d connections closed, new ones refused, %s", w.serverName(), n, keys)
 	return func() { r.down.Store(false) }, proof, nil
 }
 

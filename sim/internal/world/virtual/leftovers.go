@@ -21,7 +21,7 @@ func (w *world) reportBlocked() {
 	stacks := stacksIn(new(driver).run)
 	for _, d := range w.drivers() {
 		if d.Calling() != "" && d.p.Alive() {
-			w.emitBlocked(d, "did not return, though its context ended long ago"+cmp.Or(d.foreignStack(), stacks))
+			w.emitBlocked(d, "did not return, though "+w.Terms().Ended+" long ago"+cmp.Or(d.foreignStack(), stacks))
 		}
 	}
 }
@@ -45,7 +45,7 @@ func (w *world) reportOverdue() {
 func (w *world) emitBlocked(d *driver, how string) {
 	w.Emit(history.Event{
 		Kind: history.Finding, Client: d.actor.Name, Section: d.actor.Section(), Detail: "blocked", Call: history.CallOf(d.Calling()),
-		Text: history.LanguageOf(w.Strategy.Name).Reword(fmt.Sprintf("%s of client %s %s", d.Calling(), d.actor.Name, how)),
+		Text: fmt.Sprintf("%s of client %s %s", w.Terms().Method(d.Calling()), d.actor.Name, how),
 	})
 }
 

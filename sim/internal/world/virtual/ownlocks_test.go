@@ -151,7 +151,7 @@ func unforgivenOf(t *testing.T, s *scenarios.Scenario, seed uint64, st strategy.
 		found[f.Class] = f.Detail
 	}
 	if r.Story.Missing != "" {
-		found["story"] = string(r.Story.Missing)
+		found["story"] = r.Story.Missing
 	}
 	if r.Unknown != "" {
 		found["unknown"] = r.Unknown

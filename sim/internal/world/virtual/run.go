@@ -167,7 +167,7 @@ func (w *world) closeLocks() {
 		if !within(w.Settling(), d.closed, nil) {
 			w.Emit(history.Event{
 				Kind: history.Finding, Client: d.actor.Name, Detail: "blocked", Call: history.InClose,
-				Text: "Close of client " + d.actor.Name + " did not return within " + text.Duration(w.Settling()),
+				Text: w.Terms().Method("Close") + " of client " + d.actor.Name + " did not return within " + text.Duration(w.Settling()),
 			})
 		}
 	}

@@ -111,7 +111,14 @@ func TestOwnServerFeelsFaults(t *testing.T) {
 func TestOwnServerGetsEachFaultOrDoesNotApply(t *testing.T) {
 	for _, spec := range chaos.Specs() {
 		j := servedJob(t, spec.Name+": {on: command"+example(spec)+"}")
-		r := virtual.Run(bubble.In(t), j).Report
+		j.Record = true
+		out := virtual.Run(bubble.In(t), j)
+		r := out.Report
+		for _, e := range out.Events {
+			if e.Fault != "" && (strings.Contains(e.Detail+e.Text, "Redis") || strings.Contains(e.Text, "{")) {
+				t.Errorf("%s is not in the terms of this lock: %+v", spec.Name, e)
+			}
+		}
 		if played := r.Story.NotApplicable == ""; played != j.Strategy.Info().Reaches(spec) || strings.Contains(r.Unknown, "never fired") || len(r.Findings) > 0 {
 			t.Errorf("%s: %+v", spec.Name, r)
 		}
