@@ -2,7 +2,6 @@ package reports
 
 import (
 	"bytes"
-	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
@@ -26,10 +25,11 @@ func TestDiffMarkdown(t *testing.T) {
 
 func TestDiffSentence(t *testing.T) {
 	r := reporttest.Results(t, t.TempDir(), "expiry")
-	if got, want := diffSentence(results.Compare(r, r)), "6 results are unchanged."; got != want {
-		t.Errorf("%q, want %q", got, want)
+	var out bytes.Buffer
+	for _, d := range []results.Diff{results.Compare(r, r), {}} {
+		if err := DiffMarkdown(&out, d); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if got := diffSentence(results.Diff{}); !strings.Contains(got, "nothing to compare") {
-		t.Errorf("nothing to compare: %q", got)
-	}
+	reporttest.Golden(t, "diff-sentences.md", out.Bytes())
 }

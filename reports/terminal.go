@@ -1,156 +1,63 @@
 package reports
 
 import (
-	"fmt"
 	"io"
 	"os"
-	"path"
-	"path/filepath"
-	"strings"
 
-	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/report/wording"
+	"golang.org/x/term"
+
+	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
+// TerminalOptions says what to write for a terminal.
+type TerminalOptions struct {
+	Width   int    // columns; 0 means no limit
+	Colour  bool   // ANSI colours
+	Details bool   // add totals and all proofs, and show every scenario in full
+	Dir     string // the result folder, which holds the histories; without it there are no steps
+	Steps   bool   // begin with all steps of each lock's first violation
+	Exit    bool   // the verdict is the program's exit code, and the last line names that code
+}
+
+// TerminalFor returns the options that suit w. Only a terminal has colours, and NO_COLOR and TERM=dumb
+// turn them off. The width is that of the terminal, or else 100 columns.
+func TerminalFor(w io.Writer) TerminalOptions {
+	f, ok := w.(*os.File)
+	if !ok || !term.IsTerminal(int(f.Fd())) {
+		return TerminalOptions{Width: terminal.DefaultWidth}
+	}
+	o := TerminalOptions{Width: terminal.DefaultWidth, Colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
+	if w, _, err := term.GetSize(int(f.Fd())); err == nil && w > 0 {
+		o.Width = w
+	}
+	return o
+}
+
 // Terminal writes results for people at a terminal. It says first whether the locks are
 // safe, then what went wrong and how to fix it, and last why the run passes or
-// fails. No line is wider than the width, except for one long word or the line that accepts defects.
+// fails. No line is wider than the width, except for what people copy: commands, code and the
+// line that accepts defects.
 func Terminal(w io.Writer, r Results, o TerminalOptions) error {
-	r = wording.NameWorkers(r)
-	t := terminal{o: o}
-	for _, sc := range r.Scenarios {
-		if o.Details {
-			t.details(sc)
-		}
-		if o.Details || o.Steps {
-			t.allSteps(sc)
-		}
-	}
-	switch s := wording.SweepAlone(r); {
-	case r.Curves != nil:
-		t.curves(*r.Curves)
-	case s != nil:
-		t.sweep(r, *s)
-	case len(r.Scenarios) == 1:
-		t.scenario(r)
-	case len(r.Scenarios) > 1:
-		t.overview(r)
-	}
-	t.footer(r)
-	return t.flush(w)
-}
-
-// footer says what is missing, where the report is, and what the verdict means.
-func (t *terminal) footer(r Results) {
-	if facts := wording.SetupFacts(r.Setup); len(facts) > 0 {
-		t.hang(t.label("live"), text.OneLine(strings.Join(facts, ", ")))
-	}
-	if t.o.Details {
-		t.hang(t.label("ran"), wording.ScopeText(r)+"; "+wording.PaceText(r))
-	}
-	t.swept(r)
-	t.repeats(r)
-	for _, caveat := range wording.Caveats(r) {
-		t.hang(t.label("note"), text.OneLine(caveat))
-	}
-	for _, what := range wording.NotRunTexts(r) {
-		t.hang(t.label("missing"), t.paint(warn, text.OneLine(what)))
-	}
-	if next := wording.NextStep(r); next != "" {
-		t.hang(t.label("next"), next)
-	}
-	if t.o.Dir != "" {
-		t.stderr(r)
-		t.charts(r)
-		t.hang(t.label("report"), filepath.Join(t.o.Dir, ReportFile))
-		if t.o.Details {
-			t.hang(t.label("data"), filepath.Join(t.o.Dir, ResultsFile)+" "+filepath.Join(t.o.Dir, JUnitFile))
-		}
-	}
-	t.outcome(r.Verdict, wording.Outcome(r))
-}
-
-// stderr says where the workers' standard error is, for the results that fail or are unknown.
-func (t *terminal) stderr(r Results) {
-	var files []string
-	for _, s := range wording.Cells(r) {
-		if r.Mode != "live" || s.History == "" || s.Verdict == results.Pass && !t.o.Details {
-			continue
-		}
-		file := filepath.Join(t.o.Dir, filepath.FromSlash(path.Dir(s.History)), store.StderrFile)
-		if _, err := os.Stat(file); err == nil {
-			files = append(files, file)
-		}
-	}
-	if len(files) > 1 {
-		files[0] += fmt.Sprintf(", and %d more in %s", len(files)-1, filepath.Join(t.o.Dir, "*", "*", store.StderrFile))
-	}
-	if len(files) > 0 {
-		t.hang(t.label("stderr"), text.OneLine(files[0]))
-	}
-}
-
-// outcome writes the last line: a verdict and its reason.
-func (t *terminal) outcome(v results.Verdict, reason string) {
-	label := "verdict"
-	if t.o.Exit {
-		label = map[results.Verdict]string{results.Pass: "exit 0", results.Fail: "exit 1", results.Unknown: "exit 2"}[v]
-	}
-	tones := map[results.Verdict]tone{results.Fail: harm, results.Unknown: warn}
-	t.hang(t.label(label), t.paint(tones[v], text.OneLine(reason)))
-}
-
-// repeats reports the runs that were done twice, if they differed or the user asked for them.
-func (t *terminal) repeats(r Results) {
-	asked := t.o.Details || r.Determinism != nil && r.Determinism.Requested
-	if locks := wording.Unrepeatable(r); len(locks) > 0 {
-		t.hang(t.label("note"), "the same seed gives different runs of "+text.OneLine(text.List(locks))+"; "+results.Repeatable)
-	} else if d := r.Determinism; asked && d != nil && d.Runs > 0 && d.Differ == 0 {
-		t.hang(t.label("repeat"), text.Count(d.Runs, "run")+" gave the same history twice")
-	}
+	return terminal.Results(w, r, terminal.Options(o))
 }
 
 // TerminalAgreement prints whether virtual and live runs agree. It lists the cells that
 // disagree or vary, each with the reason. Dir is the result folder.
 func TerminalAgreement(w io.Writer, dir string, a Agreement) error {
-	var t terminal
-	compared := wording.Compared(a)
-	rows := [][]string{t.row(plain, "scenario", "strategy", "property", "virtual", "live", "", "why it may differ")}
-	for _, c := range compared.Cells {
-		sign := "≈"
-		switch {
-		case !c.Agree:
-			sign = "✗"
-		case c.Why == "":
-			continue
-		}
-		rows = append(rows, t.row(plain, c.Scenario, c.Strategy, c.Property,
-			wording.OutOf(c.Virtual, c.VirtualRuns), wording.OutOf(c.Live, c.LiveRuns), sign, c.Why))
-	}
-	if len(rows) > 1 {
-		t.table(table{rows: rows})
-	}
-	for _, c := range compared.Cells {
-		if !c.Agree && c.History != "" {
-			fmt.Fprintf(&t.out, "✗ %s %s %s  → %s check %s\n", c.Scenario, c.Strategy, c.Property, wording.Program(a.Made), path.Join(filepath.ToSlash(dir), c.History))
-		}
-	}
-	for _, v := range compared.Verdicts {
-		fmt.Fprintf(&t.out, "✗ %s %s  %s\n", v.Scenario, v.Strategy, wording.VerdictsDiffer(v))
-	}
-	_, headline := wording.AgreementHeadline(a)
-	t.out.WriteString(headline + "\n" + text.Capital(wording.ShareText(a)))
-	if a.Interrupted {
-		t.out.WriteString(" (interrupted: some cells were not run)")
-	}
-	if facts := wording.SetupFacts(a.Setup); len(facts) > 0 {
-		t.out.WriteString("; live: " + strings.Join(facts, ", "))
-	}
-	if a.Setup != nil && a.Setup.Worker != "" {
-		t.out.WriteString("; " + wording.WorkerNote)
-	}
-	t.line()
-	return t.flush(w)
+	return terminal.Agreement(w, dir, a)
 }
+
+// TerminalMargin prints the value at which each lock breaks.
+func TerminalMargin(w io.Writer, m Margin, o TerminalOptions) error {
+	return terminal.Margin(w, m, terminal.Options(o))
+}
+
+// TerminalDiff writes what changed since the named baseline.
+func TerminalDiff(w io.Writer, baseline string, d results.Diff, o TerminalOptions) error {
+	return terminal.Diff(w, baseline, d, terminal.Options(o))
+}
+
+// DiffMarkdown writes a diff of [results.Compare] for a pull request's comment: a summary, then a row for each
+// changed cell. Cells that got worse come first.
+func DiffMarkdown(w io.Writer, d results.Diff) error { return terminal.DiffMarkdown(w, d) }

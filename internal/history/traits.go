@@ -12,6 +12,9 @@ const ShortestLease = 150 * time.Millisecond
 // LongestLease is the longest lease that a lock may choose without declaring it.
 const LongestLease = 5 * time.Minute
 
+// ProbeLease is a lease that no lock has by default, so a key that lives this long follows Env.Lease.
+const ProbeLease = 21 * time.Second
+
 // Traits is what probe runs have shown of a lock. They help to name the cause of a violation.
 type Traits struct {
 	Keyed        bool  `json:"keyed,omitempty"`         // its key shows who holds it

@@ -91,12 +91,17 @@ func brokenBy(e evidence, property string, want scenarios.Expectation) (seed uin
 	runs := text.Count(e.runs, "run")
 	switch want {
 	case scenarios.None:
-		return e.firstWith, fmt.Sprintf("%s must not happen, but did in %d of %s, first with seed %d", property, e.with, runs, e.firstWith)
+		return e.firstWith, ForbiddenText(property, e.with, e.runs, e.firstWith)
 	case scenarios.Every:
 		return e.firstWithout, fmt.Sprintf("%s is expected in every run, but seed %d did not show it (%d of %s showed it)", property, e.firstWithout, e.with, runs)
 	default:
 		return e.first, fmt.Sprintf("%s is expected in some run, but none of %s showed it, from seed %d on", property, runs, e.first)
 	}
+}
+
+// ForbiddenText says that something happened in some of the runs, although its expectation is none.
+func ForbiddenText(what string, some, runs int, firstSeed uint64) string {
+	return fmt.Sprintf("%s must not happen, but did in %d of %s, first with seed %d", what, some, text.Count(runs, "run"), firstSeed)
 }
 
 // undecidedText says why an expectation could not be judged.

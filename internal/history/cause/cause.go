@@ -33,6 +33,7 @@ const (
 type Entry struct {
 	Name     string // users accept a defect by this name, so it never changes
 	Kind     Kind
+	ByCaller bool   // for a limit: it is a mistake of the lock's caller or of its setup, and no risk of leases
 	Mistake  string // for a defect: what the code does wrong, as a clause such as "the release deletes the key without checking its owner"
 	Harm     string // what happens, and when
 	Evidence string // how a history shows it
@@ -182,7 +183,7 @@ func Lookup(name string) (Entry, bool) {
 	}
 	return Entry{
 		Name: string(Unexplained), Kind: Unexplained,
-		Harm:   "a violation that matches no known defect or inherent limit",
+		Harm:   "a violation that matches no known defect or risk",
 		Repair: "the cause is uncertain; the replay shows all steps",
 	}, false
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/infer"
-	"github.com/lockchaos/simrun/internal/history/narrate"
 )
 
 // Judge finds the violations of a history and their causes.
@@ -128,7 +127,7 @@ func (j *Judge) explain(v *check.Violation) {
 	}
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Outline = narrate.Brief(j.run.h, j.run.excerpt(v), j.run.stepLine)
+		v.Outline = j.run.outline(v)
 		v.Faults, v.Endless = j.run.faultsOf(v), v.Property == "stuck" && v.Size > j.run.longestLockOut()
 		for i, e := range culprits {
 			v.Causes[i].Source = j.run.lineOf(e)

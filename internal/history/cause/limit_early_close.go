@@ -5,6 +5,7 @@ import "github.com/lockchaos/simrun/internal/history"
 var earlyClose = Entry{
 	Name:     "early-close",
 	Kind:     Limit,
+	ByCaller: true,
 	Harm:     "the key stays for its lease if the client is closed before the release",
 	Evidence: "the caller closed the lock or its connections while it held the lock",
 	Repair:   "release before you close the client",

@@ -9,6 +9,7 @@ import (
 var forbiddenCommand = Entry{
 	Name:     "forbidden-command",
 	Kind:     Limit,
+	ByCaller: true,
 	Harm:     "a key or a permit stays taken if an ACL stops a release, or a script halfway",
 	Evidence: "an ACL denied one of the lock's commands, and Redis does not undo half a script",
 	Repair:   "allow the lock's user all commands of its scripts",

@@ -5,6 +5,7 @@ import "github.com/lockchaos/simrun/internal/history"
 var lockOrder = Entry{
 	Name:     "lock-order",
 	Kind:     Limit,
+	ByCaller: true,
 	Harm:     "clients that take two keys in opposite orders wait for each other",
 	Evidence: "the scenario has opposite orders, and a client keeps one key while it waits for another",
 	Repair:   "take keys in one agreed order",

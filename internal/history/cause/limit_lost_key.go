@@ -5,9 +5,9 @@ import "github.com/lockchaos/simrun/chaos"
 var lostKey = Entry{
 	Name:         "lost-key",
 	Kind:         Limit,
-	Harm:         "two holders until the first one hears from the new server; after a planned failover, the old one confirms renewals for about 10 s",
-	Evidence:     "an eviction, restart or failover took the key, brought an old one back, or left two primaries",
-	Repair:       "use fencing tokens or a constraint in the database; turn eviction off",
+	Harm:         "two holders if Redis loses the key in a failover, a restart or an eviction",
+	Evidence:     "an eviction, restart or failover took the key, brought an old one back, or left two primaries; after a planned failover, the old one confirms renewals for about 10 s",
+	Repair:       "keep a constraint in the database, or use fencing tokens that do not come from Redis; turn eviction off",
 	FencedRepair: "turn eviction off, and keep a constraint in the database",
 	rules: []rule{
 		on(func(t *twoPrimaries) *clue {

@@ -103,8 +103,8 @@ func (l *ledger) lostSale(d *Damage) bool {
 		return false
 	}
 	s, how := l.sales[best], "too"
-	if before := l.sales[best-1].Value; before != s.Value {
-		how = fmt.Sprintf("over %d", before)
+	if l.sales[best-1].Value != s.Value {
+		how = "and undoes the sale of " + undone.Client
 	}
 	// The write is one less than the stock that was read, however many were sold since.
 	cost := numeral(best-int(s.Version)+1) + " sold, stock down by one"

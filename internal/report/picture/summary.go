@@ -173,12 +173,9 @@ func drawReview(c *canvas.Canvas, width float64, v wording.Review) (y float64) {
 	for _, g := range v.Groups() {
 		heading(g.Heading)
 		for _, r := range g.Rows {
-			row(r.Harm, r.Text, wording.Some(r.Scenarios))
+			row(r.Harm, r.Statement(), cmp.Or(r.Help, wording.Some(r.Scenarios)))
 		}
 		y += 14
-	}
-	if guarantee := v.Guarantee(); guarantee != "" {
-		return c.Paragraph(0, y, width, "Guaranteed in these runs: "+guarantee+".", labelStyle)
 	}
 	return y - 14
 }

@@ -1,21 +1,18 @@
 package wording
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
-	"strings"
 
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Review is what the owner of a lock needs to know: its defects, and what it guarantees.
+// Review is what the owner of a lock needs to know: its defects, and the risks that remain.
 type Review struct {
 	Lock     string
 	Open     []results.Defect // those that fail the lock, the worst first
@@ -27,25 +24,31 @@ type Review struct {
 	Limited  []string         // scenarios in which limits explain all violations
 	Skipped  []string         // scenarios that do not apply
 	Uncaused []Item           // broken and passed, in older results that name no causes
-	Limits   []Limit
+	Risks    []Risk
 	Sweep    *results.Sweep // nil if the lock was not swept
 
-	ruleLimits []string // at which the application's own rules broke
-	alone      bool     // the results are that sweep alone, so its scenarios are only samples of its runs
-	items      []Item
-	stacks     map[string]string // by the command that replays them
-}
+	Probed *history.Traits // nil if the lock was not probed
+	// Partial means that the runs are only some of a test's, so an accepted defect need not show.
+	Partial  bool
+	InGoTest bool
+	Remarks  []string // that only the caller knows
 
-// Limit is a limit that a lock has met.
-type Limit struct {
-	Name      string
-	Harm      check.Harm // the worst
-	Scenarios []string
+	sweepUnknown bool // the sweep has too little evidence
+	live, worker bool // worker: the lock runs in the user's worker
+	alone        bool // the results are that sweep alone, so its scenarios are only samples of its runs
+	items        []Item
+	stacks       map[string]string // by the command that replays them
 }
 
 // ReviewOf sums up the results of one lock.
 func ReviewOf(r results.Results, lock string) Review {
 	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock), alone: SweepAlone(r) != nil}
+	v.Partial, v.worker = r.Interrupted || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
+	v.live = r.Mode == "live"
+	if v.Sweep != nil {
+		g, _ := SweepHeadline(r, *v.Sweep)
+		v.sweepUnknown = g == results.Unclear && r.Verdict != results.Pass
+	}
 	for _, d := range verdict.Defects(r) {
 		if d.Strategy == lock && d.Fails {
 			v.Open = append(v.Open, d)
@@ -59,6 +62,7 @@ func ReviewOf(r results.Results, lock string) Review {
 	}
 	for _, item := range v.items {
 		scenario := item.Scenario
+		v.Probed = cmp.Or(v.Probed, item.Cell.Probed)
 		for _, name := range v.add(scenario, item) {
 			needed = append(needed, name, name+":"+scenario, name+":"+sweep.Family(scenario))
 		}
@@ -67,7 +71,7 @@ func ReviewOf(r results.Results, lock string) Review {
 		needed = append(needed, lockinfo.Minor)
 	}
 	v.Gone = slices.DeleteFunc(v.accepts(), func(entry string) bool { return slices.Contains(needed, entry) })
-	slices.SortStableFunc(v.Limits, func(a, b Limit) int { return a.Harm.Compare(b.Harm) })
+	slices.SortStableFunc(v.Risks, func(a, b Risk) int { return a.Harm.Compare(b.Harm) })
 	return v
 }
 
@@ -85,8 +89,9 @@ func (v *Review) add(scenario string, item Item) (shown []string) {
 		}
 		if slices.ContainsFunc(x.Causes, func(c results.Cause) bool { return c.Fails || c.Kind != string(cause.Limit) }) {
 			defective = true
-		} else {
-			v.meet(scenario, x)
+		}
+		if !verdict.Fails(x) {
+			v.addRisks(item, x)
 		}
 	}
 	if cell.UnknownReason != "" {
@@ -107,32 +112,11 @@ func (v *Review) add(scenario string, item Item) (shown []string) {
 	case cell.Guarantee == results.Broken:
 		v.Limited = append(v.Limited, scenario)
 	}
-	// A defect hides too little evidence until it is accepted.
+	// The defect is reported first. Once it is accepted, the run is unknown.
 	if len(Blamed(cell)) > 0 && cell.UnknownReason != "" && !slices.Contains(cell.Accept, lockinfo.Unknown+":"+scenario) {
 		v.Unknown = append(v.Unknown, item)
 	}
 	return shown
-}
-
-// meet notes the first limit behind a violation that does harm.
-func (v *Review) meet(scenario string, x results.Explanation) {
-	harm := check.HarmOf(x.Property)
-	if harm == check.OtherFlaw || len(x.Causes) == 0 {
-		return
-	}
-	if limit := x.Causes[0].Name; x.Property == check.BrokenRule {
-		v.ruleLimits = slices.Compact(slices.Sorted(slices.Values(append(v.ruleLimits, limit))))
-		return
-	}
-	i := slices.IndexFunc(v.Limits, func(l Limit) bool { return l.Name == x.Causes[0].Name })
-	if i < 0 {
-		i, v.Limits = len(v.Limits), append(v.Limits, Limit{Name: x.Causes[0].Name, Harm: harm})
-	}
-	l := &v.Limits[i]
-	if harm.Compare(l.Harm) < 0 {
-		l.Harm = harm
-	}
-	l.Scenarios = slices.Compact(append(l.Scenarios, scenario))
 }
 
 // accepts returns what the lock's owner accepts.
@@ -170,121 +154,11 @@ func Blamed(cell results.Strategy) (names []string) {
 	return names
 }
 
-// ToAccept lists the entries that Accept lacks for the lock to pass.
-func (v Review) ToAccept() (entries []string) {
-	var minor []string
-	for _, d := range v.Open {
-		switch {
-		case d.Minor:
-			minor = append(minor, d.Name)
-		case d.Kind == string(cause.Defect):
-			entries = append(entries, d.Name)
-		default:
-			entries = append(entries, Map(d.Scenarios, func(scenario string) string { return d.Name + ":" + sweep.Family(scenario) })...)
-		}
-	}
-	if len(minor) > 1 {
-		minor = []string{lockinfo.Minor}
-	}
-	entries = append(entries, minor...)
-	unknown := slices.DeleteFunc(slices.Clone(v.Unknown), func(i Item) bool { return onlyDisturbed(i.Cell) })
-	entries = append(entries, Map(ScenariosOf(unknown), func(scenario string) string { return lockinfo.Unknown + ":" + sweep.Family(scenario) })...)
-	return slices.Compact(entries)
-}
+// Passes reports whether the lock passes.
+func (v Review) Passes() bool { return v.sign() == results.Holds }
 
-// onlyDisturbed reports whether a cell is unknown only because of the machine or the scale. A better
-// run settles that, but an entry in Accept would exempt the scenario for good.
-func onlyDisturbed(cell results.Strategy) bool {
-	disturbed := 0
-	for _, f := range cell.Findings {
-		if slices.Contains([]string{check.Standstill, check.Missed, check.Killed}, f.Class) {
-			disturbed += f.Count
-		}
-	}
-	return disturbed > 0 && disturbed >= cell.UnknownRuns && (cell.Missing == "" || disturbed >= cell.Runs)
-}
-
-// AcceptLine says where to accept the open defects, and gives the exact text. Both are empty if
-// accepting changes nothing, or if the lock is not the user's.
-func (v Review) AcceptLine() (where, line string) {
-	if !IsOwn(v.Lock) || !slices.ContainsFunc(v.items, func(i Item) bool { return FailsByDefects(i.Cell) }) {
-		return "", ""
-	}
-	// More runs may settle what an interrupt left unknown.
-	v.Unknown = slices.DeleteFunc(slices.Clone(v.Unknown), func(i Item) bool { return i.Cell.UnknownRuns == 0 && i.Cell.Missing == "" })
-	entries := append(v.accepts(), v.ToAccept()...)
-	switch {
-	case history.LanguageOf(v.Lock) == history.Python:
-		return "To accept these, set in the options of " + v.Lock, `"accept": ["` + strings.Join(entries, `", "`) + `"]`
-	case history.LanguageOf(v.Lock) == history.Node:
-		return "To accept these, set in the options of " + v.Lock, `accept: ["` + strings.Join(entries, `", "`) + `"]`
-	case lockinfo.IsSpecPath(v.Lock):
-		return "To accept these, write in " + v.Lock, "accept: " + strings.Join(entries, ", ")
-	case strings.HasPrefix(v.Open[0].Proof.Replay, "go test "):
-		return "To accept these, set in the Strategy", fmt.Sprintf("Accept: %#v", entries)
-	}
-	return "To accept these, pass", "-accept " + strings.Join(entries, ",")
-}
-
-// AcceptedText names the defects that do not fail the lock, or returns "".
-func (v Review) AcceptedText() string {
-	return strings.Join(append(Map(v.Accepted, func(d results.Defect) string { return d.Name }), v.acceptedInSweep()...), ", ")
-}
-
-// acceptedInSweep lists the accepted defects that only the sweep has shown.
-func (v Review) acceptedInSweep() []string {
-	if v.Sweep == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(v.Sweep.Accepted), func(name string) bool {
-		return slices.ContainsFunc(v.Accepted, func(d results.Defect) bool { return d.Name == name })
-	})
-}
-
-// GoneText is the note on accepted defects that did not show, or "".
-func (v Review) GoneText() string {
-	if len(v.Gone) == 0 {
-		return ""
-	}
-	return "accepted, but not seen in these runs: " + strings.Join(v.Gone, ", ") + "; if they are fixed, stop accepting them"
-}
-
-// Guarantee says what the runs have shown that the lock can be trusted with, or returns "".
-// A lock that fails gets no guarantee: its exceptions would be longer than its promises.
-func (v Review) Guarantee() string {
-	fails := len(v.Open)+len(v.Others) > 0
-	if fails || v.alone || len(v.Holds)+len(v.Limited) == 0 || slices.ContainsFunc(v.items, lacksCauses) {
-		return ""
-	}
-	except := func(harms ...check.Harm) string {
-		var but []string
-		for _, l := range v.Limits {
-			if slices.Contains(harms, l.Harm) {
-				but = append(but, l.Name)
-			}
-		}
-		if slices.ContainsFunc(v.Accepted, func(d results.Defect) bool { return slices.Contains(harms, check.Harm(d.Harm)) }) {
-			but = append(but, "the accepted defects")
-		}
-		if len(but) == 0 {
-			return ""
-		}
-		return ", except for " + text.List(but)
-	}
-	said := "mutual exclusion" + except(check.WrongData, check.TwoInside) + "; nobody is locked out" + except(check.LockedOut)
-	if swept := v.acceptedInSweep(); len(swept) > 0 {
-		said += "; the sweep also showed " + text.List(swept)
-	}
-	return said
-}
-
-// RuleLimits says at which inherent limits the application's own rules broke, and what helps at each.
-func (v Review) RuleLimits() []string {
-	return Map(v.ruleLimits, func(name string) string {
-		entry, _ := cause.Lookup(name)
-		return "at the inherent limit " + name + ": " + entry.Repair
-	})
-}
+// OneScenario reports whether the results are those of a single scenario, or of a sweep alone.
+func (v Review) OneScenario() bool { return len(v.items) == 1 || v.alone }
 
 // DefectsOf lists the defects that a lock showed in one scenario.
 func DefectsOf(scenario string, s results.Strategy) []results.Defect {

@@ -10,7 +10,6 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -24,26 +23,36 @@ func (v Review) Minor() []results.Defect {
 	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return !d.Minor || d.ConsequenceOf != "" })
 }
 
-// Consequences names the open defects that follow from d, or returns "".
-func (v Review) Consequences(d results.Defect) string {
-	following := slices.DeleteFunc(slices.Clone(v.Open), func(other results.Defect) bool { return other.ConsequenceOf != d.Name })
-	return text.List(Map(following, func(d results.Defect) string { return d.Name }))
+// Consequences lists the open defects that follow from d.
+func (v Review) Consequences(d results.Defect) []results.Defect {
+	return slices.DeleteFunc(slices.Clone(v.Open), func(other results.Defect) bool { return other.ConsequenceOf != d.Name })
 }
 
-// DefectCount counts the open defects without their consequences: "2 defects and 3 minor ones".
+// ConsequenceLine is the [DefectLine] of a defect that follows from another.
+func ConsequenceLine(d results.Defect) string {
+	return DefectLine(d) + " (fix " + d.ConsequenceOf + " first)"
+}
+
+// DefectCount counts the open defects: "5 defects, 3 of them minor". Every report counts each name once,
+// whether or not it follows from another, because the user must fix or accept each.
 func (v Review) DefectCount() string {
-	switch serious, minor := len(v.Serious()), len(v.Minor()); {
-	case minor == 0:
-		return text.Count(serious, "defect")
-	case serious == 0:
-		return text.Count(minor, "minor defect")
-	default:
-		return text.Count(serious, "defect") + " and " + text.Count(minor, "minor one")
+	all, minor := len(v.Open), len(slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return !d.Minor }))
+	switch minor {
+	case 0:
+		return text.Count(all, "defect")
+	case all:
+		return text.Count(all, "minor defect")
 	}
+	return text.Count(all, "defect") + ", " + text.Number(minor) + " of them minor"
 }
 
-// MinorHeading introduces the minor defects in a terminal.
-const MinorHeading = "Minor defects (-v shows their proofs and fixes; \"" + lockinfo.Minor + "\" accepts them all):"
+// These lines stand around the defects in a terminal.
+const (
+	ProofKey = "The worst comes first. A, B, … are clients. Each enters when it has the lock, and sells one item: " +
+		"it reads the stock, and writes it back less one. The lease is the key's TTL."
+	MinorHeading = "Minor defects, which need a rare fault or do little harm:"
+	MoreProofs   = "-v and the report have the steps and the fix of every defect."
+)
 
 // Mistake says what the code behind a defect does wrong.
 func Mistake(d results.Defect) string {
@@ -66,9 +75,9 @@ func DefectTitle(d results.Defect) string {
 		where = d.Scenarios[0]
 	}
 	if d.Kind == string(cause.Limit) {
-		where = "an inherent limit, but not allowed in " + where
+		where = LimitKind(d.Name) + ", but not allowed in " + where
 	}
-	if harm := check.Harm(d.Harm); harm != check.OtherFlaw {
+	if harm := check.Harm(d.Harm); harm != check.OtherFlaw && !d.Minor {
 		where = harm.String() + "; " + where
 	}
 	return fmt.Sprintf("%s (%s)", DefectLine(d), where)
@@ -97,20 +106,24 @@ func (v Review) Proof(d results.Defect) []ProofStep {
 	})
 }
 
-// Note is a labelled line below the proof of a defect.
+// Note is a labelled line.
 type Note struct{ Label, Text string }
 
-// Notes returns the cause of a defect, its consequences and its fix.
-func (v Review) Notes(d results.Defect) []Note {
-	notes := []Note{{"cause", text.OneLine(cmp.Or(d.Evidence, d.Proof.Text))}}
-	if names := v.Consequences(d); names != "" {
-		notes = append(notes, Note{"also", "causes " + names + "; to accept the defect, list all these names"})
+// CauseText says why the proof of a defect ended as it did.
+func CauseText(d results.Defect) string { return text.OneLine(cmp.Or(d.Evidence, d.Proof.Text)) }
+
+// Fixes returns the fix of a defect, and what to declare instead if the lock may only seem to have it.
+func (v Review) Fixes(d results.Defect) []Note {
+	notes := []Note{{"fix", text.OneLine(d.Repair)}}
+	if instead := v.declaration(d.Name); instead != "" {
+		notes = append(notes, Note{"or", instead})
 	}
-	return append(notes, Note{"fix", text.OneLine(d.Repair)})
+	return notes
 }
 
 // DefectLines describes a defect below its title.
 func (v Review) DefectLines(d results.Defect) []string {
-	notes := append(v.Notes(d), Note{"replay", d.Proof.Replay})
-	return append(Map(v.Proof(d), ProofStep.String), Map(notes, func(n Note) string { return fmt.Sprintf("%-8s%s", n.Label+":", n.Text) })...)
+	notes := slices.Concat([]Note{{"cause", CauseText(d)}}, v.Fixes(d), []Note{{"replay", d.Proof.Replay}})
+	lines := append(Map(v.Proof(d), ProofStep.String), Map(notes, func(n Note) string { return fmt.Sprintf("%-8s%s", n.Label+":", n.Text) })...)
+	return append(lines, Map(v.Consequences(d), ConsequenceLine)...)
 }

@@ -3,7 +3,9 @@ package wording
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -14,19 +16,22 @@ type Group struct {
 	Heading string
 	Rows    []Row
 	Fails   bool // its rows keep the lock from passing
+	Detail  bool // a terminal shows it only with -v
 }
 
 // Row is one statement about some scenarios.
 type Row struct {
 	Harm      check.Harm
+	Name      string // of a defect or a limit, if the row is about one
 	Text      string
+	Help      string // what helps against a limit
 	Scenarios []string
 }
 
 // Groups returns what follows the open defects in a report. It leaves out empty groups.
 func (v Review) Groups() []Group {
 	if v.alone {
-		v.Accepted, v.Limits, v.Holds = nil, nil, nil
+		v.Risks, v.Holds = nil, nil
 	}
 	accepted := "Accepted defects"
 	if slices.ContainsFunc(v.items, func(i Item) bool { return Named(i.Cell) }) {
@@ -36,21 +41,42 @@ func (v Review) Groups() []Group {
 		return slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return !slices.Contains(scenarios, i.Scenario) })
 	}
 	unknown := func(s results.Strategy) check.Harm { return Unknown }
-	return slices.DeleteFunc([]Group{
-		{"Fails", rows(v.Others, HarmOf, whyFailed), true},
-		{"Unknown", rows(v.Unknown, unknown, func(s results.Strategy) string { return cmp.Or(s.UnknownReason, "too little evidence") }), true},
-		{accepted, Map(v.Accepted, func(d results.Defect) Row { return causeRow(d.Name, check.Harm(d.Harm), d.Scenarios) }), false},
-		{"Broken, but passes", rows(v.Uncaused, HarmOf, RemedyText), false},
-		{"Inherent limits", Map(v.Limits, func(l Limit) Row { return causeRow(l.Name, l.Harm, l.Scenarios) }), false},
-		{"Passes", rows(among(v.Holds), shownHarm, func(results.Strategy) string { return "" }), false},
-		{"Does not apply", rows(among(v.Skipped), HarmOf, func(s results.Strategy) string { return s.NotApplicable }), false},
-	}, func(g Group) bool { return len(g.Rows) == 0 })
+	all := slices.Concat([]Group{
+		{Heading: "Fails", Rows: rows(v.Others, HarmOf, whyFailed), Fails: true},
+		{Heading: "Unknown, which does not pass", Rows: rows(v.Unknown, unknown, whyUnknown), Fails: true},
+		{Heading: accepted, Rows: v.acceptedRows()},
+		{Heading: "Broken, but passes", Rows: rows(v.Uncaused, HarmOf, RemedyText)},
+	}, v.riskGroups(), []Group{
+		{Heading: "Passes", Rows: rows(among(v.Holds), shownHarm, func(results.Strategy) string { return "" }), Detail: true},
+		{Heading: "Does not apply", Rows: rows(among(v.Skipped), HarmOf, func(s results.Strategy) string { return s.NotApplicable }), Detail: true},
+	})
+	return slices.DeleteFunc(all, func(g Group) bool { return len(g.Rows) == 0 })
 }
 
-func causeRow(name string, harm check.Harm, scenarios []string) Row {
-	entry, _ := cause.Lookup(name)
-	return Row{harm, name + ": " + entry.Harm, scenarios}
+func (v Review) acceptedRows() (all []Row) {
+	for _, d := range v.Accepted {
+		entry, _ := cause.Lookup(d.Name)
+		harm := check.Harm(d.Harm)
+		all = append(all, Row{Harm: harm, Name: d.Name, Text: entry.Harm + wrongDataRemark(harm), Scenarios: d.Scenarios})
+	}
+	// A sweep stores only the names of what it accepted.
+	for _, accepted := range v.acceptedInSweep() {
+		name, _, _ := strings.Cut(accepted, ":")
+		entry, _ := cause.Lookup(name)
+		all = append(all, Row{Harm: check.OtherFlaw, Name: accepted, Text: entry.Harm, Scenarios: []string{"sweep"}})
+	}
+	return all
 }
+
+// Statement returns the row's name and text.
+func (r Row) Statement() string {
+	if r.Name == "" {
+		return r.Text
+	}
+	return r.Name + ": " + r.Text
+}
+
+func whyUnknown(s results.Strategy) string { return cmp.Or(s.UnknownReason, "too little evidence") }
 
 // whyFailed explains a failure that no defect explains.
 func whyFailed(s results.Strategy) string {
@@ -63,12 +89,17 @@ func whyFailed(s results.Strategy) string {
 // rows joins the items that have the same harm and text, the worst first.
 func rows(items []Item, harm func(results.Strategy) check.Harm, about func(results.Strategy) string) []Row {
 	alike := GroupBy(items, func(i Item) string { return string(harm(i.Cell)) + ": " + about(i.Cell) })
-	all := Map(alike, func(items []Item) Row { return Row{harm(items[0].Cell), about(items[0].Cell), ScenariosOf(items)} })
+	all := Map(alike, func(items []Item) Row {
+		return Row{Harm: harm(items[0].Cell), Text: about(items[0].Cell), Scenarios: ScenariosOf(items)}
+	})
 	slices.SortStableFunc(all, func(a, b Row) int { return Rank(a.Harm) - Rank(b.Harm) })
 	return all
 }
 
-// Tested lists the results of the scenarios that apply.
-func (v Review) Tested() []Item {
-	return slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Guarantee == results.NotApplicable })
+// Few names up to three scenarios, and counts more.
+func Few(scenarios []string) string {
+	if len(scenarios) > 3 {
+		return text.Count(len(scenarios), "scenario")
+	}
+	return text.List(scenarios)
 }

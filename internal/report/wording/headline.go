@@ -66,11 +66,10 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		return " in " + OutOf(n, t.Cells) + " scenarios"
 	}
 	if v := ReviewOf(r, lock); IsOwn(lock) && v.HasCauses() && t.Broken+len(v.Open) > 0 {
-		detail := v.Headline()
 		if t.Cells == 1 {
-			detail = v.defectsText() + "; " + Result(v.items[0].Cell)
+			return v.sign(), lock + " " + verdictVerbs[v.sign()] + ": " + v.defectsText() + "; " + Result(v.items[0].Cell)
 		}
-		return v.sign(), lock + " " + verdictVerbs[v.sign()] + ": " + detail
+		return v.sign(), lock + " " + v.Headline()
 	}
 	switch g = t.Guarantee(); g {
 	case results.Unclear:
@@ -106,7 +105,7 @@ func (v Review) sign() results.Guarantee {
 	switch {
 	case len(v.Open)+len(v.Others) > 0:
 		return results.Broken
-	case len(v.Unknown) > 0:
+	case len(v.Unknown) > 0 || v.sweepUnknown:
 		return results.Unclear
 	}
 	return results.Holds

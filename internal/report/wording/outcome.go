@@ -35,36 +35,30 @@ func checksOf(r results.Results) string {
 }
 
 func whyRunFails(r results.Results) string {
-	var reasons, defective []string
+	var reasons, own, builtin []string
 	changed := 0
-	ofWhat := " of a sound lock" // unless a scenario expects something else of a lock
 	for _, s := range Cells(r) {
-		// Scripts look for "not as expected" after a test of the user's lock.
-		compared := FailsByDefects(s) && !IsOwn(s.Name)
-		if s.Expectation == results.Changed && !compared {
-			changed++
-			if Named(s) {
-				ofWhat = ""
+		switch {
+		case !FailsByDefects(s):
+			if s.Expectation == results.Changed {
+				changed++
 			}
-		}
-		if FailsByDefects(s) && !slices.Contains(defective, s.Name) {
-			defective = append(defective, s.Name)
+		case IsOwn(s.Name) && !slices.Contains(own, s.Name):
+			own = append(own, s.Name)
+		case !IsOwn(s.Name) && !slices.Contains(builtin, s.Name):
+			builtin = append(builtin, s.Name)
 		}
 	}
-	builtin := slices.DeleteFunc(slices.Clone(defective), IsOwn)
-	defective = slices.DeleteFunc(defective, func(lock string) bool { return !IsOwn(lock) })
 	if len(builtin) > 0 {
 		reasons = append(reasons, whyBuiltinsFail(r, builtin))
 	}
-	if len(defective) == 1 {
-		reasons = append(reasons, defective[0]+" has "+ReviewOf(r, defective[0]).DefectCount()+" to fix or accept")
-	} else if len(defective) > 1 {
-		reasons = append(reasons, "defects of "+text.List(defective)+" to fix or accept")
+	if len(own) == 1 {
+		reasons = append(reasons, own[0]+" has "+text.Count(len(ReviewOf(r, own[0]).Open), "defect")+" to fix or accept")
+	} else if len(own) > 1 {
+		reasons = append(reasons, text.List(own)+" are not as expected: they have defects to fix or accept")
 	}
-	if unexpected := text.Count(changed, "result") + " not as expected"; changed > 0 && len(reasons) > 0 {
-		reasons = append(reasons, unexpected+ofWhat)
-	} else if changed > 0 {
-		reasons = append(reasons, checksOf(r)+" fail: "+unexpected)
+	if changed > 0 {
+		reasons = append(reasons, checksOf(r)+" fail: "+text.Count(changed, "result")+" not as expected")
 	}
 	if len(reasons) == 0 {
 		return "a lock is broken, and the scenario does not expect that"
@@ -98,18 +92,18 @@ func whyRunPasses(r results.Results) string {
 	said := "no lock broke"
 	switch {
 	case accepted:
-		said = "no new defect: each violation comes from an accepted defect or an inherent limit of leases"
+		said = "no new defect; accepted defects and known risks do not fail a lock"
 	case excused:
-		said = "no defect found: each violation comes from an inherent limit of leases"
+		said = "no defect found; known risks do not fail a lock"
 	case expected && isComparison(r):
-		return "a comparison of built-in locks: as expected, " + brokenLocks(r)
+		return "a comparison: each built-in lock did what is expected of it, safe or not"
 	case expected:
 		return checksOf(r) + " pass: as expected, " + brokenLocks(r)
 	case named:
 		said = checksOf(r) + " pass: as expected, no lock broke"
 	}
 	if expected {
-		said = checksOf(r) + " pass: each violation is expected, accepted, or an inherent limit of leases"
+		said = checksOf(r) + " pass: each violation is expected, accepted, or no defect of the lock"
 	}
 	if unknown {
 		said += "; some results are accepted as unknown"

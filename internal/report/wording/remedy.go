@@ -4,27 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
 	"github.com/lockchaos/simrun/reports/results"
 )
-
-// LongLeaseText warns that the lock's long lease kept scenarios from testing it; "" if it did not.
-func LongLeaseText(r results.Results, lock string) string {
-	missed := slices.DeleteFunc(itemsOf(r, lock), func(i Item) bool { return i.Cell.Missed() != story.LongLease })
-	if len(missed) == 0 {
-		return ""
-	}
-	lease := "Env.Lease"
-	if r.Setup != nil && r.Setup.Worker != "" {
-		lease = "the request's lease_ms"
-	}
-	return "the lock's lease is too long for " + text.Count(len(missed), "scenario") + ", so mistakes may be hidden; pass " + lease + " to the lock"
-}
 
 // designs describe the reference locks without naming Redis.
 var designs = map[string]string{
@@ -48,19 +32,12 @@ func recommend(s results.Strategy, lock string) string {
 // RemedyText says how to avoid a broken lock's harm, or why there is no such advice.
 // It returns "" for a lock without a violation.
 func RemedyText(s results.Strategy) string {
-	if defects := DefectsOf("", s); len(defects) > 0 {
-		// The worst violation comes first, and its first cause comes first in time.
-		for _, x := range s.Explained {
-			for _, why := range x.Causes {
-				if i := slices.IndexFunc(defects, func(d results.Defect) bool { return d.Name == why.Name && d.Fails == defects[0].Fails }); i >= 0 {
-					return why.Name + ": " + defects[i].Repair
-				}
-			}
-		}
+	if d, found := leadingDefect(s); found {
+		return d.Name + ": " + d.Repair
 	}
 	if len(s.Explained) > 0 && len(s.Explained[0].Causes) > 0 && len(s.Violations) > 0 {
 		causes := s.Explained[0].Causes
-		return causes[0].Name + " is an inherent limit: " + limitAdvice(s, causes)
+		return causes[0].Name + " is " + LimitKind(causes[0].Name) + ": " + limitAdvice(s, causes)
 	}
 	// Older results do not name causes.
 	if s.AvoidableBy != "" {
@@ -81,15 +58,28 @@ func RemedyText(s results.Strategy) string {
 // BriefRemedyText is [RemedyText] in one line, for a comparison. Nobody edits a built-in lock, so the
 // complete fix of its defect gives way to the lock that avoids it.
 func BriefRemedyText(s results.Strategy) string {
-	remedy := RemedyText(s)
-	name, _, _ := strings.Cut(remedy, ": ")
-	if IsOwn(s.Name) || s.OwnServer || s.AvoidableBy == "" || cause.KindOf(name) != cause.Defect {
-		return remedy
+	d, found := leadingDefect(s)
+	if !found || d.Kind != string(cause.Defect) || IsOwn(s.Name) || s.OwnServer || s.AvoidableBy == "" {
+		return RemedyText(s)
 	}
-	return name + ": " + s.AvoidableBy + " avoids this; simrun explain " + name + " shows how"
+	return d.Name + ": " + s.AvoidableBy + " avoids this; simrun explain " + d.Name + " shows how"
 }
 
-// limitAdvice says what helps against a violation that has only inherent limits as its causes.
+// leadingDefect returns the first defect behind a cell's worst violation. It prefers one that fails the lock.
+func leadingDefect(s results.Strategy) (results.Defect, bool) {
+	defects := DefectsOf("", s)
+	// The worst violation comes first, and its first cause comes first in time.
+	for _, x := range s.Explained {
+		for _, why := range x.Causes {
+			if i := slices.IndexFunc(defects, func(d results.Defect) bool { return d.Name == why.Name && d.Fails == defects[0].Fails }); i >= 0 {
+				return defects[i], true
+			}
+		}
+	}
+	return results.Defect{}, false
+}
+
+// limitAdvice says what helps against a violation that has only limits as its causes.
 func limitAdvice(s results.Strategy, causes []results.Cause) string {
 	first, last := causes[0].Name, causes[len(causes)-1].Name
 	switch {
@@ -115,8 +105,8 @@ func RepairText(s results.Strategy, name string) string {
 	return entry.For(s.Name, s.Spec).Repair
 }
 
-// reliefOf says what lessens a harm that no lease avoids; "" if nothing does. It rewords the
-// phrases of results.json, which stay as they are because scripts may compare them.
+// reliefOf says what lessens a harm that no lease avoids; "" if nothing does. Only files
+// without causes have the phrase that names a lock.
 func reliefOf(s results.Strategy) string {
 	var lock, property string
 	switch _, err := fmt.Sscanf(s.Inherent, "inherent to leases, but %s keeps it to %s", &lock, &property); {

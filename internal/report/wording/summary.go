@@ -24,16 +24,24 @@ func (v Review) endings() []ending {
 		{"fails", "fail", func(i Item) bool { return i.Cell.Verdict == results.Fail }},
 		{"is unknown", "are unknown", func(i Item) bool { return i.Cell.Verdict == results.Unknown || i.Cell.Guarantee == results.Unclear }},
 		{"passes", "pass", among(v.Holds)},
-		{"shows only inherent limits", "show only inherent limits", among(v.Limited)},
+		{"shows only known risks or a caller's mistakes", "show only known risks or a caller's mistakes", among(v.Limited)},
 		{"does not apply", "do not apply", among(v.Skipped)},
 		{"shows accepted defects", "show accepted defects", func(Item) bool { return true }},
 	}
 }
 
-// Headline counts the defects, and accounts for each scenario: "2 defects (40 scenarios: 9 fail, 31 pass)".
-// The runs of a sweep that prove a defect are no scenarios.
+// Headline gives the verdict, and counts the defects: "fails: 2 defects".
 func (v Review) Headline() string {
-	defects := v.defectsText()
+	said := verdictVerbs[v.sign()] + ": " + v.defectsText()
+	if v.Passes() {
+		return said + v.remains()
+	}
+	return said
+}
+
+// ScenarioCounts accounts for each scenario: "40 scenarios: 9 fail, 31 pass". The runs of a sweep that
+// prove a defect are no scenarios. It returns "" if there is no other.
+func (v Review) ScenarioCounts() string {
 	left := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool {
 		_, swept := sweep.Parse(i.Scenario)
 		return swept
@@ -48,22 +56,22 @@ func (v Review) Headline() string {
 			verb = e.one
 		}
 		if n == all && n > 0 {
-			return defects + " (" + text.Count(n, "scenario") + " " + verb + ")"
+			return text.Count(n, "scenario") + " " + verb
 		} else if n > 0 {
 			parts = append(parts, text.Number(n)+" "+verb)
 		}
 	}
 	if all == 0 {
-		return defects
+		return ""
 	}
-	return defects + " (" + text.Count(all, "scenario") + ": " + strings.Join(parts, ", ") + ")"
+	return text.Count(all, "scenario") + ": " + strings.Join(parts, ", ")
 }
 
 func (v Review) defectsText() string {
 	switch {
 	case len(v.Open) > 0:
 		return v.DefectCount()
-	case len(v.Accepted) > 0:
+	case len(v.acceptedRows()) > 0:
 		return "no new defect"
 	}
 	return "no defect found"

@@ -42,7 +42,7 @@ func SweepBound(s results.Sweep) string {
 	}
 	switch {
 	case len(s.Defects) > few:
-		return said + ": " + strings.Join(s.Defects[:few-1], ", ") + " and " + text.Number(len(s.Defects)-few+1) + " more defects"
+		return said + ": " + sweepFound(s)
 	case len(s.Defects) > 0:
 		return said + ": " + sweepFound(s) + " (" + strings.Join(s.Defects, ", ") + ")"
 	case messages+calm == 0:
@@ -66,7 +66,9 @@ func extentOf(s results.Sweep) (messages, calm int) {
 func sweepFound(s results.Sweep) string {
 	switch {
 	case len(s.Defects) > 0:
-		return text.Count(len(s.Defects), "defect")
+		// An unexplained violation has one entry for each workload, but one name.
+		names := Map(s.Defects, func(entry string) string { name, _, _ := strings.Cut(entry, ":"); return name })
+		return text.Count(len(slices.Compact(names)), "defect")
 	case len(s.Accepted) > 0:
 		return "no new defect"
 	}
@@ -245,14 +247,14 @@ func cannotCheck(properties []string) string {
 // SweptText says what an outcome means.
 func SweptText(o results.SweepOutcome) string {
 	return cmp.Or(map[results.SweepOutcome]string{
-		results.SweptAccepted: "accepted defect", results.SweptLimit: "inherent limit", results.SweptHolds: "ok", results.SweptNotReached: "not reached",
+		results.SweptAccepted: "accepted defect", results.SweptLimit: "known risk", results.SweptHolds: "ok", results.SweptNotReached: "not reached",
 		SweptPartly: "partly judged",
 	}[o], string(o))
 }
 
-// SweptCounts counts runs by their outcome: "12 with a defect, 9 at an inherent limit, 67 ok".
+// SweptCounts counts runs by their outcome: "12 with a defect, 9 with a known risk, 67 ok".
 func SweptCounts(outcomes map[results.SweepOutcome]int) string {
-	words := map[results.SweepOutcome]string{results.SweptDefect: "with a defect", results.SweptAccepted: "accepted", results.SweptLimit: "at an inherent limit"}
+	words := map[results.SweepOutcome]string{results.SweptDefect: "with a defect", results.SweptAccepted: "accepted", results.SweptLimit: "with a known risk"}
 	var counts []string
 	for _, o := range SweepOutcomes {
 		if outcomes[o] > 0 {

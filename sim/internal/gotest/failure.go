@@ -56,7 +56,7 @@ func passed(cell results.Strategy) string {
 		return "does not apply: " + cell.NotApplicable
 	case cell.Guarantee == results.Broken && len(cell.Explained) > 0:
 		causes := wording.Map(cell.Explained[0].Causes, func(c results.Cause) string { return c.Name })
-		excuse := "inherent limit: "
+		excuse := wording.LimitKind(causes[0]) + ": "
 		if slices.ContainsFunc(cell.Explained[0].Causes, func(c results.Cause) bool { return c.Kind != string(cause.Limit) }) {
 			excuse = "accepted: "
 		}

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -180,7 +180,6 @@ type session struct {
 	judged   []results.Scenario      // the scenarios that got a verdict
 	swept    *results.Results        // nil without a sweep
 	reported []string                // the defects and doubts that have failed a subtest
-	traits   *history.Traits         // nil if the probe failed
 	obstacle string                  // why no scenario can judge the lock
 	futile   bool                    // further scenarios can show nothing new
 	giveUp   context.CancelCauseFunc // skips the remaining scenarios
@@ -230,11 +229,13 @@ func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
 	}
 	sc := r.Scenarios[0]
 	s.judged = append(s.judged, sc)
-	// The runs have probed the lock, so only the end of ctx can be an error here.
-	s.traits, _ = s.children.Traits(ctx, s.strategy.Name)
-	s.obstacle = obstacle(sc.Strategies[0], s.traits)
-	s.futile = s.obstacle != "" || barredByDefect(sc.Strategies[0], s.traits)
+	cell := sc.Strategies[0]
+	s.obstacle = wording.ReviewOf(r, cell.Name).Obstacle()
+	s.futile = s.obstacle != "" || wording.BarredByDefect(cell)
 	if s.obstacle != "" {
+		if slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == "panic" }) {
+			s.obstacle += findings(cell) // with the stack
+		}
 		t.FailNow() // conclude says why
 	}
 	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once

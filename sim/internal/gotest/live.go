@@ -70,7 +70,6 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	}()
 	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, live: player}
 	all.sideBySide(ctx, inputs, began)
-	all.traits = player.Traits()
 	if kept && len(all.judged) > 0 {
 		all.report(withoutPNG, began)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -46,10 +47,7 @@ func (s *session) conclude(cause error) {
 	if wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
 		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, all.Scenarios[0].Strategies[0].NotApplicable)
 	}
-	announce(s.t, s.summary(wording.ReviewOf(all, s.strategy.Name)))
-	if advice := wording.LongLeaseText(all, s.strategy.Name); advice != "" {
-		announce(s.t, advice)
-	}
+	announce(s.t, s.summary(all))
 }
 
 func varies(f results.Finding) bool { return f.Class == check.NotDeterministic }
@@ -65,62 +63,22 @@ func announce(t *testing.T, message string) {
 	fmt.Printf("%s: %s\n", t.Name(), message)
 }
 
-// summary lists the defects, and says what the lock does guarantee.
-func (s *session) summary(v wording.Review) string {
-	lines := []string{v.Headline()}
-	add := func(label, said string) {
-		if said != "" {
-			lines = append(lines, label+said)
-		}
+// logIndent is how far go test indents the further lines of a message.
+const logIndent = 8
+
+// summary is the review that the command line prints too, with what only the test knows.
+func (s *session) summary(r results.Results) string {
+	if s.live != nil {
+		r.Mode = "live"
 	}
-	proved, listed := v.Serious(), v.Minor()
-	firstMinor := len(proved)
-	if testing.Verbose() || len(s.judged) == 1 {
-		proved, listed = append(proved, listed...), nil
+	v := wording.ReviewOf(r, s.strategy.Name)
+	v.InGoTest, v.Partial = true, s.live != nil || options.seed > 0 || filtersSubtests(s.t)
+	v.Open = wording.Map(v.Open, s.withSolidProof)
+	if s.live != nil {
+		v.Probed, v.Remarks = s.live.Traits(), s.live.Notes()
 	}
-	for i, d := range proved {
-		if i == firstMinor {
-			add("", "Minor defects:")
-		}
-		add("", wording.DefectTitle(d))
-		for _, line := range v.DefectLines(s.withSolidProof(d)) {
-			add("    ", line)
-		}
-		add("    or:     ", s.declaration(d.Name))
-	}
-	if len(listed) > 0 {
-		add("", wording.MinorHeading)
-	}
-	for _, d := range listed {
-		add("", wording.DefectLine(d))
-	}
-	for _, alike := range wording.GroupBy(v.Unknown, func(i wording.Item) string { return i.Cell.UnknownReason }) {
-		add("unknown: ", alike[0].Cell.UnknownReason+" ("+wording.Some(wording.ScenariosOf(alike))+")")
-	}
-	add("", s.wayIn())
-	const most = 20 // a longer list is of no use: nearly every scenario fails
-	if entries := v.ToAccept(); len(entries) > most && !testing.Verbose() {
-		add("", "Fix the first defect, and test again. With -v, the test prints the line that accepts all this.")
-	} else if len(entries) > 0 {
-		add("To accept these: ", fmt.Sprintf("Accept: %#v", slices.Concat(s.strategy.Accept, entries)))
-	}
-	add("Accepted: ", v.AcceptedText())
-	if s.live != nil { // an accepted defect need not show in each live test
-		for _, note := range s.live.Notes() {
-			add("Note: ", note)
-		}
-	} else if options.seed == 0 && !filtersSubtests(s.t) {
-		add("Note: ", v.GoneText())
-	}
-	if v.Sweep != nil {
-		add("Sweep (each fault at each Redis message): ", wording.SweepText(*v.Sweep))
-	}
-	add("Guaranteed in these runs: ", v.Guarantee())
-	for _, limit := range v.RuleLimits() {
-		add("Your rule breaks ", limit)
-	}
-	add("Seen: ", seen(s.traits))
-	return strings.Join(lines, "\n")
+	said := terminal.Review(v, terminal.Options{Width: terminal.DefaultWidth - logIndent, Details: testing.Verbose()})
+	return strings.TrimSpace(said + "\n" + s.wayIn())
 }
 
 // WriteFunc writes a result folder. The caller chooses it, because PNG pictures need libraries

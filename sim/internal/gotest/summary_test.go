@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports"
 )
@@ -23,13 +21,13 @@ func TestSummaryOfStoredRuns(t *testing.T) {
 		}
 		t.Run(run.Name, func(t *testing.T) {
 			s := session{
-				t: t, judged: r.Scenarios, traits: &history.Traits{Keyed: true, Waits: true},
+				t: t, judged: r.Scenarios,
 				strategy: strategy.Strategy{Name: cells[0].Name, Accept: cells[0].Accept},
 			}
 			for suffix, verbose := range map[string]string{".txt": "false", "-v.txt": "true"} {
 				var summary string
 				withFlags(t, map[string]string{"test.v": verbose, "test.run": "", "test.skip": ""}, func() {
-					summary = s.summary(wording.ReviewOf(r, s.strategy.Name))
+					summary = s.summary(r)
 				})
 				reporttest.Golden(t, "summary/"+run.Name+suffix, []byte(summary+"\n"))
 			}

@@ -43,8 +43,8 @@ type shape struct {
 	poll   time.Duration   // the longest pause between a waiter's tries; 0: it does not poll
 }
 
-// probeScale turns [engine.ProbeLease] into shortestLease.
-const probeScale = float64(engine.ProbeLease / shortestLease)
+// probeScale turns [history.ProbeLease] into shortestLease.
+const probeScale = float64(history.ProbeLease / shortestLease)
 
 // startProbe returns after the glance.
 func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running *sync.WaitGroup) (*probe, error) {
@@ -117,7 +117,7 @@ func (p *probe) measured(s strategy.Strategy, play func(engine.Job) (engine.Outc
 	lone := *calm
 	lone.Clients, lone.MinSections, lone.Lease, lone.Renew = 1, 1, 3*calm.Lease, 3*calm.Renew
 	out, err := p.run(engine.Job{Scenario: &lone, Strategy: s, Traits: t, Seed: 1, Record: true, Survey: true}, 1, time.Millisecond, 0, 10*time.Second)
-	life, second := cmp.Or(time.Duration(t.Lease), engine.ProbeLease), firstLife(out.Events)
+	life, second := cmp.Or(time.Duration(t.Lease), history.ProbeLease), firstLife(out.Events)
 	if t.Fixed = (second - life).Abs() < life/4; t.Fixed { // a lock may add jitter
 		t.Lease = int64(max(second, time.Duration(t.Lease)))
 	}
@@ -231,7 +231,7 @@ func scales(exact, fast *history.Traits) bool {
 		return false
 	}
 	// The scale multiplies the delay of a measurement, which makes the lease look shorter.
-	near := engine.ProbeLease*3/4 < time.Duration(fast.Lease) && time.Duration(fast.Lease) < engine.ProbeLease*5/4
+	near := history.ProbeLease*3/4 < time.Duration(fast.Lease) && time.Duration(fast.Lease) < history.ProbeLease*5/4
 	followsLease := exact.Lease == 0 && (fast.Lease == 0 || near)
 	keepsUp := (fast.Renews || !exact.Renews) && (fast.Signals || !exact.Signals)
 	return followsLease && keepsUp

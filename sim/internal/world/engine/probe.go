@@ -13,9 +13,6 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// ProbeLease is a lease that no lock has by default, so a key that lives this long follows Env.Lease.
-const ProbeLease = 21 * time.Second
-
 // probeWait is how long the rival of the first holder waits.
 const probeWait = 2 * time.Second
 
@@ -28,7 +25,7 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 // ProbeInSteps is [Probe] for a lock that may end its process. Before each late run, it
 // passes on the traits that hold if it never returns.
 func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Traits)) *history.Traits {
-	p := prober{strategy: s, play: play, soFar: soFar, lease: ProbeLease}
+	p := prober{strategy: s, play: play, soFar: soFar, lease: history.ProbeLease}
 	rivals := fmt.Sprintf("clients: 2\nwait: %v\nclient: {attempts: 1}", probeWait)
 	calm := p.watch(longEnough, rivals)
 	if calm.entered == 0 {
@@ -51,7 +48,7 @@ func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(histor
 	t.Declared, t.Uncancelled = int64(max(s.Lease, 0)), calm.run.Survey.Uncancelled
 	t.OwnClock = calm.run.Survey.SentTime && p.sendsOwnTime()
 	t.Tries, t.Overdue = patience(calm.run.Events)
-	if calm.life > 0 && (calm.life-ProbeLease).Abs() > ProbeLease/20 {
+	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {
 		t.Lease = int64(calm.life.Round(time.Millisecond))
 	}
 	if calm.life > 0 && !calm.live {

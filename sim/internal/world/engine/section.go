@@ -126,7 +126,7 @@ func (a *Actor) workAndExtend(d time.Duration) {
 		class := a.driver.Extend(a.scenario.Lease)
 		a.awaitResume()
 		if class == errclass.Unsupported {
-			a.cannot("extend a lease")
+			a.cannot("extend its lease when the caller asks")
 			break
 		}
 		a.Emit(history.Event{Kind: history.Extended, Detail: class})

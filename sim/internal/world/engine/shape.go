@@ -200,10 +200,10 @@ func (p prober) hasMuteRelease() bool {
 
 // measureLease gives the lock a second lease, and compares the lives of its key. It returns that run.
 func (p prober) measureLease(t *history.Traits, life time.Duration) Outcome {
-	p.lease = 3*ProbeLease + 900*time.Millisecond
+	p.lease = 3*history.ProbeLease + 900*time.Millisecond
 	alone := p.watch(time.Millisecond, "clients: 1")
 	second := alone.life
-	t.RoundsDown = life.Round(time.Millisecond) == ProbeLease && second.Round(time.Millisecond) == p.lease.Truncate(time.Second)
+	t.RoundsDown = life.Round(time.Millisecond) == history.ProbeLease && second.Round(time.Millisecond) == p.lease.Truncate(time.Second)
 	if t.Fixed = (second - life).Abs() < life/4; t.Fixed { // a lock may add jitter
 		t.Lease = int64(life.Round(time.Millisecond))
 	}

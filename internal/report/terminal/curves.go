@@ -1,4 +1,4 @@
-package reports
+package terminal
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 )
 
 // curves writes each lock's counts at each length of work, and where they begin to rise.
-func (t *terminal) curves(c results.Curves) {
+func (t *printer) curves(c results.Curves) {
 	t.line(t.strong(wording.CurvesTitle))
 	t.line(text.OneLine(wording.CurvesSetup(c)))
 	t.gap()

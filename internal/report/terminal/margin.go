@@ -1,4 +1,4 @@
-package reports
+package terminal
 
 import (
 	"fmt"
@@ -8,13 +8,14 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// TerminalMargin prints the value at which each lock breaks.
-func TerminalMargin(w io.Writer, m Margin, o TerminalOptions) error {
-	t := terminal{o: o}
+// Margin implements reports.TerminalMargin.
+func Margin(w io.Writer, m results.Margin, o Options) error {
+	t := printer{o: o}
 	t.line(t.strong(m.Scenario), "  ", text.OneLine(m.Summary))
 	for _, p := range m.Parameters {
 		t.line(t.dim(fmt.Sprintf("%s from %s to %s", wording.ParameterText(p), wording.ValueText(p, p.From), wording.ValueText(p, p.To))))
@@ -29,14 +30,14 @@ func TerminalMargin(w io.Writer, m Margin, o TerminalOptions) error {
 		t.line(t.paint(warn, "interrupted"), ": these results are correct but less exact; use fewer -seeds for a shorter run")
 	}
 	if o.Dir != "" {
-		t.line("picture  ", filepath.Join(o.Dir, MarginPicture))
-		t.line("results  ", filepath.Join(o.Dir, MarginFile))
+		t.line("picture  ", filepath.Join(o.Dir, store.MarginPicture))
+		t.line("results  ", filepath.Join(o.Dir, store.MarginFile))
 	}
 	return t.flush(w)
 }
 
 // marginTable has a row for each lock.
-func (t *terminal) marginTable(m Margin) {
+func (t *printer) marginTable(m results.Margin) {
 	p := m.Parameters[0]
 	rows := [][]string{t.row(dim, "lock", "safe", "first failure seen", "property", "at worst", "runs")}
 	var notes, replays []string
@@ -80,7 +81,7 @@ func (t *terminal) marginTable(m Margin) {
 }
 
 // marginMatrix has a column for each value of the second parameter.
-func (t *terminal) marginMatrix(m Margin) {
+func (t *printer) marginMatrix(m results.Margin) {
 	first, second := m.Parameters[0], m.Parameters[1]
 	t.line(fmt.Sprintf("the %s of the first failure seen, for each %s", first.Name, second.Name))
 	var values []float64
@@ -120,7 +121,7 @@ func boundaryTone(b results.Boundary) tone {
 	return harm
 }
 
-func (t *terminal) bullets(notes []string) {
+func (t *printer) bullets(notes []string) {
 	for _, note := range notes {
 		t.line("· ", text.OneLine(note))
 	}

@@ -1,4 +1,4 @@
-package reports
+package terminal
 
 import (
 	"slices"
@@ -10,9 +10,9 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// countsTable returns the head of a table of [terminal.countsRow]. A narrow terminal gets the
+// countsTable returns the head of a table of [printer.countsRow]. A narrow terminal gets the
 // cost in a block of its own.
-func (t *terminal) countsTable() table {
+func (t *printer) countsTable() table {
 	return table{fixed: 1, left: 2, split: 4, right: true, rows: [][]string{
 		t.row(dim, "", "", "two", "lost", "sections", "rolled", "extra"),
 		t.row(dim, "", "", "holders", "updates", "finished", "back", "lock-out"),
@@ -20,7 +20,7 @@ func (t *terminal) countsTable() table {
 }
 
 // countsRow returns a lock's line: its result, its counts and its cost.
-func (t *terminal) countsRow(indent string, s results.Strategy, result string) []string {
+func (t *printer) countsRow(indent string, s results.Strategy, result string) []string {
 	count := func(of func(results.Strategy) wording.Figure, h check.Harm) string {
 		f := of(s)
 		if f.Value == 0 {
@@ -44,10 +44,10 @@ func (t *terminal) countsRow(indent string, s results.Strategy, result string) [
 // byTiming stands for a count of lost updates that may mislead; see [wording.SavedByTiming].
 const byTiming = "*0"
 
-// countsLegend explains the marks in the rows of [terminal.countsRow].
-func (t *terminal) countsLegend(scenarios ...results.Scenario) {
+// countsLegend explains the marks in the rows of [printer.countsRow].
+func (t *printer) countsLegend(scenarios ...results.Scenario) {
 	var faultFree, lucky bool
-	for _, s := range wording.Cells(Results{Scenarios: scenarios}) {
+	for _, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
 		_, overlaps := wording.FaultFreeCount(s, wording.Overlaps)
 		_, lost := wording.FaultFreeCount(s, wording.LostUpdates)
 		faultFree, lucky = faultFree || overlaps || lost, lucky || wording.SavedByTiming(s)
@@ -61,13 +61,13 @@ func (t *terminal) countsLegend(scenarios ...results.Scenario) {
 }
 
 // result returns the sign and the word for a lock's harm.
-func (t *terminal) result(s results.Strategy) string {
+func (t *printer) result(s results.Strategy) string {
 	h := wording.HarmOf(s)
 	return t.paint(harmTones[h], wording.Sign(wording.Mark(s.Guarantee, s.Verdict))+" "+h.String())
 }
 
 // locks writes a line for each lock of a single scenario.
-func (t *terminal) locks(sc results.Scenario) {
+func (t *printer) locks(sc results.Scenario) {
 	grid := t.countsTable()
 	for _, s := range sc.Strategies {
 		result := t.result(s)
@@ -93,7 +93,7 @@ func (t *terminal) locks(sc results.Scenario) {
 }
 
 // jobCounts writes the counts of periodic jobs, which have no column.
-func (t *terminal) jobCounts(sc results.Scenario) {
+func (t *printer) jobCounts(sc results.Scenario) {
 	for _, remark := range wording.Remarks(sc, wording.JobCounts) {
 		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
 	}
@@ -109,7 +109,7 @@ func staleOnly(s results.Strategy) string {
 }
 
 // counts writes a line for each lock in each of a few scenarios, and each lock's sums.
-func (t *terminal) counts(r Results) {
+func (t *printer) counts(r results.Results) {
 	grid := t.countsTable()
 	grid.spans = map[int]string{}
 	title := func(name, settings string) {
@@ -144,7 +144,7 @@ func (t *terminal) counts(r Results) {
 const idle = ", 0 done"
 
 // comparison writes a line for each of many scenarios. Those with the same results stand together.
-func (t *terminal) comparison(r Results) {
+func (t *printer) comparison(r results.Results) {
 	locks, rare := wording.Columns(r)
 	byName := map[string]results.Scenario{}
 	for _, sc := range r.Scenarios {
@@ -183,7 +183,7 @@ func (t *terminal) comparison(r Results) {
 }
 
 // brief returns a lock's two counts, or its result if they do not show it.
-func (t *terminal) brief(s *results.Strategy) string {
+func (t *printer) brief(s *results.Strategy) string {
 	if s == nil {
 		return t.dim("not run")
 	}

@@ -1,4 +1,4 @@
-package reports
+package terminal
 
 import (
 	"slices"
@@ -10,11 +10,13 @@ import (
 
 // overview writes the results of several scenarios: a comparison of the locks, and the
 // defects of each lock that the run is about.
-func (t *terminal) overview(r Results) {
+func (t *printer) overview(r results.Results) {
 	subjects, locks := wording.Subjects(r), wording.LeadNames(r)
 	t.verdict(r)
 	t.gap()
-	t.counts(r)
+	if t.showsCounts(r) {
+		t.counts(r)
+	}
 	many := len(r.Scenarios) > results.FewScenarios
 	if many && len(locks) > 1 {
 		t.tallies(r, locks)
@@ -28,7 +30,7 @@ func (t *terminal) overview(r Results) {
 			t.headline(wording.Mark(g, wording.VerdictOf(r, lock)), sentence)
 			t.gap()
 		}
-		t.review(r, lock)
+		t.review(wording.ReviewOf(r, lock))
 	}
 	for sc, s := range wording.Cells(r) {
 		reviewed := slices.Contains(subjects, s.Name) && (wording.FailsByDefects(s) || !wording.Fails(s))
@@ -45,8 +47,14 @@ func (t *terminal) overview(r Results) {
 	}
 }
 
+// showsCounts reports whether the counts are the point of a run. After a test of the user's lock alone,
+// they would only push its defects off the screen.
+func (t *printer) showsCounts(r results.Results) bool {
+	return t.o.Details || len(r.Scenarios) == 1 || len(wording.StrategyNames(r)) > 1 || len(wording.OwnLocks(r)) == 0
+}
+
 // tallies counts the scenarios of each lock by result.
-func (t *terminal) tallies(r Results, locks []string) {
+func (t *printer) tallies(r results.Results, locks []string) {
 	rows := [][]string{t.row(dim, "worst result")}
 	var tallies []wording.Tally
 	for _, lock := range locks {

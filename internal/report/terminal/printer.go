@@ -1,12 +1,10 @@
-package reports
+package terminal
 
 import (
 	"cmp"
 	"io"
-	"os"
+	"regexp"
 	"strings"
-
-	"golang.org/x/term"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -14,29 +12,16 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// TerminalOptions says what to write for a terminal.
-type TerminalOptions struct {
-	Width   int    // columns; 0 means no limit
-	Colour  bool   // ANSI colours
-	Details bool   // show every scenario in full: all properties, waiting times and steps
-	Dir     string // the result folder, which holds the histories; without it there are no steps
-	Steps   bool   // begin with all steps of each lock's first violation
-	Exit    bool   // the verdict is the program's exit code, and the last line names that code
+// Options has the fields of reports.TerminalOptions, which documents them.
+type Options struct {
+	Width           int
+	Colour, Details bool
+	Dir             string
+	Steps, Exit     bool
 }
 
-// TerminalFor returns the options that suit w. Only a terminal has a width and colours.
-// NO_COLOR and TERM=dumb turn the colours off.
-func TerminalFor(w io.Writer) TerminalOptions {
-	f, ok := w.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return TerminalOptions{}
-	}
-	o := TerminalOptions{Colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
-	if w, _, err := term.GetSize(int(f.Fd())); err == nil {
-		o.Width = w
-	}
-	return o
-}
+// DefaultWidth is the width of output that goes to a file or a pipe.
+const DefaultWidth = 100
 
 // tone is the ANSI code of a colour or a weight.
 type tone string
@@ -60,9 +45,9 @@ var harmTones = map[check.Harm]tone{
 	check.OK: good, wording.Unknown: strong, wording.NotApplicable: dim,
 }
 
-// terminal collects the lines of a report.
-type terminal struct {
-	o   TerminalOptions
+// printer collects the lines of a report.
+type printer struct {
+	o   Options
 	out strings.Builder
 }
 
@@ -73,69 +58,74 @@ const (
 )
 
 // line writes a line, and wraps it if it is too wide.
-func (t *terminal) line(parts ...string) {
+func (t *printer) line(parts ...string) {
 	t.out.WriteString(text.Wrap(strings.Join(parts, ""), t.o.Width, 4, "") + "\n")
 }
 
-// hang writes a text after a lead, and aligns wrapped lines with the text.
-func (t *terminal) hang(lead, what string) {
-	t.out.WriteString(text.Wrap(lead+what, t.o.Width, text.Width(lead), "") + "\n")
+// hang writes a text after a lead, and aligns wrapped lines with the text. Code in backquotes stays on
+// one line, because people copy it.
+func (t *printer) hang(lead, what string) {
+	const glue = "\x00" // no text has it, because text.OneLine removes control characters
+	what = quotedCode.ReplaceAllStringFunc(what, func(code string) string { return strings.ReplaceAll(code, " ", glue) })
+	t.out.WriteString(strings.ReplaceAll(text.Wrap(lead+what, t.o.Width, text.Width(lead), ""), glue, " ") + "\n")
 }
 
-// command is like hang, but a shell can still read the wrapped lines.
-func (t *terminal) command(lead, command string) {
-	t.out.WriteString(text.Wrap(lead+text.OneLine(command), t.o.Width, text.Width(lead), ` \`) + "\n")
+var quotedCode = regexp.MustCompile("`[^`]+`")
+
+// command writes a text that people copy or search for, so it stays on one line.
+func (t *printer) command(lead, command string) {
+	t.out.WriteString(lead + text.OneLine(command) + "\n")
 }
 
 // list writes names after a lead.
-func (t *terminal) list(lead string, names []string) {
+func (t *printer) list(lead string, names []string) {
 	line := lead + text.OneLine(wording.Some(names))
 	t.out.WriteString(text.Wrap(line, cmp.Or(t.o.Width, listWidth), text.Width(lead), "") + "\n")
 }
 
 // gap ends a paragraph, unless none has begun.
-func (t *terminal) gap() {
+func (t *printer) gap() {
 	if out := t.out.String(); out != "" && !strings.HasSuffix(out, "\n\n") {
 		t.line()
 	}
 }
 
-func (t *terminal) dim(s string) string { return t.paint(dim, s) }
+func (t *printer) dim(s string) string { return t.paint(dim, s) }
 
-func (t *terminal) strong(s string) string { return t.paint(strong, text.OneLine(s)) }
+func (t *printer) strong(s string) string { return t.paint(strong, text.OneLine(s)) }
 
-func (t *terminal) label(s string) string { return pad(t.dim(s), labelWidth) }
+func (t *printer) label(s string) string { return pad(t.dim(s), labelWidth) }
 
 func pad(s string, width int) string { return s + strings.Repeat(" ", max(width-text.Width(s), 0)) }
 
 // harm returns the word for a harm in its colour.
-func (t *terminal) harm(h check.Harm) string { return t.paint(harmTones[h], h.String()) }
+func (t *printer) harm(h check.Harm) string { return t.paint(harmTones[h], h.String()) }
 
 // verdict writes the headline of the results, with the mark of their verdict.
-func (t *terminal) verdict(r Results) {
+func (t *printer) verdict(r results.Results) {
 	g, sentence := wording.Headline(r)
 	t.headline(wording.Mark(g, r.Verdict), sentence)
 }
 
-func (t *terminal) headline(g results.Guarantee, sentence string) {
+func (t *printer) headline(g results.Guarantee, sentence string) {
 	tones := map[results.Guarantee]tone{results.Holds: good, results.Broken: harm, results.Unclear: warn}
 	t.line(strings.TrimPrefix(t.paint(tones[g], wording.LeadSign(g))+" ", " "), t.strong(sentence))
 }
 
-func (t *terminal) paint(code tone, s string) string {
+func (t *printer) paint(code tone, s string) string {
 	if code == plain || !t.o.Colour || s == "" {
 		return s
 	}
 	return "\x1b[" + string(code) + "m" + s + "\x1b[0m"
 }
 
-func (t *terminal) flush(w io.Writer) error {
+func (t *printer) flush(w io.Writer) error {
 	_, err := io.WriteString(w, t.out.String())
 	return err
 }
 
 // row paints the entries of a table, and makes each safe for a terminal.
-func (t *terminal) row(code tone, texts ...string) []string {
+func (t *printer) row(code tone, texts ...string) []string {
 	return wording.Map(texts, func(s string) string { return t.paint(code, text.OneLine(s)) })
 }
 
@@ -151,7 +141,7 @@ type table struct {
 }
 
 // table writes each block of a table as a paragraph.
-func (t *terminal) table(grid table) {
+func (t *printer) table(grid table) {
 	fixed, lines := make([]string, len(grid.rows)), make([]string, len(grid.rows))
 	endBlock := func() {
 		for i, line := range lines {

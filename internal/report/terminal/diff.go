@@ -1,4 +1,4 @@
-package reports
+package terminal
 
 import (
 	"fmt"
@@ -11,8 +11,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// DiffMarkdown writes a diff of [results.Compare] for a pull request's comment: a summary, then a row for each
-// changed cell. Cells that got worse come first.
+// DiffMarkdown implements reports.DiffMarkdown.
 func DiffMarkdown(w io.Writer, d results.Diff) error {
 	var out strings.Builder
 	fmt.Fprintf(&out, "**%s**\n", diffSentence(d))
@@ -36,9 +35,9 @@ func DiffMarkdown(w io.Writer, d results.Diff) error {
 	return err
 }
 
-// TerminalDiff writes what changed since the named baseline.
-func TerminalDiff(w io.Writer, baseline string, d results.Diff, o TerminalOptions) error {
-	t := terminal{o: o}
+// Diff implements reports.TerminalDiff.
+func Diff(w io.Writer, baseline string, d results.Diff, o Options) error {
+	t := printer{o: o}
 	missing, verdict := d.Count(results.Removed), d.Verdict()
 	d.Cells = slices.DeleteFunc(slices.Clone(d.Cells), func(c results.CellDiff) bool { return c.Change == results.Removed })
 	t.line()
@@ -165,7 +164,7 @@ func cellText(s *results.Strategy) string {
 
 // diffNotes lists other differences that may explain the changes.
 func diffNotes(d results.Diff, name func(string) string) (notes []string) {
-	version := func(r Results) string {
+	version := func(r results.Results) string {
 		if r.Made == nil {
 			return "unknown"
 		}

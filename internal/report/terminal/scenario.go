@@ -1,4 +1,4 @@
-package reports
+package terminal
 
 import (
 	"fmt"
@@ -11,12 +11,14 @@ import (
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // scenario writes the results of a single scenario: a line for each lock, then the defects of the
 // user's lock, or the violation that the page features and its fix.
-func (t *terminal) scenario(r Results) {
+func (t *printer) scenario(r results.Results) {
 	sc := r.Scenarios[0]
 	t.line(t.strong(sc.Name+":"), " ", text.OneLine(sc.Summary))
 	t.verdict(r)
@@ -44,14 +46,17 @@ func (t *terminal) scenario(r Results) {
 	}
 	t.gap()
 	for _, s := range sc.Strategies {
-		if !listed(s) {
+		if !wording.IsOwn(s.Name) && !listed(s) {
 			continue
 		}
 		v := wording.ReviewOf(r, s.Name)
+		if t.obstacle(v); !listed(s) {
+			continue
+		}
 		if len(sc.Strategies) > 1 {
 			t.line(t.strong(s.Name + " has " + v.DefectCount()))
 		}
-		t.defects(v, true)
+		t.defects(v)
 		t.accept(v)
 	}
 	sc.Strategies = slices.DeleteFunc(slices.Clone(sc.Strategies), listed)
@@ -73,7 +78,7 @@ func (t *terminal) scenario(r Results) {
 }
 
 // details writes a scenario's setup, and a table of everything that was counted for each lock.
-func (t *terminal) details(sc results.Scenario) {
+func (t *printer) details(sc results.Scenario) {
 	t.line(t.strong(sc.Name+":"), " ", text.Count(sc.Clients, "client"), ", lease ", wording.ExactMillis(sc.LeaseMS))
 	if sc.Client != "" {
 		t.hang(t.label("client"), text.OneLine(sc.Client))
@@ -108,7 +113,7 @@ func (t *terminal) details(sc results.Scenario) {
 	t.table(table{rows: rows, fixed: 1, right: true})
 }
 
-func (t *terminal) runsWith(s results.Strategy, property string) string {
+func (t *printer) runsWith(s results.Strategy, property string) string {
 	switch v := s.Violations[property]; {
 	case v.Count > 0:
 		return t.paint(harmTones[check.HarmOf(property)], text.Number(v.Count)+" ("+text.Number(v.Runs)+")")
@@ -122,7 +127,7 @@ func (t *terminal) runsWith(s results.Strategy, property string) string {
 
 // recorded loads the run of a cell's first violation. It returns nil if there is no such
 // history; [Write] reports a history that cannot be read.
-func (t *terminal) recorded(s results.Strategy) *evidence.Run {
+func (t *printer) recorded(s results.Strategy) *evidence.Run {
 	if t.o.Dir == "" {
 		return nil
 	}
@@ -133,7 +138,7 @@ func (t *terminal) recorded(s results.Strategy) *evidence.Run {
 }
 
 // allSteps prints each lock's first violation in full.
-func (t *terminal) allSteps(sc results.Scenario) {
+func (t *printer) allSteps(sc results.Scenario) {
 	for _, s := range sc.Strategies {
 		f := s.FirstViolation
 		if f == nil {
@@ -152,7 +157,7 @@ func (t *terminal) allSteps(sc results.Scenario) {
 }
 
 // outline prints a cell's first violation in a few lines, unless it was printed in full.
-func (t *terminal) outline(title string, s results.Strategy) {
+func (t *printer) outline(title string, s results.Strategy) {
 	if t.o.Steps || t.o.Details {
 		return
 	}
@@ -177,12 +182,12 @@ func (t *terminal) outline(title string, s results.Strategy) {
 	}
 }
 
-func (t *terminal) damage(lead string, d narrate.Damage) {
+func (t *printer) damage(lead string, d narrate.Damage) {
 	t.hang(lead, t.paint(harmTones[d.Harm], text.OneLine(d.Text)))
 }
 
 // note writes a remark on a cell, and below it the command that shows it.
-func (t *terminal) note(code tone, head, what, replay string) {
+func (t *printer) note(code tone, head, what, replay string) {
 	t.line(t.paint(code, text.OneLine(head)+":"), " ", text.OneLine(what))
 	if replay != "" {
 		t.command("    ", replay)
@@ -190,7 +195,7 @@ func (t *terminal) note(code tone, head, what, replay string) {
 }
 
 // problems writes why a cell fails or is unknown. It does not repeat the footer's replay command.
-func (t *terminal) problems(s results.Strategy, head, footerReplay string, stacks bool) {
+func (t *printer) problems(s results.Strategy, head, footerReplay string, stacks bool) {
 	if why := wording.UnknownText(s); why != "" {
 		t.note(warn, "? "+head, why, "")
 	}
@@ -216,20 +221,26 @@ func (t *terminal) problems(s results.Strategy, head, footerReplay string, stack
 	}
 }
 
-// joinMismatches merges mismatches that differ only in the property:
+// joinMismatches merges the forbidden properties that the same runs have violated:
 // "overlap, stale-write must not happen, but did in 20 of 20 runs".
-func joinMismatches(s results.Strategy) (all []results.Mismatch) {
-	for _, m := range s.Mismatches {
-		m.Text = wording.MismatchText(s, m)
-		what, isProperty := strings.CutPrefix(m.Text, m.Property+" ")
-		i := slices.IndexFunc(all, func(o results.Mismatch) bool {
-			return isProperty && o.Replay == m.Replay && strings.HasSuffix(o.Text, " "+what)
-		})
-		if i < 0 {
-			all = append(all, m)
-			continue
-		}
-		all[i].Text = strings.TrimSuffix(all[i].Text, " "+what) + ", " + m.Property + " " + what
+func joinMismatches(s results.Strategy) []results.Mismatch {
+	type runs struct {
+		count  int
+		first  uint64
+		single string // the property of a mismatch that stays by itself
 	}
-	return all
+	alike := wording.GroupBy(s.Mismatches, func(m results.Mismatch) runs {
+		if count := s.Violations[m.Property].Runs; m.Want == string(scenarios.None) && count > 0 {
+			return runs{count: count, first: m.Seed}
+		}
+		return runs{single: m.Property}
+	})
+	return wording.Map(alike, func(all []results.Mismatch) results.Mismatch {
+		m := all[0]
+		if m.Text = wording.MismatchText(s, m); len(all) > 1 {
+			properties := wording.Map(all, func(m results.Mismatch) string { return m.Property })
+			m.Text = verdict.ForbiddenText(strings.Join(properties, ", "), s.Violations[m.Property].Runs, s.Runs, m.Seed)
+		}
+		return m
+	})
 }

@@ -1,0 +1,151 @@
+package terminal
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Review returns the review of one lock for go test: its headline, and all that the command line says of it.
+func Review(v wording.Review, o Options) string {
+	t := printer{o: o}
+	t.line(v.Headline())
+	t.gap()
+	t.review(v)
+	t.advice(v, "")
+	return strings.TrimRight(t.out.String(), "\n")
+}
+
+// review writes the defects of a lock and how to accept them, or else the risks that remain.
+func (t *printer) review(v wording.Review) {
+	t.obstacle(v)
+	t.defects(v)
+	if v.Obstacle() != "" && !t.o.Details {
+		return // the rest only follows from it
+	}
+	for _, g := range v.Groups() {
+		if g.Fails || t.o.Details || v.Passes() && !g.Detail {
+			t.group(g)
+		}
+	}
+	t.accept(v)
+}
+
+func (t *printer) obstacle(v wording.Review) {
+	for line := range strings.Lines(v.Obstacle()) {
+		t.line(t.paint(warn, text.OneLine(strings.TrimSpace(line))))
+	}
+	t.gap()
+}
+
+// advice writes a labelled line for each remark on a lock. lead begins each, if several locks ran.
+func (t *printer) advice(v wording.Review, lead string) {
+	for _, note := range v.Advice(t.o.Details) {
+		t.hang(t.label(note.Label), text.OneLine(lead+note.Text))
+	}
+}
+
+// provedDefects is how many proofs fit on a screen beside the other defects.
+const provedDefects = 2
+
+// defects writes one line that begins with its place for each defect. Serious ones get their fix, and the
+// first of them their proof.
+func (t *printer) defects(v wording.Review) {
+	explained, listed := v.Serious(), v.Minor()
+	all := t.o.Details || v.OneScenario()
+	if all {
+		explained, listed = append(explained, listed...), nil
+	}
+	if slices.ContainsFunc(explained, func(d results.Defect) bool { return len(d.Proof.Outline) > 0 }) {
+		t.hang("", t.dim(wording.ProofKey))
+		t.gap()
+	}
+	for i, d := range explained {
+		t.defect(v, d, all || i < provedDefects)
+		t.gap()
+	}
+	if len(listed) > 0 {
+		t.line(t.strong(wording.MinorHeading))
+	}
+	for _, d := range listed {
+		t.line(text.OneLine(wording.DefectLine(d)))
+		t.consequences(v, d)
+	}
+	if len(listed) > 0 || !all && len(explained) > provedDefects {
+		t.line(t.dim(wording.MoreProofs))
+	}
+	t.gap()
+}
+
+func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
+	title := wording.DefectLine(d)
+	if t.o.Details || d.Kind == string(cause.Limit) {
+		title = wording.DefectTitle(d)
+	}
+	t.line(t.paint(harmTones[check.Harm(d.Harm)], text.OneLine(title)))
+	label := func(name string) string { return gap + t.label(name+":") }
+	if withProof {
+		for _, step := range v.Proof(d) {
+			t.hang(gap+t.dim(step.Time), step.Text)
+		}
+		t.hang(label("cause"), wording.CauseText(d))
+	}
+	for _, note := range v.Fixes(d) {
+		t.hang(label(note.Label), note.Text)
+	}
+	if withProof {
+		t.command(label("replay"), d.Proof.Replay)
+	}
+	t.consequences(v, d)
+}
+
+func (t *printer) consequences(v wording.Review, d results.Defect) {
+	for _, other := range v.Consequences(d) {
+		t.line(text.OneLine(wording.ConsequenceLine(other)))
+	}
+}
+
+// accept writes the line that accepts the open defects.
+func (t *printer) accept(v wording.Review) {
+	const most = 20 // a longer list is of no use: nearly every scenario fails
+	switch where, line := v.AcceptLine(); {
+	case line == "":
+	case len(v.ToAccept()) > most && !t.o.Details:
+		t.line("Fix the first defect, and test again. -v prints the line that accepts all this.")
+	default:
+		t.line(t.strong(where + ":"))
+		t.command(gap, line)
+	}
+	t.gap()
+}
+
+// group writes the rows of a group that say more than the headline does.
+func (t *printer) group(g wording.Group) {
+	rows := slices.DeleteFunc(g.Rows, func(row wording.Row) bool { return row.Harm == check.OK })
+	if len(rows) > 0 {
+		t.line(t.strong(g.Heading + ":"))
+	}
+	for _, row := range rows {
+		said := row.Text
+		switch {
+		case row.Harm == wording.Unknown:
+			said += " (" + wording.Some(row.Scenarios) + ")"
+		case g.Fails || g.Detail || t.o.Details:
+			said += " (" + wording.Few(row.Scenarios) + ")"
+		}
+		if row.Name == "" {
+			t.hang(gap, text.OneLine(strings.TrimSpace(said)))
+			continue
+		}
+		t.line(gap, t.paint(harmTones[row.Harm], text.OneLine(row.Name)), ": ", text.OneLine(said))
+		if row.Help != "" {
+			t.hang(gap+gap+t.dim("what helps: "), text.OneLine(row.Help))
+		}
+	}
+	t.gap()
+}

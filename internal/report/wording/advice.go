@@ -1,0 +1,156 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Advice returns the remarks that follow the defects or the risks of a lock. details adds the statistics.
+func (v Review) Advice(details bool) (notes []Note) {
+	add := func(label string, texts ...string) {
+		for _, said := range texts {
+			if said != "" {
+				notes = append(notes, Note{label, said})
+			}
+		}
+	}
+	switch {
+	case v.alone: // its headline says what it has tried
+	case details:
+		add("tested", v.ScenarioCounts())
+	case v.Passes() && !v.OneScenario():
+		add("tested", v.extent())
+	}
+	if v.Sweep != nil && !v.alone && (details || v.sweepUnknown || len(v.Open) == 0 && isCutShort(*v.Sweep)) {
+		add("swept", SweepText(*v.Sweep))
+	}
+	if !v.OneScenario() && (details || len(v.Open) == 0) {
+		add("gap", v.untested()...)
+	}
+	if !v.Passes() && !details && len(v.acceptedRows()) > 0 {
+		add("note", "already accepted: "+strings.Join(Map(v.acceptedRows(), func(r Row) string { return r.Name }), ", "))
+	}
+	add("note", v.longLease(), v.GoneText())
+	add("note", v.Remarks...)
+	if IsOwn(v.Lock) {
+		add("seen", v.Seen())
+	}
+	return notes
+}
+
+// extent says in short what has been tried.
+func (v Review) extent() string {
+	scenarios := slices.DeleteFunc(ScenariosOf(v.items), func(name string) bool {
+		_, swept := sweep.Parse(name)
+		return swept || slices.Contains(v.Skipped, name)
+	})
+	said := text.Count(len(scenarios), "scenario")
+	if v.Sweep != nil {
+		said += ", and " + judgedOf(v.Sweep.Singles(), "single fault", false) + " at the lock's Redis messages"
+	}
+	if len(v.Skipped) > 0 {
+		said += "; " + text.Number(len(v.Skipped)) + " more cannot test this lock (-v says why)"
+	}
+	return said
+}
+
+// isCutShort reports whether a sweep has left out more than repeated messages.
+func isCutShort(s results.Sweep) bool {
+	gaveUp := slices.ContainsFunc(s.Workloads, func(w results.SweptWorkload) bool { return w.GivenUp != "" })
+	return gaveUp || s.Pairs != nil || s.Singles()[results.SweptUnknown] > 0
+}
+
+// untested says what the scenarios could not do or check.
+func (v Review) untested() (remarks []string) {
+	tested := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Guarantee == results.NotApplicable })
+	for _, about := range []func(results.Strategy) string{LimitText, UnjudgedText} {
+		for _, items := range GroupBy(tested, func(i Item) string { return about(i.Cell) }) {
+			if remark := about(items[0].Cell); remark != "" {
+				remarks = append(remarks, remark+" ("+inScenarios(ScenariosOf(items))+")")
+			}
+		}
+	}
+	return remarks
+}
+
+func inScenarios(names []string) string {
+	if len(names) == 1 {
+		return "scenario " + names[0]
+	}
+	return Few(names)
+}
+
+// longLease warns that the lock's long lease kept scenarios from testing it, or returns "".
+func (v Review) longLease() string {
+	missed := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Missed() != story.LongLease })
+	if len(missed) == 0 {
+		return ""
+	}
+	return "the lock's lease is too long for " + text.Count(len(missed), "scenario") + ", so mistakes may be hidden; pass " + v.form().lease + " to the lock"
+}
+
+// declaration returns what to declare if the lock only seems to have a defect, or "". A declaration turns
+// checks off, so the probe must have seen that the lock is of that kind.
+func (v Review) declaration(defect string) string {
+	form, t := v.form(), v.Probed
+	switch {
+	case !IsOwn(v.Lock):
+	case defect == "lease-rounded-down" && form.roundUp != "":
+		return "if the lock takes whole seconds, round up: " + form.roundUp
+	case defect == "release-hides-loss" && form.silentRelease != "" && (v.live || t != nil && t.MuteRelease): // live mode does not probe that
+		return "if your release has no result, " + form.add(form.silentRelease)
+	case defect == "release-leaves-key" && form.claim != "" && t != nil && t.NeverFrees && !t.Renews:
+		return "if the key stays on purpose until it expires, " + form.add(form.claim)
+	}
+	return ""
+}
+
+// Seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.
+func (v Review) Seen() string {
+	t, form := v.Probed, v.form()
+	if t == nil || t.Barred != "" { // without a holder, it has shown nothing
+		return ""
+	}
+	if t.SharedClient {
+		return "all clients share one Redis client"
+	}
+	var parts []string
+	add := func(so bool, part string) {
+		if so {
+			parts = append(parts, part)
+		}
+	}
+	key, lease := "its key", "the lease that it is given"
+	if t.Key != "" {
+		key = fmt.Sprintf("its key %.80q", t.Key)
+	}
+	if t.Fixed {
+		lease = text.Duration(time.Duration(t.Lease)) + ", whatever lease it is given"
+	} else if t.Lease > 0 {
+		lease = text.Duration(time.Duration(t.Lease)) + " when it is given a lease of " + text.Duration(history.ProbeLease)
+	}
+	scaled := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Scaled })
+	add(t.Database > 0, fmt.Sprintf("it uses database %d", t.Database))
+	add(t.Keyed && !t.Endless, key+" lives for "+lease)
+	add(scaled, "the built-in scenarios are scaled to a lease of "+text.Duration(time.Duration(cmp.Or(t.Declared, t.Lease))))
+	add(t.RoundsDown, "it cuts the lease to whole seconds (lease-rounded-down)")
+	add(t.Endless, key+" has no expiry")
+	add(!t.Keyed, "no single key shows its holder")
+	add(t.Renews, "it renews")
+	add(t.NeedsContext, "it renews only while "+form.acquireLives)
+	add(!t.Renews && !t.NeedsContext, "it never renewed")
+	add(t.OwnClock, "it sends its own time to Redis, so it depends on synchronised clocks unless that is only a name"+form.testClock)
+	add(t.Signals, "it notifies a holder that has lost the lock")
+	add(t.Waits, "its acquire waits")
+	add(t.Tries, "its acquire never waited, so simrun did the retrying")
+	return strings.Join(parts, "; ")
+}

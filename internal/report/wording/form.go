@@ -1,0 +1,66 @@
+package wording
+
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+)
+
+// lockForm has the words for one way in which users bring their lock. A field is empty if that form has no
+// such setting.
+type lockForm struct {
+	place                         string // where its settings stand
+	permits, claim, silentRelease string // settings, as they are written there
+	key, lease                    string // what simrun gives to the lock
+	roundUp                       string // the lease in whole seconds
+	checkAcquire                  string // what to look at if nobody gets the lock
+	acquireLives                  string // completes "it renews only while"
+	testClock                     string // how to test a lock that reads a clock
+}
+
+var (
+	goStrategy = lockForm{
+		place: "Strategy", permits: "Permits: N", claim: "Claim: true", silentRelease: "SilentRelease: true",
+		key: "Env.Key", lease: "Env.Lease", roundUp: "int(math.Ceil(e.Lease.Seconds()))",
+		checkAcquire: "Check Methods.Lock or TryLock: it must return nil once it holds the lock. Do must call work.",
+		acquireLives: "the context of Lock lives (if that is meant, set Methods.KeepContext)",
+		testClock:    " (pass it Env.Now to test that)",
+	}
+	pythonAdapter = lockForm{
+		place: "options", permits: `"permits": N`, claim: `"claim": True`, silentRelease: `"silent_release": True`,
+		key: "env.key", lease: "env.lease", roundUp: "math.ceil(env.lease)",
+		checkAcquire: "Check the adapter's acquire: it must report success once it holds the lock.",
+		acquireLives: "its acquire is not cancelled",
+	}
+	nodeAdapter = lockForm{
+		place: "options", permits: "permits: N", claim: "claim: true", silentRelease: "silentRelease: true",
+		key: "env.key", lease: "env.lease", roundUp: "Math.ceil(env.lease / 1000)",
+		checkAcquire: pythonAdapter.checkAcquire,
+		acquireLives: pythonAdapter.acquireLives,
+	}
+	lockSpec = lockForm{
+		place: "the lock spec", permits: "permits: N", claim: "claim: true", key: "KEY", lease: "LEASE",
+		checkAcquire: "Check the steps of acquire, and the replies that they expect.",
+		acquireLives: pythonAdapter.acquireLives,
+	}
+	workerProgram = lockForm{
+		place: "the field lock of the worker's answer to start", permits: `"permits": N`, key: "the request's key", lease: "the request's lease_ms",
+		checkAcquire: "Check the worker's answer to acquire.",
+		acquireLives: pythonAdapter.acquireLives,
+	}
+)
+
+func (f lockForm) add(setting string) string { return "add to " + f.place + ": " + setting }
+
+func (v Review) form() lockForm {
+	switch language := history.LanguageOf(v.Lock); {
+	case v.worker:
+		return workerProgram
+	case language == history.Python:
+		return pythonAdapter
+	case language == history.Node:
+		return nodeAdapter
+	case lockinfo.IsSpecPath(v.Lock):
+		return lockSpec
+	}
+	return goStrategy
+}

@@ -1,0 +1,90 @@
+package wording
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Risk is a limit that the runs of a lock have shown: no fix of the lock removes it.
+type Risk struct {
+	Name       string
+	Harm       check.Harm // the worst
+	Scenarios  []string
+	Help       string // as it applies to this lock
+	BreaksRule bool   // a rule of the application broke
+}
+
+// addRisks notes the limits behind a violation that passes.
+func (v *Review) addRisks(item Item, x results.Explanation) {
+	harm := check.HarmOf(x.Property)
+	for _, why := range x.Causes {
+		if why.Kind != string(cause.Limit) {
+			continue
+		}
+		i := slices.IndexFunc(v.Risks, func(r Risk) bool { return r.Name == why.Name })
+		if i < 0 {
+			i, v.Risks = len(v.Risks), append(v.Risks, Risk{Name: why.Name, Harm: harm, Help: RepairText(item.Cell, why.Name)})
+		}
+		r := &v.Risks[i]
+		if harm.Compare(r.Harm) < 0 {
+			r.Harm = harm
+		}
+		r.Scenarios = slices.Compact(append(r.Scenarios, item.Scenario))
+		r.BreaksRule = r.BreaksRule || x.Property == check.BrokenRule
+	}
+}
+
+// riskGroups sorts the risks by who can avoid them, and by whether they have harmed the data.
+func (v Review) riskGroups() []Group {
+	harmful := Group{Heading: "Known risks that led to wrong data in these runs"}
+	harmless := Group{Heading: "Known risks that did not harm the data in these runs"}
+	callers := Group{Heading: "Mistakes that callers must avoid; simrun made them on purpose, and did not find them in your code"}
+	for _, r := range v.Risks {
+		entry, _ := cause.Lookup(r.Name)
+		row := Row{Harm: r.Harm, Name: r.Name, Text: entry.Harm, Help: r.Help, Scenarios: r.Scenarios}
+		if r.BreaksRule {
+			row.Text += "; this broke your rule"
+		}
+		switch {
+		case entry.ByCaller:
+			row.Text += wrongDataRemark(r.Harm)
+			callers.Rows = append(callers.Rows, row)
+		case r.Harm == check.WrongData:
+			harmful.Rows = append(harmful.Rows, row)
+		default:
+			harmless.Rows = append(harmless.Rows, row)
+		}
+	}
+	return []Group{harmful, harmless, callers}
+}
+
+func wrongDataRemark(h check.Harm) string {
+	if h == check.WrongData {
+		return "; this led to wrong data"
+	}
+	return ""
+}
+
+// remains says in a few words what a pass does not rule out, or returns "".
+func (v Review) remains() string {
+	wrongData := slices.ContainsFunc(v.Risks, func(r Risk) bool { return r.Harm == check.WrongData }) ||
+		slices.ContainsFunc(v.Accepted, func(d results.Defect) bool { return check.Harm(d.Harm) == check.WrongData })
+	switch {
+	case wrongData:
+		return ", but data went wrong in some runs"
+	case len(v.Risks) > 0:
+		return ", but known risks remain"
+	}
+	return ""
+}
+
+// LimitKind names the kind of a limit for people.
+func LimitKind(name string) string {
+	if entry, _ := cause.Lookup(name); entry.ByCaller {
+		return "a caller's mistake"
+	}
+	return "a known risk"
+}

@@ -1,0 +1,33 @@
+package gotest
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// alwaysStalls reports whether further scenarios would only cost time: each stall takes seconds.
+func alwaysStalls(judged []results.Scenario) bool {
+	const enough = 3
+	ran := func(sc results.Scenario) bool { return !verdict.Stalls(sc.Strategies[0]) }
+	return len(judged) >= enough && !slices.ContainsFunc(judged, ran)
+}
+
+// churns reports whether so many scenarios have ended in a flood or a livelock that the others would
+// use up the timeout.
+func churns(judged []results.Scenario) bool {
+	const enough = 3
+	n := 0
+	for _, sc := range judged {
+		cell := sc.Strategies[0]
+		floods := slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == check.Flood })
+		if (floods && cell.Verdict != results.Pass) || slices.Contains(wording.Blamed(cell), cause.Livelock) {
+			n++
+		}
+	}
+	return n >= enough
+}
