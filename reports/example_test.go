@@ -46,5 +46,5 @@ func ExampleRead() {
 	// watchdog  ✓ ok in 100 runs                        0        0         –       0         –
 	//
 	// fix     it is not known whether another lock avoids this
-	// verdict a comparison of built-in locks: as expected, 1 of 2 locks is not safe here
+	// verdict a comparison: each built-in lock did what is expected of it, safe or not
 }

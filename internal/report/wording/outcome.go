@@ -68,7 +68,7 @@ func whyRunFails(r results.Results) string {
 
 // whyBuiltinsFail gives no advice, because these locks are not the user's to fix.
 func whyBuiltinsFail(r results.Results, locks []string) string {
-	said := Subject(locks, "fails", "fail") + " because of a defect"
+	said := Subject(locks, "has", "have") + " defects"
 	if slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool { return sc.ChangedBy != "" }) {
 		return said + " that these settings expose"
 	}
@@ -98,7 +98,7 @@ func whyRunPasses(r results.Results) string {
 	case expected && isComparison(r):
 		return "a comparison: each built-in lock did what is expected of it, safe or not"
 	case expected:
-		return checksOf(r) + " pass: as expected, " + brokenLocks(r)
+		return checksOf(r) + " pass: each violation is one that a scenario expects"
 	case named:
 		said = checksOf(r) + " pass: as expected, no lock broke"
 	}
@@ -111,14 +111,3 @@ func whyRunPasses(r results.Results) string {
 	return said
 }
 
-func brokenLocks(r results.Results) string {
-	where := " not safe here"
-	if len(r.Scenarios) > 1 {
-		where = " broken in some scenarios"
-	}
-	count, locks := guarantees(r)
-	if locks == 1 {
-		return StrategyNames(r)[0] + " is" + where
-	}
-	return locksAre(count[results.Broken], locks) + where
-}
