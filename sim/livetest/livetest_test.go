@@ -114,7 +114,7 @@ func TestSoundLocksPassLive(t *testing.T) {
 	for _, lock := range []string{"global", "mutex"} {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
-			expect(t, command(t, lock, "-like=token", "-scenarios=crash check-then-delete slow-grant flash-sale"), true, "scenarios done", "Seen: ")
+			expect(t, command(t, lock, "-like=token", "-scenarios=crash check-then-delete slow-grant flash-sale"), true, "scenarios done", "seen ")
 		})
 	}
 }

@@ -58,7 +58,7 @@ const provedDefects = 2
 func (t *printer) defects(v wording.Review) {
 	explained, listed := v.Serious(), v.Minor()
 	all := t.o.Details || v.OneScenario()
-	if all {
+	if all || len(explained) == 0 {
 		explained, listed = append(explained, listed...), nil
 	}
 	if slices.ContainsFunc(explained, func(d results.Defect) bool { return len(d.Proof.Outline) > 0 }) {
