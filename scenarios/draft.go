@@ -230,5 +230,5 @@ const textWidth = 80
 
 // wrap breaks s into lines that begin with indent.
 func wrap(s, indent string) string {
-	return text.Wrap(indent+strings.Join(strings.Fields(s), " "), textWidth, len(indent), "")
+	return text.Wrap(indent+strings.Join(strings.Fields(s), " "), textWidth, len(indent))
 }

@@ -76,7 +76,7 @@ func (s *Scenario) keys() []key {
 			"`{stuck: 5s}`: the time allowed for late-notice, stuck, starved, orphan"},
 		{"faults", none, custom(s.readFaults, s.writeFaults), "what goes wrong, and when"},
 		{"happens", none, custom(s.readHappens, func() string { return writeList(s.Happens, inFlow) }), "`[taken-over]`: the events that the scenario requires"},
-		{"allow", none, custom(s.readAllow, func() string { return writeList(s.Allow, inFlow) }), "`[lost-key]`: the inherent limits that excuse a lock from an inherited `none`"},
+		{"allow", none, custom(s.readAllow, func() string { return writeList(s.Allow, inFlow) }), "`[lost-key]`: the known risks that excuse a lock from an inherited `none`"},
 		{"expect", otherwise("a defect fails"), custom(s.readExpect, s.writeExpect), "strategy → property → how many runs show it"},
 	}
 }

@@ -72,7 +72,7 @@ func forbid(x results.Explanation) {
 	}
 }
 
-// harmlessAtLimit is true for a rollback, which is how a sound lock responds to an inherent limit.
+// harmlessAtLimit is true for a rollback, which is how a sound lock responds to a known risk.
 func harmlessAtLimit(property string) bool { return property == check.Aborted }
 
 // Fails reports whether [Rule] has failed the lock for a violation.

@@ -46,7 +46,7 @@ type Env struct {
 	Transact func(key string, f func(record *any))
 	// Violated reports that a rule of your application is broken. The rule is a sentence such as "no
 	// order is charged twice", and the format says what happened. The test then fails for the defect
-	// "rule-no-order-is-charged-twice", unless an inherent limit or a defect of the lock explains it.
+	// "rule-no-order-is-charged-twice", unless a known risk or a defect of the lock explains it.
 	// It works in virtual time only.
 	Violated func(rule, format string, args ...any)
 	// Host lets simrun's own adapters for Python and Node take part in virtual time. A Go lock has no use for it.

@@ -36,7 +36,7 @@ type Env = adapter.Env
 // it gets its Redis from [Env], and time.Now, timers and deadlines are virtual.
 //
 // The test fails for each defect of the lock that [Strategy].Accept does not name, and for an
-// unknown result. Inherent limits pass. The test lists each defect once, with its steps, its
+// unknown result. Known risks pass. The test lists each defect once, with its steps, its
 // repair and the command that replays it.
 //
 // Test runs the calling test again in child processes, so a lock that panics or hangs
@@ -58,7 +58,7 @@ func Test(t *testing.T, s Strategy, scenarios ...string) {
 
 // Explore tries random schedules of faults on the lock for the real time d. Judging the
 // violations may take as long again. The test fails for each defect that the lock does
-// not accept, and prints a small scenario for it. Inherent limits are only logged.
+// not accept, and prints a small scenario for it. Known risks are only logged.
 //
 // If the folder testdata/explore exists, Explore keeps the useful scenarios there and
 // runs them first the next time. As with [Test], the lock runs in child processes.

@@ -24,7 +24,7 @@ var Catalogue = withServerNames([]*Entry{
 	&foreignKey,
 	&forbiddenCommand,
 
-	// Inherent limits.
+	// Known risks.
 	&lostKey,
 	&clockSkew,
 	&pausedHolder,

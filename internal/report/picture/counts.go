@@ -163,7 +163,7 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 	for i, m := range measures {
 		b := m.panel(v.scenarios)
 		b.X = left + step*float64(i)
-		panels, y = append(panels, b), max(y, m.heading(c, b.X, step-8, size))
+		panels, y = append(panels, b), max(y, m.heading(c, b.X, step-16, size))
 	}
 	for _, sc := range v.scenarios {
 		c.Line(0, y+6, width, y+6, 1, canvas.Rule)

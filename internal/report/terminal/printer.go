@@ -59,7 +59,7 @@ const (
 
 // line writes a line, and wraps it if it is too wide.
 func (t *printer) line(parts ...string) {
-	t.out.WriteString(text.Wrap(strings.Join(parts, ""), t.o.Width, 4, "") + "\n")
+	t.out.WriteString(text.Wrap(strings.Join(parts), t.o.Width, 4, "") + "\n")
 }
 
 // hang writes a text after a lead, and aligns wrapped lines with the text. Code in backquotes stays on
@@ -67,7 +67,7 @@ func (t *printer) line(parts ...string) {
 func (t *printer) hang(lead, what string) {
 	const glue = "\x00" // no text has it, because text.OneLine removes control characters
 	what = quotedCode.ReplaceAllStringFunc(what, func(code string) string { return strings.ReplaceAll(code, " ", glue) })
-	t.out.WriteString(strings.ReplaceAll(text.Wrap(lead+what, t.o.Width, text.Width(lead), ""), glue, " ") + "\n")
+	t.out.WriteString(strings.ReplaceAll(text.Wrap(lead+what, t.o.Width, text.Width(lead)), glue, " ") + "\n")
 }
 
 var quotedCode = regexp.MustCompile("`[^`]+`")
@@ -80,7 +80,7 @@ func (t *printer) command(lead, command string) {
 // list writes names after a lead.
 func (t *printer) list(lead string, names []string) {
 	line := lead + text.OneLine(wording.Some(names))
-	t.out.WriteString(text.Wrap(line, cmp.Or(t.o.Width, listWidth), text.Width(lead), "") + "\n")
+	t.out.WriteString(text.Wrap(line, cmp.Or(t.o.Width, listWidth), text.Width(lead)) + "\n")
 }
 
 // gap ends a paragraph, unless none has begun.

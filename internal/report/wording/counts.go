@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -356,19 +357,29 @@ func Lesson(sc results.Scenario) string {
 	}
 	fenced := locksThat(sc, func(s results.Strategy) bool { return s.RejectedWrites > 0 && HarmOf(s) == check.TwoInside })
 	if len(fenced) > 0 {
-		parts = append(parts, "the store refuses the late writes of "+text.List(fenced))
+		parts = append(parts, "the database refuses the late writes of "+text.List(fenced))
+	}
+	if repeating := locksThat(sc, lostItsCounter); len(repeating) > 0 {
+		parts = append(parts, "Redis loses the counter of "+text.List(repeating)+" too, so a fencing token repeats")
 	}
 	say(locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == NotApplicable }), "is not tested here", "are not tested here")
 	return strings.Join(parts, "; ")
 }
 
+// lostItsCounter reports whether a fencing token has failed to protect the data, because Redis gave it out twice.
+func lostItsCounter(s results.Strategy) bool {
+	return slices.ContainsFunc(s.Explained, func(x results.Explanation) bool {
+		return check.HarmOf(x.Property) == check.WrongData && slices.Contains(verdict.CauseNames(x), "lost-counter")
+	})
+}
+
 var lockDescriptions = map[string]string{
 	"naive":    "takes the lock for a fixed time (the lease) and never renews it",
-	"token":    "is naive, but deletes only its own key",
+	"token":    "is naive, but deletes the key only if it is still its own",
 	"watchdog": "renews the lease until the holder releases the lock",
 	"capped":   "renews the lease a limited number of times (the cap); when the next renewal is due, it makes the holder roll back",
-	"guarded":  "is a watchdog that also times the lease on its own clock",
-	"fenced":   "is a watchdog that also times the lease itself, and numbers its holders (fencing tokens), so that the store can refuse an earlier one",
+	"guarded":  "is a watchdog with a timer that stops the holder before an unrenewed lease ends",
+	"fenced":   "is a watchdog with a timer, and gives each holder a higher number from Redis (a fencing token), so that your database can refuse an earlier one",
 }
 
 // Describe describes a lock to a reader who does not know it. The text follows the lock's name.

@@ -76,9 +76,10 @@ func whyBuiltinsFail(r results.Results, locks []string) string {
 }
 
 func whyRunPasses(r results.Results) string {
-	var named, expected, excused, accepted, unknown bool
+	var tested, named, expected, excused, accepted, unknown bool
 	for _, s := range Cells(r) {
 		broken := s.Guarantee == results.Broken
+		tested = tested || s.Guarantee != results.NotApplicable
 		if Named(s) || lacksCauses(Item{Cell: s}) {
 			named, expected = true, expected || broken
 			continue
@@ -99,6 +100,8 @@ func whyRunPasses(r results.Results) string {
 		return "a comparison: each built-in lock did what is expected of it, safe or not"
 	case expected:
 		return checksOf(r) + " pass: each violation is one that a scenario expects"
+	case !tested:
+		said = "nothing was tested: no scenario applies, as expected"
 	case named:
 		said = checksOf(r) + " pass: as expected, no lock broke"
 	}
@@ -110,4 +113,3 @@ func whyRunPasses(r results.Results) string {
 	}
 	return said
 }
-

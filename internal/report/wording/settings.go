@@ -39,5 +39,5 @@ func capText(renewals int, renewMS float64) string {
 	if ms > float64((24 * time.Hour).Milliseconds()) { // as good as no cap
 		return said
 	}
-	return said + " (" + ExactMillis(ms) + ")"
+	return said + " (stops at " + ExactMillis(ms) + ")"
 }

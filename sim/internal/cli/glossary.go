@@ -38,7 +38,7 @@ func define(kind, name, meaning string, notes ...string) entry {
 	return entry{name, strings.Join(parts, "\n\n")}
 }
 
-func paragraph(s string) string { return text.Wrap(s, columns, 2, "") }
+func paragraph(s string) string { return text.Wrap(s, columns, 2) }
 
 func indented(lines string) string {
 	return "  " + strings.NewReplacer("\n\n", "\n\n  ", "\n", "\n  ").Replace(strings.TrimRight(lines, "\n"))
@@ -57,6 +57,9 @@ func describeCause(c cause.Entry) string {
 	switch c.Kind {
 	case cause.Limit:
 		title, repair, verdict = "Known risk "+c.Name, "What helps", "It fails a lock only if the scenario's expect forbids the violation."
+		if c.ByCaller {
+			title = "Caller's mistake " + c.Name
+		}
 	case cause.Unexplained:
 		title, verdict = "Unexplained", verdict+":SCENARIO"
 	}
@@ -66,13 +69,13 @@ func describeCause(c cause.Entry) string {
 		{"In Python", c.RepairIn(history.Python)}, {"In Node", c.RepairIn(history.Node)}, {"In a lock spec", c.SpecRepair},
 	} {
 		if p[1] != "" {
-			parts = append(parts, text.Wrap(p[0]+": "+p[1]+".", columns, 2, ""))
+			parts = append(parts, text.Wrap(p[0]+": "+p[1]+".", columns, 2))
 		}
 	}
 	if forms := quote.Of(c.Name); forms.Wrong != "" {
 		parts = append(parts, "Wrong, in Go:\n"+indented(forms.Wrong), "Right, from the lock in examples/forms:\n"+indented(forms.Right))
 	}
-	return strings.Join(append(parts, text.Wrap(verdict, columns, 2, "")), "\n\n")
+	return strings.Join(append(parts, text.Wrap(verdict, columns, 2)), "\n\n")
 }
 
 func lockEntries() (all []entry) {
@@ -148,7 +151,7 @@ func faultEntries() (all []entry) {
 	for _, s := range chaos.Specs() {
 		e := define("Fault", s.Name, s.Doc)
 		for _, p := range s.Params {
-			e.text += "\n" + text.Wrap("  "+p.Name+": "+p.Doc, columns, 4, "")
+			e.text += "\n" + text.Wrap("  "+p.Name+": "+p.Doc, columns, 4)
 		}
 		all = append(all, e)
 	}

@@ -52,7 +52,7 @@ const repeatedFlags = "If you repeat a flag that takes a list, the lists are joi
 func (v verb) help(program string) string {
 	help := text.Capital(v.summary) + ".\n"
 	if v.about != "" {
-		help += "\n" + text.Wrap(v.about, columns, 0, "") + "\n"
+		help += "\n" + text.Wrap(v.about, columns, 0) + "\n"
 	}
 	help += "\nusage:\n  " + v.line(program, v.usage) + "\n"
 	if v.example != "" {
@@ -61,7 +61,7 @@ func (v verb) help(program string) string {
 	rows, live := v.flagRows()
 	help += section("flags", rows) + section("flags for -mode live and -mode both", live)
 	if len(rows) > 1 {
-		help += "\n" + text.Wrap(repeatedFlags, columns, 0, "") + "\n"
+		help += "\n" + text.Wrap(repeatedFlags, columns, 0) + "\n"
 	}
 	return help + section("exit codes", append(v.exits.rows(), errorExits...))
 }
@@ -125,7 +125,7 @@ func twoColumns(rows [][2]string, width int) (out string) {
 		width = max(width, text.Width(r[0]))
 	}
 	for _, r := range rows {
-		out += text.Wrap(fmt.Sprintf("  %-*s  %s", width, r[0], r[1]), columns, min(width+4, columns/2), "") + "\n"
+		out += text.Wrap(fmt.Sprintf("  %-*s  %s", width, r[0], r[1]), columns, min(width+4, columns/2)) + "\n"
 	}
 	return out
 }

@@ -108,7 +108,7 @@ func saveLockFiles(e *env, dir string, leases []risk.Lease) error {
 }
 
 func riskText(r results.Risk) string {
-	paragraph := func(s string) string { return text.Wrap(text.OneLine(s), columns, 0, "") + "\n" }
+	paragraph := func(s string) string { return text.Wrap(text.OneLine(s), columns, 0) + "\n" }
 	return strings.Join([]string{
 		paragraph(wording.RiskHeadline(r) + "."),
 		"Two holders, times a year:\n" + riskTable(r, wording.RiskText),

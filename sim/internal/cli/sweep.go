@@ -121,7 +121,7 @@ func checkSweep(f *flags, s explore.Sweep) error {
 
 // runSweep sweeps one lock into a result folder, and reports as a run of scenarios does.
 func runSweep(e *env, s explore.Sweep) (int, error) {
-	e.warnIgnored("on a sweep, which never fails for an inherent limit", "avoidable")
+	e.warnIgnored("on a sweep, which never fails for a known risk", "avoidable")
 	dir, err := openDir(e, "sweep-"+s.Strategy.Name, reports.ResultsFile, reports.ReportFile, pairsFile)
 	if err != nil {
 		return 0, err

@@ -228,10 +228,10 @@ func printList(e *env) (int, error) {
 	}
 	fmt.Fprintln(w, "  * -strategy NAME runs the lock of this name from the list above instead")
 	causes := func(title string, kind cause.Kind) {
-		fmt.Fprintf(w, "\n%s (explain NAME describes one)\n%s\n", title, text.Wrap("  "+strings.Join(cause.Names(kind), ", "), columns, 2, ""))
+		fmt.Fprintf(w, "\n%s (explain NAME describes one)\n%s\n", title, text.Wrap("  "+strings.Join(cause.Names(kind), ", "), columns, 2))
 	}
 	causes("defects", cause.Defect)
-	causes("known risks", cause.Limit)
+	causes("known risks, and mistakes of a lock's caller", cause.Limit)
 	return ExitPass, w.Flush()
 }
 

@@ -1,7 +1,7 @@
 // Shows a run: its verdict, picture, steps and timeline.
 import { $, chip, el, harmText, say } from "./dom.js";
 
-const KINDS = { defect: "Defect", accepted: "Accepted defect", limit: "Inherent limit" };
+const KINDS = { defect: "Defect", accepted: "Accepted defect", limit: "Known risk" };
 const MAX_CAUSES = 3; // more would push the picture off the screen
 
 /** @param {"running" | "done" | "failed"} state */

@@ -6,7 +6,7 @@ import { $, chip, count, el, messageOf, sentence } from "./dom.js";
 const GROUPS = {
   defect: "Defects: fix these",
   accepted: "Defects that your lock accepts",
-  limit: "Inherent limits, and trade-offs",
+  limit: "Known risks, and mistakes of the caller",
   holds: "Scenarios that it passes",
   untested: "Scenarios that did not test it",
 };
@@ -94,7 +94,7 @@ export class Finder {
     $("left").replaceChildren(
       el("b", { id: "defects-left" }, text),
       ...defects.slice(0, 1).map(({ change }) => el("button", { id: "next-defect", className: "primary", onclick: () => this.#open(change) }, "Show the next")),
-      el("button", { onclick: () => $("more-title").scrollIntoView() }, defects.length ? "See the list" : "See its inherent limits"));
+      el("button", { onclick: () => $("more-title").scrollIntoView() }, defects.length ? "See the list" : "See its known risks"));
   }
 
   /** @param {Setup} setup */
