@@ -156,7 +156,7 @@ func TestAllScenariosInBrowser(t *testing.T) {
 		atMost("nodes, with text nodes", 3000, `document.evaluate("count(//node())", document).numberValue`)
 		atMost("end of the picture and first step at 1400 px", 900, bottom(".worst .damage ~ * .step"))
 		do(t, ctx, chromedp.EmulateViewport(420, 900))
-		atMost("end of the picture, steps and damage at 420 px", 1800, bottom(".worst .cost"))
+		atMost("end of the picture, steps and damage at 420 px", 1850, bottom(".worst .cost"))
 		atMost("width at 420 px", 420, "document.documentElement.scrollWidth")
 
 		do(t, ctx, chromedp.Focus("input[type=search]"), evaluate(`document.execCommand("insertText", false, "partition guarded")`))

@@ -46,5 +46,5 @@ func ExampleRead() {
 	// watchdog  ✓ ok in 100 runs                        0        0         –       0         –
 	//
 	// fix     it is not known whether another lock avoids this
-	// verdict a comparison: each built-in lock did what is expected of it, safe or not
+	// verdict a comparison: each lock behaved as expected, safe or not
 }

@@ -119,7 +119,7 @@ func TestSweepInBrowser(t *testing.T) {
 			}
 		}
 		do(t, ctx, press("td.o-limit"))
-		shows("At SET 1 of A, the client is paused", "inherent limit", "./sweep-tiny -scenario sweep-tiny-a-set1-pause -strategy token -seed 1")
+		shows("At SET 1 of A, the client is paused", "known risk", "./sweep-tiny -scenario sweep-tiny-a-set1-pause -strategy token -seed 1")
 		do(t, ctx, chromedp.KeyEvent(kb.ArrowRight+kb.ArrowRight))
 		shows("At SET 1, Redis evicts the key.", "-scenario sweep-tiny-set1-evict ")
 		do(t, ctx, press("td.o-defect"))

@@ -235,7 +235,7 @@ func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) res
 	}
 	return results.Mismatch{
 		Property: name, Want: string(want), Got: e.got(), Seed: seed, Replay: replay,
-		Text: c.Strategy.Name + ": " + sentence,
+		Text: c.Strategy.Name + ": " + sentence, Reason: sentence,
 	}
 }
 

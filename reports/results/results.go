@@ -245,11 +245,12 @@ type Control struct {
 // Mismatch is an expectation that did not hold, in either direction.
 type Mismatch struct {
 	Property string `json:"property"`
-	Want     string `json:"want"`           // "some", "none", "every"
-	Got      string `json:"got"`            // "12 in 5 of 100 runs"
-	Seed     uint64 `json:"seed"`           // a run that shows it
-	Replay   string `json:"replay"`         // the command that shows it
-	Text     string `json:"text,omitempty"` // a sentence for people
+	Want     string `json:"want"`             // "some", "none", "every"
+	Got      string `json:"got"`              // "12 in 5 of 100 runs"
+	Seed     uint64 `json:"seed"`             // a run that shows it
+	Replay   string `json:"replay"`           // the command that shows it
+	Text     string `json:"text,omitempty"`   // a sentence for people, which begins with the lock's name
+	Reason   string `json:"reason,omitempty"` // that sentence without the name
 }
 
 // Finding reports that a lock misbehaved as a program: it panicked, blocked, spun or leaked.

@@ -188,7 +188,8 @@ var described = map[string]string{
 	"Mismatch.got":      "in how many runs it was seen, in words",
 	"Mismatch.seed":     "seed of a run that shows it, a number without a unit",
 	"Mismatch.replay":   "the command that shows it",
-	"Mismatch.text":     "a sentence for people",
+	"Mismatch.text":     "a sentence for people, which begins with the lock's name",
+	"Mismatch.reason":   "that sentence without the name; absent before version 5",
 
 	"Traits.keyed":         "its key shows who holds it",
 	"Traits.lease":         "the life of its key in nanoseconds, if that is not the lease that it was given",

@@ -160,7 +160,8 @@ func WithMisfits(t testing.TB, dir string, scenarios ...string) results.Results 
 	}}
 	sc.Strategies[0].Mismatches = []results.Mismatch{{
 		Property: "stuck", Want: "every", Got: "none in 100 runs", Seed: 3, Replay: "simrun -scenario expiry -strategy naive -seed 3",
-		Text: "naive: stuck is expected in every run, but seed 3 did not show it (0 of 100 runs showed it)",
+		Text:   "naive: stuck is expected in every run, but seed 3 did not show it (0 of 100 runs showed it)",
+		Reason: "stuck is expected in every run, but seed 3 did not show it (0 of 100 runs showed it)",
 	}}
 	sc.Strategies[2].Verdict = results.Fail
 	sc.Strategies[2].Findings = []results.Finding{{

@@ -23,6 +23,8 @@ type Step struct {
 	Text string `json:"text"`
 	Key  bool   `json:"key,omitempty"` // it is one of the violation's proofs
 
+	WithoutTrace string `json:"-"` // for a fault: Text without the proof that it took effect
+
 	source string // see [Brief]
 }
 
@@ -61,6 +63,9 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 		st.Update(e)
 		l := line{event: e, Step: Step{At: e.At, Seq: e.Seq}}
 		l.Text, l.weight = st.sentence(e)
+		if e.Kind == history.Fired {
+			l.WithoutTrace = st.firing(e, "")
+		}
 		if slices.Contains(v.Events, e.Seq) {
 			l.Key, l.weight = true, proven
 			if e.Kind == p.Turning {

@@ -69,13 +69,17 @@ func outline(h history.Header, events []history.Event, shown func(*scene, *histo
 		}
 		joint := "; " + clause
 		first, rest, _ := strings.Cut(clause, " ")
-		if first == subject && first == e.Client {
+		sameSubject := first == subject && first == e.Client
+		if sameSubject {
 			joint = " and " + rest
 		}
 		last, subject = clause, first
 		next := Step{At: e.At, Seq: e.Seq, Text: clause, source: source(e)}
 		if n := len(steps) - 1; n >= 0 && steps[n].joins(next, joint) {
 			steps[n].Text, steps[n].source = steps[n].Text+joint, cmp.Or(steps[n].source, next.source)
+			if sameSubject {
+				subject = "" // a third clause names its subject again
+			}
 		} else {
 			steps = append(steps, next)
 		}

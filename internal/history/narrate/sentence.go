@@ -55,19 +55,13 @@ func (st *scene) sentence(e *history.Event) (string, weight) {
 	if e.Kind.Note() {
 		return st.noteSentence(who, e)
 	}
-	target := ""
-	if e.Client != "" {
-		target = " on " + who
-	}
+	target := st.targetOf(e)
 	if e.Server > 0 {
 		target += fmt.Sprintf(" at server %d", e.Server)
 	}
 	switch e.Kind {
 	case history.Fired:
-		if cut := st.partitionText(e); cut != "" && st.Header.Servers <= 1 {
-			return "fault " + e.Fault + " fires: " + cut + faultLength(e), major
-		}
-		return "fault " + e.Fault + " fires" + target + faultLength(e) + optional(" (%s)", e.Detail), major
+		return st.firing(e, optional(" (%s)", e.Detail)), major
 	case history.Over:
 		return "fault " + e.Fault + target + " is over", major
 	case history.Unfired:
@@ -103,6 +97,23 @@ func (st *scene) sentence(e *history.Event) (string, weight) {
 		return st.resourceSentence(who, e)
 	}
 	return st.lockSentence(who, e)
+}
+
+// targetOf names the client and the server that a fault has hit.
+func (st *scene) targetOf(e *history.Event) string {
+	target := ""
+	if e.Client != "" {
+		target = " on " + st.client(e.Client)
+	}
+	return target
+}
+
+// firing describes a fault that takes effect. trace ends the sentence, unless there are plainer words.
+func (st *scene) firing(e *history.Event, trace string) string {
+	if cut := st.partitionText(e); cut != "" && st.Header.Servers <= 1 {
+		return "fault " + e.Fault + " fires: " + cut + faultLength(e)
+	}
+	return "fault " + e.Fault + " fires" + st.targetOf(e) + faultLength(e) + trace
 }
 
 func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {

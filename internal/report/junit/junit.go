@@ -157,7 +157,7 @@ func cellCase(sc results.Scenario, s results.Strategy, e *evidence.Run) testCase
 	}
 	for _, m := range s.Mismatches {
 		c.Failures = append(c.Failures, problem{
-			Message: cmp.Or(m.Text, wording.MismatchText(s, m)), Type: m.Property,
+			Message: cmp.Or(m.Text, wording.MismatchText(m)), Type: m.Property,
 			Text: fmt.Sprintf("expected %s, got %s\nreplay: %s\n", m.Want, m.Got, m.Replay) + steps,
 		})
 	}

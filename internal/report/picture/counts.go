@@ -65,6 +65,7 @@ func Violations(r results.Results) *Picture {
 	if p == nil {
 		return nil
 	}
+	p.Notes = slices.Insert(p.Notes, 0, "Counts are sums over all runs. A client that joins two holders counts twice.")
 	parts := []func(*canvas.Canvas, float64) float64{lockLegend(wording.Totals(r).Strategies).draw, p.draw}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
 		p.Subtitle = strings.TrimSpace(sentence(sc.Summary) + " " + p.Subtitle)
@@ -78,7 +79,7 @@ func Violations(r results.Results) *Picture {
 		p.Notes = append(p.Notes, unmeasuredCaveats(r)...)
 	}
 	for _, s := range wording.Cells(r) {
-		if slices.ContainsFunc(measures, func(m measure) bool { return m.figure(s).Text == "?" || m.figure(s).Text == "–" }) {
+		if slices.ContainsFunc(measures, func(m measure) bool { return m.figure(s).IsMissing() }) {
 			p.Notes = append(p.Notes, missingNote)
 			break
 		}

@@ -32,8 +32,8 @@ const (
 var measures = []measure{
 	{title: "Two holders", meaning: "violations of mutual exclusion", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
 	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, byTiming: wording.SavedByTiming},
-	{title: "Cost: unfinished work", meaning: "sections that were rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
-	{title: "Cost: locked out", meaning: "longest time in which nobody got the lock, less the normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
+	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
+	{title: "Cost: locked out", meaning: "longest time without a new holder, less normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
 }
 
 // byTiming labels a count of lost updates that may mislead; see [wording.SavedByTiming].
@@ -78,8 +78,7 @@ func isBriefLockOut(sc results.Scenario, s results.Strategy) bool {
 
 // scaleNote says what the lengths of the bars mean.
 func scaleNote(scenarios []results.Scenario) string {
-	return "Counts are sums over the runs; a client that joins two holders counts twice. A full bar is as many cases as the lock " +
-		"had critical sections, or a lock-out of " + wording.Millis(fullLockOut(scenarios)) + "."
+	return "A full bar is one case per critical section, or a lock-out of " + wording.Millis(fullLockOut(scenarios)) + "."
 }
 
 // plainBar returns a lock's bar. With short, a share is labelled in per cent.

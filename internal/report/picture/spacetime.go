@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -157,11 +156,8 @@ func stepStyle(s narrate.Step) canvas.Style {
 }
 
 // wrapWords breaks a step into lines. It leaves out the trace of a fault, which the history has.
-func wrapWords(s narrate.Step, fault bool) []string {
-	if fault {
-		s.Text, _, _ = strings.Cut(s.Text, " (")
-	}
-	return stepStyle(s).Wrap(s.Text, wordsWidth-22)
+func wrapWords(s narrate.Step) []string {
+	return stepStyle(s).Wrap(cmp.Or(s.WithoutTrace, s.Text), wordsWidth-22)
 }
 
 // diagram holds the positions of the lanes and moments of a space-time diagram.
@@ -189,7 +185,7 @@ func newDiagram(e *evidence.Run, words bool) *diagram {
 	for i, s := range e.Steps {
 		stepNumber[s.Seq] = i + 1
 		if words {
-			d.wrapped = append(d.wrapped, wrapWords(s, d.Event(s.Seq).Kind == history.Fired))
+			d.wrapped = append(d.wrapped, wrapWords(s))
 		}
 	}
 	d.chooseLanes()

@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// This file gives older results the fields of the present version. No other code reads their sentences.
+// This file gives older results the fields of the present version.
 
 // oldInherent has the sentences as they were stored.
 var oldInherent = map[string]results.InherentCode{
@@ -46,6 +46,9 @@ func addGuarantee(s *results.Strategy) {
 func addCodes(s *results.Strategy) {
 	s.MissedCode = check.OldReason(cmp.Or(s.NotApplicable, s.Missing))
 	s.InherentCode = oldInherent[s.Inherent]
+	for i, m := range s.Mismatches {
+		s.Mismatches[i].Reason = strings.TrimPrefix(m.Text, s.Name+": ")
+	}
 	for i, f := range s.Findings {
 		s.Findings[i].Code, s.Findings[i].Call = check.OldFinding(f.Class, f.Detail, f.Call)
 	}

@@ -59,7 +59,7 @@ const (
 
 // line writes a line, and wraps it if it is too wide.
 func (t *printer) line(parts ...string) {
-	t.out.WriteString(text.Wrap(strings.Join(parts), t.o.Width, 4, "") + "\n")
+	t.out.WriteString(text.Wrap(strings.Join(parts, ""), t.o.Width, 4) + "\n")
 }
 
 // hang writes a text after a lead, and aligns wrapped lines with the text. Code in backquotes stays on

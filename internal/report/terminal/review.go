@@ -14,7 +14,7 @@ import (
 // Review returns the review of one lock for go test: its headline, and all that the command line says of it.
 func Review(v wording.Review, o Options) string {
 	t := printer{o: o}
-	t.line(v.Headline())
+	t.line("the lock ", v.Headline())
 	t.gap()
 	t.review(v)
 	t.advice(v, "")
@@ -62,7 +62,7 @@ func (t *printer) defects(v wording.Review) {
 		explained, listed = append(explained, listed...), nil
 	}
 	if slices.ContainsFunc(explained, func(d results.Defect) bool { return len(d.Proof.Outline) > 0 }) {
-		t.hang("", t.dim(wording.ProofKey))
+		t.hang("", t.dim(v.ProofKey()))
 		t.gap()
 	}
 	for i, d := range explained {
@@ -91,7 +91,11 @@ func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
 	label := func(name string) string { return gap + t.label(name+":") }
 	if withProof {
 		for _, step := range v.Proof(d) {
-			t.hang(gap+t.dim(step.Time), step.Text)
+			if step.IsFrame {
+				t.command(gap+step.Time, step.Text)
+			} else {
+				t.hang(gap+t.dim(step.Time), step.Text)
+			}
 		}
 		t.hang(label("cause"), wording.CauseText(d))
 	}

@@ -237,7 +237,7 @@ func joinMismatches(s results.Strategy) []results.Mismatch {
 	})
 	return wording.Map(alike, func(all []results.Mismatch) results.Mismatch {
 		m := all[0]
-		if m.Text = wording.MismatchText(s, m); len(all) > 1 {
+		if m.Text = wording.MismatchText(m); len(all) > 1 {
 			properties := wording.Map(all, func(m results.Mismatch) string { return m.Property })
 			m.Text = verdict.ForbiddenText(strings.Join(properties, ", "), s.Violations[m.Property].Runs, s.Runs, m.Seed)
 		}

@@ -204,9 +204,8 @@ func LeadSign(g results.Guarantee) string {
 func Fails(s results.Strategy) bool { return s.Verdict == results.Fail || len(s.Mismatches) > 0 }
 
 // MismatchText describes a failed expectation, without the name of the lock.
-func MismatchText(s results.Strategy, m results.Mismatch) string {
-	mismatch := cmp.Or(m.Text, fmt.Sprintf("%s: expected %s, got %s", m.Property, WantText(m.Want), m.Got))
-	return strings.TrimPrefix(mismatch, s.Name+": ")
+func MismatchText(m results.Mismatch) string {
+	return cmp.Or(m.Reason, m.Text, fmt.Sprintf("%s: expected %s, got %s", m.Property, WantText(m.Want), m.Got))
 }
 
 // WantText completes "expected …".

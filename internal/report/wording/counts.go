@@ -22,6 +22,9 @@ type Figure struct {
 
 var unknownFigure, noFigure = Figure{Text: "?"}, Figure{Text: "–"}
 
+// IsMissing reports whether the number is unknown, or was not measured.
+func (f Figure) IsMissing() bool { return f == unknownFigure || f == noFigure }
+
 // Violations counts the violations of a property. Without enough evidence, none is not 0.
 func Violations(s results.Strategy, property string) Figure {
 	switch n := s.Violations[property].Count; {
@@ -233,7 +236,7 @@ func CountsHeadline(r results.Results) string {
 	parts := []string{subject + " broke " + text.Count(most, "time") + " with " + either(groups[0].Names)}
 	for i, g := range groups[1:] {
 		if last := i == len(groups)-2; last || len(groups) <= mostInHeadline || slices.ContainsFunc(g.Names, IsOwn) {
-			parts = append(parts, countWith(g, "never"))
+			parts = append(parts, countWith(g, Overlaps, "never"))
 		}
 	}
 	return strings.Join(parts, ", ")
@@ -259,7 +262,7 @@ func LostUpdatesText(r results.Results) string {
 	if !anyLost || len(groups) < 2 || len(groups) > mostInHeadline {
 		return ""
 	}
-	return "Lost updates in these scenarios: " + strings.Join(Map(groups, func(g Remark) string { return countWith(g, "none") }), ", ") + "."
+	return "Lost updates in these scenarios: " + strings.Join(Map(groups, func(g Remark) string { return countWith(g, LostUpdates, "none") }), ", ") + "."
 }
 
 // mostInHeadline is the most counts that a headline gives, if it gives all.
@@ -282,8 +285,8 @@ func others(locks []string) string {
 }
 
 // countWith gives a count and the locks that have it. The word zero replaces a count of 0.
-func countWith(g Remark, zero string) string {
-	if g.Text == "0" {
+func countWith(g Remark, count func(results.Strategy) Figure, zero string) string {
+	if count(g.First) == countFigure(0) {
 		return zero + " with " + others(g.Names)
 	}
 	return g.Text + " with " + either(g.Names)

@@ -46,10 +46,18 @@ func (v Review) DefectCount() string {
 	return text.Count(all, "defect") + ", " + text.Number(minor) + " of them minor"
 }
 
+// ProofKey says how to read the defects and their steps.
+func (v Review) ProofKey() string {
+	const steps = "A, B, … are clients. Each enters when it has the lock, and sells one item: it reads the stock, " +
+		"and writes it back less one. The lease is the key's TTL."
+	if len(v.Open) > 1 {
+		return "The worst comes first. " + steps
+	}
+	return steps
+}
+
 // These lines stand around the defects in a terminal.
 const (
-	ProofKey = "The worst comes first. A, B, … are clients. Each enters when it has the lock, and sells one item: " +
-		"it reads the stock, and writes it back less one. The lease is the key's TTL."
 	MinorHeading = "Minor defects, which need a rare fault or do little harm:"
 	MoreProofs   = "-v and the report have the steps and the fix of every defect."
 )
@@ -84,25 +92,28 @@ func DefectTitle(d results.Defect) string {
 }
 
 // ProofStep is one line of a proof. Time is empty, or padded so that the texts line up.
-type ProofStep struct{ Time, Text string }
+type ProofStep struct {
+	Time, Text string
+	IsFrame    bool // of a stack
+}
 
 func (s ProofStep) String() string { return s.Time + s.Text }
 
 // Proof returns the steps of a defect, or the lock's calls if it has a stack.
 func (v Review) Proof(d results.Defect) []ProofStep {
 	if frames := StackFrames(v.stacks[d.Proof.Property+d.Proof.Replay]); len(frames) > 0 {
-		return Map(frames, func(f frame) ProofStep { return ProofStep{"  ", text.OneLine(f.Call + "  " + f.Place)} })
+		return Map(frames, func(f frame) ProofStep { return ProofStep{"  ", text.OneLine(f.Call + "  " + f.Place), true} })
 	}
 	if len(d.Proof.Outline) == 0 { // older results have only lines
 		return Map(d.Proof.Steps, func(line string) ProofStep {
-			return ProofStep{line[:len(line)-len(strings.TrimLeft(line, " "))], text.OneLine(line)}
+			return ProofStep{line[:len(line)-len(strings.TrimLeft(line, " "))], text.OneLine(line), false}
 		})
 	}
 	return Map(d.Proof.Outline, func(s results.Step) ProofStep {
 		if s.Source != "" {
 			s.Text += " (" + path.Base(s.Source) + ")"
 		}
-		return ProofStep{results.Step{At: s.At}.String(), text.OneLine(s.Text)}
+		return ProofStep{results.Step{At: s.At}.String(), text.OneLine(s.Text), false}
 	})
 }
 

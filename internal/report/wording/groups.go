@@ -81,7 +81,7 @@ func whyUnknown(s results.Strategy) string { return cmp.Or(s.UnknownReason, "too
 // whyFailed explains a failure that no defect explains.
 func whyFailed(s results.Strategy) string {
 	if len(s.Mismatches) > 0 && !lacksCauses(Item{Cell: s}) {
-		return MismatchText(s, s.Mismatches[0])
+		return MismatchText(s.Mismatches[0])
 	}
 	return cmp.Or(RemedyText(s), Wrongs(s))
 }

@@ -87,7 +87,7 @@ func NameWorkers(r results.Results) results.Results {
 	}
 	rename := func(s results.Strategy) results.Strategy {
 		s.Mismatches = Map(s.Mismatches, func(m results.Mismatch) results.Mismatch {
-			m.Text = MismatchText(s, m) // drops the old name
+			m.Text = MismatchText(m) // drops the old name
 			return m
 		})
 		s.Name, s.Summary = LockName(r, s.Name), r.Setup.Worker

@@ -97,7 +97,7 @@ func whyRunPasses(r results.Results) string {
 	case excused:
 		said = "no defect found; known risks do not fail a lock"
 	case expected && isComparison(r):
-		return "a comparison: each built-in lock did what is expected of it, safe or not"
+		return "a comparison: each lock behaved as expected, safe or not"
 	case expected:
 		return checksOf(r) + " pass: each violation is one that a scenario expects"
 	case !tested:

@@ -197,7 +197,7 @@ func mergeShards(e *env) (int, error) {
 	if err := e.locks.readOfShard(parts[0].Header); err != nil {
 		return 0, err
 	}
-	otherVersion := parts[0].Header.Simrun != own.Simrun
+	otherVersion := !parts[0].Header.HasVersionOf(own)
 	if otherVersion {
 		fmt.Fprintf(e.err, "simrun: this run was made by version %s; it has only the scenarios and checks of that version\n", text.OneLine(parts[0].Header.Simrun))
 	}

@@ -40,7 +40,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{subject: "cannot be judged", want: []string{"--- FAIL: TestSubject/few "}},
 		{subject: "cannot be repeated", flags: "-simrun.seeds=20 -test.v", passes: true, varies: true, inCI: true, want: []string{"20 runs", results.Repeatable}},
 		{subject: "takes the name of another", want: []string{`"naive"`}},
-		{subject: "meets no scenario", want: []string{results.NoneApplies}},
+		{subject: "meets no scenario", want: []string{results.NoneApplies}, never: "passes"},
 		{subject: "has a long lease", flags: "-simrun.seeds=1", inCI: true, want: []string{"Env.Lease"}},
 		{subject: "fails in a scenario that started early", flags: "-test.failfast", inCI: true, want: []string{
 			"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'",
@@ -50,7 +50,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 			"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'",
 		}},
 		{subject: "livelocks", inCI: true, want: []string{"3 of 4", "livelock: "}},
-		{subject: "accepts", passes: true, want: []string{"no-renewal, loss-not-reported", "no-expiry"}},
+		{subject: "accepts", passes: true, want: []string{"no-renewal", "loss-not-reported", "no-expiry"}},
 		{subject: "accepts too much", want: []string{`"unknown:SCENARIO"`}},
 		{subject: "misspells", want: []string{`"expiry"`}},
 	} {

@@ -47,6 +47,7 @@ func (s *session) conclude(cause error) {
 	if wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
 		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, all.Scenarios[0].Strategies[0].NotApplicable)
 	}
+	all.RequireTested()
 	announce(s.t, s.summary(all))
 }
 

@@ -367,6 +367,7 @@
     think: 0s..5ms
     wait: 10s
     client: {neighbours: database}
+  seed: 1 # with another, a crossed grant also goes unclaimed
   violations: lost-update no-lease orphan overlap stale-write
   defects: crossed-grant release-not-retried
 

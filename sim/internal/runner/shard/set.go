@@ -45,7 +45,7 @@ func Complete(parts []Part, like Header) error {
 		return fmt.Errorf("there is no shard")
 	}
 	first := parts[0]
-	if !slices.ContainsFunc(parts, func(p Part) bool { return p.Header.Simrun == like.Simrun || p.sameProgram(first.Header) != nil }) {
+	if !slices.ContainsFunc(parts, func(p Part) bool { return p.Header.HasVersionOf(like) || p.sameProgram(first.Header) != nil }) {
 		like = first.Header
 	}
 	seen := map[int]Part{}
@@ -74,6 +74,13 @@ func Complete(parts []Part, like Header) error {
 		return fmt.Errorf("%s missing: %s", text.Count(n, "shard"), strings.Join(missing, ", "))
 	}
 	return nil
+}
+
+// HasVersionOf reports whether a stored header has the version of this program, whose header is own.
+// Development builds share one name, so an older format also marks another version.
+func (h Header) HasVersionOf(own Header) bool {
+	isOlder := 0 < h.Format && h.Format < format
+	return h.Simrun == own.Simrun && !isOlder
 }
 
 // sameProgram rejects a part from another program, whose seeds may give other runs.

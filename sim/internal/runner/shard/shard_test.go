@@ -185,3 +185,13 @@ func TestSetAside(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOlderFormatIsAnotherVersion(t *testing.T) {
+	own := Header{Simrun: "(devel)", Program: "new"}
+	for stored, merges := range map[int]bool{format - 1: true, format: false} {
+		part := Part{Header: Header{Format: stored, Simrun: "(devel)", Program: "old", Shard: Shard{1, 1}}}
+		if err := Complete([]Part{part}, own); (err == nil) != merges {
+			t.Errorf("format %d of another build: %v", stored, err)
+		}
+	}
+}
