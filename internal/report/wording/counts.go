@@ -360,7 +360,7 @@ func Lesson(sc results.Scenario) string {
 	}
 	fenced := locksThat(sc, func(s results.Strategy) bool { return s.RejectedWrites > 0 && HarmOf(s) == check.TwoInside })
 	if len(fenced) > 0 {
-		parts = append(parts, "the database refuses the late writes of "+text.List(fenced))
+		parts = append(parts, "fencing stops the late writes of "+text.List(fenced))
 	}
 	if repeating := locksThat(sc, lostItsCounter); len(repeating) > 0 {
 		parts = append(parts, "Redis loses the counter of "+text.List(repeating)+" too, so a fencing token repeats")

@@ -35,9 +35,9 @@ func Settings(sc results.Scenario) string {
 func CapMillis(renewals int, renewMS float64) float64 { return (float64(renewals) + 1) * renewMS }
 
 func capText(renewals int, renewMS float64) string {
-	said, ms := "cap "+text.Count(renewals, "renewal"), CapMillis(renewals, renewMS)
+	count, ms := text.Count(renewals, "renewal"), CapMillis(renewals, renewMS)
 	if ms > float64((24 * time.Hour).Milliseconds()) { // as good as no cap
-		return said
+		return "cap " + count
 	}
-	return said + " (stops at " + ExactMillis(ms) + ")"
+	return "cap " + ExactMillis(ms) + " (" + count + ")"
 }
