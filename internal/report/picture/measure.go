@@ -33,7 +33,7 @@ var measures = []measure{
 	{title: "Two holders", meaning: "violations of mutual exclusion", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
 	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, byTiming: wording.SavedByTiming},
 	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
-	{title: "Cost: locked out", meaning: "longest time without a new holder, less normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
+	{title: "Cost: locked out", meaning: "longest time without a new holder, minus normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
 }
 
 // byTiming labels a count of lost updates that may mislead; see [wording.SavedByTiming].

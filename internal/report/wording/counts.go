@@ -381,8 +381,8 @@ var lockDescriptions = map[string]string{
 	"token":    "is naive, but deletes the key only if it is still its own",
 	"watchdog": "renews the lease until the holder releases the lock",
 	"capped":   "renews the lease a limited number of times (the cap); when the next renewal is due, it makes the holder roll back",
-	"guarded":  "is a watchdog with a timer that stops the holder before an unrenewed lease ends",
-	"fenced":   "is a watchdog with a timer, and gives each holder a higher number from Redis (a fencing token), so that your database can refuse an earlier one",
+	"guarded":  "is a watchdog that stops its holder in time if the renewals fail",
+	"fenced":   "is a watchdog that stops in time if renewals fail, and numbers its holders in Redis; your database refuses an earlier number",
 }
 
 // Describe describes a lock to a reader who does not know it. The text follows the lock's name.

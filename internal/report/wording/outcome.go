@@ -93,9 +93,9 @@ func whyRunPasses(r results.Results) string {
 	said := "no lock broke"
 	switch {
 	case accepted:
-		said = "no new defect; accepted defects and known risks do not fail a lock"
+		said = "no new defect; accepted defects and known risks do not fail the test"
 	case excused:
-		said = "no defect found; known risks do not fail a lock"
+		said = "no defect found; known risks do not fail the test"
 	case expected && isComparison(r):
 		return "a comparison: each lock behaved as expected, safe or not"
 	case expected:

@@ -41,7 +41,7 @@ func (v *Review) addRisks(item Item, x results.Explanation) {
 func (v Review) riskGroups() []Group {
 	harmful := Group{Heading: "Known risks that led to wrong data in these runs"}
 	harmless := Group{Heading: "Known risks that did not harm the data in these runs"}
-	callers := Group{Heading: "Mistakes that callers must avoid; simrun made them on purpose, and did not find them in your code"}
+	callers := Group{Heading: "Mistakes of a caller, which simrun made on purpose; check that your callers avoid them"}
 	for _, r := range v.Risks {
 		entry, _ := cause.Lookup(r.Name)
 		row := Row{Harm: r.Harm, Name: r.Name, Text: entry.Harm, Help: r.Help, Scenarios: r.Scenarios}
