@@ -194,7 +194,7 @@ func (o *Outcome) Trial() TrialResult {
 		r.Unknown = "the lock cannot do what the clients do"
 	}
 	if o.Virtual == 0 && r.Unknown == "" { // the scenario was not played
-		r.Unknown = string(o.Story.NotApplicable)
+		r.Unknown = o.Story.NotApplicable
 	}
 	r.Sections = o.Sections
 	if i := slices.IndexFunc(o.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }); i >= 0 {

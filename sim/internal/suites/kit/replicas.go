@@ -11,7 +11,7 @@ func replicated(patience time.Duration, cleansUp bool) func(*mutex) {
 	return func(m *mutex) {
 		m.take = func(ctx context.Context, token string) (bool, error) {
 			conn := m.Redis.Conn()
-			defer conn.Close()
+			defer func() { _ = conn.Close() }()
 			if won, err := conn.SetNX(ctx, m.Key, token, m.Lease).Result(); !won || strings.Contains(conn.Info(ctx, "replication").Val(), "slaves:0") {
 				return won, err
 			}
