@@ -48,12 +48,20 @@ func (v Review) DefectCount() string {
 
 // ProofKey says how to read the defects and their steps.
 func (v Review) ProofKey() string {
-	const steps = "A, B, … are clients. Each enters when it has the lock, and sells one item: it reads the stock, " +
-		"and writes it back less one. The lease is the key's TTL."
+	work := "."
+	if slices.ContainsFunc(v.Open, provedByStock) {
+		work = ", and sells one item: it reads the stock, and writes it back less one."
+	}
+	steps := "A, B, … are clients. Each enters when it has the lock" + work + " The lease is the key's TTL."
 	if len(v.Open) > 1 {
 		return "The worst comes first. " + steps
 	}
 	return steps
+}
+
+// provedByStock is false for the proofs of an application or a periodic job, whose clients do other work.
+func provedByStock(d results.Defect) bool {
+	return d.Proof.Property == "lost-update" || d.Proof.Property == "stale-write"
 }
 
 // These lines stand around the defects in a terminal.
