@@ -815,7 +815,7 @@
     - ./internal/history/cause TestRecorded
 
 - name: Claim is suggested for a release that fails
-  file: sim/internal/gotest/shape.go
+  file: internal/report/wording/advice.go
   old: 't != nil && t.NeverFrees && !t.Renews'
   new: 't != nil'
   tests:
