@@ -52,7 +52,7 @@ func runScripts(t *testing.T, dir string) {
 			return false, fmt.Errorf("unknown condition %q", name)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": exits, "mask": mask, "results": wholeResults, "result": oneResult,
+			"exits": exits, "mask": mask, "unwrap": unwrap, "results": wholeResults, "result": oneResult,
 		},
 	})
 }
@@ -95,6 +95,18 @@ func mask(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	// A command that writes to one stream replaces both.
 	_, errOut := io.WriteString(ts.Stdout(), reporttest.Mask(ts.ReadFile("stdout")))
+	_, errErr := io.WriteString(ts.Stderr(), ts.ReadFile("stderr"))
+	ts.Check(errors.Join(errOut, errErr))
+}
+
+var continuation = regexp.MustCompile(`\n {4,}`)
+
+// unwrap joins the lines that the last command has wrapped, because the breaks depend on times and paths.
+func unwrap(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) > 0 {
+		ts.Fatalf("usage: unwrap")
+	}
+	_, errOut := io.WriteString(ts.Stdout(), continuation.ReplaceAllString(ts.ReadFile("stdout"), " "))
 	_, errErr := io.WriteString(ts.Stderr(), ts.ReadFile("stderr"))
 	ts.Check(errors.Join(errOut, errErr))
 }
