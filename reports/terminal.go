@@ -21,13 +21,13 @@ type TerminalOptions struct {
 }
 
 // TerminalFor returns the options that suit w. Only a terminal has colours, and NO_COLOR and TERM=dumb
-// turn them off. The width is that of the terminal, or else 100 columns.
+// turn them off. The width is that of the terminal, or else 0.
 func TerminalFor(w io.Writer) TerminalOptions {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return TerminalOptions{Width: terminal.DefaultWidth}
+		return TerminalOptions{}
 	}
-	o := TerminalOptions{Width: terminal.DefaultWidth, Colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
+	o := TerminalOptions{Colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
 	if w, _, err := term.GetSize(int(f.Fd())); err == nil && w > 0 {
 		o.Width = w
 	}

@@ -3,6 +3,7 @@ package reports
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -96,4 +97,10 @@ func TestAgreementTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	reporttest.Golden(t, "agreement.txt", out.Bytes())
+}
+
+func TestTerminalForAPipeSetsNoLimit(t *testing.T) {
+	if got := TerminalFor(io.Discard); got != (TerminalOptions{}) {
+		t.Errorf("TerminalFor(io.Discard) = %+v, want no width and no colours", got)
+	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/terminal"
+	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
@@ -142,3 +145,10 @@ func (e *env) onTerminal() bool {
 
 // columns is the width of help, and of a terminal that does not report its own.
 const columns = 80
+
+// terminal returns the options for standard output. Output to a file or a pipe wraps too.
+func (e *env) terminal() reports.TerminalOptions {
+	o := reports.TerminalFor(e.out)
+	o.Width = cmp.Or(o.Width, terminal.DefaultWidth)
+	return o
+}

@@ -33,7 +33,7 @@ func findMargin(e *env) (int, error) {
 		return 0, err
 	}
 	m.Made = e.made(verbMargin)
-	t := reports.TerminalFor(e.out)
+	t := e.terminal()
 	lost := reports.WriteMargin(o.Dir, m)
 	if lost == nil {
 		t.Dir = o.Dir

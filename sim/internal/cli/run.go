@@ -78,7 +78,7 @@ func conclude(e *env, dir string, before, r results.Results) (int, error) {
 	if e.flags.given("baseline") {
 		d := results.Compare(before, r)
 		d.AcceptUnknown = e.flags.acceptUnknown
-		t := reports.TerminalFor(e.out)
+		t := e.terminal()
 		t.Exit = true
 		return codeOf(d.Verdict()), reports.TerminalDiff(e.out, e.flags.baseline, d, t)
 	}
@@ -120,7 +120,7 @@ func writeAndShow(e *env, dir string, r results.Results, broken error) error {
 // show prints results. It names their folder only if the page and the results were written.
 // exit says that their verdict will be the exit code.
 func show(e *env, dir string, r results.Results, files []string, exit bool) error {
-	t := reports.TerminalFor(e.out)
+	t := e.terminal()
 	t.Details, t.Steps, t.Exit = e.flags.verbose, e.flags.given("seed"), exit
 	if slices.Contains(files, filepath.Join(dir, reports.ResultsFile)) && slices.Contains(files, filepath.Join(dir, reports.ReportFile)) {
 		t.Dir = dir
