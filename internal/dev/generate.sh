@@ -21,7 +21,7 @@ hashes() { SIMRUN_NIGHTLY='' update ./sim/internal/suites/library -run TestLibra
 # The stored results, and the golden files of all that simrun prints.
 output() {
   update ./sim/internal/cli -run TestRecordStoredRuns
-  SIMRUN_CI='' update ./reports ./internal/report/wording
+  SIMRUN_CI='' update ./reports ./internal/report/{junit,picture,wording}
   update ./sim/internal/gotest ./sim/simtest
   update ./sim/internal/cli -run 'TestScripts|TestCurves|TestDiagram'
 }

@@ -51,7 +51,7 @@ func TestDamage(t *testing.T) {
 		{"lost-update", bothWrite, check.WrongData, "B writes 99 too: two sold, stock down by one"},
 		{"overlap", bothWrite, check.WrongData, "B writes 99 too: two sold, stock down by one"},
 		{"stale-write", overtaken + "11s B wrote value=99\n11s B left\n12s C entered\n12s C read value=99 version=1\n13s C wrote value=98 version=1\n13s C left\n15s A wrote value=99",
-			check.WrongData, "A writes 99 over 98: three sold, stock down by one"},
+			check.WrongData, "A writes 99 and undoes the sale of B: three sold, stock down by one"},
 		{"stale-write", overtaken + "15s A wrote value=99\n15s A left\n16s B aborted\n16s B left",
 			check.WrongData, "B read stock 100, and A changed it to 99; B rolls back, so no sale is lost"},
 		{"lost-update", alone + "1s A wrote value=99\n2s - end value=97", check.WrongData, "at the end: one sold, stock down by three"},

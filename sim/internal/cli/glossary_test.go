@@ -17,20 +17,26 @@ import (
 
 func TestExplainKnowsEveryRegistry(t *testing.T) {
 	entries := glossary()
+	limits := map[bool][]string{} // by whether the caller causes them
+	for _, name := range cause.Names(cause.Limit) {
+		entry, _ := cause.Lookup(name)
+		limits[entry.ByCaller] = append(limits[entry.ByCaller], name)
+	}
 	for kind, names := range map[string][]string{
-		"Scenario ":       scenarios.Names(),
-		"Defect ":         cause.Names(cause.Defect),
-		"Known risk ":     cause.Names(cause.Limit),
-		"Lock ":           strategyNames(),
-		"Preset ":         mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name }),
-		"Property ":       mapped(check.Properties, func(p check.Property) string { return p.Name }),
-		"Observation ":    mapped(check.Observations, func(o check.Observation) string { return o.Name }),
-		"Finding ":        check.FindingClasses(),
-		"Fault ":          mapped(chaos.Specs(), func(s *chaos.Spec) string { return s.Name }),
-		"Sweep fault ":    mapped(sweep.Faults, func(f sweep.Fault) string { return f.Name }),
-		"Sweep workload ": mapped(sweep.Workloads, func(w sweep.Workload) string { return w.Name }),
-		"Verdict ":        {"pass", "fail"},
-		"Result ":         {"unknown", "holds", "broken", "does-not-apply", "defect", "accepted", "limit"},
+		"Scenario ":         scenarios.Names(),
+		"Defect ":           cause.Names(cause.Defect),
+		"Known risk ":       limits[false],
+		"Caller's mistake ": limits[true],
+		"Lock ":             strategyNames(),
+		"Preset ":           mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name }),
+		"Property ":         mapped(check.Properties, func(p check.Property) string { return p.Name }),
+		"Observation ":      mapped(check.Observations, func(o check.Observation) string { return o.Name }),
+		"Finding ":          check.FindingClasses(),
+		"Fault ":            mapped(chaos.Specs(), func(s *chaos.Spec) string { return s.Name }),
+		"Sweep fault ":      mapped(sweep.Faults, func(f sweep.Fault) string { return f.Name }),
+		"Sweep workload ":   mapped(sweep.Workloads, func(w sweep.Workload) string { return w.Name }),
+		"Verdict ":          {"pass", "fail"},
+		"Result ":           {"unknown", "holds", "broken", "does-not-apply", "defect", "accepted", "limit"},
 	} {
 		if kind == "Scenario " {
 			names = append(testneeds.AllInCI(t, 10, names), "sweep-brisk", "sweep-brisk-b-set2-drop-reply")

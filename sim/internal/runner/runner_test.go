@@ -91,6 +91,7 @@ func TestCell(t *testing.T) {
 		Property: "stale-write", Want: "none", Got: "6 in 6 of 30 runs", Seed: 5,
 		Replay: "simrun -scenario expiry -strategy moody -seed 5",
 		Text:   "moody: stale-write must not happen, but did in 6 of 30 runs, first with seed 5",
+		Reason: "stale-write must not happen, but did in 6 of 30 runs, first with seed 5",
 	}}
 	if diff := cmp.Diff(mismatch, got.Mismatches); diff != "" {
 		t.Error(diff)
