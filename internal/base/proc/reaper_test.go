@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
@@ -48,7 +49,7 @@ func own(dir string) {
 	r.Process(child.Process.Pid, "")
 	r.Dir(dir)
 	fmt.Println(r.cmd.Process.Pid, child.Process.Pid)
-	select {}
+	time.Sleep(time.Hour) // without cgo, the runtime ends an empty select as a deadlock
 }
 
 func tempDir(t *testing.T) string {

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -38,7 +39,7 @@ func own() {
 		os.Exit(1)
 	}
 	fmt.Println(s.Addr(), real.replica.addr, real.dir)
-	select {}
+	time.Sleep(time.Hour) // without cgo, the runtime ends an empty select as a deadlock
 }
 
 func TestAKilledRunLeavesNoServerAndNoDirectory(t *testing.T) {

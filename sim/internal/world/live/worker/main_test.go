@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"os/exec"
 	"os/signal"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/alicebob/miniredis/v2"
 )
@@ -46,9 +48,9 @@ func fake(how string) {
 			all = fmt.Appendf(all, "{\"id\":%d,\"ok\":true}\n", id+1)
 		}
 		os.Stdout.Write(all)
-		select {}
+		hang()
 	case "reads nothing":
-		select {}
+		hang()
 	}
 	_, err := in.ReadString('\n')
 	if err != nil {
@@ -64,7 +66,7 @@ func fake(how string) {
 	case "says nothing":
 		_, _ = io.Copy(io.Discard, in)
 	case "is silent, and ignores its end":
-		select {}
+		hang()
 	case "says hello":
 		fmt.Println("hello")
 	case "answers another":
@@ -100,7 +102,7 @@ func fake(how string) {
 // lastly is how a fake reacts to the end of its input.
 func lastly(how string) {
 	if strings.Contains(how, "ignores its end") {
-		select {}
+		hang()
 	}
 	os.Exit(0)
 }
@@ -128,7 +130,7 @@ func harness() {
 		pids = append(pids, p.Pid())
 	}
 	fmt.Println(pids[0], pids[1])
-	select {}
+	hang()
 }
 
 // command starts this test binary as a worker; how is empty for one that behaves.
@@ -206,3 +208,6 @@ func wantError(t *testing.T, what string, err, want error) {
 		t.Errorf("%s: %v, want %v", what, err, want)
 	}
 }
+
+// hang blocks until the process is killed. Without cgo, the runtime ends an empty select as a deadlock.
+func hang() { time.Sleep(math.MaxInt64) }
