@@ -142,6 +142,7 @@ func allScenarios(t *testing.T) string {
 
 // The page of all scenarios loads small, shows a violation first, and builds the rest on demand.
 func TestAllScenariosInBrowser(t *testing.T) {
+	testneeds.InCI(t)
 	browse(t, allScenarios(t), 1400, func(ctx context.Context) {
 		atMost := func(what string, most int, script string) {
 			t.Helper()

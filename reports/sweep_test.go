@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -107,6 +108,7 @@ func TestSweepFollowsTheVerdict(t *testing.T) {
 
 // A cell leads to its steps, by a click and by the keyboard, also on a phone.
 func TestSweepInBrowser(t *testing.T) {
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	browse(t, writeReport(t, dir, reporttest.Swept(t, dir, 1)), 375, func(ctx context.Context) {
 		shows := func(wants ...string) {

@@ -88,6 +88,7 @@ func wantUnknown(t *testing.T, s statement) {
 }
 
 func TestTheEndOfAProcessIsADefect(t *testing.T) {
+	testneeds.InCI(t)
 	eachStatement(t, []statement{
 		{".py", `os._exit(3)`, "os._exit(3)"},
 		{".py", `sys.exit(2)`, "SystemExit(2)"},

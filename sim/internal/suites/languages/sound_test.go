@@ -66,6 +66,7 @@ func TestStyles(t *testing.T) {
 
 // A seed gives the same history twice in one interpreter. At night, it must also do so in a new one.
 func TestRunsRepeat(t *testing.T) {
+	testneeds.InCI(t)
 	scenarios, seeds := testneeds.Size(mixed[:2], mixed), testneeds.Size(1, 20)
 	forEach(t, testneeds.Size([]string{soundLocks[0], soundLocks[2]}, soundLocks), func(t *testing.T, adapter string) {
 		got := simrun(t, adapter, scenarios, "-seeds", strconv.Itoa(seeds), "-check-determinism", "100")
