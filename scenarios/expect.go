@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // Properties lists what a scenario may expect of a strategy: the properties, then the observations.
@@ -99,11 +99,11 @@ func (s *Scenario) Strategies() []string {
 func (s *Scenario) readHappens(r *reader, e entry) {
 	r.mustBe(sequenceNode, "happens", e.value, "[taken-over]")
 	for _, item := range e.value.items {
-		name := r.word("fact", item, story.Names())
+		name := r.word("fact", item, required.Names())
 		switch {
 		case slices.Contains(s.Happens, name):
 			r.fail(item.place, ErrValue, "happens names "+name+" twice", "remove one")
-		case name == story.Asked && !s.Client.AsksHeld:
+		case name == required.Asked && !s.Client.AsksHeld:
 			r.fail(item.place, ErrValue, "no client asks whether it still holds the lock", "add client: {before-write: ask}")
 		}
 		s.Happens = append(s.Happens, name)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // Explain describes a scenario for people: what happens, where it happened in
@@ -22,7 +22,7 @@ func Explain(s *Scenario) string {
 		faults += number + wrap(text.Capital(p.Text)+".", strings.Repeat(" ", len(number)))[len(number):] + "\n"
 	}
 	for _, name := range s.Happens {
-		if f, known := story.Lookup(name); known {
+		if f, known := required.Lookup(name); known {
 			facts += "  " + text.Capital(f.Text) + ".\n"
 		}
 	}

@@ -26,7 +26,7 @@ type fallback struct {
 	always   bool // [Format] writes the key even if it has its default
 }
 
-var required = fallback{words: "required", required: true, always: true}
+var mandatory = fallback{words: "required", required: true, always: true}
 
 func byDefault(yaml string) fallback { return fallback{yaml: yaml} }
 

@@ -47,8 +47,8 @@ func (s *Scenario) keys() []key {
 	const ms = time.Millisecond
 	none := otherwise("none")
 	return []key{
-		{"name", required, custom(s.readName, func() string { return inBlock(s.Name) }), "the file's name: a–z, 0–9 and `-`"},
-		{"summary", required, sentence(&s.Summary, inBlock), "one sentence"},
+		{"name", mandatory, custom(s.readName, func() string { return inBlock(s.Name) }), "the file's name: a–z, 0–9 and `-`"},
+		{"summary", mandatory, sentence(&s.Summary, inBlock), "one sentence"},
 		{"source", none, sentence(&s.Source, inBlock), "where it happened or was described"},
 		{"story", none, sentence(&s.Story, folded), "what happens, at length"},
 		{"clients", stated("3"), integer(&s.Clients, 1, maxClients), "how many clients want the lock; named A, B, …"},
@@ -64,7 +64,7 @@ func (s *Scenario) keys() []key {
 		{"renew", otherwise("a third of the lease"), duration(&s.Renew, ms).checked(s.checkRenew), "time between renewals; less than the lease"},
 		{"cap", byDefault("5"), integer(&s.Cap, 0, math.MaxInt32), "how many renewals a capped lock makes"},
 		{"wait", byDefault("2m"), duration(&s.Wait, ms), "how long a client waits for the lock at once"},
-		{"work", required, durations(&s.Work, 1), "how long the work takes"},
+		{"work", mandatory, durations(&s.Work, 1), "how long the work takes"},
 		{"think", byDefault("0s..2s"), durations(&s.Think, 0), "time between two sections of a client"},
 		{"rollback", byDefault("5ms..20ms"), durations(&s.Rollback, 0), "how long an aborted section takes to roll back"},
 		{"network", byDefault("200us..1ms"), durations(&s.Network, 1), "latency of each message; one way"},

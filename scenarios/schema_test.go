@@ -16,7 +16,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // schemaFile is the JSON Schema of a scenario file, which editors use to complete
@@ -107,7 +107,7 @@ func scenarioSchema() object {
 		"require": closed(object{"sections": atLeast(1)}),
 		"bounds":  closed(bounds),
 		"faults":  {"type": "array", "maxItems": maxFaults, "items": faultsSchema()},
-		"happens": {"type": "array", "uniqueItems": true, "items": object{"enum": story.Names()}},
+		"happens": {"type": "array", "uniqueItems": true, "items": object{"enum": required.Names()}},
 		"allow":   {"type": "array", "items": object{"enum": cause.Names(cause.Limit)}},
 		"expect":  {"type": "object", "additionalProperties": closed(expected)},
 	})

@@ -225,7 +225,7 @@ type Header struct {
 	Lease       int64            `json:"lease"`
 	Stock       int64            `json:"stock"`                 // at the start
 	Faults      []string         `json:"faults"`                // ids of the faults that must fire
-	Happens     []string         `json:"happens,omitempty"`     // the facts that make the scenario's story, see package story
+	Happens     []string         `json:"happens,omitempty"`     // the facts that make the scenario's story, see package required
 	Bounds      map[string]int64 `json:"bounds"`                // property → the time allowed, see check.Property
 	BySections  bool             `json:"by_sections,omitempty"` // no key says who holds the lock
 	Told        bool             `json:"told,omitempty"`        // the strategy says who holds the lock; its renewals are not known

@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -220,7 +220,7 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	case r.MissedRuns < c.Runs:
 	case c.NotApplicable.Runs > 0:
 		r.NotApplicable, r.MissedCode = c.NotApplicable.Reason, c.NotApplicable.Code
-	case c.Missing.Code == story.NoWork && c.Scenario.Expect[c.Strategy.Name]["aborted"] == scenarios.Every:
+	case c.Missing.Code == required.NoWork && c.Scenario.Expect[c.Strategy.Name]["aborted"] == scenarios.Every:
 		r.NotApplicable = "the lock aborts all work of this length, as the scenario expects"
 	default:
 		r.Missing, r.MissedCode = c.Missing.Reason, c.Missing.Code

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -16,8 +16,8 @@ func TestACellHoldsOnlyIfItsStoryHappened(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	missing := check.Report{Story: story.Outcome{Missing: "nobody waited"}}
-	cannot := check.Report{Story: story.Outcome{NotApplicable: "it never renews"}}
+	missing := check.Report{Story: required.Outcome{Missing: "nobody waited"}}
+	cannot := check.Report{Story: required.Outcome{NotApplicable: "it never renews"}}
 	broken := check.Report{Story: cannot.Story, Violations: []check.Violation{{Property: "overlap"}}}
 	for _, tt := range []struct {
 		runs      []check.Report

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -77,7 +77,7 @@ func (c *Cell) oldExcuses(r *results.Strategy, ofReference []string) (excused []
 	if limited && mute {
 		excused = append(excused, check.IgnoredLoss)
 	}
-	if mute && r.Missed() == story.LongLease {
+	if mute && r.Missed() == required.LongLease {
 		excused = append(excused, "orphan")
 	}
 	if ofFenced, _ := c.oldViolations("fenced"); limited && slices.Contains(ofFenced, "old-fence") {

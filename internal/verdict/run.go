@@ -12,7 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -22,7 +22,7 @@ type Run struct {
 	check.Counters
 	Waits     []int64                   `json:"waits,omitempty"`
 	Unknown   string                    `json:"unknown,omitempty"`
-	Story     story.Outcome             `json:"story,omitzero"`
+	Story     required.Outcome          `json:"story,omitzero"`
 	Findings  []check.Finding           `json:"findings,omitempty"`
 	Cannot    []string                  `json:"cannot,omitempty"`
 	Breaches  map[string]results.Breach `json:"breaches,omitempty"` // by property

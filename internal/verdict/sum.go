@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -50,10 +50,10 @@ type Totals struct {
 
 // missed counts runs in which the story did not happen, and keeps the reason of the first.
 type missed struct {
-	Runs   int        `json:"runs"`
-	Seed   uint64     `json:"seed"`
-	Reason string     `json:"reason"`
-	Code   story.Kind `json:"code,omitempty"`
+	Runs   int           `json:"runs"`
+	Seed   uint64        `json:"seed"`
+	Reason string        `json:"reason"`
+	Code   required.Kind `json:"code,omitempty"`
 }
 
 func (m *missed) add(o missed) {

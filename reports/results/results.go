@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,
@@ -145,9 +145,9 @@ type Strategy struct {
 	Scaled    bool       `json:"scaled,omitempty"`     // the scenario's times were scaled to the lock's own lease
 	Spec      bool       `json:"spec,omitempty"`       // the lock is a lock spec or a preset; absent in older files
 
-	MissedCode   story.Kind   `json:"missed_code,omitempty"`   // of Missing or NotApplicable
-	InherentCode InherentCode `json:"inherent_code,omitempty"` // of Inherent
-	Probed       *Traits      `json:"probed,omitempty"`        // nil if the lock was not probed, or did not survive the probe
+	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable
+	InherentCode InherentCode  `json:"inherent_code,omitempty"` // of Inherent
+	Probed       *Traits       `json:"probed,omitempty"`        // nil if the lock was not probed, or did not survive the probe
 
 	// OwnServer is true if the lock does not use Redis. The history's header stores it.
 	OwnServer bool `json:"-"`
@@ -282,4 +282,4 @@ type FirstViolation struct {
 }
 
 // Missed returns the kind of reason for which the cell's story did not happen.
-func (s Strategy) Missed() story.Kind { return s.MissedCode }
+func (s Strategy) Missed() required.Kind { return s.MissedCode }

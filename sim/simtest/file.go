@@ -3,7 +3,7 @@ package simtest
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
@@ -13,18 +13,18 @@ import (
 //	simtest.Test(t, simtest.File(t, "testdata/lock.yaml"))
 func File(t testing.TB, path string) Strategy {
 	t.Helper()
-	src, err := lockfile.Read(path)
+	src, err := lockspec.Read(path)
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
 	}
-	s, err := lockfile.Parse(path, src)
+	s, err := lockspec.Parse(path, src)
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
 	}
 	if pool.IsChild() { // its parent has checked the file
 		return Strategy(s)
 	}
-	warnings, err := lockfile.Check(path, src)
+	warnings, err := lockspec.Check(path, src)
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
 	}

@@ -441,11 +441,11 @@
     - ./internal/history/check TestProperties/orphan
 
 - name: 'damage: one sale too many is counted'
-  file: internal/history/narrate/damage.go
+  file: internal/history/explain/damage.go
   old: 'numeral(best-int(s.Version)+1)'
   new: 'numeral(best-int(s.Version)+2)'
   tests:
-    - ./internal/history/narrate TestDamage
+    - ./internal/history/explain TestDamage
 
 - name: 'junit: an unknown cell passes'
   file: internal/report/junit/junit.go
@@ -483,11 +483,11 @@
     - ./internal/verdict TestACellHoldsOnlyIfItsStoryHappened
 
 - name: 'story: an entry after the fault counts as a takeover'
-  file: internal/history/story/witness.go
+  file: internal/history/required/witness.go
   old: 'delete(w.hit, v)'
   new: '_ = v'
   tests:
-    - ./internal/history/story TestOutcome
+    - ./internal/history/required TestOutcome
 
 - name: 'explore: a limit of all leases fails a lock'
   file: sim/internal/search/explore/result.go

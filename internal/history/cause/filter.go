@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // filter selects events from a log.
@@ -79,7 +79,7 @@ var (
 )
 
 // isRequest selects the commands that can read or change a lock.
-var isRequest = where("request", func(e *event) bool { return !story.Housekeeping(e.Detail) }, history.Command)
+var isRequest = where("request", func(e *event) bool { return !required.Housekeeping(e.Detail) }, history.Command)
 
 // lacksScript selects the events that say that Redis did not know a script.
 var lacksScript = where("lacks a script", func(e *event) bool {

@@ -7,7 +7,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 )
 
 // outline returns the steps that prove a violation. They begin at its cause. If the lock is to blame, they end with
@@ -17,7 +17,7 @@ func (r *run) outline(v *check.Violation) []check.Step {
 	shown.Events = slices.Concat(v.Events, r.lossesBefore(v))
 	damage, known := r.damageOf(v)
 	if !known {
-		return narrate.Brief(r.h, r.excerpt(&shown), r.stepLine)
+		return explain.Brief(r.h, r.excerpt(&shown), r.stepLine)
 	}
 	if damage.Harm == check.WrongData {
 		shown.Events = append(shown.Events, damage.Events...)
@@ -26,7 +26,7 @@ func (r *run) outline(v *check.Violation) []check.Step {
 	events := slices.DeleteFunc(r.excerpt(&shown), func(e event) bool {
 		return damage.Harm == check.WrongData && (e.Kind == history.Wrote && e.At == damage.At || e.At > max(damage.At, v.At))
 	})
-	steps := narrate.Brief(r.h, events, r.stepLine)
+	steps := explain.Brief(r.h, events, r.stepLine)
 	return append(steps, check.Step{At: max(damage.At, v.At), Text: "damage: " + damage.Text})
 }
 
@@ -53,13 +53,13 @@ func (r *run) lossesBefore(v *check.Violation) (seqs []int) {
 
 // damageOf follows a defect's violation to the end of the run. The damage is not known in a run that is so long that
 // the judge has forgotten events.
-func (r *run) damageOf(v *check.Violation) (d narrate.Damage, known bool) {
+func (r *run) damageOf(v *check.Violation) (d explain.Damage, known bool) {
 	byDefect := slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return KindOf(why.Name) != Limit })
 	if !byDefect || len(r.horizon) > 0 || r.latest(never, is(history.End)) == nil {
 		return d, false
 	}
 	if v.Property == check.Aborted {
-		return narrate.Damage{Harm: check.OtherFlaw, At: v.At, Text: v.Text}, true
+		return explain.Damage{Harm: check.OtherFlaw, At: v.At, Text: v.Text}, true
 	}
 	var events []event
 	for name, j := range r.logs {
@@ -70,5 +70,5 @@ func (r *run) damageOf(v *check.Violation) (d narrate.Damage, known bool) {
 		}
 	}
 	slices.SortFunc(events, func(a, b event) int { return a.Seq - b.Seq })
-	return narrate.DamageOf(r.h, events, *v), true
+	return explain.DamageOf(r.h, events, *v), true
 }

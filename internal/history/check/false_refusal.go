@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/history/state"
-	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // false-refusal: the acquires of a healthy client failed three times or more in a row, for longer than
@@ -48,7 +48,7 @@ func (f *falseRefusal) event(e *history.Event) {
 		k.began, k.sent = st.Now, state.Ref{}
 		f.calls[c] = k
 	case k == nil:
-	case e.Kind == history.Command && !story.Housekeeping(e.Detail):
+	case e.Kind == history.Command && !required.Housekeeping(e.Detail):
 		k.sent = cmp.Or(k.sent, st.Now)
 	case e.Kind == history.Refused && f.groundless(e, k):
 		k.failed++

@@ -7,7 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/historytest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 )
 
 // FuzzJudge: whatever the reader accepts can be judged and told.
@@ -22,7 +22,7 @@ func FuzzJudge(f *testing.F) {
 		h, events, _ := history.ReadAll(bytes.NewReader(b), "fuzz") // the events before an error count too
 		violations := check.All(h, events).Violations
 		for _, v := range violations[:min(5, len(violations))] {
-			if len(narrate.Narrate(h, events, v)) == 0 {
+			if len(explain.Narrate(h, events, v)) == 0 {
 				t.Errorf("no story of %+v", v)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/history/state"
-	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // Properties lists all properties in the order of reports. README.md says how to add one.
@@ -80,7 +80,7 @@ func WhatDecides(name string) string {
 type Judge struct {
 	st        *state.State
 	tally     tally
-	witness   *story.Witness
+	witness   *required.Witness
 	props     []Property
 	checkers  []checker // one for each of props
 	onCommand []checker // those that get commands
@@ -94,7 +94,7 @@ func NewJudge(h history.Header) *Judge {
 
 func newJudge(h history.Header, props ...Property) *Judge {
 	st := newState(h)
-	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}}, witness: story.NewWitness(h), props: props}
+	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}}, witness: required.NewWitness(h), props: props}
 	for _, id := range h.Faults {
 		j.tally.unfired[id] = ""
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/historytest"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden parts of testdata")
@@ -91,14 +91,14 @@ func judgeCase(t *testing.T, p check.Property, c testCase) string {
 	case c.tell && len(own) == 0:
 		t.Errorf("%s: no violation of %s to tell", c.name, p.Name)
 	case c.tell:
-		return narration(narrate.Narrate(h, events, found[0]))
+		return narration(explain.Narrate(h, events, found[0]))
 	case out == "":
 		return "=> kept\n"
 	}
 	return out
 }
 
-func narration(steps []narrate.Step) (out string) {
+func narration(steps []explain.Step) (out string) {
 	for i, s := range steps {
 		mark := ""
 		if s.Key {

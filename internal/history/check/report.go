@@ -4,19 +4,19 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // Report is what one history shows.
 type Report struct {
 	Counters
-	Waits      []int64       // for each grant, the virtual nanoseconds since the client first asked
-	Unknown    string        // why this run is too little evidence; empty if it is enough
-	Story      story.Outcome // whether the scenario's story happened
-	Findings   []Finding     // the lock misbehaved as a program
-	Cannot     []string      // operations that the lock does not support
-	Violations []Violation   // empty if the surroundings spoilt the run
-	Aborts     []Violation   // sections rolled back although their key stood; see package cause
+	Waits      []int64          // for each grant, the virtual nanoseconds since the client first asked
+	Unknown    string           // why this run is too little evidence; empty if it is enough
+	Story      required.Outcome // whether the scenario's story happened
+	Findings   []Finding        // the lock misbehaved as a program
+	Cannot     []string         // operations that the lock does not support
+	Violations []Violation      // empty if the surroundings spoilt the run
+	Aborts     []Violation      // sections rolled back although their key stood; see package cause
 }
 
 // Finding is a failure of the lock as a program, or of the run's surroundings.

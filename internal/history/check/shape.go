@@ -6,8 +6,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/history/state"
-	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // This file applies what the probe has seen of a lock's shape.
@@ -33,10 +33,10 @@ func (j *Judge) unfit(r Report) (Finding, bool) {
 
 // blameOverdue makes a finding of a story that did not happen because the lock ignores its context.
 func (j *Judge) blameOverdue(r *Report) {
-	if t := j.st.Header.Traits; t != nil && t.Overdue > 0 && r.Story.Code == story.NoTimeout {
+	if t := j.st.Header.Traits; t != nil && t.Overdue > 0 && r.Story.Code == required.NoTimeout {
 		detail := "no acquire failed when its time was up; in a run without faults, one returned " + span(t.Overdue) + " after " + j.st.Header.Terms().HadEnded
 		r.Findings = append(r.Findings, Finding{Class: "blocked", Detail: detail, Call: history.InAcquire})
-		r.Story = story.Outcome{}
+		r.Story = required.Outcome{}
 	}
 }
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/history/state"
-	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // storm: a process kept repeating the clean-up of its failed calls, for each call separately. Its load
@@ -41,7 +41,7 @@ type cleanUps struct {
 }
 
 func (s *storm) event(e *history.Event) {
-	if e.Kind != history.Command || e.Call != history.InCleanUp || story.Housekeeping(e.Detail) {
+	if e.Kind != history.Command || e.Call != history.InCleanUp || required.Housekeeping(e.Detail) {
 		return
 	}
 	p := s.processes[e.Client]

@@ -8,8 +8,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/history/state"
-	"github.com/lockchaos/simrun/internal/history/story"
 )
 
 // tally collects all parts of a report except the violations.
@@ -119,7 +119,7 @@ func (t *tally) doubts() (why []string) {
 			why = append(why, strings.TrimSuffix(doubtful[f.Class]+": "+f.Detail, ": "))
 		}
 	}
-	explained := t.Story.NotApplicable != "" || t.Story.Code == story.LongLease
+	explained := t.Story.NotApplicable != "" || t.Story.Code == required.LongLease
 	for _, id := range t.st.Header.Faults {
 		if reason, unfired := t.unfired[id]; unfired && !explained {
 			why = append(why, strings.TrimSuffix("fault "+id+" never fired: "+reason, ": "))
@@ -128,7 +128,7 @@ func (t *tally) doubts() (why []string) {
 	if t.Sections > 0 && !t.locked && t.Commands == 0 {
 		why = append(why, "the lock never asked "+t.st.Header.ServerName()+", so nothing is known of whose it was")
 	}
-	if needed := t.neededSections(); t.Sections < needed && t.Story.Code != story.Unconfirmed {
+	if needed := t.neededSections(); t.Sections < needed && t.Story.Code != required.Unconfirmed {
 		why = append(why, fmt.Sprintf("only %s entered, of the %d that a verdict needs", text.Count(t.Sections, "section"), needed))
 	}
 	return why

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // Results and shards before version 5 have some facts only in the words of a sentence. This file
@@ -29,16 +29,16 @@ func OldFinding(class, detail, call string) (FindingCode, string) {
 }
 
 // OldReason returns the kind of a stored reason why the required events did not happen.
-func OldReason(sentence string) story.Kind {
+func OldReason(sentence string) required.Kind {
 	switch {
 	case sentence == "no work was done: the lock aborted every section, even without a fault":
-		return story.NoWork
+		return required.NoWork
 	case strings.HasPrefix(sentence, "the lock chooses a lease of "):
-		return story.LongLease
+		return required.LongLease
 	case sentence == "no acquire failed when its time was up, so the lock may ignore its context":
-		return story.NoTimeout
+		return required.NoTimeout
 	case sentence == "the lock lets nobody in until a replica confirms the grant, and none does in time":
-		return story.Unconfirmed
+		return required.Unconfirmed
 	}
-	return story.Other
+	return required.Other
 }

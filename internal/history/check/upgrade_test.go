@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 func TestStoredFindingsGetTheirCodeAndCall(t *testing.T) {
@@ -31,11 +31,11 @@ func TestStoredFindingsGetTheirCodeAndCall(t *testing.T) {
 
 func TestStoredReasonsGetTheirKind(t *testing.T) {
 	const idle = "no work was done: the lock aborted every section, even without a fault"
-	for reason, want := range map[string]story.Kind{
-		"the lock chooses a lease of 60 s, and the scenario is timed for 30 s": story.LongLease,
-		idle: story.NoWork,
-		idle + "; its renewals never extended the key, so Redis may have rejected them": story.Other,
-		"the lock never renews": story.Other,
+	for reason, want := range map[string]required.Kind{
+		"the lock chooses a lease of 60 s, and the scenario is timed for 30 s": required.LongLease,
+		idle: required.NoWork,
+		idle + "; its renewals never extended the key, so Redis may have rejected them": required.Other,
+		"the lock never renews": required.Other,
 	} {
 		if got := OldReason(reason); got != want {
 			t.Errorf("%q has kind %q, want %q", reason, got, want)

@@ -5,14 +5,14 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // This file finds the request behind an effect, and how far its sender had got.
 
 func (r *Reader) addRequest(e *event) {
 	if e.Call == "" {
-		if !story.Housekeeping(e.Detail) {
+		if !required.Housekeeping(e.Detail) {
 			r.latest[e.Client] = e
 		}
 		return

@@ -1,5 +1,5 @@
 // Package state follows a history event by event: who waits, who is inside, and who owns the key.
-// Package check judges by it, and package narrate words its steps from it.
+// Package check judges by it, and package explain words its steps from it.
 package state
 
 import (

@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 )
 
@@ -21,13 +21,13 @@ func Judge(h history.Header, events []history.Event) check.Report { return cause
 
 // Explanation says how a violation came about and what it cost.
 type Explanation struct {
-	Steps  []narrate.Step
-	Damage narrate.Damage
+	Steps  []explain.Step
+	Damage explain.Damage
 }
 
 // Explain finds the steps and the damage of a violation.
 func Explain(h history.Header, events []history.Event, v check.Violation) Explanation {
-	return Explanation{narrate.Narrate(h, events, v), narrate.DamageOf(h, events, v)}
+	return Explanation{explain.Narrate(h, events, v), explain.DamageOf(h, events, v)}
 }
 
 // Text returns the numbered steps and the damage, without a final newline.
@@ -104,7 +104,7 @@ func (e *Run) IsClient(name string) bool {
 
 // HasDiagram reports whether a client takes part in the steps. A space-time diagram needs one.
 func (e *Run) HasDiagram() bool {
-	return slices.ContainsFunc(e.Steps, func(s narrate.Step) bool {
+	return slices.ContainsFunc(e.Steps, func(s explain.Step) bool {
 		x := e.Event(s.Seq)
 		return e.IsClient(x.Client) || e.IsClient(x.Owner)
 	})

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
@@ -44,13 +44,13 @@ func LostTime(sc results.Scenario, made *results.Made) *Picture {
 		draw: func(c *canvas.Canvas, width float64) (y float64) {
 			for _, r := range rows {
 				y = heading(c, r, y, width) + 2
-				states[narrate.Inside].bar(c, 0, y, width, 18)
+				states[explain.Inside].bar(c, 0, y, width, 18)
 				if share(r) > 0 {
-					states[narrate.Lost].bar(c, 0, y, max(width*share(r), 1.5), 18)
+					states[explain.Lost].bar(c, 0, y, max(width*share(r), 1.5), 18)
 				}
 				y += 28
 			}
-			return legend(c, 0, y-6, width, []key{states[narrate.Lost], states[narrate.Inside]})
+			return legend(c, 0, y-6, width, []key{states[explain.Lost], states[explain.Inside]})
 		},
 	}
 }

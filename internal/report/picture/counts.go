@@ -171,7 +171,7 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 		y += 12
 		beside := y
 		if v.explained {
-			y, beside = explain(c, sc, y, names, width)
+			y, beside = describeScenario(c, sc, y, names, width)
 		}
 		for _, s := range sc.Strategies {
 			middle := y + rowHeight/2
@@ -206,9 +206,9 @@ func (m measure) heading(c *canvas.Canvas, x, width, size float64) float64 {
 	return c.Paragraph(x, y, width, m.meaning, canvas.Sans(size-1, canvas.Quiet))
 }
 
-// explain describes a scenario left of its rows, or above them if left is 0. It returns where
+// describeScenario describes a scenario left of its rows, or above them if left is 0. It returns where
 // the rows begin and where the description ends.
-func explain(c *canvas.Canvas, sc results.Scenario, y, left, width float64) (rows, end float64) {
+func describeScenario(c *canvas.Canvas, sc results.Scenario, y, left, width float64) (rows, end float64) {
 	room := cmp.Or(left, width) - 18
 	end = c.Paragraph(0, y, room, sc.Name, nameStyle)
 	end = c.Paragraph(0, end+1, room, sc.Summary, noteStyle)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/timeline"
@@ -126,7 +126,7 @@ func (d *damageChart) drawLane(l timeline.Lane, y float64) float64 {
 	for _, s := range l.Spans {
 		k := stateKey(d.Header, s.State)
 		from, wide, h := d.at(s.From), d.at(s.To)-d.at(s.From), float64(high)
-		if s.State == narrate.Waiting || s.State == narrate.Releasing {
+		if s.State == explain.Waiting || s.State == explain.Releasing {
 			h = thin
 		}
 		if k.label == "" || h == thin && wide < 4 || wide < 1 && (s.From < d.from || s.To > d.to) {
@@ -273,7 +273,7 @@ func (w window) spanLabels(s timeline.Span) []string {
 	switch cause := w.Event(s.Seq); {
 	case s.State == timeline.Owned:
 		return []string{"key belongs to " + s.Owner, s.Owner + "'s key", s.Owner}
-	case s.State != narrate.Lost:
+	case s.State != explain.Lost:
 		return []string{states[s.State].label}
 	case cause.Kind == history.Expired && cause.Dur == 0:
 		return []string{"in section, lock expired", "lock expired", "expired"}

@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -108,12 +108,12 @@ type key struct {
 }
 
 var states = map[timeline.State]key{
-	narrate.Waiting:   {look{fill: canvas.Rule, text: canvas.Ink}, "waits"},
-	narrate.Releasing: {look{fill: canvas.Rule, text: canvas.Ink}, "releases"},
-	narrate.Inside:    {look{fill: canvas.Held, text: canvas.White}, "has the lock"},
-	narrate.Lost:      {look{canvas.Lost, canvas.White, canvas.LostHatch}, "in section, lock lost"},
-	narrate.Rollback:  {look{fill: canvas.Rollback, text: canvas.White}, "rolls back"},
-	narrate.Dead:      {look{fill: canvas.Ink, text: canvas.Paper}, "crashed"},
+	explain.Waiting:   {look{fill: canvas.Rule, text: canvas.Ink}, "waits"},
+	explain.Releasing: {look{fill: canvas.Rule, text: canvas.Ink}, "releases"},
+	explain.Inside:    {look{fill: canvas.Held, text: canvas.White}, "has the lock"},
+	explain.Lost:      {look{canvas.Lost, canvas.White, canvas.LostHatch}, "in section, lock lost"},
+	explain.Rollback:  {look{fill: canvas.Rollback, text: canvas.White}, "rolls back"},
+	explain.Dead:      {look{fill: canvas.Ink, text: canvas.Paper}, "crashed"},
 	timeline.Owned:    {look{fill: canvas.Owner, text: canvas.White}, "key in Redis"},
 	timeline.Fault:    {look{fill: canvas.FaultSoft, text: canvas.Fault}, "fault"},
 }

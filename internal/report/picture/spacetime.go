@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/timeline"
@@ -148,7 +148,7 @@ func (d *diagram) drawArrow(c *canvas.Canvas, m message) {
 	c.Text(x, y1+slope*(x-x1)+aside*math.Hypot(1, min(math.Abs(slope), 2)), style.Fit(m.text, laneWidth), style)
 }
 
-func stepStyle(s narrate.Step) canvas.Style {
+func stepStyle(s explain.Step) canvas.Style {
 	if s.Key {
 		return harmStyle
 	}
@@ -156,7 +156,7 @@ func stepStyle(s narrate.Step) canvas.Style {
 }
 
 // wrapWords breaks a step into lines. It leaves out the trace of a fault, which the history has.
-func wrapWords(s narrate.Step) []string {
+func wrapWords(s explain.Step) []string {
 	return stepStyle(s).Wrap(cmp.Or(s.WithoutTrace, s.Text), wordsWidth-22)
 }
 
@@ -327,7 +327,7 @@ func (d *diagram) bars() (all []box) {
 			}); j >= 0 {
 				end = lane.Marks[j].Seq
 			}
-			if b := d.box(lane.Name, s, end, barWidth); s.State != narrate.Waiting && s.State != narrate.Releasing && b.h > 0 {
+			if b := d.box(lane.Name, s, end, barWidth); s.State != explain.Waiting && s.State != explain.Releasing && b.h > 0 {
 				all = append(all, b)
 			}
 		}

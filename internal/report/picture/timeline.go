@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 )
@@ -27,7 +27,7 @@ type TimelineData struct {
 	Proof  []int      `json:"proof"`  // Seq of the events that prove the violation
 }
 
-var activityLabels = map[timeline.State]string{narrate.Lost: "in section, lock lost", narrate.Rollback: "rolling back", narrate.Dead: "crashed"}
+var activityLabels = map[timeline.State]string{explain.Lost: "in section, lock lost", explain.Rollback: "rolling back", explain.Dead: "crashed"}
 
 // Timeline lays out t, which is e.Lanes or a window of it.
 func Timeline(t timeline.Timeline, e *evidence.Run) *TimelineData {

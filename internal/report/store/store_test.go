@@ -13,7 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -66,8 +66,8 @@ func TestOnlyOldSentencesBecomeCodes(t *testing.T) {
 				{"class": "panic", "detail": "panic in Acquire: nil map"},
 				{"class": "stuck-time", "detail": "virtual time is stuck: a mutex is held across I/O"}]}]}]}`
 	for version, want := range map[int][]any{
-		4: {true, results.NothingHelps, story.LongLease, history.InAcquire, check.MutexHeld},
-		5: {false, results.InherentCode(""), story.Other, "", check.FindingCode("")},
+		4: {true, results.NothingHelps, required.LongLease, history.InAcquire, check.MutexHeld},
+		5: {false, results.InherentCode(""), required.Other, "", check.FindingCode("")},
 	} {
 		r, err := Decode(strings.NewReader(fmt.Sprintf(file, version)))
 		if err != nil {

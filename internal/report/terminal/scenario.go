@@ -7,7 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -172,7 +172,7 @@ func (t *printer) outline(title string, s results.Strategy) {
 		return
 	}
 	at := func(ns int64) string { return t.dim(fmt.Sprintf("%6.1f s", float64(ns)/1e9)) + gap }
-	for _, step := range narrate.Outline(run.Header, run.Events, f.Violation, run.Damage) {
+	for _, step := range explain.Outline(run.Header, run.Events, f.Violation, run.Damage) {
 		t.hang(at(step.At), text.OneLine(step.Text))
 	}
 	if run.Damage.Harm == check.WrongData {
@@ -182,7 +182,7 @@ func (t *printer) outline(title string, s results.Strategy) {
 	}
 }
 
-func (t *printer) damage(lead string, d narrate.Damage) {
+func (t *printer) damage(lead string, d explain.Damage) {
 	t.hang(lead, t.paint(harmTones[d.Harm], text.OneLine(d.Text)))
 }
 

@@ -10,11 +10,11 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 )
 
 // State is what a lane shows during a span: a client's activity, [Owned] or [Fault].
-type State = narrate.Activity
+type State = explain.Activity
 
 // The states of Redis's lane and of the faults.
 const (
@@ -64,7 +64,7 @@ type Timeline struct {
 // Build makes the lanes of a history. Commands, errors and published messages are too many to draw, so
 // they get a mark only if keep lists their Seq.
 func Build(h history.Header, events []history.Event, keep ...int) Timeline {
-	b := &builder{follower: narrate.Follow(h), running: map[target]int{}}
+	b := &builder{follower: explain.Follow(h), running: map[target]int{}}
 	b.t.Redis.Name = h.ServerName()
 	b.follow(&history.Event{}) // gives idle clients a lane too
 	for i := range events {
@@ -89,7 +89,7 @@ type target struct {
 
 type builder struct {
 	t        Timeline
-	follower narrate.Follower
+	follower explain.Follower
 	open     []Span         // the current span of each of t.Clients
 	owned    *Span          // the current span of the key; nil if it has no owner
 	running  map[target]int // index in t.Faults of a fault in force

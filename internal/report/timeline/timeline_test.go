@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 )
 
 // script numbers events and gives them times in seconds.
@@ -60,7 +60,7 @@ func TestBuild(t *testing.T) {
 				history.Event{At: 12, Kind: history.End},
 			),
 			[]span{
-				{"A", narrate.Waiting, 1, 3}, {"A", narrate.Inside, 3, 8}, {"A", narrate.Releasing, 8, 10},
+				{"A", explain.Waiting, 1, 3}, {"A", explain.Inside, 3, 8}, {"A", explain.Releasing, 8, 10},
 				{"Redis", Owned, 2, 9},
 			},
 		},
@@ -76,7 +76,7 @@ func TestBuild(t *testing.T) {
 				history.Event{At: 10, Kind: history.End},
 			),
 			[]span{
-				{"A", narrate.Inside, 1, 5}, {"A", narrate.Lost, 5, 9}, {"B", narrate.Inside, 7, 10},
+				{"A", explain.Inside, 1, 5}, {"A", explain.Lost, 5, 9}, {"B", explain.Inside, 7, 10},
 				{"Redis", Owned, 0, 5}, {"Redis", Owned, 6, 10},
 			},
 		},
@@ -91,7 +91,7 @@ func TestBuild(t *testing.T) {
 				history.Event{At: 8, Kind: history.Left, Client: "A"},
 				history.Event{At: 9, Kind: history.End},
 			),
-			[]span{{"A", narrate.Inside, 1, 5}, {"A", narrate.Lost, 5, 6}, {"A", narrate.Rollback, 6, 8}, {"Redis", Owned, 0, 5}},
+			[]span{{"A", explain.Inside, 1, 5}, {"A", explain.Lost, 5, 6}, {"A", explain.Rollback, 6, 8}, {"Redis", Owned, 0, 5}},
 		},
 		{
 			"a key that changes hands without expiring",
@@ -105,7 +105,7 @@ func TestBuild(t *testing.T) {
 				history.Event{At: 7, Kind: history.End},
 			),
 			[]span{
-				{"A", narrate.Inside, 1, 3}, {"A", narrate.Lost, 3, 4}, {"A", narrate.Inside, 4, 5},
+				{"A", explain.Inside, 1, 3}, {"A", explain.Lost, 3, 4}, {"A", explain.Inside, 4, 5},
 				{"Redis", Owned, 0, 3}, {"Redis", Owned, 3, 4}, {"Redis", Owned, 4, 6},
 			},
 		},
@@ -118,7 +118,7 @@ func TestBuild(t *testing.T) {
 				history.Event{At: 4, Kind: history.Expired, Owner: "A"},
 				history.Event{At: 9, Kind: history.End},
 			),
-			[]span{{"A", narrate.Inside, 1, 3}, {"A", narrate.Dead, 3, 9}, {"Redis", Owned, 0, 4}},
+			[]span{{"A", explain.Inside, 1, 3}, {"A", explain.Dead, 3, 9}, {"Redis", Owned, 0, 4}},
 		},
 		{
 			"faults: one that ends, one that is over at once, one that outlasts the run",

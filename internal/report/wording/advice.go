@@ -9,7 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -91,7 +91,7 @@ func inScenarios(names []string) string {
 
 // longLease warns that the lock's long lease kept scenarios from testing it, or returns "".
 func (v Review) longLease() string {
-	missed := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Missed() != story.LongLease })
+	missed := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Missed() != required.LongLease })
 	if len(missed) == 0 {
 		return ""
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -46,7 +46,7 @@ func (form lockForm) obstacle(cell results.Strategy) string {
 			"If the lock is a semaphore, " + form.add(form.permits) + "\n" +
 			"Otherwise the lock is broken: it excludes nobody."
 	}
-	if form == goStrategy && probed != nil && probed.NeedsContext && cell.Missed() == story.NoWork {
+	if form == goStrategy && probed != nil && probed.NeedsContext && cell.Missed() == required.NoWork {
 		return "renewal-under-acquire-context: each hold ended at once, because simrun ends the context of Lock when Lock returns.\n" +
 			"If your callers keep that context for the whole job, add to Methods: KeepContext: true\n" +
 			"If it only bounds the wait, renew under context.WithoutCancel."

@@ -8,8 +8,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -70,7 +70,7 @@ var (
 
 func isLockSpec(path string) bool {
 	src := peekYAML(path)
-	_, err := lockfile.Parse(path, src)
+	_, err := lockspec.Parse(path, src)
 	return err == nil || lockSpecKey.Match(src) && !scenarioKey.Match(src)
 }
 
@@ -84,6 +84,6 @@ func peekYAML(path string) []byte {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !lockinfo.IsSpecPath(path) {
 		return nil
 	}
-	src, _ := lockfile.Read(path) // the reader of the whole file reports the error
+	src, _ := lockspec.Read(path) // the reader of the whole file reports the error
 	return text.Decode(src)
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -85,9 +85,9 @@ func isExplained(name string) bool {
 }
 
 func explainLockSpec(path string) ([]string, error) {
-	src, err := lockfile.Read(path)
+	src, err := lockspec.Read(path)
 	if err == nil {
-		_, err = lockfile.Parse(path, src)
+		_, err = lockspec.Parse(path, src)
 	}
 	if err != nil {
 		return nil, usageError{err}

@@ -14,7 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/quote"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -82,7 +82,7 @@ func lockEntries() (all []entry) {
 	for _, s := range strategy.All() {
 		all = append(all, define("Lock", s.Name, cmp.Or(s.Summary, "a lock of this program"), "Run it with -strategy "+s.Name))
 	}
-	for _, p := range lockfile.Presets() {
+	for _, p := range lockspec.Presets() {
 		e := define("Preset", p.Name, p.Title, program()+" new "+p.Name+" writes this lock spec:")
 		e.text += "\n" + indented(p.Text)
 		all = append(all, e)

@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -28,7 +28,7 @@ func TestExplainKnowsEveryRegistry(t *testing.T) {
 		"Known risk ":       limits[false],
 		"Caller's mistake ": limits[true],
 		"Lock ":             strategyNames(),
-		"Preset ":           mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name }),
+		"Preset ":           mapped(lockspec.Presets(), func(p lockspec.Preset) string { return p.Name }),
 		"Property ":         mapped(check.Properties, func(p check.Property) string { return p.Name }),
 		"Observation ":      mapped(check.Observations, func(o check.Observation) string { return o.Name }),
 		"Finding ":          check.FindingClasses(),

@@ -10,8 +10,8 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
@@ -78,7 +78,7 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 			continue
 		}
 		e.warnIgnored("on "+name+"; a lock spec takes its cap from max-renewals", "cap")
-		if lockfile.SetsRenewal([]byte(src)) {
+		if lockspec.SetsRenewal([]byte(src)) {
 			e.warnIgnored("on "+name+", which sets renew-every", "renew")
 		}
 	}

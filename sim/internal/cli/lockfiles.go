@@ -13,8 +13,8 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/foreign"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
 
@@ -37,7 +37,7 @@ func (l lockFiles) read(list string, w io.Writer) error {
 		if _, known := strategy.Lookup(name); known {
 			continue
 		}
-		src := lockfile.PresetText(name)
+		src := lockspec.PresetText(name)
 		if src == "" && name != strategy.Every {
 			if advice := lockAdvice(name); advice != nil {
 				return advice
@@ -71,11 +71,11 @@ func readLockFile(path string, w io.Writer) (string, error) {
 		}
 		return described, nil
 	}
-	src, err := lockfile.Read(path)
+	src, err := lockspec.Read(path)
 	if err != nil {
 		return "", usagef("-strategy: %w", err)
 	}
-	warnings, err := lockfile.Check(path, src)
+	warnings, err := lockspec.Check(path, src)
 	if err != nil {
 		return "", usageError{err}
 	}
@@ -86,15 +86,15 @@ func readLockFile(path string, w io.Writer) (string, error) {
 }
 
 // presets lists the presets whose names no registered lock has taken.
-func presets() []lockfile.Preset {
-	return slices.DeleteFunc(lockfile.Presets(), func(p lockfile.Preset) bool {
+func presets() []lockspec.Preset {
+	return slices.DeleteFunc(lockspec.Presets(), func(p lockspec.Preset) bool {
 		_, taken := strategy.Lookup(p.Name)
 		return taken
 	})
 }
 
 func presetNames() []string {
-	return mapped(presets(), func(p lockfile.Preset) string { return p.Name })
+	return mapped(presets(), func(p lockspec.Preset) string { return p.Name })
 }
 
 // checksums identifies each file's text, so that shards of different locks do not fit together.
@@ -137,7 +137,7 @@ func (l lockFiles) inherit() error {
 }
 
 func (l lockFiles) register(path, src string) error {
-	parse, register := lockfile.Parse, strategy.RegisterSpec
+	parse, register := lockspec.Parse, strategy.RegisterSpec
 	if isAdapter(path) {
 		parse, register = foreign.Parse, strategy.Register
 	}

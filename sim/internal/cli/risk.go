@@ -15,7 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/raster"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/risk"
 )
@@ -72,7 +72,7 @@ func riskQuestion(e *env) (q risk.Question, err error) {
 		return q, err
 	}
 	for i, l := range q.Leases {
-		if l.Renew == 0 || !lockfile.SetsRenewal([]byte(e.locks[l.Strategy])) {
+		if l.Renew == 0 || !lockspec.SetsRenewal([]byte(e.locks[l.Strategy])) {
 			continue
 		}
 		if !l.Library {

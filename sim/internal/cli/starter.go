@@ -11,8 +11,8 @@ import (
 
 	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
@@ -73,7 +73,7 @@ func starters() map[string]starter {
 			[]string{"# put your lock into " + a.file, a.install, program() + " all -strategy " + a.file},
 		}
 	}
-	for _, p := range lockfile.Presets() {
+	for _, p := range lockspec.Presets() {
 		all[p.Name] = starter{
 			map[string]string{"lock.yaml": lockLegend + p.Text},
 			[]string{"# put your lock into lock.yaml", program() + " all -strategy lock.yaml -seeds 20"},
@@ -85,7 +85,7 @@ func starters() map[string]starter {
 func starterNames() []string { return slices.Sorted(maps.Keys(starters())) }
 
 func starterKinds() string {
-	locks := mapped(lockfile.Presets(), func(p lockfile.Preset) string { return p.Name })
+	locks := mapped(lockspec.Presets(), func(p lockspec.Preset) string { return p.Name })
 	return "an adapter (lock.py, lock.mjs, lock.cjs), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
 }
 
@@ -149,7 +149,7 @@ func chooseStarter(name string) (starter, error) {
 	}
 	names := starterNames()
 	near := text.Nearest(name, slices.Concat(lockinfo.Ladder(), names))
-	for _, p := range lockfile.Presets() {
+	for _, p := range lockspec.Presets() {
 		if p.Name != near && strings.HasSuffix(p.Title, "("+near+")") {
 			return starter{}, usagef("unknown starter %q; did you mean %q, the preset of the lock %s?", name, p.Name, near)
 		}

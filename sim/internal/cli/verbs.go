@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -220,7 +220,7 @@ func printList(e *env) (int, error) {
 		fmt.Fprint(w, "\nmore locks (run them with -strategy NAME or -strategy all)\n", onRequest)
 	}
 	fmt.Fprint(w, "\npresets (lock specs; new NAME writes one, and -strategy NAME runs it)\n")
-	for _, p := range lockfile.Presets() {
+	for _, p := range lockspec.Presets() {
 		if _, taken := strategy.Lookup(p.Name); taken {
 			p.Title += " *"
 		}

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
 // Catalog is what a visitor can choose from.
 type Catalog struct {
-	Presets []lockfile.Preset `json:"presets"`
+	Presets []lockspec.Preset `json:"presets"`
 	Stories []story           `json:"stories"`
 }
 
@@ -50,7 +50,7 @@ var featured = map[string]struct{ title, parameter, label string }{
 // NewCatalog lists the presets and the scenarios that apply to a lock file. It uses one server, and has
 // neither readers nor a Close.
 func NewCatalog() Catalog {
-	c := Catalog{Presets: lockfile.Presets()}
+	c := Catalog{Presets: lockspec.Presets()}
 	for _, sc := range scenarios.Builtin() {
 		if sc.Servers > 1 || sc.Client.Readers > 0 || sc.Client.ShutsDown {
 			continue

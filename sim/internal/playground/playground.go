@@ -11,7 +11,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
@@ -38,7 +38,7 @@ func Answer(h bubble.Host, request []byte, send func([]byte)) {
 		send(text)
 	}
 	value, err := answer(h, request, func(p findings) { write(reply{Value: p, Partial: true}) })
-	switch mistake, inLock := errors.AsType[*lockfile.Error](err); {
+	switch mistake, inLock := errors.AsType[*lockspec.Error](err); {
 	case inLock:
 		write(reply{Error: mistake.Msg, Line: mistake.Line})
 	case err != nil:
@@ -67,7 +67,7 @@ func answer(h bubble.Host, request []byte, progress func(findings)) (any, error)
 	case "show":
 		return play(h, job, p).view(command, r.Cause), nil
 	case "mends":
-		return lockfile.Mends([]byte(r.Lock), r.Cause), nil
+		return lockspec.Mends([]byte(r.Lock), r.Cause), nil
 	case "search":
 		return search(h, job.Strategy, p, job.Seed, progress)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
@@ -138,7 +138,7 @@ func TestDefectsStandApartFromLimits(t *testing.T) {
 	}{
 		{plain, "expiry", "no-renewal", verdict.Defect},
 		{plain + "accept: no-renewal", "expiry", "no-renewal", verdict.Accepted},
-		{lockfile.PresetText("guarded"), "gc-pause", "paused-holder", verdict.Limit},
+		{lockspec.PresetText("guarded"), "gc-pause", "paused-holder", verdict.Limit},
 	} {
 		v, _ := ask[View](t, "show", Setup{Lock: c.lock, Scenario: c.scenario, Cause: c.name})
 		if len(v.Causes) == 0 || v.Causes[0].Name != c.name || v.Causes[0].Kind != c.kind {
@@ -159,8 +159,8 @@ func TestRepairsLeadEachPresetToNoDefects(t *testing.T) {
 				continue
 			}
 			s.Cause = v.Causes[0].Name
-			mends, _ := ask[[]lockfile.Mend](t, "mends", s)
-			at := slices.IndexFunc(mends, func(m lockfile.Mend) bool {
+			mends, _ := ask[[]lockspec.Mend](t, "mends", s)
+			at := slices.IndexFunc(mends, func(m lockspec.Mend) bool {
 				v, r := ask[Verdict](t, "judge", Setup{Lock: m.Text, Scenario: s.Scenario})
 				return r.Error == "" && !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == s.Cause })
 			})

@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -37,10 +37,10 @@ type Setup struct {
 // job returns the run, and the shell command that replays it.
 func (s Setup) job() (job engine.Job, command string, err error) {
 	if i := strings.IndexFunc(s.Lock, isControl); i >= 0 {
-		return job, "", &lockfile.Error{Line: 1 + strings.Count(s.Lock[:i], "\n"), Msg: "this line has an invisible control character; type it again"}
+		return job, "", &lockspec.Error{Line: 1 + strings.Count(s.Lock[:i], "\n"), Msg: "this line has an invisible control character; type it again"}
 	}
 	job = engine.Job{Seed: max(s.Seed, 1), Record: true}
-	if job.Strategy, err = lockfile.Parse(LockFile, []byte(s.Lock)); err != nil {
+	if job.Strategy, err = lockspec.Parse(LockFile, []byte(s.Lock)); err != nil {
 		return job, "", err
 	}
 	source, err := s.source()
@@ -59,7 +59,7 @@ func (s Setup) job() (job engine.Job, command string, err error) {
 
 // profile is what the dry run and the probe runs show of a lock.
 type profile struct {
-	lockfile.Notes
+	lockspec.Notes
 	traits *history.Traits
 }
 
@@ -70,7 +70,7 @@ func profileOf(h bubble.Host, text string, lock strategy.Strategy) (profile, err
 	if p, ok := profiles.Load(text); ok {
 		return p.(profile), nil
 	}
-	notes, err := lockfile.DryRun([]byte(text))
+	notes, err := lockspec.DryRun([]byte(text))
 	if err != nil {
 		return profile{}, err
 	}

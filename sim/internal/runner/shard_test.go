@@ -16,7 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -166,7 +166,7 @@ func damage(t *testing.T, file string) {
 func TestAShardOfVersion4GetsItsCodes(t *testing.T) {
 	sum := verdict.NewSum()
 	sum.Add(verdict.NewRun(1, check.Report{
-		Story:    story.Outcome{NotApplicable: "the lock chooses a lease of 60 s, and the scenario is timed for 30 s"},
+		Story:    required.Outcome{NotApplicable: "the lock chooses a lease of 60 s, and the scenario is timed for 30 s"},
 		Findings: []check.Finding{{Class: "blocked", Detail: "New did not return within 10m0s"}},
 	}))
 	line, err := json.Marshal(savedLine{Cell: &savedCell{Sum: sum}})
@@ -177,7 +177,7 @@ func TestAShardOfVersion4GetsItsCodes(t *testing.T) {
 	if err := q.load(shard.Header{Format: 4}, line); err != nil {
 		t.Fatal(err)
 	}
-	if cell := q.cells[0].Judge(); cell.Missed() != story.LongLease || cell.Findings[0].Call != history.InNew {
+	if cell := q.cells[0].Judge(); cell.Missed() != required.LongLease || cell.Findings[0].Call != history.InNew {
 		t.Errorf("got the code %q and the findings %+v", cell.Missed(), cell.Findings)
 	}
 }

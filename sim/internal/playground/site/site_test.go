@@ -21,7 +21,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/playground"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -40,11 +40,11 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 	for _, name := range strings.Fields("expiry gc-pause pause-before-write connection-reset clock-jump reply-lost redis-restart-kept failover check-then-delete busy-pool") {
 		sc, err := scenarios.Load(name)
 		must(t, err)
-		for _, preset := range lockfile.Presets() {
+		for _, preset := range lockspec.Presets() {
 			if !slices.Contains([]string{"set-nx", "redis-py", "native", "redisson", "guarded", "fenced"}, preset.Name) {
 				continue
 			}
-			lock, err := lockfile.Parse(playground.LockFile, []byte(preset.Text))
+			lock, err := lockspec.Parse(playground.LockFile, []byte(preset.Text))
 			must(t, err)
 			player := &pool.Player{Host: bubble.In(t)}
 			order := pool.Order{Traits: player.Probe(lock)}
@@ -273,7 +273,7 @@ func TestSpeed(t *testing.T) {
 	}
 	slices.Sort(times)
 	t.Logf("%d changes: median %d ms, slowest %d ms", len(times), times[len(times)/2], times[len(times)-1])
-	for _, preset := range []lockfile.Preset{catalog.Presets[0], catalog.Presets[len(catalog.Presets)-1]} {
+	for _, preset := range []lockspec.Preset{catalog.Presets[0], catalog.Presets[len(catalog.Presets)-1]} {
 		p.set("#lock", regexp.MustCompile(`retry: .*`).ReplaceAllString(preset.Text, "retry: 100ms"))
 		note("typing retry: 100ms into " + preset.Name)
 	}

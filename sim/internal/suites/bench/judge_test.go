@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
@@ -71,7 +71,7 @@ func (j judged) narrate() {
 		return
 	}
 	v := j.violations[len(j.violations)-1]
-	narrate.Outline(j.header, j.events, v, narrate.DamageOf(j.header, j.events, v))
+	explain.Outline(j.header, j.events, v, explain.DamageOf(j.header, j.events, v))
 }
 
 // compare alternates between the two sides, so that a noisy machine affects both.

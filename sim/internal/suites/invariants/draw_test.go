@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 )
 
 // share is a time as a multiple of the lease, so that one trial can run at any lease.
@@ -55,7 +55,7 @@ const (
 
 // spec returns the trial's lock. All its times are shares of the lease.
 func (c trial) spec() string {
-	spec := lockfile.PresetText("guarded")
+	spec := lockspec.PresetText("guarded")
 	changes := append([]string{"retry: 500ms", quickRetry}, locks[c.lock]...)
 	for i := 0; i < len(changes); i += 2 {
 		if !strings.Contains(spec, changes[i]) {

@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -31,7 +31,7 @@ var probed = map[string]*history.Traits{}
 // run runs one seed of the trial. It skips the test if the run is too little evidence.
 func (c trial) run(t *testing.T, seed uint64) check.Report {
 	t.Helper()
-	lock, err := lockfile.Parse("lock.yaml", []byte(c.spec()))
+	lock, err := lockspec.Parse("lock.yaml", []byte(c.spec()))
 	if err != nil {
 		t.Fatalf("%v\n%s", err, c.spec())
 	}

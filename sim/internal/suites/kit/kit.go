@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
 	"github.com/lockchaos/simrun/sim/simtest"
@@ -56,7 +56,7 @@ func Register(names ...string) {
 
 // RegisterSpec makes a lock spec known by a name. It panics if the spec is not valid.
 func RegisterSpec(name string, text []byte) {
-	s, err := lockfile.Parse(name, text)
+	s, err := lockspec.Parse(name, text)
 	if err != nil {
 		panic(err)
 	}

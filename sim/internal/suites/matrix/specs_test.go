@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
@@ -69,7 +69,7 @@ func TestSpecFixes(t *testing.T) {
 			}
 
 			text := fixedSpec(entry)
-			if _, err := lockfile.DryRun(text); err != nil {
+			if _, err := lockspec.DryRun(text); err != nil {
 				t.Errorf("the fixed spec is refused: %v", err)
 			}
 			c.Lock = specName(text)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/strategy/lockfile"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
@@ -95,7 +95,7 @@ func TestPrecautions(t *testing.T) {
 		{"fenced", "fence: true", "pause-before-write", "stale-write"},
 	}) {
 		t.Run(c.scenario, func(t *testing.T) {
-			src := lockfile.PresetText(c.preset)
+			src := lockspec.PresetText(c.preset)
 			with, without := writeSpec(t, src), writeSpec(t, strings.Replace(src, c.line, "", 1))
 			if _, violated := judge(t, c.scenario, with, 1); violated[c.property] > 0 {
 				t.Errorf("%s with %q", c.property, c.line)
@@ -175,7 +175,7 @@ func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 		for _, scenario := range []string{"expiry", "gc-pause", "crash", c.eviction, "check-then-delete"} {
 			t.Run(c.preset+"/"+filepath.Base(scenario), func(t *testing.T) {
 				const seeds = 20
-				typed, typedViolated := judge(t, scenario, writeSpec(t, lockfile.PresetText(c.preset)), seeds)
+				typed, typedViolated := judge(t, scenario, writeSpec(t, lockspec.PresetText(c.preset)), seeds)
 				live, liveViolated := judgeLive(t, scenario, c.reference, c.flags...)
 				t.Logf("typed: %s; live: %s", typed, live)
 				if typed != live {

@@ -13,7 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -42,7 +42,7 @@ func TestRuns(t *testing.T) {
 		j := jobs[i*67%len(jobs)] // few runs see many scenarios and locks, too
 		j.Seed = uint64(1 + i/len(jobs))
 		out := virtual.Run(bubble.In(t), j)
-		if out.Report.Unsupported > 0 && slices.Contains(out.Header.Happens, story.Asked) {
+		if out.Report.Unsupported > 0 && slices.Contains(out.Header.Happens, required.Asked) {
 			continue // the lock cannot be asked, so package check leaves out the limits of leases
 		}
 		c.compare(t, fmt.Sprintf("%s, %s, seed %d", j.Scenario.Name, j.Strategy.Name, j.Seed), out.Events, out.Report)

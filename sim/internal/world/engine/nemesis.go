@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // Nemesis injects a scenario's faults, at their time or on an event.
@@ -22,7 +22,7 @@ type Nemesis struct {
 	emit    func(history.Event)
 
 	mu     sync.Mutex
-	steps  *story.Steps // nil if no fault waits for a step
+	steps  *required.Steps // nil if no fault waits for a step
 	armed  []*armedFault
 	timers []*time.Timer
 	active []*activeFault // in the order of firing
@@ -65,7 +65,7 @@ func NewNemesis(c *Clock, servers []chaos.World, h history.Header, plans []chaos
 	}
 	for i, p := range plans {
 		if slices.Contains(chaos.Steps(), p.On) {
-			n.steps = story.NewSteps(h)
+			n.steps = required.NewSteps(h)
 		}
 		n.armed = append(n.armed, &armedFault{
 			plan: p, stagger: time.Duration(2*i+1) * 131 * time.Nanosecond, rng: Generator(h.Seed, "fault "+p.ID),

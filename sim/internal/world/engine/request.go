@@ -9,7 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 )
 
 // This file links each request to the call that sent it, and each effect to its request. The
@@ -264,7 +264,7 @@ func (r *Recorder) Arrive(q *Request, e history.Event, args []string) {
 		r.markSpent(q, args)
 		e.Call, e.Thread, e.Of, e.Sent, e.Value = q.origin.Call, q.origin.Thread, q.origin.Of, q.origin.Sent, q.origin.Value
 		e.Site = q.origin.Site
-		if e.Value == history.AskedAgain && story.Housekeeping(e.Detail) { // as the greeting of a second connection
+		if e.Value == history.AskedAgain && required.Housekeeping(e.Detail) { // as the greeting of a second connection
 			e.Value = 0
 		}
 	}

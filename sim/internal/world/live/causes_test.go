@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
@@ -49,7 +49,7 @@ func TestLiveHistoriesHaveTheCause(t *testing.T) {
 				}
 				out := run(t, file, tt.lock, live.Options{Scale: 20, Redis: server})
 				var told strings.Builder
-				follower := narrate.Follow(out.Header)
+				follower := explain.Follow(out.Header)
 				for i := range out.Events {
 					told.WriteString(follower.Event(&out.Events[i]) + "\n")
 				}

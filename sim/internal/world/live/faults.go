@@ -9,8 +9,8 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
-	"github.com/lockchaos/simrun/internal/redis/tap"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -208,7 +208,7 @@ func (w view) Refuse(r chaos.Refusal, fired func(string)) (_ func(), err error) 
 	}
 	var once sync.Once
 	refused := func(proof string) { once.Do(func() { fired(proof + "; " + state) }) }
-	endAtTaps := w.atAllTaps(func(t *tap.Tap) func() { return t.Refuse(r, r.AtWrites(), refused) })
+	endAtTaps := w.atAllTaps(func(t *proxy.Proxy) func() { return t.Refuse(r, r.AtWrites(), refused) })
 	return func() {
 		endAtServer()
 		endAtTaps()
@@ -252,7 +252,7 @@ func (w view) KillConnections(name string) (string, error) {
 // HoldCommands has the taps hold every client's commands. The server's own CLIENT PAUSE
 // would keep the harness from watching the key.
 func (w view) HoldCommands() (func(), string, error) {
-	return w.atAllTaps((*tap.Tap).Hold), fmt.Sprintf("%d taps hold all commands", len(w.routes)), nil
+	return w.atAllTaps((*proxy.Proxy).Hold), fmt.Sprintf("%d taps hold all commands", len(w.routes)), nil
 }
 
 // Replicate gives the server a replica, on a link slowed by a toxic.

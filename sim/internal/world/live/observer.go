@@ -13,7 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
-	"github.com/lockchaos/simrun/internal/redis/tap"
+	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -26,7 +26,7 @@ type observer struct {
 	replies engine.Replies
 	resends resends
 	watch   keyobserver.Group // one observer for each key
-	serial  tap.Serializer
+	serial  proxy.Serializer
 	broken  atomic.Pointer[error] // the first reason why the key could not be watched
 	there   atomic.Bool           // one of the keys was there at the last look
 
@@ -43,7 +43,7 @@ type observer struct {
 // newObserver makes an observer. renew is the real time between two renewals. A time to live that
 // grows by less than a tenth of renew does not count as renewed.
 func newObserver(admin *redis.Client, keys []string, renew time.Duration, b *keyobserver.Ballot, emit func(history.Event)) *observer {
-	o := &observer{admin: admin, keys: keys, emit: emit, serial: tap.NewSerializer(), last: make([]keyobserver.State, len(keys)), again: renew / 20}
+	o := &observer{admin: admin, keys: keys, emit: emit, serial: proxy.NewSerializer(), last: make([]keyobserver.State, len(keys)), again: renew / 20}
 	o.resends.last = map[string]*lastCommand{}
 	for i := range keys {
 		w := b.Observe(func() keyobserver.State { return o.look(i) }, keyobserver.Slack{Life: renew / 10, Expiry: expirySlack})
@@ -57,8 +57,8 @@ func newObserver(admin *redis.Client, keys []string, renew time.Duration, b *key
 const expirySlack = 3 * time.Millisecond
 
 // options make a client's tap report to the observer.
-func (o *observer) options() tap.Options {
-	return tap.Options{
+func (o *observer) options() proxy.Options {
+	return proxy.Options{
 		Keys:   o.keys,
 		Serial: o.serial,
 		// An expiry before the command must not be credited to the client.
@@ -90,7 +90,7 @@ func (o *observer) options() tap.Options {
 			}
 		},
 		Strange: func(err error) {
-			if !errors.Is(err, tap.ErrUpstream) { // if the server is gone, a look fails as well
+			if !errors.Is(err, proxy.ErrUpstream) { // if the server is gone, a look fails as well
 				o.breaks(err)
 			}
 		},

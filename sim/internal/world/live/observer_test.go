@@ -11,7 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
-	"github.com/lockchaos/simrun/internal/redis/tap"
+	"github.com/lockchaos/simrun/internal/redis/proxy"
 )
 
 func nobody(history.Event) {}
@@ -88,7 +88,7 @@ func TestCommandsThatPassUnseenAreReported(t *testing.T) {
 	for _, tt := range []struct {
 		err  error
 		told bool
-	}{{tap.ErrUnseen, true}, {tap.ErrMalformed, true}, {tap.ErrUnpaired, true}, {tap.ErrNoReply, true}, {tap.ErrUpstream, false}} {
+	}{{proxy.ErrUnseen, true}, {proxy.ErrMalformed, true}, {proxy.ErrUnpaired, true}, {proxy.ErrNoReply, true}, {proxy.ErrUpstream, false}} {
 		o := newObserver(nil, []string{"lock"}, time.Second, keyobserver.NewBallot(1, 1, false, nobody), nobody)
 		o.options().Strange(fmt.Errorf("client A: %w", tt.err))
 		if told := errors.Is(o.err(), tt.err); told != tt.told {
@@ -106,7 +106,7 @@ func TestScriptThatBuildsItsKeysNameIsSeen(t *testing.T) {
 	events := make(chan history.Event, 10)
 	o := newObserver(admin, []string{"lock:item"}, time.Second, keyobserver.NewBallot(1, 1, false, func(e history.Event) { events <- e }), nobody)
 	defer o.watch.Stop()
-	way, err := tap.New("A", m.Addr, o.options())
+	way, err := proxy.New("A", m.Addr, o.options())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 )
 
-// proxy is one proxy in a Toxiproxy: a client's, or a replica's [redisserver.Link].
-type proxy struct {
+// toxiProxy is one proxy in a Toxiproxy: a client's, or a replica's [redisserver.Link].
+type toxiProxy struct {
 	p      *toxiclient.Proxy
 	serial atomic.Int64
 }
 
-func (p *proxy) Addr() string { return p.p.Listen }
+func (p *toxiProxy) Addr() string { return p.p.Listen }
 
-func (p *proxy) Close() error {
+func (p *toxiProxy) Close() error {
 	if err := p.p.Delete(); err != nil {
 		return fmt.Errorf("delete proxy %s: %w", p.p.Name, err)
 	}
@@ -27,7 +27,7 @@ func (p *proxy) Close() error {
 
 // add puts a toxic on the client's connections. The proof is what Toxiproxy's API
 // then reports. Times in its attributes are the scenario's.
-func (p *proxy) add(t chaos.Toxic, scale float64) (remove func(), proof string, err error) {
+func (p *toxiProxy) add(t chaos.Toxic, scale float64) (remove func(), proof string, err error) {
 	name := fmt.Sprintf("%s-%d", t.Type, p.serial.Add(1))
 	if _, err := p.p.AddToxic(name, t.Type, t.Stream, float32(t.Toxicity), scaled(t.Attributes, scale)); err != nil {
 		return nil, "", fmt.Errorf("toxic %s: %w", t.Type, err)
@@ -46,7 +46,7 @@ func (p *proxy) add(t chaos.Toxic, scale float64) (remove func(), proof string, 
 }
 
 // Delay slows what comes from upstream.
-func (p *proxy) Delay(lag time.Duration) (proof string, err error) {
+func (p *toxiProxy) Delay(lag time.Duration) (proof string, err error) {
 	_, proof, err = p.add(chaos.Toxic{
 		Type: "latency", Stream: "downstream", Toxicity: 1, Attributes: map[string]int64{"latency": max(1, lag.Milliseconds())},
 	}, 1)

@@ -152,7 +152,7 @@ func (w *world) reportProcesses() {
 
 // conclude records all reasons to doubt the run, and then its end.
 func (w *world) conclude(begun time.Time, stall failure) {
-	var used []*proxy
+	var used []*toxiProxy
 	var doubts []error
 	for _, s := range w.servers {
 		w.Finding(s.redis.Harm())

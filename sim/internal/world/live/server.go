@@ -10,8 +10,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
-	"github.com/lockchaos/simrun/internal/redis/tap"
 )
 
 // server is one Redis of a run, or the run's key prefix on a shared Redis.
@@ -28,12 +28,12 @@ type server struct {
 
 // route leads from a client through its proxy and its tap to a server.
 type route struct {
-	proxy *proxy
-	tap   *tap.Tap
+	proxy *toxiProxy
+	tap   *proxy.Proxy
 }
 
 // atAllTaps starts an effect at each client's tap, and returns the function that ends them all.
-func (s *server) atAllTaps(start func(*tap.Tap) (end func())) func() {
+func (s *server) atAllTaps(start func(*proxy.Proxy) (end func())) func() {
 	var ends []func()
 	for _, r := range s.routes {
 		ends = append(ends, start(r.tap))

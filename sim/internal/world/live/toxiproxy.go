@@ -55,7 +55,7 @@ func openProxyServer(ctx context.Context, addr string) (*proxyServer, error) {
 	if p.version, err = probeVersion(ctx, addr); err != nil {
 		return nil, err
 	}
-	if err := checkRoute(ctx, addr, func(upstream string) (*proxy, error) { return p.open("trial", upstream) }); err != nil {
+	if err := checkRoute(ctx, addr, func(upstream string) (*toxiProxy, error) { return p.open("trial", upstream) }); err != nil {
 		return nil, err
 	}
 	p.outages = startMonitor(monitorInterval, func(ctx context.Context, m *monitor, _, asked time.Time) {
@@ -87,7 +87,7 @@ func (p *proxyServer) close() error {
 }
 
 // outageSince fails if an external Toxiproxy has not answered since begun, or has lost a proxy.
-func (p *proxyServer) outageSince(begun time.Time, used ...*proxy) error {
+func (p *proxyServer) outageSince(begun time.Time, used ...*toxiProxy) error {
 	if p.outages == nil {
 		return nil
 	}
@@ -112,13 +112,13 @@ func (p *proxyServer) outageSince(begun time.Time, used ...*proxy) error {
 }
 
 // open makes a proxy from a free port to upstream.
-func (p *proxyServer) open(client, upstream string) (*proxy, error) {
+func (p *proxyServer) open(client, upstream string) (*toxiProxy, error) {
 	name := fmt.Sprintf("simrun-%d-%d-%s", p.mark, p.serial.Add(1), client)
 	made, err := p.api.CreateProxy(name, "127.0.0.1:0", upstream)
 	if err != nil {
 		return nil, fmt.Errorf("%w: proxy for client %s: %w", ErrToxiproxy, client, err)
 	}
-	return &proxy{p: made}, nil
+	return &toxiProxy{p: made}, nil
 }
 
 // ErrToxiproxy: the given Toxiproxy cannot be used.
@@ -188,7 +188,7 @@ func unanswered(err error) bool {
 
 // checkRoute checks that the Toxiproxy at addr can reach this process. It makes a proxy
 // with open and sends a request through it.
-func checkRoute(ctx context.Context, addr string, open func(upstream string) (*proxy, error)) error {
+func checkRoute(ctx context.Context, addr string, open func(upstream string) (*toxiProxy, error)) error {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrToxiproxy, err)

@@ -15,8 +15,8 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
-	"github.com/lockchaos/simrun/internal/redis/tap"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 )
@@ -28,9 +28,9 @@ type world struct {
 	tolerance   time.Duration // see [Session.tolerance]
 	key         string
 	servers     []*server
-	replicaTaps []*tap.Tap   // one for each client, if locks can read a replica
-	network     []io.Closer  // all taps and proxies
-	lastGrant   atomic.Int64 // in the run's time
+	replicaTaps []*proxy.Proxy // one for each client, if locks can read a replica
+	network     []io.Closer    // all taps and proxies
+	lastGrant   atomic.Int64   // in the run's time
 	misses      *missWatch
 	surveying   sync.Once
 	survey      engine.Survey
@@ -159,7 +159,7 @@ func (w *world) connect(threads []string) error {
 		s.observer = newObserver(s.admin, keys, w.Clock.Real(w.Scenario.Renew), ballot, w.EmitAt(i))
 		s.observer.holders = w.Strategy.Asked(threads)
 		for _, name := range w.Scenario.ClientNames() {
-			t, err := tap.New(name, s.redis.Addr, s.observer.options())
+			t, err := proxy.New(name, s.redis.Addr, s.observer.options())
 			if err != nil {
 				return err
 			}
@@ -295,14 +295,14 @@ func (w *world) openReplica(ctx context.Context) error {
 		return err
 	}
 	emit := engine.AtReplica(lag, w.Emit)
-	o := tap.Options{
+	o := proxy.Options{
 		Command: func(client, name string, _ []string) {
 			emit(history.Event{Kind: history.Command, Client: client, Detail: name})
 		},
 		Strange: func(error) {}, // no command at a replica can change the key
 	}
 	for _, name := range w.Scenario.ClientNames() {
-		t, err := tap.New(name, func() string { return addr }, o)
+		t, err := proxy.New(name, func() string { return addr }, o)
 		if err != nil {
 			return err
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -27,7 +27,7 @@ func wantCause(t *testing.T, scenario string, st strategy.Strategy, property, ca
 		t.Fatalf("no %s in %+v", property, out.Report)
 	}
 	var steps strings.Builder
-	for n, s := range narrate.Narrate(out.Header, out.Events, out.Report.Violations[i]) {
+	for n, s := range explain.Narrate(out.Header, out.Events, out.Report.Violations[i]) {
 		steps.WriteString("\n" + s.Line(n+1))
 	}
 	t.Log(steps.String())

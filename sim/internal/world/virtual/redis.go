@@ -16,7 +16,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/story"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -177,7 +177,7 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 		c.srv.watch.Hear(c.sender(), name, args)
 	}
 	c.record(name, args)
-	if !watched && !story.Housekeeping(name) {
+	if !watched && !required.Housekeeping(name) {
 		c.srv.emit(history.Event{Kind: history.AtOldPrimary, Client: c.sender(), Detail: name})
 	}
 	if !c.arrives(to, name, args) {

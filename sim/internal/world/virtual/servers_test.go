@@ -7,7 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
@@ -37,7 +37,7 @@ func breached(t *testing.T, s *scenarios.Scenario, st strategy.Strategy, seeds [
 				continue
 			}
 			found[v.Property] = v.Text
-			for i, step := range narrate.Narrate(run.Header, run.Events, v) {
+			for i, step := range explain.Narrate(run.Header, run.Events, v) {
 				found[v.Property] += "\n" + step.Line(i+1)
 			}
 		}

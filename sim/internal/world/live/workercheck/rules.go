@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
-	"github.com/lockchaos/simrun/internal/history/narrate"
+	"github.com/lockchaos/simrun/internal/history/explain"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 )
@@ -197,7 +197,7 @@ func tryLostLease(b *bench) error {
 	case !worked.OK:
 		return nil
 	case !check.OK:
-		return timed{fmt.Errorf(`check knows that the lease is lost, but work went on to its end; answer work with "lost":%q as soon as that is known`, narrate.Lost)}
+		return timed{fmt.Errorf(`check knows that the lease is lost, but work went on to its end; answer work with "lost":%q as soon as that is known`, explain.Lost)}
 	}
 	return notOffered("the lock does not notice that its key is gone")
 }

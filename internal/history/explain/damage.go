@@ -1,0 +1,418 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
+
+// Damage is what a violation cost in its run. Each client sells one item per section:
+// it reads the stock and writes the stock less one.
+type Damage struct {
+	Harm  check.Harm // what followed in this run; it may differ from [HarmOf] the property
+	Title string     // for a picture: "Two sold, stock down by one"
+	Text  string     // follows the steps: "C writes 999 too: two sold, stock down by one"
+	At    int64      // when the damage was complete; often later than the violation
+
+	Clients []string // the clients to draw, those of the violation first
+	Events  []int    // Seq of the reads, writes and rollbacks that show the damage, in order
+
+	// From and Until bound the time that a picture should mark, and During labels it:
+	// "two holders for 15.0 s". During is empty if there is no such time.
+	From, Until int64
+	During      string
+}
+
+// Line formats the damage to stand below the lines of [Step.Line].
+func (d Damage) Line() string {
+	return fmt.Sprintf("damage %10.6f s  %s", float64(d.At)/1e9, d.Text)
+}
+
+// DamageOf follows the history beyond a violation and reports the worst thing that
+// happened to the sections involved. It claims only what the events show.
+func DamageOf(h history.Header, events []history.Event, v check.Violation) Damage {
+	d := Damage{Harm: check.OtherFlaw, At: v.At, Clients: slices.Clone(v.Clients)}
+	if len(events) == 0 {
+		d.Title, d.Text = "Damage not known", "not known: the history is empty"
+		return d
+	}
+	l := newLedger(h, events, v)
+	worstFirst := []func(*Damage) bool{l.lostSale, l.staleRead, l.wrongStock, l.twoInside, l.refusedWrite, l.prolonged, l.unprotected}
+	if check.HarmOf(v.Property) == check.LockedOut {
+		worstFirst = []func(*Damage) bool{l.lockedOut}
+	}
+	if !slices.ContainsFunc(worstFirst, func(find func(*Damage) bool) bool { return find(&d) }) {
+		l.nothing(&d)
+	}
+	slices.Sort(d.Events)
+	d.Events = slices.Compact(d.Events)
+	return d
+}
+
+func (d *Damage) involve(client string) {
+	if !slices.Contains(d.Clients, client) {
+		d.Clients = append(d.Clients, client)
+	}
+}
+
+// show adds the client, reads and writes of each [pass].
+func (d *Damage) show(passes ...*pass) {
+	for _, p := range passes {
+		d.involve(p.client)
+		for _, e := range []*history.Event{p.read, p.write, p.aborted} {
+			if e != nil {
+				d.Events = append(d.Events, e.Seq)
+			}
+		}
+	}
+}
+
+// markInside shows the passes, and marks the time during which all were inside.
+func (l *ledger) markInside(d *Damage, passes ...*pass) {
+	d.show(passes...)
+	if from, until, ok := l.together(passes...); ok {
+		d.From, d.Until, d.During = from, until, numeral(len(passes))+" holders for "+span(until-from)
+	}
+}
+
+// lostSale finds a write that undid other writes. It prefers a write between two
+// involved sections to one with a third party.
+func (l *ledger) lostSale(d *Damage) bool {
+	if l.h.Permits > 1 { // a semaphore does not protect the stock
+		return false
+	}
+	best, most := 0, 0
+	var undone sale
+	for i, s := range l.sales {
+		if s.Version < 0 || s.Version >= int64(i) {
+			continue
+		}
+		between := l.sales[s.Version:i]
+		j := slices.IndexFunc(between, func(u sale) bool { return u.by.involved })
+		if involved := oneIf(j >= 0) + oneIf(s.by.involved); involved > most {
+			best, most, undone = i, involved, between[max(j, 0)]
+		}
+	}
+	if most == 0 {
+		return false
+	}
+	s, how := l.sales[best], "too"
+	if l.sales[best-1].Value != s.Value {
+		how = "and undoes the sale of " + undone.Client
+	}
+	// The write is one less than the stock that was read, however many were sold since.
+	cost := numeral(best-int(s.Version)+1) + " sold, stock down by one"
+	d.Harm, d.At, d.Title = check.WrongData, s.At, text.Capital(cost)
+	d.Text = fmt.Sprintf("%s writes %d %s: %s", s.Client, s.Value, how, cost)
+	l.markInside(d, undone.by, s.by)
+	return true
+}
+
+// staleRead finds a holder whose stock changed after it had read, although no sale was lost.
+func (l *ledger) staleRead(d *Damage) bool {
+	w := l.proof
+	if check.HarmOf(l.v.Property) != check.WrongData || w == nil || w.Kind != history.Wrote {
+		return false
+	}
+	i := slices.IndexFunc(l.sections, func(p *pass) bool { return p.client != w.Client && p.read != nil && p.read.Seq < w.Seq })
+	if i < 0 {
+		return false
+	}
+	reader := l.sections[i]
+	d.Harm, d.Title = check.WrongData, "A client wrote after the next holder had read"
+	d.Text = fmt.Sprintf("%s read stock %d, and %s changed it to %d; %s", reader.client, reader.read.Value, w.Client, w.Value, l.spared(reader))
+	l.markInside(d, l.sections...)
+	return true
+}
+
+// wrongStock finds a final stock that does not match the number of sales.
+func (l *ledger) wrongStock(d *Damage) bool {
+	gone := int(l.h.Stock - l.last.Value)
+	if check.HarmOf(l.v.Property) != check.WrongData || l.last.Kind != history.End || gone == len(l.sales) {
+		return false
+	}
+	cost := fmt.Sprintf("%s sold, stock down by %s", numeral(len(l.sales)), numeral(gone))
+	d.Harm, d.At, d.Title, d.Text = check.WrongData, l.last.At, text.Capital(cost), "at the end: "+cost
+	return true
+}
+
+// twoInside finds more clients inside than the lock admits.
+func (l *ledger) twoInside(d *Damage) bool {
+	crowd := l.crowd()
+	if crowd == nil {
+		return false
+	}
+	l.markInside(d, crowd...)
+	var names []string
+	for _, p := range crowd {
+		names = append(names, p.client)
+	}
+	length, outcome := span(d.Until-d.From), l.spared(crowd...)
+	if l.h.Permits > 1 {
+		outcome = "the semaphore admits " + numeral(l.h.Permits)
+	}
+	d.Harm, d.At = check.TwoInside, max(d.At, d.Until)
+	d.Title = text.Capital(numeral(len(crowd))) + " holders for " + length
+	d.Text = fmt.Sprintf("%s are in the critical section together for %s; %s", text.List(names), length, outcome)
+	return true
+}
+
+// crowd returns the involved sections if they overlap, or else one of them and a section that overlaps it.
+func (l *ledger) crowd() []*pass {
+	if _, _, ok := l.together(l.sections...); ok && len(l.sections) > l.h.Permits {
+		return l.sections
+	}
+	for _, p := range l.sections {
+		for _, other := range l.passes {
+			if _, _, ok := l.together(p, other); ok && other != p && l.h.Permits <= 1 {
+				return []*pass{p, other}
+			}
+		}
+	}
+	return nil
+}
+
+// spared explains why no sale was lost.
+func (l *ledger) spared(passes ...*pass) string {
+	const so = ", so no sale is lost"
+	for _, p := range passes {
+		switch {
+		case p.write != nil && p.write.Kind == history.Rejected:
+			return "the fence stops " + p.client + "'s write" + so
+		case p.write != nil:
+		case p.aborted != nil:
+			return p.client + " rolls back" + so
+		case p.left == nil || l.last.Kind != history.End:
+			return "the history ends before " + p.client + " writes"
+		default:
+			return p.client + " never writes" + so
+		}
+	}
+	return "no sale is lost this time"
+}
+
+// refusedWrite finds a rightful holder whose write the store refused.
+func (l *ledger) refusedWrite(d *Damage) bool {
+	for _, p := range l.sections {
+		if p.write != nil && p.write.Kind == history.Rejected && p.lost == nil {
+			d.Harm, d.At, d.Title = check.LockedOut, max(d.At, p.write.At), "The holder cannot write"
+			d.Text = p.client + " holds the lock, but the store refuses its write: its work is lost"
+			d.show(p)
+			return true
+		}
+	}
+	return false
+}
+
+// prolonged reports a violation that ends with a renewal.
+func (l *ledger) prolonged(d *Damage) bool {
+	e := l.proof
+	if e == nil || e.Kind != history.Renewed || e.Dur <= 0 {
+		return false
+	}
+	d.Title = "A client renewed a lock that it did not hold"
+	d.Text = fmt.Sprintf("%s's renewal can keep other clients out for %s more", e.Client, span(e.Dur))
+	return true
+}
+
+// unprotected finds a client that was inside after it had lost its key.
+func (l *ledger) unprotected(d *Damage) bool {
+	for _, p := range l.sections {
+		if p.lost == nil || l.h.BySections {
+			continue
+		}
+		d.From, d.Until = max(p.lost.At, p.entered.At), cmp.Or(p.left, l.last).At
+		d.During = "at work for " + span(d.Until-d.From) + " after losing the lock"
+		d.At, d.Title = max(d.At, d.Until), text.Capital(d.During)
+		d.Text = p.client + " stays " + d.During + "; no other client enters this time"
+		d.show(p)
+		return true
+	}
+	return false
+}
+
+// lockedOut finds the clients that waited while the violation lasted.
+func (l *ledger) lockedOut(d *Damage) bool {
+	if p, _ := check.Lookup(l.v.Property); p.Unit != check.Nanoseconds {
+		return false
+	}
+	var longest *pass
+	waiters := map[string]bool{}
+	since := map[string]int64{} // a client that gives up and comes back is still locked out
+	for _, p := range l.passes {
+		if p.asked == nil {
+			continue
+		}
+		from, until := max(p.asked.At, l.v.At-l.v.Size), min(cmp.Or(p.answered, l.last).At, l.v.At)
+		if until <= from {
+			continue
+		}
+		waiters[p.client] = true
+		if earlier, again := since[p.client]; again {
+			from = earlier
+		}
+		if since[p.client] = from; p.entered != nil {
+			delete(since, p.client)
+		}
+		if until-from > d.Until-d.From {
+			longest, d.From, d.Until = p, from, until
+		}
+	}
+	if longest == nil {
+		return false
+	}
+	d.involve(longest.client)
+	d.Harm, d.During = check.LockedOut, "locked out for "+span(d.Until-d.From)
+	d.Title, d.Text = text.Capital(d.During), longest.client+" is "+d.During
+	if longest.answered == nil {
+		d.Text += " and still waits at the end"
+	} else if longest.answered.Kind == history.Refused && longest.answered.At <= d.Until {
+		d.Text += " and gives up"
+	}
+	if len(waiters) > 1 {
+		d.Text += "; " + numeral(len(waiters)) + " clients wait in all"
+	}
+	return true
+}
+
+// nothing describes a violation after which the history shows no further cost.
+func (l *ledger) nothing(d *Damage) {
+	p, _ := check.Lookup(l.v.Property)
+	d.Title = text.Capital(p.Broken)
+	switch harm := check.HarmOf(p.Name); {
+	case p.Severity == check.Leftover:
+		d.Text = "none in this run, but leftovers add up in a long-running service"
+	case l.last.Kind != history.End:
+		d.Text = "not known: the history stops before the end of the run"
+	case harm == check.LockedOut && p.Unit == check.Nanoseconds:
+		d.Text = "none this time: no client waits for the lock meanwhile"
+	case harm != check.OtherFlaw: // the violation is its own damage
+		d.Harm, d.Text = harm, l.v.Text
+	default:
+		d.Text = "none this time: no other client enters, and no sale is lost"
+	}
+}
+
+// numeral spells small numbers, which sets them apart from the stock's figures.
+func numeral(n int) string {
+	if words := strings.Fields("zero one two three four five six seven eight nine"); n >= 0 && n < len(words) {
+		return words[n]
+	}
+	return text.Number(n)
+}
+
+// pass is one client's way through the lock, from asking to leaving. Missing events are nil.
+type pass struct {
+	client   string
+	involved bool // one of its events proves the violation
+
+	asked, answered *history.Event // the wait; it ends with a grant, the last refusal or a crash
+	entered, left   *history.Event
+	lost            *history.Event // the key ended before the client left
+	read, write     *history.Event // the write may have been rejected
+	aborted         *history.Event
+}
+
+// ledger lists the passes and the accepted writes of a whole history.
+type ledger struct {
+	h        history.Header
+	v        check.Violation
+	passes   []*pass
+	sections []*pass        // the involved passes that entered
+	sales    []sale         // sales[i] replaced version i of the stock
+	proof    *history.Event // the violation's last proof
+	last     *history.Event // the history's last event
+}
+
+// sale is an accepted write.
+type sale struct {
+	*history.Event
+	by *pass
+}
+
+func newLedger(h history.Header, events []history.Event, v check.Violation) *ledger {
+	l := &ledger{h: h, v: v, last: &events[len(events)-1]}
+	st := newScene(h)
+	current, ofVisit := map[*state.Client]*pass{}, map[*state.Visit]*pass{}
+	for i := range events {
+		e := &events[i]
+		st.Update(e)
+		if p := current[st.Lost]; p != nil && p.lost == nil && p.left == nil {
+			p.lost = e
+		}
+		isProof := slices.Contains(v.Events, e.Seq)
+		if isProof {
+			l.proof = e
+		}
+		c := st.Who
+		if c == nil {
+			continue
+		}
+		p := current[c]
+		if p == nil || c.Asked == st.Now && !c.Inside || p.left != nil && c.Entered == st.Now {
+			p = &pass{client: c.Name}
+			current[c], l.passes = p, append(l.passes, p)
+		}
+		if c.Entered == st.Now {
+			p.entered, ofVisit[c.Current] = e, p
+		}
+		p = cmp.Or(ofVisit[st.Answer], p) // a write may arrive after its section
+		p.record(e, st)
+		p.involved = p.involved || isProof && slices.Contains(v.Clients, c.Name)
+		if e.Kind == history.Wrote {
+			l.sales = append(l.sales, sale{e, p})
+		}
+	}
+	l.sections = slices.DeleteFunc(slices.Clone(l.passes), func(p *pass) bool { return !p.involved || p.entered == nil })
+	return l
+}
+
+func (p *pass) record(e *history.Event, st *scene) {
+	if st.Exited != nil {
+		p.left = e
+	}
+	if st.First != nil {
+		p.read = e
+	}
+	switch e.Kind {
+	case history.Waiting:
+		p.asked, p.answered = cmp.Or(p.asked, e), nil
+	case history.Acquired, history.Refused, history.Crashed:
+		p.answered = cmp.Or(p.answered, e)
+	case history.Locked:
+		if p.entered == nil {
+			p.lost = nil
+		}
+	case history.Wrote, history.Rejected:
+		p.write = e
+	case history.Aborted:
+		p.aborted = e
+	}
+}
+
+// together returns the time during which all the passes were inside.
+func (l *ledger) together(passes ...*pass) (from, until int64, ok bool) {
+	var in *history.Event
+	out := l.last
+	for _, p := range passes {
+		if p.entered == nil {
+			return 0, 0, false
+		}
+		if in == nil || p.entered.Seq > in.Seq {
+			in = p.entered
+		}
+		if p.left != nil && p.left.Seq < out.Seq {
+			out = p.left
+		}
+	}
+	if len(passes) < 2 || in.Seq > out.Seq {
+		return 0, 0, false
+	}
+	return in.At, out.At, true
+}

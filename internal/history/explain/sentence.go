@@ -1,0 +1,414 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
+)
+
+// weight ranks steps. A long explanation drops its lightest steps.
+type weight uint8
+
+const (
+	trivial weight = iota // shown only as a proof
+	routine
+	minor
+	major
+	cause // says why the lock failed
+	proven
+)
+
+// plain has the sentences that do not depend on the state. Each follows the client's name.
+var plain = map[history.Kind]struct {
+	text   string
+	weight weight
+}{
+	history.Waiting:    {"asks for the lock", routine},
+	history.Unanswered: {"gives up waiting for the store's answer", minor},
+	history.SoldOut:    {"finds nothing left to sell", minor},
+	history.Aborted:    {"has rolled its section back", minor},
+	history.Left:       {"leaves", major},
+	history.Releasing:  {"releases the lock", routine},
+	history.Crashed:    {"dies", major},
+	history.Done:       {"is done", routine},
+	history.GaveUp:     {"goes on without the lock", routine},
+}
+
+// sentence describes one event, and weighs it. The state is as the event left it.
+func (st *scene) sentence(e *history.Event) (string, weight) {
+	who := st.client(e.Client)
+	if e.Kind == history.Closed && e.Detail == history.Shutdown {
+		return who + " begins to shut down, while its work goes on", major
+	}
+	if e.Kind == history.Closed {
+		return who + " closes its lock and its connections to " + st.Header.ServerName(), major
+	}
+	if p, ok := plain[e.Kind]; ok {
+		return who + " " + p.text, p.weight
+	}
+	if e.Kind.Note() {
+		return st.noteSentence(who, e)
+	}
+	target := st.targetOf(e)
+	if e.Server > 0 {
+		target += fmt.Sprintf(" at server %d", e.Server)
+	}
+	switch e.Kind {
+	case history.Fired:
+		return st.firing(e, optional(" (%s)", e.Detail)), major
+	case history.Over:
+		return "fault " + e.Fault + target + " is over", major
+	case history.Unfired:
+		return "fault " + e.Fault + " cannot take effect" + target + optional(" (%s)", e.Detail), major
+	case history.End:
+		return fmt.Sprintf("the run ends with a stock of %d", e.Value), minor
+	case history.Residue:
+		description, _ := e.Leftover()
+		return "left behind: " + description, major
+	case history.Finding:
+		return "finding: " + e.Detail, major
+	case history.Restarted:
+		if e.Detail != "" {
+			return who + " starts again, under the new name " + e.Detail, major
+		}
+		return who + " starts again, under its old name", major
+	case history.Unsupported:
+		return who + " cannot " + e.Detail + optional(": %q", e.Text), minor
+	case history.Accessed:
+		return fmt.Sprintf("%s uses %q", who, e.Text), major
+	case history.Violated:
+		return fmt.Sprintf("%s breaks the rule %q", who, e.Detail), major
+	case history.Unkept:
+		return st.Header.ServerName() + " never held the key, which clients tried to make", major
+	case history.Locked, history.Renewed, history.Joined, history.Unlocked, history.Expired:
+		return st.keySentence(who, e)
+	case history.Voted:
+		if e.Client == "" {
+			return fmt.Sprintf("server %d no longer holds the key for %s", e.Server, st.client(e.Owner)), trivial
+		}
+		return fmt.Sprintf("server %d holds the key for %s", e.Server, who), routine
+	case history.Read, history.Checked, history.Wrote, history.Rejected:
+		return st.resourceSentence(who, e)
+	}
+	return st.lockSentence(who, e)
+}
+
+// targetOf names the client and the server that a fault has hit.
+func (st *scene) targetOf(e *history.Event) string {
+	target := ""
+	if e.Client != "" {
+		target = " on " + st.client(e.Client)
+	}
+	return target
+}
+
+// firing describes a fault that takes effect. trace ends the sentence, unless there are plainer words.
+func (st *scene) firing(e *history.Event, trace string) string {
+	if cut := st.partitionText(e); cut != "" && st.Header.Servers <= 1 {
+		return "fault " + e.Fault + " fires: " + cut + faultLength(e)
+	}
+	return "fault " + e.Fault + " fires" + st.targetOf(e) + faultLength(e) + trace
+}
+
+func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
+	c := st.Who
+	switch e.Kind {
+	case history.Command:
+		return who + " sends " + strings.ToUpper(e.Detail), routine
+	case history.Acquired:
+		s := who + " is told that it has the lock"
+		if e.Fence != 0 {
+			s += fmt.Sprintf(", with fencing token %d", e.Fence)
+		}
+		if c == nil || !c.Locked.Known() || c.Lost.Known() || e.At-c.Locked.At > check.Bound(st.Header, "orphan") {
+			return s, minor
+		}
+		return s, trivial
+	case history.Reentered:
+		return fmt.Sprintf("%s enters the lock once more, now %d deep", who, e.Value), minor
+	case history.InnerReleased:
+		return fmt.Sprintf("%s releases one of its entries, %d left", who, e.Value) + failure(e), major
+	case history.Extended:
+		if e.Detail != "" {
+			return who + " cannot extend its lease" + failure(e), major
+		}
+		return who + " has extended its lease", routine
+	case history.Refused:
+		if e.Text != "" {
+			return who + " does not get the lock" + failure(e), cause
+		}
+		return who + " does not get the lock" + failure(e), routine
+	case history.Entered:
+		if c != nil && c.Reads {
+			who += ", a reader,"
+		}
+		for _, other := range st.Inside {
+			if other != c && !other.SharesWith(c) {
+				return who + " enters before " + st.client(other.Name) + " has left", major
+			}
+		}
+		return who + " enters", major
+	case history.Noticed:
+		s := who + " notices that its lease is lost" + failure(e)
+		if c != nil && c.Lost.Known() {
+			s += ", " + span(e.At-c.Lost.At) + " after the loss"
+		}
+		return s, major
+	}
+	if e.Detail != "" {
+		return who + " fails to release the lock" + failure(e), minor
+	}
+	return who + " has released the lock", trivial
+}
+
+func (st *scene) keySentence(who string, e *history.Event) (string, weight) {
+	persists := e.Kind == history.Renewed && e.Dur == 0 && st.sent(e) != ""
+	kept := optional("; it still has %s", e.Detail)
+	switch {
+	case e.Kind == history.Locked && e.Client == history.Outsider:
+		return "a third party, " + who + ", sets the key" + st.keyLife(e.Dur), major
+	case e.Kind == history.Locked && st.Lost != nil:
+		return who + " takes the key of " + st.client(st.Lost.Name) + " over", major
+	case e.Kind == history.Locked && st.Who != nil && st.Who.Inside:
+		return who + " sets the key again" + st.sent(e) + " while it is still working", cause
+	case e.Kind == history.Locked:
+		return who + " acquires the lock" + st.keyLife(e.Dur) + optional(" by %s", e.Detail), major
+	case e.Kind == history.Joined:
+		return who + " counts itself in the key of " + st.client(e.Owner) + ", as if it were " + e.Owner, major
+	case persists:
+		return who + " removes the expiry of " + st.whoseKey(e) + st.sent(e), cause
+	case e.Kind == history.Renewed && state.Foreign(e):
+		return who + " renews the key of " + st.client(e.Owner), major
+	case e.Kind == history.Renewed && st.Who != nil && st.Who.Phase == state.Released:
+		return who + " renews the key after its release", major
+	case e.Kind == history.Renewed && st.overlong(e.Dur):
+		return who + " renews its lease" + st.keyLife(e.Dur), major
+	case e.Kind == history.Renewed:
+		return who + " renews its lease", routine
+	case e.Kind == history.Expired && e.Dur > 0:
+		return "the key of " + st.client(e.Owner) + " is gone, " + span(e.Dur) + " before its time" + kept, major
+	case e.Kind == history.Expired && st.Lost != nil && st.Lost.ForgotRenewal():
+		return "the key of " + st.client(e.Owner) + " expires: unlike an earlier lease, this one was never renewed" + kept, cause
+	case e.Kind == history.Expired:
+		return "the key of " + st.client(e.Owner) + " expires" + kept, major
+	case e.Client == "":
+		return "a third party removes the key of " + st.client(e.Owner), major
+	case state.Foreign(e) && e.Value == history.Overwritten:
+		return who + " overwrites the key of " + st.client(e.Owner), major
+	case state.Foreign(e):
+		return who + " removes the key of " + st.client(e.Owner) + kept, major
+	case st.Who.Inside:
+		return who + " removes its key" + st.sent(e) + " while it is still working", cause
+	}
+	return who + " removes its key", major
+}
+
+// keyLife says how long a key lives, and adds the lease if the two differ greatly.
+func (st *scene) keyLife(dur int64) string {
+	if st.overlong(dur) || dur > 0 && dur < st.Header.Lease/10 {
+		return fmt.Sprintf(" (its key lives for %s, the lease is %s)", length(dur), length(st.Header.Lease))
+	}
+	return optional(" (lease %s)", length(dur))
+}
+
+func (st *scene) overlong(life int64) bool { return st.Header.Lease > 0 && life/10 > st.Header.Lease }
+
+// failure quotes the error of a call into the lock, or else names its class.
+func failure(e *history.Event) string {
+	if e.Text != "" {
+		return fmt.Sprintf(" (%q)", e.Text)
+	}
+	return optional(" (%s)", e.Detail)
+}
+
+func (st *scene) resourceSentence(who string, e *history.Event) (string, weight) {
+	c, v := st.Who, st.Answer
+	lost := c != nil && c.Lost.Known()
+	switch {
+	case e.Kind == history.Read:
+		return fmt.Sprintf("%s reads stock %d, version %d", who, e.Value, e.Version), minor
+	case e.Kind == history.Checked && lost && e.Detail == history.Asked:
+		return who + " asks whether it still holds the lock, and is told yes", minor
+	case e.Kind == history.Checked && lost:
+		return who + " checks its lease, but does not see that it has been lost", minor
+	case e.Kind == history.Checked:
+		return who + " checks its lease one last time", routine
+	case e.Kind == history.Rejected:
+		return fmt.Sprintf("the store refuses a write of %s: fencing token %d is old", who, e.Fence), major
+	case v != nil && (c.Current != v || !c.Inside):
+		s := fmt.Sprintf("a write that %s sent in its section %d arrives, stock %d", who, v.Section, e.Value)
+		if v.Lost.Known() {
+			s += ", " + span(e.At-v.Lost.At) + " after its lease ended"
+		}
+		return s, major
+	case v != nil && lost:
+		return fmt.Sprintf("%s writes stock %d with a lease it lost %s ago", who, e.Value, span(e.At-c.Lost.At)), major
+	}
+	return fmt.Sprintf("%s writes stock %d", who, e.Value), major
+}
+
+// faultLength says how long a fault lasts. A fault that an event ends has only an upper bound.
+func faultLength(fired *history.Event) string {
+	if fired.Value == 1 {
+		return optional(" for up to %s", length(fired.Dur))
+	}
+	return optional(" for %s", length(fired.Dur))
+}
+
+// optional formats s, or returns "" if s is empty.
+func optional(format, s string) string {
+	if s == "" {
+		return ""
+	}
+	return fmt.Sprintf(format, s)
+}
+
+// length formats a planned time in nanoseconds, or returns "" if there is none.
+func length(ns int64) string {
+	if ns <= 0 {
+		return ""
+	}
+	return text.Duration(time.Duration(ns))
+}
+
+// noteSentence describes a note; see [history.Kind.Note].
+func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
+	server, where := st.Header.ServerName(), ""
+	if e.Server > 0 {
+		server = fmt.Sprintf("server %d", e.Server)
+		where = "on " + server + ", "
+	}
+	switch {
+	case e.Kind == history.Signalled:
+		return "the lock of " + who + " reports a loss", trivial
+	case e.Kind == history.Retrying:
+		return who + " fails to release the lock (" + cmp.Or(e.Text, e.Detail) + "), and will try again", major
+	case e.Kind == history.AtReplica:
+		return who + " sends " + strings.ToUpper(e.Detail) + " to the replica, which is " + length(e.Dur) + " behind", minor
+	case e.Kind == history.AtOldPrimary:
+		return "the old primary answers " + strings.ToUpper(e.Detail) + " of " + who, cause
+	case e.Kind == history.Errored:
+		return fmt.Sprintf("%s answers %s of %s with %q", server, strings.ToUpper(e.Detail), who, e.Text), cause
+	case e.Kind == history.Denied:
+		return fmt.Sprintf("%s answers %s of %s with %s", server, strings.ToUpper(e.Detail), who, e.Text), trivial
+	case e.Kind == history.SameToken:
+		return who + " uses the same token as " + st.client(e.Owner), trivial
+	case e.Kind == history.Published:
+		return server + " sends a published message to " + who, trivial
+	case e.Kind == history.Scripted:
+		return "the script of " + who + " calls " + strings.ToUpper(e.Detail), trivial
+	case e.Kind == history.Misread:
+		return who + " reads its clock (" + length(e.Dur) + " " + e.Detail + ")", trivial
+	case e.Kind == history.Logged:
+		return who + " has written to standard error", trivial
+	case e.Kind == history.Queued:
+		return who + " adds an entry to " + e.Text, trivial
+	case e.Kind == history.Dequeued:
+		return "the entry of " + who + " in " + e.Text + " is gone", trivial
+	case e.Kind == history.Neighbour && e.Detail == string(history.Releasing):
+		return who + " releases another lock, at " + e.Text, trivial
+	case e.Kind == history.Neighbour:
+		return who + " enters another lock, at " + e.Text, trivial
+	case e.Kind == history.Occupied:
+		return "other requests take all connections of " + who + " for " + span(e.Dur), trivial
+	case e.Kind == history.Changed:
+		s, w := st.changeSentence(who, e)
+		return where + s, w
+	}
+	return st.shortening(who, st.whoseKey(e), e)
+}
+
+func (st *scene) whoseKey(e *history.Event) string {
+	if state.Foreign(e) {
+		return "the key of " + st.client(e.Owner)
+	}
+	return "its key"
+}
+
+// shortening describes a cut in the key's life. That counts as a cause, unless about a whole lease
+// remains, as after SETNX and EXPIRE.
+func (st *scene) shortening(who, key string, e *history.Event) (string, weight) {
+	s := fmt.Sprintf("%s shortens the life of %s to %s%s", who, key, span(e.Dur), st.sent(e))
+	if e.Dur >= st.Header.Lease/10*9 {
+		return s, routine
+	}
+	return s + " (the lease is " + length(st.Header.Lease) + ")", cause
+}
+
+// sent names the command by which the event's client changed the key.
+func (st *scene) sent(e *history.Event) string {
+	if st.Who == nil {
+		return ""
+	}
+	if e.Of > 0 && e.Of < st.Who.CommandSeq {
+		return " with a delayed command"
+	}
+	return optional(" with %s", strings.ToUpper(st.Who.Command))
+}
+
+// changeSentence describes a change of a key that has no single owner.
+func (st *scene) changeSentence(who string, e *history.Event) (string, weight) {
+	if e.Client == "" {
+		who = st.Header.ServerName() + " or a third party"
+	}
+	switch e.Detail {
+	case history.KeyCreated:
+		return who + " creates the key" + cmp.Or(st.keyLife(e.Dur), " without an expiry"), major
+	case history.KeyRemoved:
+		return who + " removes the key", major
+	case history.KeyExpired:
+		if e.Dur > 0 {
+			return "the key is gone, " + span(e.Dur) + " before its time", cause
+		}
+		return "the key expires", cause
+	case history.KeyRenewed:
+		if e.Dur == 0 {
+			return who + " removes the expiry of the key" + st.sent(e), cause
+		}
+		return who + " renews the key", routine
+	case history.KeyShortened:
+		return st.shortening(who, "the key", e)
+	case history.KeyCounted:
+		return fmt.Sprintf("%s sets the key's count to %d", who, e.Value), major
+	case history.EntryAdded:
+		return fmt.Sprintf("%s adds an entry to the key, which now has %d", who, e.Value), major
+	case history.EntryDropped:
+		if state.Foreign(e) {
+			return fmt.Sprintf("%s removes the entry of %s from the key, which now has %d", who, st.client(e.Owner), e.Value), cause
+		}
+		return fmt.Sprintf("%s removes an entry from the key, which now has %d", who, e.Value), major
+	}
+	return who + " changes the key's value" + st.sent(e), major
+}
+
+// partitionText says what a partition does to its client, or returns "" for another fault.
+// The event's detail names the toxics, which mean little to a reader.
+func (st *scene) partitionText(e *history.Event) string {
+	up, down := strings.Contains(e.Detail, "upstream"), strings.Contains(e.Detail, "downstream")
+	server := st.Header.ServerName()
+	switch {
+	case history.FaultName(e.Fault) != "partition" || e.Client == "":
+	case up && down:
+		return st.client(e.Client) + " is cut off from " + server
+	case up:
+		return "nothing from " + st.client(e.Client) + " reaches " + server
+	case down:
+		return "nothing from " + server + " reaches " + st.client(e.Client)
+	}
+	return ""
+}
+
+func span(ns int64) string { return text.Measured(time.Duration(ns)) }
+
+func oneIf(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}

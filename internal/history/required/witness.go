@@ -1,0 +1,144 @@
+package required
+
+import (
+	"cmp"
+	"maps"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// Witness follows a history to check the facts that its header names.
+type Witness struct {
+	clients
+	header    history.Header
+	stays     map[string]stay  // of the threads that are inside
+	hit       map[victim]int64 // holders that a fault holds up or has killed, and since when
+	heldUp    int64            // the longest that a fault held up a holder
+	life      int64            // the key's life at its latest grant; 0: endless or unknown
+	faulty    bool             // a fault has fired
+	lastFault int64            // when a fault last fired or ended
+	active    map[string]int   // faults that have not ended, by victim; "" is Redis
+
+	sections, aborted int
+	gaveUp            int64  // the longest stay that was aborted without a fault; 0: none
+	unsupported       string // what the lock cannot do
+
+	contended, outlived, holderHit, leaseLost, takenOver   bool
+	triedRenewal, renewed, subscribed, reentered, finished bool
+	released, sentRelease, timedOut, replicates, extended  bool
+}
+
+// stay is one thread's time inside.
+type stay struct {
+	since     int64
+	disturbed bool // a fault hit its client or Redis
+}
+
+type victim struct{ fault, client string }
+
+// lease is the lease that the lock chose, or else the scenario's.
+func (w *Witness) lease() int64 { return cmp.Or(w.life, w.header.Lease) }
+
+// NewWitness returns the Witness of a run that has not begun.
+func NewWitness(h history.Header) *Witness {
+	return &Witness{header: h, stays: map[string]stay{}, active: map[string]int{}, hit: map[victim]int64{}}
+}
+
+// Event takes the next event.
+func (w *Witness) Event(e *history.Event) {
+	if e.Kind == history.Crashed && w.holds(e.Client) {
+		w.holderHit, w.hit[victim{client: e.Client}] = true, e.At
+	}
+	keyed := w.keyed
+	p := w.update(e)
+	if w.keyed && !keyed { // until the first key, every victim counted as a holder
+		maps.DeleteFunc(w.hit, func(v victim, _ int64) bool { return !w.holds(v.client) })
+	}
+	w.contended = w.contended || w.waiting > 0 && w.waiting+w.inside > max(w.header.Permits, 1)
+	switch e.Kind {
+	case history.Command:
+		w.triedRenewal = w.triedRenewal || p.mayRenew(e)
+		w.replicates = w.replicates || history.Replicates(e.Detail)
+		w.subscribed = w.subscribed || p.subscribes(e)
+		w.sentRelease = w.sentRelease || p.releasing > 0 && !Housekeeping(e.Detail)
+	case history.Released:
+		w.released = w.released || e.Detail == ""
+	case history.Locked:
+		w.life = cmp.Or(e.Dur, w.life)
+	case history.Renewed:
+		w.renewed = w.renewed || p.inside > 0
+	case history.Expired, history.Unlocked:
+		w.leaseLost = w.leaseLost || e.Client != e.Owner && (w.faulty || len(w.header.Faults) == 0 || w.inside > 0)
+	case history.Fired, history.Over:
+		w.fault(e)
+	case history.Refused: // soon after a fault, the fault may be the cause
+		w.timedOut = w.timedOut || w.active[""]+w.active[e.Client] == 0 && (!w.faulty || e.At-w.lastFault > int64(time.Second))
+	case history.Unsupported:
+		w.unsupported = e.Detail
+	default:
+		w.section(e)
+	}
+}
+
+// holds reports whether a client has the lock. Without a key to watch, any client may have it.
+func (w *Witness) holds(client string) bool {
+	p := w.process(client)
+	return p.inside > 0 || p.releasing > 0 || w.owner == client || !w.keyed
+}
+
+func (w *Witness) fault(e *history.Event) {
+	v := victim{e.Fault, e.Client}
+	w.lastFault = e.At
+	if e.Kind == history.Over {
+		w.active[e.Client]--
+		if since, hit := w.hit[v]; hit {
+			w.heldUp = max(w.heldUp, e.At-since)
+		}
+		delete(w.hit, v)
+		return
+	}
+	w.faulty = true
+	for thread, s := range w.stays {
+		s.disturbed = s.disturbed || e.Client == "" || e.Client == thread
+		w.stays[thread] = s
+	}
+	hits := e.Client == "" && w.inside > 0 || e.Client != "" && w.holds(e.Client)
+	w.holderHit = w.holderHit || hits
+	if e.Dur > 0 {
+		w.active[e.Client]++
+		if hits {
+			w.hit[v] = e.At
+		}
+	}
+}
+
+func (w *Witness) section(e *history.Event) {
+	switch e.Kind {
+	case history.Entered:
+		w.sections++
+		w.stays[e.Client] = stay{e.At, w.active[""]+w.active[e.Client] > 0}
+		for v := range w.hit {
+			w.takenOver = w.takenOver || history.Process(v.client) != history.Process(e.Client)
+		}
+	case history.Reentered:
+		w.reentered = true
+	case history.Extended:
+		w.extended = true
+	case history.Checked:
+		w.finished = true
+	case history.Closed:
+		if s, inside := w.stays[e.Client]; inside && e.Detail == history.Shutdown { // a reason to abort
+			s.disturbed = true
+			w.stays[e.Client] = s
+		}
+	case history.Aborted:
+		w.aborted++
+		if s := w.stays[e.Client]; !s.disturbed {
+			w.gaveUp = max(w.gaveUp, e.At-s.since)
+		}
+	case history.Left:
+		w.outlived = w.outlived || e.At-w.stays[e.Client].since > w.lease()
+		delete(w.stays, e.Client)
+	}
+}

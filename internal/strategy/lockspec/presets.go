@@ -1,0 +1,38 @@
+package lockspec
+
+import (
+	"embed"
+)
+
+//go:embed presets
+var presetFiles embed.FS
+
+// Preset is a ready-made lock file.
+type Preset struct{ Name, Title, Text string }
+
+// Presets lists the ready-made lock files, the simplest first.
+func Presets() []Preset {
+	all := []Preset{
+		{Name: "set-nx", Title: "SET NX PX + DEL (naive)"},
+		{Name: "get-del", Title: "GET, compare, DEL"},
+		{Name: "redis-py", Title: "redis-py's Lock (token)"},
+		{Name: "native", Title: "Native compare-and-delete (Redis 8.4)"},
+		{Name: "one-server-redlock", Title: "Redlock on one server"},
+		{Name: "redisson", Title: "Redisson's RLock"},
+		{Name: "watchdog", Title: "Renewed (watchdog)"},
+		{Name: "capped", Title: "Renewed five times (capped)"},
+		{Name: "guarded", Title: "Renewed and timed (guarded)"},
+		{Name: "fenced", Title: "Fencing tokens (fenced)"},
+		{Name: "claim", Title: "A job that runs once in each period (claim)"},
+	}
+	for i := range all {
+		all[i].Text = PresetText(all[i].Name)
+	}
+	return all
+}
+
+// PresetText returns the text of a preset, or "" if there is none with that name.
+func PresetText(name string) string {
+	src, _ := presetFiles.ReadFile("presets/" + name + ".yaml")
+	return string(src)
+}
