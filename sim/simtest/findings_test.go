@@ -220,6 +220,33 @@ func elects(p *plain) *simtest.Methods {
 	}}
 }
 
+// releasesAgain repeats each release in the background, just as its client's next acquire gets the key.
+func releasesAgain(p *plain) *simtest.Methods {
+	granted := make(chan chan struct{})
+	return &simtest.Methods{
+		Lock: func(ctx context.Context) error {
+			err, done := p.lock(ctx), make(chan struct{})
+			select {
+			case granted <- done:
+				<-done
+			default:
+			}
+			return err
+		},
+		Unlock: func(ctx context.Context) error {
+			go func() {
+				select {
+				case done := <-granted:
+					_ = p.unlock(ctx)
+					close(done)
+				case <-time.After(time.Second):
+				}
+			}()
+			return p.unlock(ctx)
+		},
+	}
+}
+
 // strict accepts only the named defects.
 func strict(accept ...string) simtest.Strategy {
 	return simtest.Strategy{Like: "guarded", Accept: accept, SilentRelease: true}
@@ -277,6 +304,9 @@ var findings = map[string]shape{
 			return &simtest.Methods{Unlock: m.Unlock, TryLock: simtest.Try(func(ctx context.Context) (bool, error) { return true, m.Lock(ctx) })}
 		},
 		scenarios: "crash", once: []string{"release-leaves-key: "}, never: "methods.go",
+	},
+	"earlier-release-removes-the-grant": {
+		strategy: strict(), build: releasesAgain, scenarios: "flash-sale", once: []string{"reused-token: "}, never: "enters-without-grant",
 	},
 	"token-of-the-process": {
 		build: func(p *plain) *simtest.Methods {

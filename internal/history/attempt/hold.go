@@ -52,8 +52,7 @@ func (h *Hold) followKey(ends []*Event) {
 	}
 	h.Lost = h.Log().After(h.Locked).First(EndsKeyOf(h.Thread))
 	earlier := h.Lost != nil && h.Lost.Seq < h.Asked.Seq
-	byEarlierAttempt := h.Lost != nil && h.Lost.Request.recorded() && h.Lost.Request.Of > 0 && h.Lost.Request.Of < h.Asked.Seq
-	undone := h.Lost != nil && h.Lost.Seq < h.Acquired.Seq && h.Lost.Client == h.Thread && !byEarlierAttempt
+	undone := h.Lost != nil && h.Lost.Seq < h.Acquired.Seq && h.Lost.Client == h.Thread && !h.LostToEarlierAttempt()
 	if h.Locked == nil || earlier || undone {
 		h.Locked, h.Lost = nil, nil
 		return
@@ -98,6 +97,14 @@ func (h *Hold) Estimate(gone int64) {
 
 // Keyless reports whether the client entered although Redis never had the key for it.
 func (h *Hold) Keyless() bool { return h.Locked == nil }
+
+// LostToEarlierAttempt reports whether a request of one of the client's earlier attempts ended the key.
+func (h *Hold) LostToEarlierAttempt() bool {
+	if h.Lost == nil || h.Lost.Client != h.Thread || !h.Lost.Request.Linked() {
+		return false
+	}
+	return h.Lost.Request.Of > 0 && h.Lost.Request.Of < h.Asked.Seq
+}
 
 // Partial reports whether the history shows only a part of the lock's state in Redis.
 func (h *Hold) Partial() bool { return !h.Keyed() || h.Header.Servers > 1 || h.Header.Keys > 1 }
@@ -155,7 +162,7 @@ func (h *Hold) AwaitsReplyAt(now int64) bool {
 }
 
 // Silent reports whether Redis answered no request of the holder well within an interval. A lock that
-// keeps asking in vain has some other defect.
+// keeps asking without success has some other defect.
 func (h *Hold) Silent(from, until int64) bool {
 	return h.Partial() || h.Requests().During(from+h.Grace, until-h.Grace).First(isUndisturbed) == nil
 }

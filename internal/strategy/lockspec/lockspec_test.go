@@ -130,6 +130,29 @@ func TestFormsOfSteps(t *testing.T) {
 	}
 }
 
+func TestOneItemOfAListReplyDecides(t *testing.T) {
+	const grant = "if redis.call('SET', KEY, TOKEN, 'NX', 'PX', LEASE) then return %s end return %s"
+	for _, c := range []struct {
+		granted, refused, success string
+		works                     bool
+	}{
+		{"{1, 30}", "{0, 30}", "", true},
+		{"{0, 30}", "{1, 30}", "", false},
+		{"{0, 1}", "{0, 0}", "item 2", true},
+		{"{1, 30}", "{1, -2}", "item 2 > 0", true},
+		{"{1, -2}", "{1, 30}", "item 2 > 0", false},
+		{"{1}", "{0}", "item 2", false},
+	} {
+		src := release + "acquire:\n  script: " + fmt.Sprintf(grant, c.granted, c.refused)
+		if c.success != "" {
+			src += "\n  success: " + c.success
+		}
+		if _, err := Check("f.yaml", []byte(src)); (err == nil) != c.works {
+			t.Errorf("%q: got %v, want it to work: %v", src, err, c.works)
+		}
+	}
+}
+
 func TestPastedTextSendsWhatItsAuthorMeant(t *testing.T) {
 	const (
 		set  = "SET|k|t|NX"

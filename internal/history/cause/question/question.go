@@ -76,7 +76,7 @@ func (b *Breach) aboutHolder() []any {
 	switch {
 	case len(holds) == 0:
 		return nil
-	case holds[0].Keyless() || b.Property == "no-lease":
+	case holds[0].Keyless(), b.Property == "no-lease" && !holds[0].LostToEarlierAttempt():
 		return []any{&Admission{holds[0]}}
 	}
 	return b.aboutLoss(holds[0].HoldUpTo(b.ProofLog.Events))
