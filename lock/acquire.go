@@ -96,11 +96,15 @@ func (a *attempt) usesLine() bool {
 
 // yield gives other processes a head start, if the line asks for that. A fair lock needs none.
 func (a *attempt) yield() {
-	if a.once || a.cfg.fair || !a.b.line.isYielding() {
+	if a.once || a.cfg.fair {
+		return
+	}
+	left := a.b.line.headStartLeft()
+	if left <= 0 {
 		return
 	}
 	a.refusals = max(a.refusals, 1) // if the wait ends here, the lock was busy
-	a.sleep(headStart(a.cfg.lease), nil)
+	a.sleep(max(left, headStart(a.cfg.lease)), nil)
 }
 
 var errLateGrant = errors.New("the reply took longer than the lease")
@@ -140,7 +144,7 @@ func (a *attempt) request(sent time.Time) (*entry, answer, error) {
 // also returns without a hint, since messages get lost and keys vanish without a release.
 func (a *attempt) awaitHint(asked time.Time, limit time.Duration) {
 	if !a.b.wakes() {
-		a.pause(a.refusals - 1)
+		a.sleep(backoff(a.refusals-1, a.cfg.pollMin, a.cfg.pollMax, a.cfg.jitter()), a.b.line.freed)
 		return
 	}
 	if a.waiter == nil {

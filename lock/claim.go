@@ -61,8 +61,8 @@ type keeper interface {
 	// enter asks for the lock once.
 	enter(ctx context.Context, c *claim) (answer, error)
 	// renew makes the lock live for at least d. It reports false if the id does
-	// not hold it. If it has more to do after the lock is renewed, it first calls confirmed.
-	renew(ctx context.Context, id string, d time.Duration, confirmed func()) (held bool, err error)
+	// not hold it. What it has to do after that goes on in the background, until life ends.
+	renew(ctx, life context.Context, id string, d time.Duration) (held bool, err error)
 	// holds reports whether the id holds the lock.
 	holds(ctx context.Context, id string) (bool, error)
 	// leave gives up what enter took. It reports false if the id did not hold the

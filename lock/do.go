@@ -13,8 +13,9 @@ import (
 //
 // Do returns the error of Acquire if f did not run, and otherwise the error of f. If the lease ended
 // before f returned, [ErrLeaseLost] or [ErrRenewalCapped] is joined to that, even if f returned nil:
-// another holder may have run at the same time. If the release fails, its error is joined too, and
-// wraps [ErrNotReleased]. All three mean that f ran, so check for them before a retry.
+// another holder may have run at the same time. That includes a loss that only the release finds.
+// If the release fails, its error is joined too, and wraps [ErrNotReleased]. All three mean that f
+// ran, so check for them before a retry.
 func Do(ctx context.Context, l Locker, f func(ctx context.Context) error) error {
 	if err := checkWork(l, f); err != nil {
 		return err
@@ -61,8 +62,14 @@ func runUnder(ctx context.Context, lease Lease, f func(context.Context) error) (
 		if loss := Cause(lease); loss != nil && !errors.Is(err, loss) {
 			err = errors.Join(err, loss)
 		}
-		if failure := lease.Release(ctx); failure != nil {
-			err = errors.Join(err, fmt.Errorf("%w: %w", ErrNotReleased, failure))
+		failure := lease.Release(ctx)
+		if failure == nil {
+			return
+		}
+		err = errors.Join(err, fmt.Errorf("%w: %w", ErrNotReleased, failure))
+		foundLoss := errors.Is(failure, ErrNotHeld) && !errors.Is(failure, errReleased)
+		if foundLoss && !errors.Is(err, ErrLeaseLost) && !errors.Is(err, ErrRenewalCapped) {
+			err = errors.Join(err, errKeyGone)
 		}
 	}()
 	work, cancel := Context(ctx, lease)

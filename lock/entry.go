@@ -15,6 +15,7 @@ type entry struct {
 	// Guarded by the hold's mutex:
 	released bool
 	owed     bool // its release has failed, and was not tried again
+	tooLate  bool // its release has found the key gone
 }
 
 // reenter enters the hold again. It returns neither an entry nor an error if the
@@ -121,7 +122,7 @@ func (e *entry) Release(ctx context.Context) error {
 		held, err := new(releaser).run(ctx, r)
 		return e.finish(left, held, err)
 	}
-	r.retry = isTransient
+	r.retry, r.outlastsContext = isTransient, hd.hasSeveralServers()
 	r.send = func(ctx context.Context) (bool, error) { return hd.leave(ctx, &hd.leaving, hd.late) }
 	held, err := hd.releaser.run(ctx, r)
 	err = e.finish(left, held, err)
@@ -136,7 +137,7 @@ func (e *entry) begin() (left int, err error) {
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
 	if e.released {
-		return 0, fmt.Errorf("release lock %q: %w: released before", hd.cfg.key, ErrNotHeld)
+		return 0, e.notReleasedLocked()
 	}
 	e.released = true
 	hd.entries--
@@ -148,7 +149,7 @@ func (e *entry) begin() (left int, err error) {
 	othersInside := hd.entries > hd.owed
 	switch {
 	case hd.forfeited, hd.over && (othersInside || repeated):
-		return 0, e.notHeldLocked("release")
+		return 0, e.notReleasedLocked()
 	case othersInside:
 		return hd.entries, nil
 	}
@@ -182,7 +183,16 @@ func (e *entry) finish(left int, held bool, err error) error {
 	case held:
 		return nil
 	}
-	return e.notHeldLocked("release")
+	e.tooLate = left == 0 // otherwise the last release has overtaken this one, or the hold has a cause
+	return e.notReleasedLocked()
+}
+
+// notReleasedLocked is the error of a release that had nothing to free.
+func (e *entry) notReleasedLocked() error {
+	if e.tooLate || e.hold.cause != nil {
+		return e.notHeldLocked("release")
+	}
+	return fmt.Errorf("release lock %q: %w", e.hold.cfg.key, errReleased)
 }
 
 // notHeldLocked is ErrNotHeld with the cause, if it is known.
@@ -215,9 +225,8 @@ func (e *entry) Extend(ctx context.Context, d time.Duration) error {
 	if err := e.expectExtension(sent, d); err != nil {
 		return err
 	}
-	held, err := hd.unlessLost(ctx, func(ctx context.Context) (bool, error) {
-		return hd.renew(ctx, hd.id, d, hd.prolonger(sent, d))
-	})
+	life := withValuesOf(ctx, hd.lifetime())
+	held, err := hd.unlessLost(ctx, func(ctx context.Context) (bool, error) { return hd.renew(ctx, life, hd.id, d) })
 	if err != nil {
 		return fmt.Errorf("extend lock %q: %w", hd.cfg.key, callError(ctx, err))
 	}

@@ -24,14 +24,14 @@ type hold struct {
 	over      bool          // released or lost: nothing can enter it
 	forfeited bool          // taken away at the cap
 	lost      chan struct{} // nil until lostLocked makes it; most sections need none
-	ended     chan struct{} // nil until done makes it
 	cause     error         // set before lost is closed
 	believed  time.Time     // the holder may rely on its lease until then
 	expiry    time.Time     // the latest time at which Redis may expire the key, if nobody else renews it
 	extended  time.Time     // the end of the longest Extend; the cap does not come before it
 	next      *time.Timer
-	guard     *time.Timer             // nil until the first renewal, and unless the lease is timed
-	stop      context.CancelFunc      // of a renewal in progress, else nil
+	guard     *time.Timer     // nil until the first renewal, and unless the lease is timed
+	life      context.Context // nil until lifetime makes it
+	endLife   context.CancelFunc
 	endWork   context.CancelCauseFunc // see onLoss
 
 	leaving  claim // counts the copies of the release
@@ -64,22 +64,23 @@ func (hd *hold) isOver() bool {
 	return hd.over
 }
 
-// done returns a channel that is closed when the hold is over.
-func (hd *hold) done() <-chan struct{} {
+// lifetime returns a context that ends with the hold, before its release is sent.
+func (hd *hold) lifetime() context.Context {
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
-	if hd.ended == nil {
-		hd.ended = make(chan struct{})
+	if hd.life == nil {
+		hd.life, hd.endLife = context.WithCancel(context.Background())
 		if hd.over {
-			close(hd.ended)
+			hd.endLife()
 		}
 	}
-	return hd.ended
+	return hd.life
 }
 
 var (
 	errKeyGone    = fmt.Errorf("%w: the key is gone or has another owner", ErrLeaseLost)
 	errNotRenewed = fmt.Errorf("%w: not renewed in time", ErrLeaseLost)
+	errReleased   = fmt.Errorf("%w: released before", ErrNotHeld) // so it was not lost
 )
 
 // prolongLocked notes that a command sent at sent made the key live for d. The
@@ -92,17 +93,6 @@ func (hd *hold) prolongLocked(sent time.Time, d time.Duration) {
 		hd.believed = end
 		if hd.guard != nil && !hd.over {
 			hd.guard.Reset(time.Until(end))
-		}
-	}
-}
-
-// prolonger returns the function that counts a renewal as soon as it is confirmed.
-func (hd *hold) prolonger(sent time.Time, d time.Duration) func() {
-	return func() {
-		hd.mu.Lock()
-		defer hd.mu.Unlock()
-		if !hd.over {
-			hd.prolongLocked(sent, d)
 		}
 	}
 }
@@ -135,16 +125,13 @@ func (hd *hold) endLocked(cause error) bool {
 		return false
 	}
 	hd.over = true
-	if hd.ended != nil {
-		close(hd.ended)
+	if hd.life != nil {
+		hd.endLife()
 	}
 	for _, t := range []*time.Timer{hd.next, hd.guard} {
 		if t != nil {
 			t.Stop()
 		}
-	}
-	if hd.stop != nil {
-		hd.stop()
 	}
 	if cause != nil {
 		hd.cause = cause

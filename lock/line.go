@@ -13,7 +13,9 @@ func linger(lease time.Duration) time.Duration { return min(100*time.Millisecond
 
 // headStart is how long a busy process leaves a free lock to other processes, once in each linger.
 // Otherwise the process that is closest to Redis would win every time.
-func headStart(lease time.Duration) time.Duration { return linger(lease) / 20 }
+func headStart(lease time.Duration) time.Duration { return linger(lease) / headStartShare }
+
+const headStartShare = 20
 
 // line queues the goroutines of one lock object in the process while the lock passes quickly
 // between them. Redis would only refuse them, and their commands would fill the connection pool
@@ -24,6 +26,8 @@ type line struct {
 	// oneAsks keeps the line closed while any goroutine asks. Contenders for a Redlock take servers
 	// from each other, so each one more makes the lock slower.
 	oneAsks bool
+	// freed tells the goroutine that asks of a release in its own process. It is nil if Redis does that.
+	freed chan struct{}
 
 	mu      sync.Mutex
 	asking  int         // goroutines that have passed the line and have no result yet
@@ -147,14 +151,19 @@ func (l *line) releasing(hd *hold) {
 	defer l.mu.Unlock()
 	wanted := l.asking > 0 || l.waiting.Len() > 0
 	if wanted && time.Since(l.yields) >= linger(hd.cfg.lease) {
-		l.yields = time.Now().Add(headStart(hd.cfg.lease))
+		pause := headStart(hd.cfg.lease)
+		if l.oneAsks { // other processes poll, so they need the same share of the time after long work
+			pause = max(pause, min(time.Since(hd.start)/headStartShare, hd.cfg.pollMax))
+		}
+		l.yields = time.Now().Add(pause)
 	}
 }
 
-func (l *line) isYielding() bool {
+// headStartLeft is positive during a head start.
+func (l *line) headStartLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Until(l.yields) > 0
+	return time.Until(l.yields)
 }
 
 // released records the release of a hold.
@@ -163,6 +172,12 @@ func (l *line) released(hd *hold) {
 	defer l.mu.Unlock()
 	if l.holder == hd {
 		l.holder = nil
+		if l.asking > 0 {
+			select {
+			case l.freed <- struct{}{}:
+			default:
+			}
+		}
 		l.admitIfIdleLocked()
 	}
 }

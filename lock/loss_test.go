@@ -2,6 +2,7 @@ package lock_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -20,6 +21,82 @@ func TestDoReportsALossThatTheWorkIgnores(t *testing.T) {
 			return nil
 		})
 		w.wantErr(err, lock.ErrLeaseLost, lock.ErrNotReleased)
+	})
+}
+
+// losses are the ways in which a key ends before the first renewal.
+var losses = map[string]func(*world){
+	"deleted":     func(w *world) { w.m.Del(key) },
+	"flushed":     func(w *world) { w.m.FlushAll() },
+	"expired":     func(w *world) { w.m.FastForward(time.Minute) },
+	"overwritten": func(w *world) { w.m.Del(key); w.wantErr(w.m.Set(key, "data"), nil) },
+	"taken over":  func(w *world) { w.m.Del(key); take([]*world{w}, 1) },
+}
+
+// learners are the calls of the work that can learn of a loss. Each reports whether it has.
+var learners = map[string]func(context.Context, lock.Lease) bool{
+	"none": func(context.Context, lock.Lease) bool { return true },
+	"Extend": func(ctx context.Context, l lock.Lease) bool {
+		return errors.Is(lock.Extend(ctx, l, time.Minute), lock.ErrNotHeld)
+	},
+	"Release": func(ctx context.Context, l lock.Lease) bool { return errors.Is(l.Release(ctx), lock.ErrNotHeld) },
+	"Held": func(ctx context.Context, l lock.Lease) bool {
+		held, err := lock.Held(ctx, l)
+		return !held && err == nil
+	},
+	"renewal": func(_ context.Context, l lock.Lease) bool {
+		time.Sleep(11 * time.Second)
+		return l.Lost() == nil || isLost(l)
+	},
+}
+
+func TestDoReportsEachLoss(t *testing.T) {
+	for loss, lose := range losses {
+		for call, learn := range learners {
+			check := func(k lock.Locker, servers ...*world) {
+				w := servers[0]
+				err := lock.Do(w.t.Context(), k, func(ctx context.Context) error {
+					time.Sleep(time.Second)
+					for _, server := range servers {
+						lose(server)
+					}
+					if !learn(context.WithoutCancel(ctx), lock.FromContext(ctx)) {
+						w.t.Error("the call has not learnt of the loss")
+					}
+					return nil
+				})
+				w.wantErr(err, lock.ErrLeaseLost)
+			}
+			t.Run(loss+"/"+call, func(t *testing.T) {
+				each(t, append([]string{"token", "redlock"}, renewed...), func(w *world, s string) {
+					k, _ := w.lock(s, "a")
+					check(k, w)
+				})
+				onServers(t, []int{3}, func(servers []*world) {
+					k, _ := redlock(servers, "a")
+					check(k, servers[:2]...)
+				})
+			})
+		}
+	}
+}
+
+func TestDoOfAnOwnerReportsALossAtEachDepth(t *testing.T) {
+	each(t, renewed, func(w *world, s string) {
+		k, _ := w.lock(s, "a")
+		owner := owned(k)
+		w.wantErr(lock.Do(w.t.Context(), owner, func(ctx context.Context) error {
+			w.wantErr(lock.Do(ctx, owner, func(context.Context) error { w.m.Del(key); return nil }), lock.ErrLeaseLost)
+			return nil
+		}), lock.ErrLeaseLost)
+	})
+}
+
+func TestEarlyReleaseIsNoLoss(t *testing.T) {
+	each(t, append([]string{"redlock"}, all...), func(w *world, s string) {
+		k, _ := w.lock(s, "a")
+		err := lock.Do(w.t.Context(), k, func(ctx context.Context) error { return lock.FromContext(ctx).Release(ctx) })
+		w.wantNotErr(err, lock.ErrLeaseLost)
 	})
 }
 

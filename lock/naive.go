@@ -3,6 +3,7 @@ package lock
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -104,6 +105,7 @@ type plainLease struct {
 	claim    claim
 	start    time.Time
 	releaser releaser
+	freed    atomic.Bool // a release has removed its key
 }
 
 // releaseBy is Release with the command that send sends.
@@ -112,7 +114,11 @@ func (l *plainLease) releaseBy(ctx context.Context, send func(context.Context) (
 	switch {
 	case err != nil:
 		err = fmt.Errorf("release lock %q: %w", l.lock.cfg.key, noAnswer(err))
-	case !held:
+	case held:
+		l.freed.Store(true)
+	case l.freed.Load():
+		err = fmt.Errorf("release lock %q: %w", l.lock.cfg.key, errReleased)
+	default:
 		err = fmt.Errorf("release lock %q: %w", l.lock.cfg.key, ErrNotHeld)
 	}
 	l.lock.cfg.emit(Released, l.claim.id, l.start, err)

@@ -70,7 +70,7 @@ func (o *Owner) takeTurn(ctx context.Context, once bool) bool {
 		if hd == nil {
 			return false
 		}
-		over = hd.done() // from then on, the other goroutine waits for the lock
+		over = hd.lifetime().Done() // from then on, the other goroutine waits for the lock
 	}
 	select {
 	case o.turn <- struct{}{}:

@@ -22,8 +22,11 @@ import (
 // Redlock queue in their process, and only the first of them polls.
 //
 // A request waits for a majority for a tenth of the lease, but at least for a second, or for half
-// of a lease that is shorter than 2 s. Give all clients the servers in the same order: if contenders
-// split the servers among them, the one that has the first server asks again, and the others give way.
+// of a lease that is shorter than 2 s. It stops waiting 0.1 s after its context has ended. Unless a majority
+// has answered, it fails with [ErrNoAnswer] or the context's error, and never with [ErrNotAcquired].
+//
+// Give all clients the servers in the same order: if contenders split the servers among them, the one
+// that has the first server asks again, and the others give way.
 type Redlock struct{ base *base }
 
 // NewRedlock makes a lock over independent servers, usually five: not the nodes of one
@@ -43,7 +46,7 @@ func NewRedlock(servers []redis.UniversalClient, key string, opts ...Option) (*R
 		}
 		q.servers = append(q.servers, &member{store: &store{rdb, b.store.names, b.cfg}})
 	}
-	b.keeper, b.line.oneAsks = q, true
+	b.keeper, b.line.oneAsks, b.line.freed = q, true, make(chan struct{}, 1)
 	return &Redlock{b}, nil
 }
 
@@ -111,17 +114,6 @@ func (m *member) prepare(id string) (enter func(context.Context) (bool, error)) 
 	}
 }
 
-// restoreWait bounds each wait of a renewal that a majority has confirmed. It is short, because the
-// next renewal waits for it.
-func restoreWait(lease time.Duration) time.Duration { return max(lease/10, 3*time.Millisecond) }
-
-// restore puts a missing key back. If it fails, the next renewal tries again.
-func (m *member) restore(ctx context.Context, id string) {
-	enter := m.prepare(id)
-	go func() { _, _ = enter(ctx) }()
-	m.await(id, restoreWait(m.cfg.lease))
-}
-
 // await waits a while for the id's pending request, and reports whether that was refused.
 func (m *member) await(id string, limit time.Duration) (refused bool) {
 	latest, ok := m.requests.Load(id)
@@ -169,18 +161,18 @@ func (m *member) undo(ctx context.Context, id string) *pending {
 
 // ask asks all servers at once. It returns as soon as a majority has said yes, or none
 // can any more.
-func (q *quorum) ask(do func(*member) (bool, error)) (yes, no int, err error) {
-	return q.collect(do, func(yes, _, due int) bool { return q.won(yes + due) })
+func (q *quorum) ask(ctx context.Context, do func(*member) (bool, error)) (yes, no int, err error) {
+	return q.collect(ctx, do, func(yes, _, due int) bool { return q.won(yes + due) })
 }
 
 // confirm asks all servers whether the lock is held. After an error, it also waits for the votes
 // that can still prove a loss, so that the holder need not wait for the next renewal to learn of it.
-func (q *quorum) confirm(do func(*member) (bool, error)) (bool, error) {
-	return q.decide(q.collect(do, func(yes, no, due int) bool { return q.won(yes+due) || !q.lost(no) && q.lost(no+due) }))
+func (q *quorum) confirm(ctx context.Context, do func(*member) (bool, error)) (bool, error) {
+	return q.decide(q.collect(ctx, do, func(yes, no, due int) bool { return q.won(yes+due) || !q.lost(no) && q.lost(no+due) }))
 }
 
 // collect counts the servers' votes until a majority has said yes, or the due ones no longer matter.
-func (q *quorum) collect(do func(*member) (bool, error), matter func(yes, no, due int) bool) (yes, no int, err error) {
+func (q *quorum) collect(ctx context.Context, do func(*member) (bool, error), matter func(yes, no, due int) bool) (yes, no int, err error) {
 	if len(q.servers) == 1 { // needs no goroutine or timer
 		switch held, err := do(q.servers[0]); {
 		case err != nil:
@@ -198,27 +190,22 @@ func (q *quorum) collect(do func(*member) (bool, error), matter func(yes, no, du
 			votes <- outcome{held, err}
 		}()
 	}
-	late := time.After(q.patience())
+	late, limit := time.After(q.patience()), newCutoff(ctx)
 	var errs []error
 	for due := len(q.servers); matter(yes, no, due) && !q.won(yes); due-- {
-		select {
-		case v := <-votes:
-			switch {
-			case v.err != nil:
-				errs = append(errs, v.err)
-			case v.held:
-				yes++
-			default:
-				no++
-			}
-		case <-late:
-			return yes, no, q.failure(append(errs, errSlow))
+		switch v, inTime := receive(votes, late, limit); {
+		case !inTime:
+			return yes, no, q.failure(append(errs, limit.reason()))
+		case v.err != nil:
+			errs = append(errs, v.err)
+		case v.held:
+			yes++
+		default:
+			no++
 		}
 	}
 	return yes, no, q.failure(errs)
 }
-
-var errSlow = errors.New("too few servers answered in time")
 
 // failure joins the servers' errors. While a majority can still answer, it keeps only their text,
 // so that one server's permanent error does not end the Acquire.
@@ -255,45 +242,37 @@ func (q *quorum) decide(yes, no int, err error) (bool, error) {
 
 // renew also puts the key back where it is missing, as long as a majority has kept it.
 // Otherwise one restart after the other would use the majority up (redsync#149).
-func (q *quorum) renew(ctx context.Context, id string, d time.Duration, confirmed func()) (bool, error) {
-	type reply struct {
-		from    *member
-		missing bool
+func (q *quorum) renew(ctx, life context.Context, id string, d time.Duration) (held bool, err error) {
+	if len(q.servers) == 1 || hasEnded(ctx) {
+		life = ctx
 	}
-	replies := make(chan reply, len(q.servers))
-	held, err := q.confirm(func(m *member) (bool, error) {
-		held, err := m.renew(ctx, id, d, nil)
-		replies <- reply{m, err == nil && !held}
-		return held, err
-	})
-	if !held {
-		return false, err
-	}
-	confirmed()
-	// A server that has just restarted has to be dialled and given its scripts.
-	late := time.After(restoreWait(q.servers[0].cfg.lease))
-	for range q.servers {
-		select {
-		case r := <-replies:
-			if r.missing {
-				r.from.restore(ctx, id)
-			}
-		case <-late:
-			return true, nil
+	decided := make(chan struct{})
+	defer close(decided)
+	// The requests outlast the call, because a server that has just restarted has to be dialled and
+	// given its scripts.
+	return q.confirm(ctx, func(m *member) (bool, error) {
+		kept, failure := m.renew(life, life, id, d)
+		if failure == nil && !kept {
+			go func() {
+				<-decided
+				if held {
+					_, _ = m.prepare(id)(life) // if it fails, the next renewal tries again
+				}
+			}()
 		}
-	}
-	return true, nil
+		return kept, failure
+	})
 }
 
 func (q *quorum) holds(ctx context.Context, id string) (bool, error) {
-	return q.confirm(func(m *member) (bool, error) { return m.holds(ctx, id) })
+	return q.confirm(ctx, func(m *member) (bool, error) { return m.holds(ctx, id) })
 }
 
 // leave sends the release to every server, but waits only for a majority.
 func (q *quorum) leave(ctx context.Context, c *claim, _ bool) (bool, error) {
 	ctx = context.WithoutCancel(ctx)
 	c.copies.Add(1)
-	return c.left(q.decide(q.ask(func(m *member) (bool, error) {
+	return c.left(q.decide(q.ask(ctx, func(m *member) (bool, error) {
 		held, err := m.leave(ctx, c.id)
 		if errors.Is(err, errReplyLost) {
 			c.copies.Add(1)

@@ -16,6 +16,8 @@ type release struct {
 	retry  func(error) bool                             // whether another try can help
 	expiry time.Time                                    // of the key; later tries are pointless
 
+	outlastsContext bool // send goes on after its context has ended
+
 	finished func() // called when the cleaner is done with it; may be nil
 }
 
@@ -56,7 +58,8 @@ func (rr *releaser) run(ctx context.Context, r release) (held bool, err error) {
 	p := rr.abandoned.Swap(nil)
 	if p == nil || p.failed() {
 		// The first try needs no goroutine, unless the wait for it must be cut short.
-		if r.cfg.releaseWait == 0 {
+		needsCut := r.cfg.releaseWait > 0 || r.outlastsContext && ctx.Done() != nil
+		if !needsCut {
 			if held, err = r.send(withReplyGrace(ctx)); err == nil || !r.retry(err) {
 				return held, err
 			}

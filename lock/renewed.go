@@ -19,6 +19,11 @@ type base struct {
 // wakes reports whether releases wake the waiters. The waiters of a Redlock poll.
 func (b *base) wakes() bool { return b.keeper == b.store }
 
+func (b *base) hasSeveralServers() bool {
+	q, isQuorum := b.keeper.(*quorum)
+	return isQuorum && len(q.servers) > 1
+}
+
 func newBase(rdb redis.UniversalClient, key string, p policy, opts []Option) (*base, error) {
 	cfg, err := newConfig(rdb, key, p, opts)
 	if err != nil {

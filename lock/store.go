@@ -39,7 +39,7 @@ func (s *store) enter(ctx context.Context, c *claim) (answer, error) {
 	return answer{retry: time.Duration(-1-reply) * time.Millisecond}, nil
 }
 
-func (s *store) renew(ctx context.Context, id string, d time.Duration, _ func()) (bool, error) {
+func (s *store) renew(ctx, _ context.Context, id string, d time.Duration) (bool, error) {
 	return isOne(renewScript.Run(ctx, s.rdb, []string{s.names.key}, id, d.Milliseconds()))
 }
 
@@ -105,7 +105,7 @@ func keyTTL(ctx context.Context, rdb redis.UniversalClient, key string) (time.Du
 // holdCount returns the hold count of an id, according to Redis.
 func (s *store) holdCount(ctx context.Context, id string) (int, error) {
 	n, err := readScript.Run(ctx, s.rdb, []string{s.names.key}, id).Int()
-	if errors.Is(err, redis.Nil) {
+	if errors.Is(err, redis.Nil) || isOverwritten(err) {
 		return 0, nil
 	}
 	if err != nil {

@@ -12,11 +12,11 @@ import (
 // Token is a [Naive] lock that cannot free another holder's key: each acquisition stores a token
 // of its own, which the release compares. It is the single-server lock of the Redis documentation.
 //
-// It is not renewed, never detects a loss and is not reentrant. If the reply to
-// SET is lost, go-redis resends the command, which the lock's own key then
+// It is not renewed and not reentrant, and detects a loss only when it is asked or released.
+// If the reply to SET is lost, go-redis resends the command, which the lock's own key then
 // refuses; the key stays until it expires. The key also stays if Acquire gives up and its
 // cleanup overtakes the SET. If the reply to a release is lost, the
-// resent copy finds no key and Release fails with [ErrNotHeld].
+// resent copy finds no key and Release fails with [ErrNotHeld], which [Do] takes for a loss.
 //
 // Release uses DELEX on Redis 8.4 and DELIFEQ on Valkey 9.
 // A client finds that out with its first release. Older servers get a script.

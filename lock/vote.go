@@ -31,6 +31,7 @@ type vote struct {
 	stances []stance // by server
 	errs    []error
 	replies chan voteReply
+	cutoff  *cutoff
 }
 
 type voteReply struct {
@@ -40,11 +41,12 @@ type voteReply struct {
 
 func (q *quorum) enter(ctx context.Context, c *claim) (answer, error) {
 	v := &vote{quorum: q, id: c.id, stances: make([]stance, len(q.servers)), replies: make(chan voteReply, len(q.servers))}
+	v.cutoff = newCutoff(ctx)
 	begun := time.Now()
 	for i := range q.servers {
 		v.askServer(ctx, i)
 	}
-	inTime := v.await(q.patience(), func() bool { return v.isDecided() || q.won(v.count(granted)+v.count(refused)) })
+	inTime := v.await(q.patience(), func() bool { return v.isDecided() || v.majorityAnswered() })
 	if inTime {
 		v.await(min(stragglerWait, q.patience()), v.isDecided)
 	}
@@ -56,10 +58,11 @@ func (q *quorum) enter(ctx context.Context, c *claim) (answer, error) {
 	}
 	v.undo(ctx)
 	switch {
-	case v.count(refused) > 0:
+	case v.majorityAnswered():
+		// Otherwise a refusal proves nothing: in an outage, contenders hold the surviving servers in turn.
 		return answer{spent: true, retry: time.Millisecond}, nil
-	case !inTime, len(v.errs) == 0:
-		v.errs = append(v.errs, errSlow)
+	case len(v.errs) == 0, !inTime && !v.cutoff.passed:
+		v.errs = append(v.errs, v.cutoff.reason())
 	}
 	return answer{spent: true}, q.failure(v.errs)
 }
@@ -85,12 +88,11 @@ func (v *vote) await(limit time.Duration, enough func() bool) bool {
 	}
 	late := time.After(limit)
 	for !enough() {
-		select {
-		case r := <-v.replies:
-			v.record(r)
-		case <-late:
+		r, inTime := receive(v.replies, late, v.cutoff)
+		if !inTime {
 			return false
 		}
+		v.record(r)
 	}
 	return true
 }
@@ -128,13 +130,15 @@ func (v *vote) first(stances ...stance) stance {
 
 func (v *vote) isWon() bool { return v.won(v.count(granted)) }
 
+func (v *vote) majorityAnswered() bool { return v.won(v.count(granted) + v.count(refused)) }
+
 // isDecided reports whether no reply can change what the caller does next.
 func (v *vote) isDecided() bool {
 	open := v.count(granted) + v.count(unanswered)
 	switch {
 	case v.isWon(), !v.won(open + v.count(refused)):
 		return true
-	case v.won(open):
+	case v.won(open), !v.majorityAnswered():
 		return false
 	}
 	return v.first(granted, refused, unanswered) != unanswered // see leadsSplit
@@ -144,8 +148,7 @@ func (v *vote) isDecided() bool {
 // among them and all gave up, nobody would get a free lock. So the one that has the first working
 // server stays, and takes the others as the rest give them up.
 func (v *vote) leadsSplit() bool {
-	canWin := v.won(v.count(granted) + v.count(refused))
-	return !v.isWon() && canWin && v.first(granted, refused) == granted
+	return !v.isWon() && v.majorityAnswered() && v.first(granted, refused) == granted
 }
 
 // facesHolder reports whether one other client has a majority, so that the vote is not split. The caller
@@ -164,13 +167,12 @@ func (v *vote) facesHolder(ctx context.Context) bool {
 	late := time.After(min(stragglerWait, v.patience()))
 	keys, most := map[string]int{}, 0
 	for ; !v.won(most) && v.won(most+due); due-- {
-		select {
-		case id := <-holders:
-			if keys[id]++; id != "" {
-				most = max(most, keys[id])
-			}
-		case <-late:
+		id, inTime := receive(holders, late, v.cutoff)
+		if !inTime {
 			return false
+		}
+		if keys[id]++; id != "" {
+			most = max(most, keys[id])
 		}
 	}
 	return v.won(most)

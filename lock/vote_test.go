@@ -173,3 +173,23 @@ func TestRedlockForgetsAnEarlierRefusal(t *testing.T) {
 		w.wantNotErr(err, lock.ErrNotAcquired)
 	})
 }
+
+func TestRedlockHandsOverInsideItsProcess(t *testing.T) {
+	inWorlds(t, 3, func(servers []*world) {
+		const sections, work = 20, 400 * time.Millisecond
+		w := servers[0]
+		k, _ := redlock(servers, "a")
+		var all sync.WaitGroup
+		for i := range sections {
+			all.Go(func() {
+				time.Sleep(time.Duration(i) * time.Microsecond)
+				w.wantErr(lock.Do(w.t.Context(), k, func(context.Context) error { time.Sleep(work); return nil }), nil)
+			})
+		}
+		all.Wait()
+		// Other processes get a twentieth of the time.
+		if idle := w.now() - sections*work; idle < (sections-1)*work/20 || idle > sections*work/10 {
+			w.t.Errorf("the lock was idle for %v", idle)
+		}
+	})
+}

@@ -117,3 +117,15 @@ func (c graceContext) Deadline() (time.Time, bool) {
 	deadline, ok := c.Context.Deadline()
 	return deadline.Add(replyGrace), ok
 }
+
+// withValuesOf returns a context that ends with life, and has the values of ctx.
+func withValuesOf(ctx, life context.Context) context.Context {
+	return valuesContext{life, context.WithoutCancel(ctx)}
+}
+
+type valuesContext struct {
+	context.Context
+	values context.Context
+}
+
+func (c valuesContext) Value(key any) any { return c.values.Value(key) }

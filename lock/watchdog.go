@@ -54,13 +54,11 @@ func (hd *hold) renewal() {
 		hd.lose(errNotRenewed)
 		return
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	hd.stop = cancel
 	hd.expectLocked(sent, hd.cfg.lease)
 	hd.guardLocked()
 	hd.mu.Unlock()
-	held, err := hd.renew(ctx, hd.id, hd.cfg.lease, hd.prolonger(sent, hd.cfg.lease))
+	life := hd.lifetime()
+	held, err := hd.renew(life, life, hd.id, hd.cfg.lease)
 	hd.renewed(sent, held, err)
 }
 
@@ -68,7 +66,6 @@ func (hd *hold) renewal() {
 func (hd *hold) renewed(sent time.Time, held bool, err error) {
 	hd.mu.Lock()
 	over := hd.over
-	hd.stop = nil
 	if !over && err == nil && held {
 		hd.prolongLocked(sent, hd.cfg.lease)
 	}

@@ -4,7 +4,9 @@ name: simrun
 on: [push, pull_request]
 permissions:
   contents: read
-  security-events: write # to show the findings in a pull request
+  # upload-sarif needs these two to show the findings in a pull request.
+  actions: read
+  security-events: write
 jobs:
   lock:
     runs-on: ubuntu-latest
@@ -30,13 +32,11 @@ jobs:
         with:
           name: simrun-report
           path: simrun-report
-      # A private repository needs GitHub's code scanning for this step.
+      # A private repository needs GitHub's code scanning for this step. Without it, remove the step.
       - uses: github/codeql-action/upload-sarif@v4
         if: always()
-        continue-on-error: true
         with:
           sarif_file: simrun-report/findings.sarif
-          category: simrun
       # To fail only if something got worse, commit the results.json of a good run as
       # simrun-baseline.json, add -baseline simrun-baseline.json to the run above, and
       # say in the job's summary what changed:

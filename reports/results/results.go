@@ -60,6 +60,10 @@ type Made struct {
 	Simrun  string `json:"simrun"`  // version of simrun, or of the program that ran the locks
 	Command string `json:"command"` // as it was typed, without passwords
 	Date    string `json:"date"`    // when it began: RFC 3339, UTC
+
+	Folder   string `json:"folder,omitempty"`    // the working directory, from the root of its Git repository
+	Test     string `json:"test,omitempty"`      // the package and the name of a Go test, as in "example.com/shop/TestLock"
+	TestLine string `json:"test_line,omitempty"` // where that test calls simrun, as in "lock_test.go:12"
 }
 
 // Setup describes live runs.

@@ -53,9 +53,12 @@ var described = map[string]string{
 	"SweptPairs.thinned":       "number of repeated messages that got no second fault",
 	"SweptPairs.outcomes":      "number of runs by outcome",
 
-	"Made.simrun":  "version of simrun, or of the program that ran the locks",
-	"Made.command": "the command as it was typed, without passwords",
-	"Made.date":    "when it began: RFC 3339, UTC",
+	"Made.simrun":    "version of simrun, or of the program that ran the locks",
+	"Made.command":   "the command as it was typed, without passwords",
+	"Made.date":      "when it began: RFC 3339, UTC",
+	"Made.folder":    "the working directory, from the root of its Git repository; the paths of source files are relative to it",
+	"Made.test":      "the package and the name of the Go test that ran the lock",
+	"Made.test_line": "the file and line at which that test calls simrun",
 
 	"Setup.redis":     "product and version of the Redis server",
 	"Setup.toxiproxy": "version of Toxiproxy, and where it runs",

@@ -48,7 +48,7 @@ type Env = adapter.Env
 //	-simrun.seed N   run only this seed
 //	-simrun.seeds N  run N seeds of each scenario (default 5; 20 of your own, but 5 with -short or -race)
 //	-simrun.sweep N  sweep N faults at a time: 0 for no sweep, 2 for pairs (default 1)
-//	-simrun.out DIR  keep the results, the histories and report.html in this folder
+//	-simrun.out DIR  keep the results, the histories and report.html in DIR/TEST/simrun
 //
 // Without -simrun.out, go test's flag -artifacts keeps the results in T.ArtifactDir.
 func Test(t *testing.T, s Strategy, scenarios ...string) {

@@ -19,8 +19,11 @@ var installed = regexp.MustCompile(`@v\d[^/]*/|(^|/)(vendor|site-packages|dist-p
 
 // inLibrary reports whether the frame belongs to a dependency of the user's project.
 func (f Frame) inLibrary() bool {
-	return f.within(module+"/lock") || installed.MatchString(filepath.ToSlash(f.Place))
+	return f.within(module+"/lock") || IsInstalled(f.fullPlace())
 }
+
+// IsInstalled reports whether a package manager has put the file there.
+func IsInstalled(file string) bool { return installed.MatchString(filepath.ToSlash(file)) }
 
 // placeOf returns the place of the first of a lock's frames.
 func placeOf(frames []Frame) Place {

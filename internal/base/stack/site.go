@@ -181,7 +181,8 @@ func PlaceIn(dump string) Place {
 // shortPlace returns a frame's file and line as the go command prints them: relative to the working
 // directory or to the module cache. simrun's own locks have their path in its module.
 func (f Frame) shortPlace() string {
-	place := filepath.ToSlash(f.Place)
+	full := f.fullPlace()
+	place := filepath.ToSlash(full)
 	if _, inCache, found := strings.Cut(place, "/pkg/mod/"); found {
 		return inCache
 	}
@@ -190,7 +191,7 @@ func (f Frame) shortPlace() string {
 	}
 	if dir, err := os.Getwd(); err == nil {
 		// An interpreter's packages may be installed anywhere, and are easier to find by their full path.
-		if relative, err := filepath.Rel(dir, f.Place); err == nil && (filepath.IsLocal(relative) || !f.isForeign()) {
+		if relative, err := filepath.Rel(dir, full); err == nil && (filepath.IsLocal(relative) || !f.isForeign()) {
 			return filepath.ToSlash(relative)
 		}
 	}

@@ -4,13 +4,9 @@ package sarif
 import (
 	"encoding/json"
 	"io"
-	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -29,6 +25,9 @@ type run struct {
 	Tool struct {
 		Driver driver `json:"driver"`
 	} `json:"tool"`
+	Automation struct {
+		ID string `json:"id"`
+	} `json:"automationDetails"`
 	Results []result `json:"results"`
 }
 
@@ -53,18 +52,7 @@ type result struct {
 	RuleID    string     `json:"ruleId"`
 	Level     string     `json:"level"`
 	Message   message    `json:"message"`
-	Locations []location `json:"locations,omitempty"`
-}
-
-type location struct {
-	Physical struct {
-		Artifact struct {
-			URI string `json:"uri"`
-		} `json:"artifactLocation"`
-		Region struct {
-			StartLine int `json:"startLine"`
-		} `json:"region"`
-	} `json:"physicalLocation"`
+	Locations []location `json:"locations"`
 }
 
 // Write writes one result for each defect that fails a lock. A minor defect is a warning. A consequence
@@ -75,11 +63,13 @@ func Write(w io.Writer, r results.Results) error {
 	if r.Made != nil {
 		out.Tool.Driver.Version = r.Made.Simrun
 	}
+	in := projectOf(r)
+	out.Automation.ID = in.category()
 	for _, lock := range wording.StrategyNames(r) {
 		v := wording.ReviewOf(r, lock)
 		for _, d := range slices.Concat(v.Serious(), v.Minor()) {
 			out.addRule(d)
-			out.Results = append(out.Results, resultOf(v, d))
+			out.Results = append(out.Results, resultOf(in, v, d))
 		}
 	}
 	enc := json.NewEncoder(w)
@@ -92,7 +82,11 @@ func (r *run) addRule(d results.Defect) {
 	rules := &r.Tool.Driver.Rules
 	if !slices.ContainsFunc(*rules, func(known rule) bool { return known.ID == d.Name }) {
 		entry, _ := cause.Lookup(d.Name)
-		*rules = append(*rules, rule{d.Name, sentence(wording.Mistake(d)), sentence(entry.Harm), sentence(entry.For(d.Strategy, false).Repair)})
+		help := entry.For(d.Strategy, false).Repair
+		if d.NoRepair {
+			help = "read the steps in the message: the run does not show the usual cause"
+		}
+		*rules = append(*rules, rule{d.Name, sentence(wording.Mistake(d)), sentence(entry.Harm), sentence(help)})
 	}
 }
 
@@ -101,31 +95,16 @@ func sentence(clause string) message { return message{text.Capital(clause) + "."
 // plain escapes what SARIF reads as a link or a placeholder. A lock's own errors may have such text.
 var plain = strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`, "{", "{{", "}", "}}")
 
-func resultOf(v wording.Review, d results.Defect) result {
-	lines := append([]string{text.OneLine(d.Strategy + ": " + wording.Mistake(d) + ".")}, v.DefectLines(d)...)
-	out := result{RuleID: d.Name, Level: "error", Message: message{plain.Replace(strings.Join(lines, "\n"))}}
+func resultOf(in project, v wording.Review, d results.Defect) result {
+	at, isSource := in.locate(d)
+	title := d.Strategy + ": " + wording.Mistake(d)
+	if d.Source != "" && !isSource {
+		title += ", at " + d.Source
+	}
+	lines := append([]string{text.OneLine(title + ".")}, v.DefectLines(d)...)
+	out := result{RuleID: d.Name, Level: "error", Message: message{plain.Replace(strings.Join(lines, "\n"))}, Locations: []location{at}}
 	if d.Minor {
 		out.Level = "warning"
 	}
-	if file, line := stack.SplitLine(d.Source); line > 0 {
-		var at location
-		at.Physical.Artifact.URI, at.Physical.Region.StartLine = (&url.URL{Path: inRepository(file)}).String(), line
-		out.Locations = []location{at}
-	}
 	return out
-}
-
-// inRepository returns a file's path from the root of its repository, where a code host looks for it.
-// go test runs in the folder of its package.
-func inRepository(file string) string {
-	absolute, err := filepath.Abs(file)
-	if _, missing := os.Stat(absolute); err != nil || missing != nil {
-		return file
-	}
-	for dir := filepath.Dir(absolute); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
-			return filepath.ToSlash(strings.TrimPrefix(absolute, dir+string(filepath.Separator)))
-		}
-	}
-	return file
 }

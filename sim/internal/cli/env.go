@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/reports"
@@ -103,7 +104,8 @@ type env struct {
 // made records which program and command produced the results. The default verb is left out.
 func (e *env) made(verb string) *results.Made {
 	command := strings.TrimSuffix(program()+" "+verb, " "+verbRun)
-	return &results.Made{Simrun: proc.Version(), Command: command + e.flags.arguments(false), Date: e.began.UTC().Format(time.RFC3339)}
+	_, folder := stack.Repository()
+	return &results.Made{Simrun: proc.Version(), Command: command + e.flags.arguments(false), Date: e.began.UTC().Format(time.RFC3339), Folder: folder}
 }
 
 // echoTime is how long a further SIGINT counts as a copy of the first signal.

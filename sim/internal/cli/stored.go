@@ -12,6 +12,7 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -232,6 +233,7 @@ func mergeShards(e *env) (int, error) {
 		whole.values["out"] = e.flags.out
 	}
 	r.Made = &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
+	_, r.Made.Folder = stack.Repository()
 	noteLeftOut(&r, s.Plan, first.Flags["strategy"])
 	if err == nil {
 		err = addSweeps(e, &r, s.Plan, o)

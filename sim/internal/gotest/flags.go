@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"slices"
@@ -68,23 +67,6 @@ func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int
 // repeatPercent returns the share of a scenario's runs that run twice, to see whether the lock repeats
 // itself. That is one run in 20, but at least one unless there are very few.
 func repeatPercent(seeds int) float64 { return 100 / float64(min(max(seeds, FewSeeds), ManySeeds)) }
-
-// resultFolder returns where to put the results, and whether they outlive the test.
-func resultFolder(t *testing.T, at call) (dir string, kept bool) {
-	t.Helper()
-	name := "simrun"
-	if at.nth > 1 {
-		name += fmt.Sprintf("-%d", at.nth)
-	}
-	if options.out == "" {
-		return filepath.Join(t.ArtifactDir(), name), testFlag("artifacts") == "true"
-	}
-	dir, err := filepath.Abs(filepath.Join(options.out, strings.ReplaceAll(t.Name(), "/", "__"), name))
-	if err != nil {
-		t.Fatalf("-simrun.out: %v", err)
-	}
-	return dir, true
-}
 
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/store"
@@ -101,6 +102,8 @@ func (s *session) report(write WriteFunc, began time.Time) {
 	r.Defects = verdict.DefectsWithCode(r)
 	r.RequireTested()
 	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
+	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
+	_, r.Made.Folder = stack.Repository()
 	if err := os.MkdirAll(s.dir, 0o777); err != nil {
 		s.t.Fatal(err)
 	}

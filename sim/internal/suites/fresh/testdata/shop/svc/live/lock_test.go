@@ -1,0 +1,18 @@
+package live
+
+import (
+	"testing"
+
+	"example.com/shop/internal/locker"
+
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/livetest"
+	"github.com/lockchaos/simrun/sim/simtest"
+)
+
+func TestLock(t *testing.T) {
+	livetest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		l := &locker.Lock{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
+		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
+	}}, "expiry")
+}

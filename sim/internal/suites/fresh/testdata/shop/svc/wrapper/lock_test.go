@@ -1,0 +1,15 @@
+package wrapper
+
+import (
+	"testing"
+
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/simtest"
+)
+
+func TestLock(t *testing.T) {
+	simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		l := &Lock{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
+		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
+	}}, "expiry")
+}
