@@ -60,7 +60,7 @@ func (s *Server) noteUnknown(name string) {
 }
 
 // dispensable are commands whose missing parts no lock needs.
-var dispensable = []string{"ACL", "CLIENT", "CLUSTER", "COMMAND", "INFO", "LASTSAVE", "LOLWUT", "MEMORY", "ROLE", "SCRIPT"}
+var dispensable = []string{"ACL", "CLIENT", "CLUSTER", "COMMAND", "INFO", "LASTSAVE", "LOLWUT", "MEMORY", "SCRIPT"}
 
 // notUnderstood matches miniredis's errors for words that it does not know.
 var notUnderstood = regexp.MustCompile(`(?i)syntax error|unsupported|not supported|unknown|wrong number|incorrect argument|invalid stream ID`)

@@ -2,6 +2,7 @@ package live
 
 import (
 	"testing"
+	"time"
 
 	"example.com/shop/internal/locker"
 
@@ -11,7 +12,7 @@ import (
 )
 
 func TestLock(t *testing.T) {
-	livetest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+	livetest.Test(t, simtest.Strategy{Lease: time.Second, New: func(e simtest.Env) (lock.Locker, error) {
 		l := &locker.Lock{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
 		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
 	}}, "expiry")
