@@ -13,9 +13,9 @@ const (
 	LosesData     Effect = "loses-data"     // Redis may lose any write
 	SkewsClock    Effect = "skews-clock"    // keys expire early or late
 	DelaysWrite   Effect = "delays-write"   // a write to the store is late
-	SkewsClient   Effect = "skews-client"   // the client's wall clock is wrong
-	StallsReplica Effect = "stalls-replica" // WAIT blocks and fails; other commands work
-	Repeats       Effect = "repeats"        // Redis applies a command twice
+	SkewsClient   Effect = "skews-client"   // the client's wall clock is wrong; this excuses nothing
+	StallsReplica Effect = "stalls-replica" // WAIT blocks and fails; other commands work. Once a client sends WAIT, it counts as Blocks
+	Repeats       Effect = "repeats"        // Redis applies a command twice; this can prove a defect, but excuses nothing
 )
 
 // Effects returns the effects of the fault with its parameters.

@@ -13,7 +13,7 @@ import (
 	"github.com/lockchaos/simrun/lock"
 )
 
-// The examples of this file are those of docs/choosing.md, which names them.
+// The examples of this file show common patterns.
 
 // One lock serves all goroutines of a process, as a sync.Mutex does: make it once, as a
 // package variable or a field of the service.

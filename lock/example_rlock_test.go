@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/lock"
 )
 
-// The examples of this file are those of docs/rlock.md, which names them.
+// The examples of this file are the counterparts of the methods of RLock in Redisson 2.2.12.
 
 // openRedis connects to a Redis of the example's own. A service makes its client
 // once, for all its locks.

@@ -1,5 +1,5 @@
 // Package forms is a sound Redis lock made of small parts, and a wrong form of one part for each
-// defect that simrun reports. docs/defects.md and "simrun explain" quote both.
+// defect that simrun reports. "simrun explain" quotes both.
 //
 // To copy the lock, leave out the files wrong*.go. Read lock.go first, and then acquire.go, hold.go
 // and release.go. Each of the other files adds one option.

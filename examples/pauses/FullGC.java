@@ -1,7 +1,7 @@
 import java.util.HashMap;
 
 /**
- * Measures full collections of a heap that holds a large cache, for docs/risk.md. A full collection
+ * Measures full collections of a heap that holds a large cache, as an input for simrun risk. A full collection
  * stops every thread. Run: java -Xms4g -Xmx4g -XX:+UseG1GC FullGC.java
  */
 public class FullGC {

@@ -46,6 +46,8 @@ func TestFindings(t *testing.T) {
 		{"request-deadline", "redislock", "orphan"},
 		{"request-deadline", "go-zero", "orphan"},
 		{"request-deadline", "rueidislock", ""},
+		{"refused-release", "redislock", "orphan"},
+		{"redlock-rolling-restart", "redsync", "overlap"},
 		{"reply-lost", "redislock", ""},
 		{"reply-lost", "redsync", ""},
 	} {

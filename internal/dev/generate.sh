@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 # Later steps read what earlier ones write. Those from known on take minutes each.
-steps=(schemas histories output tables known hashes pictures manual detection redis)
+steps=(schemas histories output tables known hashes pictures manual redis)
 
 update() { go test -vet=off -count=1 -timeout=60m "$@" -update; }
 export SIMRUN_CI=1
@@ -28,11 +28,8 @@ output() {
 
 tables() { update ./sim/internal/cli -run TestTables; }
 
-# The first seed of each violation of each reference lock, and the tables that are made from them.
-known() {
-  update ./sim/internal/suites/library -run TestKnownBreaches
-  tables
-}
+# The first seed of each violation of each reference lock.
+known() { update ./sim/internal/suites/library -run TestKnownBreaches; }
 
 pictures() { SIMRUN_NIGHTLY=1 update ./sim/internal/cli -run TestPicturesOfTheDocs; }
 
@@ -41,8 +38,6 @@ manual() {
   SIMRUN_PYTHON=$(.ci/packages) SIMRUN_NIGHTLY=1 update ./sim/internal/suites/manual -run TestCommands
   SIMRUN_NIGHTLY=1 update ./examples/redlock -run TestClaims
 }
-
-detection() { SIMRUN_NIGHTLY=1 update ./sim/internal/suites/matrix -run TestWholeMatrix; }
 
 # The command tables, the transcripts and the list of differences. It installs the real servers.
 redis() {

@@ -11,7 +11,7 @@ import (
 )
 
 // This file orders and groups the defects of a lock. It changes what a report shows first, and never
-// what fails. docs/verdict.md states the rules for users.
+// what fails. docs/defects.md states the rules for users.
 
 // trigger says how unusual the conditions of a violation are.
 type trigger int

@@ -23,7 +23,7 @@ type Terms struct {
 }
 
 // Rule marks the causes of a violation that fail the lock. Scenarios, sweeps, searches, live tests
-// and the playground all decide here. docs/verdict.md states the rule for users.
+// and the playground all decide here. docs/reports.md states the rule for users.
 func Rule(v check.Violation, t Terms) results.Explanation {
 	x := results.Explanation{Property: v.Property, Text: v.Text, Steps: v.Lines(), Outline: v.Outline, Faults: v.Faults, Endless: v.Endless}
 	for _, why := range v.Causes {

@@ -1,5 +1,5 @@
 // Package orders has an order handler that takes its lock with redsync, and still charges twice.
-// docs/applications.md shows how simrun finds that.
+// docs/own-lock.md shows how simrun finds that.
 package orders
 
 import (

@@ -2,7 +2,7 @@
 // sells an item under a lock for that item, within the request's deadline.
 //
 // drafts.go has the shortest code that each library accepts, and finished.go the code that
-// passes all checks of the test. docs/library.md reports the result.
+// passes all checks of the test.
 package shop
 
 import (

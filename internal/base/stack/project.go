@@ -70,8 +70,8 @@ func (f Frame) fullPlace() string {
 		return f.Place
 	}
 	for end := strings.LastIndexByte(f.Place, '/'); end > 0; end = strings.LastIndexByte(f.Place[:end], '/') {
-		path, _, _ := strings.Cut(f.Place[:end], "@")
-		if dir := localModules()[path]; dir != "" {
+		path, version, _ := strings.Cut(f.Place[:end], "@")
+		if dir := localModules()[path]; dir != "" && !strings.Contains(version, "/") {
 			return filepath.Join(dir, f.Place[end:])
 		}
 	}

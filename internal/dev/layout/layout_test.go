@@ -83,7 +83,7 @@ func TestImportsRunOneWay(t *testing.T) {
 	for dir, imports := range packages(t) {
 		at := groupOf(dir)
 		if at < 0 {
-			t.Errorf("package %s is in no group: move it into one, or add a group here and in docs/architecture.md", dir)
+			t.Errorf("package %s is in no group: move it into one, or add a group here and in CONTRIBUTING.md", dir)
 			continue
 		}
 		for _, imported := range imports {
@@ -95,7 +95,7 @@ func TestImportsRunOneWay(t *testing.T) {
 }
 
 func TestArchitecturePageNamesEveryGroup(t *testing.T) {
-	const page = "docs/architecture.md"
+	const page = "CONTRIBUTING.md"
 	text, err := os.ReadFile("../../../" + page)
 	if err != nil {
 		t.Fatal(err)

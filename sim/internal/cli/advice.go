@@ -88,7 +88,7 @@ func languageAdvice(word, language string) error {
 	case "lua":
 		return usagef("%s: put the Lua scripts into a lock spec; %s writes one", word, commandLine(verbNew, "redis-py"))
 	case "c", "cpp", "cs", "csharp", "ex", "elixir", "php", "rb", "ruby", "rs", "rust":
-		return usagef("%s: a lock in this language needs a lock spec or a worker; see docs/other-languages.md", word)
+		return usagef("%s: a lock in this language needs a lock spec or a worker; see docs/lock-specs.md and docs/worker-protocol.md", word)
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func simrunIn(t *testing.T, dir string, env []string, args ...string) (*exec.Cmd
 	return cmd, &out
 }
 
-// What docs/scale.md does on many machines, done on one: as many processes as pods, two of
+// What examples/scale/README.md does on many machines, done on one: as many processes as pods, two of
 // which are killed and started again, give what one run gives.
 func TestManyProcessesGiveWhatOneGives(t *testing.T) {
 	testneeds.InCI(t)

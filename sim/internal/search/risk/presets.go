@@ -26,7 +26,7 @@ type Lease struct {
 	File           string        // if set, the text of the lock file Strategy, which the caller must register
 }
 
-// published lists the pauses that clouds have published. docs/risk.md links the sources.
+// published lists the pauses that clouds have published. docs/explore.md links the sources.
 var published = []Pause{
 	// Ruprecht et al., "VM Live Migration At Scale", VEE 2018, abstract.
 	{Name: "google-median", Min: 50 * time.Millisecond, Max: 50 * time.Millisecond},

@@ -4,10 +4,7 @@
 //	go run ./sim/internal/suites/matrix -style third,watch -mistake none,plain-delete -seeds 2
 //	go run ./sim/internal/suites/matrix simrun -scenario eviction -strategy third/plain-delete -seed 1
 //
-// The second form is simrun itself, with the locks of the matrix and the subtle pairs. To write
-// docs/detection.md:
-//
-//	SIMRUN_NIGHTLY=1 go test ./sim/internal/suites/matrix -run TestWholeMatrix -update
+// The second form is simrun itself, with the locks of the matrix and the subtle pairs.
 package main
 
 import (
@@ -20,6 +17,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim"
@@ -99,9 +97,13 @@ func only[T any](items []T, list string, name func(T) string) ([]T, error) {
 		return items, nil
 	}
 	wanted := strings.Split(list, ",")
+	var names []string
+	for _, item := range items {
+		names = append(names, name(item))
+	}
 	for _, w := range wanted {
-		if !slices.ContainsFunc(items, func(item T) bool { return name(item) == w }) {
-			return items, fmt.Errorf("%q matches nothing; docs/detection.md lists the styles and mistakes, simrun list the scenarios", w)
+		if !slices.Contains(names, w) {
+			return items, fmt.Errorf("%q matches nothing; %s", w, text.Suggest(w, names))
 		}
 	}
 	return slices.DeleteFunc(items, func(item T) bool { return !slices.Contains(wanted, name(item)) }), nil

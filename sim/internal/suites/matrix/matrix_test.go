@@ -2,12 +2,11 @@ package main
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -19,7 +18,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/detection.md, or store the histories that are missing")
+var update = flag.Bool("update", false, "store the histories that are missing")
 
 // locksEnv gives child processes the locks of the recorded cases. Reading the cases costs as much as a probe.
 const locksEnv = "SIMRUN_TEST_LOCKS"
@@ -67,19 +66,18 @@ func TestWholeMatrix(t *testing.T) {
 	if 100*found < 97*broken {
 		t.Errorf("fewer than 97 %% are caught: %s", summary(cells))
 	}
-	const path = "../../../../docs/detection.md"
-	got := page(t, cells)
-	if *update {
-		if err := os.WriteFile(path, []byte(got), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
+	page, err := os.ReadFile("../../../../docs/detection.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("docs/detection.md is out of date; run this test with -update (-page +now):\n%s", diff)
+	for _, figure := range []string{
+		fmt.Sprintf("| broken locks that are caught | %d of %d |", found, broken),
+		fmt.Sprintf("| sound locks that pass | %d of %[1]d |", len(kit.Styles)),
+		fmt.Sprintf("each of %d well-known", len(kit.Mistakes)-1),
+	} {
+		if !strings.Contains(string(page), figure) {
+			t.Errorf("docs/detection.md should say %q", figure)
+		}
 	}
 }
 

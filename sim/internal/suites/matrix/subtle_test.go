@@ -17,8 +17,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
 )
 
-// subtleDefects names the defect of each broken lock. An empty one means that simrun misses the mistake,
-// as docs/incidents.md says.
+// subtleDefects names the defect of each broken lock. An empty one means that simrun misses the mistake.
 var subtleDefects = map[string]string{
 	"first-try":            "false-alarm",
 	"growing-lease":        "long-lease",

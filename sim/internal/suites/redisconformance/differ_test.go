@@ -9,7 +9,7 @@
 // corpus is compared on each server of package dialect.
 //
 // Goals: every difference that a lock could notice is found, pinned by a test and
-// listed in docs/miniredis.md, so that new differences, and ones fixed upstream, are
+// listed in docs/limits.md, so that new differences, and ones fixed upstream, are
 // noticed. If a lock starts to send another command, the tests fail until a
 // transcript contains it.
 // Non-goals: commands that no lock sends, and speed.

@@ -92,7 +92,7 @@ func TestDifferential(t *testing.T) {
 	generated(t, page, before+begin+b.String()+end+after)
 }
 
-const page = "../../../../docs/miniredis.md"
+const page = "../../../../docs/limits.md"
 
 // Without real servers, the recorded differences can still be checked against the page.
 func TestDifferencesAreListed(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 )
 
 // Most commands of a test are polls that cannot succeed. This file lets a waiter skip them, as if it had
-// overslept. docs/architecture.md explains why that hides no defect.
+// overslept. CONTRIBUTING.md explains why that hides no defect.
 
 const (
 	// pollsBeforeRest is how many requests a waiter sends after each change.

@@ -30,7 +30,7 @@ func (i incident) in(t *testing.T) *scenarios.Scenario {
 	return builtin(t, i.scenario)
 }
 
-// incidents are flaws from public reports that no other test here shows. docs/incidents.md
+// incidents are flaws from public reports that no other test here shows. testdata/incidents.md
 // has them all.
 var incidents = []incident{
 	{

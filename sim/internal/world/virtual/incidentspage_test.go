@@ -68,10 +68,10 @@ var (
 	number = regexp.MustCompile(`[a-z][A-Za-z-]+( PR)?#[0-9]+`)
 )
 
-// Each row of docs/incidents.md names a broken lock that breaches the property, and a mended
+// Each row of testdata/incidents.md names a broken lock that breaches the property, and a mended
 // one that does not: a reference lock in a built-in scenario, or those of a test here.
 func TestIncidentsPage(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/incidents.md")
+	page, err := os.ReadFile("testdata/incidents.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // reported are flaws from public reports, with the built-in scenario that exposes each and
-// the cause that its steps must name. docs/incidents.md cites the reports.
+// the cause that its steps must name. testdata/incidents.md cites the reports.
 var reported = []struct {
 	name, scenario, property, cause string
 	lock, flaw                      string // a lock of the kit, and the changes that break it

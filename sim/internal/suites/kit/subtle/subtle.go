@@ -1,5 +1,18 @@
 // Package subtle has pairs of locks. Each NAME has one subtle mistake, and NAME-mended lacks it.
-// docs/incidents.md lists them. Their threads share one lock, which the kit's mutex does not allow.
+// Their threads share one lock, which the kit's mutex does not allow.
+//
+// The figure in docs/detection.md is from the pairs that reproduce these public reports:
+//
+//	first-try             node-redlock PR#274
+//	old-deadline          symfony#38541
+//	growing-lease         redis-py PR#1303
+//	late-watchdog         redisson#7272
+//	local-mutex           spring-integration#1888
+//	shared-listener       redisson#491
+//	drifting-turn         redisson#1104
+//	expelled-waiter       redisson#3004
+//	heartbeat-gap         redlock-rb PR#18
+//	exists-after-release  symfony#54234
 package subtle
 
 import (
