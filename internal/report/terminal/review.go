@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -135,7 +136,7 @@ func (t *printer) group(g wording.Group) {
 		t.line(t.strong(g.Heading + ":"))
 	}
 	for _, row := range rows {
-		said := row.Text
+		said := cmp.Or(row.Text, row.Harm.String()) // as for "ok, 0 done"
 		switch {
 		case row.Harm == wording.Unknown:
 			said += " (" + wording.Some(row.Scenarios) + ")"

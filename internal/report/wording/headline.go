@@ -18,7 +18,12 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 		return SweepHeadline(r, *s)
 	}
 	if subjects := Subjects(r); len(subjects) == 1 {
-		return LockHeadline(r, subjects[0])
+		g, sentence = LockHeadline(r, subjects[0])
+		failing := slices.DeleteFunc(StrategyNames(r), func(lock string) bool { return VerdictOf(r, lock) != results.Fail })
+		if len(failing) > 0 && !slices.Contains(failing, subjects[0]) { // the sign is that of the whole test
+			sentence = "The test fails for " + text.List(failing) + ", but " + sentence
+		}
+		return g, sentence
 	}
 	count, locks := guarantees(r)
 	switch holding := count[results.Holds]; {
@@ -28,6 +33,8 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 		return results.Unclear, "Too little evidence"
 	case holding == 0:
 		return results.NotApplicable, "No scenario applies to these locks"
+	case r.Verdict == results.Fail:
+		return results.Holds, "No violation, but a result is not as the scenario expects"
 	case holding < locks:
 		return results.Holds, locksAre(holding, locks) + " ok; the test does not apply to the rest"
 	case locks == 2:
@@ -77,6 +84,9 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 	case results.NotApplicable:
 		return g, "No scenario applies to " + lock
 	case results.Holds:
+		if VerdictOf(r, lock) == results.Fail {
+			return g, lock + " has no violation, but does not do what the scenario expects"
+		}
 		if sentence = lock + " passes" + in(t.Harms[check.OK]); t.Harms[NotApplicable] > 0 {
 			sentence += "; the rest do not apply"
 		}
@@ -159,7 +169,7 @@ func contrast(r results.Results) string {
 // lack none, or if each unknown result already gives its remedy.
 func NextStep(r results.Results) string {
 	if r.Interrupted && SweepAlone(r) == nil {
-		return "use fewer -seeds for a shorter run"
+		return "for a shorter run, use fewer scenarios or fewer -seeds"
 	}
 	advice := ""
 	for sc, s := range Cells(r) {

@@ -26,7 +26,7 @@ func RiskHeadline(r results.Risk) string {
 		if slices.ContainsFunc(slices.Concat(r.Cells...), func(c results.RiskCell) bool { return c.Unknown != "" }) {
 			return "Some rates are unknown"
 		}
-		return "No pause let a second client in"
+		return "None of the sampled pauses let a second client in, but a rare one still may"
 	}
 	what := "every pause of " + r.Pauses[pause].Length + " lets"
 	if worst.Overlaps < worst.Runs {

@@ -77,7 +77,7 @@ func (p *process) dial(out output) {
 	p.mu.Unlock()
 	i := out.Port - firstPort
 	if i < 0 || i >= len(servers) {
-		p.abandon(placed(fmt.Sprintf("a connection to port %d is not simulated; connect to env.host and env.port", out.Port), out.Stack))
+		p.abandon(placed(fmt.Sprintf("a connection to port %d is not simulated; connect to env.host and env.port, or let the adapter set your project's Redis address to env.url before it imports the lock", out.Port), out.Stack))
 		return
 	}
 	ctx, cancel := context.WithCancel(p.running)

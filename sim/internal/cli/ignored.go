@@ -64,6 +64,10 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 	for _, w := range lockinfo.AcceptWarnings(splitList(e.flags.accept), inRun) {
 		e.warnf("in -accept, %s", w)
 	}
+	mayHaveCap := func(name string) bool { return !lockinfo.IsBuiltin(name) || strings.HasSuffix(name, "capped") }
+	if !slices.ContainsFunc(locks, mayHaveCap) && !e.flags.given("worker") {
+		e.warnIgnored("on "+text.List(locks)+"; of the reference locks, only capped has a cap", "cap")
+	}
 	for _, name := range locks {
 		lock, _ := strategy.Lookup(name)
 		for _, w := range lockinfo.AcceptWarnings(lock.Accept, inRun) {

@@ -72,7 +72,7 @@ func starters() map[string]starter {
 	} {
 		all[a.file] = starter{
 			map[string]string{a.file: example(a.folder + "/" + a.file)},
-			[]string{"# put your lock into " + a.file, a.install, program() + " all -strategy " + a.file},
+			[]string{"# put your lock into " + a.file + "; only the sample lock in it needs the next line", a.install, program() + " all -strategy " + a.file},
 		}
 	}
 	for _, p := range lockspec.Presets() {
