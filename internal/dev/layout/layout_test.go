@@ -160,7 +160,7 @@ func TestLockNeedsOnlyGoRedis(t *testing.T) {
 func TestExamplesCanBeCopied(t *testing.T) {
 	examples := os.DirFS("../../../examples")
 	err := fs.WalkDir(examples, ".", func(name string, _ fs.DirEntry, err error) error {
-		startsRedis := path.Dir(name) == "peers/bench" || name == "peers/shop/shop_test.go" // see examples/README.md
+		startsRedis := path.Dir(name) == "peers/bench" || name == "peers/shop/shop_test.go" || name == "peers/migration_test.go" // see examples/README.md
 		if err != nil || path.Ext(name) != ".go" || startsRedis {
 			return err
 		}

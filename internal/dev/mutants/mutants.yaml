@@ -234,8 +234,8 @@
 
 - name: 'redlock: all contenders give up a split vote'
   file: lock/vote.go
-  old: 'return !v.isWon() && canWin &&'
-  new: 'return false && canWin &&'
+  old: 'return !v.isWon() && v.majorityAnswered() &&'
+  new: 'return false && v.majorityAnswered() &&'
   tests:
     - ./lock TestSplitVote
     - ./sim/internal/suites/library TestLibraryHolds/redlock/redlock-try

@@ -238,7 +238,7 @@
     work: 115ms..1153ms
     think: 0s
     faults: [delete: {keys: all, server: any, at: 596ms}]
-  seed: 51639
+  seed: 6
   doubt: unknown
   simulate: ci
 
@@ -575,7 +575,7 @@
     faults:
     - delayed-write: {by: 4.071s, at: 6.485s}
     - reply-lost: {server: all, on: command, command: evalsha, every: 3, after: 1.488s}
-  seed: 817948
+  seed: 446
   violations: late-notice lost-update overlap stale-write
   limits: cut-off late-write no-fencing
   in-version-4: {violations: late-notice, limits: cut-off late-write}
