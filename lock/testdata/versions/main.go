@@ -1,5 +1,5 @@
-// Program versions lets three versions of package lock share a key while connections are reset.
-// TestThreeVersionsShareAKey builds it beside copies of those versions. Its argument is the server.
+// Program versions lets all released versions of package lock share a key while connections are reset.
+// TestAllVersionsShareAKey builds it beside copies of those versions. Its argument is the server.
 package main
 
 import (
@@ -18,11 +18,14 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	first "github.com/lockchaos/simrun/24929e4"
+	fourth "github.com/lockchaos/simrun/39674926"
 	second "github.com/lockchaos/simrun/59c4a14"
+	third "github.com/lockchaos/simrun/7fe02201"
 	today "github.com/lockchaos/simrun/lock"
 )
 
 const (
+	versions = 5
 	sections = 10000
 	life     = 2 * time.Second // long enough for the hand-over of 59c4a14
 )
@@ -33,15 +36,19 @@ func main() {
 	for range 2 {
 		fenced.use(0, adapt(first.NewFenced(client(), "fenced", first.WithLease(life))))
 		fenced.use(1, adapt(second.NewFenced(client(), "fenced", second.WithLease(life))))
-		fenced.use(2, adapt(today.NewFenced(client(), "fenced", today.WithLease(life))))
+		fenced.use(2, adapt(third.NewFenced(client(), "fenced", third.WithLease(life))))
+		fenced.use(3, adapt(fourth.NewFenced(client(), "fenced", fourth.WithLease(life))))
+		fenced.use(4, adapt(today.NewFenced(client(), "fenced", today.WithLease(life))))
 		fair.use(0, adapt(first.NewFair(client(), "fair", first.WithLease(life))))
 		fair.use(1, adapt(second.NewFair(client(), "fair", second.WithLease(life))))
-		fair.use(2, adapt(today.NewFair(client(), "fair", today.WithLease(life))))
+		fair.use(2, adapt(third.NewFair(client(), "fair", third.WithLease(life))))
+		fair.use(3, adapt(fourth.NewFair(client(), "fair", fourth.WithLease(life))))
+		fair.use(4, adapt(today.NewFair(client(), "fair", today.WithLease(life))))
 	}
 	fenced.users.Wait()
 	fair.users.Wait()
 	fmt.Printf("sections by version: fenced %v, fair %v; %d resets\n", fenced.done, fair.done, resets.Load())
-	for version := range 3 {
+	for version := range versions {
 		if fenced.done[version] == 0 || fair.done[version] == 0 {
 			log.Fatal("a version never got the lock")
 		}
@@ -74,7 +81,8 @@ type resource struct {
 	users sync.WaitGroup
 	mu    sync.Mutex
 	last  lease
-	done  [3]int
+	done  [versions]int
+	total int
 }
 
 func (r *resource) use(version int, acquire func() lease) {
@@ -102,7 +110,8 @@ func (r *resource) enter(version int, held lease) (more bool) {
 	}
 	r.last = held
 	r.done[version]++
-	return r.done[0]+r.done[1]+r.done[2] < sections
+	r.total++
+	return r.total < sections
 }
 
 func client() *redis.Client {
