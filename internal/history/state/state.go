@@ -86,7 +86,7 @@ func (st *State) Update(e *attempt.Event) {
 	case history.Joined:
 		st.join(e.Event)
 	case history.Renewed:
-		st.Retook = st.retakes()
+		st.Retook = st.retakes(e)
 		st.join(e.Event)
 		st.setExpiry(e.Event)
 		if st.HolderRenewed() {
@@ -239,14 +239,18 @@ func (st *State) exit(c *Client) {
 	}
 }
 
-// retakes reports whether a renewal is the first by which an acquire takes over its client's own old key. That
-// begins a lease. Further ones do not, or a waiter could keep its key for ever.
-func (st *State) retakes() bool {
+// retakes reports whether a renewal by an acquire begins a lease. It does if it is the first to take over the
+// client's own old key, or if it is resent because its client never heard of the grant. Others do not, or a
+// waiter could keep its key for ever.
+func (st *State) retakes(renewal *attempt.Event) bool {
 	c := st.Who
-	if c == nil || c != st.Owner || !c.Acquires() || c.Locked.Seq > c.Asked.Seq {
+	if c == nil || c != st.Owner || !c.Acquires() {
 		return false
 	}
-	return st.leaseStart < c.Asked.At
+	if sent := renewal.Command(); sent != nil && sent.Value == history.Resent {
+		return true
+	}
+	return c.Locked.Seq <= c.Asked.Seq && st.leaseStart < c.Asked.At
 }
 
 // HolderRenewed reports whether the present renewal comes from the owner's process, during its lease.

@@ -254,6 +254,12 @@
   lock: guarded
   scenario: sweep-pool-b-evalsha4-crash
 
+- name: a client dies as its resent acquire renews the key
+  lock: guarded
+  scenario: sweep-tiny-a-eval1-drop-reply-a-eval2-crash
+  violations: orphan
+  limits: cut-off
+
 - name: an ACL denies the release
   lock: guarded
   scenario: sweep-tiny-a-eval2-fail-call1
