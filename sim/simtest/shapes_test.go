@@ -331,7 +331,7 @@ var shapes = map[string]shape{
 				return simtest.Try(p.try)(ctx)
 			}}
 		},
-		scenarios: "shared-object crash", slow: true, once: []string{"1 passes"}, never: "gave up",
+		scenarios: "shared-object crash", slow: true, once: []string{`Accept: []string{"unknown:shared-object"}`}, never: "gave up",
 	},
 }
 

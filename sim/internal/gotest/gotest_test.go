@@ -204,7 +204,7 @@ func TestBrokenLocksAreCaughtAndReplayed(t *testing.T) {
 		return string(out)
 	}
 	replay := regexp.MustCompile(`(?m)^ *replay: go test -run '(.*)' ` + pkg + ` (.*)$`)
-	story := regexp.MustCompile(`(?m)(^ *\d+\.\d s  .*\n)+ *cause: .*$`)
+	story := regexp.MustCompile(`(?ms)^ *\d+\.\d s  .*?^ *cause: [^\n]*`)
 	for _, tt := range []struct{ test, scenario, defect string }{
 		{"TestHasty", "flash-sale", "non-atomic-acquire"},
 		{"TestCareless", "^eviction", "unchecked-release"},
