@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 var correctSeeds = flag.Int("correct-seeds", testneeds.Size(1, 2), "seeds of each scenario that the correct locks go through")
@@ -51,9 +52,11 @@ func TestCorrectLocksRaiseNoAlarm(t *testing.T) {
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			traits := traitsOf(t, ownStrategy(tt.new()))
 			for _, s := range testneeds.AllInCI(t, 5, testneeds.Sample(t, 8, scenarios.Builtin())) {
 				for seed := range uint64(*correctSeeds) {
-					for property, text := range unforgiven(t, s, seed+1, tt.new()) {
+					job := engine.Job{Scenario: s, Strategy: ownStrategy(tt.new()), Seed: seed + 1, Traits: traits}
+					for property, text := range unforgivenIn(t, job) {
 						t.Errorf("%s, seed %d: %s: %s", s.Name, seed+1, property, text)
 					}
 				}

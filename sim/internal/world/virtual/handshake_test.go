@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 func TestConnectingTakesOneRoundTrip(t *testing.T) {
@@ -63,8 +64,11 @@ func TestATryOfThreeCommandsHoldsInCancelledAcquire(t *testing.T) {
 			return takeNX(ctx, e.Redis, e, token)
 		}}
 	}
+	job := engine.Job{Scenario: builtin(t, "cancelled-acquire"), Strategy: ownStrategy(threeTrips)}
+	job.Traits = traitsOf(t, job.Strategy)
 	for seed := range testneeds.Size[uint64](3, 30) {
-		if found := unforgiven(t, builtin(t, "cancelled-acquire"), seed+1, threeTrips); len(found) > 0 {
+		job.Seed = seed + 1
+		if found := unforgivenIn(t, job); len(found) > 0 {
 			t.Errorf("seed %d: %v", seed+1, found)
 		}
 	}

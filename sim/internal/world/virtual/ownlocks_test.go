@@ -12,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
@@ -127,20 +128,34 @@ func counterOf(key string) string { return key + ":counter" }
 // how it misbehaved, and why its run is no evidence.
 func unforgiven(t *testing.T, s *scenarios.Scenario, seed uint64, newLock func(strategy.Env) lock.Locker) map[string]string {
 	t.Helper()
-	return unforgivenOf(t, s, seed, strategy.Strategy{
+	return unforgivenOf(t, s, seed, ownStrategy(newLock))
+}
+
+func ownStrategy(newLock func(strategy.Env) lock.Locker) strategy.Strategy {
+	return strategy.Strategy{
 		Name: "own", New: func(e strategy.Env) (lock.Locker, error) { return newLock(e), nil },
 		Keeps: func(key string) []string { return []string{counterOf(key)} },
-	})
+	}
+}
+
+// traitsOf probes a lock. That costs more than most runs, so a test with many runs does it once.
+func traitsOf(t *testing.T, st strategy.Strategy) *history.Traits {
+	return engine.Probe(st, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) })
 }
 
 func unforgivenOf(t *testing.T, s *scenarios.Scenario, seed uint64, st strategy.Strategy) map[string]string {
 	t.Helper()
-	play := func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) }
 	job := engine.Job{Scenario: s, Strategy: st, Seed: seed}
 	if s.File == "" {
-		job.Traits = engine.Probe(st, play)
+		job.Traits = traitsOf(t, st)
 	}
-	r := play(job).Report
+	return unforgivenIn(t, job)
+}
+
+func unforgivenIn(t *testing.T, job engine.Job) map[string]string {
+	t.Helper()
+	s, st := job.Scenario, job.Strategy
+	r := virtual.Run(bubble.In(t), job).Report
 	found := map[string]string{}
 	for _, v := range r.Violations {
 		if slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return st.Info().Blames(c.Name, s.Name) }) || s.File != "" {

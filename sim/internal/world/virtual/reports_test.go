@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // reported are flaws from public reports, with the built-in scenario that exposes each and
@@ -29,11 +30,12 @@ func TestReports(t *testing.T) {
 			broken, mended := kit.Lock(r.lock+"+"+r.flaw), kit.Lock(r.lock)
 			wantCause(t, r.scenario, broken, r.property, r.cause)
 			s := builtin(t, r.scenario)
+			brokenTraits, mendedTraits := traitsOf(t, broken), traitsOf(t, mended)
 			for seed := range uint64(testneeds.Size(1, 10)) {
-				if found := unforgivenOf(t, s, seed+1, broken); found[r.property] == "" {
+				if found := unforgivenIn(t, engine.Job{Scenario: s, Strategy: broken, Seed: seed + 1, Traits: brokenTraits}); found[r.property] == "" {
 					t.Errorf("seed %d: the broken lock fails for %q, want %s", seed+1, found, r.property)
 				}
-				if found := unforgivenOf(t, s, seed+1, mended); len(found) > 0 {
+				if found := unforgivenIn(t, engine.Job{Scenario: s, Strategy: mended, Seed: seed + 1, Traits: mendedTraits}); len(found) > 0 {
 					t.Errorf("seed %d: the mended lock fails for %q", seed+1, found)
 				}
 			}
