@@ -102,7 +102,7 @@ func TestTheVerdictDoesNotDependOnTheTimeToJudge(t *testing.T) {
 	testneeds.Nightly(t)
 	for lock, want := range map[string]results.Verdict{
 		"guarded": results.Pass, "fenced": results.Pass, "redlock": results.Pass,
-		"careless-release": results.Fail, "blind-renewal": results.Fail, "yes-man": results.Fail,
+		"fencing/plain-delete": results.Fail, "fencing/renewal-unread": results.Fail, "fencing/enters-on-refusal": results.Fail,
 	} {
 		t.Run(lock, func(t *testing.T) {
 			r := judged(t, lock, 300, noTime, lateWrite)
