@@ -59,7 +59,7 @@ func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 			verdict := func(in runner.Input) string {
 				r := judge(t, children, name, 1, in)
 				if r.Probed != nil && r.Probed.Pause > 0 { // its waiters rest only in the original, so a seed gives another run
-					return fmt.Sprint(r.Verdict, r.Guarantee)
+					return fmt.Sprint(r.Verdict, r.Guarantee, r.AvoidableBy, r.Inherent)
 				}
 				return fmt.Sprint(r.Verdict, r.Guarantee, wording.Blamed(r), r.Violations, r.AvoidableBy, r.Inherent)
 			}

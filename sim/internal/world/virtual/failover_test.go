@@ -9,9 +9,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/sim/internal/world/bubble"
-	"github.com/lockchaos/simrun/sim/internal/world/engine"
-	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
 // What the connections from before a failover meet, while new ones reach the new primary.
@@ -66,7 +63,7 @@ func TestProbeSeesTheOwnClock(t *testing.T) {
 			},
 			release: func(context.Context, strategy.Env) error { return nil },
 		}
-		traits := engine.Probe(strategyOf(l), func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) })
+		traits := traitsOf(t, strategyOf(l))
 		if traits.OwnClock != tt.own {
 			t.Errorf("%s: OwnClock is %t", name, traits.OwnClock)
 		}

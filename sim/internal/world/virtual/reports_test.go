@@ -22,21 +22,21 @@ var reported = []struct {
 	{"deadline", "gc-pause", "foreign-release", `the key of client . expires.*removes the key of client`, "plain/like=token+never-tells+deletes-by-clock", "no-own-clock"},
 }
 
-// The scenario fails each broken lock and names the cause. It passes the mended lock.
+// The scenario fails each broken lock and names the cause. It passes the fixed lock.
 func TestReports(t *testing.T) {
 	testneeds.InCI(t)
 	for _, r := range reported {
 		t.Run(r.name, func(t *testing.T) {
-			broken, mended := kit.Lock(r.lock+"+"+r.flaw), kit.Lock(r.lock)
+			broken, fixed := kit.Lock(r.lock+"+"+r.flaw), kit.Lock(r.lock)
 			wantCause(t, r.scenario, broken, r.property, r.cause)
 			s := builtin(t, r.scenario)
-			brokenTraits, mendedTraits := traitsOf(t, broken), traitsOf(t, mended)
+			brokenTraits, fixedTraits := traitsOf(t, broken), traitsOf(t, fixed)
 			for seed := range uint64(testneeds.Size(1, 10)) {
 				if found := unforgivenIn(t, engine.Job{Scenario: s, Strategy: broken, Seed: seed + 1, Traits: brokenTraits}); found[r.property] == "" {
 					t.Errorf("seed %d: the broken lock fails for %q, want %s", seed+1, found, r.property)
 				}
-				if found := unforgivenIn(t, engine.Job{Scenario: s, Strategy: mended, Seed: seed + 1, Traits: mendedTraits}); len(found) > 0 {
-					t.Errorf("seed %d: the mended lock fails for %q", seed+1, found)
+				if found := unforgivenIn(t, engine.Job{Scenario: s, Strategy: fixed, Seed: seed + 1, Traits: fixedTraits}); len(found) > 0 {
+					t.Errorf("seed %d: the fixed lock fails for %q", seed+1, found)
 				}
 			}
 		})

@@ -63,8 +63,7 @@ func probedJob(t *testing.T, p poller) engine.Job {
 		own.env = e
 		return &own, nil
 	}}
-	traits := engine.Probe(s, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) })
-	return engine.Job{Strategy: s, Traits: traits, Seed: 1, Record: true}
+	return engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 1, Record: true}
 }
 
 func playIn(t *testing.T, j engine.Job, scenario string) engine.Outcome {

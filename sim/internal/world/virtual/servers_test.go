@@ -151,7 +151,7 @@ faults:
 func TestOnlyAMajorityTellsAHolderOfItsLoss(t *testing.T) {
 	st := spanning(func(e strategy.Env) *majority { return &majority{e: e} })
 	run := func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) }
-	traits := engine.Probe(st, run)
+	traits := traitsOf(t, st)
 	for faults, blamed := range map[string]bool{
 		"delete: {keys: lock, server: majority, on: entered, after: 1s}": true,
 		"delete: {keys: lock, server: minority, on: entered, after: 1s}": false,
