@@ -238,8 +238,8 @@
     work: 115ms..1153ms
     think: 0s
     faults: [delete: {keys: all, server: any, at: 596ms}]
-  seed: 6
-  doubt: unknown
+  seed: 51639
+  in-version-4: {doubt: unknown}
   simulate: ci
 
 - name: an acquire has several tries under way when a partition ends
