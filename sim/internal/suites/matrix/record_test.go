@@ -181,15 +181,7 @@ func caseNamed(t *testing.T, name string) recorded.Case {
 }
 
 // failing returns the sorted names of the defects that fail a lock.
-func failing(r results.Results) (names []string) {
-	for _, d := range r.Defects {
-		if d.Fails {
-			names = append(names, d.Name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
+func failing(r results.Results) []string { return slices.Sorted(slices.Values(failingDefects(r))) }
 
 func wantPass(t *testing.T, what string, r results.Results) {
 	t.Helper()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -35,16 +36,19 @@ var subtleDefects = map[string]string{
 	"exists-after-release": "", // no property covers a release that works and reports a failure
 }
 
+// A push tries one broken lock. A sound twin needs all scenarios and the sweep, so it runs only at night.
 func TestTheDefaultTestTellsEachPairApart(t *testing.T) {
-	testneeds.Nightly(t)
-	for _, name := range slices.Sorted(maps.Keys(subtle.Locks())) {
+	testneeds.InCI(t)
+	for _, name := range testneeds.Size([]string{"late-watchdog"}, slices.Sorted(maps.Keys(subtle.Locks()))) {
 		if strings.HasSuffix(name, subtle.Sound) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
 			o, defect := runner.Options{Pool: newPool(t)}, subtleDefects[name]
 			wantDefect(t, playAll(t, o, kit.Lock(name), defect), defect)
-			wantPass(t, "the sound twin", playAll(t, o, kit.Lock(name+subtle.Sound), ""))
+			if testneeds.IsNightly() {
+				wantPass(t, "the sound twin", playAll(t, o, kit.Lock(name+subtle.Sound), ""))
+			}
 		})
 	}
 }
@@ -69,7 +73,8 @@ func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string) 
 		if !gotest.About(s, sc) {
 			continue
 		}
-		if r.Add(play(t, o, s, 1, 3, sc)); slices.Contains(failing(r), until) {
+		r.Add(play(t, o, s, 1, 3, sc))
+		if r.Defects = verdict.Defects(r); slices.Contains(failing(r), until) {
 			return r
 		}
 	}
@@ -78,6 +83,7 @@ func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string) 
 		t.Fatal(err)
 	}
 	r.Add(swept)
+	r.Defects = verdict.Defects(r)
 	return r
 }
 
