@@ -3,6 +3,7 @@ package virtual
 import (
 	"context"
 	"errors"
+	"os"
 	"strings"
 
 	"github.com/redis/go-redis/v9"
@@ -42,8 +43,10 @@ func (l *pool) orderFailure(err error) {
 	if _, answered := errors.AsType[redis.Error](err); err == nil || answered {
 		return // each reply has its own instant
 	}
+	// In go-redis 9.24, a read that times out at its context's deadline matches both errors.
+	readTimedOut := errors.Is(err, os.ErrDeadlineExceeded)
 	mayTakeNoTime := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, redis.ErrClosed)
-	if !mayTakeNoTime {
+	if readTimedOut || !mayTakeNoTime {
 		l.awaitOrder(context.Background(), fails)
 	}
 }
