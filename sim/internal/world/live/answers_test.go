@@ -32,8 +32,9 @@ func TestFaultsOfAnswersAreReal(t *testing.T) {
 		{"connections", "client-kill: {on: entered, after: 1s}", both[1:], `[1-9] connections closed by CLIENT KILL`},
 		{"connections", "client-kill: {on: entered, after: 1s}", both[:1], `[1-9] connections closed at the server's end`},
 		{"all commands", "client-pause: {for: 5s, on: entered}", both[:1], "3 taps hold all commands"},
-		{"a late command", "message: {do: delay, by: 10s, on: command, command: EVALSHA}", both, `evalsha on connection .* delayed by 100ms at the tap`},
-		{"a late reply", "message: {do: delay, by: 10s, part: reply, on: command, command: EVALSHA}", both[:1], `to evalsha .* delayed by 100ms at the tap`},
+		// A run that the machine disturbs is repeated at half the speed, up to twice.
+		{"a late command", "message: {do: delay, by: 10s, on: command, command: EVALSHA}", both, `evalsha on connection .* delayed by [124]00ms at the tap`},
+		{"a late reply", "message: {do: delay, by: 10s, part: reply, on: command, command: EVALSHA}", both[:1], `to evalsha .* delayed by [124]00ms at the tap`},
 		{"a command twice", "message: {do: duplicate, on: command, command: EVALSHA}", both, `evalsha .* sent twice`},
 		{"a lost command", "message: {do: drop, on: command, command: EVALSHA}", both[:1], `evalsha .* dropped, with all that follows at the tap`},
 	}
