@@ -189,12 +189,13 @@ func storedChart(t *testing.T, file string, c *canvas.Canvas) image.Image {
 	return img
 }
 
-// checkLengths measures each bar in the pixels.
+// checkLengths measures each bar in the pixels, up to its label. The soft edge of a letter can have
+// the colour of a bar, because the file has a palette.
 func checkLengths(t *testing.T, img image.Image, zoom float64, b canvas.Bars) {
 	t.Helper()
 	for _, bar := range b.Bars {
 		pixels := 0.0
-		for x := range img.Bounds().Dx() {
+		for x := int(b.X * zoom); x < int(b.Label(bar).X*zoom); x++ {
 			if colourAt(img, x, int((b.Y+bar.Y)*zoom)) == b.Fill.Light {
 				pixels++
 			}
