@@ -50,7 +50,7 @@ nightly:
 # Measures what the harness costs compared with a bare loop of the same Redis
 # commands, how fast a history is judged, how the cost of a run grows, and what whole
 # tests cost. AGAINST=DIR times those tests in another checkout too.
-bench: export SIMRUN_NIGHTLY=1
+bench: export SIMRUN_NIGHTLY=full
 bench:
 	go test -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
 	go test -run '^$$' -bench . -benchtime 3x ./internal/history/check

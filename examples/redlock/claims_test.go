@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/sim"
 )
 
-var update = flag.Bool("update", false, "rewrite the table of docs/redlock.md; needs SIMRUN_NIGHTLY=1")
+var update = flag.Bool("update", false, "rewrite the table of docs/redlock.md; needs SIMRUN_NIGHTLY=full")
 
 // nightly turns the slow tests on.
 var nightly = os.Getenv("SIMRUN_NIGHTLY") != ""
@@ -20,7 +20,7 @@ var nightly = os.Getenv("SIMRUN_NIGHTLY") != ""
 func skipByDay(t *testing.T) {
 	t.Helper()
 	if !nightly {
-		t.Skip("runs every night; set SIMRUN_NIGHTLY=1 to run it now")
+		t.Skip("runs every night; set SIMRUN_NIGHTLY=full to run it now")
 	}
 }
 

@@ -31,20 +31,20 @@ tables() { update ./sim/internal/cli -run TestTables; }
 # The first seed of each violation of each reference lock.
 known() { update ./sim/internal/suites/library -run TestKnownBreaches; }
 
-pictures() { SIMRUN_NIGHTLY=1 update ./sim/internal/cli -run TestPicturesOfTheDocs; }
+pictures() { SIMRUN_NIGHTLY=full update ./sim/internal/cli -run TestPicturesOfTheDocs; }
 
 # The output that the manual quotes. It needs redis-server, Python and Node.
 manual() {
-  SIMRUN_PYTHON=$(.ci/packages) SIMRUN_NIGHTLY=1 update ./sim/internal/suites/manual -run TestCommands
-  SIMRUN_NIGHTLY=1 update ./examples/redlock -run TestClaims
+  SIMRUN_PYTHON=$(.ci/packages) SIMRUN_NIGHTLY=full update ./sim/internal/suites/manual -run TestCommands
+  SIMRUN_NIGHTLY=full update ./examples/redlock -run TestClaims
 }
 
 # The command tables, the transcripts and the list of differences. It installs the real servers.
 redis() {
   SIMRUN_SERVERS=$(.ci/servers)
   export SIMRUN_SERVERS
-  SIMRUN_NIGHTLY=1 update ./sim/internal/suites/redisconformance -run TestCommandTables
-  SIMRUN_NIGHTLY=1 update ./sim/internal/suites/redisconformance
+  SIMRUN_NIGHTLY=full update ./sim/internal/suites/redisconformance -run TestCommandTables
+  SIMRUN_NIGHTLY=full update ./sim/internal/suites/redisconformance
 }
 
 for step in "$@"; do

@@ -47,7 +47,7 @@ func (m mutant) try(ctx context.Context) result {
 	if err := m.writeOverlay(overlay); err != nil {
 		return result{err: err}
 	}
-	for _, nightly := range []string{"", "1"} {
+	for _, nightly := range []string{"", testneeds.Full} {
 		for _, test := range m.Tests {
 			pkg, pattern, _ := strings.Cut(test, " ")
 			cmd := exec.CommandContext(ctx, "go", "test", quickBuild, "-count=1", "-vet=off", "-failfast", "-timeout", "90s", "-overlay", overlay, "-run", pattern, pkg)

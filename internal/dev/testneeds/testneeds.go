@@ -1,11 +1,11 @@
-// Package testneeds finds the programs that tests need, and decides when a test runs: in each go test,
-// in CI too, or only at night. A test without its program is skipped, or fails if [CI] is set. A live
-// test on a busy machine is skipped, or fails at night.
+// Package testneeds finds the programs that tests need, and chooses how much a test tries.
+//
+// Each test runs on each push. A night changes sizes and seeds through [Size], [Sample] and [Seeds], but
+// not which test code runs. [Exceptions] lists the few tests that cannot follow this rule.
 package testneeds
 
 import (
 	"fmt"
-	"hash/crc32"
 	"os"
 	"os/exec"
 	"strings"
@@ -21,17 +21,17 @@ type Test interface {
 	Fatal(...any)
 }
 
-// RedisServer returns the path of redis-server. Tests that need it run at night.
+// RedisServer returns the path of redis-server. A plain go test skips the tests that need it.
 func RedisServer(t Test) string {
 	t.Helper()
-	Nightly(t)
+	InCI(t)
 	return Program(t, "redis-server")
 }
 
-// Python returns the path of a Python 3 interpreter. Tests that need it run at night.
+// Python returns the path of a Python 3 interpreter. A plain go test skips the tests that need it.
 func Python(t Test) string {
 	t.Helper()
-	Nightly(t)
+	InCI(t)
 	return Program(t, "python3")
 }
 
@@ -64,22 +64,8 @@ func Missing(t Test, why string) {
 	t.Skip(why)
 }
 
-// NightlyEnv is the environment variable that turns the slow tests on.
-const NightlyEnv = "SIMRUN_NIGHTLY"
-
-// IsNightly reports whether the slow tests run, too.
-func IsNightly() bool { return os.Getenv(NightlyEnv) != "" }
-
-// Nightly skips a test that costs too much for every push.
-func Nightly(t Test) {
-	t.Helper()
-	if !IsNightly() {
-		t.Skip("runs every night; set " + NightlyEnv + "=1 to run it now")
-	}
-}
-
 // IsCI reports whether the wider tests of a push run, too. They do in CI and at night.
-func IsCI() bool { return os.Getenv(CI) != "" || IsNightly() }
+func IsCI() bool { return os.Getenv(CI) != "" || atNight() }
 
 // InCI skips a test that costs too much for a plain go test. It still runs on every push.
 func InCI(t Test) {
@@ -106,42 +92,9 @@ func Undisturbed(t Test, run func() (disturbance string)) {
 		}
 	}
 	why := fmt.Sprintf("the machine was too busy in each of %d tries", tries)
-	if IsNightly() {
+	if atNight() {
 		t.Fatal(why + ", and " + NightlyEnv + " is set: " + disturbance)
 		return
 	}
 	t.Skip(why + ": " + disturbance)
-}
-
-// Size chooses how much a test tries: a sample on a push, and more at night.
-func Size[T any](push, nightly T) T {
-	if IsNightly() {
-		return nightly
-	}
-	return push
-}
-
-// Sample returns every nth case on a push, and all cases at night. The test's name
-// decides where the sample begins, so subtests cover different cases.
-func Sample[T any](t interface{ Name() string }, n int, all []T) []T {
-	if IsNightly() {
-		return all
-	}
-	return everyNth(t.Name(), n, all)
-}
-
-// AllInCI is like [Sample], but returns all cases in CI, too.
-func AllInCI[T any](t interface{ Name() string }, n int, all []T) []T {
-	if IsCI() {
-		return all
-	}
-	return everyNth(t.Name(), n, all)
-}
-
-func everyNth[T any](name string, n int, all []T) (some []T) {
-	first := crc32.ChecksumIEEE([]byte(name)) % uint32(min(n, len(all)))
-	for i := int(first); i < len(all); i += n {
-		some = append(some, all[i])
-	}
-	return some
 }

@@ -8,7 +8,7 @@
 //
 // To refresh the quoted output:
 //
-//	SIMRUN_NIGHTLY=1 go test ./sim/internal/suites/manual -update
+//	SIMRUN_NIGHTLY=full go test ./sim/internal/suites/manual -update
 package manual
 
 import (

@@ -1,0 +1,81 @@
+package testneeds
+
+import (
+	"fmt"
+	"hash/crc32"
+	"os"
+	"time"
+)
+
+// NightlyEnv is the environment variable that enlarges the tests. Its value is [Full], or the date of a
+// night, such as 2026-12-29. A night tries a share of the full size, and its date chooses which.
+const NightlyEnv = "SIMRUN_NIGHTLY"
+
+// Full is the value of [NightlyEnv] for all cases, with the seeds from 1 on.
+const Full = "full"
+
+// nightsForAll is how many nights in a row try all cases of a [Sample].
+const nightsForAll = 7
+
+func atNight() bool { return os.Getenv(NightlyEnv) != "" }
+
+// night returns the days from 1970 to the date in [NightlyEnv], or 0 if it has no date.
+func night() int {
+	value := os.Getenv(NightlyEnv)
+	if value == "" || value == Full {
+		return 0
+	}
+	date, err := time.Parse(time.DateOnly, value)
+	if err != nil {
+		panic(fmt.Sprintf("%s is %q; set it to %s, or to a date such as 2026-12-29", NightlyEnv, value, Full))
+	}
+	return int(date.Sub(time.Unix(0, 0)) / (24 * time.Hour))
+}
+
+// Size returns push on a push, and full at night. Use it for what costs little at full size.
+func Size[T any](push, full T) T {
+	if atNight() {
+		return full
+	}
+	return push
+}
+
+// Seeds returns the seeds from 1 to push on a push, and from 1 to full at full size. A night gets its share
+// of full, and seeds that no other night has. Use it only for what must be true of every seed.
+func Seeds(push, full int) []uint64 {
+	const seedsOfANight = 1_000_000
+	count := Size(push, full)
+	if night() > 0 {
+		count = max(push, (full+nightsForAll-1)/nightsForAll)
+	}
+	seeds := make([]uint64, count)
+	for i := range seeds {
+		seeds[i] = uint64(night())*seedsOfANight + uint64(i) + 1
+	}
+	return seeds
+}
+
+// Sample returns every nth case on a push, a larger share at night, and all cases at full size. The test's
+// name decides where the sample begins, so subtests cover different cases.
+func Sample[T any](t interface{ Name() string }, n int, all []T) []T {
+	if night() > 0 {
+		return everyNth(t.Name(), min(n, nightsForAll), night(), all)
+	}
+	return everyNth(t.Name(), Size(n, 1), 0, all)
+}
+
+// AllInCI returns every nth case in a plain go test, and all cases on a push and at night.
+func AllInCI[T any](t interface{ Name() string }, n int, all []T) []T {
+	if IsCI() {
+		return all
+	}
+	return everyNth(t.Name(), n, 0, all)
+}
+
+func everyNth[T any](name string, n, shift int, all []T) (some []T) {
+	first := (uint64(crc32.ChecksumIEEE([]byte(name))) + uint64(shift)) % uint64(min(n, len(all)))
+	for i := int(first); i < len(all); i += n {
+		some = append(some, all[i])
+	}
+	return some
+}
