@@ -43,6 +43,8 @@ type Outcome struct {
 	Survey Survey          // if Job.Survey
 	// Declared describes the job's lock with what its workers have declared; nil in virtual time.
 	Declared *lockinfo.Lock
+	// Scale is the speed-up of a live run's last attempt, which may be less than was asked for; 0 in virtual time.
+	Scale float64
 }
 
 // OutcomeOf returns what a recorder has seen of the job's run.

@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
@@ -20,7 +22,7 @@ func TestFaultsOfAnswersAreReal(t *testing.T) {
 	tests := []struct {
 		name, fault string
 		redis       []string
-		proof       string
+		proof       string // $delay is 10s at the run's scale
 	}{
 		{"no disk", "refuse: {error: MISCONF, for: 30s, on: entered}", both[1:],
 			`on connection .* answered "-MISCONF .*; config set save 3600 1: redis-server answers SET with MISCONF`},
@@ -32,13 +34,12 @@ func TestFaultsOfAnswersAreReal(t *testing.T) {
 		{"connections", "client-kill: {on: entered, after: 1s}", both[1:], `[1-9] connections closed by CLIENT KILL`},
 		{"connections", "client-kill: {on: entered, after: 1s}", both[:1], `[1-9] connections closed at the server's end`},
 		{"all commands", "client-pause: {for: 5s, on: entered}", both[:1], "3 taps hold all commands"},
-		// A run that the machine disturbs is repeated at half the speed, up to twice.
-		{"a late command", "message: {do: delay, by: 10s, on: command, command: EVALSHA}", both, `evalsha on connection .* delayed by [124]00ms at the tap`},
-		{"a late reply", "message: {do: delay, by: 10s, part: reply, on: command, command: EVALSHA}", both[:1], `to evalsha .* delayed by [124]00ms at the tap`},
+		{"a late command", "message: {do: delay, by: 10s, on: command, command: EVALSHA}", both, `evalsha on connection .* delayed by $delay at the tap`},
+		{"a late reply", "message: {do: delay, by: 10s, part: reply, on: command, command: EVALSHA}", both[:1], `to evalsha .* delayed by $delay at the tap`},
 		{"a command twice", "message: {do: duplicate, on: command, command: EVALSHA}", both, `evalsha .* sent twice`},
 		{"a lost command", "message: {do: drop, on: command, command: EVALSHA}", both[:1], `evalsha .* dropped, with all that follows at the tap`},
 	}
-	for _, tt := range testneeds.Sample(t, 3, tests) {
+	for _, tt := range testneeds.AllInCI(t, 3, tests) {
 		for _, redis := range tt.redis {
 			t.Run(tt.name+"/"+redis, func(t *testing.T) {
 				if redis == "redis-server" {
@@ -60,8 +61,10 @@ func TestFaultsOfAnswersAreReal(t *testing.T) {
 						proofs = append(proofs, e.Detail)
 					}
 				}
-				if !slices.ContainsFunc(proofs, regexp.MustCompile(tt.proof).MatchString) {
-					t.Errorf("fired with %q, want %q", proofs, tt.proof)
+				delay := time.Duration(float64(10*time.Second) / out.Scale)
+				want := strings.ReplaceAll(tt.proof, "$delay", delay.String())
+				if !slices.ContainsFunc(proofs, regexp.MustCompile(want).MatchString) {
+					t.Errorf("fired with %q, want %q", proofs, want)
 				}
 			})
 		}

@@ -44,7 +44,7 @@ func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error)
 		missed := w.misses.missed() != ""
 		if !stalled && !missed || attempt == attempts {
 			out := w.Outcome()
-			out.Declared = new(w.Strategy.Info())
+			out.Declared, out.Scale = new(w.Strategy.Info()), scale
 			return out, nil
 		}
 		if missed { // above the default scale, even the next regular renewal looks like a late retry
