@@ -141,7 +141,7 @@ func TestAFreezeNamesTheHolder(t *testing.T) {
 	} {
 		t.Run(tt.strategy, func(t *testing.T) {
 			if tt.strategy != "own-mutex" {
-				testneeds.Nightly(t)
+				testneeds.InCI(t)
 			}
 			t.Parallel()
 			sc, err := scenarios.Load(tt.scenario)

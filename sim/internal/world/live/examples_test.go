@@ -128,7 +128,8 @@ func TestExamplesInVirtualTime(t *testing.T) {
 }
 
 func TestExamplesLive(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
 	for _, tt := range examples {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

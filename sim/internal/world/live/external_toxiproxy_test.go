@@ -153,7 +153,8 @@ func TestAToxiproxyThatGoesAway(t *testing.T) {
 
 // A run whose Toxiproxy went away proves nothing about the lock.
 func TestARunWithoutItsToxiproxyIsInsufficientEvidence(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
 	var away atomic.Bool
 	api := toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())
 	routes := api.Routes()

@@ -40,9 +40,7 @@ func TestMain(m *testing.M) {
 	if redisserver.IsHost(os.Args[1:]) {
 		redisserver.RunHost()
 	}
-	if !testneeds.IsNightly() {
-		_ = flag.Set("test.parallel", "6") // a live run mostly waits
-	}
+	_ = flag.Set("test.parallel", "6") // a live run mostly waits
 	os.Exit(m.Run())
 }
 
@@ -138,7 +136,8 @@ func TestFaultsAreReal(t *testing.T) {
 
 // A restart gives another process, and a failover leaves the primary dead.
 func TestFaultsOfTheServerAreReal(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
 	const promoted = `killed by signal 9, .*seen at Toxiproxy's API.*master_link_status:up before, role:master after`
 	tests := []struct{ scenario, redis, proof string }{
 		{"redis-restart", "miniredis", `miniredis has left \S+, its \d+ keys lost`},
@@ -170,6 +169,7 @@ func TestFaultsOfTheServerAreReal(t *testing.T) {
 // proves nothing, and says why.
 func TestFaultsOfAnExternalServer(t *testing.T) {
 	testneeds.RedisServer(t)
+	t.Parallel()
 	theirs, err := redisserver.Open(t.Context(), redisserver.RedisServer, redisserver.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -211,6 +211,7 @@ func TestInterrupt(t *testing.T) {
 // The same scenario gives the same verdict on a real redis-server.
 func TestOnARealServer(t *testing.T) {
 	testneeds.RedisServer(t)
+	t.Parallel()
 	for _, tt := range []struct {
 		strategy string
 		overlaps bool

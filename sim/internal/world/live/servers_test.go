@@ -17,6 +17,7 @@ import (
 // alone.
 func TestSeveralServers(t *testing.T) {
 	testneeds.RedisServer(t)
+	t.Parallel()
 	s, err := scenarios.Parse("three.yaml", []byte(`
 name: three
 summary: Two of three servers lose their data while a holder works.

@@ -143,21 +143,22 @@ func check(t *testing.T, c worker.Command, strategy string) map[string]Finding {
 func TestAWorkerThatKeepsTheProtocol(t *testing.T) {
 	tests := []struct {
 		name, strategy string
-		command        func() worker.Command
+		command        func(t *testing.T) worker.Command
 		offers         map[string]bool
 	}{
-		{"simrun, watchdog", "watchdog", func() worker.Command { return self(t, "") }, map[string]bool{"lost lease": true, "version 2": true}},
-		{"simrun, fenced", "fenced", func() worker.Command { return self(t, "") }, map[string]bool{"fencing tokens": true, "lost lease": true, "version 2": true}},
-		{"Python", "token", func() worker.Command {
+		{"simrun, watchdog", "watchdog", func(t *testing.T) worker.Command { return self(t, "") }, map[string]bool{"lost lease": true, "version 2": true}},
+		{"simrun, fenced", "fenced", func(t *testing.T) worker.Command { return self(t, "") }, map[string]bool{"fencing tokens": true, "lost lease": true, "version 2": true}},
+		{"Python", "token", func(t *testing.T) worker.Command {
 			return worker.Command{Path: testneeds.Python(t), Args: []string{"../../../../../examples/worker-python/worker.py"}}
 		}, nil},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			if tt.strategy != "fenced" {
-				testneeds.Nightly(t)
+				testneeds.InCI(t)
 			}
-			for name, f := range check(t, tt.command(), tt.strategy) {
+			t.Parallel()
+			for name, f := range check(t, tt.command(t), tt.strategy) {
 				optional := name == "fencing tokens" || name == "lost lease" || name == "version 2"
 				want := Right
 				if optional && !tt.offers[name] {
@@ -175,7 +176,7 @@ func TestAWorkerThatBreaksTheProtocol(t *testing.T) {
 	for name, b := range breaches {
 		t.Run(name, func(t *testing.T) {
 			if b.rule != start {
-				testneeds.Nightly(t)
+				testneeds.InCI(t)
 			}
 			t.Parallel()
 			found := check(t, self(t, name), "token")
