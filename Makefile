@@ -43,14 +43,14 @@ lint:
 lint-shims:
 	.ci/lint/run
 
-# Runs the slow checks. ARGS='race mutants' runs only these parts.
+# Runs tonight's share of the slow checks. ARGS='race mutants' runs only these parts, and ARGS=--full everything.
 nightly:
 	.ci/nightly $(ARGS)
 
 # Measures what the harness costs compared with a bare loop of the same Redis
 # commands, how fast a history is judged, how the cost of a run grows, and what whole
 # tests cost. AGAINST=DIR times those tests in another checkout too.
-bench: export SIMRUN_NIGHTLY=full
+bench: export SIMRUN_CI=1
 bench:
 	go test -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
 	go test -run '^$$' -bench . -benchtime 3x ./internal/history/check

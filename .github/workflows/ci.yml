@@ -7,9 +7,11 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 25
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # package lock is tested beside its released versions
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod

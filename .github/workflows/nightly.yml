@@ -1,4 +1,4 @@
-# Runs the checks that cost too much for every push. Each part of .ci/nightly is a job.
+# Runs the tests with larger sizes, other seeds and other versions. Each part of .ci/nightly is a job.
 name: nightly
 on:
   schedule:
@@ -11,6 +11,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
+      date: ${{ steps.list.outputs.date }}
       all: ${{ steps.list.outputs.all }}
       newest: ${{ steps.list.outputs.newest }}
     steps:
@@ -18,8 +19,8 @@ jobs:
       - id: list
         run: |
           all=$(.ci/nightly --list)
-          newest=$(.ci/nightly --list newest)
-          printf 'all=%s\nnewest=%s\n' "$all" "$newest" >>"$GITHUB_OUTPUT"
+          newest=$(.ci/nightly --list versions-newest)
+          printf 'date=%s\nall=%s\nnewest=%s\n' "$(date -u +%F)" "$all" "$newest" >>"$GITHUB_OUTPUT"
   nightly:
     needs: parts
     strategy:
@@ -36,7 +37,7 @@ jobs:
         with:
           go-version: "1.26" # with its latest fixes, or govulncheck reports the standard library
           check-latest: true
-      - run: .ci/nightly ${{ matrix.part }}
+      - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}
         env:
           FUZZTIME: 2m
   newest-go:
@@ -49,7 +50,9 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-      - run: .ci/nightly ${{ matrix.part }}
+      - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}

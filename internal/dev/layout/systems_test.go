@@ -12,7 +12,7 @@ import (
 // Everything compiles for macOS, too, though CI only runs it on Linux. For Windows the programs
 // do; some tests need signals that it lacks.
 func TestCompilesElsewhere(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	for system, tests := range map[string]bool{"darwin": true, "windows": false} {
 		t.Run(system, func(t *testing.T) {
 			all, err := packages.Load(&packages.Config{

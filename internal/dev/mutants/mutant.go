@@ -36,7 +36,7 @@ type result struct {
 // quickBuild halves the compiler's time, which is most of what a mutant costs.
 const quickBuild = "-gcflags=github.com/lockchaos/simrun/...=-l -dwarf=false"
 
-// try runs the mutant's tests as on a push, then as at night, until one fails.
+// try runs the mutant's tests as on a push, then at full size, until one fails.
 func (m mutant) try(ctx context.Context) result {
 	dir, err := os.MkdirTemp("", "simrun-mutant")
 	if err != nil {

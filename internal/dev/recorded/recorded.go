@@ -23,7 +23,8 @@ type Case struct {
 	Name     string // by default "LOCK in SCENARIO"; it begins with the name of the case's file
 	Lock     string // a built-in lock, or one of sim/internal/suites/kit
 	Scenario string // a built-in name, or the keys of a scenario file
-	// Seed is 1 by default. At night, further seeds of a case without one must show no other defect.
+	// Seed is 1 by default. Further seeds of a case without one must show no other defect. A case with
+	// a seed and a built-in lock is only judged, and not simulated again.
 	Seed uint64
 	// WithoutLinks judges the history as a live run records it, where no request names its sender.
 	WithoutLinks bool `yaml:"without-links"`
@@ -40,19 +41,9 @@ type Case struct {
 	Needs    string
 	NearMiss string `yaml:"near-miss"`
 
-	Simulate When // how often the run is simulated again
-	Dies     bool // the run ends its process, so it has no history
+	Quick bool // a plain go test simulates the run again, and not only a push
+	Dies  bool // the run ends its process, so it has no history
 }
-
-// When says which tests simulate a case again.
-type When string
-
-// Each includes those before it.
-const (
-	AtNight When = ""
-	InCI    When = "ci" // the case also tests the engine, or package lock
-	Always  When = "always"
-)
 
 // dir is the folder of this package.
 var dir = func() string {
@@ -96,9 +87,6 @@ func read(file string) (cases []Case, err error) {
 		c.Name = group + "/" + notInName.ReplaceAllString(cmp.Or(c.Name, c.Lock+" in "+c.Scenario), "_")
 		if taken[c.Name] {
 			return nil, fmt.Errorf("two cases have the name %s", c.Name)
-		}
-		if c.Simulate != AtNight && c.Simulate != InCI && c.Simulate != Always {
-			return nil, fmt.Errorf("%s: simulate is %q; write %s or %s, or leave it out", c.Name, c.Simulate, InCI, Always)
 		}
 		taken[c.Name] = true
 	}

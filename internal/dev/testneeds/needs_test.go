@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -52,11 +53,11 @@ func TestABusyMachineSkipsOnAPushAndFailsAtNight(t *testing.T) {
 		said            string
 	}{
 		{"", 0, 1, ""},
-		{"1", 0, 1, ""},
+		{"full", 0, 1, ""},
 		{"", 2, 3, ""},
-		{"1", 2, 3, ""},
+		{"full", 2, 3, ""},
 		{"", 3, 3, "skip: the machine was too busy in each of 3 tries: stall 3"},
-		{"1", 3, 3, "fatal: the machine was too busy in each of 3 tries, and SIMRUN_NIGHTLY is set: stall 3"},
+		{"full", 3, 3, "fatal: the machine was too busy in each of 3 tries, and SIMRUN_NIGHTLY is set: stall 3"},
 	} {
 		t.Setenv(testneeds.NightlyEnv, tt.nightly)
 		var w witness
@@ -77,11 +78,41 @@ func TestAllInCI(t *testing.T) {
 	for _, tt := range []struct {
 		ci, nightly string
 		want        int
-	}{{"", "", 2}, {"1", "", 6}, {"", "1", 6}} {
+	}{{"", "", 2}, {"1", "", 6}, {"", "full", 6}} {
 		t.Setenv(testneeds.CI, tt.ci)
 		t.Setenv(testneeds.NightlyEnv, tt.nightly)
 		if got := len(testneeds.AllInCI(t, 3, make([]int, 6))); got != tt.want {
 			t.Errorf("%s=%q, %s=%q: %d cases, want %d", testneeds.CI, tt.ci, testneeds.NightlyEnv, tt.nightly, got, tt.want)
+		}
+	}
+}
+
+func TestAWeekOfNightsTriesEachCaseAndNoSeedTwice(t *testing.T) {
+	all := make([]int, 100)
+	for i := range all {
+		all[i] = i
+	}
+	var cases []int
+	var seeds []uint64
+	for day := 10; day < 17; day++ {
+		t.Setenv(testneeds.NightlyEnv, fmt.Sprint("2026-12-", day))
+		cases = append(cases, testneeds.Sample(t, 50, all)...)
+		seeds = append(seeds, testneeds.Seeds(2, 70)...)
+	}
+	if slices.Sort(cases); !slices.Equal(cases, all) {
+		t.Errorf("the cases are %v", cases)
+	}
+	if slices.Sort(seeds); len(slices.Compact(seeds)) != 70 {
+		t.Errorf("the seeds are %v", seeds)
+	}
+}
+
+func TestSizesOfAPushAndOfARelease(t *testing.T) {
+	for nightly, want := range map[string]int{"": 2, testneeds.Full: 6} {
+		t.Setenv(testneeds.NightlyEnv, nightly)
+		cases, seeds := testneeds.Sample(t, 3, make([]int, 6)), testneeds.Seeds(2, 6)
+		if len(cases) != want || len(seeds) != want || seeds[0] != 1 || testneeds.Size(2, 6) != want {
+			t.Errorf("%s=%q: %d cases and the seeds %v, want %d of each", testneeds.NightlyEnv, nightly, len(cases), seeds, want)
 		}
 	}
 }

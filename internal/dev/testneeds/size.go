@@ -40,17 +40,22 @@ func Size[T any](push, full T) T {
 	return push
 }
 
-// Seeds returns the seeds from 1 to push on a push, and from 1 to full at full size. A night gets its share
-// of full, and seeds that no other night has. Use it only for what must be true of every seed.
+// FirstSeed returns 1, or at night the first of seeds that no other night has. Use it only for what must be
+// true of every seed.
+func FirstSeed() uint64 {
+	const seedsOfANight = 100_000
+	return uint64(night())*seedsOfANight + 1
+}
+
+// Seeds returns seeds from [FirstSeed] on: push of them on a push, full at full size, and a share at night.
 func Seeds(push, full int) []uint64 {
-	const seedsOfANight = 1_000_000
 	count := Size(push, full)
 	if night() > 0 {
 		count = max(push, (full+nightsForAll-1)/nightsForAll)
 	}
 	seeds := make([]uint64, count)
 	for i := range seeds {
-		seeds[i] = uint64(night())*seedsOfANight + uint64(i) + 1
+		seeds[i] = FirstSeed() + uint64(i)
 	}
 	return seeds
 }

@@ -10,7 +10,6 @@
   violations: broken-rule
   defects: rule-no-order-is-charged-twice
   near-miss: lost-key/brokenRule unfinished-work/brokenRule
-  simulate: ci
 
 - name: a check inside
   lock: third/checks-inside
@@ -19,7 +18,6 @@
     sections: 1
     think: 0s
     work: 1s
-  simulate: ci
 
 - name: a paused holder
   lock: third/checks-inside
@@ -31,7 +29,6 @@
     faults: [pause: {for: 40s, on: entered}]
   violations: broken-rule late-notice overlap
   limits: paused-holder
-  simulate: ci
 
 - name: the mark is lost
   lock: third/checks-inside
@@ -43,7 +40,6 @@
     faults: [redis-restart: {for: 10ms, data: lost, on: unlocked}]
   violations: broken-rule
   limits: lost-key
-  simulate: ci
 
 - name: a claim without an expiry
   lock: plain/keeps-claim-for-ever+claim
@@ -57,4 +53,3 @@
   defects: no-expiry
   limits: fixed-lease
   near-miss: forbidden-command/standingKey foreign-key/standingKey
-  simulate: ci

@@ -12,7 +12,6 @@
   seed: 2
   violations: aborted orphan
   limits: early-close
-  simulate: ci
 
 - name: a slow clock keeps a key whose owner was cut off until its lease ended
   lock: guarded
@@ -26,7 +25,6 @@
   violations: orphan
   limits: clock-skew cut-off
   needs: clock-skew/standingKey cut-off/orphan
-  simulate: ci
 
 - name: a clock that steps back keeps a key whose release was refused
   lock: fair
@@ -39,7 +37,6 @@
   seed: 1
   violations: orphan
   limits: clock-skew cut-off
-  simulate: ci
 
 - name: "the lock gives up during a delayed write, and its last renewal still arrives"
   lock: guarded
@@ -54,7 +51,6 @@
   violations: lost-update overlap stale-write
   limits: cut-off late-write no-fencing
   needs: late-write/stay
-  simulate: ci
 
 - name: the clean-up of an earlier try asks Redis after the loss
   lock: fenced
@@ -68,7 +64,6 @@
   seed: 4
   violations: old-fence overlap
   limits: clock-skew lost-counter
-  simulate: ci
 
 - name: the lease ends while the reply to its first renewal is on its way
   lock: fair
@@ -87,7 +82,6 @@
   seed: 300128
   violations: aborted
   limits: cut-off
-  simulate: ci
 
 - name: a failover brings back the holder's previous token
   lock: guarded
@@ -98,7 +92,6 @@
     work: 5s
     faults: [hang: {for: 5s, on: releasing}, failover: {lag: 1s, on: unlocked, after: 5875ms}]
   seed: 380165
-  simulate: ci
 
 - name: the lock gives up while its holder hangs
   lock: fenced
@@ -116,7 +109,6 @@
   seed: 3
   violations: late-notice overlap
   limits: cut-off paused-holder
-  simulate: ci
 
 - name: a token repeats in a grant that comes at the end of the run
   lock: fenced
@@ -130,7 +122,6 @@
   violations: late-notice old-fence
   limits: lost-counter lost-key
   doubt: unknown
-  simulate: ci
 
 - name: "a clock that steps back hides the renewals, and then steps forward"
   lock: guarded
@@ -144,7 +135,6 @@
   violations: overlap
   limits: clock-skew
   needs: clock-skew/earlyEnd
-  simulate: ci
 
 - name: a clock that steps forward ends the key between the two commands of a renewal
   lock: fenced
@@ -158,7 +148,6 @@
   seed: 874963
   violations: overlap
   limits: clock-skew
-  simulate: ci
 
 - name: one goroutine cleans up for both threads
   lock: guarded
@@ -172,7 +161,6 @@
   seed: 1
   violations: orphan
   limits: cut-off
-  simulate: ci
 
 - name: a subscription stays with the old primary
   lock: guarded
@@ -186,7 +174,6 @@
   violations: orphan
   limits: lost-key
   needs: lost-key/twoPrimaries
-  simulate: ci
 
 - name: another thread closes the client first
   lock: guarded
@@ -203,7 +190,6 @@
   limits: early-close lost-key paused-holder
   doubt: unknown
   needs: early-close/expiry
-  simulate: ci
 
 - name: "a nested acquire reports the loss, and takes the key again"
   lock: guarded
@@ -215,7 +201,6 @@
     work: 1s
     faults: [delete: {keys: lock, on: entered}]
   seed: 2
-  simulate: ci
 
 - name: "a nested acquire reports the loss, and waits for the next holder"
   lock: fair
@@ -229,7 +214,6 @@
   seed: 4
   violations: overlap
   limits: lost-key
-  simulate: ci
 
 - name: two threads hear of their grants together
   lock: subscriber/none
@@ -275,4 +259,3 @@
 - name: a slow Close is no defect
   lock: slow-close
   scenario: crash
-  simulate: ci

@@ -5,7 +5,7 @@
   violations: late-notice no-lease overlap
   defects: absolute-expiry
   limits: clock-skew
-  simulate: always
+  quick: true
 
 - name: absolute-expiry fixed
   violations: late-notice overlap
@@ -14,14 +14,14 @@
 - name: acquire-leaves-key
   violations: orphan
   defects: acquire-leaves-key
-  simulate: always
+  quick: true
 
 - name: acquire-leaves-key fixed
 
 - name: acquire-not-idempotent
   violations: orphan
   defects: acquire-not-idempotent
-  simulate: always
+  quick: true
 
 - name: acquire-not-idempotent fixed
 
@@ -36,7 +36,7 @@
 - name: check-then-delete
   violations: foreign-release late-notice
   defects: check-then-delete
-  simulate: always
+  quick: true
 
 - name: check-then-delete fixed
 
@@ -44,7 +44,7 @@
   violations: aborted orphan zombie
   defects: check-then-extend
   limits: cut-off
-  simulate: always
+  quick: true
 
 - name: check-then-extend fixed
   violations: aborted orphan
@@ -53,7 +53,7 @@
 - name: claim-released
   violations: double-run
   defects: claim-released
-  simulate: always
+  quick: true
 
 - name: claim-released fixed
 
@@ -61,7 +61,7 @@
   violations: aborted overlap
   defects: close-frees-key
   limits: early-close
-  simulate: always
+  quick: true
 
 - name: close-frees-key fixed
   violations: aborted
@@ -71,7 +71,7 @@
 - name: crossed-grant
   violations: lost-update no-lease overlap stale-write
   defects: crossed-grant
-  simulate: always
+  quick: true
 
 - name: crossed-grant fixed
 
@@ -79,14 +79,14 @@
   violations: leak orphan stuck
   defects: data-in-key?release-leaves-key data-in-key?renewal-drops-expiry
   doubt: unknown
-  simulate: always
+  quick: true
 
 - name: data-in-key fixed
 
 - name: dead-reader-blocks
   violations: stuck
   defects: dead-reader-blocks
-  simulate: always
+  quick: true
 
 - name: dead-reader-blocks fixed
 
@@ -94,14 +94,14 @@
   violations: overlap
   defects: early-release
   doubt: missing-event
-  simulate: always
+  quick: true
 
 - name: early-release fixed
 
 - name: enters-without-grant
   violations: lost-update no-lease overlap stale-write
   defects: enters-without-grant
-  simulate: always
+  quick: true
 
 - name: enters-without-grant fixed
 
@@ -109,7 +109,7 @@
   violations: lost-update no-lease overlap stale-write
   defects: fails-open
   doubt: missing-event
-  simulate: always
+  quick: true
 
 - name: fails-open fixed
 
@@ -117,14 +117,14 @@
   violations: aborted
   defects: false-alarm
   doubt: missing-event
-  simulate: always
+  quick: true
 
 - name: false-alarm fixed
 
 - name: fence-repeats
   violations: old-fence
   defects: fence-repeats
-  simulate: always
+  quick: true
 
 - name: fence-repeats fixed
 
@@ -132,21 +132,21 @@
   violations: stuck
   defects: fractional-lease
   doubt: unknown
-  simulate: always
+  quick: true
 
 - name: fractional-lease fixed
 
 - name: gives-up-early
   violations: aborted
   defects: gives-up-early
-  simulate: always
+  quick: true
 
 - name: gives-up-early fixed
 
 - name: goroutine-leak
   violations: leak
   defects: goroutine-leak
-  simulate: always
+  quick: true
 
 - name: goroutine-leak fixed
 
@@ -155,7 +155,7 @@
   defects: ignores-context
   limits: lock-order
   doubt: unknown
-  simulate: always
+  quick: true
 
 - name: ignores-context fixed
   violations: stuck
@@ -164,7 +164,7 @@
 - name: key-leak
   violations: leak
   defects: key-leak
-  simulate: always
+  quick: true
 
 - name: key-leak fixed
 
@@ -172,7 +172,7 @@
   violations: late-notice old-fence overlap
   defects: late-fence
   limits: lost-key
-  simulate: always
+  quick: true
 
 - name: late-fence fixed
 
@@ -180,7 +180,7 @@
   violations: late-notice overlap
   defects: late-grant-trusted
   limits: cut-off paused-holder
-  simulate: always
+  quick: true
 
 - name: late-grant-trusted fixed
 
@@ -188,7 +188,7 @@
   violations: late-notice overlap
   defects: lease-counted-from-reply
   limits: cut-off
-  simulate: always
+  quick: true
 
 - name: lease-counted-from-reply fixed
   violations: aborted orphan
@@ -198,7 +198,7 @@
   violations: overlap
   defects: lease-rounded-down
   limits: cut-off
-  simulate: always
+  quick: true
 
 - name: lease-rounded-down fixed
   violations: aborted
@@ -209,21 +209,21 @@
   violations: stuck
   defects: livelock
   doubt: unknown
-  simulate: always
+  quick: true
 
 - name: livelock fixed
 
 - name: long-backoff
   violations: stuck
   defects: long-backoff
-  simulate: always
+  quick: true
 
 - name: long-backoff fixed
 
 - name: long-lease
   violations: stuck
   defects: long-lease
-  simulate: always
+  quick: true
 
 - name: long-lease fixed
 
@@ -231,7 +231,7 @@
   violations: late-notice lost-update overlap stale-write
   defects: loss-not-reported
   limits: cut-off no-fencing
-  simulate: always
+  quick: true
 
 - name: loss-not-reported fixed
   violations: aborted
@@ -240,7 +240,7 @@
 - name: missed-wakeup
   violations: stuck
   defects: missed-wakeup
-  simulate: always
+  quick: true
 
 - name: missed-wakeup fixed
 
@@ -248,7 +248,7 @@
   violations: late-notice overlap
   defects: no-deadline
   limits: cut-off
-  simulate: always
+  quick: true
 
 - name: no-deadline fixed
   violations: aborted
@@ -257,7 +257,7 @@
 - name: no-expiry
   violations: leak stuck
   defects: no-expiry
-  simulate: always
+  quick: true
 
 - name: no-expiry fixed
 
@@ -265,7 +265,7 @@
   violations: aborted overlap
   defects: no-margin
   limits: cut-off
-  simulate: always
+  quick: true
 
 - name: no-margin fixed
   violations: aborted
@@ -275,7 +275,7 @@
   violations: late-notice lost-update overlap stale-write
   defects: loss-not-reported no-renewal
   limits: no-fencing
-  simulate: always
+  quick: true
 
 - name: no-renewal fixed
 
@@ -283,7 +283,7 @@
   violations: foreign-release lost-update overlap stale-write
   defects: non-atomic-acquire
   limits: no-fencing
-  simulate: always
+  quick: true
 
 - name: non-atomic-acquire fixed
 
@@ -291,7 +291,7 @@
   violations: late-notice overlap
   defects: own-token-trusted
   limits: paused-holder
-  simulate: always
+  quick: true
 
 - name: own-token-trusted fixed
 
@@ -299,7 +299,7 @@
   violations: panic
   defects: panic
   doubt: unknown
-  simulate: always
+  quick: true
   dies: true
 
 - name: panic fixed
@@ -307,14 +307,14 @@
 - name: reader-forgotten
   violations: overlap
   defects: reader-forgotten
-  simulate: always
+  quick: true
 
 - name: reader-forgotten fixed
 
 - name: readers-take-turns
   violations: stuck
   defects: readers-take-turns
-  simulate: always
+  quick: true
 
 - name: readers-take-turns fixed
 
@@ -322,7 +322,7 @@
   violations: late-notice lost-update overlap stale-write
   defects: refusal-ignored
   limits: lost-key no-fencing
-  simulate: always
+  quick: true
 
 - name: refusal-ignored fixed
 
@@ -330,7 +330,7 @@
   violations: false-release late-notice lost-update overlap stale-write
   defects: release-hides-loss
   limits: no-fencing paused-holder
-  simulate: always
+  quick: true
 
 - name: release-hides-loss fixed
   violations: late-notice lost-update overlap stale-write
@@ -339,35 +339,35 @@
 - name: release-keeps-state
   violations: false-refusal stuck
   defects: release-keeps-state
-  simulate: always
+  quick: true
 
 - name: release-keeps-state fixed
 
 - name: release-leaves-key
   violations: orphan
   defects: release-leaves-key
-  simulate: always
+  quick: true
 
 - name: release-leaves-key fixed
 
 - name: release-not-retried
   violations: orphan
   defects: release-not-retried
-  simulate: always
+  quick: true
 
 - name: release-not-retried fixed
 
 - name: release-under-ended-context
   violations: orphan
   defects: release-under-ended-context
-  simulate: always
+  quick: true
 
 - name: release-under-ended-context fixed
 
 - name: renewal-drops-expiry
   violations: leak stuck
   defects: renewal-drops-expiry
-  simulate: always
+  quick: true
 
 - name: renewal-drops-expiry fixed
 
@@ -375,7 +375,7 @@
   violations: ignored-loss late-notice lost-update overlap stale-write
   defects: renewal-result-ignored
   limits: lost-key no-fencing
-  simulate: always
+  quick: true
 
 - name: renewal-result-ignored fixed
   violations: late-notice overlap
@@ -385,7 +385,7 @@
   violations: ignored-loss late-notice lost-update overlap stale-write
   defects: renewal-retakes-key
   limits: lost-key no-fencing
-  simulate: always
+  quick: true
 
 - name: renewal-retakes-key fixed
   violations: late-notice overlap
@@ -395,7 +395,7 @@
 - name: renewal-stops
   violations: aborted
   defects: renewal-stops
-  simulate: always
+  quick: true
 
 - name: renewal-stops fixed
 
@@ -403,28 +403,28 @@
   violations: aborted
   defects: renewal-under-acquire-context
   doubt: missing-event
-  simulate: always
+  quick: true
 
 - name: renewal-under-acquire-context fixed
 
 - name: renews-after-release
   violations: leak
   defects: renews-after-release
-  simulate: always
+  quick: true
 
 - name: renews-after-release fixed
 
 - name: retry-storm
   violations: storm
   defects: retry-storm
-  simulate: always
+  quick: true
 
 - name: retry-storm fixed
 
 - name: reused-token
   violations: late-notice
   defects: reused-token
-  simulate: always
+  quick: true
 
 - name: reused-token fixed
   violations: orphan
@@ -433,14 +433,14 @@
 - name: script-not-reloaded
   violations: orphan
   defects: script-not-reloaded
-  simulate: always
+  quick: true
 
 - name: script-not-reloaded fixed
 
 - name: shared-token
   violations: lost-update no-lease overlap stale-write
   defects: shared-token
-  simulate: always
+  quick: true
 
 - name: shared-token fixed
 
@@ -448,35 +448,35 @@
   violations: lost-update overlap stale-write
   defects: short-lease
   limits: no-fencing
-  simulate: always
+  quick: true
 
 - name: short-lease fixed
 
 - name: stale-queue-entry
   violations: stuck
   defects: stale-queue-entry
-  simulate: always
+  quick: true
 
 - name: stale-queue-entry fixed
 
 - name: sticky-error
   violations: false-refusal stuck
   defects: sticky-error
-  simulate: always
+  quick: true
 
 - name: sticky-error fixed
 
 - name: subscription-leak
   violations: leak
   defects: subscription-leak
-  simulate: always
+  quick: true
 
 - name: subscription-leak fixed
 
 - name: trusts-client-clock
   violations: lost-update no-lease overlap stale-write
   defects: trusts-client-clock
-  simulate: always
+  quick: true
 
 - name: trusts-client-clock fixed
 
@@ -484,7 +484,7 @@
   violations: false-hold lost-update overlap stale-write
   defects: unchecked-held
   limits: lost-key no-fencing
-  simulate: always
+  quick: true
 
 - name: unchecked-held fixed
   violations: overlap
@@ -495,7 +495,7 @@
   violations: false-release foreign-release late-notice lost-update overlap stale-write
   defects: unchecked-release
   limits: lost-key no-fencing
-  simulate: always
+  quick: true
 
 - name: unchecked-release fixed
   violations: late-notice lost-update overlap stale-write
@@ -505,7 +505,7 @@
   violations: aborted orphan zombie
   defects: unchecked-renewal
   limits: cut-off
-  simulate: always
+  quick: true
 
 - name: unchecked-renewal fixed
   violations: aborted orphan
@@ -515,7 +515,7 @@
   violations: orphan stuck
   defects: missed-wakeup unclaimed-grant
   near-miss: cut-off/orphan cut-off/wait/3 late-request/orphan
-  simulate: always
+  quick: true
 
 - name: unclaimed-grant fixed
 
@@ -523,21 +523,21 @@
   violations: foreign-release late-notice lost-update overlap stale-write
   defects: waiter-deletes-key
   limits: no-fencing
-  simulate: always
+  quick: true
 
 - name: waiter-deletes-key fixed
 
 - name: waiter-renews-key
   violations: stuck zombie
   defects: waiter-renews-key
-  simulate: always
+  quick: true
 
 - name: waiter-renews-key fixed
 
 - name: writer-not-alone
   violations: overlap
   defects: writer-not-alone
-  simulate: always
+  quick: true
 
 - name: writer-not-alone fixed
 
@@ -545,41 +545,34 @@
   violations: late-notice overlap
   defects: zero-lease?early-release
   doubt: missing-event
-  simulate: always
+  quick: true
 
 - name: zero-lease fixed
 
 - lock: forms/all/right
   scenario: read-write
-  simulate: ci
 
 - lock: forms/all/right
   scenario: reentrant
-  simulate: ci
 
 - lock: forms/all/right
   scenario: waiter-crash
-  simulate: ci
 
 - lock: forms/all/right
   scenario: late-grant
-  simulate: ci
 
 - lock: forms/all/right
   scenario: late-subscription
-  simulate: ci
 
 - lock: forms/all/right
   scenario: shutdown
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: forms/all/right
   scenario: drain
   violations: aborted
   limits: early-close
-  simulate: ci
 
 # These two locks panic if Unlock reports a loss, because no property forbids a false report.
 - name: a repeated release reports no loss
@@ -589,7 +582,6 @@
     sections: 2
     work: 1s
     faults: [reply-lost: {on: unlocked}]
-  simulate: ci
 
 - name: without a receipt it does
   lock: forms/without-receipt
@@ -600,7 +592,6 @@
     faults: [reply-lost: {on: unlocked}]
   violations: panic
   defects: panic
-  simulate: ci
 
 # The clean-up ends after a lease, and the client is cut off for all that time.
 - name: a late copy of an abandoned try renews the key

@@ -5,31 +5,26 @@
   scenario: long-outage
   violations: blocked
   defects: ignores-context
-  simulate: ci
 
 - name: an endless clean-up at 2 s
   lock: third/undoes-for-ever+lease=2s
   scenario: long-outage
   violations: blocked
   defects: ignores-context
-  simulate: ci
 
 - name: an endless release
   lock: third/releases-for-ever
   scenario: long-outage
   violations: blocked
   defects: ignores-context
-  simulate: ci
 
 - name: a release for ten minutes
   lock: third/releases-for-10m
   scenario: long-outage
-  simulate: ci
 
 - name: a release for a lease of 5 min
   lock: third/lease=5m
   scenario: long-outage
-  simulate: ci
 
 - name: no timer
   lock: third/stops-only-after-errors

@@ -10,7 +10,6 @@
     work: 1us
     faults: [client-pause: {server: any, for: 1243ms, on: entered}, delayed-write: {by: 2s, on: entered}]
   seed: 735731
-  simulate: ci
 
 - name: the script follows NOSCRIPT after the grant
   lock: redlock
@@ -24,7 +23,6 @@
     network: 1ms..20ms
     faults: [client-pause: {for: 596ms, on: command, command: EVALSHA, every: 3}]
   seed: 481079
-  simulate: ci
 
 - name: the slowest server's grant replaces a deleted key
   lock: redlock
@@ -38,7 +36,6 @@
   seed: 1
   violations: overlap
   limits: lost-key paused-holder
-  simulate: ci
 
 - name: an old key completes the majority first
   lock: redlock
@@ -52,7 +49,6 @@
   seed: 3
   violations: overlap
   limits: paused-holder
-  simulate: ci
 
 - name: a key vanishes between a renewal and the restoring of another
   lock: redlock
@@ -67,7 +63,6 @@
   seed: 1
   violations: overlap
   limits: lost-key
-  simulate: ci
 
 - name: the clean-up goes to each server after a partition
   lock: redlock
@@ -81,7 +76,6 @@
   seed: 3
   violations: orphan
   limits: cut-off
-  simulate: ci
 
 - name: most servers fail over as a renewal is confirmed
   lock: redlock
@@ -95,7 +89,6 @@
   seed: 1
   violations: late-notice overlap
   limits: lost-key
-  simulate: ci
 
 - name: the next section begins at once after a loss
   lock: redlock
@@ -111,7 +104,6 @@
   seed: 2
   violations: overlap
   limits: lost-key
-  simulate: ci
 
 - name: the key of an abandoned try stands in for a deleted one
   lock: redlock
@@ -128,7 +120,6 @@
   seed: 3
   violations: late-notice
   limits: lost-key
-  simulate: ci
 
 - name: only a minority hears the renewal
   lock: redlock
@@ -143,7 +134,6 @@
   violations: lost-update overlap stale-write
   limits: cut-off late-write no-fencing
   needs: cut-off/expiry
-  simulate: ci
 
 - name: a failover of all servers brings the client's previous key back
   lock: redlock
@@ -158,7 +148,6 @@
   violations: orphan
   limits: lost-key
   needs: lost-key/orphan
-  simulate: ci
 
 - name: renewals fail while most servers are down
   lock: redlock
@@ -172,7 +161,6 @@
   seed: 670047
   violations: aborted
   limits: cut-off
-  simulate: ci
 
 - name: fast clocks shorten the keys
   lock: redlock
@@ -189,7 +177,6 @@
   seed: 483305
   violations: overlap
   limits: clock-skew
-  simulate: ci
 
 - name: the keys vanish after most servers have confirmed a renewal
   lock: redlock
@@ -206,7 +193,6 @@
   seed: 566389
   violations: overlap stale-write
   limits: lost-key no-fencing
-  simulate: ci
 
 - name: one server fails before the others refuse a renewal
   lock: redlock
@@ -225,7 +211,6 @@
   seed: 320914
   violations: late-notice overlap
   limits: lost-key
-  simulate: ci
 
 - name: "a timer renews for a thread, and takes a free server"
   lock: redlock
@@ -240,7 +225,6 @@
     faults: [delete: {keys: all, server: any, at: 596ms}]
   seed: 51639
   in-version-4: {doubt: unknown}
-  simulate: ci
 
 - name: an acquire has several tries under way when a partition ends
   lock: redlock
@@ -257,7 +241,6 @@
   seed: 2
   violations: orphan
   limits: cut-off
-  simulate: ci
 
 - name: the clean-up of a try that never reached Redis is refused after the loss
   lock: redlock
@@ -272,7 +255,6 @@
   seed: 3
   violations: overlap
   limits: lost-key
-  simulate: ci
 
 - name: one key of the majority dates from a time of fast clocks
   lock: redlock
@@ -292,7 +274,6 @@
   seed: 252334
   violations: overlap
   limits: clock-skew
-  simulate: ci
 
 - name: "one server confirms a renewal, one refuses it, and one is silent"
   lock: redlock
@@ -310,7 +291,6 @@
   seed: 930821
   violations: late-notice
   limits: lost-key
-  simulate: ci
 
 - name: a fault answers each script with an error
   lock: redlock
@@ -332,7 +312,6 @@
   limits: cut-off
   doubt: unknown
   needs: cut-off/wait/2
-  simulate: ci
 
 - name: the key of the previous section is about to expire on one server
   lock: redlock
@@ -353,7 +332,6 @@
   violations: lost-update no-lease overlap stale-write
   limits: clock-skew lost-key no-fencing
   needs: lost-key/admission
-  simulate: ci
 
 - name: a key vanishes after its server has confirmed the renewal
   lock: redlock
@@ -372,7 +350,6 @@
   seed: 691442
   violations: lost-update overlap stale-write
   limits: lost-key no-fencing
-  simulate: ci
 
 - name: a restored key completes the majority during the release
   lock: redlock
@@ -393,7 +370,6 @@
   seed: 73944
   violations: false-release
   limits: lost-key
-  simulate: ci
 
 - name: the last request of the acquire completes the majority much later
   lock: redlock
@@ -414,7 +390,6 @@
   seed: 781819
   violations: late-notice lost-update overlap stale-write
   limits: late-write lost-key no-fencing
-  simulate: ci
 
 - name: the lock gives up long before its hung holder notices
   lock: redlock
@@ -434,7 +409,6 @@
   seed: 517980
   violations: aborted
   limits: cut-off
-  simulate: ci
 
 - name: a nested acquire takes the free key anew
   lock: redlock
@@ -455,7 +429,6 @@
   seed: 351686
   violations: lost-update overlap stale-write
   limits: clock-skew lost-key no-fencing
-  simulate: ci
 
 - name: a paused client never reads NOSCRIPT
   lock: redlock
@@ -477,7 +450,6 @@
   limits: cut-off
   doubt: unknown
   in-version-4: {violations: orphan, limits: lost-key, doubt: unknown}
-  simulate: ci
 
 - name: no majority has the renewed key at one time
   lock: redlock
@@ -499,7 +471,6 @@
   violations: overlap
   limits: lost-key
   doubt: unknown
-  simulate: ci
 
 - name: "the renewal is confirmed just in time, and a key must be put back"
   lock: redlock
@@ -519,7 +490,6 @@
     - clock-rate: {for: 9.291s, rate: 2, server: all, at: 3.762s}
     - reset: {server: majority, on: waiting, after: 1.026s}
   seed: 327134
-  simulate: ci
 
 - name: a holder has a minority until a held-back request arrives
   lock: redlock
@@ -539,7 +509,6 @@
   seed: 567770
   violations: late-notice
   limits: clock-skew
-  simulate: ci
 
 - name: a lock that cannot be entered twice refuses a nested acquire after the loss
   lock: redlock
@@ -558,7 +527,6 @@
   seed: 327775
   violations: overlap
   limits: lost-key
-  simulate: ci
 
 - name: "each renewal works, and each reply is lost"
   lock: redlock
@@ -579,7 +547,6 @@
   violations: late-notice lost-update overlap stale-write
   limits: cut-off late-write no-fencing
   in-version-4: {violations: late-notice, limits: cut-off late-write}
-  simulate: ci
 
 - name: a token gains a digit between two tries
   lock: redlock
@@ -600,7 +567,6 @@
   seed: 1306
   violations: late-notice overlap
   limits: clock-skew lost-key
-  simulate: ci
 
 - name: a failover brings back the keys of the previous section
   lock: redlock
@@ -620,7 +586,6 @@
   seed: 966116
   violations: late-notice overlap
   limits: lost-key paused-holder
-  simulate: ci
 
 - name: "one server loses the key after it has confirmed a renewal, and before the second does"
   lock: redlock
@@ -637,7 +602,6 @@
   seed: 1
   violations: late-notice
   limits: lost-key
-  simulate: ci
 
 - name: Redis closes the connections at every second command
   lock: redlock
@@ -654,4 +618,3 @@
   violations: stuck
   limits: cut-off
   doubt: unknown
-  simulate: ci

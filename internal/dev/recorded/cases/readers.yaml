@@ -2,35 +2,27 @@
 
 - lock: sorted-set
   scenario: readers-share
-  simulate: ci
 
 - lock: sorted-set
   scenario: read-write
-  simulate: ci
 
 - lock: sorted-set
   scenario: long-readers
-  simulate: ci
 
 - lock: sorted-set
   scenario: dead-reader
-  simulate: ci
 
 - lock: sorted-set-tries
   scenario: readers-share
-  simulate: ci
 
 - lock: sorted-set-tries
   scenario: read-write
-  simulate: ci
 
 - lock: sorted-set-tries
   scenario: long-readers
-  simulate: ci
 
 - lock: sorted-set-tries
   scenario: dead-reader
-  simulate: ci
 
 - lock: marks
   scenario: readers-share
@@ -174,4 +166,3 @@
 - lock: guarded
   scenario: readers-share
   doubt: does-not-apply
-  simulate: ci

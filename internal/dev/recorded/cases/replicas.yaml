@@ -3,12 +3,10 @@
 - name: a patient WAIT
   lock: patient/wait-10s
   scenario: failover
-  simulate: ci
 
 - name: a hasty WAIT
   lock: patient/wait-100ms
   scenario: failover
-  simulate: ci
 
 - name: a failed WAIT leaves its key
   lock: patient/wait-1s-no-undo
@@ -16,28 +14,23 @@
   violations: orphan
   defects: acquire-leaves-key
   fails: orphan
-  simulate: ci
 
 - name: a failed WAIT cleans up
   lock: patient/wait-1s
   scenario: replica-stall
-  simulate: ci
 
 - name: a WAIT outlasts the stall
   lock: patient/wait-1m
   scenario: replica-stall
-  simulate: ci
 
 - name: a WAIT in MULTI confirms nothing
   lock: third/wait-in-multi
   scenario: failover
   violations: late-notice lost-update overlap stale-write
   limits: lost-key no-fencing
-  simulate: ci
 
 - name: a WAIT in a script confirms nothing
   lock: third/wait-in-script
   scenario: failover
   violations: late-notice lost-update overlap stale-write
   limits: lost-key no-fencing
-  simulate: ci

@@ -119,30 +119,24 @@
   violations: stuck
   defects: no-expiry
   fails: stuck
-  simulate: ci
 
 - lock: counter/set
   scenario: crash
   violations: stuck
   defects: no-expiry
   fails: stuck
-  simulate: ci
 
 - lock: counter/one-expiry-for-all
   scenario: crash
   violations: stuck
   defects: no-expiry
   fails: stuck
-  simulate: ci
 
 - lock: counter-ok/two
   scenario: crash
-  simulate: ci
 
 - lock: counter-ok/three
   scenario: crash
-  simulate: ci
 
 - lock: counter-ok/five
   scenario: crash
-  simulate: ci

@@ -9,7 +9,6 @@
     think: 0s
   violations: stuck
   defects: long-backoff
-  simulate: ci
 
 - name: a waiter that never wakes
   lock: third/deadlocks
@@ -22,7 +21,6 @@
   violations: stuck
   defects: unexplained?long-backoff
   near-miss: cut-off/wait/2 lock-order/wait
-  simulate: ci
 
 - name: two keys in one order
   lock: third/sleeps-long
@@ -34,7 +32,6 @@
     client: {keys: 2}
   violations: stuck
   defects: long-backoff
-  simulate: ci
 
 - name: a quick network
   lock: third/renews-once
@@ -48,7 +45,6 @@
   violations: aborted
   defects: renewal-stops
   near-miss: fixed-lease/abort
-  simulate: ci
 
 - name: a slower network
   lock: third/renews-once
@@ -62,7 +58,6 @@
   violations: aborted
   defects: renewal-stops
   near-miss: slow-network/abort
-  simulate: ci
 
 - name: a renewal on its way
   lock: third/none
@@ -76,7 +71,6 @@
   violations: orphan
   limits: early-close
   needs: early-close/orphan
-  simulate: ci
 
 - name: a clean-up just ahead
   lock: half/none
@@ -91,7 +85,6 @@
   limits: late-request
   doubt: unknown
   needs: late-request/orphan
-  simulate: ci
 
 - name: a clean-up for one lease
   lock: half/undoes-for-one-lease
@@ -104,7 +97,6 @@
     faults: [partition: {client: all, for: 50s, on: entered, after: 1s}]
   violations: orphan
   limits: late-request
-  simulate: ci
 
 - name: a release under the context of the caller
   lock: third/deletes-under-context
@@ -116,7 +108,6 @@
     work: 1s
   violations: orphan
   defects: release-under-ended-context
-  simulate: ci
 
 - name: an error that passes for a refusal
   lock: third/hides-errors
@@ -127,7 +118,6 @@
     work: 1s
   violations: orphan
   defects: acquire-leaves-key?acquire-not-idempotent
-  simulate: ci
 
 - name: a retaken key and no release
   lock: third/retakes-then-resigns
@@ -140,7 +130,6 @@
   defects: renewal-retakes-key
   limits: lost-key
   near-miss: early-close/orphan forbidden-command/orphan late-request/orphan/2 lock-order/orphan lost-key/orphan
-  simulate: ci
 
 - name: a release that is never sent
   lock: third/releases-from-renewer
@@ -152,7 +141,6 @@
     faults: [refuse: {error: BUSY, for: 1s, at: 9500ms}]
   violations: orphan
   defects: release-leaves-key
-  simulate: ci
 
 - name: a refused release in the background
   lock: third/releases-from-renewer
@@ -164,7 +152,6 @@
     faults: [refuse: {error: BUSY, for: 1s, on: releasing}]
   violations: orphan
   defects: release-not-retried
-  simulate: ci
 
 - name: an expiry in a second command
   lock: third/expires-after-set
@@ -178,7 +165,6 @@
   defects: no-expiry
   limits: cut-off
   near-miss: late-request/renewal
-  simulate: ci
 
 - name: one goroutine sends all
   lock: third/deletes-through-one-goroutine
@@ -190,4 +176,3 @@
   violations: false-release foreign-release late-notice lost-update overlap stale-write
   defects: unchecked-release
   limits: lost-key no-fencing
-  simulate: ci

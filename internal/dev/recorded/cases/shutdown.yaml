@@ -4,21 +4,18 @@
   scenario: shutdown
   violations: late-notice overlap
   defects: close-frees-key
-  simulate: ci
 
 - lock: close-frees
   scenario: early-close
   violations: late-notice lost-update overlap stale-write
   defects: close-frees-key
   limits: no-fencing
-  simulate: ci
 
 - lock: close-tells-and-frees
   scenario: shutdown
   violations: aborted overlap
   defects: close-frees-key
   limits: early-close
-  simulate: ci
 
 - lock: close-frees-unwatched
   scenario: shutdown
@@ -26,104 +23,86 @@
   defects: close-frees-key
   limits: early-close
   near-miss: clock-skew/earlyEnd lost-key/earlyEnd
-  simulate: ci
 
 - lock: cancel-frees
   scenario: shutdown
   violations: aborted overlap
   defects: close-frees-key
   limits: early-close
-  simulate: ci
 
 - lock: cancel-tells
   scenario: shutdown
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: close-tells
   scenario: shutdown
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: close-waits
   scenario: shutdown
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: close-waits
   scenario: early-close
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: close-hangs
   scenario: shutdown
   violations: blocked
   defects: ignores-context
-  simulate: ci
 
 - lock: drains-unrenewed
   scenario: drain
   violations: aborted
   defects: renewal-stops
   near-miss: cap/abort early-close/abort
-  simulate: ci
 
 - lock: drains-unrenewed
   scenario: shutdown
-  simulate: ci
 
 - lock: drains
   scenario: drain
-  simulate: ci
 
 - lock: drains-to-its-cap
   scenario: drain
   violations: aborted
   limits: cap early-close
-  simulate: ci
 
 - lock: drains-for-a-while
   scenario: drain
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: close-lets-lapse
   scenario: drain
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: renews-under-job
   scenario: drain
   violations: late-notice lost-update overlap stale-write
   limits: early-close no-fencing
   needs: early-close/stay
-  simulate: ci
 
 - lock: close-tells
   scenario: drain
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: close-waits
   scenario: drain
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: cancel-tells
   scenario: drain
   violations: aborted
   limits: early-close
-  simulate: ci
 
 - lock: guarded
   scenario: shutdown
   doubt: does-not-apply
-  simulate: ci

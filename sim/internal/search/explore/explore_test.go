@@ -24,17 +24,18 @@ var (
 // Each planted mistake shows as a breach of the right property, under every fault at once: one that no
 // limit explains, and that the planted lock does not show without its flaw.
 func TestFindsPlantedMistakes(t *testing.T) {
-	onEachPush := []string{entersOnSignal, "fencing/plain-delete", "fencing/renews-by-delete-and-set"}
-	for _, f := range flaws {
+	quick := slices.DeleteFunc(slices.Clone(flaws), func(f flaw) bool {
+		return !slices.Contains([]string{entersOnSignal, "fencing/plain-delete", "fencing/renews-by-delete-and-set"}, f.lock)
+	})
+	some := testneeds.Size(testneeds.AllInCI(t, len(quick), quick), testneeds.Sample(t, len(flaws), flaws))
+	if *atMost > 0 {
+		some = flaws
+	}
+	for _, f := range some {
 		t.Run(f.lock, func(t *testing.T) {
 			if *atMost > 0 {
 				measure(t, f)
 				return
-			}
-			if !slices.Contains(onEachPush, f.lock) {
-				testneeds.Nightly(t)
-			} else if f.lock != onEachPush[0] {
-				testneeds.InCI(t)
 			}
 			if found := hunt(t, f, Search{Seed: 1, Runs: 3000}); found == nil {
 				t.Errorf("%s was not distinguished from a sound lock", f.lock)
@@ -110,7 +111,7 @@ func shows(t *testing.T, s *search, f flaw, r *run) bool {
 }
 
 func TestASearchDoesNotDependOnTheNumberOfProcesses(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	var got [2]Result
 	for i := range got {
 		o := Search{Seed: 1, Runs: 2 * window, Faults: []string{"pause"}, Pool: pool.Options{Procs: 1 + 2*i}}

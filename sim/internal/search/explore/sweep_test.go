@@ -99,7 +99,7 @@ func TestSweepEndsWithALivelock(t *testing.T) {
 }
 
 func TestSweepEndsWithAFlood(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	r, sweep := swept(t, tinySweep(t, floodsAfterError))
 	if said := wording.SweepText(sweep); r.Verdict == results.Pass || !strings.Contains(said, "commands without end") || sweep.Singles()[results.SweptNotReached] == 0 {
 		t.Errorf("%s: %s", r.Verdict, said)
@@ -173,10 +173,10 @@ func TestAnInterruptedSweepKeepsWhatIsDone(t *testing.T) {
 }
 
 func TestOurLocksPassEverySingleFault(t *testing.T) {
-	testneeds.Nightly(t)
-	for _, lock := range []string{"guarded", "fenced", "fair", "redlock"} {
+	testneeds.InCI(t)
+	for _, lock := range testneeds.Size([]string{"fenced"}, testneeds.Sample(t, 4, []string{"guarded", "fenced", "fair", "redlock"})) {
 		s := tinySweep(t, lock)
-		s.Workloads = nil
+		s.First, s.Workloads = testneeds.FirstSeed(), testneeds.Size(s.Workloads, nil)
 		r, sweep := swept(t, s)
 		t.Logf("%s: %s", lock, wording.SweepText(sweep))
 		if r.Verdict != results.Pass || sweep.Singles()[results.SweptUnknown] > 0 {
@@ -186,13 +186,14 @@ func TestOurLocksPassEverySingleFault(t *testing.T) {
 }
 
 func TestOurLocksPassEveryPairOfFaults(t *testing.T) {
-	testneeds.Nightly(t)
-	for _, lock := range []string{"guarded", "fenced", "fair"} {
+	testneeds.InCI(t)
+	for _, lock := range testneeds.Sample(t, 3, []string{"guarded", "fenced", "fair"}) {
 		s := tinySweep(t, lock)
-		s.Pairs = true
+		s.Pairs, s.First = true, testneeds.FirstSeed()
+		s.Shard = testneeds.Size(shard.Shard{Number: 1, Of: 40}, shard.Shard{})
 		r, sweep := swept(t, s)
 		t.Logf("%s: %s", lock, wording.SweepText(sweep))
-		if p := sweep.Pairs; r.Verdict != results.Pass || p.Done < p.Firsts || p.Firsts == 0 {
+		if p := sweep.Pairs; r.Verdict != results.Pass || p.Done < p.Firsts/max(s.Shard.Of, 1) || p.Done == 0 {
 			t.Errorf("%s: %s: %+v", lock, r.Verdict, r.Defects)
 		}
 	}

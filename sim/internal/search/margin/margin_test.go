@@ -71,15 +71,15 @@ func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
 
 // Seeds that the search never saw find no failure at its safe value.
 func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
-	testneeds.Nightly(t)
-	for _, tt := range []struct {
+	testneeds.InCI(t)
+	for _, tt := range testneeds.Sample(t, 3, []struct {
 		scenario, lock string
 		vary           Range
 	}{
 		{"partition", "watchdog", Range{"partition.for", "", "60s"}},
 		{"gc-pause", "guarded", Range{"pause.for", "", "60s"}},
 		{"gc-pause", "fenced", Range{"lease", "10s", "120s"}},
-	} {
+	}) {
 		t.Run(tt.vary.Name, func(t *testing.T) {
 			f := search(t, tt.scenario, tt.lock, tt.vary)
 			f.Runs = 10 // the default of the command line
@@ -95,7 +95,8 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			fresh := runner.Plan{Scenarios: []runner.Input{in}, First: 1_000_001, Count: 1000}
+			seeds := testneeds.Seeds(10, 1000)
+			fresh := runner.Plan{Scenarios: []runner.Input{in}, First: 1_000_000 + seeds[0], Count: len(seeds)}
 			fresh.Strategies = func(*scenarios.Scenario) []string { return f.Strategies }
 			r, err := runner.Run(t.Context(), fresh, runner.Options{})
 			if err != nil {

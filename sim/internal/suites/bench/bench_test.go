@@ -31,7 +31,7 @@ var (
 // It is a test and not a benchmark because only a test can open a bubble. It
 // fails where the two sides sent different commands and so are not comparable.
 func TestHarnessAgainstBareLoop(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	s, err := scenarios.Load(*scenario)
 	if err != nil {
 		t.Fatal(err)

@@ -62,7 +62,7 @@ var growths = []struct {
 // TestGrowth prints by which power time and memory grow. Above 1 for each step, something is
 // worse than linear; contention itself makes more steps. It fails only if nothing can be measured.
 func TestGrowth(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	h := bubble.In(t)
 	t.Logf("%-20s %-10s %8s %8s %8s %14s %16s", "grows", "from…to", "steps", "time", "memory", "time per step", "memory per step")
 	for _, g := range growths {

@@ -71,7 +71,7 @@ func drawAny(n int) trial { return draw(n, allFaults) }
 
 func TestLimitNeedsItsFault(t *testing.T) {
 	testneeds.InCI(t)
-	forTrials(t, fixedTrials, testneeds.Size(12, 1000), drawAny, func(t *testing.T, plain trial) {
+	forTrials(t, fixedTrials, drawAny, func(t *testing.T, plain trial) {
 		variants := []trial{plain}
 		for _, a := range additions {
 			variants = append(variants, plain)
@@ -110,7 +110,7 @@ func excusedAnew(before, after []check.Violation, related []string) (property st
 
 func TestAdditionExcusesNoDefect(t *testing.T) {
 	testneeds.InCI(t)
-	forTrials(t, fixedTrials, testneeds.Size(12, 1000), drawAny, func(t *testing.T, plain trial) {
+	forTrials(t, fixedTrials, drawAny, func(t *testing.T, plain trial) {
 		before := map[uint64][]check.Violation{}
 		for _, a := range additions {
 			harder := plain
@@ -139,7 +139,7 @@ func TestAdditionExcusesNoDefect(t *testing.T) {
 
 func TestDefectsAreTheSameAtAnyLease(t *testing.T) {
 	drawScalable := func(n int) trial { return draw(n, leaseFaults) }
-	forTrials(t, fixedTrials, testneeds.Size(12, 1000), drawScalable, func(t *testing.T, usual trial) {
+	forTrials(t, fixedTrials, drawScalable, func(t *testing.T, usual trial) {
 		usual.lease = 30 * time.Second
 		for _, lease := range []time.Duration{3 * time.Second, 5 * time.Minute} {
 			scaled := usual

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -82,9 +83,9 @@ func causes(all []check.Violation, limits bool) (names []string) {
 func limitsOf(all []check.Violation) []string  { return causes(all, true) }
 func defectsOf(all []check.Violation) []string { return causes(all, false) }
 
-// forTrials runs a subtest for each fixed trial, and for n drawn ones. It fails if more than half
+// forTrials runs a subtest for each fixed trial, and for drawn ones. It fails if more than half
 // of them skip, because the test would then show little.
-func forTrials(t *testing.T, fixed map[string]trial, n int, draw func(int) trial, test func(*testing.T, trial)) {
+func forTrials(t *testing.T, fixed map[string]trial, draw func(int) trial, test func(*testing.T, trial)) {
 	t.Helper()
 	ran, skipped := 0, 0
 	run := func(name string, c trial) {
@@ -100,8 +101,9 @@ func forTrials(t *testing.T, fixed map[string]trial, n int, draw func(int) trial
 	for name, c := range fixed {
 		run(name, c)
 	}
-	for i := range n {
-		run(fmt.Sprint(i), draw(i))
+	for _, seed := range testneeds.Seeds(12, 1000) {
+		n := int(seed - 1)
+		run(fmt.Sprint(n), draw(n))
 	}
 	if 2*skipped > ran {
 		t.Errorf("%d of %d trials were too little evidence", skipped, ran)

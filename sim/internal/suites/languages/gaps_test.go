@@ -49,7 +49,7 @@ func (s statement) adapter(t *testing.T) string {
 
 func eachStatement(t *testing.T, all []statement, test func(*testing.T, statement)) {
 	t.Helper()
-	for _, s := range testneeds.Sample(t, len(all), all) {
+	for _, s := range testneeds.AllInCI(t, len(all), all) {
 		t.Run(s.language+" "+s.code, func(t *testing.T) {
 			t.Parallel()
 			test(t, s)
@@ -71,7 +71,7 @@ func TestWhatIsNotSimulatedIsUnknown(t *testing.T) {
 }
 
 func TestAStallIsUnknown(t *testing.T) {
-	testneeds.Nightly(t) // each takes seconds to see
+	testneeds.InCI(t) // each takes seconds to see
 	eachStatement(t, []statement{
 		{".py", `while True: pass`, "a loop that never waits"},
 		{".py", `raw = _thread.allocate_lock(); raw.acquire(); raw.acquire()`, "a wait in native code"},
@@ -118,7 +118,7 @@ func TestEachClientHasItsOwnModules(t *testing.T) {
 }
 
 func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
-	for _, s := range testneeds.Sample(t, 4, []statement{
+	for _, s := range testneeds.AllInCI(t, 4, []statement{
 		{".py", "def make_lock(env:\n", "lock.py:1: SyntaxError"},
 		{".py", "import os\nimport missing_package\n", "lock.py:2: ModuleNotFoundError"},
 		{".py", "x = 1\n", "make_lock(env) is missing"},
@@ -144,7 +144,7 @@ func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
 }
 
 func TestTheStartersRun(t *testing.T) {
-	for _, name := range testneeds.Sample(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs"}) {
+	for _, name := range testneeds.AllInCI(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs"}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			need(t, name)

@@ -37,7 +37,7 @@ export default (env) => {
 
 func TestOptionalMethods(t *testing.T) {
 	const common = "summary: A case.\nclients: 2\nsections: 1\nlease: 3s\nthink: 0s\n"
-	for _, language := range testneeds.Sample(t, 2, []string{".py", ".mjs"}) {
+	for _, language := range testneeds.AllInCI(t, 2, []string{".py", ".mjs"}) {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			need(t, language)
@@ -63,7 +63,7 @@ func TestOptionalMethods(t *testing.T) {
 // By default, ioredis waits for as long as the connection to a hung primary lasts. The waiter is silent
 // meanwhile, but it does not back off.
 func TestARequestWithoutTimeoutIsNoBackoff(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	lock := filepath.Join(examples, "node", "libraries", "redlock.mjs")
 	need(t, lock)
 	o := simrun(t, lock, []string{"sweep-tiny-eval1-failover", "sweep-brisk-evalsha5-failover"}, "-seeds", "1")

@@ -80,21 +80,13 @@ func (m mistake) files() []string {
 	return []string{"wrong.py", "wrong_asyncio.py", "wrong.mjs"}
 }
 
-// onEachPush names the one file in which a mistake is also tried on a push.
-var onEachPush = map[string]string{"check-then-delete": "wrong.py", "panic": "wrong.mjs"}
-
 // Each mistake gets the verdict and the defects of its version in Go, and a line of the lock's own code.
 func TestMistakes(t *testing.T) {
-	for _, m := range mistakes {
+	for _, m := range testneeds.AllInCI(t, 6, mistakes) {
 		t.Run(m.defect, func(t *testing.T) {
 			t.Parallel()
-			files := m.files()
-			if file, listed := onEachPush[m.defect]; !listed {
-				testneeds.Nightly(t)
-			} else if !testneeds.IsNightly() {
-				need(t, file)
-				files = []string{file}
-			}
+			files := testneeds.Size(testneeds.Sample(t, 3, m.files()), m.files())
+			need(t, files[0])
 			scenario := []string{m.scenario}
 			if strings.Contains(m.scenario, ":") {
 				scenario[0] = writeFile(t, "case.yaml", "name: case\nsummary: A case.\n"+m.scenario)

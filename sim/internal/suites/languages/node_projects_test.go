@@ -150,7 +150,7 @@ fs.writeFileSync("lock.js.map", out.sourceMapText);`
 }
 
 func TestNestJSRunsUnedited(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.OnlyAtNight(t)
 	need(t, ".ts")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(testdata, "node", "nest"))); err != nil {

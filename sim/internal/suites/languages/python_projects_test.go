@@ -117,7 +117,7 @@ func TestThePythonShimBehavesAsTheInterpreter(t *testing.T) {
 }
 
 func TestPythonProjectsRunUnedited(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.OnlyAtNight(t)
 	need(t, ".py")
 	for dir, line := range map[string]string{
 		filepath.Join(examples, "django"):            "stock.py:11",
@@ -138,7 +138,10 @@ func TestPythonProjectsRunUnedited(t *testing.T) {
 			adapter := filepath.Join(dir, "lock.py")
 			simrun(t, adapter, []string{"crash"}, "-seed", "1").wantSound(t)
 			o := simrun(t, adapter, []string{"expiry"}, "-seed", "1")
-			if !slices.Contains(o.failing(), "no-renewal") || !strings.Contains(o.printed, line) {
+			atLine := func(d results.Defect) bool {
+				return d.Name == "no-renewal" && d.Fails && (strings.HasSuffix(d.CalledFrom, line) || strings.HasSuffix(d.Source, line))
+			}
+			if !slices.ContainsFunc(o.Defects, atLine) {
 				t.Errorf("want no-renewal, called from %s:\n%s", line, o.printed)
 			}
 		})

@@ -37,8 +37,8 @@ func forEach(t *testing.T, adapters []string, test func(t *testing.T, adapter st
 
 // The example locks pass the default test: all scenarios, and the sweep.
 func TestSoundLocks(t *testing.T) {
-	testneeds.Nightly(t)
-	forEach(t, soundLocks, func(t *testing.T, adapter string) {
+	testneeds.OnlyAtNight(t)
+	forEach(t, testneeds.Sample(t, len(soundLocks), soundLocks), func(t *testing.T, adapter string) {
 		got := simrun(t, adapter, []string{"all"})
 		got.wantSound(t)
 		if len(got.Sweeps) != 1 {
@@ -64,19 +64,16 @@ func TestStyles(t *testing.T) {
 	})
 }
 
-// A seed gives the same history twice in one interpreter. At night, it must also do so in a new one.
+// A seed gives the same history twice in one interpreter, and in a new one.
 func TestRunsRepeat(t *testing.T) {
 	testneeds.InCI(t)
-	scenarios, seeds := testneeds.Size(mixed[:2], mixed), testneeds.Size(1, 20)
+	scenarios, seeds := testneeds.Size(mixed[:2], mixed), len(testneeds.Seeds(1, 20))
 	forEach(t, testneeds.Size([]string{soundLocks[0], soundLocks[2]}, soundLocks), func(t *testing.T, adapter string) {
 		got := simrun(t, adapter, scenarios, "-seeds", strconv.Itoa(seeds), "-check-determinism", "100")
 		got.wantSound(t)
 		got.wantApplied(t)
 		if d, want := got.Determinism, len(scenarios)*seeds; d == nil || d.Runs != want || d.Differ > 0 {
 			t.Errorf("the repeats are %+v, want %d runs and no difference:\n%s", d, want, got.printed)
-		}
-		if !testneeds.IsNightly() {
-			return
 		}
 		for i, s := range got.Scenarios {
 			seed := strconv.FormatUint(s.Strategies[0].HistorySeed, 10)

@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	wideSeeds  = 10  // of a cell at night; "some" must show within them
+	wideSeeds  = 10  // of a cell at full size; "some" must show within them
 	knownSeeds = 100 // from which known.txt is written
 )
 
@@ -111,7 +111,7 @@ type cell struct {
 
 	seeds    map[uint64]bool   // that have run
 	shown    map[string]int    // property or observation → runs that showed it
-	breached map[string]uint64 // property → smallest seed that showed it
+	breached map[string]uint64 // property → smallest seed up to knownSeeds that showed it
 }
 
 func newCell(t *testing.T, s *scenarios.Scenario, st strategy.Strategy) *cell {
@@ -149,7 +149,7 @@ func (c *cell) run(seed uint64) engine.Outcome {
 	}
 	for _, v := range out.Report.Violations {
 		shown[v.Property] = true
-		if first := c.breached[v.Property]; first == 0 || seed < first {
+		if first := c.breached[v.Property]; seed <= knownSeeds && (first == 0 || seed < first) {
 			c.breached[v.Property] = seed
 		}
 	}
@@ -165,13 +165,19 @@ func (c *cell) runUpTo(last uint64) {
 	}
 }
 
-// runMore runs further seeds: many at night, and on a push only the seeds that "some" needs.
+func (c *cell) runAll(seeds []uint64) {
+	for _, seed := range seeds {
+		c.run(seed)
+	}
+}
+
+// runMore runs further seeds, and those that "some" needs.
 func (c *cell) runMore() {
 	if c.job.Strategy.OnRequest {
-		c.runUpTo(testneeds.Size[uint64](1, 3))
+		c.runAll(testneeds.Seeds(1, 3))
 		return
 	}
-	c.runUpTo(testneeds.Size[uint64](1, wideSeeds))
+	c.runAll(testneeds.Seeds(1, wideSeeds))
 	for what, want := range c.expected {
 		for seed := uint64(1); want == scenarios.Some && c.shown[what] == 0 && seed <= wideSeeds; seed++ {
 			c.run(seed)

@@ -73,9 +73,9 @@ func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {
 
 // A broken lock is told of its mistake first, and is given no repair that it already has.
 func TestDefectsNameTheMistake(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	children, broken, named := newPool(t), 0, 0
-	for _, c := range slices.DeleteFunc(allCells(), (*cell).sound) {
+	for _, c := range testneeds.Sample(t, 113, brokenCells()) {
 		t.Run(c.name(), func(t *testing.T) {
 			s, seeds := kit.Lock(c.name()), 1
 			r := playSeeds(t, children, s, seeds, played()...)
@@ -136,7 +136,7 @@ func (p pair) name() string { return p.style.Name + "/" + p.accepted.Name + "+" 
 // pairs draws 100 locks. Their two mistakes have no defect in common.
 func pairs() (all []pair) {
 	rng := engine.Generator(1, "pairs")
-	cells := slices.DeleteFunc(allCells(), (*cell).sound)
+	cells := brokenCells()
 	for len(all) < 100 {
 		a, b := cells[rng.IntN(len(cells))], cells[rng.IntN(len(cells))]
 		common := slices.ContainsFunc(strings.Fields(a.mistake.Defects), func(name string) bool { return explains(b.mistake, name) })
@@ -157,7 +157,7 @@ var masked = map[[2]string]string{
 func TestAcceptingHidesNothingElse(t *testing.T) {
 	testneeds.InCI(t)
 	children := newPool(t)
-	for _, p := range pairs()[:testneeds.Size(6, 100)] {
+	for _, p := range testneeds.Sample(t, 17, pairs()) {
 		t.Run(p.name(), func(t *testing.T) {
 			s := kit.Lock(p.name())
 			s.Accept = strings.Fields(p.accepted.Defects)

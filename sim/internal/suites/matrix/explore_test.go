@@ -13,7 +13,7 @@ import (
 
 // Searches drew these scenarios. Limits explain all that sound locks do in them.
 func TestExploreBlamesNoStyleForBadLuck(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	for name, scenario := range map[string]string{
 		"hash/none": "# seed 379687\nclients: 1\nlease: 1500ms\nwork: 1350ms..1650ms\n" +
 			"faults: [redis-restart: {data: lost, for: 4696ms, on: entered, after: 500ms}]",

@@ -48,8 +48,9 @@ func partsOf(l *forms.Lock) (names []string) {
 
 // The right forms together pass the default test: all scenarios, and the sweep.
 func TestSoundLock(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	scenarios := testneeds.Size([]string{"flash-sale", "renewal-fails-once"}, nil)
 	for name, lock := range map[string]string{"no-options": "forms/plain/right", "all-options": "forms/all/right"} {
-		t.Run(name, func(t *testing.T) { simtest.Test(t, simtest.Strategy(kit.Lock(lock))) })
+		t.Run(name, func(t *testing.T) { simtest.Test(t, simtest.Strategy(kit.Lock(lock)), scenarios...) })
 	}
 }

@@ -55,7 +55,7 @@ func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, name := range locks[:testneeds.Size(2, len(locks))] {
+		for _, name := range testneeds.Sample(t, 3, locks) {
 			verdict := func(in runner.Input) string {
 				r := judge(t, children, name, 1, in)
 				if r.Probed != nil && r.Probed.Pause > 0 { // its waiters rest only in the original, so a seed gives another run

@@ -36,19 +36,16 @@ var subtleDefects = map[string]string{
 	"exists-after-release": "", // no property covers a release that works and reports a failure
 }
 
-// A push tries one broken lock. A sound twin needs all scenarios and the sweep, so it runs only at night.
 func TestTheDefaultTestTellsEachPairApart(t *testing.T) {
 	testneeds.InCI(t)
-	for _, name := range testneeds.Size([]string{"late-watchdog"}, slices.Sorted(maps.Keys(subtle.Locks()))) {
-		if strings.HasSuffix(name, subtle.Sound) {
-			continue
-		}
+	broken := slices.DeleteFunc(slices.Sorted(maps.Keys(subtle.Locks())), func(name string) bool { return strings.HasSuffix(name, subtle.Sound) })
+	all := scenarios.Builtin()
+	forTwin := testneeds.Size(testneeds.Sample(t, 10, all), all)
+	for _, name := range testneeds.Size([]string{"late-watchdog"}, testneeds.Sample(t, len(broken), broken)) {
 		t.Run(name, func(t *testing.T) {
 			o, defect := runner.Options{Pool: newPool(t)}, subtleDefects[name]
-			wantDefect(t, playAll(t, o, kit.Lock(name), defect), defect)
-			if testneeds.IsNightly() {
-				wantPass(t, "the sound twin", playAll(t, o, kit.Lock(name+subtle.Sound), ""))
-			}
+			wantDefect(t, playAll(t, o, kit.Lock(name), defect, all, nil), defect)
+			wantPass(t, "the sound twin", playAll(t, o, kit.Lock(name+subtle.Sound), "", forTwin, workloads()))
 		})
 	}
 }
@@ -64,12 +61,12 @@ func play(t *testing.T, o runner.Options, s strategy.Strategy, first uint64, see
 	return r
 }
 
-// playAll plays what simtest.Test plays by default, with three seeds. It stops at the given defect,
-// because the runs of a broken lock can be long.
-func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string) results.Results {
+// playAll runs scenarios with three seeds, and then sweeps the workloads, or all if there are none. It stops
+// at the given defect, because the runs of a broken lock can be long.
+func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string, in []*scenarios.Scenario, workloads []string) results.Results {
 	t.Helper()
 	r := results.Results{Verdict: results.Pass}
-	for _, sc := range scenarios.Builtin() {
+	for _, sc := range in {
 		if !gotest.About(s, sc) {
 			continue
 		}
@@ -78,7 +75,7 @@ func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string) 
 			return r
 		}
 	}
-	swept, err := explore.Sweep{Strategy: s.Info(), Beside: r, Options: o}.Run(t.Context())
+	swept, err := explore.Sweep{Strategy: s.Info(), Workloads: workloads, Beside: r, Options: o}.Run(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

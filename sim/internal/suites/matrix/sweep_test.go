@@ -14,10 +14,13 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
+// workloads returns the workloads of a sweep: the smallest on a push, and all at night.
+func workloads() []string { return testneeds.Size([]string{"tiny"}, nil) }
+
 func TestSweepBlamesNoSoundStyle(t *testing.T) {
-	testneeds.Nightly(t)
-	for _, style := range kit.Styles {
-		s := explore.Sweep{Options: runner.Options{Options: pool.Options{Stateless: true}}}
+	testneeds.InCI(t)
+	for _, style := range testneeds.Sample(t, len(kit.Styles), kit.Styles) {
+		s := explore.Sweep{First: testneeds.FirstSeed(), Workloads: workloads(), Options: runner.Options{Options: pool.Options{Stateless: true}}}
 		s.Strategy, _ = strategy.LookupInfo(style.Name + "/none")
 		r, err := s.Run(t.Context())
 		if err != nil {

@@ -26,11 +26,7 @@ func withThreads(t *testing.T, in []*scenarios.Scenario) (all []*scenarios.Scena
 func TestThreadsGiveNoWrongName(t *testing.T) {
 	testneeds.InCI(t)
 	children, broken, named := newPool(t), 0, 0
-	cells := allCells()
-	for i, c := range cells {
-		if i%testneeds.Size(29, 1) != 0 {
-			continue
-		}
+	for _, c := range testneeds.Sample(t, 29, allCells()) {
 		t.Run(c.name(), func(t *testing.T) {
 			in := likelyScenarios(c.mistake)
 			if c.sound() {

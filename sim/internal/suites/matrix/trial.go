@@ -17,6 +17,7 @@ import (
 // trial judges cells as sim.Test would, but stops at the first fitting catch.
 type trial struct {
 	scenarios  []*scenarios.Scenario
+	firstSeed  uint64 // 0 means 1
 	seeds      int
 	soundSeeds int // if more than seeds, a sound lock must pass with this many too
 	procs      int
@@ -46,7 +47,7 @@ func (t *trial) judge(ctx context.Context, cells []*cell, done func(*cell)) erro
 	return nil
 }
 
-// round is one scenario with the seeds from 1 on.
+// round is one scenario with a number of seeds.
 type round struct {
 	scenario *scenarios.Scenario
 	seeds    int
@@ -92,7 +93,7 @@ func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 	}
 	plan := gotest.PlanFor(kit.Lock(names[0]), runner.Input{Scenario: r.scenario})
 	plan.Strategies = func(*scenarios.Scenario) []string { return names } // they share the child processes
-	plan.First, plan.Count = 1, r.seeds
+	plan.First, plan.Count = max(t.firstSeed, 1), r.seeds
 	got, err := runner.Run(ctx, plan, runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children})
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err

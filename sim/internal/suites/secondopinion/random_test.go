@@ -17,7 +17,8 @@ var histories = flag.Int("histories", testneeds.Size(2000, 30_000), "random hist
 // Random histories: clients take turns at random, and now and then something breaks.
 func TestRandomHistories(t *testing.T) {
 	var c comparison
-	for seed := range uint64(*histories) {
+	for i := range uint64(*histories) {
+		seed := testneeds.FirstSeed() - 1 + i
 		h, events := random(seed)
 		j := check.NewJudge(h)
 		historytest.Record(h, events, j.Event)

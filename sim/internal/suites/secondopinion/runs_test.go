@@ -40,7 +40,7 @@ func TestRuns(t *testing.T) {
 	var c comparison
 	for i := range *runs {
 		j := jobs[i*67%len(jobs)] // few runs see many scenarios and locks, too
-		j.Seed = uint64(1 + i/len(jobs))
+		j.Seed = testneeds.FirstSeed() + uint64(i/len(jobs))
 		out := virtual.Run(bubble.In(t), j)
 		if out.Report.Unsupported > 0 && slices.Contains(out.Header.Happens, required.Asked) {
 			continue // the lock cannot be asked, so package check leaves out the limits of leases

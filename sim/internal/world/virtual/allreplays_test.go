@@ -22,8 +22,8 @@ import (
 )
 
 var (
-	replaysInAll    = flag.Int("replays", testneeds.Size(40, 1000), "replays in all of TestReplays, which it spreads over all cells: 5000 take minutes")
-	replaysFromSeed = flag.Uint64("replay-seed", 2, "first seed of TestReplays, so that several processes can share the work: what locks leave behind makes a long one slow")
+	replaysInAll    = flag.Int("replays", len(testneeds.Seeds(40, 1000)), "replays in all of TestReplays, which it spreads over all cells: 5000 take minutes")
+	replaysFromSeed = flag.Uint64("replay-seed", testneeds.FirstSeed()+1, "first seed of TestReplays, so that several processes can share the work: what locks leave behind makes a long one slow")
 	replaysOf       = flag.String("replays-of", "", "the one scenario of TestReplays; all if it is empty")
 )
 

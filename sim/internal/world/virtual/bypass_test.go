@@ -21,7 +21,7 @@ import (
 // A developer's own Redis on the default port must not see a virtual run, even of a
 // lock that dials by itself; and a finding says that such a lock does.
 func TestRealRedisIsOutOfReach(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	real := miniredis.NewMiniRedis()
 	if err := real.StartAddr("127.0.0.1:6379"); err != nil {
 		if os.Getenv("SIMRUN_CI") != "" {

@@ -54,10 +54,11 @@ func TestCorrectLocksRaiseNoAlarm(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			traits := traitsOf(t, ownStrategy(tt.new()))
 			for _, s := range testneeds.AllInCI(t, 5, testneeds.Sample(t, 8, scenarios.Builtin())) {
-				for seed := range uint64(*correctSeeds) {
-					job := engine.Job{Scenario: s, Strategy: ownStrategy(tt.new()), Seed: seed + 1, Traits: traits}
+				for i := range uint64(*correctSeeds) {
+					seed := testneeds.FirstSeed() + i
+					job := engine.Job{Scenario: s, Strategy: ownStrategy(tt.new()), Seed: seed, Traits: traits}
 					for property, text := range unforgivenIn(t, job) {
-						t.Errorf("%s, seed %d: %s: %s", s.Name, seed+1, property, text)
+						t.Errorf("%s, seed %d: %s: %s", s.Name, seed, property, text)
 					}
 				}
 			}

@@ -53,7 +53,7 @@ var blockingLock = strategy.Strategy{Name: "waits by BLPOP", New: func(e strateg
 
 func TestABlockingLockReplays(t *testing.T) {
 	s := scenario(t, "name: x\nsummary: y\nclients: 8\nsections: 2\nwork: 100ms..1s")
-	for seed := range testneeds.Size[uint64](2, 100) {
+	for _, seed := range testneeds.Seeds(2, 100) {
 		j := engine.Job{Scenario: s, Strategy: blockingLock, Seed: seed + 1, Record: true}
 		first, _ := recorded(t, j)
 		if again, _ := recorded(t, j); !bytes.Equal(first, again) || !bytes.Contains(first, []byte("blpop")) {

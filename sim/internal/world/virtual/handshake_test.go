@@ -66,7 +66,7 @@ func TestATryOfThreeCommandsHoldsInCancelledAcquire(t *testing.T) {
 	}
 	job := engine.Job{Scenario: builtin(t, "cancelled-acquire"), Strategy: ownStrategy(threeTrips)}
 	job.Traits = traitsOf(t, job.Strategy)
-	for seed := range testneeds.Size[uint64](3, 30) {
+	for _, seed := range testneeds.Seeds(3, 30) {
 		job.Seed = seed + 1
 		if found := unforgivenIn(t, job); len(found) > 0 {
 			t.Errorf("seed %d: %v", seed+1, found)

@@ -13,8 +13,6 @@ import (
 // At night they get all cores, so that a history that depends on scheduling shows.
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(400)
-	if !testneeds.IsNightly() {
-		runtime.GOMAXPROCS(1)
-	}
+	runtime.GOMAXPROCS(testneeds.Size(1, runtime.NumCPU()))
 	os.Exit(m.Run())
 }

@@ -114,7 +114,7 @@ limit: 1m4s
 
 // Toxiproxy may go on holding what was in flight where partitions overlapped: no fault of the lock.
 func TestPartitionsThatOverlapAreNoLeak(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	noFindings(t, 3, "partition: {client: all, for: 5s, on: command, every: 3}", "watchdog")
 }
 
