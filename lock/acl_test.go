@@ -25,6 +25,7 @@ func newUser(t *testing.T, admin *redis.Client, name, rules string) *redis.Clien
 }
 
 func TestNarrowACLIsEnough(t *testing.T) {
+	t.Parallel()
 	for name, channels := range map[string]string{"polling": "", "listening": " +publish +subscribe &{sale}:wake:*"} {
 		for _, s := range []string{"fenced", "fair"} {
 			t.Run(name+"/"+s, func(t *testing.T) {

@@ -54,6 +54,7 @@ func startCluster(t *testing.T) []string {
 // Each client waits for locks on both nodes by its one subscription, which is at one of
 // them.
 func TestLocksInACluster(t *testing.T) {
+	t.Parallel()
 	addrs := startCluster(t)
 	for _, s := range renewed {
 		t.Run(s, func(t *testing.T) {
@@ -99,6 +100,7 @@ func TestLocksInACluster(t *testing.T) {
 
 // With routing by COMMAND INFO, go-redis refuses some pipelines.
 func TestClusterWithDynamicRouting(t *testing.T) {
+	t.Parallel()
 	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: startCluster(t)})
 	defer func() { _ = rdb.Close() }()
 	rdb.SetCommandInfoResolver(rdb.NewDynamicResolver())

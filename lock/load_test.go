@@ -16,6 +16,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -126,6 +127,7 @@ func soon(t *testing.T, limit time.Duration, what string, holds func() bool) {
 
 // The primary hangs with its connections open, or dies.
 func TestSentinelFailoverUnderLoad(t *testing.T) {
+	t.Parallel()
 	const lease, readTimeout, replacement = 10 * time.Second, 5 * time.Second, 6 * time.Second
 	for name, signal := range map[string]os.Signal{"hangs": syscall.SIGSTOP, "dies": syscall.SIGKILL} {
 		t.Run(name, func(t *testing.T) {
@@ -165,6 +167,7 @@ func TestSentinelFailoverUnderLoad(t *testing.T) {
 }
 
 func TestClusterReshardingUnderLoad(t *testing.T) {
+	t.Parallel()
 	addrs := startCluster(t)
 	connect := func() redis.UniversalClient {
 		rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: addrs})
@@ -174,7 +177,7 @@ func TestClusterReshardingUnderLoad(t *testing.T) {
 	from, to := redis.NewClient(&redis.Options{Addr: addrs[0]}), redis.NewClient(&redis.Options{Addr: addrs[1]})
 	defer func() { _, _ = from.Close(), to.Close() }()
 	busy := startLoad(t, time.Hour, connect)
-	for range 3 {
+	for range testneeds.Size(1, 3) {
 		for _, key := range loadKeys {
 			busy.awaitProgress(10, time.Minute)
 			if redis.HasErrorPrefix(from.Exists(t.Context(), key).Err(), "MOVED") {

@@ -26,6 +26,7 @@ const (
 // sentinels are real processes; the primary is killed while the lock is held, the
 // sentinels promote the replica, and the same lease is renewed and released there.
 func TestAHeldLockOutlivesASentinelFailover(t *testing.T) {
+	t.Parallel()
 	group := startSentinels(t)
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName:    sentinelMaster,

@@ -67,7 +67,7 @@ func TestCancelledRequestsLeaveNothing(t *testing.T) {
 			var requests sync.WaitGroup
 			for range 100 {
 				requests.Go(func() {
-					for range 100 {
+					for range testneeds.Size(10, 100) {
 						ctx, cancel := context.WithTimeout(t.Context(), rand.N(5*time.Millisecond))
 						_ = lock.Do(ctx, l, func(context.Context) error { cancel(); return nil })
 						cancel()

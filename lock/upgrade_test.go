@@ -67,6 +67,7 @@ func TestRollingUpgrade(t *testing.T) {
 
 // The released versions come from the repository's history.
 func TestAllVersionsShareAKey(t *testing.T) {
+	t.Parallel()
 	server, dir := startServer(t, testneeds.RedisServer(t)), t.TempDir()
 	for _, commit := range []string{"24929e4", "59c4a14", "7fe02201", "39674926"} {
 		archive, err := exec.Command("git", "-C", "..", "archive", "--format=zip", commit+":lock").Output()
@@ -89,7 +90,7 @@ func TestAllVersionsShareAKey(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, program, server.Options().Addr).CombinedOutput()
+	out, err := exec.CommandContext(ctx, program, server.Options().Addr, testneeds.Size("300", "10000")).CombinedOutput()
 	t.Logf("%s", out)
 	must(t, err)
 }

@@ -1,5 +1,6 @@
 // Program versions lets all released versions of package lock share a key while connections are reset.
-// TestAllVersionsShareAKey builds it beside copies of those versions. Its argument is the server.
+// TestAllVersionsShareAKey builds it beside copies of those versions. Its arguments are the server's
+// address, and the number of sections for each key.
 package main
 
 import (
@@ -10,6 +11,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,13 +28,16 @@ import (
 
 const (
 	versions = 5
-	sections = 10000
 	life     = 2 * time.Second // long enough for the hand-over of 59c4a14
 )
 
 func main() {
 	logging.Disable()
-	fenced, fair := &resource{}, &resource{}
+	sections, err := strconv.Atoi(os.Args[2])
+	if err != nil {
+		log.Fatal(err)
+	}
+	fenced, fair := &resource{left: sections}, &resource{left: sections}
 	for range 2 {
 		fenced.use(0, adapt(first.NewFenced(client(), "fenced", first.WithLease(life))))
 		fenced.use(1, adapt(second.NewFenced(client(), "fenced", second.WithLease(life))))
@@ -82,7 +87,7 @@ type resource struct {
 	mu    sync.Mutex
 	last  lease
 	done  [versions]int
-	total int
+	left  int // sections
 }
 
 func (r *resource) use(version int, acquire func() lease) {
@@ -110,8 +115,8 @@ func (r *resource) enter(version int, held lease) (more bool) {
 	}
 	r.last = held
 	r.done[version]++
-	r.total++
-	return r.total < sections
+	r.left--
+	return r.left > 0
 }
 
 func client() *redis.Client {
