@@ -47,6 +47,7 @@ func compare(t *testing.T, real server, d *dialect.Dialect, c script) (found []m
 }
 
 // Every difference from the three servers is known, and the page lists exactly those found.
+// The page depends on all cases, so this test takes no sample.
 func TestDifferential(t *testing.T) {
 	families := corpus(t)
 	seen, lacks := map[int][]string{}, map[string]bool{}

@@ -27,10 +27,10 @@ var recordedOf = dialect.Redis8
 // serversEnv lists the programs of the real servers, separated as in $PATH.
 const serversEnv = "SIMRUN_SERVERS"
 
-// findRedis returns the path of a real server.
+// findRedis returns the path of a real server of the dialect's release. Other releases answer differently.
 func findRedis(t *testing.T, d *dialect.Dialect) string {
 	t.Helper()
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	for _, path := range append(filepath.SplitList(os.Getenv(serversEnv)), "redis-server", "valkey-server") {
 		version, err := exec.Command(path, "--version").Output()
 		if err == nil && strings.HasPrefix(string(version), d.Product+" server v="+d.Release+".") {

@@ -29,15 +29,18 @@ const short = 400 * time.Millisecond
 // onBoth runs f with each strategy on a fresh server of each kind.
 func onBoth(t *testing.T, strategies []string, f func(l live)) {
 	t.Helper()
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
 	for _, s := range strategies {
 		t.Run("redis-server/"+s, func(t *testing.T) {
+			t.Parallel()
 			srv := startRedis(t, recordedOf)
 			f(live{t, s, func() *redis.Client {
 				return redis.NewClient(&redis.Options{Network: "unix", Addr: srv.socket})
 			}})
 		})
 		t.Run("miniredis/"+s, func(t *testing.T) {
+			t.Parallel()
 			srv := startMiniredis(t)
 			srv.SetRate(1)
 			f(live{t, s, func() *redis.Client {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
@@ -61,7 +62,7 @@ func startFakePrimary(t *testing.T, d *dialect.Dialect) primary {
 
 func (s *fakeServer) stall(*testing.T) (resume func()) { return s.Stall() }
 
-// onPrimaries runs f on each simulated server and, at night, on each real one.
+// onPrimaries runs f on each simulated server and on each real one.
 func onPrimaries(t *testing.T, f func(*testing.T, *dialect.Dialect, primary)) {
 	for _, d := range dialect.All {
 		t.Run("simulated/"+d.Name, func(t *testing.T) { f(t, d, startFakePrimary(t, d)) })
@@ -168,7 +169,7 @@ func TestWaitAfterEachCommand(t *testing.T) {
 				defer p.close()
 				return p.last(state, "b> "+command, "b> MULTI", "b> WAIT 1 0", "b> EXEC")
 			}
-			for _, command := range entries(t, "commands") {
+			for _, command := range testneeds.Sample(t, 7, entries(t, "commands")) {
 				for _, state := range states {
 					if d == dialect.Redis7 && state == "DEL k" && command == "SET k b PXAT 1" {
 						continue // as with WATCH, only this server counts a key that has expired at once
