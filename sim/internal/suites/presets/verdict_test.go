@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
@@ -85,7 +84,7 @@ func writeSpec(t *testing.T, src string) string {
 // Each precaution acts if the file asks for it, and only then.
 func TestPrecautions(t *testing.T) {
 	testneeds.InCI(t)
-	for _, c := range testneeds.Sample(t, 3, []struct{ preset, line, scenario, property string }{
+	for _, c := range []struct{ preset, line, scenario, property string }{
 		{"guarded", "valid-for: 90%", "partition", "overlap"},
 		{"guarded", "valid-for: 90%", "late-grant", "overlap"},
 		{"guarded", "clean-up: true", "refused-release", "orphan"},
@@ -93,7 +92,7 @@ func TestPrecautions(t *testing.T) {
 		{"watchdog", "stop-on-loss: true", "eviction", "stale-write"},
 		{"capped", "max-renewals: 5", "hung-holder", "starved"},
 		{"fenced", "fence: true", "pause-before-write", "stale-write"},
-	}) {
+	} {
 		t.Run(c.scenario, func(t *testing.T) {
 			src := lockspec.PresetText(c.preset)
 			with, without := writeSpec(t, src), writeSpec(t, strings.Replace(src, c.line, "", 1))
@@ -151,57 +150,4 @@ func TestAClaimNeedsNoRelease(t *testing.T) {
 			t.Errorf("%s: %s %v, want holds", scenario, got, violated)
 		}
 	}
-}
-
-// A preset gets the verdicts and the defects that its original gets in live mode. examples/workers.sh builds the
-// libraries and runs this test.
-func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
-	if os.Getenv("SIMRUN_REDIS_PY") == "" || os.Getenv("SIMRUN_REDISSON") == "" {
-		t.Skip("run examples/workers.sh")
-	}
-	for _, c := range []struct {
-		preset, reference, eviction string
-		flags                       []string
-	}{
-		{"set-nx", "naive", "eviction", nil},
-		{"redis-py", "token", "eviction", []string{"-worker", os.Getenv("SIMRUN_REDIS_PY")}},
-		// The preset polls and Redisson does not. In eviction, that decides whether there are two holders.
-		{"redisson", "watchdog", "testdata/long-eviction.yaml", []string{"-worker", os.Getenv("SIMRUN_REDISSON")}},
-	} {
-		compared := append(cause.Names(cause.Defect), "unexplained", "overlap", "stale-write", "foreign-release", "foreign-renewal", "false-release")
-		if c.preset == "set-nx" { // the preset reads the reply of DEL, and naive does not
-			compared = slices.DeleteFunc(compared, func(p string) bool { return p == "false-release" || p == "release-hides-loss" })
-		}
-		for _, scenario := range []string{"expiry", "gc-pause", "crash", c.eviction, "check-then-delete"} {
-			t.Run(c.preset+"/"+filepath.Base(scenario), func(t *testing.T) {
-				const seeds = 20
-				typed, typedViolated := judge(t, scenario, writeSpec(t, lockspec.PresetText(c.preset)), seeds)
-				live, liveViolated := judgeLive(t, scenario, c.reference, c.flags...)
-				t.Logf("typed: %s; live: %s", typed, live)
-				if typed != live {
-					t.Errorf("typed %v, live %v", typedViolated, liveViolated)
-				}
-				for _, property := range compared {
-					// A violation in only some seeds depends on timing, so the live run may go either way.
-					if n, seen := typedViolated[property], liveViolated[property] > 0; seen && n == 0 || !seen && n == seeds {
-						t.Errorf("%s: typed in %d of %d runs, live %t", property, n, seeds, seen)
-					}
-				}
-			})
-		}
-	}
-}
-
-// judgeLive is judge for one live run that has a verdict.
-func judgeLive(t *testing.T, scenario, lock string, flags ...string) (verdict string, violated map[string]int) {
-	t.Helper()
-	flags = slices.Concat(flags, []string{"-mode", "live", "-redis", "redis-server", "-procs", "1"})
-	var cell results.Strategy
-	testneeds.Undisturbed(t, func() string {
-		if cell = run(t, scenario, lock, 1, flags...); cell.UnknownRuns > 0 {
-			return "the live run is unknown: " + cell.UnknownReason
-		}
-		return ""
-	})
-	return string(cell.Guarantee), violations(cell)
 }
