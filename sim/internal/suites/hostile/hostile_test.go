@@ -146,8 +146,17 @@ var virtually = []harm{
 // Whatever a lock does is said of that lock alone: the others' results are there.
 func TestHostileLocksInVirtualTime(t *testing.T) {
 	quick := []string{"blocks-making", "exits", "forges", "guards-elsewhere", "panics-lease", "well-behaved"}
-	harms := slices.DeleteFunc(slices.Clone(virtually), func(h harm) bool { return !testneeds.IsNightly() && !slices.Contains(quick, h.lock) })
-	checkHarms(t, harms, "-seeds", "1", "-procs", "2")
+	harms := slices.DeleteFunc(slices.Clone(virtually), func(h harm) bool { return !testneeds.IsCI() && !slices.Contains(quick, h.lock) })
+	checkHarms(t, sampleSlow(t, harms, "ignores-signals", "loops-script", "stops"), "-seeds", "1", "-procs", "2")
+}
+
+// sampleSlow returns the harms with only a sample of the slow locks. Name no lock whose detail quotes a
+// sentence of simrun, or else a push may miss that the sentence has changed.
+func sampleSlow(t *testing.T, harms []harm, slow ...string) []harm {
+	kept := testneeds.Sample(t, len(slow), slow)
+	return slices.DeleteFunc(slices.Clone(harms), func(h harm) bool {
+		return slices.Contains(slow, h.lock) && !slices.Contains(kept, h.lock)
+	})
 }
 
 var live = []harm{
@@ -169,8 +178,10 @@ var live = []harm{
 }
 
 func TestHostileLocksLive(t *testing.T) {
-	testneeds.Nightly(t)
-	checkHarms(t, live, "-mode", "live", "-procs", "1", "-scale", "60")
+	testneeds.InCI(t)
+	t.Parallel()
+	harms := sampleSlow(t, live, "fills-redis-at-once", "forges", "loops-script", "needs-functions", "panics-hugely", "reads-input", "loops-calls")
+	checkHarms(t, harms, "-mode", "live", "-procs", "1", "-scale", "60")
 }
 
 // checkHarms runs all locks together. A lock whose run the machine disturbed runs again alone.

@@ -23,12 +23,13 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/cli"
 )
 
-var kills = flag.Int("kills", 2, "how many runs in virtual time, and live ones, have a process killed")
+var kills = flag.Int("kills", testneeds.Size(1, 2), "how many runs in virtual time, and live ones, have a process killed")
 
 // Whichever process of a run is killed, at whatever moment: the results are whole or absent,
 // no seed counts twice, what is missing is said, and nothing is left running.
 func TestKills(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
 	for world, w := range map[string]killed{
 		"virtual": {100, []string{"-procs", "2"}},
 		"live":    {2, []string{"-mode", "live", "-scale", "60"}},

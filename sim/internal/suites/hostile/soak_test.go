@@ -15,17 +15,18 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/cli"
 )
 
-var soak = flag.Duration("soak", 5*time.Second, "how long workers that misbehave at random are run")
+var soak = flag.Duration("soak", testneeds.Size(time.Second, 5*time.Second), "how long workers that misbehave at random are run")
 
 // Whatever workers do at random, simrun stays small, ends with a verdict, and leaves nothing.
 func TestSoak(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
 	exe, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	codes := map[int]int{}
-	for seed, begun := 1, time.Now(); time.Since(begun) < *soak; seed++ {
+	for seed, begun := testneeds.Seeds(1, 1)[0], time.Now(); time.Since(begun) < *soak; seed++ {
 		_, code, out := simrun(t, "-mode", "live", "-scale", "100", "-strategy", "naive", "-seeds", "3",
 			"-worker", shellquote.Join(exe, misbehaving, fmt.Sprint(seed)))
 		codes[code]++
