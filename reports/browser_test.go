@@ -107,18 +107,22 @@ func writeReport(t *testing.T, dir string, r Results) string {
 	return path
 }
 
-// allScenarios writes the page of -scenario all. At night it runs the scenarios. On a
-// push it combines their known results with toy histories, which is cheaper.
-func allScenarios(t *testing.T) string {
+// pageOfARun runs scenarios, and returns their page.
+func pageOfARun(t *testing.T) string {
 	dir := t.TempDir()
-	if testneeds.IsNightly() {
-		// Two seeds may miss an expected violation, so the exit code does not matter.
-		out, err := exec.Command("go", "run", "../cmd/simrun", "-q", "-scenario", "all", "-seeds", "2", "-out", dir).CombinedOutput()
-		if _, missing := Read(dir); missing != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		return filepath.Join(dir, ReportFile)
+	// A page is laid out for many scenarios if it has more than results.FewScenarios.
+	names := testneeds.Size("gc-pause,partition,expiry,crash,overrun,hung-holder,pause-before-write,failover,check-then-delete", "all")
+	// Two seeds may miss an expected violation, so the exit code does not matter.
+	out, err := exec.Command("go", "run", "../cmd/simrun", "-q", "-scenario", names, "-seeds", "2", "-out", dir).CombinedOutput()
+	if _, missing := Read(dir); missing != nil {
+		t.Fatalf("%v: %s", err, out)
 	}
+	return filepath.Join(dir, ReportFile)
+}
+
+// pageOfKnownResults writes the page of -scenario all from known results and toy histories, which costs little.
+func pageOfKnownResults(t *testing.T) string {
+	dir := t.TempDir()
 	r := reporttest.Results(t, dir, "gc-pause")
 	toys := r.Scenarios[0].Strategies
 	r.Scenarios = nil
@@ -143,7 +147,12 @@ func allScenarios(t *testing.T) string {
 // The page of all scenarios loads small, shows a violation first, and builds the rest on demand.
 func TestAllScenariosInBrowser(t *testing.T) {
 	testneeds.InCI(t)
-	browse(t, allScenarios(t), 1400, func(ctx context.Context) {
+	t.Run("known results", func(t *testing.T) { checkPageOfScenarios(t, pageOfKnownResults(t)) })
+	t.Run("a run", func(t *testing.T) { checkPageOfScenarios(t, pageOfARun(t)) })
+}
+
+func checkPageOfScenarios(t *testing.T, path string) {
+	browse(t, path, 1400, func(ctx context.Context) {
 		atMost := func(what string, most int, script string) {
 			t.Helper()
 			got := get(t, ctx, chromedp.Evaluate[int](script))

@@ -238,14 +238,11 @@ func TestReportSize(t *testing.T) {
 	}{
 		{"expiry", 1, 1500, 1 << 20},
 		{"one with long runs", 1, 6000, 1 << 20},
-		{"all", 14, 1500, 5 << 20},
+		{"all", testneeds.Size(3, 14), 1500, testneeds.Size(3, 14) * (5 << 20) / 14},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			switch tc.name {
-			case "one with long runs":
+			if tc.name != "expiry" {
 				testneeds.InCI(t)
-			case "all":
-				testneeds.Nightly(t)
 			}
 			dir := t.TempDir()
 			var names []string

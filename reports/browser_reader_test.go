@@ -25,7 +25,7 @@ var lookScript string
 // TestPagesAreAccessible looks at every kind of page, in light and dark, wide and
 // narrow, with everything unfolded.
 func TestPagesAreAccessible(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	root := t.TempDir()
 	one, many := filepath.Join(root, "sim"), filepath.Join(root, "live")
 	if _, err := Write(one, reporttest.WithMisfits(t, one, "gc-pause")); err != nil {
@@ -61,7 +61,7 @@ func TestPagesAreAccessible(t *testing.T) {
 // TestFilterInBrowser searches as a reader does, finds nothing, and finds the same
 // again after a reload.
 func TestFilterInBrowser(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.WithMisfits(t, dir, "expiry", "gc-pause"))
 	browse(t, path, 1400, func(ctx context.Context) {
@@ -115,7 +115,7 @@ func TestFilterInBrowser(t *testing.T) {
 
 // TestTappedStepShowsItsMoment taps the steps of a violation on a telephone.
 func TestTappedStepShowsItsMoment(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.Results(t, dir, "expiry"))
 	browse(t, path, 400, func(ctx context.Context) {
@@ -144,7 +144,7 @@ func TestTappedStepShowsItsMoment(t *testing.T) {
 
 // TestPrintIsWhole prints, and then finds the page as it was.
 func TestPrintIsWhole(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.Results(t, dir, "expiry", "gc-pause"))
 	browse(t, path, 1400, func(ctx context.Context) {
@@ -179,7 +179,7 @@ func TestPrintIsWhole(t *testing.T) {
 // step that tells the violation, finds its event, goes back from an event to
 // its step, and zooms.
 func TestTimelineInBrowser(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	r := reporttest.Results(t, dir, "gc-pause")
 	path := writeReport(t, dir, r)
@@ -211,7 +211,7 @@ func TestTimelineInBrowser(t *testing.T) {
 // TestReportOnTelephone goes from event to event with the arrow keys, in a
 // report of many scenarios, and follows a link into a folded one.
 func TestReportOnTelephone(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.WithMisfits(t, dir, "expiry", "gc-pause"))
 	browse(t, path, 400, func(ctx context.Context) {
