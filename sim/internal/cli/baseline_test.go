@@ -31,24 +31,25 @@ func TestBaselineTellsWorseFromHarmless(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
-	scenarios := testneeds.Size("partition", "partition,gc-pause,clock-jump")
-	run := func(t *testing.T, lock, args string) (string, int) {
+	const few, all = "partition", "partition,gc-pause,clock-jump"
+	run := func(t *testing.T, scenarios, lock, args string) (string, int) {
 		if err := os.WriteFile(filepath.Join(dir, "lock.yaml"), []byte(lock), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		return outputOf(t, dir, scenarios+" -strategy lock.yaml -q -no-png -procs 1 "+args)
 	}
-	if out, code := run(t, baselineLock, "-seeds 20 -out old"); code > ExitFail {
-		t.Fatal(out)
+	for _, scenarios := range testneeds.Size([]string{few, all}, []string{all}) {
+		if out, code := run(t, scenarios, baselineLock, "-seeds 20 -out old/"+scenarios); code > ExitFail {
+			t.Fatal(out)
+		}
 	}
-	for i, tt := range []struct {
+	for _, tt := range []struct {
 		name, old, edit string
 		seeds           int
 		worse           string // the count that must be printed; empty for a harmless edit
 	}{
 		{"renews too late", "1/3", "40s", 20, "overlap"},
 		{"retries sooner", "500ms", "400ms", 20, ""},
-
 		{"works on after a loss", "stop-on-loss: true", "stop-on-loss: false", 20, "lost-update"},
 		{"deletes any key", "TOKEN ~= redis.call('GET', KEY)", "false", 20, "foreign-release"},
 		{"renews any key", "redis.call('GET', KEY) ~= TOKEN", "false", 20, "lost-update"},
@@ -70,13 +71,15 @@ func TestBaselineTellsWorseFromHarmless(t *testing.T) {
 		{"more seeds", "", "", 60, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if i >= 2 {
-				testneeds.Nightly(t)
-			}
 			if !strings.Contains(baselineLock, tt.old) {
 				t.Fatalf("the lock has no %q", tt.old)
 			}
-			out, code := run(t, strings.Replace(baselineLock, tt.old, tt.edit, 1), fmt.Sprintf("-seeds %d -out new -baseline old", tt.seeds))
+			scenarios := testneeds.Size(few, all)
+			if tt.name == "takes a short lease" { // it is no worse in a partition
+				scenarios = all
+			}
+			args := fmt.Sprintf("-seeds %d -out new/%s -baseline old/%[2]s", tt.seeds, scenarios)
+			out, code := run(t, scenarios, strings.Replace(baselineLock, tt.old, tt.edit, 1), args)
 			want, printed := ExitPass, `\bold\b`
 			if tt.worse != "" {
 				want, printed = ExitFail, ` `+tt.worse+` \d+ → \d+`

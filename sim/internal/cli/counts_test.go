@@ -38,19 +38,24 @@ func outputOf(t *testing.T, dir, args string) (string, int) {
 	return string(out), cmd.ProcessState.ExitCode()
 }
 
+// liveComparison returns a sample of [Comparison] in live mode. It always has expiry, where naive loses updates.
+func liveComparison(t *testing.T) string {
+	names, locks, _ := strings.Cut(strings.TrimPrefix(Comparison, "expiry,"), " -strategy ")
+	others := strings.Split(names, ",")
+	return "expiry," + strings.Join(testneeds.Sample(t, len(others), others), ",") + " -mode live -strategy " + testneeds.Size("naive -scale 60", locks)
+}
+
 // The terminal, the page and the chart have the counts of results.json.
 func TestCountsAreShown(t *testing.T) {
 	t.Parallel()
 	for name, args := range map[string]string{
 		"expiry":          "-scenario expiry -strategy naive,fenced -seeds 2",
 		"comparison":      testneeds.Size("expiry,hung-holder,pause-before-write,partition -strategy naive,capped", Comparison) + " -seeds 2",
-		"live-expiry":     "-scenario expiry -mode live",
-		"live-comparison": Comparison + " -mode live",
+		"live-expiry":     "-scenario expiry -mode live" + testneeds.Size(" -strategy naive -scale 60", ""),
+		"live-comparison": liveComparison(t),
 	} {
 		t.Run(name, func(t *testing.T) {
-			if strings.HasPrefix(name, "live") {
-				testneeds.Nightly(t)
-			} else if name == "comparison" {
+			if name != "expiry" {
 				testneeds.InCI(t)
 			}
 			dir, terminal, r := runWithLostUpdates(t, args)

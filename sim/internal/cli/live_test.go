@@ -6,28 +6,34 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
-// TestLive is the one live run of every push.
+// TestLive is the one live run of a plain go test.
 func TestLive(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "testdata/live")
 }
 
 func TestLiveFaultsAndBothModes(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	t.Parallel()
-	runScripts(t, "testdata/live-nightly")
+	runScripts(t, "testdata/live-faults")
 }
 
 func TestLiveOnARealServer(t *testing.T) {
-	testneeds.Nightly(t)
-	t.Parallel()
 	testneeds.RedisServer(t)
+	t.Parallel()
 	runScripts(t, "testdata/live-redis")
 }
 
 func TestLiveWithAWorkerInPython(t *testing.T) {
-	testneeds.Nightly(t)
-	t.Parallel()
 	testneeds.Python(t)
+	t.Parallel()
 	runScripts(t, "testdata/live-python")
+}
+
+// These runs are repeated at slower scales, which takes minutes.
+func TestLiveWithAClientThatRetries(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	testneeds.Python(t)
+	t.Parallel()
+	runScripts(t, "testdata/live-minutes")
 }

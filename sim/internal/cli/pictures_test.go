@@ -21,23 +21,25 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, tt := range []struct {
-		name, file, args string
-		slow             bool
-	}{
-		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1", false},
-		{"violations", "violations.png", cli.Comparison + " -seeds 20", true},
-		{"curves", "curves.png", "curves", true},
-		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1", true},
-		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50", true},
-		{"heatmap", "heatmap.png", "-scenario all -seeds 20", true},
-		{"sweep", "sweep.png", "explore -strategy token -sweep 1", true},
-		{"margin", "margin.png", "margin -scenario partition -vary partition.for -to 60s -seeds 10", true},
-		{"margin-map", "margin.png", "margin -scenario gc-pause -vary pause.for,lease -from 0s,10s -to 60s,60s -strategy naive,fenced -seeds 5", true},
-	} {
+	type picture struct{ name, file, args string }
+	ofOneRun := []picture{
+		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1"},
+		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1"},
+	}
+	// A picture has only one size, and these take hundreds or thousands of runs.
+	ofManyRuns := []picture{
+		{"violations", "violations.png", cli.Comparison + " -seeds 20"},
+		{"curves", "curves.png", "curves"},
+		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50"},
+		{"heatmap", "heatmap.png", "-scenario all -seeds 20"},
+		{"sweep", "sweep.png", "explore -strategy token -sweep 1"},
+		{"margin", "margin.png", "margin -scenario partition -vary partition.for -to 60s -seeds 10"},
+		{"margin-map", "margin.png", "margin -scenario gc-pause -vary pause.for,lease -from 0s,10s -to 60s,60s -strategy naive,fenced -seeds 5"},
+	}
+	for _, tt := range append(ofOneRun, testneeds.Size(nil, testneeds.Sample(t, len(ofManyRuns), ofManyRuns))...) {
 		t.Run(tt.name, func(t *testing.T) {
-			if tt.slow {
-				testneeds.Nightly(t)
+			if tt.name != "expiry" {
+				testneeds.InCI(t)
 			}
 			cmd := &exec.Cmd{Path: exe, Args: strings.Fields("simrun " + tt.args), Dir: t.TempDir()}
 			if err := os.CopyFS(filepath.Join(cmd.Dir, "examples", "redlock"), os.DirFS("../../../examples/redlock")); err != nil {

@@ -26,11 +26,13 @@ func TestScripts(t *testing.T) {
 	runScripts(t, "testdata/script")
 }
 
-// runScripts runs the scripts of a folder. $EXAMPLES is the folder of that name,
-// $NOWHERE an address that refuses connections, and [ci] and [nightly] are conditions.
+// runScripts runs the scripts of a folder. $EXAMPLES and $TESTDATA are the folders of those names,
+// $NOWHERE an address that refuses connections, and [ci] is a condition.
 func runScripts(t *testing.T, dir string) {
 	t.Helper()
 	examples, err := filepath.Abs("../../../examples")
+	must(t, err)
+	testdata, err := filepath.Abs("testdata")
 	must(t, err)
 	closed := nowhere(t)
 	testscript.Run(t, testscript.Params{
@@ -38,16 +40,14 @@ func runScripts(t *testing.T, dir string) {
 		UpdateScripts: *reporttest.Update,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("EXAMPLES", examples)
+			e.Setenv("TESTDATA", testdata)
 			e.Setenv("NOWHERE", closed)
 			e.Values["test"] = e.T()
 			return nil
 		},
 		Condition: func(name string) (bool, error) {
-			switch name {
-			case "ci":
+			if name == "ci" {
 				return testneeds.IsCI(), nil
-			case "nightly":
-				return testneeds.IsNightly(), nil
 			}
 			return false, fmt.Errorf("unknown condition %q", name)
 		},
