@@ -4,25 +4,17 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
 
 var update = flag.Bool("update", false, "rewrite the table of docs/redlock.md; needs SIMRUN_NIGHTLY=full")
-
-// nightly turns the slow tests on.
-var nightly = os.Getenv("SIMRUN_NIGHTLY") != ""
-
-func skipByDay(t *testing.T) {
-	t.Helper()
-	if !nightly {
-		t.Skip("runs every night; set SIMRUN_NIGHTLY=full to run it now")
-	}
-}
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && strings.HasPrefix(os.Args[1], "__simrun") {
@@ -66,13 +58,13 @@ var claims = []struct{ by, text, scenario, lock, verdict string }{
 }
 
 func TestClaims(t *testing.T) {
-	seeds := 1
-	if nightly {
-		seeds = tableSeeds
+	seeds := testneeds.Size(1, tableSeeds)
+	if *update && seeds != tableSeeds {
+		t.Fatal("-update needs SIMRUN_NIGHTLY=full")
 	}
 	rows := []string{"| source | claim | `go run . -seeds 20 …` | two holders | wrong data | verdict |\n| --- | --- | --- | ---: | ---: | --- |\n"}
 	for i, c := range claims {
-		if !nightly && i%4 != 0 {
+		if !testneeds.IsCI() && i%4 != 0 {
 			continue
 		}
 		t.Run(c.scenario+"/"+c.lock, func(t *testing.T) {
@@ -93,12 +85,12 @@ func TestClaims(t *testing.T) {
 				c.by, c.text, args, cell.Violations["overlap"].Runs, cell.Violations["stale-write"].Runs, c.verdict))
 		})
 	}
-	if seeds == tableSeeds && len(rows) > len(claims) {
-		compareTable(t, strings.Join(rows, ""))
+	if len(rows) > len(claims) {
+		compareTable(t, strings.Join(rows, ""), seeds)
 	}
 }
 
-// This claim runs on every push, because no other one fails without the lock's check.
+// This claim runs in a plain go test, because no other one fails without the lock's check.
 func TestElapsedTimeIsChecked(t *testing.T) {
 	var out strings.Builder
 	if code := sim.Main([]string{"late-grant.yaml", "-strategy", "redlock", "-seed", "1", "-q", "-out", t.TempDir()}, &out, &out); code != 0 {
@@ -106,7 +98,10 @@ func TestElapsedTimeIsChecked(t *testing.T) {
 	}
 }
 
-func compareTable(t *testing.T, want string) {
+var counts = regexp.MustCompile(`\| \d+ \| \d+ \|`)
+
+// compareTable compares the table of the page. With other seeds than the page's, it ignores the counts.
+func compareTable(t *testing.T, want string, seeds int) {
 	const file, begin, end = "../../docs/redlock.md", "<!-- table of claims -->\n", "<!-- end of the table -->\n"
 	page, err := os.ReadFile(file)
 	if err != nil {
@@ -114,11 +109,14 @@ func compareTable(t *testing.T, want string) {
 	}
 	before, rest, _ := strings.Cut(string(page), begin)
 	got, after, _ := strings.Cut(rest, end)
+	if seeds != tableSeeds {
+		got, want = counts.ReplaceAllString(got, "| … | … |"), counts.ReplaceAllString(want, "| … | … |")
+	}
 	if *update {
 		if err := os.WriteFile(file, []byte(before+begin+want+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	} else if got != want {
-		t.Errorf("%s is out of date; run this test with -update to write:\n%s", file, want)
+		t.Errorf("%s is out of date; run this test with SIMRUN_NIGHTLY=full and -update to write:\n%s", file, want)
 	}
 }

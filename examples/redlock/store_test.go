@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
 
 // histories returns the events of several seeds.
 func histories(t *testing.T, scenario, lock string) (all [][]reports.Event) {
-	for seed := range 5 {
+	for seed := range testneeds.Size(1, 5) {
 		var out strings.Builder
 		dir := t.TempDir()
 		code := sim.Main([]string{scenario + ".yaml", "-strategy", lock, "-seed", strconv.Itoa(seed + 1), "-q", "-out", dir}, &out, &out)
@@ -48,7 +49,7 @@ func lostSales(events []reports.Event, checkAndSet bool) (sold, lost int) {
 
 // antirez: a unique token protects the data too, if the store does check-and-set.
 func TestCheckAndSet(t *testing.T) {
-	skipByDay(t)
+	testneeds.InCI(t)
 	for _, scenario := range []string{"pause", "slow-write", "jump", "restart"} {
 		for _, events := range histories(t, scenario, "redlock") {
 			if _, lost := lostSales(events, false); lost == 0 {
@@ -63,7 +64,7 @@ func TestCheckAndSet(t *testing.T) {
 
 // antirez: holders need not reach the store in the order of their tokens.
 func TestTokenOrder(t *testing.T) {
-	skipByDay(t)
+	testneeds.InCI(t)
 	for _, events := range histories(t, "order", "fenced") {
 		var tokens []int64
 		for _, e := range events {

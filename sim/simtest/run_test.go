@@ -55,9 +55,6 @@ func TestShapes(t *testing.T) {
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			if shapes[name].slow {
-				t.Skip("run by TestShapesAtFullSize")
-			}
 			if out := checkShape(t, name, 1); shapes[name].golden {
 				reporttest.Golden(t, "shapes/"+name+".txt", []byte(reporttest.Mask(out)))
 			}
@@ -65,10 +62,24 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-func TestShapesAtFullSize(t *testing.T) {
-	testneeds.Nightly(t)
-	for name := range shapes {
-		t.Run(name, func(t *testing.T) { checkShape(t, name, 3, "-full") })
+// More seeds do not change what a shape shows, and a lock that passes does so in all scenarios.
+func TestShapesInMoreRuns(t *testing.T) {
+	testneeds.InCI(t)
+	var sound, others []string
+	for _, name := range slices.Sorted(maps.Keys(shapes)) {
+		if shapes[name].passes && !shapes[name].part {
+			sound = append(sound, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	for _, name := range testneeds.Sample(t, len(sound), sound) {
+		t.Run(name, func(t *testing.T) {
+			checkShape(t, name, testneeds.Size(1, 3), "-full", "-simrun.sweep="+testneeds.Size("0", "1"))
+		})
+	}
+	for _, name := range testneeds.Sample(t, len(others), others) {
+		t.Run(name, func(t *testing.T) { checkShape(t, name, 3) })
 	}
 }
 

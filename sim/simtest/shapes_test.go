@@ -17,12 +17,11 @@ import (
 type shape struct {
 	strategy  simtest.Strategy // it also accepts the defects of token, unless Like is set
 	build     func(*plain) *simtest.Methods
-	scenarios string // "" means all; at night, a lock that passes plays all
+	scenarios string // "" means all; with -full, a lock that passes runs in all
 	passes    bool
 	once      []string // names and code that the output has exactly once
 	never     string
 	golden    bool // testdata/shapes has the output, because a sentence in it matters
-	slow      bool
 	seeds     int  // at least so many
 	part      bool // the lock is not meant to pass the other scenarios
 }
@@ -331,7 +330,7 @@ var shapes = map[string]shape{
 				return simtest.Try(p.try)(ctx)
 			}}
 		},
-		scenarios: "shared-object crash", slow: true, once: []string{`Accept: []string{"unknown:shared-object"}`}, never: "gave up",
+		scenarios: "shared-object crash", once: []string{`Accept: []string{"unknown:shared-object"}`}, never: "gave up",
 	},
 }
 

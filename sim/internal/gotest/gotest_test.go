@@ -177,9 +177,10 @@ func (spinner) Acquire(context.Context) (lock.Lease, error) {
 }
 
 func TestEndsBeforeTheTimeoutOfGoTest(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	timeout := "-test.timeout=" + testneeds.Size("6s", "10s")
 	for _, subject := range []string{"passes", "is explored for too long"} {
-		out, err := exec.Command(os.Args[0], "-test.run=^TestSubject$", "-test.timeout=10s", "-simrun.seeds=100000000", "-subject="+subject).CombinedOutput()
+		out, err := exec.Command(os.Args[0], "-test.run=^TestSubject$", timeout, "-simrun.seeds=100000000", "-subject="+subject).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), "ran out of time after ") || strings.Contains(string(out), "goroutine ") {
 			t.Errorf("%s: %v\n%s", subject, err, out)
 		}
@@ -189,7 +190,7 @@ func TestEndsBeforeTheTimeoutOfGoTest(t *testing.T) {
 // The locks of examples/gotest are broken in three ways. Each is named, and the command that
 // the failure gives shows the same steps again.
 func TestBrokenLocksAreCaughtAndReplayed(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	const pkg = "github.com/lockchaos/simrun/examples/gotest"
 	program := filepath.Join(t.TempDir(), "gotest.test")
 	if out, err := exec.Command("go", "test", "-c", "-o", program, pkg).CombinedOutput(); err != nil {

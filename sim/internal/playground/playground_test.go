@@ -148,9 +148,9 @@ func TestDefectsStandApartFromLimits(t *testing.T) {
 }
 
 func TestRepairsLeadEachPresetToNoDefects(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	catalog := NewCatalog()
-	for _, preset := range catalog.Presets {
+	for _, preset := range testneeds.Sample(t, len(catalog.Presets), catalog.Presets) {
 		lock := preset.Text
 		for i := 0; i < len(catalog.Stories); i++ {
 			s := Setup{Lock: lock, Scenario: catalog.Stories[i].Name}
