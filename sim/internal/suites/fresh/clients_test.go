@@ -6,28 +6,33 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
-// clients has the supported major versions, which docs/python-and-node.md lists. An install without a version
-// finds a new major version.
+// clients has the supported major versions, which docs/python-and-node.md lists.
 var clients = []struct {
 	name, adapter, install string
 	versions               []string
 }{
-	{"redis-py", "redis_py.py", "pip install -q redis", []string{"==5.*", "==6.*", "==7.*", "==8.*", ""}},
-	{"ioredis", "ioredis.mjs", "npm install ioredis", []string{"@4", "@5", "@6", ""}},
-	{"node-redis", "node-redis.mjs", "npm install redis", []string{"@4", "@5", "@6", ""}},
+	{"redis-py", "redis_py.py", "pip install -q redis", []string{"==5.*", "==6.*", "==7.*", "==8.*"}},
+	{"ioredis", "ioredis.mjs", "npm install ioredis", []string{"@4", "@5", "@6"}},
+	{"node-redis", "node-redis.mjs", "npm install redis", []string{"@4", "@5", "@6"}},
 }
+
+// newest is an install without a version, which finds a new major version.
+const newest = ""
 
 // The same lock gets the same defect at its own line with each client, and no run is unknown.
 func TestNewestReleasesOfTheClients(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	bin := buildProgram(t)
 	for _, c := range clients {
 		source, err := os.ReadFile(filepath.Join("testdata", c.adapter))
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, version := range c.versions {
+		for _, version := range append(testneeds.Sample(t, len(c.versions), c.versions), newest) {
 			t.Run(c.name+version, func(t *testing.T) {
 				t.Parallel()
 				f := newFolder(t, bin)

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 // sarifLog has what GitHub's upload-sarif checks beyond the schema.
@@ -32,6 +34,7 @@ type sarifLog struct {
 
 // All tests of a repository write into one folder, which a workflow then uploads.
 func TestFindingsOfARepository(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	f := newFolder(t, buildProgram(t))
 	f.createShop()
 	out := filepath.Join(f.dir, "out")

@@ -17,7 +17,6 @@ import (
 // buildProgram returns a folder with the program simrun.
 func buildProgram(t *testing.T) string {
 	t.Helper()
-	testneeds.Nightly(t)
 	bin := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "github.com/lockchaos/simrun/cmd/simrun").CombinedOutput(); err != nil {
 		t.Fatalf("%v:\n%s", err, out)

@@ -4,13 +4,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // Each starter gets a verdict by the commands that simrun new prints. One preset stands for all lock specs.
 func TestStarters(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	bin := buildProgram(t)
-	for _, name := range []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "python", "node", "java", "redis-py", "scenario"} {
+	starters := []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "python", "node", "java", "redis-py", "scenario"}
+	for _, name := range testneeds.Sample(t, len(starters), starters) {
 		// Workers run in real time, so the starters take turns.
 		t.Run(name, func(t *testing.T) {
 			f := newFolder(t, bin)
