@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -110,19 +111,24 @@ func TestAMistakeInTheTestIsReportedOnce(t *testing.T) {
 }
 
 func TestSoundLocksPassLive(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
+	t.Parallel()
+	scenarios := testneeds.Size("crash check-then-delete", "crash check-then-delete slow-grant flash-sale")
+	var all sync.WaitGroup // the runs mostly sleep, and t.Parallel would admit only one for each core
 	for _, lock := range []string{"global", "mutex"} {
-		t.Run(lock, func(t *testing.T) {
-			t.Parallel()
-			expect(t, command(t, lock, "-like=token", "-scenarios=crash check-then-delete slow-grant flash-sale"), true, "scenarios done", "seen ")
+		all.Go(func() {
+			t.Run(lock, func(t *testing.T) {
+				expect(t, command(t, lock, "-like=token", "-scenarios="+scenarios), true, "scenarios done", "seen ")
+			})
 		})
 	}
+	all.Wait()
 }
 
 func TestAcceptMakesItGreen(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	t.Parallel()
-	const only = "-test.run=^TestSubject$/^(still-held|shared-eviction|foreign-delete|check-then-delete)$"
+	only := testneeds.Size("-scenarios=testdata/outlives.yaml", "-test.run=^TestSubject$/^(still-held|shared-eviction|foreign-delete|check-then-delete)$")
 	out := expect(t, command(t, "careless", only), false, "unchecked-release: ", "no-renewal: ", `its key "app:lock:item"`)
 	line := regexp.MustCompile(`Accept: \[\]string\{(.*)\}`).FindStringSubmatch(out)
 	if line == nil {
@@ -133,7 +139,7 @@ func TestAcceptMakesItGreen(t *testing.T) {
 }
 
 func TestNoProcessOutlivesTheTest(t *testing.T) {
-	testneeds.Nightly(t)
+	testneeds.InCI(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("it reads /proc")
 	}
