@@ -24,17 +24,17 @@ var update = flag.Bool("update", false, "rewrite the output that the pages quote
 var notRun = []struct{ pattern, reason string }{
 	{`^(parallel|sbatch|docker|kubectl) `, "needs a scheduler or a cluster, and hours"},
 	{`^go (mod|install) |^go test$`, "needs the reader's module and a published simrun"},
-	{` -update\b|^export SIMRUN_NIGHTLY`, "rewrites the checkout; the same tests run at night without -update"},
-	{`^go run ./sim/internal/suites/matrix *(#|$)`, "takes many minutes; TestWholeMatrix does the same at night"},
+	{` -update\b|^export SIMRUN_NIGHTLY`, "rewrites the checkout; the same tests also run without -update"},
+	{`^go run ./sim/internal/suites/matrix *(#|$)`, "takes many minutes; TestWholeMatrix does the same"},
 	{`simrun play\b`, "serves until it is interrupted"},
 	{`^go install `, "writes outside the test's folder"},
 	{`^make bench`, "takes minutes on a quiet machine"},
 }
 
 var (
-	// slow matches the commands that run only at night.
+	// slow matches the commands that cost too much for a plain go test.
 	slow = regexp.MustCompile(`^go |^simrun (explore|margin|risk|shrink)|published/|^simrun all -strategy lock|-strategy lock\.py`)
-	// live matches the commands that run in real time, also only at night.
+	// live matches the commands that run in real time.
 	live = regexp.MustCompile(`-mode (live|both)|worker-check`)
 
 	exitComment = regexp.MustCompile(`# exit (\d+)$`)
@@ -42,17 +42,25 @@ var (
 	commandLike = regexp.MustCompile(`(?m)^ *(\$|simrun|go|make|cd) `)
 )
 
+// smaller has the flags that a push adds to a command of many runs. Its output must then have the quoted
+// lines, but may have other numbers.
+var smaller = []struct{ pattern, flags string }{
+	{`^(simrun|go run \.) (margin|risk) `, "-seeds 2"},
+	{`^go test \./examples/walk `, "-simrun.seeds=1 -simrun.sweep=0"},
+}
+
 // everyTime lists the pages whose commands run in a plain go test. The others run in CI.
 var everyTime = []string{"docs/lock-specs.md"}
 
 func TestCommands(t *testing.T) {
-	for _, page := range pages(t) {
-		if page != "README.md" && !strings.HasPrefix(page, "docs/") && !strings.HasPrefix(page, "examples/") {
-			continue // the recipes for contributors have placeholders
-		}
+	forUsers := slices.DeleteFunc(pages(t), func(page string) bool { // the recipes for contributors have placeholders
+		return page != "README.md" && !strings.HasPrefix(page, "docs/") && !strings.HasPrefix(page, "examples/")
+	})
+	skipped := outsideTheSample(t, forUsers)
+	for _, page := range forUsers {
 		t.Run(strings.TrimPrefix(page, "docs/"), func(t *testing.T) {
 			sh, old := newShell(t), read(t, page)
-			sh.onlyInCI = !slices.Contains(everyTime, page)
+			sh.onlyInCI, sh.skipped = !slices.Contains(everyTime, page), skipped
 			now := fenced.ReplaceAllStringFunc(old, func(block string) string {
 				m := fenced.FindStringSubmatch(block)
 				return strings.Replace(block, m[2], runBlock(t, sh, m[1], m[2]), 1)
@@ -64,6 +72,35 @@ func TestCommands(t *testing.T) {
 			}
 		})
 	}
+}
+
+// outsideTheSample returns the costly commands that this test skips. It samples only those that quote no
+// output, so every push checks every quote.
+func outsideTheSample(t *testing.T, pages []string) []string {
+	var all []string
+	for _, page := range pages {
+		for _, block := range fenced.FindAllStringSubmatch(read(t, page), -1) {
+			for _, line := range lines(block[2]) {
+				if command := strings.TrimSpace(line); block[1] == "sh" && costly(command) && whyNotRun(command) == "" {
+					all = append(all, command)
+				}
+			}
+		}
+	}
+	sample := testneeds.Sample(t, len(all), all)
+	return slices.DeleteFunc(all, func(command string) bool { return slices.Contains(sample, command) })
+}
+
+func costly(command string) bool { return slow.MatchString(command) || live.MatchString(command) }
+
+// atSize returns a command at the size of this test.
+func atSize(command string) string {
+	for _, s := range smaller {
+		if regexp.MustCompile(s.pattern).MatchString(command) {
+			return testneeds.Size(exitComment.ReplaceAllString(command, "")+" "+s.flags, command)
+		}
+	}
+	return command
 }
 
 // runBlock runs a code block and returns its up-to-date content.
@@ -105,9 +142,13 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 	}
 	t.Run(strings.ReplaceAll(command, "/", " "), func(t *testing.T) {
 		skipUnlessRunnable(t, command)
-		if sh.onlyInCI {
+		if sh.onlyInCI || costly(command) {
 			testneeds.InCI(t)
 		}
+		if len(quote) == 0 && slices.Contains(sh.skipped, command) {
+			t.Skip("not in the sample; set " + testneeds.NightlyEnv + "=" + testneeds.Full + " to run all commands")
+		}
+		sized := atSize(command)
 		want := "0"
 		if m := exitComment.FindStringSubmatch(command); m != nil {
 			want = m[1]
@@ -115,7 +156,7 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 		var stdout, stderr string
 		var code int
 		testneeds.Undisturbed(t, func() string {
-			stdout, stderr, code = sh.run(t, command)
+			stdout, stderr, code = sh.run(t, sized)
 			if code == cli.ExitUnknown && live.MatchString(command) && strings.Contains(stdout+stderr, "machine") {
 				return stdout + stderr
 			}
@@ -124,25 +165,34 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 		if strconv.Itoa(code) != want {
 			t.Fatalf("exit code %d, want %s\n%s%s", code, want, stdout, stderr)
 		}
-		if len(quote) > 0 {
-			now, err := requote(quote, lines(stdout))
-			if err != nil {
-				t.Fatalf("%v:\n%s%s", err, stdout, stderr)
-			}
-			quote = now
+		var err error
+		now := quote
+		if sized != command {
+			_, err = excerpt(quote, lines(stdout), hasShape)
+		} else if len(quote) > 0 {
+			now, err = requote(quote, lines(stdout))
 		}
+		if err != nil {
+			t.Fatalf("%v:\n%s%s", err, stdout, stderr)
+		}
+		quote = now
 	})
 	return quote
 }
 
-func skipUnlessRunnable(t *testing.T, command string) {
+// whyNotRun returns the reason why a command cannot run here, or "".
+func whyNotRun(command string) string {
 	for _, n := range notRun {
 		if regexp.MustCompile(n.pattern).MatchString(command) {
-			t.Skip("not run: " + n.reason)
+			return n.reason
 		}
 	}
-	if slow.MatchString(command) || live.MatchString(command) {
-		testneeds.Nightly(t)
+	return ""
+}
+
+func skipUnlessRunnable(t *testing.T, command string) {
+	if reason := whyNotRun(command); reason != "" {
+		t.Skip("not run: " + reason)
 	}
 	if strings.Contains(command, "python3") {
 		testneeds.Python(t)

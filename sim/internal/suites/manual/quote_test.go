@@ -37,8 +37,10 @@ func requote(quote, output []string) ([]string, error) {
 	if same, err := excerpt(quote, output, func(a, b string) bool { return a == b }); err == nil {
 		return same, nil
 	}
-	return excerpt(quote, output, func(printed, quoted string) bool { return strings.Contains(shape(printed), shape(quoted)) })
+	return excerpt(quote, output, hasShape)
 }
+
+func hasShape(printed, quoted string) bool { return strings.Contains(shape(printed), shape(quoted)) }
 
 // excerpt picks a line of output for each quoted line, in order, and marks the gaps.
 func excerpt(quote, output []string, match func(printed, quoted string) bool) (picked []string, err error) {
