@@ -6,7 +6,7 @@ permissions:
   contents: read
 jobs:
   test:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04 # has conda, which .ci/servers uses
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5

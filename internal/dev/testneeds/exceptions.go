@@ -2,7 +2,17 @@ package testneeds
 
 // Exceptions lists the tests that no push runs, each with its reason. They need minutes of real time or
 // fresh packages. They assert only exit codes and JSON, so a reworded sentence cannot make them stale.
-var Exceptions = map[string]string{}
+var Exceptions = map[string]string{
+	"sim/internal/cli TestLiveWithAClientThatRetries":                     "repeats a live run ever more slowly, for minutes",
+	"sim/internal/suites/fresh TestFindingsOfARepository":                 "fetches Go modules and redis-py anew",
+	"sim/internal/suites/fresh TestNewestReleasesOfTheClients":            "installs the newest Redis clients",
+	"sim/internal/suites/fresh TestStarters":                              "installs each starter's packages",
+	"sim/internal/suites/languages TestNestJSRunsUnedited":                "installs NestJS",
+	"sim/internal/suites/languages TestPythonProjectsRunUnedited":         "installs Django, Celery and FastAPI",
+	"sim/internal/suites/languages TestSoundLocks":                        "the default test of a Python or Node lock takes minutes",
+	"sim/internal/suites/presets TestPresetsAgreeWithTheRealLocks":        "installs redis-py and Redisson, and runs them live for minutes",
+	"sim/internal/suites/presets TestWorkersOfLibrariesFollowTheProtocol": "installs packages with npm, pip and Maven",
+}
 
 // OnlyAtNight skips a test of [Exceptions] on a push.
 func OnlyAtNight(t Test) {
@@ -11,9 +21,3 @@ func OnlyAtNight(t Test) {
 		t.Skip("runs every night; set " + NightlyEnv + "=" + Full + " to run it now")
 	}
 }
-
-// Nightly is temporary.
-func Nightly(t Test) { OnlyAtNight(t) }
-
-// IsNightly is temporary.
-func IsNightly() bool { return atNight() }
