@@ -9,12 +9,30 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
 
 var update = flag.Bool("update", false, "rewrite the table of docs/redlock.md; needs SIMRUN_NIGHTLY=full")
+
+var (
+	atNight = os.Getenv("SIMRUN_NIGHTLY") != ""
+	inCI    = os.Getenv("SIMRUN_CI") != "" || atNight
+)
+
+func size(push, night int) int {
+	if atNight {
+		return night
+	}
+	return push
+}
+
+func skipOutsideCI(t *testing.T) {
+	t.Helper()
+	if !inCI {
+		t.Skip("runs on every push; set SIMRUN_CI=1 to run it now")
+	}
+}
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && strings.HasPrefix(os.Args[1], "__simrun") {
@@ -58,13 +76,13 @@ var claims = []struct{ by, text, scenario, lock, verdict string }{
 }
 
 func TestClaims(t *testing.T) {
-	seeds := testneeds.Size(1, tableSeeds)
+	seeds := size(1, tableSeeds)
 	if *update && seeds != tableSeeds {
 		t.Fatal("-update needs SIMRUN_NIGHTLY=full")
 	}
 	rows := []string{"| source | claim | `go run . -seeds 20 …` | two holders | wrong data | verdict |\n| --- | --- | --- | ---: | ---: | --- |\n"}
 	for i, c := range claims {
-		if !testneeds.IsCI() && i%4 != 0 {
+		if !inCI && i%4 != 0 {
 			continue
 		}
 		t.Run(c.scenario+"/"+c.lock, func(t *testing.T) {

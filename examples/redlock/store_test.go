@@ -6,14 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim"
 )
 
 // histories returns the events of several seeds.
 func histories(t *testing.T, scenario, lock string) (all [][]reports.Event) {
-	for seed := range testneeds.Size(1, 5) {
+	for seed := range size(1, 5) {
 		var out strings.Builder
 		dir := t.TempDir()
 		code := sim.Main([]string{scenario + ".yaml", "-strategy", lock, "-seed", strconv.Itoa(seed + 1), "-q", "-out", dir}, &out, &out)
@@ -49,7 +48,7 @@ func lostSales(events []reports.Event, checkAndSet bool) (sold, lost int) {
 
 // antirez: a unique token protects the data too, if the store does check-and-set.
 func TestCheckAndSet(t *testing.T) {
-	testneeds.InCI(t)
+	skipOutsideCI(t)
 	for _, scenario := range []string{"pause", "slow-write", "jump", "restart"} {
 		for _, events := range histories(t, scenario, "redlock") {
 			if _, lost := lostSales(events, false); lost == 0 {
@@ -64,7 +63,7 @@ func TestCheckAndSet(t *testing.T) {
 
 // antirez: holders need not reach the store in the order of their tokens.
 func TestTokenOrder(t *testing.T) {
-	testneeds.InCI(t)
+	skipOutsideCI(t)
 	for _, events := range histories(t, "order", "fenced") {
 		var tokens []int64
 		for _, e := range events {

@@ -25,7 +25,7 @@ var notRun = []struct{ pattern, reason string }{
 	{`^(parallel|sbatch|docker|kubectl) `, "needs a scheduler or a cluster, and hours"},
 	{`^go (mod|install) |^go test$`, "needs the reader's module and a published simrun"},
 	{` -update\b|^export SIMRUN_NIGHTLY`, "rewrites the checkout; the same tests also run without -update"},
-	{`^go run ./sim/internal/suites/matrix *(#|$)`, "takes many minutes; TestWholeMatrix does the same"},
+	{`^go run ./sim/internal/suites/matrix *(#|$)`, "takes many minutes; TestBrokenLocksAreCaught and TestSoundStylesPass do the same"},
 	{`simrun play\b`, "serves until it is interrupted"},
 	{`^go install `, "writes outside the test's folder"},
 	{`^make bench`, "takes minutes on a quiet machine"},
