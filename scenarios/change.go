@@ -63,6 +63,7 @@ func Changed(s *Scenario, change func(*Scenario)) (*Scenario, error) {
 		return nil, err
 	}
 	own.unsetDerived()
+	own.FitToLock = false // the caller means its own numbers
 	change(own)
 	return own.Draft().Scenario()
 }
@@ -135,7 +136,7 @@ func Vary(file string, src []byte, name, value string) (out []byte, err error) {
 	root, at := r.parameter(src, name)
 	src = text.Decode(src) // places refer to the decoded text
 	if len(at) == 0 {
-		return fmt.Appendf(slices.Clip(bytes.TrimRight(src, " \n")), "\n%s%s: %s\n", strings.Repeat(" ", root.col-1), name, value), nil
+		src = fmt.Appendf(slices.Clip(bytes.TrimRight(src, " \n")), "\n%s%s: %s\n", strings.Repeat(" ", root.col-1), name, value)
 	}
 	for _, n := range slices.Backward(at) { // backwards, so that earlier places stay valid
 		i := offset(src, n.place)
@@ -144,7 +145,18 @@ func Vary(file string, src []byte, name, value string) (out []byte, err error) {
 		}
 		src = slices.Concat(src[:i], []byte(value), src[i+len(n.text):])
 	}
-	return src, nil
+	return withoutFit(root, src), nil
+}
+
+// withoutFit turns the key fit off, because scaling would undo a change of the numbers.
+func withoutFit(root *node, src []byte) []byte {
+	for _, e := range root.entries {
+		if e.key.text == "fit" {
+			line := offset(src, place{line: e.value.line, col: 1})
+			return slices.Concat(src[:line], bytes.Replace(src[line:], []byte("to-lock"), []byte("none"), 1))
+		}
+	}
+	return src
 }
 
 // parameter finds the values of a parameter, in the order of the text. It finds none for a

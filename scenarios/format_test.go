@@ -150,7 +150,7 @@ func TestWithout(t *testing.T) {
 	}
 	s.Lease, s.Renew = 6*time.Second, 2*time.Second
 	s.Limit = defaultLimit(s)
-	want := []string{"source", "story", "sections", "client.acquire-context", "client.attempts", "client.context-timeout", "lease", "think", "require", "bounds", "faults", "happens", "expect"}
+	want := []string{"source", "story", "fit", "sections", "client.acquire-context", "client.attempts", "client.context-timeout", "lease", "think", "require", "bounds", "faults", "happens", "expect"}
 	if diff := cmp.Diff(want, Settings(s)); diff != "" {
 		t.Errorf("settings (-want +got):\n%s", diff)
 	}
@@ -158,7 +158,7 @@ func TestWithout(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([]string{"source", "story", "sections", "client.acquire-context", "client.attempts", "think", "require", "bounds", "faults", "happens"}, Settings(rest)); diff != "" {
+	if diff := cmp.Diff([]string{"source", "story", "fit", "sections", "client.acquire-context", "client.attempts", "think", "require", "bounds", "faults", "happens"}, Settings(rest)); diff != "" {
 		t.Errorf("settings of the rest (-want +got):\n%s", diff)
 	}
 	if rest.Renew != 10*time.Second {

@@ -51,6 +51,8 @@ func (s *Scenario) keys() []key {
 		{"summary", mandatory, sentence(&s.Summary, inBlock), "one sentence"},
 		{"source", none, sentence(&s.Source, inBlock), "where it happened or was described"},
 		{"story", none, sentence(&s.Story, folded), "what happens, at length"},
+		{"fit", byDefault("none"), toggle(&s.FitToLock, "none", "to-lock"),
+			"`to-lock` scales the times to a lock's fixed lease, and lets waiters rest; the built-in scenarios have it"},
 		{"clients", stated("3"), integer(&s.Clients, 1, maxClients), "how many clients want the lock; named A, B, …"},
 		{"servers", byDefault("1"), integer(&s.Servers, 1, maxServers).checked(s.checkServers),
 			"independent Redis servers; a single-server lock uses the first"},

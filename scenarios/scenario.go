@@ -56,12 +56,15 @@ type Scenario struct {
 	// the observations aborted, rejected, sold-out) to an Expectation.
 	Expect map[string]map[string]Expectation
 
+	// FitToLock lets simrun adapt the scenario to each lock: scale it to a fixed lease, let waiters rest,
+	// and shorten it in a live test. The built-in scenarios have it; [Changed] and [Vary] turn it off.
+	FitToLock bool
+
 	strategyPlaces map[string]place // of each strategy under expect
 	builtin        bool
 }
 
 // IsBuiltin reports whether the scenario comes from the library, and not from a file or a change.
-// Only such a scenario is scaled to a lock's own lease.
 func (s *Scenario) IsBuiltin() bool { return s.builtin }
 
 // ClientNames lists the clients of a run: A to Z, then A1, B1 and so on.

@@ -66,7 +66,7 @@ func TestVaryBuiltin(t *testing.T) {
 			continue
 		}
 		s, err := scenarios.Parse(name, out)
-		if err != nil || s.Wait.Minutes() != 7 {
+		if err != nil || s.Wait.Minutes() != 7 || s.FitToLock {
 			t.Errorf("%s: %v\n%s", name, err, out)
 		}
 	}

@@ -8,7 +8,20 @@ import (
 
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/simtest"
 )
+
+// The assignment compiles only for an alias. A type of its own would lack the methods that simtest gains.
+var _ func(*simtest.Methods) = func(*Methods) {}
+
+func TestMethodsHaveReaders(t *testing.T) {
+	does := func(context.Context) error { return nil }
+	var l lock.Locker = &Methods{Lock: does, Unlock: does, RLock: does, RUnlock: does}
+	if lacks := strategy.Lacks(l, scenarios.Client{Readers: 1}); lacks != "" {
+		t.Error(lacks)
+	}
+}
 
 // A lock that lacks a method is refused when it is made, by the name of what is missing.
 func TestMethodsMustBeComplete(t *testing.T) {

@@ -119,7 +119,7 @@ const (
 	Queued       Kind = "queued"         // Client added an entry to a list or sorted set beside the lock's key; Text names that key; Value numbers the entry
 	Dequeued     Kind = "dequeued"       // the entry that Client had added is gone; Text and Value are those of its event Queued
 	Neighbour    Kind = "neighbour"      // a neighbour of Client entered or began to release, as Detail says; Text names its key or database
-	Rested       Kind = "rested"         // Client has skipped its polls for Dur, while another client had the key
+	Rested       Kind = "rested"         // Client has skipped its polls for Dur, while it could not get the lock
 	Occupied     Kind = "occupied"       // other requests of Client take all its connections for Dur
 	Published    Kind = "published"      // Redis sent a published message to Client
 	Scripted     Kind = "scripted"       // the script of Client's command made Value calls; Detail names them; only in a survey

@@ -48,7 +48,7 @@ type Traits struct {
 	ZeroLease  bool `json:"zero_lease,omitempty"`  // a holder ends its own key by giving it a time to live of 0
 	WritesData bool `json:"writes_data,omitempty"` // a holder replaces its token, and its release then leaves the key
 
-	Pause   int64 `json:"pause,omitempty"`   // the longest between two requests of a waiter; 0 unless waiters may rest
+	Pause   int64 `json:"pause,omitempty"`   // between two requests of a waiter: the longest, or with Eager the mean; 0 unless waiters may rest
 	Patient bool  `json:"patient,omitempty"` // an acquire asks until its deadline, and does not notice a rest
 
 	Uncancelled []string `json:"uncancelled,omitempty"` // the calls, such as [InRelease], that its caller cannot cancel

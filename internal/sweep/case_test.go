@@ -55,6 +55,7 @@ clients: 2
 sections: 1
 think: 0s
 work: 3ms
+fit: to-lock
 lease: 30s
 limit: 5m
 require: {sections: 1}

@@ -25,7 +25,7 @@ func (w *Workload) Hits(m Message) []Hit {
 
 // commonKeys completes each workload. A crash may leave a single section, and the limit spares a
 // client that is locked out the many polls of the default.
-const commonKeys = "lease: 30s\nlimit: 5m\nrequire: {sections: 1}"
+const commonKeys = "fit: to-lock\nlease: 30s\nlimit: 5m\nrequire: {sections: 1}"
 
 // crowd makes the waits for different locks overlap in many ways.
 const crowd = "clients: 3\nsections: 8\nthink: 0s..1ms\nwork: 1ms..3ms\nnetwork: 100us..300us"

@@ -7,6 +7,7 @@ source: "redisson#3714"
 story: >-
   A renewal finds the key gone and stops, but stays registered. When the client takes the lock again, no new renewal
   starts, and the key expires during the work.
+fit: to-lock
 clients: 2
 sections: 2
 lease: 30s

@@ -10,6 +10,7 @@ source: "SET NX GET, which returns the caller's own token and leaves the expiry 
 story: >-
   Redis grants the lock, and the client reads the answer only 28.8 s later. That is too late to use, so it asks again and
   finds its own token. If it takes that for a new lease, its key expires a second later, and the next client enters.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

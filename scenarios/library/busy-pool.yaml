@@ -10,6 +10,7 @@ source: "go-redis: a command that waits for the pool is dropped when its context
 story: >-
   A service is under load, and its connection pool is busy. A request finishes its work in time, but its deadline passes
   before the release is sent. Redis is healthy, and the lock stays taken for a whole lease.
+fit: to-lock
 clients: 2
 sections: 2
 client: {pool: 2, pool-busy: 800ms, request-deadline: 1400ms, attempts: 1}

@@ -9,6 +9,7 @@ source: "firewalls and proxies that drop connections"
 story: >-
   A firewall resets the holder's connections for three seconds. A key with a lease survives that. A lock that is held by
   a connection, such as a subscription, is gone and must tell its holder.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

@@ -7,6 +7,7 @@ source: "Redis's SET, which removes a key's expiry unless it is given one"
 story: >-
   A holder renews its lease and dies. If the renewal has removed the key's expiry, or has given it in the wrong unit,
   the key outlives the lease and the next client is locked out.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

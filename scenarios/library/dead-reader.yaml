@@ -9,6 +9,7 @@ source: "read-write locks that count their readers under one expiry"
 story: >-
   A reader is killed, and never takes its count back. Its share must end after one lease. The other reader must neither
   keep that share alive, nor lose its own with it.
+fit: to-lock
 clients: 3
 sections: 5
 client: {readers: 2}

@@ -9,6 +9,7 @@ source: "Fischer's lock, which is safe only while its pause outlasts a write"
 story: >-
   Three clients ask at almost the same time. The gap between two commands of an acquire is now tens of milliseconds,
   and a rival's commands fit into it.
+fit: to-lock
 clients: 3
 sections: 2
 lease: 30s

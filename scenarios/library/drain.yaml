@@ -13,6 +13,7 @@ source: "services that drain on SIGTERM: Close ends the background work, and the
 story: >-
   A new version is rolled out. The old process takes no more jobs, and its Close waits for the one that is running. If
   Close has ended the renewals first, the lease runs out, and the job is rolled back or runs beside the new process.
+fit: to-lock
 clients: 2
 sections: 2
 client: {shutdown: inside}

@@ -9,6 +9,7 @@ source: "Extend of redsync, and Refresh of redislock"
 story: >-
   Redis evicts the first client's key, and the next client enters. The first client then asks for more time. An Extend
   that does not check the owner prolongs the other client's key, and reports success.
+fit: to-lock
 clients: 2
 sections: 1
 client: {extend: 700ms}

@@ -7,6 +7,7 @@ source: "an unlock in a finally block that also runs after a failed tryLock"
 story: >-
   The second client does not get the lock: first Redis answers with an error, then its time is up. It must stay outside,
   and must leave the holder's key alone when it cleans up.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

@@ -9,6 +9,7 @@ source: "Redis clients without a read timeout, such as redigo and redis-py by de
 story: >-
   The holder's packets are lost, and its Redis client keeps waiting for the answer to a renewal. No error tells the lock
   that something is wrong. Unless a timer stops the holder, it is still inside when the next client enters.
+fit: to-lock
 clients: 2
 sections: 1
 client: {reply-timeout: 2m}

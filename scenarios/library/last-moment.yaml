@@ -9,6 +9,7 @@ source: "the Redlock specification: the validity of a lock is its lease less a m
 story: >-
   The first client cannot renew its lease. Its lock must tell it early enough to roll back and leave, because the next
   client may enter within a millisecond of the expiry.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

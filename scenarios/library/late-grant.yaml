@@ -14,6 +14,7 @@ source: "Kleppmann 2016; antirez 2016, Is Redlock safe?"
 story: >-
   Redis grants the lock, but the answer is slow or the client is paused. The key expires and the next client enters.
   Then the first client reads that it has the lock. It must check how long ago it asked, or both are inside.
+fit: to-lock
 clients: 3
 sections: 2
 lease: 4s

@@ -9,6 +9,7 @@ source: "go-redis, which resends a command after a timeout"
 story: >-
   A release is held up in the network, so the Redis client sends it again. The client takes the lock once more, and then
   the first copy arrives. It must not remove the new key.
+fit: to-lock
 clients: 2
 sections: 3
 lease: 30s

@@ -10,6 +10,7 @@ source: "redis-lock-py#3"
 story: >-
   A client finds the lock taken and subscribes to releases. The holder releases before the subscription reaches Redis.
   The waiter must try again once Redis has confirmed the subscription, or it sleeps beside a free lock.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

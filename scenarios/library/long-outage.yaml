@@ -9,6 +9,7 @@ source: "a clean-up that is repeated until Redis answers"
 story: >-
   Redis goes down and does not come back. Both callers have given their calls a few seconds. If the lock retries until
   Redis answers, each request of the service hangs for as long as the outage lasts.
+fit: to-lock
 clients: 2
 sections: 1
 client: {attempts: 1}

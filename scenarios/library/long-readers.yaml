@@ -9,6 +9,7 @@ source: "read-write locks with a mark for each reader, as Redisson's"
 story: >-
   A reader's renewal extends the lock, but not the reader's own mark. Another reader leaves, finds no live mark, and
   deletes the lock. The writer enters beside the first reader.
+fit: to-lock
 clients: 3
 sections: 2
 client: {readers: 2}

@@ -9,6 +9,7 @@ source: "the RLock of Redisson, whose inner release sets the expiry again"
 story: >-
   A holder has entered twice and released once when its process is killed. If that release has removed the key's
   expiry, or set it in the wrong unit, nobody gets the lock again.
+fit: to-lock
 clients: 2
 sections: 1
 client: {depth: 2}

@@ -9,6 +9,7 @@ source: "Redis's EXPIRE and SET EX, which take whole seconds"
 story: >-
   A service asks for a lease of 4.9 s and works for 4.6 s. If its lock cuts the lease to whole seconds, the key expires
   after 4 s, and the next client enters.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 4900ms

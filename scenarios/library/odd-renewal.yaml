@@ -9,6 +9,7 @@ source: "Redis's EXPIRE, which takes whole seconds"
 story: >-
   A service asks for a lease of 30.5 s and works for 35 s. If its lock renews by EXPIRE with 30.5, Redis refuses each
   renewal. The key expires, and the next client enters.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30500ms

@@ -9,6 +9,7 @@ source: "cron jobs that run on every instance of a service"
 story: >-
   The first server takes the key, runs the job and is done before the next timer fires. If the key went with the job,
   the job runs again.
+fit: to-lock
 clients: 3
 sections: 3
 client: {ask-every: 2m, timer-delay: 0s..3s, attempts: 1, acquire-context: {deadline: 1s}}

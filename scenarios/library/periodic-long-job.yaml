@@ -8,6 +8,7 @@ summary: A job that outlasts the lease must run once in each period, and the ser
 source: "cron jobs that run on every instance of a service"
 story: >-
   The later timers fire while the job runs. They must skip it, and in the next period somebody must run it again.
+fit: to-lock
 clients: 3
 sections: 3
 client: {ask-every: 2m, timer-delay: 0s..20s, attempts: 1, acquire-context: {deadline: 1s}}

@@ -11,6 +11,7 @@ story: >-
   An operator moves the primary for maintenance. One client misses the announcement, and its connection stays with the
   old primary until Sentinel closes it. Until then both servers grant the lock, and the old one answers each renewal
   with "still yours".
+fit: to-lock
 clients: 2
 sections: 2
 lease: 9s

@@ -8,6 +8,7 @@ source: "read-write locks that count their readers, and delete the key at a rele
 story: >-
   Readers come and go while a writer waits. If the first reader to leave frees the lock, or the first reader's expiry
   counts for all, the writer enters beside a reader.
+fit: to-lock
 clients: 3
 sections: 5
 client: {readers: 2}

@@ -7,6 +7,7 @@ summary: Two readers want a read-write lock, and no writer does.
 source: "RLock of Go's sync.RWMutex"
 story: >-
   Two requests read the same record. A read-write lock lets both in at once.
+fit: to-lock
 clients: 2
 sections: 1
 client: {readers: 2}

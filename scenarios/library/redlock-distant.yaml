@@ -5,6 +5,7 @@ summary: The lease is 1 s, and the three servers are in another region.
 source: "the Redis documentation, Distributed locks: the timeout for each instance"
 story: >-
   The servers answer every request, and well within the lease. The lock must wait long enough for them.
+fit: to-lock
 clients: 3
 servers: 3
 sections: 2

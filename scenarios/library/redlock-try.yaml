@@ -7,6 +7,7 @@ source: "the Redis documentation, Distributed locks: retry on failure"
 story: >-
   A timer fires on three hosts, and each skips the job if the lock is taken. Each gets one server of three. If all of
   them report that somebody else holds the lock, the job does not run.
+fit: to-lock
 clients: 3
 servers: 3
 sections: 12

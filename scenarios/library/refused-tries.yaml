@@ -7,6 +7,7 @@ source: "a service under load while Redis restarts"
 story: >-
   Requests keep coming while Redis refuses all commands. Each fails at once. What the lock does in the background for
   these failed requests must not grow with their number.
+fit: to-lock
 clients: 2
 sections: 1
 client: {threads: 8, lock-objects: own, attempts: 4, acquire-context: {deadline: 200ms}}

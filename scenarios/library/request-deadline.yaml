@@ -10,6 +10,7 @@ source: "HTTP and gRPC handlers that pass the request's context to every call"
 story: >-
   A service passes each request's context to the lock. Under load, requests time out while they wait, work or release.
   One request that leaves its key behind keeps all later requests out.
+fit: to-lock
 clients: 2
 sections: 8
 client: {pool: 2, pool-busy: 0s..300ms, request-deadline: 0s..700ms, attempts: 1}

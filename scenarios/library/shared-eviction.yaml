@@ -11,6 +11,7 @@ source: "redis-py's documentation of thread_local"
 story: >-
   The requests of one process share a lock object. Redis evicts the key of the first, and the second enters. If the lock
   has one token for both, the release of the first frees the lock under the second.
+fit: to-lock
 clients: 1
 sections: 1
 client: {threads: 3}

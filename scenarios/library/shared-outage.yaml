@@ -9,6 +9,7 @@ source: "locks in package variables and singletons, whose failed acquire cleans 
 story: >-
   The requests of one process share a lock object, and the connection to Redis breaks for a second. If a failed acquire
   cleans up with the object's token, it frees the lock under the request that holds it.
+fit: to-lock
 clients: 1
 sections: 1
 client: {threads: 3}

@@ -10,6 +10,7 @@ source: "services that handle SIGTERM: one goroutine cancels the jobs and closes
 story: >-
   A new version is rolled out. The signal handler cancels the job's context and closes the lock, and the job needs a few
   seconds to stop. If the lock frees its key at once, the new process starts beside the old one.
+fit: to-lock
 clients: 2
 sections: 1
 client: {shutdown: inside}

@@ -8,6 +8,7 @@ summary: The clocks of the clients differ by more than a lease.
 source: "the Redis documentation, SETNX: handling deadlocks"
 story: >-
   Three clients take turns. The clock of one is 45 seconds ahead, and that of another 45 seconds behind. Nothing else goes wrong.
+fit: to-lock
 clients: 3
 sections: 2
 lease: 30s

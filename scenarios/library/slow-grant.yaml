@@ -10,6 +10,7 @@ source: "the Redlock specification: a lease counts from before the request"
 story: >-
   Redis grants the lock, and the answer takes 4.5 s. The client enters and loses its connection. If it counts its lease
   from the answer, it trusts the lock for 4.5 s after Redis has dropped the key.
+fit: to-lock
 clients: 2
 sections: 1
 lease: 30s

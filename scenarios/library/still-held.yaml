@@ -9,6 +9,7 @@ source: "the difference between locked() and owned() in redis-py, and between is
 story: >-
   Redis evicts the first client's key, and the next client enters. Before it writes, the first client asks its lock
   whether it still holds. A lock that only checks that a key exists, or answers from memory, says yes.
+fit: to-lock
 clients: 2
 sections: 1
 client: {before-write: ask}

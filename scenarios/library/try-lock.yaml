@@ -7,6 +7,7 @@ source: "TryLock of Go's sync.Mutex, which most Redis locks offer too"
 story: >-
   Three requests try to take the lock at the same time. A try has its own code in many locks. If that code takes a
   refusal for a grant, two clients are inside.
+fit: to-lock
 clients: 3
 sections: 2
 client: {acquire: try}

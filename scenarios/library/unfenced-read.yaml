@@ -10,6 +10,7 @@ story: >-
   A holder with token 1 stops just before its write. The next client gets token 2 and reads the stock without showing
   its token. The store accepts the write with token 1, and then the write with token 2, so one sale is lost. In
   pause-before-write the read raises the store's token, and the store refuses the old write.
+fit: to-lock
 clients: 3
 sections: 1
 client: {fence: writes}

@@ -638,8 +638,8 @@
     - ./sim/internal/gotest/livemode
 
 - name: "scaling: a user's file is scaled"
-  file: sim/internal/world/engine/job.go
-  old: "own != j.Scenario.Lease && j.Scenario.IsBuiltin()"
+  file: sim/internal/world/engine/fit.go
+  old: "own != j.Scenario.Lease && j.Scenario.FitToLock"
   new: "own != j.Scenario.Lease"
   tests:
     - ./sim/internal/world/engine TestScaling
@@ -829,3 +829,26 @@
     false
   tests:
     - ./internal/history/cause TestRecorded/rules
+
+# A shortcut that would decide a verdict.
+
+- name: 'rests: a failure with rests is not repeated'
+  file: sim/internal/runner/pool/polls.go
+  old: 'if !restsDecide ||'
+  new: 'if restsDecide || !restsDecide ||'
+  tests:
+    - ./sim/internal/suites/matrix TestRestsChangeNoNameOfAWaiter
+
+- name: 'rests: no long wait keeps its true polls'
+  file: sim/internal/world/engine/fit.go
+  old: 'return longWaits'
+  new: 'return 0 * longWaits'
+  tests:
+    - ./sim/internal/suites/matrix TestRestsChangeNoNameOfAWaiter
+
+- name: 'sharing: the other client uses the same server'
+  file: sim/internal/world/virtual/world.go
+  old: 'return w.Apart && p.place > 0'
+  new: 'return false'
+  tests:
+    - ./sim/internal/suites/matrix TestSoundLocksShareNoState

@@ -29,7 +29,7 @@ const (
 const Livelock = "livelock"
 
 // Catalogue lists all defects and limits. Each stands before those that it overrides. If two match a question
-// and neither declares a relation, a limit comes before a defect, and then the names decide.
+// and neither declares a relation, a defect wins against a limit; otherwise their order here decides.
 var Catalogue = byPrecedence(slices.Concat(entriesOf(Limit, limit.All), entriesOf(Defect, defect.All)))
 
 // entriesOf completes the entries of one kind, and sorts them by name.

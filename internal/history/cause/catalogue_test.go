@@ -1,6 +1,7 @@
 package cause_test
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -61,6 +62,17 @@ func TestRelationsNameEntriesWithACommonQuestion(t *testing.T) {
 			if !common && name != rule.AllLimits {
 				t.Errorf("%s declares a relation to %q, which answers none of its questions", e.Name, name)
 			}
+		}
+	}
+}
+
+func TestADefectWinsAgainstALimitUnlessOneSaysOtherwise(t *testing.T) {
+	matchesAll := []rule.Rule{{About: reflect.TypeFor[string](), Match: func(any) *rule.Clue { return &rule.Clue{} }}}
+	for want, overrides := range map[string][]string{"no-renewal?": nil, "cap?": {"no-renewal"}} {
+		limit := &cause.Entry{Name: "cap", Kind: cause.Limit, Rules: matchesAll, Overrides: overrides}
+		defect := &cause.Entry{Name: "no-renewal", Kind: cause.Defect, Rules: matchesAll}
+		if got := cause.Answer([]*cause.Entry{limit, defect}, "a question"); got != want {
+			t.Errorf("if the limit overrides %q, the answer is %s, want %s", overrides, got, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ package cause
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history/attempt"
@@ -20,7 +21,7 @@ import (
 )
 
 // answer returns the entry that matches the question and that no other match beats, and the event whose line is
-// to blame. That event may be nil.
+// to blame. That event may be nil. If a limit and a defect match and declare no relation, the defect wins.
 func answer(catalogue []*Entry, q any) (check.Attribution, *attempt.Event) {
 	fallback := noAnswer
 	for i, entry := range catalogue {
@@ -30,6 +31,9 @@ func answer(catalogue []*Entry, q any) (check.Attribution, *attempt.Event) {
 			case found == nil:
 				continue
 			case found.Doubt == rule.Proven:
+				if why, culprit := defectBeside(entry, catalogue[i+1:], q); why != nil {
+					return *why, culprit
+				}
 				why := check.Attribution{Name: entry.Name, Evidence: found.Text, Events: numbers(found.Events), Suspected: fallback.Suspected}
 				if found.Refined {
 					why.Suspected = cmp.Or(why.Suspected, defectAmong(catalogue[i+1:], q))
@@ -50,6 +54,26 @@ func answer(catalogue []*Entry, q any) (check.Attribution, *attempt.Event) {
 		return why, found.Culprit
 	}
 	return fallback, question.Culprit(q)
+}
+
+// defectBeside returns a defect that answers the question, and that the limit e does not beat. It returns nil if
+// there is none, or if e is no limit.
+func defectBeside(e *Entry, later []*Entry, q any) (*check.Attribution, *attempt.Event) {
+	if e.Kind != Limit {
+		return nil, nil
+	}
+	about := reflect.TypeOf(q)
+	var unbeaten []*Entry
+	for _, other := range later {
+		if slices.ContainsFunc(other.Rules, func(r rule.Rule) bool { return r.About == about }) && !e.Beats(other) {
+			unbeaten = append(unbeaten, other)
+		}
+	}
+	// A broken rule has no entry. It is the answer only if no entry matches.
+	if why, culprit := answer(unbeaten, q); KindOf(why.Name) == Defect && !defect.IsRuleName(why.Name) {
+		return &why, culprit
+	}
+	return nil, nil
 }
 
 // defectAmong returns the defect with which some entries answer a question, or "".

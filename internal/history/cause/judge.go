@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
@@ -21,6 +22,7 @@ type Judge struct {
 	notices []*attempt.Event // of losses; not yet examined
 	aborts  []check.Violation
 	told    map[string]bool // the signatures that have steps
+	rested  bool            // a waiter has skipped polls
 }
 
 // NewJudge returns the judge of a run that has not begun.
@@ -48,6 +50,7 @@ func (j *Judge) take(e *attempt.Event) {
 	if atKey := e.Kind.IsEffect() || e.Kind == history.Expired; !atKey || !j.run.Header.BySections {
 		j.checker.Event(e)
 	}
+	j.rested = j.rested || e.Kind == history.Rested
 	if e.Kind == history.Noticed {
 		j.notices = append(j.notices, e)
 	}
@@ -70,6 +73,9 @@ func (j *Judge) Report() check.Report {
 		}
 	}
 	j.examineAborts()
+	if j.rested {
+		mentionRests(slices.Concat(r.Violations, j.aborts))
+	}
 	j.locateLateAcquire(r.Findings)
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
@@ -78,6 +84,18 @@ func (j *Judge) Report() check.Report {
 		}
 	}
 	return r
+}
+
+// mentionRests warns that a rest, and not the lock, may be behind a defect. Such a run proves a defect only
+// if true polls would take too long.
+func mentionRests(all []check.Violation) {
+	for _, v := range all {
+		for i, why := range v.Causes {
+			if KindOf(why.Name) != Limit {
+				v.Causes[i].Evidence = strings.TrimPrefix(why.Evidence+"; the waiters rested in this run", "; ")
+			}
+		}
+	}
 }
 
 // locateLateAcquire gives a line to the finding that an acquire returned too late. No call is left to

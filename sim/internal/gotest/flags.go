@@ -58,7 +58,7 @@ func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int
 		return options.seed, 1, true
 	case options.seeds > 0:
 		return 1, int(options.seeds), false
-	case sc.IsBuiltin(), testing.Short(), limits.Race: // the race detector makes runs many times slower
+	case sc.FitToLock, testing.Short(), limits.Race: // the race detector makes runs many times slower
 		return 1, max(FewSeeds, least), false
 	}
 	return 1, max(ManySeeds, least), false

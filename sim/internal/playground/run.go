@@ -30,7 +30,7 @@ type run struct {
 }
 
 func play(h bubble.Host, job engine.Job, p profile) run {
-	got, out := (&pool.Player{Host: h}).Play(job, pool.Order{Traits: p.traits})
+	got, out := (&pool.Player{Host: h}).Decide(job, pool.Order{Traits: p.traits})
 	sc := judge(job, got)
 	return run{out, p, sc, sc.Strategies[0]}
 }

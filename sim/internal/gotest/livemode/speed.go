@@ -47,7 +47,7 @@ func length(s *scenarios.Scenario) time.Duration {
 // scenario also loses its crowd, and a long fault ends soon after it has starved the waiters.
 func limited(s *scenarios.Scenario) *scenarios.Scenario {
 	short := *s
-	if s.IsBuiltin() {
+	if s.FitToLock {
 		if s.Clients > maxClients {
 			short.Clients, short.MinSections = maxClients, s.MinSections*maxClients/s.Clients
 		}

@@ -202,7 +202,7 @@ func (t *trial) awaitProof(ctx context.Context, failures []failure, proven func(
 func (t *trial) fitted() engine.Job {
 	j := t.job
 	j.Seed, j.Traits = t.seed, t.lock.traits
-	j.Unplayable = j.NeedsVirtualTime() // before its times change
+	j.Unplayable = live.NeedsVirtualTime(j) // before its times change
 	j = j.Fitted()
 	j.Scenario = limited(j.Scenario)
 	return j

@@ -135,8 +135,7 @@ func (s *server) run(o Order) (err error) {
 	}
 	if o.Probe {
 		s.monitor.begin(o.First)
-		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
-		got := &Outcome{Run: verdict.Run{Seed: o.First}, Traits: engine.ProbeInSteps(st, s.probeRun, soFar)}
+		got := s.probe(st, o)
 		s.monitor.end()
 		return s.send(reply{Seed: o.First, Outcome: got})
 	}
@@ -152,4 +151,15 @@ func (s *server) run(o Order) (err error) {
 		}
 	}
 	return nil
+}
+
+func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
+	got := &Outcome{Run: verdict.Run{Seed: o.First}}
+	if !o.Sharing {
+		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
+		got.Traits = engine.ProbeInSteps(st, s.probeRun, soFar)
+	} else if st.Serve == nil && engine.SharesState(st, o.Traits, s.probeRun) {
+		got.Unfit = engine.SharedState
+	}
+	return got
 }

@@ -22,6 +22,8 @@ type lockState struct {
 	mu        sync.Mutex
 	probed    bool
 	traits    *history.Traits
+	unfit     string               // why virtual time cannot judge it, or ""
+	seedOne   map[string]*seedOne  // by scenario
 	confirmed map[[2]string]uint64 // by scenario and failure: the smallest seed that a new process has shown it with
 }
 
@@ -29,12 +31,13 @@ func (p *Pool) lock(name string) *lockState {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.locks[name] == nil {
-		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}}
+		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}, seedOne: map[string]*seedOne{}}
 	}
 	return p.locks[name]
 }
 
-// Traits probes a lock once. The result is nil if the lock does not survive its first runs.
+// Traits probes a lock once. The result is nil if the lock does not survive its first runs, or if
+// its clients share state.
 func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error) {
 	l := p.lock(name)
 	l.mu.Lock()
@@ -44,9 +47,23 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 		if err != nil {
 			return nil, err
 		}
-		l.traits, l.probed = got.Traits, !got.Outside || try > 0
+		if l.traits = got.Traits; mayShareState(name, got) {
+			if got, err = p.once(ctx, Order{Strategy: name, Probe: true, Sharing: true, Traits: l.traits, First: 1}); err != nil {
+				return nil, err
+			}
+		}
+		if l.unfit = got.Unfit; l.unfit != "" {
+			l.traits = nil
+		}
+		l.probed = !got.Outside || try > 0
 	}
 	return l.traits, nil
+}
+
+// mayShareState reports whether a lock is the user's Go code, and its probe has met no other obstacle.
+func mayShareState(lock string, probe *Outcome) bool {
+	isOwnGo := !lockinfo.IsBuiltin(lock) && !lockinfo.IsPath(lock)
+	return isOwnGo && !probe.Dead && (probe.Traits == nil || !probe.Traits.SharedClient)
 }
 
 // once runs the first seed of an order. A user's lock gets a new process for it.

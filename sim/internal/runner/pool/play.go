@@ -37,8 +37,11 @@ func (p *Player) listen(e *history.Event) {
 
 // Play runs a job with the settings of an order. It returns the summary and the whole run.
 func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
-	twice := slices.Contains(o.Twice, j.Seed)
-	j.Optional, j.Traits = o.Optional, o.Traits
+	seed, twice := j.Seed, slices.Contains(o.Twice, j.Seed)
+	j.Optional, j.Traits, j.Unfit = o.Optional, o.Traits, o.Unfit
+	if j.TruePolls = o.Repeat > 0; o.Repeat > 1 {
+		j.Seed = engine.Generator(seed, fmt.Sprint("repeat ", o.Repeat)).Uint64()
+	}
 	// A sweep numbers its messages in a run with all polls. The verdict must come from the run that a replay gives.
 	numbersApart := o.Messages && j.MayRest()
 	j.Survey = j.Survey || o.Messages && !numbersApart
@@ -57,7 +60,11 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
 		examineLeak(&out, simulating(Simulate, p.Host, again).Events)
 	}
-	got := &Outcome{Run: *verdict.NewRun(j.Seed, out.Report), Tainted: tainted}
+	out.Header.Seed = seed // the same seed leads to the same repeats
+	got := &Outcome{Run: *verdict.NewRun(seed, out.Report), Tainted: tainted, Skipped: out.SkippedPolls}
+	if j.MayRest() {
+		got.Blamed = verdict.Blamed(j.Scenario, j.Strategy.Info(), j.Traits, &got.Run)
+	}
 	if twice && !tainted {
 		got.Repeated, got.Differs = true, firstDifference(out.Events, simulating(Simulate, p.Host, again).Events)
 	}
@@ -68,7 +75,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages && !numbersApart)
 	}
 	if numbersApart && o.Sweep {
-		again.Survey = true
+		again.Survey, again.Seed, again.TruePolls = true, seed, false
 		surveyed := sweep.Observe(out.Header, simulating(Simulate, p.Host, again).Events, true)
 		got.Trace.Messages, got.Trace.Thinned = surveyed.Messages, surveyed.Thinned
 	}

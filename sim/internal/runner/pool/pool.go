@@ -80,6 +80,24 @@ func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 	if o.Traits, err = p.Traits(ctx, o.Strategy); err != nil {
 		return err
 	}
+	o.Unfit = lock.unfit
+	if o.First == 1 && !o.Sweep { // a sweep has one seed of each scenario
+		learn := lock.firstSeed(o).begin()
+		defer learn(nil)
+		next := yield
+		yield = func(got *Outcome) bool { learn(got); return next(got) }
+	}
+	var failed error
+	err = p.do(ctx, o, func(got *Outcome) bool {
+		got, failed = p.decide(ctx, o, got)
+		return failed == nil && yield(got)
+	})
+	return cmp.Or(failed, err)
+}
+
+// do is [Pool.Do] without the repeats of runs with rests.
+func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err error) {
+	lock := p.lock(o.Strategy)
 	var c *process
 	for retried := false; o.Count > 0; {
 		if c == nil {

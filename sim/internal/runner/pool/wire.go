@@ -15,7 +15,7 @@ import (
 // output, and with the signature, which the lock does not know.
 const (
 	replyMark   = "simrun-reply "
-	wireVersion = 3                // guards against a parent and a child of different builds
+	wireVersion = 4                // guards against a parent and a child of different builds
 	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
 	childArg    = "__simrun-child" // identifies a child in a list of processes
 )
@@ -34,7 +34,10 @@ type Order struct {
 	Messages bool            // with its messages
 	Optional []string        // ids of faults that need not fire
 	Traits   *history.Traits // [Pool.Do] sets them
+	Unfit    string          // [Pool.Do] sets it; see [engine.Job]
 	Probe    bool            // probe the strategy instead of playing a scenario
+	Sharing  bool            // with Probe and Traits: only ask whether its clients share state
+	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
 
 	// Pace, if set, is called about once a second during a long run.
 	Pace func(seed uint64, sections int, took time.Duration) `json:"-"`
@@ -65,6 +68,9 @@ type Outcome struct {
 	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
 	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
+	Unfit      string          `json:",omitempty"` // for Order.Sharing
+	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
+	Skipped    int             `json:",omitempty"` // the polls that rests have saved
 	History    []byte          `json:",omitempty"` // for Order.Proofs
 	Unrecorded string          `json:",omitempty"` // why Order.Record was not written
 	Tainted    bool            `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see

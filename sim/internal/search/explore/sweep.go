@@ -130,9 +130,9 @@ func (s *sweeper) singles(ctx context.Context) error {
 		return err
 	}
 	var planned [][]*trial
-	var lockedOut *sweep.Workload
+	var leftOut *sweep.Workload
 	for _, calm := range s.workloads() {
-		if calm.Workload == lockedOut { // its other seeds would only repeat that
+		if calm.Workload == leftOut { // its other seeds would only repeat that
 			continue
 		}
 		if s.costly < verdict.MaxStalls {
@@ -146,8 +146,8 @@ func (s *sweeper) singles(ctx context.Context) error {
 			w.NotJudged = s.unjudged()
 			s.result.Workloads, planned = append(s.result.Workloads, w), append(planned, trials)
 			s.status.Runs += len(trials)
-			if w.GivenUp == locksOut {
-				lockedOut = calm.Workload
+			if w.GivenUp == locksOut || w.GivenUp == failsWithoutFault {
+				leftOut = calm.Workload
 			}
 			if excludesNobody {
 				break
@@ -196,6 +196,8 @@ func (s *sweeper) plan(calm *trial, excludesNobody bool) (w results.SweptWorkloa
 		w.GivenUp = keepsNobodyOut
 	case endsLockedOut(calm.got):
 		w.GivenUp = locksOut
+	case w.Outcome == results.SweptDefect && calm.expands:
+		w.GivenUp = failsWithoutFault
 	}
 	if w.GivenUp != "" || !calm.expands {
 		return w, nil
@@ -230,9 +232,10 @@ func notReached(c sweep.Case) results.SweptRun {
 }
 
 const (
-	givenUp        = "the lock stalled or flooded in other workloads"
-	keepsNobodyOut = "a second client enters beside the holder without any fault"
-	locksOut       = "a client is locked out to the end without any fault"
+	givenUp           = "the lock stalled or flooded in other workloads"
+	keepsNobodyOut    = "a second client enters beside the holder without any fault"
+	locksOut          = "a client is locked out to the end without any fault"
+	failsWithoutFault = "the lock fails without any fault; fix or accept that defect first"
 )
 
 func endsLockedOut(got *pool.Outcome) bool {

@@ -49,7 +49,7 @@ func TestAnEarlierRunDoesNotFailALaterOne(t *testing.T) {
 
 func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 	children := newPool(t)
-	locks := []string{"patient/only-asked+like=watchdog", "spec/unchecked-release", "plain/none", "third/plain-delete", "token"}
+	locks := []string{"patient/only-asked+like=watchdog", "spec/unchecked-release", "plain/none", "third/plain-delete", "token", "plain/none+lease=2s"}
 	for _, sc := range testneeds.AllInCI(t, 20, scenarios.Builtin()) {
 		copied, source, err := scenarios.Read("../../../../scenarios/library/" + sc.Name + ".yaml")
 		if err != nil {
@@ -58,9 +58,6 @@ func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 		for _, name := range testneeds.Sample(t, 3, locks) {
 			verdict := func(in runner.Input) string {
 				r := judge(t, children, name, 1, in)
-				if r.Probed != nil && r.Probed.Pause > 0 { // its waiters rest only in the original, so a seed gives another run
-					return fmt.Sprint(r.Verdict, r.Guarantee, r.AvoidableBy, r.Inherent)
-				}
 				return fmt.Sprint(r.Verdict, r.Guarantee, wording.Blamed(r), r.Violations, r.AvoidableBy, r.Inherent)
 			}
 			if want, got := verdict(runner.Input{Scenario: sc}), verdict(runner.Input{Scenario: copied, Source: source}); got != want {

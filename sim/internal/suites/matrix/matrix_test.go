@@ -3,6 +3,7 @@ package main
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -39,7 +40,8 @@ func TestMain(m *testing.M) {
 	for _, c := range neighbourCases {
 		kit.Register(c.lock)
 	}
-	kit.Register("third/digest-in-package", "shared/passes-key", "shared/one-sender", "forms/all/right")
+	kit.Register("third/digest-in-package", "shared/passes-key", "shared/one-sender", "forms/all/right", "plain/none+lease=2s")
+	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, []string{longLease})...)
 	registerSpecs()
 	register()
 	os.Exit(m.Run())

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -44,5 +45,21 @@ func TestSweepBlamesALockThatAdmitsAllOnlyForThat(t *testing.T) {
 	got := r.Sweeps[0]
 	if r.Verdict != results.Fail || !slices.Equal(got.Defects, []string{"shared-token"}) || len(got.Workloads) != 1 || got.Workloads[0].GivenUp == "" {
 		t.Errorf("%s: %s", r.Verdict, wording.SweepText(got))
+	}
+}
+
+func TestSweepLeavesOutAWorkloadThatFailsWithoutAFault(t *testing.T) {
+	for _, accept := range [][]string{nil, {"release-leaves-key"}} {
+		s := explore.Sweep{Workloads: []string{"tiny"}, Options: runner.Options{Options: pool.Options{Stateless: true}}}
+		s.Strategy, _ = strategy.LookupInfo("third/release-only-looks")
+		s.Strategy.Accept = accept
+		r, err := s.Run(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		said, leftOut := wording.SweepText(r.Sweeps[0]), accept == nil
+		if (len(r.Sweeps[0].Workloads[0].Messages) == 0) != leftOut || strings.Contains(said, "gave up sweep-tiny") != leftOut {
+			t.Errorf("with %q accepted: %s", accept, said)
+		}
 	}
 }

@@ -60,7 +60,6 @@ type Actor struct {
 	scenario *scenarios.Scenario
 	clock    *Clock
 	resource *resource
-	pace     pace
 	rests    *Rests          // may be nil
 	over     <-chan struct{} // closed when the run must end
 	rng      *rand.Rand      // draws the durations of the sections
@@ -171,7 +170,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		a.Emit(history.Event{Kind: history.Waiting})
 		a.occupy()
 		try := a.try()
-		try.Wait = a.pace.wait(try.Wait, a.clock.Now()-began)
+		try.Wait = a.rests.limitWait(try.Wait, a.clock.Now()-began)
 		asked := a.clock.Now()
 		deadline := asked + cmp.Or(try.Ends, try.Wait)
 		if !try.Once {
@@ -205,8 +204,8 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			a.Emit(history.Event{Kind: history.GaveUp})
 			return 0, false, true
 		}
-		a.rests.afterRefusal(a.Name, a.clock.Now()-asked, a.scenario.Client)
-		a.driver.Spend(a.pace.pause(a.clock.Now()-began) + a.backoff(refusals))
+		a.rests.afterRefusal(a, a.clock.Now()-began, a.clock.Now()-asked)
+		a.driver.Spend(a.backoff(refusals))
 	}
 	return 0, false, false
 }

@@ -30,9 +30,16 @@ type Job struct {
 	// Listen, if not nil, is the [Recorder.Listen] of a run in virtual time.
 	Listen func(*history.Event)
 
+	// TruePolls keeps the waiters from resting, as far as simrun's bounds allow.
+	TruePolls bool
+	// Unfit, if not empty, says why no run in virtual time can judge the lock.
+	Unfit string
+	// Apart gives each client but the first its own servers and records; see [SharesState].
+	Apart bool
+
 	settling   time.Duration // see [Job.scaled]
-	pace       pace
-	triesRests bool // see [prober.watchWaiter]
+	rests      restPlan      // see [Job.Fitted]
+	triesRests bool          // see [prober.watchWaiter]
 }
 
 // Outcome is the result of one run.
@@ -43,6 +50,8 @@ type Outcome struct {
 	Survey Survey          // if Job.Survey
 	// Declared describes the job's lock with what its workers have declared; nil in virtual time.
 	Declared *lockinfo.Lock
+	// SkippedPolls estimates how many polls the run's rests have saved.
+	SkippedPolls int
 	// Scale is the speed-up of a live run's last attempt, which may be less than was asked for; 0 in virtual time.
 	Scale float64
 }
@@ -51,6 +60,7 @@ type Outcome struct {
 func (j Job) OutcomeOf(r *Recorder) Outcome {
 	out := r.Outcome()
 	out.Report.Work = int64(j.Scenario.Work.Max) // a history does not have it
+	out.SkippedPolls = r.Rests.skippedPolls()
 	return out
 }
 
@@ -123,78 +133,6 @@ func (j Job) Header(mode string) history.Header {
 		h.Bounds[property] = int64(bound)
 	}
 	return h
-}
-
-// Fitted adapts the job to its lock: to its key, and in a built-in scenario to its lease. Stories assume
-// one holder, so a semaphore gets one more client for each further permit. Otherwise nobody would wait.
-func (j Job) Fitted() Job {
-	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.IsBuiltin() {
-		j = j.scaled(own)
-	}
-	if eager := j.Traits != nil && j.Traits.Eager; (eager || j.Strategy.Claim) && j.Scenario.IsBuiltin() {
-		j = j.paced()
-	}
-	if j.futile() {
-		s := *j.Scenario
-		s.Limit = min(s.Limit, 15*time.Second)
-		j.Scenario = &s
-	}
-	j.Strategy = j.Strategy.In(j.Scenario)
-	if j.Traits != nil && j.Traits.Key != "" {
-		j.Strategy = watching(j.Strategy, j.Traits.Key)
-	}
-	j.Scenario = lockinfo.ForPermits(j.Scenario, j.Strategy.Permits)
-	return j
-}
-
-// futile reports whether hours of a built-in scenario would show no more than its first seconds.
-func (j Job) futile() bool {
-	if j.Traits == nil || !j.Scenario.IsBuiltin() {
-		return false
-	}
-	missesVictim := j.Traits.SharedClient && len(j.Scenario.Faults) > 0
-	return j.Traits.Barred != "" || missesVictim
-}
-
-// Faults returns the scenario's faults. If the lock never shows the event that a fault waits for,
-// the fault gets the nearest event that the lock does show.
-func (j Job) Faults() []chaos.Plan {
-	faults := slices.Clone(j.Scenario.Faults)
-	keyed := j.Strategy.Keyed()
-	for i := range faults {
-		f := &faults[i]
-		if f.On == string(history.Renewed) && (!keyed || j.Strategy.Holders != nil) {
-			f.On = chaos.Renewing
-		}
-		if f.On == string(history.Locked) && !keyed {
-			atGrant(f)
-		}
-		// Others enter a semaphore at any time, which says nothing about the victim's lease.
-		if f.Until == string(history.Expired) && !keyed || f.Until == string(history.Entered) && j.Strategy.Permits > 1 {
-			forLease(f, j.Scenario.Lease)
-		}
-	}
-	return faults
-}
-
-// atGrant times a fault by the grant of a lock whose key is not watched. A pause must begin while
-// the reply is in flight: no lock can protect a holder that is paused later.
-func atGrant(f *chaos.Plan) {
-	if m, _ := f.Fault.(chaos.Message); m.Reply || f.Spec.StopsProcess {
-		f.On = chaos.Locking
-	} else {
-		f.On = string(history.Acquired)
-	}
-}
-
-// forLease ends a fault when the lease is over and a waiter has had time to notice.
-func forLease(f *chaos.Plan, lease time.Duration) {
-	length := lease + min(lease, 2*time.Second) + f.Plus.Max
-	f.Until, f.For = "", chaos.Range{Min: min(f.For.Min, length), Max: min(f.For.Max, length)}
-	if m, ok := f.Fault.(chaos.Message); ok {
-		m.By = min(m.By, length)
-		f.Fault = m
-	}
 }
 
 // Terms returns the terms of the lock's language.

@@ -9,26 +9,10 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// This file scales a built-in scenario to a lock that has a lease of its own.
-
-// longestScaled bounds the leases that are scaled to without a declaration.
-const longestScaled = time.Hour + time.Minute
-
-// OwnLease returns the lease to which built-in scenarios are scaled: the declared one, or else the
-// fixed one that the probe saw. It is 0 if the lock follows Env.Lease, or its unit is surely wrong.
-func OwnLease(s strategy.Strategy, t *history.Traits) time.Duration {
-	if s.Lease > 0 || t == nil || !t.Fixed {
-		return max(s.Lease, 0)
-	}
-	if own := time.Duration(t.Lease); own > history.ShortestLease && own <= longestScaled {
-		return own
-	}
-	return 0
-}
+// This file converts the times of a scenario for another lease.
 
 // scaled returns the job with a scenario that tells the same story for another lease.
 func (j Job) scaled(lease time.Duration) Job {
@@ -58,17 +42,6 @@ func (j Job) scaled(lease time.Duration) Job {
 		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })
 	}
 	j.Scenario, j.settling = &s, times(Settling, max(t.ratio, 1))
-	return j
-}
-
-// paced returns the job with waiters that rest, and a bound that allows for the rest.
-func (j Job) paced() Job {
-	s := *j.Scenario
-	j.pace = pace{rest: s.Lease / 30}
-	s.Bounds = map[string]time.Duration{}
-	maps.Copy(s.Bounds, j.Scenario.Bounds)
-	s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.pace.rest
-	j.Scenario = &s
 	return j
 }
 
@@ -194,28 +167,3 @@ func rangeTimes(r chaos.Range, factor float64) chaos.Range {
 
 // Settling is how long this run waits after its last section. A lock's timers count in its leases.
 func (j Job) Settling() time.Duration { return cmp.Or(j.settling, Settling) }
-
-// pace keeps a waiter from polling through a lease of an hour, or through the hundred leases that a claim
-// needs for a hundred sections. Once it has waited for a while, it asks briefly and rests in between, as any caller may.
-type pace struct {
-	rest time.Duration // 0: the waiter never rests
-}
-
-// unrested outlasts go-redis's timeouts, and the short faults of the built-in scenarios.
-const unrested = 20 * time.Second
-
-// wait shortens the wait of a try, for a client that has waited so long already.
-func (p pace) wait(usual, waited time.Duration) time.Duration {
-	if p.rest == 0 {
-		return usual
-	}
-	return min(usual, max(unrested-waited, 400*time.Millisecond))
-}
-
-// pause returns the rest before the next try.
-func (p pace) pause(waited time.Duration) time.Duration {
-	if waited < unrested {
-		return 0
-	}
-	return p.rest
-}

@@ -49,7 +49,7 @@ func (s *Stage[P]) AddNeighbour(l *Life, at Neighbourhood, d Driver) *Actor {
 	a := &Actor{
 		Name: l.Actors[0].Name, thread: len(l.Actors) + l.neighbours, neighbourhood: at.String(),
 		life: l, driver: d, last: quiet.Sections, reported: map[string]bool{},
-		scenario: &quiet, clock: s.Clock, pace: s.pace, over: s.Over.Done(),
+		scenario: &quiet, clock: s.Clock, rests: s.Rests, over: s.Over.Done(),
 		resource: &resource{emit: func(history.Event) {}, stock: quiet.Stock},
 		rng:      Generator(s.Seed, "worker "+name), net: Generator(s.Seed, "resource "+name),
 	}

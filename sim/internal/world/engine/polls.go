@@ -71,3 +71,24 @@ func (p prober) waitForTakenKey(endless bool, t *history.Traits) (w futileWait) 
 	w.refused, w.patient = true, (time.Duration(refusal.At)-wait).Abs() <= longestPause
 	return w
 }
+
+// watchEagerness sets the traits Eager and Pause if a waiter would send thousands of commands during one lease.
+func (p prober) watchEagerness(t *history.Traits) {
+	const (
+		work   = 2 * time.Minute
+		enough = 2000
+	)
+	if p.lease <= work {
+		return
+	}
+	calm, polls := p.watch(work, "clients: 2"), 0
+	for _, e := range calm.run.Events {
+		late := time.Duration(e.At) > work/2 && time.Duration(e.At) < work // a back-off has reached its limit
+		if late && e.Kind == history.Command && e.Client != calm.holder {
+			polls++
+		}
+	}
+	if t.Eager = polls*int(p.lease/(work/2)) > enough; t.Eager {
+		t.Pause = int64(work/2) / int64(polls)
+	}
+}

@@ -63,7 +63,7 @@ func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(histor
 	}
 	if own := OwnLease(s, t); own > 0 && !calm.live {
 		p.lease = own
-		t.Eager = p.isEager()
+		p.watchEagerness(t)
 		if own > longEnough-ReplyTimeout {
 			calm = p.watch(own+ReplyTimeout, "clients: 1")
 		}

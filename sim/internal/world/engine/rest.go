@@ -8,30 +8,44 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/sweep"
-	"github.com/lockchaos/simrun/scenarios"
 )
 
 // Most commands of a test are polls that cannot succeed. This file lets a waiter skip them, as if it had
-// overslept. CONTRIBUTING.md explains why that hides no defect.
+// overslept. A rest saves time, but never decides: package pool repeats a run that fails with true polls.
 
 const (
 	// pollsBeforeRest is how many requests a waiter sends after each change.
 	pollsBeforeRest = 4
 	// pausesAwake is for how many of its pauses a waiter polls before and after a planned moment.
 	pausesAwake = 2
+	// waitBeforeRest is for how long a waiter asks before rests of a fixed length. It outlasts go-redis's
+	// timeouts, and the short faults of the built-in scenarios.
+	waitBeforeRest = 20 * time.Second
+	// waitBetweenRests is the limit of its acquires from then on.
+	waitBetweenRests = 400 * time.Millisecond
 )
 
-// Rests lets waiters rest while another client has the key and nothing changes. A nil Rests lets nobody rest.
-type Rests struct {
-	clock     *Clock
-	emit      func(history.Event)
-	over      <-chan struct{}
-	lease     time.Duration
-	pause     time.Duration // the longest between two requests of a waiter
+// restPlan says how the waiters of a run may rest. The zero plan lets nobody rest.
+type restPlan struct {
+	pause     time.Duration // between two requests of a waiter
+	truePolls int           // of all waiters together, before the first rest
 	inAcquire bool          // a waiter may rest inside an acquire, and not only between two
+	// length is 0 if a rest lasts until the key may change hands. Otherwise each rest has this length, and
+	// lies between two short acquires. That suits any lock, whether or not one key shows its holder.
+	length time.Duration
+}
+
+// Rests lets waiters rest while they cannot get the lock. A nil Rests lets nobody rest.
+type Rests struct {
+	restPlan
+	clock *Clock
+	emit  func(history.Event)
+	over  <-chan struct{}
+	lease time.Duration
 
 	mu      sync.Mutex
+	polled  int             // requests of all acquires so far
+	rested  time.Duration   // by all waiters so far
 	owner   string          // of the key; "" if it is free
 	expiry  []time.Duration // the end of the key's lease, and that of its TTL
 	planned []time.Duration // when faults begin or end, when work ends, and the run's limit
@@ -50,27 +64,13 @@ type waiter struct {
 	rng      *rand.Rand
 }
 
-// MayRest reports whether the job's waiters may rest. The reference locks and the user's own scenarios
-// keep their true polls, because people compare their counts. So does a survey, which numbers the commands.
-func (j Job) MayRest() bool {
-	s, c := j.Scenario, j.Scenario.Client
-	_, swept := sweep.Parse(s.Name)
-	ours := (s.IsBuiltin() || swept) && !j.Survey || j.triesRests
-	steady := j.Traits != nil && j.Traits.Pause > 0 // the probe leaves it 0 for a reference lock
-	oneKey := s.Servers <= 1 && c.Keys <= 1 && c.Readers == 0 && c.Neighbours == ""
-	return ours && steady && oneKey
-}
-
-// AllowRests lets the waiters rest if the lock and the scenario are fit for it. Call it before the first event.
+// AllowRests lets the waiters rest as [Job.Fitted] has planned. Call it before the first event.
 func (s *Stage[P]) AllowRests() {
-	if !s.MayRest() {
+	if s.rests.pause == 0 {
 		return
 	}
-	// Threads share connections and timers, so a rest inside one's acquire would hold up the others.
-	inAcquire := s.Traits.Patient && s.Scenario.Wait <= longWait(s.Scenario.Lease) && s.Scenario.Client.Threads <= 1
 	s.Rests = &Rests{
-		clock: s.Clock, emit: s.Emit, over: s.Over.Done(), lease: s.Scenario.Lease,
-		pause: time.Duration(s.Traits.Pause), inAcquire: inAcquire,
+		restPlan: s.rests, clock: s.Clock, emit: s.Emit, over: s.Over.Done(), lease: s.Scenario.Lease,
 		planned: []time.Duration{s.Scenario.Limit}, victims: map[int]string{}, waiters: map[string]*waiter{},
 	}
 	for _, name := range s.header.Clients {
@@ -122,6 +122,7 @@ func (r *Rests) command(e *history.Event) {
 		r.change()
 	case e.Call == history.InAcquire:
 		w.polls++
+		r.polled++
 	default:
 		w.polls = 0
 	}
@@ -182,25 +183,67 @@ func (r *Rests) setDeadline(client string, at time.Duration) {
 // InAcquire lets a client rest between two requests of its acquire. The rest ends when early receives; it may be nil.
 func (r *Rests) InAcquire(client string, early <-chan struct{}) {
 	if r != nil && r.inAcquire {
-		r.rest(client, true, 0, early)
+		r.record(client, r.emit, r.untilChange(client, true, 0, early))
 	}
+}
+
+// limitWait returns the limit of the next acquire, for a client that has waited so long already.
+func (r *Rests) limitWait(usual, waited time.Duration) time.Duration {
+	if r == nil || r.length == 0 {
+		return usual
+	}
+	return min(usual, max(r.awakeFor(waited), waitBetweenRests))
+}
+
+// awakeFor returns how much longer a client must ask before rests of a fixed length.
+func (r *Rests) awakeFor(waited time.Duration) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	share := (r.truePolls - r.polled) / len(r.waiters)
+	return max(waitBeforeRest-waited, time.Duration(share)*r.pause)
 }
 
 // afterRefusal lets a client rest before its next acquire. took is how long the last one lasted.
-func (r *Rests) afterRefusal(client string, took time.Duration, c scenarios.Client) {
-	if r != nil && c.Attempts == 0 {
-		r.rest(client, false, took, nil)
+func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
+	switch {
+	case r == nil:
+	case r.length == 0 && a.scenario.Client.Attempts == 0:
+		r.record(a.Name, a.Emit, r.untilChange(a.Name, false, took, nil))
+	case r.length > 0 && r.awakeFor(waited) <= 0:
+		a.driver.Spend(r.length)
+		r.record(a.Name, a.Emit, r.length)
 	}
 }
 
-// rest waits until shortly before the next planned moment, or until something else changes. It ends at a
-// random point of the waiter's cycle, which is a pause or a whole acquire.
-func (r *Rests) rest(client string, inAcquire bool, cycle time.Duration, early <-chan struct{}) {
-	r.mu.Lock()
-	w := r.waiters[client]
-	if w == nil || !r.isRefused(client) || inAcquire != (w.deadline > 0) {
-		r.mu.Unlock()
+// record notes a rest, unless it took no time.
+func (r *Rests) record(client string, emit func(history.Event), d time.Duration) {
+	if d == 0 {
 		return
+	}
+	r.mu.Lock()
+	r.rested += d
+	r.mu.Unlock()
+	emit(history.Event{Kind: history.Rested, Client: client, Dur: int64(d)})
+}
+
+// skippedPolls estimates how many polls the rests have saved. It is 0 only if nobody has rested.
+func (r *Rests) skippedPolls() int {
+	if r == nil {
+		return 0
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return int((r.rested + r.pause - 1) / r.pause)
+}
+
+// untilChange rests until shortly before the next planned moment, or until something else changes, and returns
+// for how long. It ends at a random point of the waiter's cycle, which is a pause or a whole acquire.
+func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, early <-chan struct{}) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	w := r.waiters[client]
+	if w == nil || r.polled < r.truePolls || !r.isRefused(client) || inAcquire != (w.deadline > 0) {
+		return 0
 	}
 	lead := pausesAwake*r.pause + time.Duration(w.rng.Int64N(int64(max(r.pause, cycle))))
 	began := r.clock.Now()
@@ -215,12 +258,8 @@ func (r *Rests) rest(client string, inAcquire bool, cycle time.Duration, early <
 		}
 		r.mu.Lock()
 	}
-	rested := w.resting
 	w.resting = false
-	r.mu.Unlock()
-	if rested {
-		r.emit(history.Event{Kind: history.Rested, Client: client, Dur: int64(r.clock.Now() - began)})
-	}
+	return r.clock.Now() - began
 }
 
 // isRefused reports whether a client is refused again and again, although no fault hinders it.

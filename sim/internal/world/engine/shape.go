@@ -217,25 +217,6 @@ func (p prober) measureLease(t *history.Traits, life time.Duration) Outcome {
 	return alone.run
 }
 
-// isEager reports whether a waiter would send thousands of commands during one lease.
-func (p prober) isEager() bool {
-	const (
-		work   = 2 * time.Minute
-		enough = 2000
-	)
-	if p.lease <= work {
-		return false
-	}
-	calm, polls := p.watch(work, "clients: 2"), 0
-	for _, e := range calm.run.Events {
-		late := time.Duration(e.At) > work/2 && time.Duration(e.At) < work // a back-off has reached its limit
-		if late && e.Kind == history.Command && e.Client != calm.holder {
-			polls++
-		}
-	}
-	return polls*int(p.lease/(work/2)) > enough
-}
-
 // barred returns the traits of a lock that refuses a lone client again and again, or else nil.
 func (p prober) barred(calm sighting) *history.Traits {
 	refusedAtOnce := calm.waited > 0 && calm.waited < probeWait

@@ -6,9 +6,10 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
-// NeedsVirtualTime returns why live mode cannot play the job, or "".
+// NeedsVirtualTime returns why live mode cannot run the job's clients or times, or "".
 func (j Job) NeedsVirtualTime() string {
 	switch c := j.Scenario.Client; {
 	case c.Neighbours != "":
@@ -17,16 +18,13 @@ func (j Job) NeedsVirtualTime() string {
 		return "readers need virtual time"
 	case c.ShutsDown:
 		return "a shutdown from another goroutine needs virtual time"
-	case c.Period() > 0 && j.Scenario.IsBuiltin():
+	case c.Period() > 0 && j.Scenario.FitToLock:
 		return "periods of minutes need virtual time"
 	case c.ReplyTimeout > 0:
 		return "another reply timeout needs virtual time"
 	}
 	for _, f := range j.Scenario.Faults {
-		if f.Spec.Virtual {
-			return "the fault " + f.Spec.Name + " needs virtual time"
-		}
-		if j.Scenario.IsBuiltin() && f.Until == "" && f.For.Min > j.Scenario.Limit {
+		if j.Scenario.FitToLock && f.Until == "" && f.For.Min > j.Scenario.Limit {
 			return "an outage of hours needs virtual time"
 		}
 	}
@@ -46,10 +44,14 @@ func (j Job) needsCancellation() string {
 	return ""
 }
 
-// Unplayed returns the outcome of a job whose scenario does not apply.
+// Unplayed returns the outcome of a job that does not run: its scenario does not apply, or its lock is [Job.Unfit].
 func (j Job) Unplayed(mode string) Outcome {
 	h := j.Header(mode)
-	events := []history.Event{{Seq: 1, Kind: history.End, Value: j.Scenario.Stock}}
+	var events []history.Event
+	if j.Unfit != "" && h.NotApplicable == "" {
+		events = append(events, history.Event{Seq: 1, Kind: history.Finding, Detail: check.Unfit, Text: j.Unfit})
+	}
+	events = append(events, history.Event{Seq: len(events) + 1, Kind: history.End, Value: j.Scenario.Stock})
 	out := Outcome{Header: h, Report: cause.Of(h, events)}
 	if j.Record {
 		out.Events = events

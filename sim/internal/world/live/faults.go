@@ -16,6 +16,7 @@ import (
 
 // view is the [chaos.FullWorld] for the faults that hit one server, or the routes to it.
 type view struct {
+	lacking
 	*world
 	*server
 }
@@ -96,8 +97,8 @@ func (w view) Tamper(name string, m chaos.Message, fired func(string)) error {
 	if err != nil {
 		return err
 	}
-	if m.Do == chaos.HalfOpen || m.Call > 0 {
-		return fmt.Errorf("a half-open connection, or an error inside a script: %w", chaos.ErrUnsupported)
+	if err := canTamper(m); err != nil {
+		return err
 	}
 	end := ""
 	if m.Do == chaos.Reset {
@@ -289,19 +290,3 @@ func (w view) Promote() (string, error) {
 	}
 	return proof, err
 }
-
-// The faults that only virtual time has.
-
-func (view) Demote(bool, func(string)) (string, error) {
-	return "", fmt.Errorf("a primary that outlives its failover: %w", chaos.ErrUnsupported)
-}
-
-func (view) Split(time.Duration, func(string)) (string, error) {
-	return "", fmt.Errorf("a primary that outlives its failover: %w", chaos.ErrUnsupported)
-}
-
-func (view) EnsureReplica() error { return chaos.ErrUnsupported }
-
-func (view) StallReplica() (func(), string, error) { return nil, "", chaos.ErrUnsupported }
-
-func (view) StepClientClock(string, time.Duration) (string, error) { return "", chaos.ErrUnsupported }

@@ -39,7 +39,7 @@ const peekInterval = 3 * time.Second
 // Play plays a fitted job once at the given scale, and leaves the stalls to the caller. peek, if not
 // nil, sees the history so far every few seconds, without a report.
 func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek func(Played)) (Played, error) {
-	j.Unplayable = cmp.Or(j.Unplayable, j.NeedsVirtualTime(), virtualFault(j.Scenario))
+	j.Unplayable = cmp.Or(j.Unplayable, NeedsVirtualTime(j))
 	header := liveHeader(j, scale, s.tolerance(j, scale))
 	if header.NotApplicable != "" {
 		return Played{Outcome: j.Unplayed("live")}, nil
@@ -94,16 +94,6 @@ func (s *Session) worldInTurn(ctx context.Context, j engine.Job, scale float64) 
 		defer s.starts.Release(1)
 	}
 	return newWorld(ctx, s, j, scale)
-}
-
-// virtualFault returns why a fault of the scenario cannot fire live, or "".
-func virtualFault(s *scenarios.Scenario) string {
-	for _, f := range s.Faults {
-		if m, _ := f.Fault.(chaos.Message); f.Spec.Name == chaos.Cancel || m.Do == chaos.HalfOpen || m.Call > 0 {
-			return "its fault " + f.Spec.Name + " needs virtual time"
-		}
-	}
-	return ""
 }
 
 // dropCommands closes the taps, so that nothing waits for a long queue of commands.

@@ -22,7 +22,7 @@ const attempts = 3
 // If the machine stalls or a fault misses, Run repeats the seed at half the speed or less. If that
 // happens in the last attempt too, its outcome has a finding that makes the verdict unknown.
 func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) {
-	if j.Unplayable = j.NeedsVirtualTime(); j.Unplayable != "" {
+	if j.Unplayable = NeedsVirtualTime(j); j.Unplayable != "" {
 		return j.Unplayed("live"), nil
 	}
 	fitted := j.Fitted().Scenario

@@ -74,7 +74,7 @@ func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *
 	if err := w.connect(header.Clients); err != nil {
 		return nil, err
 	}
-	w.Arm(func(server, _ int) chaos.FullWorld { return view{w, w.servers[server]} })
+	w.Arm(func(server, _ int) chaos.FullWorld { return view{lacking{}, w, w.servers[server]} })
 	var starting sync.WaitGroup // all start at once, so that a silent worker delays no other
 	for _, c := range w.Processes() {
 		starting.Go(func() {
@@ -283,7 +283,7 @@ func (w *world) openServers(ctx context.Context) error {
 
 // openReplica makes the replica that locks can read, if the scenario has one. No fault hits it.
 func (w *world) openReplica(ctx context.Context) error {
-	lag, primary := w.Scenario.ReplicaLag, view{w, w.servers[0]}
+	lag, primary := w.Scenario.ReplicaLag, view{lacking{}, w, w.servers[0]}
 	if lag == 0 {
 		return nil
 	}

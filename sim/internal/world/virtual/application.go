@@ -23,12 +23,16 @@ func (w *world) offerApplication(p *process, env *strategy.Env) {
 		e.Client, e.Site = w.CallingThread(p.Actors[0].Name), stack.Here(nil)
 		w.Emit(e)
 	}
+	records := &w.records
+	if w.isApart(p) {
+		records = &w.recordsApart
+	}
 	env.Transact = func(key string, f func(record *any)) {
 		if p.Stop.Pass(); !p.Alive() {
 			return
 		}
 		emit(history.Event{Kind: history.Accessed, Text: limits.Cut(key, limits.Line)})
-		w.records.transact(key, f)
+		records.transact(key, f)
 	}
 	env.Violated = func(rule, format string, args ...any) {
 		if p.Alive() { // a crashed process cannot be stopped, but nothing that it does counts

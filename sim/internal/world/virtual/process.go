@@ -51,7 +51,11 @@ func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *proces
 	p.interpreted = history.LanguageOf(w.Strategy.Name) != ""
 	p.running, p.end = context.WithCancel(context.Background())
 	var clients []*redis.Client
-	for _, r := range w.reachable() {
+	servers := w.reachable()
+	if w.isApart(p) {
+		servers = w.apart
+	}
+	for _, r := range servers {
 		pool := newPool(p, r, 0)
 		setUp(pool)
 		p.pools, clients = append(p.pools, pool), append(clients, pool.rdb)

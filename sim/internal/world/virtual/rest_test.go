@@ -63,7 +63,7 @@ func probedJob(t *testing.T, p poller) engine.Job {
 		own.env = e
 		return &own, nil
 	}}
-	return engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 1, Record: true}
+	return engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 2, Record: true}
 }
 
 func playIn(t *testing.T, j engine.Job, scenario string) engine.Outcome {
@@ -76,9 +76,7 @@ func playIn(t *testing.T, j engine.Job, scenario string) engine.Outcome {
 }
 
 func withTruePolls(j engine.Job) engine.Job {
-	traits := *j.Traits
-	traits.Pause, traits.Patient = 0, false
-	j.Traits = &traits
+	j.TruePolls = true
 	return j
 }
 

@@ -31,6 +31,9 @@ var waited atomic.Bool
 // Run runs one seed. A lock that panics, blocks or leaks gets a finding. A panic in one of the
 // lock's goroutines or in simrun ends the process, so package pool calls Run in a child.
 func Run(h bubble.Host, j engine.Job) engine.Outcome {
+	if j.Unfit != "" {
+		return j.Unplayed("sim")
+	}
 	j.Unplayable = j.Dependence(func(j engine.Job) engine.Outcome { return runVia(h, j, false) })
 	return runVia(h, j, slices.ContainsFunc(j.Scenario.Faults, func(p chaos.Plan) bool { return p.Spec.NeedsToxics }))
 }

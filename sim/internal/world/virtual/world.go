@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -14,11 +15,13 @@ import (
 type world struct {
 	*engine.Stage[*process]
 	servers []*redisServer
-	replica *redisServer // the replica that locks can read, or nil
+	replica *redisServer   // the replica that locks can read, or nil
+	apart   []*redisServer // for [engine.Job.Apart]; nobody watches them
 
-	records records
-	granted atomic.Bool // an Acquire has succeeded
-	survey  engine.Survey
+	records      records
+	recordsApart records
+	granted      atomic.Bool // an Acquire has succeeded
+	survey       engine.Survey
 }
 
 // noteGrant runs after each Acquire that succeeds.
@@ -61,7 +64,7 @@ func (w *world) takeDown() {
 			_ = l.rdb.Close()
 		}
 	}
-	for _, r := range w.reachable() {
+	for _, r := range slices.Concat(w.reachable(), w.apart) {
 		r.watch.Stop()
 		if r.asker != nil {
 			_ = r.asker.Close()
@@ -110,8 +113,28 @@ func (w *world) openServers(threads []string) error {
 		}
 		w.servers = append(w.servers, r)
 	}
+	if w.Apart {
+		return w.openServersApart()
+	}
 	return w.openReplica()
 }
+
+// openServersApart makes a second server for each server of the run.
+func (w *world) openServersApart() error {
+	for place, watched := range w.servers {
+		r, err := newRedisServer(place, nil, nil, nil, func(history.Event) {})
+		if err != nil {
+			return err
+		}
+		r.most = watched.most
+		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
+		w.apart = append(w.apart, r)
+	}
+	return nil
+}
+
+// isApart reports whether a client has servers and records of its own.
+func (w *world) isApart(p *process) bool { return w.Apart && p.place > 0 }
 
 // openReplica makes the replica that locks can read, if the scenario has one. No fault hits it.
 func (w *world) openReplica() (err error) {

@@ -1,0 +1,147 @@
+package main
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+)
+
+// restTrial runs one lock both as a user's test does, and with true polls throughout.
+type restTrial struct {
+	*testing.T
+	children *pool.Pool
+	lock     string
+}
+
+const (
+	withRests = iota
+	withTruePolls
+)
+
+func (t restTrial) run(scenario string, seed uint64, mode int) (got *pool.Outcome) {
+	t.Helper()
+	order := pool.Order{Scenario: pool.Definition{Name: scenario}, Strategy: t.lock, First: seed, Count: 1, Repeat: mode}
+	err := t.children.Do(t.Context(), order, func(one *pool.Outcome) bool {
+		got = one
+		return true
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return got
+}
+
+// namesIn returns the defects that fail a run, and "unknown" if it is.
+func namesIn(got *pool.Outcome) (names []string) {
+	for _, blamed := range got.Blamed {
+		if _, cause, hasCause := strings.Cut(blamed, " "); hasCause {
+			names = append(names, cause)
+		} else if blamed == lockinfo.Unknown {
+			names = append(names, blamed)
+		}
+	}
+	return names
+}
+
+// sameNames checks that both modes show the same names, and returns them. If seed 1 shows a name in only
+// one mode, chance may have decided, so the other mode gets more seeds.
+func (t restTrial) sameNames(in []*scenarios.Scenario) []string {
+	t.Helper()
+	shownIn := [2]map[string][]string{{}, {}}
+	for _, sc := range in {
+		rested := t.run(sc.Name, 1, withRests)
+		polled := rested
+		if rested.Skipped > 0 {
+			polled = t.run(sc.Name, 1, withTruePolls)
+		}
+		for mode, got := range []*pool.Outcome{rested, polled} {
+			for _, name := range namesIn(got) {
+				shownIn[mode][name] = append(shownIn[mode][name], sc.Name)
+			}
+		}
+	}
+	for mode, shown := range shownIn {
+		for name, where := range shown {
+			if other := 1 - mode; shownIn[other][name] == nil && !t.someSeedShows(name, where, other) {
+				t.Errorf("%s shows in %v only %s", name, where, [...]string{"with rests", "with true polls"}[mode])
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(shownIn[withRests]))
+}
+
+func (t restTrial) someSeedShows(name string, in []string, mode int) bool {
+	for seed := uint64(2); seed <= gotest.ManySeeds; seed++ {
+		if slices.ContainsFunc(in, func(sc string) bool { return slices.Contains(namesIn(t.run(sc, seed, mode)), name) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func TestRestsChangeNoNameInTheMatrix(t *testing.T) {
+	testneeds.InCI(t)
+	children := newPool(t)
+	for _, c := range testneeds.Sample(t, 113, allCells()) {
+		t.Run(c.name(), func(t *testing.T) {
+			t.Parallel()
+			traits, err := children.Traits(t.Context(), c.name())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if traits == nil || traits.Pause == 0 {
+				t.Skip("its waiters never rest")
+			}
+			restTrial{t, children, c.name()}.sameNames(played())
+		})
+	}
+}
+
+func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
+	children := newPool(t)
+	longWaits := slices.DeleteFunc(played(), func(sc *scenarios.Scenario) bool {
+		return !slices.Contains([]string{"expiry", "overrun", "crash"}, sc.Name)
+	})
+	for _, lock := range testneeds.AllInCI(t, 5, slices.Sorted(maps.Keys(kit.Pollers))) {
+		t.Run(lock, func(t *testing.T) {
+			t.Parallel()
+			got, want := restTrial{t, children, lock}.sameNames(testneeds.Size(longWaits, played())), kit.Pollers[lock]
+			if sound := want == ""; sound && len(got) > 0 || !sound && !slices.Contains(got, want) {
+				t.Errorf("the defects are %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+// The second seed shows only what the first has proven, so it needs no true polls.
+func TestTheProofOfADefectHasTruePolls(t *testing.T) {
+	trial := restTrial{t, newPool(t), "plain/plain-delete"}
+	first, second := trial.run("gc-pause", 1, withRests), trial.run("gc-pause", 2, withRests)
+	if len(first.Blamed) == 0 || first.Skipped > 0 || len(second.Blamed) == 0 || second.Skipped == 0 {
+		t.Fatalf("seed 1 skips %d polls and shows %q; seed 2 skips %d and shows %q", first.Skipped, first.Blamed, second.Skipped, second.Blamed)
+	}
+	alone := restTrial{t, newPool(t), trial.lock}.run("gc-pause", 2, withRests)
+	if alone.Counters != second.Counters {
+		t.Errorf("the replay of seed 2 gives %+v, want %+v", alone.Counters, second.Counters)
+	}
+}
+
+func TestAFindingSaysIfItsWaitersRested(t *testing.T) {
+	for lock, rested := range map[string]bool{"plain/plain-delete": false, longLease: true} {
+		r := playSeeds(t, newPool(t), kit.Lock(lock), 1, builtin(t, "pause-before-write").Scenario)
+		if len(r.Defects) == 0 || strings.Contains(r.Defects[0].Evidence, "rested") != rested {
+			t.Errorf("%s: want a defect that mentions rests: %t; got %+v", lock, rested, r.Defects)
+		}
+	}
+}
+
+// longLease is a lock whose true polls would exceed simrun's bounds.
+const longLease = "plain/plain-delete+lease=24h"

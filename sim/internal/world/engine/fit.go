@@ -1,0 +1,150 @@
+package engine
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+)
+
+// This file decides how a scenario is fitted to its lock.
+
+// Fitted adapts the job to its lock's key. If the scenario allows it, Fitted also scales it to the lock's lease
+// and plans the rests. Scenarios assume one holder, so a semaphore gets one more client for each further
+// permit. Otherwise nobody would wait.
+func (j Job) Fitted() Job {
+	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.FitToLock {
+		j = j.scaled(own)
+	}
+	if j.rests = j.planRests(); j.rests.length > 0 { // such a waiter may oversleep the release
+		s := *j.Scenario
+		s.Bounds = map[string]time.Duration{}
+		maps.Copy(s.Bounds, j.Scenario.Bounds)
+		s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.rests.length
+		j.Scenario = &s
+	}
+	if j.futile() {
+		s := *j.Scenario
+		s.Limit = min(s.Limit, 15*time.Second)
+		j.Scenario = &s
+	}
+	j.Strategy = j.Strategy.In(j.Scenario)
+	if j.Traits != nil && j.Traits.Key != "" {
+		j.Strategy = watching(j.Strategy, j.Traits.Key)
+	}
+	j.Scenario = lockinfo.ForPermits(j.Scenario, j.Strategy.Permits)
+	return j
+}
+
+// longestScaled bounds the leases that are scaled to without a declaration.
+const longestScaled = time.Hour + time.Minute
+
+// OwnLease returns the lease to which scenarios are scaled: the declared one, or else the
+// fixed one that the probe saw. It is 0 if the lock follows Env.Lease, or its unit is surely wrong.
+func OwnLease(s strategy.Strategy, t *history.Traits) time.Duration {
+	if s.Lease > 0 || t == nil || !t.Fixed {
+		return max(s.Lease, 0)
+	}
+	if own := time.Duration(t.Lease); own > history.ShortestLease && own <= longestScaled {
+		return own
+	}
+	return 0
+}
+
+// MayRest reports whether the job's waiters may rest.
+func (j Job) MayRest() bool { return j.planRests().pause > 0 }
+
+// planRests decides whether and how the waiters rest. The reference locks keep their true polls, because
+// people compare their counts.
+func (j Job) planRests() restPlan {
+	s, c := j.Scenario, j.Scenario.Client
+	var t history.Traits
+	if j.Traits != nil {
+		t = *j.Traits
+	}
+	plan := restPlan{pause: time.Duration(t.Pause), truePolls: j.truePolls()}
+	oneKey := s.Servers <= 1 && c.Keys <= 1 && c.Readers == 0 && c.Neighbours == ""
+	switch {
+	case !s.FitToLock && !j.triesRests:
+		return restPlan{}
+	case t.Eager || j.Strategy.Claim: // it would poll through a lease of hours, or a lease for each section
+		plan.pause, plan.length = cmp.Or(plan.pause, retryPause), s.Lease/30
+	case !oneKey, j.Survey && !j.triesRests: // a survey numbers the commands
+		return restPlan{}
+	default:
+		// Threads share connections and timers, so a rest inside one's acquire would hold up the others.
+		plan.inAcquire = t.Patient && s.Wait <= longWait(s.Lease) && c.Threads <= 1
+	}
+	return plan
+}
+
+// truePolls returns how many polls the waiters send before any of them rests. A waiter's own count, clock or
+// backoff shows only in a long wait with true polls. Each test has such waits: those of every fifth seed, in the
+// scenarios without faults.
+func (j Job) truePolls() int {
+	const longWaits = 20_000
+	switch {
+	case j.TruePolls:
+		return limits.Idle
+	case j.Seed%5 == 1 && len(j.Scenario.Faults) == 0 && !j.Survey:
+		return longWaits
+	}
+	return 0
+}
+
+// futile reports whether hours of the scenario would show no more than its first seconds.
+func (j Job) futile() bool {
+	if j.Traits == nil || !j.Scenario.FitToLock {
+		return false
+	}
+	missesVictim := j.Traits.SharedClient && len(j.Scenario.Faults) > 0
+	return j.Traits.Barred != "" || missesVictim
+}
+
+// Faults returns the scenario's faults. If the lock never shows the event that a fault waits for,
+// the fault gets the nearest event that the lock does show.
+func (j Job) Faults() []chaos.Plan {
+	faults := slices.Clone(j.Scenario.Faults)
+	keyed := j.Strategy.Keyed()
+	for i := range faults {
+		f := &faults[i]
+		if f.On == string(history.Renewed) && (!keyed || j.Strategy.Holders != nil) {
+			f.On = chaos.Renewing
+		}
+		if f.On == string(history.Locked) && !keyed {
+			atGrant(f)
+		}
+		// Others enter a semaphore at any time, which says nothing about the victim's lease.
+		if f.Until == string(history.Expired) && !keyed || f.Until == string(history.Entered) && j.Strategy.Permits > 1 {
+			forLease(f, j.Scenario.Lease)
+		}
+	}
+	return faults
+}
+
+// atGrant times a fault by the grant of a lock whose key is not watched. A pause must begin while
+// the reply is in flight: no lock can protect a holder that is paused later.
+func atGrant(f *chaos.Plan) {
+	if m, _ := f.Fault.(chaos.Message); m.Reply || f.Spec.StopsProcess {
+		f.On = chaos.Locking
+	} else {
+		f.On = string(history.Acquired)
+	}
+}
+
+// forLease ends a fault when the lease is over and a waiter has had time to notice.
+func forLease(f *chaos.Plan, lease time.Duration) {
+	length := lease + min(lease, 2*time.Second) + f.Plus.Max
+	f.Until, f.For = "", chaos.Range{Min: min(f.For.Min, length), Max: min(f.For.Max, length)}
+	if m, ok := f.Fault.(chaos.Message); ok {
+		m.By = min(m.By, length)
+		f.Fault = m
+	}
+}

@@ -1,0 +1,92 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+)
+
+// SharedState is the reason why a lock for which [SharesState] is true cannot be judged in virtual time.
+const SharedState = "clients with separate Redis servers affect each other, so they share state, as in a package variable; " +
+	"keep that state in the lock that New returns, or use live mode, where each client is a process"
+
+// SharesState reports whether a client notices another that uses other Redis servers. A process could not.
+// t is the result of [Probe], or nil. State may outlive a run, so call it in a new process.
+func SharesState(s strategy.Strategy, t *history.Traits, play func(Job) Outcome) bool {
+	p := prober{strategy: s, lease: cmp.Or(OwnLease(s, t), history.ProbeLease)}
+	if t != nil {
+		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
+	}
+	soon, long := min(p.lease/20, time.Second), 3*p.lease
+	late := func(client string, by time.Duration) string {
+		return fmt.Sprintf("hang: {client: %s, at: 0s, for: %v}", client, by)
+	}
+	cutOff := func(client string) string {
+		return fmt.Sprintf("partition: {client: %s, at: 0s, for: %v}", client, time.Minute)
+	}
+	return slices.ContainsFunc([]meeting{
+		{work: long, faultOfA: cutOff("A")},                            // B leads, and A cannot
+		{work: long, faultOfA: late("A", long/2)},                      // B holds its lock, and releases it before A
+		{work: p.lease / 4, faultOfB: late("B", soon)},                 // B asks while A holds its lock
+		{work: soon, faultOfA: late("A", soon), faultOfB: cutOff("B")}, // A asks during a try of B
+	}, func(m meeting) bool { return m.changesA(p, play) })
+}
+
+// meeting is a run in which client A might notice client B.
+type meeting struct {
+	work               time.Duration
+	faultOfA, faultOfB string // each may be empty
+}
+
+// changesA reports whether A never does beside B what it does alone. It tries several seeds, because a lock
+// may have random delays. The runs take turns, because a run may leave state for the next one.
+func (m meeting) changesA(p prober, play func(Job) Outcome) bool {
+	const seeds = 8
+	var alone, beside []string
+	for seed := uint64(1); seed <= seeds; seed++ {
+		p.play = func(j Job) Outcome {
+			j.Seed, j.Apart, j.triesRests = seed, true, false
+			return play(j)
+		}
+		alone = append(alone, m.stepsOfA(p, 1, m.faultOfA))
+		beside = append(beside, m.stepsOfA(p, 2, m.faultOfA, m.faultOfB))
+		if slices.ContainsFunc(alone, func(steps string) bool { return slices.Contains(beside, steps) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// stepsOfA runs the meeting, and lists what happens to A and its key. It leaves out what chance decides.
+func (m meeting) stepsOfA(p prober, clients int, faults ...string) string {
+	keys := fmt.Sprintf("clients: %d\nsections: 1\nwork: %v\nwait: %v\nlimit: %v\nclient: {attempts: 1}",
+		clients, m.work, min(p.lease, 20*time.Second), 6*p.lease+time.Minute)
+	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "" }); len(faults) > 0 {
+		keys += "\nfaults: [" + strings.Join(faults, ", ") + "]"
+	}
+	var steps []string
+	var asked int64
+	for _, e := range p.run(keys).Events {
+		if e.Client != "A" {
+			continue
+		}
+		switch e.Kind {
+		case history.Waiting:
+			asked = e.At
+		case history.Acquired:
+			magnitude := bits.Len64(uint64(time.Duration(e.At-asked) / time.Second))
+			steps = append(steps, fmt.Sprint(e.Kind, magnitude))
+		case history.Released:
+			steps = append(steps, fmt.Sprint(e.Kind, e.Detail == ""))
+		case history.Refused, history.Locked, history.Renewed, history.Unlocked, history.Noticed:
+			steps = append(steps, string(e.Kind))
+		}
+	}
+	return strings.Join(slices.Compact(steps), " ")
+}
