@@ -82,7 +82,7 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 	}) {
 		t.Run(tt.vary.Name, func(t *testing.T) {
 			f := search(t, tt.scenario, tt.lock, tt.vary)
-			f.Runs = 10 // the default of the command line
+			f.Runs = testneeds.Size(2, 10) // at night, the default of the command line
 			m, err := f.Find(t.Context(), runner.Options{})
 			if err != nil {
 				t.Fatal(err)

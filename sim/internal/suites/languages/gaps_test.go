@@ -72,11 +72,11 @@ func TestWhatIsNotSimulatedIsUnknown(t *testing.T) {
 
 func TestAStallIsUnknown(t *testing.T) {
 	testneeds.InCI(t) // each takes seconds to see
-	eachStatement(t, []statement{
+	eachStatement(t, testneeds.Sample(t, 2, []statement{
 		{".py", `while True: pass`, "a loop that never waits"},
 		{".py", `raw = _thread.allocate_lock(); raw.acquire(); raw.acquire()`, "a wait in native code"},
 		{".cjs", `for (;;)`, "a loop that never waits"},
-	}, wantUnknown)
+	}), wantUnknown)
 }
 
 func wantUnknown(t *testing.T, s statement) {

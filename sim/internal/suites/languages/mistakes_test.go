@@ -82,7 +82,7 @@ func (m mistake) files() []string {
 
 // Each mistake gets the verdict and the defects of its version in Go, and a line of the lock's own code.
 func TestMistakes(t *testing.T) {
-	for _, m := range testneeds.AllInCI(t, 6, mistakes) {
+	for _, m := range testneeds.AllInCI(t, 3, testneeds.Sample(t, 2, mistakes)) {
 		t.Run(m.defect, func(t *testing.T) {
 			t.Parallel()
 			files := testneeds.Size(testneeds.Sample(t, 3, m.files()), m.files())

@@ -43,17 +43,17 @@ exports.makeLock = (env) => {
 
 func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 	testneeds.InCI(t)
-	for _, s := range []statement{
+	for _, s := range testneeds.Sample(t, 3, []statement{
 		{".py", `if refusals % 400 == 399: client.delete(env.key)`, "waiter-deletes-key"},
 		{".py", `if refusals: time.sleep(time.monotonic() - refused_at)`, ""},
 		{".cjs", `if (refusals % 400 === 399) await client.del(env.key)`, "waiter-deletes-key"},
 		{".cjs", `if (refusals) await new Promise((done) => setTimeout(done, performance.now() - refusedAt))`, ""},
-	} {
+	}) {
 		t.Run(s.language+" "+s.code, func(t *testing.T) {
 			t.Parallel()
 			need(t, s.language)
 			lock := writeFile(t, "lock"+s.language, strings.Replace(pollers[s.language], "STATEMENT", s.code, 1))
-			builtin, copies := []string{"overrun", "crash"}, []string(nil)
+			builtin, copies := testneeds.Size([]string{"overrun"}, []string{"overrun", "crash"}), []string(nil)
 			for _, name := range builtin {
 				copies = append(copies, writeFile(t, name+".yaml", strings.Replace(string(scenarios.Text(name)), "fit: to-lock", "fit: none", 1)))
 			}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
 
@@ -17,12 +18,10 @@ const SharedState = "clients with separate Redis servers affect each other, so t
 	"keep that state in the lock that New returns, or use live mode, where each client is a process"
 
 // SharesState reports whether a client notices another that uses other Redis servers. A process could not.
-// t is the result of [Probe], or nil. State may outlive a run, so call it in a new process.
+// t is the result of [Probe]. State may outlive a run, so call it in a new process.
 func SharesState(s strategy.Strategy, t *history.Traits, play func(Job) Outcome) bool {
 	p := prober{strategy: s, lease: cmp.Or(OwnLease(s, t), history.ProbeLease)}
-	if t != nil {
-		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
-	}
+	p.traits = &history.Traits{Key: t.Key, Database: t.Database}
 	soon, long := min(p.lease/20, time.Second), 3*p.lease
 	late := func(client string, by time.Duration) string {
 		return fmt.Sprintf("hang: {client: %s, at: 0s, for: %v}", client, by)
@@ -54,25 +53,31 @@ func (m meeting) changesA(p prober, play func(Job) Outcome) bool {
 			j.Seed, j.Apart, j.triesRests = seed, true, false
 			return play(j)
 		}
-		alone = append(alone, m.stepsOfA(p, 1, m.faultOfA))
-		beside = append(beside, m.stepsOfA(p, 2, m.faultOfA, m.faultOfB))
-		if slices.ContainsFunc(alone, func(steps string) bool { return slices.Contains(beside, steps) }) {
+		alone = append(alone, stepsOfA(m.run(p, 1, m.faultOfA)))
+		both := m.run(p, 2, m.faultOfA, m.faultOfB)
+		beside = append(beside, stepsOfA(both))
+		cutShort := slices.ContainsFunc(both.Report.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) })
+		if cutShort || slices.ContainsFunc(alone, func(steps string) bool { return slices.Contains(beside, steps) }) {
 			return false
 		}
 	}
 	return true
 }
 
-// stepsOfA runs the meeting, and lists what happens to A and its key. It leaves out what chance decides.
-func (m meeting) stepsOfA(p prober, clients int, faults ...string) string {
+func (m meeting) run(p prober, clients int, faults ...string) Outcome {
 	keys := fmt.Sprintf("clients: %d\nsections: 1\nwork: %v\nwait: %v\nlimit: %v\nclient: {attempts: 1}",
 		clients, m.work, min(p.lease, 20*time.Second), 6*p.lease+time.Minute)
 	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "" }); len(faults) > 0 {
 		keys += "\nfaults: [" + strings.Join(faults, ", ") + "]"
 	}
+	return p.run(keys)
+}
+
+// stepsOfA lists what happens to A and its key. It leaves out what chance decides.
+func stepsOfA(out Outcome) string {
 	var steps []string
 	var asked int64
-	for _, e := range p.run(keys).Events {
+	for _, e := range out.Events {
 		if e.Client != "A" {
 			continue
 		}
