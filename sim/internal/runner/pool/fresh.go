@@ -63,7 +63,7 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 // mayShareState reports whether a lock is the user's Go code, and its probe has met no other obstacle.
 func mayShareState(lock string, probe *Outcome) bool {
 	isOwnGo := !lockinfo.IsBuiltin(lock) && !lockinfo.IsPath(lock)
-	return isOwnGo && !probe.Dead && probe.Traits != nil && !probe.Traits.SharedClient
+	return isOwnGo && !probe.Dead && (probe.Traits == nil || !probe.Traits.SharedClient)
 }
 
 // once runs the first seed of an order. A user's lock gets a new process for it.

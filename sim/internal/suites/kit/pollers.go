@@ -74,7 +74,7 @@ func refused(then func(ctx context.Context, l *tried)) simtest.Strategy {
 	})
 }
 
-// Pollers has the defect of each of these locks, or "" if it is sound.
+// Pollers has the defect that each of these locks shows in a long wait, or "".
 var Pollers = map[string]string{
 	"pollers/times-its-tries":    "",
 	"pollers/times-its-wait":     "",

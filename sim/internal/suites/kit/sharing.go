@@ -27,6 +27,7 @@ func stateSharers() map[string]simtest.Strategy {
 		"state/map-during-try":     onSoundLock(func(l *tried) { l.excludeBy(&inTry, false) }),
 		"state/latest-token":       {New: withTokenIn(new(string))},
 		"state/leader-flag":        onSoundLock(func(l *tried) { l.leadBy(&leads) }),
+		"state/elector":            {New: electorWith(&leads)},
 		"state/latest-lease": onSoundLock(func(l *tried) {
 			l.TryLock = func(ctx context.Context) error { defer func() { latest = l.held }(); return l.try(ctx) }
 			l.Unlock = func(ctx context.Context) error { return latest.Release(ctx) }
@@ -94,6 +95,29 @@ func (l *tried) leadBy(leads *atomic.Bool) {
 		return work(ctx)
 	}
 	l.Unlock = nil
+}
+
+// electorWith returns the constructor of an elector that writes the result of each campaign into a flag. A loser
+// thus deposes the winner, and nobody may ever enter.
+func electorWith(leads *atomic.Bool) func(simtest.Env) (lock.Locker, error) {
+	return func(e simtest.Env) (lock.Locker, error) {
+		campaign := func(ctx context.Context) {
+			for ; ctx.Err() == nil; _ = sleep(ctx, e.Renew) {
+				leads.Store(e.Redis.SetNX(ctx, e.Key, e.Owner, e.Lease).Val())
+			}
+		}
+		return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+			term, stop := context.WithCancel(ctx)
+			defer stop()
+			go campaign(term)
+			for sleep(ctx, time.Second) == nil {
+				if leads.Load() {
+					return work(ctx)
+				}
+			}
+			return ctx.Err()
+		}}, nil
+	}
 }
 
 // withTokenIn returns the constructor of a lock that keeps its token in a variable.

@@ -113,7 +113,9 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 	for _, lock := range testneeds.AllInCI(t, 5, slices.Sorted(maps.Keys(kit.Pollers))) {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
-			got, want := restTrial{t, children, lock}.sameNames(testneeds.Size(longWaits, played())), kit.Pollers[lock]
+			trial := restTrial{t, children, lock}
+			trial.sameNames(testneeds.Size(testneeds.Sample(t, 40, played()), played()))
+			got, want := trial.sameNames(longWaits), kit.Pollers[lock]
 			if sound := want == ""; sound && len(got) > 0 || !sound && !slices.Contains(got, want) {
 				t.Errorf("the defects are %q, want %q", got, want)
 			}

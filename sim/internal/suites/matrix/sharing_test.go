@@ -13,7 +13,7 @@ import (
 var (
 	sharingState = []string{
 		"state/map-during-section", "state/map-during-try", "state/latest-token", "state/leader-flag",
-		"state/latest-lease", "state/one-stop-function",
+		"state/elector", "state/latest-lease", "state/one-stop-function",
 	}
 	randomDelays = []string{"delays/shared-generator", "delays/shared-counter", "delays/unseeded"}
 )

@@ -18,10 +18,12 @@ const SharedState = "clients with separate Redis servers affect each other, so t
 	"keep that state in the lock that New returns, or use live mode, where each client is a process"
 
 // SharesState reports whether a client notices another that uses other Redis servers. A process could not.
-// t is the result of [Probe]. State may outlive a run, so call it in a new process.
+// t is the result of [Probe], or nil. State may outlive a run, so call it in a new process.
 func SharesState(s strategy.Strategy, t *history.Traits, play func(Job) Outcome) bool {
 	p := prober{strategy: s, lease: cmp.Or(OwnLease(s, t), history.ProbeLease)}
-	p.traits = &history.Traits{Key: t.Key, Database: t.Database}
+	if t != nil {
+		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
+	}
 	soon, long := min(p.lease/20, time.Second), 3*p.lease
 	late := func(client string, by time.Duration) string {
 		return fmt.Sprintf("hang: {client: %s, at: 0s, for: %v}", client, by)
@@ -43,25 +45,34 @@ type meeting struct {
 	faultOfA, faultOfB string // each may be empty
 }
 
-// changesA reports whether A never does beside B what it does alone. It tries several seeds, because a lock
-// may have random delays. The runs take turns, because a run may leave state for the next one.
+// changesA reports whether A never does beside B what it does alone, or B has left state that changes A for
+// good. Before it says so, it tries many seeds, because a lock may have random delays.
 func (m meeting) changesA(p prober, play func(Job) Outcome) bool {
-	const seeds = 8
-	var alone, beside []string
-	for seed := uint64(1); seed <= seeds; seed++ {
-		p.play = func(j Job) Outcome {
-			j.Seed, j.Apart, j.triesRests = seed, true, false
-			return play(j)
-		}
-		alone = append(alone, stepsOfA(m.run(p, 1, m.faultOfA)))
+	const seeds = 30
+	var seed uint64
+	p.play = func(j Job) Outcome {
+		seed++
+		j.Seed, j.Apart, j.triesRests = seed, true, false
+		return play(j)
+	}
+	alone := func() string { return stepsOfA(m.run(p, 1, m.faultOfA)) }
+	before := []string{alone(), alone()} // the second shows what A leaves for itself, such as a script's digest
+	var beside, after []string
+	for range seeds {
 		both := m.run(p, 2, m.faultOfA, m.faultOfB)
-		beside = append(beside, stepsOfA(both))
 		cutShort := slices.ContainsFunc(both.Report.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) })
-		if cutShort || slices.ContainsFunc(alone, func(steps string) bool { return slices.Contains(beside, steps) }) {
+		if beside = append(beside, stepsOfA(both)); cutShort || haveCommon(beside, before) {
 			return false
 		}
 	}
-	return true
+	for range seeds {
+		after = append(after, alone())
+	}
+	return !haveCommon(after, beside) || !haveCommon(after, before)
+}
+
+func haveCommon(a, b []string) bool {
+	return slices.ContainsFunc(a, func(steps string) bool { return slices.Contains(b, steps) })
 }
 
 func (m meeting) run(p prober, clients int, faults ...string) Outcome {
