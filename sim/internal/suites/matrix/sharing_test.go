@@ -39,8 +39,8 @@ func TestSoundLocksShareNoState(t *testing.T) {
 	for _, lock := range locks {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
-			if traits, err := children.Traits(t.Context(), lock); traits == nil {
-				t.Errorf("the probe gives no traits: %v", err)
+			if got := (restTrial{t, children, lock}).run("sweep-tiny", 1, withRests); got.Unknown != "" {
+				t.Error(got.Unknown)
 			}
 		})
 	}
