@@ -3,6 +3,8 @@ package sim
 import (
 	"context"
 	"errors"
+	"maps"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -12,8 +14,19 @@ import (
 	"github.com/lockchaos/simrun/sim/simtest"
 )
 
-// The assignment compiles only for an alias. A type of its own would lack the methods that simtest gains.
-var _ func(*simtest.Methods) = func(*Methods) {}
+// simrun finds a lock's features by its methods, so one that is not passed on would go untested.
+func TestMethodsHaveEachMethodOfSimtest(t *testing.T) {
+	signatures := func(methods any) map[string]reflect.Type {
+		all := map[string]reflect.Type{}
+		for m, bound := range reflect.ValueOf(methods).Methods() {
+			all[m.Name] = bound.Type()
+		}
+		return all
+	}
+	if got, want := signatures(new(Methods)), signatures(new(simtest.Methods)); !maps.Equal(got, want) {
+		t.Errorf("the methods are %v, want %v", got, want)
+	}
+}
 
 func TestMethodsHaveReaders(t *testing.T) {
 	does := func(context.Context) error { return nil }

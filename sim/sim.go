@@ -13,11 +13,13 @@
 package sim
 
 import (
+	"context"
 	"io"
 	"testing"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/cli"
@@ -54,5 +56,44 @@ func Explore(t *testing.T, s Strategy, d time.Duration) {
 	simtest.Explore(t, s, d)
 }
 
-// Methods adapts a lock that does not implement lock.Locker. See [simtest.Methods] for its fields.
-type Methods = simtest.Methods
+// Methods adapts a lock that does not implement [lock.Locker]. See [simtest.Methods]
+// for its fields. It has each method of that type, and gets the same verdicts.
+type Methods simtest.Methods
+
+// Acquire implements [lock.Locker].
+func (m *Methods) Acquire(ctx context.Context) (lock.Lease, error) {
+	return (*simtest.Methods)(m).Acquire(ctx)
+}
+
+// TryAcquire implements [lock.Trier].
+func (m *Methods) TryAcquire(ctx context.Context) (lock.Lease, error) {
+	return (*simtest.Methods)(m).TryAcquire(ctx)
+}
+
+// Incomplete tells simrun which required method is missing.
+func (m *Methods) Incomplete() error { return (*simtest.Methods)(m).Incomplete() }
+
+// Reenters tells simrun whether to ask a holder for the lock again.
+func (m *Methods) Reenters() bool { return (*simtest.Methods)(m).Reenters() }
+
+// ForOneThread tells simrun whether each thread of a client needs its own lock.
+func (m *Methods) ForOneThread() bool { return (*simtest.Methods)(m).ForOneThread() }
+
+// Closer gives simrun the field Close.
+func (m *Methods) Closer() func() error { return (*simtest.Methods)(m).Closer() }
+
+// FollowsJob tells simrun that a shutdown reaches the lock through its caller's context.
+func (m *Methods) FollowsJob() bool { return (*simtest.Methods)(m).FollowsJob() }
+
+// HasReaders tells simrun whether the lock has a reading side.
+func (m *Methods) HasReaders() bool { return (*simtest.Methods)(m).HasReaders() }
+
+// AcquireRead takes the lock for reading.
+func (m *Methods) AcquireRead(ctx context.Context) (lock.Lease, error) {
+	return (*simtest.Methods)(m).AcquireRead(ctx)
+}
+
+// TryAcquireRead is AcquireRead without waiting.
+func (m *Methods) TryAcquireRead(ctx context.Context) (lock.Lease, error) {
+	return (*simtest.Methods)(m).TryAcquireRead(ctx)
+}
