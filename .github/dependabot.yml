@@ -1,7 +1,8 @@
 version: 2
 updates:
+  # The requirements of simrun's own module are its users' minimums, so they stay low.
   - package-ecosystem: gomod
-    directories: ["/", "/examples/*"]
+    directories: ["/examples/*"]
     schedule:
       interval: monthly
     groups:

@@ -1,0 +1,2 @@
+// This file keeps the histories out of the download of simrun's module.
+module histories
