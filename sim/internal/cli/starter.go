@@ -84,11 +84,13 @@ func starters() map[string]starter {
 	return all
 }
 
-func starterNames() []string { return slices.Sorted(maps.Keys(starters())) }
+func starterNames() []string {
+	return slices.Sorted(slices.Values(append(slices.Collect(maps.Keys(starters())), goStarterName)))
+}
 
 func starterKinds() string {
 	locks := mapped(lockspec.Presets(), func(p lockspec.Preset) string { return p.Name })
-	return "an adapter (lock.py, lock.mjs, lock.cjs, lock.ts), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
+	return "a test (go), an adapter (lock.py, lock.mjs, lock.cjs, lock.ts), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
 }
 
 // writeStarter writes the files of a starter. If one of them exists, it writes none.
@@ -101,7 +103,7 @@ func writeStarter(e *env) (int, error) {
 		name = "one-server-redlock"
 		e.warnf("this is the preset %s; the quorum lock is -strategy redlock, and has no lock spec", name)
 	}
-	s, err := chooseStarter(name)
+	s, err := chooseStarter(name, e.flags.out)
 	if err != nil {
 		return 0, err
 	}
@@ -132,9 +134,12 @@ func writeStarter(e *env) (int, error) {
 	return ExitPass, nil
 }
 
-// chooseStarter finds a starter. For the name of a reference lock it suggests that lock's preset,
+// chooseStarter finds a starter that will be written into dir. For the name of a reference lock it suggests that lock's preset,
 // whose name may be spelled quite differently.
-func chooseStarter(name string) (starter, error) {
+func chooseStarter(name, dir string) (starter, error) {
+	if name == goStarterName || filepath.Ext(name) == ".go" {
+		return goStarter(dir)
+	}
 	all := starters()
 	if s, known := all[name]; known {
 		return s, nil

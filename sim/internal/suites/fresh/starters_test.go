@@ -8,6 +8,18 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
+// The service keeps its go.mod, and a switch to live mode needs no further module.
+func TestTheGoStarter(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	f := newFolder(t, buildProgram(t))
+	const unchanged = "cmp go.mod kept"
+	f.run("go mod init example.com/shop && cp go.mod kept", 0)
+	_, next, _ := strings.Cut(f.run("simrun new go", 0), "next:\n")
+	f.run("set -e\n"+strings.TrimSpace(next)+" -run TestLock/expiry -simrun.out ../out", 1)
+	f.run(unchanged+` && grep -q '"verdict": "fail"' out/TestLock/simrun/results.json`, 0)
+	f.run("cd locktest && go list -deps -tags tidy", 0)
+}
+
 // Each starter gets a verdict by the commands that simrun new prints. One preset stands for all lock specs.
 func TestStarters(t *testing.T) {
 	testneeds.OnlyAtNight(t)

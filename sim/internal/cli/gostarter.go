@@ -1,0 +1,214 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/module"
+
+	"github.com/lockchaos/simrun/examples"
+)
+
+// The starter for Go is a module of its own, so that simrun's dependencies stay out of the user's.
+
+const (
+	goStarterName = "go"
+	goFolder      = "locktest"
+	simrunModule  = "github.com/lockchaos/simrun"
+)
+
+const liveImport = `//go:build tidy
+
+// No build includes this file. It makes go mod tidy keep what a switch to livetest.Test needs.
+package locktest
+
+import _ "` + simrunModule + `/sim/livetest"
+`
+
+// goStarter returns the starter for the module that contains parent.
+func goStarter(parent string) (starter, error) {
+	parent, err := filepath.Abs(parent)
+	if err != nil {
+		return starter{}, err
+	}
+	m := testModule{File: new(modfile.File), dir: filepath.Join(parent, goFolder)}
+	work := workspaceOf(parent)
+	if err := cmp.Or(m.useModule(fileAbove(parent, "go.mod")), m.useWorkspace(work), m.AddGoStmt("1.26.0")); err != nil {
+		return starter{}, usagef("new: %v", err)
+	}
+	prefix, next := "", []string{"cd " + goFolder, "# put your lock into lock_test.go"}
+	if work != "" { // the workspace does not list the new module
+		prefix = "GOWORK=off "
+	}
+	if !m.useSimrun() {
+		next = append(next, "go mod edit -replace "+simrunModule+"=/path/to/simrun  # a checkout")
+	}
+	m.SortBlocks()
+	m.Cleanup()
+	test, _ := examples.Starters.ReadFile("starter-go/lock_test.go") // a test writes every starter
+	return starter{
+		files: map[string]string{
+			goFolder + "/go.mod":       string(modfile.Format(m.Syntax)),
+			goFolder + "/lock_test.go": strings.TrimLeft(strings.TrimPrefix(string(test), "//go:build ignore"), "\r\n"),
+			goFolder + "/tidy.go":      liveImport,
+		},
+		next: append(next, prefix+"go mod tidy", prefix+"go test"),
+	}, nil
+}
+
+// testModule is the go.mod of the starter.
+type testModule struct {
+	*modfile.File
+	dir string
+}
+
+// useModule names the module after the user's, so that it may import that module's internal packages. It copies
+// the replacements, because only those of the main module count. path is "" if the user has no module.
+func (m testModule) useModule(path string) error {
+	if path == "" {
+		return m.AddModuleStmt(goFolder)
+	}
+	own, err := readModule(path)
+	if err != nil {
+		return err
+	}
+	inside, err := filepath.Rel(filepath.Dir(path), m.dir)
+	name := own.Module.Mod.Path
+	return errors.Join(
+		err, m.AddModuleStmt(name+"/"+filepath.ToSlash(inside)), m.require(name, filepath.Dir(path)),
+		m.copyReplacements(own.Replace, filepath.Dir(path)),
+	)
+}
+
+// useWorkspace replaces each module of a workspace by its folder. path may be "".
+func (m testModule) useWorkspace(path string) error {
+	if path == "" {
+		return nil
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	work, err := modfile.ParseWork(path, text, nil)
+	if err != nil {
+		return err
+	}
+	for _, use := range work.Use {
+		dir := resolve(filepath.Dir(path), use.Path)
+		used, err := readModule(filepath.Join(dir, "go.mod"))
+		if err == nil {
+			err = m.require(used.Module.Mod.Path, dir)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return m.copyReplacements(work.Replace, filepath.Dir(path))
+}
+
+// useSimrun requires the version of this program, or else its checkout. It reports whether it knows either.
+func (m testModule) useSimrun() bool {
+	if version := publishedVersion(); version != "" {
+		return m.AddRequire(simrunModule, version) == nil
+	}
+	_, source, _, _ := runtime.Caller(0)
+	if _, err := os.Stat(source); err != nil || !filepath.IsAbs(source) {
+		return false
+	}
+	return m.require(simrunModule, filepath.Dir(fileAbove(filepath.Dir(source), "go.mod"))) == nil
+}
+
+// publishedVersion returns this program's version if the go command can download it, or else "".
+func publishedVersion() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Path != simrunModule {
+		return ""
+	}
+	version := info.Main.Version
+	isTag := version == module.CanonicalVersion(version) && !module.IsPseudoVersion(version)
+	if wasDownloaded := info.Main.Sum != ""; wasDownloaded || isTag {
+		return version
+	}
+	return ""
+}
+
+// require adds a module that stands in a folder.
+func (m testModule) require(name, dir string) error {
+	_, major, _ := module.SplitPathVersion(name)
+	return errors.Join(m.AddRequire(name, module.ZeroPseudoVersion(module.PathMajorPrefix(major))), m.AddReplace(name, "", m.pathTo(dir), ""))
+}
+
+func (m testModule) copyReplacements(all []*modfile.Replace, from string) error {
+	for _, r := range all {
+		if r.New.Version == "" {
+			r.New.Path = m.pathTo(resolve(from, r.New.Path))
+		}
+		if err := m.AddReplace(r.Old.Path, r.Old.Version, r.New.Path, r.New.Version); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pathTo spells a folder as go.mod does. A relative path also works in another clone.
+func (m testModule) pathTo(dir string) string {
+	relative, err := filepath.Rel(m.dir, dir)
+	if err != nil {
+		return dir
+	}
+	return filepath.ToSlash(relative)
+}
+
+func resolve(from, path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(from, path)
+}
+
+func readModule(path string) (*modfile.File, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	// A newer Go may have directives that a strict parser refuses, but a lax one drops the replacements.
+	f, err := modfile.Parse(path, text, nil)
+	if err != nil {
+		f, err = modfile.ParseLax(path, text, nil)
+	}
+	if err == nil && f.Module == nil {
+		err = fmt.Errorf("%s has no line that names the module", path)
+	}
+	return f, err
+}
+
+// workspaceOf returns the go.work that applies in a folder, or "".
+func workspaceOf(dir string) string {
+	switch chosen := os.Getenv("GOWORK"); chosen {
+	case "off":
+		return ""
+	case "", "auto":
+		return fileAbove(dir, "go.work")
+	default:
+		return chosen
+	}
+}
+
+// fileAbove returns the nearest file with a name, in a folder or above it, or "".
+func fileAbove(dir, name string) string {
+	for ; ; dir = filepath.Dir(dir) {
+		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && !info.IsDir() {
+			return filepath.Join(dir, name)
+		}
+		if dir == filepath.Dir(dir) {
+			return ""
+		}
+	}
+}
