@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,7 +52,7 @@ func classify(dump string) check.Finding {
 	case onlySimrun(outside):
 		return ownStall(outside)
 	case len(outside) > 0:
-		return blame(check.StuckTime, "virtual time is stuck: a goroutine waits for something outside the simulation; try this lock in live mode", outside)
+		return waitsOutside(outside)
 	}
 	return check.Finding{Class: check.StuckTime, Detail: "virtual time is stuck, and no goroutine shows why", Stack: stack.Scrub(dump)}
 }
@@ -68,6 +69,23 @@ func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
 	}
 	return check.Finding{Class: class, Detail: detail, Stack: stack.Scrub(strings.Join(texts, "\n\n"))}
 }
+
+// waitsOutside blames goroutines that wait for something which their run has not made.
+func waitsOutside(all []stack.Goroutine) check.Finding {
+	slices.SortFunc(all, func(a, b stack.Goroutine) int { return strings.Compare(stack.Scrub(a.Text), stack.Scrub(b.Text)) })
+	g := all[max(0, slices.IndexFunc(all, func(g stack.Goroutine) bool { return g.Site(nil).Place("").Line != "" }))]
+	what := "something outside the simulation, such as a file or a socket; try this lock in live mode"
+	switch {
+	case g.State == "select", strings.HasPrefix(g.State, "chan "):
+		what = "a channel or a timer that was made outside the run, as in a package variable; make the channel in New"
+	case strings.HasPrefix(g.State, "sync.WaitGroup"):
+		what = "a WaitGroup that lives outside the run, as in a package variable; make it in New"
+	}
+	return blame(check.StuckTime, "virtual time is stuck: "+lineOf(g)+" waits for "+what, all)
+}
+
+// lineOf names a goroutine by the line of the lock at which it stands.
+func lineOf(g stack.Goroutine) string { return cmp.Or(g.Site(nil).Place("").Line, "a goroutine") }
 
 // MutexHeld begins the finding for a goroutine that waits for a mutex.
 const MutexHeld = "virtual time is stuck: a mutex is held across I/O"
@@ -103,9 +121,12 @@ func heldAcrossIO(waiters, others []stack.Goroutine) check.Finding {
 		detail += " or a sleep, most likely in " + call.Func
 	}
 	if call.Owner() == stack.Redis {
-		detail += ": go-redis froze the run, and not the lock's own code"
+		detail += ": go-redis froze the run, and not the lock's own code; try this lock in live mode"
+	} else {
+		first := slices.MinFunc(waiters, func(a, b stack.Goroutine) int { return strings.Compare(lineOf(a), lineOf(b)) })
+		detail += ", and " + lineOf(first) + " waits for it; unlock it before the I/O, or try this lock in live mode"
 	}
-	f := blame(check.StuckTime, detail+"; try this lock in live mode", append(found, waiters...))
+	f := blame(check.StuckTime, detail, append(found, waiters...))
 	f.Code = check.MutexHeld
 	return f
 }
