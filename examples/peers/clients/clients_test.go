@@ -40,9 +40,13 @@ func test(t *testing.T, connect func(simtest.Env) (eval, error)) {
 		}, err
 	}
 	scenarios := []string{"try-lock", "connection-reset"}
-	if os.Getenv("SIMRUN_NIGHTLY") != "" {
+	if night := os.Getenv("SIMRUN_NIGHTLY"); night != "" {
+		seeds := "1"
+		if night == "full" {
+			seeds = "20"
+		}
 		scenarios = nil
-		if err := flag.Set("simrun.seeds", "20"); err != nil {
+		if err := flag.Set("simrun.seeds", seeds); err != nil {
 			t.Fatal(err)
 		}
 	}
