@@ -36,8 +36,8 @@ func Closer(l lock.Locker) func() error {
 	return nil
 }
 
-// ErrNoUnlock is the mistake of an adapter that cannot release, unless its lock is a claim.
-var ErrNoUnlock = errors.New("its New returned Methods without Unlock; set it to the function that releases the lock, or set Strategy.Claim if the key stays on purpose")
+// ErrNoUnlock is the mistake of an adapter that cannot release, unless its lock never releases.
+var ErrNoUnlock = errors.New("its New returned Methods without Unlock; set it to the function that releases the lock, or set Strategy.Claim if the key stays on purpose, or Strategy.UntilExit for a leader that never steps down")
 
 // TryAcquire asks for the lock without waiting, or fails with [errors.ErrUnsupported].
 func TryAcquire(ctx context.Context, l lock.Locker) (lock.Lease, error) {
@@ -90,7 +90,7 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 		}
 		// An adapter with a missing function would panic later, and look like a bug in simrun.
 		if a, ok := l.(interface{ Incomplete() error }); ok && err == nil {
-			if err = a.Incomplete(); s.Claim && errors.Is(err, ErrNoUnlock) {
+			if err = a.Incomplete(); !s.Releases() && errors.Is(err, ErrNoUnlock) {
 				err = nil
 			}
 		}

@@ -97,7 +97,7 @@ func (s Strategy) Info() lockinfo.Lock {
 		Keys: len(s.Watched("key")), HasHolders: s.Holders != nil, OwnServer: s.Serve != nil,
 		Spec:    specs[s.Name] || lockinfo.IsSpecPath(s.Name),
 		Permits: s.Permits, Quorum: s.Quorum, BySections: s.BySections,
-		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim,
+		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim, UntilExit: s.UntilExit,
 	}
 	if other, known := Lookup(s.Like); known {
 		info.Inherited = slices.Concat(lockinfo.DefectsLike(other.Like), other.Accept)
@@ -107,6 +107,9 @@ func (s Strategy) Info() lockinfo.Lock {
 
 // Keyed reports whether the key or Holders identifies the holder.
 func (s Strategy) Keyed() bool { return s.Info().Keyed() }
+
+// Releases reports whether a holder gives the lock back.
+func (s Strategy) Releases() bool { return s.Info().Releases() }
 
 // In returns the strategy as it is judged in a scenario.
 func (s Strategy) In(sc *scenarios.Scenario) Strategy {

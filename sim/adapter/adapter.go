@@ -1,5 +1,6 @@
-// Package adapter defines the types that connect a lock to simrun. Packages sim and simtest
-// have aliases for them, so a test need not import this package.
+// Package adapter defines [Strategy] and [Env], which connect a lock to simrun. A first test sets only
+// Strategy.New, and reads Env.Redis, Env.Key and Env.Lease. Packages sim and simtest have aliases for both
+// types, so a test need not import this package.
 package adapter
 
 import (
@@ -107,4 +108,7 @@ type Strategy struct {
 	// in each period. Such a lock needs no Unlock. simrun then checks that the job runs exactly once in
 	// each period of four leases.
 	Claim bool
+	// UntilExit means that a holder keeps the lock until its process ends, as a leader without a Stop does. Such
+	// a lock needs no Unlock. Each client holds it once, and then its process ends.
+	UntilExit bool
 }

@@ -1,6 +1,6 @@
-// Package livetest tests your lock in `go test` in real time, with a process for each client.
-// Use it for a lock that takes only an address, shares a global client, or holds a mutex during
-// I/O. Only the call differs from a test with package simtest:
+// Package livetest tests your lock in `go test` in real time, with a process for each client. Its only
+// function is [Test]. Use it for a lock that takes only an address, keeps its client or its state in package
+// variables, or holds a mutex during I/O. Only the call differs from a test with package simtest:
 //
 //	func TestLock(t *testing.T) {
 //		livetest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {

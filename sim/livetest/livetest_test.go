@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -90,7 +91,7 @@ func TestVirtualTimeGivesTheLineToChange(t *testing.T) {
 func TestALockWithItsOwnClientRunsLive(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	expect(t, command(t, "address", "-scenarios="+brief, "-simrun.out="+dir), true)
+	expect(t, command(t, "address", "-scenarios="+brief, "-simrun.out="+dir), true, "this takes about ")
 	dir = filepath.Join(dir, "TestSubject", "simrun")
 	if _, err := os.Stat(filepath.Join(dir, reports.ReportFile)); err != nil {
 		t.Error(err)
@@ -136,6 +137,23 @@ func TestAcceptMakesItGreen(t *testing.T) {
 	}
 	entries := strings.NewReplacer(`"`, "", ",", "").Replace(line[1])
 	expect(t, command(t, "careless", only, "-accept="+entries), true)
+}
+
+func TestLiveFindingsHaveTheirLines(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	t.Parallel()
+	dir := t.TempDir()
+	expect(t, command(t, "leaky", "-scenarios=testdata/twice.yaml", "-simrun.out="+dir), false)
+	r, err := reports.Read(filepath.Join(dir, "TestSubject", "simrun"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"goroutine-leak", "release-leaves-key"} {
+		atLine := func(d results.Defect) bool { return d.Name == name && strings.HasPrefix(d.Source, "locks_test.go:") }
+		if !slices.ContainsFunc(r.Defects, atLine) {
+			t.Errorf("want %s at a line of the lock, got %+v", name, r.Defects)
+		}
+	}
 }
 
 func TestNoProcessOutlivesTheTest(t *testing.T) {

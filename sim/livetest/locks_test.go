@@ -116,5 +116,15 @@ var locks = map[string]func(simtest.Env) (lock.Locker, error){
 		unlock := func(context.Context) error { return p.eval(`redis.call('DEL', KEYS[1]) return 1`) }
 		return &simtest.Methods{Lock: p.Lock, Unlock: unlock}, err
 	},
+	"leaky": func(e simtest.Env) (lock.Locker, error) {
+		appRedis = e.Redis
+		p := newPlain(e)
+		p.rdb = func() *redis.Client { return appRedis }
+		take := func(ctx context.Context) error {
+			go func() { select {} }()
+			return p.Lock(ctx)
+		}
+		return &simtest.Methods{Lock: take, Unlock: func(context.Context) error { return p.eval(`return 1`) }}, nil
+	},
 	"unmade": func(simtest.Env) (lock.Locker, error) { return nil, errors.New("no such setting") },
 }

@@ -70,6 +70,13 @@ func oneRenewer(p *plain) *simtest.Methods {
 	}
 }
 
+// staysUntilExit is a leader that renews, and has no way to stop.
+func staysUntilExit(p *plain) *simtest.Methods {
+	m := renewing(p)
+	m.Unlock = nil
+	return m
+}
+
 var mute = simtest.Strategy{Like: "guarded", Accept: []string{"loss-not-reported"}}
 
 var habits = map[string]shape{
@@ -107,6 +114,14 @@ var habits = map[string]shape{
 	"nothing-accepted": {
 		strategy: simtest.Strategy{Like: "guarded"}, build: (*plain).methods, scenarios: "foreign-delete refused-release",
 		once: []string{"no-renewal: ", "release-not-retried: ", "Accept: []string{"}, never: "unexplained",
+	},
+	"stays-until-exit": {
+		strategy: simtest.Strategy{UntilExit: true, Like: "watchdog"}, build: staysUntilExit,
+		scenarios: "crash overrun check-then-delete scripts-lost shared-object", passes: true, part: true, never: "release-",
+	},
+	"stays-without-renewal": {
+		strategy: simtest.Strategy{UntilExit: true, Like: "guarded"}, scenarios: "overrun", once: []string{"no-renewal: "}, never: "release-",
+		build: func(p *plain) *simtest.Methods { return &simtest.Methods{Lock: p.lock} },
 	},
 	"one-renewer":   {strategy: simtest.Strategy{Like: "guarded"}, build: oneRenewer, scenarios: "foreign-delete", seeds: 3, passes: true, part: true},
 	"cached-script": {build: cachesScript, scenarios: "crash", seeds: 3, passes: true, part: true},

@@ -1,4 +1,5 @@
-// Package simtest tests your lock in `go test`, under simrun's scenarios:
+// Package simtest tests your lock in `go test`, under simrun's scenarios. A first test needs only
+// [Test], [Strategy].New and [Methods]; "simrun new go" writes one:
 //
 //	func TestLock(t *testing.T) {
 //		simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {

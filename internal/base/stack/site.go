@@ -60,6 +60,14 @@ func (g Goroutine) Site(in Interpreter) *Site { return &Site{frames: g.Frames, i
 // ParseSite returns the site of frames in the format of a goroutine's stack, as an interpreter reports them.
 func ParseSite(frames string) *Site { return &Site{frames: Frames(frames)} }
 
+// ParseSender returns the site of a request from its [Site.Text], or nil if that is empty.
+func ParseSender(text string) *Site {
+	if text == "" {
+		return nil
+	}
+	return &Site{frames: Frames(text), running: true}
+}
+
 // ID returns the number of a goroutine of a dump.
 func (g Goroutine) ID() string { return idIn(g.Text) }
 

@@ -4,9 +4,11 @@ package testneeds
 // fresh packages. They assert only exit codes and JSON, so a reworded sentence cannot make them stale.
 var Exceptions = map[string]string{
 	"sim/internal/cli TestLiveWithAClientThatRetries":                     "repeats a live run ever more slowly, for minutes",
+	"sim/livetest TestLiveFindingsHaveTheirLines":                         "a leak counts after two minutes of real time, in each of two runs",
 	"sim/internal/suites/fresh TestFindingsOfARepository":                 "fetches Go modules and redis-py anew",
 	"sim/internal/suites/fresh TestNewestReleasesOfTheClients":            "installs the newest Redis clients",
 	"sim/internal/suites/fresh TestStarters":                              "installs each starter's packages",
+	"sim/internal/suites/fresh TestTheGoStarter":                          "fetches the starter's Go modules anew",
 	"sim/internal/suites/languages TestNestJSRunsUnedited":                "installs NestJS",
 	"sim/internal/suites/languages TestPythonProjectsRunUnedited":         "installs Django, Celery and FastAPI",
 	"sim/internal/suites/languages TestSoundLocks":                        "the default test of a Python or Node lock takes minutes",

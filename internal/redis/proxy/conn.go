@@ -35,6 +35,7 @@ type conn struct {
 
 	// Only the goroutine that forwards commands uses these.
 	tx      transaction
+	site    string          // see [Announce]
 	queued  dialect.Request // the commands since MULTI, taken together
 	overdue *inflight       // has given up the serializer without a reply; or nil
 
@@ -125,6 +126,10 @@ func (c *conn) pass(args []string) bool {
 		c.send(c.fromClient.raw.Bytes())
 		return true
 	}
+	if len(args) == 2 && args[0] == siteCommand {
+		c.site = args[1]
+		return true
+	}
 	c.path.faults.wait(c.path.ctx)
 	name := strings.ToLower(args[0])
 	keys := c.path.o.Keys
@@ -133,7 +138,7 @@ func (c *conn) pass(args []string) bool {
 		return false
 	}
 	commands, replies := c.path.faults.awaited()
-	c.path.o.Command(c.path.client, name, args[1:])
+	c.path.o.Command(c.path.client, name, args[1:], c.site)
 	f.fate = c.path.faults.take(true, replies)
 	t := c.path.faults.take(false, commands)
 	if t == nil {

@@ -32,7 +32,7 @@ func Example() {
 		Serial:  proxy.NewSerializer(), // shared by the proxies of all clients
 		Before:  look("before"),
 		After:   look("after"),
-		Command: func(client, name string, args []string) {},
+		Command: func(client, name string, args []string, site string) {},
 		Strange: func(err error) { fmt.Println(err) },
 	})
 	if err != nil {

@@ -60,7 +60,7 @@ func (w *witness) options(key string) Options {
 		Serial:  NewSerializer(),
 		Before:  func(client, name string) { w.note("%s before %s", client, name) },
 		After:   func(client, name string) { w.note("%s after %s", client, name) },
-		Command: func(client, name string, _ []string) { w.note("%s %s", client, name) },
+		Command: func(client, name string, _ []string, _ string) { w.note("%s %s", client, name) },
 		Strange: func(err error) { w.note("strange: %v", err) },
 	}
 }
@@ -68,7 +68,7 @@ func (w *witness) options(key string) Options {
 // silent are the options of a proxy whose reports nobody reads.
 func silent(key string) Options {
 	ignore := func(string, string) {}
-	return Options{Keys: strings.Fields(key), Serial: NewSerializer(), Before: ignore, After: ignore, Command: func(string, string, []string) {}, Strange: func(error) {}}
+	return Options{Keys: strings.Fields(key), Serial: NewSerializer(), Before: ignore, After: ignore, Command: func(string, string, []string, string) {}, Strange: func(error) {}}
 }
 
 func newTestProxy(t *testing.T, client, upstream string, o Options) *Proxy {

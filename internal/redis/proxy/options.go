@@ -39,8 +39,8 @@ type Options struct {
 	// blpop, keeps others waiting for only 20 ms.
 	Before, After func(client, name string)
 	// Command is called with the name, in lower case, and the arguments of every command, before
-	// it is sent.
-	Command func(client, name string, args []string)
+	// it is sent. site is what the client has last announced on that connection, or ""; see [Announce].
+	Command func(client, name string, args []string, site string)
 	// Reply is called with each reply to a command, before the client gets it.
 	Reply func(client, name string, reply []byte)
 	// Published is called with each published message, before the client gets it.

@@ -222,7 +222,7 @@ func TestACallbackMayInjectAFault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var f farEnds
 		f = connect(t, func(o *Options) {
-			o.Command = func(string, string, []string) {
+			o.Command = func(string, string, []string, string) {
 				f.w.note("%d reset", f.proxy.Reset())
 				f.proxy.Tamper(chaos.Message{Do: chaos.Reset, Reply: true}, func(string) {})
 			}

@@ -71,7 +71,7 @@ func TestTamperSparesWhatCameBefore(t *testing.T) {
 	servers(t, func(t *testing.T, addr string) {
 		var proxy *Proxy
 		o := silent("")
-		o.Command = func(_, name string, _ []string) {
+		o.Command = func(_, name string, _ []string, _ string) {
 			if name == "incr" {
 				proxy.Tamper(chaos.Message{Do: chaos.Drop}, func(string) {})
 			}

@@ -32,6 +32,7 @@ type Lock struct {
 	ShutsDown     bool
 	SilentRelease bool
 	Claim         bool
+	UntilExit     bool
 }
 
 // Ladder names the reference locks, the simplest first.
@@ -59,6 +60,9 @@ func (l Lock) Keyed() bool {
 	return l.Permits <= 1 && (keyNamesHolder || l.HasHolders)
 }
 
+// Releases reports whether a holder gives the lock back.
+func (l Lock) Releases() bool { return !l.Claim && !l.UntilExit }
+
 // HidesHolders reports whether no lock's key identifies the holders among such clients. A key cannot
 // name all readers.
 func HidesHolders(c scenarios.Client) bool { return c.Readers > 0 }
@@ -66,7 +70,7 @@ func HidesHolders(c scenarios.Client) bool { return c.Readers > 0 }
 // Describe records in a history's header how to judge the lock.
 func (l Lock) Describe(h *history.Header) {
 	h.BySections, h.Told = !l.Keyed(), l.Keyed() && l.HasHolders
-	h.SilentRelease, h.Claim, h.OwnServer = l.SilentRelease, l.Claim, l.OwnServer
+	h.SilentRelease, h.Claim, h.OwnServer = l.SilentRelease, !l.Releases(), l.OwnServer
 	if l.Keys > 1 {
 		h.Parts = l.Keys
 	}

@@ -24,6 +24,9 @@ func (l Lock) NotApplicable(sc *scenarios.Scenario) string {
 	if l.Claim && needsRelease(sc) {
 		return "the lock is a claim, and the scenario needs a release"
 	}
+	if l.UntilExit && (needsRelease(sc) || needsLaterCalls(sc)) {
+		return "a holder stays until its process ends, and the scenario needs a release"
+	}
 	if !l.Claim && sc.Client.Period() > 0 {
 		return "the lock is no claim for a periodic job"
 	}
@@ -52,6 +55,17 @@ func needsRelease(sc *scenarios.Scenario) bool {
 		atRelease := f.On == chaos.Unlocking || f.On == string(history.Unlocked)
 		return atRelease || (f.On == string(history.Locked) && f.Nth > 1 && sc.Client.Attempts > 0)
 	})
+}
+
+// needsLaterCalls reports whether a scenario is about what a process does after its first hold.
+func needsLaterCalls(sc *scenarios.Scenario) bool {
+	c := sc.Client
+	isLate := func(f chaos.Plan) bool {
+		onceEach := f.On == string(history.Waiting) || f.On == string(history.Entered)
+		return f.On == string(history.Releasing) || f.On == string(history.Released) || onceEach && f.Nth > sc.Clients
+	}
+	aboutRelease := c.ReleaseCancelled || c.RequestDeadline.Max > 0 || c.ReleaseRetry > 0 || c.LateCommit.Max > 0 || c.Depth > 1 || c.Closes || c.ShutsDown
+	return aboutRelease || c.Threads > 1 || c.Neighbours != "" || slices.ContainsFunc(sc.Faults, isLate)
 }
 
 // redisOnly names the first part of the scenario that needs Redis.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os/exec"
 	"slices"
 	"sync"
@@ -31,6 +32,8 @@ type Live struct {
 // Player plays the live runs of one lock, many at once.
 type Player interface {
 	Run(context.Context, engine.Job) (engine.Outcome, error)
+	// Estimate returns how long a job takes if it needs no repetition.
+	Estimate(context.Context, engine.Job) time.Duration
 	Setup() *results.Setup
 	Traits() *history.Traits                  // nil until the probe is complete
 	ProvedIn(defect string) (scenario string) // where a run in real time has shown it; may be empty
@@ -69,11 +72,22 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 		}
 	}()
 	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, live: player}
+	all.announce(ctx, inputs)
 	all.sideBySide(ctx, inputs, began)
 	if kept && len(all.judged) > 0 {
 		all.report(withoutPNG, began)
 	}
 	all.conclude(context.Cause(ctx))
+}
+
+// announce says how long the test will take.
+func (s *session) announce(ctx context.Context, inputs []runner.Input) {
+	var longest time.Duration
+	for _, in := range inputs {
+		longest = max(longest, s.live.Estimate(ctx, engine.Job{Scenario: in.Scenario, Strategy: s.strategy}))
+	}
+	minutes := int(math.Ceil(longest.Minutes()))
+	fmt.Printf("%s: live; this takes about %s, and a few more to confirm a failure\n", s.t.Name(), text.Count(max(minutes, 1), "minute"))
 }
 
 // sideBySide starts all subtests at once; t.Parallel would admit only one for each core. They end

@@ -57,6 +57,17 @@ func (p *player) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) 
 	return out, err
 }
 
+// Estimate implements [gotest.Player].
+func (p *player) Estimate(ctx context.Context, j engine.Job) time.Duration {
+	t := trial{player: p, job: j, lock: p.probe.first}
+	fitted := t.fitted()
+	scale, fits := t.lock.firstScale(fitted.Scenario, timeLeft(ctx))
+	if !fits || fitted.Header("live").NotApplicable != "" {
+		return 0
+	}
+	return max(usualRun, time.Duration(float64(length(fitted.Scenario))/scale))
+}
+
 func (t *trial) decide(ctx context.Context) (engine.Outcome, error) {
 	last, err := t.first(ctx)
 	for n := 1; err == nil; n++ {

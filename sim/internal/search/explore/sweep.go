@@ -171,7 +171,7 @@ func (s *sweeper) singles(ctx context.Context) error {
 // Those that the lock's declarations rule out are no gap.
 func (s *sweeper) unjudged() []string {
 	anyClients := &scenarios.Scenario{}
-	waived := lockinfo.Lock{SilentRelease: s.Strategy.SilentRelease, Claim: s.Strategy.Claim}.NotJudged(anyClients, false)
+	waived := lockinfo.Lock{SilentRelease: s.Strategy.SilentRelease, Claim: !s.Strategy.Releases()}.NotJudged(anyClients, false)
 	return slices.DeleteFunc(s.Strategy.NotJudged(anyClients, false), func(name string) bool { return slices.Contains(waived, name) })
 }
 

@@ -110,3 +110,6 @@ func closingLocks() map[string]simtest.Strategy {
 		}},
 	}
 }
+
+// StartGoroutine starts a goroutine that counts as a lock's, and lasts until ctx ends.
+func StartGoroutine(ctx context.Context) { go func() { <-ctx.Done() }() }

@@ -65,6 +65,7 @@ type Actor struct {
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the store
 
+	exit          func() // ends the process; nil unless that takes the place of the release
 	reads         bool   // it takes the lock for reading, and writes nothing
 	neighbourhood string // where it locks, if it is a neighbour
 
@@ -113,6 +114,12 @@ func (a *Actor) Emit(e history.Event) {
 
 // Run plays all sections.
 func (a *Actor) Run() {
+	if a.runSections(); a.exit != nil {
+		a.exit()
+	}
+}
+
+func (a *Actor) runSections() {
 	a.driver.Spend(time.Duration(a.rng.Int64N(int64(time.Millisecond))))
 	for more := true; more && a.Section() < a.last && a.running() && !a.life.Closed.Load(); {
 		a.driver.Spend(Draw(a.rng, a.scenario.Think))
@@ -136,6 +143,9 @@ func (a *Actor) Run() {
 				return
 			}
 			a.Emit(history.Event{Kind: history.Left})
+		}
+		if a.exit != nil {
+			return
 		}
 		a.beginCall()
 		a.Emit(history.Event{Kind: history.Releasing})

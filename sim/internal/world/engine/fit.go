@@ -30,6 +30,9 @@ func (j Job) Fitted() Job {
 		s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.rests.length
 		j.Scenario = &s
 	}
+	if j.Strategy.UntilExit {
+		j = j.onceEach()
+	}
 	if j.futile() {
 		s := *j.Scenario
 		s.Limit = min(s.Limit, 15*time.Second)
@@ -97,6 +100,18 @@ func (j Job) truePolls() int {
 		return longWaits
 	}
 	return 0
+}
+
+// onceEach returns the job for clients that hold the lock once. Each handover takes a lease, so a crowd becomes a few.
+func (j Job) onceEach() Job {
+	const few = 4
+	s := *j.Scenario
+	if s.FitToLock && s.Client.Readers == 0 {
+		s.Clients = min(s.Clients, few)
+	}
+	s.Sections, s.MinSections = 1, 1
+	j.Scenario = &s
+	return j
 }
 
 // futile reports whether hours of the scenario would show no more than its first seconds.

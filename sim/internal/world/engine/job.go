@@ -61,6 +61,11 @@ func (j Job) OutcomeOf(r *Recorder) Outcome {
 	out := r.Outcome()
 	out.Report.Work = int64(j.Scenario.Work.Max) // a history does not have it
 	out.SkippedPolls = r.Rests.skippedPolls()
+	flawless := out.Report.Sections > 0 && len(out.Report.Violations)+len(out.Report.Aborts)+len(out.Report.Findings) == 0
+	if j.Strategy.UntilExit && j.Scenario.FitToLock && len(r.unfired) > 0 && flawless {
+		j.Unplayable = "a holder stays until its process ends, and a fault waits for a release or a second hold"
+		return j.Unplayed(out.Header.Mode)
+	}
 	return out
 }
 

@@ -20,6 +20,7 @@ type Life struct {
 	Killed atomic.Bool // a fault killed it, so it may be restarted
 	Closed atomic.Bool // it has closed its lock and its Redis clients
 
+	exited   atomic.Bool // it has ended by itself
 	record   func(history.Event)
 	dead     chan struct{} // closed when the process dies
 	once     sync.Once

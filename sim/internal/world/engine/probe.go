@@ -54,7 +54,7 @@ func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(histor
 	if calm.life > 0 && !calm.live {
 		alone := p.measureLease(t, calm.life)
 		t.PassesKey, t.NeverFrees = p.passesKey(alone), neverFrees(alone)
-		t.WritesData = !t.PassesKey && !s.Claim && writesData(alone)
+		t.WritesData = !t.PassesKey && s.Releases() && writesData(alone)
 	}
 	t.ZeroLease = zeroesLease(calm.run)
 	if t.Endless && !calm.live {
@@ -69,11 +69,11 @@ func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(histor
 		}
 	}
 	p.watchHolder(t, calm)
-	if !calm.live && !s.SilentRelease && !s.Claim && s.Serve == nil {
+	if !calm.live && !s.SilentRelease && s.Releases() && s.Serve == nil {
 		p.soFar(*t)
 		t.MuteRelease = p.hasMuteRelease()
 	}
-	keyDecides := t.Keyed && !s.Claim && s.Permits <= 1 && s.Serve == nil && s.Holders == nil
+	keyDecides := t.Keyed && s.Releases() && s.Permits <= 1 && s.Serve == nil && s.Holders == nil
 	if keyDecides && !calm.live && !t.Eager && !s.Quorum && !lockinfo.IsBuiltin(s.Name) {
 		p.soFar(*t)
 		p.watchWaiter(t)

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -51,14 +52,15 @@ type Recorder struct {
 	idle      idleWatch
 	seq       int
 	closed    bool
-	explained bool // see Explained
+	explained bool     // see Explained
+	unfired   []string // the ids of the faults that must fire, and have not yet
 }
 
 // NewRecorder makes a recorder, which keeps the events themselves if keep is true.
 func NewRecorder(c *Clock, h history.Header, keep bool) *Recorder {
 	empty := links{attempts: map[string]*attempt{}, calls: map[label]*call{}, relayed: map[label]*stack.Site{}}
 	empty.server, empty.terms = h.ServerName(), h.Terms()
-	return &Recorder{clock: c, header: h, keep: keep, judge: cause.NewJudge(h), links: empty}
+	return &Recorder{clock: c, header: h, keep: keep, judge: cause.NewJudge(h), links: empty, unfired: slices.Clone(h.Faults)}
 }
 
 // Emit stamps an event and records it. Events after the end are dropped.
@@ -105,6 +107,8 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 		}
 	case history.Locked, history.Releasing, history.Refused:
 		r.deprived.Delete(e.Client)
+	case history.Fired:
+		r.unfired = slices.DeleteFunc(r.unfired, func(id string) bool { return id == e.Fault })
 	case history.Entered:
 		entered.Add(1)
 	case history.Finding, history.Residue, history.Crashed:
@@ -130,7 +134,13 @@ func (r *Recorder) Outcome() Outcome {
 	defer r.mu.Unlock()
 	judging.Add(1)
 	defer judging.Add(-1)
-	return Outcome{Header: r.header, Report: r.judge.Report(), Events: history.Values(r.events)}
+	out := Outcome{Header: r.header, Report: r.judge.Report(), Events: history.Values(r.events)}
+	if r.header.Mode == history.Live { // such a run is judged again when its probe has ended
+		for i, e := range r.events {
+			out.Events[i].Site = e.Site
+		}
+	}
+	return out
 }
 
 // Explained reports whether a recorded event accounts for goroutines that outlive the run.

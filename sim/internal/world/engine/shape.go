@@ -171,7 +171,7 @@ func isGrant(e history.Event) bool { return e.Kind == history.Locked }
 // does not show whether the lock is free. alone is a short run of one client.
 func (p prober) passesKey(alone Outcome) bool {
 	removes := slices.ContainsFunc(alone.Events, func(e history.Event) bool { return e.Kind == history.Unlocked })
-	if removes || p.strategy.Claim {
+	if removes || !p.strategy.Releases() {
 		return false
 	}
 	// B asks while A is inside, so a lock that overwrites any key has two holders.

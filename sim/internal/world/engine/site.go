@@ -1,6 +1,9 @@
 package engine
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
@@ -62,5 +65,17 @@ func (r *Recorder) Issue() {
 		c.attempt.releasing.Site = r.here()
 	case c.returned && c.attempt.entered != nil && c.attempt.releasing == nil:
 		c.attempt.entered.Site = r.here()
+	}
+}
+
+// LocateRelease notes where the running release of a thread in another process gave its first command.
+func (r *Recorder) LocateRelease(thread string, at *stack.Site) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range slices.Backward(r.events) {
+		if e.Kind == history.Releasing && e.Client == thread {
+			e.Site = cmp.Or(e.Site, at)
+			return
+		}
 	}
 }

@@ -47,6 +47,7 @@ type Stage[P Process] struct {
 
 	ballot   *keyobserver.Ballot
 	resource *resource
+	world    chaos.World // nil until Arm
 
 	mu        sync.Mutex
 	processes []P
@@ -160,6 +161,12 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 		scenario: s.Scenario, clock: s.Clock, resource: s.resource, rests: s.Rests, over: s.Over.Done(),
 		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name),
 	}
+	if s.Strategy.UntilExit {
+		a.exit = func() {
+			l.exited.Store(true)
+			_, _ = s.world.Crash(l.Name) // it fails only if a fault was faster
+		}
+	}
 	l.Actors, l.record = append(l.Actors, a), s.Emit
 	if l.previous != nil {
 		a.takeOver(l.previous.Actors[thread])
@@ -170,6 +177,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 // Arm makes the nemesis. view is a [View] that has all faults.
 func (s *Stage[P]) Arm(view func(server, firing int) chaos.FullWorld) {
 	world := func(server, firing int) chaos.World { return view(server, firing) }
+	s.world = world(0, 0)
 	s.Nemesis = NewNemesis(s.Clock, world, s.header, s.Faults(), s.Emit)
 	s.Notify, s.Nemesis.rests = s.Nemesis.Observe, s.Rests
 }
@@ -224,7 +232,7 @@ func (s *Stage[P]) awaitRestart(l *Life, threadEnded <-chan struct{}) *Life {
 		case <-l.dead:
 		}
 	}
-	if !l.Killed.Load() {
+	if !l.Killed.Load() || l.exited.Load() {
 		return nil
 	}
 	next := NewLife(l.Name)

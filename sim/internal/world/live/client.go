@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
@@ -66,9 +67,10 @@ type driver struct {
 	holds  bool            // the thread holds a lease
 	silent bool            // that lease reveals a loss only through Held
 
-	granted func() // runs after each Acquire that succeeds
-	paced   bool   // the pause after a refusal is longer by extraPause
-	refused bool   // the thread has not paused since its last refusal
+	recorder *engine.Recorder
+	granted  func() // runs after each Acquire that succeeds
+	paced    bool   // the pause after a refusal is longer by extraPause
+	refused  bool   // the thread has not paused since its last refusal
 }
 
 // extraPause keeps the waiters of many runs from overloading the machine.
@@ -135,7 +137,9 @@ func (d *driver) Release(cancelled bool, ends time.Duration) (class string) {
 		r.Cancelled, r.EndsUS = cancelled, (d.clock.Real(ends) + time.Microsecond - 1).Microseconds()
 	}
 	d.cause, d.holds = "", false
-	return d.ask(r).Error
+	a := d.ask(r)
+	d.recorder.LocateRelease(d.c.Actors[d.thread].Name, stack.ParseSender(a.Stack))
+	return a.Error
 }
 
 func (d *driver) ReleaseAgain() (class string) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/proxy"
@@ -71,10 +72,10 @@ func (o *observer) options() proxy.Options {
 			o.watch.Sync(client)
 			o.made = false
 		},
-		Command: func(client, name string, args []string) {
+		Command: func(client, name string, args []string, site string) {
 			o.watch.Hear(client, name, args)
 			e := o.scripts.Command(client, name, args)
-			if o.resends.sent(client, name, args) {
+			if e.Site = stack.ParseSender(site); o.resends.sent(client, name, args) {
 				e.Value = history.Resent
 			}
 			o.emit(e)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -79,6 +80,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	}
 	w.closeLocks(ctx)
 	w.reportLeftovers(ctx)
+	w.reportGoroutines(ctx)
 	w.conclude(begun, failure{})
 	out := w.Outcome()
 	out.Survey = w.survey
@@ -188,6 +190,39 @@ func (w *world) closeLocks(ctx context.Context) {
 		}
 	}
 	closing.Wait()
+}
+
+// reportGoroutines records a goroutine that a living client has leaked. It gives the goroutine as long to end
+// as virtual time does.
+func (w *world) reportGoroutines(ctx context.Context) {
+	if w.Survey || engine.Closed(w.Over.Done()) { // a probe run is not judged, and one that was cut short has calls left
+		return
+	}
+	end := w.Clock.Now() + w.Settling()
+	for _, c := range w.Processes() {
+		left := w.leakOf(ctx, c)
+		for ; len(left) > 0 && w.Clock.Now() < end; left = w.leakOf(ctx, c) {
+			w.Clock.Within(peekInterval, ctx.Done())
+		}
+		if len(left) > 0 {
+			e := engine.LeftBehind(left[0])
+			e.Text += "\n\n" + stack.Scrub(left[0].Text)
+			w.Emit(e)
+			return
+		}
+	}
+}
+
+// leakOf asks a client for a leaked goroutine.
+func (w *world) leakOf(ctx context.Context, c *client) []stack.Goroutine {
+	if !c.Alive() {
+		return nil
+	}
+	a, err := c.proc.Of(0).Ask(ctx, worker.Request{Do: worker.DoLeaks})
+	if err != nil {
+		c.failed(0, "the idle process", err)
+	}
+	return stack.Parse(a.Stack)
 }
 
 // detectQueue notes a failure if commands queue for long before simrun has looked at the key for

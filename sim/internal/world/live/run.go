@@ -122,7 +122,7 @@ func (w *world) abandon() {
 // not shorten. Package lock keeps one for about 3 s.
 const unsubscribeWait = 4 * time.Second
 
-// reportLeftovers records subscriptions and keys without expiry. Leaks inside a worker are invisible.
+// reportLeftovers records subscriptions and keys without expiry.
 func (w *world) reportLeftovers(ctx context.Context) {
 	subscribed := func(s *server) bool { return len(s.channels(ctx)) > 0 }
 	for end := time.Now().Add(unsubscribeWait); time.Now().Before(end) && slices.ContainsFunc(w.servers, subscribed); {

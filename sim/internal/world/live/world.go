@@ -125,7 +125,7 @@ func (w *world) noteGrant() {
 
 func (w *world) addThreads(ctx context.Context, c *client, n int) {
 	for thread := range n {
-		w.AddThread(c.Life, c.place, &driver{c: c, thread: thread, clock: w.Clock, ctx: ctx, over: w.Over.Done(), granted: w.noteGrant, paced: w.session.options.Worker.Test})
+		w.AddThread(c.Life, c.place, &driver{c: c, thread: thread, clock: w.Clock, ctx: ctx, over: w.Over.Done(), granted: w.noteGrant, recorder: w.Recorder, paced: w.session.options.Worker.Test})
 	}
 }
 
@@ -235,6 +235,7 @@ func (w *world) plainConfig(c *client) worker.Config {
 		LeaseMS: worker.Millis(w.Clock.Real(s.Lease)), RenewMS: worker.Millis(w.Clock.Real(s.Renew)), Cap: s.Cap,
 		JitterSeed: engine.Generator(w.Seed, "lock "+c.ID()).Uint64() >> 11,
 	}
+	cfg.Sites = w.session.options.Worker.Test && !slices.ContainsFunc(s.Faults, countsBytes)
 	if len(w.servers) > 1 {
 		for _, r := range w.servers {
 			cfg.Servers = append(cfg.Servers, r.routes[c.place].proxy.Addr())
@@ -244,6 +245,11 @@ func (w *world) plainConfig(c *client) worker.Config {
 		cfg.Replica = w.replicaTaps[c.place].Addr()
 	}
 	return cfg
+}
+
+// countsBytes reports whether a fault would hit a client harder if it announced its sites.
+func countsBytes(f chaos.Plan) bool {
+	return slices.Contains([]string{"bandwidth", "limit_data", "slicer"}, f.Args.Words["type"])
 }
 
 // close ends the processes, then the network, then the servers.
@@ -296,7 +302,7 @@ func (w *world) openReplica(ctx context.Context) error {
 	}
 	emit := engine.AtReplica(lag, w.Emit)
 	o := proxy.Options{
-		Command: func(client, name string, _ []string) {
+		Command: func(client, name string, _ []string, _ string) {
 			emit(history.Event{Kind: history.Command, Client: client, Detail: name})
 		},
 		Strange: func(error) {}, // no command at a replica can change the key

@@ -3,7 +3,6 @@ package virtual
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // reportBlocked records which clients never returned from a call into the lock.
@@ -132,10 +132,10 @@ func (w *world) reportLeftovers() {
 			return // a dead client's goroutines stay, because its process is only simulated
 		}
 	}
-	left := lockGoroutines()
+	left := bubbleGoroutines(engine.IsOfLock)
 	if len(left) > 0 { // they may still be ending after Close
 		time.Sleep(leakGrace)
-		left = lockGoroutines()
+		left = bubbleGoroutines(engine.IsOfLock)
 	}
 	started := map[string]int{}
 	for _, g := range left {
@@ -144,12 +144,8 @@ func (w *world) reportLeftovers() {
 	// More goroutines than this mean that the lock makes a Redis client for each use.
 	usual := poolsOfLock * len(w.drivers()) * w.Scenario.Client.Keys * len(w.reachable())
 	for _, g := range left {
-		origin, verb := g.Origin(), "started by "
-		if !origin.Created {
-			verb = "that runs "
-		}
-		e := history.NewResidue(history.LeftGoroutine, "goroutine "+verb+origin.Func+" is still there")
-		if poolPackage.MatchString(origin.Package()) && started[origin.Place] <= usual {
+		e := engine.LeftBehind(g)
+		if engine.IsOfPool(g) && started[g.Origin().Place] <= usual {
 			e.Value = 1
 		} else {
 			e.Text += "\n\n" + g.Text
@@ -158,10 +154,7 @@ func (w *world) reportLeftovers() {
 	}
 }
 
-// poolPackage matches the packages whose goroutines live as long as a Redis client does.
-var poolPackage = regexp.MustCompile(`^github\.com/(go-redis/redis(/v\d)?/internal/pool|redis/rueidis)$`)
-
-// poolsOfLock is how many such goroutines of one kind a lock may have for each server. rueidis
+// poolsOfLock is how many goroutines of one kind a lock's Redis clients may have for each server. rueidis
 // has one for each of up to four connections.
 const poolsOfLock = 4
 
@@ -194,15 +187,6 @@ func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 
 // leakGrace is how long a lock's goroutines may take to end once it is closed.
 const leakGrace = 10 * time.Second
-
-// lockGoroutines returns the goroutines of the bubble that the locks started.
-func lockGoroutines() []stack.Goroutine {
-	return bubbleGoroutines(func(g stack.Goroutine) bool {
-		by := g.Creator()
-		return by.Owner() != stack.Simrun && by.Owner() != stack.Bundled &&
-			!slices.Contains([]string{"internal/synctest", "testing/synctest", "testing"}, by.Package())
-	})
-}
 
 // bubbleGoroutines returns the wanted goroutines of the caller's bubble, sorted by their stacks.
 func bubbleGoroutines(wanted func(stack.Goroutine) bool) []stack.Goroutine {

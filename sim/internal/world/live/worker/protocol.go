@@ -34,6 +34,7 @@ const (
 // Only the workers of a test know these; see [RunInTest].
 const (
 	DoCloseLock = "close-lock" // as DoClose, but the Redis clients stay open
+	DoLeaks     = "leaks"      // asks for a leaked goroutine
 	greeting    = "simrun-worker ready\n"
 )
 
@@ -80,6 +81,8 @@ type Config struct {
 	Opposite       bool `json:"opposite,omitempty"`        // lock them from last to first
 	ContextTimeout bool `json:"context_timeout,omitempty"` // commands end at their context's deadline
 	Pool           int  `json:"pool,omitempty"`            // the most connections to a server; version 3
+
+	Sites bool `json:"sites,omitempty"` // for the worker of a test: announce the site of each command
 }
 
 // Millis rounds a configured time to whole milliseconds, at least one.
@@ -96,6 +99,8 @@ type Answer struct {
 	Lost  string `json:"lost,omitempty"`  // likewise: the lease is known to be lost
 	// Silent: the acquired lease tells of a loss only when it is asked with held.
 	Silent bool `json:"silent,omitempty"`
+	// Stack comes from the worker of a test: the site of a release, or a leaked goroutine.
+	Stack string `json:"stack,omitempty"`
 	// Lock may come with the answer to start, in any version.
 	Lock *Declaration `json:"lock,omitempty"`
 }

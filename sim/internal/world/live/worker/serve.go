@@ -73,6 +73,9 @@ type server struct {
 	redis   []*redis.Client
 	threads []*engine.Holder
 	depth   int // how deep a thread may enter its lock
+	keys    int // that each thread locks
+	release releaseSite
+	atStart []string // the goroutines that were there when the locks had been made
 }
 
 // read reads ahead, to notice the end of in during a request.
@@ -174,7 +177,7 @@ func (s *server) do(h *engine.Holder, r Request) (a Answer) {
 		if r.Again {
 			a.Error = h.ReleaseAgain()
 		} else {
-			a.Error = h.Release(r.Cancelled, r.ends())
+			a.Stack = s.release.during(func() { a.Error = h.Release(r.Cancelled, r.ends()) })
 		}
 	case DoOccupy:
 		h.Occupy(duration(r.MS))
@@ -184,6 +187,8 @@ func (s *server) do(h *engine.Holder, r Request) (a Answer) {
 		if closeLock := strategy.Closer(h.Lock); closeLock != nil && !h.LockClosed.Swap(true) {
 			_ = closeLock()
 		}
+	case DoLeaks:
+		a.Stack = s.leaked()
 	case DoSend:
 	default:
 		a.Error = "unknown request"
@@ -220,7 +225,12 @@ func (s *server) start(c *Config) error {
 		addrs = append(addrs, c.Replica)
 	}
 	for _, addr := range addrs {
-		s.redis = append(s.redis, redis.NewClient(redisOptions(c, addr)))
+		o := redisOptions(c, addr)
+		if c.Sites {
+			announceSites(o)
+			o.Limiter = &s.release
+		}
+		s.redis = append(s.redis, redis.NewClient(o))
 	}
 	threads := make([]*engine.Holder, max(1, c.Threads))
 	for i := range threads {
@@ -230,7 +240,7 @@ func (s *server) start(c *Config) error {
 		s.closeClients()
 		return err
 	}
-	s.threads = threads
+	s.threads, s.keys, s.atStart = threads, max(1, c.Keys), goroutineIDs()
 	return nil
 }
 

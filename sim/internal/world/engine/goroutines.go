@@ -1,0 +1,30 @@
+package engine
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// IsOfLock reports whether a lock, or a library that it uses, has started a goroutine.
+func IsOfLock(g stack.Goroutine) bool {
+	by := g.Creator()
+	return by.Owner() != stack.Simrun && by.Owner() != stack.Bundled &&
+		!slices.Contains([]string{"internal/synctest", "testing/synctest", "testing"}, by.Package())
+}
+
+// IsOfPool reports whether a goroutine lives as long as its Redis client does.
+func IsOfPool(g stack.Goroutine) bool { return poolPackage.MatchString(g.Origin().Package()) }
+
+var poolPackage = regexp.MustCompile(`^github\.com/(go-redis/redis(/v\d)?/internal/pool|redis/rueidis)$`)
+
+// LeftBehind returns the event for a goroutine that is still there at the end of a run, without its stack.
+func LeftBehind(g stack.Goroutine) history.Event {
+	origin, verb := g.Origin(), "started by "
+	if !origin.Created {
+		verb = "that runs "
+	}
+	return history.NewResidue(history.LeftGoroutine, "goroutine "+verb+origin.Func+" is still there")
+}
