@@ -1,4 +1,5 @@
-// Package chaos defines the faults, one file each, and the [World] that they act on.
+// Package chaos defines the faults, one file each, and the [World] that they act on. [Lookup] finds a
+// fault by its name. A test of a lock needs nothing from here.
 //
 // A fault reports a proof when it takes effect. It works both in virtual time and on real
 // processes. A [Plan] says when it fires, and package scenarios reads plans from YAML.

@@ -1,6 +1,5 @@
-// Package reports reads the results of a run and draws them for people and
-// machines: a terminal table, report.html, PNG charts, junit.xml, trace.json
-// and SVG.
+// Package reports reads the results of a run with [Read], and draws them with [Write], for people and
+// machines: a terminal table, report.html, PNG charts, junit.xml, trace.json and SVG.
 //
 // Reports need only results and histories, so an old run can be drawn again. The same
 // results give the same bytes. Each file is written whole or not at all.

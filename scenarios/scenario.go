@@ -1,5 +1,5 @@
-// Package scenarios holds scenarios: their Go types, the strict YAML reader, and
-// the built-in library.
+// Package scenarios reads a [Scenario] with [Load], and lists the built-in ones with [Builtin].
+// It has their Go types, the strict YAML reader, and the built-in library.
 //
 // An error names the file, line, column and the nearest valid word. Nothing runs from a file with a
 // mistake. The package knows locks and properties only by name; sim/internal/world/virtual and sim/internal/world/live

@@ -1,5 +1,5 @@
-// Package sim builds a simrun program that knows your lock. The program compares the
-// lock with the reference locks, and runs it live:
+// Package sim builds a simrun program that knows your lock, with [Register] and [Main]. The program
+// compares the lock with the reference locks, and runs it live:
 //
 //	func main() {
 //		sim.Register(sim.Strategy{Name: "mine", Summary: "our lock", New: newLock})
@@ -45,12 +45,16 @@ func Register(s Strategy) { strategy.Register(strategy.Strategy(s)) }
 func Main(args []string, stdout, stderr io.Writer) int { return cli.Main(args, stdout, stderr) }
 
 // Test is [simtest.Test], and adds PNG pictures to the results that it keeps.
+//
+// Deprecated: Use [simtest.Test], which compiles faster. "simrun report DIR" adds the pictures.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
 	gotest.TestWith(t, strategy.Strategy(s), reports.Write, scenarios...)
 }
 
 // Explore is [simtest.Explore].
+//
+// Deprecated: Use [simtest.Explore].
 func Explore(t *testing.T, s Strategy, d time.Duration) {
 	t.Helper()
 	simtest.Explore(t, s, d)
@@ -58,6 +62,8 @@ func Explore(t *testing.T, s Strategy, d time.Duration) {
 
 // Methods adapts a lock that does not implement [lock.Locker]. See [simtest.Methods]
 // for its fields. It has each method of that type, and gets the same verdicts.
+//
+// Deprecated: Use [simtest.Methods].
 type Methods simtest.Methods
 
 // Acquire implements [lock.Locker].

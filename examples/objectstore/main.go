@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/simtest"
 )
 
 func main() {
@@ -23,7 +24,7 @@ func main() {
 func strategy(name, summary string, mended bool) sim.Strategy {
 	return sim.Strategy{Name: name, Summary: summary, Serve: serve, Holders: holders, New: func(e sim.Env) (lock.Locker, error) {
 		l := &lockfile{client: newClient(e), key: e.Key, owner: e.Owner, jitter: e.Jitter, mended: mended}
-		return &sim.Methods{Lock: l.Lock, Unlock: l.Unlock}, nil
+		return &simtest.Methods{Lock: l.Lock, Unlock: l.Unlock}, nil
 	}}
 }
 

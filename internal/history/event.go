@@ -190,7 +190,9 @@ type Event struct {
 	Faults      Firings `json:"faults,omitempty"`
 	ReplyFaults Firings `json:"reply_faults,omitempty"` // they held, dropped or replaced the reply to a [Command]
 
-	// SentAfter is always 0. Released programs may name it.
+	// SentAfter is always 0.
+	//
+	// Deprecated: Use Sent.
 	SentAfter int `json:"-"`
 	// Site is where the lock's code sent a [Command], or where the acquire of a [Waiting] was blocked. In
 	// [Entered] and [Releasing], it is where the lock tried to renew or to release. It is not stored,

@@ -1,5 +1,5 @@
-// Package published holds Redis locks as they were published, faults included, so
-// that simrun can show what the faults cost.
+// Package published holds Redis locks as they were published: [NewCapped], [NewQueue] and [NewRedisson].
+// Their faults are included, so that simrun can show what the faults cost.
 //
 // Each lock follows its publication command by command, and its comment lists the faults. A lock
 // value stands for a process; Close ends its background work. [Capped] and [Redisson] identify a

@@ -1,4 +1,5 @@
-// Package results defines results.json and the other result files, and compares results.
+// Package results defines [Results], which is results.json. Most programs need only its Verdict and its
+// Defects, or [Compare]. The package also defines the other result files, and compares results.
 // Reports need only these files and the histories that they name.
 package results
 

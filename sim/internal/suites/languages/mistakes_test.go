@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/simtest"
 )
 
 // mistake is a wrong form that exists in each language.
@@ -45,7 +46,7 @@ func (m mistake) inGo() sim.Strategy {
 		Name: "go-" + m.defect,
 		New: func(e sim.Env) (lock.Locker, error) {
 			l := forms.New(forms.Config{Redis: e.Redis, Key: e.Key, Lease: e.Lease, Jitter: e.Jitter})
-			methods := &sim.Methods{Lock: l.Lock, Unlock: l.Unlock, Lost: l.Lost}
+			methods := &simtest.Methods{Lock: l.Lock, Unlock: l.Unlock, Lost: l.Lost}
 			return methods, forms.Break(l, m.defect, e.Now)
 		},
 	}

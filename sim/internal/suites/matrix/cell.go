@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
-// outcome is sim.Test's verdict on a lock. The greatest outcome of all scenarios counts.
+// outcome is simtest.Test's verdict on a lock. The greatest outcome of all scenarios counts.
 type outcome int
 
 const (

@@ -1,5 +1,5 @@
 // Command matrix measures what simrun finds. It plants well-known mistakes in sound locks of
-// many styles, and judges each lock as sim.Test does.
+// many styles, and judges each lock as simtest.Test does.
 //
 //	go run ./sim/internal/suites/matrix -style third,watch -mistake none,plain-delete -seeds 2
 //	go run ./sim/internal/suites/matrix simrun -scenario eviction -strategy third/plain-delete -seed 1
@@ -86,7 +86,7 @@ func run() error {
 	return nil
 }
 
-// played lists the scenarios that sim.Test plays to a lock on one server.
+// played lists the scenarios that simtest.Test plays to a lock on one server.
 func played() []*scenarios.Scenario {
 	return slices.DeleteFunc(scenarios.Builtin(), func(s *scenarios.Scenario) bool { return !gotest.About(strategy.Strategy{}, s) })
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
-// trial judges cells as sim.Test would, but stops at the first fitting catch.
+// trial judges cells as simtest.Test would, but stops at the first fitting catch.
 type trial struct {
 	scenarios  []*scenarios.Scenario
 	firstSeed  uint64 // 0 means 1
