@@ -19,7 +19,7 @@ func announceSites(o *redis.Options) {
 	dial := redis.NewDialer(o)
 	o.Dialer = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
-		if tcp, ok := conn.(*net.TCPConn); ok {
+		if tcp, ok := conn.(*net.TCPConn); ok && address == o.Addr { // any other address has no proxy
 			return &announcer{TCPConn: tcp}, nil
 		}
 		return conn, err
