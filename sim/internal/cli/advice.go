@@ -80,7 +80,7 @@ const goAdvice = "A Go lock runs in go test: call simtest.Test, as docs/own-lock
 func languageAdvice(word, language string) error {
 	switch strings.ToLower(strings.TrimPrefix(language, ".")) {
 	case "go", "golang":
-		return usagef("%s: simrun loads no Go source. %s", word, goAdvice)
+		return usagef("%s: a Go lock runs in go test, through simtest.Test; %s writes such a test", word, commandLine(verbNew, goStarterName))
 	case "typescript":
 		return usagef("%s: a TypeScript lock needs an adapter; %s writes one", word, commandLine(verbNew, "lock.ts"))
 	case "java", "jar", "kt", "kotlin", "scala":

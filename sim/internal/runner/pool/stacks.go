@@ -2,6 +2,7 @@ package pool
 
 import (
 	"cmp"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -72,8 +73,7 @@ func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
 
 // waitsOutside blames goroutines that wait for something which their run has not made.
 func waitsOutside(all []stack.Goroutine) check.Finding {
-	slices.SortFunc(all, func(a, b stack.Goroutine) int { return strings.Compare(stack.Scrub(a.Text), stack.Scrub(b.Text)) })
-	g := all[max(0, slices.IndexFunc(all, func(g stack.Goroutine) bool { return g.Site(nil).Place("").Line != "" }))]
+	g, name := firstWaiter(all)
 	what := "something outside the simulation, such as a file or a socket; try this lock in live mode"
 	switch {
 	case g.State == "select", strings.HasPrefix(g.State, "chan "):
@@ -81,11 +81,27 @@ func waitsOutside(all []stack.Goroutine) check.Finding {
 	case strings.HasPrefix(g.State, "sync.WaitGroup"):
 		what = "a WaitGroup that lives outside the run, as in a package variable; make it in New"
 	}
-	return blame(check.StuckTime, "virtual time is stuck: "+lineOf(g)+" waits for "+what, all)
+	return blame(check.StuckTime, "virtual time is stuck: "+name+" waits for "+what, all)
 }
 
-// lineOf names a goroutine by the line of the lock at which it stands.
-func lineOf(g stack.Goroutine) string { return cmp.Or(g.Site(nil).Place("").Line, "a goroutine") }
+// lineOf returns the line of the lock at which a goroutine waits, or "".
+func lineOf(g stack.Goroutine) string {
+	// The runtime implements some functions of these packages, so their files do not show that they are standard.
+	blocks := func(f stack.Frame) bool { return f.Package() == "sync" || strings.HasPrefix(f.Package(), "internal/") }
+	g.Frames = slices.DeleteFunc(slices.Clone(g.Frames), blocks)
+	return g.Site(nil).Place("").Line
+}
+
+// firstWaiter returns the goroutine with the first line, whatever their order in the dump, and names it.
+func firstWaiter(all []stack.Goroutine) (first stack.Goroutine, name string) {
+	first = all[0]
+	for _, g := range all {
+		if line := lineOf(g); line != "" && (name == "" || line < name) {
+			first, name = g, line
+		}
+	}
+	return first, cmp.Or(name, "a goroutine")
+}
 
 // MutexHeld begins the finding for a goroutine that waits for a mutex.
 const MutexHeld = "virtual time is stuck: a mutex is held across I/O"
@@ -116,17 +132,16 @@ func deadlocked(dump string) bool {
 // heldAcrossIO blames the holder of the mutex that blocks the waiters.
 func heldAcrossIO(waiters, others []stack.Goroutine) check.Finding {
 	found, call := holders(waiters, others)
-	detail := MutexHeld
-	if len(found) > 0 {
-		detail += " or a sleep, most likely in " + call.Func
-	}
+	_, name := firstWaiter(waiters)
+	detail, remedy := MutexHeld, "; "+name+" waits for it; unlock it before the I/O, or use live mode"
+	holder := path.Base(call.Func) // a summary is cut at 240 characters
 	if call.Owner() == stack.Redis {
-		detail += ": go-redis froze the run, and not the lock's own code; try this lock in live mode"
-	} else {
-		first := slices.MinFunc(waiters, func(a, b stack.Goroutine) int { return strings.Compare(lineOf(a), lineOf(b)) })
-		detail += ", and " + lineOf(first) + " waits for it; unlock it before the I/O, or try this lock in live mode"
+		holder, remedy = call.Func, ": go-redis froze the run, and not the lock's own code; try this lock in live mode"
 	}
-	f := blame(check.StuckTime, detail, append(found, waiters...))
+	if len(found) > 0 {
+		detail += " or a sleep, most likely in " + holder
+	}
+	f := blame(check.StuckTime, detail+remedy, append(found, waiters...))
 	f.Code = check.MutexHeld
 	return f
 }
