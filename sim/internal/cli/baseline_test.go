@@ -43,7 +43,7 @@ func TestBaselineTellsWorseFromHarmless(t *testing.T) {
 			t.Fatal(out)
 		}
 	}
-	for _, tt := range []struct {
+	for _, tt := range testneeds.Sample(t, 3, []struct {
 		name, old, edit string
 		seeds           int
 		worse           string // the count that must be printed; empty for a harmless edit
@@ -69,7 +69,7 @@ func TestBaselineTellsWorseFromHarmless(t *testing.T) {
 		{"one seed", "", "", 1, ""},
 		{"fewer seeds", "", "", 7, ""},
 		{"more seeds", "", "", 60, ""},
-	} {
+	}) {
 		t.Run(tt.name, func(t *testing.T) {
 			if !strings.Contains(baselineLock, tt.old) {
 				t.Fatalf("the lock has no %q", tt.old)

@@ -114,7 +114,7 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			trial := restTrial{t, children, lock}
-			trial.sameNames(testneeds.Size(testneeds.Sample(t, 40, played()), played()))
+			trial.sameNames(slices.Concat(longWaits, testneeds.Sample(t, 40, played())))
 			got, want := trial.sameNames(longWaits), kit.Pollers[lock]
 			if sound := want == ""; sound && len(got) > 0 || !sound && !slices.Contains(got, want) {
 				t.Errorf("the defects are %q, want %q", got, want)
