@@ -2,14 +2,15 @@ package verdict
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// Blamed lists what keeps a lock from passing one run: each property with the cause that fails it, and
-// [lockinfo.Unknown] if the run is too little evidence. t may be nil.
+// Blamed lists what keeps a lock from passing one run: each property with the cause that fails it and the defect
+// that it suggests, and [lockinfo.Unknown] if the run is too little evidence. t may be nil.
 func Blamed(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *Run) (all []string) {
 	if len(run.Explained)+len(run.Findings) == 0 && run.Unknown == "" {
 		return nil
@@ -20,7 +21,7 @@ func Blamed(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *
 	for _, x := range judged.Explained {
 		for _, why := range x.Causes {
 			if why.Fails {
-				all = append(all, x.Property+" "+why.Name)
+				all = append(all, strings.TrimSpace(x.Property+" "+why.Name+" "+why.Suspected))
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package redisserver
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -38,8 +39,30 @@ func RunHost() {
 		os.Exit(1)
 	}
 	go h.watch()
+	fmt.Fprint(out, "\n", greeting)
 	rpc.ServeConn(duplex{in, out})
 	os.Exit(0)
+}
+
+// greeting marks where the protocol begins, because a package of the program may print when it is initialized.
+const greeting = "simrun-redis ready\n"
+
+// afterGreeting reads what a host prints after its greeting.
+type afterGreeting struct {
+	io.Closer
+	lines   *bufio.Reader
+	greeted bool
+}
+
+func (r *afterGreeting) Read(b []byte) (int, error) {
+	for !r.greeted {
+		line, err := r.lines.ReadSlice('\n')
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			return 0, err
+		}
+		r.greeted = string(line) == greeting
+	}
+	return r.lines.Read(b)
 }
 
 // duplex is a connection of two pipes.

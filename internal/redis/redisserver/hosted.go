@@ -1,6 +1,7 @@
 package redisserver
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +58,8 @@ func startHosted(ctx context.Context, o Options) (*hosted, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &hosted{child: child, calls: rpc.NewClient(duplex{child.Out, child.In}), harmed: make(chan struct{})}
+	replies := &afterGreeting{Closer: child.Out, lines: bufio.NewReader(child.Out)}
+	s := &hosted{child: child, calls: rpc.NewClient(duplex{replies, child.In}), harmed: make(chan struct{})}
 	if s.addr, err = request[string](ctx, s, "Open", opening{o.Dialect, o.Database}); err != nil {
 		if ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
 			<-child.Done() // Close would hide why it ended

@@ -2,6 +2,7 @@ package redisserver
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"testing"
 
@@ -16,6 +17,7 @@ func TestMain(m *testing.M) {
 		proc.RunReaper()
 	}
 	if IsHost(os.Args[1:]) {
+		fmt.Print("output that is no part of the protocol")
 		RunHost()
 	}
 	if len(os.Args) == 2 && os.Args[1] == ownerVerb {

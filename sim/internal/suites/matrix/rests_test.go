@@ -39,13 +39,12 @@ func (t restTrial) run(scenario string, seed uint64, mode int) (got *pool.Outcom
 	return got
 }
 
-// namesIn returns the defects that fail a run, and "unknown" if it is.
+// namesIn returns the defects that fail a run, and "unknown" if it is. As in Accept, a violation that suggests
+// a defect counts as that defect.
 func namesIn(got *pool.Outcome) (names []string) {
 	for _, blamed := range got.Blamed {
-		if _, cause, hasCause := strings.Cut(blamed, " "); hasCause {
-			names = append(names, cause)
-		} else if blamed == lockinfo.Unknown {
-			names = append(names, blamed)
+		if words := strings.Fields(blamed); len(words) > 1 || blamed == lockinfo.Unknown {
+			names = append(names, words[len(words)-1])
 		}
 	}
 	return names
