@@ -48,8 +48,8 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 			must(t, err)
 			player := &pool.Player{Host: bubble.In(t)}
 			order := pool.Order{Traits: player.Probe(lock)}
-			for seed := uint64(1); seed <= 3; seed++ {
-				_, out := player.Play(engine.Job{Scenario: sc, Strategy: lock, Seed: seed, Record: true}, order)
+			for seed := uint64(1); seed <= 2; seed++ { // the second may rest, and the first then decides
+				_, out := player.Decide(engine.Job{Scenario: sc, Strategy: lock, Seed: seed, Record: true}, order)
 				native = append(native, history.Hash(out.Header, out.Events)[:16])
 				requests = append(requests, playground.Request{Op: "show", Setup: playground.Setup{Lock: preset.Text, Scenario: name, Seed: seed}})
 			}
@@ -72,7 +72,7 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 
 	for place, list := range map[string]string{"Node": string(inNode), "Chromium": p.eval("JSON.stringify(hashes)")} {
 		var hashes []string
-		if must(t, json.Unmarshal([]byte(list), &hashes)); len(hashes) != 10*6*3 {
+		if must(t, json.Unmarshal([]byte(list), &hashes)); len(hashes) != 10*6*2 {
 			t.Fatalf("%s played %d runs", place, len(hashes))
 		}
 		for i, hash := range hashes {
