@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
 )
 
@@ -25,9 +26,9 @@ func judge(t *testing.T, c recorded.Case, file string) (got, want recorded.Diagn
 	return c.Judge(h, events), c.Want(h.Version)
 }
 
-// judgeAll checks the diagnosis of each stored history.
+// judgeAll checks the diagnosis of each stored history, or of a sample in a plain go test.
 func judgeAll(t *testing.T) {
-	for _, c := range cases() {
+	for _, c := range testneeds.AllInCI(t, 4, cases()) {
 		if c.Dies {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 
 // TestLive is the one live run of a plain go test.
 func TestLive(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	runScripts(t, "testdata/live")
 }

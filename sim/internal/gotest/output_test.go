@@ -13,6 +13,7 @@ import (
 
 // The golden files in testdata/output have the sentences. The table has what must survive a rewording.
 func TestWhatATestSaysOfItsLock(t *testing.T) {
+	testneeds.InCI(t)
 	t.Setenv("GODEBUG", "randseednop=1") // as in a module without a godebug line
 	for _, tt := range []struct {
 		subject string

@@ -114,6 +114,7 @@ func TestNoSeedFindsWhatAnotherHasLeft(t *testing.T) {
 }
 
 func TestMisbehaviourIsAFinding(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel() // it mostly waits
 	quick := Options{Options: pool.Options{Procs: 1, Stall: 500 * time.Millisecond, Silence: 2 * time.Second}}
 	for _, tt := range []struct {

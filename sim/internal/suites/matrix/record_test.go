@@ -24,11 +24,15 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
-// TestRecordAgain simulates the recorded cases: each defect once in a plain go test, and all on a push.
+// TestRecordAgain simulates the recorded cases: some quick ones in a plain go test, and all on a push.
 // With -update, it stores the histories that are missing instead.
 func TestRecordAgain(t *testing.T) {
 	children := newPool(t)
-	for _, c := range recordedCases() {
+	cases := recordedCases()
+	if !*update {
+		cases = testneeds.AllInCI(t, 5, cases)
+	}
+	for _, c := range cases {
 		if !isDue(c) {
 			continue
 		}

@@ -105,11 +105,12 @@ func TestRestsChangeNoNameInTheMatrix(t *testing.T) {
 }
 
 func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
+	testneeds.InCI(t)
 	children := newPool(t)
 	longWaits := slices.DeleteFunc(played(), func(sc *scenarios.Scenario) bool {
 		return !slices.Contains([]string{"expiry", "overrun", "crash"}, sc.Name)
 	})
-	for _, lock := range testneeds.AllInCI(t, 5, slices.Sorted(maps.Keys(kit.Pollers))) {
+	for _, lock := range slices.Sorted(maps.Keys(kit.Pollers)) {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			trial := restTrial{t, children, lock}

@@ -17,6 +17,7 @@ import (
 // What Redis refuses, forgets and holds, and what happens to single messages, is proved
 // by its own answers, or the history says that the tap gave them.
 func TestFaultsOfAnswersAreReal(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
 	both := []string{"miniredis", "redis-server"}
 	tests := []struct {
