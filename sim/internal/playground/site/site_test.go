@@ -37,14 +37,11 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 	logging.Disable() // go-redis logs each refused connection
 	var requests []playground.Request
 	var native []string
-	locks := []string{"set-nx", "redis-py", "native", "redisson", "guarded", "fenced"}
-	names := strings.Fields("expiry gc-pause pause-before-write connection-reset clock-jump reply-lost redis-restart-kept failover check-then-delete busy-pool")
-	names = testneeds.Sample(t, 4, names)
-	for _, name := range names {
+	for _, name := range strings.Fields("expiry gc-pause pause-before-write connection-reset clock-jump reply-lost redis-restart-kept failover check-then-delete busy-pool") {
 		sc, err := scenarios.Load(name)
 		must(t, err)
 		for _, preset := range lockspec.Presets() {
-			if !slices.Contains(locks, preset.Name) {
+			if !slices.Contains([]string{"set-nx", "redis-py", "native", "redisson", "guarded", "fenced"}, preset.Name) {
 				continue
 			}
 			lock, err := lockspec.Parse(playground.LockFile, []byte(preset.Text))
@@ -75,7 +72,7 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 
 	for place, list := range map[string]string{"Node": string(inNode), "Chromium": p.eval("JSON.stringify(hashes)")} {
 		var hashes []string
-		if must(t, json.Unmarshal([]byte(list), &hashes)); len(hashes) != len(names)*len(locks)*2 {
+		if must(t, json.Unmarshal([]byte(list), &hashes)); len(hashes) != 10*6*2 {
 			t.Fatalf("%s played %d runs", place, len(hashes))
 		}
 		for i, hash := range hashes {
