@@ -11,6 +11,11 @@ import (
 
 // Process is one simulated client process.
 type Process interface {
+	// ID distinguishes the process from the others of its run.
+	ID() string
+	// Restarted reports whether the process replaces an earlier one.
+	Restarted() bool
+
 	// Await waits for the next instant that belongs to this process alone, and for the end of any
 	// pause. It reports false if the process has ended.
 	Await() bool

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"maps"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -169,6 +170,9 @@ func (c *Client) answer(name string, args []string) {
 
 // forward lets miniredis answer a command that concerns the connection itself.
 func (c *Client) forward(name string, args []string) {
+	if name == "hello" && len(args) >= 4 && strings.EqualFold(args[1], "auth") { // any password will do
+		args = slices.Concat(args[:1], args[4:])
+	}
 	c.home.Dispatch(c.peer, append([]string{name}, args...))
 	c.peer.Flush()
 	if c.peer.Closed() {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -16,86 +17,210 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
 
-// dryRun loads the adapter and tries one lock, in real time. Both may use Redis, so it has a simulated one.
-func dryRun(name history.Language, adapter string) (o options, err error) {
-	in := newInterpreter(name, adapter)
-	if in.log, err = os.CreateTemp("", "simrun-interpreter-"); err != nil {
-		return o, err
-	}
-	defer in.log.Close()
-	_ = os.Remove(in.log.Name()) // it stays readable
-	defer func() {
-		defer in.lock()()
-		in.stop()
-	}()
-	server, err := miniserver.New()
-	if err != nil {
-		return o, err
-	}
-	defer server.Disconnect()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-
-	e := dryEnv(&dryHost{ctx}, server)
-	p, err := processOf(in, e)
-	if err != nil {
-		return o, withOutput(err, in.log)
-	}
-	p.portOf(e.Redis)
-	loaded, err := (&locker{process: p}).call(context.Background(), input{Method: "load"})
-	if raised, ok := errors.AsType[foreignError](err); ok {
-		return o, errors.New(text.OneLine(placed(raised.text, raised.stack)))
-	}
-	if err == nil {
-		o, err = readOptions(in.language, loaded.Options)
-	}
-	if err == nil {
-		err = tryLock(in, e, o)
-	}
-	if errors.Is(err, errEnded) {
-		err = errors.New("it built no lock within a minute; look for a wait that never ends")
-	}
-	if err != nil {
-		return o, errors.New(text.OneLine(err.Error()))
-	}
-	return o, nil
+// trial is the first use of a lock, in real time and on a healthy Redis. It stops a test that would
+// only repeat one mistake in each run.
+type trial struct {
+	in      *interpreter
+	d       *description
+	server  *miniserver.Server
+	ctx     context.Context // ends its processes
+	warning string
+	written atomic.Bool // the lock has sent a command that may change data
 }
 
-// tryLock builds a lock, and takes and releases it once. Only a slip of the pen is an error here: any
-// other failure is a matter for the scenarios.
-func tryLock(in *interpreter, e strategy.Env, o options) error {
+// dryRun completes a description. Its warning may be empty.
+func dryRun(in *interpreter, d *description) (warning string, err error) {
+	if in.log, err = os.CreateTemp("", "simrun-interpreter-"); err != nil {
+		return "", err
+	}
+	_ = os.Remove(in.log.Name()) // it stays readable
+	t := &trial{in: in, d: d}
+	if t.server, err = miniserver.New(); err != nil {
+		return "", err
+	}
+	defer t.server.Disconnect()
+	t.server.OnWrite = func([]string) { t.written.Store(true) }
+	var cancel context.CancelFunc
+	t.ctx, cancel = context.WithCancel(context.Background())
+	defer cancel()
+
+	holder, err := t.build(true)
+	if err != nil {
+		return "", err
+	}
+	if err := t.use(holder); err != nil {
+		return "", err
+	}
+	return t.warning, nil
+}
+
+// build starts a process and builds a lock in it. The first one also reads the adapter's options.
+func (t *trial) build(first bool) (*locker, error) {
+	ctx, cancel := context.WithCancel(t.ctx)
+	defer afterWaiting(time.Minute, cancel)()
+	e := dryEnv(&dryHost{ctx}, t.server)
+	p, err := processOf(t.in, e, t.d.Dispensable)
+	if err != nil {
+		return nil, withOutput(err, t.in.log)
+	}
+	p.portOf(e.Redis)
+	if first {
+		var loaded result
+		if loaded, err = (&locker{process: p}).call(context.Background(), input{Method: "load"}); err == nil {
+			t.d.Options, err = readOptions(t.in.language, loaded.Options)
+		} else if errors.Is(err, host.ErrForeign) {
+			err = explained(err, describe(err), p)
+		}
+	}
+	if err != nil && !errors.Is(err, errEnded) {
+		return nil, err
+	}
+	l, err := newLocker(p, e, t.d.Options)
+	if errors.Is(err, errEnded) {
+		return nil, explained(networkError{}, "it built no lock within a minute; look for a wait that never ends", p)
+	}
+	if err != nil {
+		return nil, explained(err, err.Error(), p)
+	}
+	return l, nil
+}
+
+// explained returns an error with a text. It adds the latest refusal if the failure is about a connection.
+func explained(failure error, text string, p *process) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if _, isNetwork := errors.AsType[networkError](failure); isNetwork && p.lastRefusal != nil {
+		text += "; before that, " + p.lastRefusal.String()
+	}
+	return errors.New(text)
+}
+
+// use takes the free lock, lets a second client try it, and releases it.
+func (t *trial) use(holder *locker) error {
 	const enough = 2 * time.Second
-	l, err := newLocker(in, e, o)
+	taken, err := t.acquire(holder, enough)
+	if mistake := t.checkFirstAcquire(holder.process, taken, err); mistake != nil || err != nil || taken.No {
+		return mistake
+	}
+	t.dispense(taken)
+
+	began := time.Now()
+	rival, err := t.build(false)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), enough)
-	defer cancel()
-	done := make(chan error, 1)
-	go func() {
-		held, err := l.Acquire(ctx)
-		if err == nil {
-			err = held.Release(ctx)
-		}
-		done <- err
-	}()
-	select {
-	case err = <-done:
-	case <-ctx.Done():
+	t.warning = loadingWarning(t.in.language, time.Since(began), rival.repeats)
+	if _, err = t.acquire(rival, 20*time.Millisecond); isMistake(err) {
+		return explained(err, describe(err), rival.process)
 	}
-	if raised, ok := errors.AsType[foreignError](err); ok && isSlip.MatchString(raised.text) {
-		return errors.New(placed(raised.text, raised.stack))
+
+	released, err := call(holder, input{Method: "release"}, enough)
+	if isMistake(err) {
+		return explained(err, describe(err), holder.process)
+	}
+	t.dispense(released)
+	return nil
+}
+
+// checkFirstAcquire returns an error if the lock cannot work at all. Any other failure is a matter for
+// the scenarios: a lock that has written to Redis may lack a replica or a majority here.
+func (t *trial) checkFirstAcquire(p *process, taken result, err error) error {
+	p.mu.Lock()
+	refused := p.lastRefusal
+	p.mu.Unlock()
+	usedRedis := t.written.Load() || t.d.Options.Quorum
+	switch {
+	case isMistake(err), taken.Error != "" && !usedRedis:
+		return explained(err, describe(err), p)
+	case refused != nil && !usedRedis:
+		return errors.New("the lock wrote nothing to the simulated Redis; " + refused.String())
+	case taken.Null:
+		return errors.New("the lock was free, but the adapter's function to take it returned no value; return true when it has the lock")
 	}
 	return nil
 }
 
+func (t *trial) acquire(l *locker, wait time.Duration) (result, error) {
+	if !l.waits() {
+		return call(l, input{Method: "try"}, wait)
+	}
+	return call(l, input{Method: "acquire", Time: l.inUnit(time.Minute)}, wait)
+}
+
+// dispense notes that a call has succeeded despite its refusals.
+func (t *trial) dispense(r result) {
+	for _, refused := range r.refusals {
+		t.d.Dispensable = append(t.d.Dispensable, refused.what)
+	}
+}
+
+// call calls a method, and leaves it running if it waits for too long.
+func call(l *locker, in input, limit time.Duration) (result, error) {
+	type outcome struct {
+		result
+		err error
+	}
+	done := make(chan outcome, 2)
+	defer afterWaiting(limit, func() { done <- outcome{err: context.DeadlineExceeded} })()
+	go func() {
+		got, err := l.call(context.Background(), in)
+		done <- outcome{got, err}
+	}()
+	first := <-done
+	return first.result, first.err
+}
+
+// afterWaiting calls f when the interpreter has been idle for a time, so loading does not count.
+func afterWaiting(limit time.Duration, f func()) (stop func()) {
+	const tick = 5 * time.Millisecond
+	ctx, stop := context.WithCancel(context.Background())
+	go func() {
+		for idle := time.Duration(0); ctx.Err() == nil; time.Sleep(tick) {
+			if !Waiting() {
+				idle += tick
+			}
+			if idle > limit {
+				f()
+				return
+			}
+		}
+	}()
+	return stop
+}
+
+// isMistake reports whether an error would recur in each run: a wrong name or type, a misuse of the
+// adapter, or an operation that is not simulated.
+func isMistake(err error) bool {
+	_, isAbandoned := errors.AsType[host.AbandonedError](err)
+	raised, _ := errors.AsType[foreignError](err)
+	return isAbandoned || isSlip.MatchString(raised.text)
+}
+
 // isSlip matches the exceptions for a wrong name or type.
 var isSlip = regexp.MustCompile(`^(Name|UnboundLocal|Attribute|Type|Import|ModuleNotFound|Reference)Error\b`)
+
+// describe returns an error's text. An exception gets its line.
+func describe(err error) string {
+	raised, _ := errors.AsType[foreignError](err)
+	return placed(err.Error(), raised.stack)
+}
+
+// loadingWarning says where a test's time will go, if each client takes long to start.
+func loadingWarning(l language, each time.Duration, repeats string) string {
+	const slow = 500 * time.Millisecond
+	if each < slow {
+		return ""
+	}
+	warning := fmt.Sprintf("each client takes %.1f s to load its code, and a whole test starts about 3,000 clients", each.Seconds())
+	if !l.forks {
+		return warning + "; import no more of the project than the lock needs"
+	}
+	return placed(warning+"; each repeats all that follows this line, so let the adapter import the project before it", repeats)
+}
 
 func dryEnv(h host.Process, server *miniserver.Server) strategy.Env {
 	rdb := redis.NewClient(&redis.Options{Dialer: func(context.Context, string, string) (net.Conn, error) {
@@ -129,6 +254,8 @@ func (h *dryHost) Await() bool {
 	return h.ctx.Err() == nil
 }
 
+func (*dryHost) ID() string                              { return "A" }
+func (*dryHost) Restarted() bool                         { return false }
 func (h *dryHost) Ended() <-chan struct{}                { return h.ctx.Done() }
 func (*dryHost) Rest(<-chan struct{})                    {}
 func (*dryHost) ClockOffset() time.Duration              { return 0 }

@@ -6,20 +6,24 @@
 // shim runs the lock until all of it waits, and answers with what the lock did. Virtual time stands
 // still meanwhile, because a goroutine in a system call is not durably blocked.
 //
-// Goals: unmodified libraries; exact replays; whatever is not simulated makes the run unknown.
+// Goals: unmodified libraries; exact replays; no real server is reached. What is not simulated works or fails
+// as on a machine without a network, and makes a run unknown only if it may have changed what the lock did.
 // Non-goals: a sandbox for hostile code, and races between two statements of a thread.
 package foreign
 
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
@@ -30,28 +34,60 @@ type description struct {
 	File     string // absolute
 	Checksum string // of the file, so that shards of different adapters do not fit together
 	Options  options
+
+	// Dispensable are the refused operations without which the lock has worked in the dry run.
+	Dispensable []string
+	// Control is the inherited socket of an interpreter that forks, or 0.
+	Control int
 }
 
-// Describe loads an adapter and builds its lock once, to find mistakes before any run. It returns the
-// text that [Parse] needs.
-func Describe(path string) (string, error) {
+// shared has the interpreters that this process keeps for itself and its children, by description.
+var shared sync.Map
+
+// Describe loads an adapter and tries its lock once, to find mistakes before any run. It returns the
+// text that [Parse] needs, and writes warnings to w. Call [Close] when the adapter is no longer needed.
+func Describe(path string, w io.Writer) (string, error) {
 	file, err := filepath.Abs(path)
 	if err != nil {
 		return "", err
 	}
-	sum, err := checksum(file)
-	if err != nil {
+	d := description{File: file}
+	if d.Checksum, err = checksum(file); err != nil {
 		return "", err
 	}
-	d := description{File: file, Checksum: sum}
-	if d.Options, err = dryRun(history.LanguageOf(path), file); err != nil {
-		if strings.HasPrefix(err.Error(), filepath.Clean(path)+":") { // it has the line already
-			return "", err
-		}
-		return "", fmt.Errorf("%s: %w", path, err)
+	in := newInterpreter(history.LanguageOf(path), file)
+	warning, err := dryRun(in, &d)
+	if err == nil && in.language.forks {
+		d.Control, err = in.control.fd.inheritable()
 	}
-	text, err := json.Marshal(d)
-	return string(text), err
+	if d.Control <= 0 {
+		in.close()
+	}
+	if err != nil {
+		message := text.OneLine(err.Error())
+		if !strings.HasPrefix(message, filepath.Clean(path)+":") { // it may have the line already
+			message = path + ": " + message
+		}
+		return "", errors.New(message)
+	}
+	if warning != "" {
+		fmt.Fprintf(w, "simrun: warning: %s\n", warning)
+	}
+	described, err := json.Marshal(d)
+	if d.Control > 0 {
+		shared.Store(string(described), func() {
+			inheritedSocket(d.Control).close()
+			in.close()
+		})
+	}
+	return string(described), err
+}
+
+// Close ends the interpreter that [Describe] has left running, if there is one.
+func Close(described string) {
+	if end, ok := shared.LoadAndDelete(described); ok {
+		end.(func())()
+	}
 }
 
 func checksum(file string) (string, error) {
@@ -73,14 +109,17 @@ func Checksum(described string) string {
 	return d.Checksum
 }
 
-// Parse makes a strategy from a result of [Describe]. Its interpreter starts with its first lock, and ends
-// with this process.
+// Parse makes a strategy from a result of [Describe]. An interpreter that cannot fork starts with the first
+// lock, and ends with this process.
 func Parse(name string, described []byte) (strategy.Strategy, error) {
 	var d description
 	if err := json.Unmarshal(described, &d); err != nil {
 		return strategy.Strategy{}, fmt.Errorf("%s: %w", name, err)
 	}
 	o, in := d.Options, newInterpreter(history.LanguageOf(name), d.File)
+	if d.Control > 0 {
+		in.control = inheritedSocket(d.Control)
+	}
 	s := strategy.Strategy{
 		Name: name, Summary: "your lock in " + string(in.language.name), Accept: o.Accept,
 		Lease: o.Lease, Quorum: o.Quorum, Permits: o.Permits, BySections: o.BySections, SilentRelease: o.SilentRelease, Claim: o.Claim,
@@ -89,7 +128,11 @@ func Parse(name string, described []byte) (strategy.Strategy, error) {
 			if e.Host == nil {
 				return nil, host.AbandonedError{Reason: name + " runs only in virtual time; for live mode, write a worker"}
 			}
-			return newLocker(in, e, o)
+			p, err := processOf(in, e, d.Dispensable)
+			if err != nil {
+				return nil, err
+			}
+			return newLocker(p, e, o)
 		},
 	}
 	if len(o.Watches) > 0 {

@@ -26,14 +26,14 @@ const maxProcesses = 2000
 type interpreter struct {
 	language language
 	adapter  string
-	log      *os.File // receives the interpreter's output; may be nil
+	log      *os.File // receives the output of the dry run's interpreter; nil for others
 
 	// turn guards the rest. It is no mutex, because the monitor takes a wait for a mutex for a deadlock.
 	turn    chan struct{}
-	cmd     *exec.Cmd // nil while it does not run
-	control *socket
-	hosted  int // simulated processes so far
-	open    int // those that have not ended
+	cmd     *exec.Cmd // nil unless this process has started it
+	control *socket   // nil while it does not run
+	hosted  int       // simulated processes so far
+	open    int       // those that have not ended
 }
 
 // newInterpreter must be called outside of a bubble.
@@ -56,24 +56,25 @@ func (in *interpreter) start() error {
 	if err != nil {
 		return err
 	}
-	greeting, err := in.language.greeting(in.adapter)
-	if err != nil {
-		return err
-	}
 	near, far, err := socketPair()
 	if err != nil {
 		return err
 	}
 	if cmd.ExtraFiles = []*os.File{far}; in.log != nil {
 		cmd.Stdout, cmd.Stderr = in.log, in.log
+		leadGroup(cmd) // any other is in the group of a child of simrun, and ends with that
 	}
-	err = cmd.Start()
+	offline, err := startOffline(cmd)
 	if _ = far.Close(); err != nil {
 		near.close()
 		return err
 	}
 	in.cmd, in.control, in.hosted = cmd, near, 0
-	if _, err = near.exchange(greeting, nil); err != nil {
+	greeting, err := in.language.greeting(in.adapter, offline)
+	if err == nil {
+		_, err = near.exchange(greeting, nil)
+	}
+	if err != nil {
 		in.stop()
 		return fmt.Errorf("%s did not start: %w", cmd.Path, err)
 	}
@@ -86,9 +87,20 @@ func (in *interpreter) stop() {
 		return
 	}
 	in.control.close()
+	if in.log != nil {
+		killGroup(in.cmd)
+	}
 	_ = in.cmd.Process.Kill()
 	_ = in.cmd.Wait() // it was killed
-	in.cmd = nil
+	in.cmd, in.control = nil, nil
+}
+
+// close stops the interpreter for good.
+func (in *interpreter) close() {
+	defer in.lock()()
+	if in.stop(); in.log != nil {
+		_ = in.log.Close()
+	}
 }
 
 // link reaches one simulated process.
@@ -100,12 +112,12 @@ type link struct {
 }
 
 // newProcess starts a simulated process.
-func (in *interpreter) newProcess() (*link, error) {
+func (in *interpreter) newProcess(id identity) (*link, error) {
 	defer in.lock()()
 	if in.hosted >= maxProcesses && in.open == 0 && !in.language.forks {
 		in.stop()
 	}
-	if in.cmd == nil {
+	if in.control == nil {
 		if err := in.start(); err != nil {
 			return nil, err
 		}
@@ -113,8 +125,7 @@ func (in *interpreter) newProcess() (*link, error) {
 	in.hosted++
 	l := &link{in: in, number: in.hosted, socket: in.control}
 	if in.language.forks {
-		if err := l.fork(); err != nil {
-			in.stop()
+		if err := l.fork(id); err != nil {
 			return nil, err
 		}
 	}
@@ -122,13 +133,20 @@ func (in *interpreter) newProcess() (*link, error) {
 	return l, nil
 }
 
-func (l *link) fork() error {
+// fork asks for a new process. Other processes of simrun use the same control socket, so it carries only
+// the socket on which the rest is said.
+func (l *link) fork(id identity) error {
 	near, far, err := socketPair()
 	if err != nil {
 		return err
 	}
-	defer far.Close()
-	pid, err := l.in.control.exchange(nil, far)
+	err = l.in.control.send(nil, far)
+	_ = far.Close()
+	line, _ := json.Marshal(id) // it has only plain fields
+	var pid []byte
+	if err == nil {
+		pid, err = near.exchange(line, nil)
+	}
 	if err == nil {
 		err = json.Unmarshal(pid, &l.pid)
 	}

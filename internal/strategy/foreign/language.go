@@ -25,7 +25,7 @@ type language struct {
 	flags    []string // the last one takes the source of boot
 	environ  []string
 	boot     string // the shim's file that loads the others
-	forks    bool   // each simulated process is a fork; otherwise all share the interpreter
+	forks    bool   // each simulated process is a fork, and one interpreter serves all of simrun's processes
 
 	unit     time.Duration // of the times that an adapter sees
 	unitName string
@@ -80,8 +80,9 @@ func (l language) program() (string, error) {
 	return "", fmt.Errorf("%s is not in PATH; install %s, or set %s to its program", l.programs[0], l.name, l.variable)
 }
 
-// greeting returns the first message for the shim: its own source, and the adapter's path.
-func (l language) greeting(adapter string) ([]byte, error) {
+// greeting returns the first message for the shim: its own source, the adapter's path, and whether the
+// system keeps it from all real servers.
+func (l language) greeting(adapter string, offline bool) ([]byte, error) {
 	names, err := fs.Glob(shims, path.Dir(l.boot)+"/*")
 	if err != nil {
 		return nil, err
@@ -91,5 +92,5 @@ func (l language) greeting(adapter string) ([]byte, error) {
 		source, _ := shims.ReadFile(name) // it is embedded
 		sources[path.Base(name)] = string(source)
 	}
-	return json.Marshal(map[string]any{"sources": sources, "adapter": adapter})
+	return json.Marshal(map[string]any{"sources": sources, "adapter": adapter, "offline": offline})
 }

@@ -28,6 +28,7 @@ func (foreignError) Is(target error) bool { return target == host.ErrForeign }
 // networkError is an exception about a connection. It is a [net.Error].
 type networkError struct{ foreignError }
 
+func (e networkError) Unwrap() error { return e.foreignError }
 func (networkError) Timeout() bool   { return false }
 func (networkError) Temporary() bool { return false }
 
@@ -38,14 +39,11 @@ type locker struct {
 	methods   []string
 	cancels   bool
 	reentrant bool
+	repeats   string                  // see [output]
 	running   atomic.Pointer[request] // the acquire or the call on a lease
 }
 
-func newLocker(in *interpreter, e strategy.Env, o options) (*locker, error) {
-	p, err := processOf(in, e)
-	if err != nil {
-		return nil, err
-	}
+func newLocker(p *process, e strategy.Env, o options) (*locker, error) {
 	p.mu.Lock()
 	p.locks++
 	l := &locker{process: p, id: p.locks, reentrant: o.Reentrant}
@@ -56,14 +54,14 @@ func newLocker(in *interpreter, e strategy.Env, o options) (*locker, error) {
 	}
 	settings.Replica = p.portOf(e.Replica)
 	made, err := l.call(context.Background(), input{Method: "new", Env: settings})
-	if raised, ok := errors.AsType[foreignError](err); ok {
-		raised.text = placed(raised.text, raised.stack)
-		return nil, raised
+	if made.Error != "" { // its text gets the line
+		made.Error, made.Stack = placed(made.Error, made.Stack), ""
+		return nil, errorOf(made.output)
 	}
 	if err != nil {
 		return nil, err
 	}
-	l.methods, l.cancels = made.Methods, made.Cancels
+	l.methods, l.cancels, l.repeats = made.Methods, made.Cancels, made.Repeats
 	return l, nil
 }
 
@@ -74,7 +72,7 @@ func (l *locker) inUnit(d time.Duration) float64 {
 // call calls a method, and cancels it when the context ends.
 func (l *locker) call(ctx context.Context, in input) (result, error) {
 	p := l.process
-	r := &request{caller: p.host.Caller(), result: make(chan result, 1)}
+	r := &request{caller: p.host.Caller(), result: make(chan result, 1), loads: in.Method == "load" || in.Method == "new"}
 	in.Do, in.ID, in.request = inCall, l.id, r
 	if in.Method != "close" { // another goroutine may call that one
 		l.running.Store(r)
@@ -110,8 +108,11 @@ func (l *locker) has(method string) bool { return slices.Contains(l.methods, met
 // longestWait replaces a missing deadline. It fits into a timer of Node.
 const longestWait = 24 * time.Hour
 
+// waits reports whether the lock has another way in than a single try.
+func (l *locker) waits() bool { return l.has("acquire") || l.has("hold") || l.has("run") }
+
 func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
-	if !l.has("acquire") && !l.has("hold") && !l.has("run") {
+	if !l.waits() {
 		return l.TryAcquire(ctx)
 	}
 	wait := longestWait

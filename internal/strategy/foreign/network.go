@@ -3,7 +3,6 @@ package foreign
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -77,7 +76,9 @@ func (p *process) dial(out output) {
 	p.mu.Unlock()
 	i := out.Port - firstPort
 	if i < 0 || i >= len(servers) {
-		p.abandon(placed(fmt.Sprintf("a connection to port %d is not simulated; connect to env.host and env.port, or let the adapter set your project's Redis address to env.url before it imports the lock", out.Port), out.Stack))
+		p.justRefused = nil
+		p.refuse(out)
+		p.post(input{Do: inEnd, ID: out.ID, Error: "ECONNREFUSED", refusal: p.justRefused})
 		return
 	}
 	ctx, cancel := context.WithCancel(p.running)

@@ -26,22 +26,28 @@ type process struct {
 	link  *link
 	began time.Time
 
+	dispensable []string // see [description]
+
 	running context.Context // its cause is the error of each call after the end
 	end     context.CancelCauseFunc
 	posted  chan struct{}
 
-	mu      sync.Mutex
-	inputs  []input
-	locks   int      // so far
-	servers []dialer // by port, from firstPort
-	elapsed time.Duration
-	wall    int64
+	mu          sync.Mutex
+	inputs      []input
+	locks       int      // so far
+	servers     []dialer // by port, from firstPort
+	elapsed     time.Duration
+	wall        int64
+	lastRefusal *refusal // may be nil
 
 	// Only the goroutine of the steps uses the rest.
 	requests []*request // by their number, from 1
 	conns    map[int]*conn
 	sites    map[string]*stack.Site
 	lost     map[int]chan struct{} // by lock
+	stopped  time.Duration         // how long its clocks have stood still; only the steps of a dry run take time
+
+	justRefused *refusal // in the current step; may be nil
 }
 
 type dialer struct {
@@ -54,24 +60,28 @@ type request struct {
 	caller host.Call
 	number int // 0 until it is sent; guarded by the process's mutex
 	result chan result
+	loads  bool // it loads the adapter or builds a lock
+
+	refusals []refusal // only the goroutine of the steps changes it
 }
 
 type result struct {
 	output
-	lost <-chan struct{}
+	lost     <-chan struct{}
+	refusals []refusal
 }
 
 // processOf returns the process of the client that gets the settings. It starts that process if necessary.
-func processOf(in *interpreter, e strategy.Env) (*process, error) {
+func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process, error) {
 	if p, known := processes.Load(e.Host); known {
 		return p.(*process), nil
 	}
-	l, err := in.newProcess()
+	l, err := in.newProcess(identity{Client: e.Host.ID(), Owner: e.Owner, Restarted: e.Host.Restarted()})
 	if err != nil {
 		return nil, host.AbandonedError{Reason: err.Error()}
 	}
 	p := &process{
-		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1),
+		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: dispensable,
 		conns: map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]chan struct{}{},
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())
@@ -126,7 +136,7 @@ func (p *process) run() {
 	defer timer.Stop()
 	for p.running.Err() == nil {
 		if timer.Stop(); next > 0 {
-			timer.Reset(next - time.Since(p.began))
+			timer.Reset(next - p.age())
 		}
 		select {
 		case <-p.posted:
@@ -137,11 +147,14 @@ func (p *process) run() {
 		if !p.host.Await() {
 			return
 		}
-		if due := p.take(); len(due) > 0 || next > 0 && next <= time.Since(p.began) {
+		if due := p.take(); len(due) > 0 || next > 0 && next <= p.age() {
 			next = p.step(due)
 		}
 	}
 }
+
+// age is the time since the process began.
+func (p *process) age() time.Duration { return time.Since(p.began) - p.stopped }
 
 func (p *process) finish() {
 	p.end(errEnded)
@@ -154,12 +167,17 @@ func (p *process) finish() {
 
 // step runs the process until all of it waits. It returns the time of its next timer, or 0.
 func (p *process) step(due []input) time.Duration {
-	offset := p.host.ClockOffset()
-	s := step{Now: time.Since(p.began), Wall: time.Now().Add(offset).UnixMicro(), Skewed: offset != 0, In: due}
+	offset, began := p.host.ClockOffset(), time.Now()
+	s := step{Now: p.age(), Wall: began.Add(offset - p.stopped).UnixMicro(), Skewed: offset != 0, In: due}
 	p.mu.Lock()
 	p.elapsed, p.wall = s.Now, s.Wall
 	p.mu.Unlock()
+	p.justRefused = nil
+	for _, in := range due {
+		p.justRefused = cmp.Or(in.refusal, p.justRefused)
+	}
 	a, err := p.link.run(s)
+	p.stopped += time.Since(began)
 	if err != nil {
 		p.abandon(fmt.Sprintf("%s failed: %v", p.link.in.language.name, err))
 	}
@@ -179,6 +197,12 @@ func (p *process) step(due []input) time.Duration {
 
 // apply carries out what the process did. It reports whether that lets another goroutine run.
 func (p *process) apply(out output) (wakesOthers bool) {
+	if out.Do == outReturn || out.Do == outDied {
+		if r := p.refusalBehind(out); r != nil {
+			p.abandon(r.blame(out.Error, out.Stack))
+			return false
+		}
+	}
 	switch out.Do {
 	case outDial:
 		p.dial(out)
@@ -189,9 +213,11 @@ func (p *process) apply(out output) (wakesOthers bool) {
 		p.closeConn(out.ID)
 	case outIssue:
 		p.as(out)(func() {})
+	case outRefused:
+		p.refuse(out)
 	case outReturn:
 		if r := p.request(out.Call); r != nil {
-			r.result <- result{out, p.lossSignal(out.ID)}
+			r.result <- result{out, p.lossSignal(out.ID), slices.Clone(r.refusals)}
 		}
 		return true
 	case outLost:
@@ -258,8 +284,12 @@ func (p *process) locate(lock int, r *request) string {
 
 // placed puts the line at which a stack stands before a text.
 func placed(text, frames string) string {
-	if line := stack.ParseSite(frames).Place("").Line; line != "" {
-		return line + ": " + text
+	place := stack.ParseSite(frames).Place("")
+	if place.CalledFrom != "" {
+		text += " (called from " + place.CalledFrom + ")"
 	}
-	return text
+	if place.Line == "" {
+		return text
+	}
+	return place.Line + ": " + text
 }

@@ -8,11 +8,12 @@ import (
 	"time"
 )
 
-// patience bounds one exchange with an interpreter. A shim notices a loop much sooner, and names its line.
-const patience = time.Minute
+// patience bounds one exchange with an interpreter, which may load a large project. Outside of loading, a
+// shim notices a loop much sooner, and names its line.
+const patience = 10 * time.Minute
 
 var (
-	errSilent = errors.New("it did not answer for a minute")
+	errSilent = errors.New("it did not answer for ten minutes")
 	errGone   = errors.New("it has exited")
 )
 
@@ -55,4 +56,6 @@ type descriptor interface {
 	io.Reader
 	write(b []byte, file *os.File) error
 	close()
+	// inheritable returns the number of a copy that all later child processes have.
+	inheritable() (int, error)
 }

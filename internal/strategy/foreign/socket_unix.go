@@ -7,7 +7,10 @@ import (
 	"errors"
 	"io"
 	"os"
+	"os/exec"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // socketPair returns simrun's end and the interpreter's end of a new connection.
@@ -62,5 +65,19 @@ func (s unixSocket) write(b []byte, file *os.File) error {
 	}
 	return nil
 }
+
+func (s unixSocket) inheritable() (int, error) {
+	const lowest = 900 // above those that the start of a child moves around
+	fd, err := unix.FcntlInt(uintptr(s), unix.F_DUPFD, lowest)
+	return fd, os.NewSyscallError("fcntl", err)
+}
+
+// inheritedSocket returns the socket with a number from [descriptor.inheritable]. It is only for sending.
+func inheritedSocket(number int) *socket { return &socket{fd: unixSocket(number)} }
+
+// leadGroup puts a program and its children into a group of their own, for [killGroup].
+func leadGroup(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
+
+func killGroup(cmd *exec.Cmd) { _ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 
 func (s unixSocket) close() { _ = syscall.Close(int(s)) }

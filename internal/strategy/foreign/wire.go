@@ -43,6 +43,14 @@ type input struct {
 
 	at      time.Time
 	request *request // for inCall and inCancel
+	refusal *refusal // for inEnd
+}
+
+// identity is all that a process may know while it loads its code. Python loads once for each identity.
+type identity struct {
+	Client    string `json:"client"` // differs between the processes of a run
+	Owner     string `json:"owner"`
+	Restarted bool   `json:"restarted"` // it did not begin with the run
 }
 
 // env is what the adapter gets to build a lock. Times are in the language's unit.
@@ -74,6 +82,7 @@ const (
 	outReturn  = "return"  // of Call
 	outLost    = "lost"    // the lock with ID tells its holder to stop
 	outLocated = "located" // Stack answers inLocate
+	outRefused = "refused" // an operation has failed, because it would leave the simulation: Error, or a dial to Port
 	outDied    = "died"    // of the uncaught Error
 	outUnknown = "unknown" // Error says what is not simulated, or what is wrong with the adapter
 )
@@ -90,9 +99,11 @@ type output struct {
 	Error   string
 	Network bool // Error is about a connection
 	No      bool // the method returned false
+	Null    bool // it returned no value, which counts as false
 	Fence   int64
 
 	Methods []string                   // of a new lock
 	Cancels bool                       // its acquire can be cancelled
+	Repeats string                     // the stack after which each process loads for itself; empty if all of it does
 	Options map[string]json.RawMessage // of the adapter, for the method "load"
 }

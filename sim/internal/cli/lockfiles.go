@@ -65,7 +65,7 @@ func readLockFile(path string, w io.Writer) (string, error) {
 		return "", usagef("-strategy: %q has a control character; rename the file", path)
 	}
 	if isAdapter(path) {
-		described, err := foreign.Describe(path)
+		described, err := foreign.Describe(path, w)
 		if err != nil {
 			return "", usageError{err}
 		}
@@ -152,8 +152,9 @@ func (l lockFiles) register(path, src string) error {
 
 // forget undoes the registrations, so that a later call of [Main] reads the files again.
 func (l lockFiles) forget() {
-	for path := range l {
+	for path, src := range l {
 		strategy.Unregister(path)
+		foreign.Close(src)
 		delete(l, path)
 		_ = os.Unsetenv(lockFileEnv(len(l)))
 	}

@@ -1,34 +1,50 @@
 """Loads the user's adapter, and passes each of simrun's calls to the caller of its lock."""
 
 import asyncio
+import collections
 import functools
 import inspect
 import json
+import sys
 import types
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 from typing import Any
 
-from . import frames, link, preload, scheduler
-from .caller import AsyncCaller, Caller, failure
+from . import frames, link, network, scheduler
+from .caller import AsyncCaller, Caller, complete, failure
 
-path = ""
+MODULE = "simrun_adapter"
+FIRST_PORT = network.REDIS_PORTS[0]
+
 _callers: dict[int, Caller] = {}
+_first_calls: collections.deque[link.Message] = collections.deque()  # up to the one for the first lock
+_options: object = {}
+_loop: asyncio.AbstractEventLoop | None = None
 
 
 class Env:
-    """The settings from which an adapter builds its lock. Times are in seconds."""
+    """The settings from which an adapter builds its lock. Times are in seconds.
 
-    def __init__(self, settings: link.Message) -> None:
+    The first lock's address is the same in all runs. Until the adapter reads another field, it can
+    therefore run in a template.
+    """
+
+    def __init__(self, settings: Callable[[], link.Message], db: int = 0) -> None:
         self._settings = settings
-        self.host, self.port, self.replica_port, self.db = settings["host"], settings["ports"][0], settings["replica"], settings["db"]
+        self.host, self.port, self.db = network.ADDRESS, FIRST_PORT, db
         self.url = f"redis://{self.host}:{self.port}/{self.db}"
-        self.key, self.owner, self.lease, self.renew = settings["key"], settings["owner"], settings["lease"], settings["renew"]
+
+    key = property(lambda self: self._settings()["key"])
+    owner = property(lambda self: self._settings()["owner"])
+    lease = property(lambda self: self._settings()["lease"])
+    renew = property(lambda self: self._settings()["renew"])
+    replica_port = property(lambda self: self._settings()["replica"])
 
     @property
     def ports(self) -> list[int]:
-        if not self._settings["quorum"]:
+        if not self._settings()["quorum"]:
             link.misused('env.ports is for a lock that needs a majority of servers; add options = {"quorum": True}')
-        return list(self._settings["ports"])
+        return list(self._settings()["ports"])
 
 
 class EventLoop(asyncio.SelectorEventLoop):
@@ -43,66 +59,100 @@ class EventLoop(asyncio.SelectorEventLoop):
         """No signal ever arrives."""
 
 
-@functools.cache
-def _event_loop() -> EventLoop:
-    loop = EventLoop()
-
-    def run() -> None:
-        try:
-            loop.run_forever()
-        except (SystemExit, KeyboardInterrupt) as error:
-            link.finish("died", f"uncaught {error!r}", frames.raised_at(error))
-
-    scheduler.spawn(run)
-    return loop
-
-
-@functools.cache
-def _module() -> types.ModuleType:
-    link.loading = True
+def _spawn_task(coroutine: Coroutine[Any, Any, None]) -> None:
+    """The first task's thread runs the event loop."""
+    global _loop
+    if _loop:
+        _loop.call_soon_threadsafe(_loop.create_task, coroutine)
+        return
+    _loop = EventLoop()
+    _loop.call_soon(_loop.create_task, coroutine)
     try:
-        return preload.run_adapter(path)
-    finally:
-        link.loading = False
+        _loop.run_forever()
+    except (SystemExit, KeyboardInterrupt) as error:
+        link.finish("died", f"uncaught {error!r}", frames.raised_at(error))
 
 
-def _begin(message: link.Message) -> None:
-    """Loads the adapter, and then serves the calls of one lock."""
+def _load(path: str) -> types.ModuleType:
+    module = sys.modules[MODULE] = types.ModuleType(MODULE)
+    module.__file__ = path
+    with open(path, "rb") as source:
+        code = compile(source.read(), path, "exec")
+    exec(code, module.__dict__)
+    return module
+
+
+def _next_first_call() -> link.Message:
+    scheduler.wait(lambda: _first_calls)
+    return _first_calls.popleft()
+
+
+@functools.cache
+def _first_new() -> link.Message:
+    """Waits for simrun to ask for the first lock."""
+    while (message := _next_first_call())["method"] == "load":
+        link.emit("return", call=message["call"], options=_options)
+    return message
+
+
+def main(path: str) -> None:
+    """Loads the adapter, and builds the first lock before simrun asks for it."""
+    global _options
     try:
-        module = _module()
-        options = json.loads(json.dumps(getattr(module, "options", {}), default=repr))
+        module = _load(path)
+        _options = json.loads(json.dumps(getattr(module, "options", {}), default=repr))
     except BaseException as error:
-        answer = failure(error)
-        if link.refused and link.refused not in answer["error"]:  # a library may hide the reason
-            answer["error"] = f"the import tried to use {link.refused}, which is not simulated, and then raised {answer['error']}"
-        link.emit("return", call=message["call"], **answer)
+        link.emit("return", call=_next_first_call()["call"], **failure(error))
         return
-    make_lock = getattr(module, "make_lock", None)
-    if not callable(make_lock):
+    if not callable(getattr(module, "make_lock", None)):
         link.misused("the function make_lock(env) is missing; simrun new lock.py writes an example")
-    if not isinstance(options, dict):
+    if not isinstance(_options, dict):
         link.misused("options must be a dict")
-    if message["method"] == "load":
-        link.emit("return", call=message["call"], options=options)
-        return
+    _build(1, _first_new, Env(lambda: _first_new()["env"]))
 
-    def spawn(coroutine: Coroutine[Any, Any, None]) -> None:
-        _event_loop().call_soon_threadsafe(_event_loop().create_task, coroutine)
 
-    caller = AsyncCaller(message["id"], spawn) if inspect.iscoroutinefunction(make_lock) else Caller(message["id"])
-    _callers[message["id"]] = caller
-    caller.start(message, lambda: make_lock(Env(message["env"])))
+def _build(lock: int, call: Callable[[], link.Message], env: Env) -> None:
+    """Builds a lock, and then serves its calls."""
+    make_lock = sys.modules[MODULE].make_lock
+    caller = _callers[lock] = AsyncCaller(lock, _spawn_task) if inspect.iscoroutinefunction(make_lock) else Caller(lock)
+    caller.start(call, lambda: make_lock(env))
+
+
+def rehearse(path: str) -> None:
+    """Runs the adapter and an acquire without simrun, to see what they import."""
+    sample = {"key": "lock:item", "owner": "A", "lease": 30.0, "renew": 10.0, "replica": FIRST_PORT, "ports": [FIRST_PORT], "quorum": True}
+
+    async def resolve(result: Any) -> Any:
+        return await result if inspect.isawaitable(result) else result
+
+    async def acquire() -> None:
+        link.building += 1
+        lock = await resolve(make_lock(Env(lambda: sample)))
+        link.building -= 1
+        find = lock.get if isinstance(lock, dict) else lambda name: getattr(lock, name, None)
+        if find("hold"):
+            manager = await resolve(find("hold")(timeout=1))
+            await resolve((getattr(manager, "__aenter__", None) or manager.__enter__)())
+        elif find("run"):
+            await resolve(find("run")(lambda *_, **__: None, timeout=1))
+        else:
+            await resolve(find("acquire")(timeout=1) if find("acquire") else find("try_acquire")())
+
+    make_lock = _load(path).make_lock
+    (EventLoop().run_until_complete if inspect.iscoroutinefunction(make_lock) else complete)(acquire())
 
 
 def _call(message: link.Message) -> None:
-    if message["method"] in ("load", "new"):
-        scheduler.spawn(lambda: _begin(message))
+    if message["method"] == "load" or (message["method"] == "new" and message["id"] == 1):
+        _first_calls.append(message)
+    elif message["method"] == "new":
+        scheduler.spawn(lambda: _build(message["id"], lambda: message, Env(lambda: message["env"], message["env"]["db"])))
     else:
         _callers[message["id"]].submit(message)
 
 
 def _locate(message: link.Message) -> None:
-    link.emit("located", stack=_callers[message["id"]].stack())
+    link.emit("located", stack=_callers[message["id"]].stack() if message["id"] in _callers else "")
 
 
 link.handlers.update(call=_call, locate=_locate, cancel=lambda message: _callers[message["id"]].cancel(message["call"]))

@@ -37,7 +37,7 @@ def boot():
             exec(compile(source, "<simrun>/" + name, "exec"), module.__dict__)
 
     sys.meta_path.insert(0, Importer())
-    importlib.import_module("_simrun.server").serve(control, greeting["adapter"])
+    importlib.import_module("_simrun.server").serve(control, greeting)
 
 
 boot()

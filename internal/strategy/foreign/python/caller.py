@@ -10,7 +10,7 @@ import inspect
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any
 
-from . import clock, frames, link, network, scheduler
+from . import clock, frames, link, network, scheduler, templates
 from .link import Message
 
 # The adapter's names, by those of the protocol.
@@ -65,7 +65,7 @@ class Caller:
     def spawn(self, coroutine: Coroutine[Any, Any, None]) -> None:
         scheduler.spawn(lambda: complete(coroutine))
 
-    def start(self, call: Message, make: Callable[[], object]) -> None:
+    def start(self, call: Callable[[], Message], make: Callable[[], object]) -> None:
         complete(self.main(call, make))
 
     def wake(self) -> None:
@@ -97,18 +97,22 @@ class Caller:
 
     # What both do.
 
-    async def main(self, call: Message, make: Callable[[], object]) -> None:
+    async def main(self, new: Callable[[], Message], make: Callable[[], object]) -> None:
+        link.building += 1
         try:
             lock = await self.resolve(make())
         except BaseException as error:
-            self.answer(call, failure(error))
+            self.answer(new(), failure(error))
             return
+        finally:
+            link.building -= 1
         find: Callable[[str], Any] = lock.get if isinstance(lock, dict) else lambda name: getattr(lock, name, None)
         self.methods = {name: method for name, own in METHODS.items() if callable(method := find(own))}
+        call = new()
         self.check(lock)
         self.poll_interval = int(call["env"]["lease"] * 1e9 / CLOCK_POLLS)
         scheduler.observers.append(self.observe_loss)
-        self.answer(call, {"methods": list(self.methods), "cancels": isinstance(self, AsyncCaller)})
+        self.answer(call, {"methods": list(self.methods), "cancels": isinstance(self, AsyncCaller), "repeats": templates.paused_at})
         while True:
             await self.perform(await self.next_call())
 
@@ -170,6 +174,8 @@ class Caller:
         outcome = await self.attempt(lambda: method(timeout=time) if name == "acquire" else method(time) if name == "extend" else method())
         if "result" not in outcome:
             self.answer(call, outcome)
+        elif name in ("acquire", "try") and outcome["result"] is None:  # as redis-py answers a refused SET NX
+            self.answer(call, {"no": True, "null": True})
         elif name in ("acquire", "try", "held") and not isinstance(outcome["result"], int):
             link.misused(f"{METHODS[name]} returned {type(outcome['result']).__name__}; return True or False")
         elif name in ("acquire", "try") and outcome["result"]:
@@ -269,7 +275,7 @@ class AsyncCaller(Caller):
     def spawn(self, coroutine: Coroutine[Any, Any, None]) -> None:
         self.spawn_task(coroutine)
 
-    def start(self, call: Message, make: Callable[[], object]) -> None:
+    def start(self, call: Callable[[], Message], make: Callable[[], object]) -> None:
         async def main() -> None:
             self.task = asyncio.current_task()
             await self.main(call, make)

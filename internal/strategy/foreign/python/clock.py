@@ -6,46 +6,74 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from . import frames, link
+from . import frames, link, templates
 
 now = 0  # nanoseconds since the process began
 wall = 946_684_800_000_000  # microseconds since 1970
 skewed = False
 read_wall = False  # the lock's own code has read a skewed wall clock in this step
 readings = 0  # in this step
+_loaded = 0  # nanoseconds that loading has waited in this step; only loading sees them
 
 UPTIME = 10**12  # a monotonic clock does not start at 0
 MAX_READINGS = 100_000
 
 
 def advance(step: link.Message) -> None:
-    global now, wall, skewed, read_wall, readings
-    now, wall, skewed, read_wall, readings = step["now"], step["wall"], step["skewed"], False, 0
+    global now, wall, skewed, read_wall, readings, _loaded
+    now, wall, skewed, read_wall, readings, _loaded = step["now"], step["wall"], step["skewed"], False, 0, 0
 
 
-def _count() -> None:
-    global readings
+def skip(seconds: float) -> None:
+    """Lets time pass for an import, but not for the lock."""
+    global _loaded
+    _loaded += int(seconds * 1e9)
+
+
+def _read() -> int:
+    """Counts a reading, and returns what to add to the clock."""
+    global readings, _loaded
     readings += 1
-    if readings > MAX_READINGS:
-        link.unsupported("a loop that waits for the clock without sleeping")
+    if not _loaded and readings <= MAX_READINGS:
+        return 0
+    if not link.is_loading(sys._getframe()):
+        if not _loaded:
+            link.unsupported("a loop that waits for the clock without sleeping")
+        readings = _loaded = 0
+    elif readings > MAX_READINGS:
+        skip(0.001)
+    return _loaded
 
 
 def monotonic_ns() -> int:
-    _count()
-    return UPTIME + now
+    return UPTIME + _read() + now
 
 
 def monotonic() -> float:
     return monotonic_ns() / 1e9
 
 
+def _reader() -> str:
+    """Returns the file that reads the clock."""
+    callers = (f.f_code.co_filename for f, _ in frames.outward(sys._getframe()))
+    return next((file for file in callers if not file.startswith("<")), "<")
+
+
 def time_ns() -> int:
     global read_wall
-    _count()
+    if link.descriptor < 0 and frames.is_project(_reader()):  # the time of its start may become a token
+        link.before_individual_act()
+        if templates.identity and templates.identity.restarted:
+            link.before_dependence()
     if skewed and not read_wall:  # a client reads it for its metrics, and a logger for its records
-        callers = (f.f_code.co_filename for f, _ in frames.outward(sys._getframe()))
-        read_wall = frames.is_own(next((file for file in callers if not file.startswith("<")), "<"))
-    return wall * 1000
+        read_wall = frames.is_own(_reader())
+    return _read() + wall * 1000
+
+
+def begin_at(identity: templates.Identity) -> None:
+    """No two clients start in the same microsecond."""
+    global wall
+    wall += int.from_bytes(identity.client.encode(), "big") % 997
 
 
 def seconds() -> float:

@@ -1,6 +1,7 @@
 """Finds the lock's own frames: those outside the standard library, the Redis client and the shim."""
 
 import functools
+import glob
 import os
 import re
 import sys
@@ -11,7 +12,7 @@ from types import FrameType
 STANDARD = (sysconfig.get_path("stdlib") + os.sep, os.path.dirname(os.__file__) + os.sep, "<")
 PACKAGES = re.compile(r"[/\\](site|dist)-packages[/\\]")
 # redis-py has a lock of its own, in lock.py.
-CLIENT = re.compile(r"-packages[/\\](redis|aioredis|valkey|django_redis|hiredis|async_timeout)[/\\](?!(asyncio[/\\])?lock\.py$)")
+CLIENT = re.compile(r"(redis|aioredis|valkey|django_redis|hiredis|async_timeout)[/\\](?!(asyncio[/\\])?lock\.py$)")
 # All commands pass through these methods, which a subclass of the client may override.
 COMMAND_WRAPPERS = {"execute_command", "immediate_execute_command", "send_command", "send_packed_command", "parse_response"}
 DEPTH = 6
@@ -19,9 +20,22 @@ DEPTH = 6
 
 @functools.cache
 def is_own(file: str) -> bool:
-    if PACKAGES.search(file):
-        return not CLIENT.search(file)
-    return not file.startswith(STANDARD)
+    if is_client(file):
+        return False
+    return bool(PACKAGES.search(file)) or not file.startswith(STANDARD)
+
+
+@functools.cache
+def is_client(file: str) -> bool:
+    """Reports whether a file belongs to an installed Redis client. A project may have a folder of the same name."""
+    for end in (match.end() for match in re.finditer(r"[/\\]", file)):
+        if (match := CLIENT.match(file, end)) and is_installed(file[:end], match[1]):
+            return True
+    return False
+
+
+def is_installed(folder: str, package: str) -> bool:
+    return bool(PACKAGES.search(folder[-15:]) or glob.glob(f"{glob.escape(folder)}{package}-*.dist-info"))
 
 
 @functools.cache
@@ -34,6 +48,25 @@ def outward(frame: FrameType | None) -> Iterator[tuple[FrameType, int]]:
     while frame:
         yield frame, frame.f_lineno
         frame = frame.f_back
+
+
+def importing(frame: FrameType | None) -> list[FrameType]:
+    """Returns the top levels of modules that a thread is running, the innermost first."""
+    return [f for f, _ in outward(frame) if f.f_code.co_name == "<module>" and not f.f_code.co_filename.startswith("<")]
+
+
+def is_importing(frame: FrameType | None) -> bool:
+    return bool(importing(frame))
+
+
+def is_trusted_import() -> bool:
+    """Reports whether the standard library or the Redis client is being imported. Both survive a fork."""
+    return any(not is_own(f.f_code.co_filename) for f in importing(sys._getframe())[:1])
+
+
+def only_detects_forks(frame: FrameType) -> bool:
+    """Reports whether code that asks for the process ID keeps it from Redis."""
+    return is_client(frame.f_code.co_filename) or frame.f_globals.get("__name__") == "logging"
 
 
 def describe(frames: Iterable[tuple[FrameType, int]]) -> str:

@@ -1,80 +1,84 @@
-"""Notices what leaves the simulation. The run is then unknown, and the lock gets no blame."""
+"""Keeps a process on its own machine, which has no network. All that cannot reach another machine is allowed."""
 
+import errno
+import fcntl
 import os
-import select
 import signal
-import ssl
+import socket
+import subprocess
 import sys
 import time
-from collections.abc import Callable
+import types
 from typing import Any, NoReturn
 
-from . import frames, identity, link, preload, scheduler
+from . import frames, identity, link, scheduler
 
-# By their audit events. The simulated sockets raise none.
-UNSUPPORTED = {
-    "subprocess.Popen": "a child process",
-    "os.system": "a child process",
-    "os.exec": "a child process",
-    "os.posix_spawn": "a child process",
-    "os.fork": "a child process",
-    "os.killpg": "a signal",
-    "fcntl.flock": "a file lock",
-    "fcntl.lockf": "a file lock",
-    "socket.connect": "a real socket",
-    "socket.bind": "a real socket",
-    "socket.sendto": "a real socket",
-    "socket.sendmsg": "a real socket",
-    "socket.getaddrinfo": "a name lookup",
-    "socket.gethostbyname": "a name lookup",
-    "socket.gethostbyaddr": "a name lookup",
-    "socket.getnameinfo": "a name lookup",
-}
+# These are audit events. The simulated sockets raise none.
+CHILD_EVENTS = {"subprocess.Popen", "os.system", "os.posix_spawn"}
+COPY_EVENTS = {"os.fork", "os.forkpty", "os.exec"}
+SOCKET_EVENTS = {"socket.connect", "socket.sendto", "socket.sendmsg"}
+LOOKUP_EVENTS = {"socket.getaddrinfo", "socket.gethostbyname", "socket.gethostbyaddr", "socket.getnameinfo"}
+GUARDED_EVENTS = CHILD_EVENTS | COPY_EVENTS | SOCKET_EVENTS | LOOKUP_EVENTS
 
-# These ask other programs about the system, and do without an answer.
+# These ask other programs about the system.
 PROBING_MODULES = {"platform", "ctypes.util", "uuid"}
 
 STALL_SECONDS = 3
 
 _sleep, _cpu_time = time.sleep, time.process_time
-active = False  # the first process forks, and uses a real socket
+offline = False  # the system keeps child processes from the network
 
 
 def audit(event: str, args: tuple[object, ...]) -> None:
-    if not active or event not in UNSUPPORTED:
+    if event not in GUARDED_EVENTS:
         return
-    callers = [frame.f_globals.get("__name__") for frame, _ in frames.outward(sys._getframe(1))]
-    if event == "os.fork" and callers[0] == preload.__name__:
+    callers = [frame.f_globals.get("__name__", "") for frame, _ in frames.outward(sys._getframe(1))]
+    if {"_simrun.templates", "_simrun.preload"}.intersection(callers[:2]):
         return
-    if PROBING_MODULES.intersection(callers):
-        raise PermissionError(f"{UNSUPPORTED[event]} is not simulated")
-    link.unavailable(UNSUPPORTED[event])
+    if event in LOOKUP_EVENTS:
+        raise socket.gaierror(socket.EAI_AGAIN, "Temporary failure in name resolution")
+    if event in SOCKET_EVENTS:
+        link.refuse("a real socket", errno.ENETUNREACH)
+    probes = link.is_loading(sys._getframe()) or PROBING_MODULES.intersection(callers)
+    if event in COPY_EVENTS or not (probes and offline):
+        link.refuse("a child process", errno.EPERM)
+    link.has_children = True
 
 
 def watch() -> NoReturn:
-    """Ends the process if a step takes too long. The main thread does nothing else."""
+    """Ends the process if a step takes too long. Loading may take any time."""
     steps, idle, began = 0, 0, 0.0
     while True:
         before = _cpu_time()
         _sleep(1)
-        if steps != link.steps or not link.running or link.loading:  # imports may take any time
+        task = scheduler.current
+        if steps != link.steps or not link.running or link.is_loading(task and task.frame()):
             steps, idle, began = link.steps, 0, _cpu_time()
             continue
         # A step that only lacks a core still gets some time on it.
         idle = idle + 1 if _cpu_time() - before < 0.001 else 0
-        stack = scheduler.current.stack() if scheduler.current else ""
+        stack = task.stack() if task else ""
         if _cpu_time() - began > STALL_SECONDS:
             link.unsupported("a loop that never waits", stack)
         if idle >= STALL_SECONDS:
             link.unsupported("a wait in native code", stack)
 
 
-def _refusing(what: str) -> Callable[..., NoReturn]:
-    return lambda *_, **__: link.unsupported(what)
+def _alarm(seconds: float) -> int:
+    """An alarm would interrupt the lock. One that only guards an import never rings."""
+    if seconds and not link.is_loading(sys._getframe()):
+        link.unsupported("a timer that sends a signal")
+    return 0
+
+
+def _set_timer(which: int, seconds: float, interval: float = 0) -> tuple[float, float]:
+    return _alarm(seconds), 0
 
 
 def _kill(pid: int, number: int) -> None:
-    if pid != identity.pid or number in _handlers or number == signal.SIGINT:
+    if pid != identity.getpid():
+        raise ProcessLookupError(errno.ESRCH, os.strerror(errno.ESRCH))
+    if number in _handlers or number == signal.SIGINT:
         link.unsupported("a signal")
     if number:
         link.finish("died", f"the process sent itself {signal.Signals(number).name}")
@@ -89,16 +93,41 @@ def _signal(number: int, handler: object) -> object:
     return previous
 
 
+_file_locks: dict[int, int] = {}  # the descriptor that holds the lock, by inode
+
+
+def _flock(file: Any, operation: int) -> None:
+    """Locks a file among the threads of this process. A real lock would keep the other clients out too."""
+    descriptor = file if isinstance(file, int) else file.fileno()
+    inode = os.fstat(descriptor).st_ino
+
+    def is_free() -> bool:
+        holder = _file_locks.get(inode, descriptor)
+        try:
+            return holder == descriptor or os.fstat(holder).st_ino != inode
+        except OSError:  # the holder has closed the file
+            return True
+
+    if operation & fcntl.LOCK_UN:
+        if is_free():
+            _file_locks.pop(inode, None)
+    elif not scheduler.wait(is_free, 0 if operation & fcntl.LOCK_NB else None):
+        raise BlockingIOError(errno.EWOULDBLOCK, os.strerror(errno.EWOULDBLOCK))
+    elif operation & fcntl.LOCK_EX:
+        _file_locks[inode] = descriptor
+
+
 def replacements() -> list[tuple[object, str, Any]]:
-    pollers = [(select, name, _refusing(f"select.{name}")) for name in ("epoll", "kqueue") if hasattr(select, name)]
     return [
-        *pollers,
-        (ssl.SSLContext, "wrap_socket", _refusing("TLS")),
-        (ssl.SSLContext, "wrap_bio", _refusing("TLS")),
-        (signal, "alarm", _refusing("signal.alarm")),
-        (signal, "setitimer", _refusing("signal.setitimer")),
+        (subprocess, "time", types.SimpleNamespace(sleep=_sleep)),  # a child runs in real time
+        (fcntl, "flock", _flock),
+        (fcntl, "lockf", lambda *_, **__: None),  # such a lock never excludes its own process
+        (signal, "alarm", _alarm),
+        (signal, "setitimer", _set_timer),
         (signal, "signal", _signal),
         (os, "kill", _kill),
+        (os, "killpg", _kill),
+        (os, "register_at_fork", lambda **_: None),  # to the lock, a fork of its template is the same process
         (os, "_exit", lambda code: link.finish("died", f"the process called os._exit({code})")),
         (os, "abort", lambda: link.finish("died", "the process called os.abort()")),
     ]

@@ -1,26 +1,48 @@
-"""What sets one process apart from the others: its random numbers, its process ID and its host name."""
+"""What sets one process apart from the others: its random numbers, its process ID and its host."""
 
 import os
 import platform
 import random
 import socket
+import sys
 import uuid
+from collections.abc import Callable
 from typing import Any
 
-from . import link
+from . import frames, link
+from .templates import Identity
 
-pid = 1
-name = "simrun"
+_pid = 1
+_host = "simrun"
 _generator = random.Random(0)
-_real_seed = random.Random.seed
-_real_uuid1 = uuid.uuid1
+_shared: Any = random.random.__self__  # type: ignore[attr-defined]
+# The state of the module random, if the lock has seeded it. A fork would lose it, and hide equal tokens.
+_chosen_state: object = None
+_real_seed, _real_uuid1, _real_uname = random.Random.seed, uuid.uuid1, os.uname
+
+
+def adopt(identity: Identity) -> None:
+    global _pid, _host
+    _real_seed(_generator, identity.client)
+    _pid, _host = _generator.randrange(2, 1 << 22), "host-" + identity.owner.lower()
+    _reseed()
 
 
 def _begin(message: link.Message) -> None:
-    global pid, name
     _real_seed(_generator, message.get("seed", 0))
-    pid, name = _generator.randrange(2, 1 << 22), "host-" + message["name"].lower()
-    random.seed()
+    _reseed()
+
+
+def _reseed() -> None:
+    if _chosen_state:
+        _shared.setstate(_chosen_state)
+    else:
+        _real_seed(_shared, _generator.randbytes(16))
+
+
+def _remember_state() -> None:
+    global _chosen_state
+    _chosen_state = _chosen_state and _shared.getstate()
 
 
 def _urandom(size: int) -> bytes:
@@ -29,17 +51,39 @@ def _urandom(size: int) -> bytes:
 
 
 def _seed(self: random.Random, a: Any = None, version: int = 2) -> None:
+    global _chosen_state
     _real_seed(self, _urandom(16) if a is None else a, version)
+    if self is _shared:
+        _chosen_state = a is not None and _shared.getstate()
 
 
-def _getpid() -> int:
+def _individual(draw: Callable[..., object]) -> Callable[..., object]:
+    def noted(*args: object) -> object:
+        link.before_individual_act()
+        return draw(*args)
+
+    return noted
+
+
+def getpid() -> int:
+    if not frames.only_detects_forks(sys._getframe(1)):
+        link.before_individual_act()
+    return _pid
+
+
+def host_name() -> str:
     link.before_individual_act()
-    return pid
+    return _host
 
 
-def _host_name() -> str:
-    link.before_individual_act()
-    return name
+def address_of(host: object) -> str | None:
+    """Returns the address of this process's own host, from a range that is reserved for documentation."""
+    return f"192.0.2.{1 + int.from_bytes(_host.encode(), 'big') % 251}" if host == _host else None
+
+
+def _uname() -> os.uname_result:
+    real = _real_uname()
+    return os.uname_result((real.sysname, host_name(), real.release, real.version, real.machine))
 
 
 def _uuid1(node: int | None = None, clock_seq: int | None = None) -> uuid.UUID:
@@ -47,21 +91,27 @@ def _uuid1(node: int | None = None, clock_seq: int | None = None) -> uuid.UUID:
 
 
 def _getnode() -> int:
-    return 1 << 40 | _getpid()
+    link.before_individual_act()
+    return 1 << 40 | _pid
 
 
 link.handlers["start"] = _begin
+os.register_at_fork(before=_remember_state)
+platform.uname()  # it keeps its answer, and so does not ask for the host's name at each question about the system
 
 
 def replacements() -> list[tuple[object, str, Any]]:
+    draws = [(owner, name, _individual(getattr(_shared, name))) for owner in (random, _shared) for name in ("random", "getrandbits")]
     return [
+        *draws,
         (os, "urandom", _urandom),
         (random.Random, "seed", _seed),
-        (random, "seed", lambda a=None, version=2: _seed(random.random.__self__, a, version)),  # type: ignore[attr-defined]
-        (os, "getpid", _getpid),
-        (socket, "gethostname", _host_name),
-        (socket, "getfqdn", lambda _="": _host_name()),
-        (platform, "node", _host_name),
+        (random, "seed", lambda a=None, version=2: _seed(_shared, a, version)),
+        (os, "getpid", getpid),
+        (os, "uname", _uname),
+        (socket, "gethostname", host_name),
+        (socket, "getfqdn", lambda _="": host_name()),
+        (platform, "node", host_name),
         (uuid, "uuid1", _uuid1),
         (uuid, "getnode", _getnode),
     ]

@@ -1,10 +1,11 @@
 """The connection of one simulated process to simrun. wire.go describes its messages."""
 
 import contextvars
-import errno
 import json
 import os
+import sys
 from collections.abc import Callable
+from types import FrameType
 from typing import Any, NoReturn
 
 from . import frames
@@ -21,19 +22,25 @@ descriptor = -1  # until this is a fork
 out: list[Message] = []
 steps = 0
 running = False  # simrun waits for the end of a step
-loading = False  # the adapter's top level is running
-refused = ""  # the latest thing that an import could not use
+building = 0  # how many calls of make_lock are running
+has_children = False  # loading has started a real program
 
 _read, _write, _exit = os.read, os.write, os._exit
 _encode = json.JSONEncoder(separators=(",", ":")).encode
 
 
-def _ignore() -> None:
+def ignore() -> None:
     pass
 
 
-# Is called before the lock does what only a process of its own may do; see preload.py.
-before_individual_act: Callable[[], None] = _ignore
+# These are called before code learns which client it is, and before it depends on its run; see templates.py.
+before_individual_act: Callable[[], None] = ignore
+before_dependence: Callable[[], None] = ignore
+
+
+def is_loading(frame: FrameType | None) -> bool:
+    """Reports whether a thread loads code or builds a lock. That is not the lock's behaviour."""
+    return building > 0 or frames.is_importing(frame)
 
 
 def emit(do: str, **fields: object) -> None:
@@ -71,7 +78,7 @@ def receive() -> Message:
 
 def finish(do: str, error: str, stack: str | None = None) -> NoReturn:
     """Ends the process with a last output."""
-    before_individual_act()
+    before_dependence()
     emit(do, error=error, stack=frames.here() if stack is None else stack)
     send({"out": out})
     _exit(0)
@@ -81,13 +88,10 @@ def unsupported(what: str, stack: str | None = None) -> NoReturn:
     finish("unknown", f"{what} is not simulated", stack)
 
 
-def unavailable(what: str) -> NoReturn:
-    """Fails as a restricted system would during an import, where libraries probe for what they can use."""
-    global refused
-    if loading:
-        refused = what
-        raise OSError(errno.EPERM, f"{what} is not simulated")
-    unsupported(what)
+def refuse(what: str, code: int) -> NoReturn:
+    """Fails an operation that would leave the simulation. simrun decides whether that spoils the run."""
+    emit("refused", error=what, call=0 if is_loading(sys._getframe()) else call.get(), stack=frames.here() or started_at.get())
+    raise OSError(code, os.strerror(code))
 
 
 def misused(problem: str) -> NoReturn:

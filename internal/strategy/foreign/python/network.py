@@ -1,22 +1,24 @@
-"""Sockets whose other end is simrun, and the ways to wait for them. asyncio runs on top unchanged."""
+"""Sockets whose other end is simrun. Only the simulated Redis can be reached, and TLS to it is plain text."""
 
+import asyncio
 import binascii
 import errno
 import itertools
 import os
 import re
-import select
-import selectors
 import socket
+import ssl
 from collections.abc import Callable, Iterable
-from typing import Any, NoReturn
+from typing import Any
 
-from . import link, scheduler
+from . import identity, link, scheduler
 
 ADDRESS = "255.255.255.255"
+REDIS_PORTS = range(6379, 6400)  # simrun knows which of them have a server
+FIRST_DESCRIPTOR = 1 << 20  # no real file has such a number
 
-_sockets: dict[int, "Socket"] = {}
-_descriptors = itertools.count(1 << 20)  # no real file has such a number
+sockets: dict[int, "Socket"] = {}
+_descriptors = itertools.count(FIRST_DESCRIPTOR)
 last_error_reply = ""  # redis-py removes the first word, which says what kind of error it is
 
 SET_NX = re.compile(rb"\*\d+\r\n\$3\r\nSET\r\n.*\r\nNX\r\n", re.DOTALL | re.IGNORECASE)
@@ -33,17 +35,16 @@ class Entry:
 entries: dict[int, Entry] = {}  # by call
 
 
-def _unreachable() -> NoReturn:
-    """Fails a datagram. Libraries send metrics that way, or look for the host's address, and expect failures."""
-    raise OSError(errno.ENETUNREACH, os.strerror(errno.ENETUNREACH))
-
-
 class Socket:
+    """A stream to Redis, or one end of a pair. Datagrams are lost, and nobody connects to a listener."""
+
     family, type, proto = socket.AF_INET, socket.SOCK_STREAM, 0
+    makefile = socket.socket.makefile
+    _io_refs = 0  # for makefile
 
     def __init__(self, family: int = -1, type: int = -1, proto: int = -1, fileno: int | None = None) -> None:
         if fileno is not None:
-            link.unavailable("a real socket")
+            link.refuse("a real socket", errno.ENOTSOCK)
         self._is_stream = type in (-1, socket.SOCK_STREAM)
         self._setting_for = 0  # the call whose SET NX awaits its reply
         self._id = next(_descriptors)
@@ -53,11 +54,11 @@ class Socket:
         self._error: int | None = None  # 0 at the end of the stream
         self._data = b""
         self._peer: Socket | None = None  # of a socket pair
-        _sockets[self._id] = self
+        sockets[self._id] = self
 
     def __getattr__(self, name: str) -> object:
         if not name.startswith("_") and hasattr(_RealSocket, name):
-            return lambda *_, **__: link.unavailable(f"socket.{name}")
+            return lambda *_, **__: link.refuse(f"socket.{name}", errno.EOPNOTSUPP)
         raise AttributeError(name)
 
     def readable(self) -> bool:
@@ -73,19 +74,35 @@ class Socket:
             raise OSError(failure, os.strerror(failure))
 
     def connect(self, address: object) -> None:
-        if not isinstance(address, tuple):
-            link.unavailable("a Unix socket")
         if not self._is_stream:
-            _unreachable()
-        link.before_individual_act()
+            return
+        if not isinstance(address, tuple):
+            link.refuse("a Unix socket", errno.ECONNREFUSED)
+        if address[1] not in REDIS_PORTS:
+            link.refuse(f"a connection to port {address[1]}", errno.ECONNREFUSED)
+        link.before_dependence()
         self._port = address[1]
         link.emit_request("dial", id=self._id, port=self._port)
         self._await(self.writable, errno.EINPROGRESS)
 
-    def sendto(self, *_: object) -> NoReturn:
-        _unreachable()
+    def connect_ex(self, address: object) -> int:
+        try:
+            self.connect(address)
+        except OSError as error:
+            return error.errno or errno.ETIMEDOUT
+        return 0
+
+    def accept(self, *_: object) -> None:
+        self._await(bool)
+
+    recvfrom = accept
+
+    def sendto(self, data: bytes, *_: object) -> int:
+        return len(data)
 
     def send(self, data: bytes, flags: int = 0) -> int:
+        if not self._is_stream:
+            return len(data)
         if self._peer:
             self._peer._data += data
             return len(data)
@@ -123,7 +140,7 @@ class Socket:
             self._error = 0
 
     def close(self) -> None:
-        if _sockets.pop(self._id, None) and self._port:
+        if sockets.pop(self._id, None) and self._port:
             link.emit("close", id=self._id)
         self._id = -1
 
@@ -151,6 +168,8 @@ class Socket:
     def setsockopt(self, *_: object) -> None:
         pass
 
+    bind = listen = set_inheritable = _decref_socketios = setsockopt
+
     def getsockopt(self, level: int, option: int) -> int:
         return (self._error or 0) if option == socket.SO_ERROR else 0
 
@@ -158,7 +177,7 @@ class Socket:
         return ADDRESS, self._port
 
     def getsockname(self) -> tuple[str, int]:
-        return ADDRESS, 0
+        return ADDRESS if self._is_stream else _address_of(identity.host_name()), 0
 
 
 _RealSocket = socket.socket
@@ -166,7 +185,7 @@ _RealSocket = socket.socket
 
 def _receive(message: link.Message) -> None:
     global last_error_reply
-    if not (s := _sockets.get(message["id"])):
+    if not (s := sockets.get(message["id"])):
         return
     if message["do"] == "open":
         s._open = True
@@ -191,52 +210,20 @@ def _socket_pair(*_: object) -> tuple[Socket, Socket]:
     return a, b
 
 
-def _socket_of(file: Any) -> Socket | None:
-    number = file if isinstance(file, int) else file.fileno()
-    if 0 <= number < 1 << 20:
-        link.unsupported("waiting for a real file or socket")
-    return _sockets.get(number)
+def _address_of(host: object) -> str:
+    return identity.address_of(host) or ADDRESS
 
 
-def _select(read: list[Any], write: list[Any], _: list[Any], timeout: float | None = None) -> tuple[list[Any], list[Any], list[Any]]:
-    def ready() -> tuple[list[Any], list[Any], list[Any]]:
-        return [f for f in read if (s := _socket_of(f)) and s.readable()], [f for f in write if (s := _socket_of(f)) and s.writable()], []
-
-    scheduler.wait(lambda: any(ready()), timeout)
-    return ready()
+_real_create_connection = asyncio.BaseEventLoop.create_connection
 
 
-class Poll:
-    def __init__(self) -> None:
-        self._events: dict[int, int] = {}
-
-    def register(self, file: Any, events: int = select.POLLIN | select.POLLOUT) -> None:
-        _socket_of(file)
-        self._events[file if isinstance(file, int) else file.fileno()] = events
-
-    modify = register
-
-    def unregister(self, file: Any) -> None:
-        del self._events[file if isinstance(file, int) else file.fileno()]
-
-    def _ready(self) -> list[tuple[int, int]]:
-        ready = []
-        for number, wanted in self._events.items():
-            if (s := _sockets.get(number)) and (events := wanted & (s.readable() * select.POLLIN | s.writable() * select.POLLOUT)):
-                ready.append((number, events))
-        return ready
-
-    def poll(self, milliseconds: float | None = None) -> list[tuple[int, int]]:
-        scheduler.wait(self._ready, None if milliseconds is None or milliseconds < 0 else milliseconds / 1000)
-        return self._ready()
-
-
-class Selector(selectors.PollSelector):
-    _selector_cls = Poll
+def _create_connection(*args: Any, **options: Any) -> object:
+    plain = {name: value for name, value in options.items() if not name.startswith(("ssl", "server_hostname"))}
+    return _real_create_connection(*args, **plain)
 
 
 def _resolve(host: object, port: int | str | None, *_: object, **__: object) -> list[tuple[int, int, int, str, tuple[str, int]]]:
-    return [(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "", (ADDRESS, int(port or 0)))]
+    return [(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "", (_address_of(host), int(port or 0)))]
 
 
 def replacements() -> list[tuple[object, str, Any]]:
@@ -244,11 +231,11 @@ def replacements() -> list[tuple[object, str, Any]]:
         (socket, "socket", Socket),
         (socket, "socketpair", _socket_pair),
         (socket, "getaddrinfo", _resolve),
-        (socket, "gethostbyname", lambda _: ADDRESS),
-        (socket, "gethostbyname_ex", lambda host: (host, [], [ADDRESS])),
+        (socket, "gethostbyname", _address_of),
+        (socket, "gethostbyname_ex", lambda host: (host, [], [_address_of(host)])),
         (socket, "gethostbyaddr", lambda host: (host, [], [ADDRESS])),
-        (select, "select", _select),
-        (select, "poll", Poll),
-        (selectors, "DefaultSelector", Selector),
-        (selectors, "PollSelector", Selector),
+        (ssl.SSLContext, "wrap_socket", lambda _, sock, *__, **___: sock),
+        (ssl.SSLContext, "wrap_bio", lambda *_, **__: link.refuse("TLS in memory", errno.EOPNOTSUPP)),
+        (ssl.SSLContext, "load_default_certs", lambda *_, **__: None),  # it takes long, for each connection
+        (asyncio.BaseEventLoop, "create_connection", _create_connection),
     ]

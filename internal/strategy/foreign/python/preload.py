@@ -1,7 +1,6 @@
-"""Imports the adapter's libraries once, before any fork, as far as all processes can share the result.
+"""Imports the adapter's libraries before any template stops, also those that the lock imports late.
 
-The adapter and the project's own modules run in each process. So does a library whose import draws a
-token, connects, starts a thread or needs the project, or two clients would have the same token.
+A library is left to the templates if its import draws a token, waits or needs the project.
 
 An import that is interrupted leaves state behind. Each attempt therefore runs in a fork, and only a
 fork in which all imports were clean goes on.
@@ -11,17 +10,16 @@ import contextlib
 import functools
 import importlib
 import importlib.metadata
+import itertools
 import json
 import os
-import random
 import sys
 import types
 from collections.abc import Callable, Iterator
-from typing import Any, NamedTuple, TextIO
+from typing import Any, NamedTuple, NoReturn, TextIO
 
-from . import frames, link
+from . import frames, link, templates
 
-ADAPTER = "simrun_adapter"
 ATTEMPTS = 5
 
 _fork, _exit = os.fork, os._exit
@@ -48,33 +46,22 @@ class Setting(NamedTuple):
         sys.path[:] = self.path
 
 
-def run_adapter(path: str) -> types.ModuleType:
-    module = sys.modules[ADAPTER] = types.ModuleType(ADAPTER)
-    module.__file__ = path
-    with open(path, "rb") as source:
-        code = compile(source.read(), path, "exec")
-    exec(code, module.__dict__)
-    return module
-
-
 def _importing() -> list[str]:
     """Returns the modules whose top level is running, or none if the innermost is trusted to survive a fork."""
-    running = [frame for frame, _ in frames.outward(sys._getframe()) if frame.f_code.co_name == "<module>"]
-    if running and frames.is_own(running[0].f_code.co_filename):
-        return [frame.f_globals.get("__name__", "") for frame in running]
-    return []
+    return [] if frames.is_trusted_import() else [frame.f_globals.get("__name__", "") for frame in frames.importing(sys._getframe())]
 
 
 @contextlib.contextmanager
-def _watching(on_import: Callable[[str], None], on_individual_act: Callable[[], None]) -> Iterator[None]:
+def _watching(on_import: Callable[[str], None], on_individual_act: Callable[[], None], on_dependence: Callable[[], None]) -> Iterator[None]:
     finder: Any = types.SimpleNamespace(find_spec=lambda name, *_: on_import(name))
-    ordinary, link.before_individual_act = link.before_individual_act, on_individual_act
+    ordinary = link.before_individual_act, link.before_dependence
+    link.before_individual_act, link.before_dependence = on_individual_act, on_dependence
     sys.meta_path.insert(0, finder)
     try:
         yield
     finally:
         sys.meta_path.remove(finder)
-        link.before_individual_act = ordinary
+        link.before_individual_act, link.before_dependence = ordinary
 
 
 def _in_fork(work: Callable[[Callable[..., None]], bool]) -> list[Any] | None:
@@ -85,6 +72,7 @@ def _in_fork(work: Callable[[Callable[..., None]], bool]) -> list[Any] | None:
 
     reader, writer = os.pipe()
     if not _fork():
+        templates.watch_simrun()
         os.close(reader)
         with open(writer, "w") as pipe:
             if not work(functools.partial(report, pipe)):
@@ -99,7 +87,7 @@ def _in_fork(work: Callable[[Callable[..., None]], bool]) -> list[Any] | None:
     return reports
 
 
-def _survey(path: str, report: Callable[..., None]) -> bool:
+def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
     """Runs the adapter up to its first wait, and reports what it imports."""
     imports: dict[str, Setting] = {}
     individual: set[str] = set()
@@ -107,15 +95,29 @@ def _survey(path: str, report: Callable[..., None]) -> bool:
     def note_import(name: str) -> None:
         imports.setdefault(name, Setting.current())
 
-    # Each process meets the same error, and reports it.
-    with contextlib.suppress(BaseException), _watching(note_import, lambda: individual.update(_importing())):
-        run_adapter(path)
-    for name, setting in imports.items():
-        if name not in sys.modules:
-            report("absent", name, None)
-        elif name not in individual and not frames.is_project(_file_of(sys.modules[name])):
-            report("library", name, setting)
-    return False
+    def note_act() -> None:
+        individual.update(_importing())
+
+    def finish() -> NoReturn:
+        note_act()
+        for name, setting in imports.items():
+            if name not in sys.modules:
+                report("absent", name, None)
+            elif name not in individual and not frames.is_project(_file_of(sys.modules[name])):
+                report("library", name, setting)
+        _exit(0)
+
+    seconds_in_lock = itertools.count(1)
+
+    def leave_stalled_lock() -> None:
+        if not link.is_loading(sys._getframe()) and next(seconds_in_lock) > 1:
+            finish()
+
+    templates.watch_simrun(leave_stalled_lock)
+    with _watching(note_import, note_act, finish):
+        with contextlib.suppress(BaseException):  # each process meets the same error, and reports it
+            rehearse()
+        finish()
 
 
 def _file_of(module: types.ModuleType) -> str:
@@ -137,18 +139,21 @@ def _import_all(libraries: dict[str, Setting], absent: set[str], report: Callabl
             interrupted.extend(importing)
             raise Individual
 
+    def refuse_wait() -> None:
+        interrupted.extend(_importing())
+        raise Individual
+
     original, clean = Setting.current(), True
-    with _watching(refuse_unshared, refuse_act):
+    with _watching(refuse_unshared, refuse_act, refuse_wait):
         for name, setting in libraries.items():
             if name in sys.modules:
                 continue
             setting.apply()
-            state = random.getstate()  # a draw happens in C, where no hook sees it
             try:
                 importlib.import_module(name)
             except BaseException:
                 interrupted.append(name)
-            if interrupted or random.getstate() != state or Setting.current() != setting:
+            if interrupted or Setting.current() != setting:
                 clean = False
                 report(name, *interrupted)
                 interrupted.clear()
@@ -172,10 +177,10 @@ def _remember_versions() -> None:
         importlib.metadata.version("redis")
 
 
-def preload(path: str) -> None:
+def preload(rehearse: Callable[[], None]) -> None:
     """Returns in a process that has imported the shared libraries. That may be a fork."""
     _remember_versions()
-    surveyed = _in_fork(functools.partial(_survey, path)) or []
+    surveyed = _in_fork(functools.partial(_survey, rehearse)) or []
     absent = {name for kind, name, _ in surveyed if kind == "absent"}
     libraries = {name: Setting(*setting) for kind, name, setting in surveyed if kind == "library"}
     for _ in range(ATTEMPTS):

@@ -6,6 +6,8 @@ import contextvars
 import math
 import sys
 from collections.abc import Callable
+from types import FrameType
+from typing import NoReturn
 
 from . import clock, frames, link
 
@@ -22,10 +24,13 @@ class Task:
         self.baton.acquire()
         self.ready: Callable[[], object] = lambda: True
         self.until = NEVER
-        self.ident = 0
+        self.ident = 0  # until its real thread exists
+
+    def frame(self) -> FrameType | None:
+        return sys._current_frames().get(self.ident)
 
     def stack(self) -> str:
-        return frames.describe(frames.outward(sys._current_frames().get(self.ident)))
+        return frames.describe(frames.outward(self.frame()))
 
 
 class WouldWait(BaseException):
@@ -40,6 +45,9 @@ observers: list[Callable[[], int]] = []
 # A thread that has finished waits here. Its real end runs finalizers, and would race with the next thread.
 _finished: collections.deque[Task] = collections.deque()
 _MAX_FINISHED = 256
+# A fork has only one thread, so those of a template start in each fork.
+_postponed: list[Callable[[], None]] = []
+_imports_have_threads = False
 
 
 def wait(ready: Callable[[], object], seconds: float | None = None) -> bool:
@@ -48,7 +56,7 @@ def wait(ready: Callable[[], object], seconds: float | None = None) -> bool:
         return True
     if seconds is not None and seconds <= 0:
         return False
-    link.before_individual_act()
+    link.before_dependence()
     if not (task := current):
         raise WouldWait
     task.ready = ready
@@ -61,18 +69,40 @@ def wait(ready: Callable[[], object], seconds: float | None = None) -> bool:
 def sleep(seconds: float) -> None:
     if seconds < 0:
         raise ValueError("sleep length must be non-negative")
-    wait(bool, max(seconds, 1e-6))
+    if not _imports_have_threads and frames.is_importing(sys._getframe()):
+        clock.skip(seconds)
+    else:
+        wait(bool, max(seconds, 1e-6))
 
 
 def spawn(run: Callable[[], object]) -> Task:
     """Starts a thread. It belongs to the same call as its creator, and runs once that waits."""
-    link.before_individual_act()
+    global _imports_have_threads
+    _imports_have_threads |= frames.is_importing(sys._getframe())
     task, context = Task(), contextvars.Context()
     context.run(link.call.set, link.call.get())
     context.run(link.started_at.set, frames.here() or link.started_at.get())
     waiting.append(task)
-    task.ident = _start_thread(_thread_main, (task, context, run))
+
+    def start_thread() -> None:
+        task.ident = _start_thread(_thread_main, (task, context, run))
+
+    if link.descriptor < 0:
+        _postponed.append(start_thread)
+    else:
+        start_thread()
     return task
+
+
+def run_first(run: Callable[[], object]) -> NoReturn:
+    """Makes the interpreter's main thread the first simulated one."""
+    global current
+    current = Task()
+    current.ident = _thread.get_ident()
+    current.baton.release()
+    _thread_main(current, contextvars.Context(), run)
+    while True:  # the end of the main thread would end the process
+        Task().baton.acquire()
 
 
 def _thread_main(task: Task, context: contextvars.Context, run: Callable[[], object]) -> None:
@@ -88,12 +118,13 @@ def _thread_main(task: Task, context: contextvars.Context, run: Callable[[], obj
 
 
 def start() -> None:
-    """Takes the first step, and passes the baton on. The caller is no simulated thread."""
+    """Begins the first step of a fork."""
+    for start_thread in _postponed:
+        start_thread()
     _receive()
-    _hand_over(None)
 
 
-def _hand_over(mine: Task | None) -> None:
+def _hand_over(mine: Task) -> None:
     global current
     while not (task := _runnable()):
         current = None
@@ -107,8 +138,7 @@ def _hand_over(mine: Task | None) -> None:
     current = task
     if task is not mine:
         task.baton.release()
-        if mine:
-            mine.baton.acquire()
+        mine.baton.acquire()
 
 
 def _runnable() -> Task | None:

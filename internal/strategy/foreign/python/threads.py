@@ -47,7 +47,12 @@ class Lock:
 
 
 def _start(thread: Any) -> None:
+    def register(ident: int) -> None:
+        thread._ident = ident
+        _private._active[ident] = thread
+
     def run() -> None:
+        register(_thread.get_ident())
         try:
             thread.run()
         except BaseException as error:  # it ends only this thread
@@ -59,8 +64,8 @@ def _start(thread: Any) -> None:
 
     if thread._started.is_set():
         raise RuntimeError("threads can only be started once")
-    thread._ident = scheduler.spawn(run).ident
-    _private._active[thread._ident] = thread
+    if ident := scheduler.spawn(run).ident:
+        register(ident)
     thread._simrun_alive = True
     thread._started.set()
 

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/reports/results"
 )
 
 // Each of these adapters has a statement of the test in its line 3, which runs before each try. The rest
@@ -57,33 +56,30 @@ func eachStatement(t *testing.T, all []statement, test func(*testing.T, statemen
 	}
 }
 
-func TestWhatIsNotSimulatedIsUnknown(t *testing.T) {
+func TestWhatTheLockReliesOnMustBeSimulated(t *testing.T) {
 	eachStatement(t, []statement{
 		{".py", `subprocess.run(["true"])`, "a child process"},
 		{".py", `socket.create_connection(("255.255.255.255", 25432))`, "a connection to port 25432"},
-		{".py", `redis.Redis("255.255.255.255", ssl=True).ping()`, "TLS"},
+		{".py", `socket.create_connection(("255.255.255.255", 6390))`, "a connection to port 6390"},
 		{".py", `while time.monotonic(): pass`, "a loop that waits for the clock"},
-		{".cjs", `await require("fs/promises").open(__filename)`, "asynchronous file access"},
-		{".cjs", `require("child_process").execSync("true")`, "a child process"},
-		{".cjs", `require("tls").connect(6379, "255.255.255.255")`, "TLS"},
 		{".cjs", `while (Date.now())`, "a loop that waits for the clock"},
-	}, wantUnknown)
+	}, wantStop)
 }
 
-func TestAStallIsUnknown(t *testing.T) {
+func TestAStallStopsTheTest(t *testing.T) {
 	testneeds.InCI(t) // each takes seconds to see
 	eachStatement(t, testneeds.Sample(t, 2, []statement{
 		{".py", `while True: pass`, "a loop that never waits"},
 		{".py", `raw = _thread.allocate_lock(); raw.acquire(); raw.acquire()`, "a wait in native code"},
 		{".cjs", `for (;;)`, "a loop that never waits"},
-	}), wantUnknown)
+	}), wantStop)
 }
 
-func wantUnknown(t *testing.T, s statement) {
-	o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1")
-	want := "lock" + s.language + ":3: " + s.want
-	if reason := o.Scenarios[0].Strategies[0].UnknownReason; o.Verdict != results.Unknown || len(o.Defects) > 0 || !strings.Contains(reason, want) {
-		t.Errorf("the verdict is %s, want unknown with %q:\n%s", o.Verdict, want, o.printed)
+// wantStop fails the test unless simrun stops before its first run, and names the statement's line.
+func wantStop(t *testing.T, s statement) {
+	printed, code := call(t, t.TempDir(), "expiry", "-strategy", s.adapter(t))
+	if want := "lock" + s.language + ":3: " + s.want; code != exitUsage || !strings.Contains(printed, want) {
+		t.Errorf("exit code %d, want a stop with %q:\n%s", code, want, printed)
 	}
 }
 
@@ -127,6 +123,9 @@ func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
 		{".py", "make_lock = lambda env: {'acquire': lambda: True, 'release': print}\n", "must take the keyword argument timeout"},
 		{".py", "def make_lock(env):\n    return {'acquire': lambda timeout: typo, 'release': print}\n", "lock.py:2: NameError"},
 		{".py", "make_lock = lambda env: env.ports\n", `{"quorum": True}`},
+		{".py", "make_lock = lambda env: {'try_acquire': lambda: None, 'release': print}\n", "returned no value"},
+		{".py", "def make_lock(env):\n    return {'try_acquire': lambda: {}['url'], 'release': print}\n", "lock.py:2: KeyError: 'url'"},
+		{".py", "import socket\nsocket.socket().connect_ex(('255.255.255.255', 1))\nraise ValueError('no key')\n", "lock.py:3: ValueError: no key\n"},
 		{".mjs", "export function makeLock( {\n", "SyntaxError"},
 		{".mjs", "import 'missing-package';\n", "missing-package"},
 		{".mjs", "export const makeLock = () => ({ lock() {} });\n", "must return acquire and release, or run"},

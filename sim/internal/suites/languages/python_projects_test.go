@@ -97,9 +97,8 @@ def make_lock(env):
         yield redis.Redis(env.host).set(env.key, uuid.uuid4().hex, nx=True, px=int(env.lease * 1000))
     return {"hold": hold}
 `
-	o := simrun(t, pythonProject(t, adapter, ""), []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
-	if reason := o.Scenarios[0].Strategies[0].UnknownReason; o.Verdict != results.Unknown || !strings.Contains(reason, "hold yielded None") {
-		t.Errorf("the verdict is %s, want advice:\n%s", o.Verdict, o.printed)
+	if printed, code := call(t, t.TempDir(), "expiry", "-strategy", pythonProject(t, adapter, "")); code != exitUsage || !strings.Contains(printed, "hold yielded None") {
+		t.Errorf("exit code %d, want advice:\n%s", code, printed)
 	}
 }
 

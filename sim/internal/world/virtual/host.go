@@ -20,6 +20,10 @@ type processHost struct {
 // the gate about a microsecond apart.
 const catchUp = 100 * time.Microsecond
 
+func (h processHost) ID() string { return h.p.ID() }
+
+func (h processHost) Restarted() bool { return h.p.ID() != h.p.Name }
+
 func (h processHost) Await() bool {
 	// The slot is that of a thread which no scenario has; see [driver.alone].
 	row, place := rowOfSlots(h.p.scenario), int64(h.p.place)

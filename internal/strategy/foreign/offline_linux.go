@@ -1,0 +1,40 @@
+package foreign
+
+import (
+	"os/exec"
+	"runtime"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// startOffline starts a program in which each connect fails, as on a machine without a network. That also
+// covers what no shim can see: native code and child processes. It reports false if the system does not
+// allow this; the program then starts as usual.
+func startOffline(cmd *exec.Cmd) (offline bool, err error) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		runtime.LockOSThread() // the filter stays with the thread, which ends with this goroutine
+		offline = forbidConnect()
+		err = cmd.Start()
+	}()
+	<-done
+	return offline, err
+}
+
+// forbidConnect installs a seccomp filter for this thread and its future children.
+func forbidConnect() bool {
+	filter := []unix.SockFilter{
+		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS}, // the number of the system call
+		{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_CONNECT, Jf: 1},
+		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ENETUNREACH)},
+		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW},
+	}
+	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
+	if unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != nil {
+		return false
+	}
+	_, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&program)))
+	return errno == 0
+}
