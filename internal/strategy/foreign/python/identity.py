@@ -12,11 +12,13 @@ from typing import Any
 from . import frames, link
 from .templates import Identity
 
+DRAWS = ("random", "getrandbits")  # all other methods call these
+
 _pid = 1
 _host = "simrun"
 _generator = random.Random(0)
 _shared: Any = random.random.__self__  # type: ignore[attr-defined]
-# The state of the module random, if the lock has seeded it. A fork would lose it, and hide equal tokens.
+_unseeded: dict[int, random.Random] = {id(_shared): _shared}  # a template's generators without a chosen seed
 _chosen_state: object = None
 _real_seed, _real_uuid1, _real_uname = random.Random.seed, uuid.uuid1, os.uname
 
@@ -34,15 +36,16 @@ def _begin(message: link.Message) -> None:
 
 
 def _reseed() -> None:
-    if _chosen_state:
+    for generator in _unseeded.values():
+        _real_seed(generator, _generator.randbytes(16))
+    if _chosen_state and id(_shared) not in _unseeded:
         _shared.setstate(_chosen_state)
-    else:
-        _real_seed(_shared, _generator.randbytes(16))
 
 
 def _remember_state() -> None:
+    """A fork seeds the module random anew. That would hide the equal tokens of a lock that has chosen a seed."""
     global _chosen_state
-    _chosen_state = _chosen_state and _shared.getstate()
+    _chosen_state = _shared.getstate()
 
 
 def _urandom(size: int) -> bytes:
@@ -51,10 +54,12 @@ def _urandom(size: int) -> bytes:
 
 
 def _seed(self: random.Random, a: Any = None, version: int = 2) -> None:
-    global _chosen_state
-    _real_seed(self, _urandom(16) if a is None else a, version)
-    if self is _shared:
-        _chosen_state = a is not None and _shared.getstate()
+    _unseeded.pop(id(self), None)
+    _real_seed(self, _generator.randbytes(16) if a is None else a, version)
+    if a is None and link.descriptor < 0:  # many libraries make a generator at their import, and draw later
+        _unseeded[id(self)] = self
+        for name in DRAWS:
+            setattr(self, name, _individual(getattr(type(self), name).__get__(self)))
 
 
 def _individual(draw: Callable[..., object]) -> Callable[..., object]:
@@ -101,7 +106,7 @@ platform.uname()  # it keeps its answer, and so does not ask for the host's name
 
 
 def replacements() -> list[tuple[object, str, Any]]:
-    draws = [(owner, name, _individual(getattr(_shared, name))) for owner in (random, _shared) for name in ("random", "getrandbits")]
+    draws = [(owner, name, _individual(getattr(_shared, name))) for owner in (random, _shared) for name in DRAWS]
     return [
         *draws,
         (os, "urandom", _urandom),

@@ -6,10 +6,12 @@ An import that is interrupted leaves state behind. Each attempt therefore runs i
 fork in which all imports were clean goes on.
 """
 
+import builtins
 import contextlib
 import functools
 import importlib
 import importlib.metadata
+import importlib.util
 import itertools
 import json
 import os
@@ -91,19 +93,30 @@ def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
     """Runs the adapter up to its first wait, and reports what it imports."""
     imports: dict[str, Setting] = {}
     individual: set[str] = set()
+    needs: dict[str, set[str]] = {}
+    real_import = builtins.__import__
 
     def note_import(name: str) -> None:
         imports.setdefault(name, Setting.current())
+
+    def note_dependency(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> types.ModuleType:
+        if (importer := sys._getframe(1)).f_code.co_name == "<module>":
+            full = importlib.util.resolve_name("." * level + name, globals.get("__package__")) if level else name
+            needs.setdefault(importer.f_globals.get("__name__", ""), set()).update([full], (f"{full}.{m}" for m in fromlist or ()))
+        return real_import(name, globals, locals, fromlist, level)
 
     def note_act() -> None:
         individual.update(_importing())
 
     def finish() -> NoReturn:
         note_act()
-        for name, setting in imports.items():
+        individual.update(name for name in imports if name in sys.modules and frames.is_project(_file_of(sys.modules[name])))
+        while dependents := {name for name, needed in needs.items() if needed & individual} - individual:
+            individual.update(dependents)
+        for name, setting in list(imports.items()):
             if name not in sys.modules:
                 report("absent", name, None)
-            elif name not in individual and not frames.is_project(_file_of(sys.modules[name])):
+            elif name not in individual:
                 report("library", name, setting)
         _exit(0)
 
@@ -113,6 +126,7 @@ def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
         if not link.is_loading(sys._getframe()) and next(seconds_in_lock) > 1:
             finish()
 
+    builtins.__import__ = note_dependency  # type: ignore[assignment]
     templates.watch_simrun(leave_stalled_lock)
     with _watching(note_import, note_act, finish):
         with contextlib.suppress(BaseException):  # each process meets the same error, and reports it
