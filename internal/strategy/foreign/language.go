@@ -42,8 +42,10 @@ var languages = map[history.Language]language{
 	history.Node: {
 		name: history.Node, variable: "SIMRUN_NODE", programs: []string{"node"},
 		flags: []string{"--experimental-vm-modules", "--experimental-import-meta-resolve", "--no-warnings", "--input-type=commonjs", "-e"},
-		boot:  "node/boot.cjs",
-		unit:  time.Millisecond, unitName: "milliseconds",
+		// With one thread and no io_uring, Node's work in the background ends in the order in which it began.
+		environ: []string{"UV_THREADPOOL_SIZE=1", "UV_USE_IO_URING=0"},
+		boot:    "node/boot.cjs",
+		unit:    time.Millisecond, unitName: "milliseconds",
 		spell: func(first, second string) string { return first + strings.ToUpper(second[:1]) + second[1:] },
 	},
 }

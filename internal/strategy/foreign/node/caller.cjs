@@ -9,6 +9,8 @@ const { state, misused } = require("./process.cjs");
 
 /** The adapter's names, by those of the protocol. */
 const METHODS = { acquire: "acquire", try: "tryAcquire", release: "release", run: "run", extend: "extend", held: "held", lost: "lost", fence: "fence", close: "close" };
+/** @type {unknown[]} yes and no, also as a script and SET NX give them */
+const ANSWERS = [true, false, 1, 0, "OK", null, undefined];
 const CLOCK_POLLS = 100; // for each lease, if lost() depends on the time
 
 /**
@@ -105,7 +107,7 @@ class Caller {
    * @param {unknown} result
    */
   #boolean(method, result) {
-    if (typeof result !== "boolean" && result !== 0 && result !== 1) misused(`${method} returned ${result === null ? null : typeof result}; return true or false`);
+    if (!ANSWERS.includes(result) || (method === "held" && result === undefined)) misused(`${method} returned ${typeof result}; return true or false`);
     return Boolean(result);
   }
 
@@ -121,8 +123,9 @@ class Caller {
     try {
       if (run) {
         if (!(await this.#enter(run, timeout, controller.signal))) return { no: true };
-      } else if (!(method === "try" ? this.#boolean("tryAcquire", await once?.()) : this.#boolean("acquire", await acquire?.(timeout, controller.signal)))) {
-        return { no: true };
+      } else {
+        const answer = await (method === "try" ? once?.() : acquire?.(timeout, controller.signal));
+        if (!this.#boolean(method === "try" ? "tryAcquire" : "acquire", answer)) return { no: true, null: (answer ?? null) === null };
       }
     } finally {
       this.#aborts.delete(call);

@@ -6,10 +6,11 @@ const { state, origin } = require("./process.cjs");
 
 /** @typedef {import("./process.cjs").Origin} Origin */
 
-/** The method through which all commands of a client pass, and how to get their words. */
+/** The methods through which all commands of a client pass, and what replaces each. */
 const ENTRANCES = [
-  { file: /(ioredis|iovalkey)[/\\]built[/\\]Redis\.js$/, method: "sendCommand", words: (/** @type {any} */ command) => [command.name, ...command.args] },
-  { file: /client[/\\]dist[/\\]lib[/\\]client[/\\]commands-queue\.js$/, method: "addCommand", words: (/** @type {unknown[]} */ args) => args },
+  { file: /(ioredis|iovalkey)[/\\]built[/\\](Redis|redis[/\\]index)\.js$/, method: "sendCommand", wrap: sending((command) => [command.name, ...command.args]) },
+  { file: /(ioredis|iovalkey)[/\\]built[/\\][Pp]ipeline\.js$/, method: "sendCommand", wrap: batching },
+  { file: /client[/\\]dist[/\\]lib[/\\]client[/\\]commands-queue\.js$/, method: "addCommand", wrap: sending((args) => args) },
 ];
 
 const MAX_ISSUED = 256;
@@ -26,6 +27,9 @@ function keyOf(words) {
 /** @type {WeakSet<object>} */
 const seen = new WeakSet();
 
+/** @type {WeakMap<object, Origin>} who put each command into a pipeline */
+const batched = new WeakMap();
+
 /**
  * Returns the stack of a command that the lock issues.
  * @param {object} command
@@ -33,9 +37,10 @@ const seen = new WeakSet();
  */
 function issue(command, words) {
   const p = state.current;
-  const from = origin();
-  // The client itself passes a command in again, and sends its greeting.
-  if (seen.has(command) || !from.stack) return "";
+  if (seen.has(command)) return ""; // the client itself passes a command in again
+  const own = origin();
+  const from = own.stack ? own : batched.get(command);
+  if (!from?.stack) return ""; // the client's greeting
   seen.add(command);
   const key = keyOf(words);
   p.issued.delete(key);
@@ -118,6 +123,26 @@ function splitByOrigin(bytes) {
   return parts;
 }
 
+/** @param {(command: any) => unknown[]} wordsOf */
+function sending(wordsOf) {
+  return (/** @type {Function} */ real) =>
+    /** @this {unknown} */ function (/** @type {any} */ command, /** @type {unknown[]} */ ...rest) {
+      const [stack, send] = [issue(command, wordsOf(command)), () => real.call(this, command, ...rest)];
+      return stack ? sendAndWatch(command, stack, send) : send();
+    };
+}
+
+/**
+ * A client that batches by itself sends a pipeline from a callback of its own, which has no frame of the lock.
+ * @param {Function} real
+ */
+function batching(real) {
+  return /** @this {unknown} */ function (/** @type {object} */ command, /** @type {unknown[]} */ ...rest) {
+    batched.set(command, origin());
+    return real.call(this, command, ...rest);
+  };
+}
+
 function install() {
   const prototype = /** @type {any} */ (Module.prototype);
   const load = prototype.load;
@@ -126,11 +151,7 @@ function install() {
     const entrance = ENTRANCES.find((e) => e.file.test(file));
     const client = entrance && this.exports.default?.prototype;
     const real = entrance && client?.[entrance.method];
-    if (!entrance || !real) return;
-    client[entrance.method] = function (/** @type {any} */ command, /** @type {unknown[]} */ ...rest) {
-      const [stack, send] = [issue(command, entrance.words(command)), () => real.call(this, command, ...rest)];
-      return stack ? sendAndWatch(command, stack, send) : send();
-    };
+    if (entrance && real) client[entrance.method] = entrance.wrap(real);
   };
 }
 

@@ -1,14 +1,13 @@
 // Finds the lock's own frames: those outside Node, the Redis client and the shim.
 "use strict";
 const { fileURLToPath } = require("node:url");
-const { isInstalled, placeOf } = require("./sources.cjs");
+const { cached, isInstalled, placeOf } = require("./sources.cjs");
 
 /** The packages of the Redis clients. */
 const CLIENT = /[/\\]node_modules[/\\](ioredis|iovalkey|@ioredis|redis|@redis|redis-parser|redis-errors|standard-as-callback)[/\\]/;
 const DEPTH = 6;
 
-/** @param {string} file */
-const isOwn = (file) => (file.startsWith("/") || file.startsWith("file:")) && !CLIENT.test(file);
+const isOwn = cached((file) => (file.startsWith("/") || file.startsWith("file:")) && !CLIENT.test(file));
 
 /** @typedef {{name: string, file: string, line: number, column: number}} Frame */
 
@@ -41,6 +40,24 @@ const userFrameIn = (stack) => stack.match(/.*\n\t.*\n/g)?.find((frame) => !isIn
  */
 const nameOf = (site) => site.getFunctionName() || `anonymous@${site.getEnclosingLineNumber()}`;
 
+/** @type {Map<string, string>} a lock that polls has the same few stacks again and again */
+const formatted = new Map();
+
+/** @param {NodeJS.CallSite[]} sites */
+function formatSites(sites) {
+  const own = sites.filter((site) => isOwn(site.getFileName() ?? ""));
+  const key = own.map((site) => `${site.getFileName()}:${site.getPosition()}:${site.getFunctionName()}`).join();
+  let stack = formatted.get(key);
+  if (stack === undefined) {
+    stack = formatStack(own.map((site) => ({ name: nameOf(site), file: site.getFileName() ?? "", line: site.getLineNumber() ?? 0, column: site.getColumnNumber() ?? 1 })));
+    formatted.set(key, stack);
+  }
+  return stack;
+}
+
+/** @type {typeof Error.prepareStackTrace} */
+const keepSites = (_, sites) => sites;
+
 /**
  * Takes the caller's stack. The result formats the lock's frames, the innermost first, as Go prints a stack.
  * @returns {() => string}
@@ -49,15 +66,13 @@ function capture() {
   const { prepareStackTrace, stackTraceLimit } = Error;
   /** @type {{stack?: NodeJS.CallSite[]}} */
   const holder = {};
-  Error.prepareStackTrace = (_, sites) => sites;
+  Error.prepareStackTrace = keepSites;
   Error.stackTraceLimit = 50;
-  Error.captureStackTrace(holder);
+  Error.captureStackTrace(holder, capture);
   const sites = holder.stack ?? [];
-  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
-  return () => {
-    const own = sites.filter((site) => isOwn(site.getFileName() ?? ""));
-    return formatStack(own.map((site) => ({ name: nameOf(site), file: site.getFileName() ?? "", line: site.getLineNumber() ?? 0, column: site.getColumnNumber() ?? 1 })));
-  };
+  Error.prepareStackTrace = prepareStackTrace;
+  Error.stackTraceLimit = stackTraceLimit;
+  return () => formatSites(sites);
 }
 
 const here = () => capture()();

@@ -1,19 +1,21 @@
 // Gives each simulated process its own properties on the objects that all of them reach: globalThis, the
-// built-in classes and modules, and the Redis clients. Its changes are in place only during its steps.
+// built-in classes and modules, and the Redis clients. Its changes stay in place until another process runs.
 "use strict";
 const { state } = require("./process.cjs");
 
-/** @typedef {{object: any, key: string | symbol, own: PropertyDescriptor | undefined}} Change */
-/** @typedef {{name: string, descriptors: Map<string | symbol, PropertyDescriptor | undefined>, values: [string | symbol, unknown][]}} Original */
+/** @typedef {Map<object, Map<string | symbol, PropertyDescriptor | undefined>>} Changes */
+/** @typedef {{name: string, descriptors: Map<string | symbol, PropertyDescriptor | undefined>, values: {key: string | symbol, value: unknown}[]}} Original */
 
-// To compare all objects costs more than a step. So only those that have ever changed are compared after each
-// step. All are compared in the first steps, after a module has loaded, and at intervals.
+// To compare all objects costs more than a step. So only those that have ever changed are compared before another
+// process runs. All are compared in the first steps, after a module has loaded, and at intervals.
 const [FIRST_STEPS, INTERVAL] = [200, 64];
 
 /** @type {Map<object, Original>} */ const originals = new Map();
 /** @type {Set<object>} */ const changing = new Set([globalThis]);
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
 let steps = 0;
+/** The process whose changes are in place. */
+let owner = state.current;
 
 /** Node keeps these up to date itself. */
 const BOOKKEEPING = ["_events", "_eventsCount"];
@@ -26,7 +28,7 @@ function watch(object, name) {
   if (Object(object) !== object || originals.has(object)) return;
   const descriptors = new Map(ownKeys(object).map((key) => [key, getOwnPropertyDescriptor(object, key)]));
   const plain = [...descriptors].filter(([key, d]) => d?.writable && !BOOKKEEPING.includes(String(key)));
-  originals.set(object, { name, descriptors, values: plain.map(([key, d]) => [key, d?.value]) });
+  originals.set(object, { name, descriptors, values: plain.map(([key, d]) => ({ key, value: d?.value })) });
   if (typeof object === "function") watch(object.prototype, `${name}.prototype`);
 }
 
@@ -36,7 +38,8 @@ function watch(object, name) {
  * @param {Original} original
  */
 function changedKeys(object, { descriptors, values }) {
-  const replaced = values.filter(([key, value]) => !Object.is(object[key], value)).map(([key]) => key);
+  const replaced = [];
+  for (const { key, value } of values) if (!Object.is(object[key], value)) replaced.push(key);
   const keys = ownKeys(object);
   return keys.length === descriptors.size && replaced.length === 0 ? replaced : [...replaced, ...keys.filter((key) => !descriptors.has(key))];
 }
@@ -48,29 +51,46 @@ function changedKeys(object, { descriptors, values }) {
  */
 const put = (object, key, descriptor) => (descriptor ? defineProperty(object, key, descriptor) : deleteProperty(object, key));
 
-/** Puts the changes of the current process in place. */
-function enter() {
-  for (const { object, key, own } of state.current.changes) put(object, key, own);
+/**
+ * @param {object} object
+ * @param {string | symbol} key
+ */
+function leaked(object, key) {
+  state.current.finish("unknown", `a change of ${originals.get(object)?.name}.${String(key)} that other clients see is not simulated; keep that state in a module`);
 }
 
-/** Takes the changes of the current process away. */
-function leave() {
+/**
+ * Puts the changes of the current process in place. A property that both processes have only gets another value,
+ * because V8 discards compiled code when one is removed.
+ */
+function enter() {
   const p = state.current;
-  const isAuthorKnown = ++steps <= FIRST_STEPS || p.loadedModule;
-  /** @type {Change[]} */
-  const changes = [];
-  for (const object of isAuthorKnown || steps % INTERVAL === 0 ? originals.keys() : changing) {
+  if (p === owner) return;
+  owner.changes = new Map();
+  for (const object of changing) {
     const original = /** @type {Original} */ (originals.get(object));
-    const wasCompared = isAuthorKnown || changing.has(object);
+    const [left, wanted] = [new Map(), p.changes.get(object)];
     for (const key of changedKeys(object, original)) {
-      changes.push({ object, key, own: getOwnPropertyDescriptor(object, key) });
-      changing.add(object);
-      const isUndone = put(object, key, original.descriptors.get(key));
-      if (!isUndone || !wasCompared) p.finish("unknown", `a change of ${original.name}.${String(key)} that other clients see is not simulated; keep that state in a module`);
+      left.set(key, getOwnPropertyDescriptor(object, key));
+      if (!wanted?.has(key) && !put(object, key, original.descriptors.get(key))) leaked(object, key);
     }
+    for (const [key, own] of wanted ?? []) if (!put(object, key, own)) leaked(object, key);
+    owner.changes.set(object, left);
   }
-  p.changes = changes;
-  p.loadedModule = false;
+  owner = p;
+}
+
+/** Looks for objects that the current process is the first to change. */
+function leave() {
+  const isAuthorKnown = ++steps <= FIRST_STEPS || state.current.loadedModule;
+  state.current.loadedModule = false;
+  if (!isAuthorKnown && steps % INTERVAL !== 0) return;
+  for (const [object, original] of originals) {
+    const [key] = changing.has(object) ? [] : changedKeys(object, original);
+    if (key === undefined) continue;
+    changing.add(object);
+    if (!isAuthorKnown) leaked(object, key);
+  }
 }
 
 /**

@@ -1,26 +1,11 @@
-// Notices what leaves the simulation, and what would end a real process.
+// Notices what would end a real process.
 "use strict";
-const hooks = require("node:async_hooks");
+const { stripVTControlCharacters } = require("node:util");
 const { requestedAt } = require("./clients.cjs");
 const frames = require("./frames.cjs");
-const { state, misused, unsupported, unavailable } = require("./process.cjs");
+const { state, misused } = require("./process.cjs");
 
-/** The functions that would reach the outside before any hook could stop them. */
-const REFUSED = [
-  { what: "a child process", of: require("node:child_process"), names: "exec execFile execFileSync execSync fork spawn spawnSync" },
-  { what: "a worker thread", of: require("node:worker_threads"), names: "Worker" },
-  { what: "TLS", of: require("node:tls"), names: "connect" },
-  { what: "a server", of: require("node:net").Server.prototype, names: "listen" },
-  { what: "fetch", of: globalThis, names: "fetch" },
-  { what: "Atomics.wait", of: Atomics, names: "wait" },
-  ...[require("node:dns"), require("node:dns/promises")].flatMap((dns) => [
-    { what: "a name lookup", of: dns, names: Object.keys(dns).filter((name) => /^(lookupService|resolve|reverse)/.test(name)).join(" ") },
-    { what: "a name lookup", of: dns, names: "Resolver" },
-  ]),
-];
-
-/** The native resources that never call back later. Any other would do so in real time. */
-const HARMLESS = ["PROMISE", "DNSCHANNEL", "NONE"];
+const MAX_COMPLAINT = 300;
 
 /** The events of `process` for which each simulated process has its own listeners. */
 const OWN_EVENT = /^(uncaughtException|unhandledRejection|exit|beforeExit|SIG[A-Z0-9]+)$/;
@@ -44,7 +29,8 @@ function uncaught(error, ...events) {
 /** @param {unknown} error */
 function describe(error) {
   if (!(error instanceof Error)) return require("node:util").inspect(error, { depth: 0 });
-  return `${error.name === "Error" ? error.constructor.name : error.name}: ${error.message}`;
+  const inner = error instanceof AggregateError ? error.errors[0] : undefined;
+  return `${error.name === "Error" ? error.constructor.name : error.name}: ${error.message || (inner?.message ?? "")}`;
 }
 
 /**
@@ -53,7 +39,10 @@ function describe(error) {
  */
 function exit(how) {
   // An application that rejects its settings exits at its start, which says nothing about its lock.
-  if (!state.current.hasUsedLock) misused(`${how} before it used the lock; let the adapter give the project the settings that it needs`);
+  if (!state.current.hasUsedLock) {
+    const said = stripVTControlCharacters(state.current.complaint).replace(/\n\s+at .*/g, "").replace(/\s+/g, " ").trim().slice(0, MAX_COMPLAINT);
+    misused(`${how} before it used the lock${said && `, after it printed "${said}"`}; let the adapter give the project the settings that it needs`);
+  }
   state.current.finish("died", how);
   throw new Error(how);
 }
@@ -74,27 +63,38 @@ function isolateProcess() {
   }
   process.exit = (code) => exit(`the process called process.exit(${code ?? ""})`);
   process.abort = () => exit("the process called process.abort()");
-  process.kill = (pid, signal = "SIGTERM") => {
-    const isFatal = pid === process.pid && signal !== 0 && !state.current.listeners.get(String(signal))?.length;
-    return isFatal ? exit(`the process sent itself ${signal}`) : unsupported("a signal");
-  };
+  process.kill = kill;
+}
+
+/**
+ * Sends a signal. A simulated process sees no other.
+ * @param {number} pid
+ * @param {string | number} signal
+ * @returns {true}
+ */
+function kill(pid, signal = "SIGTERM") {
+  if (Number(pid) !== process.pid) throw Object.assign(new Error("kill ESRCH"), { code: "ESRCH" });
+  const listeners = state.current.listeners.get(String(signal)) ?? [];
+  if (signal !== 0 && listeners.length === 0) exit(`the process sent itself ${signal}`);
+  for (const listener of listeners) setImmediate(() => listener(signal));
+  return true;
+}
+
+/** Discards what the lock prints. A framework may print its exception and exit, so the last error is kept. */
+function discardOutput() {
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.write = (/** @type {unknown} */ chunk, /** @type {unknown[]} */ ...rest) => {
+      const [text, done] = [stream === process.stderr ? String(chunk) : "", rest.at(-1)];
+      if (/^\s*\S/.test(text) && !/^\s+at /.test(text)) state.current.complaint = text;
+      if (typeof done === "function") process.nextTick(done);
+      return true;
+    };
+  }
 }
 
 function install() {
   isolateProcess();
-  for (const { what, of, names } of REFUSED) {
-    for (const name of names.split(" ")) {
-      Reflect.set(of, name, function () {
-        unavailable(what);
-      });
-    }
-  }
-  const providers = Object.keys(/** @type {any} */ (hooks).asyncWrapProviders);
-  const native = new Set([...providers.filter((type) => !HARMLESS.includes(type)), "Timeout"]);
-  const init = (/** @type {number} */ _, /** @type {string} */ type) => {
-    if (native.has(type)) state.current.finish("unknown", `${/^(FS|FILE|DIR|STAT)/.test(type) ? "asynchronous file access" : "work in the background of Node"} (${type}) is not simulated`);
-  };
-  hooks.createHook({ init }).enable();
+  discardOutput();
 }
 
 module.exports = { install, uncaught, describe };

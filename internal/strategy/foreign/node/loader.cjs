@@ -1,5 +1,5 @@
 // Gives each simulated process its own copy of each module, so that none sees another's variables.
-// The Redis clients are an exception: they keep no state in their modules, and take long to load.
+// The Redis clients and a few libraries are exceptions: they keep no state in their modules, and take long to load.
 "use strict";
 const fs = require("node:fs");
 const Module = require("node:module");
@@ -8,11 +8,16 @@ const { fileURLToPath, pathToFileURL } = require("node:url");
 const vm = require("node:vm");
 const { CLIENT } = require("./frames.cjs");
 const globals = require("./globals.cjs");
+const loading = require("./loading.cjs");
 const { state, outside, unsupported } = require("./process.cjs");
-const { cached, textOf, isInstalled, nearest, transpiled } = require("./sources.cjs");
+const project = require("./project.cjs");
+const { cached, textOf, isInstalled, nearest, thrownIn, transpiled } = require("./sources.cjs");
 const typescript = require("./typescript.cjs");
 
 const { createRequire, isBuiltin } = Module;
+
+/** These have hundreds of files, and neither draw a random number nor keep a counter, a cache or a connection. */
+const STATELESS = /\/node_modules\/(rxjs\/dist\/cjs\/|validator\/(index\.js|lib\/)|libphonenumber-js\/.*\.cjs$)/;
 
 /** @type {(specifier: string, parent: string) => string} import.meta.resolve */
 let resolveURL;
@@ -22,19 +27,26 @@ const sourceOf = (file) => transpiled.get(file) ?? textOf(file);
 const realRequire = cached((file) => createRequire(file));
 
 /**
+ * Caches a step of loading.
+ * @template T
+ * @param {(key: string) => T} compute
+ */
+const loadedOnce = (compute) => cached((key) => loading.now(() => compute(key)));
+
+/**
  * Returns a cached resolver. The project's rules come first in TypeScript, and last in its JavaScript.
  * @param {(specifier: string, parent: string) => string} asNode
  */
 function resolver(asNode) {
   return cached((parent) =>
-    cached((specifier) => {
-      const inProject = () => (isBuiltin(specifier) || isInstalled(parent) ? undefined : typescript.resolve(specifier, parent));
-      const first = typescript.isTypeScript(parent) && inProject();
-      if (first) return fs.realpathSync(first);
+    loadedOnce((specifier) => {
+      const inProject = () => (isBuiltin(specifier) || isInstalled(parent) ? undefined : project.resolve(specifier, parent));
+      const first = typescript.isTypeScript(parent) ? inProject() : undefined;
+      if (first && !first.isPackage) return fs.realpathSync(first.file);
       try {
         return asNode(specifier, parent);
       } catch (error) {
-        const last = inProject();
+        const last = (first ?? inProject())?.file ?? (Object(error).code === "ENOENT" ? project.sourceFor(Object(error).path) : undefined);
         if (!last) throw error;
         return fs.realpathSync(last);
       }
@@ -63,9 +75,9 @@ const compiled = cached((file) => {
   return vm.compileFunction(sourceOf(file).replace(/^#!/, "//"), parameters, { filename: file, importModuleDynamically: importerFor(file) });
 });
 
-const formatOf = cached((file) => {
+const formatOf = loadedOnce((file) => {
   const extension = path.extname(file);
-  if (isBuiltin(file) || CLIENT.test(file) || extension === ".node") return "shared";
+  if (isBuiltin(file) || CLIENT.test(file) || STATELESS.test(file) || extension === ".node") return "shared";
   if (extension === ".json") return "json";
   const declared = { ".cjs": "commonjs", ".cts": "commonjs", ".mjs": "module", ".mts": "module" }[extension] ?? packageType(path.dirname(file));
   if (!typescript.isTypeScript(file)) return declared ?? (hasModuleSyntax(file) ? "module" : "commonjs");
@@ -88,26 +100,12 @@ function hasModuleSyntax(file) {
 }
 
 /** Loads a module for all processes. What it does meanwhile belongs to none of them. */
-const shared = cached((file) => {
+const shared = loadedOnce((file) => {
   const exports = outside(() => realRequire(process.execPath)(file));
   globals.watch(exports, isBuiltin(file) ? file : path.relative("", file));
+  if (STATELESS.test(file)) globals.watch(exports.config, "the config of RxJS");
   return exports;
 });
-
-/**
- * Runs the top level of a module, up to its first wait.
- * @template T
- * @param {() => T} topLevel
- */
-function importing(topLevel) {
-  const p = state.current;
-  p.importDepth++;
-  try {
-    return topLevel();
-  } finally {
-    p.importDepth--;
-  }
-}
 
 /** The main module is the application's own, so no file of the lock starts the application. */
 const main = () => ({ id: ".", filename: process.argv[1], path: path.dirname(process.argv[1] ?? ""), paths: [], children: [], exports: {} });
@@ -118,7 +116,12 @@ const main = () => ({ id: ".", filename: process.argv[1], path: path.dirname(pro
  */
 function requireFor(file) {
   const require = (/** @type {string} */ specifier) => exportsOf(requiredBy(file)(specifier), file);
-  return Object.assign(require, { resolve: realRequire(file).resolve, cache: state.current.required, extensions: { ...realRequire(file).extensions }, main: main() });
+  const p = state.current;
+  require.resolve = realRequire(file).resolve;
+  require.cache = p.required;
+  require.extensions = p.extensions ??= { ...realRequire(file).extensions };
+  require.main = p.main ??= main();
+  return require;
 }
 
 /**
@@ -132,13 +135,13 @@ function exportsOf(file, parent = "") {
   if (format === "shared") return shared(file);
   if (required[file]) return required[file].exports;
   state.current.loadedModule = true;
-  if (format === "module") return (required[file] = { exports: requireModule(file) }).exports;
+  if (format === "module") return (required[file] = { exports: loading.now(() => requireModule(file)) }).exports;
   const [require, folder] = [requireFor(file), path.dirname(file)];
   const exports = format === "json" ? JSON.parse(sourceOf(file)) : {};
   const own = { id: file, filename: file, path: folder, paths: [...searchPaths(file)], parent: required[parent] ?? require.main, children: [], loaded: false, exports, require };
   required[file] = own;
   try {
-    if (format !== "json") importing(() => compiled(file).call(exports, exports, require, own, file, folder));
+    if (format !== "json") loading.now(() => compiled(file).call(exports, exports, require, own, file, folder));
   } catch (error) {
     delete required[file];
     throw error;
@@ -157,7 +160,7 @@ function linkNow(root) {
   for (const m of all) {
     if (m.status !== "unlinked" || !(m instanceof vm.SourceTextModule)) continue;
     const specifiers = Reflect.get(m, "moduleRequests")?.map((/** @type {{specifier: string}} */ request) => request.specifier) ?? [...m.dependencySpecifiers];
-    const imports = specifiers.map((/** @type {string} */ specifier) => moduleOf(importedBy(m.identifier)(specifier)));
+    const imports = specifiers.map((/** @type {string} */ specifier) => dependency(specifier, m));
     if (root.linkRequests) root.linkRequests.call(m, imports);
     else wrapOf(m).link(specifiers, imports.map(wrapOf));
     for (const imported of imports) all.add(imported);
@@ -174,8 +177,12 @@ function requireModule(file) {
     throw Object.assign(new Error(`require() of ES Module ${file} not supported; use import, or Node 20.19 or later`), { code: "ERR_REQUIRE_ESM" });
   }
   const loaded = moduleOf(file);
-  if (loaded.status === "unlinked") linkNow(loaded);
-  importing(() => loaded.evaluate()).catch(() => {}); // it runs at once, and the status has the error
+  try {
+    if (loaded.status === "unlinked") linkNow(loaded);
+  } catch (error) {
+    throw placeMissingExport(error);
+  }
+  loaded.evaluate().catch(() => {}); // it runs at once, and the status has the error
   if (loaded.status === "errored") throw loaded.error;
   const { namespace } = loaded;
   if ("module.exports" in namespace) return namespace["module.exports"];
@@ -233,15 +240,51 @@ async function evaluated(file) {
   const [loaded, p] = [moduleOf(file), state.current];
   // Node cannot link two graphs at once if they have a module in common.
   const link = async () => {
-    if (loaded.status === "unlinked") await loaded.link((specifier, parent) => moduleOf(importedBy(parent.identifier)(specifier)));
+    if (loaded.status === "unlinked") await loaded.link(dependency).catch((error) => Promise.reject(placeMissingExport(error)));
   };
   await (p.linking = p.linking.then(link, link));
-  await importing(() => loaded.evaluate());
+  await loaded.evaluate();
   return loaded;
 }
 
+/**
+ * Returns the module that a static import names.
+ * @param {string} specifier
+ * @param {vm.Module} parent
+ */
+function dependency(specifier, { identifier }) {
+  let file;
+  try {
+    file = importedBy(identifier)(specifier);
+  } catch (error) {
+    throw thrownIn(/** @type {Error} */ (error), identifier, Math.max(...[`"${specifier}"`, `'${specifier}'`].map((text) => textOf(identifier).indexOf(text))));
+  }
+  return moduleOf(file);
+}
+
+/**
+ * Gives the error for a missing export its line. A file that is compiled alone cannot know that a name is a type.
+ * @param {any} error
+ */
+function placeMissingExport(error) {
+  const [, specifier, name] = /module '(.*)' does not provide an export named '(.*)'$/.exec(error?.message) ?? [];
+  if (!name) return error;
+  for (const file of [...state.current.modules.keys()].filter((known) => formatOf(known) === "module")) {
+    const statements = [...textOf(file).matchAll(/\b(import|export)\s+(?!type\b)([\w$,\s]*\{[^}]*\})\s*from\s*["'](.*?)["']/g)];
+    const found = statements.find(([, , names = "", from]) => from === specifier && names.replace(/\btype\s+[\w$]+/g, "").split(/[^\w$]+/).includes(name));
+    if (!found) continue;
+    if (typescript.isTypeScript(file)) error.message += `; if ${name} is a type, write "${found[1]} type { ${name} }"`;
+    return thrownIn(error, file, found.index);
+  }
+  return error;
+}
+
 /** @param {string} parent */
-const importerFor = (parent) => (/** @type {string} */ specifier) => evaluated(importedBy(parent)(specifier));
+const importerFor = (parent) => (/** @type {string} */ specifier) => {
+  const file = importedBy(parent)(specifier);
+  const isLoaded = state.current.modules.get(file)?.status === "evaluated";
+  return isLoaded ? evaluated(file) : loading.until(() => loading.now(() => evaluated(file)));
+};
 
 /**
  * Returns the exports of the adapter in the running process.

@@ -3,11 +3,28 @@
 const { AsyncResource } = require("node:async_hooks");
 const net = require("node:net");
 const { Duplex } = require("node:stream");
+const tls = require("node:tls");
 const { splitByOrigin } = require("./clients.cjs");
 const { Timer, delay } = require("./clock.cjs");
-const { state, unsupported, origin } = require("./process.cjs");
+const { state, refusal, unsupported, origin } = require("./process.cjs");
 
 const ADDRESS = "255.255.255.255";
+
+/**
+ * Fails a connection. That takes a moment, so that a client that retries at once lets time pass.
+ * @template {Duplex} T
+ * @param {T} socket
+ * @param {string} what
+ * @param {string} code
+ */
+function refuse(socket, what, code) {
+  const deliver = refusal(what);
+  new Timer(() => {
+    if (!socket.destroyed) deliver();
+    socket.destroy(Object.assign(new Error(`connect ${code}`), { code, syscall: "connect" }));
+  }, 1);
+  return socket;
+}
 
 class SimulatedSocket extends Duplex {
   remoteAddress = ADDRESS;
@@ -29,10 +46,10 @@ class SimulatedSocket extends Duplex {
   connect(...args) {
     const options = typeof args[0] === "object" ? args[0] : { port: args[0] };
     this.remotePort = Number(options.port);
-    if (options.path || !Number.isInteger(this.remotePort)) unsupported("a Unix socket");
     if (typeof args.at(-1) === "function") this.once("connect", args.at(-1));
     options.signal?.addEventListener("abort", () => this.destroy(options.signal.reason), { once: true });
     this.connecting = true;
+    if (options.path || !Number.isInteger(this.remotePort)) return refuse(this, "a Unix socket", "ENOENT");
     if (options.timeout) this.setTimeout(options.timeout);
     this.#process.sockets.set(this.#id, this);
     this.#process.emit({ do: "dial", id: this.#id, port: this.remotePort, ...origin() });
@@ -129,6 +146,10 @@ class SimulatedSocket extends Duplex {
     return { address: ADDRESS, family: "IPv4", port: 0 };
   }
 
+  destroySoon() {
+    this.end();
+  }
+
   setNoDelay() {
     return this;
   }
@@ -146,10 +167,27 @@ class SimulatedSocket extends Duplex {
   }
 }
 
+/**
+ * The simulated Redis takes TLS as plain text.
+ * @param {any[]} args as for tls.connect
+ */
+function connectSecurely(...args) {
+  const options = Object.assign({}, typeof args[0] === "object" ? {} : { port: args[0] }, ...args.filter((arg) => typeof arg === "object"));
+  const socket = Object.assign(options.socket ?? new SimulatedSocket().connect(options), { encrypted: true, authorized: true });
+  if (typeof args.at(-1) === "function") socket.once("secureConnect", args.at(-1));
+  const secure = () => socket.emit("secureConnect");
+  if (socket.pending) socket.once("connect", secure);
+  else process.nextTick(secure);
+  return socket;
+}
+
 function install() {
   const connect = (/** @type {unknown[]} */ ...args) => new SimulatedSocket().connect(...args);
-  net.Socket.prototype.connect = () => unsupported("a real socket");
+  net.Socket.prototype.connect = function () {
+    return refuse(Object.assign(this, { connecting: true }), "a real socket", "ENETUNREACH");
+  };
   Object.assign(net, { Socket: SimulatedSocket, connect, createConnection: connect });
+  Object.assign(tls, { connect: connectSecurely });
 }
 
 module.exports = { ADDRESS, SimulatedSocket, install };

@@ -14,7 +14,10 @@ class Process {
   readWall = false; // the lock's own code has read a skewed wall clock in this step
   readings = 0; // of the clocks, in this step
   loadedModule = false; // in this step
-  importDepth = 0; // how many imports are running
+  loads = 0; // how many imports and calls of makeLock are running
+  loadingTime = 0; // in real nanoseconds, since its last answer to a call
+  isOutside = false; // it stands for the shim, which runs compilers and loads shared modules
+  complaint = ""; // what it last wrote to standard error
   hasUsedLock = false;
   ended = false;
 
@@ -30,8 +33,10 @@ class Process {
   /** @type {Map<number, import("./caller.cjs").Caller>} */ callers = new Map();
   /** @type {Map<string, any>} its own copy of each imported module */ modules = new Map();
   /** @type {Record<string, any>} its require.cache */ required = Object.create(null);
+  /** @type {object | undefined} its require.extensions */ extensions;
+  /** @type {object | undefined} its require.main */ main;
   /** @type {Promise<unknown>} ends when its latest import is linked */ linking = Promise.resolve();
-  /** @type {import("./globals.cjs").Change[]} to the objects that all processes reach */ changes = [];
+  /** @type {import("./globals.cjs").Changes} to the objects that all processes reach */ changes = new Map();
   /** @type {NodeJS.ProcessEnv | undefined} */ env;
   /** @type {Map<number, string>} where each call last entered a library */ userFrames = new Map();
   /** @type {Map<string, Origin>} who gave its client the latest commands */ issued = new Map();
@@ -75,12 +80,13 @@ function misused(problem) {
 const unsupported = (what) => misused(`${what} is not simulated`);
 
 /**
- * Fails as a restricted system would during an import, where libraries probe for what they can use.
+ * Notes an operation that fails only because of the simulation. Call the result when the lock gets the error.
  * @param {string} what
  */
-function unavailable(what) {
-  if (state.current.importDepth > 0) throw Object.assign(new Error(`${what} is not simulated`), { code: "EPERM" });
-  unsupported(what);
+function refusal(what) {
+  const [p, { call, stack }] = [state.current, origin()];
+  const message = { do: "refused", call: p.loads > 0 ? 0 : call, stack, error: what };
+  return () => p.emit(message);
 }
 
 /**
@@ -90,7 +96,7 @@ function unavailable(what) {
  */
 function outside(f) {
   const running = state.current;
-  state.current = new Process();
+  state.current = Object.assign(new Process(), { isOutside: true });
   try {
     return f();
   } finally {
@@ -110,4 +116,4 @@ function origin() {
   return { call, stack: own || !stack ? stack : stack + (userFrames.get(call) ?? "") };
 }
 
-module.exports = { Process, state, misused, unsupported, unavailable, outside, origin };
+module.exports = { Process, state, misused, unsupported, refusal, outside, origin };

@@ -1,21 +1,20 @@
 // Takes simrun's steps, and runs each in its simulated process.
 "use strict";
 const fs = require("node:fs");
+const background = require("./background.cjs");
 const { Caller, failure } = require("./caller.cjs");
 const clock = require("./clock.cjs");
 const globals = require("./globals.cjs");
 const guards = require("./guards.cjs");
 const identity = require("./identity.cjs");
 const loader = require("./loader.cjs");
+const loading = require("./loading.cjs");
 const { Process, state, misused } = require("./process.cjs");
 
 /** @typedef {import("./process.cjs").Message} Message */
 
 const CONTROL = 3;
-const [realImmediate, realExit] = [setImmediate, process.exit];
-
-/** Waits until the promises and the callbacks of nextTick have run. */
-const settle = () => new Promise((done) => realImmediate(done));
+const realExit = process.exit;
 
 const buffer = Buffer.alloc(1 << 16);
 let received = "";
@@ -49,11 +48,17 @@ function send(line) {
  * @returns {Promise<Message>} the fields of the answer
  */
 async function perform(adapter, message) {
-  const { callers } = state.current;
-  if (message.method !== "load" && message.method !== "new") {
-    state.current.hasUsedLock = true;
-    return (await callers.get(message.id)?.perform(message)) ?? {};
-  }
+  if (message.method === "load" || message.method === "new") return loading.until(() => build(adapter, message));
+  state.current.hasUsedLock = true;
+  return (await state.current.callers.get(message.id)?.perform(message)) ?? {};
+}
+
+/**
+ * Loads the adapter, and builds a lock if the message asks for one.
+ * @param {string} adapter
+ * @param {Message} message
+ */
+async function build(adapter, message) {
   const exports = await loader.load(adapter);
   const makeLock = exports?.makeLock ?? exports?.default?.makeLock ?? exports?.default ?? exports;
   if (typeof makeLock !== "function") misused("it does not export the function makeLock(env); simrun new lock.mjs writes an example");
@@ -61,7 +66,7 @@ async function perform(adapter, message) {
   if (options.constructor !== Object) misused("options must be an object");
   if (message.method === "load") return { options };
   const caller = new Caller(message.id);
-  callers.set(message.id, caller);
+  state.current.callers.set(message.id, caller);
   return caller.make(makeLock, message.env);
 }
 
@@ -81,7 +86,7 @@ function deliver(adapter, message) {
     const outcome = state.call.run(call, () => perform(adapter, message)).catch(failure);
     outcome.then((fields) => {
       p.waits.delete(call);
-      p.emit({ do: "return", id, call, ...fields });
+      p.emit({ do: "return", id, call, loading: loading.takeTime(), ...fields });
     });
   } else {
     p.sockets.get(id)?.receive(message);
@@ -89,8 +94,8 @@ function deliver(adapter, message) {
 }
 
 /** @param {() => void} callback is run as the event loop would */
-async function dispatch(callback) {
-  // Called from this async function, the callback's promises would run before its ticks.
+function dispatch(callback) {
+  // Called from an async function, the callback's promises would run before its ticks.
   process.nextTick(() => {
     try {
       if (!state.current.ended) callback();
@@ -98,7 +103,7 @@ async function dispatch(callback) {
       guards.uncaught(error, "uncaughtException");
     }
   });
-  await settle();
+  return new Promise((done) => background.settle(() => done(undefined)));
 }
 
 async function fireTimers() {
@@ -128,15 +133,18 @@ async function run(adapter, step) {
 }
 
 /**
- * @param {{adapter: string}} greeting
+ * @param {{adapter: string, offline?: boolean}} greeting
  * @param {(specifier: string, parent: string) => string} resolve import.meta.resolve
  */
-async function serve({ adapter }, resolve) {
-  const watch = require("./watchdog.cjs").start();
+async function serve({ adapter, offline = false }, resolve) {
+  loading.install();
   void [process.stdout, process.stderr]; // Node makes them at their first use, and may need a real socket
-  void globalThis.Response; // Node loads undici at its first use, which adds a permanent global
   loader.install(resolve);
-  for (const part of [clock, identity, require("./network.cjs"), require("./datagrams.cjs"), require("./clients.cjs"), require("./lookups.cjs"), guards]) part.install();
+  // Node's own modules, such as http, keep the timers and sockets that they find when they load.
+  for (const part of [clock, identity, require("./network.cjs"), require("./offline.cjs"), require("./clients.cjs"), guards]) part.install();
+  require("./children.cjs").install(offline);
+  void globalThis.Response; // Node loads undici at its first use, which adds a permanent global
+  background.install();
   require("node:module").syncBuiltinESMExports();
   process.argv[1] = adapter;
   globals.install();
@@ -144,18 +152,17 @@ async function serve({ adapter }, resolve) {
 
   /** @type {Map<number, InstanceType<typeof Process>>} */
   const processes = new Map();
-  for (let steps = 1; ; steps++) {
+  for (;;) {
     const step = receive();
     if (step.last) {
       processes.delete(step.process);
       continue;
     }
-    const isNew = !processes.has(step.process); // loading modules may take any time
     const p = processes.get(step.process) ?? new Process();
     processes.set(step.process, (state.current = p));
-    watch(isNew ? 0 : steps);
+    loading.step(p);
     const answer = await run(adapter, step);
-    watch(0);
+    loading.step();
     send(JSON.stringify(answer));
   }
 }

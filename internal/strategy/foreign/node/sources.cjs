@@ -7,8 +7,9 @@ const { fileURLToPath, pathToFileURL } = require("node:url");
 
 /**
  * @template T
- * @param {(key: string) => T} compute
- * @returns {(key: string) => T}
+ * @template [K=string]
+ * @param {(key: K) => T} compute
+ * @returns {(key: K) => T}
  */
 function cached(compute) {
   const known = new Map();
@@ -37,6 +38,17 @@ function nearest(name, folder) {
   return path.dirname(folder) === folder ? undefined : nearest(name, path.dirname(folder));
 }
 
+/**
+ * Gives an error a place in the text of a file, in the place of its stack.
+ * @param {Error} error
+ * @param {string} file
+ * @param {number} offset
+ */
+function thrownIn(error, file, offset) {
+  const line = textOf(file).slice(0, Math.max(offset, 0)).split("\n").length;
+  return Object.assign(error, { stack: `${file}:${line}:0` });
+}
+
 /** @type {Map<string, string>} the JavaScript that runs in the place of each TypeScript file */
 const transpiled = new Map();
 
@@ -62,14 +74,14 @@ const mapOf = cached((file) => {
  * Returns a place as FILE:LINE, in the original file if that exists. A package keeps the lines that it ships.
  * @param {string} file
  * @param {number} line
- * @param {number} column
+ * @param {number} column is 0 for a place that needs no mapping
  */
 function placeOf(file, line, column) {
-  const map = isInstalled(file) && !transpiled.has(file) ? undefined : mapOf(file);
+  const map = column === 0 || (isInstalled(file) && !transpiled.has(file)) ? undefined : mapOf(file);
   const entry = map?.lines.findEntry(line - 1, column - 1);
   if (!entry || !("originalSource" in entry) || !entry.originalSource) return `${file}:${line}`;
   const original = map?.sourceFile(entry.originalSource);
   return original ? `${original}:${entry.originalLine + 1}` : `${file}:${line}`;
 }
 
-module.exports = { cached, textOf, isFile, isInstalled, nearest, transpiled, placeOf };
+module.exports = { cached, textOf, isFile, isInstalled, nearest, thrownIn, transpiled, placeOf };

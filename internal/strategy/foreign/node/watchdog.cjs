@@ -62,7 +62,7 @@ function watch(require) {
   }, 500);
 }
 
-/** Starts the thread. It returns the function to call with the number of each step, and with 0 after it. */
+/** Starts the thread. It returns the function to call with a new number whenever the lock begins to run, and with 0 when it stops. */
 function start() {
   const { Worker } = require("node:worker_threads");
   const step = new Int32Array(new SharedArrayBuffer(4));

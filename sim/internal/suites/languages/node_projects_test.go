@@ -49,43 +49,13 @@ func TestNodeClientsShareNothing(t *testing.T) {
 		"state.json": "{}", "created.cjs": "", "inner.mjs": "export const state = {};", "state.mjs": `export { state } from "./inner.mjs";`,
 		"lock.cjs": nodeLockAfter(`for (const place of places) if (place.mark !== mark || Reflect.permanent !== mark) process.exit(1)`) + `
 const mark = crypto.randomUUID();
-const places = [globalThis, process, process.env, Map.prototype, Redis.prototype, require("os"), require("./state.json")];
+const places = [require.extensions, require.main, globalThis, process, process.env, Map.prototype, Redis.prototype, require("os"), require("./state.json")];
 places.push(require("module").createRequire(__filename)("./created.cjs"));
 if (process.features.require_module) places.push(require("./state.mjs").state);
 for (const place of places) place.mark ??= mark;
 Object.defineProperty(Reflect, "permanent", { value: mark });
 `})
 	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
-}
-
-func TestNodeLibrariesMayLookAround(t *testing.T) {
-	t.Parallel()
-	dir := nodeProject(t, map[string]string{"lock.cjs": nodeLockAfter(`try {
-    const [assert, fs, { promisify }] = [require("assert"), require("fs"), require("util")];
-    assert.equal(await fs.promises.readFile(__dirname + "/package.json", "utf8"), "{}");
-    await assert.rejects(promisify(fs.stat)(__dirname + "/missing"), { code: "ENOENT" });
-    assert.equal((await require("dns/promises").lookup("redis")).address, "255.255.255.255");
-    const metrics = require("dgram").createSocket("udp4").unref();
-    await promisify(metrics.send).call(metrics, "tries:1|c", 8125, "255.255.255.255");
-    assert.equal(probed, "EPERM");
-    assert(require.main !== module && require.cache[__filename] === module && module.paths.length > 0);
-  } catch { process.exit(1) }`) + `
-let probed;
-try { require("child_process").execSync("true") } catch (error) { probed = error.code }
-`})
-	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
-}
-
-func TestAProjectThatRejectsItsSettingsHasNoDefect(t *testing.T) {
-	t.Parallel()
-	dir := nodeProject(t, map[string]string{"lock.cjs": nodeLockAfter("") + `
-const build = exports.makeLock;
-exports.makeLock = (env) => (process.nextTick(() => process.exit(1)), build(env));
-`})
-	o := simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1")
-	if o.Verdict != results.Unknown || len(o.Defects) > 0 || !strings.Contains(o.Scenarios[0].Strategies[0].UnknownReason, "settings") {
-		t.Errorf("the verdict is %s, want unknown with advice about the settings:\n%s", o.Verdict, o.printed)
-	}
 }
 
 func TestNodeTimersKeepTheirOrder(t *testing.T) {

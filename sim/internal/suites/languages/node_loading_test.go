@@ -1,0 +1,110 @@
+package languages
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// wantNodeStop fails the test unless simrun stops before its first run, with one line that has all the texts.
+func wantNodeStop(t *testing.T, dir, adapter string, texts ...string) {
+	t.Helper()
+	printed, code := call(t, dir, "expiry", "-strategy", adapter)
+	for _, want := range texts {
+		if code != exitUsage || !strings.Contains(printed, want) || strings.Count(printed, "\n") != 1 {
+			t.Errorf("exit code %d, want one line with %q:\n%s", code, want, printed)
+		}
+	}
+}
+
+func TestNodeAllowsWhatCannotAffectTheLock(t *testing.T) {
+	t.Parallel()
+	harmless, err := os.ReadFile(filepath.Join(testdata, "node", "harmless.cjs"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := nodeProject(t, map[string]string{
+		"harmless.cjs":                   string(harmless),
+		"late.mjs":                       `import harmless from "./harmless.cjs"; await harmless.whileLoading();`,
+		"lib/node_modules/logs/index.js": `new (require("worker_threads").Worker)(__filename).unref();`,
+		"lib/logs.cjs":                   `require("logs");`,
+		"lock.cjs": nodeLockAfter(`try {
+    await import("./late.mjs");
+    await harmless.inTheBackground();
+    await harmless.withoutANetwork();
+    require("assert")(require.main !== module && require.cache[__filename] === module && module.paths.length > 0);
+  } catch (error) { throw new TypeError(error.stack) }`) + `
+const [harmless, build] = [require("./harmless.cjs"), exports.makeLock];
+exports.makeLock = async (env) => (require("./lib/logs.cjs"), await harmless.whileLoading(), build(env));
+`})
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seeds", "2", "-check-determinism", "100").wantSound(t)
+}
+
+// The stall watchdog allows three seconds. Only the first client is slow, which keeps the test short.
+func TestANodeImportMayTakeLong(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	dir := nodeProject(t, map[string]string{
+		"lock.cjs": nodeLockAfter(`require("./large.cjs")`),
+		"large.cjs": `const [fs, began] = [require("fs"), process.cpuUsage()];
+if (!fs.existsSync(__filename + ".done")) while (process.cpuUsage(began).user < 4.2e6) for (let i = 0; i < 1e6; i++);
+fs.writeFileSync(__filename + ".done", "");`,
+	})
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+}
+
+// Its SET is in line 5. It returns what Redis has answered: "OK" or null.
+const lockWithClient = `exports.makeLock = async (env) => {
+  const [url, token] = ["rediss://default:secret@cache.invalid:6379", crypto.randomUUID()];
+  const client = CLIENT;
+  return {
+    tryAcquire: () => SET,
+    release: () => client.del(env.key),
+  };
+};
+`
+
+func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
+	testneeds.InCI(t)
+	for name, c := range map[string]struct{ client, set string }{
+		"ioredis":    {`new (require("ioredis"))(url, { enableAutoPipelining: true })`, `client.set(env.key, token, "PX", env.lease, "NX")`},
+		"node-redis": {`await require("redis").createClient({ url }).connect()`, `client.set(env.key, token, { PX: env.lease, NX: true })`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := nodeProject(t, map[string]string{"lock.cjs": strings.NewReplacer("CLIENT", c.client, "SET", c.set).Replace(lockWithClient)})
+			wantNoRenewalAt(t, filepath.Join(dir, "lock.cjs"), "lock.cjs:5")
+		})
+	}
+}
+
+func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
+	testneeds.InCI(t)
+	for _, c := range []struct{ adapter, code, want string }{
+		{"lock.cjs", `exports.makeLock = () => ({ tryAcquire() {}, release() {} });`, "returned no value"},
+		{"lock.cjs", nodeLockAfter(`require("child_process").execSync("true")`), "lock.cjs:3: Error: spawn true EPERM"},
+		{"lock.cjs", nodeLockAfter(`new (require("worker_threads").Worker)(__filename)`), "lock.cjs:3: a worker thread"},
+		{"lock.cjs", nodeLockAfter("") + `console.error(new RangeError("no SECRET")); process.exit(1);`, "RangeError: no SECRET"},
+		{"lock.mjs", "// line 1\nimport 'missing-package';\n", "lock.mjs:2: "},
+	} {
+		t.Run(c.want, func(t *testing.T) {
+			t.Parallel()
+			wantNodeStop(t, nodeProject(t, map[string]string{c.adapter: c.code}), c.adapter, c.want)
+		})
+	}
+}
+
+// The first trial has only the client A.
+func TestANodeCallThatNeedsTheOutsideIsUnknown(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	dir := nodeProject(t, map[string]string{"lock.cjs": nodeLockAfter(`if (require("os").hostname() !== "host-a") await fetch("http://255.255.255.255/")`)})
+	o := simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1")
+	if o.Verdict != results.Unknown || len(o.Defects) > 0 || !strings.Contains(o.Scenarios[0].Strategies[0].UnknownReason, "fetch") {
+		t.Errorf("the verdict is %s, want unknown because of fetch:\n%s", o.Verdict, o.printed)
+	}
+}
