@@ -33,8 +33,8 @@ func socketPair() (near *socket, far *os.File, err error) {
 type unixSocket int
 
 func (s unixSocket) Read(b []byte) (int, error) {
-	for {
-		switch n, err := syscall.Read(int(s), b); {
+	for read := readSoon; ; read = syscall.Read {
+		switch n, err := read(int(s), b); {
 		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
 			return 0, errSilent
@@ -52,6 +52,8 @@ func (s unixSocket) write(b []byte, file *os.File) error {
 	var rights []byte
 	if file != nil {
 		rights = syscall.UnixRights(int(file.Fd()))
+	} else {
+		b = b[writeSoon(int(s), b):]
 	}
 	for len(b) > 0 {
 		n, err := syscall.SendmsgN(int(s), b, rights, nil, 0)

@@ -38,3 +38,23 @@ func forbidConnect() bool {
 	_, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&program)))
 	return errno == 0
 }
+
+// readSoon reads an answer that comes within microseconds. An ordinary system call would make Go's runtime
+// wake other threads, which costs more than the step. If the answer takes long, the runtime's attempt to
+// preempt the goroutine ends this read with EINTR.
+func readSoon(fd int, b []byte) (int, error) {
+	n, _, errno := unix.RawSyscall(unix.SYS_READ, uintptr(fd), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)))
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(n), nil
+}
+
+// writeSoon is like [readSoon]. It writes as much as it can without waiting.
+func writeSoon(fd int, b []byte) (written int) {
+	n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, uintptr(fd), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, 0, 0)
+	if errno != 0 {
+		return 0
+	}
+	return int(n)
+}
