@@ -52,6 +52,20 @@ type Traits struct {
 	Patient bool  `json:"patient,omitempty"` // an acquire asks until its deadline, and does not notice a rest
 
 	Uncancelled []string `json:"uncancelled,omitempty"` // the calls, such as [InRelease], that its caller cannot cancel
+
+	// The rest is only for reports; see [Traits.InHeader].
+
+	GivesUp int64 `json:"gives_up,omitempty"` // how long an acquire waits before it fails by itself, although its caller would wait on
+}
+
+// InHeader returns the traits that the header of a history has. t may be nil.
+func (t *Traits) InHeader() *Traits {
+	if t == nil {
+		return nil
+	}
+	kept := *t
+	kept.GivesUp = 0
+	return &kept
 }
 
 // Cancels reports whether the lock's caller can cancel a call. t may be nil.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -15,8 +16,7 @@ func Blamed(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *
 	if len(run.Explained)+len(run.Findings) == 0 && run.Unknown == "" {
 		return nil
 	}
-	cell := Cell{Scenario: sc, Strategy: lock, Probed: t, Planned: 1, FewSeeds: true, Sum: NewSum(), Replay: func(string, uint64) string { return "" }}
-	cell.Add(run)
+	cell := cellOf(sc, lock, t, run)
 	judged := cell.Judge()
 	for _, x := range judged.Explained {
 		for _, why := range x.Causes {
@@ -34,4 +34,20 @@ func Blamed(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// Failing lists the defects that fail a lock in one run.
+func Failing(sc *scenarios.Scenario, lock lockinfo.Lock, run *Run) []results.Defect {
+	if len(run.Explained)+len(run.Findings) == 0 {
+		return nil
+	}
+	judged := results.Scenario{Name: sc.Name, Strategies: []results.Strategy{cellOf(sc, lock, nil, run).Judge()}}
+	all := Defects(results.Results{Scenarios: []results.Scenario{judged}})
+	return slices.DeleteFunc(all, func(d results.Defect) bool { return !d.Fails })
+}
+
+func cellOf(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *Run) *Cell {
+	cell := &Cell{Scenario: sc, Strategy: lock, Probed: t, Planned: 1, FewSeeds: true, Sum: NewSum(), Replay: func(string, uint64) string { return "" }}
+	cell.Add(run)
+	return cell
 }

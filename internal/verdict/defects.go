@@ -45,7 +45,7 @@ func Defects(r results.Results) (all []results.Defect) {
 						all = addDefect(all, sc.Name, cell, x, why)
 						id := defectID{cell.Name, why.Name, why.Fails}
 						if seen[id] == nil {
-							seen[id] = &sightings{mildest: rareFault}
+							seen[id] = &sightings{mildest: rareFault, bounded: EndsByOwnTimeout(why.Name, cell.Probed)}
 						}
 						seen[id].add(x)
 					}
@@ -54,7 +54,7 @@ func Defects(r results.Results) (all []results.Defect) {
 		}
 	}
 	slices.SortFunc(all, func(a, b results.Defect) int {
-		return cmp.Or(slices.Index(locks, a.Strategy)-slices.Index(locks, b.Strategy), compareDefects(a, b))
+		return cmp.Or(slices.Index(locks, a.Strategy)-slices.Index(locks, b.Strategy), compareDefects(a, b, seen))
 	})
 	return group(all, seen)
 }

@@ -71,14 +71,21 @@ func compareProofs(a, b results.Explanation) int {
 }
 
 // compareDefects orders the defects of one lock, the most serious first.
-func compareDefects(a, b results.Defect) int {
+func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
+	isUnbounded := func(d results.Defect) int { return first(!seen[idOf(d)].bounded) }
 	crashes := func(d results.Defect) int { return first(d.Name == "panic") }
 	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission) }
 	return cmp.Or(
-		first(a.Fails)-first(b.Fails), first(!a.Minor)-first(!b.Minor), isMistake(a)-isMistake(b),
+		first(a.Fails)-first(b.Fails), first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b), isMistake(a)-isMistake(b),
 		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
 	)
+}
+
+// EndsByOwnTimeout reports whether a defect only shows that the lock has a timeout of its own, and takes none
+// from its caller. t may be nil.
+func EndsByOwnTimeout(defect string, t *results.Traits) bool {
+	return defect == "ignores-context" && t != nil && t.GivesUp > 0 && t.Overdue > 0
 }
 
 func entryOf(d results.Defect) cause.Entry {
@@ -98,6 +105,7 @@ func first(so bool) int {
 type sightings struct {
 	mildest trigger
 	beside  []string // the causes that share a violation with it
+	bounded bool     // see [EndsByOwnTimeout]
 }
 
 func (s *sightings) add(x results.Explanation) {

@@ -14,7 +14,7 @@ import (
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,
 // so older files stay readable.
-const SchemaVersion = 5
+const SchemaVersion = 6
 
 // FewScenarios is the most scenarios for which a report gives each lock a line in each.
 const FewScenarios = 8
@@ -158,7 +158,7 @@ type Strategy struct {
 	OwnServer bool `json:"-"`
 }
 
-// Traits is what probe runs have shown of a lock. The header of a history has the same.
+// Traits is what probe runs have shown of a lock. The header of a history has those that the judge needs.
 type Traits = history.Traits
 
 // Price says what a lock's safety cost. Like Sections and Aborted, it leaves out unknown runs.

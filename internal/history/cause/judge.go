@@ -163,6 +163,9 @@ func (j *Judge) explain(v *check.Violation) {
 		v.Faults, v.Endless = faultsOf(j.run, v), v.Property == "stuck" && v.Size > j.run.LongestLockOut()
 		for i, e := range culprits {
 			place := j.run.PlaceOf(e)
+			if entry := byName[v.Causes[i].Name]; entry != nil && entry.AtCaller && place.CalledFrom != "" {
+				place = stack.Place{Line: place.CalledFrom}
+			}
 			v.Causes[i].Source, v.Causes[i].CalledFrom = place.Line, place.CalledFrom
 		}
 	}

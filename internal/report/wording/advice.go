@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -106,6 +107,8 @@ func (v Review) declaration(defect string) string {
 	case !IsOwn(v.Lock):
 	case defect == "no-renewal":
 		return "accept no-renewal if the work is always much shorter than the lease"
+	case verdict.EndsByOwnTimeout(defect, t):
+		return "accept ignores-context if the lock's own timeout of " + text.Duration(time.Duration(t.GivesUp)) + " is enough"
 	case defect == "lease-rounded-down" && form.roundUp != "":
 		return "if the lock takes whole seconds, round up: " + form.roundUp
 	case defect == "release-hides-loss" && form.silentRelease != "" && (v.live || t != nil && t.MuteRelease): // live mode does not probe that
@@ -152,7 +155,8 @@ func (v Review) Seen() string {
 	add(!t.Renews && !t.NeedsContext && !t.ZeroLease, "it never renewed")
 	add(t.OwnClock, "it sends its own time to Redis, so it depends on synchronised clocks unless that is only a name"+form.testClock)
 	add(t.Signals, "it notifies a holder that has lost the lock")
-	add(t.Waits, "its acquire waits")
+	add(t.Waits && t.GivesUp == 0, "its acquire waits")
+	add(t.GivesUp > 0, "its acquire gives up by itself after "+text.Duration(time.Duration(t.GivesUp))+", so simrun asked again")
 	add(t.Tries, "its acquire never waited, so simrun did the retrying")
 	return strings.Join(parts, "; ")
 }

@@ -154,6 +154,9 @@ func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 func (e *env) runOptions() runner.Options {
 	o := base
 	o.Procs, o.Program, o.Progress = e.flags.procs, program(), newProgress(e)
+	if e.onTerminal() && !e.flags.quiet {
+		o.Found = announcer(e.err, cmp.Or(reports.TerminalFor(e.err).Width, columns))
+	}
 	return o
 }
 

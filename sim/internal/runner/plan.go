@@ -84,9 +84,11 @@ type Options struct {
 	Replay func(in Input, strategy, flag string, n uint64) string
 	// Progress is called at the start, after each run and at the end, never concurrently.
 	Progress func(Progress)
-	Live     Live           // if set, it replaces the children, and runs up to Procs seeds at once
-	Setup    *results.Setup // describes live runs
-	Probed   bool           // Live's runs probe the lock themselves
+	// Found, if set, gets each defect of each run that fails a lock, as soon as the run ends. It is called as Progress is.
+	Found  func(results.Defect)
+	Live   Live           // if set, it replaces the children, and runs up to Procs seeds at once
+	Setup  *results.Setup // describes live runs
+	Probed bool           // Live's runs probe the lock themselves
 }
 
 // Live runs locks in real time. [engine.ByName] implements it.

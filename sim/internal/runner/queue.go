@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"sync"
 
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
@@ -156,6 +157,11 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	c.Add(&got.Run)
 	if got.History != nil {
 		c.held = append(c.held, got)
+	}
+	if q.opt.Found != nil && !lockinfo.IsBuiltin(c.Strategy.Name) {
+		for _, d := range verdict.Failing(c.Scenario, c.Strategy, &got.Run) {
+			q.opt.Found(d)
+		}
 	}
 	if q.onRun != nil {
 		q.onRun(c, &got.Run)

@@ -14,6 +14,7 @@ var releaseHidesLoss = rule.Entry{
 	Repair:     "return an error if the release finds the key gone or taken. A resent release would then fail too, so let the script that deletes the key also set <key>:released:<token> for one lease, and succeed if that marker exists",
 	SpecRepair: "let the release fail unless it deletes your token, as in " + specRelease,
 	Minor:      true,
+	AtCaller:   true,
 	Example:    rule.Example{Scenario: "pause-before-write"},
 	YieldsTo:   []string{"cut-off"},
 	Rules: []rule.Rule{

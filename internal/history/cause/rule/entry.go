@@ -43,6 +43,9 @@ type Entry struct {
 	Minor bool
 	// Omission marks a feature that a simple lock lacks on purpose. Reports put a mistake before it.
 	Omission bool
+	// AtCaller marks a defect that any caller on the way can cause, as by dropping an error. If a library
+	// sent the request, the finding stands at the user's call.
+	AtCaller bool
 	// AdmitsAll marks a defect that can let every client in at once, so that none ever waits.
 	AdmitsAll bool
 	// Consequences names the defects that this one can also show as. A report lists one of them under this

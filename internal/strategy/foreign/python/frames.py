@@ -79,13 +79,20 @@ def describe(frames: Iterable[tuple[FrameType, int]]) -> str:
     return "".join(f"{code.co_name}\n\t{code.co_filename}:{line}\n" for code, line in shown)
 
 
+_described: dict[tuple[tuple[str, int, int], ...], str] = {}
+
+
 def here() -> str:
     own, frame = [], sys._getframe(1)
-    while frame.f_back:  # this is the hot path, and a line number is costly
+    while outer := frame.f_back:
         if is_own(frame.f_code.co_filename):
-            own.append((frame, frame.f_lineno))
-        frame = frame.f_back
-    return describe(own)
+            own.append(frame)
+        frame = outer
+    # This is the hot path, and a line number is costly.
+    key = tuple((f.f_code.co_filename, id(f.f_code), f.f_lasti) for f in own)
+    if key not in _described:
+        _described[key] = describe((f, f.f_lineno) for f in own)
+    return _described[key]
 
 
 def raised_at(error: BaseException) -> str:

@@ -81,6 +81,7 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 		for _, v := range t.got.Violations() {
 			x := verdict.Rule(v, verdict.Terms{Lock: s.Strategy, Scenario: r.Scenario})
 			into.addDefects(x, proofOf(t, v))
+			s.announce(x, r.Scenario)
 			if outcome := outcomeOf(x); outcome.Compare(r.Outcome) < 0 {
 				r.Outcome, r.Text, r.Steps, r.Causes = outcome, x.Text, x.Steps, verdict.CauseNames(x)
 			}
@@ -103,6 +104,15 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 	}
 	into.Outcomes[r.Outcome]++
 	return r
+}
+
+// announce passes the defects of a violation to [runner.Options].Found.
+func (s *sweeper) announce(x results.Explanation, scenario string) {
+	for _, why := range x.Causes {
+		if why.Fails && s.Options.Found != nil {
+			s.Options.Found(results.Defect{Strategy: s.Strategy.Name, Cause: why, Scenarios: []string{scenario}})
+		}
+	}
 }
 
 // addDefects records the defects behind a violation. p is the run that showed it.

@@ -309,7 +309,7 @@ func (s *sweeper) results(ctx context.Context) (results.Results, error) {
 		proofs = append(proofs, s.calm...)
 	}
 	o := s.Options
-	o.Progress = nil
+	o.Progress, o.Found = nil, nil
 	var errs []error
 	for _, p := range proofs {
 		if slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool { return sc.Name == p.Scenario }) {

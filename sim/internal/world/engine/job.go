@@ -103,7 +103,7 @@ func (j Job) Header(mode string) history.Header {
 		Bounds:      map[string]int64{},
 		Latency:     int64(s.Network.Max),
 		Effects:     map[string][]chaos.Effect{},
-		Traits:      j.Traits,
+		Traits:      j.Traits.InHeader(),
 	}
 	if s.Servers > 1 {
 		h.Servers = s.Servers

@@ -20,9 +20,12 @@ const (
 // longWait is the longest acquire in which a waiter may rest.
 func longWait(lease time.Duration) time.Duration { return max(15*time.Minute, 30*lease) }
 
-// watchWaiter sets the traits Pause and Patient.
+// watchWaiter sets the traits GivesUp, Pause and Patient.
 func (p prober) watchWaiter(t *history.Traits) {
 	polls := p.waitForTakenKey(t.Endless, nil)
+	if polls.refused && !polls.patient && !t.Tries && polls.took < longWait(p.lease) {
+		t.GivesUp = int64(polls.took.Round(100 * time.Millisecond))
+	}
 	if !polls.refused || polls.pause > longestPause {
 		return
 	}
@@ -39,7 +42,8 @@ func (p prober) watchWaiter(t *history.Traits) {
 // futileWait is what an acquire does while the key stays taken.
 type futileWait struct {
 	refused bool
-	patient bool          // it asked until its deadline
+	patient bool // it asked until its deadline
+	took    time.Duration
 	pause   time.Duration // the longest in which it sent no request
 	rests   int
 }
@@ -64,6 +68,8 @@ func (p prober) waitForTakenKey(endless bool, t *history.Traits) (w futileWait) 
 		case e.Client != refusal.Client:
 		case e.Kind == history.Rested:
 			w.rests++
+		case e.Kind == history.Waiting:
+			w.took = time.Duration(refusal.At - e.At)
 		case e.Kind == history.Refused, e.Kind == history.Command && !history.Housekeeping(e.Detail):
 			w.pause, latest = max(w.pause, time.Duration(e.At-latest)), e.At
 		}
