@@ -60,12 +60,24 @@ func (in *interpreter) start() error {
 	if err != nil {
 		return err
 	}
-	if cmd.ExtraFiles = []*os.File{far}; in.log != nil {
+	cmd.ExtraFiles = []*os.File{far}
+	if !in.language.forks {
+		answers, err := near.separateAnswers()
+		if err != nil {
+			near.close()
+			return errors.Join(err, far.Close())
+		}
+		cmd.ExtraFiles = append(cmd.ExtraFiles, answers)
+	}
+	if in.log != nil {
 		cmd.Stdout, cmd.Stderr = in.log, in.log
 		leadGroup(cmd) // any other is in the group of a child of simrun, and ends with that
 	}
 	offline, err := startOffline(cmd)
-	if _ = far.Close(); err != nil {
+	for _, file := range cmd.ExtraFiles {
+		_ = file.Close()
+	}
+	if err != nil {
 		near.close()
 		return err
 	}

@@ -23,6 +23,16 @@ type socket struct {
 	fd     descriptor
 	lines  *bufio.Reader
 	closed bool
+	back   *socket // carries the answers, if it is not nil
+}
+
+// separateAnswers gives the answers a connection of their own, and returns its far end. On a single one, each read
+// also wakes the peer that waits for its next line, which doubles the cost of a step.
+func (s *socket) separateAnswers() (far *os.File, err error) {
+	if s.back, far, err = socketPair(); err == nil {
+		s.lines = s.back.lines
+	}
+	return far, err
 }
 
 // exchange sends a line, with a file if it is not nil, and returns the line that answers it.
@@ -48,6 +58,9 @@ func (s *socket) close() {
 	if !s.closed {
 		s.closed = true
 		s.fd.close()
+	}
+	if s.back != nil {
+		s.back.close()
 	}
 }
 

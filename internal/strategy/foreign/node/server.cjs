@@ -13,7 +13,7 @@ const { Process, state, misused } = require("./process.cjs");
 
 /** @typedef {import("./process.cjs").Message} Message */
 
-const CONTROL = 3;
+const [STEPS, ANSWERS] = [3, 4];
 const realExit = process.exit;
 
 const buffer = Buffer.alloc(1 << 16);
@@ -23,7 +23,7 @@ let received = "";
 function receive() {
   while (!received.includes("\n")) {
     try {
-      received += buffer.toString("latin1", 0, fs.readSync(CONTROL, buffer) || realExit(0));
+      received += buffer.toString("latin1", 0, fs.readSync(STEPS, buffer) || realExit(0));
     } catch (error) {
       if (/** @type {NodeJS.ErrnoException} */ (error).code !== "EINTR") realExit(0);
     }
@@ -36,7 +36,7 @@ function receive() {
 /** @param {string} line */
 function send(line) {
   try {
-    fs.writeFileSync(CONTROL, `${line}\n`);
+    fs.writeFileSync(ANSWERS, `${line}\n`);
   } catch {
     realExit(0); // simrun has ended
   }

@@ -14,8 +14,9 @@ const { fileURLToPath, pathToFileURL } = require("node:url");
 function cached(compute) {
   const known = new Map();
   return (key) => {
-    if (!known.has(key)) known.set(key, compute(key));
-    return known.get(key);
+    let value = known.get(key);
+    if (value === undefined && !known.has(key)) known.set(key, (value = compute(key)));
+    return value;
   };
 }
 

@@ -17,7 +17,7 @@ function watch(require) {
   /** @param {string} stack */
   const report = (stack) => {
     try {
-      writeSync(3, `${JSON.stringify({ out: [{ do: "unknown", error: "a loop that never waits is not simulated", stack }] })}\n`);
+      writeSync(4, `${JSON.stringify({ out: [{ do: "unknown", error: "a loop that never waits is not simulated", stack }] })}\n`);
     } finally {
       process.kill(process.pid, "SIGKILL");
     }
