@@ -24,6 +24,7 @@ GUARDED_EVENTS = CHILD_EVENTS | COPY_EVENTS | SOCKET_EVENTS | LOOKUP_EVENTS
 PROBING_MODULES = {"platform", "ctypes.util", "uuid"}
 
 STALL_SECONDS = 3
+LOADING_IDLE_SECONDS = 60  # a child process may be at work
 
 _sleep, _cpu_time = time.sleep, time.process_time
 offline = False  # the system keeps child processes from the network
@@ -46,21 +47,23 @@ def audit(event: str, args: tuple[object, ...]) -> None:
 
 
 def watch() -> NoReturn:
-    """Ends the process if a step takes too long. Loading may take any time."""
+    """Ends the process if a step takes too long. Loading may compute for any time."""
     steps, idle, began = 0, 0, 0.0
     while True:
         before = _cpu_time()
         _sleep(1)
         task = scheduler.current
-        if steps != link.steps or not link.running or link.is_loading(task and task.frame()):
+        if steps != link.steps or not link.running:
             steps, idle, began = link.steps, 0, _cpu_time()
             continue
         # A step that only lacks a core still gets some time on it.
         idle = idle + 1 if _cpu_time() - before < 0.001 else 0
-        stack = task.stack() if task else ""
+        stack, loads = task.stack() if task else "", link.is_loading(task and task.frame())
+        if loads:
+            began = _cpu_time()
         if _cpu_time() - began > STALL_SECONDS:
             link.unsupported("a loop that never waits", stack)
-        if idle >= STALL_SECONDS:
+        if idle >= (LOADING_IDLE_SECONDS if loads else STALL_SECONDS):
             link.unsupported("a wait in native code", stack)
 
 

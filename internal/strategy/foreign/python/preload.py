@@ -15,16 +15,18 @@ import importlib.util
 import itertools
 import json
 import os
+import signal
 import sys
+import time
 import types
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple, NoReturn, TextIO
 
-from . import frames, link, templates
+from . import frames, link, scheduler, templates
 
 ATTEMPTS = 5
 
-_fork, _exit = os.fork, os._exit
+_fork, _exit, _kill, _sleep = os.fork, os._exit, os.kill, time.sleep
 
 
 class Individual(BaseException):
@@ -109,6 +111,7 @@ def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
         individual.update(_importing())
 
     def finish() -> NoReturn:
+        templates.watch_simrun()
         note_act()
         individual.update(name for name in imports if name in sys.modules and frames.is_project(_file_of(sys.modules[name])))
         while dependents := {name for name, needed in needs.items() if needed & individual} - individual:
@@ -118,6 +121,9 @@ def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
                 report("absent", name, None)
             elif name not in individual:
                 report("library", name, setting)
+        for origin, run in list(scheduler.import_threads.items()):
+            if _blocks(run):
+                report("thread", origin, None)
         _exit(0)
 
     seconds_in_lock = itertools.count(1)
@@ -132,6 +138,22 @@ def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
         with contextlib.suppress(BaseException):  # each process meets the same error, and reports it
             rehearse()
         finish()
+
+
+def _blocks(run: Callable[[], object]) -> bool:
+    """Reports whether a thread waits in native code before it ends or waits in the simulation."""
+    patience, busy, tick = 2, 0.1, 0.01  # seconds
+    if not (pid := _fork()):
+        link.before_dependence = lambda: _exit(0)
+        with contextlib.suppress(BaseException):
+            run()
+        _exit(0)
+    for _ in range(int(patience / tick)):
+        if os.waitpid(pid, os.WNOHANG)[0]:
+            return False
+        _sleep(tick)
+    _kill(pid, signal.SIGKILL)
+    return os.wait4(pid, 0)[2].ru_utime < busy
 
 
 def _file_of(module: types.ModuleType) -> str:
@@ -195,6 +217,7 @@ def preload(rehearse: Callable[[], None]) -> None:
     """Returns in a process that has imported the shared libraries. That may be a fork."""
     _remember_versions()
     surveyed = _in_fork(functools.partial(_survey, rehearse)) or []
+    scheduler.blocked_threads.update(name for kind, name, _ in surveyed if kind == "thread")
     absent = {name for kind, name, _ in surveyed if kind == "absent"}
     libraries = {name: Setting(*setting) for kind, name, setting in surveyed if kind == "library"}
     for _ in range(ATTEMPTS):

@@ -47,7 +47,10 @@ _finished: collections.deque[Task] = collections.deque()
 _MAX_FINISHED = 256
 # A fork has only one thread, so those of a template start in each fork.
 _postponed: list[Callable[[], None]] = []
-_imports_have_threads = False
+# The threads that imports have started, by the line that started them.
+import_threads: dict[str, Callable[[], object]] = {}
+# Those that wait in native code, as for a download. They never run, because they would stop all others.
+blocked_threads: set[str] = set()
 
 
 def wait(ready: Callable[[], object], seconds: float | None = None) -> bool:
@@ -69,7 +72,7 @@ def wait(ready: Callable[[], object], seconds: float | None = None) -> bool:
 def sleep(seconds: float) -> None:
     if seconds < 0:
         raise ValueError("sleep length must be non-negative")
-    if not _imports_have_threads and frames.is_importing(sys._getframe()):
+    if not import_threads and frames.is_importing(sys._getframe()):
         clock.skip(seconds)
     else:
         wait(bool, max(seconds, 1e-6))
@@ -77,11 +80,14 @@ def sleep(seconds: float) -> None:
 
 def spawn(run: Callable[[], object]) -> Task:
     """Starts a thread. It belongs to the same call as its creator, and runs once that waits."""
-    global _imports_have_threads
-    _imports_have_threads |= frames.is_importing(sys._getframe())
-    task, context = Task(), contextvars.Context()
+    task, context, place = Task(), contextvars.Context(), frames.here()
+    if frames.is_importing(sys._getframe()):
+        origin = "\n".join(place.splitlines()[:2])
+        if origin in blocked_threads:
+            return task
+        import_threads[origin] = run
     context.run(link.call.set, link.call.get())
-    context.run(link.started_at.set, frames.here() or link.started_at.get())
+    context.run(link.started_at.set, place or link.started_at.get())
     waiting.append(task)
 
     def start_thread() -> None:

@@ -53,6 +53,13 @@ while time.monotonic() < end: pass
 	simrun(t, pythonProject(t, "def before(): import library"+freshToken+tryLock, library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
 }
 
+func TestAnImportsThreadMayWaitInNativeCode(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	const library = "import _thread, threading\nraw = _thread.allocate_lock()\nraw.acquire()\nthreading.Thread(target=raw.acquire).start()\n"
+	simrun(t, pythonProject(t, "import library\ndef before(): pass"+freshToken+tryLock, library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+}
+
 func TestWhatCannotAffectAPythonLockIsAllowed(t *testing.T) {
 	t.Parallel()
 	const before = `import contextlib, fcntl, select, socket, subprocess, threading, urllib.request
