@@ -38,10 +38,11 @@ function describe(error) {
  * @returns {never}
  */
 function exit(how) {
-  // An application that rejects its settings exits at its start, which says nothing about its lock.
+  // An application that rejects its settings or cannot connect exits at its start, which says nothing about its lock.
   if (!state.current.hasUsedLock) {
     const said = stripVTControlCharacters(state.current.complaint).replace(/\n\s+at .*/g, "").replace(/\s+/g, " ").trim().slice(0, MAX_COMPLAINT);
-    misused(`${how} before it used the lock${said && `, after it printed "${said}"`}; let the adapter give the project the settings that it needs`);
+    const advice = state.current.hasLostConnection ? "; a connection had failed" : "; let the adapter give the project the settings that it needs";
+    misused(`${how} before it used the lock${said && `, after it printed "${said}"`}${advice}`);
   }
   state.current.finish("died", how);
   throw new Error(how);
@@ -85,7 +86,7 @@ function discardOutput() {
   for (const stream of [process.stdout, process.stderr]) {
     stream.write = (/** @type {unknown} */ chunk, /** @type {unknown[]} */ ...rest) => {
       const [text, done] = [stream === process.stderr ? String(chunk) : "", rest.at(-1)];
-      if (/^\s*\S/.test(text) && !/^\s+at /.test(text)) state.current.complaint = text;
+      if (/\w/.test(text) && !/^\s+at /.test(text)) state.current.complaint = text;
       if (typeof done === "function") process.nextTick(done);
       return true;
     };

@@ -68,6 +68,7 @@ class SimulatedSocket extends Duplex {
         // A connection outlives the call that opened it, so a subscriber's listener is no part of that call.
         state.call.run(0, () => this.push(Buffer.from(message.bytes, "base64")));
       } else if (message.error) {
+        this.#process.hasLostConnection = true;
         const syscall = this.connecting ? "connect" : "read";
         this.destroy(Object.assign(new Error(`${syscall} ${message.error}`), { code: message.error, syscall }));
       } else {

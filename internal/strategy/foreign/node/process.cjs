@@ -19,6 +19,7 @@ class Process {
   isOutside = false; // it stands for the shim, which runs compilers and loads shared modules
   complaint = ""; // what it last wrote to standard error
   hasUsedLock = false;
+  hasLostConnection = false;
   ended = false;
 
   pid = 1;

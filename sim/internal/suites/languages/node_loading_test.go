@@ -88,7 +88,8 @@ func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
 		{"lock.cjs", `exports.makeLock = () => ({ tryAcquire() {}, release() {} });`, "returned no value"},
 		{"lock.cjs", nodeLockAfter(`require("child_process").execSync("true")`), "lock.cjs:3: Error: spawn true EPERM"},
 		{"lock.cjs", nodeLockAfter(`new (require("worker_threads").Worker)(__filename)`), "lock.cjs:3: a worker thread"},
-		{"lock.cjs", nodeLockAfter("") + `console.error(new RangeError("no SECRET")); process.exit(1);`, "RangeError: no SECRET"},
+		{"lock.cjs", nodeLockAfter("") + `console.error(new RangeError("no SECRET")); console.error("====="); process.exit(1);`, "RangeError: no SECRET"},
+		{"lock.cjs", nodeLockAfter("") + `exports.makeLock = () => new Promise(() => require("net").connect(5432).on("error", () => process.exit(1)));`, "a connection had failed"},
 		{"lock.mjs", "// line 1\nimport 'missing-package';\n", "lock.mjs:2: "},
 	} {
 		t.Run(c.want, func(t *testing.T) {
