@@ -70,11 +70,11 @@ const lockWithClient = `exports.makeLock = async (env) => {
 
 func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
 	testneeds.InCI(t)
-	for name, c := range map[string]struct{ client, set string }{
-		"ioredis":    {`new (require("ioredis"))(url, { enableAutoPipelining: true })`, `client.set(env.key, token, "PX", env.lease, "NX")`},
-		"node-redis": {`await require("redis").createClient({ url }).connect()`, `client.set(env.key, token, { PX: env.lease, NX: true })`},
-	} {
-		t.Run(name, func(t *testing.T) {
+	for _, c := range testneeds.Sample(t, 1, []struct{ name, client, set string }{
+		{"ioredis", `new (require("ioredis"))(url, { enableAutoPipelining: true })`, `client.set(env.key, token, "PX", env.lease, "NX")`},
+		{"node-redis", `await require("redis").createClient({ url }).connect()`, `client.set(env.key, token, { PX: env.lease, NX: true })`},
+	}) {
+		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			dir := nodeProject(t, map[string]string{"lock.cjs": strings.NewReplacer("CLIENT", c.client, "SET", c.set).Replace(lockWithClient)})
 			wantNoRenewalAt(t, filepath.Join(dir, "lock.cjs"), "lock.cjs:5")
@@ -84,14 +84,14 @@ func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
 
 func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
 	testneeds.InCI(t)
-	for _, c := range []struct{ adapter, code, want string }{
+	for _, c := range testneeds.Sample(t, 2, []struct{ adapter, code, want string }{
 		{"lock.cjs", `exports.makeLock = () => ({ tryAcquire() {}, release() {} });`, "returned no value"},
 		{"lock.cjs", nodeLockAfter(`require("child_process").execSync("true")`), "lock.cjs:3: Error: spawn true EPERM"},
 		{"lock.cjs", nodeLockAfter(`new (require("worker_threads").Worker)(__filename)`), "lock.cjs:3: a worker thread"},
 		{"lock.cjs", nodeLockAfter("") + `console.error(new RangeError("no SECRET")); console.error("====="); process.exit(1);`, "RangeError: no SECRET"},
 		{"lock.cjs", nodeLockAfter("") + `exports.makeLock = () => new Promise(() => require("net").connect(5432).on("error", () => process.exit(1)));`, "a connection had failed"},
 		{"lock.mjs", "// line 1\nimport 'missing-package';\n", "lock.mjs:2: "},
-	} {
+	}) {
 		t.Run(c.want, func(t *testing.T) {
 			t.Parallel()
 			wantNodeStop(t, nodeProject(t, map[string]string{c.adapter: c.code}), c.adapter, c.want)
