@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"sync/atomic"
 
+	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -140,6 +141,11 @@ func (in *interpreter) newProcess(id identity) (*link, error) {
 		if err := l.fork(id); err != nil {
 			return nil, err
 		}
+	}
+	if l.pid > 0 {
+		proc.Accompany(l.pid)
+	} else {
+		proc.Accompany(in.cmd.Process.Pid)
 	}
 	in.open++
 	return l, nil

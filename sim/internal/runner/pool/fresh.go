@@ -74,6 +74,7 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 		return nil, err
 	}
 	o.Count = 1
+	p.pin(c, o)
 	c.send(o)
 	got, err := c.outcome(ctx, o)
 	if err != nil || got.Dead || !builtin {

@@ -90,7 +90,7 @@ func (p *Pool) decide(ctx context.Context, o Order, first *Outcome) (*Outcome, e
 	}
 	blamedAtOne := func() ([]string, error) {
 		return p.lock(o.Strategy).firstSeed(o).blamed(func() (*Outcome, error) {
-			one := Order{Scenario: o.Scenario, Strategy: o.Strategy, First: 1, Count: 1, Optional: o.Optional, Traits: o.Traits}
+			one := Order{Scenario: o.Scenario, Strategy: o.Strategy, First: 1, Count: 1, Optional: o.Optional, Traits: o.Traits, core: o.core}
 			got, err := play(one)
 			if err != nil {
 				return nil, err

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
@@ -33,7 +35,7 @@ type Options struct {
 // as several runs. It is safe for concurrent use: calls beyond Options.Procs wait their turn.
 type Pool struct {
 	opt   Options
-	busy  chan struct{} // holds a token for each running order
+	cores chan int // a running order takes a number, from 0 to Procs-1
 	mu    sync.Mutex
 	idle  []*process
 	locks map[string]*lockState // by strategy
@@ -48,7 +50,11 @@ func New(o Options) *Pool {
 	if o.Start == nil {
 		o.Start = thisProgram
 	}
-	return &Pool{opt: o, busy: make(chan struct{}, o.Procs), locks: map[string]*lockState{}}
+	p := &Pool{opt: o, cores: make(chan int, o.Procs), locks: map[string]*lockState{}}
+	for n := range o.Procs {
+		p.cores <- n
+	}
+	return p
 }
 
 // Procs returns the number of orders that can run at once.
@@ -71,8 +77,8 @@ func (p *Pool) Close() {
 // never a fault of the lock.
 func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) (err error) {
 	select {
-	case p.busy <- struct{}{}:
-		defer func() { <-p.busy }()
+	case o.core = <-p.cores:
+		defer func(core int) { p.cores <- core }(o.core)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -104,6 +110,7 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 			if c, err = p.take(ctx, lock.stateful.Load()); err != nil {
 				return err
 			}
+			p.pin(c, o)
 			c.send(o)
 		}
 		used := c.seeds > 0
@@ -141,6 +148,14 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 		p.mu.Unlock()
 	}
 	return nil
+}
+
+// pin keeps a child on its order's core if it takes turns with an interpreter, which follows it there. A turn
+// costs several times as much across two cores. A pool that leaves cores free may not be alone on the machine.
+func (p *Pool) pin(c *process, o Order) {
+	if history.LanguageOf(o.Strategy) != "" && p.opt.Procs == runtime.NumCPU() {
+		proc.Pin(c.child.Pid(), o.core)
+	}
 }
 
 // take returns an idle child, or starts one. A fresh child has played no run.

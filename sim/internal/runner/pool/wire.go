@@ -41,6 +41,8 @@ type Order struct {
 
 	// Pace, if set, is called about once a second during a long run.
 	Pace func(seed uint64, sections int, took time.Duration) `json:"-"`
+
+	core int // see [Pool.pin]
 }
 
 // Definition is a scenario in the form that children and shards read.
