@@ -70,7 +70,7 @@ const lockWithClient = `exports.makeLock = async (env) => {
 
 func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
 	testneeds.InCI(t)
-	for _, c := range testneeds.Sample(t, 1, []struct{ name, client, set string }{
+	for _, c := range testneeds.Sample(t, 2, []struct{ name, client, set string }{
 		{"ioredis", `new (require("ioredis"))(url, { enableAutoPipelining: true })`, `client.set(env.key, token, "PX", env.lease, "NX")`},
 		{"node-redis", `await require("redis").createClient({ url }).connect()`, `client.set(env.key, token, { PX: env.lease, NX: true })`},
 	}) {
@@ -84,7 +84,7 @@ func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
 
 func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
 	testneeds.InCI(t)
-	for _, c := range testneeds.Sample(t, 2, []struct{ adapter, code, want string }{
+	for _, c := range testneeds.Sample(t, 3, []struct{ adapter, code, want string }{
 		{"lock.cjs", `exports.makeLock = () => ({ tryAcquire() {}, release() {} });`, "returned no value"},
 		{"lock.cjs", nodeLockAfter(`require("child_process").execSync("true")`), "lock.cjs:3: Error: spawn true EPERM"},
 		{"lock.cjs", nodeLockAfter(`new (require("worker_threads").Worker)(__filename)`), "lock.cjs:3: a worker thread"},
