@@ -4,20 +4,14 @@ const { state } = require("./process.cjs");
 
 /** @typedef {InstanceType<typeof import("./process.cjs").Process>} Process */
 
-const realTime = process.hrtime.bigint;
-
 /** @type {(stretch: number) => void} tells the watchdog which stretch of the lock's code runs, or 0 */
 let watch = () => {};
 let stretches = 0;
 /** @type {Process | undefined} the process that is taking a step */
 let stepping;
-/** @type {{process: Process, since: bigint} | undefined} */
-let stopwatch;
 
 function update() {
-  if (stopwatch) stopwatch.process.loadingTime += Number(realTime() - stopwatch.since);
-  stopwatch = stepping?.loads ? { process: stepping, since: realTime() } : undefined;
-  watch(stepping && !stopwatch ? ++stretches : 0);
+  watch(stepping && !stepping.loads ? ++stretches : 0);
 }
 
 /** @param {Process} [process] begins a step; without one, the step has ended */
@@ -61,16 +55,8 @@ const until = (load) => {
   return load().finally(end);
 };
 
-/** Returns the real nanoseconds that the process has spent on loading since the last call. */
-function takeTime() {
-  const p = state.current;
-  const time = p.loadingTime;
-  p.loadingTime = 0;
-  return time;
-}
-
 function install() {
   watch = require("./watchdog.cjs").start();
 }
 
-module.exports = { step, now, until, takeTime, install };
+module.exports = { step, now, until, install };

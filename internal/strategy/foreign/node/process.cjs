@@ -15,7 +15,6 @@ class Process {
   readings = 0; // of the clocks, in this step
   loadedModule = false; // in this step
   loads = 0; // how many imports and calls of makeLock are running
-  loadingTime = 0; // in real nanoseconds, since its last answer to a call
   isOutside = false; // it stands for the shim, which runs compilers and loads shared modules
   complaint = ""; // what it last wrote to standard error
   hasUsedLock = false;

@@ -86,7 +86,7 @@ function deliver(adapter, message) {
     const outcome = state.call.run(call, () => perform(adapter, message)).catch(failure);
     outcome.then((fields) => {
       p.waits.delete(call);
-      p.emit({ do: "return", id, call, loading: loading.takeTime(), ...fields });
+      p.emit({ do: "return", id, call, ...fields });
     });
   } else {
     p.sockets.get(id)?.receive(message);

@@ -129,7 +129,7 @@ def rehearse(path: str) -> None:
         link.building += 1
         lock = await resolve(make_lock(Env(lambda: sample)))
         link.building -= 1
-        find = lock.get if isinstance(lock, dict) else lambda name: getattr(lock, name, None)
+        find: Callable[[str], Any] = lock.get if isinstance(lock, dict) else lambda name: getattr(lock, name, None)
         if find("hold"):
             manager = await resolve(find("hold")(timeout=1))
             await resolve((getattr(manager, "__aenter__", None) or manager.__enter__)())

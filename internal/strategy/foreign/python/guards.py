@@ -58,7 +58,7 @@ def watch() -> NoReturn:
             continue
         # A step that only lacks a core still gets some time on it.
         idle = idle + 1 if _cpu_time() - before < 0.001 else 0
-        stack, loads = task.stack() if task else "", link.is_loading(task and task.frame())
+        stack, loads = task.stack() if task else "", link.is_loading(task.frame() if task else None)
         if loads:
             began = _cpu_time()
         if _cpu_time() - began > STALL_SECONDS:

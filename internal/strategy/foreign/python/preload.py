@@ -132,7 +132,7 @@ def _survey(rehearse: Callable[[], None], report: Callable[..., None]) -> bool:
         if not link.is_loading(sys._getframe()) and next(seconds_in_lock) > 1:
             finish()
 
-    builtins.__import__ = note_dependency  # type: ignore[assignment]
+    builtins.__import__ = note_dependency
     templates.watch_simrun(leave_stalled_lock)
     with _watching(note_import, note_act, finish):
         with contextlib.suppress(BaseException):  # each process meets the same error, and reports it

@@ -62,7 +62,11 @@ func TestAnImportsThreadMayWaitInNativeCode(t *testing.T) {
 
 func TestWhatCannotAffectAPythonLockIsAllowed(t *testing.T) {
 	t.Parallel()
-	const before = `import contextlib, fcntl, select, socket, subprocess, threading, urllib.request
+	const before = `import contextlib, fcntl, select, socket, subprocess, threading, urllib.request, redis
+queue = redis.Redis("255.255.255.255")
+queue.eval("redis.call('HSET', 'queue:meta', 'version', 1)", 0), queue.set("queue:id", 1)
+events = queue.pubsub()
+events.subscribe("queue:events"), events.psubscribe("queue:*")
 def before():
     with contextlib.suppress(OSError): urllib.request.urlopen("http://metrics.invalid/")
     with contextlib.suppress(OSError): subprocess.run(["true"])

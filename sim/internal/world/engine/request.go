@@ -21,6 +21,7 @@ type Request struct {
 	args     []string
 	token    string // among args; "" if none is known
 	answered bool
+	uncalled bool // no call into the lock has started the code that sent it
 }
 
 // question identifies a request. Its copies on one server are equal.
@@ -36,6 +37,9 @@ func (q *Request) Sender(process string) string {
 	}
 	return cmp.Or(q.origin.Thread, process)
 }
+
+// IsUncalled reports whether code sent the request that no call into the lock has started. q may be nil.
+func (q *Request) IsUncalled() bool { return q != nil && q.uncalled }
 
 // step returns the event that began the acquire or release which the call's next request belongs to, or
 // nil. A release goes on in the background. c may be nil.
@@ -85,7 +89,7 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 	defer r.mu.Unlock()
 	c := r.calls[currentLabel()]
 	if c == nil {
-		q.origin.Site = r.here()
+		q.origin.Site, q.uncalled = r.here(), true
 		return q
 	}
 	if q.step = c.step(); q.step != nil && !r.closed {

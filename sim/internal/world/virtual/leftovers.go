@@ -162,13 +162,15 @@ const poolsOfLock = 4
 func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 	m := s.mini.Mini
 	for _, c := range slices.Sorted(slices.Values(m.PubSubChannels("*"))) {
-		left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
+		if !has(&s.loaded.channels, c) {
+			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
+		}
 	}
-	if n := m.PubSubNumPat(); n > 0 {
+	if n := m.PubSubNumPat(); n > 0 && isEmpty(&s.loaded.patterns) {
 		left = append(left, history.NewResidue(history.LeftSubscription, fmt.Sprintf("%d pattern subscriptions are still there", n)))
 	}
 	for _, k := range m.Keys() {
-		if m.TTL(k) != 0 || slices.Contains(keeps, k) {
+		if m.TTL(k) != 0 || slices.Contains(keeps, k) || has(&s.loaded.keys, k) {
 			continue
 		}
 		e := history.NewResidue(history.LeftKey, "key "+k+" is left without expiry")

@@ -31,6 +31,7 @@ type process struct {
 	drivers   []*driver // one for each thread, and then for each neighbour
 
 	interpreted bool // its lock is in Python or Node
+	began       time.Time
 
 	running context.Context // ends with a crash, or when the world is taken down
 	end     context.CancelFunc
@@ -47,7 +48,7 @@ func (p *process) crash() {
 
 // addProcess adds a process whose threads have no locks yet.
 func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
-	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, clock: new(wallClock)}
+	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, clock: new(wallClock), began: time.Now()}
 	p.interpreted = history.LanguageOf(w.Strategy.Name) != ""
 	p.running, p.end = context.WithCancel(context.Background())
 	var clients []*redis.Client

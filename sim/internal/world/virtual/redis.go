@@ -39,7 +39,8 @@ type redisServer struct {
 	replies   engine.Replies
 	queues    queues
 	obstacles obstacles
-	writers   sync.Map     // by key beside the lock's: the Seq of the first command that wrote it
+	writers   sync.Map // by key beside the lock's: the Seq of the first command that wrote it
+	loaded    loaded
 	survey    bool         // record the calls of scripts
 	sawTime   atomic.Bool  // in a survey, a command has carried the time
 	down      atomic.Bool  // refuses connections
@@ -178,6 +179,7 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	if c.current = c.traffic.arrive(); c.isCut() {
 		return
 	}
+	c.srv.loaded.hear(c, name, args)
 	watched := !to.AtOldPrimary() // the observers see only the new primary's keys
 	if watched {
 		c.srv.tries(name, args)
@@ -224,7 +226,7 @@ func (s *redisServer) tries(name string, args []string) {
 		if name == "rpush" || name == "lpush" || name == "zadd" {
 			s.queues.watch(args[0])
 		}
-		if s.links() {
+		if s.loaded.keepKey(args[0]); s.links() {
 			s.writers.LoadOrStore(args[0], s.recorder.LatestCommand())
 		}
 	}
