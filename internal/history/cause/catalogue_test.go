@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
 
@@ -24,8 +25,8 @@ func TestRecorded(t *testing.T) {
 			t.Errorf(format, a, b)
 		}
 	}
-	cause.OnQuestion(t, func(question any) {
-		matches := matching(catalogue, question)
+	cause.OnQuestion(t, func(q question.Question) {
+		matches := matching(catalogue, q)
 		for i, a := range matches {
 			for _, b := range matches[i+1:] {
 				if !a.Beats(b) && !b.Beats(a) {
@@ -36,9 +37,9 @@ func TestRecorded(t *testing.T) {
 		if len(matches) < 2 {
 			return
 		}
-		want := cause.Answer(catalogue, question)
+		want := cause.Answer(catalogue, q)
 		for _, other := range shuffled {
-			if got := cause.Answer(other, question); got != want {
+			if got := cause.Answer(other, q); got != want {
 				report("in another order, the answer %s becomes %s", want, got)
 			}
 		}
@@ -46,9 +47,9 @@ func TestRecorded(t *testing.T) {
 	judgeAll(t)
 }
 
-func matching(catalogue []*cause.Entry, question any) []*cause.Entry {
+func matching(catalogue []*cause.Entry, q question.Question) []*cause.Entry {
 	return slices.DeleteFunc(slices.Clone(catalogue), func(e *cause.Entry) bool {
-		return !slices.ContainsFunc(e.Rules, func(r rule.Rule) bool { return r.Match(question) != nil })
+		return !slices.ContainsFunc(e.Rules, func(r rule.Rule) bool { return r.Match(q) != nil })
 	})
 }
 
@@ -67,11 +68,11 @@ func TestRelationsNameEntriesWithACommonQuestion(t *testing.T) {
 }
 
 func TestADefectWinsAgainstALimitUnlessOneSaysOtherwise(t *testing.T) {
-	matchesAll := []rule.Rule{{About: reflect.TypeFor[string](), Match: func(any) *rule.Clue { return &rule.Clue{} }}}
+	matchesAll := []rule.Rule{{About: reflect.TypeFor[*question.Misbehaviour](), Match: func(question.Question) *rule.Clue { return &rule.Clue{} }}}
 	for want, overrides := range map[string][]string{"no-renewal?": nil, "cap?": {"no-renewal"}} {
 		limit := &cause.Entry{Name: "cap", Kind: cause.Limit, Rules: matchesAll, Overrides: overrides}
 		defect := &cause.Entry{Name: "no-renewal", Kind: cause.Defect, Rules: matchesAll}
-		if got := cause.Answer([]*cause.Entry{limit, defect}, "a question"); got != want {
+		if got := cause.Answer([]*cause.Entry{limit, defect}, &question.Misbehaviour{}); got != want {
 			t.Errorf("if the limit overrides %q, the answer is %s, want %s", overrides, got, want)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 
 // answer returns the entry that matches the question and that no other match beats, and the event whose line is
 // to blame. That event may be nil. If a limit and a defect match and declare no relation, the defect wins.
-func answer(catalogue []*Entry, q any) (check.Attribution, *attempt.Event) {
+func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attempt.Event) {
 	fallback := noAnswer
 	for i, entry := range catalogue {
 		for _, r := range entry.Rules {
@@ -38,12 +38,12 @@ func answer(catalogue []*Entry, q any) (check.Attribution, *attempt.Event) {
 				if found.Refined {
 					why.Suspected = cmp.Or(why.Suspected, defectAmong(catalogue[i+1:], q))
 				}
-				return why, cmp.Or(found.Culprit, question.Culprit(q))
+				return why, cmp.Or(found.Culprit, q.Culprit())
 			case fallback.Suspected == "":
 				fallback.Suspected, fallback.Events = entry.Name, numbers(found.Events)
 			}
 			if found.Doubt == rule.Undecided {
-				return fallback, question.Culprit(q)
+				return fallback, q.Culprit()
 			}
 		}
 	}
@@ -53,12 +53,12 @@ func answer(catalogue []*Entry, q any) (check.Attribution, *attempt.Event) {
 		why.NoRepair = broken.Unguarded() == nil
 		return why, found.Culprit
 	}
-	return fallback, question.Culprit(q)
+	return fallback, q.Culprit()
 }
 
 // defectBeside returns a defect that answers the question, and that the limit e does not beat. It returns nil if
 // there is none, or if e is no limit.
-func defectBeside(e *Entry, later []*Entry, q any) (*check.Attribution, *attempt.Event) {
+func defectBeside(e *Entry, later []*Entry, q question.Question) (*check.Attribution, *attempt.Event) {
 	if e.Kind != Limit {
 		return nil, nil
 	}
@@ -77,7 +77,7 @@ func defectBeside(e *Entry, later []*Entry, q any) (*check.Attribution, *attempt
 }
 
 // defectAmong returns the defect with which some entries answer a question, or "".
-func defectAmong(entries []*Entry, q any) string {
+func defectAmong(entries []*Entry, q question.Question) string {
 	if why, _ := answer(entries, q); KindOf(why.Name) == Defect {
 		return why.Name
 	}

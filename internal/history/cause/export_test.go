@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
 
@@ -35,14 +36,16 @@ func LimitRules() map[string]LimitRule {
 }
 
 // Remove makes the rule match nothing.
-func (r LimitRule) Remove(t *testing.T) { r.replace(t, func(any) *rule.Clue { return nil }) }
+func (r LimitRule) Remove(t *testing.T) {
+	r.replace(t, func(question.Question) *rule.Clue { return nil })
+}
 
 // Widen makes the rule match each question of its type.
 func (r LimitRule) Widen(t *testing.T) {
-	r.replace(t, func(question any) *rule.Clue { return rule.When(reflect.TypeOf(question).Elem() == r.About, "widened") })
+	r.replace(t, func(q question.Question) *rule.Clue { return rule.When(reflect.TypeOf(q).Elem() == r.About, "widened") })
 }
 
-func (r LimitRule) replace(t *testing.T, match func(any) *rule.Clue) {
+func (r LimitRule) replace(t *testing.T, match func(question.Question) *rule.Clue) {
 	original := r.Match
 	r.Match = match
 	t.Cleanup(func() { r.Match = original })
@@ -56,16 +59,16 @@ func Shuffled(seed uint64) []*Entry {
 }
 
 // Answer returns the name of a question's cause in the given catalogue, and of the defect that it suspects.
-func Answer(catalogue []*Entry, question any) string {
-	why, _ := answer(catalogue, question)
+func Answer(catalogue []*Entry, q question.Question) string {
+	why, _ := answer(catalogue, q)
 	return why.Name + "?" + why.Suspected
 }
 
 // OnQuestion calls f with each question that any judge asks until the test ends.
-func OnQuestion(t *testing.T, f func(question any)) {
+func OnQuestion(t *testing.T, f func(q question.Question)) {
 	original := Catalogue
-	spy := &Entry{Rules: []rule.Rule{{Match: func(question any) *rule.Clue {
-		f(question)
+	spy := &Entry{Rules: []rule.Rule{{Match: func(q question.Question) *rule.Clue {
+		f(q)
 		return nil
 	}}}}
 	Catalogue = append([]*Entry{spy}, original...)

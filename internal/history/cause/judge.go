@@ -192,7 +192,7 @@ func (j *Judge) examineAborts() {
 
 // OfFinding returns the defect behind a lock's misbehaviour as a program, if there is one.
 func OfFinding(f check.Finding) (check.Attribution, bool) {
-	found, _ := answer(Catalogue, &f)
+	found, _ := answer(Catalogue, &question.Misbehaviour{Finding: &f})
 	place := stack.PlaceIn(f.Stack)
 	found.Source, found.CalledFrom = place.Line, place.CalledFrom
 	return found, found.Name != noAnswer.Name

@@ -5,7 +5,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
-	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 var ignoresContext = rule.Entry{
@@ -20,7 +19,7 @@ var ignoresContext = rule.Entry{
 	Example:        rule.Example{Scenario: "two-keys"},
 	Overrides:      []string{"goroutine-leak", "subscription-leak"},
 	Rules: []rule.Rule{
-		rule.On(func(f *check.Finding) *rule.Clue {
+		rule.On(func(f *question.Misbehaviour) *rule.Clue {
 			hasContext := f.Call != history.InNew
 			return rule.When(f.Class == "blocked" && hasContext, "%s", f.Detail)
 		}),

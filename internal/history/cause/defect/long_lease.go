@@ -26,7 +26,9 @@ var longLease = rule.Entry{
 			return rule.When(life > o.LeaseTime(), "%s gave its key a life of %s, and the lease is %s%s",
 				o.Set.Client, text.Duration(time.Duration(life)), rule.Span(o.Header.Lease), declaration(o.Header, life)).See(o.Set)
 		}),
-		rule.On(func(f *check.Finding) *rule.Clue { return rule.When(f.Class == check.Undeclared, "%s", f.Detail) }),
+		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+			return rule.When(f.Class == check.Undeclared, "%s", f.Detail)
+		}),
 	},
 }
 

@@ -9,53 +9,81 @@ import (
 
 // This file finds the event at whose line a finding stands.
 
-// Culprit returns the event whose line is to blame, unless a rule knows better. It may be nil.
-func Culprit(question any) *attempt.Event {
-	switch q := question.(type) {
-	case *Breach:
-		if q.Left == history.LeftSubscription {
-			return q.Latest(q.At, attempt.IsSubscribe)
-		}
-		return q.ProofLog.Last(attempt.Is(history.Residue))
-	case *Removal:
-		return q.Effect
-	case *Renewal:
-		return q.Effect
-	case *StandingKey:
-		return q.Set
-	case *EarlyEnd:
-		return q.Set
-	case *Expiry:
-		return lastInquiry(q.Hold, q.Due)
-	case *Abort:
-		return lastInquiry(q.Hold, q.GaveUp.At)
-	case *Stay:
-		return cmp.Or(q.Warned, lastInquiry(q.Hold, q.Until))
-	case *Crowd:
-		return q.Locked
-	case *Admission:
-		return q.LastRequest(q.Acquired)
-	case *Assurance:
-		return q.LastRequest(q.Checked)
-	case *Receipt:
-		return q.LastRequest(q.Released)
-	case *Tokens:
-		return q.Newer.LastRequest(q.Newer.Acquired)
-	case *Orphan:
-		if q.AfterRelease() {
-			return ReleaseRequest(q.Attempt)
-		}
-		return q.Locked
-	case *Wait:
-		l := q.LogOf(q.Thread).Until(q.At - 1)
-		blocked := l.Last(attempt.Where("blocked acquire", func(e *attempt.Event) bool { return e.Site != nil }, history.Waiting))
-		if blocked != nil && attempt.At(blocked.Attempt.Refused) > q.From && q.Asleep() && !waitsInAdapter(blocked, l.Last(attempt.IsRequest)) {
-			return blocked
-		}
-		return l.Last(attempt.IsRequest)
+// Culprit is the request that left something behind.
+func (b *Breach) Culprit() *attempt.Event {
+	if b.Left == history.LeftSubscription {
+		return b.Latest(b.At, attempt.IsSubscribe)
 	}
-	return nil
+	return b.ProofLog.Last(attempt.Is(history.Residue))
 }
+
+// Culprit is the removal.
+func (m *Removal) Culprit() *attempt.Event { return m.Effect }
+
+// Culprit is the renewal.
+func (n *Renewal) Culprit() *attempt.Event { return n.Effect }
+
+// Culprit is what gave the key its life.
+func (o *StandingKey) Culprit() *attempt.Event { return o.Set }
+
+// Culprit is what gave the key its life.
+func (x *EarlyEnd) Culprit() *attempt.Event { return x.Set }
+
+// Culprit is the holder's last request within its lease.
+func (x *Expiry) Culprit() *attempt.Event { return lastInquiry(x.Hold, x.Due) }
+
+// Culprit is the holder's last request before it gave up.
+func (a *Abort) Culprit() *attempt.Event { return lastInquiry(a.Hold, a.GaveUp.At) }
+
+// Culprit is the request that showed the loss, or else the holder's last.
+func (s *Stay) Culprit() *attempt.Event { return cmp.Or(s.Warned, lastInquiry(s.Hold, s.Until)) }
+
+// Culprit is the grant of one permit too many.
+func (c *Crowd) Culprit() *attempt.Event { return c.Locked }
+
+// Culprit is the acquire's last request.
+func (a *Admission) Culprit() *attempt.Event { return a.LastRequest(a.Acquired) }
+
+// Culprit is the last request of the check.
+func (a *Assurance) Culprit() *attempt.Event { return a.LastRequest(a.Checked) }
+
+// Culprit is the release's last request.
+func (r *Receipt) Culprit() *attempt.Event { return r.LastRequest(r.Released) }
+
+// Culprit is the last request of the newer acquire.
+func (t *Tokens) Culprit() *attempt.Event { return t.Newer.LastRequest(t.Newer.Acquired) }
+
+// Culprit is the release that left the key, or else its creation.
+func (o *Orphan) Culprit() *attempt.Event {
+	if o.AfterRelease() {
+		return ReleaseRequest(o.Attempt)
+	}
+	return o.Locked
+}
+
+// Culprit is where a sleeping waiter was blocked, or else its last request.
+func (w *Wait) Culprit() *attempt.Event {
+	l := w.LogOf(w.Thread).Until(w.At - 1)
+	request := l.Last(attempt.IsRequest)
+	blocked := l.Last(attempt.Where("blocked acquire", func(e *attempt.Event) bool { return e.Site != nil }, history.Waiting))
+	wasBlocked := blocked != nil && attempt.At(blocked.Attempt.Refused) > w.From
+	if wasBlocked && w.Asleep() && !waitsInAdapter(blocked, request) {
+		return blocked
+	}
+	return request
+}
+
+// Culprit is nil, because the finding has a stack.
+func (*Misbehaviour) Culprit() *attempt.Event { return nil }
+
+// Culprit is nil, because only a rule knows it.
+func (*Rerun) Culprit() *attempt.Event { return nil }
+
+// Culprit is nil, because only a rule knows it.
+func (*BrokenRule) Culprit() *attempt.Event { return nil }
+
+// Culprit is nil, because the history does not show the old primary's key.
+func (*TwoPrimaries) Culprit() *attempt.Event { return nil }
 
 // waitsInAdapter reports whether an acquire was blocked in a test's code, while the lock sent its requests
 // from elsewhere, as an elector does. The request may be nil.

@@ -9,7 +9,7 @@ import (
 type Rerun struct{ First, Second *attempt.Hold }
 
 // aboutDoubleRun asks how the second run of a period got past the first one's claim.
-func (b *Breach) aboutDoubleRun() []any {
+func (b *Breach) aboutDoubleRun() []Question {
 	holds := b.holds(history.Entered)
 	if len(holds) < 2 {
 		return nil
@@ -17,13 +17,13 @@ func (b *Breach) aboutDoubleRun() []any {
 	q := &Rerun{holds[0], holds[1]}
 	switch {
 	case q.First.Keyless():
-		return []any{&Admission{q.First}}
+		return []Question{&Admission{q.First}}
 	case q.Second.Keyless():
-		return []any{&Admission{q.Second}}
+		return []Question{&Admission{q.Second}}
 	case !b.Keyed() || q.Released() != nil || q.Lateness().Any():
-		return []any{q}
+		return []Question{q}
 	}
-	return []any{Loss(q.First)}
+	return []Question{Loss(q.First)}
 }
 
 // Released returns the event by which the first run's release removed its own key, or nil.
@@ -44,18 +44,18 @@ func (q *Rerun) Lateness() attempt.Faults {
 }
 
 // aboutMissedRun asks why a key stood in the way of a period's last healthy client.
-func (b *Breach) aboutMissedRun() []any {
+func (b *Breach) aboutMissedRun() []Question {
 	key := KeyAt(b.Run, b.ProofLog.Events[0].At)
 	if key == nil {
 		key = KeyAt(b.Run, b.At)
 	}
 	switch {
 	case key == nil:
-		return []any{b}
+		return []Question{b}
 	case key.Locked.Attempt.Acquired != nil: // an earlier run has left it
-		return []any{key}
+		return []Question{key}
 	}
 	o := b.orphanOf(key.Locked)
 	o.Until = min(attempt.At(o.Log().After(key.Locked).First(attempt.EndsKeyOf(key.Locked.Client))), key.Locked.At+b.LeaseTime())
-	return []any{o}
+	return []Question{o}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Loss returns the question of why the holder's key ended.
-func Loss(h *attempt.Hold) any {
+func Loss(h *attempt.Hold) Question {
 	if e := h.Lost; e != nil && e.Client != "" && h.Keyed() {
 		takeover := e.At >= h.Due-h.Drift() && e.Client != h.Thread && e.Phase == attempt.Asking
 		if freedAfterNotice(h, e) {

@@ -11,6 +11,15 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
+// Question is one thing that must be known to explain a violation. The rules of defects and limits answer it.
+type Question interface {
+	// Culprit returns the event whose line is to blame, unless a rule knows better. It may be nil.
+	Culprit() *attempt.Event
+}
+
+// Misbehaviour asks why a lock failed as a program, such as by a panic.
+type Misbehaviour struct{ *check.Finding }
+
 // Breach is a violation with its events. It is itself the question of a property that needs no
 // other.
 type Breach struct {
@@ -47,18 +56,18 @@ func (b *Breach) holds(kinds ...history.Kind) (all []*attempt.Hold) {
 }
 
 // aboutRivals asks why the holder of the older key was still at work, and why its write counted.
-func (b *Breach) aboutRivals() (questions []any) {
+func (b *Breach) aboutRivals() (questions []Question) {
 	holds := b.holds(history.Entered, history.Wrote)
 	if len(holds) < 2 {
 		return nil
 	}
 	if i := slices.IndexFunc(holds, (*attempt.Hold).Keyless); i >= 0 {
-		return []any{&Admission{holds[i]}}
+		return []Question{&Admission{holds[i]}}
 	}
 	older, newer := holds[0], holds[len(holds)-1]
 	if !b.Keyed() {
 		if c := b.crowdOf(holds); c != nil {
-			return []any{c}
+			return []Question{c}
 		}
 		older = attempt.Displaced(holds[:len(holds)-1], newer)
 		older.Estimate(newer.Locked.At)
@@ -71,30 +80,29 @@ func (b *Breach) aboutRivals() (questions []any) {
 }
 
 // aboutHolder asks why one client was inside without its key.
-func (b *Breach) aboutHolder() []any {
+func (b *Breach) aboutHolder() []Question {
 	holds := b.holds(history.Entered)
-	switch {
-	case len(holds) == 0:
+	if len(holds) == 0 {
 		return nil
-	case holds[0].Keyless(), b.Property == "no-lease" && !holds[0].LostToEarlierAttempt():
-		return []any{&Admission{holds[0]}}
+	}
+	if neverHadKey := holds[0].Keyless() || b.Property == "no-lease" && !holds[0].LostToEarlierAttempt(); neverHadKey {
+		return []Question{&Admission{holds[0]}}
 	}
 	return b.aboutLoss(holds[0].HoldUpTo(b.ProofLog.Events))
 }
 
 // aboutLoss asks why a holder lost its key, and why it went on.
-func (b *Breach) aboutLoss(h *attempt.Hold) (questions []any) {
+func (b *Breach) aboutLoss(h *attempt.Hold) (questions []Question) {
 	leftInTime := attempt.At(h.Left) <= h.Gone // or died; only its write outlived its key
 	if !leftInTime {
 		loss := Loss(h)
-		if m, removed := loss.(*Removal); removed && m.Own() { // the lock has already ended this hold
-			return []any{loss}
-		}
-		if _, early := loss.(*EarlyEnd); early && b.Keyed() && b.TooShort(h.Set.FullLife()) { // the lease that it meant is not known
-			return []any{loss}
-		}
-		if x, early := loss.(*EarlyEnd); early && x.guessed() { // the holder may have kept its lease
-			return []any{loss}
+		removal, removed := loss.(*Removal)
+		end, early := loss.(*EarlyEnd)
+		endedByLock := removed && removal.Own()
+		leaseUnknown := early && b.Keyed() && b.TooShort(h.Set.FullLife())
+		mayHaveLease := early && end.guessed()
+		if endedByLock || leaseUnknown || mayHaveLease { // the holder had no reason to stop
+			return []Question{loss}
 		}
 		questions = append(questions, loss)
 	}
@@ -111,34 +119,34 @@ func (b *Breach) aboutLoss(h *attempt.Hold) (questions []any) {
 }
 
 // aboutRelease asks why a release succeeded after a loss.
-func (b *Breach) aboutRelease() []any {
+func (b *Breach) aboutRelease() []Question {
 	if h := b.last.Attempt.HoldUpTo(b.ProofLog.Events); h != nil && h.CompletedAgain() != nil {
-		return []any{Loss(h)}
+		return []Question{Loss(h)}
 	}
 	t := b.last.Attempt
 	// A release that has taken the key anew removes nobody else's.
 	removed := t.Log().After(t.Releasing).UpTo(b.last).First(attempt.By(t.Thread, history.Unlocked, history.Locked))
 	if removed != nil && removed.Kind == history.Unlocked {
-		return []any{removalAt(removed)}
+		return []Question{removalAt(removed)}
 	}
-	return []any{&Receipt{t}}
+	return []Question{&Receipt{t}}
 }
 
 // aboutTokens asks why fencing tokens were out of order.
-func (b *Breach) aboutTokens() []any {
+func (b *Breach) aboutTokens() []Question {
 	if holds := b.holds(history.Acquired); len(holds) == 2 {
-		return []any{&Tokens{holds[0], holds[1]}}
+		return []Question{&Tokens{holds[0], holds[1]}}
 	}
 	return nil
 }
 
 // aboutLeak asks why something was left behind. The lock's own key is left if it never expires.
-func (b *Breach) aboutLeak() []any {
+func (b *Breach) aboutLeak() []Question {
 	if key := KeyAt(b.Run, b.At); key != nil && key.Set.Dur == 0 && b.Left == history.LeftKey {
 		key.Leftover = true
-		return []any{key}
+		return []Question{key}
 	}
-	return []any{b}
+	return []Question{b}
 }
 
 // Admission asks why a client entered without a key of its own.
@@ -175,13 +183,13 @@ func (a *Admission) OutdatedCheck() *attempt.Event {
 }
 
 // Of returns what must be answered to explain a violation.
-func Of(r *attempt.Run, v *check.Violation) []any {
+func Of(r *attempt.Run, v *check.Violation) []Question {
 	b := breachOf(r, v)
 	if b.last == nil {
 		return nil
 	}
 	if split := b.twoPrimaries(); split != nil {
-		return []any{split}
+		return []Question{split}
 	}
 	switch v.Property {
 	case "overlap", "stale-write", "lost-update":
@@ -189,13 +197,13 @@ func Of(r *attempt.Run, v *check.Violation) []any {
 	case "late-notice", "ignored-loss", "no-lease":
 		return b.aboutHolder()
 	case "foreign-release":
-		return []any{removalAt(b.last)}
+		return []Question{removalAt(b.last)}
 	case "foreign-renewal", "zombie":
-		return []any{renewalAt(b.last)}
+		return []Question{renewalAt(b.last)}
 	case "false-release":
 		return b.aboutRelease()
 	case "false-hold":
-		return []any{&Assurance{b.last.Attempt}}
+		return []Question{&Assurance{b.last.Attempt}}
 	case "old-fence":
 		return b.aboutTokens()
 	case "orphan":
@@ -211,7 +219,7 @@ func Of(r *attempt.Run, v *check.Violation) []any {
 	case "leak":
 		return b.aboutLeak()
 	case check.Aborted:
-		return []any{abort(b.last.Attempt.Hold())}
+		return []Question{abort(b.last.Attempt.Hold())}
 	}
-	return []any{b}
+	return []Question{b}
 }

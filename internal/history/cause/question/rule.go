@@ -22,7 +22,7 @@ type recordUse struct {
 
 // aboutRule asks first why a client that used the record lost its key. The application is to blame only
 // if none did.
-func (b *Breach) aboutRule() []any {
+func (b *Breach) aboutRule() []Question {
 	q := &BrokenRule{Run: b.Run, Report: b.last}
 	for _, e := range b.ProofLog.All(attempt.Is(history.Accessed)).Events {
 		if t := e.Attempt; t.Asked != nil {
@@ -35,13 +35,13 @@ func (b *Breach) aboutRule() []any {
 		case h == nil:
 		case h.Keyless():
 			if u.PhaseAt(u.Access) != attempt.Asking && u.Access.At < attempt.At(u.Released) {
-				return []any{&Admission{h}}
+				return []Question{&Admission{h}}
 			}
 		case lostBefore(h, min(attempt.At(h.Released), b.At)):
-			return []any{Loss(h)}
+			return []Question{Loss(h)}
 		}
 	}
-	return []any{q}
+	return []Question{q}
 }
 
 // lostBefore reports whether the key ended before a time, while its holder lived, and not by its own release.

@@ -17,7 +17,7 @@ type Orphan struct {
 	Bound       int64
 }
 
-func (b *Breach) aboutOrphan() []any {
+func (b *Breach) aboutOrphan() []Question {
 	locked := b.ProofLog.First(attempt.Is(history.Locked))
 	if locked == nil {
 		return nil
@@ -27,21 +27,24 @@ func (b *Breach) aboutOrphan() []any {
 	blocked := o.FaultsBetween(o.From, o.From+b.Grace, attempt.Hindrances...)
 	helpless := o.Closed != nil || blocked.End() >= o.From+attempt.LongestRenewalPause(b.LeaseTime())
 	key := KeyAt(b.Run, b.At-1)
+	if key == nil || !b.Keyed() {
+		return []Question{o}
+	}
+	renewedByOther := !attempt.SameProcess(key.Set.Client, locked.Client)
+	expiresTooLate := key.Endless() && !b.Traits().TakesOver || b.TooLong(key.Set.Dur)
 	switch {
-	case key == nil || !b.Keyed():
-		return []any{o}
-	case helpless && !attempt.SameProcess(key.Set.Client, locked.Client):
-		return []any{renewalAt(key.Set)}
-	case helpless && (key.Endless() && !b.Traits().TakesOver || b.TooLong(key.Set.Dur)):
-		return []any{key}
+	case helpless && renewedByOther:
+		return []Question{renewalAt(key.Set)}
+	case helpless && expiresTooLate:
+		return []Question{key}
 	case !key.keptByClock():
-		return []any{o}
+		return []Question{o}
 	}
 	// The owner answers only for the time until its lease ended.
 	if o.Until = key.Set.At + b.LeaseTime(); o.Until-o.From <= o.Bound {
-		return []any{key}
+		return []Question{key}
 	}
-	return []any{o, key}
+	return []Question{o, key}
 }
 
 // orphanOf finds the attempt that left a key: the last one that held it, or else the one that created it.
@@ -128,14 +131,15 @@ type Wait struct {
 	Bound  int64
 }
 
-func (b *Breach) aboutWait() []any {
+func (b *Breach) aboutWait() []Question {
 	if len(b.Clients) == 0 {
 		return nil
 	}
 	w := &Wait{Breach: b, Thread: b.Clients[len(b.Clients)-1], From: b.At - b.Size, Bound: check.Bound(b.Header, b.Property)}
 	w.Log = b.LogOfProcess(w.Thread).During(w.From, b.At)
-	if b.Property != "stuck" || w.FutileWins() >= attempt.Pattern { // a livelock has many keys, and none explains it
-		return []any{w}
+	livelock := b.Property == "stuck" && w.FutileWins() >= attempt.Pattern // it has many keys, and none explains it
+	if b.Property != "stuck" || livelock {
+		return []Question{w}
 	}
 	// A key that blocks only the start of the wait does not explain the rest.
 	key := KeyAt(b.Run, max(w.From+b.Slack, b.At-w.Bound))
@@ -143,21 +147,22 @@ func (b *Breach) aboutWait() []any {
 		failed := b.ProofLog.Last(attempt.Where("failed release", func(e *attempt.Event) bool { return e.Detail != "" }, history.Released))
 		if failed != nil && !b.Keyed() {
 			t := failed.Attempt
-			return []any{&Orphan{Attempt: t, From: attempt.At(t.Releasing), Until: b.At, Bound: w.Bound}}
+			return []Question{&Orphan{Attempt: t, From: attempt.At(t.Releasing), Until: b.At, Bound: w.Bound}}
 		}
-		return []any{w}
+		return []Question{w}
 	}
 	zombie := key.Set != key.Locked && key.Set.Phase == attempt.Over
-	if !attempt.SameProcess(key.Set.Client, key.Locked.Client) || zombie {
-		return []any{renewalAt(key.Set)}
+	if renewedByOther := !attempt.SameProcess(key.Set.Client, key.Locked.Client); renewedByOther || zombie {
+		return []Question{renewalAt(key.Set)}
 	}
 	crashed := b.LogOf(key.Locked.Client).After(key.Locked).Until(b.At).First(attempt.Is(history.Crashed)) != nil
 	withinLife := key.Until <= key.Set.At+key.Set.Dur && !b.TooLong(key.Set.Dur)
 	renewedClaim := b.Header.Claim && key.Set != key.Locked // no release was meant to remove it
-	if withinLife && !crashed && !renewedClaim && b.LastFaultOn("", key.Locked.At, b.At, chaos.SkewsClock) == nil {
-		return []any{b.orphanOf(key.Locked)}
+	skewed := b.LastFaultOn("", key.Locked.At, b.At, chaos.SkewsClock) != nil
+	if ownerCouldRemove := withinLife && !crashed && !renewedClaim && !skewed; ownerCouldRemove {
+		return []Question{b.orphanOf(key.Locked)}
 	}
-	return []any{key}
+	return []Question{key}
 }
 
 // ConstantFaults returns the faults that hit the waiter again and again, if they never left it alone for as

@@ -42,7 +42,7 @@ func (c *Clue) See(events ...*attempt.Event) *Clue {
 	return c
 }
 
-// Blame names the event whose line the finding stands at, if that is not the question's [question.Culprit]. The
+// Blame names the event whose line the finding stands at, if that is not the question's own. The
 // clue and the event may be nil.
 func (c *Clue) Blame(e *attempt.Event) *Clue {
 	if c != nil {

@@ -4,6 +4,8 @@ package rule
 import (
 	"reflect"
 	"slices"
+
+	"github.com/lockchaos/simrun/internal/history/cause/question"
 )
 
 // Kind says who is to blame.
@@ -81,14 +83,14 @@ type Example struct {
 
 // Rule answers one type of question.
 type Rule struct {
-	About reflect.Type             // of the question
-	Match func(question any) *Clue // returns the evidence for the rule's entry, or nil
+	About reflect.Type                  // of the question
+	Match func(question.Question) *Clue // returns the evidence for the rule's entry, or nil
 }
 
 // On makes a rule for one type of question.
-func On[Q any](match func(*Q) *Clue) Rule {
-	return Rule{reflect.TypeFor[Q](), func(question any) *Clue {
-		if q, ok := question.(*Q); ok {
+func On[Q question.Question](match func(Q) *Clue) Rule {
+	return Rule{reflect.TypeFor[Q]().Elem(), func(asked question.Question) *Clue {
+		if q, ok := asked.(Q); ok {
 			return match(q)
 		}
 		return nil
