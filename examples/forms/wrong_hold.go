@@ -98,6 +98,26 @@ func (l *broken) keepUntilError(h *hold, _ time.Time) {
 	}
 }
 
+// keepAtHalfTime has the defect rare-renewal. It replaces keepRenewing; see also renewOnce.
+func (l *broken) keepAtHalfTime(h *hold, _ time.Time) {
+	for sleep(h.alive, l.lease/2) == nil { // after a failure, the next turn is too late
+		l.renew(h)
+	}
+}
+
+// keepByDeadline has the defect shrinking-lease. It replaces keepRenewing; see also renewOnce.
+func (l *broken) keepByDeadline(h *hold, sent time.Time) {
+	const script = `
+		if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
+		return redis.call('PEXPIRE', KEYS[1], ARGV[2])`
+	for end := sent.Add(l.lease); sleep(h.alive, l.lease/3) == nil; {
+		sent, end = time.Now(), end.Add(l.lease/3) // but each round also takes a round trip
+		if kept, _ := l.eval(h.alive, script, []string{l.key}, h.token, time.Until(end).Milliseconds()).Bool(); kept {
+			h.timer.Reset(time.Until(l.deadline(sent)))
+		}
+	}
+}
+
 // keepForEver has the defect renews-after-release. It replaces keepRenewing; see also unlockOnce.
 func (l *broken) keepForEver(h *hold, _ time.Time) {
 	for sent := range time.Tick(l.lease / 3) { // the release does not end this loop

@@ -198,6 +198,9 @@ type Event struct {
 	// [Entered] and [Releasing], it is where the lock tried to renew or to release. It is not stored,
 	// so that editing a lock's comments changes no history.
 	Site *stack.Site `json:"-"`
+	// Compared and Stored are two forms of one token, in which <token> stands for their common part. A release
+	// has sent the first in this [Command], and its acquire has stored the second. They are not stored either.
+	Compared, Stored string `json:"-"`
 }
 
 // LeaseStart returns when the lease began that the event grants or renews.

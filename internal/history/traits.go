@@ -56,6 +56,9 @@ type Traits struct {
 	// The rest is only for reports; see [Traits.InHeader].
 
 	GivesUp int64 `json:"gives_up,omitempty"` // how long an acquire waits before it fails by itself, although its caller would wait on
+
+	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
+	TriesRenewal    bool `json:"tries_renewal,omitempty"`     // in some run, although Renews is false
 }
 
 // InHeader returns the traits that the header of a history has. t may be nil.
@@ -64,7 +67,7 @@ func (t *Traits) InHeader() *Traits {
 		return nil
 	}
 	kept := *t
-	kept.GivesUp = 0
+	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
 	return &kept
 }
 

@@ -10,8 +10,8 @@ type Workload struct {
 	Claim   bool // it is only for locks that claim a periodic job
 	// Seeds, if above 0, multiplies the seeds. A race needs many timings, and pays for them with fewer faults.
 	Seeds int
-	// Calm means that it gets no faults. Neighbours disturb each other by timing alone, and their
-	// messages cannot be told from the watched lock's.
+	// Calm means that it gets no faults, because its timing is the test. The messages of neighbours
+	// could not even be told from the watched lock's.
 	Calm bool
 
 	only func(Hit) bool // selects its faults; nil means all
@@ -64,6 +64,9 @@ var Workloads = []Workload{{
 }, {
 	Name: "twin", Summary: "Twins of the clients lock the same key in another database.", Seeds: 8, Calm: true,
 	keys: crowd + "\nclient: {neighbours: database}",
+}, {
+	Name: "slow", Summary: "One client works for nine leases, while each reply takes almost a second.", Calm: true,
+	keys: "clients: 1\nsections: 1\nthink: 0s\nwork: 280s\nfaults: [{toxic: {type: latency, stream: downstream, attributes: {latency: 900}, on: entered, after: 1s, for: 270s}}]",
 }, {
 	Name: "job", Summary: "Three servers ask once in each period for a short job.", Claim: true,
 	keys: "clients: 3\nsections: 2\nclient: {ask-every: 2m, timer-delay: 0s..3s, attempts: 1, acquire-context: {deadline: 1s}}\nthink: 0s\nwork: 50ms",

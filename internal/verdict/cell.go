@@ -86,9 +86,11 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	excused := r.Guarantee == results.Broken && r.HeldTo == ""
 
 	doubt := ""
-	if r.UnknownRuns > 0 {
+	switch {
+	case c.panicsExplainDoubts(r):
+	case r.UnknownRuns > 0:
 		doubt = c.UnknownReason
-	} else if r.Missing != "" && !excused {
+	case r.Missing != "" && !excused:
 		doubt = "a required event did not happen: " + r.Missing
 	}
 	switch {
@@ -142,6 +144,21 @@ func (c *Cell) failsBy(f results.Finding, r *results.Strategy) bool {
 	return !accepted
 }
 
+// panicsExplainDoubts reports whether the runs that lack evidence may all have been cut short by a panic. That
+// is a defect, and so no reason for a second verdict.
+func (c *Cell) panicsExplainDoubts(r *results.Strategy) bool {
+	panics := 0
+	for _, f := range r.Findings {
+		if check.OfSurroundings(f.Class) {
+			return false
+		}
+		if f.Class == "panic" || f.Class == "died" {
+			panics += f.Count
+		}
+	}
+	return panics > 0 && panics >= max(r.UnknownRuns, r.MissedRuns)
+}
+
 // figures converts the sum into the units of results.json.
 func (c *Cell) figures() results.Strategy {
 	r := results.Strategy{
@@ -153,6 +170,10 @@ func (c *Cell) figures() results.Strategy {
 		Violations: map[string]results.Breach{}, Findings: c.findings(),
 		NotJudged: append(c.lock().NotJudged(c.Scenario, c.Live), c.unchecked()...),
 		Cannot:    c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
+	}
+	if c.Probed != nil && !c.Probed.Renews && c.Renewing > 0 {
+		r.Probed = new(*c.Probed)
+		r.Probed.TriesRenewal = true
 	}
 	if len(c.HarmRuns) > 0 {
 		r.HarmRuns = maps.Clone(c.HarmRuns)

@@ -166,3 +166,23 @@ func (h *Hold) AwaitsReplyAt(now int64) bool {
 func (h *Hold) Silent(from, until int64) bool {
 	return h.Partial() || h.Requests().During(from+h.Grace, until-h.Grace).First(isUndisturbed) == nil
 }
+
+// Shrank reports whether the latest renewals each gave the key a slightly shorter life, down to less than
+// two thirds of its first. A lock that caps its hold shortens the life by a whole interval instead.
+func (h *Hold) Shrank() bool {
+	if !h.Keyed() || h.Locked == nil || 3*h.Set.Dur > 2*h.Locked.Dur {
+		return false
+	}
+	later := h.Set
+	for range Pattern {
+		earlier := h.Renewals.Before(later).Newest()
+		if earlier == nil {
+			return false
+		}
+		if loss := earlier.Dur - later.Dur; loss <= 0 || 2*loss > later.At-earlier.At {
+			return false
+		}
+		later = earlier
+	}
+	return h.LastFaultOn("", h.Locked.At, h.Set.At, chaos.SkewsClock) == nil
+}

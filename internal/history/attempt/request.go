@@ -2,6 +2,7 @@ package attempt
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
@@ -187,4 +188,29 @@ func (q *Request) heardWithin(d int64) bool {
 		return q.calm > d && !later.Any()
 	}
 	return q.Answered > 0 && q.Answered-q.At <= d && q.firings() == "" && !later.With(Standstills...).Any()
+}
+
+// longestExchange is the most requests that one renewal needs, as in WATCH, GET, MULTI, PEXPIRE and EXEC.
+const longestExchange = 5
+
+// UnderWayAt reports whether an effect ends an exchange with Redis that had begun by a time. Each request of an
+// exchange follows the answer to the one before at once, and only its last has an effect.
+func (e *Event) UnderWayAt(now int64) bool {
+	sent, request := e.Sent, e.Command()
+	for range longestExchange {
+		if sent > 0 && sent <= now {
+			return true
+		}
+		if request == nil {
+			return false
+		}
+		call := request.Call
+		request = request.Attempt.Requests().Before(request).Last(Where("sent in "+call, func(q *Event) bool { return q.Call == call }))
+		followsAtOnce := request != nil && (request.Sent == sent || request.Answered > 0 && sent-request.Answered < int64(time.Millisecond))
+		if !followsAtOnce || len(request.Request.Effects) > 0 {
+			return false
+		}
+		sent = request.Sent
+	}
+	return false
 }

@@ -19,6 +19,7 @@ type Judge struct {
 	builder *attempt.Builder
 	checker *check.Judge
 	run     *attempt.Run
+	byKey   *attempt.Builder // see [Judge.explainByKey]; nil unless the lock declares BySections
 	notices []*attempt.Event // of losses; not yet examined
 	aborts  []check.Violation
 	told    map[string]bool // the signatures that have steps
@@ -30,6 +31,10 @@ func NewJudge(h history.Header) *Judge {
 	j := &Judge{checker: check.NewJudge(h), told: map[string]bool{}}
 	j.builder = attempt.NewBuilder(h, j.take)
 	j.run = j.builder.Run
+	if h.BySections && h.Version >= 5 && h.Permits <= 1 && len(h.Readers) == 0 {
+		h.BySections = false
+		j.byKey = attempt.NewBuilder(h, func(*attempt.Event) {})
+	}
 	return j
 }
 
@@ -43,7 +48,19 @@ func Of(h history.Header, events []history.Event) check.Report {
 }
 
 // Event takes the next event. It keeps the pointer, so the caller must not change the event.
-func (j *Judge) Event(e *history.Event) { j.builder.Add(e) }
+func (j *Judge) Event(e *history.Event) {
+	if j.byKey != nil {
+		j.byKey.Add(e)
+		if isAboutOwner(e.Kind) {
+			return
+		}
+	}
+	j.builder.Add(e)
+}
+
+func isAboutOwner(k history.Kind) bool {
+	return k.IsEffect() || k == history.Expired || k == history.Rewritten
+}
 
 func (j *Judge) take(e *attempt.Event) {
 	// An old history with threads shows its key only for the causes, so that it keeps its verdict.
@@ -59,13 +76,17 @@ func (j *Judge) take(e *attempt.Event) {
 			j.explain(v)
 		}
 		j.examineAborts()
-		j.run.Forget()
+		if j.run.Forget(); j.byKey != nil {
+			j.byKey.Forget()
+		}
 	}
 }
 
 // Report ends the history and returns what it shows. Call it once.
 func (j *Judge) Report() check.Report {
-	j.builder.Flush()
+	if j.builder.Flush(); j.byKey != nil {
+		j.byKey.Flush()
+	}
 	r := j.checker.Report()
 	for i := range r.Violations {
 		if v := &r.Violations[i]; v.Causes == nil {
@@ -145,24 +166,52 @@ func keptAnyOut(r *attempt.Run) bool {
 	return false
 }
 
-func (j *Judge) explain(v *check.Violation) {
-	questions := question.Of(j.run, v)
-	var culprits []*attempt.Event // one for each cause
-	for _, q := range questions {
+// causesOf answers the questions of a violation. Each cause has one culprit, which may be nil.
+func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
+	for _, q := range question.Of(r, v) {
 		found, blamed := answer(Catalogue, q)
-		if !slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return c.Name == found.Name && c.Suspected == found.Suspected }) {
-			v.Causes, culprits = append(v.Causes, found), append(culprits, blamed)
+		if !slices.ContainsFunc(causes, func(c check.Attribution) bool { return c.Name == found.Name && c.Suspected == found.Suspected }) {
+			causes, culprits = append(causes, found), append(culprits, blamed)
 		}
 	}
-	if len(questions) == 0 {
-		v.Causes = []check.Attribution{noAnswer}
+	if len(causes) == 0 {
+		return []check.Attribution{noAnswer}, nil
+	}
+	return causes, culprits
+}
+
+// explainByKey returns better causes for a violation of a lock that declares BySections, or nil. The key never
+// finds a violation of such a lock, and never turns a limit into a defect, because it may mislead.
+func (j *Judge) explainByKey(v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
+	blamed := slices.IndexFunc(v.Causes, func(c check.Attribution) bool { return KindOf(c.Name) != Limit })
+	if j.byKey == nil || !j.byKey.Keyed() || blamed < 0 {
+		return nil, nil
+	}
+	causes, culprits = causesOf(j.byKey.Run, v)
+	for i, why := range causes {
+		if KindOf(why.Name) == Unexplained {
+			return nil, nil
+		}
+		if KindOf(why.Name) == Defect && why.Name != v.Causes[blamed].Name { // the other name still accepts it
+			causes[i].Suspected = v.Causes[blamed].Name
+		}
+	}
+	return causes, culprits
+}
+
+func (j *Judge) explain(v *check.Violation) {
+	run := j.run
+	var culprits []*attempt.Event
+	v.Causes, culprits = causesOf(run, v)
+	if better, theirs := j.explainByKey(v); better != nil {
+		run, v.Causes, culprits = j.byKey.Run, better, theirs
 	}
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Outline = outline(j.run, v)
-		v.Faults, v.Endless = faultsOf(j.run, v), v.Property == "stuck" && v.Size > j.run.LongestLockOut()
+		v.Outline = outline(run, v)
+		v.Faults, v.Endless = faultsOf(run, v), v.Property == "stuck" && v.Size > run.LongestLockOut()
 		for i, e := range culprits {
-			place := j.run.PlaceOf(e)
+			place := run.PlaceOf(e)
 			if entry := byName[v.Causes[i].Name]; entry != nil && entry.AtCaller && place.CalledFrom != "" {
 				place = stack.Place{Line: place.CalledFrom}
 			}

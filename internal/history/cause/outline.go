@@ -16,6 +16,7 @@ import (
 func outline(r *attempt.Run, v *check.Violation) []check.Step {
 	shown := *v
 	shown.Events = slices.Concat(v.Events, lossesBefore(r, v))
+	shown.Events = append(shown.Events, fatesOfKeys(r, &shown)...)
 	damage, known := damageOf(r, v)
 	if !known {
 		return brief(r, excerpt(r, &shown))
@@ -51,6 +52,26 @@ func lossesBefore(r *attempt.Run, v *check.Violation) (seqs []int) {
 			causes := h.FaultsBetween(h.Set.At, h.Lost.At, slices.Concat(attempt.Hindrances, []chaos.Effect{chaos.LosesKey, chaos.SkewsClock})...)
 			wrote := h.Log().After(h.Acquired).UpTo(e).First(attempt.By(h.Thread, history.Wrote))
 			seqs = append(seqs, numbers([]*attempt.Event{cmp.Or(h.Entered, h.Locked), causes.Fired(), h.Lost, wrote})...)
+		}
+	}
+	return seqs
+}
+
+// fatesOfKeys explains each key of a proof: why its owner did not remove it, or that it was gone before the
+// next key of the proof.
+func fatesOfKeys(r *attempt.Run, v *check.Violation) (seqs []int) {
+	keys := slices.DeleteFunc(excerpt(r, v), func(e *attempt.Event) bool { return e.Kind != history.Locked })
+	for i, key := range keys {
+		t := key.Attempt
+		switch ended := t.Log().After(key).Until(v.At).First(attempt.EndsKeyOf(key.Client)); {
+		case ended != nil && i+1 < len(keys):
+			seqs = append(seqs, ended.Seq)
+		case ended == nil && (v.Property == "stuck" || v.Property == "orphan"):
+			gone := t.LogOfProcess(key.Client).After(key).Until(v.At).First(attempt.Is(history.Crashed, history.Closed))
+			seqs = append(seqs, numbers([]*attempt.Event{gone})...)
+			if t.Released != nil && t.Released.At <= v.At && gone == nil {
+				seqs = append(seqs, numbers([]*attempt.Event{t.ReleaseFaults(t.Released.At).Fired(), t.Released})...)
+			}
 		}
 	}
 	return seqs

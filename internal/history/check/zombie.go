@@ -7,7 +7,7 @@ import (
 )
 
 // zombie: a client renewed a key after its release had returned. Its own key does not count if the
-// renewal was already on its way, or if the client asks for the lock again and the key may be the new grant.
+// renewal was already under way, or if the client asks for the lock again and the key may be the new grant.
 var zombieProperty = Property{
 	Name: "zombie", Unit: Count, Severity: Exclusion, Needs: KeyOwner | Renewals,
 	Broken:    "a key was renewed by a client that had released it",
@@ -19,7 +19,7 @@ func zombie(b *breaches, e *attempt.Event) {
 	switch c := b.st.Who; {
 	case c == nil:
 	case b.st.HolderRenewed(): // one goroutine may renew for all threads
-	case c.IsDone() && wasOnItsWay(e, c) && !state.Foreign(e.Event):
+	case c.IsDone() && e.UnderWayAt(c.Released.At) && !state.Foreign(e.Event):
 	case c.IsDone():
 		b.add(1, named(c), proof(c.Released, b.st.Now),
 			"%s renewed the key %s after it had released it", c.Name, span(e.At-c.Released.At))
@@ -31,9 +31,4 @@ func zombie(b *breaches, e *attempt.Event) {
 		b.add(1, named(c, owner), proof(owner.Locked, owner.Died, c.Asked, b.st.Now),
 			"the key of %s was renewed by %s, which waits for it", whose, c.Name)
 	}
-}
-
-// wasOnItsWay reports whether the request behind an event was sent before the client's release returned.
-func wasOnItsWay(e *attempt.Event, c *state.Client) bool {
-	return e.Sent > 0 && e.Sent <= c.Released.At
 }

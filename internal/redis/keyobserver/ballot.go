@@ -59,6 +59,9 @@ func NewBallot(servers, keys int, spans bool, emit func(history.Event)) *Ballot 
 // It is for a lock whose key does not say who holds it. Call it before Observe.
 func (b *Ballot) Unowned() { b.note, b.emit = b.emit, func(history.Event) {} }
 
+// Noted is like Unowned, but the events about the owner go on too.
+func (b *Ballot) Noted() { b.note = b.emit }
+
 // Observe makes the observer of the next key, server by server; see [New].
 func (b *Ballot) Observe(look func() State, slack Slack) *Observer {
 	n := len(b.all)

@@ -129,7 +129,7 @@ func (o *Observer) see(actor string, compare func(was, now State) []history.Even
 		switch e.Kind {
 		case history.Locked:
 			o.twins = nil
-			if before := o.known[now.Value]; before != "" && !actsAs(e.Client, before) && now.Value != "" && !now.Told {
+			if before := o.known[now.Value]; before != "" && !actsAs(e.Client, before) && o.isToken(now.Value) && !now.Told {
 				events = append(events, history.Event{Kind: history.SameToken, Client: e.Client, Owner: before})
 			}
 			o.owner, o.wrote = e.Client, wrote(nil, now.parts())

@@ -46,6 +46,13 @@ func mayBeToken(value string) bool {
 	return err != nil && value != ""
 }
 
+// isToken reports whether a client may have meant a value to identify it. A small number that no client
+// has sent is a count. The mutex is held.
+func (o *Observer) isToken(value string) bool {
+	_, sent := o.senders[value]
+	return sent || mayBeToken(value)
+}
+
 // hasHeard reports whether a recent command had the argument.
 func (o *Observer) hasHeard(arg string) bool {
 	o.mu.Lock()
@@ -93,6 +100,9 @@ func (g Group) Contains(token string) bool {
 func (g Group) Hear(client, command string, args []string) {
 	if strings.HasPrefix(command, "eval") || strings.HasPrefix(command, "fcall") {
 		args = args[min(2, len(args)):] // after the script and its number of keys
+	}
+	if strings.HasSuffix(command, "crby") { // as INCRBY, whose last argument is a step
+		args = args[:max(len(args)-1, 0)]
 	}
 	for _, o := range g {
 		emit := o.emit

@@ -108,7 +108,7 @@ func (v Review) declaration(defect string) string {
 	case defect == "no-renewal":
 		return "accept no-renewal if the work is always much shorter than the lease"
 	case verdict.EndsByOwnTimeout(defect, t):
-		return "accept ignores-context if the lock's own timeout of " + text.Duration(time.Duration(t.GivesUp)) + " is enough"
+		return "accept ignores-context if the lock's own timeout of " + ownTimeout(t) + " is enough"
 	case defect == "lease-rounded-down" && form.roundUp != "":
 		return "if the lock takes whole seconds, round up: " + form.roundUp
 	case defect == "release-hides-loss" && form.silentRelease != "" && (v.live || t != nil && t.MuteRelease): // live mode does not probe that
@@ -117,6 +117,15 @@ func (v Review) declaration(defect string) string {
 		return "if the key stays on purpose until it expires, " + form.add(form.claim)
 	}
 	return ""
+}
+
+// ownTimeout says how long an acquire waits by itself. Near the probe's odd lease, that is no fixed time.
+func ownTimeout(t *results.Traits) string {
+	wait := time.Duration(t.GivesUp)
+	if !t.Fixed && t.Declared == 0 && (wait-history.ProbeLease).Abs() < history.ProbeLease/20 {
+		return "one lease"
+	}
+	return text.Duration(wait)
 }
 
 // Seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.
@@ -152,11 +161,15 @@ func (v Review) Seen() string {
 	add(!t.Keyed, "no single key shows its holder")
 	add(t.Renews, "it renews")
 	add(t.NeedsContext, "it renews only while "+form.acquireLives)
-	add(!t.Renews && !t.NeedsContext && !t.ZeroLease, "it never renewed")
+	if !t.Renews && !t.NeedsContext && !t.ZeroLease {
+		tried := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Probed != nil && i.Cell.Probed.TriesRenewal })
+		add(tried, "it sends commands while it holds the lock, but they did not keep its key alive")
+		add(!tried, "it never renewed")
+	}
 	add(t.OwnClock, "it sends its own time to Redis, so it depends on synchronised clocks unless that is only a name"+form.testClock)
 	add(t.Signals, "it notifies a holder that has lost the lock")
 	add(t.Waits && t.GivesUp == 0, "its acquire waits")
-	add(t.GivesUp > 0, "its acquire gives up by itself after "+text.Duration(time.Duration(t.GivesUp))+", so simrun asked again")
+	add(t.GivesUp > 0, "its acquire gives up by itself after "+ownTimeout(t)+", so simrun asked again")
 	add(t.Tries, "its acquire never waited, so simrun did the retrying")
 	return strings.Join(parts, "; ")
 }

@@ -122,6 +122,7 @@
 - name: false-alarm fixed
 
 - name: fence-repeats
+  near-miss: forbidden-command/tokens
   violations: old-fence
   defects: fence-repeats
   quick: true
@@ -304,6 +305,12 @@
 
 - name: panic fixed
 
+- name: rare-renewal
+  violations: aborted
+  defects: rare-renewal
+
+- name: rare-renewal fixed
+
 - name: reader-forgotten
   violations: overlap
   defects: reader-forgotten
@@ -451,6 +458,12 @@
   quick: true
 
 - name: short-lease fixed
+
+- name: shrinking-lease
+  violations: late-notice
+  defects: shrinking-lease
+
+- name: shrinking-lease fixed
 
 - name: stale-queue-entry
   violations: stuck

@@ -31,11 +31,20 @@ var longBackoff = rule.Entry{
 func wakesByItself(w *question.Wait) bool {
 	l := w.LogOfProcess(w.Thread)
 	afterPause := attempt.Where("after a pause", func(e *attempt.Event) bool {
-		previous := l.Before(e).Last(attempt.IsRequest)
-		if !attempt.IsRequest.Match(e) || previous == nil || e.At-previous.At <= w.Bound {
+		if !attempt.IsRequest.Match(e) {
 			return false
 		}
-		return l.After(previous).Before(e).Last(wakesWaiter) == nil
+		previous := l.Before(e).Last(attempt.IsRequest)
+		if e.Thread != "" && e.Call == history.InAcquire { // other threads may have been busy meanwhile
+			previous = e.Attempt.Requests().Before(e).Newest()
+		}
+		if previous == nil || e.At-previous.At <= w.Bound {
+			return false
+		}
+		pause := l.After(previous).Before(e)
+		reason := pause.Last(wakesWaiter)
+		wasOfOtherThread := reason != nil && e.Thread != "" && reason.Client != e.Thread && e.At-reason.At > w.Bound
+		return reason == nil || wasOfOtherThread && pause.Last(attempt.Is(history.Rested)) == nil
 	}, history.Command)
 	return l.First(afterPause) != nil
 }

@@ -16,11 +16,23 @@ var releaseLeavesKey = rule.Entry{
 	SpecRepair:   "delete the key that the acquire has set, as in " + specRelease,
 	Consequences: []string{"release-not-retried", "release-under-ended-context", "acquire-leaves-key", "release-hides-loss"},
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:    []string{"livelock"},
-	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
+	Overrides:    []string{"acquire-leaves-key", "livelock"},
+	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.Orphan) *rule.Clue {
-			return rule.When(o.AfterRelease() && !o.OfEarlierTry(), "%s's release left its key, with no fault in its way", o.Thread).See(o.Locked, o.Released)
+			if !o.AfterRelease() || o.OfEarlierTry() {
+				return nil
+			}
+			if sent := o.ReleaseRequests().Oldest(); sent != nil && sent.Compared != "" {
+				return rule.When(true, "%s's release looked for %q, but its acquire had stored %q", o.Thread, sent.Compared, sent.Stored).See(o.Locked, o.Released)
+			}
+			return rule.When(true, "%s's release left its key, with no fault in its way", o.Thread).See(o.Locked, o.Released)
+		}),
+		rule.On(func(o *question.Orphan) *rule.Clue {
+			// An acquire of several keys gives the earlier ones back by the lock's release.
+			givesBack := o.Header.Keys > 1 && o.AfterAcquire() && o.Locked.Undisturbed() && !o.WaitsForAnotherKey()
+			neverFrees := o.Latest(attempt.Never, attempt.FreesKey) == nil && o.Latest(attempt.Never, attempt.Is(history.Released)) != nil
+			return rule.When(givesBack && neverFrees, "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked).Refines()
 		}),
 		rule.On(func(w *question.Wait) *rule.Clue {
 			released := leftEntry(w)

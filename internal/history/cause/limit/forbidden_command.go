@@ -1,6 +1,8 @@
 package limit
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
@@ -13,7 +15,7 @@ var forbiddenCommand = rule.Entry{
 	Harm:      "a key or a permit stays taken if an ACL stops a release, or a script halfway",
 	Evidence:  "an ACL denied one of the lock's commands, and Redis does not undo half a script",
 	Repair:    "allow the lock's user all commands of its scripts",
-	Overrides: []string{"lost-key"},
+	Overrides: []string{"fence-repeats", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			// A denial in the very script that took the key is an error like any other, and needs a clean-up.
@@ -32,6 +34,10 @@ var forbiddenCommand = rule.Entry{
 			granted := m.LogOf(m.Effect.Owner).After(m.Victim).UpTo(m.Effect).First(attempt.Is(history.Acquired)) != nil
 			return rule.When(denial != nil && !granted, "an ACL stopped the script of %s halfway, so its key had no holder", m.Effect.Owner).See(denial)
 		}),
+		rule.On(func(t *question.Tokens) *rule.Clue {
+			denial := cmp.Or(denialOf(t.Newer.Locked), denialOf(t.Older.Locked))
+			return rule.When(t.Disordered() && denial != nil, "an ACL stopped a script after it took the key, and before it drew a token").See(denial)
+		}),
 		rule.On(func(b *question.Breach) *rule.Clue {
 			denial := b.Latest(b.At, attempt.IsDenial)
 			return rule.When(b.Left == history.LeftKey && denial != nil, "an ACL stopped a script halfway").See(denial)
@@ -46,8 +52,11 @@ var forbiddenCommand = rule.Entry{
 	},
 }
 
-// denialOf returns the denial that stopped the script behind an effect, or nil.
+// denialOf returns the denial that stopped the script behind an effect, or nil. The effect may be nil.
 func denialOf(effect *attempt.Event) *attempt.Event {
+	if effect == nil {
+		return nil
+	}
 	if failure := effect.Request.Failure(); attempt.IsDenial.Match(failure) {
 		return failure
 	}

@@ -17,7 +17,7 @@ var lateRequest = rule.Entry{
 	Overrides: []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.Orphan) *rule.Clue {
-			if !o.AfterAcquire() {
+			if !o.AfterAcquire() && !o.OfEarlierTry() {
 				return nil
 			}
 			delays := o.Locked.Delays()
@@ -29,7 +29,7 @@ var lateRequest = rule.Entry{
 			})
 			// A client cannot clean up for ever, and one lease is what locks allow for it.
 			ancient := o.Locked.At-max(delays[0].Fired.At, o.Locked.Sent) > o.LeaseTime()
-			return rule.When(overtaken || ancient, "a request of %s reached %s after the client had given it up", o.Thread, o.ServerName()).See(delays.Fired())
+			return rule.When(overtaken && o.AfterAcquire() || ancient, "a request of %s reached %s after the client had given it up", o.Thread, o.ServerName()).See(delays.Fired())
 		}),
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			renewed := o.Latest(o.Until, attempt.Is(history.Renewed))

@@ -99,7 +99,7 @@ func (b *Breach) aboutLoss(h *attempt.Hold) (questions []Question) {
 		removal, removed := loss.(*Removal)
 		end, early := loss.(*EarlyEnd)
 		endedByLock := removed && removal.Own()
-		leaseUnknown := early && b.Keyed() && b.TooShort(h.Set.FullLife())
+		leaseUnknown := early && b.Keyed() && b.TooShort(h.Set.FullLife()) || h.Shrank() && !removed
 		mayHaveLease := early && end.guessed()
 		if endedByLock || leaseUnknown || mayHaveLease { // the holder had no reason to stop
 			return []Question{loss}

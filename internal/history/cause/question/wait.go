@@ -151,7 +151,7 @@ func (b *Breach) aboutWait() []Question {
 		}
 		return []Question{w}
 	}
-	zombie := key.Set != key.Locked && key.Set.Phase == attempt.Over
+	zombie := key.Set != key.Locked && key.Set.Phase == attempt.Over && !key.Set.UnderWayAt(attempt.At(key.Set.Attempt.Released))
 	if renewedByOther := !attempt.SameProcess(key.Set.Client, key.Locked.Client); renewedByOther || zombie {
 		return []Question{renewalAt(key.Set)}
 	}

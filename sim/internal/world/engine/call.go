@@ -19,6 +19,7 @@ type attempt struct {
 	releasing *history.Event // nil until its release begins
 	shutdown  *history.Event // its event Closed, if another goroutine closes the lock
 	closer    string         // the ID of that goroutine, while it is in Close
+	token     string         // that the key has had after one of its requests
 	granted   bool           // a request of it has created the key, and the key stands
 	ended     bool           // its acquire has failed, or its release has returned
 	failed    bool           // it has ended with an error

@@ -78,7 +78,19 @@ func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(histor
 		p.soFar(*t)
 		p.watchWaiter(t)
 	}
+	if s.BySections && s.Permits <= 1 && !s.Quorum && s.Serve == nil && s.Holders == nil && !calm.live {
+		p.soFar(*t)
+		t.HelpsBySections = p.keyShowsHolder()
+	}
 	return t
+}
+
+// keyShowsHolder reports whether a lock that declares BySections would do without, as far as a calm run shows.
+func (p prober) keyShowsHolder() bool {
+	p.strategy.BySections = false
+	calm := p.watch(time.Second, "clients: 3")
+	report := calm.run.Report
+	return calm.keyed && calm.life > 0 && report.Unknown == "" && (len(report.Violations) == 0 || overlaps(calm.run))
 }
 
 // longEnough outlasts the leases that locks usually choose.

@@ -17,6 +17,7 @@ type Request struct {
 	question
 	event    *history.Event // nil until it arrives
 	step     *history.Event // see [call.step]
+	attempt  *attempt       // may be nil
 	form     commandForm
 	args     []string
 	token    string // among args; "" if none is known
@@ -101,7 +102,7 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 		q.origin.Call = history.InCleanUp
 	}
 	if c.attempt != nil {
-		q.origin.Of = c.attempt.asked.Seq
+		q.attempt, q.origin.Of = c.attempt, c.attempt.asked.Seq
 		if c.thread != history.Process(c.thread) && !c.attempt.ended {
 			q.origin.Thread = c.thread
 		}
@@ -156,6 +157,9 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
 	if !history.Housekeeping(e.Detail) {
 		r.tokens.find(q, e)
+		if e.Call == history.InRelease && q.attempt != nil {
+			e.Compared, e.Stored = otherForm(q.attempt.token, q.args)
+		}
 	} else if e.Value == history.AskedAgain { // as the greeting of a second connection
 		e.Value = 0
 	}
@@ -202,6 +206,9 @@ func (r *Recorder) Replied(q *Request, isError bool, holds func(token string) bo
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if reply == history.Held && q.attempt != nil {
+		q.attempt.token = q.token
+	}
 	if q.args = nil; q.event != nil && !r.closed {
 		q.event.Reply = reply
 	}

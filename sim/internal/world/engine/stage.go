@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 )
 
 // Reasons why a fault cannot fire.
@@ -98,6 +99,11 @@ func (s *Stage[P]) Finding(class, text string) {
 	}
 }
 
+// showsKeyAnyway reports whether the key of a lock that declares BySections helps to explain this run.
+func (s *Stage[P]) showsKeyAnyway() bool {
+	return s.Traits != nil && s.Traits.HelpsBySections && !lockinfo.HidesHolders(s.Scenario.Client)
+}
+
 // Watch returns the keys in which the strategy keeps a lock, and the ballot for their observers.
 func (s *Stage[P]) Watch(key string) ([]string, *keyobserver.Ballot) {
 	keys := s.Strategy.Watched(key)
@@ -105,7 +111,11 @@ func (s *Stage[P]) Watch(key string) ([]string, *keyobserver.Ballot) {
 		e.Dur, e.Age = int64(s.Clock.Scaled(time.Duration(e.Dur))), int64(s.Clock.Scaled(time.Duration(e.Age)))
 		s.Emit(e)
 	})
-	if !s.Strategy.Keyed() {
+	switch {
+	case s.Strategy.Keyed():
+	case s.showsKeyAnyway():
+		s.ballot.Noted()
+	default:
 		s.ballot.Unowned()
 	}
 	s.ballot.Threads = s.Scenario.Client.Threads > 1

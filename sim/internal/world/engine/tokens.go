@@ -2,7 +2,9 @@ package engine
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -45,6 +47,24 @@ func (t *tokens) learn(q *Request, place int) int {
 		t.numbers[q.token] = t.count
 	}
 	return t.numbers[q.token]
+}
+
+// otherForm finds an argument that differs from a token only at its ends, as by an encoding. It returns both with
+// their common part masked, because that is random. They are empty if there is none, or if the token is sent too.
+func otherForm(token string, args []string) (sent, stored string) {
+	const shortest, mask, longest = 8, "<token>", 60
+	if len(token) < shortest || slices.Contains(args, token) {
+		return "", ""
+	}
+	for _, arg := range slices.Backward(args) {
+		switch {
+		case strings.Contains(arg, token):
+			return limits.Cut(strings.Replace(arg, token, mask, 1), longest), mask
+		case len(arg) >= max(shortest, len(token)/2) && strings.Contains(token, arg):
+			return mask, limits.Cut(strings.Replace(token, arg, mask, 1), longest)
+		}
+	}
+	return "", ""
 }
 
 // Stored gives a request without a token the one that it has stored. place finds that token among the

@@ -1,0 +1,110 @@
+# Ordinary features of locks that must not mislead the judge.
+
+- name: a count is no token
+  lock: counts-in
+  scenario: &late |
+    clients: 2
+    sections: 1
+    think: 0s
+    lease: 2s
+    work: 3s
+  seed: 1
+  violations: false-release foreign-release late-notice lost-update overlap stale-write
+  defects: loss-not-reported no-renewal unchecked-release
+  limits: no-fencing
+
+- name: a step of a count is no token
+  lock: counts-in-by-steps
+  scenario: *late
+  seed: 1
+  violations: false-release foreign-release late-notice lost-update overlap stale-write
+  defects: loss-not-reported no-renewal unchecked-release
+  limits: no-fencing
+
+- name: the key explains a lock with BySections
+  lock: overwrites-by-sections
+  scenario: &brief |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1s
+  seed: 1
+  violations: lost-update overlap stale-write
+  defects: non-atomic-acquire?unexplained
+  limits: no-fencing
+
+- name: the key does not blame a lock with BySections
+  lock: sound-by-sections
+  scenario: clock-back
+  seed: 1
+  violations: stuck
+  limits: clock-skew
+
+- name: an encoded token
+  lock: encodes-at-release
+  scenario: *brief
+  seed: 1
+  violations: orphan
+  defects: release-leaves-key
+
+- name: a decoded token
+  lock: decodes-at-release
+  scenario: *brief
+  seed: 1
+  violations: orphan
+  defects: release-leaves-key
+
+- name: a release that leaves the first of two keys
+  lock: encodes-at-release
+  scenario: two-keys
+  seed: 1
+  violations: orphan stuck
+  defects: release-leaves-key release-leaves-key?acquire-leaves-key
+
+- name: a renewal of several requests is under way
+  lock: renews-under-watch
+  scenario: |
+    clients: 1
+    sections: 1
+    think: 0s
+    work: 10.15s
+    network: 100ms..101ms
+  seed: 1
+  violations: orphan
+  defects: release-leaves-key
+
+- name: an ACL stops a script before its fencing token
+  lock: draws-once
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 3ms
+    faults: [message: {client: B, do: error, call: 3, on: command, command: EVAL, nth: 2}]
+  seed: 1
+  violations: old-fence
+  limits: forbidden-command
+  needs: forbidden-command/tokens
+
+- name: a slow poll among threads
+  lock: polls-seldom
+  scenario: shared-eviction
+  seed: 1
+  violations: late-notice stuck
+  defects: long-backoff
+  limits: lost-key
+
+- name: a try arrives two leases late
+  lock: forgets-late-try
+  scenario: sweep-long-b-eval1-late
+  seed: 1
+  violations: late-notice lost-update orphan overlap stale-write
+  defects: loss-not-reported no-renewal
+  limits: late-request no-fencing
+
+- name: a closed client leaves a key without expiry
+  lock: never-expires
+  scenario: early-close
+  seed: 1
+  violations: leak orphan stuck
+  defects: no-expiry

@@ -1,0 +1,42 @@
+package defect
+
+import (
+	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
+)
+
+var rareRenewal = rule.Entry{
+	Name:      "rare-renewal",
+	Mistake:   "the interval of the renewals leaves no time for a second try",
+	Harm:      "one failed renewal ends the lease",
+	Evidence:  "the only renewal within a lease comes after half of it, and fails",
+	Repair:    "renew every third of the lease, and after an error retry every 100 ms",
+	Example:   rule.Example{Scenario: "renewal-fails-once"},
+	Overrides: []string{"cut-off", "renewal-stops"},
+	YieldsTo:  []string{"cap", "clock-skew", "early-close", "gives-up-early", "lost-key", "paused-holder", "script-not-reloaded", "fractional-lease", "slow-network"},
+	Rules: []rule.Rule{
+		rule.On(func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
+		rule.On(func(a *question.Abort) *rule.Clue { return onlyTry(a.Hold, a.Hindrances) }),
+	},
+}
+
+// onlyTry returns a clue if faults hit the holder's first renewal of a lease so late that the next one of
+// the same interval cannot come in time.
+func onlyTry(h *attempt.Hold, hindrances attempt.Faults) *rule.Clue {
+	if !h.Keyed() || !h.Traits().Renews || !hindrances.Any() {
+		return nil
+	}
+	if isBrief := hindrances.Length() < h.ShortOutage() && hindrances.End() < h.Due-h.RenewalTime(); !isBrief {
+		return nil
+	}
+	tries := h.Requests().After(h.Entered).After(h.Set).Until(h.Due)
+	first := tries.Oldest()
+	if first == nil || first.Sent == 0 || !first.Hits().Any() {
+		return nil
+	}
+	interval := first.Sent - h.Set.LeaseStart()
+	isLate := 2*interval >= h.Life-h.Slack && hindrances[0].Fired.At >= first.Sent
+	return rule.When(isLate && h.Silent(hindrances.End(), h.Due) && tries.Len() < attempt.Pattern, "%s renews after %s of a lease of %s, and that try failed", h.Thread, rule.Span(interval), rule.Span(h.Life)).
+		See(hindrances.Fired()).Refines()
+}

@@ -1,0 +1,29 @@
+package defect
+
+import (
+	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
+)
+
+var shrinkingLease = rule.Entry{
+	Name:      "shrinking-lease",
+	Mistake:   "each renewal gives the key a shorter life than the one before",
+	Harm:      "a long hold loses its key, although every renewal succeeds",
+	Evidence:  "the key expires after a row of renewals, each with a shorter TTL",
+	Repair:    "send the full lease with each renewal; do not compute it from the previous deadline",
+	Example:   rule.Example{Scenario: "clients: 1\nsections: 1\nthink: 0s\nwork: 280s\nfaults: [{toxic: {type: latency, stream: downstream, attributes: {latency: 900}, on: entered, after: 1s, for: 270s}}]"},
+	Overrides: []string{rule.AllLimits, "false-alarm", "gives-up-early", "no-renewal", "rare-renewal", "renewal-stops", "short-lease"},
+	Rules: []rule.Rule{
+		rule.On(func(x *question.Expiry) *rule.Clue { return shrunk(x.Hold) }),
+		rule.On(func(a *question.Abort) *rule.Clue { return shrunk(a.Hold) }),
+		rule.On(func(x *question.EarlyEnd) *rule.Clue { return shrunk(x.Hold) }),
+	},
+}
+
+func shrunk(h *attempt.Hold) *rule.Clue {
+	if !h.Shrank() {
+		return nil
+	}
+	return rule.When(true, "the renewals of %s shortened its lease from %s to %s", h.Thread, rule.Span(h.Locked.Dur), rule.Span(h.Set.Dur)).See(h.Locked, h.Set).Refines()
+}
