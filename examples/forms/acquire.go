@@ -3,7 +3,10 @@ package forms
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 )
 
 func (l *Lock) lockOnce(ctx context.Context) error {
@@ -15,6 +18,8 @@ func (l *Lock) lockOnce(ctx context.Context) error {
 	}
 	return l.acquire(ctx)
 }
+
+func (l *Lock) waitAndTry(ctx context.Context) error { return l.wait(ctx, l.try) }
 
 // poll tries until it wins, a try fails, or the context ends.
 func (l *Lock) poll(ctx context.Context, try attempt) error {
@@ -38,15 +43,22 @@ func (l *Lock) backOff(tries int) time.Duration {
 func (l *Lock) tryOnce(ctx context.Context) (bool, error) {
 	token, sent := l.token(), time.Now()
 	won, err := l.take(ctx, token)
-	if won {
-		won, err = l.confirm(ctx, token)
-	}
 	if err != nil {
 		l.cleanUp(ctx, token) // Redis may have granted the key all the same
 		return false, err
 	}
+	if won {
+		won, err = l.confirm(ctx, token)
+	}
+	if err != nil { // this try has the key, so its removal must outlast a refusal
+		go func() { _ = l.remove(context.WithoutCancel(ctx), token) }()
+		return false, err
+	}
 	return won && l.enter(ctx, token, sent), nil
 }
+
+// noSecondStep confirms each grant. A lock with fencing tokens has drawFence in its place.
+func (l *Lock) noSecondStep(context.Context, string) (bool, error) { return true, nil }
 
 // randomToken is called for each try, so that a late release or clean-up cannot remove a later key.
 func (l *Lock) randomToken() string {
@@ -76,17 +88,22 @@ func (l *Lock) enterIfInTime(ctx context.Context, token string, sent time.Time) 
 }
 
 // removeLater removes the token of a failed try in the background, so that an outage does not
-// block the caller. The removals take turns, so that their requests do not grow with the failed tries.
+// block the caller. An error reply ends it: such a Redis has probably refused the try too, and
+// retries would add to its load with each failed try.
 func (l *Lock) removeLater(ctx context.Context, token string) {
 	go func() {
 		time.Sleep(retryPause) // the try may still be on its way
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), l.lease)
 		defer cancel()
-		select {
-		case l.cleaning <- struct{}{}:
-			_ = l.remove(ctx, token)
-			<-l.cleaning
-		case <-ctx.Done():
+		for pause := retryPause; ; pause = min(2*pause, time.Second) {
+			freed, err := l.free(ctx, token)
+			if freed {
+				l.announce(ctx)
+			}
+			_, refused := errors.AsType[redis.Error](err)
+			if err == nil || refused || errors.Is(err, redis.ErrClosed) || sleep(ctx, pause) != nil {
+				return
+			}
 		}
 	}()
 }

@@ -6,7 +6,7 @@ import "context"
 func (l *Lock) Fence() int64 { return l.fence }
 
 // FenceKey names the counter of fencing tokens. It stays for ever.
-func FenceKey(key string) string { return key + ":fence" }
+func FenceKey(key string) string { return beside(key, "fence") }
 
 // drawFence is the second step of an acquire. If Redis refuses it, the try has failed.
 func (l *Lock) drawFence(ctx context.Context, token string) (won bool, err error) {

@@ -38,4 +38,4 @@ func (l *Lock) leaveLine(ctx context.Context, ticket string) {
 }
 
 // line names the list of the waiters' tickets.
-func (l *Lock) line() string { return l.key + ":line" }
+func (l *Lock) line() string { return beside(l.key, "line") }

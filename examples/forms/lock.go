@@ -26,8 +26,8 @@ const retryPause = 100 * time.Millisecond
 type Config struct {
 	// Redis should have ContextTimeoutEnabled. Otherwise go-redis lets a request that is under way
 	// outlast the caller's deadline, until its ReadTimeout.
-	Redis  *redis.Client
-	Key    string
+	Redis  redis.UniversalClient
+	Key    string         // in a Cluster, it may have braces only as a hash tag
 	Lease  time.Duration  // at least a second, and 100 times the latency
 	Jitter func() float64 // in [0,1); nil means rand.Float64
 
@@ -42,15 +42,13 @@ type Config struct {
 // Lock is one client's lock. Only Close may be called from another goroutine.
 type Lock struct {
 	parts
-	rdb    *redis.Client
+	rdb    redis.UniversalClient
 	key    string
 	lease  time.Duration
 	jitter func() float64
 
 	open context.Context // ends with Close
 	shut context.CancelFunc
-
-	cleaning chan struct{} // a semaphore for the removal of failed tries
 
 	hold  *hold // nil unless the lock is held
 	depth int   // entries beyond the first
@@ -97,7 +95,7 @@ type parts struct {
 
 // New returns a lock made of the right forms.
 func New(c Config) *Lock {
-	l := &Lock{rdb: c.Redis, key: c.Key, lease: c.Lease, jitter: c.Jitter, cleaning: make(chan struct{}, 1)}
+	l := &Lock{rdb: c.Redis, key: c.Key, lease: c.Lease, jitter: c.Jitter}
 	if l.jitter == nil {
 		l.jitter = rand.Float64
 	}
@@ -109,10 +107,7 @@ func New(c Config) *Lock {
 		begin: l.beginHold, deadline: l.withMargin, keep: l.keepRenewing, renew: l.renewOnce,
 		release: l.releaseDetached, remove: l.removeWithRetries,
 		channel: l.channelOfKey, isFirst: l.firstInLine, draw: l.countIfOwner,
-
-		acquire:  func(ctx context.Context) error { return l.wait(ctx, l.try) },
-		confirm:  func(context.Context, string) (bool, error) { return true, nil },
-		announce: func(context.Context) {},
+		acquire: l.waitAndTry, confirm: l.noSecondStep, announce: l.wakeNobody,
 	}
 	if c.Fenced && c.Side != Reader {
 		l.confirm = l.drawFence
@@ -162,6 +157,10 @@ func (l *Lock) Close() error { return l.close() }
 func (l *Lock) runScript(ctx context.Context, script string, keys []string, args ...any) *redis.Cmd {
 	return redis.NewScript(script).Run(ctx, l.rdb, keys, args...)
 }
+
+// beside names a further key of a lock. Redis Cluster hashes only the first {…} of a name, so this
+// one is in the key's slot, whether or not the key has a hash tag of its own.
+func beside(key, name string) string { return key + ":{" + key + "}:" + name }
 
 // sleep waits for d, or until the context ends. It returns the context's error.
 func sleep(ctx context.Context, d time.Duration) error {

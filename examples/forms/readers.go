@@ -19,7 +19,7 @@ const luaNow = `local time = redis.call('TIME')
 	local now = time[1] * 1000 + math.floor(time[2] / 1000)`
 
 // readers names the sorted set of the readers.
-func (l *Lock) readers() string { return l.key + ":readers" }
+func (l *Lock) readers() string { return beside(l.key, "readers") }
 
 // setIfNoReader drops the readers whose lease is over, and takes the key if none is left.
 func (l *Lock) setIfNoReader(ctx context.Context, token string) (bool, error) {

@@ -55,8 +55,11 @@ func (l *Lock) removeWithRetries(ctx context.Context, token string) error {
 	}
 }
 
-// deleteIfOwner compares and deletes in one step. It leaves a receipt for one lease, so that a
-// repeated release does not take its own success for a loss.
+// wakeNobody suits waiters that poll. A lock whose waiters subscribe has publish in its place.
+func (l *Lock) wakeNobody(context.Context) {}
+
+// deleteIfOwner compares and deletes in one step. The receipt is only for a release that reports
+// a loss (release-hides-loss): with it, a repeated release does not take its own success for one.
 func (l *Lock) deleteIfOwner(ctx context.Context, token string) (bool, error) {
 	const script = `
 		if redis.call('GET', KEYS[1]) == ARGV[1] then
@@ -68,4 +71,4 @@ func (l *Lock) deleteIfOwner(ctx context.Context, token string) (bool, error) {
 }
 
 // receipt names the key that records the release of a token.
-func (l *Lock) receipt(token string) string { return l.key + ":released:" + token }
+func (l *Lock) receipt(token string) string { return beside(l.key, "released:"+token) }

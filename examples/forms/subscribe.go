@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"github.com/redis/go-redis/v9"
 )
 
 // listen takes a message only as a hint: it tries after each one, and at least every second. The
@@ -31,5 +33,9 @@ func (l *Lock) publish(ctx context.Context) {
 
 // channelOfKey names the database too, because channels span all databases.
 func (l *Lock) channelOfKey() string {
-	return fmt.Sprintf("%s:free:%d", l.key, l.rdb.Options().DB)
+	database := 0 // a Cluster has no other
+	if client, ok := l.rdb.(*redis.Client); ok {
+		database = client.Options().DB
+	}
+	return fmt.Sprintf("%s:free:%d", l.key, database)
 }

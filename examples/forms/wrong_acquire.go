@@ -23,11 +23,11 @@ func (l *broken) forgetTry(context.Context, string) {
 	// Nothing: "the try failed, so there is no key".
 }
 
-// removeEach has the defect retry-storm. It replaces removeLater; see also removeWithRetries.
+// removeEach has the defect retry-storm. It replaces removeLater.
 func (l *broken) removeEach(ctx context.Context, token string) {
 	go func() {
 		time.Sleep(retryPause)
-		_ = l.remove(context.WithoutCancel(ctx), token) // beside the retries of all other failed tries
+		_ = l.remove(context.WithoutCancel(ctx), token) // retries after refusals too, as all other failed tries do
 	}()
 }
 

@@ -23,7 +23,7 @@ var (
 // Lock is a correct lock. It stores a token in the key, renews the key until the release, and tells
 // its holder when the lease may be over.
 type Lock struct {
-	Redis *redis.Client
+	Redis redis.UniversalClient
 	Key   string
 	Lease time.Duration
 

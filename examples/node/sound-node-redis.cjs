@@ -2,7 +2,7 @@
 // Test it with: simrun all -strategy sound-node-redis.cjs
 const { createClient } = require("redis");
 
-exports.options = { keeps: ["KEY:fence"] };
+exports.options = { keeps: ["KEY:{KEY}:fence"] };
 
 /** @param {{url: string, key: string, lease: number}} env */
 exports.makeLock = async (env) => {

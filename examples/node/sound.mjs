@@ -77,7 +77,6 @@ export class Hold {
  */
 export class Lock {
   /** @type {Hold | undefined} */ hold;
-  /** @type {Promise<unknown>} the end of the latest clean-up */ #cleaning = Promise.resolve();
 
   /**
    * @param {C} client
@@ -170,13 +169,24 @@ export class Lock {
   }
 
   /**
-   * Removes the key of a failed try. The removals take turns, so that their requests do not grow with an outage.
+   * Removes the key of a failed try. A refusal ends that, or the load on Redis would grow with each failed try.
    * @param {string} token
    */
   cleanUp(token) {
     const end = performance.now() + this.lease;
-    const turn = Promise.all([this.#cleaning, sleep(RETRY_PAUSE)]); // the try may still be on its way
-    this.#cleaning = turn.then(() => performance.now() < end && this.remove(token, end)).catch(() => {});
+    const removeLater = async () => {
+      await sleep(RETRY_PAUSE); // the try may still be on its way
+      while (performance.now() < end) {
+        try {
+          await this.free(token);
+          return;
+        } catch (error) {
+          if (isRefusal(error)) return;
+        }
+        await sleep(1000);
+      }
+    };
+    void removeLater();
   }
 
   // The hold.
@@ -237,11 +247,19 @@ export class Lock {
   // The requests.
 
   /**
+   * Names a further key. The braces keep it in the key's slot of a Redis Cluster.
+   * @param {string} name
+   */
+  beside(name) {
+    return `${this.key}:{${this.key}}:${name}`;
+  }
+
+  /**
    * Returns the fencing token, or 0 if the key is taken.
    * @param {string} token
    */
   async take(token) {
-    return await this.eval(TAKE, [this.key, `${this.key}:fence`], token);
+    return await this.eval(TAKE, [this.key, this.beside("fence")], token);
   }
 
   /** @param {string} token */
@@ -251,7 +269,7 @@ export class Lock {
 
   /** @param {string} token */
   async free(token) {
-    return (await this.eval(FREE, [this.key, `${this.key}:released:${token}`], token)) === 1;
+    return (await this.eval(FREE, [this.key, this.beside(`released:${token}`)], token)) === 1;
   }
 
   /**
@@ -264,6 +282,12 @@ export class Lock {
     return Number(await this.client.eval(script, keys.length, ...keys, token, String(this.lease)));
   }
 }
+
+/**
+ * Reports whether Redis itself has answered with an error. Such a reply begins with a code, such as LOADING.
+ * @param {unknown} error
+ */
+const isRefusal = (error) => error instanceof Error && /^[A-Z]{3,} /.test(error.message);
 
 /**
  * Returns the delay for a timer. Node would round it down, and fire early.
@@ -284,7 +308,7 @@ export function connect(url) {
 
 /** @typedef {{url: string, key: string, lease: number}} Env */
 
-export const options = { keeps: ["KEY:fence"] };
+export const options = { keeps: ["KEY:{KEY}:fence"] };
 
 /** @param {Env} env */
 export function makeLock(env) {

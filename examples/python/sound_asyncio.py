@@ -82,7 +82,6 @@ class Lock:
         self.client, self.key, self.lease = client, key, lease
         self.lease_ms = round(lease * 1000)
         self.hold: Hold | None = None
-        self._cleaning = asyncio.Lock()
 
     async def acquire(self, timeout: float) -> bool:
         """Tries until it has the lock, the time is up, a request fails, or the task is cancelled."""
@@ -151,16 +150,21 @@ class Lock:
         return secrets.token_hex(16)
 
     def clean_up(self, token: str) -> None:
-        """Removes the key of a failed try. The removals take turns, so that their requests do not grow with an outage."""
+        """Removes the key of a failed try. A refusal ends that, or the load on Redis would grow with each failed try."""
         end = time.monotonic() + self.lease
 
-        async def remove_in_turn() -> None:
+        async def remove_later() -> None:
             await asyncio.sleep(RETRY_PAUSE)  # the try may still be on its way
-            async with self._cleaning:
-                if time.monotonic() < end:
-                    await self.remove(token, end)
+            while time.monotonic() < end:
+                try:
+                    await self.free(token)
+                    return
+                except (redis.ResponseError, redis.BusyLoadingError, redis.AuthenticationError):
+                    return
+                except redis.RedisError:
+                    await asyncio.sleep(1)
 
-        in_background(remove_in_turn())
+        in_background(remove_later())
 
     # The hold.
 
@@ -203,15 +207,19 @@ class Lock:
 
     # The requests.
 
+    def beside(self, name: str) -> str:
+        """Names a further key. The braces keep it in the key's slot of a Redis Cluster."""
+        return f"{self.key}:{{{self.key}}}:{name}"
+
     async def take(self, token: str) -> int:
         """Returns the fencing token, or 0 if the key is taken."""
-        return await self.eval(TAKE, [self.key, f"{self.key}:fence"], token)
+        return await self.eval(TAKE, [self.key, self.beside("fence")], token)
 
     async def extend(self, token: str) -> bool:
         return await self.eval(EXTEND, [self.key], token) == 1
 
     async def free(self, token: str) -> bool:
-        return await self.eval(FREE, [self.key, f"{self.key}:released:{token}"], token) == 1
+        return await self.eval(FREE, [self.key, self.beside(f"released:{token}")], token) == 1
 
     async def eval(self, script: str, keys: list[str], token: str) -> int:
         """Calls a script by its digest, and loads it if Redis answers NOSCRIPT."""
@@ -235,7 +243,7 @@ def connect(url: str) -> redis.Redis:
 
 # The adapter for simrun.
 
-options = {"keeps": ["KEY:fence"]}
+options = {"keeps": ["KEY:{KEY}:fence"]}
 
 
 async def make_lock(env: Any) -> dict[str, Any]:

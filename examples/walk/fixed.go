@@ -18,7 +18,7 @@ var (
 // Fixed is [Lock] with a safe release. It does not renew its lease, so the work must
 // be shorter than the lease.
 type Fixed struct {
-	Redis *redis.Client
+	Redis redis.UniversalClient
 	Key   string
 	Lease time.Duration
 
@@ -56,7 +56,8 @@ func (l *Fixed) Unlock(ctx context.Context) error {
 func (l *Fixed) remove(ctx context.Context, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, l.Lease)
 	defer cancel()
-	keys := []string{l.Key, l.Key + ":released:" + token}
+	// The braces keep the marker in the key's slot of a Redis Cluster.
+	keys := []string{l.Key, l.Key + ":{" + l.Key + "}:released:" + token}
 	for {
 		released, err := release.Run(ctx, l.Redis, keys, token, l.Lease.Milliseconds()).Bool()
 		if err == nil && !released {

@@ -9,7 +9,7 @@ import (
 
 // Lock is a plain SETNX lock. It has defects on purpose.
 type Lock struct {
-	Redis *redis.Client
+	Redis redis.UniversalClient
 	Key   string
 	Lease time.Duration
 }

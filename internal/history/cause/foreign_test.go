@@ -10,7 +10,7 @@ import (
 var onlyInGo = []string{"busy-loop", "goroutine-leak", "release-under-ended-context", "renewal-under-acquire-context"}
 
 func TestAdviceForPythonAndNodeHasNoWordsOfGo(t *testing.T) {
-	goWords := regexp.MustCompile(`context|goroutine|a channel|go-redis|panic|defer|Env\.|Methods|Keeps|Close|Lost|[{}]`)
+	goWords := regexp.MustCompile(`context|goroutine|a channel|go-redis|panic|defer|Env\.|Methods|Keeps|Close|Lost|\{\w+\}`)
 	for _, name := range slices.Concat(Names(Defect), Names(Limit)) {
 		entry, _ := Lookup(name)
 		for _, lock := range []string{"lock.py", "lock.mjs"} {

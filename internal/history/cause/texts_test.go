@@ -15,5 +15,8 @@ func TestTextsOfDefectsAreShortClauses(t *testing.T) {
 				t.Errorf("%s: %q must start in lower case, and have no full stop and at most %d characters", name, text, most)
 			}
 		}
+		if strings.Count(e.Repair, ". ") > 1 || strings.Count(e.ForeignRepair, ". ") > 1 {
+			t.Errorf("%s: a fix has at most two sentences", name)
+		}
 	}
 }

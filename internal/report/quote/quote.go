@@ -14,7 +14,7 @@ import (
 // Forms is the source text of a defect's forms.
 type Forms struct {
 	Wrong string
-	Right string // the functions that Wrong replaces, and then those that they rely on
+	Right string // the functions that Wrong replaces, those that belong with them, and all that these call
 
 	// Replaces maps the name of each function in Wrong to the name of its right form.
 	Replaces map[string]string
@@ -24,41 +24,82 @@ type Forms struct {
 func Of(defect string) Forms { return all()[defect] }
 
 var (
-	// method matches a formatted method of several lines: its comment, its code and its name.
-	method = regexp.MustCompile(`(?m)^((?://.*\n)*)(func \(l \*\w+\) (\w+)\(.*\{\n(?:(?:\t.*)?\n)*\})`)
+	// declaration matches a formatted function, method or constant: its comment, its code, its receiver and its name.
+	declaration = regexp.MustCompile(`(?m)^((?://.*\n)*)((?:const |func (\(l \*\w+\) )?)(\w+)(?:.*\{\n(?:(?:\t.*)?\n)*\}|.*(?:\n\t.*)*))`)
+	// part matches where New sets a field of the lock to a method.
+	part = regexp.MustCompile(`(\w+): +(l\.\w+),`)
+	// mention matches a comment, or a name with its qualifiers.
+	mention = regexp.MustCompile(`//.*|[\w.]+`)
 	// wrongForm matches the comment of a wrong form: the defect, the right form and its helpers.
 	wrongForm = regexp.MustCompile(`^// \w+ has the defect ([a-z-]+)\. It replaces (\w+)(?:; see also ([\w, ]+))?\.\n$`)
 )
 
 var all = sync.OnceValue(func() map[string]Forms {
-	methods := method.FindAllStringSubmatch(source(), -1)
-	texts := map[string]string{}
-	for _, m := range methods {
-		texts[m[3]] = m[0]
-	}
-	byDefect := map[string]Forms{}
-	for _, m := range methods {
+	declarations := declaration.FindAllStringSubmatch(source(), -1)
+	code := index(declarations)
+	byDefect, roots := map[string]Forms{}, map[string][]string{}
+	for _, m := range declarations {
 		says := wrongForm.FindStringSubmatch(m[1])
 		if says == nil {
 			continue
 		}
-		f := byDefect[says[1]]
+		defect, f := says[1], byDefect[says[1]]
 		if f.Replaces == nil {
 			f.Replaces = map[string]string{}
 		}
-		f.Replaces[m[3]] = says[2]
+		f.Replaces[m[4]] = says[2]
 		f.Wrong = join(f.Wrong, m[2])
 		for _, name := range slices.Concat(says[2:3], strings.Fields(strings.ReplaceAll(says[3], ",", ""))) {
-			text, found := texts[name]
-			if !found {
-				panic("examples/forms: the comment of " + m[3] + " names " + name + ", which is no method of several lines")
+			if code.texts["l."+name] == "" {
+				panic("examples/forms: the comment of " + m[4] + " names " + name + ", which is no method")
 			}
-			f.Right = join(f.Right, text)
+			roots[defect] = append(roots[defect], "l."+name)
 		}
-		byDefect[says[1]] = f
+		f.Right = code.withHelpers(roots[defect])
+		byDefect[defect] = f
 	}
 	return byDefect
 })
+
+// code has the declarations by the names that code uses for them, such as "sleep" and "l.receipt".
+type code struct {
+	texts map[string]string
+	parts map[string]string // the method behind a field such as "l.take"
+}
+
+func index(declarations [][]string) code {
+	c := code{map[string]string{}, map[string]string{}}
+	for _, m := range declarations {
+		if m[3] == "" {
+			c.texts[m[4]] = m[0]
+		} else {
+			c.texts["l."+m[4]] = m[0]
+		}
+	}
+	for _, m := range part.FindAllStringSubmatch(c.texts["New"], -1) {
+		c.parts["l."+m[1]] = m[2]
+	}
+	return c
+}
+
+// withHelpers returns the named declarations, followed by all that they use.
+func (c code) withHelpers(names []string) (text string) {
+	names, fields := slices.Clone(names), map[string]string{}
+	for i := 0; i < len(names); i++ {
+		for _, name := range mention.FindAllString(c.texts[names[i]], -1) {
+			if method, isPart := c.parts[name]; isPart {
+				fields[method], name = "// "+name+" calls this method.\n", method
+			}
+			if c.texts[name] != "" && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	for _, name := range names {
+		text = join(text, fields[name]+c.texts[name])
+	}
+	return text
+}
 
 // source returns all files of the package as one text.
 func source() string {

@@ -37,7 +37,7 @@ func TestMistakesAreToldAtTheirLine(t *testing.T) {
 		{acquire + "release: >\n  DEL KEY\n  PUBLISH a b", ":2: write one line"},
 		{acquire + "release: DEL KEY =>", ":2: => takes one word"},
 		{acquire + `release: DEL "KEY`, ":2: a quote is not closed"},
-		{acquire + "release: WATCH KEY", ":2: a lock spec cannot use WATCH"},
+		{acquire + "release: WATCH KEY", ":2: a lock spec cannot use WATCH; one script"},
 		{acquire + "release: BLPOP KEY 0", ":2: a lock spec cannot use BLPOP"},
 		{acquire + "release: return {{1}}", ":2: this step replies with a list inside a list"},
 		{acquire + "release: HDEL KEY TOKEN", ":2: Redis answers: WRONGTYPE"},

@@ -190,7 +190,7 @@ func checkOrder(steps []step) error {
 }
 
 // stateful are the commands that change their connection, which the lock's steps do not keep.
-var stateful = []string{"MULTI", "EXEC", "WATCH", "SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE", "SELECT", "HELLO", "CLIENT", "RESET", "QUIT"}
+var stateful = []string{"SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE", "SELECT", "HELLO", "CLIENT", "RESET", "QUIT"}
 
 // These match the parts of a pasted session of redis-cli that are no command.
 var (
@@ -232,6 +232,8 @@ func (s *step) setCommand(words []string, arrow string) error {
 		return errorAt(s.line, "this is Lua among other text; paste the script alone, or make it an item of a YAML list")
 	case c == nil:
 		return errorAt(s.line, "Redis has no command %.40q; write it as in redis-cli", words[0])
+	case slices.Contains([]string{"WATCH", "MULTI", "EXEC"}, c.Word):
+		return errorAt(s.line, "a lock spec cannot use %s; one script can stand in for WATCH, GET, MULTI and EXEC, as in: return redis.call('GET', KEY) == TOKEN and redis.call('DEL', KEY)", c.Word)
 	case c.Has(dialect.Blocking|dialect.Admin) || slices.Contains(stateful, c.Word):
 		return errorAt(s.line, "a lock spec cannot use %s; test such a lock in Go or as a worker", c.Word)
 	}

@@ -11,7 +11,7 @@ var checkThenDelete = rule.Entry{
 	Mistake:    "the release checks the owner and deletes the key in two steps",
 	Harm:       "a slow release removes the next holder's key",
 	Evidence:   "the release reads the key and then deletes it; the key changes hands in between",
-	Repair:     "use a new random token for each try. Compare it and delete the key in one script, and return an error if it differs. The client may send a release twice, so let the script also set the key <key>:released:<token> with the lease as its TTL. A release that finds this marker succeeds",
+	Repair:     "compare the token and delete the key in one script; use a new random token for each try",
 	SpecRepair: "compare and delete in one script, as in " + specRelease,
 	Example:    rule.Example{Scenario: "check-then-delete"},
 	Overrides:  []string{"unchecked-release"},

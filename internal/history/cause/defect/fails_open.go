@@ -10,7 +10,7 @@ var failsOpen = rule.Entry{
 	Mistake:   "the acquire treats a failed request as a grant",
 	Harm:      "everybody enters while Redis is in trouble",
 	Evidence:  "a fault hits the acquire, and the client enters without the key",
-	Repair:    "treat an error as \"not acquired\"; since {server} may still have granted the key, delete it if it has this try's token, in the background and for at most one lease",
+	Repair:    "treat an error as \"not acquired\": return it, or try again",
 	Example:   rule.Example{Scenario: "failed-acquire"},
 	Overrides: []string{"enters-without-grant"},
 	YieldsTo:  []string{"lost-key"},

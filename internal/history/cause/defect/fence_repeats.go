@@ -10,9 +10,9 @@ var fenceRepeats = rule.Entry{
 	Mistake:       "a later holder's fencing token is not greater than an earlier one",
 	Harm:          "the store cannot distinguish holders, or refuses the rightful one",
 	Evidence:      "a later holder gets a token that is not greater, although Redis kept its data",
-	Repair:        "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in Keeps",
-	SpecRepair:    "count in a key that no step expires or deletes, as in " + specFence + ", with `keeps: KEY:fence`",
-	ForeignRepair: "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in the option keeps",
+	Repair:        "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in Keeps" + counterInSlot,
+	SpecRepair:    "count in a key that no step expires or deletes, as in " + specFence + ", with `keeps: KEY:{KEY}:fence`",
+	ForeignRepair: "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in the option keeps" + counterInSlot,
 	Example:       rule.Example{Style: "fenced", Scenario: "expiry"},
 	YieldsTo:      []string{"lost-counter"},
 	Rules: []rule.Rule{

@@ -12,7 +12,7 @@ var noExpiry = rule.Entry{
 	Mistake:      "the acquire creates the key without an expiry",
 	Harm:         "nobody gets the lock again if its holder dies",
 	Evidence:     "the key is created without an expiry, and still has none when its owner is gone",
-	Repair:       "set the key and its expiry in one script: if the key is absent or has this try's token, SET it with PX and the lease in milliseconds; use a new random token for each try",
+	Repair:       "set the key and its expiry in one command or script, such as SET with NX, PX and the lease in milliseconds",
 	SpecRepair:   "set the key and its expiry in one step, as in " + specAcquire,
 	Consequences: []string{"waiter-renews-key"},
 	Example:      rule.Example{Scenario: "crash-between-commands"},

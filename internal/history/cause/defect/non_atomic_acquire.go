@@ -10,7 +10,7 @@ var nonAtomicAcquire = rule.Entry{
 	Mistake:    "the acquire can overwrite another client's key",
 	Harm:       "two holders if two clients ask at the same moment",
 	Evidence:   "an acquire overwrites another client's key",
-	Repair:     "test and set in one script: if the key is absent or has this try's token, SET it with PX and the lease in milliseconds; use a new random token for each try",
+	Repair:     "test and set the key in one command or script, such as SET with NX, PX and the lease in milliseconds, and enter only if that succeeds",
 	SpecRepair: "test and set the key in one step, as in " + specAcquire,
 	Example:    rule.Example{Scenario: "thundering-herd"},
 	Overrides:  []string{"waiter-deletes-key"},

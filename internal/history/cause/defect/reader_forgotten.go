@@ -12,7 +12,7 @@ var readerForgotten = rule.Entry{
 	Mistake:   "the lock forgets a reader that is still working",
 	Harm:      "a writer enters beside a reader, after another reader has left or an expiry has passed",
 	Evidence:  "a reader keeps the writer waiting at first, and no longer does so within its lease",
-	Repair:    "keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME; renew and remove only that entry, stop a reader whose entry is gone, and admit a writer only if no live entry is left",
+	Repair:    "keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME; renew and remove only that entry, stop a reader whose entry is gone, and admit a writer only if no live entry is left" + readersInSlot,
 	Example:   rule.Example{Style: "reader", Scenario: "long-readers"},
 	Overrides: []string{"false-alarm", "renewal-stops", "writer-not-alone"},
 	Rules: append(onIntrusion(forgotten),

@@ -11,7 +11,7 @@ var releaseHidesLoss = rule.Entry{
 	Mistake:    "the release reports success although the lock was lost",
 	Harm:       "the caller never learns that it worked without the lock",
 	Evidence:   "a release succeeds although the key was lost before",
-	Repair:     "return an error if the release finds the key gone or taken. A resent release would then fail too, so let the script that deletes the key also set <key>:released:<token> for one lease, and succeed if that marker exists",
+	Repair:     "return an error if the release finds the key gone or taken. So that a resent release still succeeds, let the script that deletes the key also set <key>:{<key>}:released:<token> for one lease, and succeed if that exists; the braces keep it in the key's slot of a cluster",
 	SpecRepair: "let the release fail unless it deletes your token, as in " + specRelease,
 	Minor:      true,
 	AtCaller:   true,

@@ -11,7 +11,7 @@ var releaseUnderEndedContext = rule.Entry{
 	Mistake:   "the release gives up when the caller's context has ended",
 	Harm:      "others wait for a whole lease after a cancelled request",
 	Evidence:  "the context ends before the release has reached Redis, and the key stays",
-	Repair:    "release in the background under context.WithoutCancel, with a timeout of one lease, and retry errors until then; let the caller wait at most 1 s, and then return an error that says that the release goes on",
+	Repair:    "release under context.WithoutCancel(ctx), with a timeout of its own, such as 5 s",
 	Example:   rule.Example{Scenario: "cancelled-release"},
 	Overrides: []string{"acquire-not-idempotent", "release-leaves-key"},
 	YieldsTo:  []string{"cut-off"},

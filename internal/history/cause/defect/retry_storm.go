@@ -8,13 +8,12 @@ import (
 )
 
 var retryStorm = rule.Entry{
-	Name:          "retry-storm",
-	Mistake:       "each failed call repeats its own clean-up in the background",
-	Harm:          "in an outage, the load on Redis and the pool grows with every failed request",
-	Evidence:      "one process repeats the clean-up of more than 20 calls at once",
-	Repair:        "let only one clean-up retry at a time, for example by a channel of size 1 that all tries of the process share; pause for 0.1 to 1 s after each error, and drop a clean-up one lease after its try",
-	ForeignRepair: "let only one clean-up retry at a time, for example by a queue that all tries of the process share; pause for 0.1 to 1 s after each error, and drop a clean-up one lease after its try",
-	Example:       rule.Example{Scenario: "refused-tries"},
+	Name:     "retry-storm",
+	Mistake:  "each failed call repeats its own clean-up in the background",
+	Harm:     "in an outage, the load on Redis and the pool grows with every failed request",
+	Evidence: "one process repeats the clean-up of more than 20 calls at once",
+	Repair:   "end the clean-up of a failed try at the first error reply, such as LOADING, unless the try surely has the key. Retry it only after a timeout or a broken connection, at pauses of up to 1 s and for at most one lease",
+	Example:  rule.Example{Scenario: "refused-tries"},
 	Rules: []rule.Rule{
 		rule.On(func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Property == "storm", "%s", b.Text).Blame(b.ProofLog.Last(attempt.Is(history.Command)))

@@ -10,7 +10,7 @@ var waiterRenewsKey = rule.Entry{
 	Mistake:    "a failed try extends the key of another holder",
 	Harm:       "waiters keep a dead holder's key alive for ever",
 	Evidence:   "a failed try extends another client's key",
-	Repair:     "set the expiry only together with the key, in one script: if the key is absent or has this try's token, SET it with PX; otherwise change nothing",
+	Repair:     "set the expiry only together with the key, as SET with NX and PX does; a try that finds the key taken must change nothing",
 	SpecRepair: "set the expiry only together with the key, as in " + specAcquire,
 	Example:    rule.Example{Scenario: "crash"},
 	Rules: []rule.Rule{

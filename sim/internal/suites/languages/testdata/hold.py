@@ -4,7 +4,7 @@ from typing import Any
 
 from sound import Lock, connect
 
-options = {"keeps": ["KEY:fence"]}
+options = {"keeps": ["KEY:{KEY}:fence"]}
 
 
 def make_lock(env: Any) -> dict[str, Any]:

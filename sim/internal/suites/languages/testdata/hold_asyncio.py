@@ -4,7 +4,7 @@ from typing import Any
 
 from sound_asyncio import Lock, connect
 
-options = {"keeps": ["KEY:fence"]}
+options = {"keeps": ["KEY:{KEY}:fence"]}
 
 
 async def make_lock(env: Any) -> dict[str, Any]:
