@@ -59,6 +59,8 @@ type Traits struct {
 
 	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
 	TriesRenewal    bool `json:"tries_renewal,omitempty"`     // in some run, although Renews is false
+
+	CrossSlot []string `json:"cross_slot,omitempty"` // two keys of one script or transaction that are in different slots of a Cluster
 }
 
 // InHeader returns the traits that the header of a history has. t may be nil.
@@ -68,6 +70,7 @@ func (t *Traits) InHeader() *Traits {
 	}
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
+	kept.CrossSlot = nil
 	return &kept
 }
 

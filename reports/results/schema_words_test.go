@@ -212,6 +212,7 @@ var described = map[string]string{
 	"Traits.pause":         "the longest time between two requests of a waiter, in nanoseconds; absent unless waiters may rest",
 	"Traits.patient":       "an acquire asks until its deadline, and may rest meanwhile",
 	"Traits.eager":         "a waiter sends thousands of commands during one lease",
+	"Traits.cross_slot":    "two keys of one script or transaction that are in different slots of a Redis Cluster",
 	"Traits.endless":       "its key has no expiry",
 	"Traits.rounds_down":   "it cuts its lease to whole seconds",
 	"Traits.tries":         "an acquire fails at once while the lock is taken",

@@ -84,6 +84,7 @@ func (s *Server) eval(c *Client, q call) reply {
 	if script.AsksACL && c.failing != nil && c.failing.call > 0 {
 		c.failing = nil // an ACL does not deny what it has promised
 	}
+	defer func() { s.noteAtomic(nil, []call{q}, c.calls) }()
 	host := &running{server: s, client: c, readOnly: readOnly || script.NoWrites, committed: script.Declares}
 	return reply(script.Run(luaeval.Env{Host: host, Dialect: s.dialect, Random: &s.random, Keys: args[:n], Args: args[n:], Resp3: resp3}))
 }

@@ -42,6 +42,7 @@ func (s *Server) exec(c *Client, _ call) reply {
 	if tx.aborted {
 		return failure("EXECABORT Transaction discarded because of previous errors.")
 	}
+	s.noteAtomic(watches, tx.queue, nil)
 	if slices.ContainsFunc(watches, func(w *watch) bool { return w.changed || s.touched(w) }) {
 		return c.null(nullArray)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -28,13 +29,54 @@ func (v Review) ToAccept() (entries []string) {
 	if len(minor) > 1 {
 		minor = []string{lockinfo.Minor}
 	}
-	entries = append(entries, minor...)
-	unknown := slices.DeleteFunc(slices.Clone(v.Unknown), func(i Item) bool {
+	return slices.Compact(slices.Concat(entries, minor, acceptUnknown(v.Unknown)))
+}
+
+// acceptUnknown returns the entries of Accept for unknown results.
+func acceptUnknown(items []Item) []string {
+	items = slices.DeleteFunc(slices.Clone(items), func(i Item) bool {
 		interrupted := i.Cell.UnknownRuns == 0 && i.Cell.Missing == "" // more runs may settle that
 		return interrupted || onlyDisturbed(i.Cell)
 	})
-	entries = append(entries, Map(ScenariosOf(unknown), func(scenario string) string { return lockinfo.Unknown + ":" + sweep.Family(scenario) })...)
-	return slices.Compact(entries)
+	return slices.Compact(Map(ScenariosOf(items), func(scenario string) string { return lockinfo.Unknown + ":" + sweep.Family(scenario) }))
+}
+
+// offer says what to accept so that a defect no longer fails the lock: the defect, the others that come with
+// it, and the scenarios that are then unknown. It leaves out a separate mistake, which has its own fix.
+func (v Review) offer(defect string) string {
+	entry, _ := cause.Lookup(defect)
+	names := []string{defect}
+	for _, d := range v.Open {
+		other, _ := cause.Lookup(d.Name)
+		related := other.Omission || slices.Contains(entry.Consequences, d.Name)
+		if d.ConsequenceOf == defect || d.Name != defect && related && v.failTogether(defect, d.Name) {
+			names = append(names, d.Name)
+		}
+	}
+	hidden := slices.DeleteFunc(slices.Clone(v.Unknown), func(i Item) bool {
+		blamed := Blamed(i.Cell)
+		return len(blamed) == 0 || slices.ContainsFunc(blamed, func(name string) bool { return !slices.Contains(names, name) })
+	})
+	return "accept " + text.List(append(names, acceptUnknown(hidden)...))
+}
+
+// failTogether reports whether one violation fails the lock for both defects.
+func (v Review) failTogether(a, b string) bool {
+	both := func(x results.Explanation) bool {
+		failing := Blamed(results.Strategy{Explained: []results.Explanation{x}})
+		return slices.Contains(failing, a) && slices.Contains(failing, b)
+	}
+	return slices.ContainsFunc(v.items, func(i Item) bool { return slices.ContainsFunc(i.Cell.Explained, both) })
+}
+
+// alreadyAccepted is the note on the entries of Accept that the runs needed, or "". A defect that
+// only a scenario expects is not among them.
+func (v Review) alreadyAccepted() string {
+	needed := slices.DeleteFunc(v.accepts(), func(entry string) bool { return slices.Contains(v.Gone, entry) })
+	if len(needed) == 0 {
+		return ""
+	}
+	return "already accepted: " + strings.Join(needed, ", ")
 }
 
 // onlyDisturbed reports whether a cell is unknown only because of the machine or the scale. A better

@@ -37,10 +37,10 @@ func (v Review) Advice(details bool) (notes []Note) {
 	if !v.OneScenario() && (details || len(v.Open) == 0) {
 		add("gap", v.untested()...)
 	}
-	if !v.Passes() && !details && len(v.acceptedRows()) > 0 {
-		add("note", "already accepted: "+strings.Join(Map(v.acceptedRows(), func(r Row) string { return r.Name }), ", "))
+	if !v.Passes() && !details {
+		add("note", v.alreadyAccepted())
 	}
-	add("note", v.longLease(), v.GoneText())
+	add("note", v.longLease(), v.GoneText(), v.crossSlot())
 	add("note", v.Remarks...)
 	if IsOwn(v.Lock) {
 		add("seen", v.Seen())
@@ -99,6 +99,15 @@ func (v Review) longLease() string {
 	return "the lock's lease is too long for " + text.Count(len(missed), "scenario") + ", so mistakes may be hidden; pass " + v.form().lease + " to the lock"
 }
 
+// crossSlot warns that the lock does not work on Redis Cluster, or returns "".
+func (v Review) crossSlot() string {
+	if v.Probed == nil || len(v.Probed.CrossSlot) < 2 {
+		return ""
+	}
+	return fmt.Sprintf("one script or transaction uses the keys %.80q and %.80q, which Redis Cluster refuses, because their slots differ; "+
+		"if you use a Cluster, name each further key <key>:{<key>}:NAME", v.Probed.CrossSlot[0], v.Probed.CrossSlot[1])
+}
+
 // declaration returns what to declare if the lock only seems to have a defect, or has it by design, or "". A declaration turns
 // checks off, so the probe must have seen that the lock is of that kind.
 func (v Review) declaration(defect string) string {
@@ -106,9 +115,9 @@ func (v Review) declaration(defect string) string {
 	switch {
 	case !IsOwn(v.Lock):
 	case defect == "no-renewal":
-		return "accept no-renewal if the work is always much shorter than the lease"
+		return v.offer(defect) + " if the work is always much shorter than the lease"
 	case verdict.EndsByOwnTimeout(defect, t):
-		return "accept ignores-context if the lock's own timeout of " + ownTimeout(t) + " is enough"
+		return v.offer(defect) + " if the lock's own timeout of " + ownTimeout(t) + " is enough"
 	case defect == "lease-rounded-down" && form.roundUp != "":
 		return "if the lock takes whole seconds, round up: " + form.roundUp
 	case defect == "release-hides-loss" && form.silentRelease != "" && (v.live || t != nil && t.MuteRelease): // live mode does not probe that

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -23,6 +24,35 @@ func TestADisturbedRunIsNotOfferedForAcceptance(t *testing.T) {
 		v := Review{Unknown: []Item{{Scenario: "expiry", Cell: tt.cell}}}
 		if got := v.ToAccept(); (len(got) > 0) != tt.offered {
 			t.Errorf("%s: offers %q", tt.name, got)
+		}
+	}
+}
+
+func TestAnOfferNamesWhatMustBeAcceptedWithIt(t *testing.T) {
+	failing := func(names ...string) results.Explanation {
+		return results.Explanation{Property: "overlap", Causes: Map(names, func(name string) results.Cause {
+			return results.Cause{Name: name, Kind: "defect", Fails: true}
+		})}
+	}
+	for _, tt := range []struct {
+		beside  string
+		offered bool
+	}{{"loss-not-reported", true}, {"no-deadline", true}, {"unchecked-release", false}} {
+		cell := results.Strategy{Name: "mine", Explained: []results.Explanation{failing("no-renewal", tt.beside)}}
+		v := ReviewOf(results.Results{Scenarios: []results.Scenario{{Name: "expiry", Strategies: []results.Strategy{cell}}}}, "mine")
+		if offer := v.offer("no-renewal"); strings.Contains(offer, tt.beside) != tt.offered {
+			t.Errorf("beside %s: %s", tt.beside, offer)
+		}
+	}
+}
+
+func TestAnExpectedDefectIsNotCalledAccepted(t *testing.T) {
+	expected := results.Explanation{Property: "overlap", Causes: []results.Cause{{Name: "no-renewal", Kind: "defect"}}}
+	for _, accept := range [][]string{nil, {"no-renewal"}} {
+		cell := results.Strategy{Name: "mine", Accept: accept, Explained: []results.Explanation{expected}}
+		v := ReviewOf(results.Results{Scenarios: []results.Scenario{{Name: "expiry", Strategies: []results.Strategy{cell}}}}, "mine")
+		if note := v.alreadyAccepted(); (note != "") != (accept != nil) {
+			t.Errorf("with Accept %q: %q", accept, note)
 		}
 	}
 }

@@ -75,6 +75,7 @@ type Survey struct {
 	Databases   []int    // those with any key
 	Uncancelled []string // see [history.Traits]
 	SentTime    bool     // an argument of a command was close to time.Now
+	CrossSlot   []string // see [history.Traits]; of the whole run
 }
 
 // Database returns the number of the database to watch.

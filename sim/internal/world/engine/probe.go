@@ -25,6 +25,25 @@ func Probe(s strategy.Strategy, play func(Job) Outcome) *history.Traits {
 // ProbeInSteps is [Probe] for a lock that may end its process. Before each late run, it
 // passes on the traits that hold if it never returns.
 func ProbeInSteps(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Traits)) *history.Traits {
+	var crossSlot []string // any run may show it
+	noting := func(j Job) Outcome {
+		out := play(j)
+		if crossSlot == nil {
+			crossSlot = out.Survey.CrossSlot
+		}
+		return out
+	}
+	t := probe(s, noting, func(t history.Traits) {
+		t.CrossSlot = crossSlot
+		soFar(t)
+	})
+	if t != nil {
+		t.CrossSlot = crossSlot
+	}
+	return t
+}
+
+func probe(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Traits)) *history.Traits {
 	p := prober{strategy: s, play: play, soFar: soFar, lease: history.ProbeLease}
 	rivals := fmt.Sprintf("clients: 2\nwait: %v\nclient: {attempts: 1}", probeWait)
 	calm := p.watch(longEnough, rivals)

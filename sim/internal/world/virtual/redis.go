@@ -46,6 +46,8 @@ type redisServer struct {
 	down      atomic.Bool  // refuses connections
 	hold      *engine.Gate // stopped while the server applies no commands
 
+	crossSlot atomic.Pointer[[]string] // in a survey; see noteSlots
+
 	entered atomic.Uint64 // engine.Entered at the last command
 	idle    atomic.Int64  // commands since a client last entered
 	most    int64         // limit of idle

@@ -68,6 +68,9 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey = w.survey
 		survey.Uncancelled = strategy.Uncancelled(w.drivers()[0].Lock)
 		survey.SentTime = w.servers[0].sawTime.Load()
+		if keys := w.servers[0].crossSlot.Load(); keys != nil {
+			survey.CrossSlot = *keys
+		}
 	})
 	if waited.Swap(false) {
 		// go-redis keeps the timers of such waits in a sync.Pool, but a timer works only in the

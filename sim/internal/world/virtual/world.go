@@ -104,6 +104,9 @@ func (w *world) openServers(threads []string) error {
 			return err
 		}
 		r.survey, r.recorder, r.number = w.Survey, w.Recorder, w.ServerNumber(place)
+		if w.Survey {
+			r.mini.OnAtomic = r.noteSlots
+		}
 		r.most = int64(limits.Idle * len(threads))
 		r.mini.Watch(w.Database())
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))

@@ -1,0 +1,42 @@
+package virtual
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// noteSlots keeps the first two keys of a script or transaction that Redis Cluster would refuse together.
+// It ignores those that have nothing to do with the lock, such as a framework's.
+func (s *redisServer) noteSlots(keys []string) {
+	ofLock := func(key string) bool {
+		return slices.ContainsFunc(s.keys, func(own string) bool { return strings.Contains(key, own) })
+	}
+	if s.crossSlot.Load() != nil || !slices.ContainsFunc(keys, ofLock) {
+		return
+	}
+	if i := slices.IndexFunc(keys, func(key string) bool { return hashed(key) != hashed(keys[0]) }); i > 0 {
+		s.crossSlot.Store(&[]string{withoutToken(keys[0]), withoutToken(keys[i])})
+	}
+}
+
+// hashed returns the part of a key that decides its slot. Different parts share a slot only by chance.
+func hashed(key string) string {
+	_, rest, _ := strings.Cut(key, "{")
+	if tag, _, closed := strings.Cut(rest, "}"); closed && tag != "" {
+		return tag
+	}
+	return key
+}
+
+var longWord = regexp.MustCompile(`[\w+/=-]{16,}`)
+
+// withoutToken hides the random part of a key, so that results repeat.
+func withoutToken(key string) string {
+	return longWord.ReplaceAllStringFunc(key, func(word string) string {
+		if strings.ContainsAny(word, "0123456789") || word != strings.ToLower(word) {
+			return "<token>"
+		}
+		return word
+	})
+}
