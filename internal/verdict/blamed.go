@@ -51,3 +51,18 @@ func cellOf(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *
 	cell.Add(run)
 	return cell
 }
+
+// Alone judges one run without its scenario's expectations, for a search or a stored history. If properties are
+// forbidden, exactly their violations fail, even at a limit. Otherwise the defects that the lock does not accept fail.
+func Alone(scenario string, lock lockinfo.Lock, t *history.Traits, run *Run, replay string, forbidden ...string) results.Scenario {
+	sc := &scenarios.Scenario{Name: scenario}
+	if len(forbidden) > 0 {
+		sc.Expect = map[string]map[string]scenarios.Expectation{lock.Name: {}}
+	}
+	for _, property := range forbidden {
+		sc.Expect[lock.Name][property] = scenarios.None
+	}
+	cell := cellOf(sc, lock, t, run)
+	cell.Replay = func(string, uint64) string { return replay }
+	return results.Scenario{Name: scenario, Strategies: []results.Strategy{cell.Judge()}}
+}

@@ -49,6 +49,8 @@ var harmTones = map[check.Harm]tone{
 type printer struct {
 	o   Options
 	out strings.Builder
+
+	single bool // it prints single runs, whose scenarios forbid nothing
 }
 
 const (

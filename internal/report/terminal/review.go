@@ -22,10 +22,25 @@ func Review(v wording.Review, o Options) string {
 	return strings.TrimRight(t.out.String(), "\n")
 }
 
+// Findings returns the findings of single runs of one lock, each with its line, steps, fix and replay.
+// It is empty if there are none.
+func Findings(runs []results.Scenario, o Options) string {
+	if len(runs) == 0 {
+		return ""
+	}
+	t := printer{o: o, single: true}
+	for _, sc := range runs {
+		t.findings(withoutDefects(sc.Strategies[0]), sc.Name, true)
+	}
+	t.gap()
+	t.defects(wording.ReviewOf(results.Results{Scenarios: runs}, runs[0].Strategies[0].Name), true)
+	return t.out.String()
+}
+
 // review writes the defects of a lock and how to accept them, or else the risks that remain.
 func (t *printer) review(v wording.Review) {
 	t.obstacle(v)
-	t.defects(v)
+	t.defects(v, t.o.Details || v.OneScenario())
 	if v.Obstacle() != "" && !t.o.Details {
 		return // the rest only follows from it
 	}
@@ -55,10 +70,9 @@ func (t *printer) advice(v wording.Review, lead string) {
 const provedDefects = 2
 
 // defects writes one line that begins with its place for each defect. Serious ones get their fix, and the
-// first of them their proof.
-func (t *printer) defects(v wording.Review) {
+// first of them their proof. With all, each gets both.
+func (t *printer) defects(v wording.Review, all bool) {
 	explained, listed := v.Serious(), v.Minor()
-	all := t.o.Details || v.OneScenario()
 	if all || len(explained) == 0 {
 		explained, listed = append(explained, listed...), nil
 	}
@@ -85,7 +99,10 @@ func (t *printer) defects(v wording.Review) {
 
 func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
 	title := wording.DefectLine(d)
-	if t.o.Details || d.Kind == string(cause.Limit) {
+	switch isLimit := d.Kind == string(cause.Limit); {
+	case isLimit && t.single:
+		title += " (" + wording.LimitKind(d.Name) + ")"
+	case isLimit || t.o.Details:
 		title = wording.DefectTitle(d)
 	}
 	t.line(t.paint(harmTones[check.Harm(d.Harm)], text.OneLine(title)))

@@ -34,10 +34,8 @@ func (t *printer) scenario(r results.Results) {
 		replay = shown.FirstViolation.Replay
 	}
 	for _, s := range sc.Strategies {
-		if listed(s) { // its defects tell these
-			s.Mismatches = nil
-			s.Findings = slices.DeleteFunc(slices.Clone(s.Findings), func(f results.Finding) bool { return wording.ProvesDefect(s, f) })
-			s.Explained = nil
+		if listed(s) {
+			s = withoutDefects(s)
 		}
 		t.problems(s, s.Name, replay, s.Runs == 1 || len(sc.Strategies) == 1)
 	}
@@ -56,7 +54,7 @@ func (t *printer) scenario(r results.Results) {
 		if len(sc.Strategies) > 1 {
 			t.line(t.strong(s.Name + " has " + v.DefectCount()))
 		}
-		t.defects(v)
+		t.defects(v, t.o.Details || v.OneScenario())
 		t.accept(v)
 	}
 	sc.Strategies = slices.DeleteFunc(slices.Clone(sc.Strategies), listed)
@@ -199,6 +197,20 @@ func (t *printer) problems(s results.Strategy, head, footerReplay string, stacks
 	if why := wording.UnknownText(s); why != "" {
 		t.note(warn, "? "+head, why, "")
 	}
+	t.findings(s, head, stacks)
+	if blamed := wording.Blamed(s); len(blamed) > 0 && s.Expectation == results.NotAsked {
+		t.note(harm, "! "+head, "fails for "+text.List(blamed), "")
+	}
+	for _, m := range joinMismatches(s) {
+		if m.Replay == footerReplay {
+			m.Replay = ""
+		}
+		t.note(harm, "! "+head, m.Text, m.Replay)
+	}
+}
+
+// findings writes how a lock misbehaved as a program.
+func (t *printer) findings(s results.Strategy, head string, stacks bool) {
 	for _, f := range s.Findings {
 		if f.Class == check.NotDeterministic && !wording.Fails(s) {
 			continue // the footer names the lock once
@@ -210,15 +222,13 @@ func (t *printer) problems(s results.Strategy, head, footerReplay string, stacks
 			}
 		}
 	}
-	if blamed := wording.Blamed(s); len(blamed) > 0 && s.Expectation == results.NotAsked {
-		t.note(harm, "! "+head, "fails for "+text.List(blamed), "")
-	}
-	for _, m := range joinMismatches(s) {
-		if m.Replay == footerReplay {
-			m.Replay = ""
-		}
-		t.note(harm, "! "+head, m.Text, m.Replay)
-	}
+}
+
+// withoutDefects removes from a cell all that the list of its defects reports.
+func withoutDefects(s results.Strategy) results.Strategy {
+	s.Findings = slices.DeleteFunc(slices.Clone(s.Findings), func(f results.Finding) bool { return wording.ProvesDefect(s, f) })
+	s.Mismatches, s.Explained = nil, nil
+	return s
 }
 
 // joinMismatches merges the forbidden properties that the same runs have violated:

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -63,7 +62,26 @@ func runSearch(e *env, s explore.Search, run func(context.Context, explore.Searc
 	case v == results.Pass && r.Interrupted:
 		v, why = results.Unknown, "the search was interrupted"
 	}
-	return codeOf(v), printFound(e.out, dir, r, v.String()+": "+why)
+	shown := r.Failing()
+	if len(shown) == 0 && v == results.Fail {
+		shown = r.Found[:min(len(r.Found), shownRisks)]
+	}
+	proofs, err := s.Prove(ctx, shown, func(f explore.Found) string { return replayFound(filepath.Join(dir, f.Scenario), r.Strategy, f.Seed) })
+	if err != nil {
+		return 0, err
+	}
+	fmt.Fprintf(e.out, "%s: %s explored, %d of them unknown\n", r.Strategy, text.Count(r.Runs, "run"), r.Unknown)
+	printUnknown(e.out, dir, r)
+	fmt.Fprint(e.out, "\n", e.findings(proofs...))
+	if len(r.Found) > 0 {
+		fmt.Fprintf(e.out, "found    %s: %s\n", explore.FoundFile, explore.Tally(r.Found))
+	}
+	fmt.Fprintf(e.out, "folder   %s\n", dir)
+	if r.Interrupted {
+		fmt.Fprintln(e.out, "interrupted: to continue, run the command again with the same -out")
+	}
+	_, err = fmt.Fprintf(e.out, "%s: %s\n", v, why)
+	return codeOf(v), err
 }
 
 // newSearch reads the arguments.
@@ -124,53 +142,8 @@ func showSearch(e *env) func(explore.Progress) {
 	}
 }
 
-// shownKinds limits the table, because a search may find hundreds of kinds.
-const shownKinds = 8
-
-// toShow returns the kinds that fail the lock. If there are none, it returns the first few kinds.
-func toShow(found []explore.Found) []explore.Found {
-	found = found[:min(len(found), shownKinds)]
-	if n := slices.IndexFunc(found, func(f explore.Found) bool { return !f.Fails() }); n > 0 {
-		return found[:n]
-	}
-	return found
-}
-
-// printFound prints the kinds that matter most, counts the rest, and explains the exit code.
-func printFound(out io.Writer, dir string, r explore.Result, why string) error {
-	fmt.Fprintf(out, "%s: %s explored, %d of them unknown\n", r.Strategy, text.Count(r.Runs, "run"), r.Unknown)
-	printUnknown(out, dir, r)
-	fmt.Fprintln(out)
-	if shown := toShow(r.Found); len(shown) > 0 {
-		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(w, "violation\tunder\truns\tcause")
-		for _, f := range shown {
-			runs, blame := fmt.Sprintf("%d of %d", f.Broken, f.Runs-f.Unknown), f.Blame()
-			if f.Runs == 1 { // time was up before it was measured
-				runs = "-"
-			}
-			if f.Fails() {
-				blame = f.Name()
-			} else {
-				blame += ": " + cmp.Or(f.Defect, strings.Join(f.Causes, ", "))
-			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Property, cmp.Or(f.Under(), "no fault"), runs, blame)
-		}
-		if err := w.Flush(); err != nil {
-			return err
-		}
-		if rest := r.Found[len(shown):]; len(rest) > 0 {
-			fmt.Fprintf(out, "%d more in %s: %s\n", len(rest), explore.FoundFile, explore.Tally(rest))
-		}
-		fmt.Fprintf(out, "\nreplay   %s\n", replayFound(filepath.Join(dir, shown[0].Scenario), r.Strategy, shown[0].Seed))
-	}
-	fmt.Fprintf(out, "folder   %s\n", dir)
-	if r.Interrupted {
-		fmt.Fprintln(out, "interrupted: to continue, run the command again with the same -out")
-	}
-	_, err := fmt.Fprintln(out, why)
-	return err
-}
+// shownRisks limits the findings that are no defects, because a search may find hundreds of kinds.
+const shownRisks = 8
 
 // shownReasons limits the reasons for unknown runs.
 const shownReasons = 3

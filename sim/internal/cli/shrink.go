@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,9 +12,9 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/report/evidence"
+	"github.com/lockchaos/simrun/internal/report/terminal"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -35,8 +34,8 @@ type shrinker struct {
 	err      error // the first error of any run; no run starts after it
 }
 
-// shrinkScenario prints the smallest scenario that violates the same property, with the steps of
-// one violation as a comment.
+// shrinkScenario prints the smallest scenario that violates the same property, with its
+// findings as a comment.
 func shrinkScenario(e *env) (int, error) {
 	m, err := newShrinker(e)
 	if err != nil {
@@ -66,10 +65,7 @@ func shrinkScenario(e *env) (int, error) {
 		return m.run(ctx, s).Violations[m.property].Runs >= (broken+1)/2
 	})
 	interrupted := e.interrupted()
-	file, err := m.write(context.WithoutCancel(ctx), smallest)
-	if err == nil {
-		err = m.deliver(e, file)
-	}
+	err = m.deliver(context.WithoutCancel(ctx), e, smallest)
 	if err == nil && interrupted {
 		fmt.Fprintln(e.err, "interrupted: a smaller scenario may exist")
 		return ExitUnknown, nil
@@ -123,27 +119,33 @@ func (m *shrinker) run(ctx context.Context, s *scenarios.Scenario) results.Strat
 	return r.Scenarios[0].Strategies[0]
 }
 
-// write returns the file of the smallest scenario, which begins with what happens in it.
-func (m *shrinker) write(ctx context.Context, s *scenarios.Scenario) (string, error) {
+// deliver prints the file of the smallest scenario, or writes it where -out says.
+func (m *shrinker) deliver(ctx context.Context, e *env, s *scenarios.Scenario) error {
 	s, err := scenarios.Changed(s, rename)
 	if err != nil {
-		return "", err
+		return err
 	}
 	cell := m.run(ctx, s)
 	v := cell.Violations[m.property]
-	if m.opt.Dir, err = os.MkdirTemp("", "simrun-shrink-*"); err != nil {
-		return "", err
-	}
-	defer func() { _ = os.RemoveAll(m.opt.Dir) }()
-	m.plan.First, m.plan.Count, m.plan.Replay = v.FirstSeed, 1, true
-	h, events, err := history.ReadFile(filepath.Join(m.opt.Dir, filepath.FromSlash(m.run(ctx, s).History)))
+	lock, _ := strategy.LookupInfo(m.strategy)
+	seed := max(v.FirstSeed, 1) // a lock whose runs differ may not fail again
+	proof, err := m.opt.Pool.Prove(ctx, s, lock, seed, replayFound(cmp.Or(e.flags.out, s.Name+".yaml"), m.strategy, seed), m.property)
 	if err = cmp.Or(m.err, err); err != nil {
-		return "", err
+		return err
 	}
-	p, _ := check.Lookup(m.property)
-	steps := fmt.Sprintf("%s, %s: %s. This happens in %d of %s. Seed %d:\n\n%s\n",
-		m.strategy, m.property, p.Broken, v.Runs, text.Count(cell.Runs, "run"), v.FirstSeed, evidence.First(h, events, m.property).Text())
-	return scenarios.Comment(steps) + scenarios.Format(s), nil
+	comment := fmt.Sprintf("%s violates %s in %d of %s.\n\n", m.strategy, m.property, v.Runs, text.Count(cell.Runs, "run")) +
+		terminal.Findings([]results.Scenario{proof}, terminal.Options{Width: terminal.DefaultWidth})
+	file := scenarios.Comment(strings.TrimSpace(comment)+"\n") + scenarios.Format(s)
+	if e.flags.out == "" {
+		_, err := fmt.Fprint(e.out, file)
+		return err
+	}
+	if err := maybe.WriteFile(e.flags.out, []byte(file), 0o644); err != nil {
+		return usagef("-out: %w", err)
+	}
+	_, err = fmt.Fprintf(e.out, "%s%s\nsee it: %s -scenario %s -strategy %s\n",
+		e.findings(proof), e.flags.out, program(), runner.Quote(e.flags.out), runner.Quote(m.strategy))
+	return err
 }
 
 // rename gives the smallest scenario a new name and summary.
@@ -156,18 +158,4 @@ func rename(s *scenarios.Scenario) {
 	if len(s.Faults) > 0 {
 		s.Summary = "A fault " + strings.Join(mapped(s.Faults, func(f chaos.Plan) string { return f.Text }), "; a fault ") + "."
 	}
-}
-
-// deliver prints the file, or writes it where -out says.
-func (m *shrinker) deliver(e *env, written string) error {
-	if e.flags.out == "" {
-		_, err := fmt.Fprint(e.out, written)
-		return err
-	}
-	if err := maybe.WriteFile(e.flags.out, []byte(written), 0o644); err != nil {
-		return usagef("-out: %w", err)
-	}
-	_, err := fmt.Fprintf(e.out, "%s\nsee it: %s -scenario %s -strategy %s\n",
-		e.flags.out, program(), runner.Quote(e.flags.out), runner.Quote(m.strategy))
-	return err
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
@@ -51,14 +51,13 @@ func search(t *testing.T, s strategy.Strategy, o explore.Search) {
 	}
 	r, err := explore.Run(ctx, o)
 	at.fatalIf(t, err)
-	for _, f := range r.Found {
-		if f.Fails() {
-			t.Error(text.Lines(explored(f, o.Dir)))
-		} else if testing.Verbose() {
-			t.Logf("%s: %s", kindOf(f), f.Blame())
-		}
-	}
 	verdict, why := r.Verdict()
+	if verdict == results.Fail {
+		proofs, err := o.Prove(ctx, r.Failing(), func(f explore.Found) string { return replayFound(f, o.Dir) })
+		said := terminal.Findings(proofs, terminal.Options{Width: terminal.DefaultWidth - logIndent, Details: testing.Verbose()})
+		t.Error(text.Lines(strings.TrimSpace("the lock fails: " + why + "\n\n" + said + unsaved(r.Failing(), o.Dir))))
+		at.fatalIf(t, err)
+	}
 	if o.For < asked || r.Interrupted && verdict == results.Unknown {
 		t.Errorf("%v after searching for %v of %v; raise -timeout", errNoTime, o.For.Round(time.Second), asked)
 	}
@@ -72,21 +71,22 @@ func search(t *testing.T, s strategy.Strategy, o explore.Search) {
 	announce(t, fmt.Sprintf("%s explored, %d of them unknown%s; violations: %s", text.Count(r.Runs, "run"), r.Unknown, reason, cmp.Or(explore.Tally(r.Found), "none")))
 }
 
-// kindOf names a violation and its causes.
-func kindOf(f explore.Found) string {
-	if causes := f.Under(); causes != "" {
-		return harm(f.Property) + " under " + causes
+// replayFound says how to repeat a finding. Its scenario is a file in dir, unless that is "".
+func replayFound(f explore.Found, dir string) string {
+	scenario := "the scenario of " + f.Name() + " below"
+	if dir != "" {
+		scenario = filepath.Join(dir, f.Scenario)
 	}
-	return harm(f.Property) + " without any fault"
+	return fmt.Sprintf("pass %s to Test, and run it with -simrun.seed=%d", scenario, f.Seed)
 }
 
-// explored describes an avoidable violation. Its scenario is a file in dir, unless that is "".
-func explored(f explore.Found, dir string) string {
-	scenario := "save this scenario as a file\n" + strings.TrimSpace(f.Scenario)
+// unsaved lists the scenarios of findings, unless they are files in dir.
+func unsaved(found []explore.Found, dir string) (all string) {
 	if dir != "" {
-		scenario = "the scenario is " + filepath.Join(dir, f.Scenario)
+		return ""
 	}
-	defect, _ := cause.Lookup(f.Name())
-	return fmt.Sprintf("%s: %s, in %d of %d runs: %s\nfix:    %s\nreplay: with Test and -simrun.seed=%d; %s",
-		f.Name(), kindOf(f), f.Broken, f.Runs-f.Unknown, f.Text, defect.Repair, f.Seed, scenario)
+	for _, f := range found {
+		all += "The scenario of " + f.Name() + ", to save as a file:\n" + f.Scenario + "\n"
+	}
+	return all
 }

@@ -74,6 +74,11 @@ func (f Found) Name() string { return cmp.Or(f.Defect, "no-fencing") }
 // Fails reports whether the violation has a defect that the lock does not accept.
 func (f Found) Fails() bool { return f.Verdict == Avoidable && !f.ByFencing && !f.Accepted }
 
+// Failing returns the findings that fail the lock.
+func (r *Result) Failing() []Found {
+	return slices.DeleteFunc(slices.Clone(r.Found), func(f Found) bool { return !f.Fails() })
+}
+
 // rank is lowest for what matters most to the lock's owner.
 func (f Found) rank() int {
 	return slices.Index([]bool{f.Fails(), f.Accepted, f.ByFencing, true}, true)
