@@ -100,8 +100,9 @@ func (l *broken) keepUntilError(h *hold, _ time.Time) {
 
 // keepAtHalfTime has the defect rare-renewal. It replaces keepRenewing; see also renewOnce.
 func (l *broken) keepAtHalfTime(h *hold, _ time.Time) {
+	h.timer.Stop()                         // it relies on the renewals
 	for sleep(h.alive, l.lease/2) == nil { // after a failure, the next turn is too late
-		l.renew(h)
+		_, _ = l.extend(h.alive, h.token)
 	}
 }
 

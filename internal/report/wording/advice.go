@@ -172,7 +172,7 @@ func (v Review) Seen() string {
 	add(t.NeedsContext, "it renews only while "+form.acquireLives)
 	if !t.Renews && !t.NeedsContext && !t.ZeroLease {
 		tried := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Probed != nil && i.Cell.Probed.TriesRenewal })
-		add(tried, "it sends commands while it holds the lock, but they did not keep its key alive")
+		add(tried, "no renewal kept its key alive through a long hold")
 		add(!tried, "it never renewed")
 	}
 	add(t.OwnClock, "it sends its own time to Redis, so it depends on synchronised clocks unless that is only a name"+form.testClock)

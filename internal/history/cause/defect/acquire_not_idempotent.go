@@ -55,7 +55,9 @@ var acquireNotIdempotent = rule.Entry{
 			waited := lost.Spare(o.From, min(attempt.At(o.Refused), o.Until)) > o.Bound
 			asking := o.Log().After(o.Asked).UpTo(o.Refused).During(lost[0].Fired.At, o.Until)
 			resent := cmp.Or(asking.First(resentAcquire), lost.With(chaos.Repeats).Fired())
-			return rule.When(waited || turnedAway(o, lost.End()), "%s did not recognize its own key", o.Thread).See(lost.Fired(), resent).ProvenIf(o.Run, resent != nil)
+			// Another connection may carry the copy while the fault still hits the first.
+			copyRefused := resent != nil && resent.Kind == history.Command && resent.Undisturbed() && resent.WasAnswered() && turnedAway(o, resent.At)
+			return rule.When(waited || copyRefused || turnedAway(o, lost.End()), "%s did not recognize its own key", o.Thread).See(lost.Fired(), resent).ProvenIf(o.Run, resent != nil)
 		}),
 	},
 }

@@ -17,7 +17,7 @@ var noExpiry = rule.Entry{
 	Consequences: []string{"waiter-renews-key"},
 	Example:      rule.Example{Scenario: "crash-between-commands"},
 	Overrides:    []string{"livelock", "long-lease"},
-	YieldsTo:     []string{"forbidden-command", "foreign-key"},
+	YieldsTo:     []string{"clock-skew", "forbidden-command", "foreign-key"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Keyed() && o.Locked.Dur == 0 && !o.TooLong(o.Set.Dur), "%s created the key without an expiry", o.Locked.Client).

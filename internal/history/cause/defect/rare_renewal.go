@@ -7,17 +7,17 @@ import (
 )
 
 var rareRenewal = rule.Entry{
-	Name:      "rare-renewal",
-	Mistake:   "the interval of the renewals leaves no time for a second try",
-	Harm:      "one failed renewal ends the lease",
-	Evidence:  "the only renewal within a lease comes after half of it, and fails",
-	Repair:    "renew every third of the lease, and after an error retry every 100 ms",
-	Example:   rule.Example{Scenario: "renewal-fails-once"},
-	Overrides: []string{"cut-off", "renewal-stops"},
-	YieldsTo:  []string{"cap", "clock-skew", "early-close", "gives-up-early", "lost-key", "paused-holder", "script-not-reloaded", "fractional-lease", "slow-network"},
+	Name:         "rare-renewal",
+	Mistake:      "the interval of the renewals leaves no time for a second try",
+	Harm:         "one failed renewal ends the lease",
+	Evidence:     "the only renewal within a lease comes after half of it, and fails",
+	Repair:       "renew every third of the lease, and after an error retry every 100 ms",
+	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
+	Consequences: []string{"loss-not-reported", "no-deadline", "renewal-result-ignored"},
+	Overrides:    []string{"renewal-stops"},
+	YieldsTo:     []string{"cap", "clock-skew", "cut-off", "early-close", "lost-key", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On(func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
-		rule.On(func(a *question.Abort) *rule.Clue { return onlyTry(a.Hold, a.Hindrances) }),
 	},
 }
 
@@ -25,9 +25,6 @@ var rareRenewal = rule.Entry{
 // the same interval cannot come in time.
 func onlyTry(h *attempt.Hold, hindrances attempt.Faults) *rule.Clue {
 	if !h.Keyed() || !h.Traits().Renews || !hindrances.Any() {
-		return nil
-	}
-	if isBrief := hindrances.Length() < h.ShortOutage() && hindrances.End() < h.Due-h.RenewalTime(); !isBrief {
 		return nil
 	}
 	tries := h.Requests().After(h.Entered).After(h.Set).Until(h.Due)

@@ -12,7 +12,7 @@ var releaseLeavesKey = rule.Entry{
 	Mistake:      "the release does not remove its own key",
 	Harm:         "others wait for a whole lease after a release",
 	Evidence:     "the key stays after a release that no fault disturbed",
-	Repair:       "keep the key and the token with each hold, where no other acquire can change them; in every release, also after a loss, delete the key by a script if it has that token",
+	Repair:       "keep the key and the exact value that the acquire has stored with each hold, where no other acquire can change them; in every release, also after a loss, delete the key by a script if it has that value",
 	SpecRepair:   "delete the key that the acquire has set, as in " + specRelease,
 	Consequences: []string{"release-not-retried", "release-under-ended-context", "acquire-leaves-key", "release-hides-loss"},
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},

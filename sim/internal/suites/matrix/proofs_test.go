@@ -36,6 +36,7 @@ func TestAnAcceptedPanicIsNotAlsoUnknown(t *testing.T) {
 	testneeds.InCI(t)
 	children := newPool(t)
 	c := caseNamed(t, "defects/panic")
+	c.Scenario = "late-release"
 	run := simulate(t, children, c, 1, "")
 	sc, err := definitionOf(c).Read()
 	if err != nil {
