@@ -306,8 +306,9 @@
 - name: panic fixed
 
 - name: rare-renewal
-  violations: aborted
-  defects: rare-renewal
+  violations: ignored-loss late-notice lost-update overlap stale-write
+  defects: loss-not-reported rare-renewal?renewal-stops
+  limits: no-fencing
 
 - name: rare-renewal fixed
 
