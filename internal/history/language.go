@@ -13,6 +13,7 @@ type Language string
 const (
 	Python Language = "Python"
 	Node   Language = "Node"
+	Java   Language = "Java"
 )
 
 // LanguageOf returns the language of a lock. Such a lock has the path of its adapter as its name.
@@ -22,6 +23,8 @@ func LanguageOf(lock string) Language {
 		return Python
 	case ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts":
 		return Node
+	case ".java":
+		return Java
 	}
 	return ""
 }

@@ -38,8 +38,11 @@ func (l Language) Terms() Terms {
 		Lease: "env.lease", Key: "env.key", Database: "env.db", BySections: "the option by_sections",
 		Cancellable: "acquire", Ended: "its time was up", HadEnded: "its time was up", foreign: true,
 	}
-	if l == Node {
+	if l != Python {
 		t.BySections = "the option bySections"
+	}
+	if l == Java {
+		t.Lease, t.Key, t.Database = "env.lease()", "env.key()", "env.db()"
 	}
 	return t
 }

@@ -26,15 +26,23 @@ func Pin(pid, nth int) {
 	}
 	var set unix.CPUSet
 	set.Set(allowed[nth])
+	confine(pid, set)
+}
+
+func confine(pid int, set unix.CPUSet) {
+	var present unix.CPUSet
+	if unix.SchedGetaffinity(pid, &present) == nil && present == set { // its other threads have inherited that
+		return
+	}
 	for _, thread := range idsIn("/proc/" + strconv.Itoa(pid) + "/task") {
 		_ = unix.SchedSetaffinity(thread, &set)
 	}
 }
 
-// Accompany lets a process's main thread use the same cores as the caller.
+// Accompany lets a process use the same cores as the caller.
 func Accompany(pid int) {
 	var set unix.CPUSet
 	if unix.SchedGetaffinity(0, &set) == nil {
-		_ = unix.SchedSetaffinity(pid, &set)
+		confine(pid, set)
 	}
 }

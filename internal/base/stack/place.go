@@ -13,9 +13,9 @@ type Place struct {
 	CalledFrom string // the user's own line that led into the library, or ""
 }
 
-// installed matches the files of Go's module cache and vendor folders, of pip and of npm. With -trimpath,
+// installed matches the files of Go's module cache and vendor folders, of pip, of npm and in jars. With -trimpath,
 // only the version shows that a Go file is in the cache.
-var installed = regexp.MustCompile(`@v\d[^/]*/|(^|/)(vendor|site-packages|dist-packages|node_modules)/`)
+var installed = regexp.MustCompile(`@v\d[^/]*/|\.jar/|(^|/)(vendor|site-packages|dist-packages|node_modules)/`)
 
 // inLibrary reports whether the frame belongs to a dependency of the user's project.
 func (f Frame) inLibrary() bool {

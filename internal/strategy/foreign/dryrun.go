@@ -201,7 +201,7 @@ func isMistake(err error) bool {
 }
 
 // isSlip matches the exceptions for a wrong name or type.
-var isSlip = regexp.MustCompile(`^(Name|UnboundLocal|Attribute|Type|Import|ModuleNotFound|Reference)Error\b`)
+var isSlip = regexp.MustCompile(`^(Name|UnboundLocal|Attribute|Type|Import|ModuleNotFound|Reference|NoClassDefFound|NoSuchMethod)Error\b`)
 
 // describe returns an error's text. An exception gets its line.
 func describe(err error) string {

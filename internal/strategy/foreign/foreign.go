@@ -1,4 +1,4 @@
-// Package foreign runs a Python or Node lock in virtual time. docs/python-and-node.md describes the
+// Package foreign runs a Python, Node or Java lock in virtual time. docs/python-and-node.md describes the
 // adapter, which is the user's file that builds the lock.
 //
 // The user's interpreter runs a shim, which replaces its clocks, timers, sockets, threads and random
@@ -39,10 +39,12 @@ type description struct {
 	Dispensable []string
 	// Control is the inherited socket of an interpreter that forks, or 0.
 	Control int
+	// Prepared is as in [interpreter].
+	Prepared []string
 }
 
-// shared has the interpreters that this process keeps for itself and its children, by description.
-var shared sync.Map
+// endings has the function that [Close] calls, by description.
+var endings sync.Map
 
 // Describe loads an adapter and tries its lock once, to find mistakes before any run. It returns the
 // text that [Parse] needs, and writes warnings to w. Call [Close] when the adapter is no longer needed.
@@ -56,36 +58,50 @@ func Describe(path string, w io.Writer) (string, error) {
 		return "", err
 	}
 	in := newInterpreter(history.LanguageOf(path), file)
-	warning, err := dryRun(in, &d)
-	if err == nil && in.language.forks {
-		d.Control, err = in.control.fd.inheritable()
-	}
-	if d.Control <= 0 {
+	end := func() {
+		if d.Control > 0 {
+			inheritedSocket(d.Control).close()
+		}
 		in.close()
+		_ = os.RemoveAll(in.scratch) // it is only temporary
 	}
-	if err != nil {
+	if err := d.complete(in, w); err != nil {
+		end()
 		message := text.OneLine(err.Error())
 		if !strings.HasPrefix(message, filepath.Clean(path)+":") { // it may have the line already
 			message = path + ": " + message
 		}
 		return "", errors.New(message)
 	}
-	if warning != "" {
-		fmt.Fprintf(w, "simrun: warning: %s\n", warning)
-	}
 	described, err := json.Marshal(d)
-	if d.Control > 0 {
-		shared.Store(string(described), func() {
-			inheritedSocket(d.Control).close()
-			in.close()
-		})
-	}
+	endings.Store(string(described), end)
 	return string(described), err
 }
 
-// Close ends the interpreter that [Describe] has left running, if there is one.
+// complete fills in what only the adapter knows. It leaves an interpreter that forks running.
+func (d *description) complete(in *interpreter, w io.Writer) error {
+	if err := in.prepare(); err != nil {
+		return err
+	}
+	d.Prepared = in.prepared
+	warning, err := dryRun(in, d)
+	if err != nil {
+		return err
+	}
+	if warning != "" {
+		fmt.Fprintf(w, "simrun: warning: %s\n", warning)
+	}
+	if !in.language.forks {
+		in.close()
+		return nil
+	}
+	d.Control, err = in.control.fd.inheritable()
+	return err
+}
+
+// Close ends the interpreter and removes the files that [Describe] has left.
 func Close(described string) {
-	if end, ok := shared.LoadAndDelete(described); ok {
+	if end, ok := endings.LoadAndDelete(described); ok {
 		end.(func())()
 	}
 }
@@ -117,7 +133,7 @@ func Parse(name string, described []byte) (strategy.Strategy, error) {
 		return strategy.Strategy{}, fmt.Errorf("%s: %w", name, err)
 	}
 	o, in := d.Options, newInterpreter(history.LanguageOf(name), d.File)
-	if d.Control > 0 {
+	if in.prepared = d.Prepared; d.Control > 0 {
 		in.control = inheritedSocket(d.Control)
 	}
 	s := strategy.Strategy{

@@ -27,6 +27,8 @@ const maxProcesses = 2000
 type interpreter struct {
 	language language
 	adapter  string
+	prepared []string // see [language.command]
+	scratch  string   // has the compiled adapter; only the process that has made it knows it
 	log      *os.File // receives the output of the dry run's interpreter; nil for others
 
 	// turn guards the rest. It is no mutex, because the monitor takes a wait for a mutex for a deadlock.
@@ -53,7 +55,7 @@ func (in *interpreter) lock() (unlock func()) {
 }
 
 func (in *interpreter) start() error {
-	cmd, err := in.language.command()
+	cmd, err := in.language.command(in.prepared)
 	if err != nil {
 		return err
 	}
@@ -106,6 +108,21 @@ func (in *interpreter) stop() {
 	_ = in.cmd.Process.Kill()
 	_ = in.cmd.Wait() // it was killed
 	in.cmd, in.control = nil, nil
+}
+
+// prepare compiles the adapter, if its language needs that.
+func (in *interpreter) prepare() error {
+	if in.language.prepare == nil {
+		return nil
+	}
+	program, err := in.language.program()
+	if err == nil {
+		in.scratch, err = os.MkdirTemp("", "simrun-adapter-")
+	}
+	if err == nil {
+		in.prepared, err = in.language.prepare(program, in.adapter, in.scratch)
+	}
+	return err
 }
 
 // close stops the interpreter for good.

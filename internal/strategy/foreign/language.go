@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/foreign/jvm"
 )
 
 //go:embed python/*.py node/*.cjs
@@ -23,9 +24,11 @@ type language struct {
 	variable string   // names the interpreter, if it is set
 	programs []string // are looked up in PATH otherwise
 	flags    []string // the last one takes the source of boot
-	environ  []string
-	boot     string // the shim's file that loads the others
-	forks    bool   // each simulated process is a fork, and one interpreter serves all of simrun's processes
+	// prepare replaces flags and boot for a language that is compiled. It returns the program's arguments.
+	prepare func(program, adapter, scratch string) ([]string, error)
+	environ []string
+	boot    string // the shim's file that loads the others
+	forks   bool   // each simulated process is a fork, and one interpreter serves all of simrun's processes
 
 	unit     time.Duration // of the times that an adapter sees
 	unitName string
@@ -46,15 +49,24 @@ var languages = map[history.Language]language{
 		environ: []string{"UV_THREADPOOL_SIZE=1", "UV_USE_IO_URING=0"},
 		boot:    "node/boot.cjs",
 		unit:    time.Millisecond, unitName: "milliseconds",
-		spell: func(first, second string) string { return first + strings.ToUpper(second[:1]) + second[1:] },
+		spell: camelCase,
+	},
+	history.Java: {
+		name: history.Java, variable: "SIMRUN_JAVA", programs: []string{"java"}, prepare: jvm.Prepare,
+		unit: time.Millisecond, unitName: "milliseconds or as a Duration", spell: camelCase,
 	},
 }
 
-// command returns the command that starts the shim.
-func (l language) command() (*exec.Cmd, error) {
+func camelCase(first, second string) string { return first + strings.ToUpper(second[:1]) + second[1:] }
+
+// command returns the command that starts the shim. prepared is the result of prepare, if there is that.
+func (l language) command(prepared []string) (*exec.Cmd, error) {
 	program, err := l.program()
 	if err != nil {
 		return nil, err
+	}
+	if l.prepare != nil {
+		return exec.Command(program, prepared...), nil
 	}
 	boot, err := shims.ReadFile(l.boot)
 	if err != nil {
@@ -85,7 +97,7 @@ func (l language) program() (string, error) {
 // greeting returns the first message for the shim: its own source, the adapter's path, and whether the
 // system keeps it from all real servers.
 func (l language) greeting(adapter string, offline bool) ([]byte, error) {
-	names, err := fs.Glob(shims, path.Dir(l.boot)+"/*")
+	names, err := fs.Glob(shims, path.Dir(l.boot)+"/*.*")
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 func socketPair() (near *socket, far *os.File, err error) {
-	return nil, nil, errors.New("locks in Python and Node need Linux or macOS; on Windows, use WSL or a lock spec")
+	return nil, nil, errors.New("locks in Python, Node and Java need Linux or macOS; on Windows, use WSL or a lock spec")
 }
 
 func inheritedSocket(int) *socket { return &socket{closed: true} }

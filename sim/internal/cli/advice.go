@@ -83,8 +83,8 @@ func languageAdvice(word, language string) error {
 		return usagef("%s: a Go lock runs in go test, through simtest.Test; %s writes such a test", word, commandLine(verbNew, goStarterName))
 	case "typescript":
 		return usagef("%s: a TypeScript lock needs an adapter; %s writes one", word, commandLine(verbNew, "lock.ts"))
-	case "java", "jar", "kt", "kotlin", "scala":
-		return usagef("%s: a lock on the JVM runs in a worker; %s writes one", word, commandLine(verbNew, "java"))
+	case "jar", "kt", "kotlin", "scala":
+		return usagef("%s: a lock on the JVM needs an adapter in Java; %s writes one", word, commandLine(verbNew, "Lock.java"))
 	case "lua":
 		return usagef("%s: put the Lua scripts into a lock spec; %s writes one", word, commandLine(verbNew, "redis-py"))
 	case "c", "cpp", "cs", "csharp", "ex", "elixir", "php", "rb", "ruby", "rs", "rust":

@@ -14,6 +14,11 @@ var foreignWords = map[history.Language]*strings.Replacer{
 		"{timeout}", "socket_timeout and socket_connect_timeout", "{script}", "a script from register_script",
 		"{catch}", "do not end the process: raise an exception that the caller can handle, or set an Event that stops the work",
 	),
+	history.Java: strings.NewReplacer(
+		"an {signal}", "a volatile flag", "{background}", "a task of an executor", "{signal}", "volatile flag", "{raise}", "set it", "{throw}", "throw",
+		"{timeout}", "commandTimeout in Lettuce, the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisScript",
+		"{catch}", "do not call System.exit: throw an exception that the caller can handle, or set a volatile flag that stops the work",
+	),
 	history.Node: strings.NewReplacer(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{raise}", "abort it", "{throw}", "throw",
 		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis, a timer that destroys the client in node-redis", "{script}", "a command from ioredis's defineCommand",

@@ -1,0 +1,130 @@
+// Package jvm prepares the JVM in which a Java lock runs. It compiles the shim, whose source is in the folder
+// simrun, finds the project's class path, and compiles the adapter.
+package jvm
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// flags make the JVM deterministic and small. The shim's classes say what the properties are for.
+var flags = strings.Fields(`
+	-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -XX:-VMContinuations
+	-XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:-OmitStackTraceInFastThrow
+	-XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=10 -Xss512k -Xms128m -Xmx640m
+	--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED
+	-Djava.nio.channels.spi.SelectorProvider=simrun.Channels -Djdk.net.hosts.file=/dev/null -Djava.awt.headless=true
+	-Djava.util.logging.config.file=/dev/null -Djava.util.concurrent.ForkJoinPool.common.parallelism=2
+	-Dio.netty.transport.noNative=true -Dio.netty.allocator.type=unpooled -Dio.netty.noPreferDirect=true
+	-Dio.netty.leakDetection.level=disabled -Dio.netty.recycler.maxCapacityPerThread=0 -Dio.netty.jfr.enabled=false
+	-Dio.netty.machineId=02:00:00:00:00:01 -Dio.netty.processId=1 -Dio.lettuce.core.jfr=false`)
+
+// oldest is the oldest release of Java that runs the shim.
+const oldest = 17
+
+// jdk is the folder with the programs of a JDK.
+type jdk struct {
+	bin     string
+	version string // as its file "release" has it
+}
+
+// findJDK returns the JDK of the program java.
+func findJDK(java string) (jdk, error) {
+	resolved, err := filepath.EvalSymlinks(java)
+	if err != nil {
+		return jdk{}, err
+	}
+	home := filepath.Dir(filepath.Dir(resolved))
+	release, err := os.ReadFile(filepath.Join(home, "release"))
+	if err != nil { // the program may be the script of a version manager
+		settings, _ := exec.Command(java, "-XshowSettings:properties", "-version").CombinedOutput()
+		home = firstGroup(`java\.home = (.*)`, settings)
+		release, _ = os.ReadFile(filepath.Join(home, "release"))
+	}
+	j := jdk{filepath.Join(home, "bin"), firstGroup(`JAVA_VERSION="(.*)"`, release)}
+	major, _ := strconv.Atoi(firstGroup(`^(\d+)`, []byte(j.version)))
+	if _, err := os.Stat(filepath.Join(j.bin, "javac")); err != nil || major < oldest {
+		return j, fmt.Errorf("%s is not part of a JDK %d or later; install one, or set SIMRUN_JAVA to its program java", java, oldest)
+	}
+	return j, nil
+}
+
+func firstGroup(pattern string, text []byte) string {
+	if m := regexp.MustCompile(pattern).FindSubmatch(text); m != nil {
+		return string(m[1])
+	}
+	return ""
+}
+
+// compile runs javac. Its error has the first mistake, with its line.
+func (j jdk) compile(classes string, args ...string) error {
+	quick := []string{"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Duser.language=en"}
+	cmd := exec.Command(filepath.Join(j.bin, "javac"), append(append(quick, "-g", "-nowarn", "-proc:none", "-encoding", "UTF-8", "-d", classes), args...)...)
+	output, err := cmd.CombinedOutput()
+	if err == nil {
+		return nil
+	}
+	mistake := firstGroup(`(?m)^(.*error: .*)`, output)
+	if mistake == "" {
+		return fmt.Errorf("javac failed: %w", err)
+	}
+	if dir, err := os.Getwd(); err == nil {
+		mistake = strings.TrimPrefix(mistake, dir+string(filepath.Separator))
+	}
+	if symbol := firstGroup(`symbol: +(.*)`, output); strings.HasSuffix(mistake, "cannot find symbol") {
+		mistake += " " + symbol
+	}
+	if strings.HasSuffix(mistake, "does not exist") {
+		mistake += "; put the adapter into your Maven project, or set CLASSPATH"
+	}
+	return errors.New(strings.Replace(mistake, "error: ", "", 1))
+}
+
+// Prepare compiles an adapter into the empty folder scratch. It returns the arguments with which the program
+// java runs that adapter in the shim.
+func Prepare(java, adapter, scratch string) (args []string, err error) {
+	j, err := findJDK(java)
+	if err != nil {
+		return nil, err
+	}
+	project, err := classPathOf(adapter)
+	if err != nil {
+		return nil, err
+	}
+	asm, err := findASM(project)
+	if err != nil {
+		return nil, err
+	}
+	shim, err := buildShim(j, asm)
+	if err != nil {
+		return nil, err
+	}
+	classes, entries := filepath.Join(scratch, "classes"), filepath.Join(scratch, "classpath")
+	search := joinPath(append([]string{shim.hooks}, project...)...)
+	if err := j.compile(classes, "-cp", search, "-sourcepath", filepath.Dir(adapter), adapter); err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(entries, []byte(strings.Join(append([]string{classes}, project...), "\n")), 0o600); err != nil {
+		return nil, err
+	}
+	// The JDK's own classes call the hooks, so those are on the boot class path. The project never sees ASM.
+	return append(flags[:len(flags):len(flags)], "-Xbootclasspath/a:"+shim.hooks, "-javaagent:"+shim.agent, "-cp", asm, "simrun.Link", entries), nil
+}
+
+func joinPath(entries ...string) string { return strings.Join(entries, string(filepath.ListSeparator)) }
+
+// cacheDir returns the folder in which simrun keeps what it has fetched or built for Java.
+func cacheDir() (string, error) {
+	base, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("%w; Java locks need a cache, so set XDG_CACHE_HOME", err)
+	}
+	dir := filepath.Join(base, "simrun", "java")
+	return dir, os.MkdirAll(dir, 0o700)
+}

@@ -1,0 +1,90 @@
+package simrun;
+
+import java.util.concurrent.Future;
+
+/**
+ * The call into the lock that some code works for, and the lock's lines that led to it. Clients write from their own
+ * threads, so each task and callback carries the origin of the code that made it. The static methods are hooks.
+ *
+ * @param call is 0 if no call has started the code, or if it serves several
+ * @param stack has the format of a goroutine's stack
+ */
+public record Origin(int call, String stack) {
+    static final Origin NONE = new Origin(0, "");
+
+    /** Is called before each call that the lock's own code makes. Until the next one, the stack needs no second look. */
+    public static void moved() {
+        Task t = Scheduler.current;
+        if (t != null) {
+            t.captured = null;
+        }
+    }
+
+    /** Returns the origin of the running code. */
+    public static Object capture() {
+        Task t = Scheduler.me();
+        if (t == null || t.client.isDead) {
+            return NONE;
+        }
+        if (t.captured == null) {
+            String stack = Frames.here();
+            t.captured = stack.isEmpty() ? t.origin : new Origin(t.origin.call, stack);
+        }
+        return t.captured;
+    }
+
+    /** Lets a background thread work for a result of {@link #capture}. */
+    public static void adopt(Object origin) {
+        Task t = Scheduler.me();
+        if (t != null && !t.isCaller) {
+            set(t, (Origin) origin);
+        }
+    }
+
+    static void set(Task t, Origin origin) {
+        t.origin = origin == null ? NONE : origin;
+        t.captured = t.isCaller ? null : t.origin;
+    }
+
+    /** Is like {@link #adopt} for a callback that any thread may run in passing, until {@link #leave}. */
+    public static void enter(Object origin) {
+        Task t = Scheduler.me();
+        if (t != null) {
+            t.outerOrigins.push(t.origin);
+            t.origin = origin == null ? NONE : (Origin) origin;
+            t.captured = t.origin;
+        }
+    }
+
+    /** Undoes {@link #enter}. */
+    public static void leave() {
+        Task t = Scheduler.me();
+        if (t != null && !t.outerOrigins.isEmpty()) {
+            t.origin = t.outerOrigins.pop();
+            t.captured = null;
+        }
+    }
+
+    /** Notes that the running code serves all holds of its client, as a shared timer does. */
+    public static void share() {
+        Task t = Scheduler.me();
+        if (t != null) {
+            adopt(new Origin(0, t.origin.stack));
+        }
+    }
+
+    /** Returns a task that runs with the origin of the running code. */
+    public static Runnable carry(Runnable task) {
+        Object origin = capture();
+        return task == null ? null : () -> {
+            adopt(origin);
+            task.run();
+        };
+    }
+
+    /** Is like {@link #carry}, unless a pool may depend on the task's type. A future has its origin already. */
+    public static Runnable carryIfPlain(Runnable task) {
+        boolean isNameless = task != null && (task.getClass().isSynthetic() || task.getClass().isAnonymousClass());
+        return isNameless && !(task instanceof Future || task instanceof Comparable) ? carry(task) : task;
+    }
+}
