@@ -41,7 +41,8 @@ final class Caller {
     }
 
     String stack() {
-        return Frames.describe(task.thread.getStackTrace());
+        String stack = Frames.describe(task.thread.getStackTrace());
+        return stack.isEmpty() ? task.lockLine : stack;
     }
 
     private void serve() {
@@ -66,7 +67,7 @@ final class Caller {
     private void perform(Map<String, Object> call) {
         String method = (String) call.get("method");
         boolean loads = method.equals("load") || method.equals("new");
-        Origin.set(Scheduler.me(), new Origin(loads ? 0 : Json.integer(call, "call"), ""));
+        Origin.set(Scheduler.me(), new Origin(loads ? 0 : Json.integer(call, "call"), task.lockLine));
         client.building += loads ? 1 : 0;
         try {
             dispatch(method, call);

@@ -33,6 +33,14 @@ public record Origin(int call, String stack) {
         return t.captured;
     }
 
+    /** Is called when a method lock returns. If an adapter hands out a library's lock, no other line of the user's runs. */
+    public static void returningLock() {
+        Task t = Scheduler.me();
+        if (t != null && t.isCaller && t.client.building > 0) {
+            t.lockLine = Frames.here();
+        }
+    }
+
     /** Lets a background thread work for a result of {@link #capture}. */
     public static void adopt(Object origin) {
         Task t = Scheduler.me();

@@ -29,6 +29,7 @@ final class Task {
     int yields; // since its last wait
 
     Origin origin = Origin.NONE;
+    String lockLine = ""; // see Origin.returningLock
     Origin captured; // the result of Origin.capture, until the thread moves on
     final Deque<Origin> outerOrigins = new ArrayDeque<>();
     final List<Monitors.Hold> holds = new ArrayList<>();

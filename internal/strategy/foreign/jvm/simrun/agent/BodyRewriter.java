@@ -194,6 +194,8 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
             load(0);
             call("Origin", "capture", "()" + OBJECT);
             mv.visitFieldInsn(PUTFIELD, of.name, ClassRewriter.ORIGIN, OBJECT);
+        } else if (of.kind == Kind.OWN && method.startsWith("lock()L")) {
+            call("Origin", "returningLock", "()V");
         } else if (of.name.equals("java/util/Random") && method.equals("<init>()V")) {
             loadSeed();
             call("Identity", "markUnseeded", "(L" + ATOMIC + ";)V");
