@@ -6,7 +6,7 @@ import "embed"
 // Starters has the adapters, the workers, the scenario and the workflow, under their paths in this folder.
 //
 //go:embed ci/simrun.yml starter-scenario.yaml worker-python/redis_py.py worker-node/worker.js
-//go:embed starter-go/lock_test.go python/lock.py node/lock.mjs node/lock.cjs node/lock.ts
+//go:embed starter-go/lock_test.go python/lock.py node/lock.mjs node/lock.cjs node/lock.ts java/Lock.java starter-java/pom.xml
 //go:embed worker-java/Worker.java worker-java/current/Connect.java worker-java/pom.xml
 var Starters embed.FS
 

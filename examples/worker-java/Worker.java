@@ -1,13 +1,20 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import org.yaml.snakeyaml.Yaml;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** A lock under test in Java: Redisson's RLock. Connect makes the lock. See docs/worker-protocol.md. */
+/** A worker for any Lock, which Connect makes. It needs only the JDK. See docs/worker-protocol.md. */
 public class Worker {
+    static final Pattern STRING = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"");
+    static final Pattern FIELD = Pattern.compile("\"(\\w+)\":(" + STRING + "|\\[(?:" + STRING + "|,)*]|[^,}]+)");
+    static final Pattern ESCAPE = Pattern.compile("\\\\(u....|.)");
+
     static Lock lock;
     static boolean held;
 
@@ -16,8 +23,7 @@ public class Worker {
         System.setOut(System.err); // a library's banner is no answer
         var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line; (line = in.readLine()) != null;) {
-            @SuppressWarnings("unchecked") // JSON is YAML, and Redisson brings a parser
-            var ask = (Map<String, Object>) new Yaml().load(line);
+            var ask = parse(line);
             String error = answer(ask);
             answers.print("{\"id\":" + ask.get("id") + ",\"ok\":" + (error == null)
                 + (error == null ? "" : ",\"error\":\"" + error + "\"") + "}\n");
@@ -26,10 +32,31 @@ public class Worker {
                 break;
             }
         }
-        Runtime.getRuntime().halt(0); // whatever Redisson's threads do
+        Runtime.getRuntime().halt(0); // whatever the library's threads do
     }
 
-    /** Does what is asked, and returns why that failed, or null. An RLock does not report that it is lost. */
+    /** Reads a request. Its values are strings, lists of strings, numbers and booleans. */
+    static Map<String, Object> parse(String line) {
+        var ask = new HashMap<String, Object>();
+        FIELD.matcher(line).results().forEach(field -> ask.put(field.group(1), value(field.group(2))));
+        return ask;
+    }
+
+    static Object value(String json) {
+        return switch (json.charAt(0)) {
+            case '"' -> ESCAPE.matcher(json.substring(1, json.length() - 1))
+                .replaceAll(escape -> Matcher.quoteReplacement(String.valueOf(unescape(escape.group(1)))));
+            case '[' -> STRING.matcher(json).results().map(item -> value(item.group())).toList();
+            case 't', 'f' -> Boolean.valueOf(json);
+            default -> new BigDecimal(json);
+        };
+    }
+
+    static char unescape(String code) {
+        return code.length() > 1 ? (char) Integer.parseInt(code.substring(1), 16) : "\"\\/\b\f\n\r\t".charAt("\"\\/bfnrt".indexOf(code));
+    }
+
+    /** Does what is asked, and returns why that failed, or null. A Lock does not report that it is lost. */
     static String answer(Map<String, Object> ask) throws Exception {
         try {
             switch ((String) ask.get("do")) {

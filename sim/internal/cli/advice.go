@@ -55,7 +55,7 @@ func lockAdvice(word string) error {
 	case isScenario(word):
 		return usagef("%s is a scenario, not a lock; give it to -scenario", word)
 	case isDir(word):
-		return usagef("%s is a folder; name a lock spec (.yaml) or an adapter (.py, .mjs, .cjs, .ts) in it. %s", word, goAdvice)
+		return usagef("%s is a folder; name a lock spec (.yaml) or an adapter (.py, .mjs, .cjs, .ts, .java) in it. %s", word, goAdvice)
 	}
 	return languageAdvice(word, filepath.Ext(word))
 }

@@ -100,12 +100,12 @@ func (d flagDef) names() []string {
 func (f *flags) defs() []flagDef {
 	return []flagDef{
 		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink, verbCurves}, listIn: []string{verbRun}, usage: "`names` or files of scenarios, separated by commas, or all", set: str(&f.scenario)},
-		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
+		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts, .java), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
 		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
 		{name: "accept", verbs: []string{verbRun, verbExplore}, listIn: []string{verbRun, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
-		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for Python and Node)", defaultSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
+		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for Python, Node and Java)", defaultSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
 			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
 		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",

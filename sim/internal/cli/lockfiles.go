@@ -18,8 +18,8 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
 
-// lockFiles holds the text of each lock spec in use, and the description of each adapter in Python or
-// Node, by its path. The path is also the lock's name, so replay commands name the file.
+// lockFiles holds the text of each lock spec in use, and the description of each adapter in Python,
+// Node or Java, by its path. The path is also the lock's name, so replay commands name the file.
 type lockFiles map[string]string
 
 // adapterSeeds replaces the default number of seeds for an adapter, whose runs cost ten times as much.

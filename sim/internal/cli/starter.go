@@ -57,6 +57,10 @@ func starters() map[string]starter {
 			},
 			steps("worker/Connect.java", "mvn -q -f worker/pom.xml compile", `java -cp "worker/target/4.8.0:worker/target/4.8.0/*" Worker`),
 		},
+		javaAdapter: {
+			map[string]string{javaAdapter: example("java/" + javaAdapter)},
+			[]string{"# put your lock into " + javaAdapter + "; only the sample lock in it needs Redisson", program() + " all -strategy " + javaAdapter},
+		},
 		"scenario": {
 			map[string]string{"scenario.yaml": example("starter-scenario.yaml")},
 			[]string{"# put your own numbers and faults into scenario.yaml", program() + " scenario.yaml -seeds 20"},
@@ -90,7 +94,7 @@ func starterNames() []string {
 
 func starterKinds() string {
 	locks := mapped(lockspec.Presets(), func(p lockspec.Preset) string { return p.Name })
-	return "a test (go), an adapter (lock.py, lock.mjs, lock.cjs, lock.ts), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
+	return "a test (go), an adapter (lock.py, lock.mjs, lock.cjs, lock.ts, Lock.java), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
 }
 
 // writeStarter writes the files of a starter. If one of them exists, it writes none.
@@ -112,6 +116,9 @@ func writeStarter(e *env) (int, error) {
 		s, dir = renamed, ""
 	} else {
 		e.warnFolderLikeFile()
+	}
+	if s, err = s.withMavenProject(dir); err != nil {
+		return 0, fmt.Errorf("new: %w", err)
 	}
 	names := slices.Sorted(maps.Keys(s.files))
 	for _, name := range names {
@@ -144,8 +151,10 @@ func chooseStarter(name, dir string) (starter, error) {
 	if s, known := all[name]; known {
 		return s, nil
 	}
-	if s, isAdapter := all["lock"+filepath.Ext(name)].savedAs(name); isAdapter { // the user's package may have the name lock
-		return s, nil
+	for _, usual := range []string{"lock" + filepath.Ext(name), javaAdapter} { // the user's package may have the name lock
+		if s, isAdapter := all[usual].savedAs(name); isAdapter {
+			return s, nil
+		}
 	}
 	if isYAML(name) {
 		return starter{}, usagef("say what to write into %s: %s for a lock spec, or %s", name,

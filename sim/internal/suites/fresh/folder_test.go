@@ -47,7 +47,7 @@ func (f *folder) run(line string, codes ...int) (printed string) {
 	cmd := exec.CommandContext(f.t.Context(), "sh", "-c", line)
 	cmd.Dir = f.dir
 	path := strings.Join(slices.Concat(f.path, []string{os.Getenv("PATH")}), string(os.PathListSeparator))
-	cmd.Env = append(os.Environ(), "PATH="+path, "SIMRUN_PYTHON=", "SIMRUN_NODE=")
+	cmd.Env = append(os.Environ(), "PATH="+path, "SIMRUN_PYTHON=", "SIMRUN_NODE=", "SIMRUN_JAVA=")
 	out, err := cmd.CombinedOutput()
 	if _, ran := errors.AsType[*exec.ExitError](err); err != nil && !ran {
 		f.t.Fatal(err)

@@ -24,7 +24,7 @@ func TestTheGoStarter(t *testing.T) {
 func TestStarters(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	bin := buildProgram(t)
-	starters := []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "python", "node", "java", "redis-py", "scenario"}
+	starters := []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java", "python", "node", "java", "redis-py", "scenario"}
 	for _, name := range testneeds.Sample(t, len(starters), starters) {
 		// Workers run in real time, so the starters take turns.
 		t.Run(name, func(t *testing.T) {

@@ -1,0 +1,40 @@
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.redisson.Redisson;
+import org.redisson.api.RLock;
+import org.redisson.config.Config;
+import simrun.Env;
+
+/** Lets simrun test a lock. Replace Redisson's RLock with your own. simrun compiles this file, and provides Env. */
+class LockAdapter {
+    /** Under "accept" stand the defects that you have decided to accept. A failing run prints the list. */
+    static Map<String, Object> options = Map.of(
+        "accept", List.of(),
+        "reentrant", true);
+
+    private final RLock lock;
+
+    /** Builds one client's lock. */
+    LockAdapter(Env env) {
+        Config config = new Config().setLockWatchdogTimeout(env.lease().toMillis());
+        config.setThreads(2).setNettyThreads(2); // small pools make the test faster
+        config.useSingleServer()
+            .setAddress("redis://" + env.host() + ":" + env.port()).setDatabase(env.db())
+            .setConnectionMinimumIdleSize(1).setConnectionPoolSize(4);
+        lock = Redisson.create(config).getLock(env.key());
+    }
+
+    /** Waits for at most the timeout, and returns whether it got the lock. */
+    boolean acquire(Duration timeout) throws InterruptedException {
+        return lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Throws or returns false if the lock was no longer held. */
+    void release() {
+        lock.unlock();
+    }
+
+    // If your lock can tell its holder to stop, add: boolean lost()
+}
