@@ -1,12 +1,12 @@
 package history
 
 import (
+	"cmp"
 	"path/filepath"
 	"strings"
 )
 
-// Language is the programming language of a lock that runs in an interpreter. It is empty for Go locks,
-// lock specs and workers.
+// Language is the programming language of an adapter or a worker. It is empty for Go locks and lock specs.
 type Language string
 
 // The languages.
@@ -14,6 +14,7 @@ const (
 	Python Language = "Python"
 	Node   Language = "Node"
 	Java   Language = "Java"
+	Other  Language = "other" // of a worker whose command does not show it
 )
 
 // LanguageOf returns the language of a lock. Such a lock has the path of its adapter as its name.
@@ -27,4 +28,19 @@ func LanguageOf(lock string) Language {
 		return Java
 	}
 	return ""
+}
+
+// programs has the language of each program that runs one, by its name without a version.
+var programs = map[string]Language{"python": Python, "node": Node, "java": Java}
+
+// LanguageOfWorker returns the language of the first known program or source file in a worker's command.
+// A wrapper such as env may come before it.
+func LanguageOfWorker(command string) Language {
+	for word := range strings.FieldsSeq(command) {
+		program := strings.TrimRight(filepath.Base(word), "0123456789.")
+		if l := cmp.Or(programs[program], LanguageOf(word)); l != "" {
+			return l
+		}
+	}
+	return Other
 }

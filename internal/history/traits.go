@@ -96,6 +96,8 @@ func (t *Traits) Declaration(in Language) string {
 		return fmt.Sprintf(`; if that is meant, add to options: "lease": %v`, lease.Seconds())
 	case Node:
 		return fmt.Sprintf("; if that is meant, add to options: lease: %d", lease.Milliseconds())
+	case Java:
+		return fmt.Sprintf(`; if that is meant, add to options: "lease", Duration.ofMillis(%d)`, lease.Milliseconds())
 	}
 	unit, name := time.Millisecond, "Millisecond"
 	switch {

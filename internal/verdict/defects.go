@@ -36,6 +36,9 @@ func Defects(r results.Results) (all []results.Defect) {
 	seen := map[defectID]*sightings{}
 	for _, sc := range r.Scenarios {
 		for _, cell := range sc.Strategies {
+			if r.Setup != nil {
+				cell.Worker = r.Setup.Worker
+			}
 			if !slices.Contains(locks, cell.Name) {
 				locks = append(locks, cell.Name)
 			}
@@ -76,7 +79,7 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 		return d.Strategy == cell.Name && d.Name == why.Name && d.Fails == why.Fails
 	})
 	if i < 0 {
-		i, all = len(all), append(all, results.Defect{Strategy: cell.Name})
+		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
 	if d.Name == "" || compareProofs(x, d.Proof) < 0 {
@@ -100,7 +103,7 @@ func repairOf(why results.Cause, cell results.Strategy) string {
 	case cell.OwnServer && entry.OwnServerRepair != "":
 		return entry.OwnServerRepair
 	}
-	return entry.For(cell.Name, cell.Spec).Repair
+	return entry.For(cell.Name, cell.Spec, cell.Worker).Repair
 }
 
 // recommend says which reference lock avoids the harm of a cell, or why none does.

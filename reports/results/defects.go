@@ -62,6 +62,9 @@ type Defect struct {
 	Minor         bool   `json:"minor,omitempty"`          // it is on the list that the word "minor" accepts
 	ConsequenceOf string `json:"consequence_of,omitempty"` // another defect of the lock that also shows as this one
 	Code          *Code  `json:"code,omitempty"`           // around Source, if that file was at hand
+
+	// Worker is a copy of the worker's command in [Setup], for printers that see only this defect.
+	Worker string `json:"-"`
 }
 
 // Code is an excerpt of a lock's source.

@@ -156,6 +156,8 @@ type Strategy struct {
 
 	// OwnServer is true if the lock does not use Redis. The history's header stores it.
 	OwnServer bool `json:"-"`
+	// Worker is a copy of the worker's command in [Setup], for printers that see only this cell.
+	Worker string `json:"-"`
 }
 
 // Traits is what probe runs have shown of a lock. The header of a history has those that the judge needs.

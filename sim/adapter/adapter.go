@@ -50,7 +50,7 @@ type Env struct {
 	// "rule-no-order-is-charged-twice", unless a known risk or a defect of the lock explains it.
 	// It works in virtual time only.
 	Violated func(rule, format string, args ...any)
-	// Host lets simrun's own adapters for Python and Node take part in virtual time. A Go lock has no use for it.
+	// Host lets simrun's own adapters for Python, Node and Java take part in virtual time. A Go lock has no use for it.
 	Host host.Process
 }
 

@@ -7,16 +7,32 @@ import (
 )
 
 // onlyInGo are the defects that need a goroutine, or a context that outlives a call.
-var onlyInGo = []string{"busy-loop", "goroutine-leak", "release-under-ended-context", "renewal-under-acquire-context"}
+var onlyInGo = []string{"busy-loop", "goroutine-leak", "renewal-under-acquire-context"}
 
-func TestAdviceForPythonAndNodeHasNoWordsOfGo(t *testing.T) {
-	goWords := regexp.MustCompile(`context|goroutine|a channel|go-redis|panic|defer|Env\.|Methods|Keeps|Close|Lost|\{\w+\}`)
-	for _, name := range slices.Concat(Names(Defect), Names(Limit)) {
-		entry, _ := Lookup(name)
-		for _, lock := range []string{"lock.py", "lock.mjs"} {
-			e := entry.For(lock, false)
-			if word := goWords.FindString(e.Mistake + e.Repair); word != "" && !slices.Contains(onlyInGo, name) {
-				t.Errorf("%s tells %s of %q: %s; %s", name, lock, word, e.Mistake, e.Repair)
+func TestAdviceHasNoWordsOfAnotherLanguage(t *testing.T) {
+	const (
+		ofGo      = `context|goroutine|a channel|go-redis|\bGo\b|panic|defer|sync\.|Env\.|Methods|Keeps|Close|Lost|\{[a-z ]+\}`
+		ofPython  = `|Event|socket_|register_script`
+		ofNode    = `|AbortSignal|promise|ioredis`
+		ofJava    = `|volatile|executor|Jedis|Spring|System\.`
+		ofAdapter = `|adapter|option`
+		ofWorker  = `|worker`
+	)
+	for _, c := range []struct{ lock, worker, others string }{
+		{"lock.py", "", ofNode + ofJava + ofWorker},
+		{"lock.mjs", "", ofPython + ofJava + ofWorker},
+		{"Lock.java", "", ofPython + ofNode + ofWorker},
+		{"worker", "python3 worker.py", ofNode + ofJava + ofAdapter},
+		{"worker", "node worker.cjs", ofPython + ofJava + ofAdapter},
+		{"token", "java Worker", ofPython + ofNode + ofAdapter},
+		{"worker", "./worker", ofPython + ofNode + ofJava + ofAdapter},
+	} {
+		wrong := regexp.MustCompile(ofGo + c.others)
+		for _, name := range slices.Concat(Names(Defect), Names(Limit)) {
+			entry, _ := Lookup(name)
+			e := entry.For(c.lock, false, c.worker)
+			if word := wrong.FindString(e.Mistake + " " + e.Repair); word != "" && !slices.Contains(onlyInGo, name) {
+				t.Errorf("%s tells %s %s of %q: %s; %s", name, c.lock, c.worker, word, e.Mistake, e.Repair)
 			}
 		}
 	}

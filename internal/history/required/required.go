@@ -51,7 +51,7 @@ func (w *Witness) Outcome() Outcome {
 		for _, excuse := range f.excuses {
 			switch why := excuse(w); {
 			case why.code == LongLease && w.life > int64(longestTested):
-				return Outcome{Missing: why.text + "; pass Env.Lease (a worker's lease_ms) to the lock", Code: LongLease}
+				return Outcome{Missing: why.text + "; pass " + w.header.Terms().Lease + " (a worker's lease_ms) to the lock", Code: LongLease}
 			case why.applies():
 				return Outcome{NotApplicable: why.text, Code: why.code}
 			}

@@ -89,6 +89,9 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 		for _, s := range sc.Strategies {
 			lock := wording.LockName(r, s.Name)
 			run := runs[store.Cell{Scenario: sc.Name, Strategy: lock}]
+			if r.Setup != nil {
+				s.Worker = r.Setup.Worker
+			}
 			c := cellCase(sc, s, run)
 			if lock != s.Name { // the case keeps its name, by which CI tracks it
 				c.Out = lock + ": " + r.Setup.Worker + "\n" + c.Out

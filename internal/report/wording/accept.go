@@ -101,12 +101,14 @@ func (v Review) AcceptLine() (where, line string) {
 		return "", ""
 	}
 	entries := append(v.accepts(), missing...)
-	quoted := `["` + strings.Join(entries, `", "`) + `"]`
+	quoted := `"` + strings.Join(entries, `", "`) + `"`
 	switch v.form() {
 	case pythonAdapter:
-		return "To accept these, set in the options of " + v.Lock, `"accept": ` + quoted
+		return "To accept these, set in the options of " + v.Lock, `"accept": [` + quoted + "]"
 	case nodeAdapter:
-		return "To accept these, set in the options of " + v.Lock, "accept: " + quoted
+		return "To accept these, set in the options of " + v.Lock, "accept: [" + quoted + "]"
+	case javaAdapter:
+		return "To accept these, set in the options of " + v.Lock, `"accept", List.of(` + quoted + ")"
 	case lockSpec:
 		return "To accept these, write in " + v.Lock, "accept: " + strings.Join(entries, ", ")
 	}

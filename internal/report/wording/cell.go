@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -148,7 +149,11 @@ func UnjudgedText(s results.Strategy) string {
 	}
 	what := "not judged: " + strings.Join(s.NotJudged, ", ")
 	if s.KeyUnused {
-		return "it does not use the key that it was given, so only the critical section was checked (name its key in Strategy.Watches, or in a worker's lock.keys); " + what
+		where := "Strategy.Watches, or in a worker's lock.keys"
+		if history.LanguageOf(s.Name) != "" {
+			where = "the option watches"
+		}
+		return "it does not use the key that it was given, so only the critical section was checked (name its key in " + where + "); " + what
 	}
 	return what
 }

@@ -73,7 +73,7 @@ const (
 // Mistake says what the code behind a defect does wrong.
 func Mistake(d results.Defect) string {
 	entry, _ := cause.Lookup(d.Name)
-	return cmp.Or(entry.For(d.Strategy, false).Mistake, entry.Harm)
+	return cmp.Or(entry.For(d.Strategy, false, d.Worker).Mistake, entry.Harm)
 }
 
 // DefectLine states a defect as a compiler would: "lock.go:34: unchecked-release: the release deletes …".

@@ -37,6 +37,12 @@ var (
 		checkAcquire: pythonAdapter.checkAcquire,
 		acquireLives: pythonAdapter.acquireLives,
 	}
+	javaAdapter = lockForm{
+		place: "options", permits: `"permits", N`, claim: `"claim", true`, silentRelease: `"silentRelease", true`,
+		key: "env.key()", lease: "env.lease()", roundUp: "(env.lease().toMillis() + 999) / 1000",
+		checkAcquire: pythonAdapter.checkAcquire,
+		acquireLives: pythonAdapter.acquireLives,
+	}
 	lockSpec = lockForm{
 		place: "the lock spec", permits: "permits: N", claim: "claim: true", key: "KEY", lease: "LEASE",
 		checkAcquire: "Check the steps of acquire, and the replies that they expect.",
@@ -59,6 +65,8 @@ func (v Review) form() lockForm {
 		return pythonAdapter
 	case language == history.Node:
 		return nodeAdapter
+	case language == history.Java:
+		return javaAdapter
 	case lockinfo.IsSpecPath(v.Lock):
 		return lockSpec
 	}

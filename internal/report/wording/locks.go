@@ -90,7 +90,7 @@ func NameWorkers(r results.Results) results.Results {
 			m.Text = MismatchText(m) // drops the old name
 			return m
 		})
-		s.Name, s.Summary = LockName(r, s.Name), r.Setup.Worker
+		s.Name, s.Summary, s.Worker = LockName(r, s.Name), r.Setup.Worker, r.Setup.Worker
 		return s
 	}
 	r.Scenarios, r.NotRun = slices.Clone(r.Scenarios), slices.Clone(r.NotRun)

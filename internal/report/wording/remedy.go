@@ -102,7 +102,7 @@ func RepairText(s results.Strategy, name string) string {
 	if fenced := s.Sections > 0 && !s.NoFencing && s.InherentCode != results.FencingHelps; fenced && entry.FencedRepair != "" {
 		return entry.FencedRepair
 	}
-	return entry.For(s.Name, s.Spec).Repair
+	return entry.For(s.Name, s.Spec, s.Worker).Repair
 }
 
 // reliefOf says what lessens a harm that no lease avoids; "" if nothing does. Only files

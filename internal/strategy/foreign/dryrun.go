@@ -217,7 +217,7 @@ func loadingWarning(l language, each time.Duration, repeats string) string {
 	}
 	warning := fmt.Sprintf("each client takes %.1f s to load its code, and a whole test starts about 3,000 clients", each.Seconds())
 	if !l.forks {
-		return warning + "; import no more of the project than the lock needs"
+		return warning + "; " + l.load + " no more of the project than the lock needs"
 	}
 	return placed(warning+"; each repeats all that follows this line, so let the adapter import the project before it", repeats)
 }

@@ -33,6 +33,9 @@ type language struct {
 	unit     time.Duration // of the times that an adapter sees
 	unitName string
 	spell    func(first, second string) string // joins two words into a name
+
+	redirect string // completes "set your project's Redis address to"
+	load     string // the verb for what an adapter does with the project's code
 }
 
 var languages = map[history.Language]language{
@@ -40,7 +43,8 @@ var languages = map[history.Language]language{
 		name: history.Python, variable: "SIMRUN_PYTHON", programs: []string{"python3", "python"},
 		flags: []string{"-c"}, environ: []string{"PYTHONHASHSEED=0"}, boot: "python/boot.py", forks: true,
 		unit: time.Second, unitName: "seconds",
-		spell: func(first, second string) string { return first + "_" + second },
+		spell:    func(first, second string) string { return first + "_" + second },
+		redirect: "env.url before it imports the lock", load: "import",
 	},
 	history.Node: {
 		name: history.Node, variable: "SIMRUN_NODE", programs: []string{"node"},
@@ -49,11 +53,13 @@ var languages = map[history.Language]language{
 		environ: []string{"UV_THREADPOOL_SIZE=1", "UV_USE_IO_URING=0"},
 		boot:    "node/boot.cjs",
 		unit:    time.Millisecond, unitName: "milliseconds",
-		spell: camelCase,
+		spell:    camelCase,
+		redirect: "env.url before it imports the lock", load: "import",
 	},
 	history.Java: {
 		name: history.Java, variable: "SIMRUN_JAVA", programs: []string{"java"}, prepare: jvm.Prepare,
 		unit: time.Millisecond, unitName: "milliseconds or as a Duration", spell: camelCase,
+		redirect: "env.url() before it builds the lock", load: "build",
 	},
 }
 

@@ -27,6 +27,7 @@ type process struct {
 	began time.Time
 
 	dispensable []string // see [description]
+	redirect    string   // see [language]
 
 	running context.Context // its cause is the error of each call after the end
 	end     context.CancelCauseFunc
@@ -82,7 +83,8 @@ func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process,
 	}
 	p := &process{
 		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: dispensable,
-		conns: map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]chan struct{}{},
+		redirect: in.language.redirect,
+		conns:    map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]chan struct{}{},
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())
 	processes.Store(e.Host, p)

@@ -10,25 +10,26 @@ import (
 // refusal is an operation that fails because it would leave the simulation, such as a connection to a
 // database. The lock gets an ordinary error, and most go on without the operation.
 type refusal struct {
-	what  string // as in "a child process"
-	stack string
+	what     string // as in "a child process"
+	stack    string
+	redirect string // see [language]
 }
 
 // refusalOf returns the refusal of an outRefused, or of an outDial to a port without a server.
-func refusalOf(out output) refusal {
+func (p *process) refusalOf(out output) refusal {
 	if out.Port != 0 {
-		return refusal{fmt.Sprintf("a connection to port %d", out.Port), out.Stack}
+		return refusal{fmt.Sprintf("a connection to port %d", out.Port), out.Stack, p.redirect}
 	}
-	return refusal{limits.Cut(out.Error, limits.Message), out.Stack}
+	return refusal{limits.Cut(out.Error, limits.Message), out.Stack, p.redirect}
 }
 
 func (r refusal) String() string {
-	return placed(r.what+" is not simulated", r.stack) + "; if it is for Redis, let the adapter set your project's Redis address to env.url before it imports the lock, or else let it replace that operation"
+	return placed(r.what+" is not simulated", r.stack) + "; if it is for Redis, let the adapter set your project's Redis address to " + r.redirect + ", or else let it replace that operation"
 }
 
 // refuse notes a refusal. It does not count if the dry run has shown that the lock works without the operation.
 func (p *process) refuse(out output) {
-	r := refusalOf(out)
+	r := p.refusalOf(out)
 	if slices.Contains(p.dispensable, r.what) {
 		return
 	}

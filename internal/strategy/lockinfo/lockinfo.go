@@ -46,7 +46,7 @@ func IsBuiltin(name string) bool {
 	return slices.Contains(Ladder(), name) || slices.Contains(besideLadder, name)
 }
 
-// IsPath reports whether a lock's name is the path of a file: a lock spec, or an adapter in Python or Node.
+// IsPath reports whether a lock's name is the path of a file: a lock spec, or an adapter in Python, Node or Java.
 func IsPath(name string) bool { return IsSpecPath(name) || history.LanguageOf(name) != "" }
 
 // IsSpecPath reports whether a lock's name is the path of a lock spec.

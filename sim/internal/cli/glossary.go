@@ -66,7 +66,8 @@ func describeCause(c cause.Entry) string {
 	var parts []string
 	for _, p := range [][2]string{
 		{title, c.Harm}, {"Evidence", c.Evidence}, {repair, c.Repair},
-		{"In Python", c.RepairIn(history.Python)}, {"In Node", c.RepairIn(history.Node)}, {"In a lock spec", c.SpecRepair},
+		{"In Python", c.RepairIn(history.Python)}, {"In Node", c.RepairIn(history.Node)}, {"In Java", c.RepairIn(history.Java)},
+		{"In a lock spec", c.SpecRepair},
 	} {
 		if p[1] != "" {
 			parts = append(parts, text.Wrap(p[0]+": "+p[1]+".", columns, 2))

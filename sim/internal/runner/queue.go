@@ -160,6 +160,9 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	}
 	if q.opt.Found != nil && !lockinfo.IsBuiltin(c.Strategy.Name) {
 		for _, d := range verdict.Failing(c.Scenario, c.Strategy, &got.Run) {
+			if c.Worker {
+				d.Worker = q.opt.Setup.Worker
+			}
 			q.opt.Found(d)
 		}
 	}

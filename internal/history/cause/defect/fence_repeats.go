@@ -12,7 +12,7 @@ var fenceRepeats = rule.Entry{
 	Evidence:      "a later holder gets a token that is not greater, although Redis kept its data",
 	Repair:        "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in Keeps" + counterInSlot,
 	SpecRepair:    "count in a key that no step expires or deletes, as in " + specFence + ", with `keeps: KEY:{KEY}:fence`",
-	ForeignRepair: "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in the option keeps" + counterInSlot,
+	ForeignRepair: "generate the fencing token with INCR, in a script that takes the key or checks its owner, from a key of its own that never expires and is never deleted; declare that key in {keeps}" + counterInSlot,
 	Example:       rule.Example{Style: "fenced", Scenario: "expiry"},
 	YieldsTo:      []string{"lost-counter"},
 	Rules: []rule.Rule{

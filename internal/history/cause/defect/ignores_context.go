@@ -39,7 +39,7 @@ var ignoresContext = rule.Entry{
 		}),
 		rule.On(func(w *question.Wait) *rule.Clue {
 			asked := w.Heedless()
-			return rule.When(asked != nil, "%s's acquire went on after its context had ended, and each of its requests failed", w.Thread).See(asked)
+			return rule.When(asked != nil, "%s's acquire went on after %s, and each of its requests failed", w.Thread, w.Header.Terms().HadEnded).See(asked)
 		}),
 		rule.On(func(b *question.Breach) *rule.Clue {
 			blocked := b.Latest(b.At, attempt.IsBlockedCall)

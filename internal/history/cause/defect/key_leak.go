@@ -13,7 +13,7 @@ var keyLeak = rule.Entry{
 	Evidence:      "a key without an expiry is left after the run",
 	Repair:        "set the key's expiry in the command or script that writes it; if the key must stay, as a fencing counter must, declare it in Keeps instead",
 	SpecRepair:    "give the key an expiry in the script that writes it; if it must stay, as a fencing counter must, list it instead, as in `keeps: KEY:{KEY}:fence`",
-	ForeignRepair: "set the key's expiry in the command or script that writes it; if the key must stay, as a fencing counter must, declare it in the option keeps instead",
+	ForeignRepair: "set the key's expiry in the command or script that writes it; if the key must stay, as a fencing counter must, declare it in {keeps} instead",
 	Example:       rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides:     []string{"no-expiry", "renewal-drops-expiry"},
 	YieldsTo:      []string{"forbidden-command", "foreign-key"},

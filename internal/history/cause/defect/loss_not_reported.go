@@ -12,7 +12,7 @@ var lossNotReported = rule.Entry{
 	Evidence:      "the holder works beyond its lease, and the lock stops no holder in the probe runs",
 	Repair:        "give each hold a channel (Methods.Lost) that stops the work. Close it once (sync.OnceFunc): when {server} refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
 	SpecRepair:    "add `valid-for: 90%` and, if the spec has a renew step, `stop-on-loss: true`",
-	ForeignRepair: "give each hold an {signal} that stops the work, and let the adapter's lost() read it; {raise} when Redis refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
+	ForeignRepair: "give each hold {a signal} that stops the work, and let {lost} read it; {raise} when Redis refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
 	Omission:      true,
 	Consequences:  []string{"no-deadline", "renewal-result-ignored", "no-margin", "lease-counted-from-reply"},
 	Example:       rule.Example{Scenario: "last-moment"},

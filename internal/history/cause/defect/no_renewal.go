@@ -14,7 +14,7 @@ var noRenewal = rule.Entry{
 	Evidence:      "the key of a healthy holder expires, and the lock does not renew in a probe run either",
 	Repair:        "until the release, extend the key every third of the lease by a script that checks the token, and retry errors every 100 ms. Close the channel Methods.Lost if {server} refuses a renewal, or when 90 % of the lease has passed since you sent the last successful acquire or renewal",
 	SpecRepair:    "renew while the key has your token, as in " + specRenew + ", with `renew-every: 1/3`, `stop-on-loss: true` and `valid-for: 90%`",
-	ForeignRepair: "until the release, extend the key every third of the lease by a script that checks the token, and retry errors every 100 ms. Stop the work, by an {signal} that the adapter's lost() reads, if Redis refuses a renewal, or when 90 % of the lease has passed since you sent the last successful acquire or renewal",
+	ForeignRepair: "until the release, extend the key every third of the lease by a script that checks the token, and retry errors every 100 ms. Stop the work, by {a signal} that {lost} reads, if Redis refuses a renewal, or when 90 % of the lease has passed since you sent the last successful acquire or renewal",
 	Omission:      true,
 	Consequences:  []string{"loss-not-reported", "no-deadline"},
 	Example:       rule.Example{Scenario: "expiry"},

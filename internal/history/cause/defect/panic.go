@@ -11,7 +11,7 @@ var panics = rule.Entry{
 	Harm:           "the service crashes",
 	Evidence:       "the lock's code panics",
 	Repair:         "fix the line at the top of the stack: return an error instead of ending the process, and check each error before you use its result; in Go, close a channel only once, for example with sync.OnceFunc",
-	ForeignMistake: "an error that nothing catches ends the process",
+	ForeignMistake: "{fatal} ends the process",
 	ForeignRepair:  "{catch}",
 	Consequences:   []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "renewal-fails-once"},

@@ -12,7 +12,7 @@ var subscriptionLeak = rule.Entry{
 	Harm:          "connections pile up in Redis",
 	Evidence:      "a subscription is left after the run",
 	Repair:        "close the subscription on every way out of the acquire, for example with defer; close one that all acquires share in the lock's Close",
-	ForeignRepair: "close the subscription on every way out of the acquire, in a finally block; close one that all acquires share in the adapter's close",
+	ForeignRepair: "close the subscription on every way out of the acquire, in a finally block; close one that all acquires share in {close}",
 	Example:       rule.Example{Style: "subscribed", Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Rules: []rule.Rule{
 		rule.On(func(b *question.Breach) *rule.Clue {

@@ -34,8 +34,8 @@ type Entry struct {
 	// SpecRepair is the fix for a lock spec, if a spec can have the defect. Each line of YAML to write
 	// stands in backquotes.
 	SpecRepair string
-	// ForeignMistake and ForeignRepair are the texts for Python and Node, if the usual ones name a part of Go.
-	// The sound locks in examples/python and examples/node follow each fix.
+	// ForeignMistake and ForeignRepair are the texts for other languages, if the usual ones name a part of Go.
+	// The sound locks in examples/python, examples/node and examples/java follow each fix.
 	ForeignMistake, ForeignRepair string
 	// FencedRepair replaces a limit's advice to use fencing tokens, for a lock that has them.
 	FencedRepair string

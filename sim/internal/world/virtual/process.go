@@ -30,7 +30,7 @@ type process struct {
 	pools     []*pool   // one for each server, in their order, then for the replica; then those of a twin
 	drivers   []*driver // one for each thread, and then for each neighbour
 
-	interpreted bool // its lock is in Python or Node
+	interpreted bool // its lock is in Python, Node or Java
 	began       time.Time
 
 	running context.Context // ends with a crash, or when the world is taken down
