@@ -39,7 +39,7 @@ LINTER ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 lint:
 	$(LINTER) run
 
-# Lints and type-checks the code in Python and Node: the shims, the example locks and their wrong forms.
+# Lints and type-checks the code in Python, Node and Java: the shims, the example locks and their wrong forms.
 lint-shims:
 	.ci/lint/run
 

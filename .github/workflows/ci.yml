@@ -15,6 +15,10 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
+      - uses: actions/setup-java@v5 # the runner has Maven
+        with:
+          distribution: temurin
+          java-version: "17"
       - run: bash .ci/run
   smoke:
     strategy:

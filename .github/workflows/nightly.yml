@@ -37,6 +37,10 @@ jobs:
         with:
           go-version: "1.26" # with its latest fixes, or govulncheck reports the standard library
           check-latest: true
+      - uses: actions/setup-java@v5 # the runner has Maven
+        with:
+          distribution: temurin
+          java-version: "17"
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}
         env:
           FUZZTIME: 2m
@@ -55,4 +59,8 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
+      - uses: actions/setup-java@v5 # the runner has Maven
+        with:
+          distribution: temurin
+          java-version: "25"
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}

@@ -1,0 +1,20 @@
+<!-- The linter of the Java code, and the library that the shim compiles against. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>simrun</groupId>
+  <artifactId>lint</artifactId>
+  <version>1</version>
+
+  <dependencies>
+    <dependency>
+      <groupId>com.puppycrawl.tools</groupId>
+      <artifactId>checkstyle</artifactId>
+      <version>12.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>9.9.1</version> <!-- as in internal/strategy/foreign/jvm/shim.go -->
+    </dependency>
+  </dependencies>
+</project>
