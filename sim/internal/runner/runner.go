@@ -171,7 +171,6 @@ func (q *queue) assemble(interrupted bool) results.Results {
 			r.Scenarios, r.Verdict = append(r.Scenarios, s), r.Verdict.Worse(s.Verdict)
 		}
 	}
-	r.Defects = verdict.DefectsWithCode(r)
 	if len(r.Scenarios) == 0 || interrupted {
 		r.Verdict = r.Verdict.Worse(results.Unknown)
 	}
@@ -180,6 +179,7 @@ func (q *queue) assemble(interrupted bool) results.Results {
 	} else if repeats.Percent > 0 {
 		r.Determinism = &repeats
 	}
+	r.Defects = verdict.DefectsWithCode(r) // after Setup, whose worker decides the language of the fixes
 	return r
 }
 

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,6 +49,11 @@ func TestAWorkerIsJudgedAsAGoLockIs(t *testing.T) {
 			r := runPlan(t, p, Options{Setup: &results.Setup{Worker: worker}, Live: live})
 			if r.Verdict != tt.want {
 				t.Errorf("%s, worker %q: %s, want %s", tt.name, worker, r.Verdict, tt.want)
+			}
+			for _, d := range r.Defects {
+				if worker != "" && strings.Contains(d.Repair, "Methods.") {
+					t.Errorf("%s: the worker's stored fix is for Go: %s", tt.name, d.Repair)
+				}
 			}
 		}
 	}
