@@ -72,6 +72,32 @@ public final class ClassPath {
         return new ClientLoader();
     }
 
+    /** Replaces the JVM's own loader, which does not know the project. */
+    public static ClassLoader getSystemClassLoader() {
+        Task t = Scheduler.me();
+        return t == null ? ClassLoader.getSystemClassLoader() : t.client.loader;
+    }
+
+    /** Is like {@link #getSystemClassLoader}. */
+    public static URL getSystemResource(String name) {
+        return shared.getResource(name);
+    }
+
+    /** Is like {@link #getSystemClassLoader}. */
+    public static InputStream getSystemResourceAsStream(String name) {
+        return shared.getResourceAsStream(name);
+    }
+
+    /** Returns the file of a class whose name has slashes. It is null for the JDK and for generated classes. */
+    public static byte[] classFile(String type) {
+        URL url = shared.findResource(type + ".class");
+        try (InputStream in = url == null ? null : url.openStream()) {
+            return in == null ? null : in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns where the source of a class is, with a final slash. It is null for the JDK and for shared libraries. */
     static String sourceFolder(String type) {
         Optional<ClassFile> file = FILES.get(type);

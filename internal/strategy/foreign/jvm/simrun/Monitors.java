@@ -32,7 +32,9 @@ public final class Monitors {
 
     private static void awaitFree(Task t, Object monitor) {
         if (!t.client.isDead && !isFree(t, monitor)) {
+            t.isBlocked = true;
             Scheduler.await(t, () -> isFree(t, monitor), Scheduler.FOREVER);
+            t.isBlocked = false;
         }
     }
 
@@ -92,7 +94,7 @@ public final class Monitors {
     /** Replaces Object.wait. */
     public static void await(Object monitor, long millis, int nanos) throws InterruptedException {
         Task t = Scheduler.me();
-        if (t == null || millis < 0) {
+        if (t == null || Threads.isInvalid(millis, nanos)) {
             synchronized (monitor) {
                 monitor.wait(millis, nanos);
             }
@@ -105,8 +107,7 @@ public final class Monitors {
         first.isInWaitSet = true;
         mine.forEach(h -> h.isSuspended = true);
         try {
-            long rounded = nanos > 0 && millis < Long.MAX_VALUE ? millis + 1 : millis;
-            Scheduler.awaitInterruptibly(t, () -> !first.isInWaitSet, Threads.timeout(rounded));
+            Scheduler.awaitInterruptibly(t, () -> !first.isInWaitSet, Threads.timeout(Threads.roundUp(millis, nanos)));
         } finally {
             first.isInWaitSet = false;
             awaitFree(t, monitor);

@@ -21,6 +21,7 @@ final class Task {
     boolean hasBegun;
     boolean hasEnded;
     boolean hasPermit;
+    boolean isBlocked; // by a monitor
     boolean isInterrupted; // the real flag would end each wait for the baton
     boolean isCaller; // simrun calls the lock on it
     boolean isObserver; // it stands for the shim, and cannot wait

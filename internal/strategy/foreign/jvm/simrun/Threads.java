@@ -1,7 +1,6 @@
 package simrun;
 
 import java.time.Duration;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import jdk.internal.misc.InnocuousThread;
@@ -84,15 +83,49 @@ public final class Threads {
         Scheduler.UNSAFE.putBooleanVolatile(thread, INTERRUPT_FLAG, true);
     }
 
-    /** Waits for a thread's end. Returns false if the JDK must do it. */
-    public static boolean join(Thread thread, long millis) throws InterruptedException {
+    /** Replaces Thread.join. */
+    public static void join(Object thread, long millis) throws InterruptedException {
         Task t = Scheduler.me();
-        Task target = Scheduler.taskOf(thread);
+        Task target = Scheduler.taskOf((Thread) thread);
         if (t == null || target == null || millis < 0) {
-            return false;
+            ((Thread) thread).join(millis);
+        } else {
+            Scheduler.awaitInterruptibly(t, () -> target.hasEnded, timeout(millis));
         }
-        Scheduler.awaitInterruptibly(t, () -> target.hasEnded, timeout(millis));
-        return true;
+    }
+
+    /** Replaces Thread.join. */
+    public static void join(Object thread, long millis, int nanos) throws InterruptedException {
+        if (isInvalid(millis, nanos)) {
+            throw new IllegalArgumentException("timeout value out of range");
+        }
+        join(thread, roundUp(millis, nanos));
+    }
+
+    static long roundUp(long millis, int nanos) {
+        return nanos > 0 && millis < Long.MAX_VALUE ? millis + 1 : millis;
+    }
+
+    /** Reports whether a thread's real state says nothing about its client. */
+    public static boolean awaitsBaton(Thread thread) {
+        return Scheduler.me() != null && thread != Thread.currentThread() && Scheduler.taskOf(thread) != null;
+    }
+
+    /** Replaces Thread.getState for such a thread. */
+    public static Thread.State state(Thread thread) {
+        Task t = Scheduler.taskOf(thread);
+        if (t.ready.getAsBoolean()) {
+            return Thread.State.RUNNABLE;
+        }
+        if (t.isBlocked) {
+            return Thread.State.BLOCKED;
+        }
+        return t.until == Scheduler.NEVER ? Thread.State.WAITING : Thread.State.TIMED_WAITING;
+    }
+
+    /** Reports whether the JDK refuses a time to wait. */
+    static boolean isInvalid(long millis, int nanos) {
+        return millis < 0 || nanos < 0 || nanos >= 1_000_000;
     }
 
     /** Converts a timeout in which 0 means none. */
@@ -147,7 +180,7 @@ public final class Threads {
     /** Replaces Thread.sleep. */
     public static void sleep(long millis, int nanos) throws InterruptedException {
         Task t = Scheduler.me();
-        if (t == null || millis < 0) {
+        if (t == null || isInvalid(millis, nanos)) {
             Thread.sleep(millis, nanos);
         } else if (t.initializers.isEmpty()) {
             long time = Math.min(TimeUnit.MILLISECONDS.toNanos(millis), Scheduler.NEVER - nanos) + nanos;
@@ -171,7 +204,7 @@ public final class Threads {
             return jdks;
         }
         if (t.client.commonPool == null) {
-            t.client.commonPool = new ForkJoinPool(Identity.PROCESSORS);
+            t.client.commonPool = new CommonPool();
         }
         return t.client.commonPool;
     }

@@ -77,11 +77,10 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
                 call("Threads", "isInterrupted", "(" + THREAD + ")Z");
                 returnIfTrue(new Hook("Threads", "isInterrupted", "(" + THREAD + ")Z"), 0, IRETURN);
             }
-            case "java/lang/Thread.join(J)V" -> {
+            case "java/lang/Thread.getState()Ljava/lang/Thread$State;" -> {
                 load(0);
-                mv.visitVarInsn(LLOAD, 1);
-                call("Threads", "join", "(" + THREAD + "J)Z");
-                returnIfTrue(null, 0, RETURN);
+                call("Threads", "awaitsBaton", "(" + THREAD + ")Z");
+                returnIfTrue(new Hook("Threads", "state", "(" + THREAD + ")Ljava/lang/Thread$State;"), 0, ARETURN);
             }
             case "java/util/Random.next(I)I" -> {
                 loadSeed();
@@ -156,7 +155,8 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
                 WHEEL + "$HashedWheelTimeout.expire" -> withOrigin("adopt");
             case "io/netty/util/concurrent/SingleThreadEventExecutor.addTask" -> wrapTask("carry");
             case "java/util/concurrent/ThreadPoolExecutor.execute" -> wrapTask("carryIfPlain");
-            case "org/redisson/renewal/RenewalTask.run" -> call("Origin", "share", "()V");
+            case "org/redisson/renewal/RenewalTask.run", "org/redisson/client/handler/PingConnectionHandler.sendPing" ->
+                call("Origin", "share", "()V");
             default -> {
                 if (of.name.startsWith("java/util/concurrent/CompletableFuture$") && name.equals("tryFire")) {
                     withOrigin("enter");

@@ -3,6 +3,7 @@ package simrun.agent;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 import simrun.agent.ClassRewriter.Kind;
 
 /** Replaces the instructions that call a native method, use a monitor, or read a field that all clients would share. */
@@ -56,21 +57,24 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         Object[] replaced = arguments.clone();
-        for (int i = 0; i < replaced.length; i++) {
-            if (replaced[i] instanceof Handle h && h.getTag() == H_INVOKESTATIC) {
-                Hook hook = replacement(true, h.getOwner(), h.getName(), h.getDesc());
-                replaced[i] = hook == null ? h : hook.handle();
+        Type[] captured = Type.getArgumentTypes(descriptor);
+        if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory") && arguments[1] instanceof Handle h) {
+            Hook hook = replacement(h.getTag() == H_INVOKESTATIC, h.getOwner(), h.getName(), h.getDesc());
+            if (hook != null) {
+                replaced[1] = hook.handle();
+                // The receiver of a reference such as monitor::notify must have exactly the type of the hook's parameter.
+                System.arraycopy(Type.getArgumentTypes(hook.descriptor()), 0, captured, 0, captured.length);
             }
         }
-        super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
+        super.visitInvokeDynamicInsn(name, Type.getMethodDescriptor(Type.getReturnType(descriptor), captured), bootstrap, replaced);
     }
 
     /** Returns the hook for a call, or null. */
     private Hook replacement(boolean isStatic, String owner, String name, String descriptor) {
-        if (of.name.equals(THREAD)) { // its own waits are the real ones
+        if (of.name.equals(THREAD) && !name.equals("join")) { // its own waits are the real ones
             return null;
         }
-        boolean isInherited = owner.equals(of.name) && of.parent != null && of.parent.endsWith("Thread");
+        boolean isInherited = of.kind != Kind.JDK && Ancestry.inheritsFromThread(owner, name + descriptor);
         String callee = (isInherited ? THREAD : owner) + "." + name;
         Hook everywhere = isStatic ? ofStatic(callee, descriptor) : ofInstance(callee, "(" + OBJECT + descriptor.substring(1));
         if (everywhere != null || of.keepsMonitors() && !of.name.endsWith("/TimeUnit")) {
@@ -85,12 +89,17 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
             case "java/lang/System.currentTimeMillis" -> new Hook("Clocks", "currentTimeMillis", descriptor);
             case "jdk/internal/misc/VM.getNanoTimeAdjustment" -> new Hook("Clocks", "nanoAdjustment", descriptor);
             case "java/lang/Thread.sleep" -> new Hook(of.name.startsWith(BodyRewriter.WHEEL) ? "Wheel" : "Threads", "sleep", descriptor);
+            case "java/lang/ClassLoader.getSystemClassLoader", "java/lang/ClassLoader.getSystemResource",
+                "java/lang/ClassLoader.getSystemResourceAsStream" ->
+                of.kind == Kind.SHARED ? null : new Hook("ClassPath", callee.substring(callee.indexOf('.') + 1), descriptor);
             default -> null;
         };
     }
 
     private Hook ofInstance(String callee, String descriptor) {
         return switch (callee) {
+            // Java 17 joins with the thread's monitor, which that thread needs for its end. The other forms call these two.
+            case "java/lang/Thread.join" -> descriptor.contains(";J") ? new Hook("Threads", "join", descriptor) : null;
             case "jdk/internal/misc/Unsafe.park" -> new Hook("Threads", "park", descriptor);
             case "jdk/internal/misc/Unsafe.unpark" -> new Hook("Threads", "unpark", descriptor);
             case "java/util/concurrent/atomic/AtomicLong.getAndAdd" ->

@@ -33,7 +33,6 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
 
     final Kind kind;
     final String name;
-    final String parent;
     final boolean hasFrames;
     private final List<String> ownFields = new ArrayList<>(); // of each client
     private boolean hasInitializer;
@@ -42,7 +41,6 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
         super(ASM9, writer);
         this.kind = kind;
         name = reader.getClassName();
-        parent = reader.getSuperName();
         final int versionOffset = 6;
         hasFrames = reader.readShort(versionOffset) >= V1_6;
         boolean mayHaveState = SINGLETONS.contains(name) || Agent.startsWithAny(name, REDIS_PACKAGES);

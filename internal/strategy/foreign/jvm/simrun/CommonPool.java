@@ -1,0 +1,22 @@
+package simrun;
+
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+
+/** A client's own common pool. Like the JDK's, it cannot be shut down. */
+final class CommonPool extends ForkJoinPool {
+    CommonPool() {
+        super(Identity.PROCESSORS);
+    }
+
+    @Override
+    public void shutdown() { }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return List.of();
+    }
+
+    /** Overrides a method of Java 19. */
+    public void close() { }
+}
