@@ -211,7 +211,10 @@ func describe(err error) string {
 
 // loadingWarning says where a test's time will go, if each client takes long to start.
 func loadingWarning(l language, each time.Duration, repeats string) string {
-	const slow = 500 * time.Millisecond
+	slow := 500 * time.Millisecond
+	if l.prepare != nil { // a JVM becomes much faster after its first clients
+		slow *= 4
+	}
 	if each < slow {
 		return ""
 	}

@@ -24,6 +24,11 @@ var acquireNotIdempotent = rule.Entry{
 	YieldsTo:   []string{"cut-off", "late-request", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.Orphan) *rule.Clue {
+			late := o.LateEntry()
+			frees := o.Latest(attempt.Never, attempt.FreesKey) != nil
+			return rule.When(late != nil && frees, "one release did not undo %s's late try, which counted too", o.Thread).See(late).Refines()
+		}),
+		rule.On(func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() {
 				return nil
 			}

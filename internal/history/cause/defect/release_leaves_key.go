@@ -17,7 +17,7 @@ var releaseLeavesKey = rule.Entry{
 	Consequences: []string{"release-not-retried", "release-under-ended-context", "acquire-leaves-key", "release-hides-loss"},
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides:    []string{"acquire-leaves-key", "livelock"},
-	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "lock-order", "lost-key"},
+	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() {

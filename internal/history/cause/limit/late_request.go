@@ -17,6 +17,9 @@ var lateRequest = rule.Entry{
 	Overrides: []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On(func(o *question.Orphan) *rule.Clue {
+			if late := o.LateEntry(); late != nil && late.At-late.Sent > o.LeaseTime() {
+				return rule.When(true, "a request of %s reached %s after the client had given it up", o.Thread, o.ServerName()).See(late.Delays().Fired(), late)
+			}
 			if !o.AfterAcquire() && !o.OfEarlierTry() {
 				return nil
 			}

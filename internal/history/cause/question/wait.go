@@ -86,6 +86,17 @@ func (o *Orphan) OfEarlierTry() bool {
 	return o.AfterRelease() && o.Locked != nil && o.Locked.Phase == attempt.Asking && attempt.At(o.Entered) < attempt.At(o.Locked) && o.Locked.OfAnotherTry()
 }
 
+// LateEntry returns the effect by which a delayed try of a failed acquire joined a hold before its release, or
+// nil. A lock that counts its entries then has one too many.
+func (o *Orphan) LateEntry() *attempt.Event {
+	if !o.AfterRelease() || o.Locked == nil {
+		return nil
+	}
+	return o.Log().After(o.Locked).UpTo(o.Releasing).First(attempt.Where("late try of "+o.Thread, func(e *attempt.Event) bool {
+		return e.Client == o.Thread && e.SentIn(history.InAcquire) && attempt.At(e.Request.Attempt.Refused) < e.At && e.Delays().Any()
+	}, history.Renewed))
+}
+
 // WaitsForAnotherKey reports whether the owner needs several keys, and its acquire was still running.
 func (o *Orphan) WaitsForAnotherKey() bool {
 	returned := min(attempt.At(o.Refused), attempt.At(o.Acquired))
