@@ -10,7 +10,7 @@ var lossNotReported = rule.Entry{
 	Mistake:       "the lock does not notify its holder when the lease is lost",
 	Harm:          "a holder keeps working after it has lost the lock",
 	Evidence:      "the holder works beyond its lease, and the lock stops no holder in the probe runs",
-	Repair:        "give each hold a channel (Methods.Lost) that stops the work. Close it once (sync.OnceFunc): when {server} refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
+	Repair:        "give each hold a channel (Methods.Lost) that stops the work, or cancel the work's context. Close it once (sync.OnceFunc): when {server} refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
 	SpecRepair:    "add `valid-for: 90%` and, if the spec has a renew step, `stop-on-loss: true`",
 	ForeignRepair: "give each hold an {signal} that stops the work, and let the adapter's lost() read it; {raise} when Redis refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
 	Omission:      true,

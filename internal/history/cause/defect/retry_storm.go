@@ -12,7 +12,7 @@ var retryStorm = rule.Entry{
 	Mistake:  "each failed call repeats its own clean-up in the background",
 	Harm:     "in an outage, the load on Redis and the pool grows with every failed request",
 	Evidence: "one process repeats the clean-up of more than 20 calls at once",
-	Repair:   "end the clean-up of a failed try at the first error reply, such as LOADING, unless the try surely has the key. Retry it only after a timeout or a broken connection, at pauses of up to 1 s and for at most one lease",
+	Repair:   "end the clean-up of a failed try when Redis answers it with an error, such as LOADING, unless Redis has granted that try. Retry it only after a timeout or a broken connection, at pauses of up to 1 s and for at most one lease",
 	Example:  rule.Example{Scenario: "refused-tries"},
 	Rules: []rule.Rule{
 		rule.On(func(b *question.Breach) *rule.Clue {
