@@ -514,8 +514,8 @@
 
 - name: "verdict: unknown runs do not make a cell unknown"
   file: internal/verdict/cell.go
-  old: "if r.UnknownRuns > 0 {"
-  new: "if false {"
+  old: "case r.UnknownRuns > 0:"
+  new: "case false:"
   tests:
     - ./sim/internal/runner TestUnknownRuns
 
