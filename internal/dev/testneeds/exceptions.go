@@ -11,7 +11,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/fresh TestTheGoStarter":                          "fetches the starter's Go modules anew",
 	"sim/internal/suites/languages TestNestJSRunsUnedited":                "installs NestJS",
 	"sim/internal/suites/languages TestPythonProjectsRunUnedited":         "installs Django, Celery and FastAPI",
-	"sim/internal/suites/languages TestSoundLocks":                        "the default test of a Python or Node lock takes minutes",
+	"sim/internal/suites/languages TestSoundLocks":                        "the default test of a Python, Node or Java lock takes minutes",
 	"sim/internal/suites/languages TestTypeScriptRunsOnTsx":               "installs TypeScript 7 and tsx",
 	"sim/internal/suites/presets TestPresetsAgreeWithTheRealLocks":        "installs redis-py and Redisson, and runs them live for minutes",
 	"sim/internal/suites/presets TestWorkersOfLibrariesFollowTheProtocol": "installs packages with npm, pip and Maven",

@@ -36,6 +36,7 @@ exports.makeLock = (env) => ({
   release: () => client.eval(RELEASE, 1, env.key, token),
 });
 `,
+	".java": aroundJava,
 }
 
 type statement struct{ language, code, want string }
@@ -90,12 +91,14 @@ func TestTheEndOfAProcessIsADefect(t *testing.T) {
 		{".py", `sys.exit(2)`, "SystemExit(2)"},
 		{".cjs", `setTimeout(async () => { throw new RangeError("boom") })`, "uncaught RangeError: boom"},
 		{".cjs", `process.exit(1)`, "process.exit(1)"},
-	}, func(t *testing.T, s statement) {
-		o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1")
-		if !slices.Equal(o.failing(), []string{"panic"}) || !strings.Contains(o.Defects[0].Evidence, s.want) || !strings.HasSuffix(o.Defects[0].Source, ":3") {
-			t.Errorf("want the defect panic at line 3, for %q:\n%s", s.want, o.printed)
-		}
-	})
+	}, wantPanic)
+}
+
+func wantPanic(t *testing.T, s statement) {
+	o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1")
+	if !slices.Equal(o.failing(), []string{"panic"}) || !strings.Contains(o.Defects[0].Evidence, s.want) || !strings.HasSuffix(o.Defects[0].Source, ":3") {
+		t.Errorf("want the defect panic at line 3, for %q:\n%s", s.want, o.printed)
+	}
 }
 
 // If two clients had the same copy of the module, the late release would remove the other's key.
@@ -133,12 +136,17 @@ func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
 	}) {
 		t.Run(s.want, func(t *testing.T) {
 			t.Parallel()
-			need(t, s.language)
-			printed, code := call(t, t.TempDir(), "expiry", "-strategy", writeFile(t, "lock"+s.language, s.code))
-			if code != exitUsage || !strings.Contains(printed, s.want) || strings.Count(printed, "\n") != 1 {
-				t.Errorf("exit code %d, want one line with %q:\n%s", code, s.want, printed)
-			}
+			wantRefusal(t, s)
 		})
+	}
+}
+
+// wantRefusal takes the statement as the whole adapter.
+func wantRefusal(t *testing.T, s statement) {
+	need(t, s.language)
+	printed, code := call(t, t.TempDir(), "expiry", "-strategy", writeFile(t, "lock"+s.language, s.code))
+	if code != exitUsage || !strings.Contains(printed, s.want) || strings.Count(printed, "\n") != 1 {
+		t.Errorf("exit code %d, want one line with %q:\n%s", code, s.want, printed)
 	}
 }
 
@@ -166,7 +174,7 @@ func call(t *testing.T, dir string, args ...string) (printed string, code int) {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), program, args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), asSimrun+"=1")
+	cmd.Dir, cmd.Env = dir, environ(args)
 	output, _ := cmd.CombinedOutput() // the exit code tells
 	return string(output), cmd.ProcessState.ExitCode()
 }

@@ -30,8 +30,8 @@ var mistakes = []mistake{
 	{"acquire-leaves-key", two + "faults: [message: {do: error, part: reply, on: locked}]", `eval\(TAKE`},
 	{"check-then-delete", "check-then-delete", "may have changed hands"},
 	{"no-deadline", "last-moment", `eval\(EXTEND`},
-	{"no-expiry", "crash-between-commands", `nx=True|"NX"`},
-	{"no-renewal", "expiry", `self.client.register_script|this.client.eval`}, // no line has the mistake, so it is that of the acquire's request
+	{"no-expiry", "crash-between-commands", `nx=True|"NX"|nx\(\)`},
+	{"no-renewal", "expiry", `self.client.register_script|client.eval`}, // no line has the mistake, so it is that of the acquire's request
 	{"non-atomic-acquire", "thundering-herd", "may have set it by now"},
 	{"panic", "renewal-fails-once", `client.eval`},
 	{"renewal-stops", "renewal-fails-once", `eval\(EXTEND`},
@@ -64,7 +64,10 @@ func (m mistake) class() (name string) {
 func (m mistake) adapter(file string) string {
 	const python = "import %s as wrong\noptions = wrong.options\n%sdef make_lock(env): return %swrong.make_lock(env, wrong.%s)\n"
 	const node = "import * as wrong from %q;\nexport const { options } = wrong;\nexport const makeLock = (env) => wrong.makeLock(env, wrong.%s);\n"
+	const java = "class adapter extends Wrong {\n static Object options = SoundJedis.options;\n adapter(simrun.Env env) { super(new %s(env)); }\n}\n"
 	switch file {
+	case "Wrong.java":
+		return fmt.Sprintf(java, m.class())
 	case "wrong.py":
 		return fmt.Sprintf(python, "wrong", "", "", m.class())
 	case "wrong_asyncio.py":
@@ -81,12 +84,20 @@ func (m mistake) files() []string {
 	return []string{"wrong.py", "wrong_asyncio.py", "wrong.mjs"}
 }
 
+// runsInJava chooses a single mistake for a push. In Java too, an uncaught error ends only its thread.
+func (m mistake) runsInJava() bool {
+	return testneeds.Size(m.defect == "renewal-stops", m.defect != "panic")
+}
+
 // Each mistake gets the verdict and the defects of its version in Go, and a line of the lock's own code.
 func TestMistakes(t *testing.T) {
 	for _, m := range testneeds.AllInCI(t, 3, testneeds.Sample(t, 2, mistakes)) {
 		t.Run(m.defect, func(t *testing.T) {
 			t.Parallel()
 			files := testneeds.Size(testneeds.Sample(t, 3, m.files()), m.files())
+			if m.runsInJava() {
+				files = append(files, "Wrong.java")
+			}
 			need(t, files[0])
 			scenario := []string{m.scenario}
 			if strings.Contains(m.scenario, ":") {
@@ -97,7 +108,11 @@ func TestMistakes(t *testing.T) {
 				t.Fatalf("the scenario does not show the mistake in Go:\n%s", want.printed)
 			}
 			forEach(t, files, func(t *testing.T, file string) {
-				got := simrun(t, writeFile(t, "adapter"+filepath.Ext(file), m.adapter(file)), scenario, "-seeds", "1")
+				adapter := writeFile(t, "adapter"+filepath.Ext(file), m.adapter(file))
+				if file == "Wrong.java" {
+					besideExamples(t, adapter)
+				}
+				got := simrun(t, adapter, scenario, "-seeds", "1")
 				if got.Verdict != want.Verdict || !slices.Equal(got.failing(), want.failing()) {
 					t.Fatalf("%s with %v, but in Go %s with %v:\n%s", got.Verdict, got.failing(), want.Verdict, want.failing(), got.printed)
 				}
@@ -110,7 +125,7 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
-var ownFile = regexp.MustCompile(`(testdata/wrong|examples/\w+/sound)[\w-]*\.(py|mjs|cjs):\d+$`)
+var ownFile = regexp.MustCompile(`(testdata/wrong|examples/\w+/sound)[\w-]*\.(py|mjs|cjs):\d+$|(Wrong|Sound\w+)\.java:\d+$`)
 
 // blamedLine returns the text of the line at which a finding stands.
 func blamedLine(d results.Defect) string {

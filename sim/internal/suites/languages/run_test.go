@@ -37,7 +37,9 @@ var (
 )
 
 // missing says why the adapters with an extension cannot run, or returns "".
-var missing = map[string]func() string{".py": missingForPython, ".mjs": missingForNode, ".cjs": missingForNode, ".ts": missingForNode}
+var missing = map[string]func() string{
+	".py": missingForPython, ".mjs": missingForNode, ".cjs": missingForNode, ".ts": missingForNode, ".java": missingForJava,
+}
 
 var (
 	missingForPython = lacks("SIMRUN_PYTHON", "python3", "-c", `import importlib.metadata as m; assert int(m.version("redis").split(".")[0]) >= 8`)
@@ -62,9 +64,17 @@ func need(t *testing.T, file string) {
 	if runtime.GOOS == "windows" {
 		t.Skip("adapters do not run on Windows")
 	}
+	if filepath.Ext(file) == ".java" {
+		testneeds.InCI(t) // Maven downloads the clients, and each call of simrun takes seconds
+	}
 	if why := missing[filepath.Ext(file)](); why != "" {
 		testneeds.Missing(t, why)
 	}
+}
+
+// environ returns the environment in which the test binary serves as simrun with these arguments.
+func environ(args []string) []string {
+	return slices.Concat(os.Environ(), javaEnviron(args), []string{asSimrun + "=1"})
 }
 
 // outcome is what one call of simrun has left.
@@ -84,7 +94,7 @@ func simrun(t *testing.T, lock string, scenarios []string, flags ...string) outc
 	o := outcome{dir: t.TempDir()}
 	args := []string{"-scenario", strings.Join(scenarios, ","), "-strategy", lock, "-out", o.dir, "-q", "-no-png"}
 	cmd := exec.CommandContext(t.Context(), program, append(args, flags...)...)
-	cmd.Env = append(os.Environ(), asSimrun+"=1", "PYTHONDONTWRITEBYTECODE=1",
+	cmd.Env = append(environ(args), "PYTHONDONTWRITEBYTECODE=1",
 		"PYTHONPATH="+filepath.Join(examples, "python")+string(os.PathListSeparator)+testdata)
 	printed, failure := cmd.CombinedOutput() // the exit code is the verdict
 	o.printed = string(printed)

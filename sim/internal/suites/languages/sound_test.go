@@ -16,6 +16,9 @@ var soundLocks = []string{
 	filepath.Join(examples, "python/sound_asyncio.py"),
 	filepath.Join(examples, "node/sound.mjs"),
 	filepath.Join(examples, "node/sound-node-redis.cjs"),
+	filepath.Join(examples, "java/SoundJedis.java"),
+	filepath.Join(examples, "java/SoundSpring.java"),
+	filepath.Join(examples, "java/SoundRedisson.java"),
 }
 
 // mixed has a scenario for each way in which a hold can begin or end.

@@ -1,0 +1,106 @@
+package languages
+
+import (
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+)
+
+// aroundJava is the adapter of [around] for Java. Its client and its token are static fields.
+const aroundJava = `import java.util.*; import java.util.concurrent.*; import redis.clients.jedis.*; import redis.clients.jedis.params.*;
+class Adapter { void before() throws Exception {
+    STATEMENT;
+  }
+  static final String TOKEN = UUID.randomUUID().toString();
+  static final String RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0";
+  static Jedis client;
+  final simrun.Env env;
+  Adapter(simrun.Env env) {
+    this.env = env;
+    if (client == null) client = new Jedis(env.host(), env.port());
+  }
+  boolean tryAcquire() throws Exception {
+    before();
+    return client.set(env.key(), TOKEN, SetParams.setParams().nx().px(env.lease().toMillis())) != null;
+  }
+  boolean release() { return client.eval(RELEASE, 1, env.key(), TOKEN).equals(1L); }
+}
+`
+
+func TestTheJavaShimBehavesAsTheJVM(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	classes, programs := filepath.Join(javaExample, "target", "classes"), filepath.Join(testdata, "java", "Programs.java")
+	want, err := exec.CommandContext(t.Context(), java(), "-XX:TieredStopAtLevel=1", "-cp", classes, programs).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const adapter = "class Lock { Lock(simrun.Env env) throws Exception { throw new RuntimeException(Programs.events()); } }\n"
+	printed, _ := call(t, t.TempDir(), "expiry", "-strategy", besideExamples(t, writeFile(t, "Lock.java", adapter)))
+	if _, got, _ := strings.Cut(printed, "RuntimeException: "); got != string(want) {
+		t.Errorf("the shim gives\n%s\nand the JVM\n%s", printed, want)
+	}
+}
+
+func TestJavaStyles(t *testing.T) {
+	forEach(t, testneeds.Sample(t, 2, []string{"WithCallback.java", "AsJdkLock.java"}), func(t *testing.T, name string) {
+		repeated(t, copyOf(t, name), testneeds.Size(mixed[2:3], mixed)).wantSound(t)
+	})
+}
+
+// If two clients had the same token, the late release would remove the other's key.
+func TestEachJavaClientHasItsOwnStaticFields(t *testing.T) {
+	t.Parallel()
+	s := statement{".java", `CompletableFuture.supplyAsync(client::ping).get()`, ""}
+	o := simrun(t, s.adapter(t), []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
+	if want := []string{"loss-not-reported", "no-renewal"}; !slices.Equal(o.failing(), want) {
+		t.Errorf("the defects are %v, want %v:\n%s", o.failing(), want, o.printed)
+	}
+}
+
+func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
+	all := []struct {
+		statement
+		test func(*testing.T, statement)
+	}{
+		{statement{".java", `System.exit(3)`, "System.exit(3)"}, wantPanic},
+		{statement{".java", `while (env != null) { }`, "a loop that never waits"}, wantStop},
+		{statement{".java", `while (System.nanoTime() != 0) { }`, "a loop that waits for the clock"}, wantStop},
+		{statement{".java", `new ProcessBuilder("true").start()`, "a child process"}, wantStop},
+	}
+	for _, c := range testneeds.Size(all[:1], all) { // a stall takes seconds to see
+		t.Run(c.code, func(t *testing.T) {
+			t.Parallel()
+			c.test(t, c.statement)
+		})
+	}
+}
+
+func TestAMistakeInAJavaAdapterIsRefused(t *testing.T) {
+	const begin, release = "class Lock { Lock(simrun.Env env) { }\n", "void release() { } }\n"
+	all := []statement{
+		{".java", begin + "int x = typo; }\n", "lock.java:2: cannot find symbol variable typo"},
+		{".java", begin + "boolean acquire(long millis) { return true; } " + release, "must have the form boolean acquire(Duration timeout)"},
+		{".java", "import missing.Client;\n" + begin + "}\n", "lock.java:1: package missing does not exist"},
+		{".java", "class Lock { }\n", "a constructor that takes a simrun.Env is missing"},
+		{".java", begin + "}\n", "needs the methods acquire and release, or run, or lock"},
+		{".java", begin + "boolean tryAcquire() { return true; } }\n", "has no method release"},
+		{".java", begin + "Object lock() { return this; } }\n", "must return a java.util.concurrent.locks.Lock"},
+		{".java", begin + "Boolean tryAcquire() { return null; } " + release, "returned no value"},
+		{".java", begin + "boolean tryAcquire() { return 1 / \"\".length() > 0; } " + release, "lock.java:2: ArithmeticException"},
+		{".java", begin + "static Object options = java.util.Map.of(\"acept\", 1); }\n", `did you mean "accept"?`},
+		{".java", begin + "Object options = java.util.Map.of(); }\n", "options must be a static Map"},
+		{".java", "class Lock { Lock(simrun.Env env) { env.ports(); } }\n", `add "quorum", true`},
+		{".java", begin + "static int port = Integer.parseInt(\"x\"); }\n", "lock.java:2: ExceptionInInitializerError: NumberFormatException"},
+	}
+	for _, s := range testneeds.Size(all[:2], all) {
+		t.Run(s.want, func(t *testing.T) {
+			t.Parallel()
+			wantRefusal(t, s)
+		})
+	}
+}
