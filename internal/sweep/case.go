@@ -112,9 +112,20 @@ func Family(scenario string) string {
 	return scenario
 }
 
+// Faults returns the number of faults in the case's scenario.
+func (c Case) Faults() int {
+	if c.Workload.fault != "" {
+		return len(c.Hits) + 1
+	}
+	return len(c.Hits)
+}
+
 // YAML returns the case as a scenario file.
 func (c Case) YAML() []byte {
 	summary, faults := c.Workload.Summary, ""
+	if c.Workload.fault != "" {
+		faults = "\n  - " + c.Workload.fault
+	}
 	for _, h := range c.Hits {
 		summary += " " + h.Sentence()
 		faults += "\n  - " + h.yaml()

@@ -34,7 +34,7 @@ func TestEachCaseIsAScenarioOfItsName(t *testing.T) {
 				t.Fatalf("%s: %v\n%s", c.Name(), err, c.YAML())
 			}
 			parsed, _ := sweep.Parse(c.Name())
-			if sc.Name != c.Name() || len(sc.Faults) != len(c.Hits) || !slices.Equal(parsed.Hits, c.Hits) || !sc.IsBuiltin() {
+			if sc.Name != c.Name() || len(sc.Faults) != c.Faults() || !slices.Equal(parsed.Hits, c.Hits) || !sc.IsBuiltin() {
 				t.Errorf("%s is read as %s, with the faults %v", c.Name(), sc.Name, sc.Faults)
 			}
 			if family := sweep.Family(c.Name()); family != "sweep-"+w.Name {

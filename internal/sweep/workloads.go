@@ -14,8 +14,9 @@ type Workload struct {
 	// could not even be told from the watched lock's.
 	Calm bool
 
-	only func(Hit) bool // selects its faults; nil means all
-	keys string         // of its scenario file
+	only  func(Hit) bool // selects its faults; nil means all
+	keys  string         // of its scenario file
+	fault string         // that all its runs have, or ""
 }
 
 // Hits lists the faults that the workload tries at a message.
@@ -66,7 +67,8 @@ var Workloads = []Workload{{
 	keys: crowd + "\nclient: {neighbours: database}",
 }, {
 	Name: "slow", Summary: "One client works for nine leases, while each reply takes almost a second.", Calm: true,
-	keys: "clients: 1\nsections: 1\nthink: 0s\nwork: 280s\nfaults: [{toxic: {type: latency, stream: downstream, attributes: {latency: 900}, on: entered, after: 1s, for: 270s}}]",
+	keys:  "clients: 1\nsections: 1\nthink: 0s\nwork: 280s",
+	fault: "toxic: {type: latency, stream: downstream, attributes: {latency: 900}, on: entered, after: 1s, for: 270s}",
 }, {
 	Name: "job", Summary: "Three servers ask once in each period for a short job.", Claim: true,
 	keys: "clients: 3\nsections: 2\nclient: {ask-every: 2m, timer-delay: 0s..3s, attempts: 1, acquire-context: {deadline: 1s}}\nthink: 0s\nwork: 50ms",

@@ -12,7 +12,7 @@ var noRenewal = rule.Entry{
 	Mistake:       "the lease is not renewed while the holder works",
 	Harm:          "two holders if the work outlasts the lease",
 	Evidence:      "the key of a healthy holder expires, and the lock does not renew in a probe run either",
-	Repair:        "until the release, extend the key every third of the lease by a script that checks the token, and retry errors every 100 ms. Stop the work (close Methods.Lost, or cancel its context) if {server} refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
+	Repair:        "until the release, extend the key every third of the lease by a script that checks the token; retry errors every 100 ms. Stop the work (Methods.Lost, or its context) if {server} refuses that, or by a separate timer at 90 % of the lease, counted from before the last successful acquire or renewal",
 	SpecRepair:    "renew while the key has your token, as in " + specRenew + ", with `renew-every: 1/3`, `stop-on-loss: true` and `valid-for: 90%`",
 	ForeignRepair: "until the release, extend the key every third of the lease by a script that checks the token, and retry errors every 100 ms. Stop the work, by {a signal} that {lost} reads, if Redis refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal",
 	Omission:      true,

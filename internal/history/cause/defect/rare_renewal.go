@@ -15,7 +15,7 @@ var rareRenewal = rule.Entry{
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
 	Consequences: []string{"loss-not-reported", "no-deadline", "renewal-result-ignored"},
 	Overrides:    []string{"renewal-stops"},
-	YieldsTo:     []string{"cap", "clock-skew", "cut-off", "early-close", "lost-key", "paused-holder", "slow-network"},
+	YieldsTo:     []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On(func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
 	},

@@ -75,8 +75,8 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 		r.Outcome = ""
 		return r
 	}
-	trace := cmp.Or(t.got.Trace, &sweep.Trace{Fired: len(t.Hits)}) // the lock has ended its process
-	if trace.Fired == len(t.Hits) {
+	trace := cmp.Or(t.got.Trace, &sweep.Trace{Fired: t.Faults()}) // the lock has ended its process
+	if trace.Fired == t.Faults() {
 		r.Outcome = results.SweptHolds
 		for _, v := range t.got.Violations() {
 			x := verdict.Rule(v, verdict.Terms{Lock: s.Strategy, Scenario: r.Scenario})
