@@ -21,6 +21,7 @@ public final class Link {
     private static final BufferedReader STEPS =
         new BufferedReader(new InputStreamReader(new FileInputStream(descriptor(3)), StandardCharsets.UTF_8));
     private static final OutputStream ANSWERS = new FileOutputStream(descriptor(4));
+    private static final int STUCK_FRAMES = 4;
     private static final PrintStream LOG = System.err;
     private static final Optional<ProcessHandle> PARENT = ProcessHandle.current().parent();
     private static final Map<Integer, Client> CLIENTS = new HashMap<>();
@@ -176,7 +177,12 @@ public final class Link {
             if (Scheduler.client == null) {
                 Runtime.getRuntime().halt(1);
             }
-            Scheduler.client.emit("unknown", "error", what + " is not simulated", "stack", Frames.describe(stack));
+            String reason = what + " is not simulated";
+            if (Scheduler.client.isDead) { // simrun takes this for the answer to its next step; an empty one would blame the lock
+                reason = "an ended client is stuck in " + what + ", at " + List.of(stack).subList(0, Math.min(stack.length, STUCK_FRAMES));
+                Scheduler.client.isDead = false;
+            }
+            Scheduler.client.emit("unknown", "error", reason, "stack", Frames.describe(stack));
             send(Scheduler.client, 0);
         } catch (IOException e) {
             e.printStackTrace(LOG);
