@@ -10,6 +10,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/fresh TestStarters":                              "installs each starter's packages",
 	"sim/internal/suites/fresh TestTheGoStarter":                          "fetches the starter's Go modules anew",
 	"sim/internal/suites/languages TestNestJSRunsUnedited":                "installs NestJS",
+	"sim/internal/suites/languages TestPreviousJavaClientsPassAndRepeat":  "installs Redisson 3, Jedis 7, Lettuce 6 and Spring Data Redis 3",
 	"sim/internal/suites/languages TestPythonProjectsRunUnedited":         "installs Django, Celery and FastAPI",
 	"sim/internal/suites/languages TestSoundLocks":                        "the default test of a Python, Node or Java lock takes minutes",
 	"sim/internal/suites/languages TestTypeScriptRunsOnTsx":               "installs TypeScript 7 and tsx",

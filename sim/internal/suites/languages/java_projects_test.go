@@ -110,16 +110,19 @@ func repeated(t *testing.T, adapter string, scenarios []string) outcome {
 	return got
 }
 
+var javaClients = []string{"SoundRedisson.java", "SoundJedis.java", "SoundSpring.java"}
+
 // On a push, the Spring Boot example stands for Spring, and the other tests try Jedis.
 func TestJavaClientsPassAndRepeat(t *testing.T) {
-	all := []string{"SoundRedisson.java", "SoundJedis.java", "SoundSpring.java"}
-	forEach(t, testneeds.Size(all[:1], all), func(t *testing.T, name string) {
-		t.Run("current", func(t *testing.T) {
-			repeated(t, copyOf(t, name), testneeds.Size(mixed[:1], mixed)).wantSound(t)
-		})
-		if testneeds.Size(false, true) {
-			t.Run("previous", func(t *testing.T) { repeated(t, onPreviousVersions(t, name), mixed).wantSound(t) })
-		}
+	forEach(t, testneeds.Size(javaClients[:1], javaClients), func(t *testing.T, name string) {
+		repeated(t, copyOf(t, name), testneeds.Size(mixed[:1], mixed)).wantSound(t)
+	})
+}
+
+func TestPreviousJavaClientsPassAndRepeat(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	forEach(t, javaClients, func(t *testing.T, name string) {
+		repeated(t, onPreviousVersions(t, name), mixed).wantSound(t)
 	})
 }
 
