@@ -24,3 +24,11 @@ func TestALibrarysLineNamesTheUsersCall(t *testing.T) {
 		}
 	}
 }
+
+func TestAFunctionWithACallbackIsNoHelper(t *testing.T) {
+	const caller = "run\n\t/app/Lock.java:9\n"
+	acquire, release := ParseSite("with\n\t/app/Service.java:3\n"+caller), ParseSite("with\n\t/app/Service.java:7\n"+caller)
+	if got := acquire.Place("", acquire, acquire, release).Line; got != "/app/Service.java:3" {
+		t.Errorf("the finding stands at %s, want the line that acquires", got)
+	}
+}

@@ -155,13 +155,17 @@ func (s *Site) Place(command string, unlike ...*Site) Place {
 
 // isShared reports whether several of the sites are in the frame's function.
 func (f Frame) isShared(sites []*Site) bool {
-	n := 0
+	var through [][]Frame
 	for _, s := range sites {
 		if s != nil && slices.ContainsFunc(s.all(), f.sameFunction) {
-			n++
+			through = append(through, s.all())
 		}
 	}
-	return n > 1
+	if f.isForeign() { // a function with a callback has a line for each request, and its renewals have the acquire's stack
+		through = slices.DeleteFunc(through, func(frames []Frame) bool { return !slices.Contains(frames, f) })
+		through = slices.CompactFunc(through, slices.Equal)
+	}
+	return len(through) > 1
 }
 
 // sameFunction reports whether two frames are in one function. In Python and Node, a function's name does

@@ -128,3 +128,6 @@ func cacheDir() (string, error) {
 	dir := filepath.Join(base, "simrun", "java")
 	return dir, os.MkdirAll(dir, 0o700)
 }
+
+// discard removes a temporary folder. A failure only leaves it in the cache.
+func discard(dir string) { _ = os.RemoveAll(dir) }

@@ -89,7 +89,7 @@ func mavenClassPath(module string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(work)
+	defer discard(work)
 	output := filepath.Join(work, "classpath")
 	args := []string{"compile", dependencyPlugin + ":build-classpath", "-Dmdep.outputFile=" + output, "-Dmdep.regenerateFile=true"}
 	if relative, _ := filepath.Rel(root, module); root != module {

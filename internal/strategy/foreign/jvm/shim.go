@@ -38,7 +38,7 @@ func findASM(classPath []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer os.RemoveAll(download)
+	defer discard(download)
 	fresh := filepath.Join(download, asmFile)
 	for _, entry := range classPath {
 		if jar, isASM := readASM(entry); isASM {
@@ -92,7 +92,7 @@ func buildShim(j jdk, asm string) (shim, error) {
 	if err != nil {
 		return shim{}, err
 	}
-	defer os.RemoveAll(work)
+	defer discard(work)
 	if err := compileShim(j, asm, work, names); err != nil {
 		return shim{}, fmt.Errorf("building simrun's shim with Java %s: %w", j.version, err)
 	}
