@@ -128,7 +128,7 @@ func (v Review) accepts() []string {
 }
 
 func lacksCauses(i Item) bool {
-	return i.Cell.Guarantee == results.Broken && len(i.Cell.Explained) == 0
+	return i.Cell.Guarantee == results.Broken && len(i.Cell.Explained) == 0 && len(i.Cell.Findings) == 0
 }
 
 // HasCauses is false for older results, in which a lock broke without a recorded cause.

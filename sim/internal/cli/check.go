@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/terminal"
@@ -48,6 +49,7 @@ func judgeHistories(e *env) (int, error) {
 			fmt.Fprintf(e.out, "does not apply: %s\n", r.Story.NotApplicable)
 		}
 		printCounts(e, r, check.NotJudged(h))
+		printCauses(e, r)
 		if e.flags.verbose {
 			for _, v := range r.Violations {
 				fmt.Fprintf(e.out, "\n%s: %s\n%s\n", v.Property, v.Text, evidence.Explain(h, events, v).Text())
@@ -137,4 +139,17 @@ func printCounts(e *env, r check.Report, notJudged []string) {
 		fmt.Fprintf(w, "  %s\t%d\t%s\t%s\n", p.Name, n[p.Name], size, p.Broken)
 	}
 	w.Flush()
+}
+
+// printCauses prints a line for each cause, known risks too. Scripts read these lines.
+func printCauses(e *env, r check.Report) {
+	kinds := map[string]cause.Kind{}
+	for _, v := range r.Violations {
+		for _, why := range v.Causes {
+			kinds[why.Name] = cause.KindOf(why.Name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(kinds)) {
+		fmt.Fprintf(e.out, "cause: %s (%s)\n", name, kinds[name])
+	}
 }

@@ -108,3 +108,25 @@
   seed: 1
   violations: leak orphan stuck
   defects: no-expiry
+
+- name: an acquire recognizes its key after a timeout
+  lock: resends-after-3s
+  scenario: reply-lost
+  seed: 1
+  violations: orphan
+  limits: cut-off
+  needs: cut-off/orphan/2
+
+- name: an acquire recognizes its key too late
+  lock: resends-after-6s
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 1s
+    wait: 1m
+    bounds: {orphan: 1s}
+    faults: [reply-lost: {client: any, on: locked}]
+  seed: 1
+  violations: orphan
+  defects: unexplained?acquire-not-idempotent
+  near-miss: cut-off/orphan/2

@@ -29,7 +29,7 @@ var acquireLeavesKey = rule.Entry{
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			// An acquire of several keys renews and releases the earlier ones, so a renewal may have left this key.
 			gaveBack := o.Header.Keys > 1 && o.Log().After(o.Asked).UpTo(o.Locked).First(attempt.By(o.Thread, history.Unlocked)) != nil
-			return rule.When(o.AfterAcquire() && !gaveBack, "%s got the key, and neither entered nor removed it", o.Thread)
+			return rule.When(o.AfterAcquire() && !gaveBack && !o.RecognizedAtOnce(), "%s got the key, and neither entered nor removed it", o.Thread)
 		}),
 	},
 }

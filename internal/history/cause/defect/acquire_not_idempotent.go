@@ -62,7 +62,8 @@ var acquireNotIdempotent = rule.Entry{
 			resent := cmp.Or(asking.First(resentAcquire), lost.With(chaos.Repeats).Fired())
 			// Another connection may carry the copy while the fault still hits the first.
 			copyRefused := resent != nil && resent.Kind == history.Command && resent.Undisturbed() && resent.WasAnswered() && turnedAway(o, resent.At)
-			return rule.When(waited || copyRefused || turnedAway(o, lost.End()), "%s did not recognize its own key", o.Thread).See(lost.Fired(), resent).ProvenIf(o.Run, resent != nil)
+			return rule.When(waited || copyRefused || turnedAway(o, lost.End()), "%s did not recognize its own key", o.Thread).
+				See(lost.Fired(), resent).ProvenIf(o.Run, resent != nil && !o.RecognizedAtOnce())
 		}),
 	},
 }

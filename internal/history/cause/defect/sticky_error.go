@@ -12,7 +12,7 @@ var stickyError = rule.Entry{
 	Name:      "sticky-error",
 	Mistake:   "acquires keep failing after the fault is over",
 	Harm:      "acquires keep failing after Redis has recovered",
-	Evidence:  "a healthy client is refused again and again, at once or with an old error",
+	Evidence:  "a healthy client is refused again and again, at once, with an old error or on a dead connection",
 	Repair:    "keep no error, broken connection or broken subscription for the next acquire; let each acquire ask {server} again, and connect or subscribe anew if necessary",
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 2\nwork: 10s\nlimit: 1m\nfaults: [refuse: {error: OOM, for: 1s, at: 4s, commands: [evalsha]}]"},
 	Overrides: []string{"long-backoff", "missed-wakeup"},
@@ -26,6 +26,10 @@ var stickyError = rule.Entry{
 			}
 			return rule.When(earlier != nil, "%d acquires of %s failed after the fault was over", len(failed), w.Thread).
 				See(earlier).ProvenIf(w.Run, repeatsError(w, earlier, failed[len(failed)-1]))
+		}),
+		rule.On(func(w *question.Wait) *rule.Clue {
+			dead := w.DeadConnection()
+			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines()
 		}),
 	},
 }

@@ -35,6 +35,14 @@ var cutOff = rule.Entry{
 			prompt := blocked.Spare(o.From, o.Until) <= cleanUpAllowance(o, blocked) && !answered
 			return rule.When(blocked.Any() && prompt, "%s could not reach %s sooner", o.Thread, o.ServerName()).See(blocked.Fired())
 		}),
+		rule.On(func(o *question.Orphan) *rule.Clue {
+			if !o.RecognizedAtOnce() {
+				return nil
+			}
+			lost := o.Locked.Hits().With(chaos.Blocks)
+			prompt := o.Until-o.From <= history.ReplyTimeout
+			return rule.When(lost.Any() && prompt, "%s had to ask again whether it had the key", o.Thread).See(lost.Fired())
+		}),
 		rule.On(func(r *question.Receipt) *rule.Clue {
 			blocked := r.ReleaseFaults(attempt.At(r.Released))
 			return rule.When(blocked.Any(), "%s could not know whether an earlier copy of its release had worked", r.Thread).See(blocked.Fired())

@@ -97,6 +97,15 @@ func (o *Orphan) LateEntry() *attempt.Event {
 	}, history.Renewed))
 }
 
+// RecognizedAtOnce reports whether the acquire's next request after the one that took the key got it the lock.
+func (o *Orphan) RecognizedAtOnce() bool {
+	if !o.AfterAcquire() || o.Acquired == nil {
+		return false
+	}
+	later := o.Requests().After(o.Locked).UpTo(o.Acquired).All(attempt.IsRequest)
+	return later.Len() == 1 && later.Newest().Value == history.Resent
+}
+
 // WaitsForAnotherKey reports whether the owner needs several keys, and its acquire was still running.
 func (o *Orphan) WaitsForAnotherKey() bool {
 	returned := min(attempt.At(o.Refused), attempt.At(o.Acquired))
@@ -185,6 +194,19 @@ func (w *Wait) ConstantFaults() attempt.Faults {
 		return nil
 	}
 	return hit
+}
+
+// DeadConnection returns the faults that hit the waiter's first acquire of the violation, and also one that
+// it began after their end. Its client has then kept a connection that they broke.
+func (w *Wait) DeadConnection() attempt.Faults {
+	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	if asked == nil {
+		return nil
+	}
+	return asked.Attempt.AcquireFaults().With(chaos.Blocks).Where(func(f *attempt.Fault) bool {
+		later := w.LogOf(w.Thread).During(max(f.Until, asked.At), attempt.Never).First(attempt.By(w.Thread, history.Waiting))
+		return later != nil && later.At > f.Until && slices.Contains(later.Attempt.AcquireFaults(), f)
+	})
 }
 
 // FutileWins counts the keys that the waiter took, if it never entered.

@@ -2,6 +2,7 @@ package jvm
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -135,8 +136,17 @@ func maven(dir string, args ...string) error {
 	cmd := exec.Command(program, append([]string{"--batch-mode", "--quiet"}, args...)...)
 	cmd.Dir = dir
 	output, err := cmd.CombinedOutput()
-	if first := firstGroup(`\[ERROR\] +(.*(?:\.java|Failed|Non-|not ).*)`, output); err != nil && first != "" {
+	if first := firstError(output); err != nil && first != "" {
 		return errors.New(first)
 	}
 	return err
+}
+
+// firstError returns the first error of Maven's output that is no heading, or "".
+func firstError(output []byte) string {
+	first := firstGroup(`\[(?:ERROR|FATAL)\] +(.*(?:\.java|Failed|Non-| @ ).*)`, output)
+	if strings.Contains(first, "Fatal error compiling") { // javac itself has failed, as with an old Lombok
+		return strings.TrimSuffix(first, " -> [Help 1]") + "; set JAVA_HOME to the JDK that builds your project"
+	}
+	return cmp.Or(first, firstGroup(`\[ERROR\] +(\S.*)`, output))
 }

@@ -158,6 +158,10 @@ func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 	if !o.Sharing {
 		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
 		got.Traits = engine.ProbeInSteps(st, s.probeRun, soFar)
+		// Java's clients share the large libraries. This JVM must do, because a new one takes seconds.
+		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && engine.SharesState(st, got.Traits, s.probeRun) {
+			got.Unfit = engine.SharedLibrary
+		}
 	} else if st.Serve == nil && engine.SharesState(st, o.Traits, s.probeRun) {
 		got.Unfit = engine.SharedState
 	}

@@ -31,6 +31,8 @@ func everydayLocks() map[string]simtest.Strategy {
 		"draws-once":             fenced,
 		"polls-seldom":           closing(pollsSeldom),
 		"forgets-late-try":       closing(triesAgainAfterErrors),
+		"resends-after-3s":       closing(resendsAfter(3 * time.Second)),
+		"resends-after-6s":       closing(resendsAfter(6 * time.Second)),
 		"never-expires": closing(func(s *side, _ *simtest.Methods) {
 			s.take, s.renew = `return r('set', key, token, 'NX') and 1 or 0`, ""
 		}),
@@ -124,5 +126,15 @@ func triesAgainAfterErrors(s *side, m *simtest.Methods) {
 			_ = sleep(ctx, time.Second)
 		}
 		return ctx.Err()
+	}
+}
+
+// resendsAfter has a Redis client that takes its time before it repeats a request.
+func resendsAfter(pause time.Duration) func(*side, *simtest.Methods) {
+	return func(s *side, m *simtest.Methods) {
+		given := s.Redis.Options()
+		client := redis.NewClient(&redis.Options{Addr: given.Addr, Dialer: given.Dialer, MinRetryBackoff: pause, MaxRetryBackoff: pause})
+		s.Redis, m.Close = client, client.Close
+		s.take = `return (r('get', key) or token) == token and r('set', key, token, 'PX', lease) and 1 or 0`
 	}
 }

@@ -164,7 +164,10 @@ func TestTheStartersRun(t *testing.T) {
 	}
 }
 
-const exitUsage = 254
+const (
+	exitUnknown = 2
+	exitUsage   = 254
+)
 
 // call runs simrun in a folder.
 func call(t *testing.T, dir string, args ...string) (printed string, code int) {

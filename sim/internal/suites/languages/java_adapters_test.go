@@ -62,6 +62,52 @@ func TestEachJavaClientHasItsOwnStaticFields(t *testing.T) {
 	}
 }
 
+func TestAJavaTokenMayBeAnIdentityHash(t *testing.T) {
+	need(t, ".java")
+	tokens := []string{`new Object().hashCode() + ""`, `"" + new Object()`, `new Object() { String token() { return "" + super.hashCode(); } }.token()`}
+	for _, token := range testneeds.Sample(t, 1, tokens) {
+		t.Run(token, func(t *testing.T) {
+			t.Parallel()
+			source := strings.NewReplacer("STATEMENT", "", "UUID.randomUUID().toString()", token).Replace(aroundJava)
+			o := simrun(t, writeFile(t, "lock.java", source), []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
+			if want := []string{"loss-not-reported", "no-renewal"}; !slices.Equal(o.failing(), want) {
+				t.Errorf("the defects are %v, want %v:\n%s", o.failing(), want, o.printed)
+			}
+		})
+	}
+}
+
+// The lock would pass, because its clients take turns by a flag that real processes do not share.
+func TestStateInASharedLibraryIsUnknown(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	const adapter = `import org.springframework.core.SpringProperties;
+class Lock {
+  final redis.clients.jedis.Jedis client; final simrun.Env env;
+  Lock(simrun.Env env) { this.env = env; client = new redis.clients.jedis.Jedis(env.host(), env.port()); SpringProperties.setProperty("held", null); }
+  boolean tryAcquire() {
+    if (SpringProperties.getFlag("held")) return false;
+    SpringProperties.setFlag("held");
+    return client.psetex(env.key(), env.lease().toMillis(), "x") != null;
+  }
+  void release() { client.del(env.key()); SpringProperties.setProperty("held", null); }
+}
+`
+	printed, code := call(t, t.TempDir(), "flash-sale", "-seeds", "1", "-strategy", writeFile(t, "Lock.java", adapter))
+	if code != exitUnknown || !strings.Contains(printed, "static field") {
+		t.Errorf("exit code %d, want an unknown result that names static fields:\n%s", code, printed)
+	}
+}
+
+func TestRedissonKeepsADeadConnection(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	o := simrun(t, filepath.Join(javaExample, "Lock.java"), []string{"sweep-hasty-b-evalsha1-drop"}, "-seed", "1")
+	if want := []string{"sticky-error"}; !slices.Equal(o.failing(), want) {
+		t.Errorf("the defects are %v, want %v:\n%s", o.failing(), want, o.printed)
+	}
+}
+
 func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
 	all := []struct {
 		statement

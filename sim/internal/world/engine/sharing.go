@@ -17,6 +17,10 @@ import (
 const SharedState = "clients with separate Redis servers affect each other, so they share state, as in a package variable; " +
 	"keep that state in the lock that New returns, or use live mode, where each client is a process"
 
+// SharedLibrary is [SharedState] for a Java lock.
+const SharedLibrary = "clients with separate Redis servers affect each other, so they share state in a static field of the JDK or of a large library; " +
+	"keep that state in a class of your own, or run the lock as a worker"
+
 // SharesState reports whether a client notices another that uses other Redis servers. A process could not.
 // t is the result of [Probe], or nil. State may outlive a run, so call it in a new process.
 func SharesState(s strategy.Strategy, t *history.Traits, play func(Job) Outcome) bool {

@@ -14,6 +14,16 @@ public final class Identity {
     private static final SplittableRandom OUTSIDE = new SplittableRandom(1); // for the threads of the JVM
     private static final Pattern NUMERIC = Pattern.compile("[\\d.]+|.*:.*");
     private static final byte[] REDIS = {-1, -1, -1, -1};
+    private static final ClassValue<Boolean> HASHED_BY_IDENTITY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("hashCode").getDeclaringClass() == Object.class;
+            } catch (NoSuchMethodException | LinkageError e) { // another of its methods may name a missing class
+                return false;
+            }
+        }
+    };
 
     private Identity() { }
 
@@ -88,6 +98,17 @@ public final class Identity {
             hashed.add(object);
         }
         return new SplittableRandom(t.client.seed + index).nextInt(Integer.MAX_VALUE);
+    }
+
+    /** Replaces the project's calls of hashCode. */
+    public static int hashCode(Object object) {
+        int hash = object.hashCode();
+        return hash == 1 && HASHED_BY_IDENTITY.get(object.getClass()) ? identityHashCode(object) : hash;
+    }
+
+    /** Replaces the call of hashCode in Object.toString. */
+    public static int hashCodeInName(Object object) {
+        return isSimulated() && Frames.isCalledByLock() ? hashCode(object) : object.hashCode();
     }
 
     /** Replaces ProcessHandle.pid and RuntimeMXBean.getPid. */

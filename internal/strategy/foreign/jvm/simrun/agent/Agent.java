@@ -20,7 +20,7 @@ public final class Agent implements ClassFileTransformer {
     private static final List<String> JDK_PREFIXES = List.of(
         "java/util/concurrent/", "java/util/Timer", "java/util/ImmutableCollections$", "java/time/Clock", "java/lang/ThreadBuilders");
     private static final List<String> JDK_CLASSES = List.of(
-        "java/lang/Thread", "java/lang/Runtime", "java/lang/ProcessImpl", "java/net/InetAddress", "java/security/SecureRandom",
+        "java/lang/Object", "java/lang/Thread", "java/lang/Runtime", "java/lang/ProcessImpl", "java/net/InetAddress", "java/security/SecureRandom",
         "java/util/Date", "java/util/Calendar", "java/util/GregorianCalendar", "java/util/Random", "java/util/SplittableRandom",
         "sun/util/locale/provider/CalendarProviderImpl", "java/util/TaskQueue");
 

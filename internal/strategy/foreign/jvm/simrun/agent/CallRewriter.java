@@ -45,7 +45,8 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
             super.visitFieldInsn(GETFIELD, owner, ClassRewriter.ORIGIN, OBJECT);
             new Hook("Origin", "adopt", "(" + OBJECT + ")V").call(mv);
         }
-        Hook hook = replacement(operation == INVOKESTATIC, owner, name, descriptor);
+        boolean hashes = operation != INVOKESTATIC && name.equals("hashCode") && descriptor.equals("()I");
+        Hook hook = hashes ? hashing(operation == INVOKESPECIAL, owner) : replacement(operation == INVOKESTATIC, owner, name, descriptor);
         if (hook == null) {
             super.visitMethodInsn(operation, owner, name, descriptor, isInterface);
         } else {
@@ -67,6 +68,17 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
             }
         }
         super.visitInvokeDynamicInsn(name, Type.getMethodDescriptor(Type.getReturnType(descriptor), captured), bootstrap, replaced);
+    }
+
+    /** Returns the hook for a call of hashCode whose result may become a token, or null. */
+    private Hook hashing(boolean isOfSuper, String owner) {
+        String descriptor = "(" + OBJECT + ")I";
+        if (of.name.equals("java/lang/Object")) {
+            return new Hook("Identity", "hashCodeInName", descriptor);
+        } else if (of.kind != Kind.OWN || isOfSuper && !owner.equals("java/lang/Object")) {
+            return null;
+        }
+        return new Hook("Identity", isOfSuper ? "identityHashCode" : "hashCode", descriptor);
     }
 
     /** Returns the hook for a call, or null. */
