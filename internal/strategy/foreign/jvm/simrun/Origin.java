@@ -58,7 +58,7 @@ public record Origin(int call, String stack) {
     public static void enter(Object origin) {
         Task t = Scheduler.me();
         if (t != null) {
-            t.outerOrigins.push(t.origin);
+            t.outerOrigins.push(new Origin[] {t.origin, t.captured});
             t.origin = origin == null ? NONE : (Origin) origin;
             t.captured = t.origin;
         }
@@ -68,8 +68,9 @@ public record Origin(int call, String stack) {
     public static void leave() {
         Task t = Scheduler.me();
         if (t != null && !t.outerOrigins.isEmpty()) {
-            t.origin = t.outerOrigins.pop();
-            t.captured = null;
+            Origin[] outer = t.outerOrigins.pop();
+            t.origin = outer[0];
+            t.captured = outer[1]; // the thread is back at the same line
         }
     }
 

@@ -32,7 +32,7 @@ final class Task {
     Origin origin = Origin.NONE;
     String lockLine = ""; // see Origin.returningLock
     Origin captured; // the result of Origin.capture, until the thread moves on
-    final Deque<Origin> outerOrigins = new ArrayDeque<>();
+    final Deque<Origin[]> outerOrigins = new ArrayDeque<>(); // each has an origin and its capture
     final List<Monitors.Hold> holds = new ArrayList<>();
     /** Has a generator for each static initializer of a shared class that the thread is in. */
     final Deque<SplittableRandom> initializers = new ArrayDeque<>();
