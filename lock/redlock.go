@@ -80,6 +80,8 @@ func (q *quorum) client() any { return quorumClient{q.servers[0].rdb} }
 type member struct {
 	*store
 	requests sync.Map // by id: the latest *request, unless it was granted beyond doubt
+
+	releases atomic.Int32 // that are under way
 }
 
 // request is one call of a member's enter.
@@ -272,7 +274,11 @@ func (q *quorum) holds(ctx context.Context, id string) (bool, error) {
 func (q *quorum) leave(ctx context.Context, c *claim, _ bool) (bool, error) {
 	ctx = context.WithoutCancel(ctx)
 	c.copies.Add(1)
+	for _, m := range q.servers {
+		m.releases.Add(1)
+	}
 	return c.left(q.decide(q.ask(ctx, func(m *member) (bool, error) {
+		defer m.releases.Add(-1)
 		held, err := m.leave(ctx, c.id)
 		if errors.Is(err, errReplyLost) {
 			c.copies.Add(1)

@@ -29,6 +29,7 @@ type vote struct {
 	*quorum
 	id      string
 	stances []stance // by server
+	leaving []bool   // by server: a release of this lock was under way when the vote began
 	errs    []error
 	replies chan voteReply
 	cutoff  *cutoff
@@ -43,14 +44,15 @@ func (q *quorum) enter(ctx context.Context, c *claim) (answer, error) {
 	v := &vote{quorum: q, id: c.id, stances: make([]stance, len(q.servers)), replies: make(chan voteReply, len(q.servers))}
 	v.cutoff = newCutoff(ctx)
 	begun := time.Now()
-	for i := range q.servers {
+	for i, m := range q.servers {
+		v.leaving = append(v.leaving, m.releases.Load() > 0)
 		v.askServer(ctx, i)
 	}
 	inTime := v.await(q.patience(), func() bool { return v.isDecided() || v.majorityAnswered() })
 	if inTime {
 		v.await(min(stragglerWait, q.patience()), v.isDecided)
 	}
-	if v.leadsSplit() && !v.facesHolder(ctx) {
+	if v.mayInsist() && !v.facesHolder(ctx) {
 		v.resolveSplit(ctx, min(max(splitWait, 2*time.Since(begun)), q.patience()))
 	}
 	if v.isWon() {
@@ -151,6 +153,21 @@ func (v *vote) leadsSplit() bool {
 	return !v.isWon() && v.majorityAnswered() && v.first(granted, refused) == granted
 }
 
+// facesOwnKeys reports whether the caller's own keys may have cost it the majority. A release waits only
+// for a majority, so the next try can overtake it on the other servers.
+func (v *vote) facesOwnKeys() bool {
+	ours := v.count(granted)
+	for i, said := range v.stances {
+		if said == refused && v.leaving[i] {
+			ours++
+		}
+	}
+	return len(v.servers) > 1 && !v.isWon() && v.won(ours)
+}
+
+// mayInsist reports whether the caller should ask the servers that have refused again.
+func (v *vote) mayInsist() bool { return v.leadsSplit() || v.facesOwnKeys() }
+
 // facesHolder reports whether one other client has a majority, so that the vote is not split. The caller
 // must then give its minority up at once, because the holder needs those servers to restore its key.
 func (v *vote) facesHolder(ctx context.Context) bool {
@@ -184,7 +201,7 @@ func (v *vote) resolveSplit(ctx context.Context, wait time.Duration) {
 	end := time.Now().Add(wait)
 	for pause := splitPause; time.Now().Before(end) && !v.isWon(); pause *= 2 {
 		v.await(min(pause, time.Until(end)), v.isWon)
-		if !v.leadsSplit() || hasEnded(ctx) {
+		if !v.mayInsist() || hasEnded(ctx) {
 			return
 		}
 		silent := v.count(unanswered)

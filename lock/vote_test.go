@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -191,5 +193,45 @@ func TestRedlockHandsOverInsideItsProcess(t *testing.T) {
 		if idle := w.now() - sections*work; idle < (sections-1)*work/20 || idle > sections*work/10 {
 			w.t.Errorf("the lock was idle for %v", idle)
 		}
+	})
+}
+
+// A release waits only for a majority. So one late acquire and one late release leave the client's
+// own keys on two of three servers.
+func TestRedlockIsNotRefusedByItsOwnLateKeys(t *testing.T) {
+	onServers(t, []int{3}, func(servers []*world) {
+		w := servers[0]
+		var clients []redis.UniversalClient
+		var gates []*gate
+		for _, server := range servers {
+			rdb, _ := server.client()
+			gates = append(gates, &gate{Client: rdb})
+			clients = append(clients, gates[len(gates)-1])
+		}
+		k, err := lock.NewRedlock(clients, key)
+		w.wantErr(err, nil)
+		delayNext := func(server int, by time.Duration) {
+			gates[server].next(func() error { time.Sleep(by); return nil })
+		}
+		w.release(w.acquire(k)) // it connects, and loads the scripts
+		time.Sleep(time.Second)
+
+		delayNext(0, 100*time.Millisecond)
+		w.release(w.acquire(k))
+		second := w.acquire(k)
+		time.Sleep(20 * time.Millisecond)
+		delayNext(1, 150*time.Millisecond)
+		w.release(second)
+		time.Sleep(20 * time.Millisecond)
+		delayNext(0, 60*time.Millisecond) // the release that follows the late acquire
+		time.Sleep(80 * time.Millisecond)
+		if servers[0].owner() == "" || servers[1].owner() == "" {
+			w.t.Fatalf("the owners are %q, want late keys on the first two servers", owners(servers))
+		}
+
+		third, err := k.TryAcquire(w.t.Context())
+		w.wantErr(err, nil)
+		w.release(third)
+		time.Sleep(time.Second)
 	})
 }

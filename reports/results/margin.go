@@ -60,7 +60,8 @@ type Dip struct {
 type MarginPoint struct {
 	Values      []float64 `json:"values"` // in the order of the parameters
 	Runs        int       `json:"runs"`
-	BrokenRuns  int       `json:"broken_runs"` // by the rule of results.json
+	BrokenRuns  int       `json:"broken_runs"`            // by the rule of results.json, or else by an expectation "none"
+	AbortedRuns int       `json:"aborted_runs,omitempty"` // in which work was rolled back; absent in older files
 	UnknownRuns int       `json:"unknown_runs,omitempty"`
 	Harm        string    `json:"harm,omitempty"` // the worst of the broken runs
 	Seed        uint64    `json:"seed,omitempty"` // a run that broke

@@ -86,6 +86,9 @@ func readWith[T any](open func(string) (*os.File, error), decode func(io.Reader)
 		return zero, err
 	}
 	defer f.Close()
+	if info, err := f.Stat(); err == nil && info.Size() > limits.File() { // a pipe has no size, so readAll checks too
+		return zero, fmt.Errorf("%s: %w", path, tooLarge())
+	}
 	v, err := decode(f)
 	if err != nil {
 		return zero, fmt.Errorf("%s: %w", path, err)
@@ -127,9 +130,13 @@ func inFolder(scenario, history string) error {
 func readAll(in io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(text.NewReader(in), limits.File()+1))
 	if err == nil && int64(len(b)) > limits.File() {
-		err = fmt.Errorf("%w: larger than %d MiB; set GOMEMLIMIT to the file's size to raise the limit", ErrResults, limits.File()>>20)
+		err = tooLarge()
 	}
 	return b, err
+}
+
+func tooLarge() error {
+	return fmt.Errorf("%w: larger than %d MiB; set GOMEMLIMIT to the file's size to raise the limit", ErrResults, limits.File()>>20)
 }
 
 // unmarshalStrict rejects unknown fields and trailing data.

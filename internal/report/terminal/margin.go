@@ -41,7 +41,7 @@ func (t *printer) marginTable(m results.Margin) {
 	p := m.Parameters[0]
 	rows := [][]string{t.row(dim, "lock", "safe", "first failure seen", "property", "at worst", "runs")}
 	var notes, replays []string
-	anySafe := false
+	anySafe, anyRollback := false, false
 	for _, l := range m.Locks {
 		if len(l.Boundaries) == 0 {
 			rows = append(rows, []string{text.OneLine(l.Name), "?", t.paint(warn, "?"), "", "", "0"})
@@ -66,12 +66,19 @@ func (t *printer) marginTable(m results.Margin) {
 		} else if b.Holds != nil && b.Breaks != nil && !m.Interrupted {
 			notes = append(notes, l.Name+": no value was confirmed as safe; widen the range with -from and -to")
 		}
+		if rollback := wording.RollbackText(p, l); rollback != "" {
+			anyRollback = true
+			notes = append(notes, l.Name+": "+rollback)
+		}
 		if b.Dip != nil {
 			notes = append(notes, l.Name+": "+wording.DipText(p, *b.Dip))
 		}
 		if b.Replay != "" {
 			replays = append(replays, fmt.Sprintf("%s at %s  → %s", l.Name, wording.ValueText(p, *b.Breaks), b.Replay))
 		}
+	}
+	if anyRollback {
+		notes = append(notes, "a rollback is a failure only if the scenario expects {aborted: none} of the lock")
 	}
 	if anySafe {
 		notes = append(notes, "a value is safe in this scenario only; a fault at another moment can break the lock sooner")

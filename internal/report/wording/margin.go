@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -17,6 +18,19 @@ func WorstHarm(l results.MarginLock) string {
 		}
 	}
 	return worst
+}
+
+// RollbackText says where a lock rolls work back although it holds, or returns "".
+func RollbackText(p results.MarginParameter, l results.MarginLock) string {
+	points := slices.DeleteFunc(slices.Clone(l.Points), func(m results.MarginPoint) bool { return m.AbortedRuns == 0 || m.BrokenRuns > 0 })
+	if len(points) == 0 {
+		return ""
+	}
+	where := "at " + ValueText(p, points[0].Values[0])
+	if len(points) > 1 {
+		where = "between " + ValueText(p, points[0].Values[0]) + " and " + ValueText(p, points[len(points)-1].Values[0])
+	}
+	return "rolls work back " + where
 }
 
 // ParameterText names a parameter and says what it means.

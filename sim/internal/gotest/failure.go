@@ -21,6 +21,9 @@ import (
 func (s *session) tell(t *testing.T, sc results.Scenario) {
 	t.Helper()
 	cell := sc.Strategies[0]
+	if cell.Verdict == results.Pass && cell.Guarantee == results.NotApplicable {
+		t.Skip(passed(cell))
+	}
 	if cell.Verdict == results.Pass {
 		t.Log(passed(cell))
 		return

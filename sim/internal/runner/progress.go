@@ -30,26 +30,38 @@ func timeLeft(d time.Duration) string {
 
 // meter turns progress into text such as "84 %, 1 s left", at most once per interval.
 type meter struct {
-	interval    time.Duration
-	began, next time.Time
-	before      int // runs that a resumed shard had done before it began
+	interval time.Duration
+	next     time.Time
+	resumed  int // runs that were done before it began
+
+	// The first run also pays for probes and for the start of processes, so the pace counts from its end.
+	warmAt  time.Time
+	warmRan int
 }
+
+// pacePercent is the share of the runs that an estimate needs, unless they take a minute.
+const pacePercent = 5
 
 func (m *meter) read(p Progress) (line string, due bool) {
 	now := time.Now()
-	if m.began.IsZero() {
-		m.began, m.next, m.before = now, now.Add(m.interval), p.Ran
+	switch {
+	case p.Done:
+		*m = meter{interval: m.interval}
+		return "", false
+	case m.next.IsZero():
+		m.next, m.resumed = now.Add(m.interval), p.Ran
+	case m.warmAt.IsZero() && p.Ran > m.resumed:
+		m.warmAt, m.warmRan = now, p.Ran
 	}
-	if p.Done {
-		m.began = time.Time{}
-	}
-	if p.Done || now.Before(m.next) {
+	if now.Before(m.next) {
 		return "", false
 	}
 	m.next = now.Add(m.interval)
 	line = fmt.Sprintf("%d %%", 100*int64(p.Ran)/int64(max(p.Runs, 1)))
-	if ran := p.Ran - m.before; ran > 0 && p.Ran < p.Runs {
-		line += ", " + timeLeft(time.Duration(float64(now.Sub(m.began))/float64(ran)*float64(p.Runs-p.Ran)))
+	paced, elapsed := p.Ran-m.warmRan, now.Sub(m.warmAt)
+	showsPace := !m.warmAt.IsZero() && paced > 0 && (100*paced >= pacePercent*p.Runs || elapsed >= time.Minute)
+	if showsPace && p.Ran < p.Runs {
+		line += ", " + timeLeft(time.Duration(float64(elapsed)/float64(paced)*float64(p.Runs-p.Ran)))
 	}
 	if p.Phase != "" {
 		line = p.Phase + ": " + line

@@ -31,6 +31,22 @@ func TestLinesComeEveryTwoSeconds(t *testing.T) {
 	})
 }
 
+func TestASlowStartDoesNotCountInTheEstimate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out bytes.Buffer
+		lines := Lines(&out)
+		lines(Progress{Runs: 100})
+		time.Sleep(20 * time.Second)
+		for _, ran := range []int{1, 3, 9} {
+			lines(Progress{Runs: 100, Ran: ran})
+			time.Sleep(4 * time.Second)
+		}
+		if want := "1 %\n3 %\n9 %, " + timeLeft(91*time.Second) + "\n"; out.String() != want {
+			t.Errorf("got %q, want %q", out.String(), want)
+		}
+	})
+}
+
 // A resumed shard estimates from its own runs. The line fits the terminal and is erased at the end.
 func TestStatusOverwritesItsLine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -41,7 +57,7 @@ func TestStatusOverwritesItsLine(t *testing.T) {
 			status(p)
 			time.Sleep(time.Second)
 		}
-		if want := "\r51 %, 49 s left; \r84 %, 1 s left   \r                 \r"; out.String() != want {
+		if want := "\r51 %; a slow run\r84 %, 1 s left  \r                \r"; out.String() != want {
 			t.Errorf("got %q, want %q", out.String(), want)
 		}
 	})

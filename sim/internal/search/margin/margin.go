@@ -22,6 +22,7 @@ import (
 
 	"github.com/google/renameio/v2/maybe"
 
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -225,7 +226,7 @@ func (f *Finder) measure(ctx context.Context, todo map[pair][]string, runs int, 
 
 // add keeps what one cell showed.
 func (f *Finder) add(s results.Strategy, at pair) {
-	p := results.MarginPoint{Runs: s.Runs, BrokenRuns: s.BrokenRuns, UnknownRuns: s.UnknownRuns, Harm: s.Harm}
+	p := results.MarginPoint{Runs: s.Runs, BrokenRuns: s.BrokenRuns, AbortedRuns: s.AbortedRuns, UnknownRuns: s.UnknownRuns, Harm: s.Harm}
 	if s.NotApplicable != "" && s.VirtualSeconds == 0 { // the scenario was not played
 		p.UnknownRuns = s.Runs
 	}
@@ -238,12 +239,28 @@ func (f *Finder) add(s results.Strategy, at pair) {
 	case i >= 0:
 		p.Seed = s.Findings[i].Seed
 	}
+	if p.BrokenRuns == 0 {
+		countForbidden(&p, s)
+	}
 	r := row{s.Name, at[1]}
 	if f.points[r] == nil {
 		f.points[r] = map[int64]results.MarginPoint{}
 	}
 	if p.Runs >= f.points[r][at[0]].Runs || p.BrokenRuns > 0 { // an interrupt may have cut a second measurement short
 		f.points[r][at[0]] = p
+	}
+}
+
+// countForbidden counts the runs with something that is no violation, such as a rollback, as broken
+// if the scenario expects none of it. What it expects to happen excuses nothing, because that is what
+// a margin looks for.
+func countForbidden(p *results.MarginPoint, s results.Strategy) {
+	for _, o := range check.Observations {
+		i := slices.IndexFunc(s.Mismatches, func(m results.Mismatch) bool { return m.Property == o.Name && m.Want == string(scenarios.None) })
+		if i >= 0 {
+			p.BrokenRuns, p.Harm, p.Seed = *o.Runs(&s.ObservedRuns), o.Name, s.Mismatches[i].Seed
+			return
+		}
 	}
 }
 

@@ -111,6 +111,19 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 	}
 }
 
+func TestARollbackFailsOnlyIfNoneIsExpected(t *testing.T) {
+	for lock, harm := range map[string]string{"guarded": "aborted", "fenced": ""} {
+		m, err := search(t, "testdata/rollback.yaml", lock, Range{"partition.for", "1s", "15s"}).Find(t.Context(), runner.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := m.Locks[0]
+		if b, last := got.Boundaries[0], got.Points[len(got.Points)-1]; b.Harm != harm || last.AbortedRuns == 0 {
+			t.Errorf("%s has the boundary %+v and the last point %+v, want the harm %q and rollbacks", lock, b, last, harm)
+		}
+	}
+}
+
 func TestRetreat(t *testing.T) {
 	for _, tt := range []struct {
 		from, to, failure int64
