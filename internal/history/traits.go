@@ -53,12 +53,14 @@ type Traits struct {
 
 	Uncancelled []string `json:"uncancelled,omitempty"` // the calls, such as [InRelease], that its caller cannot cancel
 
-	// The rest is only for reports; see [Traits.InHeader].
+	// The judge needs none of the rest; see [Traits.InHeader].
 
 	GivesUp int64 `json:"gives_up,omitempty"` // how long an acquire waits before it fails by itself, although its caller would wait on
 
 	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
 	TriesRenewal    bool `json:"tries_renewal,omitempty"`     // in some run, although Renews is false
+
+	OneKey bool `json:"one_key,omitempty"` // it uses Key, whatever key it is given
 
 	CrossSlot []string `json:"cross_slot,omitempty"` // two keys of one script or transaction that are in different slots of a Cluster
 }
@@ -70,7 +72,7 @@ func (t *Traits) InHeader() *Traits {
 	}
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
-	kept.CrossSlot = nil
+	kept.CrossSlot, kept.OneKey = nil, false
 	return &kept
 }
 

@@ -116,7 +116,8 @@ func (o *orphan) close() {
 		left = ", and would stand for another " + span(o.st.Expires-o.st.Now.At)
 	}
 	if o.free && cause == c.Released && c.ReleasedOK {
-		left += " (if the key stays on purpose, accept release-leaves-key; if its value marks the lock as free, set Holders)"
+		left += " (if the key stays on purpose, accept release-leaves-key; if its value marks the lock as free, set " +
+			history.LanguageOf(o.st.Header.Strategy).Terms().BySections + ")"
 	}
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
 		"the key of %s stood for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)

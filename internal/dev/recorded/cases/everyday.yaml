@@ -130,3 +130,27 @@
   violations: orphan
   defects: unexplained?acquire-not-idempotent
   near-miss: cut-off/orphan/2
+
+- name: a key of its own that no release removes
+  lock: prefixes-twice
+  scenario: *brief
+  seed: 1
+  violations: orphan
+  defects: release-leaves-key
+
+- name: a copy after a late reply counts too
+  lock: counts-late-copy
+  scenario: |
+    clients: 2
+    sections: 2
+    work: 100ms
+    faults: [message: {client: A, do: delay, part: reply, by: 2s, on: command, command: eval, nth: 3}]
+  seed: 1
+  violations: orphan
+  defects: acquire-not-idempotent?release-leaves-key
+
+- name: one fixed key
+  lock: has-one-key
+  scenario: two-keys
+  seed: 1
+  doubt: does-not-apply

@@ -26,7 +26,7 @@ var acquireNotIdempotent = rule.Entry{
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			late := o.LateEntry()
 			frees := o.Latest(attempt.Never, attempt.FreesKey) != nil
-			return rule.When(late != nil && frees, "one release did not undo %s's late try, which counted too", o.Thread).See(late).Refines()
+			return rule.When(late != nil && frees, "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late).Refines()
 		}),
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() {
@@ -40,10 +40,16 @@ var acquireNotIdempotent = rule.Entry{
 			since := min(attempt.At(o.Asked), attempt.At(l.First(attempt.Is(history.Locked))))
 			lost := o.FaultsOnRequests(o.Thread, since, o.Releasing.At)
 			resent := cmp.Or(l.During(since, attempt.Never).First(resentAcquire), lost.With(chaos.Repeats).Fired())
+			late := resent == nil // the first reply may have come after the client had stopped waiting for it
+			resent = cmp.Or(resent, l.During(since, attempt.Never).First(grantedAgain))
 			frees := o.Latest(attempt.Never, attempt.Where("own release", func(e *attempt.Event) bool { return e.Client == e.Owner }, history.Unlocked)) != nil
 			succeeded := o.Released != nil && o.Released.Detail == ""
-			return rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request", o.Thread).
-				See(lost.Fired(), resent).ProvenIf(o.Run, resent != nil)
+			clue := rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request", o.Thread).
+				See(lost.Fired(), resent).Blame(resent).ProvenIf(o.Run, resent != nil)
+			if late && resent != nil {
+				return clue.Refines()
+			}
+			return clue
 		}),
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			if !o.AfterAcquire() || o.Confirming() != nil { // after WAIT, it knew that it had the key
@@ -71,6 +77,11 @@ var acquireNotIdempotent = rule.Entry{
 // resentAcquire selects the copies of a request that an acquire may have sent.
 var resentAcquire = attempt.Where("resent by an acquire", func(e *attempt.Event) bool {
 	return e.Value == history.Resent && attempt.IsRequest.Match(e) && e.Call != history.InRelease
+}, history.Command)
+
+// grantedAgain selects the requests by which an acquire that has the key gets it once more.
+var grantedAgain = attempt.Where("granted again", func(e *attempt.Event) bool {
+	return attempt.AskedAgain.Match(e) && e.Reply == history.Held
 }, history.Command)
 
 // turnedAway reports whether the acquire failed because Redis said, after a time, that the key was taken.

@@ -33,6 +33,9 @@ func everydayLocks() map[string]simtest.Strategy {
 		"forgets-late-try":       closing(triesAgainAfterErrors),
 		"resends-after-3s":       closing(resendsAfter(3 * time.Second)),
 		"resends-after-6s":       closing(resendsAfter(6 * time.Second)),
+		"prefixes-twice":         closing(prefixesTwice),
+		"has-one-key":            closing(func(s *side, _ *simtest.Methods) { s.Key = "jobs" }),
+		"counts-late-copy":       closing(countsLateCopy),
 		"never-expires": closing(func(s *side, _ *simtest.Methods) {
 			s.take, s.renew = `return r('set', key, token, 'NX') and 1 or 0`, ""
 		}),
@@ -136,5 +139,31 @@ func resendsAfter(pause time.Duration) func(*side, *simtest.Methods) {
 		client := redis.NewClient(&redis.Options{Addr: given.Addr, Dialer: given.Dialer, MinRetryBackoff: pause, MaxRetryBackoff: pause})
 		s.Redis, m.Close = client, client.Close
 		s.take = `return (r('get', key) or token) == token and r('set', key, token, 'PX', lease) and 1 or 0`
+	}
+}
+
+// prefixesTwice has a key of its own, and releases another.
+func prefixesTwice(s *side, _ *simtest.Methods) {
+	s.Key = "app:" + s.Key
+	s.free = `return r('del', 'app:' .. key)`
+}
+
+// countsLateCopy counts its entries, and sends an acquire again if its reply is late.
+func countsLateCopy(s *side, m *simtest.Methods) {
+	s.take = `if r('exists', key) == 1 and r('hexists', key, token) == 0 then return 0 end
+		r('hincrby', key, token, 1) return r('pexpire', key, lease)`
+	s.free = `if r('hincrby', key, token, -1) <= 0 then r('del', key) end return 1`
+	m.Lost = nil
+	m.Lock = func(ctx context.Context) error {
+		for s.token = rand.Text(); ; {
+			sent := time.Now()
+			won, err := s.eval(ctx, s.take, s.token)
+			if isLate := time.Since(sent) > time.Second; err != nil || won && !isLate {
+				return err
+			}
+			if err := sleep(ctx, 500*time.Millisecond); err != nil {
+				return err
+			}
+		}
 	}
 }

@@ -63,6 +63,7 @@ func probe(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Trait
 	}
 	t := &history.Traits{Keyed: calm.keyed, Waits: calm.waited >= time.Second, Answers: calm.asked}
 	t.Key, t.Database, t.Endless = key, p.database, calm.keyed && calm.life == 0
+	t.OneKey = !calm.live && p.hasOneKey(key, calm.run)
 	t.AdmitsAll = (!calm.keyed || overlaps(calm.run)) && !calm.live && p.admitsAll()
 	t.Declared, t.Uncancelled = int64(max(s.Lease, 0)), calm.run.Survey.Uncancelled
 	t.OwnClock = calm.run.Survey.SentTime && p.sendsOwnTime()

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +33,7 @@ func (p prober) findKey(calm Outcome) string {
 	for _, key := range calm.Survey.Keys {
 		p.strategy = watching(s, key)
 		out := p.run(takingTurns)
-		if !showsHolder(out) && !p.ignoresRefusal(out) {
+		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) {
 			continue
 		}
 		found = append(found, key)
@@ -47,6 +48,42 @@ func (p prober) findKey(calm Outcome) string {
 		return ""
 	}
 	return found[0]
+}
+
+// blocksUntilExpiry reports whether the watched key is the lock's although releases leave it. Each holder has
+// then taken it, and a client that was waiting at a release entered only after that key had expired.
+func blocksUntilExpiry(out Outcome) bool {
+	waiting, blocked := map[string]bool{}, map[string]bool{}
+	waitedOut := false
+	for _, e := range out.Events {
+		switch e.Kind {
+		case history.Waiting:
+			waiting[e.Client] = true
+		case history.Unlocked:
+			return false
+		case history.Released:
+			blocked = maps.Clone(waiting)
+		case history.Expired:
+			waitedOut = waitedOut || len(blocked) > 0
+		case history.Entered:
+			delete(waiting, e.Client)
+			clear(blocked)
+		}
+	}
+	return waitedOut && eachHolderTookKey(out)
+}
+
+// VirtualKey is the key that a lock is given in virtual time.
+const VirtualKey = "lock:item"
+
+// hasOneKey reports whether a lock with a key of its own ignores the one that it is given. A client that
+// needs two keys then waits for itself.
+func (p prober) hasOneKey(key string, calm Outcome) bool {
+	if key == "" || strings.Contains(key, VirtualKey) {
+		return false
+	}
+	two := p.watch(time.Second, "clients: 1\nwait: 1s\nclient: {keys: 2, attempts: 1}")
+	return two.entered == 0 && len(two.run.Survey.Keys) <= len(calm.Survey.Keys)
 }
 
 // ignoresRefusal reports whether the watched key is the lock's although a client entered without it. Each
@@ -70,8 +107,8 @@ func watching(s strategy.Strategy, key string) strategy.Strategy {
 	return s
 }
 
-// showsHolder reports whether each holder took the watched key, and its release removed the key.
-func showsHolder(out Outcome) bool {
+// eachHolderTookKey reports whether each holder took the watched key before it entered.
+func eachHolderTookKey(out Outcome) bool {
 	took := map[string]bool{}
 	for _, e := range out.Events {
 		switch e.Kind {
@@ -84,12 +121,17 @@ func showsHolder(out Outcome) bool {
 			delete(took, e.Client)
 		}
 	}
+	return true
+}
+
+// showsHolder reports whether each holder took the watched key, and its release removed the key.
+func showsHolder(out Outcome) bool {
 	broke := func(property string) bool {
 		return slices.ContainsFunc(out.Report.Violations, func(v check.Violation) bool { return v.Property == property })
 	}
 	// If the key changes hands while the lock does keep its clients apart, the key misleads.
 	misleads := (broke("no-lease") || broke("foreign-release")) && !broke("overlap")
-	return out.Report.Unknown == "" && !broke("orphan") && !misleads
+	return eachHolderTookKey(out) && out.Report.Unknown == "" && !broke("orphan") && !misleads
 }
 
 // sharesClient reports whether a client gets the lock over the connections of another. If the first

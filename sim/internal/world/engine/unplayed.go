@@ -44,6 +44,14 @@ func (j Job) needsCancellation() string {
 	return ""
 }
 
+// needsSeveralKeys returns why a client of the scenario cannot take its keys, or "".
+func (j Job) needsSeveralKeys() string {
+	if j.Scenario.Client.Keys > 1 && j.Traits != nil && j.Traits.OneKey {
+		return "the lock has one fixed key"
+	}
+	return ""
+}
+
 // Unplayed returns the outcome of a job that does not run: its scenario does not apply, or its lock is [Job.Unfit].
 func (j Job) Unplayed(mode string) Outcome {
 	h := j.Header(mode)

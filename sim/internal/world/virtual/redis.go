@@ -21,7 +21,7 @@ import (
 )
 
 // lockKey is the key that every strategy is told to lock.
-const lockKey = "lock:item"
+const lockKey = engine.VirtualKey
 
 // redisServer is one Redis of the run, with its connections and the observers of the lock's keys.
 type redisServer struct {
