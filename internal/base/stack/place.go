@@ -42,7 +42,7 @@ func (s *Site) OwnLine() string {
 	if s == nil || s.in != nil {
 		return ""
 	}
-	return ownLine(s.all())
+	return ownLine(s.inLock())
 }
 
 func ownLine(frames []Frame) string {

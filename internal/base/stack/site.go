@@ -1,7 +1,6 @@
 package stack
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -12,10 +11,9 @@ import (
 
 // Site is a goroutine's stack at one moment. It is cheap to take, and is read only for a finding.
 type Site struct {
-	counters []uintptr
-	frames   []Frame     // if there are no counters
-	in       Interpreter // may be nil
-	running  bool        // it sends a request, and is not blocked
+	*trace
+	in      Interpreter // may be nil
+	running bool        // it sends a request, and is not blocked
 }
 
 // Interpreter is a lock whose source is no Go code.
@@ -26,14 +24,14 @@ type Interpreter interface {
 
 // Here returns the caller's site. in is nil unless the lock is an interpreter.
 func Here(in Interpreter) *Site {
-	var counters [48]uintptr // a client library has about 20 frames
-	n := runtime.Callers(2, counters[:])
-	if n > 2 && sendsForCreator(counters[n-2]) { // the last frame is the runtime's
+	var pcs counters
+	n := runtime.Callers(2, pcs[:])
+	if n > 2 && sendsForCreator(pcs[n-2]) { // the last frame is the runtime's
 		if creator := creatorSite(); creator != nil {
 			return creator
 		}
 	}
-	return &Site{counters: slices.Clone(counters[:n]), in: in, running: true}
+	return &Site{trace: traceOf(&pcs, n), in: in, running: true}
 }
 
 // sendsForCreator reports whether a goroutine began in go-redis v8's function that sends one command while its
@@ -48,24 +46,24 @@ func creatorSite() *Site {
 	id, _, _ := strings.Cut(rest, "\n")
 	for block := range strings.SplitSeq(All(), "\n\n") {
 		if idIn(block) == id {
-			return &Site{frames: Frames(block), running: true}
+			return &Site{trace: traceOfFrames(Frames(block)), running: true}
 		}
 	}
 	return nil
 }
 
 // Site returns where a goroutine of a dump stands. in is as for [Here].
-func (g Goroutine) Site(in Interpreter) *Site { return &Site{frames: g.Frames, in: in} }
+func (g Goroutine) Site(in Interpreter) *Site { return &Site{trace: traceOfFrames(g.Frames), in: in} }
 
 // ParseSite returns the site of frames in the format of a goroutine's stack, as an interpreter reports them.
-func ParseSite(frames string) *Site { return &Site{frames: Frames(frames)} }
+func ParseSite(frames string) *Site { return &Site{trace: traceOfFrames(Frames(frames))} }
 
 // ParseSender returns the site of a request from its [Site.Text], or nil if that is empty.
 func ParseSender(text string) *Site {
 	if text == "" {
 		return nil
 	}
-	return &Site{frames: Frames(text), running: true}
+	return &Site{trace: traceOfFrames(Frames(text)), running: true}
 }
 
 // ID returns the number of a goroutine of a dump.
@@ -102,17 +100,6 @@ func (f Frame) forwards() bool {
 
 func (f Frame) inTest() bool { return strings.Contains(f.Place, "_test.go:") }
 
-// all returns the site's frames, the innermost first.
-func (s *Site) all() []Frame {
-	frames := slices.Clone(s.frames)
-	for callers, more := runtime.CallersFrames(s.counters), len(s.counters) > 0; more; {
-		var f runtime.Frame
-		f, more = callers.Next()
-		frames = append(frames, Frame{Func: f.Function, Place: fmt.Sprint(f.File, ":", f.Line)})
-	}
-	return frames
-}
-
 // InTest reports whether the site's line is in a Go test file. The site may be nil.
 func (s *Site) InTest() bool { return Frame{Place: s.Place("").Line}.inTest() }
 
@@ -122,10 +109,8 @@ func (s *Site) Text() (text string) {
 	if s == nil || s.in != nil {
 		return ""
 	}
-	for _, f := range s.all() {
-		if f.InLock() {
-			text += f.Func + "\n\t" + f.Place + "\n"
-		}
+	for _, f := range s.inLock() {
+		text += f.Func + "\n\t" + f.Place + "\n"
 	}
 	return text
 }
@@ -138,11 +123,10 @@ func (s *Site) Place(command string, unlike ...*Site) Place {
 	if s == nil {
 		return Place{}
 	}
-	frames := s.all()
 	if s.in != nil {
-		return Place{Line: s.in.Line(Goroutine{Frames: frames}, command)}
+		return Place{Line: s.in.Line(Goroutine{Frames: s.all()}, command)}
 	}
-	frames = slices.DeleteFunc(frames, func(f Frame) bool { return !f.InLock() })
+	frames := s.inLock()
 	// A lock's own function is a better place than the test that calls it, or that sends its commands.
 	if i := slices.IndexFunc(frames, func(f Frame) bool { return !f.inTest() }); i > 0 && s.running {
 		frames = frames[i:]
@@ -157,7 +141,7 @@ func (s *Site) Place(command string, unlike ...*Site) Place {
 func (f Frame) isShared(sites []*Site) bool {
 	var through [][]Frame
 	for _, s := range sites {
-		if s != nil && slices.ContainsFunc(s.all(), f.sameFunction) {
+		if s != nil && slices.ContainsFunc(s.inLock(), f.sameFunction) {
 			through = append(through, s.all())
 		}
 	}

@@ -151,7 +151,9 @@ func TestFunctionsOfOneNameInTwoFilesAreNoHelper(t *testing.T) {
 	if got := site("take.py").Place("", site("renew.py"), site("free.py")).Line; got != "/lib/take.py:3" {
 		t.Errorf("got %s, want the line that sends", got)
 	}
-	from := func(line string) *Site { return ParseSite("send\n\t/lib/all.py:3\nmain\n\t/lib/main.py:" + line + "\n") }
+	from := func(line string) *Site {
+		return ParseSite("send\n\t/lib/all.py:3\nmain\n\t/lib/main.py:" + line + "\n")
+	}
 	if got := from("9").Place("", from("10"), from("11")).Line; got != "/lib/main.py:9" {
 		t.Errorf("got %s, want the helper's caller", got)
 	}

@@ -33,6 +33,7 @@ type call struct {
 	returned   bool
 	unanswered []*Request
 	latest     *Request
+	latestPing *Request
 	failedAt   time.Duration // when its context first ended a request; 0 until then
 	asked      []question    // an acquire's first distinct requests
 }

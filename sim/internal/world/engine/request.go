@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"cmp"
 	"hash/maphash"
 	"slices"
@@ -83,6 +84,8 @@ func (r *Recorder) ContextEnded(cancelled bool) {
 
 var digestSeed = maphash.MakeSeed() // digests are only compared, so no history depends on it
 
+var ping = []byte("*1\r\n$4\r\nping\r\n")
+
 // Send returns the request for a command that this goroutine is writing to a server.
 func (r *Recorder) Send(server int, command []byte) *Request {
 	q := &Request{question: question{server: server}, origin: history.Event{Call: history.InBackground, Sent: int64(r.clock.Now())}}
@@ -108,12 +111,16 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 		}
 	}
 	q.digest = maphash.Bytes(digestSeed, command)
-	if c.latest != nil && c.latest.digest == q.digest { // most requests are a waiter's tries
-		q.origin.Site = c.latest.origin.Site
+	latest := &c.latest
+	if bytes.EqualFold(command, ping) { // a subscription's pings come between a waiter's tries
+		latest = &c.latestPing
+	}
+	if *latest != nil && (*latest).digest == q.digest { // most requests are such tries
+		q.origin.Site = (*latest).origin.Site
 	} else {
 		q.origin.Site = r.here()
 	}
-	c.latest = q
+	*latest = q
 	if c.asksAgain(q) {
 		q.origin.Value = history.AskedAgain
 	}

@@ -1,0 +1,53 @@
+package stack
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+)
+
+// counters are the program counters of a stack, and then zeros. A client library has about 20 frames.
+type counters [48]uintptr
+
+// A trace reads the frames of a stack once. A lock sends thousands of commands from the same few stacks.
+type trace struct {
+	all, inLock func() []Frame // the innermost first; callers must not change them
+}
+
+var traces = struct {
+	sync.Mutex
+	byCounters map[counters]*trace
+}{byCounters: map[counters]*trace{}}
+
+// traceOf returns the trace of the first n counters.
+func traceOf(pcs *counters, n int) *trace {
+	traces.Lock()
+	defer traces.Unlock()
+	t := traces.byCounters[*pcs]
+	if t == nil {
+		own := slices.Clone(pcs[:n])
+		t = newTrace(func() []Frame { return resolve(own) })
+		traces.byCounters[*pcs] = t
+	}
+	return t
+}
+
+// traceOfFrames returns the trace of frames that are known already.
+func traceOfFrames(frames []Frame) *trace { return newTrace(func() []Frame { return frames }) }
+
+func newTrace(read func() []Frame) *trace {
+	all := sync.OnceValue(read)
+	return &trace{all, sync.OnceValue(func() []Frame {
+		return slices.DeleteFunc(slices.Clone(all()), func(f Frame) bool { return !f.InLock() })
+	})}
+}
+
+func resolve(pcs []uintptr) (frames []Frame) {
+	for callers, more := runtime.CallersFrames(pcs), len(pcs) > 0; more; {
+		var f runtime.Frame
+		f, more = callers.Next()
+		frames = append(frames, Frame{Func: f.Function, Place: fmt.Sprint(f.File, ":", f.Line)})
+	}
+	return frames
+}
