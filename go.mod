@@ -17,7 +17,7 @@ require (
 	github.com/google/go-cmp v0.7.0
 	github.com/google/renameio/v2 v2.0.2
 	github.com/kballard/go-shellquote v0.0.0-20180428030007-95032a82bc51
-	github.com/redis/go-redis/v9 v9.22.0 // later versions nearly double the first build; see CONTRIBUTING.md
+	github.com/redis/go-redis/v9 v9.22.0 // later versions nearly double the first build; see docs/design.md
 	github.com/rogpeppe/go-internal v1.16.0
 	github.com/rs/zerolog v1.35.1
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3
