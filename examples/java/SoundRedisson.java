@@ -22,11 +22,10 @@ class SoundRedisson extends SoundLock {
 
     private static Redis connect(Env env) {
         int timeout = (int) Redis.TIMEOUT.toMillis();
-        int replyTimeout = 700; // a request waits this long even if its connection has been reset
         Config config = new Config().setThreads(1).setNettyThreads(1).setLazyInitialization(true);
         config.useSingleServer().setAddress("redis://" + env.host() + ":" + env.port()).setDatabase(env.db())
             .setConnectionMinimumIdleSize(1).setConnectionPoolSize(4).setSubscriptionConnectionMinimumIdleSize(0)
-            .setTimeout(replyTimeout).setConnectTimeout(timeout).setRetryAttempts(0).setRetryDelay(new ConstantDelay(Redis.TIMEOUT))
+            .setTimeout(timeout).setConnectTimeout(timeout).setRetryAttempts(0).setRetryDelay(new ConstantDelay(Redis.TIMEOUT))
             .setPingConnectionInterval(timeout); // only a ping makes Redisson drop a connection that has gone silent
         return new OnRedisson(Redisson.create(config).getScript(StringCodec.INSTANCE));
     }
