@@ -216,6 +216,7 @@ var described = map[string]string{
 	"Traits.patient":           "an acquire asks until its deadline, and may rest meanwhile",
 	"Traits.eager":             "a waiter sends thousands of commands during one lease",
 	"Traits.cross_slot":        "two keys of one script or transaction that are in different slots of a Redis Cluster",
+	"Traits.one_key":           "it uses its own key, whatever key it is given",
 	"Traits.endless":           "its key has no expiry",
 	"Traits.rounds_down":       "it cuts its lease to whole seconds",
 	"Traits.tries":             "an acquire fails at once while the lock is taken",
@@ -372,7 +373,8 @@ var described = map[string]string{
 
 	"MarginPoint.values":       "value of each parameter, in its unit",
 	"MarginPoint.runs":         "number of runs",
-	"MarginPoint.broken_runs":  "number of runs with any violation or misbehaviour",
+	"MarginPoint.broken_runs":  "number of runs with any violation or misbehaviour, or else with something of which the scenario expects none",
+	"MarginPoint.aborted_runs": "number of runs in which work was rolled back",
 	"MarginPoint.unknown_runs": "number of runs that are too little evidence",
 	"MarginPoint.harm":         "the most severe property that was violated, else the class of a finding",
 	"MarginPoint.seed":         "seed of a run that broke, a number without a unit",
