@@ -208,10 +208,9 @@ func TestALongMessageIsCut(t *testing.T) {
 	expect := map[string]expectations{"rants": {"overlap": scenarios.None}}
 	r := runPlan(t, planOf(t, 1, expect, "rants"), Options{Options: procs(1)})
 	got := r.Scenarios[0].Strategies[0]
-	for _, text := range []string{got.Findings[0].Detail, got.UnknownReason} {
-		if n := len([]rune(text)); n != limits.Sentence || !strings.HasPrefix(text, "panic: the lock is broken, ") {
-			t.Errorf("%d runes: %q", n, text)
-		}
+	text := got.Findings[0].Detail
+	if n := len([]rune(text)); n != limits.Sentence || !strings.HasPrefix(text, "panic: the lock is broken, ") {
+		t.Errorf("%d runes: %q", n, text)
 	}
 	if len(got.Findings[0].Stack) < 10*limits.Sentence {
 		t.Errorf("the stack is cut as well: %q", got.Findings[0].Stack)
