@@ -154,3 +154,23 @@
   scenario: two-keys
   seed: 1
   doubt: does-not-apply
+
+- name: the refused clients enter
+  lock: inverts-grant
+  scenario: *brief
+  seed: 1
+  violations: lost-update orphan overlap stale-write
+  defects: acquire-leaves-key enters-without-grant
+
+- name: a jump of the clock does not excuse a fallback
+  lock: falls-back
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 5s
+    faults: [clock-jump: {by: 40s, at: 1s}]
+  seed: 1
+  violations: false-release late-notice lost-update no-lease overlap stale-write
+  defects: enters-without-grant release-hides-loss
+  limits: clock-skew

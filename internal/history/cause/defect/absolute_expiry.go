@@ -19,7 +19,7 @@ var absoluteExpiry = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On(func(a *question.Admission) *rule.Clue {
 			skew := a.LastFaultOn(a.Thread, 0, a.Acquired.At, chaos.SkewsClock)
-			return rule.When(skew != nil && !a.LastTryFaults().Any() && question.KeyAt(a.Run, a.Acquired.At) == nil,
+			return rule.When(skew != nil && !a.LastTryFaults().Any() && !a.WasRefused() && question.KeyAt(a.Run, a.Acquired.At) == nil,
 				"%s's key was gone at once, after %s's clock had moved", a.Thread, a.ServerName()).See(skew)
 		}),
 	},

@@ -33,7 +33,7 @@ var lostKey = rule.Entry{
 		}),
 		rule.On(func(a *question.Admission) *rule.Clue {
 			lost := a.FaultsBetween(a.Asked.At, cmp.Or(a.Entered, a.Acquired).At, chaos.LosesKey, chaos.SkewsClock)
-			return rule.When(a.Header.Servers > 1 && lost.Any(), "a server lost the key that it had granted to %s", a.Thread).See(lost.Fired())
+			return rule.When(a.Header.Servers > 1 && lost.Any() && !a.WasRefused(), "a server lost the key that it had granted to %s", a.Thread).See(lost.Fired())
 		}),
 		rule.On(func(o *question.Orphan) *rule.Clue {
 			restored := o.Locked.RestoredBy()

@@ -166,6 +166,16 @@ func (t *Tokens) Disordered() bool {
 	return t.Newer.Acquired.Fence > 0 && t.Newer.Acquired.Fence <= t.Older.Acquired.Fence
 }
 
+// WasRefused reports whether no server granted a request of the acquire, and the last one met another's key.
+// No fault has then taken a grant away.
+func (a *Admission) WasRefused() bool {
+	sent := a.Requests().UpTo(a.Acquired)
+	last, granted := sent.Newest(), sent.First(isGranted)
+	return granted == nil && last != nil && last.Reply == history.NotHeld && KeyAt(a.Run, last.At) != nil
+}
+
+var isGranted = attempt.Where("granted", func(e *attempt.Event) bool { return e.Reply == history.Held }, history.Command)
+
 // OutdatedCheck returns the read after which an acquire set a key that another client had just
 // taken, or nil. If both store the same value, the key does not change hands.
 func (a *Admission) OutdatedCheck() *attempt.Event {

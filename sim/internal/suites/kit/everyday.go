@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/simtest"
 )
 
@@ -36,6 +37,8 @@ func everydayLocks() map[string]simtest.Strategy {
 		"prefixes-twice":         closing(prefixesTwice),
 		"has-one-key":            closing(func(s *side, _ *simtest.Methods) { s.Key = "jobs" }),
 		"counts-late-copy":       closing(countsLateCopy),
+		"inverts-grant":          closing(invertsGrant),
+		"falls-back":             closing(fallsBack),
 		"never-expires": closing(func(s *side, _ *simtest.Methods) {
 			s.take, s.renew = `return r('set', key, token, 'NX') and 1 or 0`, ""
 		}),
@@ -165,5 +168,29 @@ func countsLateCopy(s *side, m *simtest.Methods) {
 				return err
 			}
 		}
+	}
+}
+
+// invertsGrant has a key of its own, and enters if Redis refuses it.
+func invertsGrant(s *side, m *simtest.Methods) {
+	s.Key = "app:" + s.Key
+	m.Lost, m.Unlock = nil, func(context.Context) error { return nil }
+	m.Lock = func(ctx context.Context) error {
+		won, err := s.eval(ctx, s.take, rand.Text())
+		if won {
+			return lock.ErrNotAcquired
+		}
+		return err
+	}
+}
+
+// fallsBack enters 3 s after a refusal.
+func fallsBack(s *side, m *simtest.Methods) {
+	m.Lost, m.Unlock = nil, func(context.Context) error { _ = s.unlock(context.Background()); return nil }
+	m.Lock = func(ctx context.Context) error {
+		if won, err := s.try(ctx); won || err != nil {
+			return err
+		}
+		return sleep(ctx, 3*time.Second)
 	}
 }

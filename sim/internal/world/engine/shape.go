@@ -41,6 +41,9 @@ func (p prober) findKey(calm Outcome) string {
 			personal = append(personal, key)
 		}
 	}
+	if len(found) == 0 && len(calm.Survey.Keys) == 1 && p.overlapsBesideKey() {
+		found = calm.Survey.Keys
+	}
 	if len(found) > 1 { // a key with one value for all clients, such as a count, only accompanies the owner's
 		found = personal
 	}
@@ -48,6 +51,13 @@ func (p prober) findKey(calm Outcome) string {
 		return ""
 	}
 	return found[0]
+}
+
+// overlapsBesideKey reports whether clients take the watched key, and yet enter together in a short run. Such a
+// lock is broken whichever key is watched, and its only key can tell why.
+func (p prober) overlapsBesideKey() bool {
+	out := p.run("clients: 3\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s")
+	return overlaps(out) && slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
 }
 
 // blocksUntilExpiry reports whether the watched key is the lock's although releases leave it. Each holder has
