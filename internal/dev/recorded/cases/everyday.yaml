@@ -174,3 +174,16 @@
   violations: false-release late-notice lost-update no-lease overlap stale-write
   defects: enters-without-grant release-hides-loss
   limits: clock-skew
+
+- name: a release is sent again after a timeout
+  lock: resends-after-3s
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 100ms
+    bounds: {orphan: 1s}
+    faults: [message: {do: reset, on: releasing}]
+  seed: 1
+  violations: orphan
+  limits: cut-off

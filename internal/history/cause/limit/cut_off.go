@@ -36,12 +36,9 @@ var cutOff = rule.Entry{
 			return rule.When(blocked.Any() && prompt, "%s could not reach %s sooner", o.Thread, o.ServerName()).See(blocked.Fired())
 		}),
 		rule.On(func(o *question.Orphan) *rule.Clue {
-			if !o.RecognizedAtOnce() {
-				return nil
-			}
-			lost := o.Locked.Hits().With(chaos.Blocks)
+			lost := o.LostBeforeCopy()
 			prompt := o.Until-o.From <= history.ReplyTimeout
-			return rule.When(lost.Any() && prompt, "%s had to ask again whether it had the key", o.Thread).See(lost.Fired())
+			return rule.When(lost.Any() && prompt, "%s had to send its request again", o.Thread).See(lost.Fired())
 		}),
 		rule.On(func(r *question.Receipt) *rule.Clue {
 			blocked := r.ReleaseFaults(attempt.At(r.Released))

@@ -106,6 +106,31 @@ func (o *Orphan) RecognizedAtOnce() bool {
 	return later.Len() == 1 && later.Newest().Value == history.Resent
 }
 
+// LostBeforeCopy returns the faults that cost the owner a request or its reply, if the first copy of that
+// request then gave it the lock or removed the key.
+func (o *Orphan) LostBeforeCopy() attempt.Faults {
+	if o.RecognizedAtOnce() {
+		if hit := o.Locked.Hits().With(chaos.Blocks); hit.Any() {
+			return hit
+		}
+		return o.FaultsBetween(o.From-o.Grace, o.From, chaos.Stops) // a client that wakes may close its connection for a timeout
+	}
+	if !o.AfterRelease() {
+		return nil
+	}
+	sent := o.Requests().After(o.Releasing).Until(o.Until)
+	first := sent.Oldest()
+	if first == nil {
+		return nil
+	}
+	again := sent.After(first).Oldest()
+	removed := o.Log().During(attempt.At(again), o.Until).First(attempt.By(o.Thread, history.Unlocked)) != nil
+	if again == nil || again.Value != history.Resent || !removed || o.Until-again.At > o.Header.Exchange() {
+		return nil
+	}
+	return first.Hits().With(chaos.Blocks)
+}
+
 // WaitsForAnotherKey reports whether the owner needs several keys, and its acquire was still running.
 func (o *Orphan) WaitsForAnotherKey() bool {
 	returned := min(attempt.At(o.Refused), attempt.At(o.Acquired))

@@ -135,13 +135,24 @@ func triesAgainAfterErrors(s *side, m *simtest.Methods) {
 	}
 }
 
-// resendsAfter has a Redis client that takes its time before it repeats a request.
+// resendsAfter has a Redis client that takes its time before it repeats a request. Its release goes on
+// in the background after a second.
 func resendsAfter(pause time.Duration) func(*side, *simtest.Methods) {
 	return func(s *side, m *simtest.Methods) {
 		given := s.Redis.Options()
 		client := redis.NewClient(&redis.Options{Addr: given.Addr, Dialer: given.Dialer, MinRetryBackoff: pause, MaxRetryBackoff: pause})
 		s.Redis, m.Close = client, client.Close
 		s.take = `return (r('get', key) or token) == token and r('set', key, token, 'PX', lease) and 1 or 0`
+		m.Unlock = func(ctx context.Context) error {
+			done := make(chan error, 1)
+			go func() { done <- s.unlock(context.WithoutCancel(ctx)) }()
+			select {
+			case err := <-done:
+				return err
+			case <-time.After(time.Second):
+				return context.DeadlineExceeded
+			}
+		}
 	}
 }
 

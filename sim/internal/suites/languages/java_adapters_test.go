@@ -65,7 +65,7 @@ func TestEachJavaClientHasItsOwnStaticFields(t *testing.T) {
 func TestAJavaTokenMayBeAnIdentityHash(t *testing.T) {
 	need(t, ".java")
 	tokens := []string{`new Object().hashCode() + ""`, `"" + new Object()`, `new Object() { String token() { return "" + super.hashCode(); } }.token()`}
-	for _, token := range testneeds.Sample(t, 1, tokens) {
+	for _, token := range testneeds.Sample(t, len(tokens), tokens) {
 		t.Run(token, func(t *testing.T) {
 			t.Parallel()
 			source := strings.NewReplacer("STATEMENT", "", "UUID.randomUUID().toString()", token).Replace(aroundJava)

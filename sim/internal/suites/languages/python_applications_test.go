@@ -47,7 +47,8 @@ signal.alarm(10), signal.alarm(0)
 connect = "import socket; print(socket.socket().connect_ex(('127.0.0.1', %d)) != 0)"
 assert subprocess.check_output([sys.executable, "-ISc", connect], timeout=60) == b"True\n", "a child has reached a server"
 time.sleep(600)
-end = time.monotonic() + 5
+end = time.monotonic() + (0 if os.path.exists(__file__ + ".warm") else 5)  # once is enough
+open(__file__ + ".warm", "w").close()
 while time.monotonic() < end: pass
 `, server.Addr().(*net.TCPAddr).Port)
 	simrun(t, pythonProject(t, "def before(): import library"+freshToken+tryLock, library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
