@@ -53,11 +53,13 @@ func (p prober) findKey(calm Outcome) string {
 	return found[0]
 }
 
-// overlapsBesideKey reports whether clients take the watched key, and yet enter together in a short run. Such a
+// overlapsBesideKey reports whether clients share the watched key, and yet enter together in a short run. Such a
 // lock is broken whichever key is watched, and its only key can tell why.
 func (p prober) overlapsBesideKey() bool {
 	out := p.run("clients: 3\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s")
-	return overlaps(out) && slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
+	isShared := len(out.Survey.Keys) == 1
+	isTaken := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
+	return isShared && isTaken && overlaps(out)
 }
 
 // blocksUntilExpiry reports whether the watched key is the lock's although releases leave it. Each holder has
