@@ -57,7 +57,7 @@ func (p prober) findKey(calm Outcome) string {
 // lock is broken whichever key is watched, and its only key can tell why.
 func (p prober) overlapsBesideKey() bool {
 	out := p.run("clients: 3\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s")
-	isShared := len(out.Survey.Keys) == 1
+	isShared := len(out.Survey.Keys) == 1 && !out.Survey.KeysDiffer
 	isTaken := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
 	return isShared && isTaken && overlaps(out)
 }

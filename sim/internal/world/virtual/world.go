@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -22,23 +23,37 @@ type world struct {
 	recordsApart records
 	granted      atomic.Bool // an Acquire has succeeded
 	survey       engine.Survey
+	surveyMu     sync.Mutex // acquires can succeed at one instant
 }
 
 // noteGrant runs after each Acquire that succeeds.
 func (w *world) noteGrant() {
-	if w.granted.Swap(true) || !w.Survey {
+	w.surveyMu.Lock()
+	defer w.surveyMu.Unlock()
+	isFirst := !w.granted.Swap(true)
+	if !w.Survey {
 		return
 	}
-	w.survey.Databases = w.servers[0].mini.UsedDatabases()
+	keys := w.expiringKeys()
+	if isFirst {
+		w.survey.Keys, w.survey.Databases = keys, w.servers[0].mini.UsedDatabases()
+	} else if !slices.Equal(keys, w.survey.Keys) {
+		w.survey.KeysDiffer = true
+	}
+}
+
+// expiringKeys returns the strings and hashes with an expiry.
+func (w *world) expiringKeys() (keys []string) {
 	for _, r := range w.servers {
 		for _, key := range r.mini.Mini.Keys() {
 			kind := r.mini.Mini.Type(key)
 			expires := !r.mini.Key(key).Expires.IsZero()
-			if expires && (kind == "string" || kind == "hash") && !slices.Contains(w.survey.Keys, key) {
-				w.survey.Keys = append(w.survey.Keys, key)
+			if expires && (kind == "string" || kind == "hash") && !slices.Contains(keys, key) {
+				keys = append(keys, key)
 			}
 		}
 	}
+	return keys
 }
 
 const (
