@@ -71,7 +71,7 @@ func TestEachNoteHasItsSentence(t *testing.T) {
 	for line, want := range map[string]string{
 		"1s A retrying detail=network":      "client A fails to release the lock (network), and will try again",
 		"1s A at-replica detail=get dur=2s": "client A sends GET to the replica, which is 2 s behind",
-		"1s A shortened dur=10s":            "client A shortens the life of its key to 10.0 s",
+		"1s A shortened dur=10s":            "client A sets the life of its key to 10.0 s",
 	} {
 		h, events := historytest.Script(t, line)
 		if got := Follow(h).Event(&events[0]); got != want {

@@ -338,11 +338,11 @@ func (st *scene) whoseKey(e *history.Event) string {
 // shortening describes a cut in the key's life. That counts as a cause, unless about a whole lease
 // remains, as after SETNX and EXPIRE.
 func (st *scene) shortening(who, key string, e *history.Event) (string, weight) {
-	s := fmt.Sprintf("%s shortens the life of %s to %s%s", who, key, span(e.Dur), st.sent(e))
+	life := fmt.Sprintf("the life of %s to %s%s", key, span(e.Dur), st.sent(e))
 	if e.Dur >= st.Header.Lease/10*9 {
-		return s, routine
+		return who + " sets " + life, routine
 	}
-	return s + " (the lease is " + length(st.Header.Lease) + ")", cause
+	return who + " shortens " + life + " (the lease is " + length(st.Header.Lease) + ")", cause
 }
 
 // sent names the command by which the event's client changed the key.

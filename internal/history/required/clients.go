@@ -9,7 +9,7 @@ import (
 // process counts what the threads of one client are doing. Commands name only the process.
 type process struct {
 	waiting, inside, releasing int
-	entered                    int64 // when a thread last entered
+	asked, entered             int64 // when a thread last began an acquire, and last entered
 }
 
 // clients follows all processes and the lock's key.
@@ -39,6 +39,7 @@ func (c *clients) update(e *history.Event) *process {
 	before := *p
 	switch e.Kind {
 	case history.Waiting:
+		p.asked = e.At
 		if p.waiting++; history.Process(e.Client) == e.Client {
 			p.waiting = 1 // a try that the lock does not support ends without an event
 		}

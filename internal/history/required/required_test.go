@@ -28,6 +28,10 @@ func events(t *testing.T, script string) (all []*history.Event) {
 			e.Client, e.Owner = "", w[1]
 		case history.Unlocked:
 			e.Owner = w[1]
+		case history.Refused:
+			if w[3] == "deadline" {
+				e.Value = history.ContextEnded
+			}
 		}
 		all = append(all, e)
 	}
@@ -45,6 +49,9 @@ func TestOutcome(t *testing.T) {
 		{"the pause hits a waiter", "taken-over", in + "1 C fired 40s; 6 A left; 7 B entered", "no other client", ""},
 		{"the pause begins before any key", "taken-over", "0 C fired 40s; " + in + "6 A left", "no other client", ""},
 		{"a release is no loss", "lease-lost", in + "1 A fired 4s; 6 A left; 6 A unlocked", "lost its key", ""},
+		{"a timeout right after a fault", "timed-out", in + "1 B fired 1s; 2 B over; 2 B waiting; 3 B refused deadline", "", ""},
+		{"an error right after a fault", "timed-out", in + "1 B fired 1s; 2 B over; 2 B waiting; 3 B refused network", "no acquire failed", ""},
+		{"a fault uses up the time", "timed-out", in + "1 B waiting; 1 B fired 1s; 2 B over; 3 B refused deadline", "no acquire failed", ""},
 		{"a longer lease", "taken-over", "0 A locked 1m; 1 A fired 40s", "", "chooses a lease"},
 		{"a lease that no scenario outlasts", "taken-over", "0 A locked 5m; 1 A fired 40s", "pass Env.Lease", ""},
 		{"no expiry", "lease-lost", "0 A locked; 1 A fired 40s", "", "no expiry"},

@@ -71,13 +71,22 @@ func (w *Witness) Event(e *attempt.Event) {
 		}
 	case history.Fired, history.Over:
 		w.fault(e)
-	case history.Refused: // soon after a fault, the fault may be the cause
-		w.timedOut = w.timedOut || w.active[""]+w.active[e.Client] == 0 && (!w.faulty || e.At-w.lastFault > int64(time.Second))
+	case history.Refused:
+		w.timedOut = w.timedOut || w.isTimeout(e, p)
 	case history.Unsupported:
 		w.unsupported = e.Detail
 	default:
 		w.section(e)
 	}
+}
+
+// isTimeout reports whether an acquire of p failed by its time, and not by a fault.
+func (w *Witness) isTimeout(refused *attempt.Event, p *process) bool {
+	if w.active[""]+w.active[refused.Client] != 0 {
+		return false
+	}
+	waitedItsTime := refused.Value == history.ContextEnded && p.asked >= w.lastFault
+	return !w.faulty || waitedItsTime || refused.At-w.lastFault > int64(time.Second)
 }
 
 // holds reports whether a client has the lock. Without a key to watch, any client may have it.

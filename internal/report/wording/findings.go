@@ -67,7 +67,7 @@ func provedByStock(d results.Defect) bool {
 // These lines stand around the defects in a terminal.
 const (
 	MinorHeading = "Minor defects, which need a rare fault or do little harm:"
-	MoreProofs   = "-v and the report have the steps and the fix of every defect."
+	MoreProofs   = "-v prints the steps, the fix and the replay of every defect."
 )
 
 // Mistake says what the code behind a defect does wrong.

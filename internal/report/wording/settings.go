@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -23,6 +24,9 @@ func Settings(sc results.Scenario) string {
 	said += ", work " + ExactMillis(sc.ShortestWorkMS)
 	if sc.LongestWorkMS > sc.ShortestWorkMS {
 		said += " to " + ExactMillis(sc.LongestWorkMS)
+	}
+	if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.Scaled }) {
+		said += ", before scaling"
 	}
 	if FindStrategy(sc, Capped) != nil {
 		said += ", " + capText(sc.Cap, sc.RenewMS)

@@ -44,7 +44,7 @@ var languages = map[history.Language]language{
 		flags: []string{"-c"}, environ: []string{"PYTHONHASHSEED=0"}, boot: "python/boot.py", forks: true,
 		unit: time.Second, unitName: "seconds",
 		spell:    func(first, second string) string { return first + "_" + second },
-		redirect: "env.url before it imports the lock", load: "import",
+		redirect: "env.url in make_lock, before it loads the settings and the lock", load: "import",
 	},
 	history.Node: {
 		name: history.Node, variable: "SIMRUN_NODE", programs: []string{"node"},
@@ -54,7 +54,7 @@ var languages = map[history.Language]language{
 		boot:    "node/boot.cjs",
 		unit:    time.Millisecond, unitName: "milliseconds",
 		spell:    camelCase,
-		redirect: "env.url before it imports the lock", load: "import",
+		redirect: "env.url in makeLock, before it loads the settings and the lock", load: "import",
 	},
 	history.Java: {
 		name: history.Java, variable: "SIMRUN_JAVA", programs: []string{"java"}, prepare: jvm.Prepare,

@@ -45,7 +45,7 @@ func (l Lock) Untested(sc *scenarios.Scenario) string {
 	if sc.Servers <= 1 || l.Quorum {
 		return ""
 	}
-	return "the lock uses one server, and the scenario is about a quorum"
+	return "the lock uses one server, so a scenario about a quorum can fail it, but not pass it"
 }
 
 // needsRelease reports whether a fault waits for a release, or for a later grant that clients

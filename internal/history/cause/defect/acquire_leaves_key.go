@@ -14,7 +14,7 @@ var acquireLeavesKey = rule.Entry{
 	Evidence:      "Redis grants the key, the acquire does not succeed, and the key stays",
 	Repair:        "after a try that ends in an error or is abandoned, delete the key in the background, under a new context, if it has that try's own token. Send that after 0.1 s, and retry each second for at most one lease; stop if Redis refuses the delete, unless it has granted the try",
 	SpecRepair:    "add `clean-up: true`; the release then also follows each failed acquire, which is safe only if it checks TOKEN",
-	ForeignRepair: "after a try that ends in an error or is abandoned, delete the key in {background} if it has that try's own token. Send that after 0.1 s, and retry each second for at most one lease; stop if Redis refuses the delete, unless it has granted the try",
+	ForeignRepair: "after a try that ends in an error or is abandoned, delete the key in {background} if it has that try's own token. Send that after 0.1 s, and retry each second for at most one lease; stop if Redis refuses the delete{refusals}, unless it has granted the try",
 	Minor:         true,
 	Example:       rule.Example{Scenario: "cancelled-acquire"},
 	YieldsTo:      []string{"cut-off", "late-request", "lock-order", "lost-key"},

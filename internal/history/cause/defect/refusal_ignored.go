@@ -10,7 +10,7 @@ var refusalIgnored = rule.Entry{
 	Mistake:    "the acquire ignores that Redis refused its last step",
 	Harm:       "two holders if the key ends during an acquire of several steps",
 	Evidence:   "Redis refuses the acquire's last step, and the client enters",
-	Repair:     "check the reply to each step of the acquire; after a refusal, delete the keys that have this try's token, and start again with a new token",
+	Repair:     "acquire in one command or script. If that is not possible, check the reply to each step; after a refusal, delete the keys that have this try's token, and start again with a new token",
 	SpecRepair: "let each step of acquire fail if Redis refuses it, or acquire in one step, as in " + specAcquire,
 	Example:    rule.Example{Style: "fenced", Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 3s\nfaults: [pause: {for: 2s, on: locked}, delete: {keys: lock, on: locked, after: 10ms}]"},
 	Overrides:  []string{rule.AllLimits, "late-grant-trusted", "lease-counted-from-reply", "no-deadline"},
