@@ -252,7 +252,7 @@ func (m Message) brief() string {
 	case Error:
 		return subject + " fails with " + m.Error
 	case Drop:
-		return subject + " is lost and its connection is dead, which excuses the lock"
+		return subject + " is lost and its connection stays dead, so errors are excused"
 	}
 	return subject + " is lost"
 }

@@ -18,7 +18,8 @@ var livelock = rule.Entry{
 	YieldsTo:   []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On(func(w *question.Wait) *rule.Clue {
-			return rule.When(w.FutileWins() >= attempt.Pattern, "%s took the key %d times, and never entered", w.Thread, w.FutileWins())
+			learnsOfWins := !w.DeadConnection().Any()
+			return rule.When(learnsOfWins && w.FutileWins() >= attempt.Pattern, "%s took the key %d times, and never entered", w.Thread, w.FutileWins())
 		}),
 	},
 }

@@ -12,25 +12,26 @@ var foreignWords = map[history.Language]*strings.Replacer{
 	history.Python: strings.NewReplacer(
 		"{background}", "a background thread or task", "{signal}", "Event", "{a signal}", "an Event", "{raise}", "set it", "{throw}", "raise",
 		"{timeout}", "socket_timeout and socket_connect_timeout", "{script}", "a script from register_script",
-		"{fatal}", uncaught, "{refusals}", " (ResponseError, BusyLoadingError or AuthenticationError in redis-py)",
+		"{fatal}", uncaught, "{refusals}", " (ResponseError, BusyLoadingError or AuthenticationError in redis-py)", "{reconnect}", "",
 		"{catch}", "do not end the process: raise an exception that the caller can handle, or set an Event that stops the work",
 	),
 	history.Node: strings.NewReplacer(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{a signal}", "an AbortSignal", "{raise}", "abort it", "{throw}", "throw",
 		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis, a timer that destroys the client in node-redis", "{script}", "a command from ioredis's defineCommand",
-		"{fatal}", uncaught, "{refusals}", "",
+		"{fatal}", uncaught, "{refusals}", "", "{reconnect}", "",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss`,
 	),
 	history.Java: strings.NewReplacer(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",
 		"{timeout}", "the command timeout in Lettuce, the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisTemplate",
 		"{fatal}", "the lock's code", "{refusals}", "",
+		"{reconnect}", ". Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",
 		"{catch}", "do not end the process, as System.exit does: throw an exception that the caller can handle, or set a volatile flag that stops the work",
 	),
 	history.Other: strings.NewReplacer(
 		"{background}", "the background", "{signal}", "flag", "{a signal}", "a flag", "{raise}", "set it", "{throw}", "report",
 		"{timeout}", "for connecting and for the reply", "{script}", "the script helper of most Redis clients",
-		"{fatal}", uncaught, "{refusals}", "",
+		"{fatal}", uncaught, "{refusals}", "", "{reconnect}", "",
 		"{catch}", "do not end the process: pass the error to the caller, or set a flag that stops the work",
 	),
 }

@@ -108,6 +108,30 @@ func TestRedissonKeepsADeadConnection(t *testing.T) {
 	}
 }
 
+// Redis grants its tries, but no reply arrives. The lock gives no grant back.
+func TestLettuceKeepsADeadConnection(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	const adapter = `import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
+class Lock {
+  final StringRedisTemplate redis; final simrun.Env env;
+  Lock(simrun.Env env) {
+    this.env = env;
+    var factory = new LettuceConnectionFactory(env.host(), env.port());
+    factory.afterPropertiesSet();
+    redis = new StringRedisTemplate(factory);
+  }
+  boolean tryAcquire() { return redis.opsForValue().setIfAbsent(env.key(), java.util.UUID.randomUUID().toString(), env.lease()); }
+  void release() { redis.delete(env.key()); }
+}
+`
+	o := simrun(t, writeFile(t, "Lock.java", adapter), []string{"sweep-tiny-a-set1-drop-reply"}, "-seed", "1")
+	if got := o.failing(); !slices.Contains(got, "sticky-error") || slices.Contains(got, "livelock") {
+		t.Errorf("the defects are %v, want sticky-error and no livelock:\n%s", got, o.printed)
+	}
+}
+
 func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
 	all := []struct {
 		statement
