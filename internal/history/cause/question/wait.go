@@ -118,17 +118,20 @@ func (o *Orphan) LostBeforeCopy() attempt.Faults {
 	if !o.AfterRelease() {
 		return nil
 	}
-	sent := o.Requests().After(o.Releasing).Until(o.Until)
-	first := sent.Oldest()
-	if first == nil {
+	// A release that loads its script has several commands, and the fault may hit any of them.
+	sent := o.Log().After(o.Releasing).Until(o.Until).All(attempt.Is(history.Command)).Events
+	lost := slices.IndexFunc(sent, func(e *attempt.Event) bool {
+		return e.Attempt == o.Attempt && e.Hits().With(chaos.Blocks).Any()
+	})
+	if lost < 0 || !slices.ContainsFunc(sent[lost+1:], func(e *attempt.Event) bool { return e.Value == history.Resent }) {
 		return nil
 	}
-	again := sent.After(first).Oldest()
+	again := o.Requests().After(sent[lost]).Until(o.Until).Oldest()
 	removed := o.Log().During(attempt.At(again), o.Until).First(attempt.By(o.Thread, history.Unlocked)) != nil
-	if again == nil || again.Value != history.Resent || !removed || o.Until-again.At > o.Header.Exchange() {
+	if again == nil || !removed || o.Until-again.At > o.Header.Exchange() {
 		return nil
 	}
-	return first.Hits().With(chaos.Blocks)
+	return sent[lost].Hits().With(chaos.Blocks)
 }
 
 // WaitsForAnotherKey reports whether the owner needs several keys, and its acquire was still running.

@@ -108,6 +108,16 @@ func TestRedissonKeepsADeadConnection(t *testing.T) {
 	}
 }
 
+// Redisson notices a reset only by its timeout. The request that it loses here is the second of the release.
+func TestARepeatedReleaseIsNotBlamed(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	o := simrun(t, filepath.Join(javaExample, "SoundRedisson.java"), []string{"sweep-tiny-b-script1-reset"}, "-seed", "1")
+	if got := o.failing(); len(got) > 0 || !strings.Contains(o.printed, "orphan") {
+		t.Errorf("the defects are %v, want an orphan without a defect:\n%s", got, o.printed)
+	}
+}
+
 // Redis grants its tries, but no reply arrives. The lock gives no grant back.
 func TestLettuceKeepsADeadConnection(t *testing.T) {
 	t.Parallel()
