@@ -33,7 +33,7 @@ func TestLiveHistoriesHaveTheCause(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ lock, scenario, want string }{
 		{typo, "sections: 1\nclient: {attempts: 1}", `Redis answers EVAL of client A with "ERR.*invalid expire time.*\n.*does not get the lock \("ERR`},
-		{shortens, "sections: 1", `client A shortens the life of its key`},
+		{shortens, "sections: 1", `client A sets the life of its key`},
 		{places, "sections: 2", `(?s)creates the key.*adds an entry to the key, which now has 2`},
 		{"token", "sections: 1\nclient: {threads: 2}", `(?s)client A acquires the lock.*client A removes its key`},
 	} {
