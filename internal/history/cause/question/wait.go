@@ -106,8 +106,8 @@ func (o *Orphan) RecognizedAtOnce() bool {
 	return later.Len() == 1 && later.Newest().Value == history.Resent
 }
 
-// LostBeforeCopy returns the faults that cost the owner a request or its reply, if the first copy of that
-// request then gave it the lock or removed the key.
+// LostBeforeCopy returns the faults that cost the owner a request or its reply, if its next request
+// then gave it the lock or removed the key.
 func (o *Orphan) LostBeforeCopy() attempt.Faults {
 	if o.RecognizedAtOnce() {
 		if hit := o.Locked.Hits().With(chaos.Blocks); hit.Any() {
@@ -123,7 +123,7 @@ func (o *Orphan) LostBeforeCopy() attempt.Faults {
 	lost := slices.IndexFunc(sent, func(e *attempt.Event) bool {
 		return e.Attempt == o.Attempt && e.Hits().With(chaos.Blocks).Any()
 	})
-	if lost < 0 || !slices.ContainsFunc(sent[lost+1:], func(e *attempt.Event) bool { return e.Value == history.Resent }) {
+	if lost < 0 {
 		return nil
 	}
 	again := o.Requests().After(sent[lost]).Until(o.Until).Oldest()

@@ -99,30 +99,7 @@ class Lock {
 	}
 }
 
-func TestRedissonKeepsADeadConnection(t *testing.T) {
-	t.Parallel()
-	need(t, ".java")
-	o := simrun(t, filepath.Join(javaExample, "Lock.java"), []string{"sweep-hasty-b-evalsha1-drop"}, "-seed", "1")
-	if want := []string{"sticky-error"}; !slices.Equal(o.failing(), want) {
-		t.Errorf("the defects are %v, want %v:\n%s", o.failing(), want, o.printed)
-	}
-}
-
-// Redisson notices a reset only by its timeout. The request that it loses here is the second of the release.
-func TestARepeatedReleaseIsNotBlamed(t *testing.T) {
-	t.Parallel()
-	need(t, ".java")
-	o := simrun(t, filepath.Join(javaExample, "SoundRedisson.java"), []string{"sweep-tiny-b-script1-reset"}, "-seed", "1")
-	if got := o.failing(); len(got) > 0 || !strings.Contains(o.printed, "orphan") {
-		t.Errorf("the defects are %v, want an orphan without a defect:\n%s", got, o.printed)
-	}
-}
-
-// Redis grants its tries, but no reply arrives. The lock gives no grant back.
-func TestLettuceKeepsADeadConnection(t *testing.T) {
-	t.Parallel()
-	need(t, ".java")
-	const adapter = `import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+const onLettuce = `import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 class Lock {
   final StringRedisTemplate redis; final simrun.Env env;
@@ -136,9 +113,25 @@ class Lock {
   void release() { redis.delete(env.key()); }
 }
 `
-	o := simrun(t, writeFile(t, "Lock.java", adapter), []string{"sweep-tiny-a-set1-drop-reply"}, "-seed", "1")
-	if got := o.failing(); !slices.Contains(got, "sticky-error") || slices.Contains(got, "livelock") {
-		t.Errorf("the defects are %v, want sticky-error and no livelock:\n%s", got, o.printed)
+
+func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
+	need(t, ".java")
+	type brokenConnection struct {
+		name, adapter, scenario string
+		want                    []string
+	}
+	for _, c := range testneeds.Sample(t, 3, []brokenConnection{
+		{"the pool reuses it", filepath.Join(javaExample, "Lock.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
+		{"grants never arrive", writeFile(t, "Lock.java", onLettuce), "sweep-tiny-a-set1-drop-reply", []string{"acquire-leaves-key", "sticky-error"}},
+		{"a release is repeated after its timeout", filepath.Join(javaExample, "SoundRedisson.java"), "sweep-tiny-b-script1-reset-reply", nil},
+	}) {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			o := simrun(t, c.adapter, []string{c.scenario}, "-seed", "1")
+			if !slices.Equal(o.failing(), c.want) || !strings.Contains(o.printed, "locked out") {
+				t.Errorf("the defects are %v, want a lock-out with %v:\n%s", o.failing(), c.want, o.printed)
+			}
+		})
 	}
 }
 
