@@ -18,8 +18,12 @@ var livelock = rule.Entry{
 	YieldsTo:   []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On(func(w *question.Wait) *rule.Clue {
+			wins := w.FutileWins()
+			if wins < attempt.Pattern {
+				return nil
+			}
 			learnsOfWins := !w.DeadConnection().Any()
-			return rule.When(learnsOfWins && w.FutileWins() >= attempt.Pattern, "%s took the key %d times, and never entered", w.Thread, w.FutileWins())
+			return rule.When(learnsOfWins, "%s took the key %d times, and never entered", w.Thread, wins)
 		}),
 	},
 }

@@ -36,7 +36,7 @@ var cutOff = rule.Entry{
 			return rule.When(blocked.Any() && prompt, "%s could not reach %s sooner", o.Thread, o.ServerName()).See(blocked.Fired())
 		}),
 		rule.On(func(o *question.Orphan) *rule.Clue {
-			lost := o.LostBeforeCopy()
+			lost := o.LostBeforeRetry()
 			prompt := o.Until-o.From <= history.ReplyTimeout
 			return rule.When(lost.Any() && prompt, "%s had to send its request again", o.Thread).See(lost.Fired())
 		}),

@@ -106,9 +106,9 @@ func (o *Orphan) RecognizedAtOnce() bool {
 	return later.Len() == 1 && later.Newest().Value == history.Resent
 }
 
-// LostBeforeCopy returns the faults that cost the owner a request or its reply, if its next request
+// LostBeforeRetry returns the faults that cost the owner a request or its reply, if its next request
 // then gave it the lock or removed the key.
-func (o *Orphan) LostBeforeCopy() attempt.Faults {
+func (o *Orphan) LostBeforeRetry() attempt.Faults {
 	if o.RecognizedAtOnce() {
 		if hit := o.Locked.Hits().With(chaos.Blocks); hit.Any() {
 			return hit
