@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -139,16 +140,22 @@ func TestFaultsOfTheServerAreReal(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	const promoted = `killed by signal 9, .*seen at Toxiproxy's API.*master_link_status:up before, role:master after`
+	// The built-in failover loses no key if a busy machine stands still for as long as its replica lags.
+	failover := filepath.Join(t.TempDir(), "failover.yaml")
+	const farBehind = "{name: failover, summary: x, clients: 3, sections: 1, work: 6s, faults: [failover: {lag: 1h, on: entered}]}"
+	if err := os.WriteFile(failover, []byte(farBehind), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	tests := []struct{ scenario, redis, proof string }{
 		{"redis-restart", "miniredis", `miniredis has left \S+, its \d+ keys lost`},
 		{"redis-restart-kept", "miniredis", `miniredis has left \S+, its \d+ keys kept`},
-		{"failover", "miniredis", `its replica, .* behind, has taken its place: of \d+ keys [1-9]\d* are lost`},
+		{failover, "miniredis", `its replica, .* behind, has taken its place: of \d+ keys [1-9]\d* are lost`},
 		{"redis-restart", "redis-server", `process \d+: killed by signal 9, data lost`},
 		{"redis-restart-kept", "redis-server", `process \d+: told to save and end: exit status 0, data kept`},
 		{"failover", "redis-server", promoted},
 	}
 	for _, tt := range tests {
-		t.Run(tt.scenario+"/"+tt.redis, func(t *testing.T) {
+		t.Run(filepath.Base(tt.scenario)+"/"+tt.redis, func(t *testing.T) {
 			if tt.redis == "redis-server" {
 				testneeds.RedisServer(t)
 			}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/alicebob/miniredis/v2"
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -22,14 +21,14 @@ import (
 // lock that dials by itself; and a finding says that such a lock does.
 func TestRealRedisIsOutOfReach(t *testing.T) {
 	testneeds.InCI(t)
-	real := miniredis.NewMiniRedis()
-	if err := real.StartAddr("127.0.0.1:6379"); err != nil {
+	real, err := net.Listen("tcp", "127.0.0.1:6379")
+	if err != nil {
 		if os.Getenv("SIMRUN_CI") != "" {
 			t.Fatal(err)
 		}
 		t.Skipf("port 6379 is taken: %v", err)
 	}
-	defer real.Close()
+	defer func() { _ = real.Close() }()
 	tests := map[string]struct {
 		lock    func(strategy.Env) (lock.Locker, error)
 		reaches bool // what nothing in this process can prevent
@@ -67,7 +66,7 @@ func TestRealRedisIsOutOfReach(t *testing.T) {
 		}},
 		"an address of its own": {reaches: true, lock: func(e strategy.Env) (lock.Locker, error) {
 			return fake{acquire: func(context.Context, strategy.Env) error {
-				c, err := net.Dial("tcp", real.Addr())
+				c, err := net.Dial("tcp", real.Addr().String())
 				if err == nil {
 					_ = c.Close()
 				}
@@ -80,9 +79,8 @@ func TestRealRedisIsOutOfReach(t *testing.T) {
 			var out engine.Outcome
 			reached := true
 			for try := 0; reached && try < 3; try++ { // the same seed dials again, another process that dialed the default port hardly does
-				before := real.TotalConnectionCount()
 				out = virtual.Run(bubble.In(t), engine.Job{Scenario: scenario(t, quiet), Strategy: strategy.Strategy{Name: "own", New: tt.lock}, Seed: 1})
-				reached = real.TotalConnectionCount() > before
+				reached = drain(t, real) > 0
 			}
 			if reached != tt.reaches {
 				t.Errorf("reached the server of others: %v, want %v", reached, tt.reaches)
@@ -94,5 +92,25 @@ func TestRealRedisIsOutOfReach(t *testing.T) {
 			}
 			t.Errorf("no finding says that it did not dial through its environment: %+v", out.Report.Findings)
 		})
+	}
+}
+
+// drain closes and counts the connections that wait at l. It dials one of its own, which the kernel queues last.
+func drain(t *testing.T, l net.Listener) int {
+	t.Helper()
+	last, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = last.Close() }()
+	for count := 0; ; count++ {
+		c, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = c.Close()
+		if c.RemoteAddr().String() == last.LocalAddr().String() {
+			return count
+		}
 	}
 }
