@@ -50,7 +50,7 @@ func TestFindingsOfARepository(t *testing.T) {
 	want := map[string]struct{ file, inMessage string }{
 		"simrun/example.com/shop/orders/TestLock/":  {file: "svc/internal/locker/lock.go"},
 		"simrun/example.com/shop/tools/TestLock/":   {file: "svc/internal/locker/lock.go"},
-		"simrun/example.com/shop/live/TestLock/":    {file: "svc/live/lock_test.go"},
+		"simrun/example.com/shop/live/TestLock/":    {file: "svc/internal/locker/lock.go"},
 		"simrun/example.com/shop/jobs/TestLock/":    {"svc/jobs/lock_test.go", "lock/naive.go:"},
 		"simrun/example.com/shop/wrapper/TestLock/": {"svc/wrapper/lock.go", "redislock@v0.10.0/redislock.go:"},
 		"simrun/py/lock.py/expiry/sim/":             {file: "py/lock.py"},
