@@ -32,7 +32,7 @@ func TestKills(t *testing.T) {
 	t.Parallel()
 	for world, w := range map[string]killed{
 		"virtual": {100, []string{"-procs", "2"}},
-		"live":    {2, []string{"-mode", "live", "-scale", "60"}},
+		"live":    {2, []string{"-mode", "live"}},
 	} {
 		t.Run(world, func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(uint64(os.Getpid()), 0)) // processes differ in time anyway

@@ -100,12 +100,22 @@ func stallAdvice(lease, stall time.Duration) string {
 // stallInterval is how often the stall detector asks to be woken.
 const stallInterval = 5 * time.Millisecond
 
-// detectStall notes a failure if the monitor woke far too late: a lock that was not scheduled
-// cannot be blamed. It also notes a step of the wall clock, by which a real Redis expires keys.
-func detectStall(_ context.Context, m *monitor, last, now time.Time) {
+// stallDetector notes when the monitor woke far too late: a lock that was not scheduled cannot be
+// blamed. Late wake-ups in a row count as one stall, because one request can wait through all of them.
+type stallDetector struct {
+	lateSince time.Time // zero if the last wake-up was in time
+}
+
+// look notes a stall, and also a step of the wall clock, by which a real Redis expires keys.
+func (d *stallDetector) look(_ context.Context, m *monitor, last, now time.Time) {
 	passed := now.Sub(last)
-	if passed >= stallInterval+maxSchedulerDelay {
-		m.note(failure{from: last.Add(stallInterval), to: now})
+	if passed < stallInterval+maxSchedulerDelay/2 {
+		d.lateSince = time.Time{}
+	} else if d.lateSince.IsZero() {
+		d.lateSince = last.Add(stallInterval)
+	}
+	if !d.lateSince.IsZero() && now.Sub(d.lateSince) >= maxSchedulerDelay {
+		m.note(failure{from: d.lateSince, to: now})
 	}
 	if step := clockStep(last, now, passed); step.Abs() > maxSchedulerDelay {
 		m.note(failure{from: last, to: now, err: fmt.Errorf("its clock was set, by %v", step.Round(time.Millisecond))})

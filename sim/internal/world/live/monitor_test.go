@@ -27,9 +27,32 @@ func TestLongestStall(t *testing.T) {
 	}
 	for _, tt := range tests {
 		m := &monitor{}
-		detectStall(t.Context(), m, at(tt.last), at(tt.now))
+		new(stallDetector).look(t.Context(), m, at(tt.last), at(tt.now))
 		if got := m.longest(at(time.Second), at(2*time.Second), maxSchedulerDelay).length(); got != tt.want {
 			t.Errorf("%s: %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestLateWakeUpsInARowAreOneStall(t *testing.T) {
+	const ms = time.Millisecond
+	for name, tt := range map[string]struct {
+		gaps []time.Duration // between wake-ups
+		want time.Duration
+	}{
+		"two in a row":               {[]time.Duration{5 * ms, 44 * ms, 36 * ms, 5 * ms}, 75 * ms},
+		"a short one after a stall":  {[]time.Duration{65 * ms, 30 * ms}, 90 * ms},
+		"one in time between them":   {[]time.Duration{44 * ms, 6 * ms, 44 * ms}, 0},
+		"a machine that always lags": {[]time.Duration{20 * ms, 20 * ms, 20 * ms, 20 * ms}, 0},
+	} {
+		m, d, begun := &monitor{}, &stallDetector{}, time.Unix(1000, 0)
+		last := begun
+		for _, gap := range tt.gaps {
+			d.look(t.Context(), m, last, last.Add(gap))
+			last = last.Add(gap)
+		}
+		if got := m.longest(begun, last, maxSchedulerDelay).length(); got != tt.want {
+			t.Errorf("%s: %v, want %v", name, got, tt.want)
 		}
 	}
 }
@@ -47,7 +70,7 @@ func TestStepOfTheMachinesClock(t *testing.T) {
 func TestIdleMachineDoesNotStall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begun := time.Now()
-		m := startMonitor(stallInterval, detectStall)
+		m := startMonitor(stallInterval, new(stallDetector).look)
 		time.Sleep(time.Minute)
 		m.close()
 		if got := m.longest(begun, time.Now(), 0).length(); got != 0 {

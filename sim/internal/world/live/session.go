@@ -70,7 +70,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	}
 	o.Scale = cmp.Or(o.Scale, DefaultScale)
 	o.Redis = cmp.Or(o.Redis, redisserver.Miniredis)
-	s := &Session{options: o, stalls: startMonitor(stallInterval, detectStall), room: semaphore.NewWeighted(capacity), starts: semaphore.NewWeighted(1)}
+	s := &Session{options: o, stalls: startMonitor(stallInterval, new(stallDetector).look), room: semaphore.NewWeighted(capacity), starts: semaphore.NewWeighted(1)}
 	s.crowd = semaphore.NewWeighted(maxProcesses)
 	s.declared = map[string]worker.Declaration{}
 	if err := s.open(ctx, self.Path); err != nil {
