@@ -29,7 +29,7 @@ func Judging() bool { return judging.Load() > 0 }
 // Recorder records the events of one run, in their order.
 type Recorder struct {
 	// Notify, if not nil, gets each event that can trigger a fault. It runs without the mutex. Set it before
-	// the first event.
+	// the first event, or under the mutex.
 	Notify func(*history.Event)
 	// Listen is like Notify, but runs under the recorder's lock: it sees the history in order. What
 	// an event says of its requests, such as Answered, may still change until the history ends.
@@ -119,12 +119,13 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 		notice = new(e)
 		notice.Text = script
 	}
+	notify := r.Notify
 	r.mu.Unlock()
-	if r.Notify != nil && (!e.Kind.Note() || e.Kind == history.Published) {
+	if notify != nil && (!e.Kind.Note() || e.Kind == history.Published) {
 		if isEffect { // what a fault does in response is no effect of the request
 			defer r.Applying(nil)()
 		}
-		r.Notify(notice)
+		notify(notice)
 	}
 }
 

@@ -189,7 +189,10 @@ func (s *Stage[P]) Arm(view func(server, firing int) chaos.FullWorld) {
 	world := func(server, firing int) chaos.World { return view(server, firing) }
 	s.world = world(0, 0)
 	s.Nemesis = NewNemesis(s.Clock, world, s.header, s.Faults(), s.Emit)
-	s.Notify, s.Nemesis.rests = s.Nemesis.Observe, s.Rests
+	s.Nemesis.rests = s.Rests
+	s.Recorder.mu.Lock() // a strategy's own server already runs, and may emit
+	defer s.Recorder.mu.Unlock()
+	s.Notify = s.Nemesis.Observe
 }
 
 // Play starts the faults and calls run for each thread and neighbour in a new goroutine. If the scenario
