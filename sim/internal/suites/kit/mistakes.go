@@ -310,13 +310,13 @@ var Mistakes = []Mistake{
 	},
 	{
 		Name: "error-renews", Summary: "counts a renewal that failed as done",
-		Defects: "no-deadline renewal-stops rare-renewal",
+		Defects: "no-deadline renewal-stops",
 		Fits:    outstays, Likely: "last-moment", needs: Style.Renews,
 		plant: func(m *mutex) { m.extend = hopeful(m.extend) },
 	},
 	{
 		Name: "error-ends-renewals", Summary: "stops renewing at the first error, and tells nobody",
-		Defects: "renewal-stops no-deadline rare-renewal",
+		Defects: "renewal-stops no-deadline",
 		Fits:    outstays, Likely: "renewal-fails-once partition", needs: Style.Renews,
 		plant: func(m *mutex) { m.renewalFailed = (*hold).end },
 	},

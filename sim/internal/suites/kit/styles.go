@@ -104,3 +104,6 @@ func (s Style) build(e simtest.Env, plant func(*mutex)) *mutex {
 
 // Renews reports whether the style renews its lease.
 func (s Style) Renews() bool { return s.Renewal != never }
+
+// RenewsLate reports whether the lease has no room for a second renewal after one that failed.
+func (s Style) RenewsLate() bool { return s.Renewal == nearTheEnd }

@@ -67,6 +67,12 @@ func explains(m kit.Mistake, defect string) bool {
 	return slices.Contains(strings.Fields(m.Defects), defect)
 }
 
+// explainedBy also knows the style: a lock that renews late survives a failed renewal if it renews more often.
+func (c cell) explainedBy(defect string) bool {
+	mishandlesFailedRenewal := c.mistake.Name == "error-renews" || c.mistake.Name == "error-ends-renewals"
+	return explains(c.mistake, defect) || defect == "rare-renewal" && c.style.RenewsLate() && mishandlesFailedRenewal
+}
+
 func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {
 	return slices.DeleteFunc(played(), func(s *scenarios.Scenario) bool { return !slices.Contains(strings.Fields(m.Likely), s.Name) })
 }
@@ -85,11 +91,11 @@ func TestDefectsNameTheMistake(t *testing.T) {
 			}
 			checkAcceptLine(t, children, s, seeds, r)
 			got := failingDefects(r)
-			if broken++; len(got) > 0 && explains(c.mistake, got[0]) {
+			if broken++; len(got) > 0 && c.explainedBy(got[0]) {
 				named++
 			}
 			for _, name := range got {
-				if !explains(c.mistake, name) && name != string(cause.Unexplained) {
+				if !c.explainedBy(name) && name != string(cause.Unexplained) {
 					t.Errorf("%s is no part of the mistake: %v", name, got)
 				}
 			}
