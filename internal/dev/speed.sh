@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Times whole tests of some locks. It needs an idle Linux machine, whose CPU time it counts, and Python and Node.
+# Times whole tests of some locks. It needs an idle Linux machine, whose CPU time it counts, and Python, Node and Java.
 #
 #	internal/dev/speed.sh [CHECKOUT...]    this checkout and the others, in turn
 #	CASES='poller expiry'                  chooses some cases
@@ -11,7 +11,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$here"
 SIMRUN_PYTHON=${SIMRUN_PYTHON:-$(.ci/packages)}
-export SIMRUN_PYTHON
+export SIMRUN_PYTHON SIMRUN_COST_FILE=$work/cost
 
 build() {
   local checkout=$1 bin=$2
@@ -28,6 +28,8 @@ play() {
   lock-out) ./locks -test.run TestLockOut ;;
   redis-py) ./simrun all -strategy "$here/examples/python/libraries/redis_py.py" ;;
   redlock) ./simrun all -strategy "$here/examples/node/libraries/redlock.mjs" ;;
+  spring) ./simrun all -strategy "$here/examples/java/SoundSpring.java" ;;
+  redisson) ./simrun all -strategy "$here/examples/java/Lock.java" ;;
   expiry) ./simrun -scenario expiry ;;
   esac
 }
@@ -35,13 +37,17 @@ play() {
 # The interpreters' forks are nobody's children, so the shell's own times would miss them.
 clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{print ($2+$3+$4+$7+$8)/100, wall}' /proc/stat; }
 
+# An older checkout writes none.
+counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands %5d client starts", r, c, s}' "$SIMRUN_COST_FILE"; }
+
 for i in "${!checkouts[@]}"; do build "${checkouts[i]}" "$work/$i"; done
-for name in ${CASES:-TestLock poller lock-out redis-py redlock expiry}; do
+for name in ${CASES:-TestLock poller lock-out redis-py redlock spring redisson expiry}; do
   for i in "${!checkouts[@]}"; do
+    : >"$SIMRUN_COST_FILE"
     before=$(clocks) code=0
     (cd "$work/$i" && play "$name" >output 2>&1) || code=$?
     [ "$code" -le 1 ] || { cat "$work/$i/output" >&2; exit "$code"; }
-    echo "$before $(clocks)" | awk -v name="$name" -v where="${checkouts[i]}" \
-      '{printf "%-9s %6.1f s of CPU %6.1f s of wall time  %s\n", name, $3-$1, $4-$2, where}'
+    echo "$before $(clocks)" | awk -v name="$name" -v counts="$(counts)" -v where="${checkouts[i]}" \
+      '{printf "%-9s %6.1f s of CPU %6.1f s of wall time %48s  %s\n", name, $3-$1, $4-$2, counts, where}'
   done
 done

@@ -63,6 +63,27 @@ type Traits struct {
 	OneKey bool `json:"one_key,omitempty"` // it uses Key, whatever key it is given
 
 	CrossSlot []string `json:"cross_slot,omitempty"` // two keys of one script or transaction that are in different slots of a Cluster
+
+	Polls Polls `json:"polls,omitzero"` // zero unless the probe has watched a waiter
+}
+
+// Polls says how an acquire asks while the lock is taken.
+type Polls struct {
+	Gap     int64  `json:"gap,omitempty"`     // the mean time between two requests; 0 if an acquire only tries
+	Line    string `json:"line,omitempty"`    // that sends them
+	Counted bool   `json:"counted,omitempty"` // it turns its caller's timeout into a number of tries
+	Forever bool   `json:"forever,omitempty"` // it did not give up, even long after its deadline
+}
+
+// AreFast reports whether a waiter sends more than a thousand requests during a lease of 30 s.
+func (p Polls) AreFast() bool { return p.Gap > 0 && p.Gap < int64(30*time.Millisecond) }
+
+// PollAdvice completes a sentence about too many commands. It is "" if the line of the polls is not known. t may be nil.
+func (t *Traits) PollAdvice() string {
+	if t == nil || t.Polls.Line == "" {
+		return ""
+	}
+	return "; its waiters poll at " + t.Polls.Line
 }
 
 // InHeader returns the traits that the header of a history has. t may be nil.
@@ -72,7 +93,7 @@ func (t *Traits) InHeader() *Traits {
 	}
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
-	kept.CrossSlot, kept.OneKey = nil, false
+	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	return &kept
 }
 

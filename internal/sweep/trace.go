@@ -29,6 +29,16 @@ type Message struct {
 	Rivals   bool   `json:",omitempty"` // another client has sections left
 	At       time.Duration
 	Effect   string `json:",omitempty"` // on the lock's key
+	Call     string `json:",omitempty"` // the call into the lock that sent it
+	Reply    string `json:",omitempty"` // see [history.Event]
+	Script   string `json:",omitempty"` // names the calls of its script
+	Again    bool   `json:",omitempty"` // its call has sent that command before
+}
+
+// Kind is equal for messages that do the same, whoever sends them and whenever. A write that follows the same
+// command of its call differs, because the lock has waited or renewed by then.
+func (m Message) Kind() Message {
+	return Message{Call: m.Call, Command: m.Command, Script: m.Script, Effect: m.Effect, Reply: m.Reply, Server: m.Server, Again: m.Again && m.Effect != ""}
 }
 
 // Published stands for the command of a published message.
@@ -48,7 +58,7 @@ const (
 
 // Observe reads the history of a case. Most runs get no further fault, and need no messages.
 func Observe(h history.Header, events []history.Event, messages bool) *Trace {
-	o := observer{traits: h.Traits, counts: map[source]int{}, calling: map[string]bool{}}
+	o := observer{traits: h.Traits, counts: map[source]int{}, calling: map[string]bool{}, sentBy: map[sending]bool{}}
 	o.working = slices.Clone(h.Clients)
 	var fired []string
 	for i := range events {
@@ -74,8 +84,7 @@ func Observe(h history.Header, events []history.Event, messages bool) *Trace {
 // observed is a message with its place among the others.
 type observed struct {
 	Message
-	phase  int    // counts how often the key or a holder has changed its state
-	script string // names the calls of its script
+	phase int // counts how often the key or a holder has changed its state
 }
 
 // thin keeps the first two and the last of each series, such as a waiter's polls or a holder's
@@ -86,7 +95,7 @@ func thin(all []observed) (kept []Message) {
 		server, phase int
 		script        string
 	}
-	of := func(m observed) series { return series{source{m.Client, m.Command}, m.Server, m.phase, m.script} }
+	of := func(m observed) series { return series{source{m.Client, m.Command}, m.Server, m.phase, m.Script} }
 	last, seen := map[series]int{}, map[series]int{}
 	for i, m := range all {
 		last[of(m)] = i
@@ -102,7 +111,14 @@ func thin(all []observed) (kept []Message) {
 // source is a kind of message of one client, or of all if client is empty.
 type source struct{ client, command string }
 
+// sending is a command of one call into the lock.
+type sending struct {
+	attempt       int
+	call, command string
+}
+
 type observer struct {
+	sentBy   map[sending]bool
 	working  []string // the threads that have sections left
 	counts   map[source]int
 	calling  map[string]bool // by thread: it is in an acquire or a release that can be cancelled
@@ -130,7 +146,7 @@ func (o *observer) event(e *history.Event) {
 	case e.Kind == history.Published:
 		o.add(o.count(e, Published))
 	case e.Kind == history.Scripted && o.sent > 0:
-		o.messages[o.sent-1].Calls, o.messages[o.sent-1].script = int(e.Value), e.Detail
+		o.messages[o.sent-1].Calls, o.messages[o.sent-1].Script = int(e.Value), e.Detail
 	case e.Kind == history.Renewed, e.Kind == history.Changed && e.Detail == history.KeyRenewed:
 		o.effect(e, Renews)
 	case e.Kind == history.Locked, e.Kind == history.Changed && e.Detail == history.KeyCreated:
@@ -149,7 +165,9 @@ func (o *observer) command(e *history.Event) {
 	if plainName.MatchString(e.Detail) {
 		m = o.count(e, e.Detail)
 	}
-	o.sent = 0
+	by := sending{e.Of, e.Call, e.Detail}
+	m.Call, m.Reply, m.Again = e.Call, e.Reply, o.sentBy[by]
+	o.sent, o.sentBy[by] = 0, true
 	if !chaos.Greets(e.Detail) {
 		o.add(m)
 		o.sent = len(o.messages)

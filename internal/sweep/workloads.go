@@ -13,6 +13,8 @@ type Workload struct {
 	// Calm means that it gets no faults, because its timing is the test. The messages of neighbours
 	// could not even be told from the watched lock's.
 	Calm bool
+	// Like names a workload that shows more. A sweep by kind leaves the kinds of message that both have to that one.
+	Like string
 
 	only  func(Hit) bool // selects its faults; nil means all
 	keys  string         // of its scenario file
@@ -34,7 +36,7 @@ const crowd = "clients: 3\nsections: 8\nthink: 0s..1ms\nwork: 1ms..3ms\nnetwork:
 // Workloads lists the workloads, the smallest first. Their names are part of replay commands and
 // of accepted entries, so a workload never changes: add another.
 var Workloads = []Workload{{
-	Name: "tiny", Summary: "Two clients want the lock once, for 3 ms.",
+	Name: "tiny", Like: "brisk", Summary: "Two clients want the lock once, for 3 ms.",
 	keys: "clients: 2\nsections: 1\nthink: 0s\nwork: 3ms",
 }, {
 	Name: "brisk", Summary: "Three clients use their lock again and again, for 3 ms.",
@@ -49,7 +51,7 @@ var Workloads = []Workload{{
 	Name: "pool", Summary: "Two threads of each client have a lock object each, and share two connections.",
 	keys: "clients: 2\nsections: 1\nclient: {threads: 2, lock-objects: own, pool: 2}\nthink: 0s\nwork: 3ms",
 }, {
-	Name: "hasty", Summary: "Waiters give up after 3 s, and ask again.",
+	Name: "hasty", Like: "long", Summary: "Waiters give up after 3 s, and ask again.",
 	keys: "clients: 2\nsections: 1\nthink: 0s\nwait: 3s\nwork: 8s",
 }, {
 	Name: "line", Summary: "Three clients wait behind a holder, and none asks twice.",

@@ -22,6 +22,7 @@ type Cell struct {
 	Replay   func(flag string, n uint64) string // returns the command that runs the cell with -seed n or -seeds n
 	FewSeeds bool                               // too few seeds are planned to show that something never happens
 	MayVary  bool                               // do not fail a lock just because two runs of a seed differ
+	Rested   func(seed uint64) bool             // reports whether a seed's run is unconfirmed; may be nil
 
 	Live     bool
 	Worker   bool            // the user's program stands in for Strategy

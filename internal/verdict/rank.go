@@ -59,13 +59,13 @@ func gravityOf(x results.Explanation) gravity {
 // urgency is 0 for a crash or wrong data without any fault. A milder harm and a rarer trigger each add to it.
 func urgency(x results.Explanation) int { return int(gravityOf(x)) + int(triggerOf(x)) }
 
-// compareProofs prefers the most urgent proof, then the worst harm, then the fewest other causes and steps.
+// compareProofs prefers a proof with true polls, then the most urgent one, then the worst harm, then the fewest other causes and steps.
 func compareProofs(a, b results.Explanation) int {
 	defects := func(x results.Explanation) int {
 		return len(x.Causes) - len(slices.DeleteFunc(slices.Clone(x.Causes), isDefect))
 	}
 	return cmp.Or(
-		urgency(a)-urgency(b), a.Harm().Compare(b.Harm()), defects(a)-defects(b),
+		first(!a.Rested)-first(!b.Rested), urgency(a)-urgency(b), a.Harm().Compare(b.Harm()), defects(a)-defects(b),
 		check.Compare(a.Property, b.Property), len(a.Causes)-len(b.Causes), len(a.Steps)-len(b.Steps),
 	)
 }

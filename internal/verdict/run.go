@@ -30,6 +30,10 @@ type Run struct {
 	Repeated  bool                      `json:"repeated,omitempty"` // the seed ran twice
 	Differs   string                    `json:"differs,omitempty"`  // how the second run differed
 
+	Skipped int `json:"skipped,omitempty"` // the polls that rests have saved
+	// Unconfirmed is the result of [Blamed] if the waiters rested, and so may have caused it.
+	Unconfirmed []string `json:"unconfirmed,omitempty"`
+
 	Dead bool          `json:"-"` // the run ended its process
 	Wall time.Duration `json:"-"` // the real time that it took
 }

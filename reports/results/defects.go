@@ -17,6 +17,7 @@ type Explanation struct {
 	Replay   string   `json:"replay"`
 
 	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but locked nobody out in any run
+	Rested       bool `json:"rested,omitempty"`        // the run of Seed failed while its waiters rested, and was not repeated with true polls
 }
 
 // Harm returns what the violations meant for the lock's users.

@@ -12,6 +12,7 @@ type Sweep struct {
 	Pairs     *SweptPairs     `json:"pairs,omitempty"`    // if pairs of faults were asked for
 	Defects   []string        `json:"defects,omitempty"`  // those that fail the lock, sorted
 	Accepted  []string        `json:"accepted,omitempty"` // sorted; NAME:WORKLOAD for what is unexplained
+	ByKind    bool            `json:"by_kind,omitempty"`  // only the first message of each kind got each fault
 }
 
 // SweptFault is a fault that a sweep tries.

@@ -34,14 +34,19 @@ func Here(in Interpreter) *Site {
 	return &Site{trace: traceOf(&pcs, n), in: in, running: true}
 }
 
+const withConn = "github.com/go-redis/redis/v8.(*baseClient).withConn"
+
 // sendsForCreator reports whether a goroutine began in go-redis v8's function that sends one command while its
 // caller waits for the context.
 func sendsForCreator(entry uintptr) bool {
-	return strings.HasPrefix(runtime.FuncForPC(entry-1).Name(), "github.com/go-redis/redis/v8.(*baseClient).withConn.")
+	return strings.HasPrefix(runtime.FuncForPC(entry-1).Name(), withConn+".")
 }
 
 // creatorSite returns where the goroutine stands that started the caller's, or nil if it has ended.
 func creatorSite() *Site {
+	if only := onlyCreator(); only != nil {
+		return &Site{trace: only, running: true}
+	}
 	_, rest, _ := strings.Cut(string(debug.Stack()), " in goroutine ")
 	id, _, _ := strings.Cut(rest, "\n")
 	for block := range strings.SplitSeq(All(), "\n\n") {
@@ -50,6 +55,29 @@ func creatorSite() *Site {
 		}
 	}
 	return nil
+}
+
+// onlyCreator returns the stack of the goroutines that wait for such a command, or nil if theirs differ. A profile
+// does not say which goroutine is which, but it costs a fraction of a dump.
+func onlyCreator() (only *trace) {
+	const spare = 8
+	records := make([]runtime.StackRecord, runtime.NumGoroutine()+spare)
+	n, ok := runtime.GoroutineProfile(records)
+	if !ok {
+		return nil
+	}
+	for i := range records[:n] {
+		var pcs counters
+		t := traceOf(&pcs, copy(pcs[:], records[i].Stack()))
+		if !slices.ContainsFunc(t.all(), func(f Frame) bool { return f.Func == withConn }) {
+			continue
+		}
+		if only != nil && !slices.Equal(only.inLock(), t.inLock()) || len(t.inLock()) == 0 {
+			return nil
+		}
+		only = t
+	}
+	return only
 }
 
 // Site returns where a goroutine of a dump stands. in is as for [Here].

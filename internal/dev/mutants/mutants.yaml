@@ -834,17 +834,38 @@
 
 - name: 'rests: a failure with rests is not repeated'
   file: sim/internal/runner/pool/polls.go
-  old: 'if !restsDecide ||'
-  new: 'if restsDecide || !restsDecide ||'
+  old: 'return len(run.Unconfirmed) > 0 &&'
+  new: 'return len(run.Unconfirmed) < 0 &&'
   tests:
     - ./sim/internal/suites/matrix TestRestsChangeNoNameOfAWaiter
 
 - name: 'rests: no long wait keeps its true polls'
   file: sim/internal/world/engine/fit.go
-  old: 'return longWaits'
-  new: 'return 0 * longWaits'
+  old: 'return inLongWork'
+  new: 'return 0 * inLongWork'
   tests:
     - ./sim/internal/suites/matrix TestRestsChangeNoNameOfAWaiter
+
+- name: 'rests: a repeat confirms what it has not shown'
+  file: sim/internal/runner/confirm/confirm.go
+  old: 'c.Add(shown)'
+  new: 'c.Add(one.failures)'
+  tests:
+    - ./sim/internal/suites/matrix TestRestsFailNoSoundLock
+
+- name: 'rests: refuted runs stay in the sum'
+  file: sim/internal/runner/unconfirmed.go
+  old: 'if doubtsOthers ||'
+  new: 'if doubtsOthers && false ||'
+  tests:
+    - ./sim/internal/suites/matrix TestRestsFailNoSoundLock
+
+- name: 'rests: a run with rests is the proof'
+  file: internal/verdict/rank.go
+  old: 'first(!a.Rested)-first(!b.Rested)'
+  new: 'first(a.Rested)-first(b.Rested)'
+  tests:
+    - ./sim/internal/suites/matrix TestEachDefectIsConfirmedOnce
 
 - name: 'sharing: the other client uses the same server'
   file: sim/internal/world/virtual/world.go

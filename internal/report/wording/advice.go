@@ -42,6 +42,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	}
 	add("note", v.longLease(), v.GoneText(), v.crossSlot())
 	add("note", v.Remarks...)
+	add("more", v.completeTest())
 	if IsOwn(v.Lock) {
 		add("seen", v.Seen())
 	}
@@ -62,6 +63,21 @@ func (v Review) extent() string {
 		said += "; " + text.Number(len(v.Skipped)) + " more cannot test this lock (-v says why)"
 	}
 	return said
+}
+
+// completeTest says how to run what the default test leaves out, or returns "".
+func (v Review) completeTest() string {
+	if v.Sweep == nil || !v.Sweep.ByKind {
+		return ""
+	}
+	flags := "-sweep 1"
+	switch {
+	case v.InGoTest:
+		flags = "-simrun.sweep=1"
+	case history.LanguageOf(v.Lock) != "" && len(v.items) > 0 && v.items[0].Cell.Runs == 1:
+		flags += " -seeds 3"
+	}
+	return "each kind of message got each fault once; for the complete test, add " + flags
 }
 
 // isCutShort reports whether a sweep has left out more than repeated messages.

@@ -20,6 +20,9 @@ func announcer(w io.Writer, width int) func(results.Defect) {
 		}
 		shown[id] = true
 		line := "found " + d.Name
+		if d.Proof.Rested { // true polls have yet to confirm it
+			line = "suspected " + d.Name
+		}
 		if d.Source != "" {
 			line += " at " + path.Base(d.Source)
 		}

@@ -46,7 +46,7 @@ type flags struct {
 	seeds, procs            int
 	seed                    uint64
 	verbose, quiet          bool
-	noPNG                   bool
+	noPNG, keepRests        bool
 	help, version           bool
 
 	search    time.Duration // explore
@@ -105,9 +105,10 @@ func (f *flags) defs() []flagDef {
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
 		{name: "accept", verbs: []string{verbRun, verbExplore}, listIn: []string{verbRun, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
-		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for Python, Node and Java)", defaultSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
+		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
 			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
+		{name: "keep-rests", verbs: []string{verbRun}, usage: "with -seed, show a run that fails while its waiters rest, instead of repeating it with true polls", set: boolean(&f.keepRests), toggle: true},
 		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",
 			shard.Parse, nil)},
 		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
@@ -126,7 +127,7 @@ func (f *flags) defs() []flagDef {
 		{name: "redis-shared", verbs: []string{verbRun, verbWorkerCheck}, live: true, usage: "use the server even if it holds keys that are not simrun's", set: boolean(&f.shared), toggle: true},
 		{name: "toxiproxy", verbs: []string{verbRun}, live: true, usage: "`host:port` of the API of a Toxiproxy on this machine (default: an embedded one)", set: str(&f.toxiproxy)},
 		{name: "worker", verbs: []string{verbRun}, live: true, usage: "`command` of a worker in any language, see docs/worker-protocol.md (default: simrun itself)", set: str(&f.worker)},
-		{name: "sweep", verbs: []string{verbRun, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: 1 for your own locks, if all scenarios run)", set: whole(&f.sweep, 0, 2)},
+		{name: "sweep", verbs: []string{verbRun, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: at each kind of message once, for your own locks if all scenarios run)", set: whole(&f.sweep, 0, 2)},
 		{name: "workloads", verbs: []string{verbExplore}, listIn: []string{verbExplore}, usage: "`names` of the workloads to sweep, separated by commas (default: all that suit the lock)", set: str(&f.workloads)},
 		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
 		{name: "runs", instead: "seeds", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
@@ -278,6 +279,8 @@ func (f *flags) check(name string) error {
 	switch {
 	case name == verbExplore && f.sweep == 0 && (f.given("seeds") || f.given("workloads")):
 		return usagef("-seeds and -workloads need -sweep 1 or -sweep 2; a random search takes -runs")
+	case f.keepRests && !f.given("seed"):
+		return usagef("-keep-rests replays one run; add -seed")
 	case f.given("seed") && f.given("seeds") && name != verbExplore:
 		return usagef("-seed runs one seed and -seeds many; give one of them")
 	case f.given("shard") && f.given("seed") && name == verbRun:

@@ -22,9 +22,6 @@ import (
 // Node or Java, by its path. The path is also the lock's name, so replay commands name the file.
 type lockFiles map[string]string
 
-// adapterSeeds replaces the default number of seeds for an adapter, whose runs cost ten times as much.
-const adapterSeeds = 3
-
 func isAdapter(lock string) bool { return history.LanguageOf(lock) != "" }
 
 // lockFileEnv names the variable that passes the nth lock file to child processes. They get the

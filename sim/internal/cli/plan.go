@@ -164,14 +164,10 @@ func (e *env) runOptions() runner.Options {
 func newPlan(e *env) (p runner.Plan, err error) {
 	f := e.flags
 	p = runner.Plan{First: 1, Count: f.seeds, Control: true, Repeat: f.repeat, MayVary: !f.given("check-determinism") || f.repeat == 0}
-	if i := slices.IndexFunc(splitPaths(f.strategy), isAdapter); i >= 0 {
-		if f.mode != modeSim {
-			return p, usagef("%s runs only in virtual time; to run that lock live, write a worker", splitPaths(f.strategy)[i])
-		}
-		if !f.given("seeds") {
-			p.Count = adapterSeeds
-		}
+	if i := slices.IndexFunc(splitPaths(f.strategy), isAdapter); i >= 0 && f.mode != modeSim {
+		return p, usagef("%s runs only in virtual time; to run that lock live, write a worker", splitPaths(f.strategy)[i])
 	}
+	p.KeepRests, p.SweepByKind = f.keepRests, !f.given("sweep")
 	if f.given("seed") {
 		p.First, p.Count, p.Replay = f.seed, 1, true
 	}
@@ -186,6 +182,8 @@ func newPlan(e *env) (p runner.Plan, err error) {
 	if err == nil {
 		locks := locksOf(p)
 		e.warnIgnoredByLocks(locks, mapped(p.Scenarios, func(in runner.Input) string { return in.Scenario.Name }))
+		leaveOutSeveralServers(f, &p)
+		chooseSeeds(f, &p)
 		err = changeScenarios(e, p.Scenarios, locks)
 	}
 	runs := 0

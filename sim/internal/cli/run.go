@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 )
@@ -88,7 +89,8 @@ func conclude(e *env, dir string, before, r results.Results) (int, error) {
 // runInto runs a plan, writes its reports into a folder and prints them. After an error
 // it still reports the runs that finished.
 func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Results, error) {
-	o.Dir = dir
+	o.Dir, o.Pool = dir, pool.New(o.Options) // the sweep keeps the probe and the warm interpreters
+	defer o.Pool.Close()
 	r, broken := runner.Run(e.interruptible(), p, o)
 	if broken != nil && len(r.Scenarios) == 0 {
 		return r, broken

@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
 
@@ -123,6 +124,8 @@ func mergeShards(e *env) (int, error) {
 	if o.Dir, err = openDir(e, first.Flags["scenario"], written(s.Plan, modeSim)...); err != nil {
 		return 0, err
 	}
+	o.Pool = pool.New(o.Options)
+	defer o.Pool.Close()
 	r, err := s.Merge(ctx, o)
 	if err != nil && !errors.Is(err, runner.ErrNoHistory) {
 		return 0, usageIf(err, "merge: ", shard.ErrUnfinished)

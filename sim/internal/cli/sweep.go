@@ -60,7 +60,7 @@ func addSweeps(e *env, r *results.Results, p runner.Plan, o runner.Options) erro
 			p.Phase = "sweep of " + name
 			show(p)
 		}
-		swept, err := explore.Sweep{Strategy: lock, Beside: *r, Options: o}.Run(e.interruptible())
+		swept, err := explore.Sweep{Strategy: lock, ByKind: p.SweepByKind, Beside: *r, Options: o}.Run(e.interruptible())
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,11 @@ var options struct {
 	seeds uint
 	sweep uint
 	out   string
+
+	keepRests bool
 }
+
+const keepRestsFlag = "-simrun.keep-rests"
 
 func init() {
 	if !testing.Testing() {
@@ -43,7 +47,8 @@ func init() {
 	}
 	flag.Uint64Var(&options.seed, "simrun.seed", 0, "run this one `seed`, as a failure says")
 	flag.UintVar(&options.seeds, "simrun.seeds", 0, fmt.Sprintf("run this `number` of seeds of each scenario (default %d; %d of your own, but %[1]d with -short or -race)", FewSeeds, ManySeeds))
-	flag.UintVar(&options.sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout")
+	flag.UintVar(&options.sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout; without this flag, each kind of message is tried once")
+	flag.BoolVar(&options.keepRests, keepRestsFlag[1:], false, "with -simrun.seed, show a run that fails while its waiters rest, instead of repeating it with true polls")
 	flag.StringVar(&options.out, "simrun.out", "", "keep simrun's results and report in this `folder` (default: with the -artifacts, if they are kept)")
 }
 
@@ -67,6 +72,12 @@ func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int
 // repeatPercent returns the share of a scenario's runs that run twice, to see whether the lock repeats
 // itself. That is one run in 20, but at least one unless there are very few.
 func repeatPercent(seeds int) float64 { return 100 / float64(min(max(seeds, FewSeeds), ManySeeds)) }
+
+// isGiven reports whether the user has set a flag.
+func isGiven(name string) (given bool) {
+	flag.Visit(func(f *flag.Flag) { given = given || f.Name == name })
+	return given
+}
 
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
 

@@ -176,6 +176,7 @@ type session struct {
 	dir      string // of the results
 	children *pool.Pool
 	ahead    sync.WaitGroup // jobs that started before their subtests
+	started  []*job         // in their order; a job is added before it starts the next
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
 	swept    *results.Results        // nil without a sweep
@@ -198,6 +199,7 @@ type job struct {
 	next *job // if not nil, it starts as soon as this job leaves a core idle
 
 	once    sync.Once
+	running sync.WaitGroup
 	results results.Results
 	err     error
 }
@@ -211,11 +213,26 @@ func (s *session) run(ctx context.Context, j *job, subtest string) {
 		}
 	}
 	j.once.Do(func() {
+		j.running.Add(1)
+		defer j.running.Done()
+		earlier := s.started
+		s.started = append(s.started, j)
 		plan := PlanFor(s.strategy, j.Input)
 		plan.First, plan.Count, plan.Replay = seeds(s.strategy, j.Scenario)
-		plan.Repeat = repeatPercent(plan.Count)
-		j.results, j.err = runner.Run(ctx, plan, runner.Options{Dir: s.dir, Pool: s.children, Replay: replayer(subtest), Progress: progress})
+		plan.Repeat, plan.KeepRests = repeatPercent(plan.Count), plan.Replay && options.keepRests
+		j.results, j.err = runner.Run(ctx, plan, runner.Options{
+			Dir: s.dir, Pool: s.children, Replay: replayer(subtest), KeepRestsFlag: keepRestsFlag, Progress: progress,
+			Earlier: func() []results.Scenario { return awaitResults(earlier) },
+		})
 	})
+}
+
+func awaitResults(jobs []*job) (all []results.Scenario) {
+	for _, j := range jobs {
+		j.running.Wait()
+		all = append(all, j.results.Scenarios...)
+	}
+	return all
 }
 
 func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {

@@ -46,7 +46,8 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 	}
 	o := explore.Sweep{
 		Strategy: s.strategy.Info(), First: options.seed, Pairs: options.sweep > 1, Beside: results.Results{Scenarios: s.judged},
-		Options: runner.Options{Dir: s.dir, Pool: s.children, Replay: replay},
+		ByKind:  !isGiven("simrun.sweep"),
+		Options: runner.Options{Dir: s.dir, Pool: s.children, Replay: replay, KeepRestsFlag: keepRestsFlag},
 	}
 	if end, bounded := ctx.Deadline(); bounded {
 		o.For = max(time.Until(end)/2, 1) // other tests need time too

@@ -43,6 +43,8 @@ func (c Changes) Apply(in Input) (Input, error) {
 		s.Story, s.Expect = "", nil
 		if c.NoFaults {
 			s.Faults, s.Happens = nil, nil
+			keepsNumbers := c.Lease == old.Lease && c.Work == old.Work && !c.changesCap(old)
+			s.FitToLock = old.FitToLock && keepsNumbers // so that only the faults differ
 		}
 		if c.Lease != s.Lease || c.Work != s.Work {
 			c.retime(s)

@@ -24,6 +24,9 @@ func (q *queue) control(ctx context.Context, r *results.Results) error {
 			continue // the scenario is not valid without its faults
 		}
 		for j := range sc.Strategies {
+			if addsNothing(sc.Strategies[j], r.Defects) {
+				continue
+			}
 			err := q.controlLock(ctx, calm, &sc.Strategies[j])
 			if err != nil && ctx.Err() == nil {
 				return err
@@ -42,10 +45,10 @@ func (q *queue) controlLock(ctx context.Context, calm Input, s *results.Strategy
 	if s.FirstViolation != nil {
 		seed = s.FirstViolation.Seed
 	}
-	order := pool.Order{Scenario: calm.definition(), Strategy: s.Name, First: seed, Count: 1}
+	order := pool.Order{Scenario: calm.definition(), Strategy: s.Name, First: seed, Count: 1, KeepRests: true}
 	return q.opt.Pool.Do(ctx, order, func(got *pool.Outcome) bool {
 		if c := sharedFailures(s, &got.Run); c.RolledBack || len(c.Properties) > 0 {
-			c.Replay = q.opt.ReplayOf(calm, s.Name, "seed", seed)
+			c.Replay = q.opt.replayOfRun(calm, s.Name, seed, len(got.Unconfirmed) > 0)
 			s.WithoutFaults = &c
 		}
 		return true

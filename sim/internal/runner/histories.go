@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -37,26 +38,60 @@ func (q *queue) closeCell(c *cell) {
 	} else if c.Live {
 		seed = cmp.Or(troubledSeed(c, r), seed)
 	}
-	again := q.newTask(c, seed, 1)
-	again.rerun = true
 	var err error
 	switch i := slices.IndexFunc(held, func(h *pool.Outcome) bool { return h.Seed == seed }); {
 	case seed == 0:
 	case c.Live:
 		q.keepLive(c, seed)
 	case i < 0:
+		again := q.rerunOf(c, seed)
 		again.Record, err = filepath.Abs(c.file) // the lock may change the child's directory
 		q.reruns = append(q.reruns, again)
 	default:
 		c.HistorySeed, err = seed, pool.Save(c.file, held[i].History)
-		// The user will replay a failure, and must know if that gives another run.
-		if r.Verdict == results.Fail && r.FirstViolation != nil {
-			q.reruns = append(q.reruns, again)
-		}
+		c.recordedFirst = r.Verdict == results.Fail && r.FirstViolation != nil && !slices.Contains(c.replaced, seed)
 	}
 	if err != nil {
 		q.loseHistory(c, err.Error())
 	}
+}
+
+// rerunOf returns the task that does what the replay of a seed does.
+func (q *queue) rerunOf(c *cell, seed uint64) task {
+	t := q.newTask(c, seed, 1)
+	t.rerun, t.KeepRests = true, c.isUnconfirmed(seed)
+	return t
+}
+
+// checkReplays queues a second run of each failure that the user will replay, who must know if that gives another run.
+func (q *queue) checkReplays() {
+	if !slices.ContainsFunc(q.cells, func(c *cell) bool { return c.recordedFirst }) {
+		return
+	}
+	defects := verdict.Defects(results.Results{Scenarios: q.judged()})
+	for _, c := range q.cells {
+		if c.recordedFirst && c.HistorySeed != 0 && !addsNothing(c.Judge(), defects) {
+			q.reruns = append(q.reruns, q.rerunOf(c, c.HistorySeed))
+		}
+	}
+}
+
+// addsNothing reports whether a cell of a user's lock has defects, and other cells have the proofs of all of them.
+func addsNothing(cell results.Strategy, defects []results.Defect) bool {
+	isNamed := cell.HeldTo == "" && len(cell.Expected) > 0
+	if isNamed || lockinfo.IsBuiltin(cell.Name) {
+		return false
+	}
+	hasDefects := false
+	for _, x := range cell.Explained {
+		for _, d := range defects {
+			if d.Strategy == cell.Name && d.Proof.Replay == x.Replay {
+				return false
+			}
+			hasDefects = hasDefects || d.Strategy == cell.Name && slices.Contains(verdict.CauseNames(x), d.Name)
+		}
+	}
+	return hasDefects
 }
 
 // compareRerun compares the second run of a seed with the first. A cell's violation and its

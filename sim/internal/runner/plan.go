@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -48,6 +49,16 @@ type Plan struct {
 	MayVary    bool                               // do not fail a lock just because two runs of a seed differ
 	Replay     bool                               // the seeds are too few to show that something never happens
 	Control    bool                               // in virtual time, find out what also goes wrong without the faults
+
+	KeepRests       bool // repeat no run with true polls
+	SweepByKind     bool // see [results.Sweep]
+	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
+}
+
+// dependsOnChance reports whether a scenario may show something else with each seed. A built-in one times its faults
+// to hit in each run. Without faults, its short sections are a race.
+func dependsOnChance(sc *scenarios.Scenario) bool {
+	return sc.File != "" || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
 }
 
 // Servers returns the largest number of Redis servers in any scenario.
@@ -82,6 +93,10 @@ type Options struct {
 	Program string     // the program's name in replay commands; default "simrun"
 	// Replay returns the command that runs a cell with -seed n or -seeds n. The default calls Program.
 	Replay func(in Input, strategy, flag string, n uint64) string
+	// KeepRestsFlag makes such a command set [Plan].KeepRests; default "-keep-rests".
+	KeepRestsFlag string
+	// Earlier, if set, waits for the earlier scenarios of the same test. What they have confirmed needs no repeat.
+	Earlier func() []results.Scenario
 	// Progress is called at the start, after each run and at the end, never concurrently.
 	Progress func(Progress)
 	// Found, if set, gets each defect of each run that fails a lock, as soon as the run ends. It is called as Progress is.
@@ -104,6 +119,15 @@ func (o Options) ReplayOf(in Input, strategy, flag string, n uint64) string {
 	}
 	scenario := Quote(cmp.Or(in.Scenario.File, in.Scenario.Name)) + in.Flags
 	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), scenario, Quote(strategy), flag, n)
+}
+
+// replayOfRun returns the command that gives the history of one run again.
+func (o Options) replayOfRun(in Input, strategy string, seed uint64, unconfirmed bool) string {
+	command := o.ReplayOf(in, strategy, "seed", seed)
+	if unconfirmed {
+		command += " " + cmp.Or(o.KeepRestsFlag, "-keep-rests")
+	}
+	return command
 }
 
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./:@%+=,-]+$`)

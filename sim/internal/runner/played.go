@@ -18,7 +18,7 @@ func Judge(ctx context.Context, in Input, s lockinfo.Lock, runs []*verdict.Run, 
 	}, o)
 	c := q.cells[0]
 	for _, run := range runs {
-		c.Add(run)
+		c.addRun(run)
 	}
 	q.skip(c, len(runs))
 	q.closeCell(c)

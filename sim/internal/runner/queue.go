@@ -41,6 +41,11 @@ type cell struct {
 	done    seedSet
 	held    []*pool.Outcome // candidates for the history; see [pool.Proofs]
 	closed  bool
+
+	unconfirmed   *unconfirmed // nil until a run fails with rests
+	replaced      []uint64     // the unconfirmed seeds that were repeated
+	repeatsAtOnce bool         // no run waits for [queue.confirm]
+	recordedFirst bool         // its history is that of a first run, which no second run has checked
 }
 
 func (c *cell) givenUp() bool { return c.Stalls >= verdict.MaxStalls || c.Churns() }
@@ -67,20 +72,28 @@ func newQueue(p Plan, o Options) *queue {
 	histories := p.Histories()
 	for i, in := range p.Scenarios {
 		for _, name := range p.Strategies(in.Scenario) {
-			c := &cell{index: len(q.cells), input: i, next: first, left: count}
+			c := &cell{index: len(q.cells), input: i, next: first, left: count, repeatsAtOnce: p.Replay && !p.KeepRests}
 			c.Cell = verdict.Cell{
 				Scenario: in.Scenario, Strategy: p.lock(name), Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
 				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
-				Sum: verdict.NewSum(), History: histories[c.index],
-				Replay: func(flag string, n uint64) string { return o.ReplayOf(in, name, flag, n) },
+				Sum: verdict.NewSum(), History: histories[c.index], Rested: c.isUnconfirmed,
+				Replay: func(flag string, n uint64) string {
+					if flag == "seed" {
+						return o.replayOfRun(in, name, n, c.isUnconfirmed(n))
+					}
+					return o.ReplayOf(in, name, flag, n)
+				},
 			}
+			if p.OneSeedIfEnough && p.Shard.Whole() && !dependsOnChance(in.Scenario) {
+				c.left, c.Planned = 1, 1
+			}
+			q.progress.Runs += c.left
 			if o.Dir != "" {
 				c.file = filepath.Join(o.Dir, filepath.FromSlash(c.History))
 			}
 			q.cells = append(q.cells, c)
 		}
 	}
-	q.progress.Runs = len(q.cells) * count
 	return q
 }
 
@@ -105,9 +118,15 @@ func (q *queue) take() (t task, ok bool) {
 	c.next = first + uint64(count)
 	c.left -= count
 	c.pending += count
-	t = q.newTask(c, first, count)
-	for seed := first; seed != c.next; seed++ {
-		if repeated(c.index*q.plan.Count+int(seed-q.plan.First), q.plan.Repeat) {
+	return q.seedTask(c, first, count), true
+}
+
+// seedTask returns the task for seeds whose runs count.
+func (q *queue) seedTask(c *cell, first uint64, count int) task {
+	t := q.newTask(c, first, count)
+	t.KeepRests = !c.repeatsAtOnce
+	for seed := first; seed != first+uint64(count); seed++ {
+		if repeated(c.index*c.Planned+int(seed-q.plan.First), q.plan.Repeat) {
 			t.Twice = append(t.Twice, seed)
 		}
 	}
@@ -117,7 +136,7 @@ func (q *queue) take() (t task, ok bool) {
 			t.Proofs.Add(&earlier.Run)
 		}
 	}
-	return t, true
+	return t
 }
 
 // nextCell returns the cell with the most seeds left in the first unfinished scenario. Its
@@ -154,7 +173,11 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	}
 	c := t.cell
 	c.done.add(got.Seed)
-	c.Add(&got.Run)
+	c.addRun(&got.Run)
+	if more := q.plan.Count - c.Planned; more > 0 && got.Story.Missing != "" {
+		c.Planned, c.left, q.spent = q.plan.Count, more, min(q.spent, c.index) // another seed may have the required events
+		q.progress.Runs += more
+	}
 	if got.History != nil {
 		c.held = append(c.held, got)
 	}
@@ -163,6 +186,7 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 			if c.Worker {
 				d.Worker = q.opt.Setup.Worker
 			}
+			d.Proof.Rested = len(got.Unconfirmed) > 0
 			q.opt.Found(d)
 		}
 	}
@@ -175,7 +199,7 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	}
 	t.Count -= n
 	c.pending -= n
-	if c.pending == 0 && !c.hasSeeds() {
+	if c.pending == 0 && !c.hasSeeds() && c.unconfirmed == nil {
 		q.closeCell(c)
 	}
 	q.progress.Ran += n

@@ -36,7 +36,7 @@ func Run(ctx context.Context, p Plan, o Options) (results.Results, error) {
 func (q *queue) run(ctx context.Context) (results.Results, error) {
 	began := time.Now()
 	defer q.usePool()()
-	err := q.work(ctx)
+	err := q.work(ctx, q.confirm, q.closeCells)
 	if err != nil && q.opt.Live == nil {
 		return results.Results{}, err
 	}
@@ -70,17 +70,39 @@ func (q *queue) usePool() (done func()) {
 	return q.opt.Pool.Close
 }
 
-// work does all tasks, Options.Procs at once, until the first error or the end of ctx.
-func (q *queue) work(ctx context.Context) (err error) {
+// closeCells writes the remaining histories. It may leave tasks.
+func (q *queue) closeCells(context.Context) error {
+	for _, c := range q.cells {
+		q.closeCell(c)
+	}
+	q.checkReplays()
+	return nil
+}
+
+// work does all tasks, and then each step with the tasks that it leaves.
+func (q *queue) work(ctx context.Context, steps ...func(context.Context) error) error {
 	if pool.IsChild() {
 		return pool.ErrNotHooked
 	}
 	defer q.usePool()()
+	q.opt.Progress(q.progress)
+	err := q.doTasks(ctx)
+	for i := 0; i < len(steps) && err == nil; i++ {
+		if err = steps[i](ctx); err == nil {
+			err = q.doTasks(ctx)
+		}
+	}
+	q.progress.Done = true
+	q.opt.Progress(q.progress)
+	return err
+}
+
+// doTasks does all tasks, Options.Procs at once, until the first error or the end of ctx.
+func (q *queue) doTasks(ctx context.Context) (err error) {
 	play := q.playVirtual
 	if q.opt.Live != nil {
 		play = q.playLive
 	}
-	q.opt.Progress(q.progress)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var all sync.WaitGroup
@@ -96,8 +118,6 @@ func (q *queue) work(ctx context.Context) (err error) {
 		})
 	}
 	all.Wait()
-	q.progress.Done = true
-	q.opt.Progress(q.progress)
 	return err
 }
 

@@ -46,3 +46,22 @@ func (s seedSet) valid() bool {
 	}
 	return true
 }
+
+// has reports whether the set has a seed.
+func (s seedSet) has(seed uint64) bool {
+	return slices.ContainsFunc(s, func(r [2]uint64) bool { return r[0] <= seed && seed <= r[1] })
+}
+
+// size returns the number of seeds.
+func (s seedSet) size() (n int) {
+	for _, r := range s {
+		n += int(r[1]-r[0]) + 1
+	}
+	return n
+}
+
+// addAll adds a set that has none of these seeds.
+func (s *seedSet) addAll(others seedSet) {
+	*s = append(*s, others...)
+	slices.SortFunc(*s, func(a, b [2]uint64) int { return cmp.Compare(a[0], b[0]) })
+}

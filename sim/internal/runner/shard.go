@@ -30,6 +30,7 @@ type savedPlan struct {
 	Repeat    float64         `json:"repeat"`
 	Accept    []string        `json:"accept,omitempty"`
 	Sweep     []string        `json:"sweep,omitempty"`
+	ByKind    bool            `json:"sweep_by_kind,omitempty"`
 }
 
 type savedScenario struct {
@@ -49,6 +50,7 @@ type savedCell struct {
 	Index int     `json:"index"` // in the order of the plan
 	Done  seedSet `json:"done"`
 	verdict.Sum
+	Unconfirmed *unconfirmed `json:"unconfirmed,omitempty"`
 }
 
 type savedRun struct {
@@ -65,7 +67,7 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	if pool.IsChild() { // before it touches its parent's file
 		return Progress{}, pool.ErrNotHooked
 	}
-	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Sweep: p.Sweep}
+	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Sweep: p.Sweep, ByKind: p.SweepByKind}
 	for _, in := range p.Scenarios {
 		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario), in.Flags})
 	}
@@ -117,7 +119,7 @@ func (q *shardQueue) workInto(ctx context.Context, file string, h shard.Header) 
 // lines returns a line for each cell.
 func (q *shardQueue) lines() (lines []any) {
 	for _, c := range q.cells {
-		lines = append(lines, savedLine{Cell: &savedCell{c.index, c.done, c.Sum}})
+		lines = append(lines, savedLine{Cell: &savedCell{c.index, c.done, c.Sum, c.unconfirmed}})
 	}
 	return lines
 }
@@ -130,19 +132,19 @@ func (q *shardQueue) load(h shard.Header, line json.RawMessage) error {
 	}
 	exists := func(cell int) bool { return cell >= 0 && cell < len(q.cells) }
 	switch {
-	case l.Cell != nil && exists(l.Cell.Index) && l.Cell.Valid() && l.Cell.Done.valid():
+	case l.Cell != nil && exists(l.Cell.Index) && l.Cell.Valid() && l.Cell.Done.valid() && l.Cell.Unconfirmed.valid():
 		if h.LacksCodes() { // only a complete shard may be that old, and it has no single runs
 			l.Cell.Upgrade()
 		}
 		c := q.cells[l.Cell.Index]
 		q.skip(c, l.Cell.Runs-c.Runs)
-		c.done, c.Sum = l.Cell.Done, verdict.NewSum()
-		c.Merge(&l.Cell.Sum)
+		c.done, c.Sum, c.unconfirmed = l.Cell.Done, verdict.NewSum(), nil
+		c.addSum(&l.Cell.Sum, l.Cell.Unconfirmed)
 	case l.Run != nil && exists(l.Run.Cell) && l.Run.Tally != nil:
 		c, r := q.cells[l.Run.Cell], l.Run.Tally
 		if c.done.add(r.Seed) { // two processes may have run the same shard for a while
 			r.Dead, r.Wall = l.Run.Dead, l.Run.Wall
-			c.Add(r)
+			c.addRun(r)
 			q.skip(c, 1)
 		}
 	case !l.End.IsZero():
@@ -172,7 +174,7 @@ func Planned(parts []shard.Part) (Shards, error) {
 	if err := json.Unmarshal(parts[0].Header.Plan, &saved); err != nil {
 		return Shards{}, err
 	}
-	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept, Sweep: saved.Sweep}
+	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept, Sweep: saved.Sweep, SweepByKind: saved.ByKind}
 	strategies := map[string][]string{}
 	p.Strategies = func(sc *scenarios.Scenario) []string { return strategies[sc.Name] }
 	for _, d := range saved.Scenarios {
@@ -207,13 +209,12 @@ func (s Shards) Merge(ctx context.Context, o Options) (results.Results, error) {
 			return results.Results{}, fmt.Errorf("%w: %w", shard.ErrUnfinished, err)
 		}
 		for i, c := range q.cells {
-			c.Merge(&part.cells[i].Sum)
+			c.addSum(&part.cells[i].Sum, part.cells[i].unconfirmed)
 		}
 		starts, ends = append(starts, began), append(ends, part.ended)
 	}
 	for _, c := range q.cells {
 		q.skip(c, c.left)
-		q.closeCell(c)
 	}
 	r, err := q.run(ctx)
 	r.WallSeconds = slices.MaxFunc(ends, time.Time.Compare).Sub(slices.MinFunc(starts, time.Time.Compare)).Seconds()

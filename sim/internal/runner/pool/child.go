@@ -90,6 +90,11 @@ func (s *server) send(r reply) error {
 	return err
 }
 
+func (s *server) sendOutcome(got *Outcome) error {
+	got.Cost, s.cost = s.cost, Cost{}
+	return s.send(reply{Seed: got.Seed, Outcome: got})
+}
+
 // serve runs orders until one fails. It reads ahead, so that the process exits as soon as the
 // parent is gone, even in the middle of a run.
 func (s *server) serve(in io.Reader) error {
@@ -137,7 +142,7 @@ func (s *server) run(o Order) (err error) {
 		s.monitor.begin(o.First)
 		got := s.probe(st, o)
 		s.monitor.end()
-		return s.send(reply{Seed: o.First, Outcome: got})
+		return s.sendOutcome(got)
 	}
 	for i := range o.Count {
 		seed := o.First + uint64(i)
@@ -146,7 +151,7 @@ func (s *server) run(o Order) (err error) {
 		s.monitor.end()
 		got.Tainted = got.Tainted || runtime.NumGoroutine() > s.goroutines+maxLeftovers
 		o.attachHistory(got, out)
-		if err := s.send(reply{Seed: seed, Outcome: got}); err != nil {
+		if err := s.sendOutcome(got); err != nil {
 			return err
 		}
 	}

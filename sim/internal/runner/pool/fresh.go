@@ -23,7 +23,6 @@ type lockState struct {
 	probed    bool
 	traits    *history.Traits
 	unfit     string               // why virtual time cannot judge it, or ""
-	seedOne   map[string]*seedOne  // by scenario
 	confirmed map[[2]string]uint64 // by scenario and failure: the smallest seed that a new process has shown it with
 }
 
@@ -31,7 +30,7 @@ func (p *Pool) lock(name string) *lockState {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.locks[name] == nil {
-		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}, seedOne: map[string]*seedOne{}}
+		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}}
 	}
 	return p.locks[name]
 }
@@ -47,10 +46,12 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 		if err != nil {
 			return nil, err
 		}
+		p.count(got.Cost)
 		if l.traits = got.Traits; mayShareState(name, got) {
 			if got, err = p.once(ctx, Order{Strategy: name, Probe: true, Sharing: true, Traits: l.traits, First: 1}); err != nil {
 				return nil, err
 			}
+			p.count(got.Cost)
 		}
 		if l.unfit = got.Unfit; l.unfit != "" {
 			l.traits = nil

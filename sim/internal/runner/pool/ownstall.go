@@ -17,10 +17,12 @@ import (
 var simulations atomic.Int32
 
 // simulating runs a job, and lets the monitor know.
-func simulating(run func(bubble.Host, engine.Job) engine.Outcome, h bubble.Host, j engine.Job) engine.Outcome {
+func (p *Player) simulating(run func(bubble.Host, engine.Job) engine.Outcome, j engine.Job) engine.Outcome {
 	simulations.Add(1)
 	defer simulations.Add(-1)
-	return run(h, j)
+	out := run(p.Host, j)
+	p.cost.add(costOf(out))
+	return out
 }
 
 // examine explains why this process makes no progress. A lock's loop may keep simrun's goroutines

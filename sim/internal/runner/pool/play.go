@@ -23,6 +23,7 @@ var Simulate = virtual.Run
 type Player struct {
 	Host bubble.Host
 	tape []*history.Event // the events of the current run
+	cost Cost             // since the last outcome was sent
 }
 
 // maxTape bounds the events of a history that a child sends: about 9 MB of its memory.
@@ -52,21 +53,24 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	if o.Proofs != nil || o.Sweep {
 		j.Listen = p.listen
 	}
-	out := simulating(Simulate, p.Host, j)
+	out := p.simulating(Simulate, j)
 	if out.Events == nil && out.Header.NotApplicable == "" { // a constructor may have sent commands all the same
 		out.Events = history.Values(p.tape)
 	}
 	tainted := mayLeaveState(j, out.Report)
 	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
-		examineLeak(&out, simulating(Simulate, p.Host, again).Events)
+		examineLeak(&out, p.simulating(Simulate, again).Events)
 	}
 	out.Header.Seed = seed // the same seed leads to the same repeats
-	got := &Outcome{Run: *verdict.NewRun(seed, out.Report), Tainted: tainted, Skipped: out.SkippedPolls}
+	got := &Outcome{Run: *verdict.NewRun(seed, out.Report), Tainted: tainted}
 	if j.MayRest() {
 		got.Blamed = verdict.Blamed(j.Scenario, j.Strategy.Info(), j.Traits, &got.Run)
 	}
+	if got.Skipped = out.SkippedPolls; got.Skipped > 0 && !j.TruePolls {
+		got.Unconfirmed = got.Blamed
+	}
 	if twice && !tainted {
-		got.Repeated, got.Differs = true, firstDifference(out.Events, simulating(Simulate, p.Host, again).Events)
+		got.Repeated, got.Differs = true, firstDifference(out.Events, p.simulating(Simulate, again).Events)
 	}
 	if o.Watch {
 		got.Behaviour = behaviour(out.Events)
@@ -76,7 +80,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	}
 	if numbersApart && o.Sweep {
 		again.Survey, again.Seed, again.TruePolls = true, seed, false
-		surveyed := sweep.Observe(out.Header, simulating(Simulate, p.Host, again).Events, true)
+		surveyed := sweep.Observe(out.Header, p.simulating(Simulate, again).Events, true)
 		got.Trace.Messages, got.Trace.Thinned = surveyed.Messages, surveyed.Thinned
 	}
 	return got, out
@@ -85,7 +89,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 // Probe plays the probe runs of a lock.
 func (p *Player) Probe(s strategy.Strategy) *history.Traits { return engine.Probe(s, p.probeRun) }
 
-func (p *Player) probeRun(j engine.Job) engine.Outcome { return simulating(virtual.Run, p.Host, j) }
+func (p *Player) probeRun(j engine.Job) engine.Outcome { return p.simulating(virtual.Run, j) }
 
 // mayLeaveState reports whether a run may have left something in this process that a later run could see.
 func mayLeaveState(j engine.Job, r check.Report) bool {

@@ -39,6 +39,7 @@ type Pool struct {
 	mu    sync.Mutex
 	idle  []*process
 	locks map[string]*lockState // by strategy
+	cost  Cost
 }
 
 // New returns an empty pool. The caller must close it.
@@ -70,35 +71,42 @@ func (p *Pool) Close() {
 	}
 	all.Wait()
 	p.idle = nil
+	p.cost.log()
 }
 
 // Do runs the seeds of an order, in as many children as it takes. It passes each outcome to
 // yield, until yield returns false. An error is a fault of the harness or the end of ctx,
 // never a fault of the lock.
-func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) (err error) {
-	select {
-	case o.core = <-p.cores:
-		defer func(core int) { p.cores <- core }(o.core)
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	lock := p.lock(o.Strategy)
-	if o.Traits, err = p.Traits(ctx, o.Strategy); err != nil {
+func (p *Pool) Do(ctx context.Context, o Order, yield func(*Outcome) bool) error {
+	done, err := p.begin(ctx, &o)
+	if err != nil {
 		return err
 	}
-	o.Unfit = lock.unfit
-	if o.First == 1 && !o.Sweep { // a sweep has one seed of each scenario
-		learn := lock.firstSeed(o).begin()
-		defer learn(nil)
-		next := yield
-		yield = func(got *Outcome) bool { learn(got); return next(got) }
-	}
+	defer done()
 	var failed error
 	err = p.do(ctx, o, func(got *Outcome) bool {
-		got, failed = p.decide(ctx, o, got)
+		if got = blameDeath(o, got); CanRepeat(&got.Run) && (got.Dead || !o.KeepRests) {
+			got, failed = p.repeat(ctx, o, &got.Run)
+		}
 		return failed == nil && yield(got)
 	})
 	return cmp.Or(failed, err)
+}
+
+// begin waits for a core, which done frees, and gives the order the result of its lock's probe.
+func (p *Pool) begin(ctx context.Context, o *Order) (done func(), err error) {
+	select {
+	case o.core = <-p.cores:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	done = func() { p.cores <- o.core }
+	if o.Traits, err = p.Traits(ctx, o.Strategy); err != nil {
+		done()
+		return nil, err
+	}
+	o.Unfit = p.lock(o.Strategy).unfit
+	return done, nil
 }
 
 // do is [Pool.Do] without the repeats of runs with rests.
@@ -131,6 +139,7 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 			continue
 		}
 		o.acceptHistory(got)
+		p.count(got.Cost)
 		o.First, o.Count, retried = o.First+1, o.Count-1, false
 		if !yield(got) {
 			break

@@ -38,6 +38,8 @@ type Order struct {
 	Probe    bool            // probe the strategy instead of playing a scenario
 	Sharing  bool            // with Probe and Traits: only ask whether its clients share state
 	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
+	// KeepRests returns a run that fails with rests as it is, unless it ends its process; see [Pool.Repeat].
+	KeepRests bool
 
 	// Pace, if set, is called about once a second during a long run.
 	Pace func(seed uint64, sections int, took time.Duration) `json:"-"`
@@ -72,7 +74,7 @@ type Outcome struct {
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
 	Unfit      string          `json:",omitempty"` // for Order.Sharing
 	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
-	Skipped    int             `json:",omitempty"` // the polls that rests have saved
+	Cost       Cost            `json:",omitzero"`
 	History    []byte          `json:",omitempty"` // for Order.Proofs
 	Unrecorded string          `json:",omitempty"` // why Order.Record was not written
 	Tainted    bool            `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see

@@ -38,10 +38,11 @@ func proofOf(t *trial, v check.Violation) proof {
 	return proof{Scenario: t.Name(), Run: &t.got.Run, Dead: t.got.Dead, Harm: check.HarmOf(v.Property), Causes: len(v.Causes)}
 }
 
-// prove keeps the first of the proofs with the worst harm and the fewest causes.
+// prove keeps the first of the proofs with the worst harm and the fewest causes. One with true polls comes first.
 func (f *findings) prove(entry string, p proof) {
 	old, known := f.Proofs[entry]
-	if !known || cmp.Or(p.Harm.Compare(old.Harm), p.Causes-old.Causes) < 0 {
+	rests := func(p proof) int { return min(len(p.Run.Unconfirmed), 1) }
+	if !known || cmp.Or(rests(p)-rests(old), p.Harm.Compare(old.Harm), p.Causes-old.Causes) < 0 {
 		f.Proofs[entry] = p
 	}
 }
@@ -61,7 +62,10 @@ func (f *findings) defects() []string {
 func (f *findings) proofsNotIn(lock string, other results.Results) (all []proof) {
 	known := verdict.Defects(other)
 	for _, entry := range sortedKeys(f.Proofs) {
-		if !slices.ContainsFunc(known, func(d results.Defect) bool { return d.Strategy == lock && d.Name == entry && d.Fails }) {
+		rested := len(f.Proofs[entry].Run.Unconfirmed) > 0
+		if !slices.ContainsFunc(known, func(d results.Defect) bool {
+			return d.Strategy == lock && d.Name == entry && d.Fails && (!d.Proof.Rested || rested)
+		}) {
 			all = append(all, f.Proofs[entry])
 		}
 	}
@@ -94,8 +98,9 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 			r.Outcome, r.Text, r.Steps, r.Causes = results.SweptUnknown, doubt, nil, nil
 		}
 	}
-	// Other unknown runs only narrow the sweep, but a flood would swamp a real Redis too.
-	if entry := lockinfo.Unknown + ":" + sweep.Family(r.Scenario); flooded(t.got) {
+	// Other unknown runs only narrow the sweep, but a flood would swamp a real Redis too, and a failure must not
+	// pass because it is costly to confirm.
+	if entry := lockinfo.Unknown + ":" + sweep.Family(r.Scenario); flooded(t.got) || t.tooCostly {
 		if s.Strategy.Accepts(lockinfo.Unknown, r.Scenario) {
 			into.accept(entry)
 		} else {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/sweep"
@@ -16,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/confirm"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
@@ -26,6 +28,7 @@ type Sweep struct {
 	Workloads []string // empty means all that suit the lock
 	First     uint64   // the first seed of each workload; 0 means 1
 	Seeds     int      // 0 means 1
+	ByKind    bool     // try each fault only at the first message of each kind
 	// Beside has the results of the lock's other scenarios. A defect that they show needs no second
 	// proof. If there are none, the workloads without faults take their place in the results.
 	Beside  results.Results
@@ -55,6 +58,10 @@ func (o Sweep) Run(ctx context.Context) (results.Results, error) {
 		s.Options.Pool = pool.New(o.Options.Options)
 		defer s.Options.Pool.Close()
 	}
+	if s.result.ByKind = o.ByKind; o.ByKind {
+		s.kinds = sweep.Kinds{}
+	}
+	s.confirmer = confirm.New(s.Options.Pool, provenBy(o.Beside))
 	err := s.singles(ctx)
 	if err == nil && o.Pairs {
 		err = s.pairs(ctx)
@@ -78,6 +85,10 @@ type sweeper struct {
 	costly  int     // runs that stalled or flooded
 	virtual time.Duration
 	status  runner.Progress
+
+	traits    *history.Traits // may be nil
+	kinds     sweep.Kinds     // nil unless ByKind
+	confirmer *confirm.Confirmer
 }
 
 func (s *sweeper) progress(ran int) {
@@ -94,12 +105,19 @@ type trial struct {
 	expands bool              // its messages will get faults
 	got     *pool.Outcome     // nil if it was not played
 	cell    *results.SweptRun // where its outcome goes, or nil
+
+	tooCostly bool // it failed with rests, and true polls would exceed their bound
+}
+
+// order returns the order of a trial. Pairs are divided among shards, so none may depend on what another has confirmed.
+func (s *sweeper) order(t *trial) pool.Order {
+	o := pool.Order{Scenario: pool.Definition{Name: t.Name()}, Strategy: s.Strategy.Name, First: t.seed, Count: 1, Sweep: true}
+	o.Messages, o.KeepRests = t.expands, s.result.Pairs == nil
+	return o
 }
 
 func (s *sweeper) play(ctx context.Context, t *trial) error {
-	o := pool.Order{Scenario: pool.Definition{Name: t.Name()}, Strategy: s.Strategy.Name, First: t.seed, Count: 1, Sweep: true}
-	o.Messages = t.expands
-	return s.Options.Pool.Do(ctx, o, func(got *pool.Outcome) bool {
+	return s.Options.Pool.Do(ctx, s.order(t), func(got *pool.Outcome) bool {
 		t.got = got
 		return true
 	})
@@ -116,6 +134,9 @@ func (s *sweeper) workloads() (all []*trial) {
 			}
 		}
 	}
+	if s.ByKind {
+		slices.SortStableFunc(all, func(a, b *trial) int { return cmp.Compare(a.Workload.Like, b.Workload.Like) })
+	}
 	return all
 }
 
@@ -129,6 +150,7 @@ func (s *sweeper) singles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.traits = traits
 	var planned [][]*trial
 	var leftOut *sweep.Workload
 	for _, calm := range s.workloads() {
@@ -137,6 +159,9 @@ func (s *sweeper) singles(ctx context.Context) error {
 		}
 		if s.costly < verdict.MaxStalls {
 			if err := s.play(ctx, calm); err != nil {
+				return err
+			}
+			if err := s.confirm(ctx, []*trial{calm}); err != nil {
 				return err
 			}
 		}
@@ -204,8 +229,9 @@ func (s *sweeper) plan(calm *trial, excludesNobody bool) (w results.SweptWorkloa
 	}
 	w.Thinned = calm.got.Trace.Thinned
 	for _, m := range calm.got.Trace.Messages {
-		hits := calm.Workload.Hits(m)
+		hits := s.kinds.NewHits(calm.Workload, m)
 		if len(hits) == 0 {
+			w.Thinned += min(len(calm.Workload.Hits(m)), 1)
 			continue
 		}
 		if len(trials)+len(hits) > maxRuns {
@@ -261,7 +287,8 @@ func (s *sweeper) playAll(ctx context.Context, trials []*trial, into *findings, 
 	if s.costly >= verdict.MaxStalls && len(trials) > 0 {
 		why = givenUp
 	}
-	all, learned, commands := len(trials), 0, 0
+	all, commands := len(trials), 0
+	var played []*trial
 	var stalled atomic.Bool // spares the runs in the window, each of which might stall too
 	err = pipeline[*trial]{
 		procs: s.Options.Pool.Procs(),
@@ -282,20 +309,22 @@ func (s *sweeper) playAll(ctx context.Context, trials []*trial, into *findings, 
 			if why != "" { // on a slower machine, this run would not have begun
 				return nil
 			}
-			if r := s.judge(t, into); t.cell != nil {
-				*t.cell = r
+			played, why = append(played, t), s.spend(t.got)
+			if commands += t.got.Commands; commands > budget && len(played) < all {
+				why = cmp.Or(why, "the lock sent more than "+text.Count(budget, "command")+s.traits.PollAdvice())
 			}
-			why = s.spend(t.got)
-			if commands += t.got.Commands; commands > budget && learned+1 < all {
-				why = cmp.Or(why, "the lock sent more than "+text.Count(budget, "command"))
-			}
-			learned++
-			t.got = nil
 			s.progress(1)
 			return nil
 		},
 	}.work(ctx)
-	s.progress(all - learned)
+	err = cmp.Or(err, s.confirm(ctx, played))
+	for _, t := range played {
+		if r := s.judge(t, into); t.cell != nil {
+			*t.cell = r
+		}
+		t.got = nil
+	}
+	s.progress(all - len(played))
 	return why, cmp.Or(err, ctx.Err())
 }
 

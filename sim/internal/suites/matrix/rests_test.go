@@ -123,19 +123,6 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 	}
 }
 
-// The second seed shows only what the first has proven, so it needs no true polls.
-func TestTheProofOfADefectHasTruePolls(t *testing.T) {
-	trial := restTrial{t, newPool(t), "plain/plain-delete"}
-	first, second := trial.run("gc-pause", 1, withRests), trial.run("gc-pause", 2, withRests)
-	if len(first.Blamed) == 0 || first.Skipped > 0 || len(second.Blamed) == 0 || second.Skipped == 0 {
-		t.Fatalf("seed 1 skips %d polls and shows %q; seed 2 skips %d and shows %q", first.Skipped, first.Blamed, second.Skipped, second.Blamed)
-	}
-	alone := restTrial{t, newPool(t), trial.lock}.run("gc-pause", 2, withRests)
-	if alone.Counters != second.Counters {
-		t.Errorf("the replay of seed 2 gives %+v, want %+v", alone.Counters, second.Counters)
-	}
-}
-
 func TestAFindingSaysIfItsWaitersRested(t *testing.T) {
 	for lock, rested := range map[string]bool{"plain/plain-delete": false, longLease: true} {
 		r := playSeeds(t, newPool(t), kit.Lock(lock), 1, builtin(t, "pause-before-write").Scenario)

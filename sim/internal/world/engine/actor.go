@@ -61,6 +61,7 @@ type Actor struct {
 	clock    *Clock
 	resource *resource
 	rests    *Rests          // may be nil
+	stretch  float64         // see [Job]
 	over     <-chan struct{} // closed when the run must end
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the store
@@ -185,6 +186,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		deadline := asked + cmp.Or(try.Ends, try.Wait)
 		if !try.Once {
 			a.rests.setDeadline(a.Name, deadline)
+			try.Wait = a.rests.timeout(try.Wait)
 		}
 		fence, class := a.driver.Acquire(try)
 		a.rests.setDeadline(a.Name, 0)
@@ -228,13 +230,19 @@ func (a *Actor) overdue(deadline time.Duration) int64 {
 	return 0
 }
 
-// backoff draws the pause before the next try. After about a minute of refusals it grows to a second
-// at most, or a lock that stays taken would cost 100,000 events.
+// backoff draws the pause before the next try. After a second of refusals it follows the lock's lease, so a longer
+// lease costs no more tries. It grows to a second at most, and in any case if the lock stays taken.
 func (a *Actor) backoff(refusals int) time.Duration {
-	const many = 1200
+	const (
+		few, many  = 20, 1200
+		mostGrowth = 10
+	)
 	pause := 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond)))
-	if refusals > many {
-		return 10 * pause
+	switch {
+	case refusals > many:
+		return mostGrowth * pause
+	case refusals > few && a.stretch > 1:
+		return time.Duration(float64(pause) * min(a.stretch, mostGrowth))
 	}
 	return pause
 }

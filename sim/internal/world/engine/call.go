@@ -20,6 +20,7 @@ type attempt struct {
 	shutdown  *history.Event // its event Closed, if another goroutine closes the lock
 	closer    string         // the ID of that goroutine, while it is in Close
 	token     string         // that the key has had after one of its requests
+	polled    bool           // its acquire has sent a request
 	granted   bool           // a request of it has created the key, and the key stands
 	ended     bool           // its acquire has failed, or its release has returned
 	failed    bool           // it has ended with an error
@@ -57,6 +58,7 @@ type links struct {
 	applied  *history.Event        // the command whose effects are being recorded
 	command  int                   // the Seq of the latest command
 	tokens   tokens
+	poll     *history.Event // the first request of the latest acquire
 }
 
 // BeginCall marks this goroutine, and each one that it starts, as part of a thread's call into its

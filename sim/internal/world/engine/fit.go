@@ -30,6 +30,7 @@ func (j Job) Fitted() Job {
 		s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.rests.length
 		j.Scenario = &s
 	}
+	j = j.withSmallCrowd()
 	if j.Strategy.UntilExit {
 		j = j.onceEach()
 	}
@@ -72,34 +73,67 @@ func (j Job) planRests() restPlan {
 	if j.Traits != nil {
 		t = *j.Traits
 	}
-	plan := restPlan{pause: time.Duration(t.Pause), truePolls: j.truePolls()}
-	oneKey := s.Servers <= 1 && c.Keys <= 1 && c.Readers == 0 && c.Neighbours == ""
+	plan := restPlan{pause: time.Duration(t.Pause), polls: t.Polls, truePolls: j.truePolls(), holderHasTimers: t.Renews || t.NeedsContext || t.Signals}
+	// With several keys, only the expiry of the last one is a planned moment. A fast poller has to do with that.
+	oneKey := s.Servers <= 1 && (c.Keys <= 1 || t.Polls.AreFast()) && c.Readers == 0 && c.Neighbours == ""
 	switch {
-	case !s.FitToLock && !j.triesRests:
+	case j.triesRests:
+		plan.longest = probedRest
+	case !s.FitToLock:
 		return restPlan{}
 	case t.Eager || j.Strategy.Claim: // it would poll through a lease of hours, or a lease for each section
 		plan.pause, plan.length = cmp.Or(plan.pause, retryPause), s.Lease/30
-	case !oneKey, j.Survey && !j.triesRests: // a survey numbers the commands
+		oneKey = oneKey && keyDecides(j.Strategy, &t) && !j.Survey
+	case !oneKey, j.Survey: // a survey numbers the commands
 		return restPlan{}
-	default:
-		// Threads share connections and timers, so a rest inside one's acquire would hold up the others.
-		plan.inAcquire = t.Patient && s.Wait <= longWait(s.Lease) && c.Threads <= 1
+	}
+	// Rests change when a lock that counts its tries gives up, so it keeps its polls where that is under test.
+	waitsItOut := c.Attempts == 0 && s.Wait > 2*countedTimeout && c.AcquireEnds.Max == 0 && c.RequestDeadline.Max == 0
+	needsRests := t.Polls.AreFast() && (waitsItOut || !t.Polls.Counted)
+	enoughConnections := c.Pool == 0 || c.Pool >= c.Threads // a Go thread keeps its connection while it rests
+	plan.inAcquire = oneKey && enoughConnections && (t.Patient && s.Wait <= longWait(s.Lease) || needsRests)
+	if t.Overdue > 0 {
+		plan.ownTimeout = time.Duration(t.GivesUp)
 	}
 	return plan
 }
 
+// keyDecides reports whether one key decides who may enter.
+func keyDecides(s strategy.Strategy, t *history.Traits) bool {
+	return t.Keyed && s.Releases() && s.Permits <= 1 && s.Serve == nil && s.Holders == nil && !s.Quorum
+}
+
 // truePolls returns how many polls the waiters send before any of them rests. A waiter's own count, clock or
 // backoff shows only in a long wait with true polls. Each test has such waits: those of every fifth seed, in the
-// scenarios without faults.
+// scenarios without faults. Most of the budget goes to the longest waits.
 func (j Job) truePolls() int {
-	const longWaits = 20_000
-	switch {
+	const (
+		longWork             = 3 // leases
+		inLongWork, inOthers = 20_000, 2_000
+	)
+	switch s := j.Scenario; {
 	case j.TruePolls:
 		return limits.Idle
-	case j.Seed%5 == 1 && len(j.Scenario.Faults) == 0 && !j.Survey:
-		return longWaits
+	case j.Seed%5 != 1 || len(s.Faults) > 0 || j.Survey:
+		return 0
+	case s.Work.Min >= longWork*s.Lease:
+		return inLongWork
 	}
-	return 0
+	return inOthers
+}
+
+// withSmallCrowd shrinks the crowd of a built-in scenario if clients are costly: each of an adapter's may load a whole
+// application, and each of a claim's takes a lease. They arrive closer together, so that as many pairs meet.
+func (j Job) withSmallCrowd() Job {
+	const crowd = 8
+	s, costly := *j.Scenario, history.LanguageOf(j.Strategy.Name) != "" || j.Strategy.Claim
+	if !costly || !s.FitToLock || s.File != "" || s.Clients <= crowd {
+		return j
+	}
+	s.Think = rangeTimes(s.Think, float64(crowd*crowd)/float64(s.Clients*s.Clients))
+	s.Clients, s.MinSections = crowd, s.MinSections*crowd/s.Clients
+	j.Scenario = &s
+	return j
 }
 
 // onceEach returns the job for clients that hold the lock once. Each handover takes a lease, so a crowd becomes a few.

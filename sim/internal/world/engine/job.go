@@ -3,9 +3,9 @@ package engine
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -37,9 +37,9 @@ type Job struct {
 	// Apart gives each client but the first its own servers and records; see [SharesState].
 	Apart bool
 
-	settling   time.Duration // see [Job.scaled]
-	rests      restPlan      // see [Job.Fitted]
-	triesRests bool          // see [prober.watchWaiter]
+	stretch    float64  // the ratio of the lock's lease to the scenario's; 0 unless [Job.scaled]
+	rests      restPlan // see [Job.Fitted]
+	triesRests bool     // see [prober.watchWaiter]
 }
 
 // Outcome is the result of one run.
@@ -52,6 +52,10 @@ type Outcome struct {
 	Declared *lockinfo.Lock
 	// SkippedPolls estimates how many polls the run's rests have saved.
 	SkippedPolls int
+	// Starts counts the processes of clients; in virtual time only.
+	Starts int
+	// PollLine is the result of [Recorder.PollLine], if Job.Survey.
+	PollLine string
 	// Scale is the speed-up of a live run's last attempt, which may be less than was asked for; 0 in virtual time.
 	Scale float64
 }
@@ -61,6 +65,9 @@ func (j Job) OutcomeOf(r *Recorder) Outcome {
 	out := r.Outcome()
 	out.Report.Work = int64(j.Scenario.Work.Max) // a history does not have it
 	out.SkippedPolls = r.Rests.skippedPolls()
+	if j.Survey {
+		out.PollLine = r.PollLine()
+	}
 	flawless := out.Report.Sections > 0 && len(out.Report.Violations)+len(out.Report.Aborts)+len(out.Report.Findings) == 0
 	if j.Strategy.UntilExit && j.Scenario.FitToLock && len(r.unfired) > 0 && flawless {
 		j.Unplayable = "a holder stays until its process ends, and a fault waits for a release or a second hold"
@@ -77,6 +84,14 @@ type Survey struct {
 	Uncancelled []string // see [history.Traits]
 	SentTime    bool     // an argument of a command was close to time.Now
 	CrossSlot   []string // see [history.Traits]; of the whole run
+}
+
+// IdleCommands returns after how many commands of each client the run ends, if nobody enters meanwhile.
+func (j Job) IdleCommands() int {
+	if j.triesRests { // a waiter that cannot rest would poll through the whole long wait
+		return 2 * probedPolls
+	}
+	return limits.Idle
 }
 
 // Database returns the number of the database to watch.

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -41,7 +40,7 @@ func (j Job) scaled(lease time.Duration) Job {
 	if s.Work.Min < 2*time.Second { // the lock may sleep through so short a timeout
 		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })
 	}
-	j.Scenario, j.settling = &s, times(Settling, max(t.ratio, 1))
+	j.Scenario, j.stretch = &s, t.ratio
 	return j
 }
 
@@ -166,4 +165,4 @@ func rangeTimes(r chaos.Range, factor float64) chaos.Range {
 }
 
 // Settling is how long this run waits after its last section. A lock's timers count in its leases.
-func (j Job) Settling() time.Duration { return cmp.Or(j.settling, Settling) }
+func (j Job) Settling() time.Duration { return times(Settling, max(j.stretch, 1)) }

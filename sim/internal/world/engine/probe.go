@@ -68,6 +68,7 @@ func probe(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Trait
 	t.Declared, t.Uncancelled = int64(max(s.Lease, 0)), calm.run.Survey.Uncancelled
 	t.OwnClock = calm.run.Survey.SentTime && p.sendsOwnTime()
 	t.Tries, t.Overdue = patience(calm.run.Events)
+	p.pollingTime = pollingTime(calm)
 	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {
 		t.Lease = int64(calm.life.Round(time.Millisecond))
 	}
@@ -93,8 +94,7 @@ func probe(s strategy.Strategy, play func(Job) Outcome, soFar func(history.Trait
 		p.soFar(*t)
 		t.MuteRelease = p.hasMuteRelease()
 	}
-	keyDecides := t.Keyed && s.Releases() && s.Permits <= 1 && s.Serve == nil && s.Holders == nil
-	if keyDecides && !calm.live && !t.Eager && !s.Quorum && !lockinfo.IsBuiltin(s.Name) {
+	if keyDecides(s, t) && !calm.live && !t.Eager && !lockinfo.IsBuiltin(s.Name) {
 		p.soFar(*t)
 		p.watchWaiter(t)
 	}
@@ -163,6 +163,8 @@ type prober struct {
 	lease    time.Duration
 	database int
 	traits   *history.Traits // for the next run; may be nil
+
+	pollingTime time.Duration
 }
 
 // sighting is what one probe run shows of its first holder.

@@ -40,6 +40,14 @@ func (q *Request) Sender(process string) string {
 	return cmp.Or(q.origin.Thread, process)
 }
 
+// Line returns the line of the lock's code that sent the request, or "". q may be nil.
+func (q *Request) Line() string {
+	if q == nil {
+		return ""
+	}
+	return q.origin.Site.Place("").Line
+}
+
 // IsUncalled reports whether code sent the request that no call into the lock has started. q may be nil.
 func (q *Request) IsUncalled() bool { return q != nil && q.uncalled }
 
@@ -164,6 +172,9 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
 	if !history.Housekeeping(e.Detail) {
 		r.tokens.find(q, e)
+		if e.Call == history.InAcquire && q.attempt != nil && !q.attempt.polled {
+			r.poll, q.attempt.polled = e, true
+		}
 		if e.Call == history.InRelease && q.attempt != nil {
 			e.Compared, e.Stored = otherForm(q.attempt.token, q.args)
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // Most commands of a test are polls that cannot succeed. This file lets a waiter skip them, as if it had
-// overslept. A rest saves time, but never decides: package pool repeats a run that fails with true polls.
+// overslept. A rest saves time, but never decides: a run with true polls must confirm each defect.
 
 const (
 	// pollsBeforeRest is how many requests a waiter sends after each change.
@@ -23,6 +23,8 @@ const (
 	waitBeforeRest = 20 * time.Second
 	// waitBetweenRests is the limit of its acquires from then on.
 	waitBetweenRests = 400 * time.Millisecond
+	// countedTimeout is the timeout for a lock that turns it into tries. It may cut that to whole seconds.
+	countedTimeout = 1100 * time.Millisecond
 )
 
 // restPlan says how the waiters of a run may rest. The zero plan lets nobody rest.
@@ -33,6 +35,11 @@ type restPlan struct {
 	// length is 0 if a rest lasts until the key may change hands. Otherwise each rest has this length, and
 	// lies between two short acquires. That suits any lock, whether or not one key shows its holder.
 	length time.Duration
+
+	polls           history.Polls
+	ownTimeout      time.Duration // of an acquire that ignores its caller's; else 0
+	longest         time.Duration // if not 0, all waiters are awake at each multiple of it
+	holderHasTimers bool          // a process cannot rest while one of its threads holds the lock
 }
 
 // Rests lets waiters rest while they cannot get the lock. A nil Rests lets nobody rest.
@@ -44,20 +51,23 @@ type Rests struct {
 	lease time.Duration
 
 	mu      sync.Mutex
-	polled  int             // requests of all acquires so far
-	rested  time.Duration   // by all waiters so far
-	owner   string          // of the key; "" if it is free
-	expiry  []time.Duration // the end of the key's lease, and that of its TTL
-	planned []time.Duration // when faults begin or end, when work ends, and the run's limit
-	victims map[int]string  // of the faults that last, by firing; "" stands for the server
-	waiters map[string]*waiter
+	polled  int                  // requests of all acquires so far
+	rested  time.Duration        // by all waiters so far
+	owner   string               // of the key; "" if it is free
+	expiry  []time.Duration      // the end of the key's lease, and that of its TTL
+	planned []time.Duration      // when faults begin or end, when work ends, and the run's limit
+	victims map[int]string       // of the faults that last, by firing; "" stands for the server
+	waiters map[string]*waiter   // by thread
+	threads map[string][]*waiter // by process, and by thread
 	// ownerAskedAgain means that the owner has left the acquire that took the key, so its old key may refuse it.
 	ownerAskedAgain bool
 	changed         chan struct{} // closed at the next change; nil unless a waiter rests
 }
 
-// waiter is what [Rests] knows of a client.
+// waiter is what [Rests] knows of a thread.
 type waiter struct {
+	name     string
+	latest   history.Kind  // its latest step in holding the lock, such as Acquired
 	polls    int           // since the latest change
 	deadline time.Duration // of its acquire; 0 unless it is in one that waits
 	resting  bool
@@ -71,10 +81,14 @@ func (s *Stage[P]) AllowRests() {
 	}
 	s.Rests = &Rests{
 		restPlan: s.rests, clock: s.Clock, emit: s.Emit, over: s.Over.Done(), lease: s.Scenario.Lease,
-		planned: []time.Duration{s.Scenario.Limit}, victims: map[int]string{}, waiters: map[string]*waiter{},
+		planned: []time.Duration{s.Scenario.Limit}, victims: map[int]string{}, waiters: map[string]*waiter{}, threads: map[string][]*waiter{},
 	}
 	for _, name := range s.header.Clients {
-		s.Rests.waiters[name] = &waiter{rng: Generator(s.Seed, "rest "+name)}
+		w := &waiter{name: name, rng: Generator(s.Seed, "rest "+name)}
+		s.Rests.waiters[name], s.Rests.threads[name] = w, []*waiter{w}
+		if process := history.Process(name); process != name {
+			s.Rests.threads[process] = append(s.Rests.threads[process], w)
+		}
 	}
 }
 
@@ -93,6 +107,10 @@ func (r *Rests) event(e *history.Event) {
 		return
 	case history.Rested, history.Scripted:
 		return
+	case history.Queued, history.Dequeued:
+		if r.polls.AreFast() { // see [Rests.Wrote]
+			return
+		}
 	case history.Command:
 		r.command(e)
 		return
@@ -105,9 +123,13 @@ func (r *Rests) event(e *history.Event) {
 		r.setExpiry(e)
 	case history.Unlocked, history.Expired:
 		r.owner = ""
+	case history.Acquired, history.Releasing, history.Released, history.Restarted:
+		if w := r.waiters[e.Client]; w != nil {
+			w.latest = e.Kind
+		}
 	case history.Fired:
 		if e.Dur > 0 {
-			r.victims[e.Firing] = e.Client
+			r.victims[e.Firing] = history.Process(e.Client)
 		}
 	case history.Over:
 		delete(r.victims, e.Firing)
@@ -117,9 +139,10 @@ func (r *Rests) event(e *history.Event) {
 
 func (r *Rests) command(e *history.Event) {
 	switch w := r.waiters[cmp.Or(e.Thread, e.Client)]; {
-	case w == nil || history.Housekeeping(e.Detail):
-	case w.resting:
-		r.change()
+	case history.Housekeeping(e.Detail):
+	case w != nil && w.resting, e.Call != history.InAcquire && slices.ContainsFunc(r.threads[e.Client], isResting):
+		r.change() // its reply may be behind the rest
+	case w == nil:
 	case e.Call == history.InAcquire:
 		w.polls++
 		r.polled++
@@ -127,6 +150,8 @@ func (r *Rests) command(e *history.Event) {
 		w.polls = 0
 	}
 }
+
+func isResting(w *waiter) bool { return w.resting }
 
 func (r *Rests) setExpiry(e *history.Event) {
 	at := time.Duration(e.At)
@@ -148,8 +173,15 @@ func (r *Rests) resetPolls() {
 	}
 }
 
-// Needed notes that the latest command must not be skipped if it is a poll: it keeps a place in a queue, or a
-// fault counts it.
+// Wrote notes that the latest command has written beside the lock's key. Such a poll may keep a place in a queue,
+// so only a fast poller skips it.
+func (r *Rests) Wrote() {
+	if r != nil && !r.polls.AreFast() {
+		r.Needed()
+	}
+}
+
+// Needed notes that the latest command must not be skipped if it is a poll, as when a fault counts it.
 func (r *Rests) Needed() {
 	if r == nil {
 		return
@@ -177,14 +209,30 @@ func (r *Rests) setDeadline(client string, at time.Duration) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if at > 0 {
+		at = max(at, r.clock.Now()+r.ownTimeout)
+	}
 	r.waiters[client].deadline = at
 }
 
-// InAcquire lets a client rest between two requests of its acquire. The rest ends when early receives; it may be nil.
+// InAcquire lets a thread, or a process with all its threads, rest between two requests of an acquire. The rest ends
+// when early receives; it may be nil.
 func (r *Rests) InAcquire(client string, early <-chan struct{}) {
 	if r != nil && r.inAcquire {
-		r.record(client, r.emit, r.untilChange(client, true, 0, early))
+		rested, d := r.untilChange(client, true, 0, early)
+		for _, w := range rested {
+			r.record(w.name, r.emit, d)
+		}
 	}
+}
+
+// timeout returns the timeout that the lock gets for an acquire. A lock that turns it into tries would have
+// thousands left at its deadline, because rests use up none.
+func (r *Rests) timeout(wait time.Duration) time.Duration {
+	if r == nil || !r.inAcquire || !r.polls.Counted {
+		return wait
+	}
+	return min(wait, max(r.truePollsLeft(), countedTimeout))
 }
 
 // limitWait returns the limit of the next acquire, for a client that has waited so long already.
@@ -197,18 +245,27 @@ func (r *Rests) limitWait(usual, waited time.Duration) time.Duration {
 
 // awakeFor returns how much longer a client must ask before rests of a fixed length.
 func (r *Rests) awakeFor(waited time.Duration) time.Duration {
+	return max(waitBeforeRest-waited, r.truePollsLeft())
+}
+
+// truePollsLeft returns how long a waiter takes for its share of the remaining true polls.
+func (r *Rests) truePollsLeft() time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	share := (r.truePolls - r.polled) / len(r.waiters)
-	return max(waitBeforeRest-waited, time.Duration(share)*r.pause)
+	return time.Duration((r.truePolls-r.polled)/len(r.waiters)) * r.gap()
 }
+
+// gap is the mean time between two requests of a waiter.
+func (r *Rests) gap() time.Duration { return cmp.Or(time.Duration(r.polls.Gap), r.pause) }
 
 // afterRefusal lets a client rest before its next acquire. took is how long the last one lasted.
 func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
 	switch {
 	case r == nil:
+	case r.length == 0 && r.inAcquire && r.polls.AreFast() && took > retryPause: // it rests inside the next one
 	case r.length == 0 && a.scenario.Client.Attempts == 0:
-		r.record(a.Name, a.Emit, r.untilChange(a.Name, false, took, nil))
+		_, d := r.untilChange(a.Name, false, took, nil)
+		r.record(a.Name, a.Emit, d)
 	case r.length > 0 && r.awakeFor(waited) <= 0:
 		a.driver.Spend(r.length)
 		r.record(a.Name, a.Emit, r.length)
@@ -233,70 +290,5 @@ func (r *Rests) skippedPolls() int {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return int((r.rested + r.pause - 1) / r.pause)
-}
-
-// untilChange rests until shortly before the next planned moment, or until something else changes, and returns
-// for how long. It ends at a random point of the waiter's cycle, which is a pause or a whole acquire.
-func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, early <-chan struct{}) time.Duration {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	w := r.waiters[client]
-	if w == nil || r.polled < r.truePolls || !r.isRefused(client) || inAcquire != (w.deadline > 0) {
-		return 0
-	}
-	lead := pausesAwake*r.pause + time.Duration(w.rng.Int64N(int64(max(r.pause, cycle))))
-	began := r.clock.Now()
-	for woken := false; !woken && r.nextMoment(w)-lead-r.clock.Now() > r.pause; {
-		if w.resting = true; r.changed == nil {
-			r.changed = make(chan struct{})
-		}
-		changed, d := r.changed, r.nextMoment(w)-lead-r.clock.Now()
-		r.mu.Unlock()
-		if woken = r.wait(d, changed, early); woken {
-			time.Sleep(time.Duration(1 + w.rng.Int64N(int64(time.Millisecond)))) // leaves the instant of the change
-		}
-		r.mu.Lock()
-	}
-	w.resting = false
-	return r.clock.Now() - began
-}
-
-// isRefused reports whether a client is refused again and again, although no fault hinders it.
-func (r *Rests) isRefused(client string) bool {
-	for _, victim := range r.victims {
-		if victim == "" || victim == client {
-			return false
-		}
-	}
-	w, taken := r.waiters[client], r.owner != "" && (r.owner != client || r.ownerAskedAgain)
-	return taken && !w.resting && w.polls >= pollsBeforeRest
-}
-
-// nextMoment returns the earliest moment for which a waiter must be awake. It may have just passed.
-func (r *Rests) nextMoment(w *waiter) time.Duration {
-	passed := func(at time.Duration) bool { return at+pausesAwake*r.pause < r.clock.Now() }
-	r.planned = slices.DeleteFunc(r.planned, passed)
-	moments := slices.DeleteFunc(slices.Concat(r.planned, r.expiry), passed)
-	if w.deadline > 0 {
-		moments = append(moments, w.deadline)
-	}
-	if len(moments) == 0 { // the run is past its limit
-		return 0
-	}
-	return slices.Min(moments)
-}
-
-// wait reports whether the wait was cut short.
-func (r *Rests) wait(d time.Duration, changed, early <-chan struct{}) (woken bool) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return false
-	case <-changed:
-	case <-early:
-	case <-r.over:
-	}
-	return true
+	return int((r.rested + r.gap() - 1) / r.gap())
 }

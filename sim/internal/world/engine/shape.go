@@ -238,7 +238,7 @@ func (p prober) passesKey(alone Outcome) bool {
 
 // takesOver reports whether a waiter gets the key of a dead holder, although that key has no expiry.
 func (p prober) takesOver() bool {
-	out := p.run(fmt.Sprintf("clients: 2\nsections: 1\nwork: 1s\nlimit: %v\nfaults: [{crash: {on: entered}}]", 3*p.lease))
+	out := p.run(fmt.Sprintf("clients: 2\nsections: 1\nwork: 1s\nfaults: [{crash: {on: entered}}, {crash: {client: all, at: %v}}]", 3*p.lease))
 	expired := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Expired })
 	return out.Report.Sections == 2 && !expired && !overlaps(out)
 }

@@ -79,3 +79,13 @@ func (r *Recorder) LocateRelease(thread string, at *stack.Site) {
 		}
 	}
 }
+
+// PollLine returns the line at which an acquire asks for the lock, or "".
+func (r *Recorder) PollLine() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.poll == nil {
+		return ""
+	}
+	return r.poll.Site.Place(r.poll.Detail).Line
+}

@@ -44,17 +44,23 @@ func (qs *queues) changes(client string, read func(key string) []string) (events
 			return history.Event{Kind: kind, Client: e.client, Value: e.number, Text: errclass.Scrub(q.key)}
 		}
 		values := read(q.key)
+		kept := 0 // a long list that only grows needs no more than this
+		for kept < min(len(values), len(q.entries)) && values[kept] == q.entries[kept].value {
+			kept++
+		}
+		values = values[kept:]
 		unmatched := make(map[string]int, len(values))
 		for _, value := range values {
 			unmatched[value]++
 		}
-		q.entries = slices.DeleteFunc(q.entries, func(e queueEntry) bool {
+		later := slices.DeleteFunc(q.entries[kept:], func(e queueEntry) bool {
 			if unmatched[e.value]--; unmatched[e.value] >= 0 {
 				return false
 			}
 			events = append(events, event(history.Dequeued, e))
 			return true
 		})
+		q.entries = q.entries[:kept+len(later)]
 		slices.Sort(values) // a sorted set's members come in any order
 		for _, value := range values {
 			if unmatched[value]--; unmatched[value] >= 0 {

@@ -120,7 +120,7 @@ func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot
 // writes notes a command that may change data. The observers report what happens to the lock's keys.
 func (s *redisServer) writes(args []string) {
 	if besideLock := len(args) == 0 || !slices.Contains(s.keys, args[0]); besideLock && s.links() {
-		s.recorder.Rests.Needed()
+		s.recorder.Rests.Wrote()
 	}
 }
 
@@ -169,10 +169,14 @@ func (c *conn) sends(b []byte) ([]byte, error) {
 
 // receives runs on the client's goroutine that has read n bytes.
 func (c *conn) receives(n int) {
-	c.traffic.read(n, c.srv.recorder.Answer)
+	sender := c.client
+	c.traffic.read(n, func(q *engine.Request) {
+		sender = q.Sender(c.client)
+		c.srv.recorder.Answer(q)
+	})
 	// A Go lock's sleep cannot be stretched, so its waiter rests with the reply in its hands.
 	if c.srv.links() && !c.process.interpreted && c.traffic.isAnswered() {
-		c.srv.recorder.Rests.InAcquire(c.client, nil)
+		c.srv.recorder.Rests.InAcquire(sender, nil)
 	}
 }
 
@@ -243,7 +247,11 @@ func (c *conn) admit() bool {
 		s.idle.Store(0)
 	}
 	if s.idle.Add(1) > s.most {
-		s.mini.SetHarm(check.Flood, fmt.Sprintf("%d commands, and no client got on", s.most))
+		said := fmt.Sprintf("%d commands, and no client got on", s.most)
+		if line := c.current.Line(); line != "" {
+			said += "; the last one came from " + line
+		}
+		s.mini.SetHarm(check.Flood, said)
 		return false
 	}
 	if s.hold.IsStopped() {

@@ -1,6 +1,7 @@
 package virtual_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,30 +19,45 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
-// poller asks every 100 ms. Its release does not check the owner.
+// poller asks at a steady rate. Its release does not check the owner.
 type poller struct {
 	env     strategy.Env
 	tries   int           // 0: until its context ends
 	timeout time.Duration // of each try; 0: none
 	counts  bool          // each try also writes to another key
 	n       int
+
+	pause          time.Duration // 0: 100 ms
+	lease          time.Duration // 0: the scenario's
+	givesUp        time.Duration // its own timeout; 0: none
+	heedless       bool          // it ignores the end of its context
+	triesByTimeout bool
 }
 
 func (p *poller) Acquire(ctx context.Context) (lock.Lease, error) {
 	p.n++
-	for try := 1; p.tries == 0 || try <= p.tries; try++ {
+	began, pause := time.Now(), cmp.Or(p.pause, 100*time.Millisecond)
+	if deadline, ok := ctx.Deadline(); ok && p.triesByTimeout {
+		p.tries = 1 + int(time.Until(deadline)/pause)
+	}
+	if p.heedless {
+		ctx = context.WithoutCancel(ctx)
+	}
+	for try := 1; ; try++ {
 		if won, err := p.try(ctx); err != nil {
 			return nil, errors.Join(lock.ErrNotAcquired, err)
 		} else if won {
 			return pollingLease{release: func(ctx context.Context) error { return p.env.Redis.Del(ctx, p.env.Key).Err() }}, nil
 		}
+		if try == p.tries || p.givesUp > 0 && time.Since(began) > p.givesUp {
+			return nil, lock.ErrNotAcquired
+		}
 		select {
-		case <-time.After(100 * time.Millisecond):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return nil, lock.ErrNotAcquired
 		}
 	}
-	return nil, lock.ErrNotAcquired
 }
 
 func (p *poller) try(ctx context.Context) (bool, error) {
@@ -49,20 +65,24 @@ func (p *poller) try(ctx context.Context) (bool, error) {
 	if p.counts {
 		p.env.Redis.Set(ctx, "waiting", p.env.Owner, time.Second)
 	}
-	won, err := p.env.Redis.SetNX(ctx, p.env.Key, fmt.Sprint(p.env.Owner, p.n), p.env.Lease).Result()
+	won, err := p.env.Redis.SetNX(ctx, p.env.Key, fmt.Sprint(p.env.Owner, p.n), cmp.Or(p.lease, p.env.Lease)).Result()
 	if p.timeout > 0 && time.Since(began) > p.timeout {
 		return false, context.DeadlineExceeded
 	}
 	return won, err
 }
 
-// probedJob returns a job of the lock with its traits.
-func probedJob(t *testing.T, p poller) engine.Job {
-	s := strategy.Strategy{Name: "own", New: func(e strategy.Env) (lock.Locker, error) {
+func (p poller) strategy() strategy.Strategy {
+	return strategy.Strategy{Name: "own", New: func(e strategy.Env) (lock.Locker, error) {
 		own := p
 		own.env = e
 		return &own, nil
 	}}
+}
+
+// probedJob returns a job of the lock with its traits.
+func probedJob(t *testing.T, p poller) engine.Job {
+	s := p.strategy()
 	return engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 2, Record: true}
 }
 
@@ -140,5 +160,53 @@ func TestLocksThatWouldNoticeARestKeepPolling(t *testing.T) {
 				t.Errorf("only %v asked for the lock", waiting)
 			}
 		})
+	}
+}
+
+// Each of these would send over 20,000 commands with true polls.
+func TestFastPollersRestWhateverTheyCount(t *testing.T) {
+	const fast = 10 * time.Millisecond
+	for name, c := range map[string]struct {
+		poller
+		counted, forever bool
+	}{
+		"until its deadline": {poller: poller{pause: fast}},
+		"limited tries":      {poller: poller{pause: fast, tries: 300}},
+		"polls that write":   {poller: poller{pause: fast, counts: true}},
+		"tries by timeout":   {poller: poller{pause: fast, heedless: true, triesByTimeout: true}, counted: true},
+		"for ever":           {poller: poller{pause: fast, heedless: true}, forever: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			job := probedJob(t, c.poller)
+			if p := job.Traits.Polls; !p.AreFast() || p.Counted != c.counted || p.Forever != c.forever {
+				t.Errorf("the probe saw %+v", p)
+			}
+			r := playIn(t, job, "crash").Report
+			if r.Commands > 2000 || r.Unknown != "" || len(r.Violations)+len(r.Findings) > 0 {
+				t.Errorf("%d commands, violations %v, findings %v, unknown: %q", r.Commands, r.Violations, r.Findings, r.Unknown)
+			}
+		})
+	}
+}
+
+func TestProbeFindsALongTimeoutWithFewPolls(t *testing.T) {
+	for _, own := range []time.Duration{20 * time.Second, 10 * time.Minute} {
+		commands := 0
+		traits := engine.Probe(poller{givesUp: own}.strategy(), func(j engine.Job) engine.Outcome {
+			out := virtual.Run(bubble.In(t), j)
+			commands += out.Report.Commands
+			return out
+		})
+		if got := time.Duration(traits.GivesUp); (got-own).Abs() > time.Second || commands > 2000 {
+			t.Errorf("it gives up after %v, want %v; the probe sent %d commands", got, own, commands)
+		}
+	}
+}
+
+func TestALongerLeaseCostsNoMoreTries(t *testing.T) {
+	usual := playIn(t, withTruePolls(probedJob(t, poller{tries: 1})), "foreign-delete").Report.Commands
+	long := playIn(t, withTruePolls(probedJob(t, poller{tries: 1, lease: 2 * time.Minute})), "foreign-delete").Report.Commands
+	if long > usual*11/10 {
+		t.Errorf("%d commands, and %d with a lease of 30 s", long, usual)
 	}
 }

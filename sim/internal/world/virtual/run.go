@@ -50,6 +50,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 	}
 	var rec *engine.Recorder
 	var survey engine.Survey
+	starts := 0
 	err := h.Run(func() {
 		w, err := newWorld(j, header, viaToxics)
 		if err != nil {
@@ -65,7 +66,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		}
 		rec = w.Recorder
 		w.run()
-		survey = w.survey
+		survey, starts = w.survey, len(w.Processes())
 		survey.Uncancelled = strategy.Uncancelled(w.drivers()[0].Lock)
 		survey.SentTime = w.servers[0].sawTime.Load()
 		if keys := w.servers[0].crossSlot.Load(); keys != nil {
@@ -82,7 +83,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		return j.Unplayed("sim")
 	}
 	out := j.OutcomeOf(rec)
-	out.Survey = survey
+	out.Survey, out.Starts = survey, starts
 	if err != nil && !rec.Explained() {
 		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: "leak", Detail: err.Error()})
 	}

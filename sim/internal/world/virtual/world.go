@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
-	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -122,7 +121,7 @@ func (w *world) openServers(threads []string) error {
 		if w.Survey {
 			r.mini.OnAtomic = r.noteSlots
 		}
-		r.most = int64(limits.Idle * len(threads))
+		r.most = int64(w.IdleCommands() * len(threads))
 		r.mini.Watch(w.Database())
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
 		if w.Strategy.Serve != nil {

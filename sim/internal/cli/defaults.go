@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// This file decides how much runs if the flags do not say.
+
+// These replace [defaultSeeds].
+const (
+	// referenceSeeds is for the reference locks in built-in scenarios. It is enough for each expectation.
+	referenceSeeds = 25
+	// adapterSeeds is the most for an adapter, whose runs cost ten times as much.
+	adapterSeeds = 3
+)
+
+func chooseSeeds(f *flags, p *runner.Plan) {
+	locks := locksOf(*p)
+	allAre := func(so func(string) bool) bool {
+		return !slices.ContainsFunc(locks, func(lock string) bool { return !so(lock) })
+	}
+	hasOwnScenario := slices.ContainsFunc(p.Scenarios, func(in runner.Input) bool { return in.Scenario.File != "" })
+	switch {
+	case f.given("seeds"), f.given("seed"):
+	case slices.ContainsFunc(locks, isAdapter):
+		p.Count, p.OneSeedIfEnough = adapterSeeds, allAre(isAdapter)
+	case allAre(lockinfo.IsBuiltin) && !hasOwnScenario:
+		p.Count = referenceSeeds
+	}
+}
+
+// leaveOutSeveralServers takes the scenarios with several servers out of "all", if only the user's locks run, and
+// each uses one server.
+func leaveOutSeveralServers(f *flags, p *runner.Plan) {
+	needsThem := func(name string) bool {
+		lock, _ := strategy.LookupInfo(name)
+		return lock.Quorum || lockinfo.IsBuiltin(name)
+	}
+	if slices.Contains(splitPaths(f.scenario), "all") && !slices.ContainsFunc(locksOf(*p), needsThem) {
+		p.Scenarios = slices.DeleteFunc(p.Scenarios, func(in runner.Input) bool { return in.Scenario.File == "" && in.Scenario.Servers > 1 })
+	}
+}

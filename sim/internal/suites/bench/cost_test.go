@@ -1,0 +1,34 @@
+package bench
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// The bounds are 2 % above the counts, which another release of go-redis may move a little.
+func TestTheDefaultTestCostsNoMore(t *testing.T) {
+	testneeds.InCI(t)
+	for test, most := range map[string]pool.Cost{
+		"TestPoller":  {Runs: 1, Commands: 1, Starts: 1},
+		"TestLockOut": {Runs: 2, Commands: 2, Starts: 2},
+	} {
+		file := filepath.Join(t.TempDir(), "cost")
+		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-count=1", "-run", test, "./testdata/locks")
+		cmd.Env = append(os.Environ(), pool.CostEnv+"="+file)
+		printed, _ := cmd.CombinedOutput() // both locks have defects
+		counts, _ := os.ReadFile(file)
+		var got pool.Cost
+		if _, err := fmt.Sscan(string(counts), &got.Runs, &got.Commands, &got.Starts); err != nil {
+			t.Fatalf("%s left no counts (%v):\n%s", test, err, printed)
+		}
+		if got.Runs > most.Runs || got.Commands > most.Commands || got.Starts > most.Starts || got.Runs < most.Runs/2 {
+			t.Errorf("%s costs %+v, want a little less than %+v", test, got, most)
+		}
+	}
+}
