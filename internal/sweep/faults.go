@@ -17,6 +17,7 @@ type Fault struct {
 	params   string // for the workloads' lease of 30 s
 	fits     func(Message) bool
 	ofRedis  bool // it hits Redis right after the message, and not a client
+	ofClient bool // it holds up all that the client does, so its effect also depends on what came before
 	inScript bool // it hits one call of a script
 }
 
@@ -37,8 +38,8 @@ var Faults = []Fault{
 		fits: fails(chaos.Message{Error: dialect.ProxyError, Reply: true})},
 	{Name: "fail-call", Text: "a call inside the script fails", Kind: "message", params: "do: error", inScript: true},
 	{Name: "cancel", Text: "the caller's context ends", Kind: chaos.Cancel, fits: func(m Message) bool { return m.InCall }},
-	{Name: "cut", Text: "the client is cut off for longer than the lease", Kind: "partition", params: "for: 41s"},
-	{Name: "pause", Text: "the client is paused for longer than the lease", Kind: "pause", params: "for: 41s"},
+	{Name: "cut", Text: "the client is cut off for longer than the lease", Kind: "partition", params: "for: 41s", ofClient: true},
+	{Name: "pause", Text: "the client is paused for longer than the lease", Kind: "pause", params: "for: 41s", ofClient: true},
 	{Name: "crash", Text: "the client crashes", Kind: "crash", fits: func(m Message) bool { return m.Rivals }},
 	{Name: "evict", Text: "Redis evicts the key", Kind: "delete", params: "keys: lock", fits: leavesKey, ofRedis: true},
 	{Name: "failover", Text: "Redis hangs, and Sentinel promotes its replica", Kind: "failover", params: "lag: 1ms, old: hangs",

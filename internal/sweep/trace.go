@@ -33,12 +33,7 @@ type Message struct {
 	Reply    string `json:",omitempty"` // see [history.Event]
 	Script   string `json:",omitempty"` // names the calls of its script
 	Again    bool   `json:",omitempty"` // its call has sent that command before
-}
-
-// Kind is equal for messages that do the same, whoever sends them and whenever. A write that follows the same
-// command of its call differs, because the lock has waited or renewed by then.
-func (m Message) Kind() Message {
-	return Message{Call: m.Call, Command: m.Command, Script: m.Script, Effect: m.Effect, Reply: m.Reply, Server: m.Server, Again: m.Again && m.Effect != ""}
+	Reused   bool   `json:",omitempty"` // the key has been freed before
 }
 
 // Published stands for the command of a published message.
@@ -118,6 +113,7 @@ type sending struct {
 }
 
 type observer struct {
+	freed    bool
 	sentBy   map[sending]bool
 	working  []string // the threads that have sections left
 	counts   map[source]int
@@ -154,6 +150,7 @@ func (o *observer) event(e *history.Event) {
 		o.phase++
 	case e.Kind == history.Unlocked, e.Kind == history.Changed && e.Detail == history.KeyRemoved:
 		o.effect(e, Frees)
+		o.freed = true
 		o.phase++
 	case slices.Contains(turningPoints, e.Kind):
 		o.phase++
@@ -166,7 +163,7 @@ func (o *observer) command(e *history.Event) {
 		m = o.count(e, e.Detail)
 	}
 	by := sending{e.Of, e.Call, e.Detail}
-	m.Call, m.Reply, m.Again = e.Call, e.Reply, o.sentBy[by]
+	m.Call, m.Reply, m.Again, m.Reused = e.Call, e.Reply, o.sentBy[by], o.freed
 	o.sent, o.sentBy[by] = 0, true
 	if !chaos.Greets(e.Detail) {
 		o.add(m)

@@ -78,7 +78,8 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	if o.Sweep {
 		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages && !numbersApart)
 	}
-	if numbersApart && o.Sweep {
+	getsNoFaults := len(j.Scenario.Faults) == 0 && got.EndsLockedOut()
+	if numbersApart && o.Sweep && !getsNoFaults {
 		again.Survey, again.Seed, again.TruePolls = true, seed, false
 		surveyed := sweep.Observe(out.Header, p.simulating(Simulate, again).Events, true)
 		got.Trace.Messages, got.Trace.Thinned = surveyed.Messages, surveyed.Thinned

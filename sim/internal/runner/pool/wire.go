@@ -81,6 +81,11 @@ type Outcome struct {
 	Outside    bool            `json:"-"`          // another program killed the child, so the run says nothing about the lock
 }
 
+// EndsLockedOut reports whether a client of a sweep's run was still locked out at its end.
+func (o *Outcome) EndsLockedOut() bool {
+	return o.Trace != nil && o.Trace.Unfinished && o.Breaches["stuck"].Count > 0
+}
+
 // reply is one line from a child. A reply without Hello, Outcome, Stall or Error is a heartbeat.
 type reply struct {
 	Hello    int             `json:",omitempty"` // wireVersion, in the first reply

@@ -219,7 +219,7 @@ func (s *sweeper) plan(calm *trial, excludesNobody bool) (w results.SweptWorkloa
 	switch { // each fault would be blamed for what the lock does without it
 	case excludesNobody:
 		w.GivenUp = keepsNobodyOut
-	case endsLockedOut(calm.got):
+	case calm.got.EndsLockedOut():
 		w.GivenUp = locksOut
 	case w.Outcome == results.SweptDefect && calm.expands:
 		w.GivenUp = failsWithoutFault
@@ -263,10 +263,6 @@ const (
 	locksOut          = "a client is locked out to the end without any fault"
 	failsWithoutFault = "the lock fails without any fault; fix or accept that defect first"
 )
-
-func endsLockedOut(got *pool.Outcome) bool {
-	return got.Trace != nil && got.Trace.Unfinished && got.Breaches["stuck"].Count > 0
-}
 
 // spend counts the cost of a run. A stall or a flood takes seconds, so it returns a reason to stop.
 func (s *sweeper) spend(got *pool.Outcome) (stop string) {

@@ -61,14 +61,14 @@ type Actor struct {
 	clock    *Clock
 	resource *resource
 	rests    *Rests          // may be nil
-	stretch  float64         // see [Job]
 	over     <-chan struct{} // closed when the run must end
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the store
 
-	exit          func() // ends the process; nil unless that takes the place of the release
-	reads         bool   // it takes the lock for reading, and writes nothing
-	neighbourhood string // where it locks, if it is a neighbour
+	retryGrowth   float64 // see [Job.retryGrowth]
+	exit          func()  // ends the process; nil unless that takes the place of the release
+	reads         bool    // it takes the lock for reading, and writes nothing
+	neighbourhood string  // where it locks, if it is a neighbour
 
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
@@ -230,19 +230,16 @@ func (a *Actor) overdue(deadline time.Duration) int64 {
 	return 0
 }
 
-// backoff draws the pause before the next try. After a second of refusals it follows the lock's lease, so a longer
-// lease costs no more tries. It grows to a second at most, and in any case if the lock stays taken.
+// backoff draws the pause before the next try. It may grow after a second of refusals. After a minute of them it
+// always does, or a lock that stays taken would cost 100,000 events.
 func (a *Actor) backoff(refusals int) time.Duration {
-	const (
-		few, many  = 20, 1200
-		mostGrowth = 10
-	)
+	const few, many = 20, 1200
 	pause := 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond)))
 	switch {
 	case refusals > many:
-		return mostGrowth * pause
-	case refusals > few && a.stretch > 1:
-		return time.Duration(float64(pause) * min(a.stretch, mostGrowth))
+		return mostRetryGrowth * pause
+	case refusals > few && a.retryGrowth > 1:
+		return time.Duration(float64(pause) * a.retryGrowth)
 	}
 	return pause
 }

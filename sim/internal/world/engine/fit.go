@@ -122,6 +122,18 @@ func (j Job) truePolls() int {
 	return inOthers
 }
 
+// mostRetryGrowth keeps a client's pause between two tries below a second, which no property counts as a lock-out.
+const mostRetryGrowth = 10
+
+// retryGrowth returns the factor for those pauses in a long wait. It follows the lease, so a longer lease costs no
+// more tries. Each wait for a claim takes a whole lease.
+func (j Job) retryGrowth() float64 {
+	if j.Strategy.Claim && j.Scenario.FitToLock {
+		return mostRetryGrowth
+	}
+	return min(j.stretch, mostRetryGrowth)
+}
+
 // withSmallCrowd shrinks the crowd of a built-in scenario if clients are costly: each of an adapter's may load a whole
 // application, and each of a claim's takes a lease. They arrive closer together, so that as many pairs meet.
 func (j Job) withSmallCrowd() Job {

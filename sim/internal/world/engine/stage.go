@@ -168,7 +168,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 	name := s.header.Clients[place*s.Scenario.Client.Threads+thread]
 	a := &Actor{
 		Name: name, thread: thread, life: l, driver: d, reads: place < s.Scenario.Client.Readers, last: s.Scenario.Sections, reported: map[string]bool{},
-		scenario: s.Scenario, clock: s.Clock, resource: s.resource, rests: s.Rests, stretch: s.stretch, over: s.Over.Done(),
+		scenario: s.Scenario, clock: s.Clock, resource: s.resource, rests: s.Rests, retryGrowth: s.retryGrowth(), over: s.Over.Done(),
 		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name),
 	}
 	if s.Strategy.UntilExit {

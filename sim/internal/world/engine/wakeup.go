@@ -20,7 +20,7 @@ func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, 
 	}
 	pause, rng := r.pause, waiters[0].rng
 	if !inAcquire {
-		pause = max(pause, retryPause)
+		pause, early = max(pause, retryPause), r.over // an acquire goes on until its deadline
 	}
 	lead := pausesAwake*pause + time.Duration(rng.Int64N(int64(max(pause, cycle))))
 	began := r.clock.Now()
@@ -35,11 +35,6 @@ func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, 
 		if woken = r.wait(d, changed, early); woken {
 			time.Sleep(time.Duration(1 + rng.Int64N(int64(time.Millisecond)))) // leaves the instant of the change
 		}
-		r.mu.Lock()
-	}
-	if Closed(r.over) && r.polls.Forever { // it takes minutes until such an acquire counts as blocked
-		r.mu.Unlock()
-		r.clock.Within(time.Second, early)
 		r.mu.Lock()
 	}
 	setResting(waiters, false)
@@ -99,8 +94,8 @@ func (r *Rests) nextMoment(waiters []*waiter, pause time.Duration) time.Duration
 			moments = append(moments, w.deadline)
 		}
 	}
-	if len(moments) == 0 { // the run is past its limit
-		return 0
+	if len(moments) == 0 { // the run is past its limit, and its end is a change
+		return now + r.lease
 	}
 	return slices.Min(moments)
 }
@@ -114,7 +109,6 @@ func (r *Rests) wait(d time.Duration, changed, early <-chan struct{}) (woken boo
 		return false
 	case <-changed:
 	case <-early:
-	case <-r.over:
 	}
 	return true
 }
