@@ -102,7 +102,8 @@ func (c *Confirmer) choose(all []*Candidate) []*Candidate {
 		}
 	}
 	slices.SortStableFunc(proofs, func(a, b proof) int {
-		cost := func(p proof) int { return p.Run.Commands + p.Run.Skipped }
+		const cheap = 2000 // commands; among such runs the first is the simplest
+		cost := func(p proof) int { return max(p.Run.Commands+p.Run.Skipped, cheap) }
 		return cmp.Or(a.rank-b.rank, cmp.Compare(a.Run.Seed, b.Run.Seed), len(a.failures)-len(b.failures), cost(a)-cost(b))
 	})
 	expected := maps.Clone(c.confirmed)

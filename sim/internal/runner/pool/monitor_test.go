@@ -67,12 +67,12 @@ func TestAStallBetweenSimulationsIsInternal(t *testing.T) {
 	if f := examine(); f.Class != check.Internal {
 		t.Errorf("between simulations: %+v", f)
 	}
-	simulating(func(bubble.Host, engine.Job) engine.Outcome {
+	new(Player).simulating(func(bubble.Host, engine.Job) engine.Outcome {
 		if f := examine(); f.Class != check.StuckTime {
 			t.Errorf("in a simulation: %+v", f)
 		}
 		return engine.Outcome{}
-	}, bubble.Host{}, engine.Job{})
+	}, engine.Job{})
 }
 
 // A process that gets little CPU time is slow, and not stalled.

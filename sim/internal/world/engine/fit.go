@@ -105,18 +105,15 @@ func keyDecides(s strategy.Strategy, t *history.Traits) bool {
 
 // truePolls returns how many polls the waiters send before any of them rests. A waiter's own count, clock or
 // backoff shows only in a long wait with true polls. Each test has such waits: those of every fifth seed, in the
-// scenarios without faults. Most of the budget goes to the longest waits.
+// scenarios without faults. Most of the budget goes to those whose work clearly outlasts the lease.
 func (j Job) truePolls() int {
-	const (
-		longWork             = 3 // leases
-		inLongWork, inOthers = 20_000, 2_000
-	)
+	const inLongWork, inOthers = 20_000, 2_000
 	switch s := j.Scenario; {
 	case j.TruePolls:
 		return limits.Idle
 	case j.Seed%5 != 1 || len(s.Faults) > 0 || j.Survey:
 		return 0
-	case s.Work.Min >= longWork*s.Lease:
+	case s.Work.Min > s.Lease+s.Lease/3:
 		return inLongWork
 	}
 	return inOthers
