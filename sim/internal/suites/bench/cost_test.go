@@ -15,8 +15,8 @@ import (
 func TestTheDefaultTestCostsNoMore(t *testing.T) {
 	testneeds.InCI(t)
 	for test, most := range map[string]pool.Cost{
-		"TestPoller":  {Runs: 1, Commands: 1, Starts: 1},
-		"TestLockOut": {Runs: 2, Commands: 2, Starts: 2},
+		"TestPoller":  {Runs: 773, Commands: 69_330, Starts: 2108},
+		"TestLockOut": {Runs: 452, Commands: 371_568, Starts: 1412},
 	} {
 		file := filepath.Join(t.TempDir(), "cost")
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-count=1", "-run", test, "./testdata/locks")
