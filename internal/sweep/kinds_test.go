@@ -3,6 +3,8 @@ package sweep
 import (
 	"slices"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 func TestEachKindGetsEachFaultOnce(t *testing.T) {
@@ -34,5 +36,20 @@ func TestEachKindGetsEachFaultOnce(t *testing.T) {
 		if got := faults(c.workload, c.message); !slices.Equal(got, c.want) {
 			t.Errorf("%s gets %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+func TestATryAfterARefusalIsALaterPoll(t *testing.T) {
+	var events []history.Event
+	for i, end := range []history.Kind{history.Refused, history.Acquired, history.Acquired} {
+		try := history.Event{Kind: history.Command, Client: "A", Detail: "set", Call: history.InAcquire, Of: i + 1}
+		events = append(events, try, history.Event{Kind: end, Client: "A"})
+	}
+	var again []bool
+	for _, m := range Observe(history.Header{Clients: []string{"A"}}, events, true).Messages {
+		again = append(again, m.Again)
+	}
+	if want := []bool{false, true, false}; !slices.Equal(again, want) {
+		t.Errorf("got %v, want %v", again, want)
 	}
 }

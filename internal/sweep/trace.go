@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"time"
@@ -32,7 +33,7 @@ type Message struct {
 	Call     string `json:",omitempty"` // the call into the lock that sent it
 	Reply    string `json:",omitempty"` // see [history.Event]
 	Script   string `json:",omitempty"` // names the calls of its script
-	Again    bool   `json:",omitempty"` // its call has sent that command before
+	Again    bool   `json:",omitempty"` // its call has sent that command before, or follows a refused try
 	Reused   bool   `json:",omitempty"` // the key has been freed before
 }
 
@@ -54,7 +55,7 @@ const (
 // Observe reads the history of a case. Most runs get no further fault, and need no messages.
 func Observe(h history.Header, events []history.Event, messages bool) *Trace {
 	o := observer{traits: h.Traits, counts: map[source]int{}, calling: map[string]bool{}, sentBy: map[sending]bool{}}
-	o.working = slices.Clone(h.Clients)
+	o.working, o.refused = slices.Clone(h.Clients), map[string]bool{}
 	var fired []string
 	for i := range events {
 		switch e := &events[i]; e.Kind {
@@ -118,6 +119,7 @@ type observer struct {
 	working  []string // the threads that have sections left
 	counts   map[source]int
 	calling  map[string]bool // by thread: it is in an acquire or a release that can be cancelled
+	refused  map[string]bool // by thread: its latest acquire has failed
 	traits   *history.Traits
 	messages []observed
 	phase    int
@@ -135,6 +137,7 @@ func (o *observer) event(e *history.Event) {
 		o.calling[e.Client] = o.traits.Cancels(history.InRelease)
 	case history.Acquired, history.Refused, history.Released:
 		delete(o.calling, e.Client)
+		o.refused[e.Client] = e.Kind == history.Refused
 	}
 	switch {
 	case e.Kind == history.Command:
@@ -163,7 +166,8 @@ func (o *observer) command(e *history.Event) {
 		m = o.count(e, e.Detail)
 	}
 	by := sending{e.Of, e.Call, e.Detail}
-	m.Call, m.Reply, m.Again, m.Reused = e.Call, e.Reply, o.sentBy[by], o.freed
+	m.Call, m.Reply, m.Reused = e.Call, e.Reply, o.freed
+	m.Again = o.sentBy[by] || o.refused[cmp.Or(e.Thread, e.Client)]
 	o.sent, o.sentBy[by] = 0, true
 	if !chaos.Greets(e.Detail) {
 		o.add(m)

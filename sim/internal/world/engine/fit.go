@@ -91,7 +91,9 @@ func (j Job) planRests() restPlan {
 	waitsItOut := c.Attempts == 0 && s.Wait > 2*countedTimeout && c.AcquireEnds.Max == 0 && c.RequestDeadline.Max == 0
 	needsRests := t.Polls.AreFast() && (waitsItOut || !t.Polls.Counted)
 	enoughConnections := c.Pool == 0 || c.Pool >= c.Threads // a Go thread keeps its connection while it rests
-	plan.inAcquire = oneKey && enoughConnections && (t.Patient && s.Wait <= longWait(s.Lease) || needsRests)
+	// Each poll of a thread may race with another's on the lock object that they share.
+	testsRaces := c.Threads > 1 && len(s.Faults) == 0 && !t.Polls.AreFast()
+	plan.inAcquire = oneKey && enoughConnections && !testsRaces && (t.Patient && s.Wait <= longWait(s.Lease) || needsRests)
 	if t.Overdue > 0 {
 		plan.ownTimeout = time.Duration(t.GivesUp)
 	}
