@@ -32,6 +32,12 @@ func (s Strategy) Watched(key string) []string {
 	return s.Watches(key)
 }
 
+// Watching returns the strategy with a key that does not depend on Env.Key.
+func (s Strategy) Watching(key string) Strategy {
+	s.Watches = func(string) []string { return []string{key} }
+	return s
+}
+
 // Every selects all strategies on the command line, so no strategy may have that name.
 const Every = "all"
 

@@ -717,7 +717,7 @@
     - ./sim/internal/suites/matrix TestNeighbours
 
 - name: 'a lock that overwrites any key is taken to pass it on'
-  file: sim/internal/world/engine/shape.go
+  file: sim/internal/world/probe/key.go
   old: "out.Report.Sections == 2 && !overlaps(out) &&"
   new: "out.Report.Sections == 2 &&"
   tests:

@@ -18,10 +18,10 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 	"github.com/lockchaos/simrun/sim/internal/world/live/workercheck"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
 // fewSeeds is the number of seeds below which an expectation of "some" cannot fail.
@@ -106,7 +106,7 @@ func planLive(f *flags, p *runner.Plan, o *runner.Options, session *live.Session
 		o.Procs = liveProcs
 	}
 	o.Program = program() + " -mode live" + f.arguments(true)
-	o.Live, o.Setup = engine.ByName{Play: session.Run}, session.Setup()
+	o.Live, o.Setup = probe.ByName{Play: session.Run}, session.Setup()
 }
 
 // workerGrace is how long a worker may take to exit. It is longer than in a run,

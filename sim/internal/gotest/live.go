@@ -19,6 +19,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
 // Live is live mode. The caller supplies it, because package simtest must not import it.
@@ -123,7 +124,7 @@ func (s *session) runLive(ctx context.Context, in runner.Input, subtest string) 
 	if options.seed > 0 {
 		plan.First, plan.Count = options.seed, 1
 	}
-	live := engine.ByName{Play: s.live.Run, Own: []strategy.Strategy{s.strategy}}
+	live := probe.ByName{Play: s.live.Run, Own: []strategy.Strategy{s.strategy}}
 	o := runner.Options{Dir: s.dir, Replay: replayer(subtest), Live: live, Setup: s.live.Setup(), Probed: true}
 	o.Procs = plan.Count
 	return runner.Run(ctx, plan, o)

@@ -14,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
 // liveRun is a live run in which seed 2 overlaps.
@@ -61,7 +62,7 @@ func TestALiveCellKeepsTheHistoryOfTheReport(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			dir := t.TempDir()
-			r, err := Run(ctx, planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: engine.ByName{Play: func(ctx context.Context, j engine.Job) (engine.Outcome, error) {
+			r, err := Run(ctx, planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(ctx context.Context, j engine.Job) (engine.Outcome, error) {
 				if j.Seed == tt.ends {
 					interrupt()
 					return engine.Outcome{}, ctx.Err()
@@ -97,7 +98,7 @@ func TestALiveCellKeepsTheHistoryOfTheReport(t *testing.T) {
 
 func TestAFaultOfTheHarnessEndsAllLiveRuns(t *testing.T) {
 	broken := errors.New("no more ports")
-	_, err := Run(t.Context(), planOf(t, 3, nil, "steady"), Options{Live: engine.ByName{Play: func(context.Context, engine.Job) (engine.Outcome, error) {
+	_, err := Run(t.Context(), planOf(t, 3, nil, "steady"), Options{Live: probe.ByName{Play: func(context.Context, engine.Job) (engine.Outcome, error) {
 		return engine.Outcome{}, broken
 	}}})
 	if !errors.Is(err, broken) {
@@ -108,7 +109,7 @@ func TestAFaultOfTheHarnessEndsAllLiveRuns(t *testing.T) {
 func TestLiveRunsThatAreDoneSurviveAFaultOfTheHarness(t *testing.T) {
 	gone := errors.New("redis is gone")
 	dir := t.TempDir()
-	r, err := Run(t.Context(), planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: engine.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
+	r, err := Run(t.Context(), planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
 		if j.Seed == 4 {
 			return engine.Outcome{}, gone
 		}
@@ -129,7 +130,7 @@ func TestALiveCellKeepsTheStderrOfTheRunThatWentWrong(t *testing.T) {
 	dir := t.TempDir()
 	run := func(wrong check.Report, logged ...history.Event) string {
 		t.Helper()
-		_, err := Run(t.Context(), planOf(t, 3, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: engine.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
+		_, err := Run(t.Context(), planOf(t, 3, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
 			out := engine.Outcome{Header: j.Header("live"), Events: slices.Concat(logged, []history.Event{{Seq: len(logged) + 1, Kind: history.End}})}
 			if j.Seed == 3 {
 				out.Report = wrong
@@ -155,7 +156,7 @@ func TestALiveCellKeepsTheStderrOfTheRunThatWentWrong(t *testing.T) {
 
 func TestOnlyVirtualTimeJudgesAStorm(t *testing.T) {
 	play := func(_ context.Context, j engine.Job) (engine.Outcome, error) { return liveRun(j), nil }
-	for mode, o := range map[string]Options{"sim": {}, "live": {Live: engine.ByName{Play: play}}} {
+	for mode, o := range map[string]Options{"sim": {}, "live": {Live: probe.ByName{Play: play}}} {
 		cell := runPlan(t, planOf(t, 1, nil, "steady"), o).Scenarios[0].Strategies[0]
 		if judged := !slices.Contains(cell.NotJudged, "storm"); judged != (mode == "sim") {
 			t.Errorf("%s: not judged: %v", mode, cell.NotJudged)
@@ -173,7 +174,7 @@ func TestResultsHaveTheProbe(t *testing.T) {
 		j.Traits = want
 		return liveRun(j), nil
 	}
-	live := runPlan(t, planOf(t, 1, nil, "steady"), Options{Live: engine.ByName{Play: play}, Probed: true})
+	live := runPlan(t, planOf(t, 1, nil, "steady"), Options{Live: probe.ByName{Play: play}, Probed: true})
 	if diff := cmp.Diff(want, live.Scenarios[0].Strategies[0].Probed); diff != "" {
 		t.Errorf("live mode (-want +got):\n%s", diff)
 	}

@@ -106,7 +106,7 @@ type Options struct {
 	Probed bool           // Live's runs probe the lock themselves
 }
 
-// Live runs locks in real time. [engine.ByName] implements it.
+// Live runs locks in real time. [probe.ByName] implements it.
 type Live interface {
 	Run(ctx context.Context, sc *scenarios.Scenario, lock string, seed uint64) (engine.Outcome, error)
 	Probe(ctx context.Context, lock string) *history.Traits

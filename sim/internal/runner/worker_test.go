@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
 func TestAWorkerIsJudgedAsAGoLockIs(t *testing.T) {
@@ -43,7 +44,7 @@ func TestAWorkerIsJudgedAsAGoLockIs(t *testing.T) {
 		for name, worker := range map[string]string{"token": "python3 worker.py", "own": ""} {
 			p := planOf(t, 1, nil, name)
 			p.Scenarios[0].Scenario, p.Own, p.Replay = sc, []lockinfo.Lock{own.Info()}, true
-			live := engine.ByName{Own: []strategy.Strategy{own}, Play: func(context.Context, engine.Job) (engine.Outcome, error) {
+			live := probe.ByName{Own: []strategy.Strategy{own}, Play: func(context.Context, engine.Job) (engine.Outcome, error) {
 				return engine.Outcome{Report: tt.report}, nil
 			}}
 			r := runPlan(t, p, Options{Setup: &results.Setup{Worker: worker}, Live: live})
@@ -60,7 +61,7 @@ func TestAWorkerIsJudgedAsAGoLockIs(t *testing.T) {
 }
 
 func TestADeclaredSemaphoreIsJudgedAsOne(t *testing.T) {
-	r := runPlan(t, planOf(t, 1, nil, "token"), Options{Live: engine.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
+	r := runPlan(t, planOf(t, 1, nil, "token"), Options{Live: probe.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
 		j.Strategy.Permits = 2
 		return engine.Outcome{Declared: new(j.Strategy.Info())}, nil
 	}}})

@@ -47,7 +47,7 @@ type playFunc func(ctx context.Context, j engine.Job, scale float64, peek func(l
 type player struct {
 	session *live.Session
 	play    playFunc
-	probe   *probe
+	probe   *prober
 	seen    sightings
 	log     func(string)
 	linger  time.Duration // before a repetition, because many runs are judged at once when the probe ends

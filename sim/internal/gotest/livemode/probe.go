@@ -13,9 +13,10 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
-// probe plays [engine.Probe] three times at once:
+// prober plays [probe.Run] three times at once:
 //
 //   - A glance cuts each run short. Within seconds it finds the key and the lease, so that the
 //     scenarios can begin.
@@ -23,7 +24,7 @@ import (
 //   - The fast probe shows whether the lock is the same at a higher speed.
 //
 // The quicker probes start the exact runs that they foresee, so those overlap.
-type probe struct {
+type prober struct {
 	first shape // from the glance
 	exact shape // set before done is closed
 	err   error // likewise
@@ -46,8 +47,8 @@ type shape struct {
 const probeScale = float64(history.ProbeLease / shortestLease)
 
 // startProbe returns after the glance.
-func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running *sync.WaitGroup) (*probe, error) {
-	p := &probe{ctx: ctx, play: play, running: running, done: make(chan struct{})}
+func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running *sync.WaitGroup) (*prober, error) {
+	p := &prober{ctx: ctx, play: play, running: running, done: make(chan struct{})}
 	var fast *history.Traits
 	var fastProbe sync.WaitGroup
 	fastProbe.Go(func() { fast, _ = traitsOf(s, p.fastRun) }) // after an error the lock runs in real time
@@ -80,7 +81,7 @@ func startProbe(ctx context.Context, s strategy.Strategy, play playFunc, running
 }
 
 // await returns the result of the exact probe.
-func (p *probe) await(ctx context.Context) (shape, error) {
+func (p *prober) await(ctx context.Context) (shape, error) {
 	select {
 	case <-p.done:
 		return p.exact, p.err
@@ -89,9 +90,9 @@ func (p *probe) await(ctx context.Context) (shape, error) {
 	}
 }
 
-// traitsOf is [engine.Probe] with runs that may fail.
+// traitsOf is [probe.Run] with runs that may fail.
 func traitsOf(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)) (_ *history.Traits, err error) {
-	t := engine.Probe(s, func(j engine.Job) (out engine.Outcome) {
+	t := probe.Run(s, func(j engine.Job) (out engine.Outcome) {
 		if err == nil {
 			out, err = play(j)
 		}
@@ -104,7 +105,7 @@ func traitsOf(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)
 }
 
 // measured is traitsOf, and also finds out whether the lock has a fixed lease.
-func (p *probe) measured(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)) (*history.Traits, error) {
+func (p *prober) measured(s strategy.Strategy, play func(engine.Job) (engine.Outcome, error)) (*history.Traits, error) {
 	var calm *scenarios.Scenario
 	t, err := traitsOf(s, func(j engine.Job) (engine.Outcome, error) {
 		calm = cmp.Or(calm, j.Scenario)
@@ -158,7 +159,7 @@ func unmade(out engine.Outcome) error {
 }
 
 // exactRun starts a run in real time, unless it has begun. The function waits for it.
-func (p *probe) exactRun(j engine.Job) func() (engine.Outcome, error) {
+func (p *prober) exactRun(j engine.Job) func() (engine.Outcome, error) {
 	const halfMinute = 35 * time.Second // two such rounds still outlast a key that is named after the minute
 	id := fmt.Sprint(verdict.Digest(j.Scenario), j.Strategy.Watched(""), j.Database())
 	run := sync.OnceValues(func() (engine.Outcome, error) { return p.run(j, 1, j.Scenario.Work.Max, halfMinute, 3*time.Minute) })
@@ -169,7 +170,7 @@ func (p *probe) exactRun(j engine.Job) func() (engine.Outcome, error) {
 	return run
 }
 
-func (p *probe) shortRun(j engine.Job) (engine.Outcome, error) {
+func (p *prober) shortRun(j engine.Job) (engine.Outcome, error) {
 	const work = 2500 * time.Millisecond // the rival gives up before
 	if j.Scenario.Clients > 1 {          // later runs depend on what a short one cannot show
 		p.exactRun(j)
@@ -177,13 +178,13 @@ func (p *probe) shortRun(j engine.Job) (engine.Outcome, error) {
 	return p.run(j, 1, work, 500*time.Millisecond, 10*time.Second)
 }
 
-func (p *probe) fastRun(j engine.Job) (engine.Outcome, error) {
+func (p *prober) fastRun(j engine.Job) (engine.Outcome, error) {
 	p.exactRun(j)
 	return p.run(j, probeScale, j.Scenario.Work.Max, time.Second, time.Minute)
 }
 
 // run plays a probe run with upper bounds for its times.
-func (p *probe) run(j engine.Job, scale float64, work, round, limit time.Duration) (engine.Outcome, error) {
+func (p *prober) run(j engine.Job, scale float64, work, round, limit time.Duration) (engine.Outcome, error) {
 	s := *j.Scenario
 	s.Work.Min, s.Work.Max = min(s.Work.Min, work), min(s.Work.Max, work)
 	s.Client.AskEvery, s.Limit = min(s.Client.AskEvery, round), min(s.Limit, limit+work)

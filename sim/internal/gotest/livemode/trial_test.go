@@ -45,7 +45,7 @@ func TestOnlyRealTimeBlames(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			lock := shape{traits: &history.Traits{Keyed: true, Waits: true}, scales: true}
-			p := &player{log: func(line string) { t.Log(line) }, probe: &probe{first: lock, exact: lock, done: make(chan struct{})}}
+			p := &player{log: func(line string) { t.Log(line) }, probe: &prober{first: lock, exact: lock, done: make(chan struct{})}}
 			close(p.probe.done)
 			left := tt.runs
 			p.play = func(_ context.Context, j engine.Job, _ float64, _ func(live.Played)) (run live.Played, _ error) {

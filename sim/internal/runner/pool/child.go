@@ -21,6 +21,7 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
 // IsChild reports whether a pool started this process.
@@ -162,13 +163,13 @@ func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 	got := &Outcome{Run: verdict.Run{Seed: o.First}}
 	if !o.Sharing {
 		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
-		got.Traits = engine.ProbeInSteps(st, s.probeRun, soFar)
+		got.Traits = probe.RunInSteps(st, s.probeRun, soFar)
 		// Java's clients share the large libraries. This JVM must do, because a new one takes seconds.
-		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && engine.SharesState(st, got.Traits, s.probeRun) {
-			got.Unfit = engine.SharedLibrary
+		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && probe.SharesState(st, got.Traits, s.probeRun) {
+			got.Unfit = probe.SharedLibrary
 		}
-	} else if st.Serve == nil && engine.SharesState(st, o.Traits, s.probeRun) {
-		got.Unfit = engine.SharedState
+	} else if st.Serve == nil && probe.SharesState(st, o.Traits, s.probeRun) {
+		got.Unfit = probe.SharedState
 	}
 	return got
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
@@ -88,7 +89,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 }
 
 // Probe plays the probe runs of a lock.
-func (p *Player) Probe(s strategy.Strategy) *history.Traits { return engine.Probe(s, p.probeRun) }
+func (p *Player) Probe(s strategy.Strategy) *history.Traits { return probe.Run(s, p.probeRun) }
 
 func (p *Player) probeRun(j engine.Job) engine.Outcome { return p.simulating(virtual.Run, j) }
 

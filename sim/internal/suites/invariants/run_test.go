@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
@@ -42,7 +43,7 @@ func (c trial) run(t *testing.T, seed uint64) check.Report {
 	}
 	run := func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) }
 	if probed[c.lock] == nil {
-		probed[c.lock] = engine.Probe(lock, run)
+		probed[c.lock] = probe.Run(lock, run)
 	}
 	report := run(engine.Job{Scenario: scenario, Strategy: lock, Seed: seed, Traits: probed[c.lock]}).Report
 	if report.Unknown != "" {

@@ -20,6 +20,7 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
@@ -136,7 +137,7 @@ func (c *cell) run(seed uint64) engine.Outcome {
 	if len(out.Report.Violations)+len(out.Report.Aborts) > 0 {
 		st, probed := c.job.Strategy, out.Header
 		if traits[st.Name] == nil {
-			traits[st.Name] = engine.Probe(st, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(c.t), j) })
+			traits[st.Name] = probe.Run(st, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(c.t), j) })
 		}
 		probed.Traits = traits[st.Name]
 		c.checkCauses(seed, cause.Of(probed, out.Events))

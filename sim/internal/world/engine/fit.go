@@ -41,7 +41,7 @@ func (j Job) Fitted() Job {
 	}
 	j.Strategy = j.Strategy.In(j.Scenario)
 	if j.Traits != nil && j.Traits.Key != "" {
-		j.Strategy = watching(j.Strategy, j.Traits.Key)
+		j.Strategy = j.Strategy.Watching(j.Traits.Key)
 	}
 	j.Scenario = lockinfo.ForPermits(j.Scenario, j.Strategy.Permits)
 	return j
@@ -77,13 +77,13 @@ func (j Job) planRests() restPlan {
 	// With several keys, only the expiry of the last one is a planned moment. A fast poller has to do with that.
 	oneKey := s.Servers <= 1 && (c.Keys <= 1 || t.Polls.AreFast()) && c.Readers == 0 && c.Neighbours == ""
 	switch {
-	case j.triesRests:
-		plan.longest = probedRest
+	case j.RestTrial.Length > 0:
+		plan.longest = j.RestTrial.Length
 	case !s.FitToLock:
 		return restPlan{}
 	case t.Eager || j.Strategy.Claim: // it would poll through a lease of hours, or a lease for each section
-		plan.pause, plan.length = cmp.Or(plan.pause, retryPause), s.Lease/30
-		oneKey = oneKey && keyDecides(j.Strategy, &t) && !j.Survey
+		plan.pause, plan.length = cmp.Or(plan.pause, RetryPause), s.Lease/30
+		oneKey = oneKey && KeyDecides(j.Strategy, &t) && !j.Survey
 	case !oneKey, j.Survey: // a survey numbers the commands
 		return restPlan{}
 	}
@@ -93,15 +93,15 @@ func (j Job) planRests() restPlan {
 	enoughConnections := c.Pool == 0 || c.Pool >= c.Threads // a Go thread keeps its connection while it rests
 	// Each poll of a thread may race with another's on the lock object that they share.
 	testsRaces := c.Threads > 1 && len(s.Faults) == 0 && !t.Polls.AreFast()
-	plan.inAcquire = oneKey && enoughConnections && !testsRaces && (t.Patient && s.Wait <= longWait(s.Lease) || needsRests)
+	plan.inAcquire = oneKey && enoughConnections && !testsRaces && (t.Patient && s.Wait <= LongWait(s.Lease) || needsRests)
 	if t.Overdue > 0 {
 		plan.ownTimeout = time.Duration(t.GivesUp)
 	}
 	return plan
 }
 
-// keyDecides reports whether one key decides who may enter.
-func keyDecides(s strategy.Strategy, t *history.Traits) bool {
+// KeyDecides reports whether one key decides who may enter.
+func KeyDecides(s strategy.Strategy, t *history.Traits) bool {
 	return t.Keyed && s.Releases() && s.Permits <= 1 && s.Serve == nil && s.Holders == nil && !s.Quorum
 }
 

@@ -13,6 +13,9 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 )
 
+// VirtualKey is the key that a lock is given in virtual time.
+const VirtualKey = "lock:item"
+
 // Job is one run.
 type Job struct {
 	Scenario *scenarios.Scenario
@@ -20,7 +23,7 @@ type Job struct {
 	Seed     uint64
 	Record   bool // keep the events in Outcome.Events
 	Survey   bool // fill in Outcome.Survey, and record the calls of scripts; in virtual time only
-	// Traits is the result of [Probe], or nil.
+	// Traits is the result of the probe, or nil.
 	Traits *history.Traits
 	// Optional lists the ids of faults that need not fire. If one does not, the run is
 	// judged as if the scenario lacked it.
@@ -34,12 +37,13 @@ type Job struct {
 	TruePolls bool
 	// Unfit, if not empty, says why no run in virtual time can judge the lock.
 	Unfit string
-	// Apart gives each client but the first its own servers and records; see [SharesState].
+	// Apart gives each client but the first its own servers and records.
 	Apart bool
+	// RestTrial is zero outside the probe.
+	RestTrial RestTrial
 
-	stretch    float64  // the ratio of the lock's lease to the scenario's; 0 unless [Job.scaled]
-	rests      restPlan // see [Job.Fitted]
-	triesRests bool     // see [prober.watchWaiter]
+	stretch float64  // the ratio of the lock's lease to the scenario's; 0 unless [Job.scaled]
+	rests   restPlan // see [Job.Fitted]
 }
 
 // Outcome is the result of one run.
@@ -87,12 +91,7 @@ type Survey struct {
 }
 
 // IdleCommands returns after how many commands of each client the run ends, if nobody enters meanwhile.
-func (j Job) IdleCommands() int {
-	if j.triesRests { // a waiter that cannot rest would poll through the whole long wait
-		return 2 * probedPolls
-	}
-	return limits.Idle
-}
+func (j Job) IdleCommands() int { return cmp.Or(j.RestTrial.Commands, limits.Idle) }
 
 // Database returns the number of the database to watch.
 func (j Job) Database() int {

@@ -23,9 +23,20 @@ const (
 	waitBeforeRest = 20 * time.Second
 	// waitBetweenRests is the limit of its acquires from then on.
 	waitBetweenRests = 400 * time.Millisecond
+	// RetryPause is the longest that a client pauses after its first refusals; see [Actor.backoff].
+	RetryPause = 100 * time.Millisecond
 	// countedTimeout is the timeout for a lock that turns it into tries. It may cut that to whole seconds.
 	countedTimeout = 1100 * time.Millisecond
 )
+
+// LongWait is the longest acquire in which a waiter may rest.
+func LongWait(lease time.Duration) time.Duration { return max(15*time.Minute, 30*lease) }
+
+// RestTrial lets the waiters of a probe run rest, to see whether the lock notices.
+type RestTrial struct {
+	Length   time.Duration // of each rest
+	Commands int           // of each client; a waiter that cannot rest would poll through the whole wait
+}
 
 // restPlan says how the waiters of a run may rest. The zero plan lets nobody rest.
 type restPlan struct {
@@ -262,7 +273,7 @@ func (r *Rests) gap() time.Duration { return cmp.Or(time.Duration(r.polls.Gap), 
 func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
 	switch {
 	case r == nil:
-	case r.length == 0 && r.inAcquire && r.polls.AreFast() && took > retryPause: // it rests inside the next one
+	case r.length == 0 && r.inAcquire && r.polls.AreFast() && took > RetryPause: // it rests inside the next one
 	case r.length == 0 && a.scenario.Client.Attempts == 0:
 		_, d := r.untilChange(a.Name, false, took, nil)
 		r.record(a.Name, a.Emit, d)

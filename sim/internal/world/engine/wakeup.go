@@ -20,7 +20,7 @@ func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, 
 	}
 	pause, rng := r.pause, waiters[0].rng
 	if !inAcquire {
-		pause, early = max(pause, retryPause), r.over // an acquire goes on until its deadline
+		pause, early = max(pause, RetryPause), r.over // an acquire goes on until its deadline
 	}
 	lead := pausesAwake*pause + time.Duration(rng.Int64N(int64(max(pause, cycle))))
 	began := r.clock.Now()
@@ -82,7 +82,7 @@ func (r *Rests) isRefused(w *waiter) bool {
 // nextMoment returns the earliest moment for which waiters must be awake. It may have just passed.
 func (r *Rests) nextMoment(waiters []*waiter, pause time.Duration) time.Duration {
 	now := r.clock.Now()
-	r.planned = slices.DeleteFunc(r.planned, func(at time.Duration) bool { return at+pausesAwake*max(r.pause, retryPause) < now })
+	r.planned = slices.DeleteFunc(r.planned, func(at time.Duration) bool { return at+pausesAwake*max(r.pause, RetryPause) < now })
 	moments := slices.Concat(r.planned, r.expiry)
 	if r.longest > 0 {
 		moments = append(moments, now.Truncate(r.longest), now.Truncate(r.longest)+r.longest)

@@ -19,6 +19,7 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
@@ -140,7 +141,7 @@ func ownStrategy(newLock func(strategy.Env) lock.Locker) strategy.Strategy {
 
 // traitsOf probes a lock. That costs more than most runs, so a test with many runs does it once.
 func traitsOf(t *testing.T, st strategy.Strategy) *history.Traits {
-	return engine.Probe(st, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) })
+	return probe.Run(st, func(j engine.Job) engine.Outcome { return virtual.Run(bubble.In(t), j) })
 }
 
 func unforgivenOf(t *testing.T, s *scenarios.Scenario, seed uint64, st strategy.Strategy) map[string]string {

@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
@@ -192,7 +193,7 @@ func TestFastPollersRestWhateverTheyCount(t *testing.T) {
 func TestProbeFindsALongTimeoutWithFewPolls(t *testing.T) {
 	for _, own := range []time.Duration{20 * time.Second, 10 * time.Minute} {
 		commands := 0
-		traits := engine.Probe(poller{givesUp: own}.strategy(), func(j engine.Job) engine.Outcome {
+		traits := probe.Run(poller{givesUp: own}.strategy(), func(j engine.Job) engine.Outcome {
 			out := virtual.Run(bubble.In(t), j)
 			commands += out.Report.Commands
 			return out

@@ -1,4 +1,4 @@
-package engine
+package probe
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // SharedState is the reason why a lock for which [SharesState] is true cannot be judged in virtual time.
@@ -22,9 +23,9 @@ const SharedLibrary = "clients with separate Redis servers affect each other, so
 	"keep that state in a class of your own, or run the lock as a worker"
 
 // SharesState reports whether a client notices another that uses other Redis servers. A process could not.
-// t is the result of [Probe], or nil. State may outlive a run, so call it in a new process.
-func SharesState(s strategy.Strategy, t *history.Traits, play func(Job) Outcome) bool {
-	p := prober{strategy: s, lease: cmp.Or(OwnLease(s, t), history.ProbeLease)}
+// t is the result of [Run], or nil. State may outlive a run, so call it in a new process.
+func SharesState(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) bool {
+	p := prober{strategy: s, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
 	if t != nil {
 		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
 	}
@@ -51,12 +52,12 @@ type meeting struct {
 
 // changesA reports whether A never does beside B what it does alone, or B has left state that changes A for
 // good. Before it says so, it tries many seeds, because a lock may have random delays.
-func (m meeting) changesA(p prober, play func(Job) Outcome) bool {
+func (m meeting) changesA(p prober, play func(engine.Job) engine.Outcome) bool {
 	const seeds = 30
 	var seed uint64
-	p.play = func(j Job) Outcome {
+	p.play = func(j engine.Job) engine.Outcome {
 		seed++
-		j.Seed, j.Apart, j.triesRests = seed, true, false
+		j.Seed, j.Apart, j.RestTrial = seed, true, engine.RestTrial{}
 		return play(j)
 	}
 	alone := func() string { return stepsOfA(m.run(p, 1, m.faultOfA)) }
@@ -79,7 +80,7 @@ func haveCommon(a, b []string) bool {
 	return slices.ContainsFunc(a, func(steps string) bool { return slices.Contains(b, steps) })
 }
 
-func (m meeting) run(p prober, clients int, faults ...string) Outcome {
+func (m meeting) run(p prober, clients int, faults ...string) engine.Outcome {
 	keys := fmt.Sprintf("clients: %d\nsections: 1\nwork: %v\nwait: %v\nlimit: %v\nclient: {attempts: 1}",
 		clients, m.work, min(p.lease, 20*time.Second), 6*p.lease+time.Minute)
 	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "" }); len(faults) > 0 {
@@ -89,7 +90,7 @@ func (m meeting) run(p prober, clients int, faults ...string) Outcome {
 }
 
 // stepsOfA lists what happens to A and its key. It leaves out what chance decides.
-func stepsOfA(out Outcome) string {
+func stepsOfA(out engine.Outcome) string {
 	var steps []string
 	var asked int64
 	for _, e := range out.Events {

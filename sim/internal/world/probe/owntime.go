@@ -1,4 +1,4 @@
-package engine
+package probe
 
 // sendsOwnTime reports whether the lock sends time.Now to Redis. Redis's clock and Env.Now begin
 // equal to that, so the run moves both far away.

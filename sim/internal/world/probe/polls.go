@@ -1,4 +1,4 @@
-package engine
+package probe
 
 import (
 	"fmt"
@@ -6,23 +6,19 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// This file probes how a waiter polls, to find out whether it may rest; see [Rests].
+// This file probes how a waiter polls, to find out whether it may rest; see [engine.Rests].
 
 const (
 	// longestPause is the longest pause of a steady waiter. A slower one sends few requests anyway.
 	longestPause = 2 * time.Second
-	// retryPause is the longest that a client pauses after its first refusals; see [Actor.backoff].
-	retryPause = 100 * time.Millisecond
 	// probedPolls is about how many true polls a probe run watches.
 	probedPolls = 1500
 	// probedRest is the length of a rest in a probe run. Most timeouts of a minute or more are multiples of it.
 	probedRest = 30 * time.Second
 )
-
-// longWait is the longest acquire in which a waiter may rest.
-func longWait(lease time.Duration) time.Duration { return max(15*time.Minute, 30*lease) }
 
 // pollingTime returns how long a waiter takes for probedPolls requests, at the rate of a calm run's rival.
 func pollingTime(calm sighting) time.Duration {
@@ -43,7 +39,7 @@ func isPoll(e history.Event) bool {
 // watchWaiter sets the traits GivesUp, Pause, Patient and Polls. It watches a short wait with true polls, and
 // a long one with rests.
 func (p prober) watchWaiter(t *history.Traits) {
-	wait, long := min(p.pollingTime, longWait(p.lease)), longWait(p.lease)
+	wait, long := min(p.pollingTime, engine.LongWait(p.lease)), engine.LongWait(p.lease)
 	polled := p.waitForTakenKey(wait, t.Endless, nil)
 	if wait < long && polled.pause > longestPause { // it backs off, so the long wait has few polls too
 		wait, polled = long, p.waitForTakenKey(long, t.Endless, nil)
@@ -57,7 +53,7 @@ func (p prober) watchWaiter(t *history.Traits) {
 	if t.Polls.Line = polled.line; polled.pause > longestPause {
 		return
 	}
-	if t.Pause = int64(retryPause); t.Tries {
+	if t.Pause = int64(engine.RetryPause); t.Tries {
 		return
 	}
 	t.Pause, t.Polls.Gap = int64(polled.pause), int64(polled.took)/int64(polled.polls)
@@ -69,7 +65,7 @@ func (p prober) watchWaiter(t *history.Traits) {
 
 // watchRests finds out what rests do to an acquire that has outlasted the short wait.
 func (p prober) watchRests(t *history.Traits, polled futileWait) {
-	wait := longWait(p.lease)
+	wait := engine.LongWait(p.lease)
 	resting := &history.Traits{Pause: t.Pause, Patient: true, Database: p.database, Polls: history.Polls{Gap: t.Polls.Gap, Forever: true}}
 	rested := p.waitForTakenKey(wait, t.Endless, resting)
 	// A lock with a timeout for each try sends a request during a rest, or fails. One that times its tries pauses longer.

@@ -1,23 +1,24 @@
-package engine
+package probe
 
 import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // This file probes for mistakes that an application makes with its lock. Each would otherwise show as
 // several defects of that lock.
 
 // zeroesLease reports whether a client ends its own key by a time to live of 0, before any release has begun.
-func zeroesLease(calm Outcome) bool {
+func zeroesLease(calm engine.Outcome) bool {
 	i := slices.IndexFunc(calm.Events, func(e history.Event) bool { return e.Kind == history.Unlocked || e.Kind == history.Releasing })
 	return i >= 0 && calm.Events[i].Value == history.ZeroTTL && calm.Events[i].Client == calm.Events[i].Owner
 }
 
 // writesData reports whether a holder replaces its token, and its release then sends a request but leaves
 // the key. alone is a run of one client that is too short for a renewal.
-func writesData(alone Outcome) bool {
+func writesData(alone engine.Outcome) bool {
 	i := slices.IndexFunc(alone.Events, func(e history.Event) bool { return e.Kind == history.Rewritten })
 	if i < 0 {
 		return false

@@ -1,0 +1,81 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// This file probes what a lock does during a hold.
+
+// watchHolder finds out whether the lock renews.
+func (p prober) watchHolder(t *history.Traits, calm sighting) {
+	lease := p.lease
+	if calm.life > history.ShortestLease && calm.life < longEnough && t.Lease > 0 { // else its unit is wrong
+		lease = calm.life
+	}
+	work := 2*lease + 2*engine.ReplyTimeout
+	if !calm.keyed {
+		work = max(work, longEnough)
+	}
+
+	t.Renews = calm.renews()
+	robbed := func(e history.Event) bool { return e.Kind == history.Unlocked && e.Client != e.Owner }
+	if !t.Renews && slices.ContainsFunc(calm.run.Events, robbed) { // the rival left nothing to renew
+		calm = p.watch(longEnough, "clients: 1")
+		t.Renews = calm.renews()
+	}
+	if !t.Renews && !calm.live { // a live lock runs in another process, out of reach
+		p.soFar(*t)
+		p.strategy = keepingContext(p.strategy)
+		t.NeedsContext = p.watch(work, "clients: 1").renews()
+	}
+	p.watchLoss(t, calm, lease, work)
+}
+
+// watchLoss finds out how the lock tells its holder of a loss. The partition comes last, because
+// it stalls a lock that holds a mutex during I/O.
+func (p prober) watchLoss(t *history.Traits, calm sighting, lease, work time.Duration) {
+	cutOff := calm
+	if t.Renews || t.NeedsContext {
+		p.soFar(*t)
+		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
+		t.Times = t.Signals // as the judge assumes without a probe
+		p.soFar(*t)
+		cutOff = p.watch(work, fmt.Sprintf("clients: 1\nfaults: [{partition: {on: entered, for: %v}}]", work))
+	}
+	t.Signals = t.Signals || cutOff.stopped > 0
+	t.Times = cutOff.stopped > 0 && (!calm.keyed || cutOff.stopped <= lease+lease/20)
+}
+
+// keepingContext returns the strategy with an acquire whose context never ends.
+func keepingContext(s strategy.Strategy) strategy.Strategy {
+	build := s.New
+	s.New = func(e strategy.Env) (lock.Locker, error) {
+		l, err := build(e)
+		if l == nil || err != nil {
+			return l, err
+		}
+		return contextKeeper{l}, nil
+	}
+	return s
+}
+
+type contextKeeper struct{ lock.Locker }
+
+func (k contextKeeper) Acquire(ctx context.Context) (lock.Lease, error) {
+	return k.Locker.Acquire(context.WithoutCancel(ctx))
+}
+
+func (k contextKeeper) Close() error {
+	if closeLock := strategy.Closer(k.Locker); closeLock != nil {
+		return closeLock()
+	}
+	return nil
+}

@@ -1,0 +1,176 @@
+package probe
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// This file finds the key that shows who holds a lock.
+
+// findKey returns the key that shows the holder of a lock that does not use Env.Key. A wrong key
+// would blame a sound lock, so the result is "" unless exactly one key qualifies.
+func (p prober) findKey(calm engine.Outcome) string {
+	const maxCandidates = 4
+	s := p.strategy
+	declared := s.Watches != nil || s.Holders != nil || !s.Keyed()
+	usesOwn := slices.ContainsFunc(calm.Events, isGrant)
+	if declared || usesOwn || len(calm.Survey.Keys) > maxCandidates {
+		return ""
+	}
+	var found, personal []string
+	for _, key := range calm.Survey.Keys {
+		p.strategy = s.Watching(key)
+		out := p.run(takingTurns)
+		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) {
+			continue
+		}
+		found = append(found, key)
+		if !slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.SameToken }) {
+			personal = append(personal, key)
+		}
+	}
+	if len(found) == 0 && len(calm.Survey.Keys) == 1 && p.overlapsBesideKey() {
+		found = calm.Survey.Keys
+	}
+	if len(found) > 1 { // a key with one value for all clients, such as a count, only accompanies the owner's
+		found = personal
+	}
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0]
+}
+
+// overlapsBesideKey reports whether clients share the watched key, and yet enter together in a short run. Such a
+// lock is broken whichever key is watched, and its only key can tell why.
+func (p prober) overlapsBesideKey() bool {
+	out := p.run("clients: 3\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s")
+	isShared := len(out.Survey.Keys) == 1 && !out.Survey.KeysDiffer
+	isTaken := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
+	return isShared && isTaken && overlaps(out)
+}
+
+// blocksUntilExpiry reports whether the watched key is the lock's although releases leave it. Each holder has
+// then taken it, and a client that was waiting at a release entered only after that key had expired.
+func blocksUntilExpiry(out engine.Outcome) bool {
+	waiting, blocked := map[string]bool{}, map[string]bool{}
+	waitedOut := false
+	for _, e := range out.Events {
+		switch e.Kind {
+		case history.Waiting:
+			waiting[e.Client] = true
+		case history.Unlocked:
+			return false
+		case history.Released:
+			blocked = maps.Clone(waiting)
+		case history.Expired:
+			waitedOut = waitedOut || len(blocked) > 0
+		case history.Entered:
+			delete(waiting, e.Client)
+			clear(blocked)
+		}
+	}
+	return waitedOut && eachHolderTookKey(out)
+}
+
+// hasOneKey reports whether a lock with a key of its own ignores the one that it is given. A client that
+// needs two keys then waits for itself.
+func (p prober) hasOneKey(key string, calm engine.Outcome) bool {
+	if key == "" || strings.Contains(key, engine.VirtualKey) {
+		return false
+	}
+	two := p.watch(time.Second, "clients: 1\nwait: 1s\nclient: {keys: 2, attempts: 1}")
+	return two.entered == 0 && len(two.run.Survey.Keys) <= len(calm.Survey.Keys)
+}
+
+// ignoresRefusal reports whether the watched key is the lock's although a client entered without it. Each
+// client then asks by SET, and takes and removes that key if it is alone.
+func (p prober) ignoresRefusal(contended engine.Outcome) bool {
+	last := map[string]string{}
+	for _, e := range contended.Events {
+		if e.Kind == history.Command {
+			last[e.Client] = e.Detail
+		} else if e.Kind == history.Entered && last[e.Client] != "set" && last[e.Client] != "setnx" {
+			return false
+		}
+	}
+	alone := p.run("clients: 2\nsections: 1\nwork: 10ms\nfaults: [hang: {client: B, for: 1s, at: 0s}]")
+	removes := func(e history.Event) bool { return e.Kind == history.Unlocked && e.Value != history.Overwritten }
+	return showsHolder(alone) && slices.ContainsFunc(alone.Events, removes)
+}
+
+// eachHolderTookKey reports whether each holder took the watched key before it entered.
+func eachHolderTookKey(out engine.Outcome) bool {
+	took := map[string]bool{}
+	for _, e := range out.Events {
+		switch e.Kind {
+		case history.Locked:
+			took[e.Client] = true
+		case history.Entered:
+			if !took[e.Client] {
+				return false
+			}
+			delete(took, e.Client)
+		}
+	}
+	return true
+}
+
+// showsHolder reports whether each holder took the watched key, and its release removed the key.
+func showsHolder(out engine.Outcome) bool {
+	broke := func(property string) bool {
+		return slices.ContainsFunc(out.Report.Violations, func(v check.Violation) bool { return v.Property == property })
+	}
+	// If the key changes hands while the lock does keep its clients apart, the key misleads.
+	misleads := (broke("no-lease") || broke("foreign-release")) && !broke("overlap")
+	return eachHolderTookKey(out) && out.Report.Unknown == "" && !broke("orphan") && !misleads
+}
+
+// findDatabase returns the database of a lock that keeps its keys in another one than 0. It tries
+// each, because a lock may have other keys in other databases.
+func (p prober) findDatabase(calm engine.Outcome) int {
+	if slices.ContainsFunc(calm.Events, isGrant) {
+		return 0
+	}
+	used := calm.Survey.Databases
+	if len(used) == 1 {
+		return used[0]
+	}
+	for _, p.database = range used {
+		if out := p.watch(time.Second, "clients: 1"); out.keyed || p.findKey(out.run) != "" {
+			return p.database
+		}
+	}
+	return 0
+}
+
+func isGrant(e history.Event) bool { return e.Kind == history.Locked }
+
+// passesKey reports whether a release leaves the key for the next holder to take over, so that the key
+// does not show whether the lock is free. alone is a short run of one client.
+func (p prober) passesKey(alone engine.Outcome) bool {
+	removes := slices.ContainsFunc(alone.Events, func(e history.Event) bool { return e.Kind == history.Unlocked })
+	if removes || !p.strategy.Releases() {
+		return false
+	}
+	// B asks while A is inside, so a lock that overwrites any key has two holders.
+	out := p.watch(time.Second, "clients: 2\nfaults: [{hang: {client: B, at: 0s, for: 50ms}}]").run
+	takesOver := func(e history.Event) bool {
+		return e.Kind == history.Unlocked && e.Value == history.Overwritten && e.Client != e.Owner
+	}
+	return out.Report.Sections == 2 && !overlaps(out) && slices.ContainsFunc(out.Events, takesOver)
+}
+
+// keyShowsHolder reports whether a lock that declares BySections would do without, as far as a calm run shows.
+func (p prober) keyShowsHolder() bool {
+	p.strategy.BySections = false
+	calm := p.watch(time.Second, "clients: 3")
+	report := calm.run.Report
+	return calm.keyed && calm.life > 0 && report.Unknown == "" && (len(report.Violations) == 0 || overlaps(calm.run))
+}

@@ -1,0 +1,121 @@
+package probe
+
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// step finds some traits. It may rely on those of earlier steps.
+type step struct {
+	when     func(*findings) bool // nil means always
+	do       func(*findings)
+	alsoLive bool // it is cheap enough for live mode
+	mayDie   bool // the earlier traits count even if the lock now ends its process
+}
+
+var steps = []step{
+	{do: (*findings).locateKey, alsoLive: true},
+	{do: (*findings).readCalmRun, alsoLive: true},
+	{do: func(f *findings) { f.OneKey = f.hasOneKey(f.Key, f.calm.run) }},
+	{
+		when: func(f *findings) bool { return !f.Keyed || overlaps(f.calm.run) },
+		do:   func(f *findings) { f.AdmitsAll = f.admitsAll() },
+	},
+	{
+		when: func(f *findings) bool { return f.calm.run.Survey.SentTime },
+		do:   func(f *findings) { f.OwnClock = f.sendsOwnTime() },
+	},
+	{
+		when: func(f *findings) bool { return f.calm.life > 0 },
+		do:   (*findings).watchShortHold,
+	},
+	{
+		when:   func(f *findings) bool { return f.Endless },
+		do:     func(f *findings) { f.TakesOver = f.takesOver() },
+		mayDie: true,
+	},
+	{
+		when: func(f *findings) bool { return engine.OwnLease(f.strategy, f.Traits) > 0 },
+		do:   (*findings).adoptOwnLease,
+	},
+	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
+	{
+		when:   (*findings).releaseHasResult,
+		do:     func(f *findings) { f.MuteRelease = f.hasMuteRelease() },
+		mayDie: true,
+	},
+	{
+		when:   (*findings).waitersMayRest,
+		do:     func(f *findings) { f.watchWaiter(f.Traits) },
+		mayDie: true,
+	},
+	{
+		when:   (*findings).mayNotNeedBySections,
+		do:     func(f *findings) { f.HelpsBySections = f.keyShowsHolder() },
+		mayDie: true,
+	},
+}
+
+// findings is what the steps have found so far.
+type findings struct {
+	prober
+	*history.Traits
+	calm sighting // of a long hold without faults
+}
+
+func (f *findings) releaseHasResult() bool {
+	return !f.strategy.SilentRelease && f.strategy.Releases() && f.strategy.Serve == nil
+}
+
+func (f *findings) waitersMayRest() bool {
+	return engine.KeyDecides(f.strategy, f.Traits) && !f.Eager && !lockinfo.IsBuiltin(f.strategy.Name)
+}
+
+func (f *findings) mayNotNeedBySections() bool {
+	s := f.strategy
+	return s.BySections && s.Permits <= 1 && !s.Quorum && s.Serve == nil && s.Holders == nil
+}
+
+// locateKey makes all later runs watch the right database and key.
+func (f *findings) locateKey() {
+	if f.Database = f.findDatabase(f.calm.run); f.Database > 0 {
+		f.database = f.Database
+		f.calm = f.watchRivals()
+	}
+	if f.Key = f.findKey(f.calm.run); f.Key != "" {
+		f.strategy = f.strategy.Watching(f.Key)
+		f.calm = f.watchRivals()
+	}
+}
+
+// readCalmRun sets the traits that need no further run.
+func (f *findings) readCalmRun() {
+	calm := f.calm
+	f.Keyed, f.Waits, f.Answers = calm.keyed, calm.waited >= time.Second, calm.asked
+	f.Endless, f.ZeroLease = calm.keyed && calm.life == 0, zeroesLease(calm.run)
+	f.Declared, f.Uncancelled = int64(max(f.strategy.Lease, 0)), calm.run.Survey.Uncancelled
+	f.Tries, f.Overdue = patience(calm.run.Events)
+	f.pollingTime = pollingTime(calm)
+	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {
+		f.Lease = int64(calm.life.Round(time.Millisecond))
+	}
+}
+
+// watchShortHold finds out how the lock chooses its lease, and what its release does to the key.
+func (f *findings) watchShortHold() {
+	alone := f.measureLease(f.Traits, f.calm.life)
+	f.PassesKey, f.NeverFrees = f.passesKey(alone), neverFrees(alone)
+	f.WritesData = !f.PassesKey && f.strategy.Releases() && writesData(alone)
+}
+
+// adoptOwnLease gives all later runs the lease that the lock takes anyway.
+func (f *findings) adoptOwnLease() {
+	f.lease = engine.OwnLease(f.strategy, f.Traits)
+	f.watchEagerness(f.Traits)
+	if f.lease > longEnough-engine.ReplyTimeout {
+		f.calm = f.watch(f.lease+engine.ReplyTimeout, "clients: 1")
+	}
+}
