@@ -40,6 +40,8 @@ type Client struct {
 	Readers          int           // the first clients take the lock for reading; this many
 	ShutsDown        bool          // during the last section, another goroutine ends the job's context and closes the lock
 	ReplyTimeout     time.Duration // how long the Redis client waits for a reply; 0 means 5 s
+	WorkFails        bool          // the work of the last section returns an error
+	StopsAtFault     bool          // the work is done as soon as a fault fires
 }
 
 // The values of [Client].Neighbours.
@@ -112,6 +114,10 @@ func (c *Client) keys() []key {
 			"`inside` the last section, another goroutine cancels the job's context and calls `Close`; the Redis client stays open"},
 		{"reply-timeout", otherwise("5s"), duration(&c.ReplyTimeout, ms).does("waits %s for a reply", text.Duration(c.ReplyTimeout)),
 			"go-redis's `ReadTimeout`: how long `Env.Redis` waits for a reply before it sends the command again"},
+		{"last-work", byDefault("succeeds"), toggle(&c.WorkFails, "succeeds", "fails").does("has work that fails in its last section"),
+			"the last section's work `succeeds`, or `fails` with an error or an exception. That applies only to a lock that wraps the work"},
+		{"work-ends", byDefault("on-time"), toggle(&c.StopsAtFault, "on-time", "at-fault").does("finishes its work as soon as a fault fires"),
+			"`on-time`, or `at-fault`: the holder writes and releases as soon as a fault fires"},
 	}
 }
 

@@ -2,6 +2,7 @@ package forms
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 )
 
@@ -10,7 +11,17 @@ type hold struct {
 	token string
 	alive context.Context // ends with the hold
 	stop  context.CancelFunc
-	timer *time.Timer // calls stop before the lease can be over
+	timer *time.Timer               // calls stop before the lease can be over
+	end   atomic.Pointer[time.Time] // when the timer is due
+}
+
+// stopAt sets or moves the timer.
+func (h *hold) stopAt(end time.Time) {
+	if h.end.Swap(&end) == nil {
+		h.timer = time.AfterFunc(time.Until(end), h.stop)
+	} else {
+		h.timer.Reset(time.Until(end))
+	}
 }
 
 // beginHold starts the timer and the renewals. Neither depends on the context of the acquire, and
@@ -18,7 +29,7 @@ type hold struct {
 func (l *Lock) beginHold(_ context.Context, token string, sent time.Time) *hold {
 	h := &hold{token: token}
 	h.alive, h.stop = context.WithCancel(l.open) // l.open ends only with Close
-	h.timer = time.AfterFunc(time.Until(l.deadline(sent)), h.stop)
+	h.stopAt(l.deadline(sent))
 	go l.keep(h, sent)
 	return h
 }
@@ -45,7 +56,7 @@ func (l *Lock) renewOnce(h *hold) time.Time {
 	case err != nil:
 		return time.Now().Add(retryPause) // the timer ends the retries
 	case kept:
-		h.timer.Reset(time.Until(l.deadline(sent)))
+		h.stopAt(l.deadline(sent))
 	default:
 		h.stop()
 	}
@@ -60,10 +71,14 @@ func (l *Lock) extendIfOwner(ctx context.Context, token string) (bool, error) {
 	return l.eval(ctx, script, []string{l.key}, token, l.lease.Milliseconds()).Bool()
 }
 
-// lossChannel is closed by the hold's timer, and by a renewal that Redis denies.
+// lossChannel is closed by the hold's timer, and by a renewal that Redis denies. It also compares the
+// clock, because the work may run before the timer after a pause.
 func (l *Lock) lossChannel() <-chan struct{} {
 	if l.hold == nil {
 		return nil
+	}
+	if end := l.hold.end.Load(); end != nil && !time.Now().Before(*end) {
+		l.hold.stop()
 	}
 	return l.hold.alive.Done()
 }

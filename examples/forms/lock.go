@@ -64,6 +64,7 @@ type attempt func(ctx context.Context) (won bool, err error)
 // parts are the replaceable functions of a lock. An option or a wrong form replaces some of them.
 type parts struct {
 	lock, unlock, acquire func(context.Context) error
+	do                    func(context.Context, Work) error
 	close                 func() error
 	lost                  func() <-chan struct{}
 
@@ -101,7 +102,7 @@ func New(c Config) *Lock {
 	}
 	l.open, l.shut = context.WithCancel(context.Background())
 	l.parts = parts{
-		lock: l.lockOnce, unlock: l.unlockOnce, close: l.stopHolder, lost: l.lossChannel,
+		lock: l.lockOnce, unlock: l.unlockOnce, close: l.stopHolder, lost: l.lossChannel, do: l.lockAround,
 		eval: l.runScript, take: l.setIfFree, extend: l.extendIfOwner, free: l.deleteIfOwner, owns: l.hasToken,
 		wait: l.poll, pause: l.backOff, try: l.tryOnce, token: l.randomToken, enter: l.enterIfInTime, cleanUp: l.removeLater,
 		begin: l.beginHold, deadline: l.withMargin, keep: l.keepRenewing, renew: l.renewOnce,
@@ -139,7 +140,8 @@ func (l *Lock) Lock(ctx context.Context) error { return l.lock(ctx) }
 // Unlock releases the lock, even if the context has ended. It takes at most a second.
 func (l *Lock) Unlock(ctx context.Context) error { return l.unlock(ctx) }
 
-// Lost returns a channel that is closed when the holder must stop working. Call it after Lock.
+// Lost returns a channel that is closed when the holder must stop working. Call it after Lock, and again
+// before each write.
 func (l *Lock) Lost() <-chan struct{} { return l.lost() }
 
 // Held asks Redis whether the lock is still held.

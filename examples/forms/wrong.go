@@ -18,6 +18,7 @@ type broken struct {
 	*Lock
 	wallClock func() time.Time
 	id        string
+	claimed   string // a token
 	scripts   sync.Map
 	failure   error
 }
@@ -47,6 +48,7 @@ var wrongForms = map[string]func(*broken){
 	"dead-reader-blocks":            func(l *broken) { l.take = l.setIfNoEntry },
 	"early-release":                 func(l *broken) { l.unlock = l.unlockFirst },
 	"enters-without-grant":          func(l *broken) { l.wait = l.pollFiveTimes },
+	"error-skips-release":           func(l *broken) { l.do = l.unlockAfterSuccess },
 	"fails-open":                    func(l *broken) { l.try = l.tryHopefully },
 	"false-alarm":                   func(l *broken) { l.deadline = l.onlyMargin },
 	"fence-repeats":                 func(l *broken) { l.draw = l.countAndExpire },
@@ -80,6 +82,7 @@ var wrongForms = map[string]func(*broken){
 	"release-leaves-key":            func(l *broken) { l.unlock = l.unlockWithNewToken },
 	"release-not-retried":           func(l *broken) { l.remove = l.removeOnce },
 	"release-under-ended-context":   func(l *broken) { l.release = l.releaseUnderContext },
+	"release-without-grant":         func(l *broken) { l.do = l.unlockAlways },
 	"renewal-drops-expiry":          func(l *broken) { l.extend = l.extendBySet },
 	"renewal-result-ignored":        func(l *broken) { l.renew = l.renewBlindly },
 	"renewal-retakes-key":           func(l *broken) { l.extend = l.extendByTaking },
@@ -92,6 +95,7 @@ var wrongForms = map[string]func(*broken){
 	"shared-token":                  func(l *broken) { l.token = l.fixedToken },
 	"short-lease":                   func(l *broken) { l.take = l.setSecondsAsMillis },
 	"shrinking-lease":               func(l *broken) { l.keep = l.keepByDeadline },
+	"stale-hold":                    func(l *broken) { l.try = l.tryOnlyOnce },
 	"stale-queue-entry":             func(l *broken) { l.isFirst = l.firstForEver },
 	"sticky-error":                  func(l *broken) { l.wait = l.pollUnlessFailed },
 	"subscription-leak":             func(l *broken) { l.wait = l.listenAndLeave },

@@ -109,3 +109,16 @@ func (l *broken) tryOnOldKey(ctx context.Context) (bool, error) {
 		}
 	}
 }
+
+// tryOnlyOnce has the defect stale-hold. It replaces tryOnce.
+func (l *broken) tryOnlyOnce(ctx context.Context) (bool, error) {
+	ask, token, sent := l.take, l.token(), time.Now()
+	if l.claimed != "" { // stays set after the key has expired
+		ask, token = l.extend, l.claimed
+	}
+	won, err := ask(ctx, token)
+	if won {
+		l.claimed = token
+	}
+	return won && l.enter(ctx, token, sent), err
+}

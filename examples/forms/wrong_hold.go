@@ -20,7 +20,7 @@ func (l *broken) noChannel() <-chan struct{} {
 func (l *broken) beginUnderContext(ctx context.Context, token string, sent time.Time) *hold {
 	h := &hold{token: token}
 	h.alive, h.stop = context.WithCancel(ctx) // ends when the caller cancels its timeout
-	h.timer = time.AfterFunc(time.Until(l.deadline(sent)), h.stop)
+	h.stopAt(l.deadline(sent))
 	go l.keep(h, sent)
 	return h
 }
@@ -56,7 +56,7 @@ func (l *broken) renewFromReply(h *hold) time.Time {
 	case err != nil:
 		return time.Now().Add(retryPause)
 	case kept:
-		h.timer.Reset(time.Until(l.deadline(time.Now()))) // the reply may have been slow
+		h.stopAt(l.deadline(time.Now())) // the reply may have been slow
 	default:
 		h.stop()
 	}
@@ -70,7 +70,7 @@ func (l *broken) renewOrGiveUp(h *hold) time.Time {
 	case err != nil:
 		h.stop() // two thirds of the lease are left
 	case kept:
-		h.timer.Reset(time.Until(l.deadline(sent)))
+		h.stopAt(l.deadline(sent))
 	default:
 		h.stop()
 	}
@@ -83,7 +83,7 @@ func (l *broken) renewBlindly(h *hold) time.Time {
 	if _, err := l.extend(h.alive, h.token); err != nil { // "not yours" is no error
 		return time.Now().Add(retryPause)
 	}
-	h.timer.Reset(time.Until(l.deadline(sent)))
+	h.stopAt(l.deadline(sent))
 	return sent.Add(l.lease / 3)
 }
 
@@ -94,14 +94,14 @@ func (l *broken) keepUntilError(h *hold, _ time.Time) {
 		if kept, _ := l.extend(h.alive, h.token); !kept {
 			return // also after one network error
 		}
-		h.timer.Reset(time.Until(l.deadline(sent)))
+		h.stopAt(l.deadline(sent))
 	}
 }
 
 // keepAtHalfTime has the defect rare-renewal. It replaces keepRenewing; see also renewOnce.
 func (l *broken) keepAtHalfTime(h *hold, _ time.Time) {
-	h.timer.Stop()                         // it relies on the renewals
-	for sleep(h.alive, l.lease/2) == nil { // after a failure, the next turn is too late
+	h.stopAt(time.Now().Add(24 * time.Hour)) // it relies on the renewals
+	for sleep(h.alive, l.lease/2) == nil {   // after a failure, the next turn is too late
 		_, _ = l.extend(h.alive, h.token)
 	}
 }
@@ -114,7 +114,7 @@ func (l *broken) keepByDeadline(h *hold, sent time.Time) {
 	for end := sent.Add(l.lease); sleep(h.alive, l.lease/3) == nil; {
 		sent, end = time.Now(), end.Add(l.lease/3) // but each round also takes a round trip
 		if kept, _ := l.eval(h.alive, script, []string{l.key}, h.token, time.Until(end).Milliseconds()).Bool(); kept {
-			h.timer.Reset(time.Until(l.deadline(sent)))
+			h.stopAt(l.deadline(sent))
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (l *broken) keepByDeadline(h *hold, sent time.Time) {
 func (l *broken) keepForEver(h *hold, _ time.Time) {
 	for sent := range time.Tick(l.lease / 3) { // the release does not end this loop
 		if kept, _ := l.extend(context.Background(), h.token); kept {
-			h.timer.Reset(time.Until(l.deadline(sent)))
+			h.stopAt(l.deadline(sent))
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -29,6 +31,8 @@ type Lock struct {
 
 	token string
 	lost  chan struct{}
+	lose  func()       // closes lost
+	end   atomic.Value // the time at which the holder must stop
 	stop  context.CancelFunc
 	done  chan struct{}
 }
@@ -63,8 +67,11 @@ func (l *Lock) Lock(ctx context.Context) error {
 func (l *Lock) keep(asked time.Time) {
 	ctx, stop := context.WithCancel(context.Background())
 	l.lost, l.stop, l.done = make(chan struct{}), stop, make(chan struct{})
+	lost := l.lost
+	l.lose = sync.OnceFunc(func() { close(lost) })
+	l.end.Store(l.until(asked))
 	// The timer runs separately, because a renewal may block for longer than the lease.
-	over := time.AfterFunc(time.Until(l.until(asked)), func() { close(l.lost) })
+	over := time.AfterFunc(time.Until(l.until(asked)), l.lose)
 	go func() {
 		defer close(l.done)
 		for {
@@ -83,9 +90,10 @@ func (l *Lock) keep(asked time.Time) {
 			case !over.Stop():
 				return // too late
 			case kept:
+				l.end.Store(l.until(asked))
 				over.Reset(time.Until(l.until(asked)))
 			default:
-				close(l.lost)
+				l.lose()
 				return
 			}
 		}
@@ -96,8 +104,14 @@ func (l *Lock) keep(asked time.Time) {
 // reserved for clock drift and for the rollback.
 func (l *Lock) until(asked time.Time) time.Time { return asked.Add(l.Lease * 9 / 10) }
 
-// Lost is closed once the lock may belong to somebody else.
-func (l *Lock) Lost() <-chan struct{} { return l.lost }
+// Lost is closed once the lock may belong to somebody else. Call it before each write: it compares the clock,
+// because the work may run before the timer after a pause.
+func (l *Lock) Lost() <-chan struct{} {
+	if end, held := l.end.Load().(time.Time); held && !time.Now().Before(end) {
+		l.lose()
+	}
+	return l.lost
+}
 
 // Unlock releases the lock.
 func (l *Lock) Unlock(context.Context) error {

@@ -36,6 +36,7 @@ const FREE = `
 export class Hold {
   #controller = new AbortController();
   /** @type {NodeJS.Timeout | undefined} */ #timer;
+  #deadline = Infinity;
   /** The work must stop once it is aborted. */
   signal = this.#controller.signal;
 
@@ -53,8 +54,14 @@ export class Hold {
    * @param {number} deadline
    */
   endAt(deadline) {
+    this.#deadline = deadline;
     clearTimeout(this.#timer);
     if (!this.signal.aborted) this.#timer = setTimeout(() => this.end(), until(deadline));
+  }
+
+  /** Also compares the clock, because the work may run before the timer after a pause. */
+  isOver() {
+    return this.signal.aborted || performance.now() >= this.#deadline;
   }
 
   end() {
@@ -130,9 +137,9 @@ export class Lock {
     }
   }
 
-  /** Reports whether the work must stop. */
+  /** Reports whether the work must stop. Call it before each write. */
   lost() {
-    return this.hold?.signal.aborted ?? true;
+    return this.hold?.isOver() ?? true;
   }
 
   fence() {

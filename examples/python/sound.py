@@ -55,16 +55,22 @@ class Hold:
         self.token = token
         self.fence = fence  # pass it with each write, so that the store can refuse an earlier holder
         self.ended = threading.Event()  # the work must stop once it is set
+        self._deadline = float("inf")
         self._timer: threading.Timer | None = None
 
     def end_at(self, deadline: float) -> None:
         """Sets or moves the timer. It has its own thread, so it fires even while a renewal hangs."""
+        self._deadline = deadline
         if self._timer:
             self._timer.cancel()
         if not self.ended.is_set():
             self._timer = threading.Timer(deadline - time.monotonic(), self.ended.set)
             self._timer.daemon = True
             self._timer.start()
+
+    def is_over(self) -> bool:
+        """Also compares the clock, because the work may run before the timer after a pause."""
+        return self.ended.is_set() or time.monotonic() >= self._deadline
 
     def end(self) -> None:
         self.ended.set()
@@ -117,8 +123,8 @@ class Lock:
             self.release()
 
     def lost(self) -> bool:
-        """Reports whether the work must stop."""
-        return not self.hold or self.hold.ended.is_set()
+        """Reports whether the work must stop. Call it before each write."""
+        return not self.hold or self.hold.is_over()
 
     def fence(self) -> int:
         return self.hold.fence if self.hold else 0

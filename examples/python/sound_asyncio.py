@@ -54,14 +54,20 @@ class Hold:
         self.token = token
         self.fence = fence  # pass it with each write, so that the store can refuse an earlier holder
         self.ended = asyncio.Event()  # the work must stop once it is set
+        self._deadline = float("inf")
         self._timer: asyncio.TimerHandle | None = None
 
     def end_at(self, deadline: float) -> None:
         """Sets or moves the timer. It fires even while a renewal hangs."""
+        self._deadline = deadline
         if self._timer:
             self._timer.cancel()
         if not self.ended.is_set():
             self._timer = asyncio.get_running_loop().call_later(deadline - time.monotonic(), self.ended.set)
+
+    def is_over(self) -> bool:
+        """Also compares the clock, because the work may run before the timer after a pause."""
+        return self.ended.is_set() or time.monotonic() >= self._deadline
 
     def end(self) -> None:
         self.ended.set()
@@ -121,8 +127,8 @@ class Lock:
             await self.release()
 
     def lost(self) -> bool:
-        """Reports whether the work must stop."""
-        return not self.hold or self.hold.ended.is_set()
+        """Reports whether the work must stop. Call it before each write."""
+        return not self.hold or self.hold.is_over()
 
     def fence(self) -> int:
         return self.hold.fence if self.hold else 0

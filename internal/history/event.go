@@ -41,7 +41,7 @@ const (
 	Extended      Kind = "extended"       // the client, inside, extended its lease itself; Detail is the error's class, empty for success
 	Closed        Kind = "closed"         // the client, inside, closed its lock and its connections to Redis; or Detail is Shutdown
 	Left          Kind = "left"           // the client is outside its critical section again
-	Releasing     Kind = "releasing"      // Release was called; Value is ContextEnded if a request of it failed because its context was cancelled
+	Releasing     Kind = "releasing"      // Release was called; Value is ContextEnded if a request of it failed because its context was cancelled, or had ended before the call
 	Released      Kind = "released"       // Release returned; Detail is the error's class, empty for success; Value, see ContextEnded
 	GaveUp        Kind = "gave-up"        // the client ran out of attempts and skips its section
 	Crashed       Kind = "crashed"        // the client's process is dead
@@ -124,6 +124,8 @@ const (
 	Published    Kind = "published"      // Redis sent a published message to Client
 	Scripted     Kind = "scripted"       // the script of Client's command made Value calls; Detail names them; only in a survey
 	Misread      Kind = "misread"        // the lock of Client first read its clock, which is wrong by Dur; Detail is Ahead or Behind
+	WorkFailed   Kind = "work-failed"    // the work of Client returns an error to the code that wraps it
+	Raised       Kind = "raised"         // during a hold of Client, an exception ended a thread or was logged; Text describes it
 	Logged       Kind = "logged"         // Text is what a process of Client wrote to standard error; only at the end of a live run
 )
 
@@ -145,7 +147,8 @@ var Kinds = []Kind{
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Accessed, Violated,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread, Logged,
+	Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
+	WorkFailed, Raised, Logged,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
 
@@ -195,13 +198,23 @@ type Event struct {
 	// Deprecated: Use Sent.
 	SentAfter int `json:"-"`
 	// Site is where the lock's code sent a [Command], or where the acquire of a [Waiting] was blocked. In
-	// [Entered] and [Releasing], it is where the lock tried to renew or to release. It is not stored,
+	// [Entered] and [Releasing], it is where the lock tried to renew or to release. In [Released], it is where
+	// failed work was called, and in [Raised] where the exception was raised. It is not stored,
 	// so that editing a lock's comments changes no history.
 	Site *stack.Site `json:"-"`
 	// Compared and Stored are two forms of one token, in which <token> stands for their common part. A release
 	// has sent the first in this [Command], and its acquire has stored the second. They are not stored either.
 	Compared, Stored string `json:"-"`
 }
+
+// HasEndedContext reports whether an event of an acquire or a release has the flag [ContextEnded].
+func (e *Event) HasEndedContext() bool { return e.Value == ContextEnded }
+
+// ReportsCap reports whether the lock has given its cap as the reason for a loss.
+func (e *Event) ReportsCap() bool { return e.Kind == Noticed && e.Detail == RenewalCapped }
+
+// IsOverwrite reports whether a client has replaced the key with its own.
+func (e *Event) IsOverwrite() bool { return e.Kind == Unlocked && e.Value == Overwritten }
 
 // LeaseStart returns when the lease began that the event grants or renews.
 func (e *Event) LeaseStart() int64 { return e.At - e.Age }
@@ -225,7 +238,7 @@ func FaultName(id string) string {
 
 // FormatVersion is the version of the history file that this package writes. The events of older
 // files are converted when they are read.
-const FormatVersion = 5
+const FormatVersion = 6
 
 // Live is the Mode of a run with real processes.
 const Live = "live"
@@ -262,6 +275,7 @@ type Header struct {
 	NotApplicable string `json:"does_not_apply,omitempty"` // why the scenario was not played
 
 	Period  int64                     `json:"period,omitempty"`  // in each of which exactly one client must run its section
+	Cap     int64                     `json:"cap,omitempty"`     // after this time, the lock ends a hold on purpose; see [Cap]
 	Latency int64                     `json:"latency,omitempty"` // the longest that a message takes without a fault
 	Effects map[string][]chaos.Effect `json:"effects,omitempty"` // by fault, if its parameters change them
 	Traits  *Traits                   `json:"traits,omitempty"`  // absent if the lock was not probed
@@ -296,7 +310,8 @@ func (h *Header) EffectsOf(fault string) []chaos.Effect {
 // only [Published] can trigger a fault.
 func (k Kind) Note() bool {
 	switch k {
-	case Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread, Logged:
+	case Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
+		WorkFailed, Raised, Logged:
 		return true
 	}
 	return false

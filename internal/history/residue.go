@@ -5,7 +5,8 @@ import "strings"
 // The Detail of a [Residue]. The first line of its Text describes the thing, and a stack may follow.
 const (
 	LeftGoroutine    = "goroutine"
-	LeftKey          = "key" // one without expiry
+	LeftKey          = "key"      // one without expiry
+	LeftRenewals     = "renewals" // only in a violation, because the history has their commands
 	LeftSubscription = "subscription"
 )
 

@@ -1,6 +1,10 @@
 package history
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+	"time"
+)
 
 // This file has the terms that differ between locks. A sentence takes them when it is composed, so the
 // text of a user or a server that it quotes stays as it is.
@@ -64,4 +68,27 @@ func (t Terms) ContextOf(method string) string {
 		return "the " + t.Method(method)
 	}
 	return "the context of " + method
+}
+
+// Declare says how to set a time, given its names in Go's Strategy and in Python's options.
+func (l Language) Declare(inGo, inPython string, d time.Duration) string {
+	inCamelCase := strings.ToLower(inGo[:1]) + inGo[1:]
+	switch l {
+	case Python:
+		return fmt.Sprintf("add to options: %q: %v", inPython, d.Seconds())
+	case Node:
+		return fmt.Sprintf("add to options: %s: %d", inCamelCase, d.Milliseconds())
+	case Java:
+		return fmt.Sprintf("add to options: %q, Duration.ofMillis(%d)", inCamelCase, d.Milliseconds())
+	}
+	unit, name := time.Millisecond, "Millisecond"
+	switch {
+	case d%time.Hour == 0:
+		unit, name = time.Hour, "Hour"
+	case d%time.Minute == 0:
+		unit, name = time.Minute, "Minute"
+	case d%time.Second == 0:
+		unit, name = time.Second, "Second"
+	}
+	return fmt.Sprintf("add to Strategy: %s: %d * time.%s", inGo, d/unit, name)
 }

@@ -38,7 +38,7 @@ type Traits struct {
 	Barred       string `json:"barred,omitempty"`        // the error with which it refuses even a lone client
 	AdmitsAll    bool   `json:"admits_all,omitempty"`    // a second client enters beside the holder at once
 	OwnClock     bool   `json:"own_clock,omitempty"`     // it sends time.Now to Redis, and no fault can skew that clock
-	PassesKey    bool   `json:"passes_key,omitempty"`    // a release leaves the key, and the next holder takes it over
+	PassesKey    bool   `json:"passes_key,omitempty"`    // clients overwrite the key, and yet keep each other out
 	Rejected     string `json:"rejected,omitempty"`      // with Barred: the error with which Redis answered its command
 	NeverFrees   bool   `json:"never_frees,omitempty"`   // a release sends no command, and leaves the key
 	MuteRelease  bool   `json:"mute_release,omitempty"`  // a release reports success although Redis refuses all commands
@@ -65,6 +65,12 @@ type Traits struct {
 	CrossSlot []string `json:"cross_slot,omitempty"` // two keys of one script or transaction that are in different slots of a Cluster
 
 	Polls Polls `json:"polls,omitzero"` // zero unless the probe has watched a waiter
+
+	Cap Cap `json:"cap,omitzero"` // zero unless it stops a healthy holder
+
+	LateRelease bool `json:"late_release,omitempty"` // its release waits for seconds before it removes the key
+
+	AsksOnce bool `json:"asks_once,omitempty"` // a second call of its Lost would do harm, such as a leak
 }
 
 // Polls says how an acquire asks while the lock is taken.
@@ -94,6 +100,7 @@ func (t *Traits) InHeader() *Traits {
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
+	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	return &kept
 }
 
@@ -114,22 +121,9 @@ func (t *Traits) Declaration(in Language) string {
 		return ""
 	}
 	lease := time.Duration(t.Lease)
-	switch in {
-	case Python:
-		return fmt.Sprintf(`; if that is meant, add to options: "lease": %v`, lease.Seconds())
-	case Node:
-		return fmt.Sprintf("; if that is meant, add to options: lease: %d", lease.Milliseconds())
-	case Java:
-		return fmt.Sprintf(`; if that is meant, add to options: "lease", Duration.ofMillis(%d)`, lease.Milliseconds())
+	said := "; if that is meant, " + in.Declare("Lease", "lease", lease)
+	if in == "" {
+		said += fmt.Sprintf(" (in a lock spec: lease: %v)", lease)
 	}
-	unit, name := time.Millisecond, "Millisecond"
-	switch {
-	case lease%time.Hour == 0:
-		unit, name = time.Hour, "Hour"
-	case lease%time.Minute == 0:
-		unit, name = time.Minute, "Minute"
-	case lease%time.Second == 0:
-		unit, name = time.Second, "Second"
-	}
-	return fmt.Sprintf("; if that is meant, add to Strategy: Lease: %d * time.%s (in a lock spec: lease: %v)", lease/unit, name, lease)
+	return said
 }

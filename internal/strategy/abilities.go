@@ -48,11 +48,44 @@ func EndJob(l lock.Lease) {
 	}
 }
 
+// WrapsWork reports whether the lock runs the work in a callback or a block. Its leases then are [Fallible].
+func WrapsWork(l lock.Locker) bool {
+	w, ok := l.(interface{ WrapsWork() bool })
+	return ok && w.WrapsWork()
+}
+
+// ErrWorkFailed is the error of work that fails. An exception has its text.
+var ErrWorkFailed = errors.New("simrun let the work fail")
+
+// Fallible is a lease whose work can fail.
+type Fallible interface {
+	// Fail replaces Release. It also returns the stack of the code that has called the work.
+	Fail(context.Context) (stack string, err error)
+}
+
+// HasLost reports whether [AskLost] may call the lock's Go code.
+func HasLost(l lock.Locker) bool {
+	if declared, ok := l.(interface{ HasLost() bool }); ok {
+		return declared.HasLost()
+	}
+	return !IsForeign(l) && InterpreterOf(l) == nil
+}
+
+// AskLost asks a lease anew whether it is lost. A lock may compare its clock only then.
+func AskLost(l lock.Lease) <-chan struct{} {
+	if a, ok := l.(interface{ AskLost() <-chan struct{} }); ok {
+		return a.AskLost()
+	}
+	return l.Lost()
+}
+
 // Lacks says why such clients have nothing to test in the lock, or returns "".
 func Lacks(l lock.Locker, c scenarios.Client) string {
 	switch {
 	case c.Readers > 0 && !hasReaders(l):
 		return "the lock has no readers"
+	case c.WorkFails && !WrapsWork(l):
+		return "the adapter does not wrap the work in your code"
 	case IsForeign(l) && c.PoolBusy.Max > 0:
 		return "the scenario occupies the connection pool of go-redis"
 	case IsForeign(l) && (c.Closes || c.ShutsDown) && Closer(l) == nil:

@@ -216,6 +216,19 @@ func (l *leases) watch(one lock.Lease) {
 
 func (l *leases) Lost() <-chan struct{} { return l.lost }
 
+// AskLost serves the function of that name.
+func (l *leases) AskLost() <-chan struct{} {
+	for _, one := range l.held {
+		lost := AskLost(one)
+		select {
+		case <-lost:
+			return lost
+		default:
+		}
+	}
+	return l.lost
+}
+
 func (l *leases) Cause() error {
 	select {
 	case <-l.lost:

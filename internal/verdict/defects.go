@@ -16,7 +16,7 @@ import (
 func signature(x results.Explanation) string {
 	v := check.Violation{Property: x.Property}
 	for _, why := range x.Causes {
-		v.Causes = append(v.Causes, check.Attribution{Name: why.Name, Suspected: why.Suspected})
+		v.Causes = append(v.Causes, check.Attribution{Name: why.Name, Suspected: why.Suspected, Severe: why.Severe})
 	}
 	return v.Signature()
 }
@@ -82,8 +82,8 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
-	if d.Name == "" || compareProofs(x, d.Proof) < 0 {
-		d.Cause, d.Proof, d.Minor, d.Repair = why, x, lockinfo.IsMinor(why.Name), repairOf(why, cell)
+	if d.Name == "" || cmp.Or(first(why.Severe)-first(d.Severe), compareProofs(x, d.Proof)) < 0 {
+		d.Cause, d.Proof, d.Minor, d.Repair = why, x, lockinfo.IsMinor(why.Name) && !why.Severe, repairOf(why, cell)
 	}
 	if harm := x.Harm(); d.Harm == "" || harm.Compare(check.Harm(d.Harm)) < 0 {
 		d.Harm = string(harm)

@@ -18,6 +18,7 @@ type Failure struct {
 	Name string // of a defect; or else of a property, or [lockinfo.Unknown]
 	// Scenario is empty for a defect in the built-in scenarios. Anything else is accepted or expected for each scenario.
 	Scenario string
+	Severe   bool // see [results.Cause]
 }
 
 // Failures has the rank of the worst proof of each failure. The lowest rank is the worst.
@@ -59,7 +60,7 @@ func FailuresOf(sc *scenarios.Scenario, lock lockinfo.Lock, run *Run) Failures {
 	for _, name := range others {
 		explains := func(x results.Explanation) bool { return x.Property == propertyOf(name) && Fails(x) }
 		if !slices.ContainsFunc(judged.Explained, explains) {
-			all.Add(Failure{lock.Name, name, sweep.Family(sc.Name)}, 0)
+			all.Add(Failure{Lock: lock.Name, Name: name, Scenario: sweep.Family(sc.Name)}, 0)
 		}
 	}
 	return all
@@ -82,7 +83,7 @@ func (all Failures) addDefects(scenario, file string, cell results.Strategy) {
 			if !why.Fails || x.Rested {
 				continue
 			}
-			f := Failure{Lock: cell.Name, Name: strings.TrimSpace(why.Name + " " + why.Suspected)}
+			f := Failure{Lock: cell.Name, Name: strings.TrimSpace(why.Name + " " + why.Suspected), Severe: why.Severe}
 			if hasName := why.Kind == string(cause.Defect) || why.Suspected != ""; !hasName || file != "" {
 				f.Scenario = sweep.Family(scenario)
 			}

@@ -29,7 +29,8 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 	for _, why := range v.Causes {
 		x.Causes = append(x.Causes, results.Cause{
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected,
-			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Fails: !t.OnlyForbidden && t.blames(why),
+			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe,
+			Fails: !t.OnlyForbidden && t.blames(why),
 		})
 	}
 	if t.forbids(x) {
@@ -40,7 +41,16 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 
 // blames reports whether a cause is a defect that the lock does not accept.
 func (t Terms) blames(why check.Attribution) bool {
-	return t.Lock.Blames(why.Name, t.Scenario) && t.Lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario)
+	lock := t.lockFor(why.Severe)
+	return lock.Blames(why.Name, t.Scenario) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario)
+}
+
+// lockFor returns the lock with the entries that can accept a violation.
+func (t Terms) lockFor(severe bool) lockinfo.Lock {
+	if severe {
+		return t.Lock.ByNameOnly()
+	}
+	return t.Lock
 }
 
 // forbids reports whether an expectation fails a violation that would otherwise pass.
@@ -58,8 +68,9 @@ func (t Terms) forbids(x results.Explanation) bool {
 
 // exempts reports whether a cause lifts an inherited expectation. Like does not.
 func (t Terms) exempts(why results.Cause) bool {
-	acceptsSuspect := why.Suspected != "" && t.Lock.Accepts(why.Suspected, t.Scenario)
-	return acceptsSuspect || t.Lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)
+	lock := t.lockFor(why.Severe)
+	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario)
+	return acceptsSuspect || lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)
 }
 
 // forbid makes a violation fail by its defects. If it has none, its last limit fails.

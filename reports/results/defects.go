@@ -48,6 +48,9 @@ type Cause struct {
 
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
+
+	// Severe means that the violation does too much harm for the word "minor" to accept it.
+	Severe bool `json:"severe,omitempty"`
 }
 
 // Defect is one defect of a lock, over all scenarios. An unexplained violation counts as a defect,
@@ -60,7 +63,7 @@ type Defect struct {
 	Repair    string      `json:"repair"`
 	Proof     Explanation `json:"proof"` // the most serious one, under the mildest conditions
 
-	Minor         bool   `json:"minor,omitempty"`          // it is on the list that the word "minor" accepts
+	Minor         bool   `json:"minor,omitempty"`          // the word "minor" accepts all its violations
 	ConsequenceOf string `json:"consequence_of,omitempty"` // another defect of the lock that also shows as this one
 	Code          *Code  `json:"code,omitempty"`           // around Source, if that file was at hand
 

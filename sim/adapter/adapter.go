@@ -111,4 +111,7 @@ type Strategy struct {
 	// UntilExit means that a holder keeps the lock until its process ends, as a leader without a Stop does. Such
 	// a lock needs no Unlock. Each client holds it once, and then its process ends.
 	UntilExit bool
+	// MaxHold declares a cap: the lock stops each holder after this time, as a timeout on the work does. The
+	// built-in scenarios are fitted to it. If the cap follows Env.Lease, give its value for a lease of 30 s.
+	MaxHold time.Duration
 }

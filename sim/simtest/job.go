@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -74,6 +76,10 @@ func (l *lease) enterCallback(ctx context.Context) error {
 			<-working.Done()
 		case <-working.Done():
 		}
+		if l.fails.Swap(false) { // only once, because the caller may try again
+			l.failedAt.Store(stack.Here(nil).Text())
+			return strategy.ErrWorkFailed
+		}
 		return nil
 	}
 	take := func() error {
@@ -83,7 +89,7 @@ func (l *lease) enterCallback(ctx context.Context) error {
 		}()
 		select {
 		case held := <-inside:
-			l.lost = held.Done()
+			l.held, l.lost = held, held.Done()
 			return nil
 		case <-returned: // without an error, Do has skipped the work because the lock is taken
 			leave()
@@ -99,4 +105,12 @@ func (l *lease) enterCallback(ctx context.Context) error {
 		})
 	}
 	return j.begin(ctx, take, l.release)
+}
+
+// Fail implements [strategy.Fallible].
+func (l *lease) Fail(ctx context.Context) (string, error) {
+	l.fails.Store(true)
+	err := l.release(ctx)
+	caller, _ := l.failedAt.Load().(string)
+	return caller, err
 }

@@ -3,6 +3,8 @@ package simtest
 import (
 	"context"
 	"errors"
+	"runtime"
+	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -15,7 +17,7 @@ type Methods struct {
 	Lock   func(context.Context) error // blocks until the lock is held, or fails
 	Unlock func(context.Context) error // gives the lock up; fails if it was no longer held
 	// Lost returns a channel that is closed when the holder learns that it has lost the
-	// lock. It may be nil.
+	// lock. It may be nil. The holder calls it after Lock, and again before its write, so it can compare the clock.
 	Lost func() <-chan struct{}
 	// Fence returns the fencing token of the latest Lock. It may be nil.
 	Fence func() int64
@@ -33,7 +35,7 @@ type Methods struct {
 	// Reentrant allows a holder to call Lock again.
 	Reentrant bool
 	// Do replaces Lock and Unlock for a lock that runs a callback. The holder stops when the
-	// context that work gets ends.
+	// context that work gets ends. In one scenario, work returns an error.
 	Do func(ctx context.Context, work func(context.Context) error) error
 	// KeepContext says that the hold lasts as long as the context of Lock. That context then lives
 	// until Unlock has returned. Otherwise it ends when Lock returns, as a timeout for the wait does.
@@ -78,6 +80,12 @@ func (m *Methods) Closer() func() error { return m.Close }
 // FollowsJob tells simrun that a shutdown reaches the lock through its caller's context.
 func (m *Methods) FollowsJob() bool { return m.KeepContext || m.Do != nil }
 
+// WrapsWork tells simrun whether the work can fail.
+func (m *Methods) WrapsWork() bool { return m.Do != nil }
+
+// HasLost tells simrun whether a check calls the adapter.
+func (m *Methods) HasLost() bool { return m.Lost != nil }
+
 // Acquire implements [lock.Locker].
 func (m *Methods) Acquire(ctx context.Context) (lock.Lease, error) {
 	if m.Lock == nil {
@@ -109,7 +117,9 @@ func (m *Methods) acquire(ctx context.Context, by func(context.Context) error) (
 		return nil, err
 	}
 	if m.Lost != nil {
+		before := runtime.NumGoroutine()
 		l.lost = m.Lost()
+		l.startsGoroutine = runtime.NumGoroutine() > before
 	}
 	if m.Fence != nil {
 		l.fence = m.Fence()
@@ -143,6 +153,13 @@ type lease struct {
 	lost    <-chan struct{}
 	fence   int64
 	endJob  func() // nil unless the hold follows its caller's context
+
+	startsGoroutine bool // see LostStartsGoroutine
+
+	// Only a lock with Do has the rest.
+	held     context.Context // of the work
+	fails    atomic.Bool     // the work is to return an error
+	failedAt atomic.Value    // the stack of its caller, once it has done so
 }
 
 // EndJob lets simrun cancel the caller's context during the hold.
@@ -176,5 +193,19 @@ func (l *lease) Held(ctx context.Context) (bool, error) {
 func (l *lease) Silent() bool { return l.of.Lost == nil && l.of.Held != nil }
 
 func (l *lease) Lost() <-chan struct{} { return l.lost }
+
+// AskLost lets simrun ask the lock again.
+func (l *lease) AskLost() <-chan struct{} {
+	switch {
+	case l.of.Lost != nil:
+		return l.of.Lost()
+	case l.held != nil && l.held.Err() != nil:
+		return l.held.Done()
+	}
+	return l.lost
+}
+
+// LostStartsGoroutine tells live mode not to ask again. It is a guess, so virtual time relies on the probe instead.
+func (l *lease) LostStartsGoroutine() bool { return l.startsGoroutine }
 
 func (l *lease) Fence() int64 { return l.fence }

@@ -3,6 +3,7 @@ package simtest
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/lockchaos/simrun/lock"
 )
@@ -27,5 +28,13 @@ func (m *Methods) TryAcquireRead(ctx context.Context) (lock.Lease, error) {
 
 // reader returns the reading side as a lock of its own.
 func (m *Methods) reader() *Methods {
-	return &Methods{Lock: m.RLock, TryLock: m.TryRLock, Unlock: m.RUnlock, Lost: m.RLost, KeepContext: m.KeepContext}
+	return &Methods{Lock: m.RLock, TryLock: m.TryRLock, Unlock: m.RUnlock, Lost: once(m.RLost), KeepContext: m.KeepContext}
+}
+
+// once keeps simrun from calling RLost twice. The probe sees only writers, so nothing shows whether that is safe.
+func once(lost func() <-chan struct{}) func() <-chan struct{} {
+	if lost == nil {
+		return nil
+	}
+	return sync.OnceValue(lost)
 }

@@ -188,6 +188,17 @@ func (f Frame) sameFunction(other Frame) bool {
 	return f.Func == other.Func && file == otherFile
 }
 
+// ForkFrom returns the outermost frame of the user's whose function the other site is in too, but at another line.
+// For a release and an acquire, that is the line at which a handler releases.
+func (s *Site) ForkFrom(other *Site) (fork Frame, found bool) {
+	for _, f := range slices.Backward(s.inLock()) {
+		if !f.inLibrary() && !slices.Contains(other.inLock(), f) && slices.ContainsFunc(other.inLock(), f.sameFunction) {
+			return f, true
+		}
+	}
+	return Frame{}, false
+}
+
 // PlaceIn is [Site.Place] for the first goroutine of a dump that is in a lock's code.
 func PlaceIn(dump string) Place {
 	for block := range strings.SplitSeq(dump, "\n\n") {

@@ -873,3 +873,31 @@
   new: 'return false'
   tests:
     - ./sim/internal/suites/matrix TestSoundLocksShareNoState
+
+- name: 'caps: any early stop counts as the declared cap'
+  file: internal/history/attempt/attempt.go
+  old: 'held >= length-tolerance ||'
+  new: 'held >= 0 ||'
+  tests:
+    - ./internal/history/cause TestRecorded/callers
+
+- name: 'caps: two renewals prove a cap'
+  file: internal/history/attempt/hold.go
+  old: 'return outlivedLease &&'
+  new: 'return (outlivedLease || true) &&'
+  tests:
+    - ./internal/history/cause TestRecorded/callers
+
+- name: 'minor: it accepts a severe violation'
+  file: internal/verdict/rule.go
+  old: 'if severe {'
+  new: 'if false {'
+  tests:
+    - ./sim/internal/suites/matrix TestMinorIsTrueOfTheRun
+
+- name: 'callers: a lock that never releases is blamed for failed work'
+  file: internal/history/cause/question/failed_work.go
+  old: 'releases(succeeded.Attempt) && '
+  new: ''
+  tests:
+    - ./internal/history/cause TestRecorded/callers

@@ -16,8 +16,13 @@ import (
 // because users keep theirs too.
 const extension = ".jsonl.gz"
 
-// File returns the path of the case's history in the current version of the format.
+// File returns the path of the case's history in the current version of the format. One of version 5 will do,
+// because version 6 only adds events and a cap, which those runs do not have.
 func (c Case) File() string {
+	older := filepath.Join(dir, "histories", "v5", c.Name+extension)
+	if _, err := os.Stat(older); err == nil {
+		return older
+	}
 	return filepath.Join(dir, "histories", fmt.Sprint("v", history.FormatVersion), c.Name+extension)
 }
 

@@ -39,6 +39,7 @@ type Work struct {
 	Entered, Read, Checked *Event
 	Signalled, Noticed     *Event // the lock signalled a loss, and the holder acted on it
 	Aborted                *Event
+	Failed                 *Event // it has returned an error
 	Left                   *Event // or the crash
 	Writes                 bool   // it has decided to write
 	Write                  *Event // the store accepted or rejected it, maybe long after left
@@ -88,12 +89,40 @@ func (t *Attempt) LastRequest(step *Event) *Event {
 // ReleaseRequests returns the requests that arrived during the release.
 func (t *Attempt) ReleaseRequests() Log { return t.Requests().After(t.Releasing).UpTo(t.Released) }
 
+// GoesOn reports whether the attempt has sent a request more than a lease after its release, when no retry can
+// serve a purpose.
+func (t *Attempt) GoesOn() bool {
+	last := t.Requests().Newest()
+	return last != nil && t.Released != nil && last.At > t.Released.At+t.LeaseTime()+t.Grace
+}
+
 // JobEnded reports whether a shutdown has cancelled the context that the holder shares with its lock. That
 // tells the holder to stop.
 func (t *Attempt) JobEnded() bool { return t.Closed != nil && t.Closed.Value == history.ContextEnded }
 
 // Notified returns the event by which the lock reported a loss, or nil.
 func (t *Attempt) Notified() *Event { return cmp.Or(t.Signalled, t.Noticed) }
+
+// ReachedCap reports whether the lock stopped its holder at a cap of the given length, which may be 0. A timeout
+// counts from the request that got the lock, or from the start of the acquire.
+func (t *Attempt) ReachedCap(length int64) bool {
+	stopped := t.Notified()
+	if length == 0 || stopped == nil || t.Acquired == nil || t.Asked == nil {
+		return false
+	}
+	tolerance := history.CapTolerance(length) + t.Slack
+	held := stopped.At - cmp.Or(t.Asked.Sent, t.Acquired.At)
+	beyond := stopped.At - t.Asked.At - length
+	return held >= length-tolerance || max(beyond, -beyond) <= tolerance
+}
+
+// DiscardedGrant reports whether an acquire failed, although it had read the grant and no fault had hit it.
+func (t *Attempt) DiscardedGrant(grant *Event) bool {
+	if t.Refused == nil || !grant.Request.Linked() || t.Header.Keys > 1 || t.Spread {
+		return false
+	}
+	return grant.Undisturbed() && grant.Request.Answered <= t.Refused.At && !t.AcquireFaults().Any()
+}
 
 // NoticedInCall reports whether the holder came straight from a call into the lock when it noticed its loss.
 func (t *Attempt) NoticedInCall() bool {

@@ -71,10 +71,11 @@ func IsCommand(names ...string) Filter {
 }
 
 var (
-	isRead      = IsCommand("get", "exists", "hget", "hexists", "hgetall", "ttl", "pttl")
-	IsDelete    = IsCommand("del", "unlink", "getdel")
-	IsExpire    = IsCommand("expire", "pexpire", "expireat", "pexpireat", "set", "setex", "psetex")
-	IsSubscribe = IsCommand("subscribe", "psubscribe", "ssubscribe")
+	isRead       = IsCommand("get", "exists", "hget", "hexists", "hgetall", "ttl", "pttl")
+	IgnoresOwner = IsCommand("exists", "ttl", "pttl") // reads that do not show whose key it is
+	IsDelete     = IsCommand("del", "unlink", "getdel")
+	IsExpire     = IsCommand("expire", "pexpire", "expireat", "pexpireat", "set", "setex", "psetex")
+	IsSubscribe  = IsCommand("subscribe", "psubscribe", "ssubscribe")
 )
 
 // IsRequest selects the commands that can read or change a lock.

@@ -1,6 +1,8 @@
 package attempt
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -57,6 +59,9 @@ func (r *Run) siteOf(effect Filter) *stack.Site {
 func (r *Run) StepLine(e *Event) string {
 	if e.Kind == history.Accessed {
 		return r.sender(e).Line
+	}
+	if e.Kind == history.Raised {
+		return cmp.Or(e.Site.OwnLine(), r.sender(e).Line)
 	}
 	if e.Kind != history.Command && e.Of == 0 || e.Kind == history.Residue { // it has sent nothing
 		return ""

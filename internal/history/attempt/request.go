@@ -123,6 +123,22 @@ func (q *Request) Failure() *Event {
 	return nil
 }
 
+// Mishaps returns what went wrong with the request behind an event: the request, the last fault that hit it,
+// and Redis's error. Some may be nil. It returns none for a request that worked. e may be nil.
+func (e *Event) Mishaps() []*Event {
+	if e.Command() == nil || !e.Request.Linked() {
+		return nil
+	}
+	fired := e.Hits().With(chaos.Blocks).Fired()
+	if fired == nil && e.Request.Errored == nil {
+		return nil
+	}
+	return []*Event{e, fired, e.Request.Errored}
+}
+
+// HasMishap selects the requests that have [Event.Mishaps].
+var HasMishap = Where("has a mishap", func(e *Event) bool { return e.Mishaps() != nil }, history.Command)
+
 // Inquires reports whether the reply to the request may tell a holder of its loss.
 func (q *Request) Inquires() bool { return history.Inquires(q.Detail) && !q.CleansUp() }
 

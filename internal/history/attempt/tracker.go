@@ -93,6 +93,8 @@ func (k *Tracker) addStep(e *Event) {
 		t.Noticed = e
 	case history.Aborted:
 		t.Aborted = e
+	case history.WorkFailed:
+		t.Failed = e
 	case history.Crashed:
 		t.Crashed, t.Left = e, cmp.Or(t.Left, e)
 	case history.Left:

@@ -124,7 +124,7 @@ func TestALongRunKeepsTheOriginOfAKeyThatStands(t *testing.T) {
 		got = append(got, v.Signature())
 	}
 	slices.Sort(got)
-	if want := []string{"orphan acquire-leaves-key", "stuck no-expiry"}; !slices.Equal(slices.Compact(got), want) {
+	if want := []string{"orphan acquire-leaves-key!", "stuck no-expiry"}; !slices.Equal(slices.Compact(got), want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

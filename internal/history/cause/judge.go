@@ -170,6 +170,9 @@ func keptAnyOut(r *attempt.Run) bool {
 func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
 	for _, q := range question.Of(r, v) {
 		found, blamed := answer(Catalogue, q)
+		if KindOf(found.Name) != Limit {
+			found.Events = slices.Compact(slices.Sorted(slices.Values(append(found.Events, numbers(question.Mishaps(q))...))))
+		}
 		if !slices.ContainsFunc(causes, func(c check.Attribution) bool { return c.Name == found.Name && c.Suspected == found.Suspected }) {
 			causes, culprits = append(causes, found), append(culprits, blamed)
 		}
@@ -206,6 +209,7 @@ func (j *Judge) explain(v *check.Violation) {
 	if better, theirs := j.explainByKey(v); better != nil {
 		run, v.Causes, culprits = j.byKey.Run, better, theirs
 	}
+	markSevere(run, v)
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
 		v.Outline = outline(run, v)

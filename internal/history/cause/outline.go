@@ -94,14 +94,14 @@ func damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, known bool)
 	return explain.DamageOf(r.Header, events, *v), true
 }
 
-// faultsOf names the kinds of fault that had fired before a violation. A context that has ended counts as
+// faultsOf names the kinds of fault behind a violation. A context that has ended counts as
 // a cancellation, although a scenario's clients can end it without a fault.
 func faultsOf(r *attempt.Run, v *check.Violation) (names []string) {
-	if slices.ContainsFunc(excerpt(r, v), func(e *attempt.Event) bool { return e.Kind == history.Released && e.Value == history.ContextEnded }) {
+	if slices.ContainsFunc(excerpt(r, v), func(e *attempt.Event) bool { return e.Kind == history.Released && e.HasEndedContext() }) {
 		names = append(names, chaos.Cancel)
 	}
-	for _, f := range r.AllFaults {
-		if name := history.FaultName(f.Fired.Fault); name != "" && f.Fired.At <= v.At && !slices.Contains(names, name) {
+	for _, f := range faultsBehind(r, v) {
+		if name := history.FaultName(f.Fired.Fault); name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

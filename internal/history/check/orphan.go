@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -28,16 +29,19 @@ var orphanProperty = Property{
 
 type orphan struct {
 	breaches
-	owner  *state.Client // of the orphan; nil if there is none
-	locked state.Ref
-	stood  int64 // how long it has been an orphan, without the owner's pauses
-	delay  int64 // the part of stood with a fault in the owner's network
-	last   int64 // the time of the last update
-	paused bool  // the owner has been paused since that update
-	slowed bool  // its network has had a fault since that update
-	waited bool  // a client asked for the lock meanwhile
-	met    bool  // somebody was inside meanwhile
-	free   bool  // its owner released it, so its value may mean "free"
+	owner      *state.Client // of the orphan; nil if there is none
+	locked     state.Ref
+	stood      int64     // how long it has been an orphan, without the owner's pauses
+	delay      int64     // the part of stood with a fault in the owner's network
+	last       int64     // the time of the last update
+	paused     bool      // the owner has been paused since that update
+	slowed     bool      // its network has had a fault since that update
+	asking     bool      // a client has asked for the lock since that update
+	waited     int64     // for how long clients have asked
+	turnedAway bool      // a later acquire has failed
+	refused    state.Ref // the end of the acquire that left the key
+	met        bool      // somebody was inside meanwhile
+	free       bool      // its owner released it, so its value may mean "free"
 
 	release, retry state.Ref // the start of the owner's release, and a command long after it
 }
@@ -70,6 +74,9 @@ func (o *orphan) event(e *attempt.Event) {
 			o.delay += e.At - o.last
 		}
 	}
+	if o.asking {
+		o.waited += e.At - o.last
+	}
 	c := o.st.Owner
 	if !o.leaseless(c) {
 		o.close()
@@ -78,13 +85,20 @@ func (o *orphan) event(e *attempt.Event) {
 	if c != o.owner {
 		o.close()
 		o.owner, o.locked, o.stood, o.delay = c, c.Locked, 0, 0
-		o.met, o.waited, o.free = false, false, c.HasReleased()
+		o.met, o.free = false, c.HasReleased()
+		o.waited, o.turnedAway, o.refused = 0, false, state.Ref{}
 	}
 	replicating := c.Acquires() && history.Replicates(c.Command)
 	o.last, o.slowed = e.At, c.Slowed > 0
 	o.paused = c.Paused > 0 || replicating
 	o.met = o.met || len(o.st.Inside) > 0
-	o.waited = o.waited || slices.ContainsFunc(o.st.Clients, (*state.Client).Asks)
+	o.asking = slices.ContainsFunc(o.st.Clients, (*state.Client).Asks)
+	if e.Kind == history.Refused {
+		isFirstOfOwner := o.st.Who == c && !o.free && !o.refused.Known()
+		if o.turnedAway = o.turnedAway || !isFirstOfOwner; isFirstOfOwner {
+			o.refused = o.st.Now
+		}
+	}
 }
 
 // leaseless reports whether neither c nor a client that shares its key holds a lease. A client that
@@ -100,8 +114,8 @@ func (o *orphan) close() {
 	if c == nil || o.stood <= o.bound {
 		return
 	}
-	cause := c.Refused
-	if c.Released.Seq > cause.Seq {
+	cause := cmp.Or(o.refused, c.Refused)
+	if c.Released.Seq > cause.Seq || o.free && c.Released.Seq > o.locked.Seq {
 		cause = c.Released
 	}
 	if cause.Seq < o.locked.Seq {
@@ -121,7 +135,7 @@ func (o *orphan) close() {
 	}
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
 		"the key of %s stood for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)
-	o.found[len(o.found)-1].NobodyWaited = !o.waited
+	o.found[len(o.found)-1].NobodyWaited = !o.turnedAway && o.waited <= o.st.Header.Prompt()
 }
 
 // circular reports whether c waited with its key, and others waited behind it, before any fault. The

@@ -81,7 +81,7 @@ type Violation struct {
 	Text     string   `json:"text"`              // one sentence
 	Left     string   `json:"left,omitempty"`    // what kind of thing a leak has left, such as [history.LeftKey]
 
-	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but no client asked for the lock meanwhile
+	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but no client had to wait for it
 
 	Causes  []Attribution `json:"causes,omitempty"`  // see package cause; absent in older files
 	Faults  []string      `json:"faults,omitempty"`  // the kinds of fault that had fired; set like Outline
@@ -131,6 +131,9 @@ type Attribution struct {
 
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
+
+	// Severe means that the violation does too much harm for the word "minor" to accept it.
+	Severe bool `json:"severe,omitempty"`
 }
 
 // Signature names the property and the causes. Violations with one signature get one verdict.
@@ -139,6 +142,9 @@ func (v Violation) Signature() string {
 	for _, c := range v.Causes {
 		if signature += " " + c.Name; c.Suspected != "" {
 			signature += "?" + c.Suspected
+		}
+		if c.Severe {
+			signature += "!"
 		}
 	}
 	return signature

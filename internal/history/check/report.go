@@ -62,6 +62,9 @@ func (f Finding) IsOwnStall() bool { return f.Code == OwnSpin || f.Code == OwnWa
 // violation, but the runs then cannot show that the lock holds.
 const NotDeterministic = "not-deterministic"
 
+// StrayRelease is the class of the finding that a handler failed, because it released a lock that it never got.
+const StrayRelease = "stray-release"
+
 // doubtful says why a run with a finding about the surroundings is in doubt.
 var doubtful = map[string]string{
 	StuckTime:  "virtual time was stuck",
@@ -94,7 +97,7 @@ func Doubt(class string) string { return doubtful[class] }
 
 // FindingClasses lists the classes of findings: those about the lock, then those about its surroundings.
 func FindingClasses() []string {
-	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, Undeclared, NotDeterministic}
+	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, Undeclared, StrayRelease, NotDeterministic}
 	return append(ofLock, slices.Sorted(maps.Keys(doubtful))...)
 }
 

@@ -23,7 +23,7 @@ func (j *Judge) unfit(r Report) (Finding, bool) {
 		return Finding{Class: Unfit, Detail: r.Findings[i].Detail}, true
 	}
 	if t := j.st.Header.Traits; t != nil && t.PassesKey && len(r.Violations) > 0 {
-		detail := "a release leaves the key for the next holder to take over; set " + j.st.Header.Terms().BySections + " (in a lock spec: by-sections: true)"
+		detail := "clients overwrite the key, and yet keep each other out; set " + j.st.Header.Terms().BySections + " (in a lock spec: by-sections: true)"
 		return Finding{Class: PassedKey, Detail: detail}, true
 	}
 	shared := j.st.Header.Traits != nil && j.st.Header.Traits.SharedClient

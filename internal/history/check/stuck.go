@@ -211,7 +211,9 @@ func (s *stuck) livelock(e *attempt.Event) {
 	switch {
 	case e.Kind == history.Acquired, st.Active > 0, st.LastFault == st.Now, st.Header.Keys > 1:
 		clear(s.drops)
-	case e.Kind == history.Refused && e.Value == history.ContextEnded:
+	case len(st.Inside) > 0: // the lock is not free, whatever the watched key says
+		clear(s.drops)
+	case e.Kind == history.Refused && e.HasEndedContext():
 		delete(s.drops, c)
 	case e.Kind == history.Locked && c != nil && c.Waits():
 		won := append(s.drops[c], st.Now)

@@ -165,6 +165,9 @@ func (t *tally) falseAlarm(e *attempt.Event) {
 	if t.closing[history.Process(e.Client)] { // a closed lock cannot keep its lease, so it must stop its holder
 		return
 	}
+	if e.Attempt.ReachedCap(st.Header.Cap) {
+		return
+	}
 	early := e.At-c.Locked.At < st.Header.Lease/2 && (st.Expires == 0 || st.Expires-e.At > st.Header.Lease/2)
 	undisturbed := st.Active == 0 && st.LastFault.Seq < c.Asked.Seq && e.At-c.Entered.At < int64(atOnce)
 	if early && (!st.Faulty || undisturbed) {

@@ -250,7 +250,8 @@ func (l *ledger) lockedOut(d *Damage) bool {
 			continue
 		}
 		from, until := max(p.began.At, l.v.At-l.v.Size), min(cmp.Or(p.answer(), l.last).At, l.v.At)
-		if until <= from {
+		gotInAtOnce := p.Entered != nil && until-from <= l.h.Prompt()
+		if _, again := since[p.Thread]; until <= from || gotInAtOnce && !again {
 			continue
 		}
 		waiters[p.Thread] = true
@@ -269,6 +270,9 @@ func (l *ledger) lockedOut(d *Damage) bool {
 	}
 	d.involve(longest.Thread)
 	d.Harm, d.During = check.LockedOut, "locked out for "+span(d.Until-d.From)
+	if d.Until-d.From <= l.h.Prompt() { // it only tries
+		d.During = "turned away"
+	}
 	d.Title, d.Text = text.Capital(d.During), longest.Thread+" is "+d.During
 	if longest.answer() == nil {
 		d.Text += " and still waits at the end"

@@ -12,6 +12,7 @@ import (
 type scene struct {
 	*state.State
 	tracker attempt.Tracker
+	latest  *attempt.Event
 	brief   bool // it is for an outline
 }
 
@@ -19,6 +20,7 @@ type scene struct {
 func (st *scene) follow(e *history.Event) *attempt.Event {
 	linked := st.tracker.Follow(e)
 	st.Update(linked)
+	st.latest = linked
 	return linked
 }
 

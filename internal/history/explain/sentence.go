@@ -161,6 +161,9 @@ func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
 		}
 		return s, major
 	}
+	if st.latest != nil && st.latest.Attempt.Failed != nil {
+		return who + " returns from its handler", minor
+	}
 	if e.Detail != "" {
 		return who + " fails to release the lock" + failure(e), minor
 	}
@@ -287,6 +290,10 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 	switch {
 	case e.Kind == history.Signalled:
 		return "the lock of " + who + " reports a loss", trivial
+	case e.Kind == history.WorkFailed:
+		return "the work of " + who + " fails", cause
+	case e.Kind == history.Raised:
+		return fmt.Sprintf("the lock of %s fails with %q", who, e.Text), cause
 	case e.Kind == history.Retrying:
 		return who + " fails to release the lock (" + cmp.Or(e.Text, e.Detail) + "), and will try again", major
 	case e.Kind == history.AtReplica:

@@ -44,7 +44,7 @@ var Facts = []Fact{
 	},
 	{
 		"outlived", "a holder works for longer than one lease", reason{text: "no holder worked for longer than one lease"},
-		func(w *Witness) bool { return w.outlived }, []excuse{longLease, givesUp},
+		func(w *Witness) bool { return w.outlived || w.reachedCap }, []excuse{longLease, givesUp},
 	},
 	{
 		"finished", "a holder finishes its work", reason{text: "no holder finished its work"},
@@ -68,7 +68,7 @@ var Facts = []Fact{
 	},
 	{
 		"renewal", "the lock tries to renew its lease", reason{text: "the work ended before the lock tried to renew its lease"},
-		func(w *Witness) bool { return w.triedRenewal }, []excuse{neverRenews, longLease},
+		func(w *Witness) bool { return w.triedRenewal }, []excuse{neverRenews, longLease, capped},
 	},
 	{
 		"subscription", "a waiter subscribes to releases", reason{text: "no client waited, so none subscribed"},
@@ -148,6 +148,9 @@ func givesUp(w *Witness) reason {
 }
 
 func capped(w *Witness) reason {
+	if w.reachedCap {
+		return reason{text: "the lock ends each hold after " + span(w.header.Cap) + ", and the work is longer"}
+	}
 	return when(w.triedRenewal && w.gaveUp > w.lease(), "the lock stops renewing after "+span(w.gaveUp)+", and the work is longer")
 }
 
@@ -156,7 +159,7 @@ func neverRenews(w *Witness) reason {
 }
 
 func neverSubscribes(w *Witness) reason {
-	return when(w.contended, "the lock does not subscribe while it waits")
+	return when(w.contended, "no waiter subscribed during the scenario's waits")
 }
 
 func cannot(w *Witness) reason { return when(w.unsupported != "", "the lock cannot "+w.unsupported) }

@@ -58,7 +58,7 @@ func TestOutcome(t *testing.T) {
 		{"renewal", "renewal outlived finished", in + "10 A command pexpire; 45 A checked; 45 A left", "", ""},
 		{"a ping is no renewal", "renewal", in + "10 A command ping; 45 A left", "", "never renews"},
 		{"too short to tell", "renewal", in + "5 A left", "before the lock tried", ""},
-		{"polls", "subscription", in + "1 B waiting; 1 B command set", "", "does not subscribe"},
+		{"polls", "subscription", in + "1 B waiting; 1 B command set", "", "no waiter subscribed"},
 		{"not reentrant", "reentry", in + "1 A unsupported reenter", "", "cannot reenter"},
 		{"renewals without effect", "", in + "10 A command set; 27 A aborted", "never extended the key", ""},
 		{"gives up early", "", in + "2 A aborted", "no work was done", ""},

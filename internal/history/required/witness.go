@@ -24,6 +24,7 @@ type Witness struct {
 
 	sections, aborted int
 	gaveUp            int64  // the longest stay that was aborted without a fault; 0: none
+	reachedCap        bool   // a hold ended at the cap of the header
 	unsupported       string // what the lock cannot do
 
 	contended, outlived, holderHit, leaseLost, takenOver   bool
@@ -132,6 +133,7 @@ func (w *Witness) section(e *attempt.Event) {
 		w.finished = true
 	case history.Aborted:
 		w.aborted++
+		w.reachedCap = w.reachedCap || e.Attempt.ReachedCap(w.header.Cap)
 		if !w.hadReasonToAbort(e.Attempt) {
 			w.gaveUp = max(w.gaveUp, e.At-state.RefOf(e.Attempt.Entered).At)
 		}

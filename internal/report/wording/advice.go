@@ -40,7 +40,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	if !v.Passes() && !details {
 		add("note", v.alreadyAccepted())
 	}
-	add("note", v.longLease(), v.GoneText(), v.crossSlot())
+	add("note", v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease())
 	add("note", v.Remarks...)
 	add("more", v.completeTest())
 	if IsOwn(v.Lock) {
@@ -115,6 +115,14 @@ func (v Review) longLease() string {
 	return "the lock's lease is too long for " + text.Count(len(missed), "scenario") + ", so mistakes may be hidden; pass " + v.form().lease + " to the lock"
 }
 
+// lateRelease warns of a pause between the work and the release, or returns "".
+func (v Review) lateRelease() string {
+	if v.Probed == nil || !v.Probed.LateRelease {
+		return ""
+	}
+	return "the key stays for seconds after the work, because the code waits before it releases; release first"
+}
+
 // crossSlot warns that the lock does not work on Redis Cluster, or returns "".
 func (v Review) crossSlot() string {
 	if v.Probed == nil || len(v.Probed.CrossSlot) < 2 {
@@ -134,6 +142,11 @@ func (v Review) declaration(defect string) string {
 		return v.offer(defect) + " if the work is always much shorter than the lease"
 	case verdict.EndsByOwnTimeout(defect, t):
 		return v.offer(defect) + " if the lock's own timeout of " + ownTimeout(t) + " is enough"
+	case (defect == "false-alarm" || defect == "renewal-stops") && form.takesCap && t != nil && t.Cap.Hold > 0 && !t.Cap.Meant:
+		hold := time.Duration(t.Cap.Hold)
+		return "if each hold is meant to end after " + text.Duration(hold) + ", " + history.LanguageOf(v.Lock).Declare("MaxHold", "max_hold", hold)
+	case defect == "fractional-lease" && form.roundUp != "":
+		return "if all your callers pass whole seconds, round up in the adapter: " + form.roundUp
 	case defect == "lease-rounded-down" && form.roundUp != "":
 		return "if the lock takes whole seconds, round up: " + form.roundUp
 	case defect == "release-hides-loss" && form.silentRelease != "" && (v.live || t != nil && t.MuteRelease): // live mode does not probe that
@@ -180,11 +193,12 @@ func (v Review) Seen() string {
 	scaled := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Scaled })
 	add(t.Database > 0, fmt.Sprintf("it uses database %d", t.Database))
 	add(t.Keyed && !t.Endless, key+" lives for "+lease)
-	add(scaled, "the built-in scenarios are scaled to a lease of "+text.Duration(time.Duration(cmp.Or(t.Declared, t.Lease))))
+	add(scaled && cmp.Or(t.Declared, t.Lease) > 0, "the built-in scenarios are scaled to a lease of "+text.Duration(time.Duration(cmp.Or(t.Declared, t.Lease))))
 	add(t.RoundsDown, "it cuts the lease to whole seconds (lease-rounded-down)")
 	add(t.Endless, key+" has no expiry")
 	add(!t.Keyed, "no single key shows its holder")
 	add(t.Renews, "it renews")
+	add(t.Cap.Hold > 0, "it stops each holder after "+text.Duration(time.Duration(t.Cap.Hold)))
 	add(t.NeedsContext, "it renews only while "+form.acquireLives)
 	if !t.Renews && !t.NeedsContext && !t.ZeroLease {
 		tried := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Probed != nil && i.Cell.Probed.TriesRenewal })

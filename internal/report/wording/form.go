@@ -15,31 +15,32 @@ type lockForm struct {
 	checkAcquire                  string // what to look at if nobody gets the lock
 	acquireLives                  string // completes "it renews only while"
 	testClock                     string // how to test a lock that reads a clock
+	takesCap                      bool
 }
 
 var (
 	goStrategy = lockForm{
 		place: "Strategy", permits: "Permits: N", claim: "Claim: true", silentRelease: "SilentRelease: true",
-		key: "Env.Key", lease: "Env.Lease", roundUp: "int(math.Ceil(e.Lease.Seconds()))",
+		key: "Env.Key", lease: "Env.Lease", roundUp: "int(math.Ceil(e.Lease.Seconds()))", takesCap: true,
 		checkAcquire: "Check Methods.Lock or TryLock: it must return nil once it holds the lock. Do must call work.",
 		acquireLives: "the context of Lock lives (if that is meant, set Methods.KeepContext)",
 		testClock:    " (pass it Env.Now to test that)",
 	}
 	pythonAdapter = lockForm{
 		place: "options", permits: `"permits": N`, claim: `"claim": True`, silentRelease: `"silent_release": True`,
-		key: "env.key", lease: "env.lease", roundUp: "math.ceil(env.lease)",
+		key: "env.key", lease: "env.lease", roundUp: "math.ceil(env.lease)", takesCap: true,
 		checkAcquire: "Check the adapter's acquire: it must report success once it holds the lock.",
 		acquireLives: "its acquire is not cancelled",
 	}
 	nodeAdapter = lockForm{
 		place: "options", permits: "permits: N", claim: "claim: true", silentRelease: "silentRelease: true",
-		key: "env.key", lease: "env.lease", roundUp: "Math.ceil(env.lease / 1000)",
+		key: "env.key", lease: "env.lease", roundUp: "Math.ceil(env.lease / 1000)", takesCap: true,
 		checkAcquire: pythonAdapter.checkAcquire,
 		acquireLives: pythonAdapter.acquireLives,
 	}
 	javaAdapter = lockForm{
 		place: "options", permits: `"permits", N`, claim: `"claim", true`, silentRelease: `"silentRelease", true`,
-		key: "env.key()", lease: "env.lease()", roundUp: "(env.lease().toMillis() + 999) / 1000",
+		key: "env.key()", lease: "env.lease()", roundUp: "(env.lease().toMillis() + 999) / 1000", takesCap: true,
 		checkAcquire: pythonAdapter.checkAcquire,
 		acquireLives: pythonAdapter.acquireLives,
 	}

@@ -41,7 +41,7 @@ func (v Review) Groups() []Group {
 		return slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return !slices.Contains(scenarios, i.Scenario) })
 	}
 	unknown := func(s results.Strategy) check.Harm { return Unknown }
-	unknowns := rows(v.Unknown, unknown, whyUnknown)
+	unknowns := rows(v.Unknown, unknown, v.whyUnknown)
 	// A defect that spoils many scenarios is the news, and the list of them would bury it.
 	spoilt := len(v.Open) > 0 && len(unknowns) > 3
 	all := slices.Concat([]Group{
@@ -79,7 +79,17 @@ func (r Row) Statement() string {
 	return r.Name + ": " + r.Text
 }
 
-func whyUnknown(s results.Strategy) string { return cmp.Or(s.UnknownReason, "too little evidence") }
+// whyUnknown adds advice to a cell's reason. A defect can keep a run from getting as far as its fault.
+func (v Review) whyUnknown(s results.Strategy) string {
+	why := cmp.Or(s.UnknownReason, "too little evidence")
+	hasOwnAdvice := slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return check.OfSurroundings(f.Class) })
+	fellShort := s.UnknownRuns > 0 || s.Missing != ""
+	suspects := slices.Concat(DefectsOf("", s), v.Serious())
+	if hasOwnAdvice || !fellShort || len(suspects) == 0 || suspects[0].Kind != string(cause.Defect) {
+		return why
+	}
+	return why + "; " + suspects[0].Name + " may be the reason, so fix it first"
+}
 
 // whyFailed explains a failure that no defect explains.
 func whyFailed(s results.Strategy) string {

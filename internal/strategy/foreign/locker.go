@@ -23,6 +23,9 @@ type foreignError struct {
 
 func (e foreignError) Error() string { return e.text }
 
+// Stack returns where the exception has passed through the lock.
+func (e foreignError) Stack() string { return e.stack }
+
 func (foreignError) Is(target error) bool { return target == host.ErrForeign }
 
 // networkError is an exception about a connection. It is a [net.Error].
@@ -109,7 +112,10 @@ func (l *locker) has(method string) bool { return slices.Contains(l.methods, met
 const longestWait = 24 * time.Hour
 
 // waits reports whether the lock has another way in than a single try.
-func (l *locker) waits() bool { return l.has("acquire") || l.has("hold") || l.has("run") }
+func (l *locker) waits() bool { return l.has("acquire") || l.WrapsWork() }
+
+// WrapsWork serves [strategy.WrapsWork].
+func (l *locker) WrapsWork() bool { return l.has("hold") || l.has("run") }
 
 func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
 	if !l.waits() {
@@ -193,6 +199,20 @@ func (l *lease) confirm(in input) error {
 }
 
 func (l *lease) Release(context.Context) error { return l.confirm(input{Method: "release"}) }
+
+// Fail implements [strategy.Fallible].
+func (l *lease) Fail(context.Context) (string, error) {
+	got, err := l.call(context.Background(), input{Method: "release", Error: strategy.ErrWorkFailed.Error()})
+	return got.Caller, err
+}
+
+// AskLost serves [strategy.AskLost]. The shim answers before it runs any timer that is due.
+func (l *lease) AskLost() <-chan struct{} {
+	if l.has("lost") {
+		_, _ = l.call(context.Background(), input{Method: "lost"}) // it fails only if the process has ended
+	}
+	return l.lost
+}
 
 // Extend implements [lock.Extender].
 func (l *lease) Extend(_ context.Context, d time.Duration) error {

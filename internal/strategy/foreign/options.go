@@ -14,7 +14,7 @@ import (
 // options are an adapter's declarations. Most are fields of a Go lock's Strategy.
 type options struct {
 	Accept, Keeps, Watches []string
-	Lease                  time.Duration
+	Lease, MaxHold         time.Duration
 	Permits                int
 
 	Quorum, Reentrant, BySections, SilentRelease, Claim bool
@@ -22,10 +22,10 @@ type options struct {
 
 // readOptions reads the adapter's options, whose names and units are those of its language.
 func readOptions(l language, given map[string]json.RawMessage) (o options, err error) {
-	var lease float64
+	var lease, maxHold float64
 	fields := map[string]any{
 		"accept": &o.Accept, "keeps": &o.Keeps, "watches": &o.Watches, "lease": &lease, "permits": &o.Permits,
-		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim,
+		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim, l.spell("max", "hold"): &maxHold,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
@@ -38,7 +38,10 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 		}
 	}
 	o.Lease = time.Duration(lease * float64(l.unit))
+	o.MaxHold = time.Duration(maxHold * float64(l.unit))
 	switch {
+	case maxHold != 0 && (o.MaxHold < time.Millisecond || o.MaxHold > 24*time.Hour):
+		return o, fmt.Errorf("option %s is %v; write a time from 1 ms to 24 h, in %s", l.spell("max", "hold"), maxHold, l.unitName)
 	case lease != 0 && (o.Lease < time.Millisecond || o.Lease > 24*time.Hour):
 		return o, fmt.Errorf("option lease is %v; write a time from 1 ms to 24 h, in %s", lease, l.unitName)
 	case o.Permits < 0:

@@ -226,6 +226,8 @@ func (p *process) apply(out output) (wakesOthers bool) {
 		close(p.lossSignal(out.ID))
 		delete(p.lost, out.ID)
 		return true
+	case outRaised:
+		p.host.Raised(out.Error, stack.ParseSite(out.Stack))
 	case outDied:
 		reason := limits.Cut(out.Error, limits.Message)
 		p.host.Die(reason + "\n\n" + out.Stack)

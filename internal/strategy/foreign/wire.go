@@ -37,7 +37,7 @@ type input struct {
 	Time   float64 `json:"time,omitempty"` // the method's argument, in the language's unit
 	Env    *env    `json:"env,omitempty"`  // for the method "new"
 	Bytes  []byte  `json:"bytes,omitempty"`
-	Error  string  `json:"error,omitempty"` // the name of an errno
+	Error  string  `json:"error,omitempty"` // the name of an errno; for the method "release", the text of the exception that the work raises
 	Seed   uint32  `json:"seed,omitempty"`
 	Name   string  `json:"name,omitempty"`
 
@@ -83,6 +83,7 @@ const (
 	outLost    = "lost"    // the lock with ID tells its holder to stop
 	outLocated = "located" // Stack answers inLocate
 	outRefused = "refused" // an operation has failed, because it would leave the simulation: Error, or a dial to Port
+	outRaised  = "raised"  // Error has ended a thread or a task, or was logged
 	outDied    = "died"    // of the uncaught Error
 	outUnknown = "unknown" // Error says what is not simulated, or what is wrong with the adapter
 )
@@ -101,6 +102,7 @@ type output struct {
 	No      bool // the method returned false
 	Null    bool // it returned no value, which counts as false
 	Fence   int64
+	Caller  string // the stack of the code that has called failed work
 
 	Methods []string                   // of a new lock
 	Cancels bool                       // its acquire can be cancelled

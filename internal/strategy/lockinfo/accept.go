@@ -51,6 +51,14 @@ func (l Lock) Accepts(name, scenario string) bool {
 	return listed || IsMinor(name) && l.Accepts(Minor, scenario)
 }
 
+// ByNameOnly returns the lock as if it did not accept [Minor].
+func (l Lock) ByNameOnly() Lock {
+	isWord := func(entry string) bool { return entry == Minor || strings.HasPrefix(entry, Minor+":") }
+	l.Accept = slices.DeleteFunc(slices.Clone(l.Accept), isWord)
+	l.Inherited = slices.DeleteFunc(slices.Clone(l.Inherited), isWord)
+	return l
+}
+
 // Blames reports whether a cause fails the lock: it is no limit, and the lock does not accept it.
 func (l Lock) Blames(name, scenario string) bool {
 	acceptedByLike := slices.Contains(like[l.Like], name) || slices.Contains(l.Inherited, name) || IsMinor(name) && slices.Contains(l.Inherited, Minor)

@@ -51,7 +51,7 @@ func (l Lock) Untested(sc *scenarios.Scenario) string {
 // needsRelease reports whether a fault waits for a release, or for a later grant that clients
 // with few attempts get only after a release. A client with several keys must be able to give one back.
 func needsRelease(sc *scenarios.Scenario) bool {
-	return sc.Client.Keys > 1 || slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool {
+	return sc.Client.Keys > 1 || sc.Client.StopsAtFault || slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool {
 		atRelease := f.On == chaos.Unlocking || f.On == string(history.Unlocked)
 		return atRelease || (f.On == string(history.Locked) && f.Nth > 1 && sc.Client.Attempts > 0)
 	})
@@ -65,7 +65,7 @@ func needsLaterCalls(sc *scenarios.Scenario) bool {
 		return f.On == string(history.Releasing) || f.On == string(history.Released) || onceEach && f.Nth > sc.Clients
 	}
 	aboutRelease := c.ReleaseCancelled || c.RequestDeadline.Max > 0 || c.ReleaseRetry > 0 || c.LateCommit.Max > 0 || c.Depth > 1 || c.Closes || c.ShutsDown
-	return aboutRelease || c.Threads > 1 || c.Neighbours != "" || slices.ContainsFunc(sc.Faults, isLate)
+	return aboutRelease || c.WorkFails || c.StopsAtFault || c.Threads > 1 || c.Neighbours != "" || slices.ContainsFunc(sc.Faults, isLate)
 }
 
 // redisOnly names the first part of the scenario that needs Redis.

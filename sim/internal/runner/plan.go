@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -56,9 +57,11 @@ type Plan struct {
 }
 
 // dependsOnChance reports whether a scenario may show something else with each seed. A built-in one times its faults
-// to hit in each run. Without faults, its short sections are a race.
+// to hit in each run. Without faults, its short sections are a race. A fault on all clients meets each waiter
+// at a random point of its cycle.
 func dependsOnChance(sc *scenarios.Scenario) bool {
-	return sc.File != "" || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
+	hitsAll := slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return f.Client == "all" })
+	return sc.File != "" || hitsAll || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
 }
 
 // Servers returns the largest number of Redis servers in any scenario.

@@ -105,6 +105,13 @@
 
 - name: enters-without-grant fixed
 
+- name: error-skips-release
+  quick: true
+  violations: leak orphan stuck zombie
+  defects: error-skips-release
+
+- name: error-skips-release fixed
+
 - name: fails-open
   violations: lost-update no-lease overlap stale-write
   defects: fails-open
@@ -372,6 +379,13 @@
 
 - name: release-under-ended-context fixed
 
+- name: release-without-grant
+  violations: stray-release
+  defects: release-without-grant
+  quick: true
+
+- name: release-without-grant fixed
+
 - name: renewal-drops-expiry
   violations: leak stuck
   defects: renewal-drops-expiry
@@ -465,6 +479,13 @@
   defects: shrinking-lease
 
 - name: shrinking-lease fixed
+
+- name: stale-hold
+  violations: stuck
+  defects: stale-hold
+  quick: true
+
+- name: stale-hold fixed
 
 - name: stale-queue-entry
   violations: stuck

@@ -19,7 +19,8 @@ var checkThenDelete = rule.Entry{
 		rule.On(func(m *question.Removal) *rule.Clue {
 			outdated := m.HadKeyAt(m.OwnerCheck()) && attempt.At(m.OwnerCheck()) < attempt.At(m.Victim)
 			return rule.When(m.Phase != attempt.Holding && !m.Overwrites && outdated,
-				"%s read the key, and its delete arrived after %s had taken the key anew", m.Thread, m.Effect.Owner).See(m.OwnerCheck(), m.Effect)
+				"%s read the key, and its delete arrived after %s had taken the key anew", m.Thread, m.Effect.Owner).
+				See(m.OwnerCheck(), m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()))
 		}),
 	},
 }

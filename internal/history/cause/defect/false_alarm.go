@@ -11,13 +11,21 @@ var falseAlarm = rule.Entry{
 	Mistake:       "the lock reports a loss while its lease is still valid",
 	Harm:          "work is rolled back although nothing went wrong",
 	Evidence:      "the lock reports a loss early in a lease, although its key exists and no fault explains it",
-	Repair:        "report a loss only if {server} refuses a renewal, or at 90 % of the lease, counted from when you sent the last successful acquire or renewal; give each hold its own channel and timer",
+	Repair:        "report a loss only if {server} refuses a renewal, or at 90 % of the lease, counted from when you sent the last successful acquire or renewal; give each hold its own channel and timer, and let a renewal stop only the hold that it was sent for",
 	SpecRepair:    "write `valid-for: 90%`, and let renew fail only if the key does not have the token",
-	ForeignRepair: "report a loss only if Redis refuses a renewal, or at 90 % of the lease, counted from when you sent the last successful acquire or renewal; give each hold its own {signal} and timer",
+	ForeignRepair: "report a loss only if Redis refuses a renewal, or at 90 % of the lease, counted from when you sent the last successful acquire or renewal; give each hold its own {signal} and timer, and let a renewal stop only the hold that it was sent for",
 	Example:       rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 20s"},
 	Overrides:     []string{"renewal-stops"},
 	YieldsTo:      []string{"cap", "clock-skew", "cut-off", "early-close", "fixed-lease", "lost-key", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
+		rule.On(func(a *question.Abort) *rule.Clue {
+			late := a.StaleReply
+			if late == nil {
+				return nil
+			}
+			return rule.When(a.Hasty(), "the answer to a renewal of %s's earlier hold stopped its new one", a.Thread).
+				See(late.Hits().Fired(), late.Attempt.Released, late).Blame(late)
+		}),
 		rule.On(func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Remaining > attempt.LongestRenewalPause(a.Life), "%s was notified of a loss with %s of its lease left", a.Thread, rule.Span(a.Remaining))
 		}),

@@ -14,7 +14,7 @@ var givesUpEarly = rule.Entry{
 	SpecRepair: "leave time for a second renewal: write `renew-every: 1/3` and `valid-for: 90%`",
 	Example:    rule.Example{Scenario: "renewal-fails-once"},
 	Overrides:  []string{"false-alarm", "renewal-stops"},
-	YieldsTo:   []string{"early-close", "fixed-lease", "lost-key"},
+	YieldsTo:   []string{"cap", "early-close", "fixed-lease", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On(func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Blip() && a.Hasty(), "%s gave up after a short fault, with %s of its lease left", a.Thread, rule.Span(a.Remaining)).See(a.Hindrances.Fired())

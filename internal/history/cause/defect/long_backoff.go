@@ -21,7 +21,8 @@ var longBackoff = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On(func(w *question.Wait) *rule.Clue {
 			hangs := w.Hung() != nil || w.AwaitedForever() != nil || w.Overdue() != nil
-			return rule.When(w.Asleep() && !hangs, "%s did not try while the lock was free", w.Thread).ProvenIf(w.Run, wakesByItself(w) && w.Heedless() == nil)
+			wakes := wakesByItself(w) || w.SleptBeforeRefusal()
+			return rule.When(w.Asleep() && !hangs, "%s did not try while the lock was free", w.Thread).ProvenIf(w.Run, wakes && w.Heedless() == nil)
 		}),
 	},
 }

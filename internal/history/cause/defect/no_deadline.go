@@ -10,7 +10,7 @@ var noDeadline = rule.Entry{
 	Mistake:      "nothing stops the holder when its lease runs out",
 	Harm:         "two holders if one cannot reach Redis for longer than its lease",
 	Evidence:     "the lock can stop its holder, but does not when the lease runs out",
-	Repair:       "stop the holder by a timer that fires even while a renewal hangs; set it to 90 % of the lease, counted from before the acquire's request, and after each successful renewal from before that request",
+	Repair:       "stop the holder by a timer that fires even while a renewal hangs; set it to 90 % of the lease, counted from before the acquire's request, and after each successful renewal from before that request" + compareClock,
 	SpecRepair:   "write `valid-for: 90%`",
 	Consequences: []string{"no-margin", "lease-counted-from-reply"},
 	Example:      rule.Example{Scenario: "last-moment"},

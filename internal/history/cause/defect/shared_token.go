@@ -41,13 +41,15 @@ var sharedToken = rule.Entry{
 		}),
 		rule.On(func(m *question.Removal) *rule.Clue {
 			same := cmp.Or(m.TokenOfOtherProcess(m.Effect), m.LaterSharedToken(m.Effect))
-			return rule.When(same != nil && !m.Own() && !m.Bare() && !m.Overwrites, "%s and %s stored the same value", m.Thread, m.Effect.Owner).See(same, m.Effect)
+			return rule.When(same != nil && !m.Own() && !m.Bare() && !m.Overwrites, "%s and %s stored the same value", m.Thread, m.Effect.Owner).
+				See(same, m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()))
 		}),
 		rule.On(func(n *question.Renewal) *rule.Clue {
 			same := n.TokenOfOtherProcess(n.Effect)
 			sent := n.Log().After(n.Asked).UpTo(n.Effect)
 			bare := attempt.IsExpire.Match(sent.Last(attempt.IsRequest)) && sent.CheckThenAct(attempt.IsExpire) == nil
-			return rule.When(same != nil && n.Foreign() && !bare, "%s and %s stored the same value", n.Thread, n.Effect.Owner).See(same, n.Effect)
+			return rule.When(same != nil && n.Foreign() && !bare, "%s and %s stored the same value", n.Thread, n.Effect.Owner).
+				See(same, n.Effect).Unless(attempt.IgnoresOwner.Match(sent.CheckThenAct(attempt.IsExpire)))
 		}),
 		rule.On(func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
 			same := cmp.Or(t.Newer.TokenOfOtherProcess(t.Newer.Acquired), t.Older.TokenOfOtherProcess(t.Older.Acquired))

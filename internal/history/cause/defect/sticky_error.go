@@ -31,7 +31,7 @@ var stickyError = rule.Entry{
 		}),
 		rule.On(func(w *question.Wait) *rule.Clue {
 			dead := w.DeadConnection()
-			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines()
+			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines().Unless(w.SleptBeforeRefusal())
 		}),
 	},
 }

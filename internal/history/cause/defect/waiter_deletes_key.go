@@ -12,7 +12,7 @@ var waiterDeletesKey = rule.Entry{
 	Mistake:    "an acquire deletes the key of another holder",
 	Harm:       "a client that fails to get the lock removes the holder's key",
 	Evidence:   "an acquire removes another client's key within its lease",
-	Repair:     "after a failed try, delete the key only by a script that checks that try's own token, which the same command that takes the key must store; leave every other key to its expiry",
+	Repair:     "release only after a grant. After a failed try, delete the key only by a script that checks that try's own token, which the same command that takes the key must store; leave every other key to its expiry",
 	SpecRepair: "leave another client's key to its expiry, as in " + specAcquire + "; clean-up runs the release, so that must check the token too",
 	Example:    rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s\nfaults: [refuse: {error: OOM, for: 1s, at: 1s, commands: [evalsha]}]"},
 	Overrides:  []string{"crossed-grant"},

@@ -7,13 +7,17 @@ import (
 
 var waiterRenewsKey = rule.Entry{
 	Name:       "waiter-renews-key",
-	Mistake:    "a failed try extends the key of another holder",
+	Mistake:    "a failed try extends or rewrites the key of another holder",
 	Harm:       "waiters keep a dead holder's key alive for ever",
 	Evidence:   "a failed try extends another client's key",
 	Repair:     "set the expiry only together with the key, as SET with NX and PX does; a try that finds the key taken must change nothing",
 	SpecRepair: "set the expiry only together with the key, as in " + specAcquire,
 	Example:    rule.Example{Scenario: "crash"},
+	Overrides:  []string{"non-atomic-acquire", "waiter-deletes-key"},
 	Rules: []rule.Rule{
+		rule.On(func(m *question.Removal) *rule.Clue {
+			return rule.When(m.IsFailedSwap(), "%s stayed out, but its GETSET had replaced the value of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()
+		}),
 		rule.On(func(n *question.Renewal) *rule.Clue {
 			return rule.When(n.Foreign() && n.CreatedWithoutExpiry() == nil && n.FoundWithoutExpiry() == nil,
 				"%s renewed the key of %s while it waited for it", n.Thread, n.Effect.Owner).See(n.Effect)

@@ -8,14 +8,16 @@ import (
 var renewalCap = rule.Entry{
 	Name:     "cap",
 	Harm:     "long work is rolled back, and a hung holder loses the lock",
-	Evidence: "the lock stopped renewing on purpose, and notified its holder",
+	Evidence: "the lock ended the hold on purpose, and notified its holder",
 	Repair:   "set the cap above your longest work",
 	Rules: []rule.Rule{
 		rule.On(func(x *question.Expiry) *rule.Clue {
-			return rule.When(x.Capped(x.Hindrances) && !question.Abandoned(x.Hold, x.Due), "%s reached its cap on renewals", x.Thread)
+			stoppedInTime := x.ReachedCap(x.Header.Cap) && x.Notified().At <= x.Due && !x.Prevented()
+			return rule.When((stoppedInTime || x.Capped(x.Hindrances)) && !question.Abandoned(x.Hold, x.Due), "%s reached its cap", x.Thread)
 		}),
 		rule.On(func(a *question.Abort) *rule.Clue {
-			return rule.When(a.Capped(a.Hindrances) && !question.Abandoned(a.Hold, a.End()), "%s reached its cap on renewals", a.Thread)
+			capped := a.ReachedCap(a.Header.Cap) || a.Capped(a.Hindrances)
+			return rule.When(capped && !question.Abandoned(a.Hold, a.End()), "%s reached its cap", a.Thread)
 		}),
 	},
 }

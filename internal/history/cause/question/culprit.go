@@ -56,7 +56,7 @@ func (t *Tokens) Culprit() *attempt.Event { return t.Newer.LastRequest(t.Newer.A
 // Culprit is the release that left the key, or else its creation.
 func (o *Orphan) Culprit() *attempt.Event {
 	if o.AfterRelease() {
-		return ReleaseRequest(o.Attempt)
+		return cmp.Or(o.FailedRelease(), ReleaseRequest(o.Attempt))
 	}
 	return o.Locked
 }

@@ -80,6 +80,7 @@ type Abort struct {
 	*attempt.Hold
 	Hindrances attempt.Faults // since the last renewal that the holder can be sure of
 	GaveUp     *attempt.Event // the lock reported the loss, although its holder may have acted on that later
+	StaleReply *attempt.Event // a request of an earlier hold, whose answer came just before GaveUp; may be nil
 	Remaining  int64          // of the lease of that renewal
 }
 
@@ -87,12 +88,31 @@ func abort(h *attempt.Hold) *Abort {
 	sure, gaveUp := h.LastHeard(), h.Notified()
 	due := sure.LeaseStart() + h.Life
 	a := &Abort{Hold: h, GaveUp: gaveUp, Remaining: due - gaveUp.At}
+	if a.StaleReply = staleReply(h, gaveUp); a.StaleReply != nil && sure.Undisturbed() {
+		return a // whatever held that request up did not hinder this hold
+	}
 	from := max(sure.LeaseStart()-h.Grace, h.Asked.At)
 	if h.FaultsBetween(from, gaveUp.At, attempt.Hindrances...).Any() {
 		a.Hindrances = h.FaultsBetween(from, due, attempt.Hindrances...)
 	}
 	return a
 }
+
+// staleReply returns the last request of the holder's process before it gave up, if an earlier hold had sent it.
+func staleReply(h *attempt.Hold, gaveUp *attempt.Event) *attempt.Event {
+	last := h.Log().UpTo(gaveUp).Last(inBackground)
+	if last == nil || last.Sent >= h.Asked.At {
+		return nil
+	}
+	if justAnswered := last.Answered > h.Asked.At && last.Answered <= gaveUp.At && gaveUp.At-last.Answered <= h.Header.Prompt(); justAnswered {
+		return last
+	}
+	return nil
+}
+
+var inBackground = attempt.Where("request in the background", func(e *attempt.Event) bool {
+	return e.Call == history.InBackground && attempt.IsRequest.Match(e)
+}, history.Command)
 
 // Blip reports whether faults hit the holder, but were so short that the lease could outlast them.
 func (a *Abort) Blip() bool {
@@ -127,7 +147,7 @@ type Removal struct {
 func removalAt(e *attempt.Event) *Removal {
 	m := &Removal{Attempt: e.Attempt, Phase: e.Phase, Effect: e, Victim: e.Attempt.LogOf(e.Owner).UpTo(e).Last(attempt.By(e.Owner, history.Locked))}
 	next := m.Log().After(e).First(attempt.ByProcessOf(m.Thread, history.Locked, history.Command))
-	m.Overwrites = e.Value == history.Overwritten || (next != nil && next.Kind == history.Locked)
+	m.Overwrites = e.IsOverwrite() || (next != nil && next.Kind == history.Locked)
 
 	if m.Phase == attempt.Over {
 		m.Phase = attempt.Releasing
@@ -137,6 +157,13 @@ func removalAt(e *attempt.Event) *Removal {
 
 // Own reports whether the client removed its own key.
 func (m *Removal) Own() bool { return m.Effect.Owner == m.Thread }
+
+// IsFailedSwap reports whether a try overwrote the key by GETSET, saw from the old value that it had lost, and
+// stayed out.
+func (m *Removal) IsFailedSwap() bool {
+	swaps := m.Overwrites && m.Phase == attempt.Asking && attempt.IsCommand("getset").Match(m.Effect.Command())
+	return swaps && attempt.At(m.Acquired) > m.Effect.HeardAt()+m.Header.Prompt()
+}
 
 // OwnerCheck returns the read by which the client checked the owner before it deleted the key, or nil.
 func (m *Removal) OwnerCheck() *attempt.Event {

@@ -201,6 +201,9 @@ func Of(r *attempt.Run, v *check.Violation) []Question {
 	if split := b.twoPrimaries(); split != nil {
 		return []Question{split}
 	}
+	if failed := b.failedWork(); failed != nil {
+		return []Question{failed}
+	}
 	switch v.Property {
 	case "overlap", "stale-write", "lost-update":
 		return b.aboutRivals()

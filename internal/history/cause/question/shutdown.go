@@ -18,7 +18,7 @@ func Abandoned(h *attempt.Hold, due int64) bool {
 		return false
 	case told <= due && !closeWaits(h.Attempt, told): // Close has promised the job nothing, and the lock stops it in time
 		return false
-	case h.Noticed != nil && h.Noticed.Detail == history.RenewalCapped:
+	case h.Noticed != nil && h.Noticed.ReportsCap(), told <= due && h.ReachedCap(h.Header.Cap):
 		return false
 	case h.Set.At > c.At+h.Grace: // the renewals went on
 		return false

@@ -237,6 +237,41 @@ func (w *Wait) DeadConnection() attempt.Faults {
 	})
 }
 
+// SleptBeforeRefusal reports whether the waiter's acquire got its last answer, slept into the violation, and then
+// returned by itself.
+func (w *Wait) SleptBeforeRefusal() bool {
+	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	if asked == nil {
+		return false
+	}
+	refused := asked.Attempt.Refused
+	last := asked.Attempt.Requests().UpTo(refused).Newest()
+	if refused == nil || last == nil || refused.HasEndedContext() || refused.Detail == history.NetworkError {
+		return false
+	}
+	return last.Undisturbed() && last.Sent >= asked.Sent && refused.At-last.At > w.Bound
+}
+
+// LostHold returns the end of the waiter's last key, if that was no release, and the waiter has been refused with
+// that key's token ever since. Otherwise it returns nil.
+func (w *Wait) LostHold() *attempt.Event {
+	l := w.LogOf(w.Thread).Until(w.From + w.Bound)
+	locked := l.Last(attempt.By(w.Thread, history.Locked))
+	ended := l.After(locked).First(attempt.EndsKeyOf(w.Thread))
+	if ended == nil || ended.Client == w.Thread || locked.Request == nil || locked.Attempt.Acquired == nil {
+		return nil
+	}
+	hasOtherState := w.Spread || w.Header.Keys > 1 || w.Latest(w.At, attempt.Is(history.Queued)) != nil
+	tries := w.Log.After(ended).Until(w.From + w.Bound).All(attempt.IsRequest).Events
+	differs := func(e *attempt.Event) bool {
+		return e.Call != history.InAcquire || e.Reply != history.Error && (e.Token != locked.Request.Token || e.Reply != history.NotHeld)
+	}
+	if hasOtherState || len(tries) < attempt.Pattern || tries[len(tries)-1].Reply == history.Error || slices.ContainsFunc(tries, differs) {
+		return nil
+	}
+	return ended
+}
+
 // FutileWins counts the keys that the waiter took, if it never entered.
 func (w *Wait) FutileWins() int {
 	if w.Log.First(attempt.Is(history.Entered)) != nil {

@@ -60,6 +60,15 @@ func (c *Clue) Refines() *Clue {
 	return c
 }
 
+// Unless withdraws a clue if a fact speaks against it. Its defect is then only suspected, so a lock that accepts it
+// still accepts the violation. The clue may be nil.
+func (c *Clue) Unless(refuted bool) *Clue {
+	if c != nil && refuted {
+		c.Doubt = unproven
+	}
+	return c
+}
+
 // ProvenIf marks a clue that claims more about the lock's inner workings than the events show, unless
 // there is proof. Its defect is then only suspected. The clue may be nil.
 //

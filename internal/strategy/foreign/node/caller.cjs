@@ -1,5 +1,6 @@
 // Calls the methods of one lock, as the application would.
 "use strict";
+const { AsyncLocalStorage } = require("node:async_hooks");
 const { Timer } = require("./clock.cjs");
 const frames = require("./frames.cjs");
 const { describe } = require("./guards.cjs");
@@ -45,11 +46,13 @@ class Caller {
   #process = state.current;
   /** @type {Record<string, Function>} */ #methods = {};
   /** @type {Map<number, AbortController>} of the running acquire */ #aborts = new Map();
-  /** @type {(() => Promise<unknown>)[]} each ends a callback, and the latest is last */ #exits = [];
+  /** @type {((error?: Error) => Promise<unknown>)[]} each ends a callback, and the latest is last */ #exits = [];
   /** @type {InstanceType<typeof Timer> | undefined} */ #poll;
   #depth = 0; // how often it holds the lock
   #told = false; // it has been told of the loss of this hold
   #lease = 0;
+  #asHolder = AsyncLocalStorage.snapshot(); // runs code in the context of the work
+  #callerOfWork = () => "";
 
   /** @param {number} lock */
   constructor(lock) {
@@ -79,13 +82,14 @@ class Caller {
    * @param {Message} call
    * @returns {Promise<Message>} the fields of the answer
    */
-  async perform({ method, call, time }) {
+  async perform({ method, call, time, error }) {
     switch (method) {
       case "acquire":
       case "try":
         return this.#acquire(method, call, Math.ceil(time));
       case "release":
         this.#depth = Math.max(this.#depth - 1, 0);
+        if (error) return { caller: this.#callerOfWork(), ...(await this.#exits.pop()?.(new Error(error)).then(() => ({}), failure)) };
         return { no: isRefusal(await (this.#methods.run ? (this.#exits.pop()?.() ?? false) : this.#methods.release?.())) };
       case "extend":
         return { no: isRefusal(await this.#methods.extend?.(Math.round(time))) };
@@ -148,18 +152,22 @@ class Caller {
     return new Promise((entered, failed) => {
       /** @param {unknown} [stop] the lock may pass a signal that stops the work */
       const work = (stop) =>
-        new Promise((leave) => {
+        new Promise((leave, raise) => {
+          if (hasFailed) return leave(undefined); // the caller tries again
+          [this.#asHolder, this.#callerOfWork] = [AsyncLocalStorage.snapshot(), frames.capture()];
           let working = true;
           const stops = () => working && ((stop instanceof AbortSignal && stop.aborted) || returned);
           this.#stops.add(stops);
-          this.#exits.push(() => {
+          this.#exits.push((error) => {
             working = false;
             this.#stops.delete(stops);
-            leave(undefined);
+            hasFailed = Boolean(error);
+            (error ? raise : leave)(error);
             return over;
           });
           entered(true);
         });
+      let hasFailed = false;
       let returned = false; // a lock may give up on its work
       const over = (async () => {
         try {
@@ -183,7 +191,7 @@ class Caller {
     const [readings, outputs] = [p.readings, p.out.length];
     let lost;
     try {
-      lost = [...this.#stops].some((stops) => stops()) || this.#methods.lost?.();
+      lost = [...this.#stops].some((stops) => stops()) || this.#asHolder(() => this.#methods.lost?.());
     } catch (error) {
       p.finish("unknown", `lost() threw ${describe(error)}`, frames.thrownAt(error));
     }

@@ -20,9 +20,29 @@ function uncaught(error, ...events) {
   const listeners = events.map((event) => p.listeners.get(event) ?? []).find((all) => all.length > 0);
   try {
     if (!listeners) throw error;
+    report(error);
     for (const listener of listeners) listener(error);
   } catch (last) {
     p.finish("died", `uncaught ${describe(last)}`, frames.thrownAt(last) || requestedAt(last));
+  }
+}
+
+/**
+ * Reports an error that no caller sees, because it is only logged or passed to a listener.
+ * @param {unknown} error
+ */
+function report(error) {
+  const stack = error instanceof Error && (frames.thrownAt(error) || requestedAt(error));
+  if (stack) state.current.emit({ do: "raised", error: describe(error), stack });
+}
+
+function watchConsole() {
+  for (const level of /** @type {const} */ (["log", "warn", "error"])) {
+    const print = console[level];
+    console[level] = (...values) => {
+      values.forEach(report);
+      print(...values);
+    };
   }
 }
 
@@ -96,6 +116,7 @@ function discardOutput() {
 function install() {
   isolateProcess();
   discardOutput();
+  watchConsole();
 }
 
 module.exports = { install, uncaught, describe };

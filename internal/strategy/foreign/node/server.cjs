@@ -112,6 +112,12 @@ async function fireTimers() {
 }
 
 /**
+ * A check for a loss comes before the timers, because after a pause the holder may run first.
+ * @param {Message} message
+ */
+const isCheck = (message) => message.method === "lost";
+
+/**
  * Runs the current process until all of it waits. As in the event loop, timers come before sockets.
  * @param {string} adapter
  * @param {Message} step
@@ -122,8 +128,14 @@ async function run(adapter, step) {
   if (first?.do === "locate") return { out: [{ do: "located", stack: p.waits.get(first.call)?.() }] };
   Object.assign(p, { now: step.now, wall: step.wall, skewed: step.skewed, readWall: false, readings: 0 });
   globals.enter();
+  /** @type {Message[]} */
+  const inputs = step.in ?? [];
+  for (const { id, call } of inputs.filter(isCheck)) {
+    p.callers.get(id)?.observeLoss();
+    p.emit({ do: "return", id, call });
+  }
   await fireTimers();
-  for (const message of step.in ?? []) {
+  for (const message of inputs.filter((input) => !isCheck(input))) {
     await dispatch(() => deliver(adapter, message));
     await fireTimers();
   }

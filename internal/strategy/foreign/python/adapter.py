@@ -10,7 +10,7 @@ import types
 from collections.abc import Callable, Coroutine
 from typing import Any
 
-from . import frames, link, network, scheduler
+from . import exceptions, frames, link, network, scheduler
 from .caller import AsyncCaller, Caller, complete, failure
 
 MODULE = "simrun_adapter"
@@ -51,7 +51,9 @@ class EventLoop(asyncio.SelectorEventLoop):
     def create_task(self, coro: Any, **options: Any) -> "asyncio.Task[Any]":
         token = link.started_at.set(frames.here() or link.started_at.get())
         try:
-            return super().create_task(coro, **options)
+            task = super().create_task(coro, **options)
+            task.add_done_callback(exceptions.report_task)
+            return task
         finally:
             link.started_at.reset(token)
 

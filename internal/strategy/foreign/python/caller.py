@@ -6,6 +6,7 @@ Both kinds of caller are coroutines. That of a thread never suspends, because it
 import asyncio
 import collections
 import contextlib
+import contextvars
 import inspect
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any
@@ -58,7 +59,9 @@ class Caller:
         self.told = False  # it has been told of the loss of this hold
         self.acquiring = 0  # the number of the running acquire
         self.poll_interval = 0
+        self.manager: object = None  # of the latest block
         self.thread = scheduler.current
+        self.holder = (self.thread, contextvars.Context())  # where the work runs
 
     # What a task does differently.
 
@@ -139,6 +142,9 @@ class Caller:
     def submit(self, call: Message) -> None:
         if call["method"] == "close":  # it may come during the work, from another thread
             self.spawn(self.perform(call))
+        elif call["method"] == "lost":  # after a pause, the holder may run before any timer
+            self.observe_loss()
+            self.answer(call, {})
         else:
             self.calls.append(call)
             self.wake()
@@ -193,6 +199,7 @@ class Caller:
         if not isinstance(fence.get("result"), int):
             link.misused(f"fence must return an int, not {fence.get('error') or type(fence['result']).__name__}")
         self.depth, self.told = self.depth + 1, False
+        self.holder = (scheduler.current, contextvars.copy_context())
         self.answer(call, {"fence": fence["result"]})
 
     async def enclose(self, call: Message) -> None:
@@ -201,6 +208,8 @@ class Caller:
         release: list[Message] = []
 
         async def work() -> None:
+            if release and "error" in release[0]:  # the caller tries again
+                return
             entered.append(True)
             await self.grant(call)
             while (inner := await self.next_call())["method"] != "release":
@@ -210,6 +219,9 @@ class Caller:
             release.append(inner)
             self.wake()
             self.leave_block()
+            if "error" in inner:
+                inner["caller"] = frames.here() or self.block_stack()
+                raise RuntimeError(inner["error"])
 
         if "run" in self.methods:
             outcome = await self.attempt(lambda: self.methods["run"](self.callback(work), timeout=call["time"]))
@@ -222,18 +234,25 @@ class Caller:
         if not release:  # the lock has given up on work that runs elsewhere
             self.tell_loss()
             await self.wait(lambda: release)
-        self.answer(release[0], failed)
+        self.answer(release[0], failed | {"caller": release[0].get("caller", "")})
 
     async def attempt_block(self, hold: Callable[[], object], work: Callable[[], Awaitable[None]]) -> Message:
         call = link.call.get()
         network.entries[call] = network.Entry()
         try:
-            await self.within(hold(), work)
+            self.manager = hold()
+            await self.within(self.manager, work)
         except BaseException as error:
             return failure(error)
         finally:
             network.entries.pop(call, None)
         return {"result": None}
+
+    def block_stack(self) -> str:
+        """Returns where a context manager goes on when its block ends."""
+        if generator := getattr(self.manager, "gen", None):
+            return frames.awaiting(generator)
+        return frames.defined_at(getattr(self.manager, "__aexit__", None) or getattr(self.manager, "__exit__", None))
 
     def leave_block(self) -> None:
         pass
@@ -245,9 +264,15 @@ class Caller:
 
     def observe_loss(self) -> int:
         """Asks lost() whenever its answer may have changed."""
-        if not self.depth or self.told or "lost" not in self.methods:
+        thread, context = self.holder
+        if not thread or not self.depth or self.told or "lost" not in self.methods:
             return scheduler.NEVER
-        readings, outputs = clock.readings, len(link.out)
+        readings = clock.readings
+        thread.observe(lambda: context.run(self.ask_lost))
+        return clock.now + self.poll_interval if clock.readings > readings and not self.told else scheduler.NEVER
+
+    def ask_lost(self) -> None:
+        outputs = len(link.out)
         try:
             lost = self.methods["lost"]()
         except scheduler.WouldWait:  # another thread has a mutex that it needs
@@ -258,7 +283,6 @@ class Caller:
             link.misused("lost must answer at once, without Redis; name a method that asks Redis held")
         if lost:
             self.tell_loss()
-        return clock.now + self.poll_interval if clock.readings > readings and not lost else scheduler.NEVER
 
 
 class AsyncCaller(Caller):

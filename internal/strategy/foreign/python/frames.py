@@ -105,10 +105,15 @@ def raised_at(error: BaseException) -> str:
     return describe(reversed(frames))
 
 
+def defined_at(function: object) -> str:
+    code = getattr(function, "__code__", None)
+    return f"{code.co_name}\n\t{code.co_filename}:{code.co_firstlineno}\n" if code and is_own(code.co_filename) else ""
+
+
 def awaiting(coroutine: object) -> str:
     """Returns where a suspended coroutine waits."""
     frames = []
-    while frame := getattr(coroutine, "cr_frame", None) or getattr(coroutine, "gi_frame", None):
+    while frame := getattr(coroutine, "cr_frame", None) or getattr(coroutine, "gi_frame", None) or getattr(coroutine, "ag_frame", None):
         frames.append((frame, frame.f_lineno))
         coroutine = getattr(coroutine, "cr_await", None) or getattr(coroutine, "gi_yieldfrom", None)
     return describe(reversed(frames))

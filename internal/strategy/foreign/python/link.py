@@ -48,8 +48,8 @@ def emit(do: str, **fields: object) -> None:
 
 
 def emit_request(do: str, **fields: object) -> None:
-    """Emits an output together with the call and the line that caused it."""
-    emit(do, call=call.get(), stack=frames.here() or started_at.get(), **fields)
+    """Emits an output together with the call and the lines that caused it, those that started the thread last."""
+    emit(do, call=call.get(), stack=frames.here() + started_at.get(), **fields)
 
 
 def send(answer: Message) -> None:

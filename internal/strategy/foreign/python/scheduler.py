@@ -25,6 +25,31 @@ class Task:
         self.ready: Callable[[], object] = lambda: True
         self.until = NEVER
         self.ident = 0  # until its real thread exists
+        self.errand: Callable[[], None] | None = None  # see observe
+
+    def take_baton(self) -> None:
+        self.baton.acquire()
+        while errand := self.errand:
+            self.errand = None
+            errand()
+            self.baton.acquire()
+
+    def observe(self, code: Callable[[], None]) -> None:
+        """Lets an observer run code on this thread, which is waiting, so that it sees the thread's local state."""
+        if self.ident == _thread.get_ident():
+            code()
+            return
+        done = Task().baton
+
+        def errand() -> None:
+            try:
+                code()
+            finally:
+                done.release()
+
+        self.errand = errand
+        self.baton.release()
+        done.acquire()
 
     def frame(self) -> FrameType | None:
         return sys._current_frames().get(self.ident)
@@ -144,7 +169,7 @@ def _hand_over(mine: Task) -> None:
     current = task
     if task is not mine:
         task.baton.release()
-        mine.baton.acquire()
+        mine.take_baton()
 
 
 def _runnable() -> Task | None:

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from . import frames, link, scheduler
+from . import exceptions, frames, link, scheduler
 
 # These names are private, and the nightly tests run on each supported version for that reason.
 _private: Any = threading
@@ -56,6 +56,7 @@ def _start(thread: Any) -> None:
         try:
             thread.run()
         except BaseException as error:  # it ends only this thread
+            exceptions.report(error)
             with contextlib.suppress(Exception):
                 threading.excepthook(threading.ExceptHookArgs((type(error), error, error.__traceback__, thread)))
         finally:
@@ -100,7 +101,11 @@ def _submit(executor: Any, function: Callable[..., object], /, *args: object, **
     def job() -> object:
         link.call.set(call)
         link.started_at.set(started_at)
-        return function(*args, **kwargs)
+        try:
+            return function(*args, **kwargs)
+        except Exception as error:
+            exceptions.report(error)
+            raise
 
     return _real_submit(executor, job)
 

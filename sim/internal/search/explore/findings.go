@@ -32,17 +32,22 @@ type proof struct {
 	Dead     bool         `json:"dead,omitempty"`
 	Harm     check.Harm   `json:"harm"`
 	Causes   int          `json:"causes"`
+	Severe   bool         `json:"severe,omitempty"` // see [results.Cause]
 }
 
 func proofOf(t *trial, v check.Violation) proof {
 	return proof{Scenario: t.Name(), Run: &t.got.Run, Dead: t.got.Dead, Harm: check.HarmOf(v.Property), Causes: len(v.Causes)}
 }
 
-// prove keeps the first of the proofs with the worst harm and the fewest causes. One with true polls comes first.
+// prove keeps the first of the proofs with the worst harm and the fewest causes. A severe one comes first,
+// and then one with true polls.
 func (f *findings) prove(entry string, p proof) {
 	old, known := f.Proofs[entry]
 	rests := func(p proof) int { return min(len(p.Run.Unconfirmed), 1) }
-	if !known || cmp.Or(rests(p)-rests(old), p.Harm.Compare(old.Harm), p.Causes-old.Causes) < 0 {
+	if old.Severe && !p.Severe {
+		return
+	}
+	if !known || p.Severe && !old.Severe || cmp.Or(rests(p)-rests(old), p.Harm.Compare(old.Harm), p.Causes-old.Causes) < 0 {
 		f.Proofs[entry] = p
 	}
 }
@@ -64,7 +69,8 @@ func (f *findings) proofsNotIn(lock string, other results.Results) (all []proof)
 	for _, entry := range sortedKeys(f.Proofs) {
 		rested := len(f.Proofs[entry].Run.Unconfirmed) > 0
 		if !slices.ContainsFunc(known, func(d results.Defect) bool {
-			return d.Strategy == lock && d.Name == entry && d.Fails && (!d.Proof.Rested || rested)
+			isAsGood := (!d.Proof.Rested || rested) && (d.Severe || !f.Proofs[entry].Severe)
+			return d.Strategy == lock && d.Name == entry && d.Fails && isAsGood
 		}) {
 			all = append(all, f.Proofs[entry])
 		}
@@ -128,6 +134,7 @@ func (f *findings) addDefects(x results.Explanation, p proof) {
 			entry += ":" + sweep.Family(p.Scenario)
 		}
 		if ruling := verdict.RulingOf(x, why); ruling == verdict.Defect {
+			p.Severe = why.Severe
 			f.prove(entry, p)
 		} else if ruling == verdict.Accepted {
 			f.accept(cmp.Or(why.Suspected, entry))

@@ -35,6 +35,9 @@ func formLocks() map[string]simtest.Strategy {
 		"forms/with-receipt":    panicsAtLoss(""),
 		"forms/without-receipt": panicsAtLoss("unchecked-release"),
 	}
+	for _, defect := range []string{"", "error-skips-release", "release-without-grant"} {
+		all["forms/callback/"+cmp.Or(defect, "right")] = callbackForm(defect)
+	}
 	for name, o := range formOptions {
 		all["forms/"+name+"/right"] = form(o, "")
 		for _, defect := range cause.Names(cause.Defect) {
@@ -74,6 +77,24 @@ func form(o forms.Config, defect string) simtest.Strategy {
 			return m, forms.Break(sides[o.Side], defect, e.Now)
 		},
 	}
+}
+
+// callbackForm is like [form] for the lock's Do.
+func callbackForm(defect string) simtest.Strategy {
+	return simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		l := forms.New(forms.Config{Redis: e.Redis, Key: e.Key, Lease: e.Lease, Jitter: e.Jitter})
+		m := &simtest.Methods{Lost: l.Lost, Do: func(ctx context.Context, work forms.Work) error {
+			err := l.Do(ctx, work)
+			if errors.Is(err, forms.ErrNotHeld) {
+				return lock.ErrNotHeld
+			}
+			return err
+		}}
+		if defect == "" {
+			return m, nil
+		}
+		return m, forms.Break(l, defect, e.Now)
+	}}
 }
 
 // panicsAtLoss makes an ErrLost of Unlock visible, because no property forbids a false one.

@@ -24,7 +24,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 	all := map[string]simtest.Strategy{}
 	for _, some := range []map[string]simtest.Strategy{
 		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
-		pollers(), stateSharers(), everydayLocks(),
+		pollers(), stateSharers(), everydayLocks(), callerLocks(), lossLocks(), misnamedLocks(),
 	} {
 		maps.Copy(all, some)
 	}
@@ -106,6 +106,9 @@ func declare(s *simtest.Strategy, change string) bool {
 
 // with gives a strategy the lock of this style, with changes.
 func (s Style) with(declared simtest.Strategy, plants ...func(*mutex)) simtest.Strategy {
+	if s.Renewals > 0 {
+		declared.MaxHold = time.Duration(s.Renewals+1) * 3 * time.Second
+	}
 	declared.New = func(e simtest.Env) (lock.Locker, error) {
 		return &s.build(e, func(m *mutex) {
 			for _, plant := range plants {

@@ -23,6 +23,7 @@ type mutex struct {
 	layout layout
 
 	every      time.Duration // between renewals; 0: the lock never renews
+	renewals   int           // the most that succeed in one hold; 0: no cap
 	margin     time.Duration // the holder stops this long before the lease ends
 	longestNap time.Duration // between a waiter's tries, since an expiring key sends no signal
 
@@ -129,7 +130,11 @@ func (m *mutex) enter(token string, began time.Time) {
 
 // renew extends the lease until the hold ends.
 func (m *mutex) renew(h *hold, began time.Time) {
-	for next := began.Add(m.every); sleep(h.ctx, time.Until(next)) == nil; {
+	for next, renewed := began.Add(m.every), 0; sleep(h.ctx, time.Until(next)) == nil; {
+		if m.renewals > 0 && renewed == m.renewals {
+			h.lose()
+			return
+		}
 		sent := time.Now()
 		kept, err := m.extend(h.ctx, h.token)
 		switch {
@@ -140,7 +145,7 @@ func (m *mutex) renew(h *hold, began time.Time) {
 			next = time.Now().Add(retryPause)
 		case kept:
 			h.guard.Reset(m.left(m.renewedAt(sent)))
-			next = sent.Add(m.every)
+			next, renewed = sent.Add(m.every), renewed+1
 		default:
 			h.lose()
 		}

@@ -17,6 +17,7 @@ type Style struct {
 	Lease     time.Duration // 0: the scenario's
 	Fenced    bool
 	Reentrant bool
+	Renewals  int // if not 0, it stops its holder when one more is due
 }
 
 type (
@@ -36,6 +37,7 @@ const (
 	never       renewal = "never"
 	everyThird  renewal = "every third of the lease"
 	everyHalf   renewal = "every half of the lease"
+	everyTenth  renewal = "every tenth of the lease"
 	everySecond renewal = "every second"
 	nearTheEnd  renewal = "after four fifths of the lease"
 
@@ -61,6 +63,7 @@ var Styles = []Style{
 	{Name: "short", Commands: setNX, Renewal: everyThird, Waiter: backsOff, Lease: 8 * time.Second},
 	{Name: "long", Commands: scripts, Renewal: everyThird, Waiter: backsOff, Lease: time.Minute},
 	{Name: "fencing", Commands: scripts, Renewal: everyThird, Waiter: backsOff, Fenced: true},
+	{Name: "short-cap", Commands: scripts, Renewal: everyTenth, Waiter: backsOff, Renewals: 5},
 }
 
 // otherStyles are no columns of the matrix. Single cases need them.
@@ -79,9 +82,10 @@ var otherStyles = []Style{
 func (s Style) build(e simtest.Env, plant func(*mutex)) *mutex {
 	e.Lease = cmp.Or(s.Lease, e.Lease)
 	m := newMutex(e)
-	m.Reentrant = s.Reentrant
+	m.Reentrant, m.renewals = s.Reentrant, s.Renewals
 	m.every = map[renewal]time.Duration{
 		everyThird: e.Lease / 3, everyHalf: e.Lease / 2, everySecond: min(time.Second, e.Lease/2), nearTheEnd: e.Lease * 4 / 5,
+		everyTenth: e.Lease / 10,
 	}[s.Renewal]
 	map[commands]func(*mutex){
 		setNX: bySetNX, scripts: byScripts, hash: byHash, looking: byLooking, transactions: byTransactions,

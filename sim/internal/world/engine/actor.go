@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/scenarios"
@@ -51,6 +52,12 @@ type shutter interface {
 	FollowsJob() bool
 }
 
+// inProcess is a [Driver] whose lock runs in virtual time. [Holder] documents its methods.
+type inProcess interface {
+	AskLost()
+	FailWork() (class string, caller *stack.Site)
+}
+
 // Actor plays the critical sections of one thread.
 type Actor struct {
 	Name     string
@@ -65,14 +72,16 @@ type Actor struct {
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the store
 
-	retryGrowth   float64 // see [Job.retryGrowth]
-	exit          func()  // ends the process; nil unless that takes the place of the release
-	reads         bool    // it takes the lock for reading, and writes nothing
-	neighbourhood string  // where it locks, if it is a neighbour
+	firings       func() int // counts the faults that have fired
+	retryGrowth   float64    // see [Job.retryGrowth]
+	exit          func()     // ends the process; nil unless that takes the place of the release
+	reads         bool       // it takes the lock for reading, and writes nothing
+	neighbourhood string     // where it locks, if it is a neighbour
 
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
 	last     int             // its last section
+	failed   bool            // its work has returned an error
 	commit   func()          // the write that waits for the release, or nil
 	deadline time.Duration   // when the current request times out
 	refusal  string          // the class of a failed Extend in this section
@@ -150,7 +159,13 @@ func (a *Actor) runSections() {
 		}
 		a.beginCall()
 		a.Emit(history.Event{Kind: history.Releasing})
-		released := history.Event{Kind: history.Released, Detail: a.release()}
+		released := history.Event{Kind: history.Released}
+		if a.failed {
+			released.Detail, released.Site = a.driver.(inProcess).FailWork()
+			a.awaitResume()
+		} else {
+			released.Detail = a.release()
+		}
 		if c := a.scenario.Client; a.endCall() || c.ReleaseCancelled || (c.RequestDeadline.Max > 0 && a.clock.Now() >= a.deadline) {
 			released.Value = history.ContextEnded
 		}

@@ -20,6 +20,7 @@ type attempt struct {
 	shutdown  *history.Event // its event Closed, if another goroutine closes the lock
 	closer    string         // the ID of that goroutine, while it is in Close
 	token     string         // that the key has had after one of its requests
+	raised    string         // the latest exception of its hold, since its last renewal
 	polled    bool           // its acquire has sent a request
 	granted   bool           // a request of it has created the key, and the key stands
 	ended     bool           // its acquire has failed, or its release has returned
@@ -131,6 +132,9 @@ func (l *links) link(e *history.Event) {
 		if l.applied != nil && e.Client != "" {
 			e.Of, e.Sent = l.applied.Seq, l.applied.Sent
 		}
+	}
+	if t := l.attempts[e.Client]; t != nil && e.Kind == history.Renewed {
+		t.raised = ""
 	}
 	if e.Kind == history.Fired {
 		e.Text = l.describeFault(e)

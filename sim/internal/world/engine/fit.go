@@ -17,12 +17,13 @@ import (
 // This file decides how a scenario is fitted to its lock.
 
 // Fitted adapts the job to its lock's key. If the scenario allows it, Fitted also scales it to the lock's lease
-// and plans the rests. Scenarios assume one holder, so a semaphore gets one more client for each further
+// and cap, and plans the rests. Scenarios assume one holder, so a semaphore gets one more client for each further
 // permit. Otherwise nobody would wait.
 func (j Job) Fitted() Job {
 	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.FitToLock {
 		j = j.scaled(own)
 	}
+	j = j.withinCap()
 	if j.rests = j.planRests(); j.rests.length > 0 { // such a waiter may oversleep the release
 		s := *j.Scenario
 		s.Bounds = map[string]time.Duration{}

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
@@ -52,6 +54,7 @@ type Holder struct {
 	Lock       lock.Locker  // set by [LockPlan.Make]
 	Shared     bool         // Lock belongs to the first thread
 	LockClosed *atomic.Bool // a thread has closed Lock
+	AsksAgain  bool         // see [Holder.AskLost]; set by [LockPlan.Make]
 	NoLease    bool         // Acquire returned neither a lease nor an error
 
 	leases   []lease      // not released yet, the latest last
@@ -75,6 +78,7 @@ type LockPlan struct {
 	Servers  int          // an extra entry in Holder.Clients is for the replica
 	Keys     int
 	Opposite bool // lock the keys from last to first
+	AsksOnce bool // see [history.Traits]
 	OwnLocks bool // the threads do not share a lock
 	// Jitter returns a lock's generator. suffix ends the owner's name: ".2", or "" for a shared lock.
 	Jitter func(thread int, suffix string) *rand.Rand
@@ -93,7 +97,7 @@ func (p LockPlan) Make(threads []*Holder) (err error) {
 	}
 	for i, h := range threads {
 		if first := threads[0]; i > 0 && !p.OwnLocks && !strategy.IsPersonal(first.Lock) {
-			h.Lock, h.LockClosed, h.Shared = first.Lock, first.LockClosed, true
+			h.Lock, h.LockClosed, h.AsksAgain, h.Shared = first.Lock, first.LockClosed, first.AsksAgain, true
 			continue
 		}
 		suffix := ""
@@ -116,6 +120,11 @@ func (p LockPlan) Make(threads []*Holder) (err error) {
 		if h.Lock, err = p.Strategy.Lock(env, p.Keys, p.Opposite); err != nil {
 			return err
 		}
+		// A Go adapter knows only its latest hold, which may be another thread's or an inner one.
+		isShared := len(threads) > 1 && !p.OwnLocks && !strategy.IsPersonal(h.Lock)
+		_, isAdapter := h.Lock.(strategy.Personal)
+		confusesHolds := isAdapter && (isShared || p.Env.Depth > 1)
+		h.AsksAgain = !strategy.HasLost(h.Lock) || !p.AsksOnce && !confusesHolds
 	}
 	return nil
 }
@@ -230,8 +239,9 @@ func (h *Holder) Acquire(t Try) (fence int64, class string) {
 	}
 	h.calling.Store("Fence")
 	fence = got.Fence()
-	h.leases = append(h.leases, lease{Lease: got})
-	h.RefreshLoss()
+	h.calling.Store("Lost")
+	h.leases = append(h.leases, lease{Lease: got, lost: got.Lost()})
+	h.calling.Store("")
 	return fence, ""
 }
 
@@ -271,6 +281,19 @@ func (h *Holder) Release(cancelled bool, ends time.Duration) (class string) {
 	return h.end(h.released.Release(ctx))
 }
 
+// FailWork replaces Release for work that returns an error. It also returns where the work was called.
+func (h *Holder) FailWork() (class string, caller *stack.Site) {
+	work := h.Lease().(strategy.Fallible) // see [strategy.Lacks]
+	h.leases = h.leases[:h.Depth()-1]
+	ctx, cancel := h.begin("Release", h.Timeout)
+	defer cancel()
+	frames, err := work.Fail(ctx)
+	if err != nil && strings.Contains(err.Error(), strategy.ErrWorkFailed.Error()) { // it may be wrapped in any way
+		err = nil
+	}
+	return h.end(err), stack.ParseSite(frames)
+}
+
 func (h *Holder) ReleaseAgain() (class string) {
 	if h.released.Lease != nil {
 		h.leases = append(h.leases, h.released)
@@ -284,13 +307,17 @@ func (h *Holder) Lease() lock.Lease { return h.latest().Lease }
 // Loss returns the Lost channel that stops the work, or nil between sections.
 func (h *Holder) Loss() <-chan struct{} { return h.watched().lost }
 
-// RefreshLoss asks the latest lease for its Lost channel.
-func (h *Holder) RefreshLoss() {
-	if l := h.latest(); l.Lease != nil {
-		h.calling.Store("Lost")
-		l.lost = l.Lost()
-		h.calling.Store("")
+// AskLost lets the latest lease compare its clock, if it is safe to ask it again.
+func (h *Holder) AskLost() {
+	l := h.latest()
+	if l.Lease == nil || Closed(l.lost) || !h.AsksAgain || h.LockClosed.Load() {
+		return
 	}
+	h.calling.Store("Lost")
+	if lost := strategy.AskLost(l.Lease); Closed(lost) {
+		l.lost = lost
+	}
+	h.calling.Store("")
 }
 
 func (h *Holder) Lost() (cause string, lost bool) {

@@ -39,6 +39,8 @@ type Job struct {
 	Unfit string
 	// Apart gives each client but the first its own servers and records.
 	Apart bool
+	// AsksOnce keeps holders from calling Lost again, whatever the traits say.
+	AsksOnce bool
 	// RestTrial is zero outside the probe.
 	RestTrial RestTrial
 
@@ -86,6 +88,7 @@ type Survey struct {
 	KeysDiffer  bool     // a later acquire saw other keys
 	Databases   []int    // those with any key
 	Uncancelled []string // see [history.Traits]
+	HasLost     bool     // a holder can call Go code that reports a loss
 	SentTime    bool     // an argument of a command was close to time.Now
 	CrossSlot   []string // see [history.Traits]; of the whole run
 }
@@ -117,6 +120,7 @@ func (j Job) Header(mode string) history.Header {
 		Lease:       int64(s.Lease),
 		Stock:       s.Stock,
 		Bounds:      map[string]int64{},
+		Cap:         int64(j.cap()),
 		Latency:     int64(s.Network.Max),
 		Effects:     map[string][]chaos.Effect{},
 		Traits:      j.Traits.InHeader(),
@@ -139,7 +143,7 @@ func (j Job) Header(mode string) history.Header {
 	h.UnfencedReads, h.Period = s.Client.UnfencedReads, int64(s.Client.Period())
 	lock := j.Strategy.Info()
 	lock.Describe(&h)
-	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), j.needsSeveralKeys(), j.Unplayable); h.NotApplicable != "" {
+	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), j.needsSeveralKeys(), j.needsRenewals(), j.Unplayable); h.NotApplicable != "" {
 		h.MinSections = 0
 	}
 	for _, f := range s.Faults {

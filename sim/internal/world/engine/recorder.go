@@ -51,6 +51,8 @@ type Recorder struct {
 	links
 	idle      idleWatch
 	seq       int
+	firings   int // so far
+	releases  strayReleases
 	closed    bool
 	explained bool     // see Explained
 	unfired   []string // the ids of the faults that must fire, and have not yet
@@ -108,6 +110,7 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 	case history.Locked, history.Releasing, history.Refused:
 		r.deprived.Delete(e.Client)
 	case history.Fired:
+		r.firings++
 		r.unfired = slices.DeleteFunc(r.unfired, func(id string) bool { return id == e.Fault })
 	case history.Entered:
 		entered.Add(1)
@@ -142,6 +145,12 @@ func (r *Recorder) Outcome() Outcome {
 		}
 	}
 	return out
+}
+
+func (r *Recorder) countFirings() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.firings
 }
 
 // Explained reports whether a recorded event accounts for goroutines that outlive the run.

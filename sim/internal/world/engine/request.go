@@ -3,6 +3,8 @@ package engine
 import (
 	"bytes"
 	"cmp"
+	"context"
+	"errors"
 	"hash/maphash"
 	"slices"
 	"time"
@@ -72,9 +74,8 @@ func (r *Recorder) Dialing(firings ...int) {
 	}
 }
 
-// ContextEnded notes that a command of this goroutine has failed because its context was cancelled, or else
-// had passed its deadline.
-func (r *Recorder) ContextEnded(cancelled bool) {
+// ContextEnded notes that a command of this goroutine has failed because its context had ended.
+func (r *Recorder) ContextEnded(ctx context.Context) {
 	const cleanUp = time.Second // an acquire may try to undo its last request
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,7 +86,10 @@ func (r *Recorder) ContextEnded(cancelled bool) {
 	}
 	c.failedAt = cmp.Or(c.failedAt, r.clock.Now())
 	goesOn := step.Kind == history.Waiting && r.clock.Now()-c.failedAt > cleanUp
-	if goesOn || c.name == history.InRelease && cancelled {
+	// A deadline that passes during a release is that release's own timeout.
+	deadline, hasDeadline := ctx.Deadline()
+	passedBefore := hasDeadline && time.Since(deadline) >= r.clock.Now()-time.Duration(step.At)
+	if goesOn || c.name == history.InRelease && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
 		step.Value = history.ContextEnded
 	}
 }
@@ -172,6 +176,7 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
 	if !history.Housekeeping(e.Detail) {
 		r.tokens.find(q, e)
+		r.releases.request(e, q.step)
 		if e.Call == history.InAcquire && q.attempt != nil && !q.attempt.polled {
 			r.poll, q.attempt.polled = e, true
 		}

@@ -25,6 +25,10 @@ func (a *Actor) inside(fence int64) (more bool) {
 	if !a.running() {
 		return false
 	}
+	if a.failed = a.scenario.Client.WorkFails && a.Section() == a.last; a.failed {
+		a.Emit(history.Event{Kind: history.WorkFailed})
+		return true
+	}
 	checked, cause, lost := a.lastCheck()
 	if lost {
 		stopWatching()
@@ -134,7 +138,19 @@ func (a *Actor) workAndExtend(d time.Duration) {
 			return
 		}
 	}
-	a.driver.Work(d)
+	if a.scenario.Client.StopsAtFault {
+		a.workUntilFault(d)
+	} else {
+		a.driver.Work(d)
+	}
+}
+
+// workUntilFault works for at most d.
+func (a *Actor) workUntilFault(d time.Duration) {
+	step, before := max(min(a.scenario.Lease/300, 100*time.Millisecond), d/100_000, time.Microsecond), a.firings()
+	for ; d > 0 && a.firings() == before && a.running(); d -= step {
+		a.driver.Work(min(step, d))
+	}
 }
 
 // lost reports whether the client knows that it has lost its lease, and why.
@@ -149,6 +165,10 @@ func (a *Actor) lost() (cause string, lost bool) {
 // of the loss.
 func (a *Actor) lastCheck() (checked history.Event, cause string, lost bool) {
 	checked.Kind = history.Checked
+	if d, ok := a.driver.(inProcess); ok { // a worker asks by itself
+		d.AskLost()
+		a.awaitResume()
+	}
 	// A client uses each lock as intended, so it asks a lock that never signals a loss.
 	asks := a.scenario.Client.AsksHeld || a.driver.Silent()
 	if cause, lost = a.lost(); lost || !asks || a.life.Closed.Load() {

@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
 )
 
 // This file finds the lines of the lock's code that send requests, or at which a call waits.
@@ -61,10 +62,28 @@ func (r *Recorder) Issue() {
 	defer r.mu.Unlock()
 	switch c := r.calls[currentLabel()]; {
 	case c == nil || c.attempt == nil || r.closed:
-	case c.name == history.InRelease && c.attempt.releasing != nil && c.attempt.releasing.Site == nil:
+	case c.attempt.releasing != nil && c.attempt.releasing.Site == nil && (c.name == history.InRelease || !c.attempt.ended):
+		// Go code that wraps the work releases on the goroutine of its acquire.
 		c.attempt.releasing.Site = r.here()
 	case c.returned && c.attempt.entered != nil && c.attempt.releasing == nil:
 		c.attempt.entered.Site = r.here()
+	}
+}
+
+// NoteException records an exception for each holder of a process, unless it repeats the one before.
+func (r *Recorder) NoteException(process, text string, at *stack.Site) {
+	text = errclass.Scrub(text)
+	for _, thread := range r.header.Clients {
+		r.mu.Lock()
+		t := r.attempts[thread]
+		isNews := history.Process(thread) == process && t != nil && t.entered != nil && t.releasing == nil && t.raised != text
+		if isNews {
+			t.raised = text
+		}
+		r.mu.Unlock()
+		if isNews {
+			r.Emit(history.Event{Kind: history.Raised, Client: thread, Text: text, Site: at})
+		}
 	}
 }
 

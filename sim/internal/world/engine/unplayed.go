@@ -20,6 +20,8 @@ func (j Job) NeedsVirtualTime() string {
 		return "a shutdown from another goroutine needs virtual time"
 	case c.Period() > 0 && j.Scenario.FitToLock:
 		return "periods of minutes need virtual time"
+	case c.WorkFails, c.StopsAtFault:
+		return "work that fails or ends early needs virtual time"
 	case c.ReplyTimeout > 0:
 		return "another reply timeout needs virtual time"
 	}
@@ -48,6 +50,15 @@ func (j Job) needsCancellation() string {
 func (j Job) needsSeveralKeys() string {
 	if j.Scenario.Client.Keys > 1 && j.Traits != nil && j.Traits.OneKey {
 		return "the lock has one fixed key"
+	}
+	return ""
+}
+
+// needsRenewals returns why the scenario's work, which ends at a renewal, would never end early. Otherwise it returns "".
+func (j Job) needsRenewals() string {
+	endsAtRenewal := j.Scenario.Client.StopsAtFault && slices.Contains(j.Scenario.Happens, "renewal")
+	if endsAtRenewal && j.Traits != nil && !j.Traits.Renews {
+		return "the lock never renews"
 	}
 	return ""
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -78,4 +79,17 @@ func (k contextKeeper) Close() error {
 		return closeLock()
 	}
 	return nil
+}
+
+// mindsSecondLost reports whether a run changes if its holder calls Lost again at its check. An adapter may
+// start a goroutine or a timer there. One hold ends with a release, and one with a loss after the check.
+func (p prober) mindsSecondLost() bool {
+	run := func(asksOnce bool) check.Report {
+		p.asksAgain = !asksOnce
+		const keys = "clients: 1\nsections: 3\nwork: 10ms\nlimit: %v\nfaults: [{pause: {on: checked, nth: 2, for: %v}}]"
+		return p.run(fmt.Sprintf(keys, 5*p.lease+time.Minute, 2*p.lease)).Report
+	}
+	once, again := run(true), run(false)
+	harm := func(r check.Report) int { return len(r.Violations) + len(r.Findings) + r.Aborted }
+	return harm(again) > harm(once) || again.Sections < once.Sections
 }

@@ -161,10 +161,22 @@ func (p prober) passesKey(alone engine.Outcome) bool {
 	}
 	// B asks while A is inside, so a lock that overwrites any key has two holders.
 	out := p.watch(time.Second, "clients: 2\nfaults: [{hang: {client: B, at: 0s, for: 50ms}}]").run
-	takesOver := func(e history.Event) bool {
-		return e.Kind == history.Unlocked && e.Value == history.Overwritten && e.Client != e.Owner
-	}
-	return out.Report.Sections == 2 && !overlaps(out) && slices.ContainsFunc(out.Events, takesOver)
+	return out.Report.Sections == 2 && !overlaps(out) && slices.ContainsFunc(out.Events, overwritesOther)
+}
+
+func overwritesOther(e history.Event) bool { return e.IsOverwrite() && e.Client != e.Owner }
+
+// swapsValue reports whether the key's value names no holder, although it changes. Waiters overwrite it and stay
+// out, as with GETSET, and yet each release lets the next one in.
+func (p prober) swapsValue() bool {
+	out := p.watch(2*time.Second, "clients: 2\nfaults: [{hang: {client: B, at: 0s, for: 50ms}}]").run
+	return out.Report.Finished == 2 && !overlaps(out) && slices.ContainsFunc(out.Events, overwritesOther)
+}
+
+// maySwap reports whether a calm run has changed the value of a key that another request had set.
+func (f *findings) maySwap() bool {
+	changes := func(e history.Event) bool { return overwritesOther(e) || f.Endless && e.Kind == history.Rewritten }
+	return !f.PassesKey && f.strategy.Releases() && slices.ContainsFunc(f.calm.run.Events, changes)
 }
 
 // keyShowsHolder reports whether a lock that declares BySections would do without, as far as a calm run shows.

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -26,4 +27,18 @@ func writesData(alone engine.Outcome) bool {
 	asks := func(e history.Event) bool { return e.Kind == history.Command && !history.Housekeeping(e.Detail) }
 	removes := func(e history.Event) bool { return e.Kind == history.Unlocked }
 	return slices.ContainsFunc(alone.Events[i:], asks) && !slices.ContainsFunc(alone.Events[i:], removes)
+}
+
+// releasesLate reports whether the key stays for seconds while the release runs. alone is a short run of one client.
+func releasesLate(alone engine.Outcome) bool {
+	began := int64(-1)
+	for _, e := range alone.Events {
+		switch e.Kind {
+		case history.Releasing:
+			began = e.At
+		case history.Unlocked, history.Expired, history.Released:
+			return began >= 0 && time.Duration(e.At-began) > time.Second
+		}
+	}
+	return false
 }

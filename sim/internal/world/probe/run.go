@@ -24,6 +24,7 @@ type prober struct {
 	traits   *history.Traits // for the next run; may be nil
 
 	pollingTime time.Duration
+	asksAgain   bool // holders call Lost at each check
 }
 
 // sighting is what one probe run shows of its first holder.
@@ -56,7 +57,7 @@ func (p prober) runThinking(think, keys string) engine.Outcome {
 	if err != nil {
 		panic(err) // the text is ours
 	}
-	job := engine.Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true, Traits: p.traits}
+	job := engine.Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true, Traits: p.traits, AsksOnce: !p.asksAgain}
 	if p.traits != nil {
 		job.RestTrial = engine.RestTrial{Length: probedRest, Commands: 2 * probedPolls}
 	}

@@ -32,6 +32,7 @@ var steps = []step{
 		when: func(f *findings) bool { return f.calm.life > 0 },
 		do:   (*findings).watchShortHold,
 	},
+	{when: (*findings).maySwap, do: func(f *findings) { f.PassesKey = f.swapsValue() }},
 	{
 		when:   func(f *findings) bool { return f.Endless },
 		do:     func(f *findings) { f.TakesOver = f.takesOver() },
@@ -42,6 +43,7 @@ var steps = []step{
 		do:   (*findings).adoptOwnLease,
 	},
 	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
+	{when: (*findings).mayHaveCap, do: (*findings).measureCap, mayDie: true},
 	{
 		when:   (*findings).releaseHasResult,
 		do:     func(f *findings) { f.MuteRelease = f.hasMuteRelease() },
@@ -55,6 +57,11 @@ var steps = []step{
 	{
 		when:   (*findings).mayNotNeedBySections,
 		do:     func(f *findings) { f.HelpsBySections = f.keyShowsHolder() },
+		mayDie: true,
+	},
+	{
+		when:   func(f *findings) bool { return f.AsksOnce },
+		do:     func(f *findings) { f.AsksOnce = f.mindsSecondLost() },
 		mayDie: true,
 	},
 }
@@ -98,6 +105,7 @@ func (f *findings) readCalmRun() {
 	f.Endless, f.ZeroLease = calm.keyed && calm.life == 0, zeroesLease(calm.run)
 	f.Declared, f.Uncancelled = int64(max(f.strategy.Lease, 0)), calm.run.Survey.Uncancelled
 	f.Tries, f.Overdue = patience(calm.run.Events)
+	f.AsksOnce = calm.run.Survey.HasLost && !lockinfo.IsBuiltin(f.strategy.Name) // until a step shows that a second call is safe
 	f.pollingTime = pollingTime(calm)
 	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {
 		f.Lease = int64(calm.life.Round(time.Millisecond))
@@ -108,6 +116,7 @@ func (f *findings) readCalmRun() {
 func (f *findings) watchShortHold() {
 	alone := f.measureLease(f.Traits, f.calm.life)
 	f.PassesKey, f.NeverFrees = f.passesKey(alone), neverFrees(alone)
+	f.LateRelease = f.strategy.Releases() && releasesLate(alone)
 	f.WritesData = !f.PassesKey && f.strategy.Releases() && writesData(alone)
 }
 

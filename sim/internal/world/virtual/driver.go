@@ -51,6 +51,8 @@ func (d *driver) afterCall(call string, err error) {
 		d.returned.Store(true)
 		if err == nil {
 			d.world.noteGrant()
+		} else if strategy.WrapsWork(d.Lock) && !d.actor.IsNeighbour() {
+			d.world.Escaped(d.actor.Name, err)
 		}
 	}
 	// An interpreter reaches the simulated Redis at that address, so its ordinary errors quote it.

@@ -30,7 +30,7 @@ func (h orderHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Pro
 // noteEnded records a command that its context has ended, because it may never have left the client.
 func (h orderHook) noteEnded(ctx context.Context, err error) error {
 	if err != nil && errors.Is(err, ctx.Err()) && h.server.links() && h.client.Alive() {
-		h.server.recorder.ContextEnded(errors.Is(err, context.Canceled))
+		h.server.recorder.ContextEnded(ctx)
 	}
 	return err
 }

@@ -84,7 +84,7 @@ func (w *world) makeLocks(processes []*process) error {
 	for _, p := range processes {
 		plan := engine.LockPlan{
 			Strategy: w.Strategy, Servers: s.Servers, OwnLocks: w.Strategy.OwnLocks(c),
-			Keys: c.Keys, Opposite: c.Crosswise && p.place%2 == 1,
+			Keys: c.Keys, Opposite: c.Crosswise && p.place%2 == 1, AsksOnce: w.AsksOnce || w.Traits != nil && w.Traits.AsksOnce,
 			Env:    strategy.Env{Key: lockKey, Owner: p.Owner, Lease: s.Lease, Renew: s.Renew, Cap: s.Cap, Depth: c.Depth},
 			Jitter: func(_ int, suffix string) *rand.Rand { return engine.Generator(w.Seed, "lock "+p.ID()+suffix) },
 		}

@@ -68,6 +68,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		w.run()
 		survey, starts = w.survey, len(w.Processes())
 		survey.Uncancelled = strategy.Uncancelled(w.drivers()[0].Lock)
+		survey.HasLost = strategy.HasLost(w.drivers()[0].Lock)
 		survey.SentTime = w.servers[0].sawTime.Load()
 		if keys := w.servers[0].crossSlot.Load(); keys != nil {
 			survey.CrossSlot = *keys
@@ -138,6 +139,7 @@ func (w *world) run() {
 	}
 	w.closeLocks()
 	w.reportBypass()
+	w.ReportStrayRelease()
 	for _, r := range w.servers {
 		w.Finding(r.mini.Harm())
 	}

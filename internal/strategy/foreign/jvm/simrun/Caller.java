@@ -22,6 +22,8 @@ final class Caller {
     private final Task task;
     private final Deque<Map<String, Object>> calls = new ArrayDeque<>();
     private Map<String, Adapter.Call> methods = Map.of();
+    private Task holder; // runs the work
+    private String callerOfFailedWork = "";
     private long pollInterval;
     private int depth; // how often it holds the lock
     private boolean isNotified; // of the loss of this hold
@@ -35,6 +37,9 @@ final class Caller {
     void submit(Map<String, Object> call) {
         if (call.get("method").equals("close")) { // it may come during the work, from another thread
             Threads.startCaller(client, () -> perform(call));
+        } else if (call.get("method").equals("lost")) { // after a pause, the holder may run before any timer
+            observeLoss();
+            answer(call);
         } else {
             calls.add(call);
         }
@@ -111,6 +116,7 @@ final class Caller {
             throw Link.unknown("fence() threw " + describe(raised));
         }
         depth++;
+        holder = Scheduler.me();
         isNotified = false;
         answer(call, "fence", fence);
     }
@@ -119,6 +125,9 @@ final class Caller {
     private void enclose(Map<String, Object> call, Duration timeout) {
         List<Map<String, Object>> steps = new ArrayList<>(); // the acquire once it is granted, and then the release
         Runnable work = () -> {
+            if (steps.size() > 1 && steps.get(1).containsKey("error")) { // the caller tries again
+                return;
+            }
             steps.add(call);
             grant(call);
             Map<String, Object> inner = nextCall();
@@ -128,6 +137,10 @@ final class Caller {
             depth--;
             Origin.set(Scheduler.me(), new Origin(Json.integer(inner, "call"), ""));
             steps.add(inner);
+            if (inner.containsKey("error")) {
+                callerOfFailedWork = Frames.here();
+                throw new RuntimeException((String) inner.get("error"));
+            }
         };
         Throwable raised = null;
         try {
@@ -148,7 +161,8 @@ final class Caller {
     }
 
     private void answer(Map<String, Object> call, Object... fields) {
-        client.emit("return", Stream.concat(Stream.of("id", lock, "call", call.get("call")), Stream.of(fields)).toArray());
+        Stream<Object> common = Stream.of("id", lock, "call", call.get("call"), "caller", callerOfFailedWork);
+        client.emit("return", Stream.concat(common, Stream.of(fields)).toArray());
     }
 
     private void fail(Map<String, Object> call, Throwable raised) {
@@ -156,11 +170,16 @@ final class Caller {
             throw new Scheduler.Killed();
         }
         boolean isNetwork = Frames.causes(raised).anyMatch(e -> e instanceof IOException || NETWORK_ERROR.matcher(e.getClass().getSimpleName()).matches());
-        answer(call, "error", describe(raised), "network", isNetwork, "stack", Frames.raisedAt(raised));
+        String stack = Frames.raisedAt(raised);
+        Origin lastCall = Scheduler.me().captured;
+        if (stack.isEmpty() && lastCall != null) { // a library has made the exception on a thread of its own
+            stack = lastCall.stack();
+        }
+        answer(call, "error", describe(raised), "network", isNetwork, "stack", stack);
     }
 
     /** Frameworks wrap an exception several times, and only the innermost says what went wrong. */
-    private static String describe(Throwable raised) {
+    static String describe(Throwable raised) {
         Throwable root = Frames.causes(raised).reduce((outer, inner) -> inner).orElseThrow();
         String name = raised.getClass().getSimpleName() + (root == raised ? "" : ": " + root.getClass().getSimpleName());
         return root.getMessage() == null ? name : name + ": " + ACCIDENTAL.matcher(root.getMessage()).replaceAll("");
@@ -179,7 +198,7 @@ final class Caller {
             return Scheduler.NEVER;
         }
         long readings = Clocks.readings;
-        if (Scheduler.observe(this::isLost)) {
+        if (Scheduler.observeOn(holder, this::isLost)) {
             notifyOfLoss();
         }
         return isNotified || readings == Clocks.readings ? Scheduler.NEVER : client.now + pollInterval;

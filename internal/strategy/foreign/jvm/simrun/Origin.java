@@ -7,10 +7,15 @@ import java.util.concurrent.Future;
  * threads, so each task and callback carries the origin of the code that made it. The static methods are hooks.
  *
  * @param call is 0 if no call has started the code, or if it serves several
- * @param stack has the format of a goroutine's stack
+ * @param stack has the format of a goroutine's stack, and ends with the frames that started the task
+ * @param inTask is the stack without those
  */
-public record Origin(int call, String stack) {
+public record Origin(int call, String stack, String inTask) {
     static final Origin NONE = new Origin(0, "");
+
+    Origin(int call, String stack) {
+        this(call, stack, stack);
+    }
 
     /** Is called before each call that the lock's own code makes. Until the next one, the stack needs no second look. */
     public static void moved() {
@@ -28,7 +33,7 @@ public record Origin(int call, String stack) {
         }
         if (t.captured == null) {
             String stack = Frames.here();
-            t.captured = stack.isEmpty() ? t.origin : new Origin(t.origin.call, stack);
+            t.captured = stack.isEmpty() ? t.origin : new Origin(t.origin.call, t.isCaller ? stack : stack + t.origin.inTask, stack);
         }
         return t.captured;
     }

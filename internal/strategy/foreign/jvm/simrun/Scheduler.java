@@ -2,6 +2,7 @@ package simrun;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import jdk.internal.misc.Unsafe;
@@ -134,6 +135,12 @@ final class Scheduler {
 
     static void takeBaton(Task t) {
         while (!t.hasBaton) {
+            Runnable errand = t.errand;
+            if (errand != null) {
+                t.errand = null;
+                errand.run();
+                continue;
+            }
             UNSAFE.park(false, 0);
             Thread.interrupted(); // only a thread that never runs again can have the flag
         }
@@ -162,6 +169,24 @@ final class Scheduler {
             client.holds.removeAll(observer.holds);
             current = null;
         }
+    }
+
+    /** Is {@link #observe} on the thread of a waiting task, so that the code sees that thread's local state. It must not throw. */
+    static <T> T observeOn(Task t, Supplier<T> code) {
+        Thread asker = Thread.currentThread();
+        if (t.thread == asker || t.hasEnded) {
+            return observe(code);
+        }
+        AtomicReference<T> result = new AtomicReference<>();
+        t.errand = () -> {
+            result.set(observe(code));
+            UNSAFE.unpark(asker);
+        };
+        UNSAFE.unpark(t.thread);
+        while (result.get() == null) {
+            UNSAFE.park(false, 0);
+        }
+        return result.get();
     }
 
     /** Ends the run if one client wakes another's thread. They then share an object through a library. */

@@ -14,6 +14,7 @@ final class Task {
     final long id; // what the client sees of it
 
     volatile boolean hasBaton;
+    volatile Runnable errand; // see Scheduler.observeOn
     BooleanSupplier ready = () -> true;
     long until = Scheduler.NEVER;
     Wheel wheel; // null unless it runs one

@@ -157,7 +157,9 @@ func (s *server) do(h *engine.Holder, r Request) (a Answer) {
 		a.Fence, a.Error = h.Acquire(engine.Try{Wait: duration(r.WaitMS), Ends: r.ends(), Cancelled: r.Cancelled, Once: r.Once})
 		a.Silent = a.Error == "" && h.Silent()
 	case DoWork, DoCheck: // a check is work that takes no time
-		h.RefreshLoss() // a lease may look at its clock only when it is asked
+		if l, ok := h.Lease().(interface{ LostStartsGoroutine() bool }); !ok || !l.LostStartsGoroutine() {
+			h.AskLost()
+		}
 		switch {
 		case r.Do == DoCheck && h.Depth() == 0:
 			a.Lost = errclass.NotHeld

@@ -18,6 +18,7 @@ public final class Hold {
     private final long fence;
     private final CountDownLatch ended = new CountDownLatch(1);
     private Future<?> timer;
+    private volatile Long deadline; // of the timer
 
     Hold(String token, long fence) {
         this.token = token;
@@ -33,8 +34,9 @@ public final class Hold {
         return fence;
     }
 
+    /** Also compares the clock, because the work may run before the timer after a pause. */
     boolean hasEnded() {
-        return ended.getCount() == 0;
+        return ended.getCount() == 0 || deadline != null && System.nanoTime() - deadline >= 0;
     }
 
     /** Waits until a time, and reports whether the hold has ended before that. */
@@ -43,10 +45,11 @@ public final class Hold {
     }
 
     /** Sets or moves the timer. */
-    public synchronized void endAt(long deadline) {
+    public synchronized void endAt(long time) {
         cancelTimer();
-        if (!hasEnded()) {
-            timer = TIMER.schedule(ended::countDown, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        deadline = time;
+        if (ended.getCount() > 0) {
+            timer = TIMER.schedule(ended::countDown, time - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 

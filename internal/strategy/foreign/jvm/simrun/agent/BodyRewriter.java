@@ -82,6 +82,10 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
                 call("Threads", "awaitsBaton", "(" + THREAD + ")Z");
                 returnIfTrue(new Hook("Threads", "state", "(" + THREAD + ")Ljava/lang/Thread$State;"), 0, ARETURN);
             }
+            case "java/util/concurrent/FutureTask.setException(Ljava/lang/Throwable;)V" -> {
+                load(1);
+                call("Exceptions", "report", "(Ljava/lang/Throwable;)V");
+            }
             case "java/util/Random.next(I)I" -> {
                 loadSeed();
                 mv.visitMethodInsn(INVOKEVIRTUAL, ATOMIC, "get", "()J", false);

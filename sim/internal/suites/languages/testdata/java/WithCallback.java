@@ -16,8 +16,13 @@ class WithCallback {
         if (!lock.acquire(timeout)) {
             return;
         }
-        work.run();
-        if (!lock.release()) {
+        boolean wasHeld;
+        try {
+            work.run();
+        } finally {
+            wasHeld = lock.release();
+        }
+        if (!wasHeld) {
             throw new IllegalStateException("the lock was lost");
         }
     }

@@ -1,0 +1,26 @@
+package forms
+
+import (
+	"cmp"
+	"context"
+)
+
+// unlockAfterSuccess has the defect error-skips-release. It replaces lockAround.
+func (l *broken) unlockAfterSuccess(ctx context.Context, work Work) error {
+	if err := l.lock(ctx); err != nil {
+		return err
+	}
+	if err := work(ctx); err != nil {
+		return err // the lock stays taken
+	}
+	return l.unlock(ctx)
+}
+
+// unlockAlways has the defect release-without-grant. It replaces lockAround.
+func (l *broken) unlockAlways(ctx context.Context, work Work) (err error) {
+	defer func() { err = cmp.Or(l.unlock(ctx), err) }() // also after a refusal
+	if err := l.lock(ctx); err != nil {
+		return err
+	}
+	return work(ctx)
+}

@@ -1,0 +1,22 @@
+package defect
+
+import (
+	"github.com/lockchaos/simrun/internal/history/cause/question"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
+)
+
+var errorSkipsRelease = rule.Entry{
+	Name:          "error-skips-release",
+	Mistake:       "the caller keeps the lock or its renewals if the work fails",
+	Harm:          "after one failed request, others wait for a lease, or for ever if the lock renews",
+	Evidence:      "a key or a renewal stays after failed work, and not after successful work",
+	Repair:        "right after the acquire has succeeded, defer the release and the end of the renewals",
+	ForeignRepair: "run the work in a try block; stop the renewals and release in its finally block",
+	AtCaller:      true,
+	Example:       rule.Example{Style: "callback", Scenario: "failed-work"},
+	Rules: []rule.Rule{
+		rule.On(func(f *question.FailedWork) *rule.Clue {
+			return rule.When(true, "%s %s after successful work, but not after an error", f.Thread, f.Skipped).See(f.Failed, f.Released)
+		}),
+	},
+}

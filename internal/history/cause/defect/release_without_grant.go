@@ -1,0 +1,22 @@
+package defect
+
+import (
+	"github.com/lockchaos/simrun/internal/history/cause/question"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+var releaseWithoutGrant = rule.Entry{
+	Name:          "release-without-grant",
+	Mistake:       "the caller releases a lock that it did not get",
+	Harm:          "each request that finds the lock taken ends with the release's error",
+	Evidence:      "a handler is refused, and returns the error of its release",
+	Repair:        "return if the acquire fails, and defer the release only after that",
+	ForeignRepair: "acquire before the try block, and leave if that fails; then the finally block releases only after a grant",
+	Example:       rule.Example{Style: "callback", Scenario: "failed-work"},
+	Rules: []rule.Rule{
+		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+			return rule.When(f.Class == check.StrayRelease, "%s", f.Detail)
+		}),
+	},
+}

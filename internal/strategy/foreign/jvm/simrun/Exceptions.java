@@ -1,0 +1,18 @@
+package simrun;
+
+/** Reports the exceptions that no caller sees, because they end a thread or a task. */
+public final class Exceptions {
+    private Exceptions() { }
+
+    /** Is called with such an exception. A scheduled task never runs again after it. */
+    public static void report(Throwable raised) {
+        Task t = Scheduler.me();
+        if (t == null || t.client.isDead || !(raised instanceof Exception)) {
+            return;
+        }
+        String stack = Frames.raisedAt(raised);
+        if (!stack.isEmpty()) {
+            t.client.emit("raised", "error", Caller.describe(raised), "stack", stack);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+"""Reports the exceptions that no caller sees: those that end a thread or a task, and those that are only logged."""
+
+import asyncio
+import logging
+import sys
+from typing import Any
+
+from . import frames, link, scheduler
+
+
+def report(error: BaseException | None) -> None:
+    if isinstance(error, Exception) and link.running and scheduler.current and (stack := frames.raised_at(error)):
+        link.emit("raised", error=f"{type(error).__name__}: {error}".removesuffix(": "), stack=stack)
+
+
+def report_task(task: "asyncio.Task[Any]") -> None:
+    if not task.cancelled():
+        report(task.exception())
+
+
+_real_handle = logging.Logger.handle
+
+
+def _handle(logger: logging.Logger, record: logging.LogRecord) -> None:
+    report(sys.exc_info()[1])
+    _real_handle(logger, record)
+
+
+def replacements() -> list[tuple[object, str, Any]]:
+    return [(logging.Logger, "handle", _handle)]

@@ -1,0 +1,33 @@
+# Each client's first section succeeds, and its second fails, so the history shows what a handler does after both.
+# A waiter gives up after 2 s and asks again, which shows what it does after a refusal.
+#
+# The reference locks do not wrap the work, so the scenario does not apply to them.
+name: failed-work
+summary: The work returns an error, or throws.
+source: "handlers that release without defer or finally"
+story: >-
+  A query fails while its request holds the lock. The handler passes the error on, and never reaches its release.
+  The lock stays taken for the rest of its lease, or for as long as its watchdog runs.
+fit: to-lock
+clients: 2
+sections: 2
+client: {last-work: fails}
+lease: 30s
+work: 5s
+think: 1s..2s
+wait: 2s
+limit: 4m
+require: {sections: 2} # a key that is renewed for ever keeps the other client out
+happens: [contended]
+expect:
+  naive:    {overlap: none}
+  token:    {overlap: none}
+  watchdog: {overlap: none}
+  capped:   {overlap: none}
+  guarded:  {overlap: none}
+  fenced:   {overlap: none}
+  fair:     {overlap: none}
+  redlock:  {overlap: none}
+  published/capped:          {overlap: none}
+  published/queue:           {overlap: none}
+  published/redisson-2.2.12: {overlap: none}

@@ -1,0 +1,88 @@
+package kit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/simtest"
+)
+
+type work = func(context.Context) error
+
+// callerLocks has handlers around a sound lock: with timeouts on the work, and with the mistakes of callers.
+func callerLocks() map[string]simtest.Strategy {
+	declares := func(maxHold time.Duration, s simtest.Strategy) simtest.Strategy {
+		s.MaxHold = maxHold
+		return s
+	}
+	halfLease := timed(func(lease time.Duration) time.Duration { return lease / 2 })
+	bySections := handler(returnsEarly)
+	bySections.BySections = true
+	return map[string]simtest.Strategy{
+		"callers/timeout":          halfLease,
+		"callers/declared-timeout": declares(15*time.Second, halfLease),
+		"callers/declares-more":    declares(25*time.Second, halfLease),
+		"callers/fixed-timeout":    declares(12*time.Second, timed(func(time.Duration) time.Duration { return 12 * time.Second })),
+		"callers/unmoved-timer":    timed(func(lease time.Duration) time.Duration { return lease * 9 / 10 }),
+		"callers/reports-cap": {Like: "capped", New: func(e simtest.Env) (lock.Locker, error) {
+			return lock.NewCapped(e.Redis, e.Key, lock.WithLease(e.Lease), lock.WithRenewEvery(e.Lease/10), lock.WithMaxRenewals(5), lock.WithJitter(e.Jitter))
+		}},
+		"callers/returns-early":             handler(returnsEarly),
+		"callers/returns-early-by-sections": bySections,
+		"callers/keeps-ticker":              handler(keepsTicker),
+		"callers/retries-work": handler(func(ctx context.Context, m *mutex, w work) error {
+			return cmp.Or(errors.Join(w(ctx), w(ctx)), m.unlock(ctx))
+		}),
+		"callers/never-releases": handler(func(ctx context.Context, m *mutex, w work) error {
+			defer m.hold.end()
+			return w(ctx)
+		}),
+	}
+}
+
+// handler takes a sound lock, and leaves the rest to a function.
+func handler(rest func(context.Context, *mutex, work) error) simtest.Strategy {
+	return simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		m := styleNamed("patient").build(e, None.plant)
+		return &simtest.Methods{Do: func(ctx context.Context, w work) error {
+			if err := m.lock(ctx); err != nil {
+				return err
+			}
+			return rest(m.hold.lease, m, w)
+		}}, nil
+	}}
+}
+
+func timed(timeout func(lease time.Duration) time.Duration) simtest.Strategy {
+	return handler(func(ctx context.Context, m *mutex, w work) error {
+		limited, cancel := context.WithTimeout(ctx, timeout(m.Lease))
+		defer cancel()
+		return errors.Join(w(limited), m.unlock(ctx))
+	})
+}
+
+// returnsEarly ends the renewals after an error, but leaves the key.
+func returnsEarly(ctx context.Context, m *mutex, w work) error {
+	defer m.hold.end()
+	if err := w(ctx); err != nil {
+		return err
+	}
+	return m.unlock(ctx)
+}
+
+// keepsTicker removes the key after an error, but leaves renewals running.
+func keepsTicker(ctx context.Context, m *mutex, w work) error {
+	var done atomic.Bool
+	go func(token string) {
+		for time.Sleep(m.every / 2); !done.Load(); time.Sleep(m.every) {
+			_, _ = m.extend(context.Background(), token)
+		}
+	}(m.hold.token)
+	err := w(ctx)
+	done.Store(err == nil)
+	return errors.Join(err, m.unlock(ctx))
+}

@@ -1,0 +1,174 @@
+package languages
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// handlers has an adapter around the sound lock for each API style that wraps the work. A case fills in BODY.
+var handlers = map[string]string{
+	"run.py": `import threading, logging, time
+from sound import Lock, connect, options
+def make_lock(env):
+    lock, local = Lock(connect(env.url), env.key, env.lease), threading.local()
+    def run(work, timeout):
+        local.lock = lock
+        BODY
+    return {"run": run, "lost": lambda: local.lock.lost()}
+`,
+	"hold.py": `import contextlib
+from sound import Lock, connect, options
+def make_lock(env):
+    lock = Lock(connect(env.url), env.key, env.lease)
+    @contextlib.contextmanager
+    def hold(timeout):
+        BODY
+    return {"hold": hold}
+`,
+	"async.py": `import asyncio, contextlib, contextvars
+from sound_asyncio import Lock, connect, options
+async def make_lock(env):
+    lock, local = Lock(connect(env.url), env.key, env.lease), contextvars.ContextVar("lock")
+    @contextlib.asynccontextmanager
+    async def hold(timeout):
+        local.set(lock)
+        BODY
+    return {"hold": hold, "lost": lambda: local.get().lost()}
+`,
+	"run.mjs": `import { AsyncLocalStorage } from "node:async_hooks";
+import { connect, Lock } from "EXAMPLES/node/sound.mjs";
+export { options } from "EXAMPLES/node/sound.mjs";
+export function makeLock(env) {
+  const [lock, local] = [new Lock(connect(env.url), env.key, env.lease), new AsyncLocalStorage()];
+  async function run(work, timeout) {
+        BODY
+  }
+  return { run: (work, timeout) => local.run(lock, run, work, timeout), lost: () => local.getStore().lost() };
+}
+`,
+	"Run.java": `import java.util.concurrent.*;
+class Run {
+  static Object options = SoundJedis.options;
+  final SoundJedis lock;
+  final ThreadLocal<SoundJedis> local = new ThreadLocal<>();
+  Run(simrun.Env env) { lock = new SoundJedis(env); }
+  boolean lost() { return local.get().lost(); }
+  void run(Runnable work, java.time.Duration timeout) throws Exception {
+        local.set(lock);
+        BODY
+  }
+}
+`,
+}
+
+func writeHandler(t *testing.T, file, body string) string {
+	t.Helper()
+	need(t, file)
+	text := strings.NewReplacer("EXAMPLES", examples, "BODY", strings.ReplaceAll(body, "\n", "\n        ")).Replace(handlers[file])
+	if filepath.Ext(file) == ".java" {
+		return besideExamples(t, writeFile(t, file, text))
+	}
+	return writeFile(t, "handler_"+file, text)
+}
+
+func TestMistakesOfCallers(t *testing.T) {
+	const (
+		skips, stray = "error-skips-release", "release-without-grant"
+		inPython     = "if not lock.acquire(timeout): raise RuntimeError('busy')\n"
+		inAsyncio    = "if not await lock.acquire(timeout): raise RuntimeError('busy')\n"
+	)
+	cases := []struct{ file, defect, body string }{
+		{"run.py", skips, inPython + "work()  # HERE\nlock.release()"},
+		{"hold.py", skips, inPython + "yield True  # HERE\nlock.release()"},
+		{"async.py", skips, inAsyncio + "yield True  # HERE\nawait lock.release()"},
+		{"run.mjs", skips, "if (!(await lock.acquire(timeout))) return;\nawait work(); // HERE\nawait lock.release();"},
+		{"Run.java", skips, "if (!lock.acquire(timeout)) return;\nwork.run(); // HERE\nlock.release();"},
+		{"run.mjs", skips, "if (!(await lock.acquire(timeout))) return;\nconst timer = setInterval(() => lock.extend('old'), 9000);\n" +
+			"try { await work(); clearInterval(timer); } // HERE\nfinally { await lock.release(); }"},
+		{"run.py", stray, "try:\n  if lock.acquire(timeout): work()\nfinally: lock.release()  # HERE"},
+		{"run.mjs", stray, "try { if (await lock.acquire(timeout)) await work(); }\nfinally { await lock.release(); } // HERE"},
+		{"Run.java", stray, "try { if (lock.acquire(timeout)) work.run(); }\nfinally { lock.release(); } // HERE"},
+		{"run.py", "", inPython + "try: work()\nfinally: lock.release()"},
+		{"run.py", "", "try:\n  " + inPython + "  work()\nfinally: lock.release() if lock.hold else lock.free('none')"},
+		{"run.mjs", "", "await lock.run(work, timeout);"},
+	}
+	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+		t.Run(c.file+" "+c.defect, func(t *testing.T) {
+			t.Parallel()
+			o := simrun(t, writeHandler(t, c.file, c.body), []string{"failed-work"}, "-seed", "1")
+			if o.wantApplied(t); c.defect == "" {
+				o.wantSound(t)
+			} else if !slices.Equal(o.failing(), []string{c.defect}) || !strings.Contains(blamedLine(o.Defects[0]), "HERE") {
+				t.Errorf("want only %s, at the marked line:\n%s", c.defect, o.printed)
+			}
+		})
+	}
+}
+
+// wake pauses a holder just before its check, until its rival has entered.
+const wake = "name: wake\nsummary: A case.\nclients: 2\nsections: 1\nwork: 1us\nfaults: [pause: {for: 2m, on: read, until: entered, plus: 1s}]\n"
+
+// The handlers keep their lock for each thread or task, so lost fails anywhere else.
+func TestAWokenHolderChecksBeforeItsTimers(t *testing.T) {
+	testneeds.InCI(t)
+	for _, c := range []struct {
+		file, body string
+		aborted    int
+	}{
+		{"run.py", "with lock.holding(timeout): work()", 1},
+		{"async.py", "async with lock.holding(timeout): yield True", 1},
+		{"run.mjs", "await lock.run(work, timeout);", 1},
+		{"Run.java", "if (lock.acquire(timeout)) try { work.run(); } finally { lock.release(); }", 1},
+		{"run.py", "lock.lost = lambda: lock.hold.ended.is_set()\nwith lock.holding(timeout): work()", 0},
+		{"run.mjs", "lock.lost = () => lock.hold.signal.aborted;\nawait lock.run(work, timeout);", 0},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			t.Parallel()
+			o := simrun(t, writeHandler(t, c.file, c.body), []string{writeFile(t, "wake.yaml", wake)}, "-seed", "1")
+			if o.wantSound(t); o.Scenarios[0].Strategies[0].Aborted != c.aborted {
+				t.Errorf("want %d rollbacks:\n%s", c.aborted, o.printed)
+			}
+		})
+	}
+}
+
+func TestAFindingShowsTheExceptionThatEndedARenewal(t *testing.T) {
+	testneeds.InCI(t)
+	const (
+		long     = "name: long\nsummary: A case.\nclients: 2\nsections: 1\nlease: 3s\nwork: 5s\n"
+		inThread = "lock.watch = lambda *_: threading.Timer(1, renew).start()\nwith lock.holding(timeout): work()"
+		inJava   = `{
+    var timer = Executors.newSingleThreadScheduledExecutor();
+    timer.scheduleAtFixedRate(() -> { throw new IllegalStateException("no token"); }, 1, 1, TimeUnit.SECONDS); }`
+	)
+	for name, adapter := range map[string]func(*testing.T) string{
+		"thread": func(t *testing.T) string {
+			return writeHandler(t, "run.py", "def renew(): raise KeyError('no token')\n"+inThread)
+		},
+		"log": func(t *testing.T) string {
+			return writeHandler(t, "run.py", "def renew():\n  try: raise KeyError('no token')\n  except KeyError: logging.warning('failed')\n"+inThread)
+		},
+		"task": func(t *testing.T) string {
+			return writeHandler(t, "async.py", "async def renew(): await asyncio.sleep(1); raise KeyError('no token')\n"+
+				"lock.watch = lambda *_: asyncio.create_task(renew())\nasync with lock.holding(timeout): yield True")
+		},
+		"console": func(t *testing.T) string {
+			return writeHandler(t, "run.mjs", "lock.watch = () => setTimeout(() => console.error(new Error('no token')), 1000);\nawait lock.run(work, timeout);")
+		},
+		"executor": statement{".java", inJava, ""}.adapter,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := simrun(t, adapter(t), []string{writeFile(t, "long.yaml", long)}, "-seed", "1")
+			shows := func(s results.Step) bool { return strings.Contains(s.Text, "no token") && s.Source != "" }
+			if len(o.Defects) == 0 || !slices.ContainsFunc(o.Defects[0].Proof.Outline, shows) {
+				t.Errorf("no step has the exception and its line:\n%s", o.printed)
+			}
+		})
+	}
+}
