@@ -58,7 +58,7 @@ func TestAnUndeclaredCapPrintsItsDeclaration(t *testing.T) {
 
 func TestMinorIsTrueOfTheRun(t *testing.T) {
 	const resent = "clients: 2\nlease: 3s\nwork: 100ms\nthink: 2s\nfaults: [message: {do: duplicate, on: locking, nth: 2}]\nsections: "
-	late := caseNamed(t, "callers/a-late-grant-is-thrown-away").Scenario
+	late := caseNamed(t, "callers/a_late_grant_is_thrown_away").Scenario
 	for _, c := range []struct {
 		name, lock, scenario, defect string
 		isMinor                      bool
