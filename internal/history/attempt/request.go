@@ -123,17 +123,19 @@ func (q *Request) Failure() *Event {
 	return nil
 }
 
-// Mishaps returns what went wrong with the request behind an event: the request, the last fault that hit it,
-// and Redis's error. Some may be nil. It returns none for a request that worked. e may be nil.
+// Mishaps returns what went wrong with the request behind an event: the request, and the last fault that hit it
+// or else Redis's error. It returns none for a request that worked. e may be nil.
 func (e *Event) Mishaps() []*Event {
 	if e.Command() == nil || !e.Request.Linked() {
 		return nil
 	}
-	fired := e.Hits().With(chaos.Blocks).Fired()
-	if fired == nil && e.Request.Errored == nil {
-		return nil
+	if fired := e.Hits().With(chaos.Blocks).Fired(); fired != nil {
+		return []*Event{e, fired}
 	}
-	return []*Event{e, fired, e.Request.Errored}
+	if e.Request.Errored != nil {
+		return []*Event{e, e.Request.Errored}
+	}
+	return nil
 }
 
 // HasMishap selects the requests that have [Event.Mishaps].

@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -82,7 +83,8 @@ func (r Row) Statement() string {
 // whyUnknown adds advice to a cell's reason. A defect can keep a run from getting as far as its fault.
 func (v Review) whyUnknown(s results.Strategy) string {
 	why := cmp.Or(s.UnknownReason, "too little evidence")
-	hasOwnAdvice := slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return check.OfSurroundings(f.Class) })
+	hasOwnAdvice := s.Missed() == required.LongLease ||
+		slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return check.OfSurroundings(f.Class) })
 	fellShort := s.UnknownRuns > 0 || s.Missing != ""
 	suspects := slices.Concat(DefectsOf("", s), v.Serious())
 	if hasOwnAdvice || !fellShort || len(suspects) == 0 || suspects[0].Kind != string(cause.Defect) {

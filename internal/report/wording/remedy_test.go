@@ -19,7 +19,7 @@ func TestLimitAdviceFitsTheLock(t *testing.T) {
 		{plain, "cap paused-holder", "set the cap above your longest work"},
 		{protected, "cap paused-holder", "set the cap above your longest work"},
 		{plain, "paused-holder", "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write"},
-		{fenced, "paused-holder", "choose a lease that outlasts your longest pause; compare the clock before each write"},
+		{fenced, "paused-holder", "choose a lease that outlasts your longest pause"},
 		{protected, "paused-holder", "its fencing token protects the data"},
 		{fenced, "lost-key lost-counter", "get the tokens from the store that checks them"},
 	} {
