@@ -156,7 +156,6 @@
   scenario: long-readers
   violations: aborted overlap
   defects: reader-forgotten writer-not-alone
-  limits: cap
 
 - lock: count-outlives-key
   scenario: dead-reader
