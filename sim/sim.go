@@ -91,6 +91,12 @@ func (m *Methods) Closer() func() error { return (*simtest.Methods)(m).Closer() 
 // FollowsJob tells simrun that a shutdown reaches the lock through its caller's context.
 func (m *Methods) FollowsJob() bool { return (*simtest.Methods)(m).FollowsJob() }
 
+// WrapsWork tells simrun whether the work can fail.
+func (m *Methods) WrapsWork() bool { return (*simtest.Methods)(m).WrapsWork() }
+
+// HasLost tells simrun whether a check calls the adapter.
+func (m *Methods) HasLost() bool { return (*simtest.Methods)(m).HasLost() }
+
 // HasReaders tells simrun whether the lock has a reading side.
 func (m *Methods) HasReaders() bool { return (*simtest.Methods)(m).HasReaders() }
 

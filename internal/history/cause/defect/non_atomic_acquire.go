@@ -23,6 +23,10 @@ var nonAtomicAcquire = rule.Entry{
 			read := a.OutdatedCheck()
 			return rule.When(read != nil, "%s looked at the key before the holder took it, and set it afterwards", a.Thread).See(read)
 		}),
+		rule.On(func(n *question.Renewal) *rule.Clue {
+			read := n.VacancyCheck()
+			return rule.When(n.Foreign() && read != nil, "%s looked at the key before the holder took it, and set it afterwards", n.Thread).See(read, n.Effect)
+		}),
 		rule.On(func(c *question.Crowd) *rule.Clue {
 			return rule.When(c.Stale != nil, "%s counted the holders before another client joined them, and took a permit afterwards", c.Thread).See(c.Stale, c.Locked)
 		}),

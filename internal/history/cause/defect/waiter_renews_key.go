@@ -19,7 +19,8 @@ var waiterRenewsKey = rule.Entry{
 			return rule.When(m.IsFailedSwap(), "%s stayed out, but its GETSET had replaced the value of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()
 		}),
 		rule.On(func(n *question.Renewal) *rule.Clue {
-			return rule.When(n.Foreign() && n.CreatedWithoutExpiry() == nil && n.FoundWithoutExpiry() == nil,
+			addsExpiry := n.CreatedWithoutExpiry() != nil || n.FoundWithoutExpiry() != nil
+			return rule.When(n.Foreign() && !addsExpiry && n.VacancyCheck() == nil,
 				"%s renewed the key of %s while it waited for it", n.Thread, n.Effect.Owner).See(n.Effect)
 		}),
 	},

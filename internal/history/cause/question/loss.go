@@ -182,6 +182,19 @@ type Renewal struct {
 	Effect           *attempt.Event
 }
 
+// VacancyCheck returns the read by which an acquire looked for the key before it set it, or nil. If all clients
+// store the same value, such a SET looks like a renewal.
+func (n *Renewal) VacancyCheck() *attempt.Event {
+	sets := attempt.IsCommand("set", "setex", "psetex")
+	if n.Phase != attempt.Asking || !sets.Match(n.Effect.Command()) {
+		return nil
+	}
+	if read := n.Log().After(n.Asked).UpTo(n.Effect).CheckThenAct(sets); attempt.IgnoresOwner.Match(read) {
+		return read
+	}
+	return nil
+}
+
 func renewalAt(e *attempt.Event) *Renewal {
 	return &Renewal{e.Attempt, e.Phase, e}
 }
