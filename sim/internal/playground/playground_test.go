@@ -48,7 +48,7 @@ func TestVerdicts(t *testing.T) {
 		{Setup{Lock: renewed, Scenario: "expiry"}, check.OK, "passed this run"},
 		{Setup{Lock: plain, Scenario: "expiry", Numbers: map[string]int64{"work": 5000}}, wording.Unknown, "No holder worked"},
 		{Setup{Lock: renewed, Scenario: "expiry", Numbers: map[string]int64{"lease": 3000}}, check.OK, "passed this run"},
-		{Setup{Lock: plain, Scenario: "late-subscription"}, wording.NotApplicable, "does not subscribe"},
+		{Setup{Lock: plain, Scenario: "late-subscription"}, wording.NotApplicable, "No waiter subscribed"},
 	} {
 		v, r := ask[View](t, "show", c.setup)
 		if v.Harm != c.harm || !strings.Contains(v.Title+v.Reason, c.says) {
