@@ -56,10 +56,15 @@ func TestSweepProvesADefectByARunThatReplays(t *testing.T) {
 
 	t.Run("again in one process", func(t *testing.T) {
 		testneeds.InCI(t)
-		s.Beside, s.Options.Procs = r, 1
-		again, sweepAgain := swept(t, s)
+		s.Options.Procs = 1
+		_, sweepAgain := swept(t, s)
 		if diff := cmp.Diff(sweep, sweepAgain); diff != "" {
 			t.Errorf("one process sweeps differently:\n%s", diff)
+		}
+		s.Beside = r // its defect needs no second run with true polls
+		again, beside := swept(t, s)
+		if !slices.Equal(beside.Defects, sweep.Defects) {
+			t.Errorf("beside other scenarios, the sweep finds %v, want %v", beside.Defects, sweep.Defects)
 		}
 		if len(again.Scenarios) > 0 {
 			t.Errorf("%s proves a defect that the other scenarios show", again.Scenarios[0].Name)

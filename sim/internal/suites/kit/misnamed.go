@@ -84,7 +84,7 @@ func swaps(free string) func(*side, *simtest.Methods) {
 		s.free, m.Lock, m.Lost = free, nil, nil
 		m.TryLock = simtest.Try(func(ctx context.Context) (bool, error) {
 			s.token = s.Owner + " at " + time.Now().String()
-			err := s.Redis.GetSet(ctx, s.Key, s.token).Err()
+			err := s.Redis.Do(ctx, "getset", s.Key, s.token).Err()
 			return errors.Is(err, redis.Nil), unlessNil(err)
 		})
 	}
