@@ -34,6 +34,7 @@ func CauseNames(x results.Explanation) (names []string) {
 func Defects(r results.Results) (all []results.Defect) {
 	var locks []string
 	seen := map[defectID]*sightings{}
+	proven := provenDefects(r)
 	for _, sc := range r.Scenarios {
 		for _, cell := range sc.Strategies {
 			if r.Setup != nil {
@@ -44,7 +45,8 @@ func Defects(r results.Results) (all []results.Defect) {
 			}
 			for _, x := range cell.Explained {
 				for _, why := range x.Causes {
-					if isDefect(why) || why.Fails {
+					provenElsewhere := why.Kind == string(cause.Unexplained) && !why.Severe && proven[defectID{cell.Name, why.Suspected, why.Fails}]
+					if (isDefect(why) || why.Fails) && !provenElsewhere {
 						all = addDefect(all, sc.Name, cell, x, why)
 						id := defectID{cell.Name, why.Name, why.Fails}
 						if seen[id] == nil {
@@ -60,6 +62,22 @@ func Defects(r results.Results) (all []results.Defect) {
 		return cmp.Or(slices.Index(locks, a.Strategy)-slices.Index(locks, b.Strategy), compareDefects(a, b, seen))
 	})
 	return group(all, seen)
+}
+
+// provenDefects returns the defects that some run proves. A run that only suggests one of them is no second finding:
+// it still fails, and is listed if it remains after the fix.
+func provenDefects(r results.Results) map[defectID]bool {
+	proven := map[defectID]bool{}
+	for _, sc := range r.Scenarios {
+		for _, cell := range sc.Strategies {
+			for _, x := range cell.Explained {
+				for _, why := range x.Causes {
+					proven[defectID{cell.Name, why.Name, why.Fails}] = isDefect(why)
+				}
+			}
+		}
+	}
+	return proven
 }
 
 // DefectsWithCode is [Defects] with an excerpt of each source file that this machine has.

@@ -198,6 +198,10 @@ var shapes = map[string]shape{
 		scenarios: "crash", once: []string{"non-atomic-acquire: "}, never: "BySections",
 	},
 	"prefix": {build: prefixed, scenarios: "eviction", passes: true, golden: true},
+	"prefix-without-expiry": {
+		build:     func(p *plain) *simtest.Methods { p.Lease = 0; return prefixed(p) },
+		scenarios: "crash", once: []string{"no-expiry: "},
+	},
 	"prefix-and-one-token": {
 		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },
 		scenarios: "expiry", once: []string{"shared-token: "},

@@ -84,7 +84,7 @@ func (j Job) OutcomeOf(r *Recorder) Outcome {
 
 // Survey is what Redis holds at the first grant.
 type Survey struct {
-	Keys        []string // the strings and hashes with an expiry, in the watched database
+	Keys        []string // the strings and hashes that may be the lock's, in the watched database
 	KeysDiffer  bool     // a later acquire saw other keys
 	Databases   []int    // those with any key
 	Uncancelled []string // see [history.Traits]

@@ -33,7 +33,7 @@ func (w *world) noteGrant() {
 	if !w.Survey {
 		return
 	}
-	keys := w.expiringKeys()
+	keys := w.candidateKeys()
 	if isFirst {
 		w.survey.Keys, w.survey.Databases = keys, w.servers[0].mini.UsedDatabases()
 	} else if !slices.Equal(keys, w.survey.Keys) {
@@ -41,18 +41,24 @@ func (w *world) noteGrant() {
 	}
 }
 
-// expiringKeys returns the strings and hashes with an expiry.
-func (w *world) expiringKeys() (keys []string) {
+// candidateKeys returns the strings and hashes that may be a lock's: those with an expiry, or else all.
+func (w *world) candidateKeys() []string {
+	var expiring, endless []string
 	for _, r := range w.servers {
 		for _, key := range r.mini.Mini.Keys() {
-			kind := r.mini.Mini.Type(key)
-			expires := !r.mini.Key(key).Expires.IsZero()
-			if expires && (kind == "string" || kind == "hash") && !slices.Contains(keys, key) {
-				keys = append(keys, key)
+			keys := &expiring
+			if r.mini.Key(key).Expires.IsZero() {
+				keys = &endless
+			}
+			if kind := r.mini.Mini.Type(key); (kind == "string" || kind == "hash") && !slices.Contains(*keys, key) {
+				*keys = append(*keys, key)
 			}
 		}
 	}
-	return keys
+	if len(expiring) == 0 {
+		return endless
+	}
+	return expiring
 }
 
 const (
