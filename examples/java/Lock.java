@@ -9,15 +9,16 @@ import simrun.Env;
 
 /** Lets simrun test a lock. Replace Redisson's RLock with your own. simrun compiles this file, and provides Env. */
 class LockAdapter {
-    /** Under "accept" stand the defects that you have decided to accept. A failing run prints the list. */
+    /** "minor" accepts defects that do little harm, and "library" the known flaws of a lock library. A failing run prints what to add. */
     static Map<String, Object> options = Map.of(
-        "accept", List.of(),
+        "accept", List.of("minor", "library"),
         "reentrant", true);
 
     private final RLock lock;
 
     /** Builds one client's lock. */
     LockAdapter(Env env) {
+        // If your service has a lease and a renewal interval of its own, keep both. env.lease() could hide that they do not fit.
         Config config = new Config().setLockWatchdogTimeout(env.lease().toMillis());
         config.setThreads(2).setNettyThreads(2); // small pools make the test faster
         config.useSingleServer()

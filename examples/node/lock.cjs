@@ -2,8 +2,8 @@
 const { Redis } = require("ioredis");
 const { default: Redlock } = require("redlock");
 
-// The defects that you have decided to accept. A failing run prints the list.
-exports.options = { accept: [] };
+// "minor" accepts defects that do little harm, and "library" the known flaws of a lock library. A failing run prints what to add.
+exports.options = { accept: ["minor", "library"] };
 
 /**
  * Builds one client's lock. It may be async.
@@ -11,6 +11,7 @@ exports.options = { accept: [] };
  */
 exports.makeLock = (env) => {
   const client = new Redis(env.url, { socketTimeout: 5000 }).on("error", () => {});
+  // If your service has a lease and a renewal interval of its own, keep both. env.lease could hide that they do not fit.
   const redlock = new Redlock([client]);
   return {
     // Calls work while it holds the lock, and may pass it an AbortSignal that stops it.

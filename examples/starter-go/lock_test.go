@@ -15,9 +15,12 @@ import (
 )
 
 // simrun calls New once for each simulated client. Make your lock there, from e.Redis, e.Key and e.Lease.
+// If your service has a lease and a renewal interval of its own, keep both. e.Lease could hide that they do not fit.
 // For other methods than these, see: go doc github.com/lockchaos/simrun/sim/simtest.Methods
 func TestLock(t *testing.T) {
-	simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+	// "minor" accepts defects that do little harm, and "library" the known flaws of a lock library. A failing run prints what to add.
+	accept := []string{"minor", "library"}
+	simtest.Test(t, simtest.Strategy{Accept: accept, New: func(e simtest.Env) (lock.Locker, error) {
 		l := &sample{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
 		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
 	}})

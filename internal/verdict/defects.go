@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -16,9 +17,13 @@ import (
 func signature(x results.Explanation) string {
 	v := check.Violation{Property: x.Property}
 	for _, why := range x.Causes {
-		v.Causes = append(v.Causes, check.Attribution{Name: why.Name, Suspected: why.Suspected, Severe: why.Severe})
+		v.Causes = append(v.Causes, attributionOf(why))
 	}
 	return v.Signature()
+}
+
+func attributionOf(why results.Cause) check.Attribution {
+	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Severe: why.Severe, Library: why.Library, Rule: why.Rule}
 }
 
 // CauseNames lists the names of the causes of x.
@@ -72,7 +77,7 @@ func provenDefects(r results.Results) map[defectID]bool {
 		for _, cell := range sc.Strategies {
 			for _, x := range cell.Explained {
 				for _, why := range x.Causes {
-					proven[defectID{cell.Name, why.Name, why.Fails}] = isDefect(why)
+					proven[defectID{cell.Name, why.Name, why.Fails}] = true
 				}
 			}
 		}
@@ -84,8 +89,8 @@ func provenDefects(r results.Results) map[defectID]bool {
 func DefectsWithCode(r results.Results) []results.Defect {
 	all := Defects(r)
 	for i, d := range all {
-		if first, lines := stack.Excerpt(d.Source); len(lines) > 0 {
-			all[i].Code = &results.Code{FirstLine: first, Lines: lines}
+		if first, lines := stack.Excerpt(d.OwnLine()); len(lines) > 0 {
+			all[i].Code = &results.Code{Around: d.CalledFrom, FirstLine: first, Lines: lines}
 		}
 	}
 	return all
@@ -100,11 +105,14 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
-	if d.Name == "" || cmp.Or(first(why.Severe)-first(d.Severe), compareProofs(x, d.Proof)) < 0 {
+	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), compareProofs(x, d.Proof)) < 0 {
 		d.Cause, d.Proof, d.Minor, d.Repair = why, x, lockinfo.IsMinor(why.Name) && !why.Severe, repairOf(why, cell)
 	}
 	if harm := x.Harm(); d.Harm == "" || harm.Compare(check.Harm(d.Harm)) < 0 {
 		d.Harm = string(harm)
+	}
+	if x.Harm() == check.LockedOut {
+		d.LockOutMS = max(d.LockOutMS, x.LockOutMS)
 	}
 	if !slices.Contains(d.Scenarios, scenario) {
 		d.Scenarios = append(d.Scenarios, scenario)
@@ -121,7 +129,7 @@ func repairOf(why results.Cause, cell results.Strategy) string {
 	case cell.OwnServer && entry.OwnServerRepair != "":
 		return entry.OwnServerRepair
 	}
-	return entry.For(cell.Name, cell.Spec, cell.Worker).Repair
+	return libraries.Fix(attributionOf(why), entry.For(cell.Name, cell.Spec, cell.Worker).Repair)
 }
 
 // recommend says which reference lock avoids the harm of a cell, or why none does.

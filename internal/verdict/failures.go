@@ -18,7 +18,7 @@ type Failure struct {
 	Name string // of a defect; or else of a property, or [lockinfo.Unknown]
 	// Scenario is empty for a defect in the built-in scenarios. Anything else is accepted or expected for each scenario.
 	Scenario string
-	Severe   bool // see [results.Cause]
+	Leniency int // see [results.Cause]
 }
 
 // Failures has the rank of the worst proof of each failure. The lowest rank is the worst.
@@ -83,7 +83,7 @@ func (all Failures) addDefects(scenario, file string, cell results.Strategy) {
 			if !why.Fails || x.Rested {
 				continue
 			}
-			f := Failure{Lock: cell.Name, Name: strings.TrimSpace(why.Name + " " + why.Suspected), Severe: why.Severe}
+			f := Failure{Lock: cell.Name, Name: strings.TrimSpace(why.Name + " " + why.Suspected), Leniency: why.Leniency()}
 			if hasName := why.Kind == string(cause.Defect) || why.Suspected != ""; !hasName || file != "" {
 				f.Scenario = sweep.Family(scenario)
 			}

@@ -74,9 +74,10 @@ func compareProofs(a, b results.Explanation) int {
 func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	isUnbounded := func(d results.Defect) int { return first(!seen[idOf(d)].bounded) }
 	crashes := func(d results.Defect) int { return first(d.Name == "panic") }
-	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission) }
+	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission && seen[idOf(d)].mildest != rareFault) }
 	return cmp.Or(
-		first(a.Fails)-first(b.Fails), first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b), isMistake(a)-isMistake(b),
+		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),
+		first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b), isMistake(a)-isMistake(b),
 		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
 	)
@@ -118,10 +119,10 @@ func (s *sightings) add(x results.Explanation) {
 // must also show under conditions that are no rarer, or it could not explain d.
 func follows(d, other results.Defect, seen map[defectID]*sightings) bool {
 	alike := d.Strategy == other.Strategy && d.Fails == other.Fails && d.Name != other.Name && (d.Minor || !other.Minor)
-	if !alike || seen[idOf(other)].mildest > seen[idOf(d)].mildest {
+	if !alike || d.FlawOf+other.FlawOf != "" || seen[idOf(other)].mildest > seen[idOf(d)].mildest {
 		return false
 	}
-	sameLine := d.Source != "" && d.Source == other.Source
+	sameLine := d.Source != "" && d.Source == other.Source && d.CalledFrom == other.CalledFrom
 	if d.Kind == string(cause.Unexplained) {
 		return sameLine && other.Kind == string(cause.Defect)
 	}

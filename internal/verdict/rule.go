@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -30,18 +31,30 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 		x.Causes = append(x.Causes, results.Cause{
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected,
 			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe,
-			Fails: !t.OnlyForbidden && t.blames(why),
+			Library: why.Library, Rule: why.Rule, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
 		})
 	}
+	x.LockOutMS = lockOutMS(v.Property, v.Size)
 	if t.forbids(x) {
 		forbid(x)
 	}
 	return x
 }
 
+// lockOutMS converts the size of a violation, if that is the length of a lock-out. Otherwise it returns 0.
+func lockOutMS(property string, size int64) float64 {
+	if p, _ := check.Lookup(property); p.Unit != check.Nanoseconds || check.HarmOf(property) != check.LockedOut {
+		return 0
+	}
+	return ms(size)
+}
+
 // blames reports whether a cause is a defect that the lock does not accept.
 func (t Terms) blames(why check.Attribution) bool {
 	lock := t.lockFor(why.Severe)
+	if libraries.Owner(why) != "" && !lock.Blames(lockinfo.Library, t.Scenario) {
+		return false
+	}
 	return lock.Blames(why.Name, t.Scenario) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario)
 }
 
@@ -70,7 +83,8 @@ func (t Terms) forbids(x results.Explanation) bool {
 func (t Terms) exempts(why results.Cause) bool {
 	lock := t.lockFor(why.Severe)
 	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario)
-	return acceptsSuspect || lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)
+	acceptsFlaw := why.FlawOf != "" && lock.Accepts(lockinfo.Library, t.Scenario)
+	return acceptsFlaw || acceptsSuspect || lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)
 }
 
 // forbid makes a violation fail by its defects. If it has none, its last limit fails.

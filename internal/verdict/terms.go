@@ -56,6 +56,7 @@ func (c *Cell) explain(r *results.Strategy, terms Terms) {
 		}
 		x.NobodyWaited = b.Harm(x.Property) != check.HarmOf(x.Property)
 		x.Count, x.Runs, x.Seed, x.Replay = b.Count, b.Runs, b.FirstSeed, c.Replay("seed", b.FirstSeed)
+		x.LockOutMS = lockOutMS(x.Property, b.Worst)
 		x.Rested = c.Rested != nil && c.Rested(x.Seed)
 		r.Explained = append(r.Explained, x)
 	}

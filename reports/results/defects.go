@@ -1,6 +1,11 @@
 package results
 
-import "github.com/lockchaos/simrun/internal/history/check"
+import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
 
 // Explanation sums the violations of one property that have the same causes.
 type Explanation struct {
@@ -15,6 +20,8 @@ type Explanation struct {
 	Faults   []string `json:"faults,omitempty"`  // the kinds of fault that had fired with that seed
 	Endless  bool     `json:"endless,omitempty"` // clients were locked out for more than two leases
 	Replay   string   `json:"replay"`
+
+	LockOutMS float64 `json:"lock_out_ms,omitempty"` // the longest, if the harm is a lock-out
 
 	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but locked nobody out in any run
 	Rested       bool `json:"rested,omitempty"`        // the run of Seed failed while its waiters rested, and was not repeated with true polls
@@ -49,8 +56,34 @@ type Cause struct {
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
 
-	// Severe means that the violation does too much harm for the word "minor" to accept it.
+	// Severe means that the violation does too much harm for the words "minor" and "library" to accept it.
 	Severe bool `json:"severe,omitempty"`
+
+	// Library is the installed package that sent the request to blame; it is zero for the user's own code.
+	Library Library `json:"library,omitzero"`
+	// Rule distinguishes the reasons for one defect, within one version of simrun. It is set only with Library.
+	Rule int `json:"rule,omitempty"`
+
+	// FlawOf names the library, if this is one of its known flaws, which no caller can fix. The word "library" accepts it.
+	FlawOf string `json:"flaw_of,omitempty"`
+}
+
+// Library is an installed package, and a line in it.
+type Library = stack.Library
+
+// OwnLine returns the line that a report leads with: the user's own, if one is known.
+func (c Cause) OwnLine() string { return cmp.Or(c.CalledFrom, c.Source) }
+
+// Leniency is lowest for the causes that the fewest words of an accept list cover. Such a cause stands for its
+// whole defect.
+func (c Cause) Leniency() int {
+	switch {
+	case c.Severe:
+		return -1
+	case c.FlawOf != "":
+		return 1
+	}
+	return 0
 }
 
 // Defect is one defect of a lock, over all scenarios. An unexplained violation counts as a defect,
@@ -63,6 +96,8 @@ type Defect struct {
 	Repair    string      `json:"repair"`
 	Proof     Explanation `json:"proof"` // the most serious one, under the mildest conditions
 
+	LockOutMS float64 `json:"lock_out_ms,omitempty"` // the longest lock-out that was seen
+
 	Minor         bool   `json:"minor,omitempty"`          // the word "minor" accepts all its violations
 	ConsequenceOf string `json:"consequence_of,omitempty"` // another defect of the lock that also shows as this one
 	Code          *Code  `json:"code,omitempty"`           // around Source, if that file was at hand
@@ -73,6 +108,7 @@ type Defect struct {
 
 // Code is an excerpt of a lock's source.
 type Code struct {
+	Around    string   `json:"around,omitempty"` // the user's call, if that is quoted in place of a library's line
 	FirstLine int      `json:"first_line"`
 	Lines     []string `json:"lines"`
 }

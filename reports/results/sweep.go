@@ -1,6 +1,10 @@
 package results
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history/check"
+)
 
 // Sweep says what happened to one lock with each fault at each message of some small workloads.
 // Each run is a scenario with a name of its own. The run that proves a defect is also among
@@ -13,6 +17,23 @@ type Sweep struct {
 	Defects   []string        `json:"defects,omitempty"`  // those that fail the lock, sorted
 	Accepted  []string        `json:"accepted,omitempty"` // sorted; NAME:WORKLOAD for what is unexplained
 	ByKind    bool            `json:"by_kind,omitempty"`  // only the first message of each kind got each fault
+
+	Harms map[string]AcceptedHarm `json:"harms,omitempty"` // by entry of Accepted
+}
+
+// AcceptedHarm is the worst that an accepted defect did.
+type AcceptedHarm struct {
+	Harm      check.Harm `json:"harm"`
+	LockOutMS float64    `json:"lock_out_ms,omitempty"`
+}
+
+// With returns the worse of two harms, either of which may be zero.
+func (h AcceptedHarm) With(other AcceptedHarm) AcceptedHarm {
+	if h.Harm == "" || other.Harm != "" && other.Harm.Compare(h.Harm) < 0 {
+		h.Harm = other.Harm
+	}
+	h.LockOutMS = max(h.LockOutMS, other.LockOutMS)
+	return h
 }
 
 // SweptFault is a fault that a sweep tries.

@@ -3,6 +3,7 @@ package simtest_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -201,6 +202,31 @@ var shapes = map[string]shape{
 	"prefix-without-expiry": {
 		build:     func(p *plain) *simtest.Methods { p.Lease = 0; return prefixed(p) },
 		scenarios: "crash", once: []string{"no-expiry: "},
+	},
+	"script-hides-a-refusal": {
+		build: func(p *plain) *simtest.Methods {
+			unlock := func(ctx context.Context) error { return p.eval(ctx, ifOwner+`redis.pcall('DEL', KEYS[1]) return 1`) }
+			return &simtest.Methods{Lock: p.lock, Unlock: unlock}
+		},
+		scenarios: "refused-release", once: []string{"release-not-retried: "}, never: "release-leaves-key",
+	},
+	"client-without-the-database": {
+		build: func(p *plain) *simtest.Methods {
+			p.Redis = redis.NewClient(&redis.Options{Addr: p.Redis.Options().Addr, Dialer: p.Redis.Options().Dialer})
+			return &simtest.Methods{Lock: p.lock, Unlock: p.unlock, Close: p.Redis.Close}
+		},
+		scenarios: "sweep-twin", passes: true,
+	},
+	"callback-without-context": {
+		build: func(p *plain) *simtest.Methods {
+			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+				for p.lock(context.Background()) != nil {
+					time.Sleep(time.Second)
+				}
+				return errors.Join(work(ctx), p.unlock(ctx))
+			}}
+		},
+		scenarios: "long-outage", once: []string{": ignores-context: "},
 	},
 	"prefix-and-one-token": {
 		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },

@@ -8,9 +8,10 @@ import (
 
 // Place is where a finding stands.
 type Place struct {
-	Line       string // as in "lock.go:34", or ""
-	InLibrary  bool   // the user cannot edit that line
-	CalledFrom string // the user's own line that led into the library, or ""
+	Line       string  // as in "lock.go:34", or ""
+	InLibrary  bool    // the user cannot edit that line
+	CalledFrom string  // the user's own line that led into the library, or ""
+	Library    Library // that the line is in, or that it calls; may be zero
 }
 
 // installed matches the files of Go's module cache and vendor folders, of pip, of npm and in jars. With -trimpath,
@@ -30,7 +31,7 @@ func placeOf(frames []Frame) Place {
 	if len(frames) == 0 {
 		return Place{}
 	}
-	p := Place{Line: frames[0].shortPlace(), InLibrary: frames[0].inLibrary()}
+	p := Place{Line: frames[0].shortPlace(), InLibrary: frames[0].inLibrary(), Library: frames[0].library()}
 	if p.InLibrary {
 		p.CalledFrom = ownLine(frames)
 	}

@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -159,10 +160,15 @@ func (s *Site) Place(command string, unlike ...*Site) Place {
 	if i := slices.IndexFunc(frames, func(f Frame) bool { return !f.inTest() }); i > 0 && s.running {
 		frames = frames[i:]
 	}
+	var called Library
 	for len(frames) > 1 && frames[0].inTest() == frames[1].inTest() && (frames[0].forwards() || frames[0].isShared(unlike)) {
-		frames = frames[1:]
+		called, frames = cmp.Or(frames[0].library(), called), frames[1:]
 	}
-	return placeOf(frames)
+	place := placeOf(frames)
+	if place.Library = cmp.Or(place.Library, called); place.Library.Package != "" {
+		place.Library.Func = entryInto(place.Library.Package, s.inLock())
+	}
+	return place
 }
 
 // isShared reports whether several of the sites are in the frame's function.

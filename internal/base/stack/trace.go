@@ -13,6 +13,7 @@ type counters [48]uintptr
 // A trace reads the frames of a stack once. A lock sends thousands of commands from the same few stacks.
 type trace struct {
 	all, inLock func() []Frame // the innermost first; callers must not change them
+	inLibrary   func() bool
 }
 
 var traces = struct {
@@ -38,9 +39,10 @@ func traceOfFrames(frames []Frame) *trace { return newTrace(func() []Frame { ret
 
 func newTrace(read func() []Frame) *trace {
 	all := sync.OnceValue(read)
-	return &trace{all, sync.OnceValue(func() []Frame {
+	inLock := sync.OnceValue(func() []Frame {
 		return slices.DeleteFunc(slices.Clone(all()), func(f Frame) bool { return !f.InLock() })
-	})}
+	})
+	return &trace{all, inLock, sync.OnceValue(func() bool { return len(inLock()) > 0 && inLock()[0].library().Package != "" })}
 }
 
 func resolve(pcs []uintptr) (frames []Frame) {

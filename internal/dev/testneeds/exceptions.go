@@ -12,6 +12,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/languages TestNestJSRunsUnedited":                "installs NestJS",
 	"sim/internal/suites/languages TestPreviousJavaClientsPassAndRepeat":  "installs Redisson 3, Jedis 7, Lettuce 6 and Spring Data Redis 3",
 	"sim/internal/suites/languages TestPythonProjectsRunUnedited":         "installs Django, Celery and FastAPI",
+	"sim/internal/suites/languages TestRightUsesPassTheDefaultTest":       "the default test of a library takes minutes",
 	"sim/internal/suites/languages TestSoundLocks":                        "the default test of a Python, Node or Java lock takes minutes",
 	"sim/internal/suites/languages TestTypeScriptRunsOnTsx":               "installs TypeScript 7 and tsx",
 	"sim/internal/suites/presets TestPresetsAgreeWithTheRealLocks":        "installs redis-py and Redisson, and runs them live for minutes",

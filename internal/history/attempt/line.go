@@ -18,6 +18,9 @@ func (r *Run) PlaceOf(e *Event) stack.Place {
 		// A library's own goroutine has no frame of the user's, but the user's acquire has started it.
 		place.CalledFrom = r.siteOf(takesKey).OwnLine()
 	}
+	if acquire := r.siteOf(takesKey); place.Library.Package != "" && cmp.Or(place.CalledFrom, place.Line) == acquire.OwnLine() {
+		place.Library.Func = acquire.Place("").Library.Func // also for what that call does in the background
+	}
 	return place
 }
 
@@ -66,5 +69,9 @@ func (r *Run) StepLine(e *Event) string {
 	if e.Kind != history.Command && e.Of == 0 || e.Kind == history.Residue { // it has sent nothing
 		return ""
 	}
-	return r.sender(e).Line
+	place := r.sender(e)
+	if place.Library.Package != "" {
+		return cmp.Or(place.CalledFrom, place.Line)
+	}
+	return place.Line
 }

@@ -25,7 +25,7 @@ import (
 func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attempt.Event) {
 	fallback := noAnswer
 	for i, entry := range catalogue {
-		for _, r := range entry.Rules {
+		for n, r := range entry.Rules {
 			found := r.Match(q)
 			switch {
 			case found == nil:
@@ -35,7 +35,7 @@ func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attemp
 					return *why, culprit
 				}
 				why := check.Attribution{Name: entry.Name, Evidence: found.Text, Events: numbers(found.Events), Suspected: fallback.Suspected}
-				if found.Refined {
+				if why.Rule = n; found.Refined {
 					why.Suspected = cmp.Or(why.Suspected, defectAmong(catalogue[i+1:], q))
 				}
 				return why, cmp.Or(found.Culprit, q.Culprit())

@@ -24,6 +24,8 @@ type Judge struct {
 	aborts  []check.Violation
 	told    map[string]bool // the signatures that have steps
 	rested  bool            // a waiter has skipped polls
+
+	callsLibrary bool // an installed package has taken the key
 }
 
 // NewJudge returns the judge of a run that has not begun.
@@ -66,6 +68,9 @@ func (j *Judge) take(e *attempt.Event) {
 	// An old history with threads shows its key only for the causes, so that it keeps its verdict.
 	if atKey := e.Kind.IsEffect() || e.Kind == history.Expired; !atKey || !j.run.Header.BySections {
 		j.checker.Event(e)
+	}
+	if takes := e.Kind == history.Locked || e.Kind == history.Changed; takes && !j.callsLibrary && e.Request != nil {
+		j.callsLibrary = e.Request.Site.InLibrary()
 	}
 	j.rested = j.rested || e.Kind == history.Rested
 	if e.Kind == history.Noticed {
@@ -209,6 +214,7 @@ func (j *Judge) explain(v *check.Violation) {
 	if better, theirs := j.explainByKey(v); better != nil {
 		run, v.Causes, culprits = j.byKey.Run, better, theirs
 	}
+	j.markLibrary(run, v, culprits)
 	markSevere(run, v)
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
@@ -220,6 +226,19 @@ func (j *Judge) explain(v *check.Violation) {
 				place = stack.Place{Line: place.CalledFrom}
 			}
 			v.Causes[i].Source, v.Causes[i].CalledFrom = place.Line, place.CalledFrom
+		}
+	}
+}
+
+// markLibrary notes which package has sent each request to blame. That is part of a violation's signature.
+func (j *Judge) markLibrary(r *attempt.Run, v *check.Violation, culprits []*attempt.Event) {
+	for i, e := range culprits {
+		why := &v.Causes[i]
+		if KindOf(why.Name) != Limit && j.callsLibrary {
+			why.Library = r.PlaceOf(e).Library
+		}
+		if why.Library.Package == "" {
+			why.Rule = 0
 		}
 	}
 }
@@ -248,5 +267,6 @@ func OfFinding(f check.Finding) (check.Attribution, bool) {
 	found, _ := answer(Catalogue, &question.Misbehaviour{Finding: &f})
 	place := stack.PlaceIn(f.Stack)
 	found.Source, found.CalledFrom = place.Line, place.CalledFrom
+	found.Library, found.Rule = place.Library, 0
 	return found, found.Name != noAnswer.Name
 }

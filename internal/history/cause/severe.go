@@ -13,11 +13,11 @@ import (
 // minorLeases is the longest lock-out after a fault that is still minor.
 const minorLeases = 3
 
-// markSevere marks the minor defects of a violation that does too much harm for that word.
+// markSevere marks the causes of a violation that does too much harm for the words that might accept them.
 func markSevere(r *attempt.Run, v *check.Violation) {
 	isMinor := func(name string) bool { return byName[name] != nil && byName[name].Minor }
 	for i := range v.Causes {
-		if why := &v.Causes[i]; isMinor(why.Name) || isMinor(why.Suspected) {
+		if why := &v.Causes[i]; isMinor(why.Name) || isMinor(why.Suspected) || why.Library.Package != "" {
 			reason := severity(r, v)
 			if why.Severe = reason != ""; why.Severe && isMinor(why.Name) {
 				why.Evidence += "; that is not minor, because " + reason

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
+
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
@@ -132,8 +134,13 @@ type Attribution struct {
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
 
-	// Severe means that the violation does too much harm for the word "minor" to accept it.
+	// Severe means that the violation does too much harm for the words "minor" and "library" to accept it.
 	Severe bool `json:"severe,omitempty"`
+
+	// Library is the installed package that sent the request to blame; it is zero for the user's own code.
+	Library stack.Library `json:"library,omitzero"`
+	// Rule distinguishes the reasons for one defect, within one version of simrun. It is set only with Library.
+	Rule int `json:"rule,omitempty"`
 }
 
 // Signature names the property and the causes. Violations with one signature get one verdict.
@@ -145,6 +152,9 @@ func (v Violation) Signature() string {
 		}
 		if c.Severe {
 			signature += "!"
+		}
+		if c.Library.Package != "" {
+			signature += fmt.Sprint("@", c.Library.Func, c.Rule)
 		}
 	}
 	return signature

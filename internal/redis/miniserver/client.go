@@ -17,6 +17,8 @@ import (
 type Options struct {
 	Name   string // of the client, for the proof of a refusal
 	Exempt bool   // from refusals and from the finding that it uses another database
+	// OnlyDatabase, unless 0, replaces each database that the client selects.
+	OnlyDatabase int
 	// Stretch lengthens a wait, so that no other connection's wait ends at the same instant.
 	Stretch func(time.Duration) time.Duration
 	// Handle gets each command in place of [Client.Do], with its name in lower case.
@@ -44,6 +46,7 @@ type Client struct {
 
 	// Only the connection's goroutine uses these.
 	failing   *refusal  // for the current command only, or nil
+	refused   bool      // see [Client.WasRefused]
 	calls     []call    // that the current command's script has made
 	receivers []*Client // of what the current command has published
 
@@ -142,6 +145,7 @@ func (c *Client) Do(name string, args []string) {
 		c.deliver() // a reply must not overtake an earlier message
 	}
 	c.answer(name, args)
+	c.refused = false
 	for _, to := range c.receivers {
 		to.deliver()
 	}

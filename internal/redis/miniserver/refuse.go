@@ -64,6 +64,7 @@ func (s *Server) refuse(c *Client, q dialect.Request) reply {
 
 // hit reports the first refused command, and returns the error.
 func (r *refusal) hit(c *Client, what, text string) reply {
+	c.refused = true
 	if fired := r.fired; fired != nil {
 		r.fired = nil
 		proof := fmt.Sprintf("%s of client %s answered with %s and not applied", what, c.Name, r.Error)
@@ -71,6 +72,9 @@ func (r *refusal) hit(c *Client, what, text string) reply {
 	}
 	return failure("%s", text)
 }
+
+// WasRefused reports whether a fault has refused a part of the current command. A script may hide that error.
+func (c *Client) WasRefused() bool { return c.refused }
 
 // Fail is like [Client.Do], but answers with the error of that code if Redis could, and then calls
 // fired. If call is not 0, an ACL denies that call of the command's script instead.

@@ -3,6 +3,7 @@
 package page
 
 import (
+	"cmp"
 	"embed"
 	"html/template"
 	"io"
@@ -43,6 +44,8 @@ var templates = sync.OnceValue(func() *template.Template {
 		"expectation":    wording.ExpectationText,
 		"extent":         wording.Extent,
 		"findingText":    wording.FindingText,
+		"library":        wording.LibraryText,
+		"suitsForms":     wording.SuitsGoForms,
 		"forms":          quote.Of,
 		"frames":         wording.StackFrames,
 		"harm":           wording.HarmOf,
@@ -118,12 +121,14 @@ type codeLine struct {
 
 // Code returns the source around a defect, as it was stored with the results.
 func (v reportView) Code(d results.Defect) (lines []codeLine) {
-	i := slices.IndexFunc(v.Defects, func(stored results.Defect) bool { return stored.Source == d.Source && stored.Code != nil })
+	i := slices.IndexFunc(v.Defects, func(stored results.Defect) bool {
+		return stored.Source == d.Source && stored.CalledFrom == d.CalledFrom && stored.Code != nil
+	})
 	if i < 0 {
 		return nil
 	}
 	code := v.Defects[i].Code
-	_, blamed := stack.SplitLine(d.Source)
+	_, blamed := stack.SplitLine(cmp.Or(code.Around, d.Source))
 	for n, line := range code.Lines {
 		lines = append(lines, codeLine{code.FirstLine + n, text.Lines(line), code.FirstLine+n == blamed})
 	}

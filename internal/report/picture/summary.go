@@ -165,7 +165,7 @@ func drawReview(c *canvas.Canvas, width float64, v wording.Review) (y float64) {
 	}
 	if len(v.Open) > 0 {
 		heading("Defects, and their fixes")
-		for _, d := range append(v.Serious(), v.Minor()...) {
+		for _, d := range slices.Concat(v.Serious(), v.Minor(), v.Flaws()) {
 			row(check.Harm(d.Harm), wording.DefectTitle(d), cmp.Or(d.Repair, wording.CauseText(d)))
 		}
 		y += 14

@@ -55,7 +55,7 @@ type result struct {
 	Locations []location `json:"locations"`
 }
 
-// Write writes one result for each defect that fails a lock. A minor defect is a warning. A consequence
+// Write writes one result for each defect that fails a lock. A minor defect or a library's flaw is a warning. A consequence
 // is named in the result of its defect.
 func Write(w io.Writer, r results.Results) error {
 	out := run{Results: []result{}}
@@ -67,7 +67,7 @@ func Write(w io.Writer, r results.Results) error {
 	out.Automation.ID = in.category()
 	for _, lock := range wording.StrategyNames(r) {
 		v := wording.ReviewOf(r, lock)
-		for _, d := range slices.Concat(v.Serious(), v.Minor()) {
+		for _, d := range slices.Concat(v.Serious(), v.Minor(), v.Flaws()) {
 			out.addRule(d)
 			out.Results = append(out.Results, resultOf(in, v, d))
 		}
@@ -83,6 +83,9 @@ func (r *run) addRule(d results.Defect) {
 	if !slices.ContainsFunc(*rules, func(known rule) bool { return known.ID == d.Name }) {
 		entry, _ := cause.Lookup(d.Name)
 		help := entry.For(d.Strategy, false, d.Worker).Repair
+		if d.Library.Package != "" {
+			help = d.Repair
+		}
 		if d.NoRepair {
 			help = "read the steps in the message: the run does not show the usual cause"
 		}
@@ -98,12 +101,14 @@ var plain = strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`, "{", "{{", "}",
 func resultOf(in project, v wording.Review, d results.Defect) result {
 	at, isSource := in.locate(d)
 	title := d.Strategy + ": " + wording.Mistake(d)
-	if d.Source != "" && !isSource {
+	if library := wording.LibraryText(d); library != "" {
+		title += ", in " + library
+	} else if d.Source != "" && !isSource {
 		title += ", at " + d.Source
 	}
 	lines := append([]string{text.OneLine(title + ".")}, v.DefectLines(d)...)
 	out := result{RuleID: d.Name, Level: "error", Message: message{plain.Replace(strings.Join(lines, "\n"))}, Locations: []location{at}}
-	if d.Minor {
+	if d.Minor || d.FlawOf != "" {
 		out.Level = "warning"
 	}
 	return out

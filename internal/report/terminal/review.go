@@ -95,6 +95,23 @@ func (t *printer) defects(v wording.Review, all bool) {
 		t.line(t.dim(wording.MoreProofs))
 	}
 	t.gap()
+	t.flaws(v)
+}
+
+// flaws writes one line for each flaw of a library. A replay, which has one scenario, shows their proofs.
+func (t *printer) flaws(v wording.Review) {
+	for i, d := range v.Flaws() {
+		if i == 0 {
+			t.line(t.strong(text.OneLine(v.FlawsHeading()) + ":"))
+		}
+		if t.o.Details || v.OneScenario() {
+			t.defect(v, d, true)
+			t.gap()
+		} else {
+			t.line(text.OneLine(wording.FlawLine(d)))
+		}
+	}
+	t.gap()
 }
 
 func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {

@@ -15,9 +15,11 @@ import (
 
 // ToAccept lists the entries that Accept lacks for the lock to pass.
 func (v Review) ToAccept() (entries []string) {
-	var minor []string
+	var minor, library []string
 	for _, d := range v.Open {
 		switch {
+		case d.FlawOf != "":
+			library = []string{lockinfo.Library}
 		case d.Minor:
 			minor = append(minor, d.Name)
 		case d.Kind == string(cause.Defect):
@@ -29,7 +31,7 @@ func (v Review) ToAccept() (entries []string) {
 	if len(minor) > 1 {
 		minor = []string{lockinfo.Minor}
 	}
-	return slices.Compact(slices.Concat(entries, minor, acceptUnknown(v.Unknown)))
+	return slices.Compact(slices.Concat(entries, minor, library, acceptUnknown(v.Unknown)))
 }
 
 // acceptUnknown returns the entries of Accept for unknown results.

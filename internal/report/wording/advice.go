@@ -109,7 +109,7 @@ func inScenarios(names []string) string {
 // longLease warns that the lock's long lease kept scenarios from testing it, or returns "".
 func (v Review) longLease() string {
 	missed := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Missed() != required.LongLease })
-	if len(missed) == 0 {
+	if len(missed) == 0 || v.hasLongLease() {
 		return ""
 	}
 	return "the lock's lease is too long for " + text.Count(len(missed), "scenario") + ", so mistakes may be hidden; pass " + v.form().lease + " to the lock"
@@ -121,6 +121,10 @@ func (v Review) lateRelease() string {
 		return ""
 	}
 	return "the key stays for seconds after the work, because the code waits before it releases; release first"
+}
+
+func (v Review) hasLongLease() bool {
+	return slices.ContainsFunc(v.Open, func(d results.Defect) bool { return d.Name == "long-lease" })
 }
 
 // crossSlot warns that the lock does not work on Redis Cluster, or returns "".

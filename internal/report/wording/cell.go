@@ -139,7 +139,11 @@ func LimitText(s results.Strategy) string {
 		return ""
 	}
 	what := cmp.Or(strings.Join(s.Cannot, ", or "), "do all that the clients do here") // older files lack Cannot
-	return "cannot " + what + "; the clients skipped that, so it was not tested"
+	said := "cannot " + what + "; the clients skipped that, so it was not tested"
+	if history.LanguageOf(s.Name) != "" && strings.Contains(what, "acquired again") {
+		said += "; if the lock is reentrant, set the option reentrant"
+	}
+	return said
 }
 
 // UnjudgedText names the properties that cannot be checked for the lock, or returns "".

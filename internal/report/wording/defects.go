@@ -67,9 +67,7 @@ func ReviewOf(r results.Results, lock string) Review {
 			needed = append(needed, name, name+":"+scenario, name+":"+sweep.Family(scenario))
 		}
 	}
-	if slices.ContainsFunc(needed, lockinfo.IsMinor) {
-		needed = append(needed, lockinfo.Minor)
-	}
+	needed = append(needed, lockinfo.Minor, lockinfo.Library) // they are a policy, and name nothing to fix
 	v.Gone = slices.DeleteFunc(v.accepts(), func(entry string) bool { return slices.Contains(needed, entry) })
 	slices.SortStableFunc(v.Risks, func(a, b Risk) int { return a.Harm.Compare(b.Harm) })
 	return v

@@ -10,17 +10,18 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // Serious lists the open defects that get their proof, the worst first. It leaves out their consequences.
 func (v Review) Serious() []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.Minor || d.ConsequenceOf != "" })
+	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return d.Minor || d.ConsequenceOf != "" })
 }
 
 // Minor lists the open defects that get a line each.
 func (v Review) Minor() []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return !d.Minor || d.ConsequenceOf != "" })
+	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return !d.Minor || d.ConsequenceOf != "" })
 }
 
 // Consequences lists the open defects that follow from d.
@@ -36,7 +37,19 @@ func ConsequenceLine(d results.Defect) string {
 // DefectCount counts the open defects: "5 defects, 3 of them minor". Every report counts each name once,
 // whether or not it follows from another, because the user must fix or accept each.
 func (v Review) DefectCount() string {
-	all, minor := len(v.Open), len(slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return !d.Minor }))
+	flaws := v.Flaws()
+	if len(flaws) == 0 {
+		return v.fixableCount()
+	}
+	own := "no defect of yours"
+	if len(flaws) < len(v.Open) {
+		own = v.fixableCount()
+	}
+	return own + ", and " + text.Count(len(flaws), "flaw") + " of " + flaws[0].FlawOf
+}
+
+func (v Review) fixableCount() string {
+	all, minor := len(v.fixable()), len(slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return !d.Minor }))
 	switch minor {
 	case 0:
 		return text.Count(all, "defect")
@@ -72,6 +85,9 @@ const (
 
 // Mistake says what the code behind a defect does wrong.
 func Mistake(d results.Defect) string {
+	if flaw := libraries.Of(d.Library).FlawNamed(d.Name).Flaw; flaw != "" && d.FlawOf != "" {
+		return flaw
+	}
 	entry, _ := cause.Lookup(d.Name)
 	return cmp.Or(entry.For(d.Strategy, false, d.Worker).Mistake, entry.Harm)
 }
@@ -81,9 +97,9 @@ func DefectLine(d results.Defect) string {
 	if d.Source == "" {
 		return d.Name + ": " + Mistake(d)
 	}
-	line := d.Source + ": " + d.Name + ": " + Mistake(d)
-	if d.CalledFrom != "" {
-		line += "; called from " + d.CalledFrom
+	line := d.OwnLine() + ": " + d.Name + ": " + Mistake(d)
+	if in := LibraryText(d); in != "" {
+		line += " (in " + in + ")"
 	}
 	return line
 }
@@ -140,6 +156,9 @@ func CauseText(d results.Defect) string { return text.OneLine(cmp.Or(d.Evidence,
 func (v Review) Fixes(d results.Defect) []Note {
 	if d.Repair == "" {
 		return nil
+	}
+	if d.FlawOf != "" {
+		return []Note{{"helps", d.Repair}}
 	}
 	notes := []Note{{"fix", text.OneLine(d.Repair)}}
 	if instead := v.declaration(d.Name); instead != "" {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -58,16 +59,28 @@ func (v Review) Groups() []Group {
 }
 
 func (v Review) acceptedRows() (all []Row) {
+	var swept map[string]results.AcceptedHarm
+	if v.Sweep != nil {
+		swept = v.Sweep.Harms
+	}
+	add := func(name, what string, worst results.AcceptedHarm, scenarios []string) {
+		worst = worst.With(swept[name])
+		if what += wrongDataRemark(worst.Harm); worst.LockOutMS > 0 && worst.Harm != check.OtherFlaw {
+			what += "; clients were locked out for up to " + text.Measured(time.Duration(worst.LockOutMS*1e6))
+		}
+		all = append(all, Row{Harm: worst.Harm, Name: name, Text: what, Scenarios: scenarios})
+	}
 	for _, d := range v.Accepted {
 		entry, _ := cause.Lookup(d.Name)
-		harm := check.Harm(d.Harm)
-		all = append(all, Row{Harm: harm, Name: d.Name, Text: entry.Harm + wrongDataRemark(harm), Scenarios: d.Scenarios})
+		if d.FlawOf != "" {
+			entry.Harm = "in " + d.FlawOf + ", " + Mistake(d)
+		}
+		add(d.Name, entry.Harm, results.AcceptedHarm{Harm: check.Harm(d.Harm), LockOutMS: d.LockOutMS}, d.Scenarios)
 	}
-	// A sweep stores only the names of what it accepted.
 	for _, accepted := range v.acceptedInSweep() {
 		name, _, _ := strings.Cut(accepted, ":")
 		entry, _ := cause.Lookup(name)
-		all = append(all, Row{Harm: check.OtherFlaw, Name: accepted, Text: entry.Harm, Scenarios: []string{"sweep"}})
+		add(accepted, entry.Harm, results.AcceptedHarm{Harm: check.OtherFlaw}, []string{"sweep"})
 	}
 	return all
 }
@@ -83,6 +96,9 @@ func (r Row) Statement() string {
 // whyUnknown adds advice to a cell's reason. A defect can keep a run from getting as far as its fault.
 func (v Review) whyUnknown(s results.Strategy) string {
 	why := cmp.Or(s.UnknownReason, "too little evidence")
+	if s.Missed() == required.LongLease && v.hasLongLease() {
+		return "the key lives for far longer than the lease; fix long-lease first"
+	}
 	hasOwnAdvice := s.Missed() == required.LongLease ||
 		slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return check.OfSurroundings(f.Class) })
 	fellShort := s.UnknownRuns > 0 || s.Missing != ""

@@ -70,10 +70,18 @@ func wrongDataRemark(h check.Harm) string {
 
 // remains says in a few words what a pass does not rule out, or returns "".
 func (v Review) remains() string {
-	wrongData := slices.ContainsFunc(v.Risks, func(r Risk) bool { return r.Harm == check.WrongData }) ||
-		slices.ContainsFunc(v.Accepted, func(d results.Defect) bool { return check.Harm(d.Harm) == check.WrongData })
+	accepted := check.OK
+	for _, row := range v.acceptedRows() {
+		accepted = slices.MinFunc([]check.Harm{accepted, row.Harm}, check.Harm.Compare)
+	}
+	harm := map[check.Harm]string{check.WrongData: "wrong data", check.TwoInside: "two holders", check.LockedOut: "a lock-out"}[accepted]
+	risksHarmData := slices.ContainsFunc(v.Risks, func(r Risk) bool { return r.Harm == check.WrongData })
 	switch {
-	case wrongData:
+	case harm != "" && risksHarmData && accepted != check.WrongData:
+		return ", but accepted ones led to " + harm + ", and known risks to wrong data"
+	case harm != "":
+		return ", but accepted ones led to " + harm
+	case risksHarmData:
 		return ", but data went wrong in some runs"
 	case len(v.Risks) > 0:
 		return ", but known risks remain"

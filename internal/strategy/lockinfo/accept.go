@@ -18,6 +18,9 @@ const Unknown = "unknown"
 // Minor is the word by which a user accepts all minor defects.
 const Minor = "minor"
 
+// Library is the word by which a user accepts the known flaws of a lock library.
+const Library = "library"
+
 // IsMinor reports whether a cause is a minor defect; see [cause.Entry].
 func IsMinor(name string) bool {
 	entry, _ := cause.Lookup(name)
@@ -74,8 +77,8 @@ func CheckAccept(entries []string) error {
 		switch {
 		case vague && scenario == "":
 			return fmt.Errorf("%q would hide any defect; accept it for one scenario, as %q", name, name+":SCENARIO")
-		case !vague && !known && name != Minor:
-			return fmt.Errorf("%.40q is no defect; %s", name, text.Suggest(name, append(cause.Names(cause.Defect), Minor)))
+		case !vague && !known && name != Minor && name != Library:
+			return fmt.Errorf("%.40q is no defect; %s", name, text.Suggest(name, append(cause.Names(cause.Defect), Minor, Library)))
 		}
 	}
 	return nil

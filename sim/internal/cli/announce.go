@@ -24,7 +24,7 @@ func announcer(w io.Writer, width int) func(results.Defect) {
 			line = "suspected " + d.Name
 		}
 		if d.Source != "" {
-			line += " at " + path.Base(d.Source)
+			line += " at " + path.Base(d.OwnLine())
 		}
 		fmt.Fprintf(w, "\r%-*s\n", width-1, text.OneLine(line+" ("+d.Scenarios[0]+")"))
 	}

@@ -81,6 +81,7 @@ func judgeStored(path string, h history.Header, r check.Report) results.Scenario
 		for i, why := range x.Causes {
 			if why.Source == "" {
 				x.Causes[i].Source, x.Causes[i].CalledFrom = lines[why.Name].Source, lines[why.Name].CalledFrom
+				x.Causes[i].Library = lines[why.Name].Library
 			}
 		}
 	}

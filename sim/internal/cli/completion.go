@@ -98,7 +98,7 @@ func (d flagDef) valuesIn(v verb) (all values) {
 	case "baseline":
 		all = resultFiles
 	case "accept":
-		all = oneOf(append(cause.Names(cause.Defect), lockinfo.Minor)...)
+		all = oneOf(append(cause.Names(cause.Defect), lockinfo.Minor, lockinfo.Library)...)
 	case "mode":
 		all = oneOf(modeSim, modeLive, modeBoth)
 	case "redis":

@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 )
 
@@ -22,6 +23,7 @@ func TestTables(t *testing.T) {
 		{"docs/reports.md", "likes", likeRows()},
 		{"docs/defects.md", "defects", defectRows()},
 		{"docs/defects.md", "limits", limitRows()},
+		{"docs/found.md", "libraries", libraryTables()},
 		{"docs/faults.md", "faults", faultRows()},
 	} {
 		t.Run(table.name, func(t *testing.T) {
@@ -74,6 +76,17 @@ func faultRows() string {
 		out += fmt.Sprintf("| `%s` | %s | %s | %s |\n", s.Name, s.Doc, strings.Join(params, "; "), lasts)
 	}
 	return out
+}
+
+func libraryTables() (out string) {
+	for _, l := range libraries.All() {
+		out += fmt.Sprintf("\n### %s %s\n\nIts right use is [%s](../%s).\n\n", l.Name, strings.Join(l.Tested, ", "), filepath.Base(l.Example), l.Example)
+		out += "| defect | flaw | what helps | scenario |\n| --- | --- | --- | --- |\n"
+		for _, f := range l.Flaws {
+			out += fmt.Sprintf("| `%s` | %s | %s | `%s` |\n", f.Defect, f.Flaw, f.Helps, f.Scenario)
+		}
+	}
+	return out + "\n"
 }
 
 func limitRows() string {

@@ -44,7 +44,7 @@ var acquireNotIdempotent = rule.Entry{
 			resent = cmp.Or(resent, l.During(since, attempt.Never).First(grantedAgain))
 			frees := o.Latest(attempt.Never, attempt.Where("own release", func(e *attempt.Event) bool { return e.Client == e.Owner }, history.Unlocked)) != nil
 			succeeded := o.Released != nil && o.Released.Detail == ""
-			clue := rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request", o.Thread).
+			clue := rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).
 				See(lost.Fired(), resent).Blame(resent).ProvenIf(o.Run, resent != nil)
 			if late && resent != nil {
 				return clue.Refines()
@@ -68,10 +68,18 @@ var acquireNotIdempotent = rule.Entry{
 			resent := cmp.Or(asking.First(resentAcquire), lost.With(chaos.Repeats).Fired())
 			// Another connection may carry the copy while the fault still hits the first.
 			copyRefused := resent != nil && resent.Kind == history.Command && resent.Undisturbed() && resent.WasAnswered() && turnedAway(o, resent.At)
-			return rule.When(waited || copyRefused || turnedAway(o, lost.End()), "%s did not recognize its own key", o.Thread).
+			return rule.When(waited || copyRefused || turnedAway(o, lost.End()), "%s did not recognize its own key%s", o.Thread, whoResends(resent)).
 				See(lost.Fired(), resent).ProvenIf(o.Run, resent != nil && !o.RecognizedAtOnce())
 		}),
 	},
+}
+
+// whoResends completes the evidence if a fault, and not the lock's client, has made the copy. resent may be nil.
+func whoResends(resent *attempt.Event) string {
+	if resent == nil || resent.Kind != history.Fired {
+		return ""
+	}
+	return "; this needs a proxy, or a client that is set to resend"
 }
 
 // resentAcquire selects the copies of a request that an acquire may have sent.

@@ -51,6 +51,7 @@ class Caller {
   #depth = 0; // how often it holds the lock
   #told = false; // it has been told of the loss of this hold
   #lease = 0;
+  #acquiredBy = 0; // the call
   #asHolder = AsyncLocalStorage.snapshot(); // runs code in the context of the work
   #callerOfWork = () => "";
 
@@ -89,6 +90,7 @@ class Caller {
         return this.#acquire(method, call, Math.ceil(time));
       case "release":
         this.#depth = Math.max(this.#depth - 1, 0);
+        if (this.#methods.run) this.#locateAsAcquire(call);
         if (error) return { caller: this.#callerOfWork(), ...(await this.#exits.pop()?.(new Error(error)).then(() => ({}), failure)) };
         return { no: isRefusal(await (this.#methods.run ? (this.#exits.pop()?.() ?? false) : this.#methods.release?.())) };
       case "extend":
@@ -99,6 +101,15 @@ class Caller {
         await this.#methods.close?.();
         return {};
     }
+  }
+
+  /**
+   * A lock that wraps the work releases within its acquire, so that is where the release waits.
+   * @param {number} call
+   */
+  #locateAsAcquire(call) {
+    const [{ waits }, acquire] = [this.#process, this.#acquiredBy];
+    waits.set(acquire, () => "").set(call, () => waits.get(acquire)?.() ?? "");
   }
 
   /** @param {number} call */
@@ -137,6 +148,7 @@ class Caller {
     const token = Number(fence ? await fence() : 0);
     if (!Number.isSafeInteger(token)) misused("fence must return an integer");
     this.#depth++;
+    this.#acquiredBy = call;
     this.#told = false;
     return { fence: token };
   }

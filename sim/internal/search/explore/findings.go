@@ -16,9 +16,10 @@ import (
 // findings sums up runs of a sweep. It keeps one run for each defect, so it does not grow with
 // their number. A shard stores it.
 type findings struct {
-	Outcomes map[results.SweepOutcome]int `json:"outcomes"`
-	Proofs   map[string]proof             `json:"proofs,omitempty"` // by the entry of Accept that would accept the defect
-	Accepted []string                     `json:"accepted,omitempty"`
+	Outcomes map[results.SweepOutcome]int    `json:"outcomes"`
+	Proofs   map[string]proof                `json:"proofs,omitempty"` // by the entry of Accept that would accept the defect
+	Accepted []string                        `json:"accepted,omitempty"`
+	Harms    map[string]results.AcceptedHarm `json:"harms,omitempty"` // of Accepted
 }
 
 func newFindings() findings {
@@ -32,22 +33,19 @@ type proof struct {
 	Dead     bool         `json:"dead,omitempty"`
 	Harm     check.Harm   `json:"harm"`
 	Causes   int          `json:"causes"`
-	Severe   bool         `json:"severe,omitempty"` // see [results.Cause]
+	Leniency int          `json:"leniency,omitempty"` // see [results.Cause]
 }
 
 func proofOf(t *trial, v check.Violation) proof {
 	return proof{Scenario: t.Name(), Run: &t.got.Run, Dead: t.got.Dead, Harm: check.HarmOf(v.Property), Causes: len(v.Causes)}
 }
 
-// prove keeps the first of the proofs with the worst harm and the fewest causes. A severe one comes first,
+// prove keeps the first of the proofs with the worst harm and the fewest causes. The least lenient comes first,
 // and then one with true polls.
 func (f *findings) prove(entry string, p proof) {
 	old, known := f.Proofs[entry]
 	rests := func(p proof) int { return min(len(p.Run.Unconfirmed), 1) }
-	if old.Severe && !p.Severe {
-		return
-	}
-	if !known || p.Severe && !old.Severe || cmp.Or(rests(p)-rests(old), p.Harm.Compare(old.Harm), p.Causes-old.Causes) < 0 {
+	if !known || cmp.Or(p.Leniency-old.Leniency, rests(p)-rests(old), p.Harm.Compare(old.Harm), p.Causes-old.Causes) < 0 {
 		f.Proofs[entry] = p
 	}
 }
@@ -56,6 +54,13 @@ func (f *findings) accept(entry string) {
 	if at, known := slices.BinarySearch(f.Accepted, entry); !known {
 		f.Accepted = slices.Insert(f.Accepted, at, entry)
 	}
+}
+
+func (f *findings) addHarm(entry string, h results.AcceptedHarm) {
+	if f.Harms == nil {
+		f.Harms = map[string]results.AcceptedHarm{}
+	}
+	f.Harms[entry] = f.Harms[entry].With(h)
 }
 
 // defects lists the entries that have a proof, without the floods.
@@ -69,7 +74,7 @@ func (f *findings) proofsNotIn(lock string, other results.Results) (all []proof)
 	for _, entry := range sortedKeys(f.Proofs) {
 		rested := len(f.Proofs[entry].Run.Unconfirmed) > 0
 		if !slices.ContainsFunc(known, func(d results.Defect) bool {
-			isAsGood := (!d.Proof.Rested || rested) && (d.Severe || !f.Proofs[entry].Severe)
+			isAsGood := (!d.Proof.Rested || rested) && d.Leniency() <= f.Proofs[entry].Leniency
 			return d.Strategy == lock && d.Name == entry && d.Fails && isAsGood
 		}) {
 			all = append(all, f.Proofs[entry])
@@ -90,6 +95,7 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 		r.Outcome = results.SweptHolds
 		for _, v := range t.got.Violations() {
 			x := verdict.Rule(v, verdict.Terms{Lock: s.Strategy, Scenario: r.Scenario})
+			x.NobodyWaited = v.NobodyWaited
 			into.addDefects(x, proofOf(t, v))
 			s.announce(x, r.Scenario)
 			if outcome := outcomeOf(x); outcome.Compare(r.Outcome) < 0 {
@@ -134,10 +140,11 @@ func (f *findings) addDefects(x results.Explanation, p proof) {
 			entry += ":" + sweep.Family(p.Scenario)
 		}
 		if ruling := verdict.RulingOf(x, why); ruling == verdict.Defect {
-			p.Severe = why.Severe
+			p.Leniency = why.Leniency()
 			f.prove(entry, p)
 		} else if ruling == verdict.Accepted {
 			f.accept(cmp.Or(why.Suspected, entry))
+			f.addHarm(cmp.Or(why.Suspected, entry), results.AcceptedHarm{Harm: x.Harm(), LockOutMS: x.LockOutMS})
 		}
 	}
 }

@@ -170,6 +170,7 @@ func (s *sweeper) addProofs(f findings) {
 	}
 	for _, entry := range f.Accepted {
 		s.found.accept(entry)
+		s.found.addHarm(entry, f.Harms[entry])
 	}
 }
 

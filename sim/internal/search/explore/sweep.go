@@ -326,7 +326,7 @@ func (s *sweeper) playAll(ctx context.Context, trials []*trial, into *findings, 
 
 // results returns the sweep, and the scenarios that prove its defects.
 func (s *sweeper) results(ctx context.Context) (results.Results, error) {
-	s.result.Defects, s.result.Accepted = s.found.defects(), s.found.Accepted
+	s.result.Defects, s.result.Accepted, s.result.Harms = s.found.defects(), s.found.Accepted, s.found.Harms
 	r := results.Results{Version: results.SchemaVersion, Mode: "sim", Verdict: results.Pass, Scenarios: []results.Scenario{}}
 	r.Sweeps, r.VirtualSeconds = []results.Sweep{s.result}, s.virtual.Seconds()
 	proofs := s.found.proofsNotIn(s.Strategy.Name, s.Beside)

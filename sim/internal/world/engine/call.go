@@ -52,14 +52,15 @@ type links struct {
 	server string // the name of the lock's server
 	terms  history.Terms
 
-	attempts map[string]*attempt // the latest of each thread
-	calls    map[label]*call
-	relayed  map[label]*stack.Site // see [Recorder.Relay]
-	labels   []label               // of calls, the oldest first
-	applied  *history.Event        // the command whose effects are being recorded
-	command  int                   // the Seq of the latest command
-	tokens   tokens
-	poll     *history.Event // the first request of the latest acquire
+	attempts  map[string]*attempt // the latest of each thread
+	calls     map[label]*call
+	relayed   map[label]*stack.Site // see [Recorder.Relay]
+	ancestors stack.Ancestors
+	labels    []label        // of calls, the oldest first
+	applied   *history.Event // the command whose effects are being recorded
+	command   int            // the Seq of the latest command
+	tokens    tokens
+	poll      *history.Event // the first request of the latest acquire
 }
 
 // BeginCall marks this goroutine, and each one that it starts, as part of a thread's call into its

@@ -50,6 +50,8 @@ type Holder struct {
 	// Began runs before each such call and before Close, with a name such as [history.InAcquire]. Its
 	// result runs after the call. It may be nil.
 	Began func(call string) (end func())
+	// Issued is [Recorder.Issue], or nil.
+	Issued func()
 
 	Lock       lock.Locker  // set by [LockPlan.Make]
 	Shared     bool         // Lock belongs to the first thread
@@ -276,7 +278,9 @@ func (h *Holder) Release(cancelled bool, ends time.Duration) (class string) {
 	ctx, cancel := h.begin("Release", cmp.Or(ends, h.Timeout))
 	defer cancel()
 	if cancelled {
-		cancel()
+		if cancel(); h.Issued != nil {
+			ctx = endedContext{ctx, h.Issued}
+		}
 	}
 	return h.end(h.released.Release(ctx))
 }

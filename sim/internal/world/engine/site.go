@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/host"
@@ -34,7 +35,11 @@ func (r *Recorder) here() *stack.Site {
 	if site, relays := r.relayed[currentLabel()]; relays {
 		return site
 	}
-	return stack.Here(r.Interpreter)
+	name := ""
+	if c := r.calls[currentLabel()]; c != nil {
+		name = c.name
+	}
+	return r.ancestors.Complete(stack.Here(r.Interpreter), name)
 }
 
 // followShutdown notes an attempt's shutdown, and where its Close still waits when the holder stops.
@@ -68,6 +73,20 @@ func (r *Recorder) Issue() {
 	case c.returned && c.attempt.entered != nil && c.attempt.releasing == nil:
 		c.attempt.entered.Site = r.here()
 	}
+}
+
+// endedContext is the context of a release whose caller has given up. A client without hooks shows its
+// command only by looking at it.
+type endedContext struct {
+	context.Context
+	issue func()
+}
+
+func (c endedContext) Done() <-chan struct{} {
+	if stack.Here(nil).InOtherClient() {
+		c.issue()
+	}
+	return c.Context.Done()
 }
 
 // NoteException records an exception for each holder of a process, unless it repeats the one before.

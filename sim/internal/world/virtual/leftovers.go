@@ -54,10 +54,18 @@ func (d *driver) stack() (dump string) {
 	if strategy.IsForeign(d.Lock) {
 		return d.foreignStack()
 	}
-	for _, g := range bubbleGoroutines(func(g stack.Goroutine) bool { return g.ID() == *d.goroutine.Load() }) {
+	for _, g := range bubbleGoroutines(d.runsOn) {
 		dump += "\n\n" + g.Text
 	}
 	return dump
+}
+
+// runsOn reports whether the thread's running call is on a goroutine. A lock that wraps the work has its own.
+func (d *driver) runsOn(g stack.Goroutine) bool {
+	if strategy.WrapsWork(d.Lock) {
+		return g.ParentID() == *d.goroutine.Load()
+	}
+	return g.ID() == *d.goroutine.Load()
 }
 
 // foreignStack is like stack for a call that runs in an interpreter. It is empty for any other.
@@ -83,7 +91,7 @@ func (w *world) locateWaiters() {
 		return
 	}
 	for _, g := range stack.Parse(stack.All()) {
-		if i := slices.IndexFunc(waiters, func(d *driver) bool { return *d.goroutine.Load() == g.ID() }); i >= 0 {
+		if i := slices.IndexFunc(waiters, func(d *driver) bool { return d.runsOn(g) }); i >= 0 {
 			w.Blocked(waiters[i].actor.Name, g.Site(w.Interpreter))
 		}
 	}

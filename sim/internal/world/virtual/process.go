@@ -74,6 +74,7 @@ func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *proces
 func (w *world) addDriver(p *process, clients []*redis.Client) *driver {
 	d := &driver{p: p, thread: len(p.drivers), stop: w.Over.Done(), world: w}
 	d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Began: d.beforeCall, Returned: d.afterCall}
+	d.Issued = w.Issue
 	p.drivers = append(p.drivers, d)
 	return d
 }

@@ -86,10 +86,11 @@ type conn struct {
 	fates    [published + 1]*tampering          // for the current message of each part; srv.mu guards it
 
 	// Only the goroutine that serves the connection uses the rest.
-	dial    int             // the number of the connection, until its first command
-	current *engine.Request // of the current command, until its reply; may be nil
-	pending []string        // the lock's keys that the current command may touch
-	greets  bool            // the current command only sets up the connection
+	served  *miniserver.Client // set by its first command
+	dial    int                // the number of the connection, until its first command
+	current *engine.Request    // of the current command, until its reply; may be nil
+	pending []string           // the lock's keys that the current command may touch
+	greets  bool               // the current command only sets up the connection
 }
 
 func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot, emit func(history.Event)) (*redisServer, error) {
@@ -182,6 +183,7 @@ func (c *conn) receives(n int) {
 
 // handle records a command, applies the faults, and passes it to the server.
 func (c *conn) handle(to *miniserver.Client, name string, args []string) {
+	c.served = to
 	if c.current = c.traffic.arrive(); c.isCut() {
 		return
 	}
@@ -327,7 +329,7 @@ func (c *conn) recordReply(reply []byte) {
 	isError := bytes.HasPrefix(reply, []byte("-"))
 	c.srv.recorder.Replied(c.current, isError, c.srv.watch.Contains)
 	c.srv.recorder.HitReply(c.current, c.obstructions(toClient)...)
-	if isError {
+	if isError || c.served.WasRefused() {
 		c.srv.recorder.HitRequest(c.current, c.obstructions(refusals)...)
 	}
 }

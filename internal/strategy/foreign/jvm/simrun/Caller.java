@@ -46,8 +46,7 @@ final class Caller {
     }
 
     String stack() {
-        String stack = Frames.describe(task.thread.getStackTrace());
-        return stack.isEmpty() ? task.lockLine : stack;
+        return Frames.describe(task.thread.getStackTrace(), task.lockLine);
     }
 
     private void serve() {

@@ -34,6 +34,7 @@ public final class ClassPath {
     private record ClassFile(byte[] bytes, ProtectionDomain domain, String sourceFolder) { }
 
     private static final Map<String, Optional<ClassFile>> FILES = new ConcurrentHashMap<>(); // of the classes that are not shared
+    private static final Map<String, Optional<String>> LOCK_FOLDERS = new ConcurrentHashMap<>();
     private static URLClassLoader shared;
     private static Path adapterClasses;
     private static Path adapterFolder;
@@ -102,6 +103,19 @@ public final class ClassPath {
     static String sourceFolder(String type) {
         Optional<ClassFile> file = FILES.get(type);
         return file == null || file.isEmpty() ? null : file.get().sourceFolder;
+    }
+
+    /** Is {@link #sourceFolder} for a lock in a shared library. It is null for the rest of that library, which is a Redis client. */
+    static String lockFolder(String type) {
+        return type.contains("Lock") ? LOCK_FOLDERS.computeIfAbsent(type, ClassPath::findInJar).orElse(null) : null;
+    }
+
+    private static Optional<String> findInJar(String type) {
+        String name = type.replace('.', '/') + ".class";
+        return Optional.ofNullable(shared.findResource(name)).map(URL::getPath).filter(path -> path.contains("!/")).map(path -> {
+            String jar = path.substring(0, path.indexOf("!/"));
+            return jar.substring(jar.lastIndexOf('/') + 1) + "/" + name.substring(0, name.lastIndexOf('/') + 1);
+        });
     }
 
     private static Optional<ClassFile> read(String type) {

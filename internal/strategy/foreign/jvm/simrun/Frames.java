@@ -12,27 +12,41 @@ final class Frames {
 
     /** Describes the running thread. */
     static String here() {
-        return describe(new Throwable().getStackTrace());
+        Task t = Scheduler.me();
+        return describe(new Throwable().getStackTrace(), t == null ? "" : t.lockLine);
     }
 
     /** Formats the lock's frames, the innermost first, as Go prints a stack. The user's call is always among them. */
     static String describe(StackTraceElement[] stack) {
+        return describe(stack, "");
+    }
+
+    /** Takes the frames that stand in for the user's, if the stack has none. */
+    static String describe(StackTraceElement[] stack, String otherwise) {
         StringBuilder text = new StringBuilder();
         int shown = 0;
         boolean hasProject = false;
         for (StackTraceElement frame : stack) {
             String folder = ClassPath.sourceFolder(frame.getClassName());
+            if (folder == null && shown == 0 && ClassPath.lockFolder(frame.getClassName()) != null) {
+                text.setLength(0); // only the method that the user has called stays the same during that call
+                append(text, ClassPath.lockFolder(frame.getClassName()), frame);
+            }
             if (folder == null || frame.getLineNumber() <= 0 || frame.getFileName() == null) {
                 continue;
             }
             boolean isProject = !folder.contains(".jar/");
             if (shown++ < DEPTH || isProject && !hasProject) {
                 hasProject |= isProject;
-                text.append(frame.getMethodName().replace('$', '_')).append("\n\t");
-                text.append(folder).append(frame.getFileName()).append(':').append(frame.getLineNumber()).append('\n');
+                append(text, folder, frame);
             }
         }
-        return text.toString();
+        return shown == 0 && otherwise.isEmpty() ? "" : text + (shown == 0 ? otherwise : "");
+    }
+
+    private static void append(StringBuilder text, String folder, StackTraceElement frame) {
+        text.append(frame.getMethodName().replace('$', '_')).append("\n\t");
+        text.append(folder).append(frame.getFileName()).append(':').append(frame.getLineNumber()).append('\n');
     }
 
     /** Describes where an exception, or else one of its causes, has passed through the lock. */

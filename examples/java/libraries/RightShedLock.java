@@ -1,0 +1,31 @@
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
+import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
+import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
+import simrun.Env;
+
+/** The right use of ShedLock on Redis. The annotation SchedulerLock uses the same provider. */
+class RightShedLock {
+    static Map<String, Object> options = Map.of("accept", List.of("minor", "library"));
+
+    private static final Duration LOCK_AT_MOST_FOR = Duration.ofSeconds(30); // the least that is kept alive
+
+    private final LockingTaskExecutor executor;
+    private final String name;
+
+    RightShedLock(Env env) {
+        var provider = new RedisLockProvider.Builder(Connections.to(env)).safeUpdate(true).build();
+        executor = new DefaultLockingTaskExecutor(new KeepAliveLockProvider(provider, Executors.newSingleThreadScheduledExecutor()));
+        name = env.key();
+    }
+
+    void run(Runnable work, Duration timeout) {
+        executor.executeWithLock(work, new LockConfiguration(Instant.now(), name, LOCK_AT_MOST_FOR, Duration.ZERO));
+    }
+}

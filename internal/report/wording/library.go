@@ -1,0 +1,46 @@
+package wording
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/libraries"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// fixable lists the open defects that are the user's.
+func (v Review) fixable() []results.Defect {
+	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.FlawOf != "" })
+}
+
+// Flaws lists the open defects that are a library's.
+func (v Review) Flaws() []results.Defect {
+	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.FlawOf == "" })
+}
+
+// FlawsHeading stands above [Review.Flaws], which must not be empty.
+func (v Review) FlawsHeading() string {
+	d := v.Flaws()[0]
+	return "Flaws of " + d.FlawOf + " " + d.Library.Version + ", which its right use has too"
+}
+
+// FlawLine states a library's flaw, and what helps.
+func FlawLine(d results.Defect) string {
+	return d.OwnLine() + ": " + d.Name + ": " + Mistake(d) + "; " + d.Repair
+}
+
+// LibraryText names the library in which a defect shows, with a short path. It returns "" for the user's own code.
+func LibraryText(d results.Defect) string {
+	switch {
+	case d.Library.Package != "":
+		return libraries.Of(d.Library).Name + ", " + d.Library.Line
+	case d.CalledFrom != "": // known risks and older results do not name it
+		return d.Source
+	}
+	return ""
+}
+
+// SuitsGoForms reports whether the owner of a defect can use the wrong and the right form of examples/forms.
+func SuitsGoForms(d results.Defect) bool {
+	return d.Library.Package == "" && d.Worker == "" && history.LanguageOf(d.Strategy) == ""
+}

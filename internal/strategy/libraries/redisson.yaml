@@ -1,0 +1,56 @@
+name: Redisson
+files: redisson/
+tested: [4.8.0]
+example: examples/java/libraries/RightRedisson.java
+changes:
+  - defects: [no-renewal]
+    fix: drop the argument leaseTime, as in tryLock(wait, unit); it turns the watchdog off
+  - defects: [long-lease, short-lease]
+    fix: correct the TimeUnit, which applies to both the wait and the leaseTime; or drop leaseTime, so that the watchdog renews
+  - defects: [unchecked-release, waiter-deletes-key]
+    fix: call unlock() instead of forceUnlock(), and only after tryLock has returned true
+  - defects: [release-hides-loss]
+    fix: let the IllegalMonitorStateException of unlock() through; if isHeldByCurrentThread() guards the call, add an else that reports the loss
+  - defects: [enters-without-grant]
+    fix: return if tryLock returns false, before the try block
+  - defects: [ignores-context]
+    fix: replace lock() with tryLock(wait, unit), and return if that fails
+  - defects: [sticky-error]
+    fix: call setPingConnectionInterval(1000) on the server's Config; only a ping finds a dead connection in the pool
+flaws:
+  - defect: loss-not-reported
+    in: [tryLock, lock, lockInterruptibly]
+    because: [nothing notified]
+    flaw: nothing notifies a holder that has lost the lock
+    helps: ask isHeldByCurrentThread() before each write, and let the database check a version or a constraint
+    scenario: gc-pause
+  - defect: missed-wakeup
+    in: [tryLock, lock, lockInterruptibly]
+    because: [waited for a message that did not come]
+    flaw: if the key vanishes without a release, a waiter sleeps for the TTL that it last saw
+    helps: a shorter lease shortens the wait
+    scenario: shared-eviction
+  - defect: acquire-leaves-key
+    in: [tryLock, lock, lockInterruptibly]
+    because: [neither entered nor removed, arrived late]
+    flaw: an acquire that times out may have the key, and leaves it
+    helps: a shorter lease shortens the wait
+    scenario: cancelled-acquire
+  - defect: acquire-not-idempotent
+    in: [tryLock, lock, lockInterruptibly]
+    because: [one release did not undo]
+    flaw: an acquire that arrives twice counts as two entries, although Redisson itself resends none to a single server
+    helps: a shorter lease shortens the wait
+    scenario: resent-acquire
+  - defect: release-not-retried
+    in: [unlock]
+    because: [was not repeated]
+    flaw: unlock() is retried only retryAttempts times, and on a single server not after a lost reply
+    helps: a shorter lease shortens the wait
+    scenario: refused-release
+  - defect: subscription-leak
+    in: [tryLock, lock, lockInterruptibly]
+    because: [subscription to redisson_lock__channel]
+    flaw: an UNSUBSCRIBE that Redis refuses counts as done
+    helps: it ends with its connection, and no data is at risk
+    scenario: sweep-long-b-unsubscribe1-busy
