@@ -126,7 +126,8 @@ func follows(d, other results.Defect, seen map[defectID]*sightings) bool {
 	if d.Kind == string(cause.Unexplained) {
 		return sameLine && other.Kind == string(cause.Defect)
 	}
-	shown := sameLine || slices.Contains(seen[idOf(d)].beside, other.Name)
+	sameCall := d.CalledFrom != "" && d.CalledFrom == other.CalledFrom
+	shown := sameLine || sameCall || slices.Contains(seen[idOf(d)].beside, other.Name)
 	return shown && slices.Contains(entryOf(other).Consequences, d.Name)
 }
 

@@ -1,6 +1,6 @@
 name: redis-py
 files: redis/(asyncio/)?lock\.py
-tested: [8.2.1]
+tested: [5.0.8, 6.4.0, 7.4.1, 8.2.1]
 example: examples/python/libraries/right_redis_py.py
 changes:
   - defects: [no-expiry]

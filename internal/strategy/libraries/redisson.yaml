@@ -1,6 +1,6 @@
 name: Redisson
 files: redisson/
-tested: [4.8.0]
+tested: [3.40.2, 4.8.0]
 example: examples/java/libraries/RightRedisson.java
 changes:
   - defects: [no-renewal]

@@ -14,7 +14,7 @@ var noExpiry = rule.Entry{
 	Evidence:     "the key is created without an expiry, and still has none when its owner is gone",
 	Repair:       "set the key and its expiry in one command or script, such as SET with NX, PX and the lease in milliseconds",
 	SpecRepair:   "set the key and its expiry in one step, as in " + specAcquire,
-	Consequences: []string{"waiter-renews-key"},
+	Consequences: []string{"waiter-renews-key", "acquire-leaves-key", "acquire-not-idempotent", "release-not-retried"},
 	Example:      rule.Example{Scenario: "crash-between-commands"},
 	Overrides:    []string{"livelock", "long-lease"},
 	YieldsTo:     []string{"clock-skew", "forbidden-command", "foreign-key"},
