@@ -14,7 +14,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>9.9.1</version> <!-- as in internal/strategy/foreign/jvm/shim.go -->
+      <version>9.9.1</version> <!-- as in internal/shim/java/shim.go -->
     </dependency>
   </dependencies>
 </project>

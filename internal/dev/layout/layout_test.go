@@ -26,6 +26,7 @@ var groups = []string{
 	"scenarios",
 	"sim/adapter",
 	"reports/results",
+	"internal/shim",
 	"internal/strategy",
 	"internal/verdict",
 	"internal/report",

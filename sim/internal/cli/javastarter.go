@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/examples"
-	"github.com/lockchaos/simrun/internal/strategy/foreign/jvm"
+	"github.com/lockchaos/simrun/internal/shim/java"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
@@ -21,7 +21,7 @@ func (s starter) withMavenProject(dir string) (starter, error) {
 	}
 	pom := filepath.Join(filepath.Dir(names[0]), "pom.xml")
 	path, err := filepath.Abs(filepath.Join(dir, pom))
-	if err != nil || jvm.ModuleAround(filepath.Dir(path)) != "" {
+	if err != nil || java.ModuleAround(filepath.Dir(path)) != "" {
 		return s, err
 	}
 	project, _ := examples.Starters.ReadFile("starter-java/pom.xml") // a test writes every starter

@@ -11,8 +11,8 @@ import (
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/shim"
 	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/foreign"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
@@ -62,7 +62,7 @@ func readLockFile(path string, w io.Writer) (string, error) {
 		return "", usagef("-strategy: %q has a control character; rename the file", path)
 	}
 	if isAdapter(path) {
-		described, err := foreign.Describe(path, w)
+		described, err := shim.Describe(path, w)
 		if err != nil {
 			return "", usageError{err}
 		}
@@ -99,7 +99,7 @@ func (l lockFiles) checksums() map[string]string {
 	sums := map[string]string{}
 	for path, src := range l {
 		if isAdapter(path) {
-			sums[path] = foreign.Checksum(src)
+			sums[path] = shim.Checksum(src)
 		} else {
 			sums[path] = fmt.Sprintf("%x", sha256.Sum256([]byte(src)))
 		}
@@ -136,7 +136,7 @@ func (l lockFiles) inherit() error {
 func (l lockFiles) register(path, src string) error {
 	parse, register := lockspec.Parse, strategy.RegisterSpec
 	if isAdapter(path) {
-		parse, register = foreign.Parse, strategy.Register
+		parse, register = shim.Parse, strategy.Register
 	}
 	s, err := parse(path, []byte(src))
 	if err != nil {
@@ -151,7 +151,7 @@ func (l lockFiles) register(path, src string) error {
 func (l lockFiles) forget() {
 	for path, src := range l {
 		strategy.Unregister(path)
-		foreign.Close(src)
+		shim.Close(src)
 		delete(l, path)
 		_ = os.Unsetenv(lockFileEnv(len(l)))
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/foreign"
+	"github.com/lockchaos/simrun/internal/shim"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -47,7 +47,7 @@ func (m *monitor) watch(bound time.Duration, send func(reply) error) {
 			continue
 		}
 		_ = send(reply{Sections: int(engine.Entered() - run.entered)})
-		if run != lastRun || progress != lastProgress || foreign.Waiting() {
+		if run != lastRun || progress != lastProgress || shim.Waiting() {
 			lastRun, lastProgress = run, progress
 			still.reset()
 			continue
@@ -71,7 +71,7 @@ func (m *monitor) watchMutexes(send func(reply) error) {
 	for ; ; time.Sleep(glanceInterval) {
 		run, progress := m.current.Load(), engine.Progress()
 		idle := proc.CPUTime()-lastCPU < glanceInterval/20
-		if run == nil || progress != lastProgress || !idle || foreign.Waiting() {
+		if run == nil || progress != lastProgress || !idle || shim.Waiting() {
 			looks = 0
 		} else if dump := stack.All(); !deadlocked(dump) {
 			looks = 0

@@ -1,4 +1,4 @@
-package foreign
+package shim
 
 import (
 	"embed"
@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/foreign/jvm"
+	"github.com/lockchaos/simrun/internal/shim/java"
 )
 
 //go:embed python/*.py node/*.cjs
@@ -57,7 +57,7 @@ var languages = map[history.Language]language{
 		redirect: "env.url in makeLock, before it loads the settings and the lock", load: "import",
 	},
 	history.Java: {
-		name: history.Java, variable: "SIMRUN_JAVA", programs: []string{"java"}, prepare: jvm.Prepare,
+		name: history.Java, variable: "SIMRUN_JAVA", programs: []string{"java"}, prepare: java.Prepare,
 		unit: time.Millisecond, unitName: "milliseconds or as a Duration", spell: camelCase,
 		redirect: "env.url() before it builds the lock", load: "build",
 	},

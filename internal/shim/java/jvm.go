@@ -1,6 +1,6 @@
-// Package jvm prepares the JVM in which a Java lock runs. It compiles the shim, whose source is in the folder
+// Package java prepares the JVM in which a Java lock runs. It compiles the shim, whose source is in the folder
 // simrun, finds the project's class path, and compiles the adapter.
-package jvm
+package java
 
 import (
 	"errors"

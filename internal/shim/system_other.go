@@ -1,6 +1,6 @@
 //go:build !linux
 
-package foreign
+package shim
 
 import (
 	"os/exec"

@@ -1,4 +1,4 @@
-// Package foreign runs a Python, Node or Java lock in virtual time. docs/python-and-node.md describes the
+// Package shim runs a Python, Node or Java lock in virtual time. docs/python-and-node.md describes the
 // adapter, which is the user's file that builds the lock.
 //
 // The user's interpreter runs a shim, which replaces its clocks, timers, sockets, threads and random
@@ -9,7 +9,7 @@
 // Goals: unmodified libraries; exact replays; no real server is reached. What is not simulated works or fails
 // as on a machine without a network, and makes a run unknown only if it may have changed what the lock did.
 // Non-goals: a sandbox for hostile code, and races between two statements of a thread.
-package foreign
+package shim
 
 import (
 	"crypto/sha256"
