@@ -14,7 +14,7 @@ jobs:
           fetch-depth: 0 # package lock is tested beside its released versions
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # with its latest fixes
       - uses: actions/setup-java@v5 # the runner has Maven
         with:
           distribution: temurin

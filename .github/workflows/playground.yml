@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # with its latest fixes
       - run: make playground
       - uses: actions/upload-pages-artifact@v4
         with:

@@ -23,7 +23,7 @@ jobs:
           git -C .simrun checkout --quiet --detach "${SIMRUN_COMMIT:?set it in this workflow}"
       - uses: actions/setup-go@v6
         with:
-          go-version-file: .simrun/go.mod
+          go-version: "1.26" # with its latest fixes
           cache-dependency-path: .simrun/go.sum
       - run: GOWORK=off go build -C .simrun -o ../simrun ./cmd/simrun
       - run: ./simrun all -strategy lock.yaml -seeds 20 -out simrun-report

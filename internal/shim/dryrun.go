@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
@@ -24,12 +26,14 @@ import (
 // trial is the first use of a lock, in real time and on a healthy Redis. It stops a test that would
 // only repeat one mistake in each run.
 type trial struct {
-	in      *interpreter
-	d       *description
-	server  *miniserver.Server
-	ctx     context.Context // ends its processes
-	warning string
-	written atomic.Bool // the lock has sent a command that may change data
+	in       *interpreter
+	d        *description
+	server   *miniserver.Server
+	ctx      context.Context // ends its processes
+	warning  string
+	topology atomic.Pointer[string] // that a client has asked about
+	commands atomic.Int64
+	written  atomic.Bool // the lock has sent a command that may change data
 }
 
 // dryRun completes a description. Its warning may be empty.
@@ -49,20 +53,31 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 	defer cancel()
 
 	holder, err := t.build(true)
-	if err != nil {
-		return "", err
+	if err == nil {
+		err = t.use(holder)
 	}
-	if err := t.use(holder); err != nil {
-		return "", err
+	if asked := t.topology.Load(); asked != nil && !t.written.Load() {
+		return "", errors.New(notSimulated(*asked))
 	}
-	return t.warning, nil
+	return t.warning, err
+}
+
+// handle passes a command to the server.
+func (t *trial) handle(c *miniserver.Client, name string, args []string) {
+	if !history.Housekeeping(name) {
+		t.commands.Add(1)
+	}
+	if topology := map[string]string{"cluster": "Cluster", "sentinel": "Sentinel"}[name]; topology != "" {
+		t.topology.Store(&topology)
+	}
+	c.Do(name, args)
 }
 
 // build starts a process and builds a lock in it. The first one also reads the adapter's options.
 func (t *trial) build(first bool) (*locker, error) {
 	ctx, cancel := context.WithCancel(t.ctx)
 	defer afterWaiting(time.Minute, cancel)()
-	e := dryEnv(&dryHost{ctx}, t.server)
+	e := t.env(&dryHost{ctx})
 	p, err := processOf(t.in, e, t.d.Dispensable)
 	if err != nil {
 		return nil, withOutput(err, t.in.log)
@@ -114,15 +129,24 @@ func (t *trial) use(holder *locker) error {
 		return err
 	}
 	t.warning = loadingWarning(t.in.language, time.Since(began), rival.repeats)
+	before := t.commands.Load()
 	if _, err = t.acquire(rival, 20*time.Millisecond); isMistake(err) {
 		return explained(err, describe(err), rival.process)
 	}
+	stoppedLocally := t.commands.Load() == before
+	created := slices.DeleteFunc(slices.Clone(taken.files), isGone)
 
 	released, err := call(holder, input{Method: "release"}, enough)
 	if isMistake(err) {
 		return explained(err, describe(err), holder.process)
 	}
 	t.dispense(released)
+	if i := slices.IndexFunc(created, isGone); i >= 0 && stoppedLocally {
+		return guardError(created[i])
+	}
+	if files := slices.Concat(taken.files, released.files); len(files) > 0 {
+		t.warning = sharedFile(files[0])
+	}
 	return nil
 }
 
@@ -134,6 +158,8 @@ func (t *trial) checkFirstAcquire(p *process, taken result, err error) error {
 	p.mu.Unlock()
 	usedRedis := t.written.Load() || t.d.Options.Quorum
 	switch {
+	case len(taken.files) > 0 && !usedRedis && (taken.No || taken.Error != ""): // an earlier test may have left it
+		return guardError(taken.files[0])
 	case isMistake(err), taken.Error != "" && !usedRedis:
 		return explained(err, describe(err), p)
 	case refused != nil && !usedRedis:
@@ -154,7 +180,7 @@ func (t *trial) acquire(l *locker, wait time.Duration) (result, error) {
 // dispense notes that a call has succeeded despite its refusals.
 func (t *trial) dispense(r result) {
 	for _, refused := range r.refusals {
-		t.d.Dispensable = append(t.d.Dispensable, refused.what)
+		t.d.Dispensable = append(t.d.Dispensable, refused.id())
 	}
 }
 
@@ -225,10 +251,10 @@ func loadingWarning(l language, each time.Duration, repeats string) string {
 	return placed(warning+"; each repeats all that follows this line, so let the adapter import the project before it", repeats)
 }
 
-func dryEnv(h host.Process, server *miniserver.Server) strategy.Env {
+func (t *trial) env(h host.Process) strategy.Env {
 	rdb := redis.NewClient(&redis.Options{Dialer: func(context.Context, string, string) (net.Conn, error) {
 		near, far := net.Pipe()
-		server.Serve(far, miniserver.Options{})
+		t.server.Serve(far, miniserver.Options{Handle: t.handle})
 		return near, nil
 	}})
 	_ = rdb.Close() // only its dialer is used

@@ -142,7 +142,7 @@ type link struct {
 }
 
 // newProcess starts a simulated process.
-func (in *interpreter) newProcess(id identity) (*link, error) {
+func (in *interpreter) newProcess(m machine) (*link, error) {
 	defer in.lock()()
 	if in.hosted >= maxProcesses && in.open == 0 && !in.language.forks {
 		in.stop()
@@ -155,7 +155,7 @@ func (in *interpreter) newProcess(id identity) (*link, error) {
 	in.hosted++
 	l := &link{in: in, number: in.hosted, socket: in.control}
 	if in.language.forks {
-		if err := l.fork(id); err != nil {
+		if err := l.fork(m); err != nil {
 			return nil, err
 		}
 	}
@@ -170,14 +170,14 @@ func (in *interpreter) newProcess(id identity) (*link, error) {
 
 // fork asks for a new process. Other processes of simrun use the same control socket, so it carries only
 // the socket on which the rest is said.
-func (l *link) fork(id identity) error {
+func (l *link) fork(m machine) error {
 	near, far, err := socketPair()
 	if err != nil {
 		return err
 	}
 	err = l.in.control.send(nil, far)
 	_ = far.Close()
-	line, _ := json.Marshal(id) // it has only plain fields
+	line, _ := json.Marshal(m) // it has only plain fields
 	var pid []byte
 	if err == nil {
 		pid, err = near.exchange(line, nil)

@@ -72,7 +72,7 @@ func (l language) command(prepared []string) (*exec.Cmd, error) {
 		return nil, err
 	}
 	if l.prepare != nil {
-		return exec.Command(program, prepared...), nil
+		return java.Command(program, prepared...), nil
 	}
 	boot, err := shims.ReadFile(l.boot)
 	if err != nil {
@@ -100,8 +100,8 @@ func (l language) program() (string, error) {
 	return "", fmt.Errorf("%s is not in PATH; install %s, or set %s to its program", l.programs[0], l.name, l.variable)
 }
 
-// greeting returns the first message for the shim: its own source, the adapter's path, and whether the
-// system keeps it from all real servers.
+// greeting returns the first message for the shim: its own source, the adapter's path, whether the
+// system keeps it from all real servers, and the name of its threads.
 func (l language) greeting(adapter string, offline bool) ([]byte, error) {
 	names, err := fs.Glob(shims, path.Dir(l.boot)+"/*.*")
 	if err != nil {
@@ -112,5 +112,5 @@ func (l language) greeting(adapter string, offline bool) ([]byte, error) {
 		source, _ := shims.ReadFile(name) // it is embedded
 		sources[path.Base(name)] = string(source)
 	}
-	return json.Marshal(map[string]any{"sources": sources, "adapter": adapter, "offline": offline})
+	return json.Marshal(map[string]any{"sources": sources, "adapter": adapter, "offline": offline, "thread": threadPrefix})
 }

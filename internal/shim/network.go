@@ -9,13 +9,15 @@ import (
 	"sync"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/internal/base/host"
 )
 
 const (
 	// address is a broadcast address, to which TCP never connects. Native code that bypasses the shim
 	// therefore reaches no real server.
 	address = "255.255.255.255"
-	// firstPort is the port of the first server. The shims ignore the host, so a lock that connects
+	// firstPort is the port of the first server. Any host will do, so a lock that connects
 	// to localhost at Redis's default port reaches the simulated Redis too.
 	firstPort = 6379
 )
@@ -87,7 +89,7 @@ func (p *process) dial(out output) {
 	go func() {
 		var established net.Conn
 		var err error
-		as(func() { established, err = servers[i].dial(ctx, "tcp", "") })
+		as(func() { established, err = servers[i].dial(host.WithServerName(ctx, serverName(out.Host)), "tcp", "") })
 		switch {
 		case err != nil:
 			p.post(input{Do: inEnd, ID: out.ID, Error: "ECONNREFUSED"})

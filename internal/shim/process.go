@@ -63,13 +63,16 @@ type request struct {
 	result chan result
 	loads  bool // it loads the adapter or builds a lock
 
-	refusals []refusal // only the goroutine of the steps changes it
+	// Only the goroutine of the steps changes these.
+	refusals []refusal
+	files    []output
 }
 
 type result struct {
 	output
 	lost     <-chan struct{}
 	refusals []refusal
+	files    []output // of the kind outFile
 }
 
 // processOf returns the process of the client that gets the settings. It starts that process if necessary.
@@ -77,7 +80,8 @@ func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process,
 	if p, known := processes.Load(e.Host); known {
 		return p.(*process), nil
 	}
-	l, err := in.newProcess(identity{Client: e.Host.ID(), Owner: e.Owner, Restarted: e.Host.Restarted()})
+	m := machineOf(e)
+	l, err := in.newProcess(m)
 	if err != nil {
 		return nil, host.AbandonedError{Reason: err.Error()}
 	}
@@ -88,7 +92,7 @@ func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process,
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())
 	processes.Store(e.Host, p)
-	p.post(input{Do: inStart, Name: e.Owner, Seed: uint32(e.Jitter() * (1 << 32))})
+	p.post(input{Do: inStart, Machine: &m, Seed: uint32(e.Jitter() * (1 << 32))})
 	go p.run()
 	return p, nil
 }
@@ -217,9 +221,13 @@ func (p *process) apply(out output) (wakesOthers bool) {
 		p.as(out)(func() {})
 	case outRefused:
 		p.refuse(out)
+	case outFile:
+		if r := p.request(out.Call); r != nil {
+			r.files = append(r.files, out)
+		}
 	case outReturn:
 		if r := p.request(out.Call); r != nil {
-			r.result <- result{out, p.lossSignal(out.ID), slices.Clone(r.refusals)}
+			r.result <- result{out, p.lossSignal(out.ID), slices.Clone(r.refusals), slices.Clone(r.files)}
 		}
 		return true
 	case outLost:

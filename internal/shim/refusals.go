@@ -27,10 +27,13 @@ func (r refusal) String() string {
 	return placed(r.what+" is not simulated", r.stack) + "; if it is for Redis, let the adapter set your project's Redis address to " + r.redirect + ", or else let it replace that operation"
 }
 
+// id has the line, because one operation may serve a harmless purpose and an essential one.
+func (r refusal) id() string { return placed(r.what, r.stack) }
+
 // refuse notes a refusal. It does not count if the dry run has shown that the lock works without the operation.
 func (p *process) refuse(out output) {
 	r := p.refusalOf(out)
-	if slices.Contains(p.dispensable, r.what) {
+	if slices.Contains(p.dispensable, r.id()) {
 		return
 	}
 	p.justRefused = &r

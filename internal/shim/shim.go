@@ -1,10 +1,7 @@
 // Package shim runs a Python, Node or Java lock in virtual time. docs/python-and-node.md describes the
 // adapter, which is the user's file that builds the lock.
 //
-// The user's interpreter runs a shim, which replaces its clocks, timers, sockets, threads and random
-// numbers. Each simulated process advances in steps: simrun sends the time and what has happened, the
-// shim runs the lock until all of it waits, and answers with what the lock did. Virtual time stands
-// still meanwhile, because a goroutine in a system call is not durably blocked.
+// README.md describes the contract between simrun and the shims.
 //
 // Goals: unmodified libraries; exact replays; no real server is reached. What is not simulated works or fails
 // as on a machine without a network, and makes a run unknown only if it may have changed what the lock did.
@@ -67,7 +64,7 @@ func Describe(path string, w io.Writer) (string, error) {
 	}
 	if err := d.complete(in, w); err != nil {
 		end()
-		message := text.OneLine(err.Error())
+		message := withRemedy(text.OneLine(err.Error()))
 		if !strings.HasPrefix(message, filepath.Clean(path)+":") { // it may have the line already
 			message = path + ": " + message
 		}
@@ -113,9 +110,11 @@ func checksum(file string) (string, error) {
 	}
 	defer f.Close()
 	const enough = 16 << 20 // the path may name a device
-	sum := sha256.New()
-	_, err = io.Copy(sum, io.LimitReader(f, enough))
-	return fmt.Sprintf("%x", sum.Sum(nil)), err
+	source, err := io.ReadAll(io.LimitReader(f, enough))
+	if isUTF16(source) {
+		return "", fmt.Errorf("%s is in UTF-16; %s", filepath.Base(file), saveAsUTF8)
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(source)), err
 }
 
 // Checksum returns the checksum of the adapter that a result of [Describe] is about.

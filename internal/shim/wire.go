@@ -19,7 +19,7 @@ type step struct {
 
 // The kinds of input.
 const (
-	inStart  = "start"  // Seed and Name
+	inStart  = "start"  // Seed and Machine
 	inCall   = "call"   // Call, with Method, of the lock with ID
 	inCancel = "cancel" // of that call
 	inLocate = "locate" // where does that call stand?
@@ -30,27 +30,20 @@ const (
 
 // input is something that happens to a simulated process.
 type input struct {
-	Do     string  `json:"do"`
-	ID     int     `json:"id"`
-	Call   int     `json:"call,omitempty"`
-	Method string  `json:"method,omitempty"`
-	Time   float64 `json:"time,omitempty"` // the method's argument, in the language's unit
-	Env    *env    `json:"env,omitempty"`  // for the method "new"
-	Bytes  []byte  `json:"bytes,omitempty"`
-	Error  string  `json:"error,omitempty"` // the name of an errno; for the method "release", the text of the exception that the work raises
-	Seed   uint32  `json:"seed,omitempty"`
-	Name   string  `json:"name,omitempty"`
+	Do      string   `json:"do"`
+	ID      int      `json:"id"`
+	Call    int      `json:"call,omitempty"`
+	Method  string   `json:"method,omitempty"`
+	Time    float64  `json:"time,omitempty"` // the method's argument, in the language's unit
+	Env     *env     `json:"env,omitempty"`  // for the method "new"
+	Bytes   []byte   `json:"bytes,omitempty"`
+	Error   string   `json:"error,omitempty"` // the name of an errno; for the method "release", the text of the exception that the work raises
+	Seed    uint32   `json:"seed,omitempty"`
+	Machine *machine `json:"machine,omitempty"`
 
 	at      time.Time
 	request *request // for inCall and inCancel
 	refusal *refusal // for inEnd
-}
-
-// identity is all that a process may know while it loads its code. Python loads once for each identity.
-type identity struct {
-	Client    string `json:"client"` // differs between the processes of a run
-	Owner     string `json:"owner"`
-	Restarted bool   `json:"restarted"` // it did not begin with the run
 }
 
 // env is what the adapter gets to build a lock. Times are in the language's unit.
@@ -75,7 +68,7 @@ type answer struct {
 
 // The kinds of output.
 const (
-	outDial    = "dial"    // of a new connection with ID, to Port
+	outDial    = "dial"    // of a new connection with ID, to Host and Port
 	outWrite   = "write"   // of Bytes to that connection
 	outClose   = "close"   // of that connection
 	outIssue   = "issue"   // the lock gave its client a command, which may never be written
@@ -83,6 +76,7 @@ const (
 	outLost    = "lost"    // the lock with ID tells its holder to stop
 	outLocated = "located" // Stack answers inLocate
 	outRefused = "refused" // an operation has failed, because it would leave the simulation: Error, or a dial to Port
+	outFile    = "file"    // after loading, the code tries to create or overwrite File
 	outRaised  = "raised"  // Error has ended a thread or a task, or was logged
 	outDied    = "died"    // of the uncaught Error
 	outUnknown = "unknown" // Error says what is not simulated, or what is wrong with the adapter
@@ -94,7 +88,9 @@ type output struct {
 	ID    int
 	Call  int    // the call that started the code, or 0
 	Stack string // the lock's own frames, in the format of a goroutine's stack
+	Host  string
 	Port  int
+	File  string
 	Bytes []byte
 
 	Error   string

@@ -227,7 +227,7 @@ var described = map[string]string{
 	"Cap.meant":                "the lock or its strategy says that this is a cap",
 	"Traits.late_release":      "its release waits for seconds before it removes the key",
 	"Traits.asks_once":         "a second call of its Lost would do harm, such as a leak",
-	"Traits.cross_slot":        "two keys of one script or transaction that are in different slots of a Redis Cluster",
+	"Traits.cross_slot":        "two keys of one command, script or transaction that are in different slots of a Redis Cluster",
 	"Traits.one_key":           "it uses its own key, whatever key it is given",
 	"Traits.endless":           "its key has no expiry",
 	"Traits.rounds_down":       "it cuts its lease to whole seconds",

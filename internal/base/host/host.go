@@ -3,6 +3,7 @@
 package host
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -50,3 +51,16 @@ func (e AbandonedError) Error() string { return e.Reason }
 
 // ErrForeign matches each error that was raised in an interpreter.
 var ErrForeign = errors.New("error in an interpreter")
+
+type serverNameKey struct{}
+
+// WithServerName returns the context for a dial in which the lock has named this host.
+func WithServerName(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, serverNameKey{}, name)
+}
+
+// ServerName returns the name of [WithServerName], or "".
+func ServerName(ctx context.Context) string {
+	name, _ := ctx.Value(serverNameKey{}).(string)
+	return name
+}

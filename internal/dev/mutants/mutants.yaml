@@ -901,3 +901,52 @@
   new: ''
   tests:
     - ./internal/history/cause TestRecorded/callers
+
+- name: 'shims: process IDs differ'
+  file: internal/shim/machine.go
+  old: 'firstPID + starts'
+  new: 'firstPID + starts + number'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfAMachine/.py/pid
+
+- name: 'shims: clocks have one origin'
+  file: internal/shim/machine.go
+  old: 'number%origins'
+  new: '0%origins'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfAMachine/.py/clock
+
+- name: 'shims: hosts have one name'
+  file: internal/shim/machine.go
+  old: 'strings.ToLower(e.Owner)'
+  new: '"a"'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfAMachine/.cjs/host
+
+- name: 'shims: all hosts are one Redis'
+  file: internal/shim/machine.go
+  old: 'return name'
+  new: 'return "localhost"'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfHosts/.cjs
+
+- name: 'shims: threads have one name'
+  file: internal/shim/python/adapter.py
+  old: '{thread_prefix}{lock}'
+  new: '{thread_prefix}'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfThreads/.py
+
+- name: 'shims: a file may keep clients out'
+  file: internal/shim/dryrun.go
+  old: 'i >= 0 && stoppedLocally'
+  new: 'i >= 0 && !stoppedLocally'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfFiles/.cjs
+
+- name: 'shims: a refusal is excused at any line'
+  file: internal/shim/refusals.go
+  old: 'placed(r.what, r.stack)'
+  new: 'r.what'
+  tests:
+    - ./sim/internal/suites/languages TestARefusalIsExcusedOnlyAtItsLine

@@ -46,6 +46,7 @@ func (s *Server) process(c *Client, name string, args []string) (r reply, w *wai
 	case len(c.channels) > 0 && !c.resp3:
 		return "", nil
 	}
+	s.noteAtomic(nil, []call{q}, nil)
 	s.now = s.clock.at(time.Now())
 	if r = s.poll(c, q); r == "" {
 		s.Mini.SetTime(s.now)

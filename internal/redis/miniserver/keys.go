@@ -7,7 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/dialect"
 )
 
-// noteAtomic passes the keys of a script or a transaction to [Server.OnAtomic].
+// noteAtomic passes the keys of a command, a script or a transaction to [Server.OnAtomic].
 func (s *Server) noteAtomic(watches []*watch, sent, scripted []call) {
 	if s.OnAtomic == nil {
 		return
@@ -34,7 +34,9 @@ func (q call) keys() (keys []string) {
 		}
 	case "del", "unlink", "exists", "touch", "mget":
 		return q.args
-	case "rename", "renamenx", "copy", "rpoplpush", "lmove", "smove":
+	case "blpop", "brpop":
+		return q.args[:len(q.args)-1]
+	case "brpoplpush", "blmove", "rename", "renamenx", "copy", "rpoplpush", "lmove", "smove":
 		return q.args[:2]
 	case "mset", "msetnx":
 		for pair := range slices.Chunk(q.args, 2) {

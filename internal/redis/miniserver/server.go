@@ -30,7 +30,7 @@ type Server struct {
 	InScript func(name string, args []string)
 	// OnWrite is like InScript, for each command that may change data, in a script or not.
 	OnWrite func(args []string)
-	// OnAtomic is like InScript, and gets the keys of each script and each transaction.
+	// OnAtomic is like InScript, and gets the keys of each command, script and transaction.
 	OnAtomic func(keys []string)
 
 	mu           sync.Mutex // held for a whole command; taken before miniredis's lock

@@ -132,7 +132,7 @@ func (v Review) crossSlot() string {
 	if v.Probed == nil || len(v.Probed.CrossSlot) < 2 {
 		return ""
 	}
-	return fmt.Sprintf("one script or transaction uses the keys %.80q and %.80q, which Redis Cluster refuses, because their slots differ; "+
+	return fmt.Sprintf("one command, script or transaction uses the keys %.80q and %.80q, which Redis Cluster refuses, because their slots differ; "+
 		"if you use a Cluster, name each further key <key>:{<key>}:NAME", v.Probed.CrossSlot[0], v.Probed.CrossSlot[1])
 }
 

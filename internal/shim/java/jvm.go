@@ -3,6 +3,7 @@
 package java
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -32,6 +33,7 @@ const oldest = 17
 type jdk struct {
 	bin     string
 	version string // as its file "release" has it
+	major   int
 }
 
 // findJDK returns the JDK of the program java.
@@ -47,10 +49,13 @@ func findJDK(java string) (jdk, error) {
 		home = firstGroup(`java\.home = (.*)`, settings)
 		release, _ = os.ReadFile(filepath.Join(home, "release"))
 	}
-	j := jdk{filepath.Join(home, "bin"), firstGroup(`JAVA_VERSION="(.*)"`, release)}
-	major, _ := strconv.Atoi(firstGroup(`^(\d+)`, []byte(j.version)))
-	if _, err := os.Stat(filepath.Join(j.bin, "javac")); err != nil || major < oldest {
+	j := jdk{bin: filepath.Join(home, "bin"), version: firstGroup(`JAVA_VERSION="(.*)"`, release)}
+	j.major, _ = strconv.Atoi(firstGroup(`^(\d+)`, []byte(j.version)))
+	if _, err := os.Stat(filepath.Join(j.bin, "javac")); err != nil || j.major < oldest {
 		return j, fmt.Errorf("%s is not part of a JDK %d or later; install one, or set SIMRUN_JAVA to its program java", java, oldest)
+	}
+	if newest := asmReleases[0].newestJava; j.major > newest {
+		return j, fmt.Errorf("simrun cannot read the classes of JDK %d; set SIMRUN_JAVA to the program java of a JDK %d to %d", j.major, oldest, newest)
 	}
 	return j, nil
 }
@@ -62,17 +67,51 @@ func firstGroup(pattern string, text []byte) string {
 	return ""
 }
 
+var collector = regexp.MustCompile(`-XX:\+Use\w+GC\b`)
+
+// Command is [exec.Command] for a program of the JDK. It drops the environment's choice of a collector, because a JVM
+// with two does not start.
+func Command(program string, args ...string) *exec.Cmd {
+	cmd := exec.Command(program, args...)
+	cmd.Env = os.Environ()
+	for _, name := range []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"} {
+		if options := os.Getenv(name); options != "" {
+			cmd.Env = append(cmd.Env, name+"="+collector.ReplaceAllString(options, ""))
+		}
+	}
+	return cmd
+}
+
+// compileAdapter compiles a copy of the adapter if it has a byte order mark, which javac refuses.
+func (j jdk) compileAdapter(adapter, classes, classPath string) error {
+	source, err := os.ReadFile(adapter)
+	if err != nil {
+		return err
+	}
+	file := adapter
+	if plain, hasMark := bytes.CutPrefix(source, []byte("\ufeff")); hasMark {
+		file = filepath.Join(filepath.Dir(classes), filepath.Base(adapter))
+		if err := os.WriteFile(file, plain, 0o600); err != nil {
+			return err
+		}
+	}
+	if err := j.compile(classes, "-cp", classPath, "-sourcepath", filepath.Dir(adapter), file); err != nil {
+		return errors.New(strings.Replace(err.Error(), file, adapter, 1))
+	}
+	return nil
+}
+
 // compile runs javac. Its error has the first mistake, with its line.
 func (j jdk) compile(classes string, args ...string) error {
 	quick := []string{"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Duser.language=en"}
-	cmd := exec.Command(filepath.Join(j.bin, "javac"), append(append(quick, "-g", "-nowarn", "-proc:none", "-encoding", "UTF-8", "-d", classes), args...)...)
+	cmd := Command(filepath.Join(j.bin, "javac"), append(append(quick, "-g", "-parameters", "-nowarn", "-proc:none", "-encoding", "UTF-8", "-d", classes), args...)...)
 	output, err := cmd.CombinedOutput()
 	if err == nil {
 		return nil
 	}
 	mistake := firstGroup(`(?m)^(.*error: .*)`, output)
 	if mistake == "" {
-		return fmt.Errorf("javac failed: %w", err)
+		return fmt.Errorf("javac failed: %w: %.300s", err, output)
 	}
 	if dir, err := os.Getwd(); err == nil {
 		mistake = strings.TrimPrefix(mistake, dir+string(filepath.Separator))
@@ -80,8 +119,11 @@ func (j jdk) compile(classes string, args ...string) error {
 	if symbol := firstGroup(`symbol: +(.*)`, output); strings.HasSuffix(mistake, "cannot find symbol") {
 		mistake += " " + symbol
 	}
+	if version := firstGroup(`(class file has wrong version.*)`, output); version != "" {
+		mistake += ": " + version
+	}
 	if strings.HasSuffix(mistake, "does not exist") {
-		mistake += "; put the adapter into your Maven project, or set CLASSPATH"
+		mistake += "; put the adapter into a Maven or Gradle module that has it and unset CLASSPATH, or add it to CLASSPATH"
 	}
 	return errors.New(strings.Replace(mistake, "error: ", "", 1))
 }
@@ -93,11 +135,11 @@ func Prepare(java, adapter, scratch string) (args []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	project, err := classPathOf(adapter)
+	project, err := classPathOf(adapter, scratch)
 	if err != nil {
 		return nil, err
 	}
-	asm, err := findASM(project)
+	asm, err := findASM(j, append([]string{filepath.Join(scratch, asmReleases[0].file())}, project...))
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +149,7 @@ func Prepare(java, adapter, scratch string) (args []string, err error) {
 	}
 	classes, entries := filepath.Join(scratch, "classes"), filepath.Join(scratch, "classpath")
 	search := joinPath(append([]string{shim.hooks}, project...)...)
-	if err := j.compile(classes, "-cp", search, "-sourcepath", filepath.Dir(adapter), adapter); err != nil {
+	if err := j.compileAdapter(adapter, classes, search); err != nil {
 		return nil, err
 	}
 	if err := os.WriteFile(entries, []byte(strings.Join(append([]string{classes}, project...), "\n")), 0o600); err != nil {

@@ -1,8 +1,12 @@
 package java
 
 import (
+	"os"
+	"path"
+	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 func TestMavensErrorNamesItsCause(t *testing.T) {
@@ -15,6 +19,24 @@ func TestMavensErrorNamesItsCause(t *testing.T) {
 	} {
 		if got := firstError([]byte(output)); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAModuleFindsItsAggregator(t *testing.T) {
+	for _, c := range []struct{ folder, modules, want string }{
+		{".", "<module>lock/</module>", "."},
+		{".", "<module> ./lock/pom.xml </module>", "."},
+		{"parent", "<module>../lock</module>", "parent"},
+		{".", "<module>unlock</module><!-- <module>lock</module> -->", "lock"},
+	} {
+		dir := realPath(t.TempDir())
+		pom := `<?xml version="1.0" encoding="ISO-8859-1"?><project><modules>` + c.modules + "</modules></project>"
+		if err := os.CopyFS(dir, fstest.MapFS{".git": {}, "lock/pom.xml": {}, path.Join(c.folder, pomFile): {Data: []byte(pom)}}); err != nil {
+			t.Fatal(err)
+		}
+		if got := rootOf(filepath.Join(dir, "lock")); got != filepath.Join(dir, c.want) {
+			t.Errorf("%s: got %s, want %s", c.modules, got, c.want)
 		}
 	}
 }

@@ -16,53 +16,6 @@ import (
 //go:embed simrun
 var sources embed.FS
 
-// The shim rewrites bytecode with ASM. The checksum is the jar's SHA-256.
-const (
-	asmVersion  = "9.9.1"
-	asmChecksum = "6f3828a215c920059a5efa2fb55c233d6c54ec5cadca99ce1b1bdd10077c7ddd"
-	asmFile     = "asm-" + asmVersion + ".jar"
-	asmArtifact = "org.ow2.asm:asm:" + asmVersion
-)
-
-// findASM returns the jar of ASM in the cache. It comes from the project's class path, or else through Maven.
-func findASM(classPath []string) (string, error) {
-	cache, err := cacheDir()
-	if err != nil {
-		return "", err
-	}
-	cached := filepath.Join(cache, asmFile)
-	if _, isASM := readASM(cached); isASM {
-		return cached, nil
-	}
-	download, err := os.MkdirTemp(cache, "download-")
-	if err != nil {
-		return "", err
-	}
-	defer discard(download)
-	fresh := filepath.Join(download, asmFile)
-	for _, entry := range classPath {
-		if jar, isASM := readASM(entry); isASM {
-			return cached, errors.Join(os.WriteFile(fresh, jar, 0o600), os.Rename(fresh, cached))
-		}
-	}
-	err = maven(download, dependencyPlugin+":copy", "-Dartifact="+asmArtifact, "-DoutputDirectory="+download)
-	if _, isASM := readASM(fresh); err == nil && !isASM {
-		err = errors.New("the jar from Maven has another checksum")
-	}
-	if err != nil {
-		return "", fmt.Errorf("simrun needs %s, and could not get it: %w; install Maven, or add %s to CLASSPATH", asmArtifact, err, asmFile)
-	}
-	return cached, os.Rename(fresh, cached)
-}
-
-func readASM(file string) (jar []byte, isASM bool) {
-	if filepath.Base(file) != asmFile {
-		return nil, false
-	}
-	jar, err := os.ReadFile(file)
-	return jar, err == nil && fmt.Sprintf("%x", sha256.Sum256(jar)) == asmChecksum
-}
-
 // shim has the paths of the two jars of the compiled shim.
 type shim struct{ hooks, agent string }
 

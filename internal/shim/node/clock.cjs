@@ -1,5 +1,6 @@
 // Virtual clocks and timers. The clocks stand still during a step.
 "use strict";
+const os = require("node:os");
 const { AsyncResource } = require("node:async_hooks");
 const timers = require("node:timers");
 const promises = require("node:timers/promises");
@@ -8,7 +9,6 @@ const frames = require("./frames.cjs");
 const { state, unsupported } = require("./process.cjs");
 
 const MAX_READINGS = 100_000;
-const UPTIME = 1e12; // hrtime does not start at 0
 
 class Timer extends AsyncResource {
   process = state.current;
@@ -166,10 +166,10 @@ const callbacks = {
   clearImmediate: clear,
 };
 
-/** Returns the nanoseconds since the process began. */
+/** Reads the monotonic clock, in nanoseconds. */
 function uptime() {
   if (++state.current.readings > MAX_READINGS) unsupported("a loop that waits for the clock without sleeping");
-  return state.current.now;
+  return state.current.machine.uptime + state.current.now;
 }
 
 function wallClock() {
@@ -202,14 +202,14 @@ function install() {
     apply: (real) => new real(wallClock()).toString(),
   });
   performance.now = () => uptime() / 1e6;
-  Object.defineProperty(performance, "timeOrigin", { get: () => state.current.wall / 1000 - state.current.now / 1e6 });
-  process.uptime = () => uptime() / 1e9;
+  Object.defineProperty(performance, "timeOrigin", { get: () => state.current.wall / 1000 - uptime() / 1e6 });
+  process.uptime = os.uptime = () => uptime() / 1e9;
   /** @returns {[number, number]} */
   const hrtime = ([seconds, nanoseconds] = [0, 0]) => {
-    const elapsed = UPTIME + uptime() - (seconds ?? 0) * 1e9 - (nanoseconds ?? 0);
+    const elapsed = uptime() - (seconds ?? 0) * 1e9 - (nanoseconds ?? 0);
     return [Math.floor(elapsed / 1e9), elapsed % 1e9];
   };
-  process.hrtime = Object.assign(hrtime, { bigint: () => BigInt(UPTIME + uptime()) });
+  process.hrtime = Object.assign(hrtime, { bigint: () => BigInt(uptime()) });
 }
 
 module.exports = { Timer, nextTimer, delay, install };

@@ -16,13 +16,12 @@ const fraction = () => (draw() * 2 ** 21 + (draw() >>> 11)) / 2 ** 53;
 
 /**
  * @param {number} seed
- * @param {string} name
+ * @param {typeof state.current.machine} machine
  */
-function begin(seed, name) {
+function begin(seed, machine) {
   state.current.random = [0, seed, 0, 1];
   for (let i = 0; i < 15; i++) draw(); // mixes the seed
-  state.current.pid = 2 + (draw() >>> 10);
-  state.current.host = `host-${name.toLowerCase()}`;
+  state.current.machine = machine;
 }
 
 /**
@@ -66,8 +65,13 @@ function install() {
   Object.assign(crypto, { randomBytes, randomFill: withCallback(fill), randomFillSync: fill, randomInt: withCallback(randomInt), randomUUID });
   Object.defineProperty(crypto, "pseudoRandomBytes", { value: randomBytes });
   Object.assign(crypto.webcrypto, { getRandomValues: fill, randomUUID });
-  Object.defineProperty(process, "pid", { get: () => state.current.pid });
-  os.hostname = () => state.current.host;
+  Object.defineProperty(process, "pid", { get: () => state.current.machine.pid });
+  os.hostname = () => state.current.machine.host;
+  os.networkInterfaces = () => {
+    const { address } = state.current.machine;
+    const mac = [2, 0, ...address.split(".")].map((byte) => Number(byte).toString(16).padStart(2, "0")).join(":");
+    return { eth0: [{ address, mac, family: "IPv4", internal: false, netmask: "255.255.255.0", cidr: `${address}/24` }] };
+  };
 }
 
 module.exports = { begin, install };

@@ -10,6 +10,9 @@ const { state, refusal, unsupported, origin } = require("./process.cjs");
 
 const ADDRESS = "255.255.255.255";
 
+/** @param {unknown[]} args as for net.connect */
+const portAndHost = ([port, host]) => ({ port, host: typeof host === "string" ? host : "" });
+
 /**
  * Fails a connection. That takes a moment, so that a client that retries at once lets time pass.
  * @template {Duplex} T
@@ -44,7 +47,7 @@ class SimulatedSocket extends Duplex {
 
   /** @param {any[]} args as for net.connect */
   connect(...args) {
-    const options = typeof args[0] === "object" ? args[0] : { port: args[0] };
+    const options = typeof args[0] === "object" ? args[0] : portAndHost(args);
     this.remotePort = Number(options.port);
     if (typeof args.at(-1) === "function") this.once("connect", args.at(-1));
     options.signal?.addEventListener("abort", () => this.destroy(options.signal.reason), { once: true });
@@ -52,7 +55,7 @@ class SimulatedSocket extends Duplex {
     if (options.path || !Number.isInteger(this.remotePort)) return refuse(this, "a Unix socket", "ENOENT");
     if (options.timeout) this.setTimeout(options.timeout);
     this.#process.sockets.set(this.#id, this);
-    this.#process.emit({ do: "dial", id: this.#id, port: this.remotePort, ...origin() });
+    this.#process.emit({ do: "dial", id: this.#id, host: String(options.host ?? ""), port: this.remotePort, ...origin() });
     return this;
   }
 
@@ -173,7 +176,7 @@ class SimulatedSocket extends Duplex {
  * @param {any[]} args as for tls.connect
  */
 function connectSecurely(...args) {
-  const options = Object.assign({}, typeof args[0] === "object" ? {} : { port: args[0] }, ...args.filter((arg) => typeof arg === "object"));
+  const options = Object.assign({}, typeof args[0] === "object" ? {} : portAndHost(args), ...args.filter((arg) => typeof arg === "object"));
   const socket = Object.assign(options.socket ?? new SimulatedSocket().connect(options), { encrypted: true, authorized: true });
   if (typeof args.at(-1) === "function") socket.once("secureConnect", args.at(-1));
   const secure = () => socket.emit("secureConnect");

@@ -21,8 +21,7 @@ class Process {
   hasLostConnection = false;
   ended = false;
 
-  pid = 1;
-  host = "simrun";
+  machine = { pid: 1, host: "simrun", address: "127.0.0.1", uptime: 0 }; // see machine.go
   random = [1, 2, 3, 4];
   serial = 0; // of its latest socket or timer
 

@@ -78,7 +78,7 @@ function deliver(adapter, message) {
   const p = state.current;
   const { id, call } = message;
   if (message.do === "start") {
-    identity.begin(message.seed ?? 0, message.name);
+    identity.begin(message.seed ?? 0, message.machine);
   } else if (message.do === "cancel") {
     state.call.run(call, () => p.callers.get(id)?.cancel(call));
   } else if (message.do === "call") {
@@ -153,7 +153,7 @@ async function serve({ adapter, offline = false }, resolve) {
   void [process.stdout, process.stderr]; // Node makes them at their first use, and may need a real socket
   loader.install(resolve);
   // Node's own modules, such as http, keep the timers and sockets that they find when they load.
-  for (const part of [clock, identity, require("./network.cjs"), require("./offline.cjs"), require("./clients.cjs"), guards]) part.install();
+  for (const part of [clock, identity, require("./network.cjs"), require("./offline.cjs"), require("./files.cjs"), require("./clients.cjs"), guards]) part.install();
   require("./children.cjs").install(offline);
   void globalThis.Response; // Node loads undici at its first use, which adds a permanent global
   background.install();

@@ -6,6 +6,7 @@ import functools
 import inspect
 import json
 import sys
+import threading
 import types
 from collections.abc import Callable, Coroutine
 from typing import Any
@@ -18,6 +19,7 @@ FIRST_PORT = network.REDIS_PORTS[0]
 
 _callers: dict[int, Caller] = {}
 _first_calls: collections.deque[link.Message] = collections.deque()  # up to the one for the first lock
+thread_prefix = ""
 _options: object = {}
 _loop: asyncio.AbstractEventLoop | None = None
 
@@ -115,6 +117,7 @@ def main(path: str) -> None:
 
 def _build(lock: int, call: Callable[[], link.Message], env: Env) -> None:
     """Builds a lock, and then serves its calls."""
+    threading.current_thread().name = f"{thread_prefix}{lock}"
     make_lock = sys.modules[MODULE].make_lock
     caller = _callers[lock] = AsyncCaller(lock, _spawn_task) if inspect.iscoroutinefunction(make_lock) else Caller(lock)
     caller.start(call, lambda: make_lock(env))

@@ -14,8 +14,8 @@ skewed = False
 read_wall = False  # the lock's own code has read a skewed wall clock in this step
 readings = 0  # in this step
 _loaded = 0  # nanoseconds that loading has waited in this step; only loading sees them
+_origin = 10**12  # of the monotonic clock; it jumps ahead when a template becomes one machine
 
-UPTIME = 10**12  # a monotonic clock does not start at 0
 MAX_READINGS = 100_000
 
 
@@ -46,7 +46,16 @@ def _read() -> int:
 
 
 def monotonic_ns() -> int:
-    return UPTIME + _read() + now
+    if not templates.identity and _cannot_jump():
+        link.before_individual_act()
+    return _origin + _read() + now
+
+
+def _cannot_jump() -> bool:
+    """Reports whether a reading is the project's, or sets a timer of asyncio. A library only takes the jump for a long run."""
+    callers = [f.f_code for f, _ in frames.outward(sys._getframe()) if not f.f_code.co_filename.startswith("<")][:2]
+    names = [code.co_name for code in callers]
+    return (names[:1] == ["time"] and "_run_once" not in names) or frames.is_project(_reader())
 
 
 def monotonic() -> float:
@@ -72,7 +81,8 @@ def time_ns() -> int:
 
 def begin_at(identity: templates.Identity) -> None:
     """No two clients start in the same microsecond."""
-    global wall
+    global wall, _origin
+    _origin = identity.uptime
     wall += int.from_bytes(identity.client.encode(), "big") % 997
 
 

@@ -30,7 +30,14 @@ _sleep, _cpu_time = time.sleep, time.process_time
 offline = False  # the system keeps child processes from the network
 
 
-def audit(event: str, args: tuple[object, ...]) -> None:
+def _note_file(path: object) -> None:
+    if isinstance(path, (str, bytes, os.PathLike)) and link.call.get() and not link.is_loading(sys._getframe()):
+        link.emit_request("file", file=os.path.abspath(os.fsdecode(path)))
+
+
+def audit(event: str, args: tuple[Any, ...]) -> None:
+    if event == "os.mkdir" or (event == "open" and args[2] & (os.O_CREAT | os.O_APPEND) == os.O_CREAT):  # a log only appends
+        _note_file(args[0])
     if event not in GUARDED_EVENTS:
         return
     callers = [frame.f_globals.get("__name__", "") for frame, _ in frames.outward(sys._getframe(1))]

@@ -16,6 +16,7 @@ DRAWS = ("random", "getrandbits")  # all other methods call these
 
 _pid = 1
 _host = "simrun"
+_address = ""
 _generator = random.Random(0)
 _shared: Any = random.random.__self__  # type: ignore[attr-defined]
 _unseeded: dict[int, random.Random] = {id(_shared): _shared}  # a template's generators without a chosen seed
@@ -24,9 +25,9 @@ _real_seed, _real_uuid1, _real_uname = random.Random.seed, uuid.uuid1, os.uname
 
 
 def adopt(identity: Identity) -> None:
-    global _pid, _host
+    global _pid, _host, _address
     _real_seed(_generator, identity.client)
-    _pid, _host = _generator.randrange(2, 1 << 22), "host-" + identity.owner.lower()
+    _pid, _host, _address = identity.pid, identity.host, identity.address
     _reseed()
 
 
@@ -82,8 +83,8 @@ def host_name() -> str:
 
 
 def address_of(host: object) -> str | None:
-    """Returns the address of this process's own host, from a range that is reserved for documentation."""
-    return f"192.0.2.{1 + int.from_bytes(_host.encode(), 'big') % 251}" if host == _host else None
+    """Returns the address of this process's own host."""
+    return _address if host == _host else None
 
 
 def _uname() -> os.uname_result:
@@ -97,7 +98,7 @@ def _uuid1(node: int | None = None, clock_seq: int | None = None) -> uuid.UUID:
 
 def _getnode() -> int:
     link.before_individual_act()
-    return 1 << 40 | _pid
+    return 1 << 40 | int.from_bytes(socket.inet_aton(_address or "0"), "big")
 
 
 link.handlers["start"] = _begin

@@ -82,7 +82,7 @@ class Socket:
             link.refuse(f"a connection to port {address[1]}", errno.ECONNREFUSED)
         link.before_dependence()
         self._port = address[1]
-        link.emit_request("dial", id=self._id, port=self._port)
+        link.emit_request("dial", id=self._id, host=str(getattr(address[0], "name", address[0])), port=self._port)
         self._await(self.writable, errno.EINPROGRESS)
 
     def connect_ex(self, address: object) -> int:
@@ -210,8 +210,16 @@ def _socket_pair(*_: object) -> tuple[Socket, Socket]:
     return a, b
 
 
+class Resolved(str):
+    """An address that remembers its name, because all servers have the same one."""
+
+    name: object
+
+
 def _address_of(host: object) -> str:
-    return identity.address_of(host) or ADDRESS
+    found = Resolved(identity.address_of(host) or ADDRESS)
+    found.name = getattr(host, "name", host or "")
+    return found
 
 
 _real_create_connection = asyncio.BaseEventLoop.create_connection

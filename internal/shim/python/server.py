@@ -28,7 +28,7 @@ def patch() -> None:
 
 
 def serve(control: int, greeting: link.Message) -> NoReturn:
-    path, guards.offline = greeting["adapter"], greeting["offline"]
+    path, guards.offline, adapter.thread_prefix = greeting["adapter"], greeting["offline"], greeting["thread"]
     os.set_inheritable(control, False)
     os.write(control, b"\n")
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # simrun decides when to stop

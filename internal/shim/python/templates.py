@@ -24,9 +24,14 @@ _raw: Any = socket._socket  # type: ignore[attr-defined]
 
 
 class Identity(NamedTuple):
+    """See machine.go."""
+
     client: str
-    owner: str
     restarted: bool
+    host: str
+    address: str
+    pid: int
+    uptime: int
 
 
 class Request(NamedTuple):

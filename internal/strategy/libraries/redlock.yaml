@@ -8,14 +8,16 @@ changes:
       replace acquire and release with redlock.using(keys, duration, (signal) => work(signal)), which renews, and set
       automaticExtensionThreshold to half of the duration. Let the work stop when the signal is aborted
   - defects: [loss-not-reported]
-    fix: pass the signal of redlock.using() to the work, and call signal.throwIfAborted() before each write
+    fix: >-
+      pass the signal of redlock.using() to the work, and call signal.throwIfAborted() before each write. If you do, lower
+      the retryCount of the Redlock, because a refused renewal uses all its retries before it aborts that signal
   - defects: [ignores-context]
     fix: >-
       give ioredis { socketTimeout: 2000, connectTimeout: 2000, maxRetriesPerRequest: 0 }, and give redlock a retryCount
       other than -1
   - defects: [release-hides-loss]
     fix: pass the ExecutionError of release() or using() on, because the work may have run without the lock
-  - defects: [false-alarm]
+  - defects: [false-alarm, gives-up-early]
     fix: >-
       redlock counts the lease from before its first try. Call redlock.using(keys, duration, { retryCount: 0 }, routine), and
       retry in your own loop. If a timer of your own has stopped the work, correct that instead

@@ -6,7 +6,7 @@ changes:
   - defects: [no-renewal]
     fix: wrap the provider in new KeepAliveLockProvider(provider, scheduler); it needs a lockAtMostFor of at least 30 s
   - defects: [unchecked-release, unchecked-renewal]
-    fix: build the provider with new RedisLockProvider.Builder(connections).safeUpdate(true).build()
+    fix: build the provider with new RedisLockProvider.Builder(connections).safeUpdate(true).build(); upgrade to 6.10 if that is missing
   - defects: [release-leaves-key]
     fix: lockAtLeastFor keeps the key on purpose; if you need that, accept release-leaves-key, and otherwise set it to zero
   - defects: [sticky-error]

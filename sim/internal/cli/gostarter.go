@@ -4,14 +4,18 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 
+	"github.com/redis/go-redis/v9"
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
+	"golang.org/x/mod/semver"
 
 	"github.com/lockchaos/simrun/examples"
 )
@@ -21,6 +25,7 @@ import (
 const (
 	goStarterName = "go"
 	goFolder      = "locktest"
+	goRedisModule = "github.com/redis/go-redis/v9"
 	simrunModule  = "github.com/lockchaos/simrun"
 )
 
@@ -38,7 +43,7 @@ func goStarter(parent string) (starter, error) {
 	if err != nil {
 		return starter{}, err
 	}
-	m := testModule{File: new(modfile.File), dir: filepath.Join(parent, goFolder)}
+	m := &testModule{File: new(modfile.File), dir: filepath.Join(parent, goFolder)}
 	work := workspaceOf(parent)
 	if err := cmp.Or(m.useModule(fileAbove(parent, "go.mod")), m.useWorkspace(work), m.AddGoStmt("1.26.0")); err != nil {
 		return starter{}, usagef("new: %v", err)
@@ -48,8 +53,9 @@ func goStarter(parent string) (starter, error) {
 		prefix = "GOWORK=off "
 	}
 	if !m.useSimrun() {
-		next = append(next, "go mod edit -replace "+simrunModule+"=/path/to/simrun  # a checkout")
+		next = append(next, "go mod edit -replace "+simrunModule+"=/path/to/simrun  # a checkout, or the archive's folder source")
 	}
+	next = append(next, m.differences(filepath.Dir(cmp.Or(work, fileAbove(parent, "go.mod"))))...)
 	m.SortBlocks()
 	m.Cleanup()
 	test, _ := examples.Starters.ReadFile("starter-go/lock_test.go") // a test writes every starter
@@ -66,12 +72,13 @@ func goStarter(parent string) (starter, error) {
 // testModule is the go.mod of the starter.
 type testModule struct {
 	*modfile.File
-	dir string
+	dir     string
+	goRedis string // the version that the service requires, or ""
 }
 
 // useModule names the module after the user's, so that it may import that module's internal packages. It copies
 // the replacements, because only those of the main module count. path is "" if the user has no module.
-func (m testModule) useModule(path string) error {
+func (m *testModule) useModule(path string) error {
 	if path == "" {
 		return m.AddModuleStmt(goFolder)
 	}
@@ -81,14 +88,15 @@ func (m testModule) useModule(path string) error {
 	}
 	inside, err := filepath.Rel(filepath.Dir(path), m.dir)
 	name := own.Module.Mod.Path
+	m.noteGoRedis(own)
 	return errors.Join(
 		err, m.AddModuleStmt(name+"/"+filepath.ToSlash(inside)), m.require(name, filepath.Dir(path)),
 		m.copyReplacements(own.Replace, filepath.Dir(path)),
 	)
 }
 
-// useWorkspace replaces each module of a workspace by its folder. path may be "".
-func (m testModule) useWorkspace(path string) error {
+// useWorkspace replaces each module of a workspace by its folder, and copies their replacements. path may be "".
+func (m *testModule) useWorkspace(path string) error {
 	if path == "" {
 		return nil
 	}
@@ -100,23 +108,57 @@ func (m testModule) useWorkspace(path string) error {
 	if err != nil {
 		return err
 	}
+	folders := map[string]string{}
 	for _, use := range work.Use {
 		dir := resolve(filepath.Dir(path), use.Path)
 		used, err := readModule(filepath.Join(dir, "go.mod"))
 		if err == nil {
-			err = m.require(used.Module.Mod.Path, dir)
+			folders[used.Module.Mod.Path] = dir
+			m.noteGoRedis(used)
+			err = m.copyReplacements(used.Replace, dir)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return m.copyReplacements(work.Replace, filepath.Dir(path))
+	err = m.copyReplacements(work.Replace, filepath.Dir(path))
+	for _, name := range slices.Sorted(maps.Keys(folders)) { // no replacement overrides these
+		err = errors.Join(err, m.require(name, folders[name]))
+	}
+	return err
 }
 
-// useSimrun requires the version of this program, or else its checkout. It reports whether it knows either.
-func (m testModule) useSimrun() bool {
+func (m *testModule) noteGoRedis(service *modfile.File) {
+	for _, r := range service.Require {
+		if r.Mod.Path == goRedisModule && semver.Compare(r.Mod.Version, m.goRedis) > 0 {
+			m.goRedis = r.Mod.Version
+		}
+	}
+}
+
+// differences returns a comment for each way in which the test builds other code than the service in root.
+func (m *testModule) differences(root string) (comments []string) {
+	isReplaced := slices.ContainsFunc(m.Replace, func(r *modfile.Replace) bool { return r.Old == module.Version{Path: goRedisModule} })
+	if least := "v" + redis.Version(); m.goRedis != "" && !isReplaced && semver.Compare(m.goRedis, least) < 0 {
+		comments = append(comments, fmt.Sprintf("# the test uses go-redis %s, and your service %s; their retries and timeouts may differ", least, m.goRedis))
+	}
+	if _, err := os.Stat(filepath.Join(root, "vendor", "modules.txt")); err == nil {
+		comments = append(comments, "# the test ignores your vendor folder; for a patched module, add a replace line to its go.mod")
+	}
+	return comments
+}
+
+// useSimrun requires the version of this program, or else its source. It reports whether it knows either.
+func (m *testModule) useSimrun() bool {
 	if version := publishedVersion(); version != "" {
 		return m.AddRequire(simrunModule, version) == nil
+	}
+	if program, err := os.Executable(); err == nil { // an archive has the source beside the program
+		program, _ = filepath.EvalSymlinks(program)
+		dir := filepath.Join(filepath.Dir(program), "source")
+		if own, err := readModule(filepath.Join(dir, "go.mod")); err == nil && own.Module.Mod.Path == simrunModule {
+			return m.require(simrunModule, dir) == nil
+		}
 	}
 	_, source, _, _ := runtime.Caller(0)
 	if _, err := os.Stat(source); err != nil || !filepath.IsAbs(source) {
@@ -140,12 +182,12 @@ func publishedVersion() string {
 }
 
 // require adds a module that stands in a folder.
-func (m testModule) require(name, dir string) error {
+func (m *testModule) require(name, dir string) error {
 	_, major, _ := module.SplitPathVersion(name)
 	return errors.Join(m.AddRequire(name, module.ZeroPseudoVersion(module.PathMajorPrefix(major))), m.AddReplace(name, "", m.pathTo(dir), ""))
 }
 
-func (m testModule) copyReplacements(all []*modfile.Replace, from string) error {
+func (m *testModule) copyReplacements(all []*modfile.Replace, from string) error {
 	for _, r := range all {
 		if r.New.Version == "" {
 			r.New.Path = m.pathTo(resolve(from, r.New.Path))
@@ -158,7 +200,7 @@ func (m testModule) copyReplacements(all []*modfile.Replace, from string) error 
 }
 
 // pathTo spells a folder as go.mod does. A relative path also works in another clone.
-func (m testModule) pathTo(dir string) string {
+func (m *testModule) pathTo(dir string) string {
 	relative, err := filepath.Rel(m.dir, dir)
 	if err != nil {
 		return dir

@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 /** A simulated process. {@link ClassPath} and {@link Statics} say how it stays apart from the others. */
 final class Client {
-    final String name;
+    final Machine machine;
     final long seed;
     final SplittableRandom random;
     final ClassLoader loader = ClassPath.newClientLoader();
@@ -35,12 +35,13 @@ final class Client {
     boolean isSkewed;
     boolean hasReadWall; // its own code has read a skewed clock in this step
     int threads;
+    int callerThreads;
     int dials;
     int building; // how many adapters' constructors are running
     boolean isDead;
 
-    Client(String name, long seed) {
-        this.name = name;
+    Client(Machine machine, long seed) {
+        this.machine = machine;
         this.seed = seed;
         random = new SplittableRandom(seed);
     }

@@ -4,7 +4,6 @@ import jdk.internal.misc.VM;
 
 /** The hooks for the clocks. They stand still during a step. */
 public final class Clocks {
-    private static final long UPTIME = 1_000_000_000_000L; // a monotonic clock does not start at 0
     private static final long EPOCH = 946_684_800_000_000L; // of the simulation, in microseconds
     private static final int MOST_READINGS = 100_000;
     static long readings; // of all clients
@@ -14,7 +13,7 @@ public final class Clocks {
     /** Replaces System.nanoTime. */
     public static long nanoTime() {
         Task t = Scheduler.me();
-        return t == null ? System.nanoTime() : UPTIME + read(t, t.client.now, 0);
+        return t == null ? System.nanoTime() : read(t, t.client.machine.uptime() + t.client.now, 1);
     }
 
     /** Replaces System.currentTimeMillis. */

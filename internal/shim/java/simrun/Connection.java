@@ -88,7 +88,7 @@ final class Connection extends SocketImpl {
         localport = FIRST_LOCAL_PORT + id % FIRST_LOCAL_PORT / 2;
         dialer = (Origin) Origin.capture();
         client.connections.put(id, this);
-        client.emit("dial", "id", id, "port", port, "call", dialer.call(), "stack", dialer.stack());
+        client.emit("dial", "id", id, "host", server.getHostString(), "port", port, "call", dialer.call(), "stack", dialer.stack());
     }
 
     boolean isSettled() {

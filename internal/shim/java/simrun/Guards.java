@@ -35,6 +35,15 @@ public final class Guards {
         throw refuse("a child process");
     }
 
+    /** Is called before a File or a Path is created. */
+    public static void creating(Object file) {
+        Task t = Scheduler.me();
+        if (t != null && t.initializers.isEmpty() && t.client.building == 0) {
+            Origin origin = (Origin) Origin.capture();
+            t.client.emit("file", "file", String.valueOf(file), "call", origin.call(), "stack", origin.stack());
+        }
+    }
+
     /** Returns the failure of an operation that would leave the simulation. simrun decides whether that spoils the run. */
     static IOException refuse(String what) {
         Task t = Scheduler.me();

@@ -3,7 +3,6 @@ package simrun;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -113,8 +112,7 @@ public final class Identity {
 
     /** Replaces ProcessHandle.pid and RuntimeMXBean.getPid. */
     public static long pid(Object process) {
-        Task t = Scheduler.me();
-        return t == null || !t.initializers.isEmpty() ? 1 : new SplittableRandom(t.client.seed).nextInt(2, 1 << 22);
+        return Machine.current().pid();
     }
 
     /** Replaces RuntimeMXBean.getName. */
@@ -123,13 +121,12 @@ public final class Identity {
     }
 
     private static String hostName() {
-        Task t = Scheduler.me();
-        return t == null || !t.initializers.isEmpty() ? "simrun" : "host-" + t.client.name.toLowerCase(Locale.ROOT);
+        return Machine.current().host();
     }
 
-    /** Replaces InetAddress.getLocalHost. The address is from a range that is reserved for documentation. */
+    /** Replaces InetAddress.getLocalHost. */
     public static InetAddress localHost() throws UnknownHostException {
-        return InetAddress.getByAddress(hostName(), new byte[] {(byte) 192, 0, 2, (byte) (1 + Math.floorMod(hostName().hashCode(), 251))});
+        return InetAddress.getByAddress(hostName(), InetAddress.getByName(Machine.current().address()).getAddress());
     }
 
     /** Reports whether a host needs a lookup. */

@@ -39,7 +39,9 @@ public final class Link {
 
     /** Serves simrun. The argument is a file with the entries of the class path, one in each line. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Path adapter = Path.of((String) Json.read(STEPS.readLine()).get("adapter"));
+        Map<String, Object> greeting = Json.read(STEPS.readLine());
+        Threads.callerPrefix = (String) greeting.get("thread");
+        Path adapter = Path.of((String) greeting.get("adapter"));
         List<Path> classPath = Files.readAllLines(Path.of(arguments[0])).stream().map(Path::of).toList();
         ClassPath.open(classPath, adapter);
         Adapter.find(classPath.get(0), adapter);
@@ -107,7 +109,7 @@ public final class Link {
         boolean isLast = step.containsKey("last");
         if (!isLast && !CLIENTS.containsKey(number)) {
             Map<String, Object> start = Json.object(inputs.get(0));
-            CLIENTS.put(number, new Client((String) start.get("name"), Json.number(start, "seed")));
+            CLIENTS.put(number, new Client(Machine.of(Json.object(start.get("machine"))), Json.number(start, "seed")));
         }
         Client client = isLast ? CLIENTS.remove(number) : CLIENTS.get(number);
         if (client == null) { // it has ended before its first step

@@ -11,12 +11,13 @@ public final class Threads {
     private static final int MOST_YIELDS = 100;
     private static final long INTERRUPT_FLAG = Scheduler.UNSAFE.objectFieldOffset(Thread.class, "interrupted");
     private static final ThreadGroup GROUP = Thread.currentThread().getThreadGroup(); // a thread that is ending has none
+    static String callerPrefix;
 
     private Threads() { }
 
     /** Starts a thread on which simrun calls a lock. */
     static Task startCaller(Client client, Runnable code) {
-        Thread thread = new Thread(GROUP, code, "main", 0, false);
+        Thread thread = new Thread(GROUP, code, callerPrefix + ++client.callerThreads, 0, false);
         thread.setContextClassLoader(client.loader);
         thread.setDaemon(false);
         Task t = Scheduler.add(client, thread);

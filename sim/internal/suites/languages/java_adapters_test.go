@@ -28,6 +28,7 @@ class Adapter { void before() throws Exception {
     return client.set(env.key(), TOKEN, SetParams.setParams().nx().px(env.lease().toMillis())) != null;
   }
   boolean release() { return client.eval(RELEASE, 1, env.key(), TOKEN).equals(1L); }
+  static java.net.InetAddress local() { try { return java.net.InetAddress.getLocalHost(); } catch (Exception e) { throw new Error(e); } }
 }
 `
 

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
@@ -60,4 +61,17 @@ func (h processHost) Die(reason string) {
 func (h processHost) Abandon(reason string) {
 	h.w.Finding(check.Unfit, reason)
 	h.w.End()
+}
+
+// checkServerName ends the run as unknown if the lock's key is behind two host names. Both reach one simulated
+// server, but nothing says whether they are one in production.
+func (c *conn) checkServerName() {
+	if c.serverName == "" {
+		return
+	}
+	c.srv.firstName.CompareAndSwap(nil, &c.serverName)
+	if first := *c.srv.firstName.Load(); first != c.serverName {
+		c.srv.mini.SetHarm(check.Unfit, fmt.Sprintf("the lock's key is used on the hosts %.60q and %.60q; if they are one server, give all clients env.host; "+
+			"if not, each key needs one server, or a majority of env.ports with the option quorum", min(first, c.serverName), max(first, c.serverName)))
+	}
 }

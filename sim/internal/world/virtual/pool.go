@@ -13,6 +13,7 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
+	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
@@ -100,7 +101,7 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	if l.rdb.Options().DB != 0 {
 		return l.connectTwin(id, up, down), nil
 	}
-	c := &conn{srv: l.server, process: l.client, dial: int(n), client: l.client.Name, id: id, slot: up}
+	c := &conn{srv: l.server, process: l.client, dial: int(n), client: l.client.Name, id: id, slot: up, serverName: host.ServerName(ctx)}
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
 	near.Stopped, near.OnWrite, near.OnRead = l.client.Stop.IsStopped, c.sends, c.receives
 	far := memnet.End{Send: l.latency(id + " down"), Slot: down, OnWrite: c.replied}

@@ -25,6 +25,8 @@ const lockKey = engine.VirtualKey
 
 // redisServer is one Redis of the run, with its connections and the observers of the lock's keys.
 type redisServer struct {
+	firstName atomic.Pointer[string] // by which a client has reached the lock's key
+
 	place     int // index among the servers
 	mini      *miniserver.Server
 	service   *service          // if not nil, it serves the connections instead of mini
@@ -67,15 +69,16 @@ const rounding = 10 * time.Microsecond
 
 // conn is one connection to Redis.
 type conn struct {
-	srv       *redisServer
-	process   *process
-	client    string
-	id        string
-	obstacles obstacles
-	heldBy    []int        // see [pausedWrites]; only the goroutine that writes uses it
-	slot      int64        // memnet slot of the client's messages
-	near, far *memnet.Conn // the client's end and the server's
-	traffic   traffic
+	srv        *redisServer
+	process    *process
+	client     string
+	id         string
+	serverName string // see [host.ServerName]
+	obstacles  obstacles
+	heldBy     []int        // see [pausedWrites]; only the goroutine that writes uses it
+	slot       int64        // memnet slot of the client's messages
+	near, far  *memnet.Conn // the client's end and the server's
+	traffic    traffic
 
 	cut      atomic.Bool                        // the server applies no more commands
 	command  atomic.Pointer[string]             // name of the command whose reply comes next
@@ -283,6 +286,7 @@ func (c *conn) expire(name string, args []string) {
 		if keyobserver.Touches(name, args, key) {
 			c.srv.watch[i].Expire()
 			c.pending = append(c.pending, key)
+			c.checkServerName()
 		}
 	}
 }

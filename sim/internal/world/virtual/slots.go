@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// noteSlots keeps the first two keys of a script or transaction that Redis Cluster would refuse together.
+// noteSlots keeps the first two keys of a command, script or transaction that Redis Cluster would refuse together.
 // It ignores those that have nothing to do with the lock, such as a framework's.
 func (s *redisServer) noteSlots(keys []string) {
 	ofLock := func(key string) bool {

@@ -22,7 +22,7 @@ public final class Agent implements ClassFileTransformer {
     private static final List<String> JDK_CLASSES = List.of(
         "java/lang/Object", "java/lang/Thread", "java/lang/Runtime", "java/lang/ProcessImpl", "java/net/InetAddress", "java/security/SecureRandom",
         "java/util/Date", "java/util/Calendar", "java/util/GregorianCalendar", "java/util/Random", "java/util/SplittableRandom",
-        "sun/util/locale/provider/CalendarProviderImpl", "java/util/TaskQueue");
+        "sun/util/locale/provider/CalendarProviderImpl", "java/util/TaskQueue", "java/io/File", "java/nio/file/Files");
 
     private record Rewritten(byte[] from, byte[] to) { }
 

@@ -110,6 +110,11 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
     /** Is {@link #replaceBody} for methods whose parameters vary between versions. */
     private void replaceBodyByName() {
         switch (of.name + "." + method.substring(0, method.indexOf('('))) {
+            case "java/io/File.mkdir", "java/io/File.createNewFile", "java/nio/file/Files.createFile",
+                "java/nio/file/Files.createDirectory", "java/nio/file/Files.newOutputStream" -> {
+                load(0);
+                call("Guards", "creating", "(" + OBJECT + ")V");
+            }
             case "java/lang/ProcessImpl.start" -> call("Guards", "startChild", "()V");
             case "io/netty/resolver/DefaultHostsFileEntriesResolver.address" -> lookUp("address", 1);
             case "io/netty/resolver/DefaultHostsFileEntriesResolver.addresses" -> lookUp("addressList", 1);

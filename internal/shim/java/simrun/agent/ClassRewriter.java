@@ -72,6 +72,14 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
         }
     }
 
+    /** The hooks load class constants, which need the format of Java 5. */
+    @Override
+    public void visit(int version, int access, String type, String signature, String parent, String[] interfaces) {
+        boolean isOlder = (short) version < V1_5;
+        int staleFlags = isOlder && (access & ACC_INTERFACE) != 0 ? ACC_SUPER : 0; // that format forbids it
+        super.visit(isOlder ? V1_5 : version, access & ~staleFlags, type, signature, parent, interfaces);
+    }
+
     /** The JDK holds its own monitors only for moments, except in a timer. */
     boolean keepsMonitors() {
         return kind == Kind.JDK && !name.startsWith("java/util/Timer");

@@ -1,0 +1,59 @@
+package shim
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+)
+
+// machine is all that a process may know while it loads its code. README.md gives the reasons for its values.
+// It does not depend on the seed, because Python loads once for each machine.
+type machine struct {
+	Client    string        `json:"client"`    // differs between the processes of a run
+	Restarted bool          `json:"restarted"` // the process did not begin with the run
+	Host      string        `json:"host"`
+	Address   string        `json:"address"`
+	PID       int           `json:"pid"`
+	Uptime    time.Duration `json:"uptime"` // of its monotonic clock, when the process begins
+}
+
+const (
+	firstPID = 7
+	// threadPrefix and a number name each thread on which simrun calls a lock.
+	threadPrefix = "caller-"
+
+	// The origins of the monotonic clocks stay within a month, so that a float of seconds keeps the nanoseconds.
+	origins, originGap = 16, 36 * time.Hour
+)
+
+// machineOf returns the machine of the client that gets the settings.
+func machineOf(e strategy.Env) machine {
+	number := 0
+	for _, letter := range e.Owner {
+		number = number*26 + int(letter)
+	}
+	_, suffix, _ := strings.Cut(e.Host.ID(), strategy.RestartMark)
+	starts, _ := strconv.Atoi(suffix) // the first process has no suffix
+	return machine{
+		Client: e.Host.ID(), Restarted: e.Host.Restarted(),
+		Host:    "host-" + strings.ToLower(e.Owner),
+		Address: fmt.Sprintf("192.0.2.%d", 1+number%251), // a range that is reserved for documentation
+		PID:     firstPID + starts,
+		Uptime:  time.Hour + time.Duration(number%origins)*originGap,
+	}
+}
+
+// serverName returns one name for all spellings of a host that are sure to be the same.
+func serverName(dialed string) string {
+	switch name := strings.ToLower(strings.Trim(dialed, "[].")); name {
+	case "", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1":
+		return "localhost"
+	case address:
+		return "env.host"
+	default:
+		return name
+	}
+}
