@@ -208,7 +208,7 @@ var shapes = map[string]shape{
 			unlock := func(ctx context.Context) error { return p.eval(ctx, ifOwner+`redis.pcall('DEL', KEYS[1]) return 1`) }
 			return &simtest.Methods{Lock: p.lock, Unlock: unlock}
 		},
-		scenarios: "refused-release", once: []string{"release-not-retried: "}, never: "release-leaves-key",
+		scenarios: "refused-release", passes: true, once: []string{"release-not-retried: "}, never: "release-leaves-key",
 	},
 	"client-without-the-database": {
 		build: func(p *plain) *simtest.Methods {
@@ -227,6 +227,18 @@ var shapes = map[string]shape{
 			}}
 		},
 		scenarios: "long-outage", once: []string{": ignores-context: "},
+	},
+	"close-after-failed-work": {
+		build: func(p *plain) *simtest.Methods {
+			do := func(ctx context.Context, work func(context.Context) error) error {
+				if err := p.lock(ctx); err != nil {
+					return err
+				}
+				return errors.Join(work(ctx), p.unlock(ctx))
+			}
+			return &simtest.Methods{Do: do, Close: func() error { return p.Redis.Exists(context.Background(), p.Key).Err() }}
+		},
+		scenarios: "failed-work", passes: true,
 	},
 	"prefix-and-one-token": {
 		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },

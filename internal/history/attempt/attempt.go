@@ -90,9 +90,9 @@ func (t *Attempt) LastRequest(step *Event) *Event {
 func (t *Attempt) ReleaseRequests() Log { return t.Requests().After(t.Releasing).UpTo(t.Released) }
 
 // GoesOn reports whether the attempt has sent a request more than a lease after its release, when no retry can
-// serve a purpose.
+// serve a purpose. A shutdown may come at any time.
 func (t *Attempt) GoesOn() bool {
-	last := t.Requests().Newest()
+	last := t.Requests().Last(Where("outside a shutdown", func(e *Event) bool { return e.Call != history.InClose }))
 	return last != nil && t.Released != nil && last.At > t.Released.At+t.LeaseTime()+t.Grace
 }
 

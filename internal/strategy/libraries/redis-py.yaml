@@ -10,11 +10,11 @@ changes:
       pass thread_local=False to client.lock(). While the work runs, call lock.reacquire() from a thread or a task every third
       of the timeout, and again after 0.1 s if Redis cannot be reached.
       Stop the work if reacquire() raises LockError, or once 90 % of the timeout has passed since you sent the last
-      successful one. Check both before each write, and in the adapter's lost()
+      successful one. Check both before each write; the adapter returns that check as "lost", a function without arguments
   - defects: [loss-not-reported, no-deadline, renewal-result-ignored]
     fix: >-
       stop the work if reacquire() raises LockError, or once 90 % of the timeout has passed since you sent the last
-      successful one. Check both before each write, and in the adapter's lost()
+      successful one. Check both before each write; the adapter returns that check as "lost", a function without arguments
   - defects: [late-grant-trusted]
     fix: call lock.reacquire() right after acquire(), and count the lease from before that call; it raises if the key has expired
   - defects: [release-hides-loss]
