@@ -1,5 +1,9 @@
 // Gives each simulated process its own copy of each module, so that none sees another's variables.
 // The Redis clients and a few libraries are exceptions: they keep no state in their modules, and take long to load.
+//
+// Node resolves and the project's compiler compiles, but neither Node's loader nor a bundler can make the copies.
+// module.registerHooks is missing in Node 20, and a URL for each process still gives all of them one copy of a
+// CommonJS module. An esbuild bundle lacks decorator metadata, each file's __dirname and any computed require.
 "use strict";
 const fs = require("node:fs");
 const Module = require("node:module");
@@ -34,20 +38,39 @@ const realRequire = cached((file) => createRequire(file));
 const loadedOnce = (compute) => cached((key) => loading.now(() => compute(key)));
 
 /**
- * Returns a cached resolver. The project's rules come first in TypeScript, and last in its JavaScript.
+ * Adds a remedy to the error for a missing module. Packages that probe for an optional one read Node's message.
+ * @param {NodeJS.ErrnoException} error
+ * @param {string} specifier
+ * @param {string} parent
+ */
+function notFound(error, specifier, parent) {
+  if (error.code === "ENOENT") Object.assign(error, { code: "ERR_MODULE_NOT_FOUND", message: `Cannot find module '${specifier}'` });
+  if (isInstalled(parent) || !error.code?.endsWith("MODULE_NOT_FOUND")) return error;
+  const named = project.packageOf(specifier, parent);
+  const folder = named?.folder;
+  let remedy = "if your build generates or resolves it, run the build and import its output";
+  if (named && !folder) remedy = "install it, or import the project's build if it is an alias";
+  if (folder && !isInstalled(folder)) remedy = `build the package in ${path.relative("", folder) || "."} first`;
+  error.message = `Cannot find module '${specifier}'; ${remedy}`;
+  Error.captureStackTrace(error, loading.now); // Node's resolver has filled the stack, which left out the caller
+  return error;
+}
+
+/**
+ * Returns a cached resolver. The project's rules come first in a file that its compiler handles, and last in its other files.
  * @param {(specifier: string, parent: string) => string} asNode
  */
 function resolver(asNode) {
   return cached((parent) =>
     loadedOnce((specifier) => {
       const inProject = () => (isBuiltin(specifier) || isInstalled(parent) ? undefined : project.resolve(specifier, parent));
-      const first = typescript.isTypeScript(parent) ? inProject() : undefined;
+      const first = transpiled.has(parent) ? inProject() : undefined;
       if (first && !first.isPackage) return fs.realpathSync(first.file);
       try {
         return asNode(specifier, parent);
       } catch (error) {
         const last = (first ?? inProject())?.file ?? (Object(error).code === "ENOENT" ? project.sourceFor(Object(error).path) : undefined);
-        if (!last) throw error;
+        if (!last) throw notFound(Object(error), specifier, parent);
         return fs.realpathSync(last);
       }
     }),
@@ -80,7 +103,7 @@ const formatOf = loadedOnce((file) => {
   if (isBuiltin(file) || CLIENT.test(file) || STATELESS.test(file) || extension === ".node") return "shared";
   if (extension === ".json") return "json";
   const declared = { ".cjs": "commonjs", ".cts": "commonjs", ".mjs": "module", ".mts": "module" }[extension] ?? packageType(path.dirname(file));
-  if (!typescript.isTypeScript(file)) return declared ?? (hasModuleSyntax(file) ? "module" : "commonjs");
+  if (!typescript.needsCompiler(file, declared === "module")) return declared ?? (hasModuleSyntax(file) ? "module" : "commonjs");
   if (declared !== "module") {
     transpiled.set(file, typescript.transpile(file, false));
     if (!hasModuleSyntax(file)) return "commonjs";
@@ -150,6 +173,51 @@ function exportsOf(file, parent = "") {
   return own.exports;
 }
 
+/** @type {(m: any) => string[]} */
+const specifiersOf = (m) => m.moduleRequests?.map((/** @type {{specifier: string}} */ request) => request.specifier) ?? [...m.dependencySpecifiers];
+
+/**
+ * Yields the parts of a graph for the caller to link and start, and the root last. A CommonJS module must run
+ * before it can be linked, and an earlier import may prepare its environment, so the graph cannot be linked at once.
+ * @param {string} root
+ * @returns {Generator<vm.Module>}
+ */
+function* inImportOrder(root) {
+  const seen = new Set();
+  /** @type {string[]} the files that are being visited, or are in a cycle with one that is */ const open = [];
+  /** @type {vm.Module[]} */ const ready = [];
+  /**
+   * @param {string} file
+   * @returns {Generator<vm.Module, number>} the lowest index in `open` that the file leads to
+   */
+  function* visit(file) {
+    if (seen.has(file)) return open.includes(file) ? open.indexOf(file) : Infinity;
+    seen.add(file);
+    if (formatOf(file) === "commonjs") yield* ready.splice(0);
+    const m = moduleOf(file);
+    if (formatOf(file) !== "module" || m.status !== "unlinked") return Infinity;
+    const index = open.push(file) - 1;
+    let lowest = index;
+    for (const specifier of specifiersOf(m)) lowest = Math.min(lowest, yield* visit(importedFile(specifier, file)));
+    if (lowest === index) {
+      open.length = index;
+      ready.push(m);
+    }
+    return lowest;
+  }
+  yield* visit(root);
+  yield moduleOf(root);
+}
+
+/**
+ * Runs a linked module until it ends or awaits.
+ * @param {vm.Module} m
+ */
+function start(m) {
+  m.evaluate().catch(() => {}); // the module keeps its error
+  if (m.status === "errored") throw m.error;
+}
+
 /**
  * Links an ES module and its imports without waiting. Node has a public way only since 22.21 and 24.8.
  * @param {any} root
@@ -159,8 +227,8 @@ function linkNow(root) {
   const all = new Set([root]);
   for (const m of all) {
     if (m.status !== "unlinked" || !(m instanceof vm.SourceTextModule)) continue;
-    const specifiers = Reflect.get(m, "moduleRequests")?.map((/** @type {{specifier: string}} */ request) => request.specifier) ?? [...m.dependencySpecifiers];
-    const imports = specifiers.map((/** @type {string} */ specifier) => dependency(specifier, m));
+    const specifiers = specifiersOf(m);
+    const imports = specifiers.map((specifier) => dependency(specifier, m));
     if (root.linkRequests) root.linkRequests.call(m, imports);
     else wrapOf(m).link(specifiers, imports.map(wrapOf));
     for (const imported of imports) all.add(imported);
@@ -176,17 +244,36 @@ function requireModule(file) {
   if (!Reflect.get(process.features, "require_module")) {
     throw Object.assign(new Error(`require() of ES Module ${file} not supported; use import, or Node 20.19 or later`), { code: "ERR_REQUIRE_ESM" });
   }
-  const loaded = moduleOf(file);
-  try {
-    if (loaded.status === "unlinked") linkNow(loaded);
-  } catch (error) {
-    throw placeMissingExport(error);
+  for (const m of inImportOrder(file)) {
+    try {
+      if (m.status === "unlinked") linkNow(m);
+    } catch (error) {
+      throw placeMissingExport(error);
+    }
+    start(m);
   }
-  loaded.evaluate().catch(() => {}); // it runs at once, and the status has the error
-  if (loaded.status === "errored") throw loaded.error;
-  const { namespace } = loaded;
+  const { namespace } = moduleOf(file);
   if ("module.exports" in namespace) return namespace["module.exports"];
   return "default" in namespace ? Object.setPrototypeOf({ __esModule: true }, namespace) : namespace;
+}
+
+/** Node finds the exports of CommonJS in its text, so a name counts even if its assignment has not run. */
+const assignedIn = cached((file) => {
+  const text = formatOf(file) === "commonjs" ? sourceOf(file) : "";
+  return [...text.matchAll(/\bexports(?:\.([\w$]+)|\[["']([\w$]+)["']\])\s*=(?!=)/g)].map(([, name, quoted]) => String(name ?? quoted));
+});
+
+/**
+ * Returns the names that an ES module may import from any other.
+ * @param {string} file
+ * @param {object} exports
+ */
+function namesOf(file, exports) {
+  if (isBuiltin(file)) return Object.keys(exports);
+  const ofAnyFunction = typeof exports === "function" ? ["length", "name", "prototype", "arguments", "caller"] : [];
+  // A hidden getter often loads an optional package.
+  const own = Object.entries(Object.getOwnPropertyDescriptors(exports)).filter(([name, d]) => d.enumerable || (!d.get && !ofAnyFunction.includes(name)));
+  return [...new Set([...own.map(([name]) => name), ...assignedIn(file)])];
 }
 
 /**
@@ -195,11 +282,17 @@ function requireModule(file) {
  */
 function synthetic(file) {
   const exports = exportsOf(file);
-  const names = Object.keys(Object(exports)).filter((name) => name !== "default");
-  const hasOwnDefault = typescript.isTypeScript(file) && exports?.__esModule && "default" in exports;
+  const names = namesOf(file, Object(exports)).filter((name) => name !== "default");
+  const hasOwnDefault = transpiled.has(file) && exports?.__esModule && "default" in exports;
   return new vm.SyntheticModule(["default", ...names], function () {
     this.setExport("default", hasOwnDefault ? exports.default : exports);
-    for (const name of names) this.setExport(name, exports[name]);
+    for (const name of names) {
+      try {
+        this.setExport(name, exports[name]);
+      } catch {
+        // As in Node, a getter that throws leaves its export undefined.
+      }
+    }
   });
 }
 
@@ -240,7 +333,10 @@ async function evaluated(file) {
   const [loaded, p] = [moduleOf(file), state.current];
   // Node cannot link two graphs at once if they have a module in common.
   const link = async () => {
-    if (loaded.status === "unlinked") await loaded.link(dependency).catch((error) => Promise.reject(placeMissingExport(error)));
+    for (const m of inImportOrder(file)) {
+      if (m.status === "unlinked") await m.link(dependency).catch((error) => Promise.reject(placeMissingExport(error)));
+      start(m);
+    }
   };
   await (p.linking = p.linking.then(link, link));
   await loaded.evaluate();
@@ -248,19 +344,20 @@ async function evaluated(file) {
 }
 
 /**
- * Returns the module that a static import names.
+ * Returns the file that a static import names.
  * @param {string} specifier
- * @param {vm.Module} parent
+ * @param {string} parent
  */
-function dependency(specifier, { identifier }) {
-  let file;
+function importedFile(specifier, parent) {
   try {
-    file = importedBy(identifier)(specifier);
+    return importedBy(parent)(specifier);
   } catch (error) {
-    throw thrownIn(/** @type {Error} */ (error), identifier, Math.max(...[`"${specifier}"`, `'${specifier}'`].map((text) => textOf(identifier).indexOf(text))));
+    throw thrownIn(/** @type {Error} */ (error), parent, Math.max(...[`"${specifier}"`, `'${specifier}'`].map((text) => textOf(parent).indexOf(text))));
   }
-  return moduleOf(file);
 }
+
+/** @type {(specifier: string, parent: vm.Module) => vm.Module} */
+const dependency = (specifier, parent) => moduleOf(importedFile(specifier, parent.identifier));
 
 /**
  * Gives the error for a missing export its line. A file that is compiled alone cannot know that a name is a type.

@@ -147,7 +147,7 @@ const optionsFor = cached((file) => {
  */
 function sourceFor(base) {
   if (!base) return undefined;
-  const endings = [".ts", ".tsx", ".js", ".json", "/index.ts", "/index.tsx", "/index.js"];
+  const endings = [".ts", ".tsx", ".js", ".jsx", ".json", "/index.ts", "/index.tsx", "/index.js", "/index.jsx"];
   const candidates = [base.replace(/\.([cm]?)js$/, ".$1ts"), base.replace(/\.jsx?$/, ".tsx"), base, ...endings.map((ending) => base + ending)];
   return candidates.find((file) => isFile(file) && !isDeclaration(file));
 }
@@ -171,16 +171,47 @@ function aliasesOf(specifier, paths) {
 }
 
 /**
+ * Splits a specifier that names a package. The folder is missing if the package is not installed.
+ * @param {string} specifier
+ * @param {string} parent
+ */
+function packageOf(specifier, parent) {
+  const name = /^(@[^/]+\/)?[^./][^/]*/.exec(specifier)?.[0];
+  if (!name) return undefined;
+  const link = createRequire(parent).resolve.paths(name)?.map((folder) => path.join(folder, name)).find(fs.existsSync);
+  return { folder: link && fs.realpathSync(link), subpath: `.${specifier.slice(name.length)}` };
+}
+
+/**
+ * Returns the paths that a package exports under `customConditions`, by which a workspace runs without a build.
+ * @param {string} specifier
+ * @param {string} parent
+ * @param {string[]} custom
+ */
+function exportedUnder(specifier, parent, custom) {
+  const { folder, subpath = "" } = packageOf(specifier, parent) ?? {};
+  if (!folder || !isFile(`${folder}/package.json`)) return [];
+  const exports = JSON.parse(textOf(`${folder}/package.json`)).exports ?? {};
+  const conditions = [...custom, "node", "import", "default"];
+  /** @type {(target: any) => string[]} */
+  const targets = (target) => (typeof target === "string" ? [target] : Object.keys(target ?? {}).flatMap((key) => (conditions.includes(key) ? targets(target[key]) : [])));
+  const entries = Object.entries(Object.keys(exports)[0]?.startsWith(".") ? exports : { ".": exports });
+  return aliasesOf(subpath, Object.fromEntries(entries.map(([key, target]) => [key, targets(target)]))).map((target) => path.join(folder, target));
+}
+
+/**
  * @param {string} specifier
  * @param {string} parent
  * @returns {Found | undefined}
  */
 function resolveWithoutCompiler(specifier, parent) {
-  const { baseUrl, pathsBasePath, paths = {} } = optionsFor(parent) ?? {};
+  const { baseUrl, pathsBasePath, paths = {}, customConditions } = optionsFor(parent) ?? {};
   const aliases = () => aliasesOf(specifier, paths).map((target) => path.resolve(baseUrl ?? pathsBasePath, target));
   const candidates = /^[./]/.test(specifier) ? [path.resolve(path.dirname(parent), specifier)] : [...aliases(), baseUrl && path.resolve(baseUrl, specifier)];
   const file = candidates.map(sourceFor).find(Boolean);
-  return file ? { file } : undefined;
+  if (file) return { file };
+  const exported = customConditions && exportedUnder(specifier, parent, customConditions).find(isFile);
+  return exported ? { file: exported, isPackage: true } : undefined;
 }
 
 /** @type {(ts: any) => (options: Options | undefined) => (specifier: string, parent: string) => Found | undefined} */
@@ -210,4 +241,4 @@ function resolve(specifier, parent) {
   return (ts && resolverOf(ts)(optionsFor(parent))(specifier, parent)) || resolveWithoutCompiler(specifier, parent);
 }
 
-module.exports = { packageIn, installed, apiFor, optionsFor, sourceFor, resolve };
+module.exports = { packageIn, packageOf, installed, apiFor, optionsFor, sourceFor, resolve };

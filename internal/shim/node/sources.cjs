@@ -4,6 +4,7 @@ const fs = require("node:fs");
 const { SourceMap } = require("node:module");
 const path = require("node:path");
 const { fileURLToPath, pathToFileURL } = require("node:url");
+const vm = require("node:vm");
 
 /**
  * @template T
@@ -50,7 +51,20 @@ function thrownIn(error, file, offset) {
   return Object.assign(error, { stack: `${file}:${line}:0` });
 }
 
-/** @type {Map<string, string>} the JavaScript that runs in the place of each TypeScript file */
+/**
+ * Reports whether the running Node knows all the syntax of some code.
+ * @param {string} code
+ * @param {boolean} isModule
+ */
+function parses(code, isModule) {
+  try {
+    return Boolean(isModule ? new vm.SourceTextModule(code) : vm.compileFunction(code.replace(/^#!/, "//")));
+  } catch {
+    return false;
+  }
+}
+
+/** @type {Map<string, string>} the JavaScript that runs in the place of each file that needs a compiler */
 const transpiled = new Map();
 
 const mapOf = cached((file) => {
@@ -85,4 +99,4 @@ function placeOf(file, line, column) {
   return original ? `${original}:${entry.originalLine + 1}` : `${file}:${line}`;
 }
 
-module.exports = { cached, textOf, isFile, isInstalled, nearest, thrownIn, transpiled, placeOf };
+module.exports = { cached, textOf, isFile, isInstalled, nearest, thrownIn, parses, transpiled, placeOf };

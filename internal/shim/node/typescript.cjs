@@ -4,10 +4,22 @@ const Module = require("node:module");
 const path = require("node:path");
 const { outside } = require("./process.cjs");
 const { packageIn, installed, apiFor, optionsFor } = require("./project.cjs");
-const { textOf, thrownIn } = require("./sources.cjs");
+const { textOf, isInstalled, parses, thrownIn } = require("./sources.cjs");
 
 /** @param {string} file */
 const isTypeScript = (file) => /\.([cm]?ts|tsx)$/.test(file);
+
+/**
+ * JavaScript runs as it is where Node can parse it, and so does a build, which would lose its source map.
+ * @param {string} file
+ * @param {boolean} isModule
+ */
+function needsCompiler(file, isModule) {
+  if (isTypeScript(file) || file.endsWith(".jsx")) return true;
+  if (isInstalled(file) || textOf(file).includes("//# sourceMappingURL=") || parses(textOf(file), isModule)) return false;
+  const options = optionsFor(file);
+  return Boolean(options?.allowJs ?? options?.checkJs);
+}
 
 /**
  * Returns the options that change what the code does. The target is the running Node, but the project's
@@ -88,7 +100,9 @@ function withESBuild(file, isModule) {
 /** @type {Compiler} */
 function withNode(file) {
   try {
-    return Reflect.get(Module, "stripTypeScriptTypes")?.(textOf(file));
+    const code = Reflect.get(Module, "stripTypeScriptTypes")?.(textOf(file));
+    // It passes on syntax that Node cannot run, such as a decorator.
+    return code !== undefined && (parses(code, true) || parses(code, false)) ? code : undefined;
   } catch {
     return undefined; // it knows only the syntax that can be erased
   }
@@ -102,8 +116,9 @@ function withNode(file) {
 function transpile(file, isModule) {
   const code = outside(() => withTypeScript(file, isModule) ?? withSWC(file, isModule) ?? withESBuild(file, isModule) ?? withNode(file, isModule));
   if (code !== undefined) return code;
-  const remedy = "npm install --save-dev typescript@5, or tsx or @swc/core beside TypeScript 7";
+  // This package leaves the project's own version of TypeScript in place.
+  const remedy = "npm install --save-dev @typescript/typescript6, or import the project's build";
   throw new Error(`${path.relative("", file)} needs a compiler that has a JavaScript API; run ${remedy}`);
 }
 
-module.exports = { isTypeScript, transpile };
+module.exports = { isTypeScript, needsCompiler, transpile };

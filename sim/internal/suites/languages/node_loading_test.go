@@ -82,6 +82,54 @@ func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
 	}
 }
 
+// Plain Node runs the same file, which shows that its checks are right.
+func TestModulesLoadAsInPlainNode(t *testing.T) {
+	t.Parallel()
+	dir := nodeProject(t, map[string]string{
+		"lock.cjs": nodeLockAfter(`await import("./main.mjs")`),
+		"main.mjs": `import assert from "node:assert";
+import { hidden, unassigned } from "./names.cjs";
+import { hidden as passedOn } from "./index.cjs";
+assert.deepEqual([hidden, unassigned, passedOn], [1, undefined, 1]);
+import "./first.mjs";
+import "./last.cjs";
+assert.deepEqual(order, ["inner", "cycle", "first", "last"]);
+await assert.rejects(import("./missing.mjs"), { code: "ERR_MODULE_NOT_FOUND" });`,
+		"first.mjs": `import "./cycle.mjs"; order.push("first"); await new Promise((resolve) => (globalThis.resume = resolve));`,
+		"cycle.mjs": `import "./first.mjs"; import "./inner.cjs"; order.push("cycle");`,
+		"inner.cjs": `globalThis.order = ["inner"];`,
+		"last.cjs":  `order.push("last"); resume();`,
+		"index.cjs": `module.exports = require("./names.cjs");`,
+		"names.cjs": `Object.defineProperty(exports, "hidden", { value: 1 });
+Object.defineProperty(exports, "optional", { enumerable: true, get: () => require("missing-package") });
+if (globalThis.window) exports.unassigned = 2;`,
+	})
+	runInNodeProject(t, dir, nodeProgram(), "main.mjs")
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", "-procs", "1").wantSound(t)
+}
+
+func TestAMissingNodeModuleHasARemedy(t *testing.T) {
+	testneeds.InCI(t)
+	for _, c := range []struct{ adapter, code, want string }{
+		{"lock.mjs", `import "@app/log";`, "'@app/log'; build the package in ../log first"},
+		{"lock.cjs", `require("@app/log");`, "'@app/log'; build the package in ../log first"},
+		{"lock.mjs", `import "./generated.js";`, "'./generated.js'; if your build generates"},
+		{"lock.cjs", `require("~/log");`, "'~/log'; install it, or import the project's build"},
+	} {
+		t.Run(c.code, func(t *testing.T) {
+			t.Parallel()
+			dir := nodeProject(t, map[string]string{
+				"app/" + c.adapter: c.code, "app/node_modules/@app/empty": "", "log/package.json": `{"exports": "./dist/index.js"}`,
+			})
+			removePackages(t, dir)
+			if err := os.Symlink(filepath.Join(dir, "log"), filepath.Join(dir, "app", "node_modules", "@app", "log")); err != nil {
+				t.Fatal(err)
+			}
+			wantNodeStop(t, filepath.Join(dir, "app"), c.adapter, c.adapter+":1: ", c.want)
+		})
+	}
+}
+
 func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
 	testneeds.InCI(t)
 	for _, c := range testneeds.Sample(t, 3, []struct{ adapter, code, want string }{
