@@ -1,9 +1,14 @@
 package languages
 
 import (
+	"cmp"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
@@ -14,7 +19,7 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 	t.Parallel()
 	const ok, byAlias = `export const ok = true;`, `export { ok } from "@/ok";`
 	dir := nodeProject(t, map[string]string{
-		"lock.cjs": nodeLockAfter(`for (const name of "interop modern configdir references imports workspace roots".split(" ")) {
+		"lock.cjs": nodeLockAfter(`for (const name of "interop modern configdir references imports workspace roots javascript".split(" ")) {
     if (!(await import("./" + name + "/main.ts")).ok) throw new TypeError(name);
   }`),
 
@@ -47,6 +52,13 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 
 		"roots/tsconfig.json": `{"compilerOptions": {"rootDirs": [".", "generated"]}}`,
 		"roots/main.ts":       `export { ok } from "./ok";`, "roots/generated/ok.ts": ok,
+
+		"javascript/package.json":  `{"type": "commonjs"}`,
+		"javascript/tsconfig.json": `{"compilerOptions": {"allowJs": true, "experimentalDecorators": true}}`,
+		"javascript/main.ts":       `export { ok } from "./mixed";`,
+		"javascript/mixed.js":      `export const { ok } = require("./decorated");`,
+		"javascript/decorated.js":  `const mark = (c) => { c.ok = require("./view").ok; }; @mark class C {} exports.ok = C.ok;`,
+		"javascript/view.jsx":      ok,
 	})
 	if err := os.Symlink("../packages/config", filepath.Join(dir, "workspace", "node_modules", "config")); err != nil {
 		t.Fatal(err)
@@ -70,6 +82,105 @@ func TestAMistakeInATypeScriptProjectNamesItsLine(t *testing.T) {
 	}
 }
 
+// removePackages removes the link to the examples' packages, which include a compiler.
+func removePackages(t *testing.T, dir string) {
+	t.Helper()
+	if err := os.Remove(filepath.Join(dir, "node_modules")); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The package has no build, and the project has no compiler that could resolve its sources.
+func TestCustomConditionsLeadToTheSources(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	dir := nodeProject(t, map[string]string{
+		"app/tsconfig.json": `{"compilerOptions": {"customConditions": ["source"]}}`,
+		"app/lock.mjs":      `import a from "one"; import b from "many"; import c from "many/c"; throw new Error("found " + a + b + c);`,
+
+		"app/node_modules/one/package.json": `{"exports": {"source": "./a.mjs", "default": "./dist/a.js"}}`,
+		"app/node_modules/many/package.json": `{"exports": {".": {"import": {"source": "./b.mjs", "default": "./dist/b.js"}},
+			"./*": {"browser": "./b.mjs", "source": "./*.mjs"}}}`,
+		"app/node_modules/one/a.mjs":  `export default "a";`,
+		"app/node_modules/many/b.mjs": `export default "b";`,
+		"app/node_modules/many/c.mjs": `export default "c";`,
+	})
+	removePackages(t, dir)
+	wantNodeStop(t, filepath.Join(dir, "app"), "lock.mjs", "found abc")
+}
+
+const installCompiler = "install --save-dev @typescript/typescript6"
+
+// To remove the types is not enough for these.
+var syntaxForACompiler = map[string]string{
+	"decorator": `const service = (target: any) => target; @service class Names {}`,
+	"accessor":  `class Prefixes { static accessor prefix: string = "app:"; }`,
+	"method":    `const traced = (method: any) => method; class Job { @traced run() {} }`,
+	"enum":      `export enum Mode { IfAbsent = "NX" }`,
+}
+
+func TestAMissingCompilerIsNamed(t *testing.T) {
+	testneeds.InCI(t)
+	for name, code := range syntaxForACompiler {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := nodeProject(t, map[string]string{"lock.mjs": `import "./names.mts";`, "names.mts": code})
+			removePackages(t, dir)
+			wantNodeStop(t, dir, "lock.mjs", "names.mts needs a compiler", installCompiler)
+		})
+	}
+}
+
+func TestTheNamedCompilerWorksBesideTypeScript7(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	dir := nodeProject(t, map[string]string{
+		"package.json": `{"dependencies": {"typescript": "7", "ioredis": "5"}}`,
+		"names.mts":    strings.Join(slices.Sorted(maps.Values(syntaxForACompiler)), "\n"),
+		"lock.cjs":     nodeLockAfter(`await import("./names.mts")`),
+	})
+	removePackages(t, dir)
+	runInNodeProject(t, dir, "npm", strings.Fields(installCompiler+" --no-audit --no-fund --ignore-scripts")...)
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+}
+
+// The edit keeps the file's size and time, so that only its text shows the change.
+func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
+	testneeds.InCI(t)
+	for _, entry := range []string{"folder", "link"} {
+		t.Run(entry, func(t *testing.T) {
+			t.Parallel()
+			dir := nodeProject(t, map[string]string{
+				"tsconfig.json": `{"compilerOptions": {"paths": {"@app/*": ["./src/*"]}}}`,
+				"adapter.ts":    `export { makeLock } from "@app/lock";`,
+				"src/mode.ts":   `export enum Mode { IfAbsent = "NX" }`,
+			})
+			lock := filepath.Join(dir, "src", "lock.ts")
+			if entry == "link" {
+				link := filepath.Join(t.TempDir(), "link")
+				if err := os.Symlink(dir, link); err != nil {
+					t.Fatal(err)
+				}
+				dir = link
+			}
+			runWith := func(text string) (printed string, code int) {
+				stamp := time.Unix(1e9, 0)
+				if err := cmp.Or(os.WriteFile(lock, []byte(text), 0o600), os.Chtimes(lock, stamp, stamp)); err != nil {
+					t.Fatal(err)
+				}
+				return call(t, dir, "-scenario", "sweep-tiny", "-strategy", filepath.Join(dir, "adapter.ts"), "-seed", "1", "-procs", "1", "-no-png")
+			}
+			const condition = "Mode.IfAbsent"
+			if printed, code := runWith(typedLock); code != 0 {
+				t.Fatalf("exit code %d before the edit:\n%s", code, printed)
+			}
+			printed, code := runWith(strings.Replace(typedLock, condition, strings.Repeat(" ", len(condition)), 1))
+			if code != 1 || !strings.Contains(printed, "lock.ts:12") {
+				t.Errorf("exit code %d, want a defect at lock.ts:12:\n%s", code, printed)
+			}
+		})
+	}
+}
+
 // TypeScript 7 has no API, and tsx brings a compiler of its own.
 func TestTypeScriptRunsOnTsx(t *testing.T) {
 	testneeds.OnlyAtNight(t)
@@ -78,9 +189,7 @@ func TestTypeScriptRunsOnTsx(t *testing.T) {
 		"src/mode.ts":   `export enum Mode { IfAbsent = "NX" }`,
 		"lock.ts":       typedLock,
 	})
-	if err := os.Remove(filepath.Join(dir, "node_modules")); err != nil { // the link to the examples' packages
-		t.Fatal(err)
-	}
+	removePackages(t, dir)
 	runInNodeProject(t, dir, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "typescript@7", "tsx@4", "ioredis@5")
 	wantNoRenewalAt(t, filepath.Join(dir, "lock.ts"), "lock.ts:12")
 }
