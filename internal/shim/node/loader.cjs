@@ -103,7 +103,7 @@ const formatOf = loadedOnce((file) => {
   if (isBuiltin(file) || CLIENT.test(file) || STATELESS.test(file) || extension === ".node") return "shared";
   if (extension === ".json") return "json";
   const declared = { ".cjs": "commonjs", ".cts": "commonjs", ".mjs": "module", ".mts": "module" }[extension] ?? packageType(path.dirname(file));
-  if (!typescript.needsCompiler(file, declared === "module")) return declared ?? (hasModuleSyntax(file) ? "module" : "commonjs");
+  if (!typescript.needsCompiler(file, declared)) return declared ?? (hasModuleSyntax(file) ? "module" : "commonjs");
   if (declared !== "module") {
     transpiled.set(file, typescript.transpile(file, false));
     if (!hasModuleSyntax(file)) return "commonjs";

@@ -12,11 +12,14 @@ const isTypeScript = (file) => /\.([cm]?ts|tsx)$/.test(file);
 /**
  * JavaScript runs as it is where Node can parse it, and so does a build, which would lose its source map.
  * @param {string} file
- * @param {boolean} isModule
+ * @param {string} [format] that its extension or package.json declares
  */
-function needsCompiler(file, isModule) {
+function needsCompiler(file, format) {
   if (isTypeScript(file) || file.endsWith(".jsx")) return true;
-  if (isInstalled(file) || textOf(file).includes("//# sourceMappingURL=") || parses(textOf(file), isModule)) return false;
+  if (isInstalled(file) || textOf(file).includes("//# sourceMappingURL=") || parses(textOf(file), format === "module")) return false;
+  // Node detects an ES module by its syntax, but gives it no require.
+  const lacksRequire = /\brequire\(/.test(textOf(file)) && !textOf(file).includes("createRequire");
+  if (!format && !lacksRequire && parses(textOf(file), true)) return false;
   const options = optionsFor(file);
   return Boolean(options?.allowJs ?? options?.checkJs);
 }

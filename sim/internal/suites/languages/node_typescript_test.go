@@ -19,7 +19,7 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 	t.Parallel()
 	const ok, byAlias = `export const ok = true;`, `export { ok } from "@/ok";`
 	dir := nodeProject(t, map[string]string{
-		"lock.cjs": nodeLockAfter(`for (const name of "interop modern configdir references imports workspace roots javascript".split(" ")) {
+		"lock.cjs": nodeLockAfter(`for (const name of "interop modern configdir references imports workspace roots javascript detected".split(" ")) {
     if (!(await import("./" + name + "/main.ts")).ok) throw new TypeError(name);
   }`),
 
@@ -59,6 +59,12 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 		"javascript/mixed.js":      `export const { ok } = require("./decorated");`,
 		"javascript/decorated.js":  `const mark = (c) => { c.ok = require("./view").ok; }; @mark class C {} exports.ok = C.ok;`,
 		"javascript/view.jsx":      ok,
+
+		"detected/tsconfig.json":       `{"compilerOptions": {"allowJs": true}}`,
+		"detected/main.ts":             `export { ok } from "./mixed";`,
+		"detected/mixed.js":            `export const ok = !process.features.require_module || require("./plain/ok.js").ok;`,
+		"detected/plain/tsconfig.json": `{"extends": "missing-package"}`,
+		"detected/plain/ok.js":         ok,
 	})
 	if err := os.Symlink("../packages/config", filepath.Join(dir, "workspace", "node_modules", "config")); err != nil {
 		t.Fatal(err)
