@@ -72,12 +72,12 @@
     - ["{\n\t\treturn err\n\t}\n\tdefer", "{\n\t\treturn work(ctx)\n\t}\n\tdefer"]
 
 - library: redislock
-  name: tests its deadline after the grant
-  defect: acquire-leaves-key
-  scenario: cancelled-acquire
+  name: skips the release if its guard fails
+  defect: release-not-retried
+  scenario: refused-release
   shares-name: true
   edits:
-    - ["\tdefer func() {", "\tif time.Since(began) > time.Second {\n\t\treturn ErrLost\n\t}\n\tdefer func() {"]
+    - ["defer func() {", "defer func() { if err = held.Refresh(ctx, lease, nil); err != nil { return };"]
 
 - library: redis-py
   name: has no timeout
@@ -215,15 +215,6 @@
   scenario: pause-before-write
   edits:
     - ["lock.unlock();", "if (lock.isHeldByCurrentThread()) lock.unlock();"]
-
-- library: Redisson
-  name: tests its deadline after the grant
-  defect: acquire-leaves-key
-  scenario: distant-redis
-  shares-name: true
-  edits:
-    - ["        if (!lock", "long end = System.nanoTime() + 500_000_000; if (!lock"]
-    - ["MILLISECONDS))", "MILLISECONDS) || System.nanoTime() > end)"]
 
 - library: Redisson
   name: ignores the result of tryLock
