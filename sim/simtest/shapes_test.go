@@ -240,6 +240,12 @@ var shapes = map[string]shape{
 		},
 		scenarios: "failed-work", passes: true,
 	},
+	"close-deletes-any-key": {
+		build: func(p *plain) *simtest.Methods {
+			return &simtest.Methods{Lock: p.lock, Unlock: p.unlock, Close: func() error { return p.Redis.Del(context.Background(), p.Key).Err() }}
+		},
+		scenarios: "drain", once: []string{"unchecked-release: "}, never: "unchecked-renewal",
+	},
 	"prefix-and-one-token": {
 		build:     func(p *plain) *simtest.Methods { p.token = "orders"; return prefixed(p) },
 		scenarios: "expiry", once: []string{"shared-token: "},

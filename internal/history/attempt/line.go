@@ -50,6 +50,9 @@ var (
 // AcquireSite returns where the latest acquire asked for the key that it got, or nil.
 func (r *Run) AcquireSite() *stack.Site { return r.siteOf(takesKey) }
 
+// LatestGrant returns the latest creation of the key by an acquire, or nil.
+func (r *Run) LatestGrant() *Event { return r.Latest(Never, takesKey) }
+
 // siteOf returns the site of the latest request with an effect, or nil.
 func (r *Run) siteOf(effect Filter) *stack.Site {
 	if e := r.Latest(Never, effect); e.Command() != nil {

@@ -41,8 +41,10 @@ func (s *Stay) Culprit() *attempt.Event { return cmp.Or(s.Warned, lastInquiry(s.
 // Culprit is the grant of one permit too many.
 func (c *Crowd) Culprit() *attempt.Event { return c.Locked }
 
-// Culprit is the acquire's last request.
-func (a *Admission) Culprit() *attempt.Event { return a.LastRequest(a.Acquired) }
+// Culprit is the acquire's last request. If none has arrived, another acquire shows the line.
+func (a *Admission) Culprit() *attempt.Event {
+	return cmp.Or(a.LastRequest(a.Acquired), a.LatestGrant())
+}
 
 // Culprit is the last request of the check.
 func (a *Assurance) Culprit() *attempt.Event { return a.LastRequest(a.Checked) }

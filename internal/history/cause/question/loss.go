@@ -147,7 +147,7 @@ type Removal struct {
 func removalAt(e *attempt.Event) *Removal {
 	m := &Removal{Attempt: e.Attempt, Phase: e.Phase, Effect: e, Victim: e.Attempt.LogOf(e.Owner).UpTo(e).Last(attempt.By(e.Owner, history.Locked))}
 	next := m.Log().After(e).First(attempt.ByProcessOf(m.Thread, history.Locked, history.Command))
-	m.Overwrites = e.IsOverwrite() || (next != nil && next.Kind == history.Locked && next.Of == e.Of)
+	m.Overwrites = e.IsOverwrite() || (next != nil && next.Kind == history.Locked)
 
 	if m.Phase == attempt.Over {
 		m.Phase = attempt.Releasing

@@ -34,7 +34,9 @@ func (b *Breach) stayOf(h *attempt.Hold) *Stay {
 	foreign := since.All(attempt.Where("foreign change by "+h.Thread, func(e *attempt.Event) bool {
 		return e.Client == h.Thread && e.Owner != h.Thread
 	}, history.Renewed, history.Unlocked))
-	s.misled = foreign.Oldest()
+	s.misled = foreign.First(attempt.Where("no mere removal", func(e *attempt.Event) bool {
+		return e.Kind == history.Renewed || removalAt(e).Overwrites
+	}))
 	inquiries := since.All(attempt.Where("answered inquiry of "+h.Thread, func(e *attempt.Event) bool {
 		asks := e.Kind == history.Locked || e.Request.Inquires() && e.Attempt.Thread == h.Thread
 		return asks && e.WasAnswered()
