@@ -46,8 +46,11 @@ func TestOrderOfDefects(t *testing.T) {
 		"a mistake comes before a missing feature": {
 			[]string{"no-renewal lost-update", "unchecked-release overlap pause"}, "unchecked-release no-renewal",
 		},
-		"any mistake comes before a fixed lease and its consequences": {
-			[]string{"no-renewal+no-deadline lost-update", "goroutine-leak leak message"}, "goroutine-leak no-renewal no-deadline<no-renewal",
+		"a mistake that needs a rare fault does not": {
+			[]string{"no-renewal lost-update", "reused-token overlap message"}, "no-renewal reused-token",
+		},
+		"any other mistake comes before a fixed lease and its consequences": {
+			[]string{"no-renewal+no-deadline lost-update", "goroutine-leak leak pause"}, "goroutine-leak no-renewal no-deadline<no-renewal",
 		},
 		"a possible consequence at another line stands alone": {
 			[]string{"ignores-context@3 blocked", "goroutine-leak@7 leak"}, "ignores-context goroutine-leak",

@@ -35,5 +35,5 @@ func TestRedsync(t *testing.T) {
 func TestRedislock(t *testing.T) {
 	test(t, func(ctx context.Context, e simtest.Env, work Work) error {
 		return WithRedislock(ctx, redislock.New(e.Redis), e.Key, e.Lease, work)
-	}, "acquire-leaves-key:sweep-brisk")
+	}, "acquire-leaves-key")
 }

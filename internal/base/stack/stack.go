@@ -202,7 +202,7 @@ func (f Frame) Owner() Owner {
 }
 
 // foreignTypes are the extensions of source files that an interpreter runs.
-var foreignTypes = []string{".py", ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".tsx", ".jsx", ".java", ".kt"}
+var foreignTypes = []string{".py", ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".tsx", ".jsx", ".java", ".kt", ".groovy"}
 
 // isForeign reports whether an interpreter runs the frame. Its stacks have only the lock's frames.
 func (f Frame) isForeign() bool {

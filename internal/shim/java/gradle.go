@@ -47,7 +47,7 @@ func gradleClassPath(module, dir, scratch string) ([]string, error) {
 func gradleError(output []byte) string {
 	cause := cmp.Or(
 		firstGroup(`(?m)^(.*\.java:\d+: error: .*|e: .*)`, output),
-		firstGroup(`(?s)What went wrong:(.*?)\n\n`, output),
+		firstGroup(`(?s)What went wrong:(.*?)(?:\n\n|Searched in)`, output),
 		firstGroup(`(?m)^((?:Exception|Error|ERROR)\b.*)`, output),
 	)
 	cause = fmt.Sprintf("%.400s", strings.TrimRight(strings.Join(strings.Fields(cause), " "), ".:"))

@@ -104,14 +104,15 @@ function outside(f) {
 }
 
 /**
- * A library's timer or callback has no frame of the user, so it gets the latest one of the call that started it.
+ * A library's timer or callback has no frame of the user, so it gets the latest one of the call that started it,
+ * and the library's function that was called there.
  * @returns {Origin}
  */
 function origin() {
   const [call, stack, { userFrames }] = [state.call.getStore() ?? 0, frames.here(), state.current];
   const own = frames.userFrameIn(stack);
   const callsLibrary = own && !stack.startsWith(own);
-  if (callsLibrary && call) userFrames.set(call, own);
+  if (callsLibrary && call) userFrames.set(call, stack.slice(0, stack.indexOf(own)).match(/.*\n\t.*\n$/) + own);
   return { call, stack: own || !stack ? stack : stack + (userFrames.get(call) ?? "") };
 }
 

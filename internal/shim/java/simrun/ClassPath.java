@@ -28,8 +28,8 @@ public final class ClassPath {
         "org.springframework.", "org.aopalliance.", "org.aspectj.", "jakarta.", "javax.", "kotlin.", "kotlinx.", "org.jspecify.",
         "org.apache.commons.pool2.", "org.apache.commons.logging.", "org.slf4j.", "ch.qos.", "org.apache.logging.", "io.micrometer.",
         "com.fasterxml.", "tools.jackson.", "com.google.gson.", "org.json.", "org.yaml.", "com.esotericsoftware.", "org.objenesis.",
-        "net.bytebuddy.", "jodd.", "org.jboss.", "io.github.resilience4j.");
-    private static final List<String> SOURCE_ROOTS = List.of("src/main/java", "src/main/kotlin");
+        "net.bytebuddy.", "jodd.", "org.joda.", "org.jboss.", "io.github.resilience4j.");
+    private static final List<String> SOURCE_ROOTS = List.of("src/main/java", "src/main/kotlin", "src/main/groovy");
 
     private record ClassFile(byte[] bytes, ProtectionDomain domain, String sourceFolder) { }
 
