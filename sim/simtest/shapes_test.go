@@ -213,9 +213,11 @@ var shapes = map[string]shape{
 	"client-without-the-database": {
 		build: func(p *plain) *simtest.Methods {
 			p.Redis = redis.NewClient(&redis.Options{Addr: p.Redis.Options().Addr, Dialer: p.Redis.Options().Dialer})
-			return &simtest.Methods{Lock: p.lock, Unlock: p.unlock, Close: p.Redis.Close}
+			p.Lease = 5 * time.Second
+			lock := func(ctx context.Context) error { return p.lock(context.WithoutCancel(ctx)) }
+			return &simtest.Methods{Lock: lock, Unlock: p.unlock, Close: p.Redis.Close}
 		},
-		scenarios: "sweep-twin", passes: true,
+		scenarios: "sweep-twin sweep-tiny", passes: true,
 	},
 	"callback-without-context": {
 		build: func(p *plain) *simtest.Methods {

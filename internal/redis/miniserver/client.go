@@ -17,8 +17,6 @@ import (
 type Options struct {
 	Name   string // of the client, for the proof of a refusal
 	Exempt bool   // from refusals and from the finding that it uses another database
-	// OnlyDatabase, unless 0, replaces each database that the client selects.
-	OnlyDatabase int
 	// Stretch lengthens a wait, so that no other connection's wait ends at the same instant.
 	Stretch func(time.Duration) time.Duration
 	// Handle gets each command in place of [Client.Do], with its name in lower case.

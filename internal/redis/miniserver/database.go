@@ -1,7 +1,5 @@
 package miniserver
 
-import "cmp"
-
 // Watch makes db the database that [Server.Key], the replica and the direct users of Mini see. They
 // all use miniredis's database 0, so the two swap places. Call it before the first connection.
 func (s *Server) Watch(db int) { s.watchedDB = db }
@@ -19,7 +17,7 @@ func (s *Server) place(db int) int {
 
 // use selects a database. For simrun's own connections, 0 is the watched one.
 func (c *Client) use(db int) {
-	if c.db = cmp.Or(c.OnlyDatabase, db); !c.Exempt {
+	if c.db = db; !c.Exempt {
 		c.db = c.server.Load().place(db)
 	}
 }

@@ -53,7 +53,11 @@ func whyRunFails(r results.Results) string {
 		reasons = append(reasons, whyBuiltinsFail(r, builtin))
 	}
 	if len(own) == 1 {
-		reasons = append(reasons, own[0]+" has "+text.Count(len(ReviewOf(r, own[0]).Open), "defect")+" to fix or accept")
+		v, noun := ReviewOf(r, own[0]), "defect"
+		if len(v.Flaws()) > 0 { // the headline counts them apart
+			noun = "finding"
+		}
+		reasons = append(reasons, own[0]+" has "+text.Count(len(v.Open), noun)+" to fix or accept")
 	} else if len(own) > 1 {
 		reasons = append(reasons, text.List(own)+" are not as expected: they have defects to fix or accept")
 	}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
@@ -77,7 +78,11 @@ func (j Job) Dependence(play func(Job) Outcome) string {
 		return ""
 	}
 	s.Clients, s.Sections, s.Faults, s.Happens = max(j.Strategy.Permits, 1), 1, nil, nil
-	s.Think, s.Work = chaos.Range{}, chaos.Range{Min: s.Lease / 2, Max: s.Lease / 2}
+	lease := s.Lease
+	if j.Traits != nil && j.Traits.Lease > 0 { // a rival must not get in because a shorter lease has ended
+		lease = min(lease, time.Duration(j.Traits.Lease))
+	}
+	s.Think, s.Work = chaos.Range{}, chaos.Range{Min: lease / 2, Max: lease / 2}
 	s.Client = scenarios.Client{Threads: 1, Depth: 1, Keys: 1, Attempts: 1, Neighbours: s.Client.Neighbours}
 	inside, panics := j.firstRound(s, play)
 	switch {

@@ -52,7 +52,7 @@ func (w *world) kept() []string {
 }
 
 // connectTwin connects a neighbour in another database. Neither the history, nor the key's observers,
-// nor the faults of the network see that connection. It stays in that database even if the lock builds its own client.
+// nor the faults of the network see that connection.
 func (l *pool) connectTwin(id string, up, down int64) net.Conn {
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Stopped: l.client.Stop.IsStopped, Expired: l.wakesLate(id)}
 	far := memnet.End{Send: l.latency(id + " down"), Slot: down}
@@ -61,9 +61,6 @@ func (l *pool) connectTwin(id string, up, down int64) net.Conn {
 	l.mu.Lock()
 	l.conns = append(l.conns, c)
 	l.mu.Unlock()
-	l.server.mini.Serve(c.far, miniserver.Options{
-		Exempt: true, OnlyDatabase: engine.TwinDatabase,
-		Stretch: func(d time.Duration) time.Duration { return memnet.Stretch(d, up) },
-	})
+	l.server.mini.Serve(c.far, miniserver.Options{Exempt: true, Stretch: func(d time.Duration) time.Duration { return memnet.Stretch(d, up) }})
 	return skipsPings{afterContext{c.near}, near.Stopped}
 }
