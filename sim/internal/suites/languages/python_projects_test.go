@@ -83,8 +83,8 @@ def make_lock(env):
     return take(client, env, token, depth - 1) if depth else bool(client.set(env.key, token, nx=True, px=int(env.lease * 1000)))
 `
 	o := simrun(t, pythonProject(t, adapter, library), []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
-	if !strings.Contains(o.printed, "library.py:2: no-renewal") || !strings.Contains(o.printed, "lock.py:10") {
-		t.Errorf("want no-renewal at library.py:2, called from lock.py:10:\n%s", o.printed)
+	if !strings.Contains(o.printed, "lock.py:10: no-renewal") || !strings.Contains(o.printed, "library.py:2)") {
+		t.Errorf("want no-renewal at lock.py:10, in library.py:2:\n%s", o.printed)
 	}
 }
 
