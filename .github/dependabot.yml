@@ -2,7 +2,7 @@ version: 2
 updates:
   # The requirements of simrun's own module are its users' minimums, so they stay low.
   - package-ecosystem: gomod
-    directories: ["/examples/*"]
+    directories: ["/examples/*", "/examples/*/*"]
     schedule:
       interval: monthly
     groups:

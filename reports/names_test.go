@@ -101,3 +101,14 @@ func TestAdviceFitsALockWithItsOwnServer(t *testing.T) {
 		}
 	}
 }
+
+func TestThePageKeepsTheSpellingOfALocksName(t *testing.T) {
+	r, err := Read(reporttest.StoredRun{Name: "spec-fails"}.Dir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := textsOf(t, t.TempDir(), r)["report.html"]
+	if !strings.Contains(page, `class="outcome">plain.yaml `) || strings.Contains(page, "Plain.yaml") {
+		t.Error("the page does not call the lock plain.yaml")
+	}
+}

@@ -2,6 +2,8 @@ package reports
 
 import (
 	"bytes"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
@@ -23,5 +25,25 @@ func TestTerminalOfStoredRuns(t *testing.T) {
 				reporttest.Golden(t, "stored/"+run.Name+suffix, bytes.ReplaceAll(out.Bytes(), []byte(dir), []byte("results")))
 			}
 		})
+	}
+}
+
+func TestManyUnknownResultsAreNoDefect(t *testing.T) {
+	r, err := Read(reporttest.StoredRun{Name: "unknown"}.Dir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Scenarios[0].Strategies[0].Name = "lock.py"
+	for i := range 30 {
+		sc := r.Scenarios[0]
+		sc.Name = fmt.Sprint("scenario", i)
+		r.Scenarios = append(r.Scenarios, sc)
+	}
+	var out strings.Builder
+	if err := Terminal(&out, r, TerminalOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Contains(got, "first defect") || !strings.Contains(got, "test again") {
+		t.Errorf("want advice that names no defect, got:\n%s", got)
 	}
 }

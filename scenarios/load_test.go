@@ -55,7 +55,7 @@ func TestNamesAreTheFilesOfTheLibrary(t *testing.T) {
 
 // The examples read, and expect something of locks that exist.
 func TestExamples(t *testing.T) {
-	files, err := filepath.Glob("../examples/*.yaml")
+	files, err := filepath.Glob("../examples/scenarios/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no examples: %v", err)
 	}

@@ -241,7 +241,7 @@ func TestSchemaAcceptsEveryScenario(t *testing.T) {
 	for _, e := range entries {
 		check(filepath.Join("library", e.Name()))
 	}
-	check("../examples/batch-job.yaml")
+	check("../examples/scenarios/batch-job.yaml")
 }
 
 func TestSchemaRefusesWhatTheReaderRefuses(t *testing.T) {

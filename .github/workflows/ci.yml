@@ -1,5 +1,5 @@
 # Runs simrun's own tests. The workflow for projects that test a lock with simrun
-# is examples/ci/simrun.yml.
+# is examples/testing/ci/simrun.yml.
 name: ci
 on: [push, pull_request]
 permissions:

@@ -1,5 +1,5 @@
 // Package walk has the code of docs/red-to-green.md. [Lock] is the SETNX lock that the
-// page starts with, and [Fixed] is the same lock with the fixes that simrun suggests.
+// page starts with, and [TokenLock] is the same lock with the two fixes that matter.
 //
 // The page's tests run every scenario, and two of them fail on purpose, so they need a flag:
 //

@@ -15,8 +15,7 @@ var (
 	ErrReleasing = errors.New("the release continues in the background")
 )
 
-// Fixed is [Lock] with a safe release. It does not renew its lease, so the work must
-// be shorter than the lease.
+// Fixed is [TokenLock] without the minor defects of its release: it reports a loss, and retries.
 type Fixed struct {
 	Redis redis.UniversalClient
 	Key   string

@@ -18,9 +18,9 @@ func TestLock(t *testing.T) {
 }
 
 // The second step fails only for the defects that the third accepts.
-func TestFixed(t *testing.T) {
+func TestTokenLock(t *testing.T) {
 	skipUnlessWalking(t)
-	simtest.Test(t, simtest.Strategy{New: newFixed})
+	simtest.Test(t, simtest.Strategy{New: newTokenLock})
 }
 
 // The third step passes.
@@ -32,16 +32,26 @@ func TestAccepted(t *testing.T) {
 // Two scenarios that Lock fails are cheap enough for every run of simrun's own tests.
 func TestRelease(t *testing.T) { simtest.Test(t, accepted, "expiry", "cancelled-release") }
 
+func TestFixed(t *testing.T) {
+	simtest.Test(t, simtest.Strategy{
+		New: func(e simtest.Env) (lock.Locker, error) {
+			l := &Fixed{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
+			return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
+		},
+		Accept: []string{"no-renewal", "loss-not-reported"},
+	}, "expiry", "refused-release")
+}
+
 var accepted = simtest.Strategy{
-	New: newFixed,
+	New: newTokenLock,
 	Accept: []string{
 		"no-renewal", "loss-not-reported", // our work takes 1 s, and the lease is 30 s
 		"minor",
 	},
 }
 
-func newFixed(e simtest.Env) (lock.Locker, error) {
-	l := &Fixed{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
+func newTokenLock(e simtest.Env) (lock.Locker, error) {
+	l := &TokenLock{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
 	return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
 }
 

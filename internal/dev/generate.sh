@@ -20,7 +20,7 @@ hashes() { SIMRUN_NIGHTLY='' update ./sim/internal/suites/library -run TestLibra
 
 # The stored results, and the golden files of all that simrun prints.
 output() {
-  update ./sim/internal/cli -run TestRecordStoredRuns
+  update ./sim/internal/cli -run TestStoredRunsAreCurrent
   SIMRUN_CI='' update ./reports ./internal/report/{junit,picture,wording}
   update ./sim/internal/gotest ./sim/simtest
   update ./sim/internal/cli -run 'TestScripts|TestCurves|TestDiagram'
@@ -36,7 +36,7 @@ pictures() { SIMRUN_NIGHTLY=full update ./sim/internal/cli -run TestPicturesOfTh
 # The output that the manual quotes. It needs redis-server, Python and Node.
 manual() {
   SIMRUN_PYTHON=$(.ci/packages) SIMRUN_NIGHTLY=full update ./sim/internal/suites/manual -run TestCommands
-  SIMRUN_NIGHTLY=full update ./examples/redlock -run TestClaims
+  SIMRUN_NIGHTLY=full update ./examples/studies/redlock -run TestClaims
 }
 
 # The command tables, the transcripts and the list of differences. It installs the real servers.

@@ -26,10 +26,10 @@ play() {
   TestLock) ./gotest -test.run '^TestLock$' ;;
   poller) ./locks -test.run TestPoller ;;
   lock-out) ./locks -test.run TestLockOut ;;
-  redis-py) ./simrun all -strategy "$here/examples/python/libraries/redis_py.py" ;;
-  redlock) ./simrun all -strategy "$here/examples/node/libraries/redlock.mjs" ;;
-  spring) ./simrun all -strategy "$here/examples/java/SoundSpring.java" ;;
-  redisson) ./simrun all -strategy "$here/examples/java/Lock.java" ;;
+  redis-py) ./simrun all -strategy "$here/examples/testing/python/libraries/redis_py.py" ;;
+  redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
+  spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
+  redisson) ./simrun all -strategy "$here/examples/testing/java/Lock.java" ;;
   expiry) ./simrun -scenario expiry ;;
   esac
 }

@@ -1,4 +1,4 @@
-// Package shim runs a Python, Node or Java lock in virtual time. docs/python-and-node.md describes the
+// Package shim runs a Python, Node or Java lock in virtual time. docs/python-node-java.md describes the
 // adapter, which is the user's file that builds the lock.
 //
 // README.md describes the contract between simrun and the shims.

@@ -77,7 +77,9 @@ func provenDefects(r results.Results) map[defectID]bool {
 		for _, cell := range sc.Strategies {
 			for _, x := range cell.Explained {
 				for _, why := range x.Causes {
-					proven[defectID{cell.Name, why.Name, why.Fails}] = true
+					if why.FlawOf == "" { // the word "library" would not accept the other run
+						proven[defectID{cell.Name, why.Name, why.Fails}] = true
+					}
 				}
 			}
 		}

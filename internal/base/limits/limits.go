@@ -23,6 +23,7 @@ const (
 	Value    = 16 << 20  // a Redis command or reply that simrun inspects
 	GoStack  = 64 << 20  // the stack of one goroutine
 	Memory   = 768 << 20 // a process that runs seeds or serves as a live client; see [Process]
+	Section  = 16 << 10  // what such a process keeps for one section, roughly
 	Worker   = 3 << 30   // a user's worker; a JVM takes hundreds of megabytes just to start
 )
 

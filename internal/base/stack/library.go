@@ -28,8 +28,20 @@ var layouts = []*regexp.Regexp{
 	regexp.MustCompile(`^((?:.*/)?vendor/)(.*)()/([^/]*)$`),
 }
 
+// libraries has the Library of each Frame, because each violation asks for those of several stacks.
+var libraries sync.Map
+
 // library returns the zero Library for the user's code, and for simrun's.
 func (f Frame) library() Library {
+	f.Args = "" // they differ from call to call
+	known, ok := libraries.Load(f)
+	if !ok {
+		known, _ = libraries.LoadOrStore(f, f.findLibrary())
+	}
+	return known.(Library)
+}
+
+func (f Frame) findLibrary() Library {
 	if f.within(module+"/lock") || !f.inLibrary() {
 		return Library{}
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // StoredRun is a real run whose results are kept, so that tests of the output need no simulation.
-// TestRecordStoredRuns in sim/internal/cli records them again.
+// TestStoredRunsAreCurrent in sim/internal/cli compares them with new runs.
 type StoredRun struct {
 	Name string
 	Args string // of simrun, which runs in [StoredDir]

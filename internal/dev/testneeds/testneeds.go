@@ -81,8 +81,8 @@ const tries = 3
 // Undisturbed calls run until the machine does not disturb it. run returns the evidence of a
 // disturbance, or "" if there was none; an unwanted verdict is no disturbance.
 //
-// If every try is disturbed, the test is skipped. At night it fails, or else a bug that reports a
-// disturbance in every run would turn off all live tests unnoticed.
+// If every try is disturbed, the test is skipped, or fails at night. On a push, TestSomeRunIsUndisturbed in
+// package live catches a bug that reports a disturbance in every run.
 func Undisturbed(t Test, run func() (disturbance string)) {
 	t.Helper()
 	var disturbance string

@@ -92,8 +92,13 @@ func (t *Attempt) ReleaseRequests() Log { return t.Requests().After(t.Releasing)
 // GoesOn reports whether the attempt has sent a request more than a lease after its release, when no retry can
 // serve a purpose. A shutdown may come at any time.
 func (t *Attempt) GoesOn() bool {
-	last := t.Requests().Last(Where("outside a shutdown", func(e *Event) bool { return e.Call != history.InClose }))
+	last := t.LastOutsideShutdown()
 	return last != nil && t.Released != nil && last.At > t.Released.At+t.LeaseTime()+t.Grace
+}
+
+// LastOutsideShutdown returns the attempt's latest request that no shutdown has sent, or nil.
+func (t *Attempt) LastOutsideShutdown() *Event {
+	return t.Requests().Last(Where("outside a shutdown", func(e *Event) bool { return e.Call != history.InClose }))
 }
 
 // JobEnded reports whether a shutdown has cancelled the context that the holder shares with its lock. That

@@ -34,7 +34,7 @@ func (l *leak) event(e *attempt.Event) {
 		l.succeeded = cmp.Or(l.succeeded, e.Attempt)
 	case e.Kind == history.End && l.failed != nil && l.succeeded != nil && l.failed.GoesOn() && !l.succeeded.GoesOn():
 		t := l.failed
-		l.add(1, []string{t.Thread}, []int{t.Released.Seq, t.Requests().Newest().Seq}, "the renewals of %s went on after its work had failed", t.Thread)
+		l.add(1, []string{t.Thread}, []int{t.Released.Seq, t.LastOutsideShutdown().Seq}, "the renewals of %s went on after its work had failed", t.Thread)
 		l.found[len(l.found)-1].Left = history.LeftRenewals
 	}
 }

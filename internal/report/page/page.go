@@ -150,7 +150,7 @@ type matrixView struct {
 func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, names []string) error {
 	files := folder{dir, names}
 	v := reportView{
-		Results: r, Title: "simrun", Outcome: wording.Outcome(r), Next: wording.NextStep(r), Lacks: wording.NotRunTexts(r),
+		Results: r, Title: "simrun", Outcome: wording.CapitalOutcome(r), Next: wording.NextStep(r), Lacks: wording.NotRunTexts(r),
 		Facts:     append([]string{wording.ScopeText(r), wording.PaceText(r), "mode " + r.Mode}, wording.SetupFacts(r.Setup)...),
 		Agreement: files.agreement(), Many: len(r.Scenarios) > 1, Counts: picture.Counts(r),
 	}

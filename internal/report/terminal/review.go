@@ -155,7 +155,11 @@ func (t *printer) accept(v wording.Review) {
 	switch where, line := v.AcceptLine(); {
 	case line == "":
 	case len(v.ToAccept()) > most && !t.o.Details:
-		t.line("Fix the first defect, and test again. -v prints the line that accepts all this.")
+		first := "Fix the first defect"
+		if len(v.Open) == 0 {
+			first = "Remove the reason for the unknown results"
+		}
+		t.line(first + ", and test again. -v prints the line that accepts all this.")
 	default:
 		t.line(t.strong(where + ":"))
 		t.command(gap, line)

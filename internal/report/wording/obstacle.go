@@ -83,7 +83,7 @@ func (form lockForm) whyBarred(probed *history.Traits) string {
 // guideFor returns the page of the manual that shows how to connect a lock.
 func guideFor(lock string) string {
 	if history.LanguageOf(lock) != "" {
-		return "python-and-node.md"
+		return "python-node-java.md"
 	}
 	return "own-lock.md"
 }

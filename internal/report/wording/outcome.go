@@ -24,6 +24,17 @@ func Outcome(r results.Results) string {
 	return whyRunPasses(r)
 }
 
+// CapitalOutcome is [Outcome] at the start of a sentence. A lock's name keeps its spelling.
+func CapitalOutcome(r results.Results) string {
+	said := Outcome(r)
+	for _, name := range StrategyNames(r) {
+		if strings.HasPrefix(said, name+" ") || strings.HasPrefix(said, name+",") {
+			return said
+		}
+	}
+	return text.Capital(said)
+}
+
 // isComparison reports whether several locks ran, and all are built in.
 func isComparison(r results.Results) bool { return len(Subjects(r)) == 0 }
 

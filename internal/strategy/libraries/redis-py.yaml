@@ -1,7 +1,7 @@
 name: redis-py
 files: redis/(asyncio/)?lock\.py
 tested: [5.0.8, 6.4.0, 7.4.1, 8.2.1]
-example: examples/python/libraries/right_redis_py.py
+example: examples/testing/python/libraries/right_redis_py.py
 changes:
   - defects: [no-expiry]
     fix: pass timeout= to client.lock(); blocking_timeout limits only the wait

@@ -1,7 +1,7 @@
 name: Redisson
 files: redisson/
 tested: [3.40.2, 4.8.0]
-example: examples/java/libraries/RightRedisson.java
+example: examples/testing/java/libraries/RightRedisson.java
 changes:
   - defects: [no-renewal]
     fix: drop the argument leaseTime, as in tryLock(wait, unit); it turns the watchdog off

@@ -1,7 +1,7 @@
 name: redlock
 files: redlock/
 tested: [5.0.0-beta.2]
-example: examples/node/libraries/right-redlock.mjs
+example: examples/testing/node/libraries/right-redlock.mjs
 changes:
   - defects: [no-renewal]
     fix: >-

@@ -1,7 +1,7 @@
 name: ShedLock
 files: shedlock-
 tested: [6.10.0]
-example: examples/java/libraries/RightShedLock.java
+example: examples/testing/java/libraries/RightShedLock.java
 changes:
   - defects: [no-renewal]
     fix: wrap the provider in new KeepAliveLockProvider(provider, scheduler); it needs a lockAtMostFor of at least 30 s

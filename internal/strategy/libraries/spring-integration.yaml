@@ -1,7 +1,7 @@
 name: Spring Integration
 files: spring-integration-redis/
 tested: [7.2.0]
-example: examples/java/libraries/RightRegistry.java
+example: examples/testing/java/libraries/RightRegistry.java
 changes:
   - defects: [no-renewal]
     fix: call registry.setRenewalTaskScheduler(scheduler) before you obtain a lock; alert on a failed unlock(), because its renewals go on

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	_ "embed" // for go:embed
 	"errors"
 	"fmt"
 	"maps"
@@ -16,9 +17,10 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
-
-	"github.com/lockchaos/simrun/examples"
 )
+
+//go:embed starters/lock_test.go
+var starterTest string
 
 // The starter for Go is a module of its own, so that simrun's dependencies stay out of the user's.
 
@@ -58,11 +60,10 @@ func goStarter(parent string) (starter, error) {
 	next = append(next, m.differences(filepath.Dir(cmp.Or(work, fileAbove(parent, "go.mod"))))...)
 	m.SortBlocks()
 	m.Cleanup()
-	test, _ := examples.Starters.ReadFile("starter-go/lock_test.go") // a test writes every starter
 	return starter{
 		files: map[string]string{
 			goFolder + "/go.mod":       string(modfile.Format(m.Syntax)),
-			goFolder + "/lock_test.go": strings.TrimLeft(strings.TrimPrefix(string(test), "//go:build ignore"), "\r\n"),
+			goFolder + "/lock_test.go": strings.TrimLeft(strings.TrimPrefix(starterTest, "//go:build ignore"), "\r\n"),
 			goFolder + "/tidy.go":      liveImport,
 		},
 		next: append(next, prefix+"go mod tidy", prefix+"go test"),

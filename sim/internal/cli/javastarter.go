@@ -1,14 +1,17 @@
 package cli
 
 import (
+	_ "embed" // for go:embed
 	"maps"
 	"path/filepath"
 	"slices"
 
-	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/shim/java"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
+
+//go:embed starters/pom.xml
+var starterPOM string
 
 const javaAdapter = "Lock.java"
 
@@ -24,9 +27,8 @@ func (s starter) withMavenProject(dir string) (starter, error) {
 	if err != nil || java.ModuleAround(filepath.Dir(path)) != "" {
 		return s, err
 	}
-	project, _ := examples.Starters.ReadFile("starter-java/pom.xml") // a test writes every starter
 	return starter{
-		files: map[string]string{names[0]: s.files[names[0]], pom: string(project)},
+		files: map[string]string{names[0]: s.files[names[0]], pom: starterPOM},
 		next:  slices.Insert(s.next, 1, "# add its dependencies to "+runner.Quote(pom)+", or delete that file and set CLASSPATH"),
 	}, nil
 }

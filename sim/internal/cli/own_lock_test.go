@@ -18,7 +18,7 @@ func TestAProgramBringsItsOwnLock(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "ownlock")
-	if out, err := exec.Command("go", "build", "-o", program, "../../../examples/ownlock").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-o", program, "../../../examples/testing/ownlock").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	run := func(args ...string) (string, int) {

@@ -24,7 +24,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	type picture struct{ name, file, args string }
 	ofOneRun := []picture{
 		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1"},
-		{"redlock", "timeline.png", "examples/redlock/jump.yaml -strategy redlock -seed 1"},
+		{"redlock", "timeline.png", "examples/studies/redlock/jump.yaml -strategy redlock -seed 1"},
 	}
 	// A picture has only one size, and these take hundreds or thousands of runs.
 	ofManyRuns := []picture{
@@ -42,7 +42,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 				testneeds.InCI(t)
 			}
 			cmd := &exec.Cmd{Path: exe, Args: strings.Fields("simrun " + tt.args), Dir: t.TempDir()}
-			if err := os.CopyFS(filepath.Join(cmd.Dir, "examples", "redlock"), os.DirFS("../../../examples/redlock")); err != nil {
+			if err := os.CopyFS(filepath.Join(cmd.Dir, "examples", "studies", "redlock"), os.DirFS("../../../examples/studies/redlock")); err != nil {
 				t.Fatal(err)
 			}
 			failing := tt.name == "sweep" // it shows defects

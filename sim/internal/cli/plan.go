@@ -82,7 +82,7 @@ func readScenario(e *env, name string) (in runner.Input, err error) {
 	if err != nil {
 		return in, usageError{err}
 	}
-	for _, w := range scenarios.Warnings(name, in.Source) {
+	for _, w := range in.Warnings() {
 		e.warnf("%v", w)
 	}
 	return in, nil

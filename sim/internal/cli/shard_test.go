@@ -25,11 +25,11 @@ import (
 // shardsOfTest is how many processes stand for the pods of a Kubernetes Indexed Job.
 var shardsOfTest = testneeds.Size(3, 8)
 
-// manifestArguments are those of a container in examples/scale, with paths below this folder
+// manifestArguments are those of a container in examples/testing/scale, with paths below this folder
 // in place of the volume.
 func manifestArguments(t *testing.T, file, container string) (args []string) {
 	t.Helper()
-	text, err := os.ReadFile("../../../examples/scale/" + file)
+	text, err := os.ReadFile("../../../examples/testing/scale/" + file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func simrunIn(t *testing.T, dir string, env []string, args ...string) (*exec.Cmd
 	return cmd, &out
 }
 
-// What examples/scale/README.md does on many machines, done on one: as many processes as pods, two of
+// What examples/testing/scale/README.md does on many machines, done on one: as many processes as pods, two of
 // which are killed and started again, give what one run gives.
 func TestManyProcessesGiveWhatOneGives(t *testing.T) {
 	testneeds.InCI(t)

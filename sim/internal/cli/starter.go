@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	_ "embed" // for go:embed
 	"fmt"
 	"maps"
 	"os"
@@ -15,6 +16,9 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
+
+//go:embed starters/scenario.yaml
+var starterScenario string
 
 const verbNew = "new"
 
@@ -42,31 +46,31 @@ func starters() map[string]starter {
 	}
 	all := map[string]starter{
 		"python": {
-			map[string]string{"worker.py": example("worker-python/redis_py.py")},
+			map[string]string{"worker.py": example("workers/python/redis_py.py")},
 			steps("worker.py", "pip install redis", "python3 worker.py"),
 		},
 		"node": { // .cjs also runs in a package of ES modules
-			map[string]string{"worker.cjs": example("worker-node/worker.js")},
+			map[string]string{"worker.cjs": example("workers/node/worker.js")},
 			steps("worker.cjs", "npm install ioredis@5 redlock@5.0.0-beta.2", "node worker.cjs"),
 		},
 		"java": {
 			map[string]string{
-				"worker/Worker.java":  example("worker-java/Worker.java"),
-				"worker/Connect.java": example("worker-java/current/Connect.java"),
-				"worker/pom.xml":      example("worker-java/pom.xml"),
+				"worker/Worker.java":  example("workers/java/Worker.java"),
+				"worker/Connect.java": example("workers/java/current/Connect.java"),
+				"worker/pom.xml":      example("workers/java/pom.xml"),
 			},
 			steps("worker/Connect.java", "mvn -q -f worker/pom.xml compile", `java -cp "worker/target/4.8.0:worker/target/4.8.0/*" Worker`),
 		},
 		javaAdapter: {
-			map[string]string{javaAdapter: example("java/" + javaAdapter)},
+			map[string]string{javaAdapter: example("testing/java/" + javaAdapter)},
 			[]string{"# put your lock into " + javaAdapter + "; only the sample lock in it needs Redisson", program() + " all -strategy " + javaAdapter},
 		},
 		"scenario": {
-			map[string]string{"scenario.yaml": example("starter-scenario.yaml")},
+			map[string]string{"scenario.yaml": starterScenario},
 			[]string{"# put your own numbers and faults into scenario.yaml", program() + " scenario.yaml -seeds 20"},
 		},
 		"workflow": {
-			map[string]string{".github/workflows/simrun.yml": example("ci/simrun.yml")},
+			map[string]string{".github/workflows/simrun.yml": example("testing/ci/simrun.yml")},
 			[]string{"# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in .github/workflows/simrun.yml", "git add .github/workflows/simrun.yml lock.yaml"},
 		},
 	}
@@ -75,7 +79,7 @@ func starters() map[string]starter {
 		{"python", "lock.py", "pip install redis"}, {"node", "lock.mjs", npm}, {"node", "lock.cjs", npm}, {"node", "lock.ts", npm + " typescript@5"},
 	} {
 		all[a.file] = starter{
-			map[string]string{a.file: example(a.folder + "/" + a.file)},
+			map[string]string{a.file: example("testing/" + a.folder + "/" + a.file)},
 			[]string{"# put your lock into " + a.file + "; only the sample lock in it needs the next line", a.install, program() + " all -strategy " + a.file},
 		}
 	}

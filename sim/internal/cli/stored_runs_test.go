@@ -1,24 +1,26 @@
 package cli
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // The golden files of reports and of sim/internal/gotest are made from these runs, so update them afterwards.
-func TestRecordStoredRuns(t *testing.T) {
-	if !*reporttest.Update {
-		t.Skip("runs with -update")
-	}
+func TestStoredRunsAreCurrent(t *testing.T) {
+	testneeds.InCI(t)
 	for _, run := range reporttest.StoredRuns {
 		t.Run(run.Name, func(t *testing.T) {
-			dir := t.TempDir()
+			dir, now := t.TempDir(), t.TempDir()
 			if out, code := outputOf(t, reporttest.StoredDir(), run.Args+" -q -no-png -out "+dir); code != run.Exit {
 				t.Fatalf("exit code %d, want %d:\n%s", code, run.Exit, out)
 			}
@@ -27,8 +29,6 @@ func TestRecordStoredRuns(t *testing.T) {
 			// Fixed times keep an unchanged run out of the diff.
 			r.Made = &results.Made{Simrun: "v1.0.0", Command: "simrun " + run.Args, Date: "2026-01-02T03:04:05Z"}
 			r.WallSeconds = 1
-			must(t, os.RemoveAll(run.Dir()))
-			must(t, os.MkdirAll(run.Dir(), 0o755))
 			for _, sc := range r.Scenarios {
 				for i := range sc.Strategies {
 					cell := &sc.Strategies[i]
@@ -37,12 +37,34 @@ func TestRecordStoredRuns(t *testing.T) {
 						cell.History, cell.HistorySeed = "", 0
 						continue
 					}
-					copyFile(t, filepath.Join(dir, cell.History), filepath.Join(run.Dir(), cell.History))
+					copyFile(t, filepath.Join(dir, cell.History), filepath.Join(now, cell.History))
 				}
 			}
-			must(t, store.WriteJSON(filepath.Join(run.Dir(), reports.ResultsFile), r))
+			must(t, store.WriteJSON(filepath.Join(now, reports.ResultsFile), r))
+			if *reporttest.Update {
+				must(t, os.RemoveAll(run.Dir()))
+				must(t, os.CopyFS(run.Dir(), os.DirFS(now)))
+			}
+			if diff := cmp.Diff(maskedFiles(t, run.Dir()), maskedFiles(t, now)); diff != "" {
+				t.Errorf("the stored run is stale; run make generate ARGS=output (-stored +now):\n%s", diff)
+			}
 		})
 	}
+}
+
+// maskedFiles returns the text of each file below a folder, by its path.
+func maskedFiles(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	texts := map[string]string{}
+	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := os.ReadFile(filepath.Join(dir, name))
+		texts[name] = reporttest.Mask(string(content))
+		return err
+	}))
+	return texts
 }
 
 func copyFile(t *testing.T, from, to string) {

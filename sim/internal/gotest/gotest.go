@@ -94,7 +94,7 @@ func inputsFor(t *testing.T, s strategy.Strategy, names []string, withSweep bool
 	var inRun, unused []string
 	for _, in := range inputs {
 		inRun = append(inRun, in.Scenario.Name)
-		for _, w := range scenarios.Warnings(in.Scenario.File, in.Source) {
+		for _, w := range in.Warnings() {
 			t.Logf("simrun: warning: %v", w)
 		}
 	}

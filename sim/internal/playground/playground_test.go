@@ -46,7 +46,10 @@ func TestVerdicts(t *testing.T) {
 	}{
 		{Setup{Lock: plain, Scenario: "expiry"}, check.WrongData, "stock down by one"},
 		{Setup{Lock: renewed, Scenario: "expiry"}, check.OK, "passed this run"},
-		{Setup{Lock: plain, Scenario: "expiry", Numbers: map[string]int64{"work": 5000}}, wording.Unknown, "No holder worked"},
+		{Setup{Lock: plain, Scenario: "expiry", Numbers: map[string]int64{"work": 9000}}, check.OK, "passed this run"},
+		{Setup{Lock: plain, Scenario: "expiry", Numbers: map[string]int64{"lease": 60_000}}, check.OK, "passed this run"},
+		{Setup{Lock: renewed, Scenario: "gc-pause", Numbers: map[string]int64{"pause.for": 1000}}, check.OK, "passed this run"},
+		{Setup{Lock: plain, Source: "name: short\nsummary: Short work.\nwork: 1s\nhappens: [outlived]\n"}, wording.Unknown, "No holder worked"},
 		{Setup{Lock: renewed, Scenario: "expiry", Numbers: map[string]int64{"lease": 3000}}, check.OK, "passed this run"},
 		{Setup{Lock: plain, Scenario: "late-subscription"}, wording.NotApplicable, "No waiter subscribed"},
 	} {

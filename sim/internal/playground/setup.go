@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
@@ -104,6 +105,7 @@ func (s Setup) source() (string, error) {
 		return "", err
 	}
 	sc.Story, sc.Source, sc.Expect = "", "", nil // they describe the original numbers
+	sc.Happens = required.WithAnyNumbers(sc.Happens, len(sc.Faults) > 0)
 	// This bound counts in leases. With a short lease, it would blame a lock for the work's length.
 	if p, _ := check.Lookup("starved"); sc.Lease < original.Lease && sc.Bounds[p.Name] == 0 {
 		sc.Bounds[p.Name] = time.Duration(p.BoundLeases) * original.Lease

@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -51,7 +52,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 		}
 		if c.changesCap(old) {
 			// That no work finishes under the user's cap is an answer.
-			s.Happens = slices.DeleteFunc(lastingFacts(s), func(fact string) bool { return fact == "finished" })
+			s.Happens = slices.DeleteFunc(required.WithAnyNumbers(s.Happens, len(s.Faults) > 0), func(fact string) bool { return fact == "finished" })
 		}
 		s.Renew, s.Cap = c.Renew, c.Cap
 	})
@@ -101,7 +102,7 @@ func (c Changes) retime(s *scenarios.Scenario) {
 	s.Client.Extend = scaled(s.Client.Extend, c.Lease, s.Lease)
 	s.Limit = 0 // derived again
 	s.Bounds[starved] = c.patience(s)
-	s.Happens = lastingFacts(s)
+	s.Happens = required.WithAnyNumbers(s.Happens, len(s.Faults) > 0)
 	for i, f := range s.Faults {
 		// A fault that is aimed at a holder must not come after the shorter work has ended.
 		if f.On == string(history.Entered) && f.After.Max <= s.Work.Max && c.Work.Min < s.Work.Min {
@@ -123,23 +124,6 @@ func (c Changes) patience(s *scenarios.Scenario) time.Duration {
 	bound := cmp.Or(s.Bounds[starved], time.Duration(p.BoundLeases)*max(s.Lease, c.Lease))
 	ofOthers := (len(s.ThreadNames()) - 1) * s.Sections
 	return bound + time.Duration(ofOthers)*max(c.Work.Max-s.Work.Max, 0)
-}
-
-// lastingFacts returns the facts that a run must show with any numbers. A lease that now outlasts
-// the work or the fault is an answer, but a fault that misses the lock is none.
-func lastingFacts(s *scenarios.Scenario) (facts []string) {
-	for _, fact := range s.Happens {
-		needsExpiry := fact == "outlived" || fact == "lease-lost" || fact == "taken-over"
-		if needsExpiry && len(s.Faults) > 0 {
-			fact = "holder-hit"
-		} else if needsExpiry || fact == "timed-out" {
-			continue
-		}
-		if !slices.Contains(facts, fact) {
-			facts = append(facts, fact)
-		}
-	}
-	return facts
 }
 
 // scaled returns d × now ÷ before.

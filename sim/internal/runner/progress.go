@@ -90,12 +90,16 @@ func Status(w io.Writer, width int) func(Progress) {
 	}
 }
 
-// Lines prints progress every two seconds, for output that is not a terminal.
+// Lines prints progress for output that is not a terminal. The pause between two lines doubles, so that
+// the log stays short. It stays below the ten silent minutes after which some CI services end a job.
 func Lines(w io.Writer) func(Progress) {
+	const longest = 2 * time.Minute
 	m := meter{interval: 2 * time.Second}
 	return func(p Progress) {
 		if line, due := m.read(p); due {
 			fmt.Fprintln(w, line)
+			m.interval = min(2*m.interval, longest)
+			m.next = time.Now().Add(m.interval)
 		}
 	}
 }

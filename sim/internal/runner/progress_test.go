@@ -2,6 +2,7 @@ package runner
 
 import (
 	"bytes"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,20 +12,23 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-func TestLinesComeEveryTwoSeconds(t *testing.T) {
+func TestLinesBecomeRare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
 		lines := Lines(&out)
-		p := Progress{Runs: 10}
+		p := Progress{Runs: 400}
 		lines(p)
-		for range 10 {
-			time.Sleep(999 * time.Millisecond)
+		for range 400 {
+			time.Sleep(time.Second)
 			p.Ran++
 			lines(p)
 		}
 		p.Done = true
 		lines(p)
-		want := "30 %, 7 s left\n60 %, 4 s left\n90 %, 1 s left\n"
+		want := "0 %\n1 %\n3 %\n"
+		for _, second := range []int{30, 62, 126, 246, 366} {
+			want += fmt.Sprintf("%d %%, %s\n", second/4, timeLeft(time.Duration(400-second)*time.Second))
+		}
 		if out.String() != want {
 			t.Errorf("got:\n%s\nwant:\n%s", out.String(), want)
 		}
@@ -39,9 +43,9 @@ func TestASlowStartDoesNotCountInTheEstimate(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		for _, ran := range []int{1, 3, 9} {
 			lines(Progress{Runs: 100, Ran: ran})
-			time.Sleep(4 * time.Second)
+			time.Sleep(8 * time.Second)
 		}
-		if want := "1 %\n3 %\n9 %, " + timeLeft(91*time.Second) + "\n"; out.String() != want {
+		if want := "1 %\n3 %\n9 %, " + timeLeft(182*time.Second) + "\n"; out.String() != want {
 			t.Errorf("got %q, want %q", out.String(), want)
 		}
 	})

@@ -35,7 +35,7 @@ type Entry struct {
 	// stands in backquotes.
 	SpecRepair string
 	// ForeignMistake and ForeignRepair are the texts for other languages, if the usual ones name a part of Go.
-	// The sound locks in examples/python, examples/node and examples/java follow each fix.
+	// The sound locks in examples/testing/python, examples/testing/node and examples/testing/java follow each fix.
 	ForeignMistake, ForeignRepair string
 	// FencedRepair replaces a limit's advice to use fencing tokens, for a lock that has them.
 	FencedRepair string

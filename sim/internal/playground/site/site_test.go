@@ -118,7 +118,7 @@ func TestVisitorBreaksMendsAndShares(t *testing.T) {
 	p.until("/breaks/i.test($('#finding-work').textContent)")
 	p.expect("#finding-work", "breaks from 3")
 	p.set("#slider-work", "20000")
-	p.expect("#harm", "unknown")
+	p.expect("#verdict", "passed")
 	p.set("#slider-work", "50000")
 	p.set("#seed", "7")
 	p.expect("#harm", "wrong data")
@@ -158,7 +158,10 @@ func TestRepairsLeadToALockWithoutDefects(t *testing.T) {
 		p.expect("#offer", "Apply this change")
 		t.Log(p.text("#causes li"), p.text("#offer span"))
 		p.click("#use-mend")
-		p.until("$('#defects-left')")
+		p.until("$('#defects-left') || /Stopped/.test($('#tally').textContent)")
+		if tally := p.text("#tally"); strings.Contains(tally, "Stopped") {
+			t.Fatal(tally)
+		}
 		left := p.text("#defects-left")
 		if t.Log(left); strings.HasPrefix(left, "No defects") {
 			break

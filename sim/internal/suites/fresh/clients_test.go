@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
-// clients has the supported major versions, which docs/python-and-node.md lists.
+// clients has the supported major versions, which docs/python-node-java.md lists.
 var clients = []struct {
 	name, adapter, install string
 	versions               []string

@@ -121,7 +121,7 @@ func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
 		name, adapter, scenario string
 		want                    []string
 	}
-	for _, c := range testneeds.Sample(t, 3, []brokenConnection{
+	for _, c := range testneeds.AllInCI(t, 3, []brokenConnection{
 		{"the pool reuses it", filepath.Join(javaExample, "Lock.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
 		{"grants never arrive", writeFile(t, "Lock.java", onLettuce), "sweep-tiny-a-set1-drop-reply", []string{"acquire-leaves-key", "sticky-error"}},
 		{"a release is repeated after its timeout", filepath.Join(javaExample, "SoundRedisson.java"), "sweep-tiny-b-script1-reset-reply", nil},

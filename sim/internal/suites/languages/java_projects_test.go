@@ -38,7 +38,7 @@ var javaClassPath = sync.OnceValues(func() (string, error) {
 
 func missingForJava() string {
 	if _, err := javaClassPath(); err != nil {
-		return fmt.Sprintf("a JDK, Maven or the Redis clients of examples/java are missing (%v)", err)
+		return fmt.Sprintf("a JDK, Maven or the Redis clients of examples/testing/java are missing (%v)", err)
 	}
 	return ""
 }

@@ -41,7 +41,7 @@ func (m misuse) library() libraries.Library {
 // useOf runs a library's right use after some edits. Without scenarios, it runs the default test.
 func useOf(t *testing.T, l libraries.Library, edits [][2]string, scenarios ...string) outcome {
 	t.Helper()
-	example := filepath.Join(examples, "..", l.Example)
+	example := filepath.Join(examples, "../..", l.Example)
 	content, err := os.ReadFile(example)
 	if err != nil {
 		t.Fatal(err)

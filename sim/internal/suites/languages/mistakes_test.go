@@ -125,7 +125,7 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
-var ownFile = regexp.MustCompile(`(testdata/wrong|examples/\w+/sound)[\w-]*\.(py|mjs|cjs):\d+$|(Wrong|Sound\w+)\.java:\d+$`)
+var ownFile = regexp.MustCompile(`(testdata/wrong|examples/testing/\w+/sound)[\w-]*\.(py|mjs|cjs):\d+$|(Wrong|Sound\w+)\.java:\d+$`)
 
 // blamedLine returns the text of the line at which a finding stands.
 func blamedLine(d results.Defect) string {

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 }
 
 var (
-	examples, _ = filepath.Abs("../../../../examples")
+	examples, _ = filepath.Abs("../../../../examples/testing")
 	testdata, _ = filepath.Abs("testdata")
 )
 

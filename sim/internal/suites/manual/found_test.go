@@ -30,7 +30,7 @@ func TestFlawsOfPublishedLocksReplay(t *testing.T) {
 	for _, row := range rows {
 		scenario, dir := row[2], t.TempDir()
 		if lock = cmp.Or(row[1], lock); filepath.Ext(scenario) == ".yaml" {
-			scenario = filepath.Join(root, "examples", "published", scenario)
+			scenario = filepath.Join(root, "examples", "studies", "published", scenario)
 		}
 		code := sim.Main([]string{scenario, "-strategy", lock, "-seed", cmp.Or(row[3], "1"), "-q", "-no-png", "-out", dir}, io.Discard, io.Discard)
 		r, err := reports.Read(dir)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
@@ -40,7 +41,7 @@ func mustRun(t *testing.T, dir, program string, args ...string) {
 
 func nodeWorker(script string) installer {
 	return func(t *testing.T) string {
-		dir := copyExample(t, "worker-node")
+		dir := copyExample(t, "workers/node")
 		mustRun(t, dir, "npm", "ci", "--loglevel=error", "--no-audit", "--no-fund")
 		return shellquote.Join(testneeds.Program(t, "node"), filepath.Join(dir, script))
 	}
@@ -48,7 +49,7 @@ func nodeWorker(script string) installer {
 
 func pythonWorker(script string) installer {
 	return func(t *testing.T) string {
-		dir := copyExample(t, "worker-python")
+		dir := copyExample(t, "workers/python")
 		python := filepath.Join(dir, "venv", "bin", "python")
 		mustRun(t, dir, "python3", "-m", "venv", "venv")
 		mustRun(t, dir, python, "-m", "pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt")
@@ -68,7 +69,7 @@ func javaWorker(folder, output string, flags ...string) installer {
 }
 
 func redissonWorker(version string) installer {
-	return javaWorker("worker-java", version, "-Dredisson.version="+version)
+	return javaWorker("workers/java", version, "-Dredisson.version="+version)
 }
 
 func TestWorkersOfLibrariesFollowTheProtocol(t *testing.T) {
@@ -81,7 +82,7 @@ func TestWorkersOfLibrariesFollowTheProtocol(t *testing.T) {
 		{"redis-lock", nodeWorker("redis-lock.js")},
 		{"redis-py", pythonWorker("redis_py.py")},
 		{"python-redis-lock", pythonWorker("python_redis_lock.py")},
-		{"ShedLock", javaWorker("worker-shedlock", "classes")},
+		{"ShedLock", javaWorker("workers/shedlock", "classes")},
 		{"Redisson-4.8.0", redissonWorker("4.8.0")},
 		{"Redisson-2.2.12", redissonWorker("2.2.12")},
 	}) {
@@ -150,10 +151,16 @@ func judgeLive(t *testing.T, scenario, lock string, flags ...string) (verdict st
 	flags = slices.Concat(flags, []string{"-mode", "live", "-redis", "redis-server", "-procs", "1"})
 	var cell results.Strategy
 	testneeds.Undisturbed(t, func() string {
-		if cell = run(t, scenario, lock, 1, flags...); cell.UnknownRuns > 0 {
-			return "the live run is unknown: " + cell.UnknownReason
+		cell = run(t, scenario, lock, 1, flags...)
+		for _, f := range cell.Findings {
+			if f.Class == check.Standstill || f.Class == check.Missed {
+				return f.Class + ": " + cell.UnknownReason
+			}
 		}
 		return ""
 	})
+	if cell.UnknownRuns > 0 {
+		t.Fatal("the live run is unknown: " + cell.UnknownReason)
+	}
 	return string(cell.Guarantee), violations(cell)
 }

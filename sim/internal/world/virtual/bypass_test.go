@@ -2,8 +2,8 @@ package virtual_test
 
 import (
 	"context"
+	"errors"
 	"net"
-	"os"
 	"strings"
 	"testing"
 
@@ -17,16 +17,13 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
-// A developer's own Redis on the default port must not see a virtual run, even of a
-// lock that dials by itself; and a finding says that such a lock does.
+// A developer's own Redis must not see a virtual run, even of a lock that dials by itself. So a lock gets the
+// broadcast address, to which TCP never connects. A finding says that such a lock bypasses its environment.
 func TestRealRedisIsOutOfReach(t *testing.T) {
 	testneeds.InCI(t)
-	real, err := net.Listen("tcp", "127.0.0.1:6379")
+	real, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		if os.Getenv("SIMRUN_CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skipf("port 6379 is taken: %v", err)
+		t.Fatal(err)
 	}
 	defer func() { _ = real.Close() }()
 	tests := map[string]struct {
@@ -76,13 +73,15 @@ func TestRealRedisIsOutOfReach(t *testing.T) {
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			var out engine.Outcome
-			reached := true
-			for try := 0; reached && try < 3; try++ { // the same seed dials again, another process that dialed the default port hardly does
-				out = virtual.Run(bubble.In(t), engine.Job{Scenario: scenario(t, quiet), Strategy: strategy.Strategy{Name: "own", New: tt.lock}, Seed: 1})
-				reached = drain(t, real) > 0
+			newLock := func(e strategy.Env) (lock.Locker, error) {
+				if addr := e.Redis.Options().Addr; !strings.HasPrefix(addr, net.IPv4bcast.String()+":") {
+					t.Errorf("the lock gets the address %q, at which a server may listen", addr)
+					return nil, errors.New("the test dials no such address")
+				}
+				return tt.lock(e)
 			}
-			if reached != tt.reaches {
+			out := virtual.Run(bubble.In(t), engine.Job{Scenario: scenario(t, quiet), Strategy: strategy.Strategy{Name: "own", New: newLock}, Seed: 1})
+			if reached := drain(t, real) > 0; reached != tt.reaches {
 				t.Errorf("reached the server of others: %v, want %v", reached, tt.reaches)
 			}
 			for _, f := range out.Report.Findings {

@@ -1,5 +1,5 @@
 // The wrong forms that need only eval, with node-redis.
-import { connect } from "../../../../../examples/node/sound-node-redis.cjs";
+import { connect } from "../../../../../examples/testing/node/sound-node-redis.cjs";
 import { methodsOf } from "./wrong.mjs";
 
 export { options, Panic } from "./wrong.mjs";

@@ -1,10 +1,10 @@
 // The lock for Node, with one mistake in each class. They are the wrong forms of examples/forms.
-import { connect, Lock } from "../../../../../examples/node/sound.mjs";
+import { connect, Lock } from "../../../../../examples/testing/node/sound.mjs";
 
-export { options } from "../../../../../examples/node/sound.mjs";
+export { options } from "../../../../../examples/testing/node/sound.mjs";
 
-/** @typedef {import("../../../../../examples/node/sound.mjs").Env} Env */
-/** @typedef {import("../../../../../examples/node/sound.mjs").Hold} Hold */
+/** @typedef {import("../../../../../examples/testing/node/sound.mjs").Env} Env */
+/** @typedef {import("../../../../../examples/testing/node/sound.mjs").Hold} Hold */
 
 /** @extends {Lock<ReturnType<typeof connect>>} */
 class Wrong extends Lock {}

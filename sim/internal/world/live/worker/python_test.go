@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
-const workerPy = "../../../../../examples/worker-python/worker.py"
+const workerPy = "../../../../../examples/workers/python/worker.py"
 
 // python returns the command of the worker in Python.
 func python(t *testing.T) Command {

@@ -149,7 +149,7 @@ func TestAWorkerThatKeepsTheProtocol(t *testing.T) {
 		{"simrun, watchdog", "watchdog", func(t *testing.T) worker.Command { return self(t, "") }, map[string]bool{"lost lease": true, "version 2": true}},
 		{"simrun, fenced", "fenced", func(t *testing.T) worker.Command { return self(t, "") }, map[string]bool{"fencing tokens": true, "lost lease": true, "version 2": true}},
 		{"Python", "token", func(t *testing.T) worker.Command {
-			return worker.Command{Path: testneeds.Python(t), Args: []string{"../../../../../examples/worker-python/worker.py"}}
+			return worker.Command{Path: testneeds.Python(t), Args: []string{"../../../../../examples/workers/python/worker.py"}}
 		}, nil},
 	}
 	for _, tt := range tests {

@@ -1,4 +1,4 @@
-module github.com/lockchaos/simrun/examples/scale
+module github.com/lockchaos/simrun/examples/testing/scale
 
 go 1.26.0
 

@@ -1,11 +1,11 @@
-module github.com/lockchaos/simrun/examples/objectstore
+module github.com/lockchaos/simrun/examples/studies/objectstore
 
 go 1.26.0
 
 // The client draws its jitter from math/rand. This setting lets a run seed it.
 godebug randseednop=0
 
-replace github.com/lockchaos/simrun => ../..
+replace github.com/lockchaos/simrun => ../../..
 
 require (
 	github.com/aws/aws-sdk-go-v2 v1.51.1

@@ -120,7 +120,7 @@ var counts = regexp.MustCompile(`\| \d+ \| \d+ \|`)
 
 // compareTable compares the table of the page. With other seeds than the page's, it ignores the counts.
 func compareTable(t *testing.T, want string, seeds int) {
-	const file, begin, end = "../../docs/redlock.md", "<!-- table of claims -->\n", "<!-- end of the table -->\n"
+	const file, begin, end = "../../../docs/redlock.md", "<!-- table of claims -->\n", "<!-- end of the table -->\n"
 	page, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -1,6 +1,6 @@
 # An image with simrun and nothing else. From the top of the repository:
 #
-#   docker build -f examples/scale/Dockerfile -t simrun .
+#   docker build -f examples/testing/scale/Dockerfile -t simrun .
 #
 # For a lock of your own, copy this file to your module, and name the program that
 # registers the lock: --build-arg PROGRAM=./cmd/mylocks

@@ -1,6 +1,6 @@
 // Command ownlock is simrun with a custom lock added. Run it as
 //
-//	go run ./examples/ownlock -scenario expiry -strategy ours
+//	go run ./examples/testing/ownlock -scenario expiry -strategy ours
 //
 // It takes every flag that simrun takes.
 package main
