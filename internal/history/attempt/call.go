@@ -37,7 +37,10 @@ func (t *Attempt) ReleaseFaults(until int64) Faults {
 	if t.Releasing == nil {
 		return nil
 	}
-	return t.callFaults(t.Releasing, min(max(At(t.Released), t.Releasing.Sent), until))
+	if !t.recordsCall(t.Releasing) { // only an estimate needs the release's end, after which its last request can still be hit
+		until = min(max(At(t.Released), t.Releasing.Sent), until)
+	}
+	return t.callFaults(t.Releasing, until)
 }
 
 // LastTryFaults returns the faults that made the last request of a successful acquire fail.

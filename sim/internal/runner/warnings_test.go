@@ -26,7 +26,7 @@ func TestARunThatWillNotFitGetsAWarning(t *testing.T) {
 		{"clients: 3\nsections: 1000", math.MaxInt64, ""},
 	} {
 		debug.SetMemoryLimit(tt.memoryLimit)
-		s, err := scenarios.Parse("big.yaml", []byte("name: big\nsummary: A long run.\n"+tt.size))
+		s, err := scenarios.Parse("big.yaml", []byte("name: big\nsummary: A long run.\nwork: 1s\n"+tt.size))
 		if err != nil {
 			t.Fatal(err)
 		}

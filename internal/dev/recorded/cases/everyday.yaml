@@ -187,3 +187,43 @@
   seed: 1
   violations: orphan
   limits: cut-off
+
+- name: the timeout of a try is not that of its caller
+  lock: limits-each-try
+  scenario: &waiter-cut-off |
+    clients: 2
+    sections: 1
+    think: 0s
+    lease: 60s
+    work: 42s
+    faults: [partition: {client: B, for: 33s, at: 1s}]
+  seed: 1
+  violations: stuck
+  defects: long-backoff
+
+- name: quick tries with a timeout each
+  lock: limits-each-quick-try
+  scenario: *waiter-cut-off
+  seed: 1
+
+- name: the last request of a release in the background is lost
+  lock: releases-later
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 100ms
+    faults: [message: {do: drop, on: command, script: del}]
+  seed: 1
+  violations: orphan
+  defects: release-not-retried
+
+- name: the last request of a release in the background is refused
+  lock: releases-later
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 100ms
+    faults: [message: {do: error, on: command, script: del}]
+  seed: 1
+  violations: orphan
+  defects: release-not-retried

@@ -46,7 +46,10 @@ func misnamedLocks() map[string]simtest.Strategy {
 		"sleeps-before-release": closing(func(s *side, m *simtest.Methods) {
 			m.Unlock = func(ctx context.Context) error { time.Sleep(3 * time.Second); return s.unlock(ctx) }
 		}),
-		"counts-by-thread": closing(countsByThread),
+		"counts-by-thread":      closing(countsByThread),
+		"limits-each-try":       closing(limitsEachTry(10 * time.Second)),
+		"limits-each-quick-try": closing(limitsEachTry(200 * time.Millisecond)),
+		"releases-later":        closing(releasesLater),
 	}
 }
 
@@ -107,4 +110,37 @@ func countsByThread(s *side, m *simtest.Methods) {
 	countsLateCopy(s, m)
 	s.token, m.Lock = rand.Text(), nil
 	m.TryLock = simtest.Try(func(ctx context.Context) (bool, error) { return s.eval(ctx, s.take, s.token) })
+}
+
+// limitsEachTry gives each try a timeout of its own, and obeys its caller's context.
+func limitsEachTry(pause time.Duration) func(*side, *simtest.Methods) {
+	return func(s *side, m *simtest.Methods) {
+		s.renew = ""
+		m.Lock = func(ctx context.Context) error {
+			for {
+				limited, cancel := context.WithTimeout(ctx, time.Second)
+				won, _ := s.try(limited)
+				cancel()
+				if won {
+					return nil
+				}
+				if err := sleep(ctx, pause); err != nil {
+					return err
+				}
+			}
+		}
+	}
+}
+
+// releasesLater sends its release once, in the background and after another request.
+func releasesLater(s *side, m *simtest.Methods) {
+	m.Unlock = func(context.Context) error {
+		go func() {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+			defer cancel()
+			s.Redis.Exists(ctx, s.Key)
+			_ = s.unlock(ctx)
+		}()
+		return nil
+	}
 }

@@ -74,8 +74,8 @@ func (r *Recorder) Dialing(firings ...int) {
 	}
 }
 
-// ContextEnded notes that a command of this goroutine has failed because its context had ended.
-func (r *Recorder) ContextEnded(ctx context.Context) {
+// ContextEnded notes that a command of this goroutine, which began at a time, has failed because its context had ended.
+func (r *Recorder) ContextEnded(ctx context.Context, began time.Time) {
 	const cleanUp = time.Second // an acquire may try to undo its last request
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -84,10 +84,14 @@ func (r *Recorder) ContextEnded(ctx context.Context) {
 	if step == nil || r.closed {
 		return
 	}
+	deadline, hasDeadline := ctx.Deadline()
+	timedOut := hasDeadline && deadline.After(began) && errors.Is(ctx.Err(), context.DeadlineExceeded)
+	if timedOut && step.Kind == history.Waiting { // each try may have a timeout of its own
+		return
+	}
 	c.failedAt = cmp.Or(c.failedAt, r.clock.Now())
 	goesOn := step.Kind == history.Waiting && r.clock.Now()-c.failedAt > cleanUp
 	// A deadline that passes during a release is that release's own timeout.
-	deadline, hasDeadline := ctx.Deadline()
 	passedBefore := hasDeadline && time.Since(deadline) >= r.clock.Now()-time.Duration(step.At)
 	if goesOn || c.name == history.InRelease && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
 		step.Value = history.ContextEnded

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -16,21 +17,21 @@ type orderHook struct{ *pool }
 func (h orderHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
 		h.awaitOrder(ctx, commands, cmd)
-		return h.noteEnded(ctx, next(ctx, cmd))
+		return h.noteEnded(ctx, time.Now(), next(ctx, cmd))
 	}
 }
 
 func (h orderHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return func(ctx context.Context, cmds []redis.Cmder) error {
 		h.awaitOrder(ctx, commands, cmds...)
-		return h.noteEnded(ctx, next(ctx, cmds))
+		return h.noteEnded(ctx, time.Now(), next(ctx, cmds))
 	}
 }
 
 // noteEnded records a command that its context has ended, because it may never have left the client.
-func (h orderHook) noteEnded(ctx context.Context, err error) error {
+func (h orderHook) noteEnded(ctx context.Context, began time.Time, err error) error {
 	if err != nil && errors.Is(err, ctx.Err()) && h.server.links() && h.client.Alive() {
-		h.server.recorder.ContextEnded(ctx)
+		h.server.recorder.ContextEnded(ctx, began)
 	}
 	return err
 }

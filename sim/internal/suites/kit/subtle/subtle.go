@@ -1,7 +1,7 @@
 // Package subtle has pairs of locks. Each NAME has one subtle mistake, and NAME-mended lacks it.
 // Their threads share one lock, which the kit's mutex does not allow.
 //
-// The figure in docs/detection.md is from the pairs that reproduce these public reports:
+// These pairs reproduce public reports:
 //
 //	first-try             node-redlock PR#274
 //	old-deadline          symfony#38541
