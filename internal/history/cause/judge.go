@@ -26,6 +26,7 @@ type Judge struct {
 	rested  bool            // a waiter has skipped polls
 
 	callsLibrary bool // an installed package has taken the key
+	ended        endedRun
 }
 
 // NewJudge returns the judge of a run that has not begun.
@@ -218,7 +219,7 @@ func (j *Judge) explain(v *check.Violation) {
 	markSevere(run, v)
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Outline = outline(run, v)
+		v.Outline = j.outline(run, v)
 		v.Faults, v.Endless = faultsOf(run, v), v.Property == "stuck" && v.Size > run.LongestLockOut()
 		for i, e := range culprits {
 			place := run.PlaceOf(e)

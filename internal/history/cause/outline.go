@@ -13,11 +13,11 @@ import (
 
 // outline returns the steps that prove a violation. They begin at its cause. If the lock is to blame, they end with
 // the damage.
-func outline(r *attempt.Run, v *check.Violation) []check.Step {
+func (j *Judge) outline(r *attempt.Run, v *check.Violation) []check.Step {
 	shown := *v
 	shown.Events = slices.Concat(v.Events, lossesBefore(r, v))
 	shown.Events = append(shown.Events, fatesOfKeys(r, &shown)...)
-	damage, known := damageOf(r, v)
+	damage, known := j.damageOf(r, v)
 	if !known {
 		return brief(r, excerpt(r, &shown))
 	}
@@ -79,7 +79,7 @@ func fatesOfKeys(r *attempt.Run, v *check.Violation) (seqs []int) {
 
 // damageOf follows a defect's violation to the end of the run. The damage is not known in a run that is so long that
 // the judge has forgotten events.
-func damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, known bool) {
+func (j *Judge) damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, known bool) {
 	byDefect := slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return KindOf(why.Name) != Limit })
 	if !byDefect || r.HasForgotten() || r.Latest(attempt.Never, attempt.Is(history.End)) == nil {
 		return d, false
@@ -87,11 +87,20 @@ func damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, known bool)
 	if v.Property == check.Aborted {
 		return explain.Damage{Harm: check.OtherFlaw, At: v.At, Text: v.Text}, true
 	}
-	var events []history.Event
-	for _, e := range r.AllEvents(isNoCommand) {
-		events = append(events, *e.Event)
+	if j.ended.run != r {
+		all := r.AllEvents(isNoCommand)
+		j.ended = endedRun{r, make([]history.Event, len(all))}
+		for i, e := range all {
+			j.ended.events[i] = *e.Event
+		}
 	}
-	return explain.DamageOf(r.Header, events, *v), true
+	return explain.DamageOf(r.Header, j.ended.events, *v), true
+}
+
+// endedRun has a run's events without its commands. The damage of each kind of violation needs them.
+type endedRun struct {
+	run    *attempt.Run
+	events []history.Event
 }
 
 // faultsOf names the kinds of fault behind a violation. A context that has ended counts as
