@@ -13,6 +13,11 @@ cd "$here"
 SIMRUN_PYTHON=${SIMRUN_PYTHON:-$(.ci/packages)}
 export SIMRUN_PYTHON SIMRUN_COST_FILE=$work/cost
 
+# Older checkouts refuse an adapter that accepts "library".
+mkdir "$work/redisson"
+cp examples/testing/java/pom.xml "$work/redisson"
+sed 's/, "library")/)/' examples/testing/java/Lock.java >"$work/redisson/Lock.java"
+
 build() {
   local checkout=$1 bin=$2
   printf '{"Replace": {"%s": "%s"}}' "$checkout/$locks/locks_test.go" "$here/$locks/locks_test.go" >"$work/overlay.json"
@@ -29,7 +34,7 @@ play() {
   redis-py) ./simrun all -strategy "$here/examples/testing/python/libraries/redis_py.py" ;;
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
   spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
-  redisson) ./simrun all -strategy "$here/examples/testing/java/Lock.java" ;;
+  redisson) ./simrun all -strategy "$work/redisson/Lock.java" ;;
   expiry) ./simrun -scenario expiry ;;
   esac
 }

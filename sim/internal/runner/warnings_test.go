@@ -22,7 +22,7 @@ func TestARunThatWillNotFitGetsAWarning(t *testing.T) {
 	}{
 		{"clients: 3\nsections: 100000", math.MaxInt64, "GOMEMLIMIT=4687MiB"},
 		{"clients: 3\nsections: 100000", 4687 << 20, ""},
-		{"clients: 200\nsections: 100\nclient: {threads: 16}", math.MaxInt64, "GOMEMLIMIT=5000MiB"},
+		{"clients: 10\nsections: 2000\nclient: {threads: 16}", math.MaxInt64, "GOMEMLIMIT=5000MiB"},
 		{"clients: 3\nsections: 1000", math.MaxInt64, ""},
 	} {
 		debug.SetMemoryLimit(tt.memoryLimit)
