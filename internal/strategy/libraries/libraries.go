@@ -129,7 +129,8 @@ func Fix(why check.Attribution, usual string) string {
 	case flaw.Flaw != "":
 		return fmt.Sprintf("check your own code at this line. If it only calls %s, this may be the flaw that %s; %s", l.Name, flaw.Flaw, flaw.Helps) + caveat
 	case isLock && editsCommands.MatchString(usual):
-		return "this request comes from " + l.Name + ", so check the arguments of your call, and look for an option or a newer version; if none helps, accept the defect"
+		// A call that the user's code has skipped gets the library's line too.
+		return "check when your code makes this call, and with which arguments. Then look for an option or a newer version of " + l.Name + "; if none helps, accept the defect"
 	}
 	return usual
 }
