@@ -78,17 +78,18 @@ func TestSoundStylesPass(t *testing.T) {
 
 // The two tests above demand the right verdict for each lock.
 func TestTheManualCountsTheMatrix(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/detection.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, figure := range []string{
-		fmt.Sprintf("| broken locks that are caught | %d of %[1]d |", len(brokenCells())),
-		fmt.Sprintf("| sound locks that pass | %d of %[1]d |", len(soundCells())),
-		fmt.Sprintf("each of %d well-known", len(kit.Mistakes)-1),
+	for _, want := range []struct{ page, figure string }{
+		{"README.md", fmt.Sprintf("catches all %d locks", len(brokenCells()))},
+		{"docs/detection.md", fmt.Sprintf("| broken locks that are caught | %d of %[1]d |", len(brokenCells()))},
+		{"docs/detection.md", fmt.Sprintf("| sound locks that pass | %d of %[1]d |", len(soundCells()))},
+		{"docs/detection.md", fmt.Sprintf("each of %d well-known", len(kit.Mistakes)-1)},
 	} {
-		if !strings.Contains(string(page), figure) {
-			t.Errorf("docs/detection.md should say %q", figure)
+		page, err := os.ReadFile("../../../../" + want.page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(string(page), want.figure) {
+			t.Errorf("%s should say %q", want.page, want.figure)
 		}
 	}
 }
