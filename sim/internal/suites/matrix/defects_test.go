@@ -156,6 +156,8 @@ func pairs() (all []pair) {
 // masked says why the second mistake of a pair cannot show beside the first.
 var masked = map[[2]string]string{
 	{"renews-under-acquire", "trusts-late-renewal"}: "no renewal is sent",
+	{"renews-under-acquire", "renewal-unread"}:      "no renewal is sent",
+	{"never-tells", "no-margin"}:                    "the holder is never notified, so the time of the notice does not matter",
 	{"lease-too-short", "check-then-delete"}:        "the key is gone before the check",
 	{"renewal-drops-expiry", "release-unread"}:      "the key never expires, and a renewal each second sees any other loss first",
 }
