@@ -258,6 +258,30 @@
   violations: false-refusal stuck
   defects: sticky-error
 
+- name: sticky-error after a failed release as a timeout
+  lock: third/keeps-connection
+  scenario: |
+    clients: 1
+    sections: 2
+    limit: 3m
+    wait: 20s
+    faults: [message: {do: drop, on: command, script: del}]
+    work: 1s
+  violations: stuck
+  defects: sticky-error
+
+- name: sticky-error after a failed release as a busy lock
+  lock: third/keeps-connection-tries
+  scenario: |
+    clients: 1
+    sections: 2
+    limit: 3m
+    wait: 20s
+    faults: [message: {do: drop, on: command, script: del}]
+    work: 1s
+  violations: false-refusal stuck
+  defects: sticky-error
+
 - name: sticky-error near miss
   lock: third/none
   scenario: |

@@ -44,6 +44,11 @@ func silentSinceFailed(w *question.Wait, e *attempt.Event) bool {
 		asking = asking.During(w.From+w.Bound, w.At)
 	}
 	refused := asking.Last(attempt.By(w.Thread, history.Refused))
-	// A lock that keeps a broken connection is silent too.
-	return refused != nil && refused.Detail != history.NetworkError && asking.First(attempt.IsRequest) == nil
+	if refused == nil {
+		return false
+	}
+	// A lock that keeps a broken connection does ask, although no request arrives.
+	asked := refused.Attempt.Asked
+	tried := asked != nil && asked.Sent != 0 || refused.Detail == history.NetworkError
+	return !tried && asking.First(attempt.IsRequest) == nil
 }

@@ -16,6 +16,8 @@ var variants = map[string]func(*mutex){
 	"expires-by-own-clock":   expiresByOwnClock,
 	"frees-what-it-takes":    func(m *mutex) { m.take = both(m.take, both(m.free, m.owns)) },
 	"hides-errors":           hidesErrors,
+	"keeps-connection":       keepsConnection,
+	"keeps-connection-tries": keepsConnectionAndTriesOnce,
 	"owner-as-token":         usesOwnerAsToken,
 	"remembers-error":        remembersError,
 	"reuses-token":           reusesToken,
