@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -114,6 +115,9 @@ func joinLines(a, b string) string {
 	return a + "\n" + b
 }
 
+// connName matches the name of a connection, which is written without quotes.
+var connName = regexp.MustCompile(`^\w+$`)
+
 func parseStep(line string) (step, error) {
 	words, err := split(line)
 	if err != nil {
@@ -127,11 +131,11 @@ func parseStep(line string) (step, error) {
 	from, receives := strings.CutSuffix(head, "<")
 	waiter, blocks := strings.CutSuffix(head, "!")
 	switch {
-	case blocks && waiter != "" && len(words) > 1:
+	case blocks && connName.MatchString(waiter) && len(words) > 1:
 		return step{kind: "block", conn: waiter, args: words[1:]}, nil
-	case sends && conn != "" && len(words) > 1:
+	case sends && connName.MatchString(conn) && len(words) > 1:
 		return step{kind: "send", conn: conn, args: words[1:]}, nil
-	case receives && from != "" && len(words) == 1:
+	case receives && connName.MatchString(from) && len(words) == 1:
 		return step{kind: "recv", conn: from}, nil
 	case (head == "keys" || head == "recover") && len(words) == 1:
 		return step{kind: head}, nil
@@ -208,7 +212,8 @@ func (s step) String() string {
 	case "lapse", "refuse":
 		return s.kind + " " + quoteAll(s.args)
 	case "clock":
-		return fmt.Sprintf("clock %+gs", s.by.Seconds())
+		// The longest duration has 13 digits. With fewer, %g writes an exponent, which parse refuses.
+		return fmt.Sprintf("clock %+.13gs", s.by.Seconds())
 	}
 	return s.kind
 }
@@ -248,6 +253,9 @@ func files(t *testing.T) map[string]transcript {
 
 func FuzzTranscript(f *testing.F) {
 	f.Add("# head\n\n== one\n# note\na> SET k \"v w\"\n   +OK\n   miniredis: -ERR no\nclock -1.5s\nlapse k\na<\nkeys\n   k string\n")
+	for _, line := range []string{`"a b!" PING`, `"#a>" PING`, `"a\nb<"`, "clock 2000000h1ms", "clock 300h"} {
+		f.Add("== odd\n" + line)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := parse(text)
 		if err != nil {
