@@ -25,11 +25,7 @@ func keepsConnection(m *mutex) {
 		return kept, nil
 	}
 	m.Redis = redis.NewClient(&redis.Options{Addr: given.Addr, Dialer: dialOnce, PoolSize: 1, MaxRetries: -1})
-	take := m.take
-	m.take = func(ctx context.Context, token string) (bool, error) {
-		won, err := take(ctx, token)
-		return won && err == nil, nil
-	}
+	treatsErrorAsRefusal(m)
 }
 
 // keepsConnectionAndTriesOnce reports a dead connection as a busy lock.

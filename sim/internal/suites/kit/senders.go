@@ -27,15 +27,23 @@ func undoesForOneLease(m *mutex) {
 	m.undo = func(token string) { _, _ = m.release(context.Background(), token) }
 }
 
+func treatsErrorAsRefusal(m *mutex) {
+	take := m.take
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		won, err := take(ctx, token)
+		return won && err == nil, nil
+	}
+}
+
 // hidesErrors treats an error as a refusal, and draws a new token for its next try.
 func hidesErrors(m *mutex) {
+	treatsErrorAsRefusal(m)
 	take := m.take
 	m.take = func(ctx context.Context, token string) (bool, error) {
 		if m.tokens++; m.tokens == 2 {
 			token += "-first"
 		}
-		won, _ := take(ctx, token)
-		return won, nil
+		return take(ctx, token)
 	}
 }
 
