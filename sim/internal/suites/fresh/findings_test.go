@@ -52,7 +52,7 @@ func TestFindingsOfARepository(t *testing.T) {
 		"simrun/example.com/shop/tools/TestLock/":   {file: "svc/internal/locker/lock.go"},
 		"simrun/example.com/shop/live/TestLock/":    {file: "svc/internal/locker/lock.go"},
 		"simrun/example.com/shop/jobs/TestLock/":    {"svc/jobs/lock_test.go", "lock/naive.go:"},
-		"simrun/example.com/shop/wrapper/TestLock/": {"svc/wrapper/lock.go", "redislock.go:"},
+		"simrun/example.com/shop/wrapper/TestLock/": {"svc/wrapper/lock.go", "redislock, redislock.go:"},
 		"simrun/py/lock.py/expiry/sim/":             {file: "py/lock.py"},
 		"simrun/spec/lock.yaml/expiry/live/":        {file: "spec/lock.yaml"},
 	}
