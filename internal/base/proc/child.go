@@ -33,6 +33,7 @@ type Options struct {
 	Log         *Log    // receives stderr; default: a zero Log
 	Reaper      *Reaper // kills the group if this program is killed; may be nil
 	Memory      int64   // resident bytes above which the child is killed, on Linux; 0: no limit
+	Pinged      bool    // give it the socket for [AnswerPings]; requires [HasGroups]
 }
 
 // Child is a process that this program has started. It is safe for concurrent use.
@@ -44,6 +45,9 @@ type Child struct {
 	mark string // the environment entry that identifies its descendants; see marked
 	o    Options
 	done chan struct{} // closed once the process has been waited for
+
+	pings  *pingSocket // nil unless Options.Pinged
+	paused pauseClock
 
 	signals sync.Mutex   // serializes signals
 	pauses  atomic.Int32 // not resumed yet, or about to begin
@@ -64,6 +68,16 @@ func Start(ctx context.Context, cmd *exec.Cmd, o Options) (_ *Child, err error) 
 		return nil, err
 	}
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = o.Log, o.Log, linger
+	if o.Pinged {
+		ours, theirs, err := socketPair()
+		if err != nil {
+			return nil, err
+		}
+		defer theirs.Close()
+		cmd.Env, cmd.ExtraFiles = append(cmd.Env, pingsEnv+"=1"), []*os.File{theirs}
+		c.pings = &pingSocket{file: ours}
+		go c.pings.awaitFirstAnswer()
+	}
 	if o.Piped {
 		if c.In, err = cmd.StdinPipe(); err != nil {
 			return nil, err
@@ -91,6 +105,9 @@ func Start(ctx context.Context, cmd *exec.Cmd, o Options) (_ *Child, err error) 
 func (c *Child) run(ctx context.Context, started chan<- error) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
+	if c.pings != nil {
+		defer c.pings.file.Close()
+	}
 	if err := c.cmd.Start(); err != nil {
 		started <- err
 		return

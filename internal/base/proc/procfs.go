@@ -92,8 +92,13 @@ func memoryOf(pid int) int64 {
 	return resident * int64(os.Getpagesize())
 }
 
+// cpuOf returns the CPU time of a process, or 0 if that is unknown.
+func cpuOf(pid int) time.Duration {
+	whole, _ := parseStat(readProc(pid, "stat"))
+	return whole.cpu
+}
+
 // usageOf returns the CPU time of a process, and whether any thread runs or waits for a core.
 func usageOf(pid int) (cpu time.Duration, runnable bool) {
-	whole, err := parseStat(readProc(pid, "stat"))
-	return whole.cpu, err == nil && slices.ContainsFunc(tasksOf(pid), func(s stat) bool { return s.state == "R" })
+	return cpuOf(pid), slices.ContainsFunc(tasksOf(pid), func(s stat) bool { return s.state == "R" })
 }

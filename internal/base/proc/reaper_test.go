@@ -22,12 +22,18 @@ import (
 // it has a child and a directory.
 const owner = "__owner"
 
+// pinged is the argument that makes the test binary only answer pings.
+const pinged = "__pinged"
+
 func TestMain(m *testing.M) {
 	switch {
 	case IsReaper(os.Args[1:]):
 		RunReaper()
 	case len(os.Args) == 3 && os.Args[1] == owner:
 		own(os.Args[2])
+	case len(os.Args) == 2 && os.Args[1] == pinged:
+		AnswerPings()
+		time.Sleep(time.Hour)
 	}
 	os.Exit(m.Run())
 }

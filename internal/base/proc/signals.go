@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -19,7 +20,9 @@ func (c *Child) Pause() (proof string, err error) {
 	if err := c.Ended(); err != nil {
 		return "", err
 	}
-	c.pauses.Add(1)
+	if c.pauses.Add(1) == 1 {
+		c.paused.start()
+	}
 	if err = signalGroup(c.Pid(), sigStop); err == nil {
 		for nap := 100 * time.Microsecond; nap < time.Second && c.Ended() == nil; nap += nap / 2 {
 			if proof, err = groupStopped(c.Pid()); err == nil {
@@ -30,6 +33,7 @@ func (c *Child) Pause() (proof string, err error) {
 	}
 	if c.pauses.Add(-1) == 0 {
 		_ = signalGroup(c.Pid(), sigCont)
+		c.paused.stop()
 	}
 	return "", cmp.Or(c.Ended(), fmt.Errorf("process did not stop: %w", err))
 }
@@ -48,8 +52,42 @@ func (c *Child) Resume() error {
 	if err := signalGroup(c.Pid(), sigCont); err != nil {
 		return fmt.Errorf("resuming pid %d: %w", c.Pid(), err)
 	}
+	c.paused.stop()
 	c.pauses.Store(0)
 	return nil
+}
+
+// pauseClock adds up the pauses of a process.
+type pauseClock struct {
+	mu    sync.Mutex
+	since time.Time // zero between pauses
+	ended time.Duration
+}
+
+func (p *pauseClock) start() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.since = time.Now()
+}
+
+func (p *pauseClock) stop() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.ended, p.since = p.sum(), time.Time{}
+}
+
+// total includes a pause that has not ended.
+func (p *pauseClock) total() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.sum()
+}
+
+func (p *pauseClock) sum() time.Duration {
+	if p.since.IsZero() {
+		return p.ended
+	}
+	return p.ended + time.Since(p.since)
 }
 
 // Kill kills the group and waits for the process. The proof names the pid and the signal.

@@ -28,6 +28,10 @@ func ownSession() *syscall.SysProcAttr { return nil }
 
 func signalGroup(int, syscall.Signal) error { return ErrUnsupported }
 
+func socketPair() (ours, theirs *os.File, err error) { return nil, nil, ErrUnsupported }
+
+func socketFile(fd int) *os.File { return os.NewFile(uintptr(fd), "socket") }
+
 func statOf(int) (stat, error) { return stat{}, ErrUnsupported }
 
 func threadsOf(int) ([]stat, error) { return nil, ErrUnsupported }

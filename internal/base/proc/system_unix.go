@@ -39,6 +39,24 @@ func CPUTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
+// socketPair returns two connected sockets. Reads of ours end when it is closed.
+func socketPair() (ours, theirs *os.File, err error) {
+	syscall.ForkLock.RLock() // no other child may inherit them
+	defer syscall.ForkLock.RUnlock()
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return nil, nil, os.NewSyscallError("socketpair", err)
+	}
+	return socketFile(fds[0]), socketFile(fds[1]), nil
+}
+
+// socketFile takes over a socket. Its reads block no thread, and children do not inherit it.
+func socketFile(fd int) *os.File {
+	syscall.CloseOnExec(fd)
+	_ = syscall.SetNonblock(fd, true) // fails only for a closed descriptor
+	return os.NewFile(uintptr(fd), "socket")
+}
+
 // TakeStreams reserves stdin and stdout for a protocol. Descriptor 0 then reads nothing and
 // descriptor 1 writes to stderr, so other code cannot disturb the protocol.
 func TakeStreams() (in, out *os.File) {

@@ -358,6 +358,13 @@
   tests:
     - ./sim/internal/world/live TestTheAdviceForAStallHelps
 
+- name: 'live: the stall of a client or of Redis is not seen'
+  file: sim/internal/world/live/run.go
+  old: 'w.pingAll()'
+  new: '_ = w.pingAll'
+  tests:
+    - ./sim/internal/world/live TestAStallOfOneProcessIsNoFinding
+
 - name: 'live: a paused worker is not stopped'
   file: internal/base/proc/signals.go
   old: 'signalGroup(c.Pid(), sigStop)'

@@ -149,6 +149,8 @@ func (j *Judge) Report() Report {
 	r := j.tally.Report
 	r.Unknown = strings.Join(j.tally.doubts(), "; ")
 	if r.spoilt() {
+		// A lock is right to stop its holder after a stall, and only a complete history shows that nothing else happened.
+		r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Class == FalseAlarm })
 		return r
 	}
 	r.Violations = j.violations()

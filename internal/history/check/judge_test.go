@@ -223,6 +223,17 @@ func TestABusyHistoryIsClean(t *testing.T) {
 	}
 }
 
+func TestAStallExplainsAFalseAlarm(t *testing.T) {
+	const alarm = "1s A locked dur=30s\n1s A entered\n2s A noticed"
+	isAlarm := func(f Finding) bool { return f.Class == FalseAlarm }
+	if r := All(historytest.Script(t, alarm)); !slices.ContainsFunc(r.Findings, isAlarm) {
+		t.Fatalf("no false alarm in %+v", r.Findings)
+	}
+	if r := All(historytest.Script(t, alarm+"\n5s - finding detail="+Standstill)); slices.ContainsFunc(r.Findings, isAlarm) {
+		t.Error("a disturbed run has a false alarm")
+	}
+}
+
 // What a run shows is not held against the lock where the key, or time, could not
 // be trusted.
 func TestASpoiltHistoryProvesNothing(t *testing.T) {

@@ -7,9 +7,11 @@ import (
 	"time"
 )
 
-// monitor runs a check regularly and notes the periods in which the check failed.
+// monitor runs checks regularly and notes the periods in which one failed.
 type monitor struct {
-	close func() // ends it, and waits for the last look
+	ctx     context.Context
+	cancel  context.CancelFunc
+	looking sync.WaitGroup
 
 	mu       sync.Mutex
 	failures []failure
@@ -17,27 +19,46 @@ type monitor struct {
 
 type failure struct {
 	from, to time.Time
-	err      error // nil for a stall
+	err      error  // nil for a stall
+	process  string // what stood still, unless that was simrun itself
 }
 
-// startMonitor calls look after each interval, with the times of the previous and the current call.
-func startMonitor(interval time.Duration, look func(ctx context.Context, m *monitor, last, now time.Time)) *monitor {
-	ctx, cancel := context.WithCancel(context.Background())
-	var looking sync.WaitGroup
-	m := &monitor{close: func() { cancel(); looking.Wait() }}
-	looking.Go(func() {
+// look is one check. It gets the times of the previous and the current call.
+type look func(ctx context.Context, m *monitor, last, now time.Time)
+
+func newMonitor() *monitor {
+	m := &monitor{}
+	m.ctx, m.cancel = context.WithCancel(context.Background())
+	return m
+}
+
+// startMonitor returns a monitor with one check.
+func startMonitor(interval time.Duration, check look) *monitor {
+	m := newMonitor()
+	m.add(interval, check)
+	return m
+}
+
+// add calls check after each interval.
+func (m *monitor) add(interval time.Duration, check look) {
+	m.looking.Go(func() {
 		for last := time.Now(); ; {
 			select {
-			case <-ctx.Done():
+			case <-m.ctx.Done():
 				return
 			case <-time.After(interval):
 			}
 			now := time.Now()
-			look(ctx, m, last, now)
+			check(m.ctx, m, last, now)
 			last = now
 		}
 	})
-	return m
+}
+
+// close ends the checks, and waits for their last calls.
+func (m *monitor) close() {
+	m.cancel()
+	m.looking.Wait()
 }
 
 func (m *monitor) note(one failure) {
@@ -82,8 +103,8 @@ func toleratedStall(lease time.Duration) time.Duration {
 
 // tolerance returns the real length from which a stall spoils a run. The run's bounds grow by as much,
 // so a slow run keeps its sharper bounds until the machine has stalled once.
-func (m *monitor) tolerance(lease time.Duration, scale float64) time.Duration {
-	if len(m.during(time.Time{}, time.Now())) == 0 {
+func tolerance(lease time.Duration, scale float64, hasStalled bool) time.Duration {
+	if !hasStalled {
 		return maxSchedulerDelay
 	}
 	return max(maxSchedulerDelay, time.Duration(float64(toleratedStall(lease))/scale))

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -57,6 +58,44 @@ func TestLateWakeUpsInARowAreOneStall(t *testing.T) {
 	}
 }
 
+func TestWhichLateAnswersAreStalls(t *testing.T) {
+	const ms, interval = time.Millisecond, maxSchedulerDelay / pingsPerStall
+	for name, tt := range map[string]struct {
+		takes, excused time.Duration
+		err            error
+		want           time.Duration
+	}{
+		"in time":                       {takes: 30 * ms},
+		"late":                          {takes: 40 * ms, want: 40*ms + interval},
+		"paused by the scenario":        {takes: 400 * ms, excused: 399 * ms},
+		"stalled after its pause":       {takes: 400 * ms, excused: 300 * ms, want: 100*ms + interval},
+		"ended by the scenario":         {takes: 400 * ms, err: errors.New("EOF")},
+		"still stalled as the run ends": {takes: time.Hour, want: time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			begun, answered := time.Now(), false
+			w := &world{stalls: newMonitor(), tolerance: maxSchedulerDelay}
+			w.pingRegularly("client A", func(ctx context.Context) (time.Duration, error) {
+				if answered {
+					return tt.excused, nil
+				}
+				answered = true
+				select {
+				case <-time.After(tt.takes):
+					return tt.excused, tt.err
+				case <-ctx.Done():
+					return tt.excused, ctx.Err()
+				}
+			})
+			time.Sleep(time.Second)
+			w.stalls.close()
+			if got := w.stalls.longest(begun, time.Now(), 0).length(); got != tt.want {
+				t.Errorf("%s: a stall of %v, want %v", name, got, tt.want)
+			}
+		})
+	}
+}
+
 // A real Redis expires its keys by the machine's clock, so a step of that spoils a run.
 func TestStepOfTheMachinesClock(t *testing.T) {
 	last := time.Unix(1000, 0)
@@ -83,13 +122,13 @@ func TestIdleMachineDoesNotStall(t *testing.T) {
 func TestTheAdviceForAStallHelps(t *testing.T) {
 	const lease = 30 * time.Second
 	now := time.Now()
-	if got := (&monitor{}).tolerance(lease, 1); got != maxSchedulerDelay {
+	if got := tolerance(lease, 1, false); got != maxSchedulerDelay {
 		t.Errorf("a slow run on a quiet machine tolerates %v, which blunts its bounds", got)
 	}
 	for _, stall := range []time.Duration{50 * time.Millisecond, 200 * time.Millisecond, 750 * time.Millisecond} {
 		m := &monitor{failures: []failure{{from: now.Add(-stall), to: now}}}
 		spoils := func(scale float64) bool {
-			return m.longest(now.Add(-time.Hour), now, m.tolerance(lease, scale)).length() > 0
+			return m.longest(now.Add(-time.Hour), now, tolerance(lease, scale, true)).length() > 0
 		}
 		advice, scale := stallAdvice(lease, stall), 0.0
 		if _, err := fmt.Sscanf(advice, "run with -scale %g", &scale); err != nil || spoils(scale) || !spoils(DefaultScale) {

@@ -25,7 +25,7 @@ const maxProcesses = 400
 // each may be late without a stall that simrun can see.
 const crowdedDelay = 400 * time.Millisecond
 
-// Stall is a period in which the machine stood still, in the run's time.
+// Stall is a period in which simrun or a process of the run stood still, in the run's time.
 type Stall struct{ From, To time.Duration }
 
 // Played is a run with the stalls that it met.
@@ -65,14 +65,14 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	}
 	defer w.close()
 	defer context.AfterFunc(ctx, w.dropCommands)()
-	begun, queues := time.Now(), startMonitor(crowdedDelay, w.detectQueue)
-	defer queues.close()
+	begun := time.Now()
+	w.stalls.add(crowdedDelay, w.detectQueue)
 	w.work(ctx, func() {
 		if peek != nil {
 			mu.Lock()
 			soFar := slices.Clone(events)
 			mu.Unlock()
-			peek(Played{engine.Outcome{Header: header, Events: soFar}, w.stalls(queues)})
+			peek(Played{engine.Outcome{Header: header, Events: soFar}, w.stallsSoFar()})
 		}
 	})
 	if w.settle(ctx); ctx.Err() != nil {
@@ -81,10 +81,11 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	w.closeLocks(ctx)
 	w.reportLeftovers(ctx)
 	w.reportGoroutines(ctx)
+	w.stalls.close()
 	w.conclude(begun, failure{})
 	out := w.Outcome()
 	out.Survey = w.survey
-	return Played{out, w.stalls(queues)}, ctx.Err()
+	return Played{out, w.stallsSoFar()}, ctx.Err()
 }
 
 // worldInTurn builds one world at a time. A probe run goes ahead, because all others wait for it.
@@ -236,11 +237,11 @@ func (w *world) detectQueue(ctx context.Context, m *monitor, _, now time.Time) {
 	}
 }
 
-// stalls lists the stalls of the machine and of the run's queues since the run began.
-func (w *world) stalls(queues *monitor) (all []Stall) {
+// stallsSoFar lists the stalls of simrun, and of the run's processes and queues.
+func (w *world) stallsSoFar() (all []Stall) {
 	now, at := time.Now(), w.Clock.Now()
 	begun := now.Add(-w.Clock.Real(at))
-	for _, f := range append(w.session.stalls.during(begun, now), queues.during(begun, now)...) {
+	for _, f := range append(w.session.stalls.during(begun, now), w.stalls.during(begun, now)...) {
 		all = append(all, Stall{at - w.Clock.Scaled(now.Sub(f.from)), at - w.Clock.Scaled(now.Sub(f.to))})
 	}
 	return all

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,15 +86,21 @@ func (w *world) run(ctx context.Context) (stalled bool, err error) {
 	}
 	w.reportLeftovers(ctx)
 	w.reportProcesses()
+	w.stalls.close()
 	stall := w.session.stalls.longest(begun, time.Now(), w.tolerance)
-	w.conclude(begun, stall)
-	// The lock would harm the server on a faster machine too.
+	// A harmed server is slow because of the lock, and would be on a faster machine too.
 	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
+	if other := w.stalls.longest(begun, time.Now(), w.tolerance); other.length() > 0 && stall.length() == 0 && !harmed {
+		stall = other
+		w.session.processStalled.Store(true)
+	}
+	w.conclude(begun, stall)
 	return stall.length() > 0 && !harmed, ctx.Err()
 }
 
 // start lets the clients begin. The channel is closed when all have finished.
 func (w *world) start(ctx context.Context) <-chan struct{} {
+	w.pingAll()
 	done := w.Play(
 		func(c *client, thread int) { c.Actors[thread].Run() },
 		func(dead *client, next *engine.Life) *client { return w.restart(ctx, dead, next) })
@@ -173,7 +180,7 @@ func (w *world) conclude(begun time.Time, stall failure) {
 		w.Finding(check.Standstill, stall.err.Error())
 	} else if long > 0 {
 		w.Finding(check.Standstill, fmt.Sprintf(
-			"it stood still for %v, that is %v of the scenario: %s",
+			"%s stood still for %v, that is %v of the scenario: %s", cmp.Or(stall.process, "it"),
 			long.Round(time.Millisecond), w.Clock.Scaled(long).Round(time.Millisecond), stallAdvice(w.Scenario.Lease, long)))
 	}
 	w.Finish()

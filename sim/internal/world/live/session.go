@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -44,13 +45,14 @@ type Options struct {
 type Session struct {
 	options Options
 	proxies *proxyServer
-	stalls  *monitor // of the machine
+	stalls  *monitor // of this process
 	reaper  *proc.Reaper
 	redis   string // product and version
 	room    *semaphore.Weighted
 	starts  *semaphore.Weighted // one run starts at a time, because starting processes delay others
 
-	crowd *semaphore.Weighted // the processes of [Session.Play]
+	crowd          *semaphore.Weighted // the processes of [Session.Play]
+	processStalled atomic.Bool         // a client or a server has stalled in some run
 
 	declared map[string]worker.Declaration // each strategy's latest declaration; guarded by starts
 }

@@ -60,7 +60,7 @@ func openProxyServer(ctx context.Context, addr string) (*proxyServer, error) {
 	}
 	p.outages = startMonitor(monitorInterval, func(ctx context.Context, m *monitor, _, asked time.Time) {
 		if _, err := get(ctx, addr, "/version", monitorTimeout); err != nil && ctx.Err() == nil {
-			m.note(failure{asked, time.Now(), err})
+			m.note(failure{from: asked, to: time.Now(), err: err})
 		}
 	})
 	return p, nil

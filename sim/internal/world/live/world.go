@@ -26,6 +26,7 @@ type world struct {
 	*engine.Stage[*client]
 	session     *Session
 	tolerance   time.Duration // see [Session.tolerance]
+	stalls      *monitor      // of its clients and servers
 	key         string
 	servers     []*server
 	replicaTaps []*proxy.Proxy // one for each client, if locks can read a replica
@@ -41,7 +42,7 @@ func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *
 	header := liveHeader(j, scale, tolerance)
 	written := j.Scenario
 	j.Scenario = stretched(written, scale)
-	w := &world{Stage: engine.NewStage[*client](ctx, j, header, scale), session: s, tolerance: tolerance}
+	w := &world{Stage: engine.NewStage[*client](ctx, j, header, scale), session: s, tolerance: tolerance, stalls: newMonitor()}
 	w.misses = &missWatch{scenario: written, scale: scale, hangUps: w.hangUps, resets: map[string]*shortReset{}}
 	w.Recorder.Listen = func(e *history.Event) {
 		if w.misses.event(e); j.Listen != nil {
@@ -134,7 +135,8 @@ func (s *Session) tolerance(j engine.Job, scale float64) time.Duration {
 	if s.options.Worker.Test {
 		return crowdedDelay
 	}
-	return s.stalls.tolerance(j.Scenario.Lease, scale)
+	hasStalled := s.processStalled.Load() || len(s.stalls.during(time.Time{}, time.Now())) > 0
+	return tolerance(j.Scenario.Lease, scale, hasStalled)
 }
 
 // liveHeader returns a run's header. The bounds of its properties include the machine's real delay.
@@ -255,6 +257,7 @@ func countsBytes(f chaos.Plan) bool {
 // close ends the processes, then the network, then the servers.
 func (w *world) close() {
 	w.End()
+	w.stalls.close()
 	if w.Nemesis != nil {
 		w.Nemesis.Stop()
 	}
@@ -335,6 +338,7 @@ func (w *world) restart(ctx context.Context, dead *client, l *engine.Life) *clie
 	} else if err != nil {
 		c.failed(0, "start", err)
 	}
+	w.pingClient(c)
 	w.Add(c)
 	return c
 }

@@ -78,7 +78,7 @@ func (c Command) launch(ctx context.Context, o proc.Options) (*proc.Child, error
 	cmd.Env, cmd.Dir = append(os.Environ(), c.Env...), c.Dir
 	o.Memory = limits.Worker
 	if c.IsSelf() {
-		o.Memory = limits.Process()
+		o.Memory, o.Pinged = limits.Process(), proc.HasGroups
 	}
 	child, err := proc.Start(ctx, cmd, o)
 	if err != nil && !errors.Is(err, proc.ErrUnsupported) {

@@ -48,6 +48,7 @@ func RunInTest(own strategy.Strategy) {
 // the end of the input, even if the lock is busy. The result is the exit code: 0, or 2 for a
 // malformed request.
 func Main(in io.Reader, out, log io.Writer, own ...strategy.Strategy) int {
+	proc.AnswerPings()
 	ctx, end := context.WithCancelCause(context.Background())
 	s := &server{ctx: ctx, out: json.NewEncoder(out), log: log, own: own}
 	requests := make(chan Request)
