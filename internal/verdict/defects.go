@@ -23,7 +23,7 @@ func signature(x results.Explanation) string {
 }
 
 func attributionOf(why results.Cause) check.Attribution {
-	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Severe: why.Severe, Library: why.Library, Rule: why.Rule}
+	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
 }
 
 // CauseNames lists the names of the causes of x.

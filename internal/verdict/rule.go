@@ -30,8 +30,8 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 	for _, why := range v.Causes {
 		x.Causes = append(x.Causes, results.Cause{
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected,
-			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe,
-			Library: why.Library, Rule: why.Rule, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
+			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe, NeedsName: why.NeedsName,
+			Library: why.Library, Rule: why.Rule, RuleName: why.RuleName, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
 		})
 	}
 	x.LockOutMS = lockOutMS(v.Property, v.Size)

@@ -4,12 +4,31 @@ import (
 	"cmp"
 
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
-// This file gives the sums and runs of shards before version 5 their codes.
+// The formats of shards that added fields.
+const (
+	firstWithCodes     = 5
+	firstWithRuleNames = 7
+)
 
-// Upgrade completes a sum from such a shard.
-func (s *Sum) Upgrade() {
+func nameRules(explained map[string]results.Breach) {
+	for _, b := range explained {
+		for i, why := range b.First.Causes {
+			b.First.Causes[i].RuleName, b.First.Causes[i].NeedsName = check.OldRuleName(why.Name, why.Evidence), why.Severe
+		}
+	}
+}
+
+// Upgrade completes a sum from a shard of an older format.
+func (s *Sum) Upgrade(format int) {
+	if format < firstWithRuleNames {
+		nameRules(s.Explained)
+	}
+	if format >= firstWithCodes {
+		return
+	}
 	s.Missing.Code, s.NotApplicable.Code = check.OldReason(s.Missing.Reason), check.OldReason(s.NotApplicable.Reason)
 	for class, f := range s.Findings {
 		f.Code, f.Call = check.OldFinding(f.Class, f.Detail, f.Call)
@@ -17,8 +36,14 @@ func (s *Sum) Upgrade() {
 	}
 }
 
-// Upgrade completes a run from such a shard.
-func (r *Run) Upgrade() {
+// Upgrade completes a run from a shard of an older format.
+func (r *Run) Upgrade(format int) {
+	if format < firstWithRuleNames {
+		nameRules(r.Explained)
+	}
+	if format >= firstWithCodes {
+		return
+	}
 	r.Story.Code = check.OldReason(cmp.Or(r.Story.NotApplicable, r.Story.Missing))
 	for i, f := range r.Findings {
 		r.Findings[i].Code, r.Findings[i].Call = check.OldFinding(f.Class, f.Detail, f.Call)

@@ -56,13 +56,17 @@ type Cause struct {
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
 
-	// Severe means that the violation does too much harm for the words "minor" and "library" to accept it.
+	// Severe means that the violation does too much harm for the word "minor" to accept it.
 	Severe bool `json:"severe,omitempty"`
+	// NeedsName means that it does too much harm for the word "library" as well. It is set only with Library.
+	NeedsName bool `json:"needs_name,omitempty"`
 
 	// Library is the installed package that sent the request to blame; it is zero for the user's own code.
 	Library Library `json:"library,omitzero"`
-	// Rule distinguishes the reasons for one defect, within one version of simrun. It is set only with Library.
+	// Rule numbers the reasons for one defect, within one version of simrun. It is set only with Library.
 	Rule int `json:"rule,omitempty"`
+	// RuleName names the reason for which simrun gives this cause. It is the same in each version.
+	RuleName string `json:"rule_name,omitempty"`
 
 	// FlawOf names the library, if this is one of its known flaws, which no caller can fix. The word "library" accepts it.
 	FlawOf string `json:"flaw_of,omitempty"`

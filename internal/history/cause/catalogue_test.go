@@ -77,3 +77,15 @@ func TestADefectWinsAgainstALimitUnlessOneSaysOtherwise(t *testing.T) {
 		}
 	}
 }
+
+func TestEachRuleHasItsOwnName(t *testing.T) {
+	for _, e := range cause.Catalogue {
+		seen := map[string]bool{"": true}
+		for _, r := range e.Rules {
+			if seen[r.Name] {
+				t.Errorf("%s: the name %q of a rule is empty or taken", e.Name, r.Name)
+			}
+			seen[r.Name] = true
+		}
+	}
+}

@@ -35,7 +35,7 @@ func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attemp
 					return *why, culprit
 				}
 				why := check.Attribution{Name: entry.Name, Evidence: found.Text, Events: numbers(found.Events), Suspected: fallback.Suspected}
-				if why.Rule = n; found.Refined {
+				if why.Rule, why.RuleName = n, r.Name; found.Refined {
 					why.Suspected = cmp.Or(why.Suspected, defectAmong(catalogue[i+1:], q))
 				}
 				return why, cmp.Or(found.Culprit, q.Culprit())

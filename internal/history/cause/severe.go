@@ -19,6 +19,7 @@ func markSevere(r *attempt.Run, v *check.Violation) {
 	for i := range v.Causes {
 		if why := &v.Causes[i]; isMinor(why.Name) || isMinor(why.Suspected) || why.Library.Package != "" {
 			reason := severity(r, v)
+			why.NeedsName = reason != "" && why.Library.Package != ""
 			if why.Severe = reason != ""; why.Severe && isMinor(why.Name) {
 				why.Evidence += "; that is not minor, because " + reason
 			}

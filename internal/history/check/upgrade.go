@@ -7,7 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/required"
 )
 
-// Results and shards before version 5 have some facts only in the words of a sentence. This file
+// Older results and shards have some facts only in the words of a sentence. This file
 // recovers them for the readers of those files. The sentences here are the stored ones, and never change.
 
 // OldFinding returns the Code and the Call of a stored finding. call is the stored Call, or "".
@@ -41,4 +41,35 @@ func OldReason(sentence string) required.Kind {
 		return required.Unconfirmed
 	}
 	return required.Other
+}
+
+// oldRules has a phrase of the evidence for each rule that a library's flaw listed in results before version 8,
+// and in shards before version 7.
+var oldRules = []struct{ defect, phrase, rule string }{
+	{"acquire-leaves-key", "arrived late", "late-try"},
+	{"acquire-leaves-key", "neither entered nor removed", "unseen-grant"},
+	{"acquire-not-idempotent", "late try, which counted too", "late-try-counted"},
+	{"acquire-not-idempotent", "one release did not undo", "copy-counted"},
+	{"acquire-not-idempotent", "did not recognize", "own-key-refused"},
+	{"late-grant-trusted", "after the end of its lease", "late-grant"},
+	{"loss-not-reported", "nothing notified", "no-notice"},
+	{"missed-wakeup", "waited for a message that did not come", "no-message"},
+	{"no-deadline", "was not stopped when", "not-stopped"},
+	{"rare-renewal", "and that try failed", "only-try"},
+	{"release-hides-loss", "removed nothing", "silent-release"},
+	{"release-not-retried", "was not repeated", "failed-release"},
+	{"renewal-result-ignored", "asked Redis after the loss", "refusal-ignored"},
+	{"renewal-stops", "did not renew in the last", "silent"},
+	{"renews-after-release", "renewed its key after the release", "renewed"},
+	{"subscription-leak", "subscription to redisson_lock__channel", "after-fault"},
+}
+
+// OldRuleName returns the name of the rule behind a cause of such a file, or "" if no flaw listed it.
+func OldRuleName(defect, evidence string) string {
+	for _, old := range oldRules {
+		if old.defect == defect && strings.Contains(evidence, old.phrase) {
+			return old.rule
+		}
+	}
+	return ""
 }

@@ -31,6 +31,20 @@ func upgrade(r *results.Results) {
 			if !hasCodes {
 				addCodes(s)
 			}
+			if r.Version < 8 {
+				nameRules(s)
+			}
+		}
+	}
+}
+
+// nameRules completes the causes that stand in a library. The word "library" then had the limits of "minor".
+func nameRules(s *results.Strategy) {
+	for _, x := range s.Explained {
+		for i, why := range x.Causes {
+			if why.Library.Package != "" {
+				x.Causes[i].RuleName, x.Causes[i].NeedsName = check.OldRuleName(why.Name, why.Evidence), why.Severe
+			}
 		}
 	}
 }

@@ -40,7 +40,7 @@ type Change struct {
 type Flaw struct {
 	Defect   string
 	In       []string // the library's functions that the user calls; none means any
-	Because  []string // the cause has one of these phrases
+	Rules    []string // of the defect, by their names
 	Flaw     string
 	Helps    string
 	Scenario string // in which the right use shows it
@@ -93,14 +93,14 @@ func (l Library) FlawNamed(defect string) Flaw {
 // lists reports whether a cause is one of the library's flaws, whatever its harm.
 func (l Library) lists(why check.Attribution) bool {
 	flaw := l.FlawNamed(why.Name)
-	sameReason := slices.ContainsFunc(flaw.Because, func(phrase string) bool { return strings.Contains(why.Evidence, phrase) })
+	sameReason := slices.Contains(flaw.Rules, why.RuleName)
 	sameCall := len(flaw.In) == 0 || slices.Contains(flaw.In, why.Library.Func)
 	return sameReason && sameCall && l.wasTested(why.Library.Version)
 }
 
 // Owner returns the name of a cause's library if the word "library" accepts that cause. In doubt, it returns "".
 func Owner(why check.Attribution) string {
-	if l := Of(why.Library); l.lists(why) && !why.Severe {
+	if l := Of(why.Library); l.lists(why) && !why.NeedsName {
 		return l.Name
 	}
 	return ""

@@ -26,19 +26,19 @@ changes:
 flaws:
   - defect: release-not-retried
     in: [release, __enter__, __exit__, __aenter__, __aexit__]
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: release() forgets its token first, so it cannot be repeated after a failure
     helps: a shorter lease shortens the wait
     scenario: refused-release
   - defect: acquire-leaves-key
     in: [acquire, __enter__, __aenter__]
-    because: [neither entered nor removed, arrived late]
+    rules: [unseen-grant, late-try]
     flaw: an acquire() that fails may have the key, and leaves it
     helps: a shorter lease shortens the wait
     scenario: cancelled-acquire
   - defect: acquire-not-idempotent
     in: [acquire, __enter__, __aenter__]
-    because: [did not recognize]
+    rules: [own-key-refused]
     flaw: a SET NX that is sent twice waits for its own key
     helps: a shorter lease shortens the wait
     scenario: resent-acquire

@@ -24,13 +24,13 @@ changes:
 flaws:
   - defect: release-not-retried
     in: [Release]
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: a failed Release is not retried
     helps: a shorter lease shortens the wait
     scenario: refused-release
   - defect: acquire-leaves-key
     in: [Obtain, ObtainMulti]
-    because: [neither entered nor removed, arrived late]
+    rules: [unseen-grant, late-try]
     flaw: an Obtain that fails may leave its key, and does so for ever if an ACL forbids PEXPIRE
     helps: allow that command, and choose a short lease
     scenario: sweep-brisk-b-evalsha2-fail-call2

@@ -20,37 +20,37 @@ changes:
 flaws:
   - defect: loss-not-reported
     in: [tryLock, lock, lockInterruptibly]
-    because: [nothing notified]
+    rules: [no-notice]
     flaw: nothing notifies a holder that has lost the lock
     helps: ask isHeldByCurrentThread() before each write, and let the database check a version or a constraint
     scenario: gc-pause
   - defect: missed-wakeup
     in: [tryLock, lock, lockInterruptibly]
-    because: [waited for a message that did not come]
+    rules: [no-message]
     flaw: if the key vanishes without a release, a waiter sleeps for the TTL that it last saw
     helps: a shorter lease shortens the wait
     scenario: shared-eviction
   - defect: acquire-leaves-key
     in: [tryLock, lock, lockInterruptibly]
-    because: [neither entered nor removed, arrived late]
+    rules: [unseen-grant, late-try]
     flaw: an acquire that times out may have the key, and leaves it
     helps: a shorter lease shortens the wait
     scenario: cancelled-acquire
   - defect: acquire-not-idempotent
     in: [tryLock, lock, lockInterruptibly]
-    because: [one release did not undo]
+    rules: [copy-counted, late-try-counted]
     flaw: an acquire that arrives twice counts as two entries, although Redisson itself resends none to a single server
     helps: a shorter lease shortens the wait
     scenario: resent-acquire
   - defect: release-not-retried
     in: [unlock]
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: unlock() is retried only retryAttempts times, and on a single server not after a lost reply
     helps: a shorter lease shortens the wait
     scenario: refused-release
   - defect: subscription-leak
     in: [tryLock, lock, lockInterruptibly]
-    because: [subscription to redisson_lock__channel]
+    rules: [after-fault]
     flaw: an UNSUBSCRIBE that Redis refuses counts as done
     helps: it ends with its connection, and no data is at risk
     scenario: sweep-long-b-unsubscribe1-busy

@@ -24,19 +24,19 @@ changes:
 flaws:
   - defect: no-deadline
     in: [using]
-    because: [was not stopped when]
+    rules: [not-stopped]
     flaw: using() aborts its signal only after a renewal has used all its retries
     helps: let the database check a version or a constraint
     scenario: partition
   - defect: renewal-result-ignored
     in: [using]
-    because: [asked Redis after the loss]
+    rules: [refusal-ignored]
     flaw: using() repeats a refused renewal until the lease ends, and only then aborts its signal
     helps: let the database check a version or a constraint
     scenario: eviction
   - defect: release-not-retried
     in: [using, release]
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: a release is retried only retryCount times, and not at all if Redis refuses its DEL
     helps: a shorter lease shortens the wait
     scenario: refused-release

@@ -22,7 +22,7 @@ changes:
 flaws:
   - defect: release-not-retried
     in: [Unlock, UnlockContext]
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: a failed Unlock is not retried
     helps: a shorter lease shortens the wait
     scenario: refused-release

@@ -15,42 +15,42 @@ changes:
       has gone silent
 flaws:
   - defect: loss-not-reported
-    because: [nothing notified]
+    rules: [no-notice]
     flaw: nothing notifies a holder that has lost the lock
     helps: let the database check a version or a constraint
     scenario: gc-pause
   - defect: rare-renewal
-    because: [and that try failed]
+    rules: [only-try]
     flaw: KeepAliveLockProvider renews only at half of lockAtMostFor, and does not retry
     helps: set lockAtMostFor above the longest job
     scenario: renewal-fails-once
   - defect: renewal-stops
-    because: [did not renew in the last]
+    rules: [silent]
     flaw: one failed renewal ends all renewals
     helps: set lockAtMostFor above the longest job
     scenario: redis-restart-kept
   - defect: release-hides-loss
-    because: [removed nothing]
+    rules: [silent-release]
     flaw: unlock() does not report that the lock was lost
     helps: let the database check a version or a constraint
     scenario: gc-pause
   - defect: release-not-retried
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: a failed unlock() is not retried
     helps: a shorter lease shortens the wait
     scenario: refused-release
   - defect: acquire-leaves-key
-    because: [neither entered nor removed, arrived late]
+    rules: [unseen-grant, late-try]
     flaw: an acquire that times out may have the key, and leaves it
     helps: a shorter lease shortens the wait
     scenario: cancelled-acquire
   - defect: acquire-not-idempotent
-    because: [did not recognize]
+    rules: [own-key-refused]
     flaw: a SET NX that is sent twice is refused by its own key
     helps: a shorter lease shortens the wait
     scenario: resent-acquire
   - defect: late-grant-trusted
-    because: [after the end of its lease]
+    rules: [late-grant]
     flaw: a grant counts even if it arrives after its key has expired
     helps: let the database check a version or a constraint
     scenario: late-grant

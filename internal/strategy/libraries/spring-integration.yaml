@@ -18,31 +18,31 @@ changes:
 flaws:
   - defect: loss-not-reported
     in: [tryLock, lock, lockInterruptibly]
-    because: [nothing notified]
+    rules: [no-notice]
     flaw: nothing notifies a holder that has lost the lock
     helps: let the database check a version or a constraint
     scenario: gc-pause
   - defect: renews-after-release
     in: [tryLock, lock, lockInterruptibly]
-    because: [renewed its key after the release]
+    rules: [renewed]
     flaw: after a failed unlock(), the scheduler renews the key until that process takes the lock again
     helps: alert on a failed unlock(), and then delete the key or restart the process
     scenario: connection-reset
   - defect: release-not-retried
     in: [unlock]
-    because: [was not repeated]
+    rules: [failed-release]
     flaw: a failed unlock() is not retried
     helps: alert on a failed unlock(), and then delete the key or restart the process
     scenario: connection-reset
   - defect: acquire-leaves-key
     in: [tryLock, lock, lockInterruptibly]
-    because: [neither entered nor removed, arrived late]
+    rules: [unseen-grant, late-try]
     flaw: an acquire that times out may have the key, and leaves it
     helps: a shorter lease shortens the wait
     scenario: cancelled-acquire
   - defect: late-grant-trusted
     in: [tryLock, lock, lockInterruptibly]
-    because: [after the end of its lease]
+    rules: [late-grant]
     flaw: a grant counts even if it arrives after its key has expired
     helps: let the database check a version or a constraint
     scenario: late-grant

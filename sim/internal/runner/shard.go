@@ -133,9 +133,7 @@ func (q *shardQueue) load(h shard.Header, line json.RawMessage) error {
 	exists := func(cell int) bool { return cell >= 0 && cell < len(q.cells) }
 	switch {
 	case l.Cell != nil && exists(l.Cell.Index) && l.Cell.Valid() && l.Cell.Done.valid() && l.Cell.Unconfirmed.valid():
-		if h.LacksCodes() { // only a complete shard may be that old, and it has no single runs
-			l.Cell.Upgrade()
-		}
+		l.Cell.Upgrade(h.Format) // only a complete shard may be older, and it has no single runs
 		c := q.cells[l.Cell.Index]
 		q.skip(c, l.Cell.Runs-c.Runs)
 		c.done, c.Sum, c.unconfirmed = l.Cell.Done, verdict.NewSum(), nil

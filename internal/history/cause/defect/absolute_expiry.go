@@ -17,7 +17,7 @@ var absoluteExpiry = rule.Entry{
 	Overrides:  []string{"enters-without-grant"},
 	YieldsTo:   []string{"lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("gone-at-once", func(a *question.Admission) *rule.Clue {
 			skew := a.LastFaultOn(a.Thread, 0, a.Acquired.At, chaos.SkewsClock)
 			return rule.When(skew != nil && !a.LastTryFaults().Any() && !a.WasRefused() && question.KeyAt(a.Run, a.Acquired.At) == nil,
 				"%s's key was gone at once, after %s's clock had moved", a.Thread, a.ServerName()).See(skew)

@@ -19,21 +19,21 @@ var acquireLeavesKey = rule.Entry{
 	Example:       rule.Example{Scenario: "cancelled-acquire"},
 	YieldsTo:      []string{"cut-off", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("unconfirmed-by-replica", func(o *question.Orphan) *rule.Clue {
 			wait := o.Confirming()
 			return rule.When(o.AfterAcquire() && wait != nil, "%s got the key, and left it when WAIT did not confirm it", o.Thread).See(wait)
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("late-try", func(o *question.Orphan) *rule.Clue {
 			return rule.When(o.OfEarlierTry(), "an earlier try of %s arrived late and created the key", o.Thread).See(o.Locked)
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("discarded-grant", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterAcquire() || o.Refused == nil || o.Locked == nil || !o.Locked.Request.Linked() || o.Header.Keys > 1 || o.Spread {
 				return nil
 			}
 			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.Locked.HeardAt() <= o.Refused.At
 			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread)
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("unseen-grant", func(o *question.Orphan) *rule.Clue {
 			// An acquire of several keys renews and releases the earlier ones, so a renewal may have left this key.
 			gaveBack := o.Header.Keys > 1 && o.Log().After(o.Asked).UpTo(o.Locked).First(attempt.By(o.Thread, history.Unlocked)) != nil
 			return rule.When(o.AfterAcquire() && !gaveBack && !o.RecognizedAtOnce(), "%s got the key, and neither entered nor removed it", o.Thread)

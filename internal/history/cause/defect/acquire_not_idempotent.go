@@ -23,12 +23,12 @@ var acquireNotIdempotent = rule.Entry{
 	Overrides:  []string{"acquire-leaves-key", "release-leaves-key"},
 	YieldsTo:   []string{"cut-off", "late-request", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("late-try-counted", func(o *question.Orphan) *rule.Clue {
 			late := o.LateEntry()
 			frees := o.Latest(attempt.Never, attempt.FreesKey) != nil
 			return rule.When(late != nil && frees, "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late).Refines()
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("copy-counted", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() {
 				return nil
 			}
@@ -51,7 +51,7 @@ var acquireNotIdempotent = rule.Entry{
 			}
 			return clue
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("own-key-refused", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterAcquire() || o.Confirming() != nil { // after WAIT, it knew that it had the key
 				return nil
 			}

@@ -13,7 +13,7 @@ var busyLoop = rule.Entry{
 	Repair:   "block in each round of the loop, on a timer of 50 ms to 1 s or on the end of the context; leave the loop when its context ends or its channel is closed",
 	Example:  rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Rules: []rule.Rule{
-		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+		rule.On("spin", func(f *question.Misbehaviour) *rule.Clue {
 			return rule.When(f.Class == "spin", "%s", f.Detail)
 		}),
 	},

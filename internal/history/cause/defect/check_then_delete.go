@@ -16,7 +16,7 @@ var checkThenDelete = rule.Entry{
 	Example:    rule.Example{Scenario: "check-then-delete"},
 	Overrides:  []string{"unchecked-release"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("late-delete", func(m *question.Removal) *rule.Clue {
 			outdated := m.HadKeyAt(m.OwnerCheck()) && attempt.At(m.OwnerCheck()) < attempt.At(m.Victim)
 			return rule.When(m.Phase != attempt.Holding && !m.Overwrites && outdated,
 				"%s read the key, and its delete arrived after %s had taken the key anew", m.Thread, m.Effect.Owner).

@@ -16,12 +16,12 @@ var checkThenExtend = rule.Entry{
 	Example:    rule.Example{Scenario: "check-then-extend"},
 	Overrides:  []string{"unchecked-renewal", "waiter-renews-key", "non-atomic-acquire", "unchecked-release"},
 	Rules: []rule.Rule{
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("late-extend", func(n *question.Renewal) *rule.Clue {
 			read := n.Log().After(n.Entered).UpTo(n.Effect).CheckThenAct(attempt.IsExpire)
 			return rule.When(n.Foreign() && n.HadKeyAt(read), "%s read the key before %s took it, and renewed it afterwards", n.Thread, n.Effect.Owner).
 				See(read, n.Effect).Unless(attempt.IgnoresOwner.Match(read))
 		}),
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("late-overwrite", func(m *question.Removal) *rule.Clue {
 			read := m.Log().After(m.Entered).UpTo(m.Effect).CheckThenAct(attempt.IsExpire)
 			outdated := m.HadKeyAt(read) && attempt.At(read) < attempt.At(m.Victim)
 			return rule.When(m.Overwrites && m.Phase != attempt.Asking && outdated, "%s read the key before %s took it, and overwrote it afterwards", m.Thread, m.Effect.Owner).

@@ -15,7 +15,7 @@ var claimReleased = rule.Entry{
 	SpecRepair: "leave the key to expire: write a release that changes nothing, such as `release: EXISTS KEY`",
 	Example:    rule.Example{Style: "claim", Scenario: "periodic-job"},
 	Rules: []rule.Rule{
-		rule.On(func(q *question.Rerun) *rule.Clue {
+		rule.On("released", func(q *question.Rerun) *rule.Clue {
 			removal := q.Released()
 			if first := q.First; removal == nil && !first.Keyed() { // the release's request stands in for its effect
 				sent := first.ReleaseRequests().Oldest()

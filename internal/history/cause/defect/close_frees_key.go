@@ -16,12 +16,12 @@ var closeFreesKey = rule.Entry{
 	Example:      rule.Example{Scenario: "shutdown"},
 	Overrides:    []string{"early-release", "unchecked-release"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("key-removed", func(m *question.Removal) *rule.Clue {
 			// A holder that closes its own lock records that when Close has returned.
 			closing := attempt.At(m.Closed) <= m.Effect.At+m.Grace
 			return rule.When(m.Own() && m.Phase == attempt.Holding && closing, "the shutdown of %s removed its key while it was working", m.Thread).See(m.Closed, m.Effect)
 		}),
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("lock-freed", func(x *question.EarlyEnd) *rule.Clue {
 			return rule.When(!x.Keyed() && attempt.At(x.Closed) <= x.Gone+x.Grace && x.TakenAway() == nil,
 				"the shutdown of %s freed the lock while it was working", x.Thread).See(x.Closed)
 		}),

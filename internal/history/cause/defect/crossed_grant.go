@@ -17,8 +17,8 @@ var crossedGrant = rule.Entry{
 	Example:       rule.Example{Style: "subscribed", Scenario: "clients: 2\nsections: 5\nwork: 20ms..200ms\nthink: 10ms..30ms\nwait: 10s\nclient: {neighbours: database}"},
 	Overrides:     []string{"absolute-expiry", "enters-without-grant"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Admission) *rule.Clue { return crossed(a.Attempt) }),
-		rule.On(func(x *question.EarlyEnd) *rule.Clue { // without a key to watch, the rival's entry is all that shows
+		rule.On("entered", func(a *question.Admission) *rule.Clue { return crossed(a.Attempt) }),
+		rule.On("rival-entered", func(x *question.EarlyEnd) *rule.Clue { // without a key to watch, the rival's entry is all that shows
 			if x.Keyed() || x.Header.Keys > 1 {
 				return nil
 			}

@@ -19,13 +19,13 @@ var dataInKey = rule.Entry{
 		"renewal-drops-expiry", "renewal-retakes-key", "renews-after-release", "unchecked-release", "unchecked-renewal", "check-then-extend",
 	},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.StandingKey) *rule.Clue { return wroteData(o.Locked) }),
-		rule.On(func(o *question.Orphan) *rule.Clue { return wroteData(o.Locked) }),
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("standing-key", func(o *question.StandingKey) *rule.Clue { return wroteData(o.Locked) }),
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue { return wroteData(o.Locked) }),
+		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			overwrote := m.Traits().WritesData && m.Overwrites && m.Phase == attempt.Releasing
 			return rule.When(overwrote, "%s wrote its data over the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("renewal", func(n *question.Renewal) *rule.Clue {
 			if key := question.KeyAt(n.Run, n.Effect.At); key != nil {
 				return wroteData(key.Locked)
 			}

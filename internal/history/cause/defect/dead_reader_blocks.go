@@ -13,7 +13,7 @@ var deadReaderBlocks = rule.Entry{
 	Repair:   "keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME; let a reader renew only its own entry, and let the writer's script first drop the expired entries" + readersInSlot,
 	Example:  rule.Example{Style: "writer", Scenario: "dead-reader"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("dead-reader", func(w *question.Wait) *rule.Clue {
 			died := question.DeadReader(w.Run, w.From)
 			if died == nil || w.Property != "stuck" || w.Asleep() {
 				return nil

@@ -15,7 +15,7 @@ var earlyRelease = rule.Entry{
 	Example:   rule.Example{Style: "reentrant", Scenario: "reentrant"},
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("own-removal", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Own() && m.Phase == attempt.Holding, "%s removed its key while it was working", m.Thread).See(m.Effect)
 		}),
 	},

@@ -17,7 +17,7 @@ var entersWithoutGrant = rule.Entry{
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s"},
 	YieldsTo:     []string{"lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("no-key", func(a *question.Admission) *rule.Clue {
 			return rule.When(a.Keyless(), "%s's acquire succeeded after %s without the key", a.Thread, rule.Span(a.Acquired.At-a.Asked.At))
 		}),
 	},

@@ -15,7 +15,7 @@ var errorSkipsRelease = rule.Entry{
 	AtCaller:      true,
 	Example:       rule.Example{Style: "callback", Scenario: "failed-work"},
 	Rules: []rule.Rule{
-		rule.On(func(f *question.FailedWork) *rule.Clue {
+		rule.On("failed-work", func(f *question.FailedWork) *rule.Clue {
 			return rule.When(true, "%s %s after successful work, but not after an error", f.Thread, f.Skipped).See(f.Failed, f.Released)
 		}),
 	},

@@ -15,7 +15,7 @@ var failsOpen = rule.Entry{
 	Overrides: []string{"enters-without-grant"},
 	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("failed-try", func(a *question.Admission) *rule.Clue {
 			return rule.When(a.LastTryFaults().Any(), "%s entered after its request had failed", a.Thread).See(a.LastTryFaults().Fired())
 		}),
 	},

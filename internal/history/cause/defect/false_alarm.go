@@ -18,7 +18,7 @@ var falseAlarm = rule.Entry{
 	Overrides:     []string{"renewal-stops"},
 	YieldsTo:      []string{"cap", "clock-skew", "cut-off", "early-close", "fixed-lease", "lost-key", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("earlier-hold", func(a *question.Abort) *rule.Clue {
 			late := a.StaleReply
 			if late == nil {
 				return nil
@@ -26,7 +26,7 @@ var falseAlarm = rule.Entry{
 			return rule.When(a.Hasty(), "the answer to a renewal of %s's earlier hold stopped its new one", a.Thread).
 				See(late.Hits().Fired(), late.Attempt.Released, late).Blame(late)
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("early-notice", func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Remaining > attempt.LongestRenewalPause(a.Life), "%s was notified of a loss with %s of its lease left", a.Thread, rule.Span(a.Remaining))
 		}),
 	},

@@ -16,7 +16,7 @@ var fenceRepeats = rule.Entry{
 	Example:       rule.Example{Style: "fenced", Scenario: "expiry"},
 	YieldsTo:      []string{"lost-counter"},
 	Rules: []rule.Rule{
-		rule.On(func(t *question.Tokens) *rule.Clue {
+		rule.On("disorder", func(t *question.Tokens) *rule.Clue {
 			return rule.When(t.Disordered(), "%s got the token %d after %d", t.Newer.Thread, t.Newer.Acquired.Fence, t.Older.Acquired.Fence)
 		}),
 	},

@@ -20,11 +20,11 @@ var fractionalLease = rule.Entry{
 	Example:    rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nlease: 4900ms\nwork: 1s\nlimit: 20s"},
 	Overrides:  []string{rule.AllLimits, "renewal-stops", "sticky-error"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue { return refusedFraction(w.Run, w.Thread, w.Log) }),
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("acquire", func(w *question.Wait) *rule.Clue { return refusedFraction(w.Run, w.Thread, w.Log) }),
+		rule.On("renewal", func(x *question.Expiry) *rule.Clue {
 			return refusedFraction(x.Run, x.Thread, x.Log().After(x.Set).Until(x.Due))
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			return refusedFraction(a.Run, a.Thread, a.Log().After(a.Set).UpTo(a.GaveUp))
 		}),
 	},

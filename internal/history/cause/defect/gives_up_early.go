@@ -16,7 +16,7 @@ var givesUpEarly = rule.Entry{
 	Overrides:  []string{"false-alarm", "renewal-stops"},
 	YieldsTo:   []string{"cap", "early-close", "fixed-lease", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("short-fault", func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Blip() && a.Hasty(), "%s gave up after a short fault, with %s of its lease left", a.Thread, rule.Span(a.Remaining)).See(a.Hindrances.Fired())
 		}),
 	},

@@ -14,7 +14,7 @@ var goroutineLeak = rule.Entry{
 	Repair:   "let each goroutine also wait for a context that the release, a loss or Close cancels, and then return; end retries after one lease; stopping a ticker does not end a loop over its channel",
 	Example:  rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Rules: []rule.Rule{
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("left-goroutine", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Left == history.LeftGoroutine, "%s", b.Text)
 		}),
 	},

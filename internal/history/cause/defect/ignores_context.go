@@ -19,29 +19,29 @@ var ignoresContext = rule.Entry{
 	Example:        rule.Example{Scenario: "two-keys"},
 	Overrides:      []string{"goroutine-leak", "subscription-leak"},
 	Rules: []rule.Rule{
-		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+		rule.On("blocked-call", func(f *question.Misbehaviour) *rule.Clue {
 			hasContext := f.Call != history.InNew
 			return rule.When(f.Class == "blocked" && hasContext, "%s", f.Detail)
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("hung-after-grant", func(w *question.Wait) *rule.Clue {
 			return rule.When(w.Asleep() && w.Hung() != nil, "%s took the key, and its acquire never returned", w.Thread).See(w.Hung())
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("no-reply", func(w *question.Wait) *rule.Clue {
 			lost := w.AwaitedForever()
 			return rule.When(w.Asleep() && lost != nil, "%s's request got no reply, and its acquire never returned", w.Thread).See(lost)
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("overdue", func(w *question.Wait) *rule.Clue {
 			late := w.Overdue()
 			if late == nil {
 				return nil
 			}
 			return rule.When(w.Asleep(), "%s's acquire waited for a lost request until %s after its deadline", w.Thread, rule.Span(late.Dur)).See(late)
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("heedless-tries", func(w *question.Wait) *rule.Clue {
 			asked := w.Heedless()
 			return rule.When(asked != nil, "%s's acquire went on after %s, and each of its requests failed", w.Thread, w.Header.Terms().HadEnded).See(asked)
 		}),
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("leak-of-blocked-call", func(b *question.Breach) *rule.Clue {
 			blocked := b.Latest(b.At, attempt.IsBlockedCall)
 			return rule.When(b.Property == "leak" && blocked != nil, "a call that never returned left this behind")
 		}),

@@ -13,8 +13,8 @@ import (
 // hold that came first. The intrusion also explains why that holder stayed, and why either gave up.
 func onIntrusion(match func(*attempt.Hold) *rule.Clue) []rule.Rule {
 	return []rule.Rule{
-		rule.On(func(x *question.EarlyEnd) *rule.Clue { return match(x.Hold) }),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("entered-beside", func(x *question.EarlyEnd) *rule.Clue { return match(x.Hold) }),
+		rule.On("stayed-beside", func(s *question.Stay) *rule.Clue {
 			found := match(s.Hold)
 			if found == nil {
 				return nil
@@ -24,7 +24,7 @@ func onIntrusion(match func(*attempt.Hold) *rule.Clue) []rule.Rule {
 			}
 			return found
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("gave-up-beside", func(a *question.Abort) *rule.Clue {
 			first := a.Hold
 			if left := question.FirstInside(a.Hold, question.OfOtherSide(a.Hold, history.Releasing)); left != nil && question.Intruder(a.Hold) == nil {
 				first = cmp.Or(left.Attempt.Hold(), first)

@@ -18,10 +18,10 @@ var keyLeak = rule.Entry{
 	Overrides:     []string{"no-expiry", "renewal-drops-expiry"},
 	YieldsTo:      []string{"forbidden-command", "foreign-key"},
 	Rules: []rule.Rule{
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("left-key", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Left == history.LeftKey, "%s", b.Text)
 		}),
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("left-for-takeover", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Leftover && o.Traits().TakesOver, "the key of %s stays until another client takes it over", o.Locked.Client).See(o.Locked).Refines()
 		}),
 	},

@@ -16,7 +16,7 @@ var lateFence = rule.Entry{
 	Example:    rule.Example{Style: "fenced", Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 3s\nfaults: [pause: {for: 2s, on: locked}, delete: {keys: lock, on: locked, after: 10ms}]"},
 	Overrides:  []string{"fence-repeats"},
 	Rules: []rule.Rule{
-		rule.On(func(t *question.Tokens) *rule.Clue {
+		rule.On("drawn-after-loss", func(t *question.Tokens) *rule.Clue {
 			drawn := t.Older.Log().After(t.Older.Lost).UpTo(t.Older.Acquired).Last(attempt.IsRequest)
 			return rule.When(t.Disordered() && drawn != nil, "%s got its fencing token after it had lost its key", t.Older.Thread).See(drawn).Blame(drawn)
 		}),

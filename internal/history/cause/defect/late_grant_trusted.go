@@ -20,7 +20,7 @@ var lateGrantTrusted = rule.Entry{
 	Example:    rule.Example{Scenario: "late-grant"},
 	Overrides:  []string{rule.AllLimits, "no-deadline"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("late-grant", func(s *question.Stay) *rule.Clue {
 			if s.Acquired.At <= s.Due || s.Header.Keys > 1 {
 				return nil
 			}

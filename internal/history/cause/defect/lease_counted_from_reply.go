@@ -17,7 +17,7 @@ var leaseCountedFromReply = rule.Entry{
 	Overrides: []string{"no-deadline"},
 	YieldsTo:  []string{"late-write"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("slow-reply", func(s *question.Stay) *rule.Clue {
 			slow := s.Set.ReplyDelays().Where(func(f *attempt.Fault) bool { return f.Until < s.Due }) // otherwise no answer came
 			explains := s.Running(s.Due, s.Unaware) <= slow.End()-s.Set.At+s.Grace
 			return rule.When(s.Traits().Times && slow.Any() && explains, "%s's lease began %s before the answer reached it", s.Thread, rule.Span(slow.End()-s.Set.At)).See(s.Set, slow.Fired()).Blame(s.Set)

@@ -19,11 +19,11 @@ var leaseRoundedDown = rule.Entry{
 	Example:    rule.Example{Scenario: "odd-lease"},
 	Overrides:  []string{rule.AllLimits, "no-deadline", "no-renewal", "refusal-ignored"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("early-expiry", func(x *question.Expiry) *rule.Clue {
 			t := x.Traits()
 			return roundedDown(x.Hold, !t.Renews && !t.Times && attempt.At(x.Left) < x.Set.At+x.Header.Lease)
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("late-notice", func(s *question.Stay) *rule.Clue {
 			late := s.Unaware > s.Due+s.Margin()+s.Header.Trip() && s.Unaware < s.Set.At+s.Header.Lease
 			return roundedDown(s.Hold, s.Traits().Times && late && !s.FaultsBetween(s.Set.At, s.Until, attempt.Standstills...).Any())
 		}),

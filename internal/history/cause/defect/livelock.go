@@ -17,7 +17,7 @@ var livelock = rule.Entry{
 	Overrides:  []string{"release-keeps-state", "sticky-error"},
 	YieldsTo:   []string{"clock-skew"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("futile-wins", func(w *question.Wait) *rule.Clue {
 			wins := w.FutileWins()
 			if wins < attempt.Pattern {
 				return nil

@@ -19,7 +19,7 @@ var longBackoff = rule.Entry{
 	Overrides:     []string{"stale-queue-entry"},
 	YieldsTo:      []string{"cut-off", "lock-order"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("asleep", func(w *question.Wait) *rule.Clue {
 			hangs := w.Hung() != nil || w.AwaitedForever() != nil || w.Overdue() != nil
 			wakes := wakesByItself(w) || w.SleptBeforeRefusal()
 			return rule.When(w.Asleep() && !hangs, "%s did not try while the lock was free", w.Thread).ProvenIf(w.Run, wakes && w.Heedless() == nil)

@@ -22,12 +22,12 @@ var longLease = rule.Entry{
 	Example:       rule.Example{Scenario: "crash-between-commands"},
 	YieldsTo:      []string{"clock-skew"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			life := max(o.Set.Dur, o.Locked.Dur)
 			return rule.When(life > o.LeaseTime(), "%s gave its key a life of %s, and the lease is %s%s",
 				o.Set.Client, text.Duration(time.Duration(life)), rule.Span(o.Header.Lease), declaration(o.Header, life)).See(o.Set)
 		}),
-		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+		rule.On("undeclared", func(f *question.Misbehaviour) *rule.Clue {
 			return rule.When(f.Class == check.Undeclared, "%s", f.Detail)
 		}),
 	},

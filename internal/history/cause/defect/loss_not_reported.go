@@ -19,7 +19,7 @@ var lossNotReported = rule.Entry{
 	Overrides:     []string{"no-deadline", "renewal-result-ignored"},
 	YieldsTo:      []string{"early-close", "late-write", "paused-holder"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("no-notice", func(s *question.Stay) *rule.Clue {
 			return rule.When(!s.Traits().Signals && !s.Traits().Answers, "nothing notified %s that its lease was over", s.Thread)
 		}),
 	},

@@ -19,7 +19,7 @@ var missedWakeup = rule.Entry{
 	Overrides:     []string{"long-backoff", "stale-queue-entry"},
 	YieldsTo:      []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("no-message", func(w *question.Wait) *rule.Clue {
 			listens := w.LogOfProcess(w.Thread).Until(w.At).Last(attempt.Where("listens", func(e *attempt.Event) bool {
 				return attempt.IsSubscribe.Match(e) || history.Blocks(e.Detail)
 			}, history.Command))

@@ -16,7 +16,7 @@ var noDeadline = rule.Entry{
 	Example:      rule.Example{Scenario: "last-moment"},
 	YieldsTo:     []string{"cut-off", "early-close", "late-write", "paused-holder", "slow-rollback"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("not-stopped", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.Until > s.Due, "%s was not stopped when its lease ended", s.Thread)
 		}),
 	},

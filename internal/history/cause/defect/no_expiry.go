@@ -19,15 +19,15 @@ var noExpiry = rule.Entry{
 	Overrides:    []string{"livelock", "long-lease"},
 	YieldsTo:     []string{"clock-skew", "forbidden-command", "foreign-key"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("created-without", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Keyed() && o.Locked.Dur == 0 && !o.TooLong(o.Set.Dur), "%s created the key without an expiry", o.Locked.Client).
 				See(o.Locked, o.Locked.Attempt.AcquireFaults().Since(o.Locked).Fired()).Blame(o.Locked)
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("expiry-hit-other-key", func(n *question.Renewal) *rule.Clue {
 			created := n.CreatedWithoutExpiry()
 			return rule.When(created != nil, "%s set the expiry in a second command, which met another key", n.Thread).See(created, n.Effect).Blame(created)
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("expiry-too-late", func(n *question.Renewal) *rule.Clue {
 			key := n.FoundWithoutExpiry()
 			if key == nil {
 				return nil
@@ -35,7 +35,7 @@ var noExpiry = rule.Entry{
 			return rule.When(true, "%s created the key without an expiry, and the one that %s meant to add came too late", key.Locked.Client, n.Thread).
 				See(key.Locked, n.Effect).Blame(key.Locked)
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("dead-holder", func(w *question.Wait) *rule.Clue {
 			// Without a key to watch, a dead holder whose place never comes back shows the same.
 			died := death(w)
 			held := died != nil && died.Attempt.PhaseAt(died) == attempt.Holding

@@ -18,7 +18,7 @@ var noMargin = rule.Entry{
 	Overrides:  []string{"lease-counted-from-reply", "no-deadline"},
 	YieldsTo:   []string{"late-write"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("last-moment", func(s *question.Stay) *rule.Clue {
 			off := min(attempt.At(s.Noticed), attempt.At(s.Checked)) - s.Due
 			return rule.When(s.Traits().Times && max(off, -off) <= s.Margin()+s.Header.Trip(), "%s was allowed to work until the very end of its lease", s.Thread).See(s.Noticed)
 		}),

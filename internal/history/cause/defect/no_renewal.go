@@ -20,7 +20,7 @@ var noRenewal = rule.Entry{
 	Example:       rule.Example{Scenario: "expiry"},
 	YieldsTo:      []string{"cut-off", "fixed-lease", "paused-holder"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expired", func(x *question.Expiry) *rule.Clue {
 			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).Oldest(); tried != nil {
 				return rule.When(!x.Traits().Renews, "%s sent %s while it was working, but that did not extend its key", x.Thread, strings.ToUpper(tried.Detail)).See(tried)
 			}

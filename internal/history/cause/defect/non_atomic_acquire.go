@@ -16,18 +16,18 @@ var nonAtomicAcquire = rule.Entry{
 	Overrides:  []string{"waiter-deletes-key"},
 	YieldsTo:   []string{"forbidden-command"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Overwrites, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
 		}),
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("outdated-check", func(a *question.Admission) *rule.Clue {
 			read := a.OutdatedCheck()
 			return rule.When(read != nil, "%s looked at the key before the holder took it, and set it afterwards", a.Thread).See(read)
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("outdated-check-renews", func(n *question.Renewal) *rule.Clue {
 			read := n.VacancyCheck()
 			return rule.When(n.Foreign() && read != nil, "%s looked at the key before the holder took it, and set it afterwards", n.Thread).See(read, n.Effect)
 		}),
-		rule.On(func(c *question.Crowd) *rule.Clue {
+		rule.On("outdated-count", func(c *question.Crowd) *rule.Clue {
 			return rule.When(c.Stale != nil, "%s counted the holders before another client joined them, and took a permit afterwards", c.Thread).See(c.Stale, c.Locked)
 		}),
 	},

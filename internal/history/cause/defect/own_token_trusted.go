@@ -16,7 +16,7 @@ var ownTokenTrusted = rule.Entry{
 	Example:   rule.Example{Scenario: "ask-again"},
 	Overrides: []string{"lease-counted-from-reply", "no-deadline", "no-margin"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("old-key", func(s *question.Stay) *rule.Clue {
 			if s.Partial() || !s.Traits().Times || s.Set.Seq > s.Acquired.Seq {
 				return nil
 			}

@@ -16,7 +16,7 @@ var panics = rule.Entry{
 	Consequences:   []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "renewal-fails-once"},
 	Rules: []rule.Rule{
-		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+		rule.On("crash", func(f *question.Misbehaviour) *rule.Clue {
 			// In a worker's language, an uncaught error ends the process as a panic does.
 			return rule.When(f.Class == "panic" || f.Class == "died", "%s", f.Detail)
 		}),

@@ -17,7 +17,7 @@ var rareRenewal = rule.Entry{
 	Overrides:    []string{"renewal-stops"},
 	YieldsTo:     []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
+		rule.On("only-try", func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
 	},
 }
 

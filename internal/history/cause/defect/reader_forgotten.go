@@ -16,7 +16,7 @@ var readerForgotten = rule.Entry{
 	Example:   rule.Example{Style: "reader", Scenario: "long-readers"},
 	Overrides: []string{"false-alarm", "renewal-stops", "writer-not-alone"},
 	Rules: append(onIntrusion(forgotten),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("lost-place", func(a *question.Abort) *rule.Clue {
 			if !a.IsReader(a.Thread) || question.Intruder(a.Hold) != nil {
 				return nil
 			}

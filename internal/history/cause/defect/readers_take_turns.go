@@ -16,7 +16,7 @@ var readersTakeTurns = rule.Entry{
 	Example:   rule.Example{Style: "reader", Scenario: "readers-share"},
 	Overrides: []string{"livelock"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("reader-waits", func(w *question.Wait) *rule.Clue {
 			entry := w.ProofLog.First(attempt.Is(history.Entered))
 			if entry == nil || entry.Client == w.Thread || entry.At > w.From || !w.IsReader(entry.Client) {
 				return nil

@@ -15,7 +15,7 @@ var refusalIgnored = rule.Entry{
 	Example:    rule.Example{Style: "fenced", Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 3s\nfaults: [pause: {for: 2s, on: locked}, delete: {keys: lock, on: locked, after: 10ms}]"},
 	Overrides:  []string{rule.AllLimits, "late-grant-trusted", "lease-counted-from-reply", "no-deadline"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("refused-step", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.Denied() != nil, "%s entered after %s had refused its last command", s.Thread, s.ServerName()).See(s.Denied()).Blame(s.Denied())
 		}),
 	},

@@ -18,7 +18,7 @@ var releaseHidesLoss = rule.Entry{
 	Example:    rule.Example{Scenario: "pause-before-write"},
 	YieldsTo:   []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(r *question.Receipt) *rule.Clue {
+		rule.On("silent-release", func(r *question.Receipt) *rule.Clue {
 			lost := r.Log().UpTo(r.Releasing).Last(attempt.EndsKeyOf(r.Thread))
 			return rule.When(lost != nil, "%s's release removed nothing, and reported success", r.Thread).See(lost)
 		}),

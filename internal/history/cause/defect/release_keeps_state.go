@@ -18,7 +18,7 @@ var releaseKeepsState = rule.Entry{
 	Example:       rule.Example{Scenario: "after-loss"},
 	Overrides:     []string{"long-backoff", "sticky-error"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("no-more-requests", func(w *question.Wait) *rule.Clue {
 			// The state belongs to the thread's own lock, or to one that the threads share.
 			ends := []history.Kind{history.Acquired, history.Released, history.Restarted}
 			l := w.LogOfProcess(w.Thread).Until(w.At)

@@ -19,7 +19,7 @@ var releaseLeavesKey = rule.Entry{
 	Overrides:    []string{"acquire-leaves-key", "livelock"},
 	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("key-left", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() {
 				return nil
 			}
@@ -28,13 +28,13 @@ var releaseLeavesKey = rule.Entry{
 			}
 			return rule.When(true, "%s's release left its key, with no fault in its way", o.Thread).See(o.Locked, o.Released)
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {
 			// An acquire of several keys gives the earlier ones back by the lock's release.
 			givesBack := o.Header.Keys > 1 && o.AfterAcquire() && o.Locked.Undisturbed() && !o.WaitsForAnotherKey()
 			neverFrees := o.Latest(attempt.Never, attempt.FreesKey) == nil && o.Latest(attempt.Never, attempt.Is(history.Released)) != nil
 			return rule.When(givesBack && neverFrees, "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked).Refines()
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("entry-left", func(w *question.Wait) *rule.Clue {
 			released := leftEntry(w)
 			if released == nil {
 				return nil

@@ -22,7 +22,7 @@ var releaseNotRetried = rule.Entry{
 	Overrides:     []string{"acquire-not-idempotent", "release-leaves-key", "release-under-ended-context"},
 	YieldsTo:      []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("failed-release", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() {
 				return nil
 			}

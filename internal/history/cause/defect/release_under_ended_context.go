@@ -17,13 +17,13 @@ var releaseUnderEndedContext = rule.Entry{
 	Overrides:      []string{"acquire-not-idempotent", "release-leaves-key"},
 	YieldsTo:       []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("gave-up", func(o *question.Orphan) *rule.Clue {
 			ended := o.Released != nil && o.Released.HasEndedContext()
 			// A release that reached Redis was not stopped by its context.
 			sent := o.ReleaseRequests().Len() > 0
 			return rule.When(o.AfterRelease() && ended && (!sent || o.Released.Detail != ""), "%s's context had ended, and its release gave up", o.Thread).See(o.Released)
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("ended-with-unlock", func(o *question.Orphan) *rule.Clue {
 			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.Requests().After(o.Releasing).Len() == 0
 			return rule.When(cancelled, "%s's release made its request under a context that had ended; with KeepContext, that of Lock ends when Unlock returns", o.Thread).
 				See(o.Released).Refines()

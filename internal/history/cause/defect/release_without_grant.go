@@ -15,7 +15,7 @@ var releaseWithoutGrant = rule.Entry{
 	ForeignRepair: "acquire before the try block, and leave if that fails; then the finally block releases only after a grant",
 	Example:       rule.Example{Style: "callback", Scenario: "failed-work"},
 	Rules: []rule.Rule{
-		rule.On(func(f *question.Misbehaviour) *rule.Clue {
+		rule.On("stray-release", func(f *question.Misbehaviour) *rule.Clue {
 			return rule.When(f.Class == check.StrayRelease, "%s", f.Detail)
 		}),
 	},

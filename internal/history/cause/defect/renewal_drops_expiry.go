@@ -15,7 +15,7 @@ var renewalDropsExpiry = rule.Entry{
 	Example:    rule.Example{Scenario: "crash-after-renewal"},
 	Overrides:  []string{"no-expiry"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("expiry-removed", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Endless() && o.Set != o.Locked, "a renewal of %s removed the key's expiry", o.Set.Client).See(o.Set)
 		}),
 	},

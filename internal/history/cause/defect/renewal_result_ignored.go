@@ -15,7 +15,7 @@ var renewalResultIgnored = rule.Entry{
 	Example:    rule.Example{Scenario: "eviction"},
 	Overrides:  []string{"lease-counted-from-reply", "no-deadline", "own-token-trusted"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("refusal-ignored", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.Warned != nil, "%s's lock asked %s after the loss, and did not stop it", s.Thread, s.ServerName()).See(s.Warned)
 		}),
 	},

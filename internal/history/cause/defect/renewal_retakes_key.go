@@ -18,12 +18,12 @@ var renewalRetakesKey = rule.Entry{
 	Overrides:  []string{"acquire-leaves-key", "acquire-not-idempotent", "lease-counted-from-reply", "no-deadline", "release-leaves-key", "release-not-retried", "renewal-result-ignored"},
 	YieldsTo:   []string{"cut-off", "late-request", "late-write", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("during-hold", func(s *question.Stay) *rule.Clue {
 			// Without renewals, only a late copy of the acquire can create the key again.
 			renews := s.Traits().Renews || s.Log().After(s.Entered).First(attempt.Is(history.Extended)) != nil
 			return rule.When(renews && s.Retaken() != nil, "%s took the key again, and was not notified of the gap", s.Thread).See(s.Retaken()).Blame(s.Retaken())
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("after-hold", func(o *question.Orphan) *rule.Clue {
 			return rule.When(o.Retaken() && o.Traits().Renews, "%s created the key again after its acquire", o.Thread)
 		}),
 	},

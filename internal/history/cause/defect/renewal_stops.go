@@ -18,14 +18,14 @@ var renewalStops = rule.Entry{
 	Example:       rule.Example{Scenario: "renewal-fails-once"},
 	YieldsTo:      []string{"cap", "clock-skew", "cut-off", "early-close", "lost-key", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue { return abandonment(x.Hold, x.Due, x.Hindrances) }),
-		rule.On(func(a *question.Abort) *rule.Clue { return abandonment(a.Hold, a.End(), a.Hindrances) }),
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("abandoned", func(x *question.Expiry) *rule.Clue { return abandonment(x.Hold, x.Due, x.Hindrances) }),
+		rule.On("abandoned-abort", func(a *question.Abort) *rule.Clue { return abandonment(a.Hold, a.End(), a.Hindrances) }),
+		rule.On("silent", func(x *question.Expiry) *rule.Clue {
 			since := max(x.Set.At, x.Hindrances.End())
 			return rule.When(x.Traits().Renews, "%s did not renew in the last %s of its lease", x.Thread, rule.Span(x.Due-since)).
 				See(x.Hindrances.Fired()).ProvenIf(x.Run, x.Silent(since, x.Due) && !answeredLate(x.Hold))
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("silent-abort", func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Traits().Renews, "%s let its lease run out although it could reach %s", a.Thread, a.ServerName()).
 				See(a.Hindrances.Fired()).ProvenIf(a.Run, a.Silent(max(a.Set.At, a.Hindrances.End()), a.GaveUp.At))
 		}),

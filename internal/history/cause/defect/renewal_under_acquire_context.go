@@ -16,13 +16,13 @@ var renewalUnderAcquireContext = rule.Entry{
 	Overrides:    []string{"false-alarm", "gives-up-early", "no-deadline", "no-margin", "no-renewal", "renewal-retakes-key"},
 	YieldsTo:     []string{"clock-skew", "cut-off", "early-close", "late-write"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Traits().NeedsContext, "no renewal of %s came after the context of its acquire had ended", x.Thread)
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.Traits().NeedsContext && s.Traits().Signals, "%s's lock stopped watching its lease when the context of its acquire ended", s.Thread)
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Traits().NeedsContext, "%s's hold ended with the context of its acquire", a.Thread)
 		}),
 	},

@@ -19,16 +19,16 @@ var renewsAfterRelease = rule.Entry{
 	Overrides:     []string{"goroutine-leak", "no-expiry"},
 	YieldsTo:      []string{"late-request"},
 	Rules: []rule.Rule{
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
 			return rule.When(!n.Foreign(), "%s renewed its key after the release", n.Thread).See(n.Effect)
 		}),
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("left-goroutine", func(b *question.Breach) *rule.Clue {
 			if b.Left != history.LeftGoroutine {
 				return nil
 			}
 			return lingering(b.Run)
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("earlier-hold", func(s *question.Stay) *rule.Clue {
 			if s.Warned == nil || !s.Traits().Signals { // the command may have been for an earlier hold
 				return nil
 			}

@@ -16,7 +16,7 @@ var retryStorm = rule.Entry{
 	ForeignRepair: "end the clean-up of a failed try when Redis answers it with an error{refusals}, unless Redis has granted that try. Retry it only after a timeout or a broken connection, at pauses of up to 1 s and for at most one lease",
 	Example:       rule.Example{Scenario: "refused-tries"},
 	Rules: []rule.Rule{
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("storm", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Property == "storm", "%s", b.Text).Blame(b.ProofLog.Last(attempt.Is(history.Command)))
 		}),
 	},

@@ -18,13 +18,13 @@ var reusedToken = rule.Entry{
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 8s\nthink: 0s\nfaults: [message: {do: delay, by: 7s, on: releasing}]"},
 	Overrides: []string{"enters-without-grant", "unchecked-release", "waiter-deletes-key"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("earlier-acquire", func(m *question.Removal) *rule.Clue {
 			byEarlierTurn := m.Own() && m.Phase != attempt.Holding
 			bySibling := !m.Own() && m.Phase != attempt.Asking && attempt.SameProcess(m.Thread, m.Effect.Owner) && (m.PresentsToken(m.Victim, m.Effect) || m.TokenOfSibling(m.Effect) != nil)
 			return rule.When((byEarlierTurn || bySibling) && !m.Bare() && !m.Overwrites,
 				"an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).See(m.Effect)
 		}),
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("entered-on-sibling", func(a *question.Admission) *rule.Clue {
 			key := question.KeyAt(a.Run, a.Acquired.At)
 			if key == nil || !attempt.SameProcess(key.Locked.Client, a.Thread) || a.LastTryFaults().Any() {
 				return nil
@@ -33,7 +33,7 @@ var reusedToken = rule.Entry{
 			atOnce := a.Acquired.At-a.Asked.At <= a.Header.Prompt()
 			return rule.When(atOnce || a.PresentsToken(key.Locked, a.Acquired), "%s entered on the key of %s", a.Thread, key.Locked.Client).See(key.Locked)
 		}),
-		rule.On(func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
+		rule.On("same-fence", func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
 			same := cmp.Or(t.Older.TokenOfSibling(t.Newer.Acquired), t.Newer.TokenOfSibling(t.Newer.Acquired))
 			return rule.When(same != nil && t.Disordered(), "%s and %s had the same token", t.Older.Thread, t.Newer.Thread).See(same)
 		}),

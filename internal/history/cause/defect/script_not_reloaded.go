@@ -22,25 +22,25 @@ var scriptNotReloaded = rule.Entry{
 	Example:       rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 1s\nfaults: [script-flush: {on: entered, nth: 2}]"},
 	Overrides:     []string{rule.AllLimits, "acquire-leaves-key", "release-leaves-key", "release-not-retried", "renewal-result-ignored", "renewal-stops"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			if o.Header.Keys > 1 { // the script may belong to a key that is not watched
 				return nil
 			}
 			return unknownScript(o.Log().During(o.From, o.Until))
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("wait", func(w *question.Wait) *rule.Clue {
 			if w.ConstantFaults().Any() { // they may hit each request that has the script
 				return nil
 			}
 			return unknownScript(w.Log)
 		}),
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			if x.Prevented() {
 				return nil
 			}
 			return unknownScript(x.Log().During(x.Set.At, x.Due))
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			if !attempt.IsCommand("evalsha").Match(s.Warned) {
 				return nil
 			}
@@ -55,7 +55,7 @@ var scriptNotReloaded = rule.Entry{
 			}
 			return unknownScript(since)
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			if a.Hindrances.Any() && !a.Blip() {
 				return nil
 			}

@@ -25,7 +25,7 @@ var sharedToken = rule.Entry{
 	Overrides:     []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
 	YieldsTo:      []string{"lost-counter"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("entered", func(a *question.Admission) *rule.Clue {
 			if a.OutdatedCheck() != nil { // random tokens would not have kept it out
 				return nil
 			}
@@ -39,23 +39,23 @@ var sharedToken = rule.Entry{
 			}
 			return rule.When(same != nil && (joined != nil || !a.LastTryFaults().Any()), "%s and the holder had the same token", a.Thread).See(same)
 		}),
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("removed", func(m *question.Removal) *rule.Clue {
 			same := cmp.Or(m.TokenOfOtherProcess(m.Effect), m.LaterSharedToken(m.Effect))
 			return rule.When(same != nil && !m.Own() && !m.Bare() && !m.Overwrites, "%s and %s stored the same value", m.Thread, m.Effect.Owner).
 				See(same, m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()))
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
 			same := n.TokenOfOtherProcess(n.Effect)
 			sent := n.Log().After(n.Asked).UpTo(n.Effect)
 			bare := attempt.IsExpire.Match(sent.Last(attempt.IsRequest)) && sent.CheckThenAct(attempt.IsExpire) == nil
 			return rule.When(same != nil && n.Foreign() && !bare, "%s and %s stored the same value", n.Thread, n.Effect.Owner).
 				See(same, n.Effect).Unless(attempt.IgnoresOwner.Match(sent.CheckThenAct(attempt.IsExpire)))
 		}),
-		rule.On(func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
+		rule.On("same-fence", func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
 			same := cmp.Or(t.Newer.TokenOfOtherProcess(t.Newer.Acquired), t.Older.TokenOfOtherProcess(t.Older.Acquired))
 			return rule.When(same != nil && t.Disordered(), "%s and %s had the same token", t.Older.Thread, t.Newer.Thread).See(same)
 		}),
-		rule.On(func(a *question.Assurance) *rule.Clue {
+		rule.On("still-held", func(a *question.Assurance) *rule.Clue {
 			same := a.TokenOfOtherProcess(a.Checked)
 			return rule.When(same != nil, "%s and the holder had the same token", a.Thread).See(same)
 		}),

@@ -17,7 +17,7 @@ var shortLease = rule.Entry{
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides:    []string{rule.AllLimits},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("short-life", func(x *question.EarlyEnd) *rule.Clue {
 			if !x.Keyed() || x.LastFaultOn("", x.Set.LeaseStart(), x.Set.At, chaos.SkewsClock) != nil { // a fast clock shortens any life
 				return nil
 			}

@@ -14,7 +14,7 @@ var staleHold = rule.Entry{
 	Example:   rule.Example{Style: "claim", Scenario: "clients: 1\nsections: 2\nthink: 40s\nwork: 1s\nwait: 20s\nlimit: 100s"},
 	Overrides: []string{"clock-skew"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("old-token", func(w *question.Wait) *rule.Clue {
 			ended := w.LostHold()
 			return rule.When(ended != nil && !w.Asleep(), "%s kept asking with the token of its lost key", w.Thread).See(ended)
 		}),

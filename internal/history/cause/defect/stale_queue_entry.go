@@ -20,7 +20,7 @@ var staleQueueEntry = rule.Entry{
 	Overrides: []string{"ignores-context"},
 	YieldsTo:  []string{"clock-skew", "cut-off", "fair-turn"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("left-entry", func(w *question.Wait) *rule.Clue {
 			left := w.Latest(w.From+w.Bound, attempt.Is(history.Refused))
 			if absent := w.Absentees(); len(absent) > 0 {
 				left = absent[0]

@@ -20,7 +20,7 @@ var stickyError = rule.Entry{
 	Overrides:     []string{"long-backoff", "missed-wakeup"},
 	YieldsTo:      []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("repeated-error", func(w *question.Wait) *rule.Clue {
 			failed := w.Log.All(attempt.Where("refused in time", func(e *attempt.Event) bool { return e.Value != history.ContextEnded }, history.Refused)).Events
 			earlier := w.LastFaultOn(w.Thread, 0, w.From, chaos.Blocks)
 			if len(failed) < attempt.Pattern || (history.Busy(failed[1].Event) && !w.Traits().Waits) {
@@ -29,7 +29,7 @@ var stickyError = rule.Entry{
 			return rule.When(earlier != nil, "%d acquires of %s failed after the fault was over", len(failed), w.Thread).
 				See(earlier).ProvenIf(w.Run, repeatsError(w, earlier, failed[len(failed)-1]))
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("dead-connection", func(w *question.Wait) *rule.Clue {
 			dead := w.DeadConnection()
 			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines().Unless(w.SleptBeforeRefusal())
 		}),

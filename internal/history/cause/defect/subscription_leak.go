@@ -15,7 +15,10 @@ var subscriptionLeak = rule.Entry{
 	ForeignRepair: "close the subscription on every way out of the acquire, in a finally block; close one that all acquires share in {close}",
 	Example:       rule.Example{Style: "subscribed", Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Rules: []rule.Rule{
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("without-fault", func(b *question.Breach) *rule.Clue {
+			return rule.When(b.Left == history.LeftSubscription && b.FirstFault() == nil, "%s", b.Text)
+		}),
+		rule.On("after-fault", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Left == history.LeftSubscription, "%s", b.Text)
 		}),
 	},

@@ -20,21 +20,21 @@ var trustsClientClock = rule.Entry{
 	Example:    rule.Example{Scenario: "skewed-clocks"},
 	Overrides:  []string{rule.AllLimits, "enters-without-grant"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("takeover", func(m *question.Removal) *rule.Clue {
 			return misclocked(m.Run, m.Thread, m.Phase == attempt.Asking && !m.Own(), m.Effect.At, m.Thread+" took the lock from "+m.Effect.Owner+" within its lease")
 		}),
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("entered", func(a *question.Admission) *rule.Clue {
 			return misclocked(a.Run, a.Thread, !a.LastTryFaults().Any(), a.Acquired.At, a.Thread+" entered without a key of its own")
 		}),
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			return misclocked(x.Run, x.Thread, !x.Struck(chaos.LosesKey, chaos.SkewsClock).Any(), x.Gone, "the lease of "+x.Thread+" ended early")
 		}),
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			// Without a key to watch, the end of a lease is only a guess.
 			withinLease := !x.Keyed() && x.Gone-x.Set.At < x.LeaseTime()-x.Slack && !x.Hindrances.Any()
 			return misclocked(x.Run, x.Thread, withinLease, x.Gone, "the lease of "+x.Thread+" ended early")
 		}),
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			return misclocked(o.Run, o.Locked.Client, o.Set.Dur > o.LeaseTime()+o.Slack, o.Set.At, "the key of "+o.Locked.Client+" outlived its lease")
 		}),
 	},

@@ -16,7 +16,7 @@ var uncheckedHeld = rule.Entry{
 	Repair:   "answer \"still held\" only if a GET on the primary returns this hold's token; after an error, do not answer yes",
 	Example:  rule.Example{Scenario: "still-held"},
 	Rules: []rule.Rule{
-		rule.On(func(a *question.Assurance) *rule.Clue {
+		rule.On("said-yes", func(a *question.Assurance) *rule.Clue {
 			if a.Checked == nil {
 				return nil
 			}

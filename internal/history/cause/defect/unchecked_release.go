@@ -19,17 +19,17 @@ var uncheckedRelease = rule.Entry{
 	Overrides:    []string{"non-atomic-acquire"},
 	YieldsTo:     []string{"lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Phase != attempt.Asking, "%s's release removed the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
 		}),
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("foreign-entry", func(x *question.EarlyEnd) *rule.Clue {
 			removed := x.TakenAway()
 			if !removed.SentIn(history.InRelease) {
 				return nil
 			}
 			return rule.When(true, "%s's release removed the entry of %s", removed.Client, x.Thread).See(removed).Blame(removed)
 		}),
-		rule.On(func(c *question.Crowd) *rule.Clue {
+		rule.On("surplus-permit", func(c *question.Crowd) *rule.Clue {
 			if c.Surplus == nil {
 				return nil
 			}

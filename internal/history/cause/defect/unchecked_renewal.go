@@ -18,10 +18,10 @@ var uncheckedRenewal = rule.Entry{
 	Example:      rule.Example{Scenario: "bare-extend"},
 	Overrides:    []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Overwrites && m.Phase != attempt.Asking, "%s's renewal overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("foreign-key", func(n *question.Renewal) *rule.Clue {
 			did := "extended"
 			if n.Effect.Kind == history.Unlocked {
 				did = "overwrote"

@@ -16,7 +16,7 @@ var unclaimedGrant = rule.Entry{
 	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent"},
 	YieldsTo:  []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("handed-over", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterAcquire() {
 				return nil
 			}

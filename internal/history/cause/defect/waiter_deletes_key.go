@@ -18,10 +18,10 @@ var waiterDeletesKey = rule.Entry{
 	Overrides:  []string{"crossed-grant"},
 	YieldsTo:   []string{"forbidden-command"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Phase == attempt.Asking, "%s removed the key of %s while it asked for the lock", m.Thread, m.Effect.Owner).See(m.Effect)
 		}),
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("foreign-entry", func(x *question.EarlyEnd) *rule.Clue {
 			removed := x.TakenAway()
 			if !removed.SentIn(history.InAcquire) {
 				return nil

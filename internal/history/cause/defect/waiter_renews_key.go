@@ -15,10 +15,10 @@ var waiterRenewsKey = rule.Entry{
 	Example:    rule.Example{Scenario: "crash"},
 	Overrides:  []string{"non-atomic-acquire", "waiter-deletes-key"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("failed-swap", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.IsFailedSwap(), "%s stayed out, but its GETSET had replaced the value of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("foreign-key", func(n *question.Renewal) *rule.Clue {
 			addsExpiry := n.CreatedWithoutExpiry() != nil || n.FoundWithoutExpiry() != nil
 			return rule.When(n.Foreign() && !addsExpiry && n.VacancyCheck() == nil,
 				"%s renewed the key of %s while it waited for it", n.Thread, n.Effect.Owner).See(n.Effect)

@@ -17,22 +17,22 @@ var zeroLease = rule.Entry{
 	Overrides: []string{"early-release", "enters-without-grant", "fixed-lease", "no-expiry", "no-renewal", "unchecked-release"},
 	YieldsTo:  []string{"foreign-key"},
 	Rules: []rule.Rule{
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("renewal", func(m *question.Removal) *rule.Clue {
 			zeroed := m.Effect.Value == history.ZeroTTL && m.Own() && m.Phase == attempt.Holding
 			return rule.When(zeroed, "%s renewed its key with a lease of 0, which removed it", m.Thread).See(m.Effect).Refines()
 		}),
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("acquire", func(a *question.Admission) *rule.Clue {
 			zeroed := a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.By(a.Thread, history.Unlocked))
 			return rule.When(zeroed != nil && zeroed.Value == history.ZeroTTL, "%s gave its key a lease of 0, which removed it", a.Thread).See(zeroed).Blame(zeroed).Refines()
 		}),
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("no-expiry", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Traits().ZeroLease && o.Locked.Dur == 0, "%s created the key with a lease of 0, so it has no expiry", o.Locked.Client).See(o.Locked).Refines()
 		}),
 		// Such a lock does renew, but no renewal can extend its key.
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Traits().ZeroLease, "%s's renewals send a lease of 0", x.Thread).Refines()
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Traits().ZeroLease && !a.Hindrances.Any(), "%s's renewals send a lease of 0", a.Thread).Refines()
 		}),
 	},

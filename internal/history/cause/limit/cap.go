@@ -11,11 +11,11 @@ var renewalCap = rule.Entry{
 	Evidence: "the lock ended the hold on purpose, and notified its holder",
 	Repair:   "set the cap above your longest work",
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			stoppedInTime := x.ReachedCap(x.Header.Cap) && x.Notified().At <= x.Due && !x.Prevented()
 			return rule.When((stoppedInTime || x.Capped(x.Hindrances)) && !question.Abandoned(x.Hold, x.Due), "%s reached its cap", x.Thread)
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			capped := a.ReachedCap(a.Header.Cap) || a.Capped(a.Hindrances)
 			return rule.When(capped && !question.Abandoned(a.Hold, a.End()), "%s reached its cap", a.Thread)
 		}),

@@ -14,19 +14,19 @@ var clockSkew = rule.Entry{
 	FencedRepair: "keep the server's clock accurate, so that it neither drifts nor jumps",
 	Overrides:    []string{"cap", "cut-off", "fixed-lease", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			skew := x.Struck(chaos.SkewsClock)
 			return rule.When(skew.Any(), "%s's clock ended the key of %s early", x.ServerName(), x.Thread).See(skew.Fired())
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			skew := a.Struck(chaos.SkewsClock)
 			return rule.When(skew.Any() && (a.Partial() || a.Life > a.LeaseTime()), "%s's clock changed the life of %s's key", a.ServerName(), a.Thread).See(skew.Fired())
 		}),
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			skew := o.FaultsOn("", o.Set.At, o.Until, chaos.SkewsClock)
 			return rule.When(skew.Any() && !o.Endless() && !o.TooLong(o.Traits().Lease), "%s's clock kept the key of %s alive", o.ServerName(), o.Locked.Client).See(skew.Fired())
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("wait", func(w *question.Wait) *rule.Clue {
 			// The history shows neither the keys of some locks, nor the times in a queue.
 			hidden := !w.Keyed() || w.Spread || !w.Asleep()
 			skew := w.FaultsOn("", w.From-w.LongestLockOut(), w.At, chaos.SkewsClock)

@@ -17,34 +17,34 @@ var cutOff = rule.Entry{
 	Repair:    "choose a lease that outlasts the usual outage",
 	Overrides: []string{"fixed-lease", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Prevented(), "%s could not reach %s to renew", x.Thread, x.ServerName()).See(x.Hindrances.Fired())
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			needless := a.Blip() && !a.NoticedInCall() && (a.Hasty() || a.Idle())
 			return rule.When(a.Hindrances.Any() && !needless, "%s could not reach %s to renew", a.Thread, a.ServerName()).See(a.Hindrances.Fired())
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			blocked := s.FaultsAt(s.Due, attempt.Hindrances...)
 			return rule.When(s.Traits().Times && s.NoticedInCall() && blocked.Any(), "%s waited for %s when its lease ended", s.Thread, s.ServerName()).See(blocked.Fired())
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			blocked := o.FaultsBetween(o.From, o.Until, attempt.Hindrances...).Where(func(f *attempt.Fault) bool { return !f.Has(chaos.Repeats) })
 			// Redis has answered an acquire that keeps repeating its request.
 			answered := o.Log().During(blocked.End(), o.Until).All(attempt.AskedAgain).Len() >= attempt.Pattern
 			prompt := blocked.Spare(o.From, o.Until) <= cleanUpAllowance(o, blocked) && !answered
 			return rule.When(blocked.Any() && prompt, "%s could not reach %s sooner", o.Thread, o.ServerName()).See(blocked.Fired())
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("resent-request", func(o *question.Orphan) *rule.Clue {
 			lost := o.LostBeforeRetry()
 			prompt := o.Until-o.From <= history.ReplyTimeout
 			return rule.When(lost.Any() && prompt, "%s had to send its request again", o.Thread).See(lost.Fired())
 		}),
-		rule.On(func(r *question.Receipt) *rule.Clue {
+		rule.On("unsure-release", func(r *question.Receipt) *rule.Clue {
 			blocked := r.ReleaseFaults(attempt.At(r.Released))
 			return rule.When(blocked.Any(), "%s could not know whether an earlier copy of its release had worked", r.Thread).See(blocked.Fired())
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("wait", func(w *question.Wait) *rule.Clue {
 			blocked := w.FaultsOn(w.Thread, w.From-w.Grace, w.At, attempt.Hindrances...)
 			allowed := w.Bound
 			if w.Log.First(attempt.OpensConnection) != nil { // it had to notice a dead connection first
@@ -53,11 +53,11 @@ var cutOff = rule.Entry{
 			prompt := blocked.Spare(w.From, w.At) <= allowed
 			return rule.When(blocked.Any() && prompt, "%s had to find its way back to %s", w.Thread, w.ServerName()).See(blocked.Fired())
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("constant-faults", func(w *question.Wait) *rule.Clue {
 			faults := w.ConstantFaults()
 			return rule.When(faults.Any(), "faults kept hitting the requests of %s", w.Thread).See(faults.Fired())
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("lost-reply", func(w *question.Wait) *rule.Clue {
 			// The acquire waited for an answer that a fault had lost, until its client gave up.
 			ended := w.Log.First(attempt.By(w.Thread, history.Refused))
 			if ended == nil || ended.Detail != history.NetworkError || w.At-ended.At > w.Bound {

@@ -15,17 +15,17 @@ var earlyClose = rule.Entry{
 	Repair:    "release before you close the client",
 	Overrides: []string{"cap", "clock-skew", "cut-off", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			closed := o.Log().Until(o.Until).Last(attempt.Is(history.Closed))
 			return rule.When(closed != nil, "%s closed its client before the release", o.Thread).See(closed)
 		}),
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(attempt.At(x.Closed) < x.Due && !question.Abandoned(x.Hold, x.Due), "%s closed its client while it was working", x.Thread).See(x.Closed)
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			return rule.When(attempt.At(a.Closed) <= a.GaveUp.At+a.Grace && !question.Abandoned(a.Hold, a.End()), "%s closed its client while it was working", a.Thread).See(a.Closed)
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.JobEnded() && s.Closed.At < s.Due, "%s worked on after the shutdown had cancelled its context", s.Thread).See(s.Closed)
 		}),
 	},

@@ -12,7 +12,7 @@ var fairTurn = rule.Entry{
 	Evidence: "the lock stood free for a few seconds for each waiter that a fault had hit",
 	Repair:   "use an unfair lock if order matters less than speed",
 	Rules: []rule.Rule{
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("silent-waiters", func(w *question.Wait) *rule.Clue {
 			absent := w.Absentees()
 			short := w.Size <= int64(len(absent))*max(w.Bound, w.FairTurn())
 			return rule.When(short && !w.Asleep(), "%s waited for the turns of %s", w.Thread, text.Count(len(absent), "silent waiter")).See(absent...)

@@ -12,11 +12,11 @@ var fixedLease = rule.Entry{
 	Evidence: "the lock never renews, and stops its holder in time",
 	Repair:   "choose a lease above your longest work, or renew it",
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			t := x.Traits()
 			return rule.When(!t.Renews && !t.NeedsContext && t.Times, "%s's work outlasted its only lease", x.Thread)
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			t := a.Traits()
 			ending := a.Remaining <= attempt.LongestRenewalPause(a.Life) || a.Hindrances.Any() || a.Partial()
 			return rule.When(!t.Renews && !t.NeedsContext && ending, "%s's work outlasted its only lease", a.Thread)

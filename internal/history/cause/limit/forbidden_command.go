@@ -17,16 +17,16 @@ var forbiddenCommand = rule.Entry{
 	Repair:    "allow the lock's user all commands of its scripts",
 	Overrides: []string{"fence-repeats", "lost-key"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			// A denial in the very script that took the key is an error like any other, and needs a clean-up.
 			denial := o.Log().During(o.From+1, o.Until).First(attempt.IsDenial)
 			return rule.When(denial != nil, "an ACL kept %s from removing its key, so another try seemed pointless", o.Thread).See(denial)
 		}),
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("no-expiry", func(o *question.StandingKey) *rule.Clue {
 			denial := denialOf(o.Set)
 			return rule.When(o.Endless() && denial != nil, "an ACL stopped the script of %s before it set the expiry", o.Set.Client).See(denial)
 		}),
-		rule.On(func(m *question.Removal) *rule.Clue {
+		rule.On("no-holder", func(m *question.Removal) *rule.Clue {
 			if m.Victim == nil {
 				return nil
 			}
@@ -34,19 +34,19 @@ var forbiddenCommand = rule.Entry{
 			granted := m.LogOf(m.Effect.Owner).After(m.Victim).UpTo(m.Effect).First(attempt.Is(history.Acquired)) != nil
 			return rule.When(denial != nil && !granted, "an ACL stopped the script of %s halfway, so its key had no holder", m.Effect.Owner).See(denial)
 		}),
-		rule.On(func(t *question.Tokens) *rule.Clue {
+		rule.On("no-fence", func(t *question.Tokens) *rule.Clue {
 			denial := cmp.Or(denialOf(t.Newer.Locked), denialOf(t.Older.Locked))
 			return rule.When(t.Disordered() && denial != nil, "an ACL stopped a script after it took the key, and before it drew a token").See(denial)
 		}),
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("left-key", func(b *question.Breach) *rule.Clue {
 			denial := b.Latest(b.At, attempt.IsDenial)
 			return rule.When(b.Left == history.LeftKey && denial != nil, "an ACL stopped a script halfway").See(denial)
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("wait", func(w *question.Wait) *rule.Clue {
 			denial := question.HaltedScript(w.Run, w.At)
 			return rule.When(denial != nil && !w.Asleep(), "an ACL stopped a script halfway, so a place stayed taken").See(denial)
 		}),
-		rule.On(func(c *question.Crowd) *rule.Clue {
+		rule.On("crowd", func(c *question.Crowd) *rule.Clue {
 			return rule.When(c.Halted != nil, "an ACL stopped a script halfway, so the count of permits was wrong").See(c.Halted)
 		}),
 	},

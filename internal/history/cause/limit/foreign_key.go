@@ -14,7 +14,7 @@ var foreignKey = rule.Entry{
 	Repair:    "give locks a key prefix of their own",
 	Overrides: []string{"clock-skew"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.StandingKey) *rule.Clue {
+		rule.On("third-party", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Locked.Client == history.Outsider, "a third party wrote the key").See(o.Locked)
 		}),
 	},

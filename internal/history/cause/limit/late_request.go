@@ -16,7 +16,7 @@ var lateRequest = rule.Entry{
 	Repair:    "choose a lease that you can afford to wait for",
 	Overrides: []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			if late := o.LateEntry(); late != nil && late.At-late.Sent > o.LeaseTime() {
 				return rule.When(true, "a request of %s reached %s after the client had given it up", o.Thread, o.ServerName()).See(late.Delays().Fired(), late)
 			}
@@ -34,7 +34,7 @@ var lateRequest = rule.Entry{
 			ancient := o.Locked.At-max(delays[0].Fired.At, o.Locked.Sent) > o.LeaseTime()
 			return rule.When(overtaken && o.AfterAcquire() || ancient, "a request of %s reached %s after the client had given it up", o.Thread, o.ServerName()).See(delays.Fired())
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("late-renewal", func(o *question.Orphan) *rule.Clue {
 			renewed := o.Latest(o.Until, attempt.Is(history.Renewed))
 			if !o.AfterAcquire() || renewed == nil || renewed.Seq < o.Locked.Seq || !attempt.SameProcess(renewed.Client, o.Thread) {
 				return nil
@@ -44,7 +44,7 @@ var lateRequest = rule.Entry{
 			helpless := o.Locked.Dur > 0 && o.FaultsBetween(o.From, firstEnd, attempt.Hindrances...).Spare(o.From, firstEnd) <= o.Bound
 			return rule.When(delays.Any() && helpless, "a late request of %s renewed the key of a try that it had given up", o.Thread).See(delays.Fired(), renewed)
 		}),
-		rule.On(func(n *question.Renewal) *rule.Clue {
+		rule.On("after-release", func(n *question.Renewal) *rule.Clue {
 			delays := n.Effect.Delays()
 			return rule.When(delays.Any() && !n.Foreign(), "a request of %s reached %s after its release", n.Thread, n.ServerName()).See(delays.Fired())
 		}),

@@ -11,7 +11,7 @@ var lateTimer = rule.Entry{
 	Evidence: "a fault held the second client up for longer than the claim lived",
 	Repair:   "put the period into the key, let the claim live for longer than any delay, and make the job idempotent",
 	Rules: []rule.Rule{
-		rule.On(func(q *question.Rerun) *rule.Clue {
+		rule.On("held-up", func(q *question.Rerun) *rule.Clue {
 			late := q.Lateness()
 			return rule.When(late.Any() && q.Released() == nil, "%s was held up until the claim of %s had expired", q.Second.Thread, q.First.Thread).See(late.Fired(), q.First.Lost)
 		}),

@@ -14,7 +14,7 @@ var lateWrite = rule.Entry{
 	FencedRepair: "commit before the release",
 	Overrides:    []string{"cut-off"},
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("after-check", func(s *question.Stay) *rule.Clue {
 			delays := s.WriteDelays(s.Until)
 			late := delays.Any() || attempt.At(s.Left) < s.Until || s.SlowNetwork()
 			return rule.When(s.Committed() && late, "%s's write took effect %s after its last check", s.Thread, rule.Span(s.Until-attempt.At(s.Checked))).See(delays.Fired())

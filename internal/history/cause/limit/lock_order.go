@@ -15,10 +15,10 @@ var lockOrder = rule.Entry{
 	Repair:    "take keys in one agreed order",
 	Overrides: []string{"forbidden-command"},
 	Rules: []rule.Rule{
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			return rule.When(mayDeadlock(o.Run) && o.WaitsForAnotherKey(), "%s kept one key while it waited for another", o.Thread)
 		}),
-		rule.On(func(w *question.Wait) *rule.Clue {
+		rule.On("wait", func(w *question.Wait) *rule.Clue {
 			// Only the first key is watched, so another one may be taken.
 			return rule.When(mayDeadlock(w.Run), "%s needed %d keys at once", w.Thread, w.Header.Keys)
 		}),

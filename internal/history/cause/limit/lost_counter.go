@@ -12,7 +12,7 @@ var lostCounter = rule.Entry{
 	Evidence: "a restart, flush or failover came between two tokens",
 	Repair:   "get the tokens from the store that checks them",
 	Rules: []rule.Rule{
-		rule.On(func(t *question.Tokens) *rule.Clue {
+		rule.On("data-loss", func(t *question.Tokens) *rule.Clue {
 			lost := t.Newer.FaultsBetween(t.Older.Asked.At, t.Newer.Acquired.At, chaos.LosesData)
 			return rule.When(t.Disordered() && lost.Any(), "%s lost the counter of the fencing tokens", t.Newer.ServerName()).See(lost.Fired())
 		}),

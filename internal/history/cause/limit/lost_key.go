@@ -16,26 +16,26 @@ var lostKey = rule.Entry{
 	FencedRepair: "turn eviction off, and keep a constraint in the database",
 	Overrides:    []string{"cap", "clock-skew", "cut-off", "fixed-lease", "late-request", "slow-network", "unfinished-work"},
 	Rules: []rule.Rule{
-		rule.On(func(t *question.TwoPrimaries) *rule.Clue {
+		rule.On("two-primaries", func(t *question.TwoPrimaries) *rule.Clue {
 			return rule.When(true, "after a failover, the old primary still answered %s", t.Answered.Client).See(t.Answered)
 		}),
-		rule.On(func(q *question.BrokenRule) *rule.Clue {
+		rule.On("lost-record", func(q *question.BrokenRule) *rule.Clue {
 			loss := q.DataLoss()
 			return rule.When(loss != nil, "%s may have lost what the application had recorded in it", q.ServerName()).See(loss)
 		}),
-		rule.On(func(x *question.EarlyEnd) *rule.Clue {
+		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			lost := x.Struck(chaos.LosesKey)
 			return rule.When(lost.Any(), "%s lost the key of %s", x.ServerName(), x.Thread).See(lost.Fired())
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			lost := a.Struck(chaos.LosesKey)
 			return rule.When(a.Partial() && lost.Any(), "%s lost the key of %s", a.ServerName(), a.Thread).See(lost.Fired())
 		}),
-		rule.On(func(a *question.Admission) *rule.Clue {
+		rule.On("lost-grant", func(a *question.Admission) *rule.Clue {
 			lost := a.FaultsBetween(a.Asked.At, cmp.Or(a.Entered, a.Acquired).At, chaos.LosesKey, chaos.SkewsClock)
 			return rule.When(a.Header.Servers > 1 && lost.Any() && !a.WasRefused(), "a server lost the key that it had granted to %s", a.Thread).See(lost.Fired())
 		}),
-		rule.On(func(o *question.Orphan) *rule.Clue {
+		rule.On("restored-key", func(o *question.Orphan) *rule.Clue {
 			restored := o.Locked.RestoredBy()
 			return rule.When(restored.Any(), "a failover brought back an old key of %s", o.Thread).See(restored.Fired())
 		}),

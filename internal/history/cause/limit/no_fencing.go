@@ -11,7 +11,7 @@ var noFencing = rule.Entry{
 	Evidence: "the lock gives no fencing tokens",
 	Repair:   "give each holder a higher number (a fencing token), and let your database refuse reads and writes with an older one",
 	Rules: []rule.Rule{
-		rule.On(func(t *question.Tokens) *rule.Clue {
+		rule.On("no-token", func(t *question.Tokens) *rule.Clue {
 			return rule.When(t.Older.Acquired.Fence == 0 || t.Newer.Acquired.Fence == 0, "no fencing token stopped the write")
 		}),
 	},

@@ -15,16 +15,16 @@ var pausedHolder = rule.Entry{
 	FencedRepair: "choose a lease that outlasts your longest pause",
 	Overrides:    []string{"cut-off", "fixed-lease", "late-write", "slow-network"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue {
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			pauses := x.Hindrances.With(chaos.Stops)
 			return rule.When(pauses.Any() && x.Prevented(), "%s was paused when its lease ran out", x.Thread).See(pauses.Fired())
 		}),
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			pauses := s.FaultsBetween(min(s.Unaware, s.Due)-s.Grace, min(s.Until, s.Due+s.Slack), attempt.Standstills...)
 			prompt := s.Warned == nil && s.Chance(s.Due) <= s.Grace
 			return rule.When(pauses.Any() && prompt && s.Until > s.Due, "%s was frozen when its lease ended", s.Thread).See(pauses.Fired())
 		}),
-		rule.On(func(a *question.Abort) *rule.Clue {
+		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			pauses := a.Hindrances.With(chaos.Stops)
 			return rule.When(pauses.Any(), "%s was paused since its last renewal", a.Thread).See(pauses.Fired())
 		}),

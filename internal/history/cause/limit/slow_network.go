@@ -15,8 +15,8 @@ var slowNetwork = rule.Entry{
 	AllowedWith: "cut-off",
 	Overrides:   []string{"cap"},
 	Rules: []rule.Rule{
-		rule.On(func(x *question.Expiry) *rule.Clue { return outrun(x.Hold, x.Due) }),
-		rule.On(func(a *question.Abort) *rule.Clue { return outrun(a.Hold, a.GaveUp.At) }),
+		rule.On("expiry", func(x *question.Expiry) *rule.Clue { return outrun(x.Hold, x.Due) }),
+		rule.On("abort", func(a *question.Abort) *rule.Clue { return outrun(a.Hold, a.GaveUp.At) }),
 	},
 }
 

@@ -12,7 +12,7 @@ var slowRollback = rule.Entry{
 	Evidence: "the holder was notified in time, and was still leaving when its lease ended",
 	Repair:   "make the lock's margin longer than your rollback",
 	Rules: []rule.Rule{
-		rule.On(func(s *question.Stay) *rule.Clue {
+		rule.On("still-leaving", func(s *question.Stay) *rule.Clue {
 			told := attempt.At(s.Noticed)
 			if told-s.Entered.At <= s.Header.Trip() { // the holder looks only after its read
 				told = s.Entered.At

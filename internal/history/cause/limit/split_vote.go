@@ -11,7 +11,7 @@ var splitVote = rule.Entry{
 	Evidence: "each contender got some servers, and none got a majority",
 	Repair:   "if somebody must do the work, try again after a random pause, or let the contender that has the first server ask the others again",
 	Rules: []rule.Rule{
-		rule.On(func(b *question.Breach) *rule.Clue {
+		rule.On("no-majority", func(b *question.Breach) *rule.Clue {
 			missed := b.Property == "missed-run" && b.Header.Servers > 1 && b.Keyed()
 			return rule.When(b.Property == "all-refused" || missed, "no client got a majority of the %d servers", b.Header.Servers)
 		}),

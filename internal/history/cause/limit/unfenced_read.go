@@ -12,7 +12,7 @@ var unfencedRead = rule.Entry{
 	Repair:    "raise the store's token with the read",
 	Overrides: []string{"no-fencing"},
 	Rules: []rule.Rule{
-		rule.On(func(t *question.Tokens) *rule.Clue {
+		rule.On("read-without-token", func(t *question.Tokens) *rule.Clue {
 			return rule.When(t.Older.Header.UnfencedReads && t.Newer.Acquired.Fence > t.Older.Acquired.Fence, "the store did not record %s's token with its read", t.Newer.Thread)
 		}),
 	},

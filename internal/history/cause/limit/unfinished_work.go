@@ -11,7 +11,7 @@ var unfinishedWork = rule.Entry{
 	Evidence: "the application broke its rule after a client that had used the record crashed, was cut off or was cancelled",
 	Repair:   "make the effect idempotent, for example with an idempotency key or a unique constraint, or commit it in one transaction with its record",
 	Rules: []rule.Rule{
-		rule.On(func(q *question.BrokenRule) *rule.Clue {
+		rule.On("interrupted", func(q *question.BrokenRule) *rule.Clue {
 			interruption, use := q.Interruption()
 			if interruption == nil {
 				return nil

@@ -83,13 +83,15 @@ type Example struct {
 
 // Rule answers one type of question.
 type Rule struct {
+	// Name distinguishes the rules of one entry. Stored results and the flaws of libraries have it, so it never changes.
+	Name  string
 	About reflect.Type                  // of the question
 	Match func(question.Question) *Clue // returns the evidence for the rule's entry, or nil
 }
 
 // On makes a rule for one type of question.
-func On[Q question.Question](match func(Q) *Clue) Rule {
-	return Rule{reflect.TypeFor[Q]().Elem(), func(asked question.Question) *Clue {
+func On[Q question.Question](name string, match func(Q) *Clue) Rule {
+	return Rule{Name: name, About: reflect.TypeFor[Q]().Elem(), Match: func(asked question.Question) *Clue {
 		if q, ok := asked.(Q); ok {
 			return match(q)
 		}

@@ -74,7 +74,7 @@ func FromEnvironment(get func(string) string) (Shard, error) {
 }
 
 // format is the version of the files. Each version only adds keys, so older files stay readable.
-const format = 6
+const format = 7
 
 // Header is the first line of a shard's file.
 type Header struct {
@@ -88,6 +88,3 @@ type Header struct {
 	Locks   map[string]string `json:"locks,omitempty"`   // checksums of lock files, by path
 	Plan    json.RawMessage   `json:"plan"`              // all that the result depends on
 }
-
-// LacksCodes reports whether the findings and reasons of the file are only sentences.
-func (h Header) LacksCodes() bool { return h.Format < 5 }

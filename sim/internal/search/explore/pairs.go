@@ -70,8 +70,8 @@ func (s *sweeper) pairs(ctx context.Context) error {
 			return err
 		}
 		for _, p := range done.Proofs {
-			if h.LacksCodes() && p.Run != nil {
-				p.Run.Upgrade()
+			if p.Run != nil {
+				p.Run.Upgrade(h.Format)
 			}
 		}
 		// Two processes may have run the same shard for a while.
