@@ -1,7 +1,11 @@
 // Package examples holds the examples that "simrun new" writes, and those that reports quote.
 package examples
 
-import "embed"
+import (
+	"embed"
+	"path"
+	"strings"
+)
 
 // Starters has the adapters, the workers and the workflow, under their paths in this folder.
 //
@@ -15,3 +19,22 @@ var Starters embed.FS
 //
 //go:embed forms/*.go
 var Forms embed.FS
+
+// sources has the right uses of libraries and the sound locks. The folder peers is another module, so its files
+// have copies.
+//
+//go:embed testing/python/sound.py testing/python/libraries/right_redis_py.py
+//go:embed testing/node/sound.mjs testing/node/libraries/right-redlock.mjs
+//go:embed testing/java/SoundJedis.java testing/java/src/main/java/example testing/java/libraries/Right*.java
+//go:embed testing/java/libraries/Connections.java copies
+var sources embed.FS
+
+// Source returns a file that a fix refers to, by its path in the repository. It returns "" for any other file.
+func Source(file string) string {
+	name := strings.TrimPrefix(file, "examples/")
+	if strings.HasPrefix(name, "peers/") {
+		name = "copies/" + path.Base(name) + ".txt"
+	}
+	content, _ := sources.ReadFile(name)
+	return string(content)
+}

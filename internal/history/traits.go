@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // ShortestLease is the shortest lease that a lock may choose. A shorter one has the wrong unit.
@@ -83,6 +85,18 @@ type Polls struct {
 
 // AreFast reports whether a waiter sends more than a thousand requests during a lease of 30 s.
 func (p Polls) AreFast() bool { return p.Gap > 0 && p.Gap < int64(30*time.Millisecond) }
+
+// HasOwnTimeout reports whether an acquire ends by a timeout of the lock, and takes none from its caller.
+func (t Traits) HasOwnTimeout() bool { return t.GivesUp > 0 && t.Overdue > 0 }
+
+// OwnTimeout says how long an acquire waits by itself. Near the probe's odd lease, that is no fixed time.
+func (t Traits) OwnTimeout() string {
+	wait := time.Duration(t.GivesUp)
+	if !t.Fixed && t.Declared == 0 && (wait-ProbeLease).Abs() < ProbeLease/20 {
+		return "one lease"
+	}
+	return text.Duration(wait)
+}
 
 // PollAdvice completes a sentence about too many commands. It is "" if the line of the polls is not known. t may be nil.
 func (t *Traits) PollAdvice() string {

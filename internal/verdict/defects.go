@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -17,12 +18,13 @@ import (
 func signature(x results.Explanation) string {
 	v := check.Violation{Property: x.Property}
 	for _, why := range x.Causes {
-		v.Causes = append(v.Causes, attributionOf(why))
+		v.Causes = append(v.Causes, AttributionOf(why))
 	}
 	return v.Signature()
 }
 
-func attributionOf(why results.Cause) check.Attribution {
+// AttributionOf returns the part of a cause that decides its verdict and its advice.
+func AttributionOf(why results.Cause) check.Attribution {
 	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
 }
 
@@ -55,7 +57,7 @@ func Defects(r results.Results) (all []results.Defect) {
 						all = addDefect(all, sc.Name, cell, x, why)
 						id := defectID{cell.Name, why.Name, why.Fails}
 						if seen[id] == nil {
-							seen[id] = &sightings{mildest: rareFault, bounded: EndsByOwnTimeout(why.Name, cell.Probed)}
+							seen[id] = &sightings{mildest: rareFault, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
 						}
 						seen[id].add(x)
 					}
@@ -108,7 +110,9 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 	}
 	d := &all[i]
 	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), compareProofs(x, d.Proof)) < 0 {
-		d.Cause, d.Proof, d.Minor, d.Repair = why, x, lockinfo.IsMinor(why.Name) && !why.Severe, repairOf(why, cell)
+		d.Cause, d.Proof, d.Minor = why, x, lockinfo.IsMinor(why.Name) && !why.Severe
+		d.Advice = adviceOn(why, cell)
+		d.Repair = d.Advice.String()
 	}
 	if harm := x.Harm(); d.Harm == "" || harm.Compare(check.Harm(d.Harm)) < 0 {
 		d.Harm = string(harm)
@@ -122,16 +126,19 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 	return all
 }
 
-// repairOf returns the fix for a cause, or "" if the run suggests none.
-func repairOf(why results.Cause, cell results.Strategy) string {
-	entry, _ := cause.Lookup(why.Name)
-	switch {
-	case why.NoRepair:
-		return ""
-	case cell.OwnServer && entry.OwnServerRepair != "":
-		return entry.OwnServerRepair
+// adviceOn returns the fix for a cause. It is zero if the run suggests none.
+func adviceOn(why results.Cause, cell results.Strategy) results.Advice {
+	if why.NoRepair {
+		return results.Advice{}
 	}
-	return libraries.Fix(attributionOf(why), entry.For(cell.Name, cell.Spec, cell.Worker).Repair)
+	return libraries.Advise(AttributionOf(why), FormOf(cell), cell.Probed != nil && cell.Probed.Renews)
+}
+
+// FormOf returns the terms in which a cell's lock is written.
+func FormOf(cell results.Strategy) rule.Form {
+	form := rule.FormOf(cell.Name, cell.Worker)
+	form.Spec, form.OwnServer = cell.Spec, cell.OwnServer
+	return form
 }
 
 // recommend says which reference lock avoids the harm of a cell, or why none does.

@@ -61,9 +61,9 @@ const (
 	broken
 )
 
-// rule judges one expectation. Refuting "some" requires whole, which means that enough seeds were
+// ruleOn judges one expectation. Refuting "some" requires whole, which means that enough seeds were
 // planned and all have run.
-func rule(want scenarios.Expectation, e evidence, whole bool) ruling {
+func ruleOn(want scenarios.Expectation, e evidence, whole bool) ruling {
 	switch {
 	case e.runs == 0:
 		return undecided

@@ -38,7 +38,7 @@ func TestRule(t *testing.T) {
 		{"an unknown expectation", "often", all, true, undecided, 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got := rule(tt.want, tt.seen, tt.whole)
+			got := ruleOn(tt.want, tt.seen, tt.whole)
 			if got != tt.rules {
 				t.Fatalf("ruling is %d, want %d", got, tt.rules)
 			}

@@ -83,10 +83,10 @@ func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	)
 }
 
-// EndsByOwnTimeout reports whether a defect only shows that the lock has a timeout of its own, and takes none
+// endsByOwnTimeout reports whether a defect only shows that the lock has a timeout of its own, and takes none
 // from its caller. t may be nil.
-func EndsByOwnTimeout(defect string, t *results.Traits) bool {
-	return defect == "ignores-context" && t != nil && t.GivesUp > 0 && t.Overdue > 0
+func endsByOwnTimeout(defect string, t *results.Traits) bool {
+	return defect == "ignores-context" && t != nil && t.HasOwnTimeout()
 }
 
 func entryOf(d results.Defect) cause.Entry {
@@ -106,7 +106,7 @@ func first(so bool) int {
 type sightings struct {
 	mildest trigger
 	beside  []string // the causes that share a violation with it
-	bounded bool     // see [EndsByOwnTimeout]
+	bounded bool     // see [endsByOwnTimeout]
 }
 
 func (s *sightings) add(x results.Explanation) {

@@ -96,7 +96,7 @@ func (c *Cell) judgeExpectations(r *results.Strategy, expected map[string]scenar
 		want := expected[name]
 		e := c.evidenceFor(name, want)
 		r.Expected[name] = string(want)
-		switch rule(want, e, c.Complete() && !c.FewSeeds) {
+		switch ruleOn(want, e, c.Complete() && !c.FewSeeds) {
 		case holds:
 			anyHolds = true
 		case undecided:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
@@ -108,7 +109,12 @@ type Defect struct {
 
 	// Worker is a copy of the worker's command in [Setup], for printers that see only this defect.
 	Worker string `json:"-"`
+	// Advice has the parts of Repair. Files do not store them.
+	Advice Advice `json:"-"`
 }
+
+// Advice is a fix: what must happen, its steps, and the condition under which it is safe.
+type Advice = rule.Advice
 
 // Code is an excerpt of a lock's source.
 type Code struct {

@@ -16,9 +16,9 @@ import (
 
 var scenarios = flag.String("scenarios", "failed-work cancelled-release", "the scenarios to run; none means the default test")
 
-func test(t *testing.T, do func(context.Context, simtest.Env, Work) error, accept ...string) {
+func test(t *testing.T, do func(context.Context, simtest.Env, Work) error) {
 	simtest.Test(t, simtest.Strategy{
-		Accept: append(accept, "minor", "library"),
+		Accept: []string{"minor", "library"},
 		New: func(e simtest.Env) (lock.Locker, error) {
 			return &simtest.Methods{Do: func(ctx context.Context, work Work) error { return do(ctx, e, work) }}, nil
 		},
@@ -31,9 +31,8 @@ func TestRedsync(t *testing.T) {
 	})
 }
 
-// If an ACL forbids PEXPIRE, redislock leaves a key that never expires. That lock-out is too long for "library".
 func TestRedislock(t *testing.T) {
 	test(t, func(ctx context.Context, e simtest.Env, work Work) error {
 		return WithRedislock(ctx, redislock.New(e.Redis), e.Key, e.Lease, work)
-	}, "acquire-leaves-key")
+	})
 }

@@ -18,7 +18,10 @@ func (r *Run) PlaceOf(e *Event) stack.Place {
 		// A library's own goroutine has no frame of the user's, but the user's acquire has started it.
 		place.CalledFrom = r.siteOf(takesKey).OwnLine()
 	}
-	if acquire := r.siteOf(takesKey); place.Library.Package != "" && cmp.Or(place.CalledFrom, place.Line) == acquire.OwnLine() {
+	// An adapter may hand the library's release to simrun, so that it has no frame of the user's either.
+	inRelease := e != nil && (e.Kind == history.Releasing || e.SentIn(history.InRelease))
+	acquire := r.siteOf(takesKey)
+	if place.Library.Package != "" && !inRelease && cmp.Or(place.CalledFrom, place.Line) == acquire.OwnLine() {
 		place.Library.Func = acquire.Place("").Library.Func // also for what that call does in the background
 	}
 	return place

@@ -97,6 +97,9 @@ func (e *Event) WasAnswered() bool {
 	return r.LastFaultOn(e.Client, e.At-r.Grace, e.At+r.Grace, chaos.Blocks, Busy) == nil
 }
 
+// WasReadBy reports whether the client had read the reply by a time.
+func (q *Request) WasReadBy(at int64) bool { return q.Answered > 0 && q.Answered <= at }
+
 // HeardAt returns when the lock can have read the reply to the request behind an event; never if that
 // reply was lost.
 func (e *Event) HeardAt() int64 {

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause/defect"
 	"github.com/lockchaos/simrun/internal/history/cause/limit"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -32,12 +30,10 @@ const Livelock = "livelock"
 // and neither declares a relation, a defect wins against a limit; otherwise their order here decides.
 var Catalogue = byPrecedence(slices.Concat(entriesOf(Limit, limit.All), entriesOf(Defect, defect.All)))
 
-// entriesOf completes the entries of one kind, and sorts them by name.
+// entriesOf sets the kind of entries, and sorts them by name.
 func entriesOf(kind Kind, entries []*Entry) []*Entry {
 	for _, e := range entries {
 		e.Kind = kind
-		e.OwnServerRepair = strings.ReplaceAll(e.Repair, "{server}", history.ServerName(true))
-		e.Repair = strings.ReplaceAll(e.Repair, "{server}", history.ServerName(false))
 	}
 	return slices.SortedFunc(slices.Values(entries), func(a, b *Entry) int { return cmp.Compare(a.Name, b.Name) })
 }
@@ -87,8 +83,8 @@ func Lookup(name string) (Entry, bool) {
 	}
 	return Entry{
 		Name: string(Unexplained), Kind: Unexplained,
-		Harm:   "a violation that matches no known defect or risk",
-		Repair: "the cause is uncertain; the replay shows all steps",
+		Harm: "a violation that matches no known defect or risk",
+		Fix:  rule.Fix{Summary: "the cause is uncertain; the replay shows all steps"},
 	}, false
 }
 

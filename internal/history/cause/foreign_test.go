@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
 
 // onlyInGo are the defects that need a goroutine, or a context that outlives a call.
@@ -30,9 +32,10 @@ func TestAdviceHasNoWordsOfAnotherLanguage(t *testing.T) {
 		wrong := regexp.MustCompile(ofGo + c.others)
 		for _, name := range slices.Concat(Names(Defect), Names(Limit)) {
 			entry, _ := Lookup(name)
-			e := entry.For(c.lock, false, c.worker)
-			if word := wrong.FindString(e.Mistake + " " + e.Repair); word != "" && !slices.Contains(onlyInGo, name) {
-				t.Errorf("%s tells %s %s of %q: %s; %s", name, c.lock, c.worker, word, e.Mistake, e.Repair)
+			form := rule.FormOf(c.lock, c.worker)
+			said := entry.MistakeIn(form) + "; " + entry.Fix.For(form).String()
+			if word := wrong.FindString(said); word != "" && !slices.Contains(onlyInGo, name) {
+				t.Errorf("%s tells %s %s of %q: %s", name, c.lock, c.worker, word, said)
 			}
 		}
 	}

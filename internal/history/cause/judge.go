@@ -223,7 +223,8 @@ func (j *Judge) explain(v *check.Violation) {
 		v.Faults, v.Endless = faultsOf(run, v), v.Property == "stuck" && v.Size > run.LongestLockOut()
 		for i, e := range culprits {
 			place := run.PlaceOf(e)
-			if entry := byName[v.Causes[i].Name]; entry != nil && entry.AtCaller && place.CalledFrom != "" {
+			entry, _ := Lookup(v.Causes[i].Name)
+			if atCaller := entry.AtCaller || entry.Rule(v.Causes[i].RuleName).CallersFix != nil; atCaller && place.CalledFrom != "" {
 				place = stack.Place{Line: place.CalledFrom}
 			}
 			v.Causes[i].Source, v.Causes[i].CalledFrom = place.Line, place.CalledFrom
@@ -235,7 +236,7 @@ func (j *Judge) explain(v *check.Violation) {
 func (j *Judge) markLibrary(r *attempt.Run, v *check.Violation, culprits []*attempt.Event) {
 	for i, e := range culprits {
 		why := &v.Causes[i]
-		if KindOf(why.Name) != Limit && j.callsLibrary {
+		if j.callsLibrary {
 			why.Library = r.PlaceOf(e).Library
 		}
 		if why.Library.Package == "" {

@@ -61,7 +61,7 @@ func TestEachHistoryHasACase(t *testing.T) {
 func TestEachEntryIsComplete(t *testing.T) {
 	for _, entry := range cause.Catalogue {
 		isDefect := entry.Kind == cause.Defect
-		if entry.Harm == "" || entry.Evidence == "" || entry.Repair == "" || isDefect && entry.Mistake == "" {
+		if entry.Harm == "" || entry.Evidence == "" || entry.Fix.Summary == "" || isDefect && entry.Mistake == "" {
 			t.Errorf("%s lacks a text", entry.Name)
 		}
 		if !isDefect {

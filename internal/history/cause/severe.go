@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"sort"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/check"
 )
@@ -17,31 +19,53 @@ const minorLeases = 3
 func markSevere(r *attempt.Run, v *check.Violation) {
 	isMinor := func(name string) bool { return byName[name] != nil && byName[name].Minor }
 	for i := range v.Causes {
-		if why := &v.Causes[i]; isMinor(why.Name) || isMinor(why.Suspected) || why.Library.Package != "" {
-			reason := severity(r, v)
-			why.NeedsName = reason != "" && why.Library.Package != ""
-			if why.Severe = reason != ""; why.Severe && isMinor(why.Name) {
-				why.Evidence += "; that is not minor, because " + reason
-			}
+		why := &v.Causes[i]
+		inLibrary := why.Library.Package != "" && KindOf(why.Name) != Limit
+		if !isMinor(why.Name) && !isMinor(why.Suspected) && !inLibrary {
+			continue
+		}
+		reason, isCommon := severity(r, v)
+		why.Severe, why.NeedsName = reason != "", isCommon && inLibrary
+		if why.Severe && isMinor(why.Name) {
+			why.Evidence += "; that is not minor, because " + reason
 		}
 	}
 }
 
-// severity says why a violation is severe, or returns "".
-func severity(r *attempt.Run, v *check.Violation) string {
+// severity says why a violation is severe, or returns "". isCommon means that a service meets it without bad
+// luck: it needs neither a rare fault, nor a deadline that ends while a request is on its way.
+func severity(r *attempt.Run, v *check.Violation) (reason string, isCommon bool) {
 	harm := check.HarmOf(v.Property)
 	locksOut := harm == check.LockedOut && !v.NobodyWaited
 	if !locksOut && harm != check.WrongData || r.HasForgotten() && !r.AllFaults.Any() && len(r.Header.Faults) > 0 {
-		return ""
+		return "", false
 	}
 	faults := faultsBehind(r, v)
-	if !faults.Any() {
-		return "it needs no fault"
+	length := v.At - max(faults.End(), lockedOutSince(r, v))
+	isLong := locksOut && length > minorLeases*r.LeaseTime()
+	switch {
+	case !faults.Any():
+		return "it needs no fault", isLong || !locksOut || !leftAtDeadline(r, v)
+	case isLong:
+		return fmt.Sprintf("clients were still locked out %s later", rule.Span(length)), !faults.Where(isRare).Any()
 	}
-	if length := v.At - max(faults.End(), lockedOutSince(r, v)); locksOut && length > minorLeases*r.LeaseTime() {
-		return fmt.Sprintf("clients were still locked out %s later", rule.Span(length))
+	return "", false
+}
+
+func isRare(f *attempt.Fault) bool {
+	spec, known := chaos.Lookup(history.FaultName(f.Fired.Fault))
+	return known && spec.Rare
+}
+
+// leftAtDeadline reports whether the key in the way is that of an acquire whose caller's time was up.
+func leftAtDeadline(r *attempt.Run, v *check.Violation) bool {
+	key := keyInTheWay(r, v)
+	if key == nil {
+		if standing := question.KeyAt(r, v.At-1); standing != nil {
+			key = standing.Locked
+		}
 	}
-	return ""
+	return key != nil && key.Attempt.Refused != nil && key.Attempt.Refused.HasEndedContext()
 }
 
 // faultsBehind returns the faults that may have led to a violation. A fault can leave state behind, so all earlier

@@ -166,7 +166,7 @@ func drawReview(c *canvas.Canvas, width float64, v wording.Review) (y float64) {
 	if len(v.Open) > 0 {
 		heading("Defects, and their fixes")
 		for _, d := range slices.Concat(v.Serious(), v.Minor(), v.Flaws()) {
-			row(check.Harm(d.Harm), wording.DefectTitle(d), cmp.Or(d.Repair, wording.CauseText(d)))
+			row(check.Harm(d.Harm), wording.DefectTitle(d), cmp.Or(d.Advice.Summary, wording.CauseText(d)))
 		}
 		y += 14
 	}

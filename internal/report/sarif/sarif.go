@@ -82,10 +82,7 @@ func (r *run) addRule(d results.Defect) {
 	rules := &r.Tool.Driver.Rules
 	if !slices.ContainsFunc(*rules, func(known rule) bool { return known.ID == d.Name }) {
 		entry, _ := cause.Lookup(d.Name)
-		help := entry.For(d.Strategy, false, d.Worker).Repair
-		if d.Library.Package != "" {
-			help = d.Repair
-		}
+		help := d.Repair
 		if d.NoRepair {
 			help = "read the steps in the message: the run does not show the usual cause"
 		}

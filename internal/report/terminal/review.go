@@ -135,7 +135,14 @@ func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
 		t.hang(label("cause"), wording.CauseText(d))
 	}
 	for _, note := range v.Fixes(d) {
-		t.hang(label(note.Label), note.Text)
+		if note.IsCommand {
+			t.command(label(note.Label), note.Text)
+		} else {
+			t.hang(label(note.Label), note.Text)
+		}
+		for _, step := range note.Steps {
+			t.hang(gap+t.label("")+"- ", step)
+		}
 	}
 	if withProof {
 		t.command(label("replay"), d.Proof.Replay)

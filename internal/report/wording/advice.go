@@ -9,9 +9,10 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/sweep"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -136,38 +137,23 @@ func (v Review) crossSlot() string {
 		"if you use a Cluster, name each further key <key>:{<key>}:NAME", v.Probed.CrossSlot[0], v.Probed.CrossSlot[1])
 }
 
-// declaration returns what to declare if the lock only seems to have a defect, or has it by design, or "". A declaration turns
-// checks off, so the probe must have seen that the lock is of that kind.
-func (v Review) declaration(defect string) string {
-	form, t := v.form(), v.Probed
-	switch {
-	case !IsOwn(v.Lock):
-	case defect == "no-renewal":
-		return v.offer(defect) + " if the work is always much shorter than the lease"
-	case verdict.EndsByOwnTimeout(defect, t):
-		return v.offer(defect) + " if the lock's own timeout of " + ownTimeout(t) + " is enough"
-	case (defect == "false-alarm" || defect == "renewal-stops") && form.takesCap && t != nil && t.Cap.Hold > 0 && !t.Cap.Meant:
-		hold := time.Duration(t.Cap.Hold)
-		return "if each hold is meant to end after " + text.Duration(hold) + ", " + history.LanguageOf(v.Lock).Declare("MaxHold", "max_hold", hold)
-	case defect == "fractional-lease" && form.roundUp != "":
-		return "if all your callers pass whole seconds, round up in the adapter: " + form.roundUp
-	case defect == "lease-rounded-down" && form.roundUp != "":
-		return "if the lock takes whole seconds, round up: " + form.roundUp
-	case defect == "release-hides-loss" && form.silentRelease != "" && (v.live || t != nil && t.MuteRelease): // live mode does not probe that
-		return "if your release has no result, " + form.add(form.silentRelease)
-	case defect == "release-leaves-key" && form.claim != "" && t != nil && t.NeverFrees && !t.Renews:
-		return "if the key stays on purpose until it expires, " + form.add(form.claim)
+// alternative returns what to declare or accept if the lock may only seem to have a defect, or "".
+func (v Review) alternative(defect string) string {
+	entry, _ := cause.Lookup(defect)
+	if entry.Fix.Instead == nil || !IsOwn(v.Lock) {
+		return ""
 	}
-	return ""
-}
-
-// ownTimeout says how long an acquire waits by itself. Near the probe's odd lease, that is no fixed time.
-func ownTimeout(t *results.Traits) string {
-	wait := time.Duration(t.GivesUp)
-	if !t.Fixed && t.Declared == 0 && (wait-history.ProbeLease).Abs() < history.ProbeLease/20 {
-		return "one lease"
+	form := v.form()
+	s := rule.Setup{Live: v.live, Accept: v.offer(defect), RoundUp: form.roundUp, SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim)}
+	if v.Probed != nil {
+		s.Traits = *v.Probed
 	}
-	return text.Duration(wait)
+	if form.takesCap {
+		s.Cap = func(hold time.Duration) string {
+			return history.LanguageOf(v.Lock).Declare("MaxHold", "max_hold", hold)
+		}
+	}
+	return entry.Fix.Instead(s)
 }
 
 // Seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.
@@ -212,7 +198,7 @@ func (v Review) Seen() string {
 	add(t.OwnClock, "it sends its own time to Redis, so it depends on synchronised clocks unless that is only a name"+form.testClock)
 	add(t.Signals, "it notifies a holder that has lost the lock")
 	add(t.Waits && t.GivesUp == 0, "its acquire waits")
-	add(t.GivesUp > 0, "its acquire gives up by itself after "+ownTimeout(t)+", so simrun asked again")
+	add(t.GivesUp > 0, "its acquire gives up by itself after "+t.OwnTimeout()+", so simrun asked again")
 	add(t.Tries, "its acquire never waited, so simrun did the retrying")
 	return strings.Join(parts, "; ")
 }

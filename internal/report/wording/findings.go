@@ -9,8 +9,10 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/libraries"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -85,11 +87,11 @@ const (
 
 // Mistake says what the code behind a defect does wrong.
 func Mistake(d results.Defect) string {
-	if flaw := libraries.Of(d.Library).FlawNamed(d.Name).Flaw; flaw != "" && d.FlawOf != "" {
+	if flaw := libraries.FlawOf(verdict.AttributionOf(d.Cause)).Flaw; flaw != "" && d.FlawOf != "" {
 		return flaw
 	}
 	entry, _ := cause.Lookup(d.Name)
-	return cmp.Or(entry.For(d.Strategy, false, d.Worker).Mistake, entry.Harm)
+	return cmp.Or(entry.MistakeIn(rule.FormOf(d.Strategy, d.Worker)), entry.Harm)
 }
 
 // DefectLine states a defect as a compiler would: "lock.go:34: unchecked-release: the release deletes …".
@@ -151,25 +153,37 @@ type Note struct{ Label, Text string }
 // CauseText says why the proof of a defect ended as it did.
 func CauseText(d results.Defect) string { return text.OneLine(cmp.Or(d.Evidence, d.Proof.Text)) }
 
+// FixNote is a labelled line of a fix.
+type FixNote struct {
+	Label, Text string
+	Steps       []string
+	IsCommand   bool
+}
+
 // Fixes returns the fix of a defect, and what to declare instead if the lock may only seem to have it.
 // It returns nothing if the run suggests no fix.
-func (v Review) Fixes(d results.Defect) []Note {
+func (v Review) Fixes(d results.Defect) []FixNote {
 	if d.Repair == "" {
 		return nil
 	}
 	if d.FlawOf != "" {
-		return []Note{{"helps", d.Repair}}
+		return []FixNote{{Label: "helps", Text: d.Repair}}
 	}
-	notes := []Note{{"fix", text.OneLine(d.Repair)}}
-	if instead := v.declaration(d.Name); instead != "" {
-		notes = append(notes, Note{"or", instead})
+	fix := FixNote{Label: "fix", Text: text.OneLine(d.Advice.Summary), Steps: Map(d.Advice.Steps, text.OneLine)}
+	notes := []FixNote{fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}
+	if d.Advice.Example != "" {
+		notes = append(notes, FixNote{Label: "code", Text: "simrun explain " + d.Advice.Example, IsCommand: true})
 	}
-	return notes
+	notes = append(notes, FixNote{Label: "or", Text: v.alternative(d.Name)})
+	return slices.DeleteFunc(notes, func(n FixNote) bool { return n.Text == "" })
 }
 
 // DefectLines describes a defect below its title.
 func (v Review) DefectLines(d results.Defect) []string {
-	notes := slices.Concat([]Note{{"cause", CauseText(d)}}, v.Fixes(d), []Note{{"replay", d.Proof.Replay}})
-	lines := append(Map(v.Proof(d), ProofStep.String), Map(notes, func(n Note) string { return fmt.Sprintf("%-8s%s", n.Label+":", n.Text) })...)
+	lines := Map(v.Proof(d), ProofStep.String)
+	for _, n := range slices.Concat([]FixNote{{Label: "cause", Text: CauseText(d)}}, v.Fixes(d), []FixNote{{Label: "replay", Text: d.Proof.Replay}}) {
+		lines = append(lines, fmt.Sprintf("%-8s%s", n.Label+":", n.Text))
+		lines = append(lines, Map(n.Steps, func(step string) string { return fmt.Sprintf("%8s- %s", "", step) })...)
+	}
 	return append(lines, Map(v.Consequences(d), ConsequenceLine)...)
 }

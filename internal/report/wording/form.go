@@ -56,7 +56,13 @@ var (
 	}
 )
 
-func (f lockForm) add(setting string) string { return "add to " + f.place + ": " + setting }
+// add says where to write a setting. It returns "" if the form lacks that setting.
+func (f lockForm) add(setting string) string {
+	if setting == "" {
+		return ""
+	}
+	return "add to " + f.place + ": " + setting
+}
 
 func (v Review) form() lockForm {
 	switch language := history.LanguageOf(v.Lock); {

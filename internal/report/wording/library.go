@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -29,9 +30,11 @@ func FlawLine(d results.Defect) string {
 	return d.OwnLine() + ": " + d.Name + ": " + Mistake(d) + "; " + d.Repair
 }
 
-// LibraryText names the library in which a defect shows, with a short path. It returns "" for the user's own code.
+// LibraryText names the library in which a defect shows, with a short path. It returns "" if the user's own code is to blame.
 func LibraryText(d results.Defect) string {
+	entry, _ := cause.Lookup(d.Name)
 	switch {
+	case d.Library.Package != "" && entry.Rule(d.RuleName).CallersFix != nil:
 	case d.Library.Package != "":
 		return libraries.Of(d.Library).Name + ", " + d.Library.Line
 	case d.CalledFrom != "": // known risks and older results do not name it

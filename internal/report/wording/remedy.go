@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -99,10 +100,10 @@ var fencingLimits = []string{"no-fencing", "lost-counter", "unfenced-read"}
 func RepairText(s results.Strategy, name string) string {
 	entry, _ := cause.Lookup(name)
 	// Older files lack NoFencing, so InherentInLeases has to rule fencing tokens out.
-	if fenced := s.Sections > 0 && !s.NoFencing && s.InherentCode != results.FencingHelps; fenced && entry.FencedRepair != "" {
-		return entry.FencedRepair
+	if fenced := s.Sections > 0 && !s.NoFencing && s.InherentCode != results.FencingHelps; fenced && entry.Fix.FencedSummary != "" {
+		return entry.Fix.FencedSummary
 	}
-	return entry.For(s.Name, s.Spec, s.Worker).Repair
+	return entry.Fix.For(verdict.FormOf(s)).String()
 }
 
 // reliefOf says what lessens a harm that no lease avoids; "" if nothing does. Only files

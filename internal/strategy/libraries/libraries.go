@@ -14,35 +14,57 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 // Library is the content of one file.
 type Library struct {
-	Name    string
-	Files   string   // a regular expression for the package and the file, as in "redis/lock.py"
-	Tested  []string // versions
-	Example string   // the path of its right use
+	Name     string
+	Language history.Language // empty for Go
+	Files    string           // a regular expression for the package and the file, as in "redis/lock.py"
+	Tested   []string         // versions
+	Example  []string         // the files of its right use, the adapter first
+	// Lease names the setting that shortens the lease and keeps the renewals. It is empty if a shorter lease is never safe.
+	Lease   string
 	Changes []Change
 	Flaws   []Flaw
 
 	files *regexp.Regexp
 }
 
-// Change is a fix in the library's API.
-type Change struct {
-	Defects []string
-	Fix     string
+// Calls limits a fix or a flaw to some of a defect's causes.
+type Calls struct {
+	Rules []string // of the defect, by their names; none means any
+	In    []string // the library's functions that the user calls; none means any
 }
 
-// Flaw is a defect that the right use has too.
+func (c Calls) include(why check.Attribution) bool {
+	sameRule := len(c.Rules) == 0 || slices.Contains(c.Rules, why.RuleName)
+	return sameRule && (len(c.In) == 0 || slices.Contains(c.In, why.Library.Func))
+}
+
+// Change is a fix in the library's API. The first that matches a cause counts.
+type Change struct {
+	Defects []string
+	Calls   `yaml:",inline"`
+	Since   string // the least version that has its calls
+
+	Summary   string
+	Steps     []string
+	Condition string
+}
+
+// Flaw is a defect that the right use has too. A defect may have several, for other rules or versions.
 type Flaw struct {
-	Defect   string
-	In       []string // the library's functions that the user calls; none means any
-	Rules    []string // of the defect, by their names
+	Defect string
+	Calls  `yaml:",inline"`
+	// Since, Before and File say of which versions and which file the texts are true. They change no verdict.
+	Since, Before string
+	File          string // the beginning of its path in the package
+
 	Flaw     string
-	Helps    string
+	Helps    string // empty if others only wait for the key to expire
 	Scenario string // in which the right use shows it
 }
 
@@ -67,8 +89,9 @@ var All = sync.OnceValue(func() (all []Library) {
 // Of returns the library of a line. If simrun does not know it, it has only the package's name.
 func Of(at stack.Library) Library {
 	if at.Package != "" {
+		file, _ := stack.SplitLine(at.Line)
 		for _, l := range All() {
-			if l.files.MatchString(at.Package + "/" + at.Line) {
+			if l.Language == history.LanguageOf(file) && l.files.MatchString(at.Package+"/"+at.Line) {
 				return l
 			}
 		}
@@ -76,69 +99,34 @@ func Of(at stack.Library) Library {
 	return Library{Name: at.Package}
 }
 
-// wasTested reports whether one of the tested versions has the same major version.
-func (l Library) wasTested(version string) bool {
-	major, _, _ := strings.Cut(version, ".")
-	return slices.ContainsFunc(l.Tested, func(tested string) bool { return strings.HasPrefix(tested, major+".") })
+// ExampleName is the name under which "simrun explain" prints the right use.
+func (l Library) ExampleName() string { return exampleName(l.Name) }
+
+func exampleName(of string) string {
+	return strings.ToLower(strings.ReplaceAll(of, " ", "-")) + "-example"
 }
 
-// FlawNamed returns the flaw that shows as a defect, or the zero Flaw.
-func (l Library) FlawNamed(defect string) Flaw {
-	if i := slices.IndexFunc(l.Flaws, func(f Flaw) bool { return f.Defect == defect }); i >= 0 {
-		return l.Flaws[i]
-	}
-	return Flaw{}
-}
-
-// lists reports whether a cause is one of the library's flaws, whatever its harm.
-func (l Library) lists(why check.Attribution) bool {
-	flaw := l.FlawNamed(why.Name)
-	sameReason := slices.Contains(flaw.Rules, why.RuleName)
-	sameCall := len(flaw.In) == 0 || slices.Contains(flaw.In, why.Library.Func)
-	return sameReason && sameCall && l.wasTested(why.Library.Version)
+// flawsLike lists the flaws that have the rule and the call of a cause, whatever its version and harm.
+func (l Library) flawsLike(why check.Attribution) []Flaw {
+	return slices.DeleteFunc(slices.Clone(l.Flaws), func(f Flaw) bool { return f.Defect != why.Name || !f.include(why) })
 }
 
 // Owner returns the name of a cause's library if the word "library" accepts that cause. In doubt, it returns "".
 func Owner(why check.Attribution) string {
-	if l := Of(why.Library); l.lists(why) && !why.NeedsName {
+	if l := Of(why.Library); len(l.flawsLike(why)) > 0 && l.wasTested(why.Library.Version) && !why.NeedsName {
 		return l.Name
 	}
 	return ""
 }
 
-var (
-	// namesLock distinguishes a lock from a mere wrapper of a Redis client, whose callers write their own commands.
-	namesLock = regexp.MustCompile(`(?i)lock|mutex|semaphore|lease`)
-	// editsCommands matches the fixes that only a lock's author can apply.
-	editsCommands = regexp.MustCompile(`script|token|PX|subscri`)
-)
-
-// Fix returns what a caller can do about a defect. usual is the fix for a lock's author.
-func Fix(why check.Attribution, usual string) string {
-	l := Of(why.Library)
-	flaw, caveat := l.FlawNamed(why.Name), l.caveat(why.Library.Version)
-	change := slices.IndexFunc(l.Changes, func(c Change) bool { return slices.Contains(c.Defects, why.Name) })
-	isLock := l.files != nil || namesLock.MatchString(why.Library.Package+why.Library.Line)
-	switch {
-	case Owner(why) != "":
-		return flaw.Helps
-	case change >= 0:
-		return l.Changes[change].Fix + caveat
-	case l.lists(why):
-		return fmt.Sprintf("in %s, %s; %s. The word library does not accept this much harm, so accept the defect by name if it remains", l.Name, flaw.Flaw, flaw.Helps)
-	case flaw.Flaw != "":
-		return fmt.Sprintf("check your own code at this line. If it only calls %s, this may be the flaw that %s; %s", l.Name, flaw.Flaw, flaw.Helps) + caveat
-	case isLock && editsCommands.MatchString(usual):
-		// A call that the user's code has skipped gets the library's line too.
-		return "check when your code makes this call, and with which arguments. Then look for an option or a newer version of " + l.Name + "; if none helps, accept the defect"
+// FlawOf returns the flaw that describes a cause. It is zero if none is known for that version.
+func FlawOf(why check.Attribution) Flaw {
+	for _, f := range Of(why.Library).flawsLike(why) {
+		version := why.Library.Version
+		inRange := !isOlder(version, f.Since) && (f.Before == "" || isOlder(version, f.Before))
+		if inRange && strings.HasPrefix(why.Library.Line, f.File) {
+			return f
+		}
 	}
-	return usual
-}
-
-// caveat warns that the advice is for other versions, or returns "".
-func (l Library) caveat(version string) string {
-	if l.wasTested(version) {
-		return ""
-	}
-	return ". This advice is for " + l.Name + " " + text.List(l.Tested) + ", so you may have to upgrade"
+	return Flaw{}
 }

@@ -1,36 +1,42 @@
 name: redislock
 files: github.com/bsm/redislock
-tested: [0.10.0]
-example: examples/peers/rightuse/redislock.go
+tested: [0.9.4, 0.10.0]
+example: [examples/peers/rightuse/redislock.go, examples/peers/rightuse/keep.go]
+lease: TTL
 changes:
   - defects: [release-under-ended-context]
-    fix: call lock.Release(context.WithoutCancel(ctx))
+    summary: call lock.Release(context.WithoutCancel(ctx))
   - defects: [no-renewal]
-    fix: >-
-      while the work runs, call lock.Refresh from a goroutine every third of the TTL, and again after 100 ms if Redis
-      cannot be reached.
-      Cancel the work's context if Refresh returns ErrNotObtained, and by a timer at 90 % of the TTL, counted from before
-      the last successful Obtain or Refresh. Compare the clock with that time before each write. Retry Obtain in your own loop,
-      because a RetryStrategy hides that time
+    summary: renew the lock with lock.Refresh while the work runs
+    steps:
+      - from a goroutine, refresh every third of the TTL, and again after 100 ms if Redis cannot be reached; end that before you release
+      - &stop cancel the work's context if Refresh returns ErrNotObtained, and by a timer at 90 % of the TTL, counted from before the last successful Obtain or Refresh
+      - &check compare the clock with that time before each write
+      - &retry retry only Obtain in your own loop, because a RetryStrategy hides that time
+    condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [loss-not-reported, no-deadline, false-alarm, renewal-result-ignored]
-    fix: >-
-      cancel the work's context if Refresh returns ErrNotObtained, and by a timer at 90 % of the TTL, counted from before
-      the last successful Obtain or Refresh. Compare the clock with that time before each write. Retry Obtain in your own loop,
-      because a RetryStrategy hides that time
+    summary: stop the work when the lock is lost, and only then
+    steps: [*stop, *check, *retry]
   - defects: [release-hides-loss]
-    fix: return the error of Release, which means that the work may have run without the lock
+    summary: return the error of Release, because the work may have run without the lock
   - defects: [enters-without-grant, fails-open]
-    fix: skip the work after any error of Obtain
+    summary: skip the work after any error of Obtain
 flaws:
   - defect: release-not-retried
     in: [Release]
     rules: [failed-release]
     flaw: a failed Release is not retried
-    helps: a shorter lease shortens the wait
     scenario: refused-release
   - defect: acquire-leaves-key
     in: [Obtain, ObtainMulti]
     rules: [unseen-grant, late-try]
+    since: "0.10"
     flaw: an Obtain that fails may leave its key, and does so for ever if an ACL forbids PEXPIRE
-    helps: allow that command, and choose a short lease
+    helps: allow that command; any other key stays only until its TTL ends
+    scenario: sweep-brisk-b-evalsha2-fail-call2
+  - defect: acquire-leaves-key
+    in: [Obtain]
+    rules: [unseen-grant, late-try]
+    before: "0.10"
+    flaw: an Obtain that fails may have the key, and leaves it
     scenario: sweep-brisk-b-evalsha2-fail-call2

@@ -1,24 +1,25 @@
 name: redlock
+language: Node
 files: redlock/
 tested: [5.0.0-beta.2]
-example: examples/testing/node/libraries/right-redlock.mjs
+example: [examples/testing/node/libraries/right-redlock.mjs]
 changes:
   - defects: [no-renewal]
-    fix: >-
+    summary: >-
       replace acquire and release with redlock.using(keys, duration, (signal) => work(signal)), which renews, and set
       automaticExtensionThreshold to half of the duration. Let the work stop when the signal is aborted
   - defects: [loss-not-reported]
-    fix: >-
+    summary: >-
       pass the signal of redlock.using() to the work, and call signal.throwIfAborted() before each write. If you do, lower
       the retryCount of the Redlock, because a refused renewal uses all its retries before it aborts that signal
   - defects: [ignores-context]
-    fix: >-
+    summary: >-
       give ioredis { socketTimeout: 2000, connectTimeout: 2000, maxRetriesPerRequest: 0 }, and give redlock a retryCount
       other than -1
   - defects: [release-hides-loss]
-    fix: pass the ExecutionError of release() or using() on, because the work may have run without the lock
+    summary: pass the ExecutionError of release() or using() on, because the work may have run without the lock
   - defects: [false-alarm, gives-up-early]
-    fix: >-
+    summary: >-
       redlock counts the lease from before its first try. Call redlock.using(keys, duration, { retryCount: 0 }, routine), and
       retry in your own loop. If a timer of your own has stopped the work, correct that instead
 flaws:
@@ -38,5 +39,4 @@ flaws:
     in: [using, release]
     rules: [failed-release]
     flaw: a release is retried only retryCount times, and not at all if Redis refuses its DEL
-    helps: a shorter lease shortens the wait
     scenario: refused-release

@@ -1,16 +1,18 @@
 name: ShedLock
+language: Java
 files: shedlock-
 tested: [6.10.0]
-example: examples/testing/java/libraries/RightShedLock.java
+example: [examples/testing/java/libraries/RightShedLock.java, examples/testing/java/libraries/Connections.java]
 changes:
   - defects: [no-renewal]
-    fix: wrap the provider in new KeepAliveLockProvider(provider, scheduler); it needs a lockAtMostFor of at least 30 s
+    summary: wrap the provider in new KeepAliveLockProvider(provider, scheduler); it needs a lockAtMostFor of at least 30 s
   - defects: [unchecked-release, unchecked-renewal]
-    fix: build the provider with new RedisLockProvider.Builder(connections).safeUpdate(true).build(); upgrade to 6.10 if that is missing
+    since: "6.10"
+    summary: build the provider with new RedisLockProvider.Builder(connections).safeUpdate(true).build()
   - defects: [release-leaves-key]
-    fix: lockAtLeastFor keeps the key on purpose; if you need that, accept release-leaves-key, and otherwise set it to zero
+    summary: lockAtLeastFor keeps the key on purpose; if you need that, accept release-leaves-key, and otherwise set it to zero
   - defects: [sticky-error]
-    fix: >-
+    summary: >-
       give the lock a JedisConnectionFactory, as spring.data.redis.client-type=jedis does; Lettuce keeps a connection that
       has gone silent
 flaws:
@@ -37,17 +39,14 @@ flaws:
   - defect: release-not-retried
     rules: [failed-release]
     flaw: a failed unlock() is not retried
-    helps: a shorter lease shortens the wait
     scenario: refused-release
   - defect: acquire-leaves-key
     rules: [unseen-grant, late-try]
     flaw: an acquire that times out may have the key, and leaves it
-    helps: a shorter lease shortens the wait
     scenario: cancelled-acquire
   - defect: acquire-not-idempotent
     rules: [own-key-refused]
     flaw: a SET NX that is sent twice is refused by its own key
-    helps: a shorter lease shortens the wait
     scenario: resent-acquire
   - defect: late-grant-trusted
     rules: [late-grant]

@@ -1,18 +1,19 @@
 name: Spring Integration
+language: Java
 files: spring-integration-redis/
 tested: [7.2.0]
-example: examples/testing/java/libraries/RightRegistry.java
+example: [examples/testing/java/libraries/RightRegistry.java, examples/testing/java/libraries/Connections.java]
 changes:
   - defects: [no-renewal]
-    fix: call registry.setRenewalTaskScheduler(scheduler) before you obtain a lock; alert on a failed unlock(), because its renewals go on
+    summary: call registry.setRenewalTaskScheduler(scheduler) before you obtain a lock; alert on a failed unlock(), because its renewals go on
   - defects: [release-hides-loss]
-    fix: let the exception of unlock() through, because the work may have run without the lock
+    summary: let the exception of unlock() through, because the work may have run without the lock
   - defects: [enters-without-grant]
-    fix: return if tryLock returns false, before the try block
+    summary: return if tryLock returns false, before the try block
   - defects: [ignores-context]
-    fix: replace lock() with tryLock(wait, unit), and return if that fails
+    summary: replace lock() with tryLock(wait, unit), and return if that fails
   - defects: [sticky-error]
-    fix: >-
+    summary: >-
       give the lock a JedisConnectionFactory, as spring.data.redis.client-type=jedis does; Lettuce keeps a connection that
       has gone silent
 flaws:
@@ -38,7 +39,6 @@ flaws:
     in: [tryLock, lock, lockInterruptibly]
     rules: [unseen-grant, late-try]
     flaw: an acquire that times out may have the key, and leaves it
-    helps: a shorter lease shortens the wait
     scenario: cancelled-acquire
   - defect: late-grant-trusted
     in: [tryLock, lock, lockInterruptibly]

@@ -244,16 +244,6 @@ func TestDryRunIsBounded(t *testing.T) {
 	expect("", "f.yaml:2: Redis does not answer")
 }
 
-func TestRepairsNameKnownCauses(t *testing.T) {
-	for _, r := range repairs {
-		for name := range strings.FieldsSeq(r.causes) {
-			if _, known := cause.Lookup(name); !known {
-				t.Errorf("%q is no cause", name)
-			}
-		}
-	}
-}
-
 func TestMendsKeepTheKindOfLock(t *testing.T) {
 	fenced := release + "fence: true\nacquire: |\n  SETNX KEY TOKEN\n  INCR KEY:n"
 	if _, err := DryRun([]byte(Mends([]byte(fenced), "no-expiry")[0].Text)); err != nil {

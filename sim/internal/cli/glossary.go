@@ -3,17 +3,22 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/quote"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
@@ -24,7 +29,7 @@ type entry struct{ name, text string }
 
 // glossary describes each name that simrun prints, except for those of scenarios, and each term of the manual.
 func glossary() []entry {
-	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), faultEntries(), sweepEntries(), termEntries())
+	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), faultEntries(), sweepEntries(), termEntries(), exampleEntries())
 }
 
 // define makes an entry with a paragraph for the meaning, and one for each note that is not empty.
@@ -63,20 +68,51 @@ func describeCause(c cause.Entry) string {
 	case cause.Unexplained:
 		title, verdict = "Unexplained", verdict+":SCENARIO"
 	}
-	var parts []string
-	for _, p := range [][2]string{
-		{title, c.Harm}, {"Evidence", c.Evidence}, {repair, c.Repair},
-		{"In Python", c.RepairIn(history.Python)}, {"In Node", c.RepairIn(history.Node)}, {"In Java", c.RepairIn(history.Java)},
-		{"In a lock spec", c.SpecRepair},
-	} {
-		if p[1] != "" {
-			parts = append(parts, text.Wrap(p[0]+": "+p[1]+".", columns, 2))
+	parts := []string{paragraph(title + ": " + c.Harm + ".")}
+	if c.Evidence != "" {
+		parts = append(parts, paragraph("Evidence: "+c.Evidence+"."))
+	}
+	inGo := c.Fix.For(rule.Form{})
+	parts = append(parts, paragraph(repair+": "+inGo.Summary+".")+describeSteps(inGo.Steps))
+	if inGo.Condition != "" {
+		parts = append(parts, paragraph("Caveat: "+inGo.Condition+"."))
+	}
+	for _, language := range []history.Language{history.Python, history.Node, history.Java} {
+		if steps := c.Fix.For(rule.Form{Language: language}).Steps; !slices.Equal(steps, inGo.Steps) {
+			parts = append(parts, "In "+string(language)+":"+describeSteps(steps))
 		}
+	}
+	if c.Fix.SpecStep != "" {
+		parts = append(parts, paragraph("In a lock spec: "+c.Fix.SpecStep+"."))
 	}
 	if forms := quote.Of(c.Name); forms.Wrong != "" {
 		parts = append(parts, "Wrong, in Go:\n"+indented(forms.Wrong), "Right, from the lock in examples/forms:\n"+indented(forms.Right))
 	}
 	return strings.Join(append(parts, text.Wrap(verdict, columns, 2)), "\n\n")
+}
+
+func describeSteps(steps []string) (lines string) {
+	for _, step := range steps {
+		lines += "\n" + text.Wrap("  - "+step, columns, 4)
+	}
+	return lines
+}
+
+// exampleEntries has the code that long fixes refer to. A single file stays as it is, so that it can be saved.
+func exampleEntries() (all []entry) {
+	files := libraries.Examples()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		var parts []string
+		for _, file := range files[name] {
+			code := examples.Source(file)
+			if len(files[name]) > 1 {
+				code = "// " + path.Base(file) + "\n\n" + code
+			}
+			parts = append(parts, strings.TrimRight(code, "\n"))
+		}
+		all = append(all, entry{name, strings.Join(parts, "\n\n")})
+	}
+	return all
 }
 
 func lockEntries() (all []entry) {

@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -80,13 +82,42 @@ func faultRows() string {
 
 func libraryTables() (out string) {
 	for _, l := range libraries.All() {
-		out += fmt.Sprintf("\n### %s %s\n\nIts right use is [%s](../%s).\n\n", l.Name, strings.Join(l.Tested, ", "), filepath.Base(l.Example), l.Example)
+		out += fmt.Sprintf("\n### %s %s\n\nIts right use is [%s](../%s).\n\n", l.Name, strings.Join(l.Tested, ", "), filepath.Base(l.Example[0]), l.Example[0])
 		out += "| defect | flaw | what helps | scenario |\n| --- | --- | --- | --- |\n"
 		for _, f := range l.Flaws {
-			out += fmt.Sprintf("| `%s` | %s | %s | `%s` |\n", f.Defect, f.Flaw, f.Helps, f.Scenario)
+			var scope []string
+			for _, part := range [][2]string{{"in ", f.File}, {"from ", f.Since}, {"before ", f.Before}} {
+				if part[1] != "" {
+					scope = append(scope, part[0]+part[1])
+				}
+			}
+			if len(scope) > 0 {
+				f.Flaw = strings.Join(scope, ", ") + ": " + f.Flaw
+			}
+			out += fmt.Sprintf("| `%s` | %s | %s | `%s` |\n", f.Defect, f.Flaw, cmp.Or(f.Helps, "the lease ends the wait"), f.Scenario)
 		}
 	}
 	return out + "\n"
+}
+
+// The program embeds each file that a fix refers to. It has copies of those in another module.
+func TestTablesOfExamples(t *testing.T) {
+	for _, files := range libraries.Examples() {
+		for _, file := range files {
+			original, err := os.ReadFile(filepath.Join("../../..", file))
+			switch {
+			case err != nil:
+				t.Error(err)
+			case examples.Source(file) == string(original):
+			case *reporttest.Update && strings.HasPrefix(file, "examples/peers/"):
+				if err := os.WriteFile("../../../examples/copies/"+filepath.Base(file)+".txt", original, 0o644); err != nil {
+					t.Error(err)
+				}
+			default:
+				t.Errorf("package examples lacks %s, or its copy is stale; run make generate ARGS=tables", file)
+			}
+		}
+	}
 }
 
 func limitRows() string {

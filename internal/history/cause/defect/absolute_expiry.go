@@ -7,15 +7,19 @@ import (
 )
 
 var absoluteExpiry = rule.Entry{
-	Name:       "absolute-expiry",
-	Mistake:    "the key's expiry is a point in time, computed from the client's clock",
-	Harm:       "everybody enters if Redis's clock is more than a lease ahead of the client's",
-	Evidence:   "after a clock fault, Redis accepts the acquire and keeps no key",
-	Repair:     "send the lease as a duration in whole milliseconds (PX, PEXPIRE), in the acquire and in each renewal; never as a point in time",
-	SpecRepair: "send the lease as a duration, also in renew, as in " + specAcquire,
-	Example:    rule.Example{Scenario: "clock-jump"},
-	Overrides:  []string{"enters-without-grant"},
-	YieldsTo:   []string{"lost-key"},
+	Name:     "absolute-expiry",
+	Mistake:  "the key's expiry is a point in time, computed from the client's clock",
+	Harm:     "everybody enters if Redis's clock is more than a lease ahead of the client's",
+	Evidence: "after a clock fault, Redis accepts the acquire and keeps no key",
+	Fix: rule.Fix{
+		Summary:  "send the lease as a duration, never as a point in time",
+		Steps:    []string{sendMilliseconds},
+		SpecStep: "send the lease as a duration, also in renew, as in " + specAcquire,
+		By:       rule.Author,
+	},
+	Example:   rule.Example{Scenario: "clock-jump"},
+	Overrides: []string{"enters-without-grant"},
+	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("gone-at-once", func(a *question.Admission) *rule.Clue {
 			skew := a.LastFaultOn(a.Thread, 0, a.Acquired.At, chaos.SkewsClock)

@@ -8,16 +8,25 @@ import (
 )
 
 var acquireLeavesKey = rule.Entry{
-	Name:          "acquire-leaves-key",
-	Mistake:       "an acquire that does not succeed leaves its key behind",
-	Harm:          "others wait for a whole lease after an acquire that failed or was cancelled",
-	Evidence:      "Redis grants the key, the acquire does not succeed, and the key stays",
-	Repair:        "use a grant that has arrived; after a try that fails or is abandoned, delete the key in the background, under a new context, if it has that try's token. Send that after 0.1 s, and retry each second for at most one lease; stop if Redis refuses the delete, unless it has granted the try",
-	SpecRepair:    "add `clean-up: true`; the release then also follows each failed acquire, which is safe only if it checks TOKEN",
-	ForeignRepair: "use a grant that has arrived; after a try that fails or is abandoned, delete the key in {background} if it has that try's own token. Send that after 0.1 s, and retry each second for at most one lease; stop if Redis refuses the delete{refusals}, unless it has granted the try",
-	Minor:         true,
-	Example:       rule.Example{Scenario: "cancelled-acquire"},
-	YieldsTo:      []string{"cut-off", "late-request", "lock-order", "lost-key"},
+	Name:     "acquire-leaves-key",
+	Mistake:  "an acquire that does not succeed leaves its key behind",
+	Harm:     "others wait for a whole lease after an acquire that failed or was cancelled",
+	Evidence: "Redis grants the key, the acquire does not succeed, and the key stays",
+	Fix: rule.Fix{
+		Summary: "remove the key of an acquire that does not succeed",
+		Steps: []string{
+			"if {server} has granted the lock, keep it",
+			"after a try that fails or is abandoned, delete the key in {background}, if it has that try's own token",
+			"send that after 0.1 s, and retry each second for at most one lease",
+			"after an error reply{refusals}, retry only if the try did set the key",
+		},
+		SpecStep: "add `clean-up: true`; the release then also follows each failed acquire, which is safe only if it checks TOKEN",
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditCleanUp},
+	},
+	Minor:    true,
+	Example:  rule.Example{Scenario: "cancelled-acquire"},
+	YieldsTo: []string{"cut-off", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("unconfirmed-by-replica", func(o *question.Orphan) *rule.Clue {
 			wait := o.Confirming()
@@ -30,8 +39,12 @@ var acquireLeavesKey = rule.Entry{
 			if !o.AfterAcquire() || o.Refused == nil || o.Locked == nil || !o.Locked.Request.Linked() || o.Header.Keys > 1 || o.Spread {
 				return nil
 			}
-			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.Locked.HeardAt() <= o.Refused.At
+			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.Locked.Request.WasReadBy(o.Refused.At)
 			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread)
+		}).OfCaller(rule.Fix{
+			Summary: "release the lock on every path after the acquire has succeeded",
+			Steps:   []string{"begin the try block right after the acquire, before any check that can return or fail, and release in its finally block"},
+			GoSteps: []string{"defer the release right after the acquire, before any check that can return"},
 		}),
 		rule.On("unseen-grant", func(o *question.Orphan) *rule.Clue {
 			// An acquire of several keys renews and releases the earlier ones, so a renewal may have left this key.

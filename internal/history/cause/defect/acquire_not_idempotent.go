@@ -12,16 +12,24 @@ import (
 )
 
 var acquireNotIdempotent = rule.Entry{
-	Name:       "acquire-not-idempotent",
-	Mistake:    "the acquire goes wrong if its request is sent twice",
-	Harm:       "everybody waits for a lease if an acquire is sent twice",
-	Evidence:   "the answer to an acquire is lost, and its second copy finds the key taken or counts twice",
-	Repair:     "acquire by one script: if the key is absent or has this try's token, set it with the full lease and succeed; use a new random token for each try; a reentrant lock sets its count, and does not add to it",
-	SpecRepair: "let an acquire that finds its own token succeed without counting twice: in a hash, use HSET for HINCRBY; for a plain key, write " + specAcquire,
-	Minor:      true,
-	Example:    rule.Example{Scenario: "reply-lost"},
-	Overrides:  []string{"acquire-leaves-key", "release-leaves-key"},
-	YieldsTo:   []string{"cut-off", "late-request", "lost-key"},
+	Name:     "acquire-not-idempotent",
+	Mistake:  "the acquire goes wrong if its request is sent twice",
+	Harm:     "everybody waits for a lease if an acquire is sent twice",
+	Evidence: "the answer to an acquire is lost, and its second copy finds the key taken or counts twice",
+	Fix: rule.Fix{
+		Summary: "let an acquire succeed once if it is sent twice",
+		Steps: []string{
+			"acquire by one script: if the key is absent or has this try's token, set it with the full lease and succeed",
+			"use a new random token for each try; a reentrant lock sets its count, and does not add to it",
+		},
+		SpecStep: "let an acquire that finds its own token succeed without counting twice: in a hash, use HSET for HINCRBY; for a plain key, write " + specAcquire,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditAcquire},
+	},
+	Minor:     true,
+	Example:   rule.Example{Scenario: "reply-lost"},
+	Overrides: []string{"acquire-leaves-key", "release-leaves-key"},
+	YieldsTo:  []string{"cut-off", "late-request", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("late-try-counted", func(o *question.Orphan) *rule.Clue {
 			late := o.LateEntry()

@@ -18,7 +18,11 @@ var BrokenRule = rule.Entry{
 	Mistake:  "the application breaks its rule although the lock works",
 	Harm:     "what the application's rule forbids",
 	Evidence: "the application reported it; no client that used the record lost its key or was interrupted",
-	Repair:   "while you hold the lock, read what the decision depends on, act, and record the result; a check before the acquire is out of date when the lock is granted",
+	Fix: rule.Fix{
+		Summary: "read, act and record the result while you hold the lock",
+		Steps:   []string{"repeat inside the lock each check that the decision depends on; one before the acquire is out of date when the lock is granted"},
+		By:      rule.Caller,
+	},
 }
 
 // RuleName returns the name by which a user accepts a broken rule: "rule-no-order-is-charged-twice".

@@ -7,14 +7,19 @@ import (
 )
 
 var checkThenDelete = rule.Entry{
-	Name:       "check-then-delete",
-	Mistake:    "the release checks the owner and deletes the key in two steps",
-	Harm:       "a slow release removes the next holder's key",
-	Evidence:   "the release reads the key and then deletes it; the key changes hands in between",
-	Repair:     "compare the token and delete the key in one script; use a new random token for each try",
-	SpecRepair: "compare and delete in one script, as in " + specRelease,
-	Example:    rule.Example{Scenario: "check-then-delete"},
-	Overrides:  []string{"unchecked-release"},
+	Name:     "check-then-delete",
+	Mistake:  "the release checks the owner and deletes the key in two steps",
+	Harm:     "a slow release removes the next holder's key",
+	Evidence: "the release reads the key and then deletes it; the key changes hands in between",
+	Fix: rule.Fix{
+		Summary:  "check the owner and delete the key in one step",
+		Steps:    []string{"compare the token and delete in one script, and use a new random token for each try"},
+		SpecStep: "compare and delete in one script, as in " + specRelease,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditRelease},
+	},
+	Example:   rule.Example{Scenario: "check-then-delete"},
+	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("late-delete", func(m *question.Removal) *rule.Clue {
 			outdated := m.HadKeyAt(m.OwnerCheck()) && attempt.At(m.OwnerCheck()) < attempt.At(m.Victim)

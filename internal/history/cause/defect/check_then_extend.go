@@ -7,14 +7,19 @@ import (
 )
 
 var checkThenExtend = rule.Entry{
-	Name:       "check-then-extend",
-	Mistake:    "the renewal checks the owner and extends the key in two steps",
-	Harm:       "a slow renewal extends the next holder's key, and hides the loss",
-	Evidence:   "the renewal reads the key and then sets it or its expiry; the key changes hands in between",
-	Repair:     "compare the token and call PEXPIRE in one script, and stop the holder if the key did not have the token",
-	SpecRepair: "compare and extend in one script, as in " + specRenew,
-	Example:    rule.Example{Scenario: "check-then-extend"},
-	Overrides:  []string{"unchecked-renewal", "waiter-renews-key", "non-atomic-acquire", "unchecked-release"},
+	Name:     "check-then-extend",
+	Mistake:  "the renewal checks the owner and extends the key in two steps",
+	Harm:     "a slow renewal extends the next holder's key, and hides the loss",
+	Evidence: "the renewal reads the key and then sets it or its expiry; the key changes hands in between",
+	Fix: rule.Fix{
+		Summary:  "check the owner and extend the key in one step",
+		Steps:    []string{"compare the token and call PEXPIRE in one script, and stop the holder if the key did not have the token"},
+		SpecStep: "compare and extend in one script, as in " + specRenew,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditRenew},
+	},
+	Example:   rule.Example{Scenario: "check-then-extend"},
+	Overrides: []string{"unchecked-renewal", "waiter-renews-key", "non-atomic-acquire", "unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("late-extend", func(n *question.Renewal) *rule.Clue {
 			read := n.Log().After(n.Entered).UpTo(n.Effect).CheckThenAct(attempt.IsExpire)

@@ -7,13 +7,17 @@ import (
 )
 
 var claimReleased = rule.Entry{
-	Name:       "claim-released",
-	Mistake:    "a periodic job deletes its claim when it ends",
-	Harm:       "a server whose timer fires a little later runs the job again",
-	Evidence:   "the first run of a period removed its key, and another client then took it",
-	Repair:     "leave the key to expire when the job ends; its TTL must be longer than the largest difference between your servers' timers, and shorter than the period minus that difference and the job's duration",
-	SpecRepair: "leave the key to expire: write a release that changes nothing, such as `release: EXISTS KEY`",
-	Example:    rule.Example{Style: "claim", Scenario: "periodic-job"},
+	Name:     "claim-released",
+	Mistake:  "a periodic job deletes its claim when it ends",
+	Harm:     "a server whose timer fires a little later runs the job again",
+	Evidence: "the first run of a period removed its key, and another client then took it",
+	Fix: rule.Fix{
+		Summary:   "leave the key to expire when the job ends",
+		SpecStep:  "leave the key to expire: write a release that changes nothing, such as `release: EXISTS KEY`",
+		Condition: "its TTL must be longer than the largest difference between your servers' timers, and shorter than the period minus that difference and the job's duration",
+		By:        rule.Caller,
+	},
+	Example: rule.Example{Style: "claim", Scenario: "periodic-job"},
 	Rules: []rule.Rule{
 		rule.On("released", func(q *question.Rerun) *rule.Clue {
 			removal := q.Released()

@@ -7,11 +7,15 @@ import (
 )
 
 var closeFreesKey = rule.Entry{
-	Name:         "close-frees-key",
-	Mistake:      "the shutdown frees the lock while its holder still works",
-	Harm:         "two holders at each shutdown, because the lock frees its key while the work winds down",
-	Evidence:     "the key goes when the lock is closed or the job's context ends, and the holder is still working",
-	Repair:       "at a shutdown, only ask the holder to stop; leave the key to the holder's own release, or to its expiry",
+	Name:     "close-frees-key",
+	Mistake:  "the shutdown frees the lock while its holder still works",
+	Harm:     "two holders at each shutdown, because the lock frees its key while the work winds down",
+	Evidence: "the key goes when the lock is closed or the job's context ends, and the holder is still working",
+	Fix: rule.Fix{
+		Summary: "at a shutdown, only ask the holder to stop",
+		Steps:   []string{"leave the key to the holder's own release, or to its expiry"},
+		By:      rule.Caller,
+	},
 	Consequences: []string{"unchecked-release"},
 	Example:      rule.Example{Scenario: "shutdown"},
 	Overrides:    []string{"early-release", "unchecked-release"},

@@ -8,14 +8,20 @@ import (
 )
 
 var crossedGrant = rule.Entry{
-	Name:          "crossed-grant",
-	Mistake:       "a waiter mistakes the release of another lock for its own grant",
-	Harm:          "two holders if a lock with another key or database is in use",
-	Evidence:      "an acquire succeeds without the key, right after the release of another lock",
-	Repair:        "take a message only as a hint to try again, and enter only if {server} grants the key; put the key and the database into the name of each queue and channel, because channels span all databases",
-	ForeignRepair: "take a message only as a hint to try again, and enter only if Redis grants the key; put the key and the database into the name of each queue and Redis channel, because those span all databases",
-	Example:       rule.Example{Style: "subscribed", Scenario: "clients: 2\nsections: 5\nwork: 20ms..200ms\nthink: 10ms..30ms\nwait: 10s\nclient: {neighbours: database}"},
-	Overrides:     []string{"absolute-expiry", "enters-without-grant"},
+	Name:     "crossed-grant",
+	Mistake:  "a waiter mistakes the release of another lock for its own grant",
+	Harm:     "two holders if a lock with another key or database is in use",
+	Evidence: "an acquire succeeds without the key, right after the release of another lock",
+	Fix: rule.Fix{
+		Summary: "enter only if {server} grants the key",
+		Steps: []string{
+			"take a message only as a hint to try again",
+			"put the key and the database into the name of each queue and Pub/Sub channel, because those span all databases",
+		},
+		By: rule.Author,
+	},
+	Example:   rule.Example{Style: "subscribed", Scenario: "clients: 2\nsections: 5\nwork: 20ms..200ms\nthink: 10ms..30ms\nwait: 10s\nclient: {neighbours: database}"},
+	Overrides: []string{"absolute-expiry", "enters-without-grant"},
 	Rules: []rule.Rule{
 		rule.On("entered", func(a *question.Admission) *rule.Clue { return crossed(a.Attempt) }),
 		rule.On("rival-entered", func(x *question.EarlyEnd) *rule.Clue { // without a key to watch, the rival's entry is all that shows

@@ -12,8 +12,11 @@ var dataInKey = rule.Entry{
 	Mistake:  "the holder writes its data to the lock's key",
 	Harm:     "the write replaces the token and the expiry, so the release fails and the key may stay for ever",
 	Evidence: "in a run without faults, a holder replaces the value of its key, and its release then leaves the key",
-	Repair:   "use another key for the data, and leave the lock's key to the lock",
-	Example:  rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Fix: rule.Fix{
+		Summary: "use another key for the data, and leave the lock's key to the lock",
+		By:      rule.Caller,
+	},
+	Example: rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides: []string{
 		rule.AllLimits, "acquire-leaves-key", "acquire-not-idempotent", "long-lease", "no-expiry", "release-leaves-key", "release-not-retried", "release-under-ended-context",
 		"renewal-drops-expiry", "renewal-retakes-key", "renews-after-release", "unchecked-release", "unchecked-renewal", "check-then-extend",

@@ -10,8 +10,16 @@ var deadReaderBlocks = rule.Entry{
 	Mistake:  "a dead reader's share of the lock does not expire",
 	Harm:     "no writer gets the lock after a reader has died, for as long as other readers come",
 	Evidence: "a client is refused although nobody holds the lock and the dead reader's lease is over",
-	Repair:   "keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME; let a reader renew only its own entry, and let the writer's script first drop the expired entries" + readersInSlot,
-	Example:  rule.Example{Style: "writer", Scenario: "dead-reader"},
+	Fix: rule.Fix{
+		Summary: "give each reader an expiry of its own",
+		Steps: []string{
+			"keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME",
+			"let a reader renew only its own entry, and let the writer's script first drop the expired entries",
+		},
+		Condition: readersInSlot,
+		By:        rule.Author,
+	},
+	Example: rule.Example{Style: "writer", Scenario: "dead-reader"},
 	Rules: []rule.Rule{
 		rule.On("dead-reader", func(w *question.Wait) *rule.Clue {
 			died := question.DeadReader(w.Run, w.From)

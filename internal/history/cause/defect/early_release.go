@@ -7,11 +7,18 @@ import (
 )
 
 var earlyRelease = rule.Entry{
-	Name:      "early-release",
-	Mistake:   "the lock removes its key while its holder is still working",
-	Harm:      "two holders, because the lock frees its key while the holder works",
-	Evidence:  "the holder's own process removes the key before the last release",
-	Repair:    "remove the key only when the holder leaves: count its entries, and stop the renewals and release at the last one; let a clean-up remove only the token of its own try",
+	Name:     "early-release",
+	Mistake:  "the lock removes its key while its holder is still working",
+	Harm:     "two holders, because the lock frees its key while the holder works",
+	Evidence: "the holder's own process removes the key before the last release",
+	Fix: rule.Fix{
+		Summary: "remove the key only when the holder leaves",
+		Steps: []string{
+			"count the holder's entries, and stop the renewals and release at the last one",
+			"let a clean-up remove only the token of its own try",
+		},
+		By: rule.Author,
+	},
 	Example:   rule.Example{Style: "reentrant", Scenario: "reentrant"},
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{

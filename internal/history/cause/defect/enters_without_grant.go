@@ -6,12 +6,20 @@ import (
 )
 
 var entersWithoutGrant = rule.Entry{
-	Name:         "enters-without-grant",
-	Mistake:      "the acquire succeeds although Redis did not grant the key",
-	Harm:         "two holders when a client runs out of time or tries",
-	Evidence:     "the acquire succeeds although Redis never granted the key",
-	Repair:       "return success only if {server} has granted the key to this try; return an error when the tries or the time are used up",
-	SpecRepair:   "let the acquire fail unless it has set the key, as in " + specAcquire,
+	Name:     "enters-without-grant",
+	Mistake:  "the acquire succeeds although Redis did not grant the key",
+	Harm:     "two holders when a client runs out of time or tries",
+	Evidence: "the acquire succeeds although Redis never granted the key",
+	Fix: rule.Fix{
+		Summary: "do the work only if the acquire has got the key",
+		Steps: []string{
+			"return success only if {server} has granted the key to this try",
+			"return an error when the tries or the time are used up",
+		},
+		SpecStep: "let the acquire fail unless it has set the key, as in " + specAcquire,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditAcquire},
+	},
 	Consequences: []string{"fails-open"},
 	AdmitsAll:    true,
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s"},

@@ -6,14 +6,18 @@ import (
 )
 
 var errorSkipsRelease = rule.Entry{
-	Name:          "error-skips-release",
-	Mistake:       "the caller keeps the lock or its renewals if the work fails",
-	Harm:          "after one failed request, others wait for a lease, or for ever if the lock renews",
-	Evidence:      "a key or a renewal stays after failed work, and not after successful work",
-	Repair:        "right after the acquire has succeeded, defer the release and the end of the renewals",
-	ForeignRepair: "run the work in a try block; stop the renewals and release in its finally block",
-	AtCaller:      true,
-	Example:       rule.Example{Style: "callback", Scenario: "failed-work"},
+	Name:     "error-skips-release",
+	Mistake:  "the caller keeps the lock or its renewals if the work fails",
+	Harm:     "after one failed request, others wait for a lease, or for ever if the lock renews",
+	Evidence: "a key or a renewal stays after failed work, and not after successful work",
+	Fix: rule.Fix{
+		Summary: "release the lock also if the work fails",
+		Steps:   []string{"run the work in a try block, and stop the renewals and release in its finally block"},
+		GoSteps: []string{"right after the acquire has succeeded, defer the release and the end of the renewals"},
+		By:      rule.Caller,
+	},
+	AtCaller: true,
+	Example:  rule.Example{Style: "callback", Scenario: "failed-work"},
 	Rules: []rule.Rule{
 		rule.On("failed-work", func(f *question.FailedWork) *rule.Clue {
 			return rule.When(true, "%s %s after successful work, but not after an error", f.Thread, f.Skipped).See(f.Failed, f.Released)

@@ -6,11 +6,14 @@ import (
 )
 
 var failsOpen = rule.Entry{
-	Name:      "fails-open",
-	Mistake:   "the acquire treats a failed request as a grant",
-	Harm:      "everybody enters while Redis is in trouble",
-	Evidence:  "a fault hits the acquire, and the client enters without the key",
-	Repair:    "treat an error as \"not acquired\": return it, or try again",
+	Name:     "fails-open",
+	Mistake:  "the acquire treats a failed request as a grant",
+	Harm:     "everybody enters while Redis is in trouble",
+	Evidence: "a fault hits the acquire, and the client enters without the key",
+	Fix: rule.Fix{
+		Summary: "treat any error of the acquire as \"not acquired\": return it, or try again",
+		By:      rule.Caller,
+	},
 	Example:   rule.Example{Scenario: "failed-acquire"},
 	Overrides: []string{"enters-without-grant"},
 	YieldsTo:  []string{"lost-key"},

@@ -7,16 +7,23 @@ import (
 )
 
 var falseAlarm = rule.Entry{
-	Name:          "false-alarm",
-	Mistake:       "the lock reports a loss while its lease is still valid",
-	Harm:          "work is rolled back although nothing went wrong",
-	Evidence:      "the lock reports a loss early in a lease, although its key exists and no fault explains it",
-	Repair:        "report a loss only if {server} refuses a renewal, or at 90 % of the lease, counted from when you sent the last successful acquire or renewal; give each hold its own channel and timer, and let a renewal stop only the hold that it was sent for",
-	SpecRepair:    "write `valid-for: 90%`, and let renew fail only if the key does not have the token",
-	ForeignRepair: "report a loss only if Redis refuses a renewal, or at 90 % of the lease, counted from when you sent the last successful acquire or renewal; give each hold its own {signal} and timer, and let a renewal stop only the hold that it was sent for",
-	Example:       rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 20s"},
-	Overrides:     []string{"renewal-stops"},
-	YieldsTo:      []string{"cap", "clock-skew", "cut-off", "early-close", "fixed-lease", "lost-key", "paused-holder", "slow-network"},
+	Name:     "false-alarm",
+	Mistake:  "the lock reports a loss while its lease is still valid",
+	Harm:     "work is rolled back although nothing went wrong",
+	Evidence: "the lock reports a loss early in a lease, although its key exists and no fault explains it",
+	Fix: rule.Fix{
+		Summary: "report a loss only if {server} refuses a renewal, or the lease is nearly over",
+		Steps: []string{
+			stopByTimer,
+			"give each hold its own {signal} and timer, and let a renewal stop only the hold that it was sent for",
+		},
+		SpecStep: "write `valid-for: 90%`, and let renew fail only if the key does not have the token",
+		By:       rule.Caller,
+		Instead:  declareCap,
+	},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 20s"},
+	Overrides: []string{"renewal-stops"},
+	YieldsTo:  []string{"cap", "clock-skew", "cut-off", "early-close", "fixed-lease", "lost-key", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("earlier-hold", func(a *question.Abort) *rule.Clue {
 			late := a.StaleReply

@@ -11,14 +11,21 @@ import (
 )
 
 var fractionalLease = rule.Entry{
-	Name:       "fractional-lease",
-	Mistake:    "the lease is sent with a fraction, which Redis refuses",
-	Harm:       "nobody gets the lock if the lease is not a whole number of seconds",
-	Evidence:   "the lease has a fraction of a second, and Redis answers the acquire that a value is not an integer",
-	Repair:     "send the lease as an integer number of milliseconds (PX, PEXPIRE), in the acquire and in each renewal",
-	SpecRepair: "send LEASE undivided, with PX or PEXPIRE, also in renew, as in " + specAcquire,
-	Example:    rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nlease: 4900ms\nwork: 1s\nlimit: 20s"},
-	Overrides:  []string{rule.AllLimits, "renewal-stops", "sticky-error"},
+	Name:     "fractional-lease",
+	Mistake:  "the lease is sent with a fraction, which Redis refuses",
+	Harm:     "nobody gets the lock if the lease is not a whole number of seconds",
+	Evidence: "the lease has a fraction of a second, and Redis answers the acquire that a value is not an integer",
+	Fix: rule.Fix{
+		Summary:  "send the lease as a whole number",
+		Steps:    []string{sendMilliseconds},
+		SpecStep: "send LEASE undivided, with PX or PEXPIRE, also in renew, as in " + specAcquire,
+		By:       rule.Author,
+		Instead: func(s rule.Setup) string {
+			return s.Suggest(true, "if all your callers pass whole seconds, round up in the adapter: ", s.RoundUp)
+		},
+	},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nlease: 4900ms\nwork: 1s\nlimit: 20s"},
+	Overrides: []string{rule.AllLimits, "renewal-stops", "sticky-error"},
 	Rules: []rule.Rule{
 		rule.On("acquire", func(w *question.Wait) *rule.Clue { return refusedFraction(w.Run, w.Thread, w.Log) }),
 		rule.On("renewal", func(x *question.Expiry) *rule.Clue {

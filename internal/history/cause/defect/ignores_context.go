@@ -8,13 +8,29 @@ import (
 )
 
 var ignoresContext = rule.Entry{
-	Name:           "ignores-context",
-	Mistake:        "a call blocks long after its context has ended",
-	Harm:           "a caller hangs long after its deadline",
-	Evidence:       "a call has not returned a minute after its context ended, or keeps trying under that context",
-	Repair:         "pass the context to each request, and return from each sleep or wait when it ends; move the retries of a clean-up or release to the background, under a new context, for at most one lease",
+	Name:     "ignores-context",
+	Mistake:  "a call blocks long after its context has ended",
+	Harm:     "a caller hangs long after its deadline",
+	Evidence: "a call has not returned a minute after its context ended, or keeps trying under that context",
+	Fix: rule.Fix{
+		Summary: "return from each call when its caller's time is up",
+		Steps: []string{
+			"give each request a timeout ({timeout}), and end each sleep or wait at the caller's deadline",
+			"move the retries of a clean-up or release to {background}, for at most one lease",
+		},
+		GoSteps: []string{
+			"pass the context to each request, and return from each sleep or wait when it ends",
+			"move the retries of a clean-up or release to {background}, for at most one lease",
+		},
+		By: rule.Caller,
+		Instead: func(s rule.Setup) string {
+			if !s.Traits.HasOwnTimeout() {
+				return ""
+			}
+			return s.Accept + " if the lock's own timeout of " + s.Traits.OwnTimeout() + " is enough"
+		},
+	},
 	ForeignMistake: "a call blocks long after its time is up",
-	ForeignRepair:  "give each request a timeout ({timeout}), and end each sleep or wait when the caller's time is up; move the retries of a clean-up or release to {background}, for at most one lease",
 	Consequences:   []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "two-keys"},
 	Overrides:      []string{"goroutine-leak", "subscription-leak"},

@@ -7,16 +7,20 @@ import (
 )
 
 var keyLeak = rule.Entry{
-	Name:          "key-leak",
-	Mistake:       "the lock leaves a key that never expires",
-	Harm:          "Redis's memory grows with each lock",
-	Evidence:      "a key without an expiry is left after the run",
-	Repair:        "set the key's expiry in the command or script that writes it; if the key must stay, as a fencing counter must, declare it in Keeps instead",
-	SpecRepair:    "give the key an expiry in the script that writes it; if it must stay, as a fencing counter must, list it instead, as in `keeps: KEY:{KEY}:fence`",
-	ForeignRepair: "set the key's expiry in the command or script that writes it; if the key must stay, as a fencing counter must, declare it in {keeps} instead",
-	Example:       rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:     []string{"no-expiry", "renewal-drops-expiry"},
-	YieldsTo:      []string{"forbidden-command", "foreign-key"},
+	Name:     "key-leak",
+	Mistake:  "the lock leaves a key that never expires",
+	Harm:     "Redis's memory grows with each lock",
+	Evidence: "a key without an expiry is left after the run",
+	Fix: rule.Fix{
+		Summary:   "give each key an expiry",
+		Steps:     []string{"set it in the command or script that writes the key"},
+		SpecStep:  "give the key an expiry in the script that writes it; if it must stay, as a fencing counter must, list it instead, as in `keeps: KEY:{KEY}:fence`",
+		Condition: "if the key must stay, as a fencing counter must, declare it in {keeps} instead",
+		By:        rule.Author,
+	},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides: []string{"no-expiry", "renewal-drops-expiry"},
+	YieldsTo:  []string{"forbidden-command", "foreign-key"},
 	Rules: []rule.Rule{
 		rule.On("left-key", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Left == history.LeftKey, "%s", b.Text)

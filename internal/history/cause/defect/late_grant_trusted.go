@@ -10,15 +10,23 @@ import (
 )
 
 var lateGrantTrusted = rule.Entry{
-	Name:       "late-grant-trusted",
-	Mistake:    "the acquire trusts a grant that arrives after the lease is over",
-	Harm:       "two holders if the answer to an acquire takes longer than the lease",
-	Evidence:   "the acquire succeeds after its key has expired",
-	Repair:     "note the time before each try, and count the lease from then; if the grant arrives after 90 % of the lease, do not enter: delete the key in the background if it has your token, and try again with a new token",
-	SpecRepair: "write `valid-for: 90%`, which refuses a grant that arrives later",
-	Minor:      true,
-	Example:    rule.Example{Scenario: "late-grant"},
-	Overrides:  []string{rule.AllLimits, "no-deadline"},
+	Name:     "late-grant-trusted",
+	Mistake:  "the acquire trusts a grant that arrives after the lease is over",
+	Harm:     "two holders if the answer to an acquire takes longer than the lease",
+	Evidence: "the acquire succeeds after its key has expired",
+	Fix: rule.Fix{
+		Summary: "do not enter on a grant that arrives after 90 % of the lease",
+		Steps: []string{
+			"note the time before each try, and count the lease from then",
+			"after such a grant, delete the key in the background if it has your token, and try again with a new token",
+		},
+		SpecStep: "write `valid-for: 90%`, which refuses a grant that arrives later",
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditValidFor},
+	},
+	Minor:     true,
+	Example:   rule.Example{Scenario: "late-grant"},
+	Overrides: []string{rule.AllLimits, "no-deadline"},
 	Rules: []rule.Rule{
 		rule.On("late-grant", func(s *question.Stay) *rule.Clue {
 			if s.Acquired.At <= s.Due || s.Header.Keys > 1 {

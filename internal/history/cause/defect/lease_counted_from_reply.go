@@ -7,11 +7,15 @@ import (
 )
 
 var leaseCountedFromReply = rule.Entry{
-	Name:      "lease-counted-from-reply",
-	Mistake:   "the lease is counted from the reply, not from the request",
-	Harm:      "two holders after a slow answer, for as long as that answer took",
-	Evidence:  "the answer to the last grant or renewal was slow, and the holder is stopped that much too late",
-	Repair:    "note the time before you send each acquire or renewal; if it succeeds, set the timer that stops the holder to that time plus 90 % of the lease",
+	Name:     "lease-counted-from-reply",
+	Mistake:  "the lease is counted from the reply, not from the request",
+	Harm:     "two holders after a slow answer, for as long as that answer took",
+	Evidence: "the answer to the last grant or renewal was slow, and the holder is stopped that much too late",
+	Fix: rule.Fix{
+		Summary: "count the lease from before each request",
+		Steps:   []string{"note the time before you send an acquire or renewal; if it succeeds, set the timer that stops the holder to that time plus 90 % of the lease"},
+		By:      rule.Caller,
+	},
 	Minor:     true,
 	Example:   rule.Example{Scenario: "slow-replies"},
 	Overrides: []string{"no-deadline"},

@@ -9,15 +9,22 @@ import (
 )
 
 var leaseRoundedDown = rule.Entry{
-	Name:       "lease-rounded-down",
-	Mistake:    "the lease is rounded down to whole seconds",
-	Harm:       "two holders in the last second of a lease; a lease below one second becomes 0",
-	Evidence:   "the key lives for the whole seconds of the lease, and its holder counts on the rest",
-	Repair:     "send the lease in whole milliseconds (PX, PEXPIRE), in the acquire and in each renewal; if only seconds are possible, round up",
-	SpecRepair: "send LEASE with PX or PEXPIRE, also in renew, as in " + specAcquire,
-	Omission:   true,
-	Example:    rule.Example{Scenario: "odd-lease"},
-	Overrides:  []string{rule.AllLimits, "no-deadline", "no-renewal", "refusal-ignored"},
+	Name:     "lease-rounded-down",
+	Mistake:  "the lease is rounded down to whole seconds",
+	Harm:     "two holders in the last second of a lease; a lease below one second becomes 0",
+	Evidence: "the key lives for the whole seconds of the lease, and its holder counts on the rest",
+	Fix: rule.Fix{
+		Summary:  "keep the fraction of the lease, or round it up",
+		Steps:    []string{sendMilliseconds},
+		SpecStep: "send LEASE with PX or PEXPIRE, also in renew, as in " + specAcquire,
+		By:       rule.Author,
+		Instead: func(s rule.Setup) string {
+			return s.Suggest(true, "if the lock takes whole seconds, round up: ", s.RoundUp)
+		},
+	},
+	Omission:  true,
+	Example:   rule.Example{Scenario: "odd-lease"},
+	Overrides: []string{rule.AllLimits, "no-deadline", "no-renewal", "refusal-ignored"},
 	Rules: []rule.Rule{
 		rule.On("early-expiry", func(x *question.Expiry) *rule.Clue {
 			t := x.Traits()

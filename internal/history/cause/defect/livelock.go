@@ -7,15 +7,22 @@ import (
 )
 
 var livelock = rule.Entry{
-	Name:       "livelock",
-	Mistake:    "the acquire keeps winning the key and giving it back",
-	Harm:       "clients take the key and give it back, and nobody enters",
-	Evidence:   "one acquire wins and drops the key many times",
-	Repair:     "keep a grant that arrives within 90 % of the lease, counted from before that try; if you must give one back, pause for a random time of up to a second before the next try",
-	SpecRepair: "let the acquire succeed once it has set the key, as in " + specAcquire + "; if there is a valid-for, write `valid-for: 90%`",
-	Example:    rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s\nlimit: 30s"},
-	Overrides:  []string{"release-keeps-state", "sticky-error"},
-	YieldsTo:   []string{"clock-skew"},
+	Name:     "livelock",
+	Mistake:  "the acquire keeps winning the key and giving it back",
+	Harm:     "clients take the key and give it back, and nobody enters",
+	Evidence: "one acquire wins and drops the key many times",
+	Fix: rule.Fix{
+		Summary: "keep a grant that arrives within 90 % of the lease",
+		Steps: []string{
+			"count the lease from before that try",
+			"if you must give a grant back, pause for a random time of up to a second before the next try",
+		},
+		SpecStep: "let the acquire succeed once it has set the key, as in " + specAcquire + "; if there is a valid-for, write `valid-for: 90%`",
+		By:       rule.Author,
+	},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s\nlimit: 30s"},
+	Overrides: []string{"release-keeps-state", "sticky-error"},
+	YieldsTo:  []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On("futile-wins", func(w *question.Wait) *rule.Clue {
 			wins := w.FutileWins()

@@ -8,16 +8,20 @@ import (
 )
 
 var longBackoff = rule.Entry{
-	Name:          "long-backoff",
-	Mistake:       "a waiter pauses too long between its tries",
-	Harm:          "a waiter sleeps although the lock is free",
-	Evidence:      "the waiter does not try for a long time, and then tries again by itself",
-	Repair:        "pause for at least 50 ms and at most a second between tries, whatever the key's remaining life, and end the pause when the context ends",
-	SpecRepair:    "write `retry: 250ms..750ms`",
-	ForeignRepair: "pause for at least 50 ms and at most a second between tries, whatever the key's remaining life, and end the pause when the caller's time is up",
-	Example:       rule.Example{Scenario: "crash"},
-	Overrides:     []string{"stale-queue-entry"},
-	YieldsTo:      []string{"cut-off", "lock-order"},
+	Name:     "long-backoff",
+	Mistake:  "a waiter pauses too long between its tries",
+	Harm:     "a waiter sleeps although the lock is free",
+	Evidence: "the waiter does not try for a long time, and then tries again by itself",
+	Fix: rule.Fix{
+		Summary:  "pause for at least 50 ms and at most a second between tries",
+		Steps:    []string{"ignore the key's remaining life, and end the pause when {time is up}"},
+		SpecStep: "write `retry: 250ms..750ms`",
+		By:       rule.Caller,
+		Edits:    []rule.Edit{rule.EditRetry},
+	},
+	Example:   rule.Example{Scenario: "crash"},
+	Overrides: []string{"stale-queue-entry"},
+	YieldsTo:  []string{"cut-off", "lock-order"},
 	Rules: []rule.Rule{
 		rule.On("asleep", func(w *question.Wait) *rule.Clue {
 			hangs := w.Hung() != nil || w.AwaitedForever() != nil || w.Overdue() != nil

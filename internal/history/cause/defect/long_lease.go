@@ -12,15 +12,23 @@ import (
 )
 
 var longLease = rule.Entry{
-	Name:          "long-lease",
-	Mistake:       "the key's TTL is far longer than the lease",
-	Harm:          "a dead holder blocks the lock for far longer than the lease",
-	Evidence:      "the key lives much longer than the lease",
-	Repair:        "send the lease in whole milliseconds with PX or PEXPIRE, in the acquire and in each renewal; EX and EXPIRE take seconds, and a Go Duration counts nanoseconds",
-	SpecRepair:    "send LEASE with PX or PEXPIRE, also in renew, as in " + specAcquire,
-	ForeignRepair: "send the lease in whole milliseconds with PX or PEXPIRE, in the acquire and in each renewal; EX and EXPIRE take seconds",
-	Example:       rule.Example{Scenario: "crash-between-commands"},
-	YieldsTo:      []string{"clock-skew"},
+	Name:     "long-lease",
+	Mistake:  "the key's TTL is far longer than the lease",
+	Harm:     "a dead holder blocks the lock for far longer than the lease",
+	Evidence: "the key lives much longer than the lease",
+	Fix: rule.Fix{
+		Summary: "give the key the lease as its TTL, in the unit that each call takes",
+		Steps: []string{
+			sendMilliseconds,
+			"do not use EX or EXPIRE, which take seconds{duration}",
+		},
+		SpecStep:  "send LEASE with PX or PEXPIRE, also in renew, as in " + specAcquire,
+		Condition: outlastWork,
+		By:        rule.Author,
+		Edits:     []rule.Edit{rule.EditAcquire},
+	},
+	Example:  rule.Example{Scenario: "crash-between-commands"},
+	YieldsTo: []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			life := max(o.Set.Dur, o.Locked.Dur)

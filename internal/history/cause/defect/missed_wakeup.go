@@ -8,16 +8,19 @@ import (
 )
 
 var missedWakeup = rule.Entry{
-	Name:          "missed-wakeup",
-	Mistake:       "a waiter relies on a message that may never come",
-	Harm:          "a waiter sleeps although the lock is free",
-	Evidence:      "the waiter listens for a message, and does not try for a long time",
-	Repair:        "take a message only as a hint: try again once the subscription is confirmed, after each message, and at least every second, until the context ends",
-	ForeignRepair: "take a message only as a hint: try again once the subscription is confirmed, after each message, and at least every second, until the caller's time is up",
-	Consequences:  []string{"long-backoff"},
-	Example:       rule.Example{Style: "subscribed", Scenario: "crash"},
-	Overrides:     []string{"long-backoff", "stale-queue-entry"},
-	YieldsTo:      []string{"cut-off"},
+	Name:     "missed-wakeup",
+	Mistake:  "a waiter relies on a message that may never come",
+	Harm:     "a waiter sleeps although the lock is free",
+	Evidence: "the waiter listens for a message, and does not try for a long time",
+	Fix: rule.Fix{
+		Summary: "take a message only as a hint to try again",
+		Steps:   []string{"try once the subscription is confirmed, after each message, and at least every second, until {time is up}"},
+		By:      rule.Author,
+	},
+	Consequences: []string{"long-backoff"},
+	Example:      rule.Example{Style: "subscribed", Scenario: "crash"},
+	Overrides:    []string{"long-backoff", "stale-queue-entry"},
+	YieldsTo:     []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("no-message", func(w *question.Wait) *rule.Clue {
 			listens := w.LogOfProcess(w.Thread).Until(w.At).Last(attempt.Where("listens", func(e *attempt.Event) bool {

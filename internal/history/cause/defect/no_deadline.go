@@ -6,12 +6,20 @@ import (
 )
 
 var noDeadline = rule.Entry{
-	Name:         "no-deadline",
-	Mistake:      "nothing stops the holder when its lease runs out",
-	Harm:         "two holders if one cannot reach Redis for longer than its lease",
-	Evidence:     "the lock can stop its holder, but does not when the lease runs out",
-	Repair:       "stop the holder by a timer that fires even while a renewal hangs; set it to 90 % of the lease, counted from before the acquire's request, and after each successful renewal from before that request" + compareClock,
-	SpecRepair:   "write `valid-for: 90%`",
+	Name:     "no-deadline",
+	Mistake:  "nothing stops the holder when its lease runs out",
+	Harm:     "two holders if one cannot reach Redis for longer than its lease",
+	Evidence: "the lock can stop its holder, but does not when the lease runs out",
+	Fix: rule.Fix{
+		Summary: "stop the holder before its lease ends, even while a renewal hangs",
+		Steps: []string{
+			stopByTimer,
+			compareClock,
+		},
+		SpecStep: "write `valid-for: 90%`",
+		By:       rule.Caller,
+		Edits:    []rule.Edit{rule.EditValidFor},
+	},
 	Consequences: []string{"no-margin", "lease-counted-from-reply"},
 	Example:      rule.Example{Scenario: "last-moment"},
 	YieldsTo:     []string{"cut-off", "early-close", "late-write", "paused-holder", "slow-rollback"},

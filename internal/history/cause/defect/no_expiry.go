@@ -8,12 +8,18 @@ import (
 )
 
 var noExpiry = rule.Entry{
-	Name:         "no-expiry",
-	Mistake:      "the acquire creates the key without an expiry",
-	Harm:         "nobody gets the lock again if its holder dies",
-	Evidence:     "the key is created without an expiry, and still has none when its owner is gone",
-	Repair:       "set the key and its expiry in one command or script, such as SET with NX, PX and the lease in milliseconds",
-	SpecRepair:   "set the key and its expiry in one step, as in " + specAcquire,
+	Name:     "no-expiry",
+	Mistake:  "the acquire creates the key without an expiry",
+	Harm:     "nobody gets the lock again if its holder dies",
+	Evidence: "the key is created without an expiry, and still has none when its owner is gone",
+	Fix: rule.Fix{
+		Summary:   "set the key and its expiry in one step",
+		Steps:     []string{"use one command or script, such as SET with NX, PX and the lease in milliseconds"},
+		SpecStep:  "set the key and its expiry in one step, as in " + specAcquire,
+		Condition: outlastWork,
+		By:        rule.Author,
+		Edits:     []rule.Edit{rule.EditAcquire},
+	},
 	Consequences: []string{"waiter-renews-key", "acquire-leaves-key", "acquire-not-idempotent", "release-not-retried"},
 	Example:      rule.Example{Scenario: "crash-between-commands"},
 	Overrides:    []string{"livelock", "long-lease"},

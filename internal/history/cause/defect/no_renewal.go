@@ -8,17 +8,30 @@ import (
 )
 
 var noRenewal = rule.Entry{
-	Name:          "no-renewal",
-	Mistake:       "the lease is not renewed while the holder works",
-	Harm:          "two holders if the work outlasts the lease",
-	Evidence:      "the key of a healthy holder expires, and the lock does not renew in a probe run either",
-	Repair:        "until the release, extend the key every third of the lease by a script that checks the token; retry errors every 100 ms. Stop the work (Methods.Lost) if {server} refuses, or by a timer at 90 % of the lease, counted from before the last successful request" + compareClock,
-	SpecRepair:    "renew while the key has your token, as in " + specRenew + ", with `renew-every: 1/3`, `stop-on-loss: true` and `valid-for: 90%`",
-	ForeignRepair: "until the release, extend the key every third of the lease by a script that checks the token, and retry errors every 100 ms. Stop the work, by {a signal} that {lost} reads, if Redis refuses a renewal, or by a separate timer at 90 % of the lease, counted from when you sent the last successful acquire or renewal" + compareClock,
-	Omission:      true,
-	Consequences:  []string{"loss-not-reported", "no-deadline"},
-	Example:       rule.Example{Scenario: "expiry"},
-	YieldsTo:      []string{"cut-off", "fixed-lease", "paused-holder"},
+	Name:     "no-renewal",
+	Mistake:  "the lease is not renewed while the holder works",
+	Harm:     "two holders if the work outlasts the lease",
+	Evidence: "the key of a healthy holder expires, and the lock does not renew in a probe run either",
+	Fix: rule.Fix{
+		Summary: "renew the lease while the work runs",
+		Steps: []string{
+			"until the release, extend the key every third of the lease, by a script that checks the token; retry errors every 100 ms",
+			"give each hold {a signal} that stops the work, and {let lost read it}; {raise} if {server} refuses a renewal",
+			stopByTimer,
+			compareClock,
+		},
+		SpecStep:  "renew while the key has your token, as in " + specRenew + ", with `renew-every: 1/3`, `stop-on-loss: true` and `valid-for: 90%`",
+		Condition: rule.HungHolder,
+		By:        rule.Author,
+		Edits:     []rule.Edit{rule.EditRenew, rule.EditRenewHash},
+		Instead: func(s rule.Setup) string {
+			return s.Accept + " if the work is always much shorter than the lease"
+		},
+	},
+	Omission:     true,
+	Consequences: []string{"loss-not-reported", "no-deadline"},
+	Example:      rule.Example{Scenario: "expiry"},
+	YieldsTo:     []string{"cut-off", "fixed-lease", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("expired", func(x *question.Expiry) *rule.Clue {
 			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).Oldest(); tried != nil {

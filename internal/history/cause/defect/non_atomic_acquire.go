@@ -6,15 +6,20 @@ import (
 )
 
 var nonAtomicAcquire = rule.Entry{
-	Name:       "non-atomic-acquire",
-	Mistake:    "the acquire can overwrite another client's key",
-	Harm:       "two holders if two clients ask at the same moment",
-	Evidence:   "an acquire overwrites another client's key",
-	Repair:     "test and set the key in one command or script, such as SET with NX, PX and the lease in milliseconds, and enter only if that succeeds",
-	SpecRepair: "test and set the key in one step, as in " + specAcquire,
-	Example:    rule.Example{Scenario: "thundering-herd"},
-	Overrides:  []string{"waiter-deletes-key"},
-	YieldsTo:   []string{"forbidden-command"},
+	Name:     "non-atomic-acquire",
+	Mistake:  "the acquire can overwrite another client's key",
+	Harm:     "two holders if two clients ask at the same moment",
+	Evidence: "an acquire overwrites another client's key",
+	Fix: rule.Fix{
+		Summary:  "test and set the key in one step",
+		Steps:    []string{"use one command or script, such as SET with NX, PX and the lease in milliseconds, and enter only if that succeeds"},
+		SpecStep: "test and set the key in one step, as in " + specAcquire,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditAcquire},
+	},
+	Example:   rule.Example{Scenario: "thundering-herd"},
+	Overrides: []string{"waiter-deletes-key"},
+	YieldsTo:  []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Overwrites, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)

@@ -7,11 +7,18 @@ import (
 )
 
 var ownTokenTrusted = rule.Entry{
-	Name:      "own-token-trusted",
-	Mistake:   "the acquire counts a new lease on its own key without renewing it",
-	Harm:      "two holders after a slow grant, because the key expires long before its holder expects",
-	Evidence:  "an acquire asks again and enters on the key of its earlier try, which it has not renewed",
-	Repair:    "when a try finds its own token, set the key's expiry to the full lease in the same script; use a new random token for each try, and delete the key of a grant that came too late, if it has that token",
+	Name:     "own-token-trusted",
+	Mistake:  "the acquire counts a new lease on its own key without renewing it",
+	Harm:     "two holders after a slow grant, because the key expires long before its holder expects",
+	Evidence: "an acquire asks again and enters on the key of its earlier try, which it has not renewed",
+	Fix: rule.Fix{
+		Summary: "renew the key if a try finds its own token there",
+		Steps: []string{
+			"set the expiry to the full lease in the same script",
+			"use a new random token for each try, and delete the key of a grant that came too late, if it has that token",
+		},
+		By: rule.Author,
+	},
 	Minor:     true,
 	Example:   rule.Example{Scenario: "ask-again"},
 	Overrides: []string{"lease-counted-from-reply", "no-deadline", "no-margin"},

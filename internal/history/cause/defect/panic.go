@@ -6,13 +6,16 @@ import (
 )
 
 var panics = rule.Entry{
-	Name:           "panic",
-	Mistake:        "the lock's code panics, or ends its process",
-	Harm:           "the service crashes",
-	Evidence:       "the lock's code panics",
-	Repair:         "fix the line at the top of the stack: return an error instead of ending the process, and check each error before you use its result; in Go, close a channel only once, for example with sync.OnceFunc",
+	Name:     "panic",
+	Mistake:  "the lock's code panics, or ends its process",
+	Harm:     "the service crashes",
+	Evidence: "the lock's code panics",
+	Fix: rule.Fix{
+		Summary: "handle the error instead of ending the process",
+		Steps:   []string{"{catch}"},
+		By:      rule.Caller,
+	},
 	ForeignMistake: "{fatal} ends the process",
-	ForeignRepair:  "{catch}",
 	Consequences:   []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "renewal-fails-once"},
 	Rules: []rule.Rule{

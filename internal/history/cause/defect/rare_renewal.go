@@ -7,11 +7,14 @@ import (
 )
 
 var rareRenewal = rule.Entry{
-	Name:         "rare-renewal",
-	Mistake:      "the interval of the renewals leaves no time for a second try",
-	Harm:         "one failed renewal ends the lease",
-	Evidence:     "the only renewal within a lease comes after half of it, and fails",
-	Repair:       "renew every third of the lease, and after an error retry every 100 ms",
+	Name:     "rare-renewal",
+	Mistake:  "the interval of the renewals leaves no time for a second try",
+	Harm:     "one failed renewal ends the lease",
+	Evidence: "the only renewal within a lease comes after half of it, and fails",
+	Fix: rule.Fix{
+		Summary: "renew every third of the lease, and after an error retry every 100 ms",
+		By:      rule.Caller,
+	},
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
 	Consequences: []string{"loss-not-reported", "no-deadline", "renewal-result-ignored"},
 	Overrides:    []string{"renewal-stops"},

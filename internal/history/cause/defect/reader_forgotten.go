@@ -8,11 +8,19 @@ import (
 )
 
 var readerForgotten = rule.Entry{
-	Name:      "reader-forgotten",
-	Mistake:   "the lock forgets a reader that is still working",
-	Harm:      "a writer enters beside a reader, after another reader has left or an expiry has passed",
-	Evidence:  "a reader keeps the writer waiting at first, and no longer does so within its lease",
-	Repair:    "keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME; renew and remove only that entry, stop a reader whose entry is gone, and admit a writer only if no live entry is left" + readersInSlot,
+	Name:     "reader-forgotten",
+	Mistake:  "the lock forgets a reader that is still working",
+	Harm:     "a writer enters beside a reader, after another reader has left or an expiry has passed",
+	Evidence: "a reader keeps the writer waiting at first, and no longer does so within its lease",
+	Fix: rule.Fix{
+		Summary: "give each reader an entry of its own",
+		Steps: []string{
+			"keep each reader's token in a sorted set, scored by the end of its lease by {server}'s TIME",
+			"renew and remove only that entry, stop a reader whose entry is gone, and admit a writer only if no live entry is left",
+		},
+		Condition: readersInSlot,
+		By:        rule.Author,
+	},
 	Example:   rule.Example{Style: "reader", Scenario: "long-readers"},
 	Overrides: []string{"false-alarm", "renewal-stops", "writer-not-alone"},
 	Rules: append(onIntrusion(forgotten),

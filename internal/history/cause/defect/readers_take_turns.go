@@ -8,11 +8,19 @@ import (
 )
 
 var readersTakeTurns = rule.Entry{
-	Name:      "readers-take-turns",
-	Mistake:   "a reader is refused because of another reader",
-	Harm:      "readers wait for each other, as if they were writers",
-	Evidence:  "a reader waits while one other reader holds the lock, and no writer has asked",
-	Repair:    "refuse a reader only for a writer; in the same script, add its token to a sorted set, scored by the end of its lease by {server}'s TIME, and admit a writer only if no live entry is left" + readersInSlot,
+	Name:     "readers-take-turns",
+	Mistake:  "a reader is refused because of another reader",
+	Harm:     "readers wait for each other, as if they were writers",
+	Evidence: "a reader waits while one other reader holds the lock, and no writer has asked",
+	Fix: rule.Fix{
+		Summary: "refuse a reader only for a writer",
+		Steps: []string{
+			"in the same script, add its token to a sorted set, scored by the end of its lease by {server}'s TIME",
+			"admit a writer only if no live entry is left",
+		},
+		Condition: readersInSlot,
+		By:        rule.Author,
+	},
 	Example:   rule.Example{Style: "reader", Scenario: "readers-share"},
 	Overrides: []string{"livelock"},
 	Rules: []rule.Rule{

@@ -8,15 +8,18 @@ import (
 )
 
 var releaseKeepsState = rule.Entry{
-	Name:          "release-keeps-state",
-	Mistake:       "a failed release leaves the lock marked as held in its process",
-	Harm:          "a process never gets the lock again after one failed release",
-	Evidence:      "a release fails, and no later acquire of that process asks Redis",
-	Repair:        "at the start of the release, take the hold's token, stop its renewals, and clear the lock's own flag, entry or mutex, whatever {server} then answers",
-	ForeignRepair: "at the start of the release, take the hold's token, stop its renewals, and clear the lock's own state, whatever Redis then answers",
-	Consequences:  []string{"sticky-error"},
-	Example:       rule.Example{Scenario: "after-loss"},
-	Overrides:     []string{"long-backoff", "sticky-error"},
+	Name:     "release-keeps-state",
+	Mistake:  "a failed release leaves the lock marked as held in its process",
+	Harm:     "a process never gets the lock again after one failed release",
+	Evidence: "a release fails, and no later acquire of that process asks Redis",
+	Fix: rule.Fix{
+		Summary: "stop renewing and reset the lock's local state before you release",
+		Steps:   []string{"keep only the hold's token for the release, and clear each flag, entry or mutex, whatever {server} then answers"},
+		By:      rule.Caller,
+	},
+	Consequences: []string{"sticky-error"},
+	Example:      rule.Example{Scenario: "after-loss"},
+	Overrides:    []string{"long-backoff", "sticky-error"},
 	Rules: []rule.Rule{
 		rule.On("no-more-requests", func(w *question.Wait) *rule.Clue {
 			// The state belongs to the thread's own lock, or to one that the threads share.

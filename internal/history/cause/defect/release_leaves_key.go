@@ -8,17 +8,38 @@ import (
 )
 
 var releaseLeavesKey = rule.Entry{
-	Name:         "release-leaves-key",
-	Mistake:      "the release does not remove its own key",
-	Harm:         "others wait for a whole lease after a release",
-	Evidence:     "the key stays after a release that no fault disturbed",
-	Repair:       "keep the key and the exact value that the acquire has stored with each hold, where no other acquire can change them; in every release, also after a loss, delete the key by a script if it has that value",
-	SpecRepair:   "delete the key that the acquire has set, as in " + specRelease,
+	Name:     "release-leaves-key",
+	Mistake:  "the release does not remove its own key",
+	Harm:     "others wait for a whole lease after a release",
+	Evidence: "the key stays after a release that no fault disturbed",
+	Fix: rule.Fix{
+		Summary: "release each hold, also after a loss or a failed renewal",
+		Steps: []string{
+			"keep the key and the exact value that the acquire has stored with the hold, where no other acquire can change them",
+			"delete the key by a script if it has that value",
+		},
+		SpecStep: "delete the key that the acquire has set, as in " + specRelease,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditRelease},
+		Instead: func(s rule.Setup) string {
+			return s.Suggest(s.Traits.NeverFrees && !s.Traits.Renews, "if the key stays on purpose until it expires, ", s.Claim)
+		},
+	},
 	Consequences: []string{"release-not-retried", "release-under-ended-context", "acquire-leaves-key", "release-hides-loss"},
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides:    []string{"acquire-leaves-key", "livelock"},
 	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
+		rule.On("nothing-sent", func(o *question.Orphan) *rule.Clue {
+			if !o.AfterRelease() || o.OfEarlierTry() || !o.Linked {
+				return nil
+			}
+			sentNothing := o.Releasing.Sent == 0 && o.Log().After(o.Releasing).UpTo(o.Released).First(attempt.IsRequest) == nil
+			return rule.When(sentNothing, "%s's release sent no request", o.Thread).See(o.Locked, o.Released)
+		}).OfCaller(rule.Fix{
+			Summary: "release each hold, also after a loss or a failed renewal",
+			Steps:   []string{"call the release on every path, with the lock object and on the thread that has acquired; the key may still be yours"},
+		}),
 		rule.On("key-left", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() {
 				return nil

@@ -10,17 +10,25 @@ import (
 )
 
 var releaseNotRetried = rule.Entry{
-	Name:          "release-not-retried",
-	Mistake:       "a release that fails is not retried, or not for long enough",
-	Harm:          "others wait for a whole lease after one failed release",
-	Evidence:      "a fault hits the release, and the key stays after Redis is reachable again",
-	Repair:        "retry a failed release in the background, under a new context, by a script that checks the token, at pauses of 0.1 to 1 s, for at most one lease; let the caller wait at most 1 s, and then return an error that says so",
-	SpecRepair:    "add `clean-up: true`; the release is then repeated for at most one lease, which is safe only if it checks TOKEN",
-	ForeignRepair: "retry a failed release in {background}, by a script that checks the token, at pauses of 0.1 to 1 s, for at most one lease; let the caller wait at most 1 s, and then {throw} an error that says so",
-	Minor:         true,
-	Example:       rule.Example{Scenario: "refused-release"},
-	Overrides:     []string{"acquire-not-idempotent", "release-leaves-key", "release-under-ended-context"},
-	YieldsTo:      []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
+	Name:     "release-not-retried",
+	Mistake:  "a release that fails is not retried, or not for long enough",
+	Harm:     "others wait for a whole lease after one failed release",
+	Evidence: "a fault hits the release, and the key stays after Redis is reachable again",
+	Fix: rule.Fix{
+		Summary: "retry a release that has failed",
+		Steps: []string{
+			"retry in {background}, at pauses of 0.1 to 1 s, for at most one lease",
+			"let the caller wait at most 1 s, and then {throw} an error that says so",
+		},
+		SpecStep:  "add `clean-up: true`; the release is then repeated for at most one lease, which is safe only if it checks TOKEN",
+		Condition: "the release must check the token, or a retry deletes the next holder's key",
+		By:        rule.Author,
+		Edits:     []rule.Edit{rule.EditCleanUp},
+	},
+	Minor:     true,
+	Example:   rule.Example{Scenario: "refused-release"},
+	Overrides: []string{"acquire-not-idempotent", "release-leaves-key", "release-under-ended-context"},
+	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("failed-release", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() {

@@ -6,13 +6,17 @@ import (
 )
 
 var releaseUnderEndedContext = rule.Entry{
-	Name:           "release-under-ended-context",
-	Mistake:        "the release gives up when the caller's context has ended",
-	Harm:           "others wait for a whole lease after a cancelled request",
-	Evidence:       "the context ends before the release has reached Redis, and the key stays",
-	Repair:         "release under context.WithoutCancel(ctx), with a timeout of its own, such as 5 s",
+	Name:     "release-under-ended-context",
+	Mistake:  "the release gives up when the caller's context has ended",
+	Harm:     "others wait for a whole lease after a cancelled request",
+	Evidence: "the context ends before the release has reached Redis, and the key stays",
+	Fix: rule.Fix{
+		Summary: "release even if the caller has been cancelled",
+		Steps:   []string{"give the release a timeout of its own, such as 5 s"},
+		GoSteps: []string{"release under context.WithoutCancel(ctx), with a timeout of its own, such as 5 s"},
+		By:      rule.Caller,
+	},
 	ForeignMistake: "the release gives up when its caller has been cancelled",
-	ForeignRepair:  "send the release even if its caller has been cancelled, with a timeout of its own, such as 5 s",
 	Example:        rule.Example{Scenario: "cancelled-release"},
 	Overrides:      []string{"acquire-not-idempotent", "release-leaves-key"},
 	YieldsTo:       []string{"cut-off"},

@@ -6,14 +6,22 @@ import (
 )
 
 var renewalResultIgnored = rule.Entry{
-	Name:       "renewal-result-ignored",
-	Mistake:    "the lock does not stop its holder when Redis reports the loss",
-	Harm:       "a holder keeps working although Redis has reported the loss to its lock",
-	Evidence:   "Redis answers the lock after the loss, and the holder is not stopped",
-	Repair:     "let the renewal's script return whether the key had your token; if it did not, stop the holder and the renewals at once; after an error, retry without extending the holder's deadline",
-	SpecRepair: "write `stop-on-loss: true`; it acts when renew answers 0 or nil, as it must for a key without your TOKEN",
-	Example:    rule.Example{Scenario: "eviction"},
-	Overrides:  []string{"lease-counted-from-reply", "no-deadline", "own-token-trusted"},
+	Name:     "renewal-result-ignored",
+	Mistake:  "the lock does not stop its holder when Redis reports the loss",
+	Harm:     "a holder keeps working although Redis has reported the loss to its lock",
+	Evidence: "Redis answers the lock after the loss, and the holder is not stopped",
+	Fix: rule.Fix{
+		Summary: "stop the holder and the renewals at once if a renewal is refused",
+		Steps: []string{
+			"let the renewal's script return whether the key had your token",
+			"after an error, retry without extending the holder's deadline",
+		},
+		SpecStep: "write `stop-on-loss: true`; it acts when renew answers 0 or nil, as it must for a key without your TOKEN",
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditStopOnLoss, rule.EditRenew},
+	},
+	Example:   rule.Example{Scenario: "eviction"},
+	Overrides: []string{"lease-counted-from-reply", "no-deadline", "own-token-trusted"},
 	Rules: []rule.Rule{
 		rule.On("refusal-ignored", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.Warned != nil, "%s's lock asked %s after the loss, and did not stop it", s.Thread, s.ServerName()).See(s.Warned)

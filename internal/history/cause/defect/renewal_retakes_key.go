@@ -8,15 +8,23 @@ import (
 )
 
 var renewalRetakesKey = rule.Entry{
-	Name:       "renewal-retakes-key",
-	Mistake:    "the renewal creates the key again after it was lost",
-	Harm:       "a holder keeps working with data that another holder has changed meanwhile",
-	Evidence:   "a holder that lost its key creates it again",
-	Repair:     "renew by one script that calls PEXPIRE only if the key has your token; if it is missing or taken, stop the holder and the renewals, and do not set it again",
-	SpecRepair: "let renew fail for a missing key, as in " + specRenew + ", with `stop-on-loss: true`",
-	Example:    rule.Example{Scenario: "resurrect-evicted"},
-	Overrides:  []string{"acquire-leaves-key", "acquire-not-idempotent", "lease-counted-from-reply", "no-deadline", "release-leaves-key", "release-not-retried", "renewal-result-ignored"},
-	YieldsTo:   []string{"cut-off", "late-request", "late-write", "lost-key"},
+	Name:     "renewal-retakes-key",
+	Mistake:  "the renewal creates the key again after it was lost",
+	Harm:     "a holder keeps working with data that another holder has changed meanwhile",
+	Evidence: "a holder that lost its key creates it again",
+	Fix: rule.Fix{
+		Summary: "stop the holder when its key is gone, before anything takes the key again",
+		Steps: []string{
+			"renew by one script that calls PEXPIRE only if the key has your token",
+			"if the key is missing or taken, stop the holder and the renewals",
+		},
+		SpecStep: "let renew fail for a missing key, as in " + specRenew + ", with `stop-on-loss: true`",
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditRenew},
+	},
+	Example:   rule.Example{Scenario: "resurrect-evicted"},
+	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent", "lease-counted-from-reply", "no-deadline", "release-leaves-key", "release-not-retried", "renewal-result-ignored"},
+	YieldsTo:  []string{"cut-off", "late-request", "late-write", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("during-hold", func(s *question.Stay) *rule.Clue {
 			// Without renewals, only a late copy of the acquire can create the key again.

@@ -6,11 +6,15 @@ import (
 )
 
 var renewalUnderAcquireContext = rule.Entry{
-	Name:         "renewal-under-acquire-context",
-	Mistake:      "the renewals end with the context of the acquire",
-	Harm:         "the lease ends early, because the renewals stop when the acquire returns",
-	Evidence:     "the lock renews in a probe run that keeps the acquire's context alive, and only there",
-	Repair:       "run the renewals and the timer under context.WithCancel(context.WithoutCancel(ctx)), and cancel that at the start of the release and at a loss",
+	Name:     "renewal-under-acquire-context",
+	Mistake:  "the renewals end with the context of the acquire",
+	Harm:     "the lease ends early, because the renewals stop when the acquire returns",
+	Evidence: "the lock renews in a probe run that keeps the acquire's context alive, and only there",
+	Fix: rule.Fix{
+		Summary: "let the renewals outlive the context of the acquire",
+		Steps:   []string{"run them and the timer under context.WithCancel(context.WithoutCancel(ctx)), and cancel that at the start of the release and at a loss"},
+		By:      rule.Caller,
+	},
 	Consequences: []string{"no-renewal", "renewal-stops", "loss-not-reported", "no-deadline", "false-alarm"},
 	Example:      rule.Example{Scenario: "overrun"},
 	Overrides:    []string{"false-alarm", "gives-up-early", "no-deadline", "no-margin", "no-renewal", "renewal-retakes-key"},

@@ -8,16 +8,20 @@ import (
 )
 
 var renewsAfterRelease = rule.Entry{
-	Name:          "renews-after-release",
-	Mistake:       "the renewals go on after the release",
-	Harm:          "renewals pile up, and can keep a released key alive",
-	Evidence:      "the lock renews, or tries to, after its release has returned",
-	Repair:        "give each hold's renewals their own context, and cancel it at the start of the release, whether that succeeds or not; do not wait for a renewal that is under way",
-	ForeignRepair: "stop each hold's renewals by its own {signal} at the start of the release, whether that succeeds or not; do not wait for a renewal that is under way",
-	Consequences:  []string{"goroutine-leak"},
-	Example:       rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:     []string{"goroutine-leak", "no-expiry"},
-	YieldsTo:      []string{"late-request"},
+	Name:     "renews-after-release",
+	Mistake:  "the renewals go on after the release",
+	Harm:     "renewals pile up, and can keep a released key alive",
+	Evidence: "the lock renews, or tries to, after its release has returned",
+	Fix: rule.Fix{
+		Summary: "stop the renewals at the start of the release, whether that succeeds or not",
+		Steps:   []string{"give each hold's renewals their own {signal}, and do not wait for a renewal that is under way"},
+		GoSteps: []string{"give each hold's renewals their own context, and do not wait for a renewal that is under way"},
+		By:      rule.Caller,
+	},
+	Consequences: []string{"goroutine-leak"},
+	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides:    []string{"goroutine-leak", "no-expiry"},
+	YieldsTo:     []string{"late-request"},
 	Rules: []rule.Rule{
 		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
 			return rule.When(!n.Foreign(), "%s renewed its key after the release", n.Thread).See(n.Effect)

@@ -10,11 +10,15 @@ import (
 )
 
 var reusedToken = rule.Entry{
-	Name:      "reused-token",
-	Mistake:   "two acquires of one process use the same token",
-	Harm:      "a late release, or another thread's, removes the process's next key",
-	Evidence:  "two acquires of one process count as the same owner",
-	Repair:    "generate a new random token for each try, not for each process or lock object; keep it with that hold, and pass it to its renewals, its release and its clean-up",
+	Name:     "reused-token",
+	Mistake:  "two acquires of one process use the same token",
+	Harm:     "a late release, or another thread's, removes the process's next key",
+	Evidence: "two acquires of one process count as the same owner",
+	Fix: rule.Fix{
+		Summary: "use a new random token for each try",
+		Steps:   []string{"keep it with that hold, not with the process or the lock object, and pass it to the hold's renewals, release and clean-up"},
+		By:      rule.Author,
+	},
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 8s\nthink: 0s\nfaults: [message: {do: delay, by: 7s, on: releasing}]"},
 	Overrides: []string{"enters-without-grant", "unchecked-release", "waiter-deletes-key"},
 	Rules: []rule.Rule{

@@ -12,15 +12,18 @@ import (
 )
 
 var scriptNotReloaded = rule.Entry{
-	Name:          "script-not-reloaded",
-	Mistake:       "the lock does not send its script again after NOSCRIPT",
-	Harm:          "the lock stops working after Redis restarts or fails over",
-	Evidence:      "Redis answers NOSCRIPT, and the lock does not send the script",
-	Repair:        "when EVALSHA answers NOSCRIPT, send the script with EVAL at once, as go-redis's Script.Run does; do so for every script",
-	ForeignRepair: "when EVALSHA answers NOSCRIPT, send the script with EVAL at once, as {script} does; do so for every script",
-	Consequences:  []string{"release-not-retried"},
-	Example:       rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 1s\nfaults: [script-flush: {on: entered, nth: 2}]"},
-	Overrides:     []string{rule.AllLimits, "acquire-leaves-key", "release-leaves-key", "release-not-retried", "renewal-result-ignored", "renewal-stops"},
+	Name:     "script-not-reloaded",
+	Mistake:  "the lock does not send its script again after NOSCRIPT",
+	Harm:     "the lock stops working after Redis restarts or fails over",
+	Evidence: "Redis answers NOSCRIPT, and the lock does not send the script",
+	Fix: rule.Fix{
+		Summary: "send a script again if {server} has lost it",
+		Steps:   []string{"when EVALSHA answers NOSCRIPT, send the script with EVAL at once, as {script} does; do so for every script"},
+		By:      rule.Author,
+	},
+	Consequences: []string{"release-not-retried"},
+	Example:      rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 1s\nfaults: [script-flush: {on: entered, nth: 2}]"},
+	Overrides:    []string{rule.AllLimits, "acquire-leaves-key", "release-leaves-key", "release-not-retried", "renewal-result-ignored", "renewal-stops"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			if o.Header.Keys > 1 { // the script may belong to a key that is not watched

@@ -9,21 +9,27 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
 
-const ownToken = "generate a token of 16 random bytes for each try, store it in the key, and compare it in the scripts that renew and release"
-
 var sharedToken = rule.Entry{
-	Name:          "shared-token",
-	Mistake:       "two clients use the same token",
-	Harm:          "clients mistake each other's key for their own",
-	Evidence:      "two clients store or present the same value",
-	Repair:        ownToken + ". In virtual time, all clients share one host name, process ID and set of package variables; if your token comes from those, test the lock in live mode",
-	ForeignRepair: ownToken,
-	SpecRepair:    "store TOKEN, and compare it in each step, as in " + specAcquire + " and " + specRelease,
-	Consequences:  []string{"reused-token", "unchecked-held"},
-	AdmitsAll:     true,
-	Example:       rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:     []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
-	YieldsTo:      []string{"lost-counter"},
+	Name:     "shared-token",
+	Mistake:  "two clients use the same token",
+	Harm:     "clients mistake each other's key for their own",
+	Evidence: "two clients store or present the same value",
+	Fix: rule.Fix{
+		Summary: "use a new random token for each try",
+		Steps:   []string{"generate 16 random bytes, store them in the key, and compare them in the scripts that renew and release"},
+		GoSteps: []string{
+			"generate 16 random bytes, store them in the key, and compare them in the scripts that renew and release",
+			"if your token comes from the host name, the process ID or a package variable, test the lock in live mode; in virtual time, all clients share those",
+		},
+		SpecStep: "store TOKEN, and compare it in each step, as in " + specAcquire + " and " + specRelease,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditAcquire},
+	},
+	Consequences: []string{"reused-token", "unchecked-held"},
+	AdmitsAll:    true,
+	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides:    []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
+	YieldsTo:     []string{"lost-counter"},
 	Rules: []rule.Rule{
 		rule.On("entered", func(a *question.Admission) *rule.Clue {
 			if a.OutdatedCheck() != nil { // random tokens would not have kept it out

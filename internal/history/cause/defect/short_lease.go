@@ -7,12 +7,17 @@ import (
 )
 
 var shortLease = rule.Entry{
-	Name:         "short-lease",
-	Mistake:      "the key's TTL is far shorter than the lease",
-	Harm:         "two holders at once, because the key expires almost immediately",
-	Evidence:     "the key lives for a tiny part of the lease",
-	Repair:       "send the lease in whole milliseconds with PX or PEXPIRE, in the acquire and in each renewal; these do not take seconds",
-	SpecRepair:   "send LEASE with PX or PEXPIRE, also in renew, as in " + specAcquire,
+	Name:     "short-lease",
+	Mistake:  "the key's TTL is far shorter than the lease",
+	Harm:     "two holders at once, because the key expires almost immediately",
+	Evidence: "the key lives for a tiny part of the lease",
+	Fix: rule.Fix{
+		Summary:  "give the key the lease as its TTL, in the unit that each call takes",
+		Steps:    []string{sendMilliseconds},
+		SpecStep: "send LEASE with PX or PEXPIRE, also in renew, as in " + specAcquire,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditAcquire},
+	},
 	Consequences: []string{"no-renewal", "renewal-stops", "loss-not-reported", "no-deadline", "renewal-result-ignored", "late-grant-trusted", "release-hides-loss"},
 	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides:    []string{rule.AllLimits},

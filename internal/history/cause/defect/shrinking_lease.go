@@ -7,11 +7,14 @@ import (
 )
 
 var shrinkingLease = rule.Entry{
-	Name:      "shrinking-lease",
-	Mistake:   "each renewal gives the key a shorter life than the one before",
-	Harm:      "a long hold loses its key, although every renewal succeeds",
-	Evidence:  "the key expires after a row of renewals, each with a shorter TTL",
-	Repair:    "send the full lease with each renewal; do not compute it from the previous deadline",
+	Name:     "shrinking-lease",
+	Mistake:  "each renewal gives the key a shorter life than the one before",
+	Harm:     "a long hold loses its key, although every renewal succeeds",
+	Evidence: "the key expires after a row of renewals, each with a shorter TTL",
+	Fix: rule.Fix{
+		Summary: "send the full lease with each renewal, not the time until the previous deadline",
+		By:      rule.Caller,
+	},
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 1\nthink: 0s\nwork: 280s\nfaults: [{toxic: {type: latency, stream: downstream, attributes: {latency: 900}, on: entered, after: 1s, for: 270s}}]"},
 	Overrides: []string{rule.AllLimits, "false-alarm", "gives-up-early", "no-renewal", "rare-renewal", "renewal-stops", "short-lease"},
 	Rules: []rule.Rule{

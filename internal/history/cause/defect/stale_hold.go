@@ -6,11 +6,14 @@ import (
 )
 
 var staleHold = rule.Entry{
-	Name:      "stale-hold",
-	Mistake:   "a former holder only renews its lost key, and never acquires it anew",
-	Harm:      "nobody gets the free lock once each client has lost it",
-	Evidence:  "the lock is free, and Redis keeps refusing the token of a key that has ended",
-	Repair:    "if {server} refuses a renewal, forget that hold and its deadline, and acquire anew",
+	Name:     "stale-hold",
+	Mistake:  "a former holder only renews its lost key, and never acquires it anew",
+	Harm:     "nobody gets the free lock once each client has lost it",
+	Evidence: "the lock is free, and Redis keeps refusing the token of a key that has ended",
+	Fix: rule.Fix{
+		Summary: "if {server} refuses a renewal, forget that hold and its deadline, and acquire anew",
+		By:      rule.Caller,
+	},
 	Example:   rule.Example{Style: "claim", Scenario: "clients: 1\nsections: 2\nthink: 40s\nwork: 1s\nwait: 20s\nlimit: 100s"},
 	Overrides: []string{"clock-skew"},
 	Rules: []rule.Rule{

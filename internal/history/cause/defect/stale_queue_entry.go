@@ -11,11 +11,19 @@ import (
 )
 
 var staleQueueEntry = rule.Entry{
-	Name:      "stale-queue-entry",
-	Mistake:   "a waiter that has left keeps its place in the queue",
-	Harm:      "everybody waits behind a client that has left the queue",
-	Evidence:  "waiters are refused a free lock after another acquire failed, or its client fell silent",
-	Repair:    "let a queue entry expire 3 s after its waiter's last try, try at least every second, and skip expired entries; also remove the entry, in the background, on every way out of the acquire. In a cluster, begin the name of each key of the queue with <key>:{<key>}:line",
+	Name:     "stale-queue-entry",
+	Mistake:  "a waiter that has left keeps its place in the queue",
+	Harm:     "everybody waits behind a client that has left the queue",
+	Evidence: "waiters are refused a free lock after another acquire failed, or its client fell silent",
+	Fix: rule.Fix{
+		Summary: "remove a waiter from the queue when it leaves or falls silent",
+		Steps: []string{
+			"let an entry expire 3 s after its waiter's last try, try at least every second, and skip expired entries",
+			"also remove the entry, in the background, on every way out of the acquire",
+		},
+		Condition: "in a cluster, begin the name of each key of the queue with <key>:{<key>}:line",
+		By:        rule.Author,
+	},
 	Example:   rule.Example{Style: "fair", Scenario: "waiter-crash"},
 	Overrides: []string{"ignores-context"},
 	YieldsTo:  []string{"clock-skew", "cut-off", "fair-turn"},

@@ -9,16 +9,22 @@ import (
 )
 
 var stickyError = rule.Entry{
-	Name:          "sticky-error",
-	Mistake:       "acquires keep failing after the fault is over",
-	Harm:          "acquires keep failing after Redis has recovered",
-	Evidence:      "a healthy client is refused again and again, at once, with an old error or on a dead connection",
-	Repair:        "keep no error, broken connection or broken subscription for the next acquire; let each acquire ask {server} again, and connect or subscribe anew if necessary",
-	ForeignRepair: "keep no error, broken connection or broken subscription for the next acquire; let each acquire ask Redis again, and connect or subscribe anew if necessary{reconnect}",
-	Consequences:  []string{"acquire-leaves-key", "release-not-retried"}, // their retries use the dead connection too
-	Example:       rule.Example{Scenario: "clients: 2\nsections: 2\nwork: 10s\nlimit: 1m\nfaults: [refuse: {error: OOM, for: 1s, at: 4s, commands: [evalsha]}]"},
-	Overrides:     []string{"long-backoff", "missed-wakeup"},
-	YieldsTo:      []string{"cut-off"},
+	Name:     "sticky-error",
+	Mistake:  "acquires keep failing after the fault is over",
+	Harm:     "acquires keep failing after Redis has recovered",
+	Evidence: "a healthy client is refused again and again, at once, with an old error or on a dead connection",
+	Fix: rule.Fix{
+		Summary: "let each acquire ask {server} again, on a working connection",
+		Steps: []string{
+			"keep no error, broken connection or broken subscription for the next acquire; connect or subscribe anew",
+			"{reconnect}",
+		},
+		By: rule.Author,
+	},
+	Consequences: []string{"acquire-leaves-key", "release-not-retried"}, // their retries use the dead connection too
+	Example:      rule.Example{Scenario: "clients: 2\nsections: 2\nwork: 10s\nlimit: 1m\nfaults: [refuse: {error: OOM, for: 1s, at: 4s, commands: [evalsha]}]"},
+	Overrides:    []string{"long-backoff", "missed-wakeup"},
+	YieldsTo:     []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("repeated-error", func(w *question.Wait) *rule.Clue {
 			failed := w.Log.All(attempt.Where("refused in time", func(e *attempt.Event) bool { return e.Value != history.ContextEnded }, history.Refused)).Events

@@ -11,14 +11,21 @@ import (
 )
 
 var trustsClientClock = rule.Entry{
-	Name:       "trusts-client-clock",
-	Mistake:    "the lock times the lease by a client's wall clock",
-	Harm:       "two holders, or a lock that stays too long, if the clients' clocks differ",
-	Evidence:   "the lock reads a client's wrong clock, and a lease then ends early or late without another reason",
-	Repair:     "let {server} time the lease: give the key a TTL with PX, or call TIME in the script; in the client, measure only durations, on a monotonic clock",
-	SpecRepair: "use NOW in no step, and let Redis time the lease, as in " + specAcquire,
-	Example:    rule.Example{Scenario: "skewed-clocks"},
-	Overrides:  []string{rule.AllLimits, "enters-without-grant"},
+	Name:     "trusts-client-clock",
+	Mistake:  "the lock times the lease by a client's wall clock",
+	Harm:     "two holders, or a lock that stays too long, if the clients' clocks differ",
+	Evidence: "the lock reads a client's wrong clock, and a lease then ends early or late without another reason",
+	Fix: rule.Fix{
+		Summary: "let {server} time the lease",
+		Steps: []string{
+			"give the key a TTL with PX, or call TIME in the script",
+			"in the client, measure only durations, on a monotonic clock",
+		},
+		SpecStep: "use NOW in no step, and let Redis time the lease, as in " + specAcquire,
+		By:       rule.Author,
+	},
+	Example:   rule.Example{Scenario: "skewed-clocks"},
+	Overrides: []string{rule.AllLimits, "enters-without-grant"},
 	Rules: []rule.Rule{
 		rule.On("takeover", func(m *question.Removal) *rule.Clue {
 			return misclocked(m.Run, m.Thread, m.Phase == attempt.Asking && !m.Own(), m.Effect.At, m.Thread+" took the lock from "+m.Effect.Owner+" within its lease")

@@ -13,8 +13,12 @@ var uncheckedHeld = rule.Entry{
 	Mistake:  "the lock says \"still held\" without checking the key's owner",
 	Harm:     "a former holder is told that it still holds the lock",
 	Evidence: "\"still held?\" is answered with yes after the loss",
-	Repair:   "answer \"still held\" only if a GET on the primary returns this hold's token; after an error, do not answer yes",
-	Example:  rule.Example{Scenario: "still-held"},
+	Fix: rule.Fix{
+		Summary: "answer \"still held\" only if the key has this hold's token",
+		Steps:   []string{"ask the primary with GET, and do not answer yes after an error"},
+		By:      rule.Author,
+	},
+	Example: rule.Example{Scenario: "still-held"},
 	Rules: []rule.Rule{
 		rule.On("said-yes", func(a *question.Assurance) *rule.Clue {
 			if a.Checked == nil {

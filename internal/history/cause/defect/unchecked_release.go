@@ -8,12 +8,20 @@ import (
 )
 
 var uncheckedRelease = rule.Entry{
-	Name:         "unchecked-release",
-	Mistake:      "the release deletes the key without checking its owner",
-	Harm:         "a former holder removes the next holder's key, so a third client enters",
-	Evidence:     "a release removes another client's key, or gives back a permit that it no longer has",
-	Repair:       "store a new random token with each try, and release by one script that deletes the key or the permit only if it has that token",
-	SpecRepair:   "delete the key only if it has the TOKEN that acquire has stored, as in " + specRelease,
+	Name:     "unchecked-release",
+	Mistake:  "the release deletes the key without checking its owner",
+	Harm:     "a former holder removes the next holder's key, so a third client enters",
+	Evidence: "a release removes another client's key, or gives back a permit that it no longer has",
+	Fix: rule.Fix{
+		Summary: "release only a key that is still yours",
+		Steps: []string{
+			"store a new random token with each try",
+			"release by one script that deletes the key or the permit only if it has that token",
+		},
+		SpecStep: "delete the key only if it has the TOKEN that acquire has stored, as in " + specRelease,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditRelease},
+	},
 	Consequences: []string{"waiter-deletes-key", "check-then-delete", "shared-token", "reused-token"},
 	Example:      rule.Example{Scenario: "failover"},
 	Overrides:    []string{"non-atomic-acquire"},

@@ -8,12 +8,17 @@ import (
 )
 
 var uncheckedRenewal = rule.Entry{
-	Name:         "unchecked-renewal",
-	Mistake:      "the renewal changes the key without checking its owner",
-	Harm:         "a former holder extends or overwrites the next holder's key, and keeps working",
-	Evidence:     "a renewal changes another client's key",
-	Repair:       "renew by one script that calls PEXPIRE only if the key has this hold's token, and stop the holder if it did not",
-	SpecRepair:   "extend only your own key, as in " + specRenew + ", with `stop-on-loss: true`",
+	Name:     "unchecked-renewal",
+	Mistake:  "the renewal changes the key without checking its owner",
+	Harm:     "a former holder extends or overwrites the next holder's key, and keeps working",
+	Evidence: "a renewal changes another client's key",
+	Fix: rule.Fix{
+		Summary:  "renew only a key that is still yours",
+		Steps:    []string{"renew by one script that calls PEXPIRE only if the key has this hold's token, and stop the holder if it did not"},
+		SpecStep: "extend only your own key, as in " + specRenew + ", with `stop-on-loss: true`",
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditRenew},
+	},
 	Consequences: []string{"check-then-extend", "renewal-retakes-key", "renewal-result-ignored"},
 	Example:      rule.Example{Scenario: "bare-extend"},
 	Overrides:    []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},

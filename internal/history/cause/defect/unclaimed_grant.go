@@ -6,11 +6,19 @@ import (
 )
 
 var unclaimedGrant = rule.Entry{
-	Name:      "unclaimed-grant",
-	Mistake:   "the release hands the key to a waiter that does not use it",
-	Harm:      "the lock stands idle for a lease if the message of a hand-over is lost or late",
-	Evidence:  "a release passes the key to a waiter, which does not enter",
-	Repair:    "let the release delete the key and only wake the waiters; let each waiter take the key itself, trying after each message and at least every second",
+	Name:     "unclaimed-grant",
+	Mistake:  "the release hands the key to a waiter that does not use it",
+	Harm:     "the lock stands idle for a lease if the message of a hand-over is lost or late",
+	Evidence: "a release passes the key to a waiter, which does not enter",
+	Fix: rule.Fix{
+		Summary: "let each waiter take the key itself",
+		Steps: []string{
+			"let the release delete the key, and only wake the waiters",
+			"let a waiter try after each message, and at least every second",
+		},
+		By:    rule.Author,
+		Edits: []rule.Edit{rule.EditCleanUp},
+	},
 	Minor:     true,
 	Example:   rule.Example{Style: "subscribed", Scenario: "late-subscription"},
 	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent"},

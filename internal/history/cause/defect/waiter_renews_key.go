@@ -6,14 +6,19 @@ import (
 )
 
 var waiterRenewsKey = rule.Entry{
-	Name:       "waiter-renews-key",
-	Mistake:    "a failed try extends or rewrites the key of another holder",
-	Harm:       "waiters keep a dead holder's key alive for ever",
-	Evidence:   "a failed try extends another client's key",
-	Repair:     "set the expiry only together with the key, as SET with NX and PX does; a try that finds the key taken must change nothing",
-	SpecRepair: "set the expiry only together with the key, as in " + specAcquire,
-	Example:    rule.Example{Scenario: "crash"},
-	Overrides:  []string{"non-atomic-acquire", "waiter-deletes-key"},
+	Name:     "waiter-renews-key",
+	Mistake:  "a failed try extends or rewrites the key of another holder",
+	Harm:     "waiters keep a dead holder's key alive for ever",
+	Evidence: "a failed try extends another client's key",
+	Fix: rule.Fix{
+		Summary:  "let a try change nothing if it finds the key taken",
+		Steps:    []string{"set the expiry only together with the key, as SET with NX and PX does"},
+		SpecStep: "set the expiry only together with the key, as in " + specAcquire,
+		By:       rule.Author,
+		Edits:    []rule.Edit{rule.EditAcquire},
+	},
+	Example:   rule.Example{Scenario: "crash"},
+	Overrides: []string{"non-atomic-acquire", "waiter-deletes-key"},
 	Rules: []rule.Rule{
 		rule.On("failed-swap", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.IsFailedSwap(), "%s stayed out, but its GETSET had replaced the value of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()

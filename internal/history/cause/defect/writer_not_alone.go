@@ -7,11 +7,19 @@ import (
 )
 
 var writerNotAlone = rule.Entry{
-	Name:      "writer-not-alone",
-	Mistake:   "the lock admits a writer and a reader at the same time",
-	Harm:      "a writer and a reader hold the lock at once",
-	Evidence:  "one side enters without waiting for the other, whose lease has not ended",
-	Repair:    "check and enter in one script: a reader only if no writer holds the key, and a writer only if no other writer and no live reader does; give each reader an entry with its own expiry" + readersInSlot,
+	Name:     "writer-not-alone",
+	Mistake:  "the lock admits a writer and a reader at the same time",
+	Harm:     "a writer and a reader hold the lock at once",
+	Evidence: "one side enters without waiting for the other, whose lease has not ended",
+	Fix: rule.Fix{
+		Summary: "check for the other side and enter in one script",
+		Steps: []string{
+			"admit a reader only if no writer holds the key, and a writer only if no other writer and no live reader does",
+			"give each reader an entry with its own expiry",
+		},
+		Condition: readersInSlot,
+		By:        rule.Author,
+	},
 	Example:   rule.Example{Style: "writer", Scenario: "read-write"},
 	Overrides: []string{"false-alarm", "no-deadline", "renewal-stops", "renewal-under-acquire-context"},
 	YieldsTo:  []string{"cap"},

@@ -8,11 +8,15 @@ import (
 )
 
 var zeroLease = rule.Entry{
-	Name:      "zero-lease",
-	Mistake:   "the lock uses a lease of 0",
-	Harm:      "two holders, because a TTL of 0 removes the key; a key that was created without a TTL stays if its holder dies",
-	Evidence:  "in a run without faults, a holder gives its own key a TTL of 0",
-	Repair:    "find where the lease becomes 0, such as in a missing setting or a conversion to whole seconds, and refuse such a lease when the lock is made",
+	Name:     "zero-lease",
+	Mistake:  "the lock uses a lease of 0",
+	Harm:     "two holders, because a TTL of 0 removes the key; a key that was created without a TTL stays if its holder dies",
+	Evidence: "in a run without faults, a holder gives its own key a TTL of 0",
+	Fix: rule.Fix{
+		Summary: "refuse a lease of 0 when the lock is made",
+		Steps:   []string{"find where it becomes 0, such as in a missing setting or a conversion to whole seconds"},
+		By:      rule.Caller,
+	},
 	Example:   rule.Example{Scenario: "expiry"},
 	Overrides: []string{"early-release", "enters-without-grant", "fixed-lease", "no-expiry", "no-renewal", "unchecked-release"},
 	YieldsTo:  []string{"foreign-key"},

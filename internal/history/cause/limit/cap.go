@@ -9,7 +9,7 @@ var renewalCap = rule.Entry{
 	Name:     "cap",
 	Harm:     "long work is rolled back, and a hung holder loses the lock",
 	Evidence: "the lock ended the hold on purpose, and notified its holder",
-	Repair:   "set the cap above your longest work",
+	Fix:      rule.Fix{Summary: "set the cap above your longest work"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			stoppedInTime := x.ReachedCap(x.Header.Cap) && x.Notified().At <= x.Due && !x.Prevented()

@@ -7,12 +7,14 @@ import (
 )
 
 var clockSkew = rule.Entry{
-	Name:         "clock-skew",
-	Harm:         "a key expires early or late if Redis's clock jumps or drifts",
-	Evidence:     "a clock fault hit Redis during the key's life",
-	Repair:       "keep the server's clock accurate, so that it neither drifts nor jumps; use fencing tokens",
-	FencedRepair: "keep the server's clock accurate, so that it neither drifts nor jumps",
-	Overrides:    []string{"cap", "cut-off", "fixed-lease", "slow-network"},
+	Name:     "clock-skew",
+	Harm:     "a key expires early or late if Redis's clock jumps or drifts",
+	Evidence: "a clock fault hit Redis during the key's life",
+	Fix: rule.Fix{
+		Summary:       "keep the server's clock accurate, so that it neither drifts nor jumps; use fencing tokens",
+		FencedSummary: "keep the server's clock accurate, so that it neither drifts nor jumps",
+	},
+	Overrides: []string{"cap", "cut-off", "fixed-lease", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			skew := x.Struck(chaos.SkewsClock)

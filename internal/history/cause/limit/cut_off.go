@@ -14,7 +14,7 @@ var cutOff = rule.Entry{
 	Name:      "cut-off",
 	Harm:      "a client that cannot reach Redis can neither renew nor release",
 	Evidence:  "a fault affected this client or Redis during that time",
-	Repair:    "choose a lease that outlasts the usual outage",
+	Fix:       rule.Fix{Summary: "choose a lease that outlasts the usual outage"},
 	Overrides: []string{"fixed-lease", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {

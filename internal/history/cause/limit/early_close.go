@@ -12,7 +12,7 @@ var earlyClose = rule.Entry{
 	ByCaller:  true,
 	Harm:      "the key stays for its lease if the client is closed before the release",
 	Evidence:  "the caller closed the lock or its connections while it held the lock",
-	Repair:    "release before you close the client",
+	Fix:       rule.Fix{Summary: "release before you close the client"},
 	Overrides: []string{"cap", "clock-skew", "cut-off", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {

@@ -10,7 +10,7 @@ var fairTurn = rule.Entry{
 	Name:     "fair-turn",
 	Harm:     "a fair lock waits a moment for each waiter that has fallen silent",
 	Evidence: "the lock stood free for a few seconds for each waiter that a fault had hit",
-	Repair:   "use an unfair lock if order matters less than speed",
+	Fix:      rule.Fix{Summary: "use an unfair lock if order matters less than speed"},
 	Rules: []rule.Rule{
 		rule.On("silent-waiters", func(w *question.Wait) *rule.Clue {
 			absent := w.Absentees()

@@ -10,7 +10,7 @@ var fixedLease = rule.Entry{
 	Name:     "fixed-lease",
 	Harm:     "work that outlasts the lease is rolled back",
 	Evidence: "the lock never renews, and stops its holder in time",
-	Repair:   "choose a lease above your longest work, or renew it",
+	Fix:      rule.Fix{Summary: "choose a lease above your longest work, or renew it"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			t := x.Traits()

@@ -14,7 +14,7 @@ var forbiddenCommand = rule.Entry{
 	ByCaller:  true,
 	Harm:      "a key or a permit stays taken if an ACL stops a release, or a script halfway",
 	Evidence:  "an ACL denied one of the lock's commands, and Redis does not undo half a script",
-	Repair:    "allow the lock's user all commands of its scripts",
+	Fix:       rule.Fix{Summary: "allow the lock's user all commands of its scripts"},
 	Overrides: []string{"fence-repeats", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {

@@ -11,7 +11,7 @@ var foreignKey = rule.Entry{
 	ByCaller:  true,
 	Harm:      "nobody gets the lock while another program uses its key",
 	Evidence:  "a third party wrote the key",
-	Repair:    "give locks a key prefix of their own",
+	Fix:       rule.Fix{Summary: "give locks a key prefix of their own"},
 	Overrides: []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On("third-party", func(o *question.StandingKey) *rule.Clue {

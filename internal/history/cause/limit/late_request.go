@@ -10,10 +10,13 @@ import (
 )
 
 var lateRequest = rule.Entry{
-	Name:      "late-request",
-	Harm:      "the key stays for a lease if a request arrives after its client has cleaned up",
-	Evidence:  "a delayed request was overtaken by the client's later ones, or took longer than a lease",
-	Repair:    "choose a lease that you can afford to wait for",
+	Name:     "late-request",
+	Harm:     "the key stays for a lease if a request arrives after its client has cleaned up",
+	Evidence: "a delayed request was overtaken by the client's later ones, or took longer than a lease",
+	Fix: rule.Fix{
+		Summary:   "choose a lease that you can afford to wait for",
+		Condition: "it must still outlast your longest work, unless you renew it",
+	},
 	Overrides: []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {

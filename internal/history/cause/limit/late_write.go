@@ -7,12 +7,14 @@ import (
 )
 
 var lateWrite = rule.Entry{
-	Name:         "late-write",
-	Harm:         "wrong data if a write reaches the store after the release or the lease",
-	Evidence:     "the holder decided to write under a valid lease, and the write took effect later",
-	Repair:       "commit before the release, and use fencing tokens",
-	FencedRepair: "commit before the release",
-	Overrides:    []string{"cut-off"},
+	Name:     "late-write",
+	Harm:     "wrong data if a write reaches the store after the release or the lease",
+	Evidence: "the holder decided to write under a valid lease, and the write took effect later",
+	Fix: rule.Fix{
+		Summary:       "commit before the release, and use fencing tokens",
+		FencedSummary: "commit before the release",
+	},
+	Overrides: []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("after-check", func(s *question.Stay) *rule.Clue {
 			delays := s.WriteDelays(s.Until)

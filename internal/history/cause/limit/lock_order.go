@@ -12,7 +12,7 @@ var lockOrder = rule.Entry{
 	ByCaller:  true,
 	Harm:      "clients that take two keys in opposite orders wait for each other",
 	Evidence:  "the scenario has opposite orders, and a client keeps one key while it waits for another",
-	Repair:    "take keys in one agreed order",
+	Fix:       rule.Fix{Summary: "take keys in one agreed order"},
 	Overrides: []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {

@@ -10,7 +10,7 @@ var lostCounter = rule.Entry{
 	Name:     "lost-counter",
 	Harm:     "fencing tokens repeat after Redis loses its data",
 	Evidence: "a restart, flush or failover came between two tokens",
-	Repair:   "get the tokens from the store that checks them",
+	Fix:      rule.Fix{Summary: "get the tokens from the store that checks them"},
 	Rules: []rule.Rule{
 		rule.On("data-loss", func(t *question.Tokens) *rule.Clue {
 			lost := t.Newer.FaultsBetween(t.Older.Asked.At, t.Newer.Acquired.At, chaos.LosesData)

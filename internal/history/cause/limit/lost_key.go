@@ -9,12 +9,14 @@ import (
 )
 
 var lostKey = rule.Entry{
-	Name:         "lost-key",
-	Harm:         "two holders if Redis loses the key in a failover, a restart or an eviction",
-	Evidence:     "an eviction, restart or failover took the key, brought an old one back, or left two primaries; after a planned failover, the old one confirms renewals for about 10 s",
-	Repair:       "keep a constraint in the database, or use fencing tokens that do not come from Redis; turn eviction off",
-	FencedRepair: "turn eviction off, and keep a constraint in the database",
-	Overrides:    []string{"cap", "clock-skew", "cut-off", "fixed-lease", "late-request", "slow-network", "unfinished-work"},
+	Name:     "lost-key",
+	Harm:     "two holders if Redis loses the key in a failover, a restart or an eviction",
+	Evidence: "an eviction, restart or failover took the key, brought an old one back, or left two primaries; after a planned failover, the old one confirms renewals for about 10 s",
+	Fix: rule.Fix{
+		Summary:       "keep a constraint in the database, or use fencing tokens that do not come from Redis; turn eviction off",
+		FencedSummary: "turn eviction off, and keep a constraint in the database",
+	},
+	Overrides: []string{"cap", "clock-skew", "cut-off", "fixed-lease", "late-request", "slow-network", "unfinished-work"},
 	Rules: []rule.Rule{
 		rule.On("two-primaries", func(t *question.TwoPrimaries) *rule.Clue {
 			return rule.When(true, "after a failover, the old primary still answered %s", t.Answered.Client).See(t.Answered)

@@ -9,7 +9,7 @@ var noCap = rule.Entry{
 	Name:     "no-cap",
 	Harm:     "a hung holder keeps everybody out",
 	Evidence: "the holder was still working, and kept its key",
-	Repair:   "limit the number of renewals, if two holders do less harm than a blocked lock",
+	Fix:      rule.Fix{Summary: "limit the number of renewals, if two holders do less harm than a blocked lock"},
 	Rules: []rule.Rule{
 		rule.On("starved", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Property == "starved", "the holder kept its key for as long as it worked")

@@ -9,7 +9,10 @@ var noFencing = rule.Entry{
 	Name:     "no-fencing",
 	Harm:     "the store accepts a former holder's write",
 	Evidence: "the lock gives no fencing tokens",
-	Repair:   "give each holder a higher number (a fencing token), and let your database refuse reads and writes with an older one",
+	Fix: rule.Fix{
+		Summary: "give each holder a higher number (a fencing token), and let your database refuse reads and writes with an older one",
+		Edits:   []rule.Edit{rule.EditFence},
+	},
 	Rules: []rule.Rule{
 		rule.On("no-token", func(t *question.Tokens) *rule.Clue {
 			return rule.When(t.Older.Acquired.Fence == 0 || t.Newer.Acquired.Fence == 0, "no fencing token stopped the write")

@@ -8,12 +8,14 @@ import (
 )
 
 var pausedHolder = rule.Entry{
-	Name:         "paused-holder",
-	Harm:         "two holders if one is paused for longer than its lease",
-	Evidence:     "the holder was paused when its lease ended, and stopped as soon as it could",
-	Repair:       "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write",
-	FencedRepair: "choose a lease that outlasts your longest pause",
-	Overrides:    []string{"cut-off", "fixed-lease", "late-write", "slow-network"},
+	Name:     "paused-holder",
+	Harm:     "two holders if one is paused for longer than its lease",
+	Evidence: "the holder was paused when its lease ended, and stopped as soon as it could",
+	Fix: rule.Fix{
+		Summary:       "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write",
+		FencedSummary: "choose a lease that outlasts your longest pause",
+	},
+	Overrides: []string{"cut-off", "fixed-lease", "late-write", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			pauses := x.Hindrances.With(chaos.Stops)

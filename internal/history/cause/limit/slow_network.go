@@ -10,7 +10,7 @@ var slowNetwork = rule.Entry{
 	Name:     "slow-network",
 	Harm:     "a lease ends before the reply to its renewal if the network is slow for that lease",
 	Evidence: "the scenario's latency is a large part of the lease, and a request was on its way",
-	Repair:   "choose a lease of at least 100 times the latency",
+	Fix:      rule.Fix{Summary: "choose a lease of at least 100 times the latency"},
 	// A scenario that allows cut-off expects replies to come too late.
 	AllowedWith: "cut-off",
 	Overrides:   []string{"cap"},

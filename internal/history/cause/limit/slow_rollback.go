@@ -10,7 +10,7 @@ var slowRollback = rule.Entry{
 	Name:     "slow-rollback",
 	Harm:     "two holders if stopping takes longer than the lock's margin",
 	Evidence: "the holder was notified in time, and was still leaving when its lease ended",
-	Repair:   "make the lock's margin longer than your rollback",
+	Fix:      rule.Fix{Summary: "make the lock's margin longer than your rollback"},
 	Rules: []rule.Rule{
 		rule.On("still-leaving", func(s *question.Stay) *rule.Clue {
 			told := attempt.At(s.Noticed)

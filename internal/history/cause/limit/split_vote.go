@@ -9,7 +9,7 @@ var splitVote = rule.Entry{
 	Name:     "split-vote",
 	Harm:     "on several servers, all clients that try a free lock at the same moment can be refused",
 	Evidence: "each contender got some servers, and none got a majority",
-	Repair:   "if somebody must do the work, try again after a random pause, or let the contender that has the first server ask the others again",
+	Fix:      rule.Fix{Summary: "if somebody must do the work, try again after a random pause, or let the contender that has the first server ask the others again"},
 	Rules: []rule.Rule{
 		rule.On("no-majority", func(b *question.Breach) *rule.Clue {
 			missed := b.Property == "missed-run" && b.Header.Servers > 1 && b.Keyed()

@@ -9,7 +9,7 @@ var unfencedRead = rule.Entry{
 	Name:      "unfenced-read",
 	Harm:      "wrong data if the store checks fencing tokens only on writes",
 	Evidence:  "the old holder's write came after the new holder's read, which carried no token",
-	Repair:    "raise the store's token with the read",
+	Fix:       rule.Fix{Summary: "raise the store's token with the read"},
 	Overrides: []string{"no-fencing"},
 	Rules: []rule.Rule{
 		rule.On("read-without-token", func(t *question.Tokens) *rule.Clue {

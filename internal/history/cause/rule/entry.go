@@ -26,19 +26,9 @@ type Entry struct {
 	Harm     string // what happens, and when
 	Evidence string // how a history shows it
 
-	// Repair is the complete fix, with its bounds and margins; for a limit, what helps. {server} stands for
-	// the server's name.
-	Repair string
-	// OwnServerRepair is Repair for a lock that does not use Redis. The catalogue sets it.
-	OwnServerRepair string
-	// SpecRepair is the fix for a lock spec, if a spec can have the defect. Each line of YAML to write
-	// stands in backquotes.
-	SpecRepair string
-	// ForeignMistake and ForeignRepair are the texts for other languages, if the usual ones name a part of Go.
-	// The sound locks in examples/testing/python, examples/testing/node and examples/testing/java follow each fix.
-	ForeignMistake, ForeignRepair string
-	// FencedRepair replaces a limit's advice to use fencing tokens, for a lock that has them.
-	FencedRepair string
+	ForeignMistake string // Mistake for other languages, if that names a part of Go
+
+	Fix Fix // for a limit, what helps
 
 	// Minor marks a defect that costs one lease of waiting after a failed request, needs a reply as slow as
 	// the lease, or only withholds news. Users accept these by one word, so no other defect may become minor.
@@ -87,6 +77,22 @@ type Rule struct {
 	Name  string
 	About reflect.Type                  // of the question
 	Match func(question.Question) *Clue // returns the evidence for the rule's entry, or nil
+	// CallersFix is set if the rule shows a library's caller at fault, and no call of that library.
+	CallersFix *Fix
+}
+
+// OfCaller sets [Rule].CallersFix.
+func (r Rule) OfCaller(fix Fix) Rule {
+	r.CallersFix = &fix
+	return r
+}
+
+// Rule returns the rule with a name, or the zero Rule.
+func (e Entry) Rule(name string) Rule {
+	if i := slices.IndexFunc(e.Rules, func(r Rule) bool { return r.Name == name }); i >= 0 {
+		return e.Rules[i]
+	}
+	return Rule{}
 }
 
 // On makes a rule for one type of question.

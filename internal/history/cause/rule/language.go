@@ -2,41 +2,54 @@ package rule
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// foreignWords has each language's words for the braces in [Entry].ForeignMistake and ForeignRepair.
-var foreignWords = map[history.Language]*strings.Replacer{
-	history.Python: strings.NewReplacer(
+// languageWords has each language's words for the braces in a [Fix] and in [Entry].ForeignMistake. Go's name is "".
+var languageWords = map[history.Language]*strings.Replacer{
+	"": strings.NewReplacer(
+		"{background}", "the background, under a new context", "{signal}", "channel", "{a signal}", "a channel", "{throw}", "return",
+		"{raise}", "close it once (sync.OnceFunc)", "{let lost read it}", "return it from Methods.Lost, or cancel the work's context instead",
+		"{script}", "go-redis's Script.Run", "{refusals}", " (such as LOADING)", "{reconnect}", "",
+		"{time is up}", "the context ends", "{finally}", "for example with defer", "{duration}", "; a Go Duration counts nanoseconds",
+		"{catch}", "fix the line at the top of the stack: check each error before you use its result, and close a channel only once, for example with sync.OnceFunc",
+		"{close}", "the lock's Close", "{keeps}", "Keeps",
+	),
+	history.Python: foreignWords(
 		"{background}", "a background thread or task", "{signal}", "Event", "{a signal}", "an Event", "{raise}", "set it", "{throw}", "raise",
 		"{timeout}", "socket_timeout and socket_connect_timeout", "{script}", "a script from register_script",
-		"{fatal}", uncaught, "{refusals}", " (ResponseError, BusyLoadingError or AuthenticationError in redis-py)", "{reconnect}", "",
-		"{catch}", "do not end the process: raise an exception that the caller can handle, or set an Event that stops the work",
+		"{refusals}", " (ResponseError, BusyLoadingError or AuthenticationError in redis-py)",
+		"{catch}", "raise an exception that the caller can handle, or set an Event that stops the work",
 	),
-	history.Node: strings.NewReplacer(
+	history.Node: foreignWords(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{a signal}", "an AbortSignal", "{raise}", "abort it", "{throw}", "throw",
 		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis, a timer that destroys the client in node-redis", "{script}", "a command from ioredis's defineCommand",
-		"{fatal}", uncaught, "{refusals}", "", "{reconnect}", "",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss`,
 	),
-	history.Java: strings.NewReplacer(
+	history.Java: foreignWords(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",
 		"{timeout}", "the command timeout in Lettuce, the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisTemplate",
-		"{fatal}", "the lock's code", "{refusals}", "",
-		"{reconnect}", ". Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",
-		"{catch}", "do not end the process, as System.exit does: throw an exception that the caller can handle, or set a volatile flag that stops the work",
+		"{fatal}", "the lock's code",
+		"{reconnect}", "Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",
+		"{catch}", "instead of System.exit, throw an exception that the caller can handle, or set a volatile flag that stops the work",
 	),
-	history.Other: strings.NewReplacer(
+	history.Other: foreignWords(
 		"{background}", "the background", "{signal}", "flag", "{a signal}", "a flag", "{raise}", "set it", "{throw}", "report",
 		"{timeout}", "for connecting and for the reply", "{script}", "the script helper of most Redis clients",
-		"{fatal}", uncaught, "{refusals}", "", "{reconnect}", "",
-		"{catch}", "do not end the process: pass the error to the caller, or set a flag that stops the work",
+		"{catch}", "pass the error to the caller, or set a flag that stops the work",
 	),
 }
 
-const uncaught = "an error that nothing catches"
+// foreignWords adds the words that most languages share. The first pair for a word wins.
+func foreignWords(pairs ...string) *strings.Replacer {
+	return strings.NewReplacer(append(pairs,
+		"{fatal}", "an error that nothing catches", "{refusals}", "", "{reconnect}", "", "{duration}", "",
+		"{time is up}", "the caller's time is up", "{finally}", "in a finally block", "{let lost read it}", "let {lost} read it",
+	)...)
+}
 
 // The other braces stand for the parts by which simrun reaches the lock.
 var (
@@ -46,24 +59,53 @@ var (
 	)
 )
 
-// RepairIn returns the fix for an adapter in a language, or "" if it is that of Go.
-func (e Entry) RepairIn(l history.Language) string {
-	return adapterWords.Replace(foreignWords[l].Replace(e.ForeignRepair))
+// Form says in which terms a user has written a lock. The zero Form is a Redis lock in Go.
+type Form struct {
+	Language  history.Language
+	Worker    bool
+	Spec      bool
+	OwnServer bool // it does not use Redis
 }
 
-// For returns the entry in the terms of a lock: those of a lock spec, or those of its language. worker is
-// the command of the user's worker, if that runs the lock.
-func (e Entry) For(lock string, spec bool, worker string) Entry {
-	language, parts := history.LanguageOf(lock), adapterWords
+// FormOf returns the language of a lock. worker is the command of the user's worker, if that runs the lock.
+func FormOf(lock, worker string) Form {
 	if worker != "" {
-		language, parts = history.LanguageOfWorker(worker), workerWords
+		return Form{Language: history.LanguageOfWorker(worker), Worker: true}
 	}
-	switch words := foreignWords[language]; {
-	case spec && e.SpecRepair != "":
-		e.Repair = e.SpecRepair
-	case language != "":
-		e.Repair = cmp.Or(parts.Replace(words.Replace(e.ForeignRepair)), e.Repair)
-		e.Mistake = cmp.Or(words.Replace(e.ForeignMistake), e.Mistake)
+	return Form{Language: history.LanguageOf(lock)}
+}
+
+// fill replaces the braces of a text.
+func (f Form) fill(said string) string {
+	parts := adapterWords
+	if f.Worker {
+		parts = workerWords
 	}
-	return e
+	said = strings.ReplaceAll(said, "{server}", history.ServerName(f.OwnServer))
+	return parts.Replace(languageWords[f.Language].Replace(said))
+}
+
+// For returns the fix in the terms of a lock.
+func (fix Fix) For(f Form) Advice {
+	steps := fix.Steps
+	switch {
+	case f.Spec && fix.SpecStep != "":
+		steps = []string{fix.SpecStep}
+	case f.Language == "" && fix.GoSteps != nil:
+		steps = fix.GoSteps
+	}
+	a := Advice{Summary: f.fill(fix.Summary), Condition: f.fill(fix.Condition)}
+	for _, step := range steps {
+		a.Steps = append(a.Steps, f.fill(step))
+	}
+	a.Steps = slices.DeleteFunc(a.Steps, func(step string) bool { return step == "" })
+	return a
+}
+
+// MistakeIn returns the entry's mistake in the terms of a lock.
+func (e Entry) MistakeIn(f Form) string {
+	if f.Language == "" {
+		return e.Mistake
+	}
+	return cmp.Or(f.fill(e.ForeignMistake), e.Mistake)
 }

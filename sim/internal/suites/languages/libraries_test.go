@@ -41,7 +41,7 @@ func (m misuse) library() libraries.Library {
 // useOf runs a library's right use after some edits. Without scenarios, it runs the default test.
 func useOf(t *testing.T, l libraries.Library, edits [][2]string, scenarios ...string) outcome {
 	t.Helper()
-	example := filepath.Join(examples, "../..", l.Example)
+	example := filepath.Join(examples, "../..", l.Example[0])
 	content, err := os.ReadFile(example)
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +49,7 @@ func useOf(t *testing.T, l libraries.Library, edits [][2]string, scenarios ...st
 	text := string(content)
 	for _, edit := range edits {
 		if !strings.Contains(text, edit[0]) {
-			t.Fatalf("%s lacks %q", l.Example, edit[0])
+			t.Fatalf("%s lacks %q", l.Example[0], edit[0])
 		}
 		text = strings.ReplaceAll(text, edit[0], edit[1])
 	}
@@ -106,6 +106,10 @@ func (o outcome) ofCaller() []results.Defect {
 	return slices.DeleteFunc(slices.Clone(o.Defects), func(d results.Defect) bool { return d.FlawOf != "" })
 }
 
+func hasFlaw(l libraries.Library, defect string) bool {
+	return slices.ContainsFunc(l.Flaws, func(f libraries.Flaw) bool { return f.Defect == defect })
+}
+
 func TestEachFixHasAMisuse(t *testing.T) {
 	for _, l := range libraries.All() {
 		for _, c := range l.Changes {
@@ -125,11 +129,11 @@ func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
 			l := m.library()
 			o := useOf(t, l, m.Edits, m.Scenario)
 			found := o.ofCaller()
-			if len(found) == 0 || !strings.HasPrefix(filepath.Base(found[0].OwnLine()), filepath.Base(l.Example)+":") {
+			if len(found) == 0 || !strings.HasPrefix(filepath.Base(found[0].OwnLine()), filepath.Base(l.Example[0])+":") {
 				t.Fatalf("no defect stands at the caller's line:\n%s", o.printed)
 			}
-			isFirst := func(c libraries.Change) bool { return slices.Contains(c.Defects, m.Defect) && c.Fix == found[0].Repair }
-			sharesName := m.SharesName && found[0].Name == l.FlawNamed(m.Defect).Defect
+			isFirst := func(c libraries.Change) bool { return slices.Contains(c.Defects, m.Defect) && strings.HasPrefix(found[0].Repair, c.Summary) }
+			sharesName := m.SharesName && found[0].Name == m.Defect && hasFlaw(l, m.Defect)
 			if !sharesName && !slices.ContainsFunc(l.Changes, isFirst) || !found[0].Fails && !found[0].Minor {
 				t.Errorf("want %s first, with its advice; got %s with %q:\n%s", m.Defect, found[0].Name, found[0].Repair, o.printed)
 			}
@@ -154,7 +158,7 @@ func TestRightUses(t *testing.T) {
 			}
 			slices.Sort(scenarios)
 			o := useOf(t, l, nil, slices.Compact(scenarios)...)
-			isUnlisted := func(d results.Defect) bool { return !d.Severe || l.FlawNamed(d.Name).Flaw == "" }
+			isUnlisted := func(d results.Defect) bool { return !d.NeedsName || !hasFlaw(l, d.Name) }
 			if o.Verdict != results.Pass || slices.ContainsFunc(o.ofCaller(), isUnlisted) {
 				t.Errorf("the verdict is %s, and the caller has %d defects:\n%s", o.Verdict, len(o.ofCaller()), o.printed)
 			}

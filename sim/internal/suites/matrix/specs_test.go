@@ -22,7 +22,7 @@ var quotedLine = regexp.MustCompile("`([a-z-]+): ([^`]+)`")
 // fixedSpec writes the lines that the printed fix quotes into the wrong spec, and does nothing else.
 func fixedSpec(entry *cause.Entry) []byte {
 	s := kit.WrongSpec(entry.Name)
-	for _, line := range quotedLine.FindAllStringSubmatch(entry.SpecRepair, -1) {
+	for _, line := range quotedLine.FindAllStringSubmatch(entry.Fix.SpecStep, -1) {
 		s[line[1]] = line[2]
 	}
 	return s.Text()
@@ -46,8 +46,8 @@ func registerSpecs() {
 
 func TestEachSpecFixHasAWrongSpec(t *testing.T) {
 	for _, entry := range cause.Catalogue {
-		if (kit.WrongSpec(entry.Name) != nil) != (entry.SpecRepair != "") {
-			t.Errorf("%s needs both a SpecRepair and an entry in the kit's specMistakes, or neither", entry.Name)
+		if (kit.WrongSpec(entry.Name) != nil) != (entry.Fix.SpecStep != "") {
+			t.Errorf("%s needs both a SpecStep and an entry in the kit's specMistakes, or neither", entry.Name)
 		}
 	}
 }
@@ -63,9 +63,9 @@ func TestSpecFixes(t *testing.T) {
 				t.Fatal(err)
 			}
 			wrong := resultsOf(t, children, c, verdict.NewRun(h.Seed, cause.Of(h, events)))
-			told := func(d results.Defect) bool { return d.Name == entry.Name && d.Repair == entry.SpecRepair }
+			told := func(d results.Defect) bool { return d.Name == entry.Name && slices.Contains(d.Advice.Steps, entry.Fix.SpecStep) }
 			if !slices.ContainsFunc(wrong.Defects, told) {
-				t.Errorf("the spec has the defects %v, and is not told: %s", failing(wrong), entry.SpecRepair)
+				t.Errorf("the spec has the defects %v, and is not told: %s", failing(wrong), entry.Fix.SpecStep)
 			}
 
 			text := fixedSpec(entry)

@@ -1,0 +1,32 @@
+package defect
+
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
+)
+
+// The steps that several fixes have.
+const (
+	sendMilliseconds = "send it in whole milliseconds with PX or PEXPIRE, in the acquire and in each renewal"
+	stopByTimer      = "stop the work by a separate timer at 90 % of the lease, counted from before you sent the last successful acquire or renewal"
+	compareClock     = "also compare the clock before each write, because a timer is late after a pause"
+)
+
+// The conditions that several fixes have. Redis Cluster hashes only the first {…} of a name, so these names are
+// in the key's slot whether or not the key has a hash tag of its own.
+const (
+	outlastWork   = "the lease must outlast your longest work, unless you renew it"
+	counterInSlot = "in a cluster, name the counter <key>:{<key>}:fence, and start it above any earlier token"
+	readersInSlot = "in a cluster, name the readers' key <key>:{<key>}:readers"
+)
+
+// declareCap is the alternative for a lock that may end each hold on purpose.
+func declareCap(s rule.Setup) string {
+	hold := time.Duration(s.Traits.Cap.Hold)
+	if s.Cap == nil || hold == 0 || s.Traits.Cap.Meant {
+		return ""
+	}
+	return "if each hold is meant to end after " + text.Duration(hold) + ", " + s.Cap(hold)
+}
