@@ -17,7 +17,8 @@ var clientClockSpec = Spec{
 	Target:  true,
 	Virtual: true,
 	Params: []Param{
-		{Name: "by", Kind: KindDuration, Required: true, Signed: true, Doc: "how far the clock steps, such as +45s or -45s"},
+		{Name: "by", Kind: KindDuration, Required: true, Signed: true, Label: "how far the clock steps",
+			Doc: "how far the clock steps, such as +45s or -45s"},
 	},
 	New: func(a Args) (Fault, error) {
 		by := a.Durations["by"]

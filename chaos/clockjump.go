@@ -16,7 +16,8 @@ var clockJumpSpec = Spec{
 	Rare:    true,
 	Effects: []Effect{SkewsClock},
 	Params: []Param{
-		{Name: "by", Kind: KindDuration, Required: true, Signed: true, Doc: "how far the clock steps, such as +31s or -60s"},
+		{Name: "by", Kind: KindDuration, Required: true, Signed: true, Label: "how far the clock steps",
+			Doc: "how far the clock steps, such as +31s or -60s"},
 	},
 	New: func(a Args) (Fault, error) {
 		by := a.Durations["by"]

@@ -14,7 +14,8 @@ var clockRateSpec = Spec{
 	Effects: []Effect{SkewsClock},
 	Lasts:   true,
 	Params: []Param{
-		{Name: "rate", Kind: KindNumber, Required: true, Doc: "seconds of Redis's clock a real second, such as 1.1"},
+		{Name: "rate", Kind: KindNumber, Required: true, Label: "seconds of Redis's clock a real second",
+			Doc: "seconds of Redis's clock a real second, such as 1.1"},
 	},
 	New: func(a Args) (Fault, error) {
 		rate := a.Numbers["rate"]

@@ -16,7 +16,8 @@ var delayedWriteSpec = Spec{
 	Effects: []Effect{DelaysWrite},
 	Target:  true,
 	Params: []Param{
-		{Name: "by", Kind: KindDuration, Required: true, Doc: "how long the write is on its way, such as 40s"},
+		{Name: "by", Kind: KindDuration, Required: true, Label: "how long the write is on its way",
+			Doc: "how long the write is on its way, such as 40s"},
 	},
 	New: func(a Args) (Fault, error) {
 		by := a.Durations["by"]

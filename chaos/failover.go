@@ -18,7 +18,8 @@ var failoverSpec = Spec{
 	Brief:   "Redis fails over",
 	Effects: []Effect{Blocks, LosesKey, LosesData},
 	Params: []Param{
-		{Name: "lag", Kind: KindDuration, Required: true, Doc: "how far behind the replica is, such as 500ms, unless WAIT has confirmed more; the same for all failovers of a scenario"},
+		{Name: "lag", Kind: KindDuration, Required: true, Label: "how far behind the replica is",
+			Doc: "how far behind the replica is, such as 500ms, unless WAIT has confirmed more; the same for all failovers of a scenario"},
 		{Name: "old", Kind: KindWord, OneOf: []string{dies, hangs, demoted, keepsWriting},
 			Doc: "dies: the old primary's connections close; hangs: they stay open and silent; replica: they stay open and read-only; primary: they go on writing to it for 10 s, as after a planned failover; dies if absent"},
 	},

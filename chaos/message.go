@@ -35,11 +35,12 @@ var messageParams = []Param{
 	{Name: "part", Kind: KindWord, OneOf: []string{"request", "reply", published},
 		Doc: "request: the command, before Redis has applied it; reply: the answer, after that; published: a message to a subscriber; " +
 			"if absent, published with on: published, and else request"},
-	{Name: "by", Kind: KindDuration, With: []string{Delay, HalfOpen},
+	{Name: "by", Kind: KindDuration, With: []string{Delay, HalfOpen}, Label: "how long a delay is, or how long a connection stays half open",
 		Doc: "how long a delay is, or how long a connection stays half open; it stays so to the end if absent"},
 	{Name: "error", Kind: KindWord, With: []string{Error}, OneOf: MessageErrors(),
 		Doc: "the error's first word; ERR is a proxy's, and the only one for a reply; if absent, NOPERM with call, and else ERR"},
-	{Name: "call", Kind: KindCount, With: []string{Error}, Doc: "which redis.call or redis.pcall of the script fails, from 1; earlier writes stay"},
+	{Name: "call", Kind: KindCount, With: []string{Error}, Label: "which redis.call or redis.pcall of the script fails, from 1",
+		Doc: "which redis.call or redis.pcall of the script fails, from 1; earlier writes stay"},
 	{Name: "open", Kind: KindWord, With: []string{HalfOpen}, OneOf: []string{AtRedis, AtClient, AtBoth},
 		Doc: "which side keeps the half-open connection; redis if absent"},
 }

@@ -35,6 +35,8 @@ type Param struct {
 	Doc      string   // one line
 	// With lists the values of the fault's first parameter that this one goes with; nil means all.
 	With []string
+	// Label names a number on the axis of a picture, if Doc is too long for that.
+	Label string
 }
 
 // Args holds the values of a fault's parameters, which the reader has checked

@@ -2,8 +2,8 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -118,14 +118,11 @@ func Meaning(name string) string {
 	}
 	for _, k := range keys {
 		if k.name == name {
-			return details.ReplaceAllString(k.doc, "")
+			return cmp.Or(k.label, k.doc)
 		}
 	}
 	return ""
 }
-
-// details matches the part of a key's description that is too long for a label.
-var details = regexp.MustCompile(`(;|, such as) .*`)
 
 // Vary is [Draft.With] for a file that a person wrote: it replaces a value in the text, and keeps
 // comments and layout. The name is as for [Parameter], but pause.for changes every pause. Vary does

@@ -16,6 +16,11 @@ import (
 // Explain describes a scenario for people: what happens, where it happened in
 // reality, its numbers, and what is expected of each lock. Its lines end in \n.
 func Explain(s *Scenario) string {
+	return wrap(s.Name+": "+s.Summary, "") + "\n\n" + ExplainDetails(s)
+}
+
+// ExplainDetails is [Explain] without the first paragraph, which has the name and the summary.
+func ExplainDetails(s *Scenario) string {
 	faults, facts := "", ""
 	for i, p := range s.Faults {
 		number := fmt.Sprintf("  %d. ", i+1)
@@ -27,10 +32,9 @@ func Explain(s *Scenario) string {
 		}
 	}
 	const legend = "\n  every: in each run, some: in at least one, none: in no run\n"
-	return wrap(s.Name+": "+s.Summary, "") + "\n" +
-		unless(s.Story == "", "\nWhat happens\n"+wrap(s.Story, "  ")+"\n") +
-		unless(s.Source == "", "\nSource\n"+wrap(s.Source, "  ")+"\n") +
-		"\nFaults\n" + cmp.Or(faults, "  none\n") +
+	return unless(s.Story == "", "What happens\n"+wrap(s.Story, "  ")+"\n\n") +
+		unless(s.Source == "", "Source\n"+wrap(s.Source, "  ")+"\n\n") +
+		"Faults\n" + cmp.Or(faults, "  none\n") +
 		unless(facts == "", "\nEach run must show these events\n"+facts) +
 		"\nParameters\n" + parameterTable(s) +
 		unless(len(s.Expect) == 0, "\nExpected\n"+expectTable(s)+legend)

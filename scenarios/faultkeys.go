@@ -22,7 +22,7 @@ type faultKeys struct {
 // keys lists the fault's own parameters, then the common keys for its target and timing.
 func (f faultKeys) keys() (keys []key) {
 	for _, p := range f.Spec.Params {
-		keys = append(keys, key{p.Name, fallback{required: p.Required}, f.argument(p), p.Doc})
+		keys = append(keys, key{p.Name, fallback{required: p.Required}, f.argument(p).labelled(p.Label), p.Doc})
 	}
 	it, optional := "the "+f.Spec.Name, fallback{}
 	return append(keys, []key{
@@ -36,8 +36,10 @@ func (f faultKeys) keys() (keys []key) {
 		{"script", optional, custom(f.readScript, func() string { return inFlow(f.Script) }),
 			"which script, for on: command: a part of its text, or of a function's name"},
 		{"after", optional, durations(&f.After, 0), "how long after the event " + it + " comes"},
-		{"nth", optional, integer(&f.Nth, 1, math.MaxInt32), "at which event " + it + " comes; only at that one"},
-		{"every", optional, integer(&f.Every, 1, math.MaxInt32), "at which event " + it + " comes; again at each multiple"},
+		{"nth", optional, integer(&f.Nth, 1, math.MaxInt32).labelled("at which event " + it + " comes"),
+			"at which event " + it + " comes; only at that one"},
+		{"every", optional, integer(&f.Every, 1, math.MaxInt32).labelled("at which event " + it + " comes"),
+			"at which event " + it + " comes; again at each multiple"},
 		{"until", optional, word(&f.Until, "event", chaos.Triggers()), "the event of another client that ends " + it + " early"},
 		{"plus", optional, durations(&f.Plus, 0), "how long after its until event " + it + " ends"},
 	}...)

@@ -15,7 +15,7 @@ type key struct {
 	name string
 	fallback
 	value
-	doc string // the part before a semicolon is the key's [Meaning]
+	doc string
 }
 
 // fallback says what applies if a file leaves a key out.
@@ -43,6 +43,12 @@ type value struct {
 	low, high int64    // the bounds of an integer
 	oneOf     []string // the valid words
 	effect    string   // for [Client.String]
+	label     string   // the [Meaning] of a number whose key has too long a description
+}
+
+func (v value) labelled(label string) value {
+	v.label = label
+	return v
 }
 
 type valueKind uint8

@@ -62,6 +62,15 @@ const Asked = "asked"
 // connections stay open. Value is [ContextEnded] if the job's context ends too; Answered is when Close returned.
 const Shutdown = "shutdown"
 
+// cannotReenter begins the Detail of an [Unsupported] event. Histories and results store it, so it is a part of their formats.
+const cannotReenter = "be acquired again by its holder"
+
+// CannotReenter returns the Detail of [Unsupported] for a lock that refused its own holder with an error of a class.
+func CannotReenter(class string) string { return cannotReenter + " (" + class + ")" }
+
+// IsCannotReenter reports whether [CannotReenter] has made a Detail.
+func IsCannotReenter(detail string) bool { return strings.HasPrefix(detail, cannotReenter) }
+
 // The Value of [Refused] and [Released].
 const (
 	ContextEnded = 1 // the caller's context had ended when the call returned

@@ -10,21 +10,27 @@ import (
 // refusal is an operation that fails because it would leave the simulation, such as a connection to a
 // database. The lock gets an ordinary error, and most go on without the operation.
 type refusal struct {
-	what     string // as in "a child process"
-	stack    string
-	redirect string // see [language]
+	what   string // as in "a child process"
+	stack  string
+	remedy string
 }
+
+const sentinelPort = 26379
 
 // refusalOf returns the refusal of an outRefused, or of an outDial to a port without a server.
 func (p *process) refusalOf(out output) refusal {
-	if out.Port != 0 {
-		return refusal{fmt.Sprintf("a connection to port %d", out.Port), out.Stack, p.redirect}
+	remedy := "if it is for Redis, let the adapter set your project's Redis address to " + p.redirect + ", or else let it replace that operation"
+	if out.Port == sentinelPort {
+		remedy = notSimulated("Sentinel")
 	}
-	return refusal{limits.Cut(out.Error, limits.Message), out.Stack, p.redirect}
+	if out.Port != 0 {
+		return refusal{fmt.Sprintf("a connection to port %d", out.Port), out.Stack, remedy}
+	}
+	return refusal{limits.Cut(out.Error, limits.Message), out.Stack, remedy}
 }
 
 func (r refusal) String() string {
-	return placed(r.what+" is not simulated", r.stack) + "; if it is for Redis, let the adapter set your project's Redis address to " + r.redirect + ", or else let it replace that operation"
+	return placed(r.what+" is not simulated", r.stack) + "; " + r.remedy
 }
 
 // id has the line, because one operation may serve a harmless purpose and an essential one.

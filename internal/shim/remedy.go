@@ -3,7 +3,6 @@ package shim
 import (
 	"bytes"
 	"regexp"
-	"strings"
 )
 
 const saveAsUTF8 = "save the source file as UTF-8, without a byte order mark"
@@ -12,9 +11,8 @@ func notSimulated(topology string) string {
 	return "Redis " + topology + " is not simulated, so let the adapter give the lock a client for one server, at env.host and env.port"
 }
 
-// remedies complete the errors of setups that simrun cannot run.
+// remedies complete the errors with which compilers, interpreters and Redis clients reject a setup that simrun cannot run.
 var remedies = []struct{ symptom, remedy string }{
-	{`port 26379 is not`, notSimulated("Sentinel")},
 	{`Cluster mode is not enabled`, notSimulated("Cluster")},
 	{`class file has wrong version|UnsupportedClassVersionError`, "the project needs a newer JDK, so set SIMRUN_JAVA to the program java of the one that builds it"},
 	{`unmappable character|illegal character: '\\u(feff|0000)|Non-UTF-8|'utf-8' codec can't decode|contain null bytes`, saveAsUTF8},
@@ -24,8 +22,7 @@ var remedies = []struct{ symptom, remedy string }{
 func withRemedy(message string) string {
 	for _, r := range remedies {
 		if regexp.MustCompile(r.symptom).MatchString(message) {
-			symptom, _, _ := strings.Cut(message, "; if it is for Redis")
-			return symptom + "; " + r.remedy
+			return message + "; " + r.remedy
 		}
 	}
 	return message

@@ -200,12 +200,12 @@ func (c *Child) Ended() error {
 // Exit waits for the process to end, and returns its status.
 func (c *Child) Exit() *ExitError {
 	<-c.done
-	e := &ExitError{Pid: c.Pid(), Status: c.cmd.ProcessState.String(), Log: c.o.Log.String()}
+	e := &ExitError{Pid: c.Pid(), Status: c.cmd.ProcessState.String(), Success: c.cmd.ProcessState.Success(), Log: c.o.Log.String()}
 	if w, ok := c.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && w.Signaled() {
-		e.Status = bySignal(w.Signal())
+		e.Signal, e.Status = w.Signal(), fmt.Sprintf("killed by signal %d", int(w.Signal()))
 	}
 	// A process may have ended by itself just before it was to be killed.
-	e.Killed = c.killed.Load() && e.Status == bySignal(syscall.SIGKILL)
+	e.Killed = c.killed.Load() && e.Signal == syscall.SIGKILL
 	if e.Killed && c.grown.Load() {
 		e.Grown = c.o.Memory
 		e.Status = fmt.Sprintf("killed as it used more than %d MiB of memory", c.o.Memory>>20)

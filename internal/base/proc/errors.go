@@ -19,11 +19,13 @@ var (
 
 // ExitError says how a process ended.
 type ExitError struct {
-	Pid    int
-	Status string // such as "exit status 7" or "killed by signal 9"
-	Killed bool   // by this program
-	Grown  int64  // the memory limit in bytes, if the process was killed for exceeding it
-	Log    string // the end of its output
+	Pid     int
+	Status  string         // such as "exit status 7" or "killed by signal 9"
+	Success bool           // its exit code was 0
+	Signal  syscall.Signal // that ended it, or 0
+	Killed  bool           // by this program
+	Grown   int64          // the memory limit in bytes, if the process was killed for exceeding it
+	Log     string         // the end of its output
 }
 
 // Error includes the status and the most informative line of the log.
@@ -43,11 +45,8 @@ func (e *ExitError) Is(target error) bool {
 // Outside reports whether somebody else ended the process with SIGKILL or SIGTERM: a user,
 // or a system that ran out of memory.
 func (e *ExitError) Outside() bool {
-	return !e.Killed && (e.Status == bySignal(syscall.SIGKILL) || e.Status == bySignal(syscall.SIGTERM))
+	return !e.Killed && (e.Signal == syscall.SIGKILL || e.Signal == syscall.SIGTERM)
 }
-
-// bySignal is the status of a process that a signal ended.
-func bySignal(s syscall.Signal) string { return fmt.Sprintf("killed by signal %d", int(s)) }
 
 // causeLine returns the line that says why a process ended: Go's first panic, or else the last
 // error, or else the last line. Earlier errors were probably logged and survived.

@@ -98,7 +98,7 @@ func (c *Child) Kill() (proof string, err error) {
 	}
 	c.End()
 	e := c.Exit()
-	if e.Status != bySignal(syscall.SIGKILL) {
+	if e.Signal != syscall.SIGKILL || e.Grown > 0 {
 		return "", e
 	}
 	return fmt.Sprintf("pid %d %s", e.Pid, e.Status), nil

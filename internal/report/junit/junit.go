@@ -92,7 +92,7 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 			if r.Setup != nil {
 				s.Worker = r.Setup.Worker
 			}
-			c := cellCase(sc, s, run)
+			c := cellCase(r.Made, sc, s, run)
 			if lock != s.Name { // the case keeps its name, by which CI tracks it
 				c.Out = lock + ": " + r.Setup.Worker + "\n" + c.Out
 			}
@@ -142,7 +142,7 @@ func attachment(dir string, s results.Strategy, e *evidence.Run) string {
 	return fmt.Sprintf("[[ATTACHMENT|%s]]\n", path.Join(filepath.ToSlash(dir), path.Dir(s.History), store.SpaceTimeFile))
 }
 
-func cellCase(sc results.Scenario, s results.Strategy, e *evidence.Run) testCase {
+func cellCase(made *results.Made, sc results.Scenario, s results.Strategy, e *evidence.Run) testCase {
 	c := testCase{Name: s.Name, Class: sc.Name, Time: wallTime(s.WallSeconds), Out: measurements(s)}
 	steps := stepsText(s, e)
 	if s.Verdict == results.Pass { // even with a finding, such as a leak that the scenario expects
@@ -155,7 +155,7 @@ func cellCase(sc results.Scenario, s results.Strategy, e *evidence.Run) testCase
 		return c
 	}
 	if wording.FailsByDefects(s) {
-		c.Failures, c.Out = defects(sc, s), c.Out+steps
+		c.Failures, c.Out = defects(made, sc, s), c.Out+steps
 		s.Mismatches = nil // they follow from the defects
 	}
 	for _, m := range s.Mismatches {
@@ -182,9 +182,9 @@ func cellCase(sc results.Scenario, s results.Strategy, e *evidence.Run) testCase
 }
 
 // defects returns a failure for each defect that fails a cell. A finding is an error instead.
-func defects(sc results.Scenario, s results.Strategy) (all []problem) {
+func defects(made *results.Made, sc results.Scenario, s results.Strategy) (all []problem) {
 	sc.Strategies = []results.Strategy{s}
-	v := wording.ReviewOf(results.Results{Scenarios: []results.Scenario{sc}}, s.Name)
+	v := wording.ReviewOf(results.Results{Made: made, Scenarios: []results.Scenario{sc}}, s.Name)
 	where, line := v.AcceptLine()
 	for _, d := range v.Open {
 		if slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return f.Class == d.Proof.Property }) {

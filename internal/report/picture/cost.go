@@ -27,8 +27,8 @@ func heading(c *canvas.Canvas, r wording.Remark, y, width float64) float64 {
 // if no client lost the lock.
 func LostTime(sc results.Scenario, made *results.Made) *Picture {
 	rows := wording.Remarks(sc, func(s results.Strategy) string {
-		if share := wording.LostText(s); s.InsideMS > 0 && strings.HasSuffix(share, "%") {
-			return share + " without the lock"
+		if s.InsideMS > 0 && wording.KnowsLostTime(s) {
+			return wording.LostText(s) + " without the lock"
 		}
 		return "" // not measured
 	})

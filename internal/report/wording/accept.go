@@ -114,7 +114,7 @@ func (v Review) AcceptLine() (where, line string) {
 	case lockSpec:
 		return "To accept these, write in " + v.Lock, "accept: " + strings.Join(entries, ", ")
 	}
-	if v.InGoTest || len(v.Open) > 0 && strings.HasPrefix(v.Open[0].Proof.Replay, "go test ") {
+	if v.InGoTest {
 		return "To accept these, set in the Strategy", fmt.Sprintf("Accept: %#v", entries)
 	}
 	return "To accept these, pass", "-accept " + strings.Join(entries, ",")

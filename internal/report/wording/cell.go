@@ -140,7 +140,7 @@ func LimitText(s results.Strategy) string {
 	}
 	what := cmp.Or(strings.Join(s.Cannot, ", or "), "do all that the clients do here") // older files lack Cannot
 	said := "cannot " + what + "; the clients skipped that, so it was not tested"
-	if history.LanguageOf(s.Name) != "" && strings.Contains(what, "acquired again") {
+	if history.LanguageOf(s.Name) != "" && slices.ContainsFunc(s.Cannot, history.IsCannotReenter) {
 		said += "; if the lock is reentrant, set the option reentrant"
 	}
 	return said
@@ -249,9 +249,9 @@ func UnknownText(s results.Strategy) string {
 // LostText formats the share of the time in the critical section during which clients lacked the lock.
 func LostText(s results.Strategy) string {
 	switch share := s.LostMS / s.InsideMS; {
-	case slices.Contains(s.NotJudged, "late-notice"): // the time of the loss is not known
+	case !showsTimeOfLoss(s):
 		return "–"
-	case s.LostMS <= 0 && s.Guarantee == results.Unclear:
+	case !KnowsLostTime(s):
 		return "?"
 	case s.LostMS <= 0 || s.InsideMS <= 0:
 		return "0 %"
@@ -261,6 +261,13 @@ func LostText(s results.Strategy) string {
 		return fmt.Sprintf("%.1f %%", 100*share)
 	}
 }
+
+// KnowsLostTime reports whether the runs show how long clients worked without the lock.
+func KnowsLostTime(s results.Strategy) bool {
+	return showsTimeOfLoss(s) && (s.LostMS > 0 || s.Guarantee != results.Unclear)
+}
+
+func showsTimeOfLoss(s results.Strategy) bool { return !slices.Contains(s.NotJudged, "late-notice") }
 
 // findingVerbs describe each class of finding.
 var findingVerbs = map[string]string{

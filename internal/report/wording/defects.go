@@ -44,7 +44,7 @@ type Review struct {
 func ReviewOf(r results.Results, lock string) Review {
 	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock), alone: SweepAlone(r) != nil}
 	v.Partial, v.worker = r.Interrupted || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
-	v.live = r.Mode == "live"
+	v.live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
 	if v.Sweep != nil {
 		g, _ := SweepHeadline(r, *v.Sweep)
 		v.sweepUnknown = g == results.Unclear && r.Verdict != results.Pass

@@ -11,26 +11,29 @@ import (
 // Outcome explains the verdict, and so the exit code. A lock can break and pass, so the
 // sentence for a pass says why.
 func Outcome(r results.Results) string {
+	said, _ := outcome(r)
+	return said
+}
+
+func outcome(r results.Results) (said string, beginsWithLock bool) {
 	switch {
 	case r.Verdict == results.Unknown && r.Interrupted:
-		return "interrupted: these results are correct but incomplete"
+		return "interrupted: these results are correct but incomplete", false
 	case r.Verdict == results.Unknown:
-		return "unknown: too little evidence"
+		return "unknown: too little evidence", false
 	case r.Curves != nil:
-		return "the curves are complete; they only compare locks, so no lock fails"
+		return "the curves are complete; they only compare locks, so no lock fails", false
 	case r.Verdict == results.Fail:
 		return whyRunFails(r)
 	}
-	return whyRunPasses(r)
+	return whyRunPasses(r), false
 }
 
 // CapitalOutcome is [Outcome] at the start of a sentence. A lock's name keeps its spelling.
 func CapitalOutcome(r results.Results) string {
-	said := Outcome(r)
-	for _, name := range StrategyNames(r) {
-		if strings.HasPrefix(said, name+" ") || strings.HasPrefix(said, name+",") {
-			return said
-		}
+	said, beginsWithLock := outcome(r)
+	if beginsWithLock {
+		return said
 	}
 	return text.Capital(said)
 }
@@ -45,7 +48,7 @@ func checksOf(r results.Results) string {
 	return "the scenario's checks"
 }
 
-func whyRunFails(r results.Results) string {
+func whyRunFails(r results.Results) (said string, beginsWithLock bool) {
 	var reasons, own, builtin []string
 	changed := 0
 	for _, s := range Cells(r) {
@@ -76,9 +79,9 @@ func whyRunFails(r results.Results) string {
 		reasons = append(reasons, checksOf(r)+" fail: "+text.Count(changed, "result")+" not as expected")
 	}
 	if len(reasons) == 0 {
-		return "a lock is broken, and the scenario does not expect that"
+		return "a lock is broken, and the scenario does not expect that", false
 	}
-	return strings.Join(reasons, "; ")
+	return strings.Join(reasons, "; "), len(builtin)+len(own) > 0
 }
 
 // whyBuiltinsFail gives no advice, because these locks are not the user's to fix.

@@ -88,9 +88,9 @@ def unsupported(what: str, stack: str | None = None) -> NoReturn:
     finish("unknown", f"{what} is not simulated", stack)
 
 
-def refuse(what: str, code: int) -> NoReturn:
+def refuse(what: str, code: int, port: int = 0) -> NoReturn:
     """Fails an operation that would leave the simulation. simrun decides whether that spoils the run."""
-    emit("refused", error=what, call=0 if is_loading(sys._getframe()) else call.get(), stack=frames.here() or started_at.get())
+    emit("refused", error=what, port=port, call=0 if is_loading(sys._getframe()) else call.get(), stack=frames.here() or started_at.get())
     raise OSError(code, os.strerror(code))
 
 

@@ -79,7 +79,8 @@ class Socket:
         if not isinstance(address, tuple):
             link.refuse("a Unix socket", errno.ECONNREFUSED)
         if address[1] not in REDIS_PORTS:
-            link.refuse(f"a connection to port {address[1]}", errno.ECONNREFUSED)
+            port = int(address[1]) if address[1] in range(1 << 16) else 0  # the lock may pass anything
+            link.refuse(f"a connection to port {address[1]}", errno.ECONNREFUSED, port)
         link.before_dependence()
         self._port = address[1]
         link.emit_request("dial", id=self._id, host=str(getattr(address[0], "name", address[0])), port=self._port)

@@ -47,6 +47,9 @@ var all = slices.Concat([]string{RenewalCapped, LeaseLost, NotHeld}, words, []st
 // All lists the classes. An error that fits several belongs to the first.
 func All() []string { return slices.Clone(all) }
 
+// IsRedisCode reports whether a class is the prefix of a Redis error, such as NOSCRIPT.
+func IsRedisCode(class string) bool { return slices.Contains(words, class) }
+
 // Known reports whether reason is a class, or a [Reason] with a text.
 func Known(reason string) bool {
 	class, _ := Split(reason)

@@ -70,8 +70,8 @@ func explain(e *env, entries []entry, name string) (texts []string, err error) {
 
 // describeScenario puts the kind before the scenario's name, as the other meanings of that name have it.
 func describeScenario(s *scenarios.Scenario) string {
-	summary, rest, _ := strings.Cut(strings.TrimRight(scenarios.Explain(s), "\n"), "\n\n")
-	return paragraph("Scenario "+strings.Join(strings.Fields(summary), " ")) + "\n\n" + rest
+	summary := strings.Join(strings.Fields(s.Summary), " ")
+	return paragraph("Scenario "+s.Name+": "+summary) + "\n\n" + strings.TrimRight(scenarios.ExplainDetails(s), "\n")
 }
 
 // explainedNames lists the names that explain knows, except for those of a sweep's runs.

@@ -170,7 +170,7 @@ func chooseStarter(name, dir string) (starter, error) {
 	names := starterNames()
 	near := text.Nearest(name, slices.Concat(lockinfo.Ladder(), names))
 	for _, p := range lockspec.Presets() {
-		if p.Name != near && strings.HasSuffix(p.Title, "("+near+")") {
+		if near != "" && p.Reference == near && p.Name != near {
 			return starter{}, usagef("unknown starter %q; did you mean %q, the preset of the lock %s?", name, p.Name, near)
 		}
 	}

@@ -139,16 +139,16 @@ func replayMismatch(v *results.FirstViolation, got *verdict.Run) string {
 	switch {
 	case !shown:
 		return fmt.Sprintf("a second run of seed %d does not show the %s that the first run showed", v.Seed, v.Property)
-	case second.Text != first.Text:
-		return fmt.Sprintf("a second run of seed %d shows another %s: %q at %s, the first run %q at %s", v.Seed, v.Property,
-			second.Text, time.Duration(second.At), first.Text, time.Duration(first.At))
+	case reflect.DeepEqual(second, first):
+		return ""
 	case second.At != first.At:
 		return fmt.Sprintf("a second run of seed %d shows the %s at %s, the first run at %s: %q", v.Seed, v.Property,
 			time.Duration(second.At), time.Duration(first.At), first.Text)
-	case !reflect.DeepEqual(second, first):
+	case !slices.Equal(second.Events, first.Events):
 		return fmt.Sprintf("a second run of seed %d shows the %s by other events than the first run: %q", v.Seed, v.Property, first.Text)
 	}
-	return ""
+	return fmt.Sprintf("a second run of seed %d shows another %s: %q at %s, the first run %q", v.Seed, v.Property,
+		second.Text, time.Duration(second.At), first.Text)
 }
 
 // liveFile holds the history of one live run until the cell is closed.

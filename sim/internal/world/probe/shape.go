@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -124,7 +124,7 @@ func (p prober) barred(calm sighting) *history.Traits {
 		case e.Kind == history.Errored && !history.Housekeeping(e.Detail):
 			rejected = e.Text
 		case e.Kind == history.Refused:
-			if isCode := e.Detail == strings.ToUpper(e.Detail); isCode { // as NOSCRIPT, which has no event of its own
+			if errclass.IsRedisCode(e.Detail) { // NOSCRIPT has no event of its own
 				rejected = cmp.Or(rejected, e.Detail)
 			}
 			return &history.Traits{Barred: cmp.Or(e.Text, e.Detail), Rejected: rejected}

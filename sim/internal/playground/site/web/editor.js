@@ -4,6 +4,8 @@ import { $, el, field, say } from "./dom.js";
 const MAX_LINES = 1000;
 const INDENTED_SETTING = /^ +(acquire|renew|release|retry|fence|keeps|permits|accept|[a-z]+-[a-z-]+)$/;
 
+let hasUntriedPaste = false; // a script was pasted, and the lock has not run since
+
 /** @param {string} text */
 export function showLock(text) {
   if (field("lock").value !== text) field("lock").value = text;
@@ -17,7 +19,8 @@ export function showLock(text) {
 export function markMistake(line, message = "") {
   say("mistake", line ? `Line ${line}: ${message}` : "");
   // Redis's own errors do not say that a pasted script got the wrong arguments.
-  if (/integer|not set|Lua|YAML document|no command.*redis\.call/.test(message) && /KEYS\[|ARGV\[/.test(field("lock").value)) $("pasting").setAttribute("open", "");
+  if (line && hasUntriedPaste) $("pasting").setAttribute("open", "");
+  if (!message) hasUntriedPaste = false;
   $("lock").setAttribute("aria-invalid", String(line > 0));
   [...$("lines").children].forEach((row, i) => row.classList.toggle("is-wrong", i + 1 === line));
 }
@@ -34,6 +37,7 @@ function indentation() {
 // YAML needs every line of a script indented. Only execCommand keeps the field's undo history.
 $("lock").addEventListener("paste", (e) => {
   const text = e.clipboardData?.getData("text"), spaces = indentation();
+  hasUntriedPaste ||= /KEYS\[|ARGV\[/.test(text ?? "");
   if (!text || !spaces || /^(acquire|renew|release):/m.test(text)) return;
   if (document.execCommand("insertText", false, text.trimEnd().replace(/\r?\n/g, "\n" + spaces))) e.preventDefault();
 });

@@ -55,7 +55,7 @@ func (p *Process) leaves() error {
 	if !p.ends() {
 		return p.died()
 	}
-	if e := p.Exit(); e.Status != "exit status 0" {
+	if e := p.Exit(); !e.Success {
 		return e
 	}
 	return nil

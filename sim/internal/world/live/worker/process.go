@@ -217,7 +217,7 @@ func (p *Process) died() error {
 	p.End()
 	e := p.Exit()
 	if alive {
-		e.Killed = false // it failed before it was killed
+		e.Killed, e.Signal = false, 0 // it failed before it was killed
 		e.Status = "closed its output and went on"
 	}
 	return fmt.Errorf("worker died: %w", e)
@@ -227,7 +227,7 @@ func (p *Process) died() error {
 func (p *Process) Crashed() error {
 	select {
 	case <-p.Done():
-		if p.Exit().Status != "exit status 0" {
+		if !p.Exit().Success {
 			return p.died()
 		}
 	default:
