@@ -2,7 +2,6 @@ package attempt
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -81,11 +80,6 @@ var (
 // IsRequest selects the commands that can read or change a lock.
 var IsRequest = Where("request", func(e *Event) bool { return !history.Housekeeping(e.Detail) }, history.Command)
 
-// LacksScript selects the events that say that Redis did not know a script.
-var LacksScript = Where("lacks a script", func(e *Event) bool {
-	return e.Detail == "NOSCRIPT" || (e.Kind == history.Errored && strings.HasPrefix(e.Text, "NOSCRIPT"))
-})
-
 var IsWaiting = Is(history.Waiting)
 
 // CheckThenAct returns the last read in a log that one of the commands follows directly, or nil.
@@ -98,11 +92,6 @@ func (l Log) CheckThenAct(acts Filter) *Event {
 	}
 	return previous(act)
 }
-
-// IsDenial selects the errors by which an ACL denied a command, or a call inside a script.
-var IsDenial = Where("denied by an ACL", func(e *Event) bool {
-	return strings.HasPrefix(e.Text, "NOPERM") || strings.Contains(e.Text, "ACL failure")
-}, history.Errored)
 
 var IsBlockedCall = Where("blocked call", func(e *Event) bool { return e.Detail == "blocked" }, history.Finding)
 

@@ -2,7 +2,6 @@ package question
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
@@ -57,9 +56,7 @@ func entriesProve(r *attempt.Run, valid []*attempt.Hold, newest *attempt.Hold) b
 // HaltedScript returns the latest denial of a call inside a script, up to a time, if no key names the holder.
 // What the script has left is then not shown, and may last as long as the key. It returns nil otherwise.
 func HaltedScript(r *attempt.Run, until int64) *attempt.Event {
-	denial := r.Latest(until, attempt.Where("denied in a script", func(e *attempt.Event) bool {
-		return attempt.IsDenial.Match(e) && strings.Contains(e.Text, "script")
-	}, history.Errored))
+	denial := r.Latest(until, attempt.IsDenialInScript)
 	if r.Keyed() || r.KeyEndedSince(denial, until) {
 		return nil
 	}
