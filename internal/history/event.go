@@ -89,6 +89,12 @@ const (
 	ZeroTTL     = 2 // the client set the key's time to live to 0 or less
 )
 
+// UpperBound is the Value of [Fired] if an event may end the fault before its Dur is over.
+const UpperBound = 1
+
+// OneOff is the Value of a [Residue] that is left only once per process or Redis client.
+const OneOff = 1
+
 // Classes of errors that the judge reads. Package errclass has them all.
 const (
 	RenewalCapped = "renewal capped"
@@ -99,7 +105,7 @@ const (
 
 // Busy reports whether a [Refused] event may be the lock's way to say that it is taken.
 func Busy(e *Event) bool {
-	return e.Value != ContextEnded && (e.Detail == NotAcquired || e.Detail == OtherError)
+	return !e.HasEndedContext() && (e.Detail == NotAcquired || e.Detail == OtherError)
 }
 
 // Events at Redis. They come from watching the key around each command, so they work for any lock.
@@ -142,11 +148,11 @@ const (
 const (
 	Unsupported Kind = "unsupported" // the client's lock cannot do what the scenario's clients do; Detail says what
 	Unkept      Kind = "unkept"      // clients sent commands that make the key, and Redis never held it
-	Fired       Kind = "fired"       // a fault took effect; Fault is its id, Client its target, Detail the proof, Text what it did, Dur how long it is to last: 0 if it is over at once; Value is 1 if Dur is only an upper bound
+	Fired       Kind = "fired"       // a fault took effect; Fault is its id, Client its target, Detail the proof, Text what it did, Dur how long it is to last: 0 if it is over at once; Value is UpperBound if Dur is only an upper bound
 	Over        Kind = "over"        // a fault that lasted has ended; Fault, Client
 	Unfired     Kind = "unfired"     // a fault could not take effect on its target; Fault, Client, Detail says why
 	Finding     Kind = "finding"     // the lock misbehaved as a program: Detail is the class (panic, blocked, spin, ...), Text the stack
-	Residue     Kind = "residue"     // the run left Detail behind; Value is 1 if that happens only once per process or Redis client
+	Residue     Kind = "residue"     // the run left Detail behind; Value is OneOff if that happens only once per process or Redis client
 	End         Kind = "end"         // the last event; Value is the store's stock
 )
 
@@ -215,15 +221,6 @@ type Event struct {
 	// has sent the first in this [Command], and its acquire has stored the second. They are not stored either.
 	Compared, Stored string `json:"-"`
 }
-
-// HasEndedContext reports whether an event of an acquire or a release has the flag [ContextEnded].
-func (e *Event) HasEndedContext() bool { return e.Value == ContextEnded }
-
-// ReportsCap reports whether the lock has given its cap as the reason for a loss.
-func (e *Event) ReportsCap() bool { return e.Kind == Noticed && e.Detail == RenewalCapped }
-
-// IsOverwrite reports whether a client has replaced the key with its own.
-func (e *Event) IsOverwrite() bool { return e.Kind == Unlocked && e.Value == Overwritten }
 
 // LeaseStart returns when the lease began that the event grants or renews.
 func (e *Event) LeaseStart() int64 { return e.At - e.Age }

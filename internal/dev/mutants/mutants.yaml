@@ -816,7 +816,7 @@
 
 - name: any acquire of two steps trusts its own token
   file: internal/history/attempt/filter.go
-  old: 'return e.Value == history.AskedAgain'
+  old: 'return e.IsAskedAgain()'
   new: 'return true'
   tests:
     - ./internal/history/cause TestRecorded

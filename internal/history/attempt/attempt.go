@@ -103,7 +103,7 @@ func (t *Attempt) LastOutsideShutdown() *Event {
 
 // JobEnded reports whether a shutdown has cancelled the context that the holder shares with its lock. That
 // tells the holder to stop.
-func (t *Attempt) JobEnded() bool { return t.Closed != nil && t.Closed.Value == history.ContextEnded }
+func (t *Attempt) JobEnded() bool { return t.Closed != nil && t.Closed.HasEndedContext() }
 
 // Notified returns the event by which the lock reported a loss, or nil.
 func (t *Attempt) Notified() *Event { return cmp.Or(t.Signalled, t.Noticed) }

@@ -149,7 +149,7 @@ func (r *Run) likelyStep(e *Event, t *Attempt) *Event {
 		return t.Log().During(from, Never).First(By(t.Thread, kind))
 	}
 	renews := r.Header.Traits == nil || r.Header.Traits.Renews
-	removes := e.Kind == history.Unlocked && e.Value != history.Overwritten
+	removes := e.IsRemoval()
 	var step *Event
 	switch {
 	case e.Kind == history.Locked && !renews && !t.clues.extended:

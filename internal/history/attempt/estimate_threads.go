@@ -66,7 +66,7 @@ func (b *Builder) sender(e *history.Event, attempts []*Attempt) *Attempt {
 		}
 	}
 	switch {
-	case e.Kind == history.Locked, e.Value == history.Overwritten:
+	case e.Kind == history.Locked, e.IsOverwrite():
 		maker, _ := b.maker(e, attempts)
 		return cmp.Or(maker, waiter, holder, releaser, attempts[0])
 	case e.Kind != history.Unlocked:

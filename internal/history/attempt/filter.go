@@ -95,4 +95,4 @@ func (l Log) CheckThenAct(acts Filter) *Event {
 
 var IsBlockedCall = Where("blocked call", func(e *Event) bool { return e.Detail == "blocked" }, history.Finding)
 
-var AskedAgain = Where("asked again", func(e *Event) bool { return e.Value == history.AskedAgain }, history.Command)
+var AskedAgain = Where("asked again", func(e *Event) bool { return e.IsAskedAgain() }, history.Command)

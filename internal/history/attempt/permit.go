@@ -123,7 +123,7 @@ func (t *Attempt) repeatsChange(request *Event) bool {
 	if request.Sent < other.Sent {
 		first, second = request, other
 	}
-	copies := second.Value == history.Resent && (first.Answered == 0 || first.Answered > second.Sent)
+	copies := second.IsResent() && (first.Answered == 0 || first.Answered > second.Sent)
 	changed := t.Log().After(other).First(By(t.Thread, history.Changed))
 	return copies && changed != nil && changed.Of == other.Seq
 }

@@ -35,7 +35,7 @@ func (r *Run) chooseToken(t *Attempt) {
 // Redis's answer about that token says nothing about the holder's lease.
 func (q *Request) hasSpentToken() bool {
 	other := q.Token > 0 && q.Attempt.Token > 0 && !q.Attempt.granted[q.Token]
-	return other || q.Value == history.Abandoned
+	return other || q.IsAbandoned()
 }
 
 // CleansUp reports whether the request follows a call or a try that has failed.

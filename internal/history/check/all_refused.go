@@ -46,7 +46,7 @@ func (a *allRefused) event(e *attempt.Event) {
 		a.open, a.excused = a.open-1, true
 	case history.Refused:
 		a.open--
-		a.excused = a.excused || st.Faulty || e.Value != history.NoWaiting || !history.Busy(e.Event)
+		a.excused = a.excused || st.Faulty || !e.IsNonBlocking() || !history.Busy(e.Event)
 		if !a.excused {
 			a.losers, a.refusals = append(a.losers, st.Who), append(a.refusals, st.Now)
 		}

@@ -17,7 +17,7 @@ var falseHoldProperty = Property{
 
 func falseHold(b *breaches, e *attempt.Event) {
 	c := b.st.Who
-	if e.Detail != history.Asked || c == nil || !c.Lost.Known() {
+	if !e.AskedLock() || c == nil || !c.Lost.Known() {
 		return
 	}
 	if size := e.At - e.Dur - c.Lost.At; size > 0 {

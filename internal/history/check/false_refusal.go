@@ -67,12 +67,12 @@ func (f *falseRefusal) groundless(e *attempt.Event, k *calls) bool {
 	moment := int64(200*time.Millisecond) + st.Header.Exchange() // enough to connect and try
 	free := st.SeesAll() && f.taken.Seq < k.began.Seq
 	switch {
-	case e.Value == history.ContextEnded:
+	case e.HasEndedContext():
 		return free && k.sent.Known() && e.At-k.sent.At > moment
-	case e.Detail == history.NetworkError:
+	case e.HasNetworkError():
 		return true
 	}
-	waits := st.Header.Traits != nil && st.Header.Traits.Waits && e.Value != history.NoWaiting && history.Process(c.Name) == c.Name
+	waits := st.Header.Traits != nil && st.Header.Traits.Waits && !e.IsNonBlocking() && history.Process(c.Name) == c.Name
 	return free || (waits && c.HitAt.Known() && e.Detail == history.OtherError && e.At-k.began.At < min(moment, st.Header.Lease/100))
 }
 

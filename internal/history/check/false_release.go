@@ -33,7 +33,7 @@ func (f *falseRelease) event(e *attempt.Event) {
 		delete(f.late, c)
 	case e.Kind == history.Releasing:
 		f.late[c] = c.Lost
-	case e.Kind == history.Released && e.Detail == "":
+	case e.Kind == history.Released && e.Succeeded():
 		if lost := f.late[c]; lost.Known() && c.Noticed.Seq <= lost.Seq {
 			size := e.At - lost.At
 			f.add(size, named(c), proof(c.Locked, lost, f.st.Now),

@@ -24,7 +24,7 @@ type leak struct {
 
 func (l *leak) event(e *attempt.Event) {
 	switch {
-	case e.Kind == history.Residue && e.Value == 0:
+	case e.IsLeak():
 		description, _ := e.Leftover()
 		l.add(1, named(l.st.Who), proof(l.st.Now), "%s", cmp.Or(description, "something was left behind"))
 		l.found[len(l.found)-1].Left = e.Detail

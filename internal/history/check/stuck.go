@@ -146,7 +146,7 @@ func (s *stuck) watchHolder(e *attempt.Event) {
 	case history.Released:
 		c := s.st.Who
 		undisturbed := c != nil && !s.closed && !s.disputed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
-		confirmed := e.Detail == "" && !s.st.Header.SilentRelease
+		confirmed := e.Succeeded() && !s.st.Header.SilentRelease
 		inherited := s.bequest.Seq > s.releases.Seq
 		last := s.owner == c || (c != nil && c.Reads)
 		if last && (confirmed || undisturbed) && !inherited && !s.st.Header.Claim {

@@ -28,7 +28,7 @@ type vacancy struct {
 func (v *vacancy) event(e *attempt.Event) {
 	st := v.st
 	v.count()
-	if st.LastFault == st.Now || e.Kind == history.Crashed || e.Kind == history.Released && e.Detail != "" {
+	if st.LastFault == st.Now || e.Kind == history.Crashed || e.Kind == history.Released && !e.Succeeded() {
 		v.cause = st.Now
 	}
 	v.holders, v.next, v.last = 0, nil, e.At

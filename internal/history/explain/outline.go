@@ -118,7 +118,7 @@ func (st *scene) clause(e *history.Event) string {
 		return e.Client + " takes the key"
 	case e.Kind == history.Expired && e.Dur == 0:
 		return e.Owner + "'s key expires"
-	case e.Kind == history.Command && e.Value == history.Resent:
+	case e.Kind == history.Command && e.IsResent():
 		return e.Client + " sends " + strings.ToUpper(e.Detail) + " again"
 	case e.Kind == history.Fired:
 		older := "the " + history.FaultName(e.Fault) + " fault hits" + optional(" %s", e.Client)

@@ -43,7 +43,7 @@ var plain = map[history.Kind]struct {
 // sentence describes one event, and weighs it. The state is as the event left it.
 func (st *scene) sentence(e *history.Event) (string, weight) {
 	who := st.client(e.Client)
-	if e.Kind == history.Closed && e.Detail == history.Shutdown {
+	if e.Kind == history.Closed && e.IsShutdown() {
 		return who + " begins to shut down, while its work goes on", major
 	}
 	if e.Kind == history.Closed {
@@ -135,7 +135,7 @@ func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
 	case history.InnerReleased:
 		return fmt.Sprintf("%s releases one of its entries, %d left", who, e.Value) + failure(e), major
 	case history.Extended:
-		if e.Detail != "" {
+		if !e.Succeeded() {
 			return who + " cannot extend its lease" + failure(e), major
 		}
 		return who + " has extended its lease", routine
@@ -164,7 +164,7 @@ func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
 	if st.latest != nil && st.latest.Attempt.Failed != nil {
 		return who + " returns from its handler", minor
 	}
-	if e.Detail != "" {
+	if !e.Succeeded() {
 		return who + " fails to release the lock" + failure(e), minor
 	}
 	return who + " has released the lock", trivial
@@ -202,7 +202,7 @@ func (st *scene) keySentence(who string, e *history.Event) (string, weight) {
 		return "the key of " + st.client(e.Owner) + " expires" + kept, major
 	case e.Client == "":
 		return "a third party removes the key of " + st.client(e.Owner), major
-	case state.Foreign(e) && e.Value == history.Overwritten:
+	case state.Foreign(e) && e.IsOverwrite():
 		return who + " overwrites the key of " + st.client(e.Owner), major
 	case state.Foreign(e):
 		return who + " removes the key of " + st.client(e.Owner) + kept, major
@@ -236,7 +236,7 @@ func (st *scene) resourceSentence(who string, e *history.Event) (string, weight)
 	switch {
 	case e.Kind == history.Read:
 		return fmt.Sprintf("%s reads stock %d, version %d", who, e.Value, e.Version), minor
-	case e.Kind == history.Checked && lost && e.Detail == history.Asked:
+	case e.Kind == history.Checked && lost && e.AskedLock():
 		return who + " asks whether it still holds the lock, and is told yes", minor
 	case e.Kind == history.Checked && lost:
 		return who + " checks its lease, but does not see that it has been lost", minor
@@ -258,7 +258,7 @@ func (st *scene) resourceSentence(who string, e *history.Event) (string, weight)
 
 // faultLength says how long a fault lasts. A fault that an event ends has only an upper bound.
 func faultLength(fired *history.Event) string {
-	if fired.Value == 1 {
+	if fired.MayEndEarly() {
 		return optional(" for up to %s", length(fired.Dur))
 	}
 	return optional(" for %s", length(fired.Dur))

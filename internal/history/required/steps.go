@@ -40,7 +40,7 @@ func (s *Steps) Event(e *history.Event) string {
 		s.learn(chaos.Renewing, p, true)
 	case e.Kind == history.Unlocked && p.releasing > 0:
 		s.learn(chaos.Unlocking, p, true)
-	case e.Kind == history.Released && e.Detail == "":
+	case e.Kind == history.Released && e.Succeeded():
 		s.learn(chaos.Unlocking, p, false)
 	}
 	return ""

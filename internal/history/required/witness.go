@@ -60,7 +60,7 @@ func (w *Witness) Event(e *attempt.Event) {
 		w.subscribed = w.subscribed || p.subscribes(e.Event)
 		w.sentRelease = w.sentRelease || p.releasing > 0 && !history.Housekeeping(e.Detail)
 	case history.Released:
-		w.released = w.released || e.Detail == ""
+		w.released = w.released || e.Succeeded()
 	case history.Locked:
 		w.life = cmp.Or(e.Dur, w.life)
 	case history.Renewed:
@@ -86,7 +86,7 @@ func (w *Witness) isTimeout(refused *attempt.Event, p *process) bool {
 	if w.active[""]+w.active[refused.Client] != 0 {
 		return false
 	}
-	waitedItsTime := refused.Value == history.ContextEnded && p.asked >= w.lastFault
+	waitedItsTime := refused.HasEndedContext() && p.asked >= w.lastFault
 	return !w.faulty || waitedItsTime || refused.At-w.lastFault > int64(time.Second)
 }
 
@@ -146,6 +146,6 @@ func (w *Witness) section(e *attempt.Event) {
 func (w *Witness) hadReasonToAbort(a *attempt.Attempt) bool {
 	active := w.active[""]+w.active[a.Thread] > 0
 	since := max(w.disturbed[""], w.disturbed[a.Thread]) > state.RefOf(a.Entered).Seq
-	shutDown := a.Closed != nil && a.Closed.Detail == history.Shutdown && a.Closed.Client == a.Thread
+	shutDown := a.Closed != nil && a.Closed.IsShutdown() && a.Closed.Client == a.Thread
 	return active || since || shutDown
 }

@@ -206,7 +206,7 @@ func (st *State) updateClient(c *Client, e *attempt.Event) {
 	case history.Releasing:
 		c.Attempt = e.Attempt
 	case history.Released:
-		c.Attempt, c.Released, c.ReleasedOK = e.Attempt, st.Now, e.Detail == ""
+		c.Attempt, c.Released, c.ReleasedOK = e.Attempt, st.Now, e.Succeeded()
 	case history.Done, history.GaveUp:
 		if c.Wants() {
 			c.Attempt = &attempt.Attempt{}
@@ -247,7 +247,7 @@ func (st *State) retakes(renewal *attempt.Event) bool {
 	if c == nil || c != st.Owner || !c.Acquires() {
 		return false
 	}
-	if sent := renewal.Command(); sent != nil && sent.Value == history.Resent {
+	if sent := renewal.Command(); sent != nil && sent.IsResent() {
 		return true
 	}
 	return c.Locked.Seq <= c.Asked.Seq && st.leaseStart < c.Asked.At

@@ -252,7 +252,7 @@ func markLabel(x *history.Event) string {
 	case history.Refused:
 		return "Acquire fails"
 	case history.Released:
-		if x.Detail != "" {
+		if !x.Succeeded() {
 			return "Release fails"
 		}
 		return "Release returns"

@@ -67,7 +67,7 @@ func (q *BrokenRule) Interruption() (*attempt.Event, recordUse) {
 			return crash, u
 		case hindrances.Any():
 			return hindrances.Fired(), u
-		case u.Released != nil && u.Released.Value == history.ContextEnded:
+		case u.Released != nil && u.Released.HasEndedContext():
 			return u.Released, u
 		case u.Noticed != nil:
 			return u.Noticed, u

@@ -9,7 +9,7 @@ import (
 // out at due. A lock may do without renewals after a shutdown if it stops its holder instead.
 func Abandoned(h *attempt.Hold, due int64) bool {
 	c := h.Closed
-	if c == nil || c.Detail != history.Shutdown || c.At >= due || !h.Traits().Renews {
+	if c == nil || !c.IsShutdown() || c.At >= due || !h.Traits().Renews {
 		return false
 	}
 	told := min(attempt.At(h.Signalled), attempt.At(h.Noticed))

@@ -64,7 +64,7 @@ func (s *Stay) Chance(from int64) int64 {
 // assured reports whether the holder asked after its loss, and was told that it held the lock.
 func (s *Stay) assured() bool {
 	c := s.Checked
-	return c != nil && c.Detail == history.Asked && s.Gone < c.At-c.Dur && c.At <= s.Until && s.Retaken() == nil
+	return c != nil && c.AskedLock() && s.Gone < c.At-c.Dur && c.At <= s.Until && s.Retaken() == nil
 }
 
 // couldKnow reports whether Redis or the holder's own clock showed the loss during the violation.

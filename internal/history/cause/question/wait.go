@@ -58,7 +58,7 @@ func (b *Breach) orphanOf(locked *attempt.Event) *Orphan {
 		return o
 	}
 	last := releases[len(releases)-1].Attempt
-	succeeded := last.Released != nil && last.Released.Detail == ""
+	succeeded := last.Released != nil && last.Released.Succeeded()
 	switch {
 	case !succeeded || last.ReleaseFaults(last.Released.At).Any():
 		o.Attempt = last
@@ -103,7 +103,7 @@ func (o *Orphan) RecognizedAtOnce() bool {
 		return false
 	}
 	later := o.Requests().After(o.Locked).UpTo(o.Acquired).All(attempt.IsRequest)
-	return later.Len() == 1 && later.Newest().Value == history.Resent
+	return later.Len() == 1 && later.Newest().IsResent()
 }
 
 // LostBeforeRetry returns the faults that cost the owner a request or its reply, if its next request
@@ -192,7 +192,7 @@ func (b *Breach) aboutWait() []Question {
 	// A key that blocks only the start of the wait does not explain the rest.
 	key := KeyAt(b.Run, max(w.From+b.Slack, b.At-w.Bound))
 	if key == nil || !b.Keyed() {
-		failed := b.ProofLog.Last(attempt.Where("failed release", func(e *attempt.Event) bool { return e.Detail != "" }, history.Released))
+		failed := b.ProofLog.Last(attempt.Where("failed release", func(e *attempt.Event) bool { return !e.Succeeded() }, history.Released))
 		if failed != nil && !b.Keyed() {
 			t := failed.Attempt
 			return []Question{&Orphan{Attempt: t, From: attempt.At(t.Releasing), Until: b.At, Bound: w.Bound}}
@@ -246,7 +246,7 @@ func (w *Wait) SleptBeforeRefusal() bool {
 	}
 	refused := asked.Attempt.Refused
 	last := asked.Attempt.Requests().UpTo(refused).Newest()
-	if refused == nil || last == nil || refused.HasEndedContext() || refused.Detail == history.NetworkError {
+	if refused == nil || last == nil || refused.HasEndedContext() || refused.HasNetworkError() {
 		return false
 	}
 	return last.Undisturbed() && last.Sent >= asked.Sent && refused.At-last.At > w.Bound
@@ -355,7 +355,7 @@ func (w *Wait) Overdue() *attempt.Event {
 // that had ended, so that none of its requests could leave. Otherwise it returns nil.
 func (w *Wait) Heedless() *attempt.Event {
 	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
-	if asked == nil || asked.Value != history.ContextEnded || attempt.At(asked.Attempt.Refused) <= w.From+w.Bound {
+	if asked == nil || !asked.HasEndedContext() || attempt.At(asked.Attempt.Refused) <= w.From+w.Bound {
 		return nil
 	}
 	return asked

@@ -109,7 +109,7 @@ func isGoroutineLeak(v check.Violation) bool { return v.Left == history.LeftGoro
 // wheel, and the violation is withdrawn.
 func examineLeak(out *engine.Outcome, again []history.Event) {
 	isGoroutine := func(e history.Event) bool {
-		return e.Kind == history.Residue && e.Detail == history.LeftGoroutine && e.Value == 0
+		return e.IsLeak() && e.Detail == history.LeftGoroutine
 	}
 	if i := slices.IndexFunc(again, isGoroutine); i >= 0 {
 		description, trace := again[i].Leftover()

@@ -126,7 +126,7 @@ func (l *links) link(e *history.Event) {
 		}
 	case history.Refused, history.Released:
 		if t := l.attempts[e.Client]; t != nil {
-			t.ended, t.failed = true, e.Kind == history.Refused || e.Detail != ""
+			t.ended, t.failed = true, e.Kind == history.Refused || !e.Succeeded()
 		}
 	case history.Locked, history.Renewed, history.Joined, history.Unlocked, history.Shortened, history.Changed, history.Rewritten,
 		history.Queued, history.Errored, history.Denied, history.Fired:

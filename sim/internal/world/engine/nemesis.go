@@ -239,7 +239,7 @@ func (n *Nemesis) inject(p chaos.Plan, at target, length, plus time.Duration) {
 			e.Dur = int64(length)
 		}
 		if p.Until != "" {
-			e.Value = 1
+			e.Value = history.UpperBound
 		}
 		n.emitForThreads(e)
 		if lingers {

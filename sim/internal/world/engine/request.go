@@ -187,7 +187,7 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 		if e.Call == history.InRelease && q.attempt != nil {
 			e.Compared, e.Stored = otherForm(q.attempt.token, q.args)
 		}
-	} else if e.Value == history.AskedAgain { // as the greeting of a second connection
+	} else if e.IsAskedAgain() { // as the greeting of a second connection
 		e.Value = 0
 	}
 	q.event = e

@@ -49,7 +49,7 @@ func (r *Recorder) followShutdown(e *history.Event) {
 	}
 	switch t := r.attempts[e.Client]; {
 	case t == nil:
-	case e.Detail == history.Shutdown:
+	case e.IsShutdown():
 		t.shutdown = e
 	case t.closer != "":
 		for _, g := range stack.Parse(stack.All()) {

@@ -101,7 +101,7 @@ func (p prober) ignoresRefusal(contended engine.Outcome) bool {
 		}
 	}
 	alone := p.run("clients: 2\nsections: 1\nwork: 10ms\nfaults: [hang: {client: B, for: 1s, at: 0s}]")
-	removes := func(e history.Event) bool { return e.Kind == history.Unlocked && e.Value != history.Overwritten }
+	removes := func(e history.Event) bool { return e.IsRemoval() }
 	return showsHolder(alone) && slices.ContainsFunc(alone.Events, removes)
 }
 

@@ -14,7 +14,7 @@ import (
 // zeroesLease reports whether a client ends its own key by a time to live of 0, before any release has begun.
 func zeroesLease(calm engine.Outcome) bool {
 	i := slices.IndexFunc(calm.Events, func(e history.Event) bool { return e.Kind == history.Unlocked || e.Kind == history.Releasing })
-	return i >= 0 && calm.Events[i].Value == history.ZeroTTL && calm.Events[i].Client == calm.Events[i].Owner
+	return i >= 0 && calm.Events[i].SetsZeroTTL() && calm.Events[i].Client == calm.Events[i].Owner
 }
 
 // writesData reports whether a holder replaces its token, and its release then sends a request but leaves

@@ -93,7 +93,7 @@ func neverFrees(alone engine.Outcome) bool {
 func (p prober) hasMuteRelease() bool {
 	out := p.run("clients: 1\nsections: 1\nwork: 10ms\nlimit: 5s\nfaults: [{refuse: {error: NOAUTH, on: entered, for: 5s}}]")
 	i := slices.IndexFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Released || e.Kind == history.Over })
-	return i >= 0 && out.Events[i].Kind == history.Released && out.Events[i].Detail == ""
+	return i >= 0 && out.Events[i].Kind == history.Released && out.Events[i].Succeeded()
 }
 
 // measureLease gives the lock a second lease, and compares the lives of its key. It returns that run.

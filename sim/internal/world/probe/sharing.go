@@ -104,7 +104,7 @@ func stepsOfA(out engine.Outcome) string {
 			magnitude := bits.Len64(uint64(time.Duration(e.At-asked) / time.Second))
 			steps = append(steps, fmt.Sprint(e.Kind, magnitude))
 		case history.Released:
-			steps = append(steps, fmt.Sprint(e.Kind, e.Detail == ""))
+			steps = append(steps, fmt.Sprint(e.Kind, e.Succeeded()))
 		case history.Refused, history.Locked, history.Renewed, history.Unlocked, history.Noticed:
 			steps = append(steps, string(e.Kind))
 		}

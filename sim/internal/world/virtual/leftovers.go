@@ -154,7 +154,7 @@ func (w *world) reportLeftovers() {
 	for _, g := range left {
 		e := engine.LeftBehind(g)
 		if engine.IsOfPool(g) && started[g.Origin().Place] <= usual {
-			e.Value = 1
+			e.Value = history.OneOff
 		} else {
 			e.Text += "\n\n" + g.Text
 		}

@@ -1,0 +1,49 @@
+package history
+
+// Value and Detail mean something else in each kind of event. The methods in this file name those meanings.
+// Each is only for the kinds that its comment names.
+
+// Succeeded reports whether the call behind a [Released], [InnerReleased] or [Extended] returned no error.
+func (e *Event) Succeeded() bool { return e.Detail == "" }
+
+// HasNetworkError reports whether the call behind a [Refused] or [Released] failed with a [NetworkError].
+func (e *Event) HasNetworkError() bool { return e.Detail == NetworkError }
+
+// IsNonBlocking reports whether the caller of a [Refused] acquire had asked the lock not to wait.
+func (e *Event) IsNonBlocking() bool { return e.Value == NoWaiting }
+
+// AskedLock reports whether the client of a [Checked] asked its lock whether it still held.
+func (e *Event) AskedLock() bool { return e.Detail == Asked }
+
+// IsShutdown reports whether a [Closed] is a [Shutdown].
+func (e *Event) IsShutdown() bool { return e.Detail == Shutdown }
+
+// HasEndedContext reports whether an event of an acquire, a release or a [Shutdown] has the flag [ContextEnded].
+func (e *Event) HasEndedContext() bool { return e.Value == ContextEnded }
+
+// ReportsCap reports whether the lock has given its cap as the reason for a loss.
+func (e *Event) ReportsCap() bool { return e.Kind == Noticed && e.Detail == RenewalCapped }
+
+// IsOverwrite reports whether a client has replaced the key with its own.
+func (e *Event) IsOverwrite() bool { return e.Kind == Unlocked && e.Value == Overwritten }
+
+// IsRemoval reports whether the key was removed, and not replaced.
+func (e *Event) IsRemoval() bool { return e.Kind == Unlocked && e.Value != Overwritten }
+
+// SetsZeroTTL reports whether the client of an [Unlocked] set the key's time to live to 0 or less.
+func (e *Event) SetsZeroTTL() bool { return e.Value == ZeroTTL }
+
+// IsResent reports whether a [Command] repeats one that had no reply yet.
+func (e *Event) IsResent() bool { return e.Value == Resent }
+
+// IsAskedAgain reports whether a [Command] repeats one by which its acquire has the key already.
+func (e *Event) IsAskedAgain() bool { return e.Value == AskedAgain }
+
+// IsAbandoned reports whether a [Command] has the token of a try that its acquire has replaced.
+func (e *Event) IsAbandoned() bool { return e.Value == Abandoned }
+
+// MayEndEarly reports whether the Dur of a [Fired] is only an [UpperBound].
+func (e *Event) MayEndEarly() bool { return e.Value == UpperBound }
+
+// IsLeak reports whether the event is a [Residue] that grows with the use of the lock.
+func (e *Event) IsLeak() bool { return e.Kind == Residue && e.Value != OneOff }
