@@ -2,7 +2,6 @@ package defect
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
@@ -51,7 +50,7 @@ var acquireNotIdempotent = rule.Entry{
 			late := resent == nil // the first reply may have come after the client had stopped waiting for it
 			resent = cmp.Or(resent, l.During(since, attempt.Never).First(grantedAgain))
 			frees := o.Latest(attempt.Never, attempt.Where("own release", func(e *attempt.Event) bool { return e.Client == e.Owner }, history.Unlocked)) != nil
-			succeeded := o.Released != nil && o.Released.Detail == ""
+			succeeded := o.Released != nil && o.Released.Succeeded()
 			clue := rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).
 				See(lost.Fired(), resent).Blame(resent).ProvenIf(o.Run, resent != nil)
 			if late && resent != nil {
@@ -92,7 +91,7 @@ func whoResends(resent *attempt.Event) string {
 
 // resentAcquire selects the copies of a request that an acquire may have sent.
 var resentAcquire = attempt.Where("resent by an acquire", func(e *attempt.Event) bool {
-	return e.Value == history.Resent && attempt.IsRequest.Match(e) && e.Call != history.InRelease
+	return e.IsResent() && attempt.IsRequest.Match(e) && e.Call != history.InRelease
 }, history.Command)
 
 // grantedAgain selects the requests by which an acquire that has the key gets it once more.
@@ -105,9 +104,9 @@ func turnedAway(o *question.Orphan, after int64) bool {
 	switch {
 	case o.Refused == nil || o.Refused.At <= after:
 		return false
-	case o.Refused.Value == history.ContextEnded:
+	case o.Refused.HasEndedContext():
 		return o.Log().After(o.Locked).During(after, o.Refused.At).First(attempt.IsRequest) != nil
 	}
 	// An error is no answer.
-	return history.Busy(o.Refused.Event) && !o.LostConnection() && !strings.Contains(o.Refused.Text, "ERR ")
+	return history.Busy(o.Refused.Event) && !o.LostConnection() && !attempt.QuotesGenericError.Match(o.Refused)
 }

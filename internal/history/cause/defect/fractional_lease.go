@@ -1,7 +1,6 @@
 package defect
 
 import (
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -37,16 +36,12 @@ var fractionalLease = rule.Entry{
 	},
 }
 
-var notAnInteger = attempt.Where("not an integer", func(e *attempt.Event) bool {
-	return strings.Contains(e.Text, "not an integer")
-}, history.Errored, history.Refused)
-
 // refusedFraction finds the error with which Redis refused a lease that has a fraction of a second.
 func refusedFraction(r *attempt.Run, who string, l attempt.Log) *rule.Clue {
 	if r.Header.Lease%int64(time.Second) == 0 {
 		return nil
 	}
-	refusal := l.First(notAnInteger)
+	refusal := l.First(attempt.NotAnInteger)
 	found := rule.When(refusal != nil, "%s refused %s's lease of %s", r.ServerName(), who, rule.Span(r.Header.Lease)).See(refusal)
 	if refusal != nil && refusal.Kind == history.Errored {
 		return found.Blame(refusal)

@@ -38,7 +38,7 @@ var releaseKeepsState = rule.Entry{
 // silentSinceFailed reports whether the event is a failed release, after which the waiter was
 // refused without a request.
 func silentSinceFailed(w *question.Wait, e *attempt.Event) bool {
-	if e == nil || e.Kind != history.Released || e.Detail == "" || e.At < w.HorizonOf(w.Thread) {
+	if e == nil || e.Kind != history.Released || e.Succeeded() || e.At < w.HorizonOf(w.Thread) {
 		return false
 	}
 	since := w.LogOfProcess(w.Thread).Until(w.At).After(e)
@@ -52,6 +52,6 @@ func silentSinceFailed(w *question.Wait, e *attempt.Event) bool {
 	}
 	// A lock that keeps a broken connection does ask, although no request arrives.
 	asked := refused.Attempt.Asked
-	tried := asked != nil && asked.Sent != 0 || refused.Detail == history.NetworkError
+	tried := asked != nil && asked.Sent != 0 || refused.HasNetworkError()
 	return !tried && asking.First(attempt.IsRequest) == nil
 }

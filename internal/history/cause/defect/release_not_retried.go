@@ -3,7 +3,6 @@ package defect
 import (
 	"cmp"
 
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -43,12 +42,12 @@ var releaseNotRetried = rule.Entry{
 // releaseFailure returns the fault or the error that made the release fail, or nil.
 func releaseFailure(o *question.Orphan) *attempt.Event {
 	neverTried := o.Linked && o.Releasing.Sent == 0 && o.ReleaseRequests().Len() == 0
-	inTime := o.Released != nil && o.Released.Value != history.ContextEnded
+	inTime := o.Released != nil && !o.Released.HasEndedContext()
 	hit := o.ReleaseFaults(o.Until)
 	switch {
-	case inTime && o.Released.Detail == history.NetworkError:
+	case inTime && o.Released.HasNetworkError():
 		return cmp.Or(hit.Fired(), o.Released)
-	case neverTried && o.Released != nil && o.Released.Detail == "":
+	case neverTried && o.Released != nil && o.Released.Succeeded():
 		return nil
 	case hit.Any():
 		return hit.Fired()
@@ -57,7 +56,7 @@ func releaseFailure(o *question.Orphan) *attempt.Event {
 	if sent := o.Requests().After(o.Releasing).Until(o.Until).Oldest(); sent != nil && sent.Request.Failure() != nil {
 		return sent.Request.Failure()
 	}
-	if hidesError := inTime && (o.Released.Detail != "" || o.Header.SilentRelease); hidesError {
+	if hidesError := inTime && (!o.Released.Succeeded() || o.Header.SilentRelease); hidesError {
 		return o.BrokeIdleConnection().Fired()
 	}
 	return nil

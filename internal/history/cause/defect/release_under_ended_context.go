@@ -25,7 +25,7 @@ var releaseUnderEndedContext = rule.Entry{
 			ended := o.Released != nil && o.Released.HasEndedContext()
 			// A release that reached Redis was not stopped by its context.
 			sent := o.ReleaseRequests().Len() > 0
-			return rule.When(o.AfterRelease() && ended && (!sent || o.Released.Detail != ""), "%s's context had ended, and its release gave up", o.Thread).See(o.Released)
+			return rule.When(o.AfterRelease() && ended && (!sent || !o.Released.Succeeded()), "%s's context had ended, and its release gave up", o.Thread).See(o.Released)
 		}),
 		rule.On("ended-with-unlock", func(o *question.Orphan) *rule.Clue {
 			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.Requests().After(o.Releasing).Len() == 0

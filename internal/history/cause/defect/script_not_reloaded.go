@@ -87,7 +87,7 @@ func unknownScript(l attempt.Log) *rule.Clue {
 	// The caller's context may have ended before the client could send the script.
 	sender := cmp.Or(e.Command(), e).Attempt
 	outOfTime := slices.ContainsFunc([]*attempt.Event{sender.Refused, sender.Released}, func(end *attempt.Event) bool {
-		return end != nil && end.Value == history.ContextEnded && end.At >= e.At && end.At-e.At <= attempt.LongestRetryPause
+		return end != nil && end.HasEndedContext() && end.At >= e.At && end.At-e.At <= attempt.LongestRetryPause
 	})
 	call := e
 	if e.Kind != history.Errored { // only the caller's error shows it

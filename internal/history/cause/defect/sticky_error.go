@@ -27,7 +27,7 @@ var stickyError = rule.Entry{
 	YieldsTo:     []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("repeated-error", func(w *question.Wait) *rule.Clue {
-			failed := w.Log.All(attempt.Where("refused in time", func(e *attempt.Event) bool { return e.Value != history.ContextEnded }, history.Refused)).Events
+			failed := w.Log.All(attempt.Where("refused in time", func(e *attempt.Event) bool { return !e.HasEndedContext() }, history.Refused)).Events
 			earlier := w.LastFaultOn(w.Thread, 0, w.From, chaos.Blocks)
 			if len(failed) < attempt.Pattern || (history.Busy(failed[1].Event) && !w.Traits().Waits) {
 				return nil
@@ -49,5 +49,5 @@ func repeatsError(w *question.Wait, fault, refusal *attempt.Event) bool {
 		return false
 	}
 	first := w.LogOfProcess(w.Thread).After(fault).First(attempt.Is(history.Refused))
-	return refusal.Detail == history.NetworkError || first != nil && first.Text == refusal.Text
+	return refusal.HasNetworkError() || first != nil && first.Text == refusal.Text
 }

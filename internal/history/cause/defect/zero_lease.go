@@ -22,12 +22,12 @@ var zeroLease = rule.Entry{
 	YieldsTo:  []string{"foreign-key"},
 	Rules: []rule.Rule{
 		rule.On("renewal", func(m *question.Removal) *rule.Clue {
-			zeroed := m.Effect.Value == history.ZeroTTL && m.Own() && m.Phase == attempt.Holding
+			zeroed := m.Effect.SetsZeroTTL() && m.Own() && m.Phase == attempt.Holding
 			return rule.When(zeroed, "%s renewed its key with a lease of 0, which removed it", m.Thread).See(m.Effect).Refines()
 		}),
 		rule.On("acquire", func(a *question.Admission) *rule.Clue {
 			zeroed := a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.By(a.Thread, history.Unlocked))
-			return rule.When(zeroed != nil && zeroed.Value == history.ZeroTTL, "%s gave its key a lease of 0, which removed it", a.Thread).See(zeroed).Blame(zeroed).Refines()
+			return rule.When(zeroed != nil && zeroed.SetsZeroTTL(), "%s gave its key a lease of 0, which removed it", a.Thread).See(zeroed).Blame(zeroed).Refines()
 		}),
 		rule.On("no-expiry", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Traits().ZeroLease && o.Locked.Dur == 0, "%s created the key with a lease of 0, so it has no expiry", o.Locked.Client).See(o.Locked).Refines()

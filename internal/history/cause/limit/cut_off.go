@@ -60,7 +60,7 @@ var cutOff = rule.Entry{
 		rule.On("lost-reply", func(w *question.Wait) *rule.Clue {
 			// The acquire waited for an answer that a fault had lost, until its client gave up.
 			ended := w.Log.First(attempt.By(w.Thread, history.Refused))
-			if ended == nil || ended.Detail != history.NetworkError || w.At-ended.At > w.Bound {
+			if ended == nil || !ended.HasNetworkError() || w.At-ended.At > w.Bound {
 				return nil
 			}
 			timedOut := func(f *attempt.Fault) bool { return f.Fired.At <= w.From && ended.At-f.Until <= w.Bound+blockingGrace }
