@@ -38,7 +38,7 @@ func TestJUnit(t *testing.T) {
 // Only a pass looks like a pass, even if the results lack details.
 func TestJUnitNeverPassesWhatDidNot(t *testing.T) {
 	for _, v := range []results.Verdict{results.Unknown, results.Fail} {
-		c := cellCase(results.Scenario{Name: "x"}, results.Strategy{Name: "y", Verdict: v}, nil)
+		c := cellCase(nil, results.Scenario{Name: "x"}, results.Strategy{Name: "y", Verdict: v}, nil)
 		if len(c.Failures)+len(c.Errors) == 0 {
 			t.Errorf("verdict %v reads as a pass", v)
 		}
@@ -56,7 +56,7 @@ func TestCasesFollowTheVerdict(t *testing.T) {
 		{Verdict: results.Fail, Guarantee: results.Holds, Findings: varies},
 		{Verdict: results.Fail, Guarantee: results.Broken},
 	} {
-		c := cellCase(results.Scenario{}, s, nil)
+		c := cellCase(nil, results.Scenario{}, s, nil)
 		red := len(c.Failures)+len(c.Errors) > 0
 		if red == (s.Verdict == results.Pass) || (c.Skipped != nil) != (s.Guarantee == results.NotApplicable) {
 			t.Errorf("%s, %s: %+v", s.Verdict, s.Guarantee, c)

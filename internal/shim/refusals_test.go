@@ -1,0 +1,15 @@
+package shim
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOnlyARefusalOfSentinelsPortGetsItsRemedy(t *testing.T) {
+	for port, want := range map[int]bool{sentinelPort: true, 5432: false, 0: false} {
+		said := new(process).refusalOf(output{Port: port}).String()
+		if strings.HasSuffix(said, notSimulated("Sentinel")) != want {
+			t.Errorf("port %d: %s", port, said)
+		}
+	}
+}
