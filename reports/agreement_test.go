@@ -68,7 +68,7 @@ func TestReadAgreementIsStrict(t *testing.T) {
 		`{"cells":[]}}`:           ErrResults,
 		`{"cells":[],"more":1}`:   ErrResults,
 		`{"cells":[{}]}`:          ErrResults,
-		`{"version":8}`:           ErrVersion,
+		`{"version":99}`:          ErrVersion,
 		`{"version":1,"cells":0}`: ErrResults,
 		`{"cells":[{"scenario":"a","strategy":"b","property":"c","history":"../x"}]}`: ErrResults,
 	} {

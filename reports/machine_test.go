@@ -43,7 +43,7 @@ func TestReadIsStrict(t *testing.T) {
 		"not JSON":         {"\x00\x01", ErrResults},
 		"not an object":    {"[]", ErrResults},
 		"no version":       {"{}", ErrResults},
-		"later version":    {`{"version":8,"more":1}`, ErrVersion},
+		"later version":    {`{"version":99,"more":1}`, ErrVersion},
 		"unknown field":    {`{"version":1,"more":1}`, ErrResults},
 		"unknown verdict":  {`{"version":1,"verdict":"perhaps"}`, ErrResults},
 		"two documents":    {`{"version":1}{"version":1}`, ErrResults},

@@ -52,7 +52,7 @@ func (s *Scenario) keys() []key {
 		{"source", none, sentence(&s.Source, inBlock), "where it happened or was described"},
 		{"story", none, sentence(&s.Story, folded), "what happens, at length"},
 		{"fit", byDefault("none"), toggle(&s.FitToLock, "none", "to-lock"),
-			"`to-lock` scales the times to a lock's fixed lease, and lets waiters rest; the built-in scenarios have it"},
+			"`to-lock` scales the times to a lock's fixed lease, and lets simrun skip retries that cannot succeed; the built-in scenarios have it"},
 		{"clients", stated("3"), integer(&s.Clients, 1, maxClients).labelled("how many clients want the lock"),
 			"how many clients want the lock; named A, B, …"},
 		{"servers", byDefault("1"), integer(&s.Servers, 1, maxServers).checked(s.checkServers).labelled("independent Redis servers"),

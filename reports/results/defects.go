@@ -25,7 +25,7 @@ type Explanation struct {
 	LockOutMS float64 `json:"lock_out_ms,omitempty"` // the longest, if the harm is a lock-out
 
 	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but locked nobody out in any run
-	Rested       bool `json:"rested,omitempty"`        // the run of Seed failed while its waiters rested, and was not repeated with true polls
+	Rested       bool `json:"rested,omitempty"`        // the run of Seed failed while simrun skipped retries, and was not repeated with all of them
 }
 
 // Harm returns what the violations meant for the lock's users.

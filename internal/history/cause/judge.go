@@ -119,7 +119,7 @@ func mentionRests(all []check.Violation) {
 	for _, v := range all {
 		for i, why := range v.Causes {
 			if KindOf(why.Name) != Limit {
-				v.Causes[i].Evidence = strings.TrimPrefix(why.Evidence+"; the waiters rested in this run", "; ")
+				v.Causes[i].Evidence = strings.TrimPrefix(why.Evidence+"; simrun skipped some of the waiters' retries in this run", "; ")
 			}
 		}
 	}

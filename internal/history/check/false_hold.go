@@ -22,6 +22,6 @@ func falseHold(b *breaches, e *attempt.Event) {
 	}
 	if size := e.At - e.Dur - c.Lost.At; size > 0 {
 		b.add(size, named(c), proof(c.Entered, c.Lost, b.st.Now),
-			"%s was told that it still held the lock, which it had lost %s before it asked", c.Name, span(size))
+			"the lock answered that %s still held it, although it was lost %s before", c.Name, span(size))
 	}
 }

@@ -37,7 +37,7 @@ func (f *falseRelease) event(e *attempt.Event) {
 		if lost := f.late[c]; lost.Known() && c.Noticed.Seq <= lost.Seq {
 			size := e.At - lost.At
 			f.add(size, named(c), proof(c.Locked, lost, f.st.Now),
-				"%s was told that it had released the lock, which it had lost %s before", c.Name, span(size))
+				"the release of %s reported success, although the lock was lost %s before", c.Name, span(size))
 		}
 	}
 }

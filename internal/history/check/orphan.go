@@ -60,7 +60,7 @@ func (o *orphan) endless(e *attempt.Event) {
 		if c := st.Lost; e.Kind == history.Expired && c.Releases() && o.release.Known() && o.retry.Known() {
 			size := e.At - o.release.At
 			o.add(size, named(c), proof(c.Locked, o.release, o.retry, st.Now),
-				"%s tried for %s to release its key, with no fault in its way, until the key expired", c.Name, span(size))
+				"%s tried for %s to release its key, without any fault, until the key expired", c.Name, span(size))
 		}
 		o.release = state.Ref{}
 	}
@@ -134,7 +134,7 @@ func (o *orphan) close() {
 			history.LanguageOf(o.st.Header.Strategy).Terms().BySections + ")"
 	}
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
-		"the key of %s stood for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)
+		"the key of %s existed for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)
 	o.found[len(o.found)-1].NobodyWaited = !o.turnedAway && o.waited <= o.st.Header.Prompt()
 }
 

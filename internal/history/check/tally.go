@@ -173,7 +173,7 @@ func (t *tally) falseAlarm(e *attempt.Event) {
 	if early && (!st.Faulty || undisturbed) {
 		t.alarmed = true
 		t.Findings = append(t.Findings, Finding{Class: FalseAlarm, Detail: fmt.Sprintf(
-			"%s was told %s after it had the lock that its lease was lost, but its key stood, and no fault explains it (event %d)",
+			"the lock reported a loss to %s after %s, but the key still existed, and no fault explains it (event %d)",
 			c.Name, span(e.At-c.Locked.At), e.Seq)})
 	}
 }

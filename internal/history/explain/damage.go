@@ -280,7 +280,7 @@ func (l *ledger) lockedOut(d *Damage) bool {
 		d.Text += " and gives up"
 	}
 	if len(waiters) > 1 {
-		d.Text += "; " + numeral(len(waiters)) + " clients wait in all"
+		d.Text += "; " + numeral(len(waiters)) + " clients are waiting"
 	}
 	return true
 }

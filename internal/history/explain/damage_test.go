@@ -69,7 +69,7 @@ func TestDamage(t *testing.T) {
 		{"old-fence", released + "2s B waiting\n2s B locked\n2s B acquired fence=1\n2s B entered\n3s B rejected\n3s B left",
 			check.LockedOut, "B holds the lock, but the store refuses its write: its work is lost"},
 		{"zombie", released + "2s A renewed dur=10s", check.OtherFlaw, "A's renewal can keep other clients out for 10.0 s more"},
-		{"orphan", orphaned + "4s B waiting\n5s C waiting\n10s - expired owner=A\n11s B acquired", check.LockedOut, "B is locked out for 6.00 s; two clients wait in all"},
+		{"orphan", orphaned + "4s B waiting\n5s C waiting\n10s - expired owner=A\n11s B acquired", check.LockedOut, "B is locked out for 6.00 s; two clients are waiting"},
 		{"orphan", orphaned + "10s - expired owner=A", check.OtherFlaw, "none this time: no client waits for the lock meanwhile"},
 		{"orphan", orphaned + "1s B waiting\n2s B refused\n2s B gave-up\n6s B waiting\n7s B refused\n7s B gave-up\n10s - expired owner=A",
 			check.LockedOut, "B is locked out for 6.00 s and gives up"},

@@ -39,3 +39,9 @@ flaws:
     rules: [failed-release]
     flaw: a failed Unlock is not retried
     scenario: refused-release
+  - defect: reused-token
+    in: [Lock, LockContext]
+    rules: [earlier-try]
+    flaw: all tries of one Lock have one value, so the late clean-up of a try can remove the key of a later one
+    helps: call TryLockContext in a loop of your own, which draws a new value for each try
+    scenario: sweep-long-b-evalsha1-late

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/history/cause"
 )
 
 const (

@@ -108,7 +108,7 @@ func (f *flags) defs() []flagDef {
 		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
 			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
-		{name: "keep-rests", verbs: []string{verbRun}, usage: "with -seed, show a run that fails while its waiters rest, instead of repeating it with true polls", set: boolean(&f.keepRests), toggle: true},
+		{name: "keep-rests", verbs: []string{verbRun}, usage: "with -seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them", set: boolean(&f.keepRests), toggle: true},
 		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",
 			shard.Parse, nil)},
 		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},

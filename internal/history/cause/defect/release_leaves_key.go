@@ -47,7 +47,7 @@ var releaseLeavesKey = rule.Entry{
 			if sent := o.ReleaseRequests().Oldest(); sent != nil && sent.Compared != "" {
 				return rule.When(true, "%s's release looked for %q, but its acquire had stored %q", o.Thread, sent.Compared, sent.Stored).See(o.Locked, o.Released)
 			}
-			return rule.When(true, "%s's release left its key, with no fault in its way", o.Thread).See(o.Locked, o.Released)
+			return rule.When(true, "%s's release left its key, although no fault hit it", o.Thread).See(o.Locked, o.Released)
 		}),
 		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {
 			// An acquire of several keys gives the earlier ones back by the lock's release.
@@ -60,7 +60,7 @@ var releaseLeavesKey = rule.Entry{
 			if released == nil {
 				return nil
 			}
-			return rule.When(!w.Asleep(), "%s's release left its entry, with no fault in its way", released.Client).
+			return rule.When(!w.Asleep(), "%s's release left its entry, although no fault hit it", released.Client).
 				See(released).Blame(question.ReleaseRequest(released.Attempt))
 		}),
 	},

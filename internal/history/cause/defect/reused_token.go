@@ -11,7 +11,7 @@ import (
 
 var reusedToken = rule.Entry{
 	Name:     "reused-token",
-	Mistake:  "two acquires of one process use the same token",
+	Mistake:  "two tries or acquires of one process use the same token",
 	Harm:     "a late release, or another thread's, removes the process's next key",
 	Evidence: "two acquires of one process count as the same owner",
 	Fix: rule.Fix{
@@ -22,6 +22,10 @@ var reusedToken = rule.Entry{
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 8s\nthink: 0s\nfaults: [message: {do: delay, by: 7s, on: releasing}]"},
 	Overrides: []string{"enters-without-grant", "unchecked-release", "waiter-deletes-key"},
 	Rules: []rule.Rule{
+		rule.On("earlier-try", func(m *question.Removal) *rule.Clue {
+			return rule.When(m.CleansUpEarlierTry() && !m.Bare() && !m.Overwrites,
+				"the clean-up of an earlier try of %s removed the key of a later try, which had the same token", m.Thread).See(m.Effect)
+		}),
 		rule.On("earlier-acquire", func(m *question.Removal) *rule.Clue {
 			byEarlierTurn := m.Own() && m.Phase != attempt.Holding
 			bySibling := !m.Own() && m.Phase != attempt.Asking && attempt.SameProcess(m.Thread, m.Effect.Owner) && (m.PresentsToken(m.Victim, m.Effect) || m.TokenOfSibling(m.Effect) != nil)

@@ -2,6 +2,7 @@ package question
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
@@ -157,6 +158,19 @@ func removalAt(e *attempt.Event) *Removal {
 
 // Own reports whether the client removed its own key.
 func (m *Removal) Own() bool { return m.Effect.Owner == m.Thread }
+
+// CleansUpEarlierTry reports whether an acquire sent the removal before it won the key, and no other acquire has
+// had that token. A new token for each acquire would then not have helped.
+func (m *Removal) CleansUpEarlierTry() bool {
+	q := m.Effect.Request
+	if !m.Own() || m.Phase == attempt.Holding || m.Victim == nil || !q.Linked() || q.Token == 0 {
+		return false
+	}
+	inOneAcquire := q.Attempt == m.Victim.Attempt && q.Sent <= m.Victim.Sent
+	return inOneAcquire && !slices.ContainsFunc(m.Attempts(), func(other *attempt.Attempt) bool {
+		return other != q.Attempt && other.Token == q.Token
+	})
+}
 
 // IsFailedSwap reports whether a try overwrote the key by GETSET, saw from the old value that it had lost, and
 // stayed out.

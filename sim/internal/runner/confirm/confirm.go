@@ -157,6 +157,6 @@ func (c *Confirmer) unknown(ctx context.Context, one *Candidate) *pool.Outcome {
 		traits, _ := c.pool.Traits(ctx, one.Lock.Name) // they only add the line
 		why = "the lock would send more than " + text.Count(pool.MaxPolls, "command") + traits.PollAdvice()
 	}
-	report := check.Report{Counters: one.Run.Counters, Unknown: "no run with true polls has confirmed " + text.List(names) + ", because " + why}
+	report := check.Report{Counters: one.Run.Counters, Unknown: text.List(names) + " appeared only while simrun skipped retries; it made no run with all retries, because " + why}
 	return &pool.Outcome{Run: *verdict.NewRun(one.Run.Seed, report)}
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -22,6 +24,7 @@ import (
 type misuse struct {
 	Library, Name, Defect, Scenario string
 	SharesName                      bool `yaml:"shares-name"`
+	General                         bool
 	Edits                           [][2]string
 }
 
@@ -87,7 +90,7 @@ func goTest(t *testing.T, example, edited string, scenarios []string) outcome {
 	o := outcome{dir: t.TempDir()}
 	overlay := writeFile(t, "overlay.json", fmt.Sprintf(`{"Replace": {%q: %q}}`, example, edited))
 	args := []string{
-		"test", "-vet=off", "-count=1", "-overlay", overlay, "-run", "(?i)" + strings.TrimSuffix(filepath.Base(example), ".go"), ".",
+		"test", "-vet=off", "-count=1", "-overlay", overlay, "-run", "(?i)^Test" + strings.TrimSuffix(filepath.Base(example), ".go"), ".",
 		"-scenarios=" + strings.Join(scenarios, " "), "-simrun.out=" + o.dir,
 	}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
@@ -113,6 +116,9 @@ func hasFlaw(l libraries.Library, defect string) bool {
 func TestEachFixHasAMisuse(t *testing.T) {
 	for _, l := range libraries.All() {
 		for _, c := range l.Changes {
+			if cause.KindOf(c.Defects[0]) == cause.Limit {
+				continue // no mistake leads to it
+			}
 			if !slices.ContainsFunc(misuses(t), func(m misuse) bool { return m.Library == l.Name && slices.Contains(c.Defects, m.Defect) }) {
 				t.Errorf("%s: misuses.yaml has nothing for %v", l.Name, c.Defects)
 			}
@@ -132,9 +138,12 @@ func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
 			if len(found) == 0 || !strings.HasPrefix(filepath.Base(found[0].OwnLine()), filepath.Base(l.Example[0])+":") {
 				t.Fatalf("no defect stands at the caller's line:\n%s", o.printed)
 			}
-			isFirst := func(c libraries.Change) bool { return slices.Contains(c.Defects, m.Defect) && strings.HasPrefix(found[0].Repair, c.Summary) }
+			isFirst := func(c libraries.Change) bool {
+				return slices.Contains(c.Defects, m.Defect) && strings.HasPrefix(found[0].Repair, c.Summary)
+			}
 			sharesName := m.SharesName && found[0].Name == m.Defect && hasFlaw(l, m.Defect)
-			if !sharesName && !slices.ContainsFunc(l.Changes, isFirst) || !found[0].Fails && !found[0].Minor {
+			isGeneral := m.General && found[0].Name == m.Defect && wording.LibraryText(found[0]) == ""
+			if !sharesName && !isGeneral && !slices.ContainsFunc(l.Changes, isFirst) || !found[0].Fails && !found[0].Minor {
 				t.Errorf("want %s first, with its advice; got %s with %q:\n%s", m.Defect, found[0].Name, found[0].Repair, o.printed)
 			}
 		})

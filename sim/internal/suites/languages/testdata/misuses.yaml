@@ -1,5 +1,6 @@
 # Each misuse is an edit of a library's right use, so the right use is what its advice leads to.
 # A misuse with "shares-name" is a caller's mistake that shows as one of the library's flaws.
+# One with "general" gets the fix for the caller of any library.
 
 - library: redsync
   name: releases under the context of the request
@@ -35,6 +36,37 @@
   scenario: expiry
   edits:
     - ["{\n\t\treturn err\n\t}\n\tdefer", "{\n\t\treturn work(ctx)\n\t}\n\tdefer"]
+
+- library: redsync
+  name: lets a renewal create the key
+  defect: renewal-retakes-key
+  scenario: resurrect-evicted
+  edits:
+    - ["redsync.WithExpiry(lease)", "redsync.WithExpiry(lease), redsync.WithSetNXOnExtend()"]
+
+- library: redsync
+  name: locks again during a hold
+  defect: renewal-retakes-key
+  scenario: resurrect-evicted
+  edits:
+    - ["\t\t\treturn ErrLost", "\t\t\treturn mutex.TryLockContext(ctx)"]
+
+- library: redsync
+  name: skips the release after a failed renewal
+  defect: release-leaves-key
+  scenario: renewal-fails-once
+  general: true
+  edits:
+    - ["\tdefer func() {\n", "\tfailed := false\n\tdefer func() {\nif failed { return }\n"]
+    - ["\t\tif !kept &&", "failed = failed || !kept\nif !kept &&"]
+
+- library: redislock
+  name: returns before its defer
+  defect: acquire-leaves-key
+  scenario: flash-sale
+  general: true
+  edits:
+    - ["\tdefer func() { err", "if time.Now().UnixMicro()%3 == 0 { return ErrLost }\ndefer func() { err"]
 
 - library: redislock
   name: releases under the context of the request
@@ -94,6 +126,21 @@
   edits:
     - [", thread_local=False", ""]
     - [", \"lost\": lambda: checks[-1]()", ""]
+
+- library: redis-py
+  name: adds to the lease
+  defect: long-lease
+  scenario: crash-after-renewal
+  edits:
+    - ["                lock.reacquire()\n", "                lock.extend(lease)\n"]
+
+- library: redis-py
+  name: returns before its try block
+  defect: acquire-leaves-key
+  scenario: flash-sale
+  general: true
+  edits:
+    - ["    renewed = time.monotonic()\n", "    renewed = time.monotonic()\n    if int(renewed * 1e6) % 3 == 0:\n        raise KeyError(key)\n"]
 
 - library: redis-py
   name: never checks for a loss

@@ -1,0 +1,29 @@
+package languages
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// The starter hands lock.release itself to simrun, so that request has no line of the user's.
+func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
+	testneeds.InCI(t)
+	for name, tt := range map[string]struct{ adapter, scenario, flaw string }{
+		"a bound method":        {filepath.Join(examples, "python/libraries/redis_py.py"), "refused-release", "release-not-retried"},
+		"the caller's deadline": {filepath.Join(testdata, "rightuses/python/short_work.py"), "cancelled-acquire", "acquire-leaves-key"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			need(t, tt.adapter)
+			o := simrun(t, tt.adapter, []string{tt.scenario}, "-seeds", "1", "-accept", "library")
+			isFlaw := func(d results.Defect) bool { return d.Name == tt.flaw && d.FlawOf == "redis-py" }
+			if o.Verdict != results.Pass || !slices.ContainsFunc(o.Defects, isFlaw) {
+				t.Errorf("the verdict is %s:\n%s", o.Verdict, o.printed)
+			}
+		})
+	}
+}
