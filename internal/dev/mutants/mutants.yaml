@@ -822,9 +822,9 @@
     - ./internal/history/cause TestRecorded
 
 - name: Claim is suggested for a release that fails
-  file: internal/report/wording/advice.go
-  old: 't != nil && t.NeverFrees && !t.Renews'
-  new: 't != nil'
+  file: internal/history/cause/defect/release_leaves_key.go
+  old: 's.Traits.NeverFrees && !s.Traits.Renews'
+  new: 'true'
   tests:
     - ./sim/simtest TestShapes/release-with-wrong-token
 
