@@ -64,7 +64,12 @@ func (c *Child) Ping(ctx context.Context) (excused time.Duration, err error) {
 		err = c.pings.ping(ctx)
 		return c.paused.total() + c.pings.cpu, err
 	}
-	err = awaitProgress(ctx, c.Pid())
+	select {
+	case <-c.done: // another process may have its pid by now
+		err = ErrDied
+	default:
+		err = awaitProgress(ctx, c.Pid())
+	}
 	return c.paused.total(), err
 }
 

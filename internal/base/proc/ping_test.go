@@ -4,6 +4,7 @@ package proc
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"runtime"
@@ -32,12 +33,18 @@ func TestPingWaitsForAStoppedProcess(t *testing.T) {
 			if _, err := c.Pause(); err != nil {
 				t.Fatal(err)
 			}
-			time.AfterFunc(stopped, func() { c.Resume() })
+			resumed := make(chan error, 1)
+			time.AfterFunc(stopped, func() { resumed <- c.Resume() })
 			paused, err := c.Ping(t.Context())
 			if err != nil || paused-before < stopped {
 				t.Errorf("a pause of %v excuses %v: %v", stopped, paused-before, err)
 			}
 
+			// The process can answer before Resume has noted the end of the pause.
+			if err := <-resumed; err != nil {
+				t.Fatal(err)
+			}
+			paused, _ = c.Ping(t.Context())
 			signalGroup(c.Pid(), sigStop)
 			for _, err := groupStopped(c.Pid()); err != nil; _, err = groupStopped(c.Pid()) {
 				time.Sleep(time.Millisecond)
@@ -48,5 +55,16 @@ func TestPingWaitsForAStoppedProcess(t *testing.T) {
 				t.Errorf("a stop from outside excuses %v, with the error %v", after-paused, err)
 			}
 		})
+	}
+}
+
+func TestADeadProcessAnswersNoPing(t *testing.T) {
+	c, err := Start(t.Context(), exec.Command("sleep", "1000"), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Kill()
+	if _, err := c.Ping(t.Context()); !errors.Is(err, ErrDied) {
+		t.Errorf("got %v, want %v", err, ErrDied)
 	}
 }
