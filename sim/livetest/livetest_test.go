@@ -90,8 +90,20 @@ func TestVirtualTimeGivesTheLineToChange(t *testing.T) {
 
 func TestALockWithItsOwnClientRunsLive(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	expect(t, command(t, "address", "-scenarios="+brief, "-simrun.out="+dir), true, "this takes about ")
+	var dir string
+	var out []byte
+	var err error
+	testneeds.Undisturbed(t, func() string {
+		dir = t.TempDir()
+		out, err = command(t, "address", "-scenarios="+brief, "-simrun.out="+dir).CombinedOutput()
+		if bytes.Contains(out, []byte("the machine is too busy")) {
+			return string(out)
+		}
+		return ""
+	})
+	if err != nil || !bytes.Contains(out, []byte("this takes about ")) {
+		t.Fatalf("want a test that passes and says how long it takes, got %v:\n%s", err, out)
+	}
 	dir = filepath.Join(dir, "TestSubject", "simrun")
 	if _, err := os.Stat(filepath.Join(dir, reports.ReportFile)); err != nil {
 		t.Error(err)

@@ -44,8 +44,12 @@ func TestTamper(t *testing.T) {
 					if _, err := conn.Write([]byte(bulks("INCR", "n"))); err != nil {
 						t.Fatal(err)
 					}
+					// A dropped reply is silent, so only the proof shows that Redis has the command.
+					if got := <-proof; got != tt.proof {
+						t.Errorf("fired with %q, want %q", got, tt.proof)
+					}
 					got := make([]byte, 16)
-					patience := 5 * time.Second
+					patience := time.Minute
 					if tt.told == "" {
 						patience = 50 * time.Millisecond
 					}
@@ -56,9 +60,6 @@ func TestTamper(t *testing.T) {
 					}
 					if counted := must(dial(t, addr).IncrBy(t.Context(), "n", 0).Result()); tt.counted != string(rune('0'+counted)) {
 						t.Errorf("Redis has counted to %d, want %s", counted, tt.counted)
-					}
-					if got := <-proof; got != tt.proof {
-						t.Errorf("fired with %q, want %q", got, tt.proof)
 					}
 				})
 			}

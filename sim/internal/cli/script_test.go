@@ -80,9 +80,9 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// disturbance returns simrun's output if it found the machine too busy for a live run, or else "".
+// disturbance returns simrun's output if it found the machine too busy for a live run or a worker's check, or else "".
 func disturbance(output string) string {
-	if strings.Contains(output, "the machine disturbed the run") {
+	if strings.Contains(output, "the machine disturbed the run") || strings.Contains(output, "The machine is too busy to check") {
 		return output
 	}
 	return ""

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/proc"
@@ -48,11 +47,19 @@ func TestMain(m *testing.M) {
 func isStandstill(f check.Finding) bool { return f.Class == check.Standstill }
 
 // run is for tests of what a fault does. They do not depend on timing, so it ignores
-// that a busy machine stood still.
+// that a busy machine stood still, unless the stall also hid the key from simrun or made a fault miss.
 func run(t *testing.T, scenario, name string, o live.Options) engine.Outcome {
 	t.Helper()
-	out := runOnce(t, scenario, name, o)
+	var out engine.Outcome
 	r := &out.Report
+	testneeds.Undisturbed(t, func() string {
+		out = runOnce(t, scenario, name, o)
+		spoils := func(f check.Finding) bool { return f.Class == check.Unwatched || f.Class == check.Missed }
+		if slices.ContainsFunc(r.Findings, isStandstill) && slices.ContainsFunc(r.Findings, spoils) {
+			return fmt.Sprintf("%+v", r.Findings)
+		}
+		return ""
+	})
 	if i := slices.IndexFunc(r.Findings, isStandstill); i >= 0 {
 		if strings.Contains(r.Unknown, "the machine disturbed the run") {
 			r.Unknown = ""
@@ -208,9 +215,14 @@ func TestInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer session.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second) // its holder hangs for 20 s
+	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	if out, err := session.Run(ctx, engine.Job{Scenario: s, Strategy: st, Seed: 1}); !errors.Is(err, context.DeadlineExceeded) {
+	atTheHang := func(e *history.Event) {
+		if e.Kind == history.Fired {
+			cancel()
+		}
+	}
+	if out, err := session.Run(ctx, engine.Job{Scenario: s, Strategy: st, Seed: 1, Listen: atTheHang}); !errors.Is(err, context.Canceled) {
 		t.Errorf("run gave %+v and %v, want the context's error", out.Report, err)
 	}
 }

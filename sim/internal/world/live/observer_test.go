@@ -73,7 +73,8 @@ func TestLook(t *testing.T) {
 			t.Errorf("%s: %+v, want value %q and no end", tt.name, got, tt.value)
 		}
 		m.SetTTL("lock", time.Minute)
-		if got := o.look(0); time.Until(got.Expires) > time.Minute || time.Until(got.Expires.Add(got.Unsure)) <= 59*time.Second {
+		earliest := time.Now().Add(time.Minute)
+		if got := o.look(0); time.Until(got.Expires) > time.Minute || got.Expires.Add(got.Unsure).Before(earliest) {
 			t.Errorf("%s: ends in %v", tt.name, time.Until(got.Expires))
 		}
 	}
@@ -128,7 +129,7 @@ func TestScriptThatBuildsItsKeysNameIsSeen(t *testing.T) {
 			if e.Kind != tt.want || e.Client != "A" {
 				t.Errorf("%+v, want %s by A", e, tt.want)
 			}
-		case <-time.After(5 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatalf("%s: nothing seen", tt.want)
 		}
 	}

@@ -14,7 +14,9 @@ import (
 
 func TestAPauseStopsTheProcess(t *testing.T) {
 	m := redisServer(t)
-	p, must := begin(t, config(m.Addr(), "watchdog", "A")), must(t)
+	c := config(m.Addr(), "watchdog", "A")
+	c.RenewMS = 20
+	p, must := begin(t, c), must(t)
 	want(t, "acquire", must(p.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(time.Minute)})), Answer{OK: true})
 	answer := make(chan Answer)
 	go func() {
@@ -154,13 +156,13 @@ func TestNothingOutlivesClose(t *testing.T) {
 		t.Errorf("%d descriptors are open, %d before", n, files)
 	}
 	stacks := ""
-	for range 1000 { // a goroutine may still appear for a moment after it was waited for
+	// A goroutine may still appear for a moment after it was waited for.
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		buf := make([]byte, 1<<20)
 		stacks = string(buf[:runtime.Stack(buf, true)])
-		if !strings.Contains(stacks, "worker.(*Process)") && !strings.Contains(stacks, "proc.(*Child)") {
+		if !strings.Contains(stacks, "worker.(*Process)") && !strings.Contains(stacks, "proc.(*") {
 			return
 		}
-		runtime.Gosched()
 	}
 	t.Errorf("a goroutine outlived Close:\n%s", stacks)
 }

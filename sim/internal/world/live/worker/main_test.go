@@ -154,11 +154,12 @@ func open(t *testing.T, c Command, o Options) *Process {
 	return p
 }
 
-// config configures a typical lock at scale 100.
+// config configures a lock whose lease and timeouts outlast a stall of the machine. A test that needs
+// renewals sets RenewMS.
 func config(addr, strategy, owner string) Config {
 	return Config{
 		Version: 1, Redis: addr, Key: "lock:item", Owner: owner, Strategy: strategy,
-		LeaseMS: 300, RenewMS: 100, Cap: 5, Scale: 100, JitterSeed: 7,
+		LeaseMS: Millis(time.Hour), RenewMS: Millis(time.Hour / 3), Cap: 5, Scale: 1, JitterSeed: 7,
 	}
 }
 

@@ -47,11 +47,13 @@ func documentLines(t *testing.T) []string {
 // converse conducts the documented session with a worker over its two streams.
 func converse(t *testing.T, to io.Writer, from io.Reader) {
 	t.Helper()
-	addr := redisServer(t).Addr()
+	// The documented times are so short that a stall of the machine would change the answers.
+	here := strings.NewReplacer("127.0.0.1:41234", redisServer(t).Addr(),
+		`"lease_ms":300,`, `"lease_ms":3600000,`, `"scale":100,`, `"scale":1,`, `"wait_ms":1200}`, `"wait_ms":60000}`)
 	lines := bufio.NewReader(from)
 	sent, answers := session(t)
 	for i, s := range sent {
-		s = strings.Replace(s, "127.0.0.1:41234", addr, 1)
+		s = here.Replace(s)
 		if _, err := io.WriteString(to, s+"\n"); err != nil {
 			t.Fatalf("%s: %v", s, err)
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
 
@@ -41,7 +42,18 @@ func TestTwoProcessesExclude(t *testing.T) {
 	m := redisServer(t)
 	a, b, must := begin(t, config(m.Addr(), "fenced", "A")), begin(t, config(m.Addr(), "fenced", "B")), must(t)
 	first := must(a.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(time.Minute)}))
-	want(t, "acquire of a held lock", must(b.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(20 * time.Millisecond)})), Answer{Error: "not acquired"})
+	refused := Answer{Error: "not acquired"}
+	want(t, "one try for a held lock", must(b.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(time.Minute), Once: true})), refused)
+	var waited Answer
+	testneeds.Undisturbed(t, func() string {
+		commands := m.CommandCount()
+		waited = must(b.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(20 * time.Millisecond)}))
+		if m.CommandCount() == commands {
+			return "the wait ended before the worker could ask Redis"
+		}
+		return ""
+	})
+	want(t, "acquire of a held lock", waited, refused)
 	want(t, "release", must(a.Ask(t.Context(), Request{Do: DoRelease})), Answer{OK: true})
 	second := must(b.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(time.Minute)}))
 	if first.Fence <= 0 || second.Fence <= first.Fence {

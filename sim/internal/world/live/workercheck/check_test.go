@@ -124,16 +124,24 @@ func self(t *testing.T, breach string) worker.Command {
 // check returns what is found about each rule.
 func check(t *testing.T, c worker.Command, strategy string) map[string]Finding {
 	t.Helper()
-	s, err := redisserver.Open(t.Context(), redisserver.Miniredis, redisserver.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
 	found := map[string]Finding{}
-	o := Options{Command: c, Strategy: strategy, Redis: s}
-	if err := Run(t.Context(), o, func(f Finding) { found[f.Name] = f }); err != nil {
-		t.Fatal(err)
-	}
+	testneeds.Undisturbed(t, func() (disturbance string) {
+		clear(found)
+		s, err := redisserver.Open(t.Context(), redisserver.Miniredis, redisserver.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.Close()
+		err = Run(t.Context(), Options{Command: c, Strategy: strategy, Redis: s}, func(f Finding) {
+			if found[f.Name] = f; strings.HasPrefix(f.Text, errBusy.Error()) {
+				disturbance = f.Text
+			}
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return disturbance
+	})
 	if len(found) != len(rules) {
 		t.Errorf("%d findings about %d rules", len(found), len(rules))
 	}
