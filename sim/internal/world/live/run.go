@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -88,9 +89,11 @@ func (w *world) run(ctx context.Context) (stalled bool, err error) {
 	w.reportProcesses()
 	w.stalls.close()
 	stall := w.session.stalls.longest(begun, time.Now(), w.tolerance)
-	// A harmed server is slow because of the lock, and would be on a faster machine too.
+	// A harmed server is slow because of the lock, and would be on a faster machine too. So is a server
+	// that handles a huge value.
 	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
-	if other := w.stalls.longest(begun, time.Now(), w.tolerance); other.length() > 0 && stall.length() == 0 && !harmed {
+	huge := slices.ContainsFunc(w.servers, func(s *server) bool { return errors.Is(s.observer.err(), proxy.ErrLarge) })
+	if other := w.stalls.longest(begun, time.Now(), w.tolerance); other.length() > 0 && stall.length() == 0 && !harmed && !huge {
 		stall = other
 		w.session.processStalled.Store(true)
 	}
