@@ -47,16 +47,21 @@ func TestMain(m *testing.M) {
 func isStandstill(f check.Finding) bool { return f.Class == check.Standstill }
 
 // run is for tests of what a fault does. They do not depend on timing, so it ignores
-// that a busy machine stood still, unless the stall also hid the key from simrun or made a fault miss.
+// that a busy machine stood still, unless the stall also hid the key from simrun or kept a fault from its effect.
 func run(t *testing.T, scenario, name string, o live.Options) engine.Outcome {
 	t.Helper()
+	s, err := scenarios.Load(scenario)
+	if err != nil {
+		t.Fatal(err)
+	}
 	var out engine.Outcome
 	r := &out.Report
 	testneeds.Undisturbed(t, func() string {
 		out = runOnce(t, scenario, name, o)
 		spoils := func(f check.Finding) bool { return f.Class == check.Unwatched || f.Class == check.Missed }
-		if slices.ContainsFunc(r.Findings, isStandstill) && slices.ContainsFunc(r.Findings, spoils) {
-			return fmt.Sprintf("%+v", r.Findings)
+		unfired := len(s.Faults) > 0 && !slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Fired })
+		if slices.ContainsFunc(r.Findings, isStandstill) && (unfired || slices.ContainsFunc(r.Findings, spoils)) {
+			return r.Unknown
 		}
 		return ""
 	})
@@ -222,7 +227,11 @@ func TestInterrupt(t *testing.T) {
 			cancel()
 		}
 	}
-	if out, err := session.Run(ctx, engine.Job{Scenario: s, Strategy: st, Seed: 1, Listen: atTheHang}); !errors.Is(err, context.Canceled) {
+	out := undisturbed(t, func() (out engine.Outcome) { // after a stall, the run may end before anybody hangs
+		out, err = session.Run(ctx, engine.Job{Scenario: s, Strategy: st, Seed: 1, Listen: atTheHang})
+		return out
+	})
+	if !errors.Is(err, context.Canceled) {
 		t.Errorf("run gave %+v and %v, want the context's error", out.Report, err)
 	}
 }
