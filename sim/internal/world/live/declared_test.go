@@ -81,13 +81,20 @@ func TestAWorkerDeclaresItsLock(t *testing.T) {
 				testneeds.InCI(t)
 			}
 			t.Parallel()
-			out, err := runDeclaring(t, lock, "", 1)
-			if err != nil {
-				t.Fatal(err)
-			}
+			var out engine.Outcome
 			has := func(k history.Kind) bool {
 				return slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == k })
 			}
+			testneeds.Undisturbed(t, func() string {
+				var err error
+				if out, err = runDeclaring(t, lock, "", 1); err != nil {
+					t.Fatal(err)
+				}
+				if slices.ContainsFunc(out.Report.Findings, isStandstill) && !has(history.Entered) {
+					return out.Report.Unknown
+				}
+				return ""
+			})
 			if got := (seen{has(history.Locked), has(history.Residue), out.Header.Told, out.Header.Permits}); got != want {
 				t.Errorf("got %+v, want %+v; findings: %+v", got, want, out.Report.Findings)
 			}

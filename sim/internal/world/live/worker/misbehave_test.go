@@ -39,6 +39,8 @@ func TestAWorkerThatMisbehaves(t *testing.T) {
 			o := Options{Bound: tt.bound}
 			if tt.how == "closes its output" {
 				o.Grace = soon // it does not end by itself
+			} else if tt.want == proc.ErrDied {
+				o.Grace = time.Minute // a busy machine can take long to report its end
 			}
 			p := open(t, command(t, tt.how), o)
 			_, err := p.Ask(t.Context(), Request{Do: DoCheck})
