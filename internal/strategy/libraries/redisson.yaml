@@ -1,52 +1,80 @@
 name: Redisson
 language: Java
 files: redisson/
-tested: [3.40.2, 4.8.0]
+tested: [3.27.2, 3.40.2, 4.8.0]
 example: [examples/testing/java/libraries/RightRedisson.java]
+lease: setLockWatchdogTimeout
 changes:
   - defects: [no-renewal]
     summary: drop the argument leaseTime, as in tryLock(wait, unit); it turns the watchdog off
+    steps:
+      - set the lease with config.setLockWatchdogTimeout(millis) instead
+    condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [long-lease, short-lease]
-    summary: correct the TimeUnit, which applies to both the wait and the leaseTime; or drop leaseTime, so that the watchdog renews
+    summary: correct the TimeUnit, which applies to both the wait and the leaseTime
+    steps:
+      - without a leaseTime, correct config.setLockWatchdogTimeout(), which takes milliseconds
+    condition: a leaseTime turns the watchdog off, so it must outlast your longest work
   - defects: [unchecked-release, waiter-deletes-key]
     summary: call unlock() instead of forceUnlock(), and only after tryLock has returned true
+    condition: unlock() must run on the thread that took the lock
   - defects: [release-hides-loss]
-    summary: let the IllegalMonitorStateException of unlock() through; if isHeldByCurrentThread() guards the call, add an else that reports the loss
+    summary: let the IllegalMonitorStateException of unlock() through
+    steps:
+      - call unlock() without asking isHeldByCurrentThread() or isLocked() first, but only after tryLock has returned true
   - defects: [enters-without-grant]
     summary: return if tryLock returns false, before the try block
   - defects: [ignores-context]
-    summary: replace lock() with tryLock(wait, unit), and return if that fails
+    summary: replace lock() with tryLock(wait, unit), and return if that returns false
   - defects: [sticky-error]
-    summary: call setPingConnectionInterval(1000) on the server's Config; only a ping finds a dead connection in the pool
+    summary: call setPingConnectionInterval(1000) on the server's Config
+    steps:
+      - only a ping finds a dead connection in the pool, and the default is 30 s
+    condition: a ping that takes over 1 s can close its connection, so choose a longer interval if your Redis is ever that slow
 flaws:
   - defect: loss-not-reported
-    in: [tryLock, lock, lockInterruptibly]
+    in: &acquire [tryLock, lock, lockInterruptibly]
     rules: [no-notice]
     flaw: nothing notifies a holder that has lost the lock
     helps: ask isHeldByCurrentThread() before each write, and let the database check a version or a constraint
     scenario: gc-pause
   - defect: missed-wakeup
-    in: [tryLock, lock, lockInterruptibly]
+    in: *acquire
     rules: [no-message]
     flaw: if the key vanishes without a release, a waiter sleeps for the TTL that it last saw
     scenario: shared-eviction
   - defect: acquire-leaves-key
-    in: [tryLock, lock, lockInterruptibly]
+    in: *acquire
     rules: [unseen-grant, late-try]
     flaw: an acquire that times out may have the key, and leaves it
     scenario: cancelled-acquire
   - defect: acquire-not-idempotent
-    in: [tryLock, lock, lockInterruptibly]
+    in: *acquire
     rules: [copy-counted, late-try-counted]
+    since: "3.37"
     flaw: an acquire that arrives twice counts as two entries, although Redisson itself resends none to a single server
+    scenario: resent-acquire
+  - defect: acquire-not-idempotent
+    in: *acquire
+    rules: [copy-counted, late-try-counted]
+    before: "3.37"
+    flaw: an acquire is resent after a lost reply, and then counts as two entries
+    helps: upgrade to Redisson 3.37 or later, which resends no acquire to a single server
     scenario: resent-acquire
   - defect: release-not-retried
     in: [unlock]
     rules: [failed-release]
+    since: "3.37"
     flaw: unlock() is retried only retryAttempts times, and on a single server not after a lost reply
     scenario: refused-release
+  - defect: release-not-retried
+    in: [unlock]
+    rules: [failed-release]
+    before: "3.37"
+    flaw: unlock() is retried at most retryAttempts times
+    scenario: refused-release
   - defect: subscription-leak
-    in: [tryLock, lock, lockInterruptibly]
+    in: *acquire
     rules: [after-fault]
     flaw: an UNSUBSCRIBE that Redis refuses counts as done
     helps: it ends with its connection, and no data is at risk

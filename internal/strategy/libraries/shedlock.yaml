@@ -1,20 +1,35 @@
 name: ShedLock
 language: Java
 files: shedlock-
-tested: [6.10.0]
+tested: [5.16.0, 6.10.0, 7.10.1]
 example: [examples/testing/java/libraries/RightShedLock.java, examples/testing/java/libraries/Connections.java]
 changes:
   - defects: [no-renewal]
-    summary: wrap the provider in new KeepAliveLockProvider(provider, scheduler); it needs a lockAtMostFor of at least 30 s
+    since: "6.7"
+    summary: wrap the provider in new KeepAliveLockProvider(provider, scheduler)
+    steps:
+      - give it a scheduler of its own, Executors.newSingleThreadScheduledExecutor(), and make that no bean; a job on the same scheduler would block the renewals
+      - set lockAtMostFor to at least 30 s
+      - turn safeUpdate on, or a renewal can overwrite another holder's key
+      - &spring with Spring's provider, call new RedisLockProvider.Builder(connections).safeUpdate(true).build()
+      - &others with the provider for Jedis or Lettuce, pass true to its constructor after the environment; that is part of the key, so pass "default" if you had none
+      - &reactive ReactiveRedisLockProvider has no safeUpdate and cannot renew, so replace it with RedisLockProvider
+    condition: >-
+      a job that hangs then keeps the lock for ever, so give it a timeout; if you know your longest job,
+      set lockAtMostFor well above it instead, and accept no-renewal by name
   - defects: [unchecked-release, unchecked-renewal]
-    since: "6.10"
-    summary: build the provider with new RedisLockProvider.Builder(connections).safeUpdate(true).build()
+    since: "6.7"
+    summary: turn the provider's safeUpdate on, so that it changes only its own key
+    steps: [*spring, *others, *reactive]
   - defects: [release-leaves-key]
-    summary: lockAtLeastFor keeps the key on purpose; if you need that, accept release-leaves-key, and otherwise set it to zero
+    summary: set lockAtLeastFor to zero; it keeps the key after the job on purpose
+    condition: a short job can then run once on each node; if it must not, keep lockAtLeastFor and accept release-leaves-key by name
   - defects: [sticky-error]
-    summary: >-
-      give the lock a JedisConnectionFactory, as spring.data.redis.client-type=jedis does; Lettuce keeps a connection that
-      has gone silent
+    summary: give the lock a JedisConnectionFactory of its own; Lettuce keeps a silent connection
+    steps:
+      - add redis.clients:jedis, create the factory with your server's settings, and call its afterPropertiesSet(); without Spring, use JedisLockProvider
+      - make it no bean, and leave spring.data.redis.client-type alone; either would replace the client of the whole application, and Jedis has no reactive API
+      - or keep Lettuce, and set SocketOptions.tcpUserTimeout, which needs Lettuce 6.2.7 and Netty's epoll or io_uring; simrun ignores socket options, so then accept sticky-error by name
 flaws:
   - defect: loss-not-reported
     rules: [no-notice]

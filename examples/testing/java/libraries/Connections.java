@@ -3,7 +3,7 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import simrun.Env;
 
-/** Stands in for Spring Boot's spring.data.redis.client-type=jedis. Unlike Lettuce, Jedis drops a connection that has gone silent. */
+/** Connects only the lock, so the application keeps its client. Unlike Lettuce, Jedis drops a connection that has gone silent. */
 final class Connections {
     private Connections() { }
 

@@ -12,17 +12,19 @@ class RightRegistry {
     // After a failed unlock, the registry keeps renewing the key. That lock-out is too long for "library".
     static Map<String, Object> options = Map.of("accept", List.of("minor", "library", "renews-after-release", "release-not-retried"));
 
-    private final Lock lock;
+    private final RedisLockRegistry registry;
+    private final String key;
 
     RightRegistry(Env env) {
-        var scheduler = new ThreadPoolTaskScheduler();
+        var scheduler = new ThreadPoolTaskScheduler(); // on the application's scheduler, a job would block the renewals
         scheduler.initialize();
-        var registry = new RedisLockRegistry(Connections.to(env), "locks", env.lease());
-        registry.setRenewalTaskScheduler(scheduler); // without it, nothing renews
-        lock = registry.obtain(env.key());
+        registry = new RedisLockRegistry(Connections.to(env), "locks", env.lease().toMillis());
+        registry.setRenewalTaskScheduler(scheduler); // needs 6.4; without it, nothing renews
+        key = env.key();
     }
 
     void run(Runnable work, Duration timeout) throws InterruptedException {
+        Lock lock = registry.obtain(key);
         if (!lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             return;
         }

@@ -21,7 +21,8 @@ class RightShedLock {
 
     RightShedLock(Env env) {
         var provider = new RedisLockProvider.Builder(Connections.to(env)).safeUpdate(true).build();
-        executor = new DefaultLockingTaskExecutor(new KeepAliveLockProvider(provider, Executors.newSingleThreadScheduledExecutor()));
+        var scheduler = Executors.newSingleThreadScheduledExecutor(); // on the application's scheduler, a job would block the renewals
+        executor = new DefaultLockingTaskExecutor(new KeepAliveLockProvider(provider, scheduler));
         name = env.key();
     }
 

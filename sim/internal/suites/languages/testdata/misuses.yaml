@@ -299,6 +299,22 @@
     - ["registry.setRenewalTaskScheduler(scheduler);", ""]
 
 - library: Spring Integration
+  name: calls executeLocked without a scheduler
+  defect: no-renewal
+  scenario: foreign-delete
+  edits:
+    - ["registry.setRenewalTaskScheduler(scheduler);", ""]
+    - ["throws InterruptedException", "throws Exception"]
+    - ["Lock lock =", "registry.executeLocked(key, timeout, () -> work.run()); if (true) return; Lock lock ="]
+
+- library: Spring Integration
+  name: waits for ever in executeLocked
+  defect: ignores-context
+  scenario: failed-acquire
+  edits:
+    - ["Lock lock =", "registry.executeLocked(key, () -> work.run()); if (true) return; Lock lock ="]
+
+- library: Spring Integration
   name: swallows the exception of unlock
   defect: release-hides-loss
   scenario: pause-before-write
@@ -324,7 +340,7 @@
   defect: no-renewal
   scenario: foreign-delete
   edits:
-    - ["new KeepAliveLockProvider(provider, Executors.newSingleThreadScheduledExecutor())", "provider"]
+    - ["new KeepAliveLockProvider(provider, scheduler)", "provider"]
 
 - library: ShedLock
   name: has no safeUpdate
