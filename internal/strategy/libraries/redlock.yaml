@@ -3,25 +3,38 @@ language: Node
 files: redlock/
 tested: [5.0.0-beta.2]
 example: [examples/testing/node/libraries/right-redlock.mjs]
+lease: duration, with automaticExtensionThreshold at half of it,
 changes:
   - defects: [no-renewal]
-    summary: >-
-      replace acquire and release with redlock.using(keys, duration, (signal) => work(signal)), which renews, and set
-      automaticExtensionThreshold to half of the duration. Let the work stop when the signal is aborted
+    summary: replace acquire() and release() with redlock.using(), which renews
+    steps:
+      - &threshold give the Redlock an automaticExtensionThreshold of half the duration
+      - "call redlock.using(keys, duration, { retryCount: 0 }, routine); to wait, repeat that call after a pause, but only if the routine has not begun"
+      - &signal pass the routine's signal to the work, and call signal.throwIfAborted() before each write
+    condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [loss-not-reported]
-    summary: >-
-      pass the signal of redlock.using() to the work, and call signal.throwIfAborted() before each write. If you do, lower
-      the retryCount of the Redlock, because a refused renewal uses all its retries before it aborts that signal
+    summary: stop the work when the signal of redlock.using() is aborted
+    steps:
+      - *signal
+    condition: using() aborts it only after the lease has ended, so let the database check a version or a constraint too
   - defects: [ignores-context]
-    summary: >-
-      give ioredis { socketTimeout: 2000, connectTimeout: 2000, maxRetriesPerRequest: 0 }, and give redlock a retryCount
-      other than -1
+    summary: limit the wait, and each request
+    steps:
+      - "give redlock an ioredis client of its own, with { socketTimeout: 2000, connectTimeout: 2000, maxRetriesPerRequest: 0 }"
+      - leave the Redlock's retryCount at its default, because -1 retries for ever; end your own retries at the caller's deadline
+    condition: socketTimeout needs ioredis 5.4 or later, and also ends each longer blocking command of that client
   - defects: [release-hides-loss]
-    summary: pass the ExecutionError of release() or using() on, because the work may have run without the lock
-  - defects: [false-alarm, gives-up-early]
-    summary: >-
-      redlock counts the lease from before its first try. Call redlock.using(keys, duration, { retryCount: 0 }, routine), and
-      retry in your own loop. If a timer of your own has stopped the work, correct that instead
+    summary: pass the ExecutionError of release() or using() on; the lock may have been lost
+    condition: do not retry the work after that error, because it may have completed
+  - defects: [false-alarm, gives-up-early, renewal-stops]
+    in: [using, acquire]
+    summary: wait in your own loop, because redlock counts the lease from before its first try
+    steps:
+      - "pass { retryCount: 0 } to using() or acquire(), and repeat that call after a pause"
+      - repeat using() only if its routine has not begun, because a failed release throws the same ExecutionError as a refusal
+      - *threshold
+      - if a timer of your own has stopped the work or the renewals, correct that instead
+    condition: keep the Redlock's own retryCount above 0, or using() repeats a refused renewal without a pause
 flaws:
   - defect: no-deadline
     in: [using]
