@@ -89,6 +89,7 @@ var wrongForms = map[string]func(*broken){
 	"renewal-stops":                 func(l *broken) { l.keep = l.keepUntilError },
 	"renewal-under-acquire-context": func(l *broken) { l.begin = l.beginUnderContext },
 	"renews-after-release":          func(l *broken) { l.keep = l.keepForEver },
+	"repeated-work":                 func(l *broken) { l.do = l.retryAfterLoss },
 	"retry-storm":                   func(l *broken) { l.cleanUp = l.removeEach },
 	"reused-token":                  func(l *broken) { l.token = l.tokenOfObject },
 	"script-not-reloaded":           func(l *broken) { l.eval = l.runByDigest },

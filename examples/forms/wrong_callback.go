@@ -3,6 +3,7 @@ package forms
 import (
 	"cmp"
 	"context"
+	"errors"
 )
 
 // unlockAfterSuccess has the defect error-skips-release. It replaces lockAround.
@@ -14,6 +15,15 @@ func (l *broken) unlockAfterSuccess(ctx context.Context, work Work) error {
 		return err // the lock stays taken
 	}
 	return l.unlock(ctx)
+}
+
+// retryAfterLoss has the defect repeated-work. It replaces lockAround.
+func (l *broken) retryAfterLoss(ctx context.Context, work Work) error {
+	err := l.lockAround(ctx, work)
+	if errors.Is(err, ErrLost) { // the release says so also after the work has completed
+		return errors.Join(err, l.lockAround(ctx, work))
+	}
+	return err
 }
 
 // unlockAlways has the defect release-without-grant. It replaces lockAround.

@@ -1,6 +1,7 @@
 package shim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -145,7 +146,7 @@ func (l *locker) acquire(ctx context.Context, in input) (lock.Lease, error) {
 	case got.No:
 		return nil, lock.ErrNotAcquired
 	default:
-		return &lease{l, got.Fence, got.lost}, nil
+		return &lease{locker: l, fence: got.Fence, lost: got.lost}, nil
 	}
 }
 
@@ -187,11 +188,13 @@ type lease struct {
 	*locker
 	fence int64
 	lost  <-chan struct{}
+	again *string // see [request]
 }
 
 // confirm calls a method that returns false if the lock is not held.
 func (l *lease) confirm(in input) error {
 	got, err := l.call(context.Background(), in)
+	l.again = cmp.Or(l.again, got.again)
 	if err == nil && got.No {
 		return lock.ErrNotHeld
 	}
@@ -204,6 +207,14 @@ func (l *lease) Release(context.Context) error { return l.confirm(input{Method: 
 func (l *lease) Fail(context.Context) (string, error) {
 	got, err := l.call(context.Background(), input{Method: "release", Error: strategy.ErrWorkFailed.Error()})
 	return got.Caller, err
+}
+
+// CalledAgain serves [strategy.CalledAgain].
+func (l *lease) CalledAgain() (caller string, again bool) {
+	if l.again == nil {
+		return "", false
+	}
+	return *l.again, true
 }
 
 // AskLost serves [strategy.AskLost]. The shim answers before it runs any timer that is due.

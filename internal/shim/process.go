@@ -66,6 +66,7 @@ type request struct {
 	// Only the goroutine of the steps changes these.
 	refusals []refusal
 	files    []output
+	again    *string // the stack of the first outAgain, or nil
 }
 
 type result struct {
@@ -73,6 +74,7 @@ type result struct {
 	lost     <-chan struct{}
 	refusals []refusal
 	files    []output // of the kind outFile
+	again    *string
 }
 
 // processOf returns the process of the client that gets the settings. It starts that process if necessary.
@@ -225,9 +227,13 @@ func (p *process) apply(out output) (wakesOthers bool) {
 		if r := p.request(out.Call); r != nil {
 			r.files = append(r.files, out)
 		}
+	case outAgain:
+		if r := p.request(out.Call); r != nil && r.again == nil {
+			r.again = new(out.Stack)
+		}
 	case outReturn:
 		if r := p.request(out.Call); r != nil {
-			r.result <- result{out, p.lossSignal(out.ID), slices.Clone(r.refusals), slices.Clone(r.files)}
+			r.result <- result{out, p.lossSignal(out.ID), slices.Clone(r.refusals), slices.Clone(r.files), r.again}
 		}
 		return true
 	case outLost:

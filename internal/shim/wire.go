@@ -74,6 +74,7 @@ const (
 	outIssue   = "issue"   // the lock gave its client a command, which may never be written
 	outReturn  = "return"  // of Call
 	outLost    = "lost"    // the lock with ID tells its holder to stop
+	outAgain   = "again"   // during the release Call, the code at Stack calls work that has returned
 	outLocated = "located" // Stack answers inLocate
 	outRefused = "refused" // an operation has failed, because it would leave the simulation: Error, or a dial to Port
 	outFile    = "file"    // after loading, the code tries to create or overwrite File

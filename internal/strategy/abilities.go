@@ -63,6 +63,21 @@ type Fallible interface {
 	Fail(context.Context) (stack string, err error)
 }
 
+// CalledAgain reports whether the code around the work has called it again after it had returned, and with which
+// stack. Ask after the release.
+func CalledAgain(l lock.Lease) (stack string, again bool) {
+	if all, ok := l.(*leases); ok {
+		for _, one := range all.held {
+			if stack, again = CalledAgain(one); again {
+				break
+			}
+		}
+	} else if w, ok := l.(interface{ CalledAgain() (string, bool) }); ok {
+		stack, again = w.CalledAgain()
+	}
+	return stack, again
+}
+
 // HasLost reports whether [AskLost] may call the lock's Go code.
 func HasLost(l lock.Locker) bool {
 	if declared, ok := l.(interface{ HasLost() bool }); ok {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -70,7 +71,12 @@ func (l *lease) enterCallback(ctx context.Context) error {
 	working, leave := context.WithCancel(context.Background())
 	returned := make(chan struct{})
 	var result error
+	var hasWorked atomic.Bool
 	work := func(held context.Context) error {
+		if hasWorked.Load() {
+			l.calledAgainAt.CompareAndSwap(nil, stack.Here(nil).Text())
+		}
+		defer hasWorked.Store(true)
 		select {
 		case inside <- held:
 			<-working.Done()
@@ -105,6 +111,12 @@ func (l *lease) enterCallback(ctx context.Context) error {
 		})
 	}
 	return j.begin(ctx, take, l.release)
+}
+
+// CalledAgain serves [strategy.CalledAgain].
+func (l *lease) CalledAgain() (caller string, again bool) {
+	caller, again = l.calledAgainAt.Load().(string)
+	return caller, again
 }
 
 // Fail implements [strategy.Fallible].

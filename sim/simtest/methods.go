@@ -35,7 +35,8 @@ type Methods struct {
 	// Reentrant allows a holder to call Lock again.
 	Reentrant bool
 	// Do replaces Lock and Unlock for a lock that runs a callback. The holder stops when the
-	// context that work gets ends. In one scenario, work returns an error.
+	// context that work gets ends. In one scenario, work returns an error. A second call of work
+	// returns at once, and is a defect if the first has written.
 	Do func(ctx context.Context, work func(context.Context) error) error
 	// KeepContext says that the hold lasts as long as the context of Lock. That context then lives
 	// until Unlock has returned. Otherwise it ends when Lock returns, as a timeout for the wait does.
@@ -157,9 +158,10 @@ type lease struct {
 	startsGoroutine bool // see LostStartsGoroutine
 
 	// Only a lock with Do has the rest.
-	held     context.Context // of the work
-	fails    atomic.Bool     // the work is to return an error
-	failedAt atomic.Value    // the stack of its caller, once it has done so
+	held          context.Context // of the work
+	fails         atomic.Bool     // the work is to return an error
+	failedAt      atomic.Value    // the stack of its caller, once it has done so
+	calledAgainAt atomic.Value    // the stack of the first call of the work after it has returned
 }
 
 // EndJob lets simrun cancel the caller's context during the hold.

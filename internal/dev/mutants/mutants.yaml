@@ -957,3 +957,10 @@
   new: 'r.what'
   tests:
     - ./sim/internal/suites/languages TestARefusalIsExcusedOnlyAtItsLine
+
+- name: 'engine: work that has not written counts as repeated'
+  file: sim/internal/world/engine/repeat.go
+  old: "a.written.Load() != a.section.Load() || "
+  new: ""
+  tests:
+    - ./sim/internal/suites/languages TestRepeatedWork

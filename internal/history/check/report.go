@@ -65,6 +65,9 @@ const NotDeterministic = "not-deterministic"
 // StrayRelease is the class of the finding that a handler failed, because it released a lock that it never got.
 const StrayRelease = "stray-release"
 
+// CalledAgain is the class of the finding that the code around the work called it again, after it had written.
+const CalledAgain = "called-again"
+
 // doubtful says why a run with a finding about the surroundings is in doubt.
 var doubtful = map[string]string{
 	StuckTime:  "virtual time was stuck",
@@ -97,7 +100,7 @@ func Doubt(class string) string { return doubtful[class] }
 
 // FindingClasses lists the classes of findings: those about the lock, then those about its surroundings.
 func FindingClasses() []string {
-	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, Undeclared, StrayRelease, NotDeterministic}
+	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, Undeclared, StrayRelease, CalledAgain, NotDeterministic}
 	return append(ofLock, slices.Sorted(maps.Keys(doubtful))...)
 }
 

@@ -46,7 +46,7 @@ class Caller {
   #process = state.current;
   /** @type {Record<string, Function>} */ #methods = {};
   /** @type {Map<number, AbortController>} of the running acquire */ #aborts = new Map();
-  /** @type {((error?: Error) => Promise<unknown>)[]} each ends a callback, and the latest is last */ #exits = [];
+  /** @type {((release: number, error?: Error) => Promise<unknown>)[]} each ends a callback, and the latest is last */ #exits = [];
   /** @type {InstanceType<typeof Timer> | undefined} */ #poll;
   #depth = 0; // how often it holds the lock
   #told = false; // it has been told of the loss of this hold
@@ -91,8 +91,8 @@ class Caller {
       case "release":
         this.#depth = Math.max(this.#depth - 1, 0);
         if (this.#methods.run) this.#locateAsAcquire(call);
-        if (error) return { caller: this.#callerOfWork(), ...(await this.#exits.pop()?.(new Error(error)).then(() => ({}), failure)) };
-        return { no: isRefusal(await (this.#methods.run ? (this.#exits.pop()?.() ?? false) : this.#methods.release?.())) };
+        if (error) return { caller: this.#callerOfWork(), ...(await this.#exits.pop()?.(call, new Error(error)).then(() => ({}), failure)) };
+        return { no: isRefusal(await (this.#methods.run ? (this.#exits.pop()?.(call) ?? false) : this.#methods.release?.())) };
       case "extend":
         return { no: isRefusal(await this.#methods.extend?.(Math.round(time))) };
       case "held":
@@ -165,21 +165,24 @@ class Caller {
       /** @param {unknown} [stop] the lock may pass a signal that stops the work */
       const work = (stop) =>
         new Promise((leave, raise) => {
-          if (hasFailed) return leave(undefined); // the caller tries again
+          if (endedBy) {
+            this.#process.emit({ do: "again", call: endedBy, stack: frames.here() });
+            return leave(undefined);
+          }
           [this.#asHolder, this.#callerOfWork] = [AsyncLocalStorage.snapshot(), frames.capture()];
           let working = true;
           const stops = () => working && ((stop instanceof AbortSignal && stop.aborted) || returned);
           this.#stops.add(stops);
-          this.#exits.push((error) => {
+          this.#exits.push((release, error) => {
             working = false;
             this.#stops.delete(stops);
-            hasFailed = Boolean(error);
+            endedBy = release;
             (error ? raise : leave)(error);
             return over;
           });
           entered(true);
         });
-      let hasFailed = false;
+      let endedBy = 0; // the release that has ended the work
       let returned = false; // a lock may give up on its work
       const over = (async () => {
         try {

@@ -208,7 +208,8 @@ class Caller:
         release: list[Message] = []
 
         async def work() -> None:
-            if release and "error" in release[0]:  # the caller tries again
+            if release:  # the caller tries again
+                link.emit("again", call=release[0]["call"], stack=frames.here())
                 return
             entered.append(True)
             await self.grant(call)

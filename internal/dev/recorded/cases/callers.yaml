@@ -86,6 +86,29 @@
   scenario: failed-work
   seed: 1
 
+- name: work that has written is tried again
+  lock: callers/retries-after-loss
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [delete: {keys: lock, on: read}]
+  seed: 1
+  violations: called-again late-notice
+  defects: repeated-work
+  limits: lost-key
+
+- name: work that was rolled back is tried again
+  lock: callers/retries-after-loss
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 25s
+    faults: [delete: {keys: lock, on: read}]
+  seed: 1
+  violations: late-notice
+  limits: lost-key
+
 - name: successful work leaves the key too
   lock: callers/never-releases
   scenario: failed-work

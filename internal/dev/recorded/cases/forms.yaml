@@ -436,6 +436,16 @@
 
 - name: renews-after-release fixed
 
+- name: repeated-work
+  violations: called-again late-notice
+  defects: repeated-work
+  limits: lost-key
+  quick: true
+
+- name: repeated-work fixed
+  violations: late-notice
+  limits: lost-key
+
 - name: retry-storm
   violations: storm
   defects: retry-storm

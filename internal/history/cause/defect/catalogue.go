@@ -59,6 +59,7 @@ var All = []*rule.Entry{
 	&renewalStops,
 	&renewalUnderAcquireContext,
 	&renewsAfterRelease,
+	&repeatedWork,
 	&retryStorm,
 	&reusedToken,
 	&scriptNotReloaded,

@@ -124,7 +124,8 @@ final class Caller {
     private void enclose(Map<String, Object> call, Duration timeout) {
         List<Map<String, Object>> steps = new ArrayList<>(); // the acquire once it is granted, and then the release
         Runnable work = () -> {
-            if (steps.size() > 1 && steps.get(1).containsKey("error")) { // the caller tries again
+            if (steps.size() > 1) { // the caller tries again
+                client.emit("again", "call", steps.get(1).get("call"), "stack", Frames.here());
                 return;
             }
             steps.add(call);

@@ -35,8 +35,13 @@ func callerLocks() map[string]simtest.Strategy {
 		"callers/returns-early-by-sections": bySections,
 		"callers/keeps-ticker":              handler(keepsTicker),
 		"callers/retries-work": handler(func(ctx context.Context, m *mutex, w work) error {
-			return cmp.Or(errors.Join(w(ctx), w(ctx)), m.unlock(ctx))
+			err := w(ctx)
+			if err != nil {
+				err = errors.Join(err, w(ctx))
+			}
+			return cmp.Or(err, m.unlock(ctx))
 		}),
+		"callers/retries-after-loss": handler(retriesAfterLoss),
 		"callers/never-releases": handler(func(ctx context.Context, m *mutex, w work) error {
 			defer m.hold.end()
 			return w(ctx)
@@ -72,6 +77,19 @@ func returnsEarly(ctx context.Context, m *mutex, w work) error {
 		return err
 	}
 	return m.unlock(ctx)
+}
+
+// retriesAfterLoss runs the work once more if the lock was lost, whether or not the work has written.
+func retriesAfterLoss(ctx context.Context, m *mutex, w work) error {
+	err, lost := w(ctx), m.unlock(ctx)
+	if lost == nil {
+		return err
+	}
+	again := context.WithoutCancel(ctx)
+	if err := m.lock(again); err != nil {
+		return err
+	}
+	return errors.Join(lost, w(m.hold.lease), m.unlock(again))
 }
 
 // keepsTicker removes the key after an error, but leaves renewals running.

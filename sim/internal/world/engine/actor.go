@@ -56,6 +56,7 @@ type shutter interface {
 type inProcess interface {
 	AskLost()
 	FailWork() (class string, caller *stack.Site)
+	CalledAgain() (caller string, again bool)
 }
 
 // Actor plays the critical sections of one thread.
@@ -82,6 +83,7 @@ type Actor struct {
 	begun    atomic.Int64    // the latest section that it began while alive
 	last     int             // its last section
 	failed   bool            // its work has returned an error
+	written  atomic.Int64    // the latest section whose write the store has accepted
 	commit   func()          // the write that waits for the release, or nil
 	deadline time.Duration   // when the current request times out
 	refusal  string          // the class of a failed Extend in this section
@@ -170,6 +172,7 @@ func (a *Actor) runSections() {
 			released.Value = history.ContextEnded
 		}
 		a.Emit(released)
+		a.reportRepeatedWork()
 		a.commitLate()
 	}
 	a.section.Store(0)

@@ -38,7 +38,7 @@ func (r *resource) read(fence int64) reading {
 }
 
 // apply applies a write unless its fencing token is old, and records the result.
-func (r *resource) apply(e history.Event) {
+func (r *resource) apply(e history.Event) (accepted bool) {
 	r.mu.Lock()
 	refused := e.Fence > 0 && e.Fence < r.fence
 	e.Kind = history.Rejected
@@ -50,6 +50,7 @@ func (r *resource) apply(e history.Event) {
 	}
 	r.mu.Unlock()
 	r.emit(e)
+	return !refused
 }
 
 func (r *resource) delayWrite(client string, d delay) {

@@ -218,7 +218,9 @@ func (a *Actor) send(from reading, fence int64) bool {
 	travel := a.latency() + a.resource.takeDelay(a.life.Name)
 	back, answer := a.latency(), make(chan struct{})
 	a.clock.AfterFunc(travel, func() {
-		a.resource.apply(request)
+		if a.resource.apply(request) && request.Section == a.Section() {
+			a.written.Store(int64(request.Section))
+		}
 		a.clock.AfterFunc(back, func() { close(answer) })
 	})
 	answered := a.clock.Within(a.scenario.WriteTimeout, answer)
