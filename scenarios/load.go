@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/sweep"
 )
 
@@ -109,9 +110,12 @@ func Read(pathOrName string) (*Scenario, []byte, error) {
 }
 
 // Text returns the text of a built-in scenario, or nil if there is none of that name. The runs
-// of a sweep, such as sweep-tiny-a-set1-drop, are built in too, but [Names] does not list them.
+// of a sweep or a guarantee, such as sweep-tiny-a-set1-drop, are built in too, but [Names] does not list them.
 func Text(name string) []byte {
 	if c, ok := sweep.Parse(name); ok {
+		return c.YAML()
+	}
+	if c, ok := guarantee.Parse(name); ok {
 		return c.YAML()
 	}
 	src, _ := library.ReadFile("library/" + name + ".yaml") // nil after an error

@@ -37,3 +37,12 @@ func Inquires(command string) bool {
 	}
 	return false
 }
+
+// OnlyReads reports whether a command is one of the reads by which a holder may look at its key.
+func OnlyReads(command string) bool {
+	switch command {
+	case "get", "hget", "hexists", "exists", "ttl", "pttl", "time":
+		return true
+	}
+	return false
+}

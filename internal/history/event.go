@@ -244,7 +244,7 @@ func FaultName(id string) string {
 
 // FormatVersion is the version of the history file that this package writes. The events of older
 // files are converted when they are read.
-const FormatVersion = 6
+const FormatVersion = 7
 
 // Live is the Mode of a run with real processes.
 const Live = "live"
@@ -280,11 +280,12 @@ type Header struct {
 	OwnServer     bool   `json:"own_server,omitempty"`     // the lock's own server stands in for Redis
 	NotApplicable string `json:"does_not_apply,omitempty"` // why the scenario was not played
 
-	Period  int64                     `json:"period,omitempty"`  // in each of which exactly one client must run its section
-	Cap     int64                     `json:"cap,omitempty"`     // after this time, the lock ends a hold on purpose; see [Cap]
-	Latency int64                     `json:"latency,omitempty"` // the longest that a message takes without a fault
-	Effects map[string][]chaos.Effect `json:"effects,omitempty"` // by fault, if its parameters change them
-	Traits  *Traits                   `json:"traits,omitempty"`  // absent if the lock was not probed
+	Period  int64                     `json:"period,omitempty"`   // in each of which exactly one client must run its section
+	Cap     int64                     `json:"cap,omitempty"`      // after this time, the lock ends a hold on purpose; see [Cap]
+	MaxWork int64                     `json:"max_work,omitempty"` // the longest work that the user has declared; absent before version 7
+	Latency int64                     `json:"latency,omitempty"`  // the longest that a message takes without a fault
+	Effects map[string][]chaos.Effect `json:"effects,omitempty"`  // by fault, if its parameters change them
+	Traits  *Traits                   `json:"traits,omitempty"`   // absent if the lock was not probed
 }
 
 // Threads lists the threads of each process. It is empty if each client has one.

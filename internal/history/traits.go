@@ -46,9 +46,10 @@ type Traits struct {
 	MuteRelease  bool   `json:"mute_release,omitempty"`  // a release reports success although Redis refuses all commands
 	SharedClient bool   `json:"shared_client,omitempty"` // all clients send their commands over the connections of one
 
-	TakesOver  bool `json:"takes_over,omitempty"`  // with Endless: a waiter takes the key of a dead holder
-	ZeroLease  bool `json:"zero_lease,omitempty"`  // a holder ends its own key by giving it a time to live of 0
-	WritesData bool `json:"writes_data,omitempty"` // a holder replaces its token, and its release then leaves the key
+	TakesOver    bool `json:"takes_over,omitempty"`    // with Endless: a waiter takes the key of a dead holder
+	ZeroLease    bool `json:"zero_lease,omitempty"`    // a holder ends its own key by giving it a time to live of 0
+	TriesRenewal bool `json:"tries_renewal,omitempty"` // although Renews is false; no header before version 7 has it
+	WritesData   bool `json:"writes_data,omitempty"`   // a holder replaces its token, and its release then leaves the key
 
 	Pause   int64 `json:"pause,omitempty"`   // between two requests of a waiter: the longest, or with Eager the mean; 0 unless waiters may rest
 	Patient bool  `json:"patient,omitempty"` // an acquire asks until its deadline, and does not notice a rest
@@ -60,7 +61,6 @@ type Traits struct {
 	GivesUp int64 `json:"gives_up,omitempty"` // how long an acquire waits before it fails by itself, although its caller would wait on
 
 	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
-	TriesRenewal    bool `json:"tries_renewal,omitempty"`     // in some run, although Renews is false
 
 	OneKey bool `json:"one_key,omitempty"` // it uses Key, whatever key it is given
 
@@ -112,7 +112,7 @@ func (t *Traits) InHeader() *Traits {
 		return nil
 	}
 	kept := *t
-	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
+	kept.GivesUp, kept.HelpsBySections = 0, false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	return &kept
@@ -123,11 +123,33 @@ func (t *Traits) Cancels(call string) bool { return t == nil || !slices.Contains
 
 // Longest returns the longest life of a key that suggests no wrong unit. t may be nil.
 func (t *Traits) Longest() int64 {
-	if t == nil {
+	if t == nil || t.Declared == 0 {
 		return int64(LongestLease)
 	}
-	return max(int64(LongestLease), 2*t.Declared)
+	const rounding = int64(2 * time.Second) // up to whole seconds, and one to spare
+	return t.Declared + max(t.Declared, rounding)
 }
+
+// FixedLease returns the lease that the lock takes whatever it is given. It is 0 if there is none, or if its unit is
+// surely wrong. t may be nil.
+func (t *Traits) FixedLease() time.Duration {
+	const longest = time.Hour + time.Minute
+	if t == nil || !t.Fixed || t.Lease <= int64(ShortestLease) || t.Lease > int64(longest) {
+		return 0
+	}
+	return time.Duration(t.Lease)
+}
+
+// HasRenewals reports whether the lock renews its lease, or tries to.
+func (t Traits) HasRenewals() bool {
+	return t.Renews || t.NeedsContext || t.TriesRenewal || t.ZeroLease
+}
+
+// HasNoLease reports whether a holder keeps the lock until it releases it, even after its death.
+func (t Traits) HasNoLease() bool { return t.Endless && !t.TakesOver }
+
+// FitsLease reports whether a lock without renewals may do this work. A tenth of the lease stays for delays.
+func FitsLease(work, lease int64) bool { return work <= lease-lease/10 }
 
 // Declaration returns the sentence that tells how to declare a fixed lease, or "" for any other. t may be nil.
 func (t *Traits) Declaration(in Language) string {

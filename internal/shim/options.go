@@ -13,20 +13,23 @@ import (
 
 // options are an adapter's declarations. Most are fields of a Go lock's Strategy.
 type options struct {
-	Accept, Keeps, Watches []string
-	Lease, MaxHold         time.Duration
-	Permits                int
+	Accept, Keeps, Watches  []string
+	Lease, MaxHold, MaxWork time.Duration
+	Permits                 int
 
 	Quorum, Reentrant, BySections, SilentRelease, Claim bool
 }
 
 // readOptions reads the adapter's options, whose names and units are those of its language.
 func readOptions(l language, given map[string]json.RawMessage) (o options, err error) {
-	var lease, maxHold float64
+	times := map[string]*time.Duration{"lease": &o.Lease, l.spell("max", "hold"): &o.MaxHold, l.spell("max", "work"): &o.MaxWork}
 	fields := map[string]any{
-		"accept": &o.Accept, "keeps": &o.Keeps, "watches": &o.Watches, "lease": &lease, "permits": &o.Permits,
-		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim, l.spell("max", "hold"): &maxHold,
+		"accept": &o.Accept, "keeps": &o.Keeps, "watches": &o.Watches, "permits": &o.Permits,
+		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
+	}
+	for name := range times {
+		fields[name] = new(float64)
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		field, known := fields[name]
@@ -36,15 +39,15 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 		if json.Unmarshal(given[name], field) != nil {
 			return o, fmt.Errorf("option %s is %.40s; write %s", name, given[name], formOf(field))
 		}
+		if number, isTime := field.(*float64); isTime && *number != 0 {
+			d := time.Duration(*number * float64(l.unit))
+			if d < time.Millisecond || d > 24*time.Hour {
+				return o, fmt.Errorf("option %s is %v; write a time from 1 ms to 24 h, in %s", name, *number, l.unitName)
+			}
+			*times[name] = d
+		}
 	}
-	o.Lease = time.Duration(lease * float64(l.unit))
-	o.MaxHold = time.Duration(maxHold * float64(l.unit))
-	switch {
-	case maxHold != 0 && (o.MaxHold < time.Millisecond || o.MaxHold > 24*time.Hour):
-		return o, fmt.Errorf("option %s is %v; write a time from 1 ms to 24 h, in %s", l.spell("max", "hold"), maxHold, l.unitName)
-	case lease != 0 && (o.Lease < time.Millisecond || o.Lease > 24*time.Hour):
-		return o, fmt.Errorf("option lease is %v; write a time from 1 ms to 24 h, in %s", lease, l.unitName)
-	case o.Permits < 0:
+	if o.Permits < 0 {
 		return o, fmt.Errorf("option permits is %d; write a number above 0", o.Permits)
 	}
 	return o, lockinfo.CheckAccept(o.Accept)

@@ -104,6 +104,7 @@ func (s Strategy) Info() lockinfo.Lock {
 		Spec:    specs[s.Name] || lockinfo.IsSpecPath(s.Name),
 		Permits: s.Permits, Quorum: s.Quorum, BySections: s.BySections,
 		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim, UntilExit: s.UntilExit,
+		MaxHold: max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0),
 	}
 	if other, known := Lookup(s.Like); known {
 		info.Inherited = slices.Concat(lockinfo.DefectsLike(other.Like), other.Accept)

@@ -164,7 +164,7 @@ func (c *Cell) panicsExplainDoubts(r *results.Strategy) bool {
 func (c *Cell) figures() results.Strategy {
 	r := results.Strategy{
 		Name: c.Strategy.Name, Summary: c.Strategy.Summary, OwnServer: c.Strategy.OwnServer, Accept: c.Strategy.Accept,
-		Spec: c.Strategy.Spec && !c.Worker, Probed: c.Probed,
+		Spec: c.Strategy.Spec && !c.Worker, Probed: c.Probed, MaxWorkMS: ms(int64(c.lock().MaxWork)),
 		Runs: c.Runs, UnknownRuns: c.Unknown, BrokenRuns: c.Broken,
 		Sections: c.Sections, Aborted: c.Aborted, RejectedWrites: c.Rejected, ObservedRuns: c.ObservedRuns,
 		Commands: c.Commands, VirtualSeconds: float64(c.Virtual) / 1e9, WallSeconds: c.Wall.Seconds(),

@@ -54,11 +54,11 @@ func Defects(r results.Results) (all []results.Defect) {
 				for _, why := range x.Causes {
 					provenElsewhere := why.Kind == string(cause.Unexplained) && !why.Severe && proven[defectID{cell.Name, why.Suspected, why.Fails}]
 					if (isDefect(why) || why.Fails) && !provenElsewhere {
-						all = addDefect(all, sc.Name, cell, x, why)
 						id := defectID{cell.Name, why.Name, why.Fails}
 						if seen[id] == nil {
 							seen[id] = &sightings{mildest: rareFault, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
 						}
+						all = addDefect(all, sc, cell, x, why, &seen[id].proofWork)
 						seen[id].add(x)
 					}
 				}
@@ -100,8 +100,9 @@ func DefectsWithCode(r results.Results) []results.Defect {
 	return all
 }
 
-// addDefect adds a scenario to a defect, and keeps the better proof.
-func addDefect(all []results.Defect, scenario string, cell results.Strategy, x results.Explanation, why results.Cause) []results.Defect {
+// addDefect adds a scenario to a defect, and keeps the better proof. proofWork describes the work of the kept one.
+func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy, x results.Explanation, why results.Cause, proofWork *workKind) []results.Defect {
+	scenario, work := sc.Name, workOf(sc, cell)
 	i := slices.IndexFunc(all, func(d results.Defect) bool {
 		return d.Strategy == cell.Name && d.Name == why.Name && d.Fails == why.Fails
 	})
@@ -109,7 +110,8 @@ func addDefect(all []results.Defect, scenario string, cell results.Strategy, x r
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
-	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), compareProofs(x, d.Proof)) < 0 {
+	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
+		*proofWork = work
 		d.Cause, d.Proof, d.Minor = why, x, lockinfo.IsMinor(why.Name) && !why.Severe
 		d.Advice = adviceOn(why, cell)
 		d.Repair = d.Advice.String()

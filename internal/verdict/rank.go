@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -70,6 +71,26 @@ func compareProofs(a, b results.Explanation) int {
 	)
 }
 
+// workKind says how close a scenario's work is to the user's. A proof with the smaller one convinces more.
+type workKind int
+
+const (
+	declaredWork workKind = iota
+	usualWork
+	undeclaredWork // it outlasts a fixed lease, although the user has declared other work
+)
+
+func workOf(sc results.Scenario, cell results.Strategy) workKind {
+	hasFixedLease := cell.Probed != nil && !cell.Probed.HasRenewals()
+	switch c, isCase := guarantee.Parse(sc.Name); {
+	case isCase && c.Declared:
+		return declaredWork
+	case cell.MaxWorkMS > 0 && hasFixedLease && sc.LongestWorkMS > sc.LeaseMS:
+		return undeclaredWork
+	}
+	return usualWork
+}
+
 // compareDefects orders the defects of one lock, the most serious first.
 func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	isUnbounded := func(d results.Defect) int { return first(!seen[idOf(d)].bounded) }
@@ -104,9 +125,10 @@ func first(so bool) int {
 
 // sightings is what all runs show of one defect.
 type sightings struct {
-	mildest trigger
-	beside  []string // the causes that share a violation with it
-	bounded bool     // see [endsByOwnTimeout]
+	proofWork workKind
+	mildest   trigger
+	beside    []string // the causes that share a violation with it
+	bounded   bool     // see [endsByOwnTimeout]
 }
 
 func (s *sightings) add(x results.Explanation) {

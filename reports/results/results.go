@@ -21,20 +21,21 @@ const FewScenarios = 8
 
 // Results is the whole of results.json.
 type Results struct {
-	Version        int          `json:"version"`
-	Made           *Made        `json:"made,omitempty"`  // absent in older files
-	Mode           string       `json:"mode"`            // "sim" or "live"
-	Setup          *Setup       `json:"setup,omitempty"` // of live runs
-	Verdict        Verdict      `json:"verdict"`
-	Interrupted    bool         `json:"interrupted,omitempty"` // stopped early; the results are valid but incomplete
-	NotRun         []NotRun     `json:"not_run,omitempty"`     // the cells that lack runs, also in omitted scenarios
-	Determinism    *Determinism `json:"determinism,omitempty"` // absent in live results and older files
-	VirtualSeconds float64      `json:"virtual_seconds"`       // of all runs
-	WallSeconds    float64      `json:"wall_seconds"`          // real seconds from the start to the end
-	Defects        []Defect     `json:"defects,omitempty"`     // of each lock, the worst first
-	Sweeps         []Sweep      `json:"sweeps,omitempty"`      // one for each lock that was swept
-	Curves         *Curves      `json:"curves,omitempty"`      // only of simrun curves
-	Scenarios      []Scenario   `json:"scenarios"`             // those with at least one run
+	Version        int             `json:"version"`
+	Made           *Made           `json:"made,omitempty"`  // absent in older files
+	Mode           string          `json:"mode"`            // "sim" or "live"
+	Setup          *Setup          `json:"setup,omitempty"` // of live runs
+	Verdict        Verdict         `json:"verdict"`
+	Interrupted    bool            `json:"interrupted,omitempty"` // stopped early; the results are valid but incomplete
+	NotRun         []NotRun        `json:"not_run,omitempty"`     // the cells that lack runs, also in omitted scenarios
+	Determinism    *Determinism    `json:"determinism,omitempty"` // absent in live results and older files
+	VirtualSeconds float64         `json:"virtual_seconds"`       // of all runs
+	WallSeconds    float64         `json:"wall_seconds"`          // real seconds from the start to the end
+	Defects        []Defect        `json:"defects,omitempty"`     // of each lock, the worst first
+	Guarantees     []LockGuarantee `json:"guarantees,omitempty"`  // one for each lock that has passed its whole test
+	Sweeps         []Sweep         `json:"sweeps,omitempty"`      // one for each lock that was swept
+	Curves         *Curves         `json:"curves,omitempty"`      // only of simrun curves
+	Scenarios      []Scenario      `json:"scenarios"`             // those with at least one run
 }
 
 // Determinism counts the seeds that ran twice to compare their histories.
@@ -145,10 +146,11 @@ type Strategy struct {
 	HarmRuns map[check.Harm]int `json:"harm_runs,omitempty"` // runs that showed each harm; absent in older files
 	Price    *Price             `json:"price,omitempty"`     // absent in older files, and if all runs are unknown
 
-	FaultFree *FaultFree `json:"fault_free,omitempty"` // set in a comparison of few scenarios, if this one has faults
-	NoFencing bool       `json:"no_fencing,omitempty"` // the store checked no fencing tokens, or only those of writes; absent in older files
-	Scaled    bool       `json:"scaled,omitempty"`     // the scenario's times were scaled to the lock's own lease
-	Spec      bool       `json:"spec,omitempty"`       // the lock is a lock spec or a preset; absent in older files
+	FaultFree *FaultFree `json:"fault_free,omitempty"`  // set in a comparison of few scenarios, if this one has faults
+	NoFencing bool       `json:"no_fencing,omitempty"`  // the store checked no fencing tokens, or only those of writes; absent in older files
+	Scaled    bool       `json:"scaled,omitempty"`      // the scenario's times were scaled to the lock's own lease
+	MaxWorkMS float64    `json:"max_work_ms,omitempty"` // the longest work, if it was declared
+	Spec      bool       `json:"spec,omitempty"`        // the lock is a lock spec or a preset; absent in older files
 
 	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable
 	InherentCode InherentCode  `json:"inherent_code,omitempty"` // of Inherent

@@ -129,6 +129,7 @@ func (r *Results) Add(other Results) {
 	r.VirtualSeconds += other.VirtualSeconds
 	r.WallSeconds += other.WallSeconds
 	r.Sweeps = append(r.Sweeps, other.Sweeps...)
+	r.Guarantees = append(r.Guarantees, other.Guarantees...)
 	for _, sc := range other.Scenarios {
 		i := slices.IndexFunc(r.Scenarios, func(known Scenario) bool { return known.Name == sc.Name })
 		if i < 0 {

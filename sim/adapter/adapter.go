@@ -114,4 +114,8 @@ type Strategy struct {
 	// MaxHold declares a cap: the lock stops each holder after this time, as a timeout on the work does. The
 	// built-in scenarios are fitted to it. If the cap follows Env.Lease, give its value for a lease of 30 s.
 	MaxHold time.Duration
+	// MaxWork is the longest time for which your service works under the lock. A lock without renewals passes if
+	// that is at most 90 % of its lease. A lock that stops its holder earlier fails. If the lock follows
+	// Env.Lease, also set Lease.
+	MaxWork time.Duration
 }

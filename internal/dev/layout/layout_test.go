@@ -23,6 +23,7 @@ var groups = []string{
 	"internal/history",
 	"internal/redis",
 	"internal/sweep",
+	"internal/guarantee",
 	"scenarios",
 	"sim/adapter",
 	"reports/results",

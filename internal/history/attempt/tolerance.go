@@ -54,8 +54,12 @@ func (r *Run) HandOver() int64 { return 4 * r.Header.Trip() }
 func (r *Run) LongestLockOut() int64 { return 2 * r.LeaseTime() }
 
 // TooShort and tooLong report whether a key's life suggests a wrong unit. That is off by a factor of
-// 1,000, while a lock may round its lease, or choose another.
+// 1,000, while a lock may round its lease, or choose another. A declared lease must be right within a factor of 2.
 func (r *Run) TooShort(life int64) bool {
+	t := r.Header.Traits
+	if beliesDeclaration := t != nil && t.Fixed && t.Lease < t.Declared/2; beliesDeclaration && IsUsualLife(life, t) {
+		return true
+	}
 	return life > 0 && life <= max(r.Header.Lease/200, min(r.Header.Lease/10, int64(history.ShortestLease)))
 }
 

@@ -108,5 +108,5 @@ func Names(kind Kind) (names []string) {
 // Allowed reports whether a scenario's allow covers a limit.
 func Allowed(name string, allow []string) bool {
 	entry, _ := Lookup(name)
-	return slices.Contains(allow, name) || entry.AllowedWith != "" && slices.Contains(allow, entry.AllowedWith)
+	return entry.AlwaysAllowed || slices.Contains(allow, name) || entry.AllowedWith != "" && slices.Contains(allow, entry.AllowedWith)
 }

@@ -103,7 +103,7 @@ func (j *Judge) Report() check.Report {
 	if j.rested {
 		mentionRests(slices.Concat(r.Violations, j.aborts))
 	}
-	j.locateLateAcquire(r.Findings)
+	j.locateAtAcquire(r.Findings)
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
 		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) {
@@ -125,11 +125,12 @@ func mentionRests(all []check.Violation) {
 	}
 }
 
-// locateLateAcquire gives a line to the finding that an acquire returned too late. No call is left to
-// have a stack then, so the finding gets that of the acquire's requests.
-func (j *Judge) locateLateAcquire(findings []check.Finding) {
+// locateAtAcquire gives a line to the findings that an acquire returned too late, or took an undeclared lease. No
+// call is left to have a stack then, so they get that of the acquire's requests.
+func (j *Judge) locateAtAcquire(findings []check.Finding) {
 	for i, f := range findings {
-		if f.Class == "blocked" && f.Call == history.InAcquire && f.Stack == "" {
+		isLate := f.Class == "blocked" && f.Call == history.InAcquire
+		if (isLate || f.Class == check.Undeclared) && f.Stack == "" {
 			findings[i].Stack = j.run.AcquireSite().Text()
 		}
 	}
@@ -176,6 +177,7 @@ func keptAnyOut(r *attempt.Run) bool {
 func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
 	for _, q := range question.Of(r, v) {
 		found, blamed := answer(Catalogue, q)
+		found = byDeclaredWork(found, q)
 		if KindOf(found.Name) != Limit {
 			found.Events = slices.Compact(slices.Sorted(slices.Values(append(found.Events, numbers(question.Mishaps(q))...))))
 		}
@@ -224,7 +226,7 @@ func (j *Judge) explain(v *check.Violation) {
 		for i, e := range culprits {
 			place := run.PlaceOf(e)
 			entry, _ := Lookup(v.Causes[i].Name)
-			if atCaller := entry.AtCaller || entry.Rule(v.Causes[i].RuleName).CallersFix != nil; atCaller && place.CalledFrom != "" {
+			if atCaller := entry.AtCaller || entry.Rule(v.Causes[i].RuleName).BlamesCaller; atCaller && place.CalledFrom != "" {
 				place = stack.Place{Line: place.CalledFrom}
 			}
 			v.Causes[i].Source, v.Causes[i].CalledFrom = place.Line, place.CalledFrom

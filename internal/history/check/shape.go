@@ -51,7 +51,7 @@ func (j *Judge) blameUndeclared(r *Report) {
 	scaled := h.Traits != nil && h.Traits.Fixed && h.Traits.Declared == 0 && h.Traits.Lease == h.Lease
 	died := slices.ContainsFunc(j.st.Clients, func(c *state.Client) bool { return c.Crashed })
 	if scaled && died && h.Lease > h.Traits.Longest() {
-		detail := "its key lives for " + text.Duration(time.Duration(h.Lease)) + " whatever " + h.Terms().Lease + " is" + h.Traits.Declaration(history.LanguageOf(h.Strategy))
+		detail := "its key lives for " + text.Duration(time.Duration(h.Lease)) + ", and no such lease is declared"
 		r.Findings = append(r.Findings, Finding{Class: Undeclared, Detail: detail})
 	}
 }

@@ -31,6 +31,7 @@ func (t *printer) overview(r results.Results) {
 			t.gap()
 		}
 		t.review(wording.ReviewOf(r, lock))
+		t.gap()
 	}
 	for sc, s := range wording.Cells(r) {
 		reviewed := slices.Contains(subjects, s.Name) && (wording.FailsByDefects(s) || !wording.Fails(s))

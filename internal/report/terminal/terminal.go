@@ -52,8 +52,10 @@ func (t *printer) footer(r results.Results) {
 	}
 	t.reviewAdvice(r)
 	t.repeats(r)
-	for _, caveat := range wording.Caveats(r) {
-		t.hang(t.label("note"), text.OneLine(caveat))
+	if isStated := len(r.Guarantees) == len(wording.StrategyNames(r)); !isStated || t.o.Details {
+		for _, caveat := range wording.Caveats(r) {
+			t.hang(t.label("note"), text.OneLine(caveat))
+		}
 	}
 	for _, what := range wording.NotRunTexts(r) {
 		t.hang(t.label("missing"), t.paint(warn, text.OneLine(what)))

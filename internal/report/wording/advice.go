@@ -9,7 +9,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/sweep"
@@ -24,6 +23,9 @@ func (v Review) Advice(details bool) (notes []Note) {
 				notes = append(notes, Note{label, said})
 			}
 		}
+	}
+	if v.Guarantee != nil && !details {
+		return nil // it says all that a short report needs
 	}
 	switch {
 	case v.alone: // its headline says what it has tried
@@ -68,7 +70,7 @@ func (v Review) extent() string {
 
 // completeTest says how to run what the default test leaves out, or returns "".
 func (v Review) completeTest() string {
-	if v.Sweep == nil || !v.Sweep.ByKind {
+	if v.Sweep == nil || !v.Sweep.ByKind || v.Interrupted {
 		return ""
 	}
 	flags := "-sweep 1"
@@ -137,23 +139,40 @@ func (v Review) crossSlot() string {
 		"if you use a Cluster, name each further key <key>:{<key>}:NAME", v.Probed.CrossSlot[0], v.Probed.CrossSlot[1])
 }
 
-// alternative returns what to declare or accept if the lock may only seem to have a defect, or "".
-func (v Review) alternative(defect string) string {
-	entry, _ := cause.Lookup(defect)
-	if entry.Fix.Instead == nil || !IsOwn(v.Lock) {
+// setupAdvice returns what one of the functions of a defect's fix says about the lock, or "". say may be nil.
+func (v Review) setupAdvice(defect string, say func(rule.Setup) string) string {
+	if say == nil || !IsOwn(v.Lock) {
 		return ""
 	}
 	form := v.form()
-	s := rule.Setup{Live: v.live, Accept: v.offer(defect), RoundUp: form.roundUp, SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim)}
+	s := rule.Setup{
+		Live: v.live, MaxWork: v.maxWork, Accept: v.offer(defect), RoundUp: form.roundUp,
+		SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim), Work: v.declareWork,
+	}
 	if v.Probed != nil {
 		s.Traits = *v.Probed
 	}
-	if form.takesCap {
-		s.Cap = func(hold time.Duration) string {
-			return history.LanguageOf(v.Lock).Declare("MaxHold", "max_hold", hold)
-		}
+	declare := func(inGo, inPython string) func(time.Duration) string {
+		return func(d time.Duration) string { return history.LanguageOf(v.Lock).Declare(inGo, inPython, d) }
 	}
-	return entry.Fix.Instead(s)
+	switch {
+	case form.takesCap:
+		s.Cap, s.Lease = declare("MaxHold", "max_hold"), declare("Lease", "lease")
+	case form == lockSpec:
+		s.Lease = func(d time.Duration) string { return form.add("lease: " + d.String()) }
+	}
+	return say(s)
+}
+
+// declareWork says how to declare the longest work.
+func (v Review) declareWork(d time.Duration) string {
+	switch form := v.form(); form {
+	case lockSpec:
+		return form.add("max-work: " + d.String())
+	case workerProgram:
+		return form.add(fmt.Sprintf(`"max_work_ms": %d`, d.Milliseconds()))
+	}
+	return history.LanguageOf(v.Lock).Declare("MaxWork", "max_work", d)
 }
 
 // Seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.

@@ -3,6 +3,7 @@ package wording
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -27,15 +28,19 @@ type Review struct {
 	Risks    []Risk
 	Sweep    *results.Sweep // nil if the lock was not swept
 
+	Guarantee *results.LockGuarantee // nil unless the lock has passed its whole test
+
 	Probed *history.Traits // nil if the lock was not probed
 	// Partial means that the runs are only some of a test's, so an accepted defect need not show.
-	Partial  bool
-	InGoTest bool
-	Remarks  []string // that only the caller knows
+	Partial     bool
+	Interrupted bool
+	InGoTest    bool
+	Remarks     []string // that only the caller knows
 
-	sweepUnknown bool // the sweep has too little evidence
-	live, worker bool // worker: the lock runs in the user's worker
-	alone        bool // the results are that sweep alone, so its scenarios are only samples of its runs
+	sweepUnknown bool          // the sweep has too little evidence
+	live, worker bool          // worker: the lock runs in the user's worker
+	alone        bool          // the results are that sweep alone, so its scenarios are only samples of its runs
+	maxWork      time.Duration // as declared, or 0
 	items        []Item
 	stacks       map[string]string // by the command that replays them
 }
@@ -45,6 +50,7 @@ func ReviewOf(r results.Results, lock string) Review {
 	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock), alone: SweepAlone(r) != nil}
 	v.Partial, v.worker = r.Interrupted || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
 	v.live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
+	v.Guarantee, v.Interrupted = r.GuaranteeOf(lock), r.Interrupted
 	if v.Sweep != nil {
 		g, _ := SweepHeadline(r, *v.Sweep)
 		v.sweepUnknown = g == results.Unclear && r.Verdict != results.Pass
@@ -63,6 +69,7 @@ func ReviewOf(r results.Results, lock string) Review {
 	for _, item := range v.items {
 		scenario := item.Scenario
 		v.Probed = cmp.Or(v.Probed, item.Cell.Probed)
+		v.maxWork = max(v.maxWork, fromMS(item.Cell.MaxWorkMS))
 		for _, name := range v.add(scenario, item) {
 			needed = append(needed, name, name+":"+scenario, name+":"+sweep.Family(scenario))
 		}

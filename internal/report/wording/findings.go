@@ -170,11 +170,12 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 		return []FixNote{{Label: "helps", Text: d.Repair}}
 	}
 	fix := FixNote{Label: "fix", Text: text.OneLine(d.Advice.Summary), Steps: Map(d.Advice.Steps, text.OneLine)}
-	notes := []FixNote{fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}
+	entry, _ := cause.Lookup(d.Name)
+	notes := []FixNote{{Label: "first", Text: v.setupAdvice(d.Name, entry.Fix.First)}, fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}
 	if d.Advice.Example != "" {
 		notes = append(notes, FixNote{Label: "code", Text: "simrun explain " + d.Advice.Example, IsCommand: true})
 	}
-	notes = append(notes, FixNote{Label: "or", Text: v.alternative(d.Name)})
+	notes = append(notes, FixNote{Label: "or", Text: v.setupAdvice(d.Name, entry.Fix.Instead)})
 	return slices.DeleteFunc(notes, func(n FixNote) bool { return n.Text == "" })
 }
 

@@ -72,9 +72,12 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		}
 		return " in " + OutOf(n, t.Cells) + " scenarios"
 	}
-	if v := ReviewOf(r, lock); IsOwn(lock) && v.HasCauses() && t.Broken+len(v.Open) > 0 {
+	if v := ReviewOf(r, lock); v.Guarantee != nil || IsOwn(lock) && v.HasCauses() && t.Broken+len(v.Open) > 0 {
 		if t.Cells == 1 {
 			return v.sign(), lock + " " + verdictVerbs[v.sign()] + ": " + v.defectsText() + "; " + Result(v.items[0].Cell)
+		}
+		if v.Interrupted && v.Passes() {
+			return results.Unclear, lock + " " + v.Headline()
 		}
 		return v.sign(), lock + " " + v.Headline()
 	}

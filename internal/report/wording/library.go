@@ -34,7 +34,7 @@ func FlawLine(d results.Defect) string {
 func LibraryText(d results.Defect) string {
 	entry, _ := cause.Lookup(d.Name)
 	switch {
-	case d.Library.Package != "" && entry.Rule(d.RuleName).CallersFix != nil:
+	case d.Library.Package != "" && entry.Rule(d.RuleName).BlamesCaller:
 	case d.Library.Package != "":
 		return libraries.Of(d.Library).Name + ", " + d.Library.Line
 	case d.CalledFrom != "": // known risks and older results do not name it

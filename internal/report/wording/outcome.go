@@ -23,6 +23,9 @@ func outcome(r results.Results) (said string, beginsWithLock bool) {
 		return "unknown: too little evidence", false
 	case r.Curves != nil:
 		return "the curves are complete; they only compare locks, so no lock fails", false
+	case r.Verdict == results.Fail && r.Interrupted:
+		said, beginsWithLock = whyRunFails(r)
+		return said + "; interrupted, so these results are incomplete", beginsWithLock
 	case r.Verdict == results.Fail:
 		return whyRunFails(r)
 	}

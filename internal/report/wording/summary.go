@@ -33,7 +33,14 @@ func (v Review) endings() []ending {
 // Headline gives the verdict, and counts the defects: "fails: 2 defects".
 func (v Review) Headline() string {
 	said := verdictVerbs[v.sign()] + ": " + v.defectsText()
-	if v.Passes() {
+	switch {
+	case v.Guarantee != nil:
+		return v.Guarantee.Headline
+	case v.Interrupted && v.Passes():
+		return verdictVerbs[results.Unclear] + ": " + v.defectsText() + ", but the test is incomplete"
+	case v.Interrupted:
+		return said + "; the test is incomplete"
+	case v.Passes():
 		return said + v.remains()
 	}
 	return said

@@ -39,6 +39,9 @@ func Examples() map[string][]string {
 // says whether the lock renews its lease.
 func Advise(why check.Attribution, form rule.Form, renews bool) rule.Advice {
 	entry, _ := cause.Lookup(why.Name)
+	if r := entry.Rule(why.RuleName); r.Fix != nil && !r.BlamesCaller {
+		return r.Fix.For(form)
+	}
 	l := Of(why.Library)
 	a, example := entry.Fix.For(form), ""
 	switch {
@@ -82,7 +85,7 @@ func (l Library) advise(why check.Attribution, entry cause.Entry, form rule.Form
 
 // adviseCaller says what must happen, if simrun has no fix in the library's API.
 func (l Library) adviseCaller(why check.Attribution, entry cause.Entry, form rule.Form) rule.Advice {
-	if own := entry.Rule(why.RuleName).CallersFix; own != nil {
+	if own := entry.Rule(why.RuleName).Fix; own != nil {
 		return own.For(form)
 	}
 	a := entry.Fix.For(form)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -33,6 +34,8 @@ type Lock struct {
 	SilentRelease bool
 	Claim         bool
 	UntilExit     bool
+
+	MaxHold, MaxWork time.Duration
 }
 
 // Ladder names the reference locks, the simplest first.

@@ -56,6 +56,7 @@ type spec struct {
 	stopOnLoss, cleanUp, fence  bool
 	keeps                       []string
 	lease                       time.Duration // 0: the scenario's
+	maxWork                     time.Duration // 0: not declared
 	permits                     int           // 0: a mutex
 	bySections, claim           bool
 	lines                       map[string]int // where each key stands
@@ -68,7 +69,7 @@ func (s *spec) fields() map[string]any {
 		"acquire": &s.acquire, "renew": &s.renew, "release": &s.release,
 		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
 		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence,
-		"permits": &s.permits, "by-sections": &s.bySections, "lease": &s.lease, "claim": &s.claim,
+		"permits": &s.permits, "by-sections": &s.bySections, "lease": &s.lease, "max-work": &s.maxWork, "claim": &s.claim,
 	}
 }
 
@@ -107,7 +108,7 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 		New:   func(e strategy.Env) (lock.Locker, error) { return &locker{s, e}, nil },
 		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
 
-		Lease: s.lease, Permits: s.permits, BySections: s.bySections || s.storesTimes(), Claim: s.claim,
+		Lease: s.lease, MaxWork: s.maxWork, Permits: s.permits, BySections: s.bySections || s.storesTimes(), Claim: s.claim,
 	}, nil
 }
 

@@ -106,7 +106,7 @@ func planLive(f *flags, p *runner.Plan, o *runner.Options, session *live.Session
 		o.Procs = liveProcs
 	}
 	o.Program = program() + " -mode live" + f.arguments(true)
-	o.Live, o.Setup = probe.ByName{Play: session.Run}, session.Setup()
+	o.Live, o.Setup = probe.ByName{Play: session.Run, MaxWork: f.maxWork}, session.Setup()
 }
 
 // workerGrace is how long a worker may take to exit. It is longer than in a run,

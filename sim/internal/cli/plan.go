@@ -154,6 +154,7 @@ func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 func (e *env) runOptions() runner.Options {
 	o := base
 	o.Procs, o.Program, o.Progress = e.flags.procs, program(), newProgress(e)
+	o.MaxWork = e.flags.maxWork
 	if e.onTerminal() && !e.flags.quiet {
 		o.Found = announcer(e.err, cmp.Or(reports.TerminalFor(e.err).Width, columns))
 	}
@@ -200,6 +201,7 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		runs += len(names) * p.Count
 	}
 	if err == nil {
+		p.Whole = testedWhole(f, p)
 		p.Sweep, err = toSweep(f, p)
 	}
 	if !p.MayVary { // the user asked for the check, so repeat at least one run

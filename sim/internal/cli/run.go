@@ -97,7 +97,7 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Resul
 	}
 	noteLeftOut(&r, p, e.flags.strategy)
 	if broken == nil {
-		broken = addSweeps(e, &r, p, o)
+		broken = completeTests(e, &r, p, o)
 	}
 	r.RequireTested(wording.OwnLocks(r)...)
 	r.Made = e.made(verbRun)

@@ -121,6 +121,7 @@ func mergeShards(e *env) (int, error) {
 	s.Plan.MayVary = first.Flags["check-determinism"] == "" || s.Plan.Repeat == 0
 	ctx := e.interruptible()
 	o := e.runOptions()
+	o.MaxWork, _ = parseDays(first.Flags["max-work"]) // 0 without that flag
 	if o.Dir, err = openDir(e, first.Flags["scenario"], written(s.Plan, modeSim)...); err != nil {
 		return 0, err
 	}
@@ -138,7 +139,7 @@ func mergeShards(e *env) (int, error) {
 	_, r.Made.Folder = stack.Repository()
 	noteLeftOut(&r, s.Plan, first.Flags["strategy"])
 	if err == nil {
-		err = addSweeps(e, &r, s.Plan, o)
+		err = completeTests(e, &r, s.Plan, o)
 	}
 	r.RequireTested(wording.OwnLocks(r)...)
 	if err := writeAndShow(e, o.Dir, r, err); err != nil {

@@ -3,12 +3,9 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
@@ -24,43 +21,29 @@ const pairsFile = "pairs.jsonl"
 // oldPairsFile keeps the pairs of the previous version.
 const oldPairsFile = "pairs.old.jsonl"
 
-// toSweep lists the locks whose run includes a sweep. By default, these are the user's own locks
-// in a run of all scenarios as they are.
+// toSweep lists the locks whose run includes a sweep. By default, these are the locks that get their whole test.
 func toSweep(f *flags, p runner.Plan) (locks []string, err error) {
-	changed := slices.ContainsFunc(p.Scenarios, func(in runner.Input) bool { return in.Flags != "" })
-	usual := slices.Contains(splitPaths(f.scenario), "all") && !changed && !p.Replay && f.mode != modeLive
 	switch {
 	case f.sweep > 1:
 		return nil, usagef("pairs of faults take long; use %s %s -sweep 2", program(), verbExplore)
 	case f.sweep > 0 && f.mode == modeLive:
 		return nil, usagef("-sweep needs virtual time")
-	case f.sweep == 0 && (f.given("sweep") || !usual):
+	case f.sweep > 0:
+		return locksOf(p), nil
+	case f.given("sweep"):
 		return nil, nil
 	}
-	for _, in := range p.Scenarios {
-		for _, name := range p.Strategies(in.Scenario) {
-			if (f.sweep > 0 || wording.IsOwn(name)) && !slices.Contains(locks, name) {
-				locks = append(locks, name)
-			}
-		}
-	}
-	return locks, nil
+	return p.Whole, nil
 }
 
 // addSweeps sweeps the locks that the plan names, and adds that to the results of its scenarios.
 func addSweeps(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
 	for _, name := range p.Sweep {
-		if r.Interrupted || o.Live != nil {
+		if r.Interrupted {
 			break
 		}
-		lock, _ := strategy.LookupInfo(name)
-		lock.Accept = slices.Concat(lock.Accept, p.Accept)
-		show := newProgress(e)
-		o.Progress = func(p runner.Progress) {
-			p.Phase = "sweep of " + name
-			show(p)
-		}
-		swept, err := explore.Sweep{Strategy: lock, ByKind: p.SweepByKind, Beside: *r, Options: o}.Run(e.interruptible())
+		o.Progress = phaseProgress(e, "sweep of "+name)
+		swept, err := explore.Sweep{Strategy: p.Lock(name, o), ByKind: p.SweepByKind, Beside: *r, Options: o}.Run(e.interruptible())
 		if err != nil {
 			return err
 		}

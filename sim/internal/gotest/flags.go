@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
@@ -63,10 +64,15 @@ func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int
 		return options.seed, 1, true
 	case options.seeds > 0:
 		return 1, int(options.seeds), false
-	case sc.FitToLock, testing.Short(), limits.Race: // the race detector makes runs many times slower
+	case sc.FitToLock, isCase(sc), testing.Short(), limits.Race: // the race detector makes runs many times slower
 		return 1, max(FewSeeds, least), false
 	}
 	return 1, max(ManySeeds, least), false
+}
+
+func isCase(sc *scenarios.Scenario) bool {
+	_, is := guarantee.Parse(sc.Name)
+	return is
 }
 
 // repeatPercent returns the share of a scenario's runs that run twice, to see whether the lock repeats

@@ -43,7 +43,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	if child {
 		return
 	}
-	if name := sweptCase(t); name != "" && sweeps(names) {
+	if name := selectedCase(t, names); name != "" {
 		names = []string{name}
 	}
 	inputs := inputsFor(t, s, names, sweeps(names))
@@ -72,11 +72,18 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 			break
 		}
 	}
+	isWhole := len(names) == 0 && options.seed == 0 && !filtersSubtests(t)
+	if len(names) == 0 && !all.futile {
+		all.declaredWork(ctx)
+	}
 	if sweeps(names) && !all.futile {
 		t.Run(sweepName, func(t *testing.T) {
 			t.Helper()
 			all.sweep(ctx, t)
 		})
+	}
+	if isWhole && !t.Failed() {
+		all.measure(ctx)
 	}
 	if kept && (len(all.judged) > 0 || all.swept != nil) {
 		all.report(write, began)
@@ -180,6 +187,7 @@ type session struct {
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
 	swept    *results.Results        // nil without a sweep
+	measured results.Results         // only the guarantee, or that it was interrupted
 	reported []string                // the defects and doubts that have failed a subtest
 	obstacle string                  // why no scenario can judge the lock
 	futile   bool                    // further scenarios can show nothing new

@@ -38,10 +38,7 @@ func (s *session) conclude(cause error) {
 	if slices.ContainsFunc(s.judged, func(sc results.Scenario) bool { return slices.ContainsFunc(sc.Strategies[0].Findings, varies) }) {
 		announce(s.t, "runs of one seed differ, so a replay may differ too; "+results.Repeatable)
 	}
-	all := results.Results{Scenarios: slices.Clone(s.judged)}
-	if s.swept != nil {
-		all.Add(*s.swept)
-	}
+	all := s.results()
 	if len(all.Scenarios) == 0 {
 		return
 	}
@@ -98,6 +95,7 @@ func (s *session) report(write WriteFunc, began time.Time) {
 	for _, part := range parts[1:] {
 		r.Add(part)
 	}
+	r.Add(s.measured)
 	r.WallSeconds = time.Since(began).Seconds()
 	r.Defects = verdict.DefectsWithCode(r)
 	r.RequireTested()

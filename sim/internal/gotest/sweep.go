@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
@@ -22,17 +23,20 @@ func sweeps(names []string) bool {
 	return options.sweep > 0 && (len(names) == 0 || slices.Contains(names, sweepName))
 }
 
-// sweptCase returns the run of a sweep that -run selects, as a replay does, or "".
-func sweptCase(t *testing.T) string {
+// selectedCase returns the run of a sweep or a guarantee that -run selects, as a replay does, or "". names are the
+// test's scenarios.
+func selectedCase(t *testing.T, names []string) string {
 	patterns, depth := strings.Split(testFlag("run"), "/"), strings.Count(t.Name(), "/")+1
 	if depth >= len(patterns) {
 		return ""
 	}
 	name := strings.Trim(patterns[depth], "^$")
-	if _, isCase := sweep.Parse(name); !isCase {
-		return ""
+	_, ofSweep := sweep.Parse(name)
+	_, ofGuarantee := guarantee.Parse(name)
+	if ofSweep && sweeps(names) || ofGuarantee && len(names) == 0 {
+		return name
 	}
-	return name
+	return ""
 }
 
 // sweep is the subtest that tries each fault at each message.
@@ -41,13 +45,10 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 	if ctx.Err() != nil && len(s.judged) < len(s.done) {
 		t.Skipf("not swept: %v", context.Cause(ctx)) // conclude fails the test
 	}
-	replay := func(in runner.Input, lock, flag string, n uint64) string {
-		return replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
-	}
 	o := explore.Sweep{
 		Strategy: s.strategy.Info(), First: options.seed, Pairs: options.sweep > 1, Beside: results.Results{Scenarios: s.judged},
 		ByKind:  !isGiven("simrun.sweep"),
-		Options: runner.Options{Dir: s.dir, Pool: s.children, Replay: replay, KeepRestsFlag: keepRestsFlag},
+		Options: s.caseOptions(),
 	}
 	if end, bounded := ctx.Deadline(); bounded {
 		o.For = max(time.Until(end)/2, 1) // other tests need time too
@@ -65,4 +66,12 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 	default:
 		t.Log(wording.SweepBound(r.Sweeps[0]))
 	}
+}
+
+// caseOptions says how to run the cases of a sweep or a guarantee. Each is replayed as a subtest of its own.
+func (s *session) caseOptions() runner.Options {
+	replay := func(in runner.Input, lock, flag string, n uint64) string {
+		return replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
+	}
+	return runner.Options{Dir: s.dir, Pool: s.children, Replay: replay, KeepRestsFlag: keepRestsFlag}
 }

@@ -46,6 +46,7 @@ type Plan struct {
 	Shard      shard.Shard                        // the share of the seeds that [RunShard] runs
 	Repeat     float64                            // the percentage of virtual runs that run twice, to compare their histories
 	Accept     []string                           // every lock accepts these defects too
+	Whole      []string                           // the strategies whose whole test this is, so that they get a guarantee
 	Sweep      []string                           // the strategies that the caller sweeps after the scenarios; shards store them for the merge
 	MayVary    bool                               // do not fail a lock just because two runs of a seed differ
 	Replay     bool                               // the seeds are too few to show that something never happens
@@ -72,13 +73,14 @@ func (p Plan) Servers() (most int) {
 	return most
 }
 
-// lock describes the named lock as the plan judges it. The first run reports an unknown name.
-func (p Plan) lock(name string) lockinfo.Lock {
+// Lock describes the named lock as the plan judges it. The first run reports an unknown name.
+func (p Plan) Lock(name string, o Options) lockinfo.Lock {
 	l, _ := strategy.LookupInfo(name)
 	if i := slices.IndexFunc(p.Own, func(own lockinfo.Lock) bool { return own.Name == name }); i >= 0 {
 		l = p.Own[i]
 	}
 	l.Name, l.Accept = name, slices.Concat(l.Accept, p.Accept)
+	l.MaxWork = cmp.Or(o.MaxWork, l.MaxWork)
 	return l
 }
 
@@ -121,6 +123,9 @@ func (o Options) ReplayOf(in Input, strategy, flag string, n uint64) string {
 		return o.Replay(in, strategy, flag, n)
 	}
 	scenario := Quote(cmp.Or(in.Scenario.File, in.Scenario.Name)) + in.Flags
+	if o.MaxWork > 0 {
+		scenario += " -max-work " + Quote(o.MaxWork.String())
+	}
 	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), scenario, Quote(strategy), flag, n)
 }
 

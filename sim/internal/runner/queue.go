@@ -74,7 +74,7 @@ func newQueue(p Plan, o Options) *queue {
 		for _, name := range p.Strategies(in.Scenario) {
 			c := &cell{index: len(q.cells), input: i, next: first, left: count, repeatsAtOnce: p.Replay && !p.KeepRests}
 			c.Cell = verdict.Cell{
-				Scenario: in.Scenario, Strategy: p.lock(name), Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
+				Scenario: in.Scenario, Strategy: p.Lock(name, o), Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
 				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
 				Sum: verdict.NewSum(), History: histories[c.index], Rested: c.isUnconfirmed,
 				Replay: func(flag string, n uint64) string {

@@ -29,6 +29,7 @@ type savedPlan struct {
 	Count     int             `json:"count"`
 	Repeat    float64         `json:"repeat"`
 	Accept    []string        `json:"accept,omitempty"`
+	Whole     []string        `json:"whole,omitempty"`
 	Sweep     []string        `json:"sweep,omitempty"`
 	ByKind    bool            `json:"sweep_by_kind,omitempty"`
 }
@@ -67,7 +68,7 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	if pool.IsChild() { // before it touches its parent's file
 		return Progress{}, pool.ErrNotHooked
 	}
-	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Sweep: p.Sweep, ByKind: p.SweepByKind}
+	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Whole: p.Whole, Sweep: p.Sweep, ByKind: p.SweepByKind}
 	for _, in := range p.Scenarios {
 		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario), in.Flags})
 	}
@@ -172,7 +173,7 @@ func Planned(parts []shard.Part) (Shards, error) {
 	if err := json.Unmarshal(parts[0].Header.Plan, &saved); err != nil {
 		return Shards{}, err
 	}
-	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept, Sweep: saved.Sweep, SweepByKind: saved.ByKind}
+	p := Plan{First: saved.First, Count: saved.Count, Repeat: saved.Repeat, Accept: saved.Accept, Whole: saved.Whole, Sweep: saved.Sweep, SweepByKind: saved.ByKind}
 	strategies := map[string][]string{}
 	p.Strategies = func(sc *scenarios.Scenario) []string { return strategies[sc.Name] }
 	for _, d := range saved.Scenarios {

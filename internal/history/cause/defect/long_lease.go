@@ -26,18 +26,19 @@ var longLease = rule.Entry{
 		Condition: outlastWork,
 		By:        rule.Author,
 		Edits:     []rule.Edit{rule.EditAcquire},
+		First:     askForLease,
 	},
 	Example:  rule.Example{Scenario: "crash-between-commands"},
 	YieldsTo: []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			life := max(o.Set.Dur, o.Locked.Dur)
-			return rule.When(life > o.LeaseTime(), "%s gave its key a life of %s, and the lease is %s%s",
-				o.Set.Client, text.Duration(time.Duration(life)), rule.Span(o.Header.Lease), declaration(o.Header, life)).See(o.Set)
+			return rule.When(life > o.LeaseTime(), "%s gave its key a life of %s, and the lease is %s",
+				o.Set.Client, text.Duration(time.Duration(life)), rule.Span(o.Header.Lease)).See(o.Set)
 		}),
 		rule.On("undeclared", func(f *question.Misbehaviour) *rule.Clue {
 			return rule.When(f.Class == check.Undeclared, "%s", f.Detail)
-		}),
+		}).WithFix(rule.Fix{Summary: "if so long a wait after a crash is not meant, take a shorter lease", Condition: outlastWork}),
 	},
 }
 
@@ -47,4 +48,12 @@ func declaration(h history.Header, life int64) string {
 		return ""
 	}
 	return h.Traits.Declaration(history.LanguageOf(h.Strategy))
+}
+
+func askForLease(s rule.Setup) string {
+	lease := time.Duration(s.Traits.Lease)
+	if !s.Traits.Fixed || s.Traits.Declared > 0 || s.Lease == nil || lease <= history.LongestLease {
+		return ""
+	}
+	return "if a lease of " + text.Duration(lease) + " is meant, " + s.Lease(lease)
 }

@@ -2,7 +2,9 @@ package defect
 
 import (
 	"strings"
+	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -24,9 +26,8 @@ var noRenewal = rule.Entry{
 		Condition: rule.HungHolder,
 		By:        rule.Author,
 		Edits:     []rule.Edit{rule.EditRenew, rule.EditRenewHash},
-		Instead: func(s rule.Setup) string {
-			return s.Accept + " if the work is always much shorter than the lease"
-		},
+		First:     askForWork,
+		Instead:   insteadOfRenewals,
 	},
 	Omission:     true,
 	Consequences: []string{"loss-not-reported", "no-deadline"},
@@ -40,4 +41,21 @@ var noRenewal = rule.Entry{
 			return rule.When(!x.Traits().Renews, "%s did not renew its key within the lease", x.Thread)
 		}),
 	},
+}
+
+func askForWork(s rule.Setup) string {
+	if s.MaxWork > 0 || s.Traits.HasRenewals() {
+		return ""
+	}
+	return "declare your longest work, because simrun assumes that it outlasts the lease; for 2 s, " + s.Work(2*time.Second)
+}
+
+func insteadOfRenewals(s rule.Setup) string {
+	switch {
+	case s.Traits.HasRenewals():
+		return s.Accept + " if the work is always much shorter than the lease"
+	case s.MaxWork > 0:
+		return "take a lease of at least " + text.Duration((s.MaxWork*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
+	}
+	return ""
 }

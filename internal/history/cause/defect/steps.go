@@ -25,6 +25,9 @@ const (
 // declareCap is the alternative for a lock that may end each hold on purpose.
 func declareCap(s rule.Setup) string {
 	hold := time.Duration(s.Traits.Cap.Hold)
+	if hold < s.MaxWork && (hold > 0 || s.Traits.Renews) {
+		return "if the lock has a cap, raise it above your longest work of " + text.Duration(s.MaxWork)
+	}
 	if s.Cap == nil || hold == 0 || s.Traits.Cap.Meant {
 		return ""
 	}

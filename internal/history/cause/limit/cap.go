@@ -8,6 +8,8 @@ import (
 var renewalCap = rule.Entry{
 	Name:     "cap",
 	Harm:     "long work is rolled back, and a hung holder loses the lock",
+	When:     "a holder hangs until its cap",
+	Measured: true,
 	Evidence: "the lock ended the hold on purpose, and notified its holder",
 	Fix:      rule.Fix{Summary: "set the cap above your longest work"},
 	Rules: []rule.Rule{

@@ -21,6 +21,7 @@ var All = []*rule.Entry{
 	&lostKey,
 	&noCap,
 	&noFencing,
+	&outlastedLease,
 	&pausedHolder,
 	&renewalCap,
 	&slowNetwork,

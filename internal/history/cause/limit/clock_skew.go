@@ -9,6 +9,8 @@ import (
 var clockSkew = rule.Entry{
 	Name:     "clock-skew",
 	Harm:     "a key expires early or late if Redis's clock jumps or drifts",
+	When:     "a clock jumps",
+	Measured: true,
 	Evidence: "a clock fault hit Redis during the key's life",
 	Fix: rule.Fix{
 		Summary:       "keep the server's clock accurate, so that it neither drifts nor jumps; use fencing tokens",

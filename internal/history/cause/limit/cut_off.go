@@ -13,6 +13,8 @@ import (
 var cutOff = rule.Entry{
 	Name:      "cut-off",
 	Harm:      "a client that cannot reach Redis can neither renew nor release",
+	When:      "Redis is out of reach",
+	Measured:  true,
 	Evidence:  "a fault affected this client or Redis during that time",
 	Fix:       rule.Fix{Summary: "choose a lease that outlasts the usual outage"},
 	Overrides: []string{"fixed-lease", "slow-network"},

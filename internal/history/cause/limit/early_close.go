@@ -11,6 +11,7 @@ var earlyClose = rule.Entry{
 	Name:      "early-close",
 	ByCaller:  true,
 	Harm:      "the key stays for its lease if the client is closed before the release",
+	When:      "a client closes before its release",
 	Evidence:  "the caller closed the lock or its connections while it held the lock",
 	Fix:       rule.Fix{Summary: "release before you close the client"},
 	Overrides: []string{"cap", "clock-skew", "cut-off", "slow-network"},

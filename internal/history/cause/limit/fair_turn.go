@@ -9,6 +9,7 @@ import (
 var fairTurn = rule.Entry{
 	Name:     "fair-turn",
 	Harm:     "a fair lock waits a moment for each waiter that has fallen silent",
+	When:     "a waiter falls silent",
 	Evidence: "the lock stood free for a few seconds for each waiter that a fault had hit",
 	Fix:      rule.Fix{Summary: "use an unfair lock if order matters less than speed"},
 	Rules: []rule.Rule{

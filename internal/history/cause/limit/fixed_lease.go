@@ -9,6 +9,7 @@ import (
 var fixedLease = rule.Entry{
 	Name:     "fixed-lease",
 	Harm:     "work that outlasts the lease is rolled back",
+	Measured: true,
 	Evidence: "the lock never renews, and stops its holder in time",
 	Fix:      rule.Fix{Summary: "choose a lease above your longest work, or renew it"},
 	Rules: []rule.Rule{

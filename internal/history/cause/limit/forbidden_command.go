@@ -13,6 +13,7 @@ var forbiddenCommand = rule.Entry{
 	Name:      "forbidden-command",
 	ByCaller:  true,
 	Harm:      "a key or a permit stays taken if an ACL stops a release, or a script halfway",
+	When:      "an ACL stops a release",
 	Evidence:  "an ACL denied one of the lock's commands, and Redis does not undo half a script",
 	Fix:       rule.Fix{Summary: "allow the lock's user all commands of its scripts"},
 	Overrides: []string{"fence-repeats", "lost-key"},

@@ -10,6 +10,7 @@ var foreignKey = rule.Entry{
 	Name:      "foreign-key",
 	ByCaller:  true,
 	Harm:      "nobody gets the lock while another program uses its key",
+	When:      "another program uses the key",
 	Evidence:  "a third party wrote the key",
 	Fix:       rule.Fix{Summary: "give locks a key prefix of their own"},
 	Overrides: []string{"clock-skew"},

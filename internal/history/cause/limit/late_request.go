@@ -12,6 +12,7 @@ import (
 var lateRequest = rule.Entry{
 	Name:     "late-request",
 	Harm:     "the key stays for a lease if a request arrives after its client has cleaned up",
+	When:     "a request arrives late",
 	Evidence: "a delayed request was overtaken by the client's later ones, or took longer than a lease",
 	Fix: rule.Fix{
 		Summary:   "choose a lease that you can afford to wait for",

@@ -8,6 +8,7 @@ import (
 var lateTimer = rule.Entry{
 	Name:     "late-timer",
 	Harm:     "a job runs again if a server asks for it after the first run's claim has expired",
+	When:     "a server asks after the key has expired",
 	Evidence: "a fault held the second client up for longer than the claim lived",
 	Fix:      rule.Fix{Summary: "put the period into the key, let the claim live for longer than any delay, and make the job idempotent"},
 	Rules: []rule.Rule{

@@ -11,6 +11,7 @@ var lockOrder = rule.Entry{
 	Name:      "lock-order",
 	ByCaller:  true,
 	Harm:      "clients that take two keys in opposite orders wait for each other",
+	When:      "two keys are taken in opposite orders",
 	Evidence:  "the scenario has opposite orders, and a client keeps one key while it waits for another",
 	Fix:       rule.Fix{Summary: "take keys in one agreed order"},
 	Overrides: []string{"forbidden-command"},

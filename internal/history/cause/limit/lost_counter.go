@@ -9,6 +9,7 @@ import (
 var lostCounter = rule.Entry{
 	Name:     "lost-counter",
 	Harm:     "fencing tokens repeat after Redis loses its data",
+	When:     "Redis loses the fencing counter",
 	Evidence: "a restart, flush or failover came between two tokens",
 	Fix:      rule.Fix{Summary: "get the tokens from the store that checks them"},
 	Rules: []rule.Rule{

@@ -8,6 +8,7 @@ import (
 var noCap = rule.Entry{
 	Name:     "no-cap",
 	Harm:     "a hung holder keeps everybody out",
+	When:     "a holder hangs",
 	Evidence: "the holder was still working, and kept its key",
 	Fix:      rule.Fix{Summary: "limit the number of renewals, if two holders do less harm than a blocked lock"},
 	Rules: []rule.Rule{

@@ -9,6 +9,8 @@ import (
 var slowNetwork = rule.Entry{
 	Name:     "slow-network",
 	Harm:     "a lease ends before the reply to its renewal if the network is slow for that lease",
+	When:     "the network is slow",
+	Measured: true,
 	Evidence: "the scenario's latency is a large part of the lease, and a request was on its way",
 	Fix:      rule.Fix{Summary: "choose a lease of at least 100 times the latency"},
 	// A scenario that allows cut-off expects replies to come too late.

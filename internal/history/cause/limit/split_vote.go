@@ -8,6 +8,7 @@ import (
 var splitVote = rule.Entry{
 	Name:     "split-vote",
 	Harm:     "on several servers, all clients that try a free lock at the same moment can be refused",
+	When:     "clients split the servers among them",
 	Evidence: "each contender got some servers, and none got a majority",
 	Fix:      rule.Fix{Summary: "if somebody must do the work, try again after a random pause, or let the contender that has the first server ask the others again"},
 	Rules: []rule.Rule{

@@ -8,6 +8,7 @@ import (
 var unfencedRead = rule.Entry{
 	Name:      "unfenced-read",
 	Harm:      "wrong data if the store checks fencing tokens only on writes",
+	When:      "the database checks tokens only in writes",
 	Evidence:  "the old holder's write came after the new holder's read, which carried no token",
 	Fix:       rule.Fix{Summary: "raise the store's token with the read"},
 	Overrides: []string{"no-fencing"},

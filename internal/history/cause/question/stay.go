@@ -68,7 +68,9 @@ func (s *Stay) assured() bool {
 }
 
 // couldKnow reports whether Redis or the holder's own clock showed the loss during the violation.
-func (s *Stay) couldKnow() bool { return s.Warned != nil || s.Denied() != nil || s.Until > s.Due }
+func (s *Stay) couldKnow() bool {
+	return s.Warned != nil || s.Denied() != nil || s.Until > s.Due && !s.Traits().HasNoLease()
+}
 
 var requestOrRefusal = attempt.Where("request or refusal", func(e *attempt.Event) bool {
 	return e.Kind == history.Denied || attempt.IsRequest.Match(e)

@@ -45,8 +45,14 @@ type Entry struct {
 	Consequences []string
 	Example      Example // of a defect
 
-	ByCaller    bool   // a limit that is a mistake of the lock's caller or of its setup, and no risk of leases
-	AllowedWith string // a scenario that allows this other limit allows this one too
+	ByCaller      bool   // a limit that is a mistake of the lock's caller or of its setup, and no risk of leases
+	AllowedWith   string // a scenario that allows this other limit allows this one too
+	AlwaysAllowed bool   // the user has chosen this limit, so no scenario forbids it
+
+	// When completes "if" in a guarantee, for a limit that has one line of its own there.
+	When string
+	// Measured marks a limit that the numbers of a guarantee cover, as far as it leads to two holders.
+	Measured bool
 
 	// Several entries may match one question. Overrides names those that this one refines or explains
 	// better, or is [AllLimits]. YieldsTo names those that beat it, such as the limits that excuse a defect.
@@ -77,13 +83,20 @@ type Rule struct {
 	Name  string
 	About reflect.Type                  // of the question
 	Match func(question.Question) *Clue // returns the evidence for the rule's entry, or nil
-	// CallersFix is set if the rule shows a library's caller at fault, and no call of that library.
-	CallersFix *Fix
+	Fix   *Fix                          // if set, it replaces that of the entry; with BlamesCaller, only for a library's caller
+	// BlamesCaller means that the rule shows a library's caller at fault, and no call of that library.
+	BlamesCaller bool
 }
 
-// OfCaller sets [Rule].CallersFix.
+// WithFix sets [Rule].Fix.
+func (r Rule) WithFix(fix Fix) Rule {
+	r.Fix = &fix
+	return r
+}
+
+// OfCaller marks a rule that blames the caller, and gives it the caller's fix.
 func (r Rule) OfCaller(fix Fix) Rule {
-	r.CallersFix = &fix
+	r.Fix, r.BlamesCaller = &fix, true
 	return r
 }
 

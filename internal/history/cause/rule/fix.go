@@ -23,6 +23,8 @@ type Fix struct {
 
 	FencedSummary string // replaces a limit's advice to use fencing tokens, for a lock that has them
 	Edits         []Edit // that may apply the fix to a lock spec, the smallest first
+	// First returns what to declare before the fix is worth a look, or "".
+	First func(Setup) string
 	// Instead returns what to declare or accept if the lock only seems to have the defect, or has it by design,
 	// or else "". A declaration turns checks off, so the probe must have seen that the lock is of that kind.
 	Instead func(Setup) string
@@ -40,17 +42,19 @@ const (
 // HungHolder is the condition of each fix that adds renewals.
 const HungHolder = "a holder that hangs then keeps the lock for ever, so give the work a timeout"
 
-// Setup is what [Fix].Instead knows of a lock. The settings are in the words of the user's test, and are
+// Setup is what [Fix].First and Instead know of a lock. The settings are in the words of the user's test, and are
 // empty if that kind of test lacks them.
 type Setup struct {
 	Traits history.Traits
 	Live   bool
 
-	Accept        string // the defect, and those that come with it
-	RoundUp       string // the lease in whole seconds
-	SilentRelease string
-	Claim         string
-	Cap           func(hold time.Duration) string
+	MaxWork time.Duration // as declared, or 0
+
+	Accept           string // the defect, and those that come with it
+	RoundUp          string // the lease in whole seconds
+	SilentRelease    string
+	Claim            string
+	Cap, Work, Lease func(time.Duration) string
 }
 
 // Suggest returns a condition and its setting, if the probe has seen a reason and the test has that setting.

@@ -1,11 +1,13 @@
 package pool
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -41,13 +43,14 @@ func (p *Player) listen(e *history.Event) {
 func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	seed, twice := j.Seed, slices.Contains(o.Twice, j.Seed)
 	j.Optional, j.Traits, j.Unfit = o.Optional, o.Traits, o.Unfit
+	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
 	if j.TruePolls = o.Repeat > 0; o.Repeat > 1 {
 		j.Seed = engine.Generator(seed, fmt.Sprint("repeat ", o.Repeat)).Uint64()
 	}
 	// A sweep numbers its messages in a run with all polls. The verdict must come from the run that a replay gives.
 	numbersApart := o.Messages && j.MayRest()
 	j.Survey = j.Survey || o.Messages && !numbersApart
-	j.Record = j.Record || twice || o.Watch || o.Record != ""
+	j.Record = j.Record || twice || o.Watch || o.Hold || o.Record != ""
 	again := j
 	again.Record = true
 	p.tape = p.tape[:0]
@@ -75,6 +78,9 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	}
 	if o.Watch {
 		got.Behaviour = behaviour(out.Events)
+	}
+	if o.Hold {
+		got.Hold = guarantee.Observe(out.Header, out.Events)
 	}
 	if o.Sweep {
 		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages && !numbersApart)

@@ -27,6 +27,7 @@ type Options struct {
 	Stall   time.Duration             // CPU or idle time allowed while virtual time stands still; default 10 s
 	Silence time.Duration             // real time without a reply after which a child is killed; default 30 s
 	Recycle int                       // seeds after which a child is replaced; default 2000
+	MaxWork time.Duration             // if set, it replaces that of each strategy
 	// Stateless promises that no lock keeps state between runs, so no failure needs a new process.
 	Stateless bool
 }
@@ -105,7 +106,7 @@ func (p *Pool) begin(ctx context.Context, o *Order) (done func(), err error) {
 		done()
 		return nil, err
 	}
-	o.Unfit = p.lock(o.Strategy).unfit
+	o.Unfit, o.MaxWork = p.lock(o.Strategy).unfit, p.opt.MaxWork
 	return done, nil
 }
 

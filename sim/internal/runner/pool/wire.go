@@ -3,6 +3,7 @@ package pool
 import (
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/sweep"
@@ -35,6 +36,8 @@ type Order struct {
 	Optional []string        // ids of faults that need not fire
 	Traits   *history.Traits // [Pool.Do] sets them
 	Unfit    string          // [Pool.Do] sets it; see [engine.Job]
+	MaxWork  time.Duration   // [Pool.Do] sets it; see [Options]
+	Hold     bool            // report the first hold of each run
 	Probe    bool            // probe the strategy instead of playing a scenario
 	Sharing  bool            // with Probe and Traits: only ask whether its clients share state
 	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
@@ -71,6 +74,7 @@ type Outcome struct {
 	verdict.Run
 	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
 	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
+	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
 	Unfit      string          `json:",omitempty"` // for Order.Sharing
 	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing

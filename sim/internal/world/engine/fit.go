@@ -48,19 +48,10 @@ func (j Job) Fitted() Job {
 	return j
 }
 
-// longestScaled bounds the leases that are scaled to without a declaration.
-const longestScaled = time.Hour + time.Minute
-
 // OwnLease returns the lease to which scenarios are scaled: the declared one, or else the
 // fixed one that the probe saw. It is 0 if the lock follows Env.Lease, or its unit is surely wrong.
 func OwnLease(s strategy.Strategy, t *history.Traits) time.Duration {
-	if s.Lease > 0 || t == nil || !t.Fixed {
-		return max(s.Lease, 0)
-	}
-	if own := time.Duration(t.Lease); own > history.ShortestLease && own <= longestScaled {
-		return own
-	}
-	return 0
+	return cmp.Or(max(s.Lease, 0), t.FixedLease())
 }
 
 // MayRest reports whether the job's waiters may rest.

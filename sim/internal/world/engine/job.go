@@ -121,6 +121,7 @@ func (j Job) Header(mode string) history.Header {
 		Stock:       s.Stock,
 		Bounds:      map[string]int64{},
 		Cap:         int64(j.cap()),
+		MaxWork:     int64(j.maxWork()),
 		Latency:     int64(s.Network.Max),
 		Effects:     map[string][]chaos.Effect{},
 		Traits:      j.Traits.InHeader(),

@@ -166,3 +166,12 @@ func rangeTimes(r chaos.Range, factor float64) chaos.Range {
 
 // Settling is how long this run waits after its last section. A lock's timers count in its leases.
 func (j Job) Settling() time.Duration { return times(Settling, max(j.stretch, 1)) }
+
+// maxWork returns the declared work. For a lock that follows its scenario's lease, it shrinks with that lease.
+func (j Job) maxWork() time.Duration {
+	work := max(j.Strategy.MaxWork, 0)
+	if followsScenario := OwnLease(j.Strategy, j.Traits) == 0 && j.Scenario.FitToLock; followsScenario {
+		return min(work, times(work, float64(j.Scenario.Lease)/float64(history.UsualLease)))
+	}
+	return work
+}

@@ -1,8 +1,10 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -14,6 +16,8 @@ import (
 type ByName struct {
 	Play func(context.Context, engine.Job) (engine.Outcome, error)
 	Own  []strategy.Strategy // those that are not registered
+
+	MaxWork time.Duration // if set, it replaces that of each strategy
 }
 
 // Run runs one seed, and records its events.
@@ -22,6 +26,7 @@ func (b ByName) Run(ctx context.Context, sc *scenarios.Scenario, lock string, se
 	if !known {
 		return engine.Outcome{}, fmt.Errorf("strategy %q is not registered", lock)
 	}
+	s.MaxWork = cmp.Or(b.MaxWork, s.MaxWork)
 	return b.Play(ctx, engine.Job{Scenario: sc, Strategy: s, Seed: seed, Record: true})
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -24,6 +25,7 @@ type Declaration struct {
 	Permits    int      `json:"permits,omitempty"`
 	Quorum     bool     `json:"quorum,omitempty"`
 	ByThread   bool     `json:"by_thread,omitempty"`
+	MaxWorkMS  int64    `json:"max_work_ms,omitempty"` // in the time of the scenario, so no scale changes it
 }
 
 var declarationKeys = strictjson.Keys[Declaration]()
@@ -36,6 +38,9 @@ func (d *Declaration) UnmarshalJSON(b []byte) error {
 	}
 	if d.Permits < 0 {
 		return errors.New(`in "lock": "permits" is negative`)
+	}
+	if d.MaxWorkMS < 0 || d.MaxWorkMS > (24*time.Hour).Milliseconds() {
+		return errors.New(`in "lock": "max_work_ms" is no time from 1 ms to 24 h`)
 	}
 	if slices.Contains(d.Keys, "") || len(slices.Compact(slices.Sorted(slices.Values(d.Keys)))) < len(d.Keys) {
 		return errors.New(`in "lock": "keys" has an empty or a repeated name`)
@@ -84,6 +89,7 @@ func (d Declaration) Apply(s strategy.Strategy) strategy.Strategy {
 		}
 	}
 	s.Permits = cmp.Or(d.Permits, s.Permits)
+	s.MaxWork = cmp.Or(s.MaxWork, time.Duration(d.MaxWorkMS)*time.Millisecond) // a flag wins
 	s.BySections, s.Quorum, s.ByThread = s.BySections || d.BySections, s.Quorum || d.Quorum, s.ByThread || d.ByThread
 	return s
 }

@@ -1,0 +1,70 @@
+package cause
+
+import (
+	"fmt"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
+	"github.com/lockchaos/simrun/internal/history/cause/rule"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+// byDeclaredWork revises an answer if the user has declared the longest work. That decides whether a fixed lease
+// or a cap is a limit or a defect. It changes no other answer, so the declaration hides no other defect.
+func byDeclaredWork(why check.Attribution, q question.Question) check.Attribution {
+	h := holdOf(q)
+	if h == nil || h.Header.MaxWork == 0 || h.Traits().HasNoLease() {
+		return why
+	}
+	work, renews := h.Header.MaxWork, h.Traits().HasRenewals()
+	fits := history.FitsLease(work, h.Life)
+	revised := func(name, format string, args ...any) check.Attribution {
+		return check.Attribution{Name: name, RuleName: "declared-work", Events: why.Events, Evidence: fmt.Sprintf(format, args...)}
+	}
+	name := why.Name
+	if KindOf(name) == Unexplained {
+		name = why.Suspected
+	}
+	switch {
+	case name == "cap":
+		if held := min(attempt.At(h.Notified()), h.Due) - h.Entered.At; held < work {
+			return revised(cappedEarly(renews), "the lock ended the hold of %s after %s, but the declared work takes up to %s", h.Thread, rule.Span(held), rule.Span(work))
+		}
+	case renews:
+	case fits && (name == "loss-not-reported" || name == "no-renewal" && !failedToExtend(h)):
+		return revised("outlasted-lease", "%s stayed for longer than its lease, which the declared work of %s fits into", h.Thread, rule.Span(work))
+	case !fits && (name == "no-renewal" || name == "fixed-lease"):
+		return revised("no-renewal", "the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(h.Life))
+	}
+	return why
+}
+
+// holdOf returns the hold of a question about the end of a lease, or nil.
+func holdOf(q question.Question) *attempt.Hold {
+	switch q := q.(type) {
+	case *question.Expiry:
+		return q.Hold
+	case *question.Stay:
+		return q.Hold
+	case *question.Abort:
+		return q.Hold
+	}
+	return nil
+}
+
+// cappedEarly names the defect of a lock whose cap is below the declared work.
+func cappedEarly(renews bool) string {
+	if renews {
+		return "renewal-stops"
+	}
+	return "false-alarm"
+}
+
+// failedToExtend reports whether the holder tried to extend its key, and never did.
+func failedToExtend(h *attempt.Hold) bool {
+	extends := attempt.Where("try to extend", func(e *attempt.Event) bool {
+		return (e.Call == history.InExtend || e.Call == history.InBackground) && !history.OnlyReads(e.Detail)
+	}, history.Command)
+	return h.Renewals.Len() == 0 && h.Requests().After(h.Entered).During(h.Entered.At+h.Grace, h.Due).First(extends) != nil
+}

@@ -1,0 +1,111 @@
+package wording
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// sightings has the harm that each risk and each accepted defect did in the runs of a test. A guarantee names them
+// all, so that it is never kinder than a run.
+type sightings struct {
+	all              []*sighting // in the order in which they first showed
+	overlapHarmsData bool        // the database took the writes of two holders
+}
+
+type sighting struct {
+	cause.Entry
+	harms     []check.Harm
+	lockOutMS float64
+}
+
+// wrongClock is the part of clock-skew that no limit of a guarantee measures.
+var wrongClock = cause.Entry{Name: "client-clock", Kind: cause.Limit, When: "a client's clock is wrong"}
+
+func (v Review) sightings() (s sightings) {
+	hasFixedLease := !v.Probed.HasRenewals()
+	add := func(name string, harm check.Harm, lockOutMS float64, faults []string) {
+		entry, _ := cause.Lookup(name)
+		if name == "clock-skew" && slices.Contains(faults, wrongClock.Name) {
+			entry = wrongClock
+		}
+		entry.Measured = entry.Measured || entry.Omission && hasFixedLease && harm != check.LockedOut
+		i := slices.IndexFunc(s.all, func(known *sighting) bool { return known.Name == entry.Name })
+		if i < 0 {
+			i, s.all = len(s.all), append(s.all, &sighting{Entry: entry})
+		}
+		s.all[i].harms, s.all[i].lockOutMS = append(s.all[i].harms, harm), max(s.all[i].lockOutMS, lockOutMS)
+	}
+	for _, item := range v.items {
+		for _, x := range item.Cell.Explained {
+			for _, why := range blamed(x.Causes) {
+				add(cmp.Or(why.Suspected, why.Name), x.Harm(), x.LockOutMS, x.Faults)
+			}
+			s.overlapHarmsData = s.overlapHarmsData || x.Harm() == check.WrongData && slices.ContainsFunc(x.Causes, isNoFencing)
+		}
+	}
+	if v.Sweep != nil {
+		for _, accepted := range v.Sweep.Accepted {
+			name, _, _ := strings.Cut(accepted, ":")
+			add(name, v.Sweep.Harms[accepted].Harm, v.Sweep.Harms[accepted].LockOutMS, nil)
+		}
+	}
+	return s
+}
+
+func isNoFencing(why results.Cause) bool { return why.Name == "no-fencing" }
+
+// blamed drops the suspicion from a cause that is proven.
+func blamed(causes []results.Cause) []results.Cause {
+	return Map(causes, func(why results.Cause) results.Cause {
+		if why.Kind != string(cause.Unexplained) {
+			why.Suspected = ""
+		}
+		return why
+	})
+}
+
+// leadsTo reports whether a guarantee lists the cause under a harm. Wrong data follows from two holders, so it needs
+// no second mention.
+func (s *sighting) leadsTo(harm check.Harm) bool {
+	isListed := harm == check.WrongData && slices.Contains(s.harms, check.TwoInside)
+	return slices.Contains(s.harms, harm) && !isListed && !s.Measured
+}
+
+// conditions lists the clauses of the risks that lead to two holders or to wrong data.
+func (s sightings) conditions(harm check.Harm) (clauses []string) {
+	for _, one := range s.all {
+		if one.When != "" && one.leadsTo(harm) {
+			clauses = append(clauses, one.When)
+		}
+	}
+	return clauses
+}
+
+// accepted names the accepted defects that lead to a harm.
+func (s sightings) accepted(harm check.Harm) (names []string) {
+	for _, one := range s.all {
+		if one.Kind != cause.Limit && one.leadsTo(harm) {
+			names = append(names, one.Name)
+		}
+	}
+	return names
+}
+
+// longerWaits returns the clauses of the risks, and the accepted defects, that locked clients out for clearly longer.
+func (s sightings) longerWaits(thanMS float64) (clauses, defects []string) {
+	for _, one := range s.all {
+		switch {
+		case one.lockOutMS <= thanMS*1.05:
+		case one.Kind != cause.Limit:
+			defects = append(defects, one.Name)
+		case one.When != "":
+			clauses = append(clauses, one.When)
+		}
+	}
+	return clauses, defects
+}

@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/search/margin"
+)
+
+// testedWhole lists the user's own locks, if the plan has all scenarios as they are.
+func testedWhole(f *flags, p runner.Plan) []string {
+	changed := slices.ContainsFunc(p.Scenarios, func(in runner.Input) bool { return in.Flags != "" })
+	if !slices.Contains(splitPaths(f.scenario), "all") || changed || p.Replay || f.mode == modeLive {
+		return nil
+	}
+	return slices.DeleteFunc(locksOf(p), func(name string) bool { return !wording.IsOwn(name) })
+}
+
+// completeTests adds what follows the scenarios in virtual time: the declared work, the sweeps and the guarantees.
+func completeTests(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
+	if o.Live != nil {
+		return nil
+	}
+	if err := addDeclaredWork(e, r, p, o); err != nil {
+		return err
+	}
+	if err := addSweeps(e, r, p, o); err != nil {
+		return err
+	}
+	return addGuarantees(e, r, p, o)
+}
+
+// addDeclaredWork runs each lock with the work that it declares.
+func addDeclaredWork(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
+	for _, name := range p.Whole {
+		if r.Interrupted {
+			break
+		}
+		own := p
+		own.Scenarios = margin.DeclaredWork(p.Lock(name, o), wording.ReviewOf(*r, name).Probed)
+		if len(own.Scenarios) == 0 {
+			continue
+		}
+		own.Strategies = func(*scenarios.Scenario) []string { return []string{name} }
+		own.Count, own.Control = min(p.Count, margin.Seeds), false
+		o.Progress = phaseProgress(e, "declared work of "+name)
+		ran, err := runner.Run(e.interruptible(), own, o)
+		if err != nil {
+			return err
+		}
+		r.Add(ran)
+		r.Defects = verdict.DefectsWithCode(*r)
+	}
+	return nil
+}
+
+// addGuarantees measures the limits of each lock that passes.
+func addGuarantees(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
+	for _, name := range p.Whole {
+		o.Progress = phaseProgress(e, "limits of "+name)
+		if err := (margin.Guarantee{Lock: p.Lock(name, o), Options: o}).AddTo(e.interruptible(), r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// phaseProgress shows the progress of a named part of a test.
+func phaseProgress(e *env, phase string) func(runner.Progress) {
+	show := newProgress(e)
+	return func(p runner.Progress) {
+		p.Phase = phase
+		show(p)
+	}
+}

@@ -1,0 +1,48 @@
+package gotest
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/search/margin"
+)
+
+// declaredWork is the subtest with the lock's own lease and its declared work, if it declares any.
+func (s *session) declaredWork(ctx context.Context) {
+	s.t.Helper()
+	if len(s.judged) == 0 {
+		return
+	}
+	for _, in := range margin.DeclaredWork(s.strategy.Info(), s.judged[0].Strategies[0].Probed) {
+		s.t.Run(in.Scenario.Name, func(t *testing.T) {
+			t.Helper()
+			s.subtest(ctx, t, &job{Input: in})
+		})
+	}
+}
+
+// measure finds the guarantee of a lock that has passed all its subtests.
+func (s *session) measure(ctx context.Context) {
+	s.t.Helper()
+	if len(s.judged) < len(s.done) {
+		return // conclude fails the test
+	}
+	all := s.results()
+	s.at.fatalIf(s.t, margin.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}.AddTo(ctx, &all))
+	s.measured = results.Results{Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees}
+	if all.Interrupted {
+		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(ctx))
+	}
+}
+
+// results returns all that has been judged.
+func (s *session) results() results.Results {
+	all := results.Results{Verdict: results.Pass, Scenarios: slices.Clone(s.judged), Interrupted: len(s.judged) < len(s.done)}
+	if s.swept != nil {
+		all.Add(*s.swept)
+	}
+	all.Add(s.measured)
+	return all
+}
