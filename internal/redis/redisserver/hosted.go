@@ -60,7 +60,7 @@ func startHosted(ctx context.Context, o Options) (*hosted, error) {
 	}
 	replies := &afterGreeting{Closer: child.Out, lines: bufio.NewReader(child.Out)}
 	s := &hosted{child: child, calls: rpc.NewClient(duplex{replies, child.In}), harmed: make(chan struct{})}
-	if s.addr, err = request[string](ctx, s, "Open", opening{o.Dialect, o.Database}); err != nil {
+	if s.addr, err = requestWithin[string](ctx, startTimeout, s, "Open", opening{o.Dialect, o.Database}); err != nil {
 		if ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
 			<-child.Done() // Close would hide why it ended
 		}
@@ -72,8 +72,15 @@ func startHosted(ctx context.Context, o Options) (*hosted, error) {
 }
 
 // request calls a method of the process's host.
-func request[T any](ctx context.Context, s *hosted, method string, arg any) (answer T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
+func request[T any](ctx context.Context, s *hosted, method string, arg any) (T, error) {
+	return requestWithin[T](ctx, adminTimeout, s, method, arg)
+}
+
+// startTimeout bounds the start of the process, which takes seconds on a busy machine.
+const startTimeout = time.Minute
+
+func requestWithin[T any](ctx context.Context, timeout time.Duration, s *hosted, method string, arg any) (answer T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	reply := new(T)
 	call := s.calls.Go(service+"."+method, arg, reply, make(chan *rpc.Call, 1))

@@ -80,3 +80,21 @@ func TestOnlyOldSentencesBecomeCodes(t *testing.T) {
 		}
 	}
 }
+
+func TestVersion7GetsTheNamesOfItsRules(t *testing.T) {
+	const file = `{"version": 7, "scenarios": [{"name": "late-grant", "strategies": [{"name": "lock.py", "explained": [{"causes": [
+		{"name": "release-not-retried", "evidence": "A's release failed, and was not repeated in time", "severe": true, "library": {"package": "redis"}},
+		{"name": "release-not-retried", "evidence": "A's release failed, and was not repeated in time", "severe": true}]}]}]}]}`
+	path := filepath.Join(t.TempDir(), ResultsFile)
+	if err := os.WriteFile(path, []byte(file), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r, err := ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	causes := r.Scenarios[0].Strategies[0].Explained[0].Causes
+	if inLibrary, own := causes[0], causes[1]; inLibrary.RuleName != "failed-release" || !inLibrary.NeedsName || own.NeedsName {
+		t.Errorf("got %+v, want the rule failed-release, and a needed name only in the library", causes)
+	}
+}

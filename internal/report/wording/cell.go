@@ -275,6 +275,7 @@ var findingVerbs = map[string]string{
 	"panic":             "panicked",
 	"blocked":           "blocked forever",
 	"undeclared-lease":  "took a long lease without declaring it",
+	"called-again":      "ran its work again",
 	"spin":              "spun without yielding",
 	"stuck-time":        "stopped virtual time",
 	"leak":              "leaked goroutines",

@@ -55,7 +55,7 @@ func (s statement) headline() string {
 	if s.traits.HasNoLease() {
 		terms = append(terms, "a key that never expires")
 	} else if s.g.LeaseMS > 0 {
-		terms = append(terms, "a lease of "+text.Measured(fromMS(s.g.LeaseMS)))
+		terms = append(terms, "a lease of "+durationOf(s.g.LeaseMS))
 	}
 	work, _ := s.g.Limit(guarantee.Work)
 	switch {
@@ -252,10 +252,6 @@ func ifAny(conditions []string) string {
 	if len(conditions) == 0 {
 		return ""
 	}
-	hasComma := slices.ContainsFunc(conditions, func(c string) bool { return strings.Contains(c, ",") })
-	if hasComma {
-		return "if " + strings.Join(conditions, ", or if ")
-	}
 	return "if " + anyOf(conditions)
 }
 
@@ -286,7 +282,7 @@ func joinClauses(a, b string) string {
 	if a == "" || b == "" {
 		return a + b
 	}
-	return a + ", or " + b
+	return a + "; also " + b
 }
 
 func fromMS(ms float64) time.Duration { return time.Duration(math.Round(ms * 1e6)) }

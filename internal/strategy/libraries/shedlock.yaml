@@ -1,7 +1,7 @@
 name: ShedLock
 language: Java
 files: shedlock-
-tested: [5.16.0, 6.10.0, 7.10.1]
+tested: [6.10.0, 7.10.1]
 example: [examples/testing/java/libraries/RightShedLock.java, examples/testing/java/libraries/Connections.java]
 changes:
   - defects: [no-renewal]

@@ -9,7 +9,7 @@ import (
 var clockSkew = rule.Entry{
 	Name:     "clock-skew",
 	Harm:     "a key expires early or late if Redis's clock jumps or drifts",
-	When:     "a clock jumps",
+	When:     "Redis's clock is set back",
 	Measured: true,
 	Evidence: "a clock fault hit Redis during the key's life",
 	Fix: rule.Fix{
