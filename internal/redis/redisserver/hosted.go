@@ -76,9 +76,6 @@ func request[T any](ctx context.Context, s *hosted, method string, arg any) (T, 
 	return requestWithin[T](ctx, adminTimeout, s, method, arg)
 }
 
-// startTimeout bounds the start of the process, which takes seconds on a busy machine.
-const startTimeout = time.Minute
-
 func requestWithin[T any](ctx context.Context, timeout time.Duration, s *hosted, method string, arg any) (answer T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
