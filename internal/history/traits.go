@@ -46,10 +46,10 @@ type Traits struct {
 	MuteRelease  bool   `json:"mute_release,omitempty"`  // a release reports success although Redis refuses all commands
 	SharedClient bool   `json:"shared_client,omitempty"` // all clients send their commands over the connections of one
 
-	TakesOver    bool `json:"takes_over,omitempty"`    // with Endless: a waiter takes the key of a dead holder
-	ZeroLease    bool `json:"zero_lease,omitempty"`    // a holder ends its own key by giving it a time to live of 0
-	TriesRenewal bool `json:"tries_renewal,omitempty"` // although Renews is false; no header before version 7 has it
-	WritesData   bool `json:"writes_data,omitempty"`   // a holder replaces its token, and its release then leaves the key
+	TakesOver    bool `json:"takes_over,omitempty"`     // with Endless: a waiter takes the key of a dead holder
+	ZeroLease    bool `json:"zero_lease,omitempty"`     // a holder ends its own key by giving it a time to live of 0
+	FailsToRenew bool `json:"fails_to_renew,omitempty"` // a holder sends writes during its work, and yet its key expires
+	WritesData   bool `json:"writes_data,omitempty"`    // a holder replaces its token, and its release then leaves the key
 
 	Pause   int64 `json:"pause,omitempty"`   // between two requests of a waiter: the longest, or with Eager the mean; 0 unless waiters may rest
 	Patient bool  `json:"patient,omitempty"` // an acquire asks until its deadline, and does not notice a rest
@@ -61,6 +61,7 @@ type Traits struct {
 	GivesUp int64 `json:"gives_up,omitempty"` // how long an acquire waits before it fails by itself, although its caller would wait on
 
 	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
+	TriesRenewal    bool `json:"tries_renewal,omitempty"`     // in some run, although Renews is false
 
 	OneKey bool `json:"one_key,omitempty"` // it uses Key, whatever key it is given
 
@@ -112,7 +113,7 @@ func (t *Traits) InHeader() *Traits {
 		return nil
 	}
 	kept := *t
-	kept.GivesUp, kept.HelpsBySections = 0, false
+	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	return &kept
@@ -142,7 +143,7 @@ func (t *Traits) FixedLease() time.Duration {
 
 // HasRenewals reports whether the lock renews its lease, or tries to.
 func (t Traits) HasRenewals() bool {
-	return t.Renews || t.NeedsContext || t.TriesRenewal || t.ZeroLease
+	return t.Renews || t.NeedsContext || t.FailsToRenew || t.ZeroLease
 }
 
 // HasNoLease reports whether a holder keeps the lock until it releases it, even after its death.

@@ -281,7 +281,7 @@ var findings = map[string]shape{
 	},
 	"leak-beside-ignored-context": {
 		build:     func(p *plain) *simtest.Methods { return leaks(deaf(p)) },
-		scenarios: "crash failed-acquire", once: []string{"plain_test.go:31: ignores-context: ", "goroutine-leak: ", "let each goroutine"}, never: "first)",
+		scenarios: "crash failed-acquire", once: []string{"plain_test.go:31: ignores-context: ", "goroutine-leak: ", "end each goroutine"}, never: "first)",
 	},
 	"retries-under-ended-context": {
 		build: func(p *plain) *simtest.Methods {
@@ -350,6 +350,6 @@ var findings = map[string]shape{
 	"elector":            {strategy: strict(), build: elects, scenarios: "expiry crash", passes: true, part: true},
 	"bug-before-fixed-lease": {
 		strategy: strict(), build: func(p *plain) *simtest.Methods { return leaks(p.methods()) },
-		scenarios: "expiry", once: []string{`"goroutine-leak", "no-renewal"`, "always much shorter"},
+		scenarios: "expiry", once: []string{`"goroutine-leak", "no-renewal"`, "MaxWork: 2 * time.Second"},
 	},
 }

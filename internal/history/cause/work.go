@@ -3,6 +3,7 @@ package cause
 import (
 	"fmt"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
@@ -35,7 +36,11 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 	case fits && (name == "loss-not-reported" || name == "no-renewal" && !failedToExtend(h)):
 		return revised("outlasted-lease", "%s stayed for longer than its lease, which the declared work of %s fits into", h.Thread, rule.Span(work))
 	case !fits && (name == "no-renewal" || name == "fixed-lease"):
-		return revised("no-renewal", "the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(h.Life))
+		said := fmt.Sprintf("the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(h.Life))
+		if pauses := h.FaultsBetween(h.Entered.At, h.Due, chaos.Stops); pauses.Any() {
+			said += fmt.Sprintf("; a pause of %s added the rest", rule.Span(pauses.Length()))
+		}
+		return revised("no-renewal", "%s", said)
 	}
 	return why
 }

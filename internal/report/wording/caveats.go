@@ -11,7 +11,7 @@ import (
 // Caveats says what a reader could wrongly conclude from the results: that a scenario is the
 // original, that its fault caused a failure, or that every lock ran.
 func Caveats(r results.Results) (all []string) {
-	const mostNamed = 15
+	const mostScenarios = 15
 	var sentences []string
 	where := map[string][]string{}
 	for _, sc := range r.Scenarios {
@@ -25,7 +25,7 @@ func Caveats(r results.Results) (all []string) {
 	for _, s := range sentences {
 		switch names := where[s]; {
 		case len(names) == len(r.Scenarios):
-		case len(names) > mostNamed:
+		case len(names) > mostScenarios:
 			s = "in " + text.Count(len(names), "scenario") + ", " + s
 		default:
 			s = "in " + text.List(names) + ", " + s
@@ -54,7 +54,7 @@ func caveatsOf(sc results.Scenario) (all []string) {
 func controlText(s results.Strategy) string {
 	c := s.WithoutFaults
 	switch {
-	case c == nil, IsOwn(s.Name) && !Named(s) && len(DefectsOf("", s)) > 0: // its defects name the cause
+	case c == nil, IsOwn(s.Name) && !Named(s) && (len(DefectsOf("", s)) > 0 || s.MaxWorkMS > 0): // its defects name the cause, or the work is not the user's
 		return ""
 	case len(c.Properties) == 0:
 		return "rolled back every section"

@@ -148,7 +148,7 @@ func (s statement) wrongData(two string) string {
 	if said == "" {
 		return ""
 	}
-	return said + "; keep a constraint in your database"
+	return said + "; keep a database constraint"
 }
 
 func (s statement) runsAgain() string {
@@ -166,15 +166,15 @@ func (s statement) othersWait() string {
 	wait := "up to " + text.Measured(roundUp(fromMS(crash.SafeMS)))
 	switch {
 	case crash.Harm == check.LockedOut && s.traits.HasNoLease():
-		return "for ever after a crash, a lost reply or a failed release, until somebody deletes the key"
+		return "for ever after a crash or a failed request, until somebody deletes the key"
 	case crash.Harm == check.LockedOut:
 		return "for more than three leases after a crash"
 	case s.lock.Claim:
 		return "for " + wait + " after a claim, also if the job fails or its server crashes"
 	}
-	after := " after a crash, a lost reply or a failed release"
+	after := " after a crash or a failed request"
 	if s.lock.UntilExit {
-		after = " after a crash, an exit or a lost reply"
+		after = " after a crash, an exit or a failed request"
 	}
 	conditions, defects := s.seen.longerWaits(crash.SafeMS)
 	if longer := joinClauses(ifAny(conditions), byAccepted(defects)); longer != "" {
@@ -209,7 +209,7 @@ func (s statement) notTested() (all []string) {
 	isAdapter := history.LanguageOf(s.Lock) != ""
 	add(len(faults) > 0, "the limit for "+anyOf(faults))
 	add(s.g.MaxWorkMS > s.g.WorkMS && s.coversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
-	add(len(unknown) > 0, few(unknown)+" (accepted as unknown)")
+	add(len(unknown) > 0, Few(unknown)+" (accepted as unknown)")
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "work that fails (wrap the work, as your handler does)")
 	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")
@@ -220,7 +220,7 @@ func (s statement) notTested() (all []string) {
 }
 
 func (s statement) method() string {
-	return "in " + text.Count(s.g.Runs, "run") + ", with each fault at its worst moment; -v prints their replays and all risks"
+	return "in " + text.Count(s.g.Runs, "run") + ", with each fault at its worst moment; -v shows replays and risks"
 }
 
 // LimitNotes returns a line for each limit of the guarantee, and the command that replays it.
@@ -259,17 +259,14 @@ func byAccepted(defects []string) string {
 	if len(defects) == 0 {
 		return ""
 	}
-	return "through the accepted " + few(defects)
+	if len(defects) > mostNamed {
+		return "through " + text.Count(len(defects), "accepted defect")
+	}
+	return "through the accepted " + text.List(defects)
 }
 
-// few names the first three, and counts the others.
-func few(names []string) string {
-	const most = 3
-	if len(names) > most+1 {
-		names = append(names[:most:most], text.Number(len(names)-most)+" more")
-	}
-	return text.List(names)
-}
+// mostNamed keeps a guarantee short. The details name all.
+const mostNamed = 2
 
 func anyOf(words []string) string {
 	if last := len(words) - 1; last > 0 {

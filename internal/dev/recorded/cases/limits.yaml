@@ -384,3 +384,10 @@
     faults: [pause: {for: 1m, on: waiting, nth: 2, after: 100ms}, pause: {for: 1m, on: waiting, nth: 3, after: 100ms}]
   violations: stuck
   defects: stale-queue-entry
+
+- name: work beyond its declaration
+  lock: plain/none+max-work=2s
+  scenario: expiry
+  seed: 1
+  violations: overlap
+  limits: outlasted-lease

@@ -19,6 +19,7 @@ var falseAlarm = rule.Entry{
 		},
 		SpecStep: "write `valid-for: 90%`, and let renew fail only if the key does not have the token",
 		By:       rule.Caller,
+		First:    raiseCap,
 		Instead:  declareCap,
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 20s"},

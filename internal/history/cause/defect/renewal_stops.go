@@ -22,6 +22,7 @@ var renewalStops = rule.Entry{
 		SpecStep: "renew with `renew-every: 1/3`; when the renewals end, as they do after max-renewals, stop the holder with `stop-on-loss: true` and `valid-for: 90%`",
 		By:       rule.Caller,
 		Edits:    []rule.Edit{rule.EditRenew},
+		First:    raiseCap,
 		Instead:  declareCap,
 	},
 	Example:  rule.Example{Scenario: "renewal-fails-once"},

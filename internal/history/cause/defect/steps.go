@@ -25,11 +25,18 @@ const (
 // declareCap is the alternative for a lock that may end each hold on purpose.
 func declareCap(s rule.Setup) string {
 	hold := time.Duration(s.Traits.Cap.Hold)
-	if hold < s.MaxWork && (hold > 0 || s.Traits.Renews) {
-		return "if the lock has a cap, raise it above your longest work of " + text.Duration(s.MaxWork)
-	}
-	if s.Cap == nil || hold == 0 || s.Traits.Cap.Meant {
+	if s.Cap == nil || hold == 0 || hold < s.MaxWork || s.Traits.Cap.Meant {
 		return ""
 	}
 	return "if each hold is meant to end after " + text.Duration(hold) + ", " + s.Cap(hold)
+}
+
+// raiseCap comes first for a lock that may have a cap below the declared work. The probe does not see a late cap.
+func raiseCap(s rule.Setup) string {
+	hold := time.Duration(s.Traits.Cap.Hold)
+	mayHaveLateCap := hold == 0 && s.Traits.Renews && s.MaxWork > time.Minute
+	if !mayHaveLateCap && (hold == 0 || hold >= s.MaxWork) {
+		return ""
+	}
+	return "if the lock ends each hold on purpose, raise that cap above your longest work of " + text.Duration(s.MaxWork)
 }

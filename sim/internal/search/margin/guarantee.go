@@ -142,7 +142,8 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 		tries = append(around(first.hold.Lasted), c.Work)
 	}
 	l := m.search(c, 1, tries, guarantee.LongestTime)
-	l.Meant = l.Harm == check.OtherFlaw && (first.hold != nil && first.hold.ReportsCap || m.traits.Cap.Meant || m.Lock.MaxHold > 0)
+	declaresCap := m.traits.Cap.Meant || m.Lock.MaxHold > 0 || m.Lock.Spec // a spec has no other cap than max-renewals
+	l.Meant = l.BreaksMS > 0 && (declaresCap || first.hold != nil && first.hold.ReportsCap)
 	safe, breaks := fromMS(l.SafeMS), fromMS(l.BreaksMS)
 	switch {
 	case m.Lock.MaxWork > 0 && (breaks == 0 || declared < breaks):
@@ -184,6 +185,9 @@ func (m *measurer) limitOfFault(c guarantee.Case, hold guarantee.Hold, seed uint
 	c.Work = min(c.Work, c.At+polledLeases*lease)
 	// A lock may guard against long faults alone, so shorter ones are tried as well.
 	tries := append(around(hold.Slack+lead), lease-lease/50, 2*lease)
+	if c.Kind == guarantee.LateGrant { // A then enters just after B, however short their work is
+		tries = append(tries, lease+guarantee.ShortestWork/2)
+	}
 	most := guarantee.LongestTime
 	if c.Polled && hold.Slack > 0 { // B's last poll may come well before the lease ends
 		most = hold.Slack + lead

@@ -15,6 +15,7 @@ import (
 
 // TestMain lets the test binary serve as its own child.
 func TestMain(m *testing.M) {
+	registerDeclared()
 	if pool.IsChild() {
 		pool.Child()
 	}

@@ -98,6 +98,10 @@ func declare(s *simtest.Strategy, change string) bool {
 		var err error
 		s.Lease, err = time.ParseDuration(value)
 		return err == nil
+	case "max-work":
+		var err error
+		s.MaxWork, err = time.ParseDuration(value)
+		return err == nil
 	default:
 		return false
 	}

@@ -61,6 +61,7 @@ func run() error {
 	verbose := flag.Bool("v", false, "also print the cells on which simrun is right")
 	flag.IntVar(&t.seeds, "seeds", gotest.FewSeeds, "seeds of each scenario")
 	flag.IntVar(&t.procs, "procs", 0, "child processes at once; 0: one for each core")
+	flag.DurationVar(&t.maxWork, "max-work", 0, "the longest work that each lock declares")
 	flag.BoolVar(&t.onlyLikely, "likely", false, "try a mistake only in the scenarios that are likely to catch it")
 	flag.Parse()
 

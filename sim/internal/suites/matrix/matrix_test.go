@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -68,6 +69,13 @@ func wantRightVerdicts(t *testing.T, on trial, cells []*cell) {
 func TestBrokenLocksAreCaught(t *testing.T) {
 	testneeds.InCI(t)
 	wantRightVerdicts(t, trial{scenarios: played(), seeds: gotest.FewSeeds}, testneeds.Sample(t, 29, brokenCells()))
+}
+
+// Short work excuses a lock for having no renewals, and for nothing else.
+func TestShortWorkHidesNoMistake(t *testing.T) {
+	testneeds.InCI(t)
+	on := trial{scenarios: played(), seeds: gotest.FewSeeds, maxWork: 100 * time.Millisecond}
+	wantRightVerdicts(t, on, testneeds.Sample(t, 59, brokenCells()))
 }
 
 func TestSoundStylesPass(t *testing.T) {

@@ -63,7 +63,9 @@ func TestSpecFixes(t *testing.T) {
 				t.Fatal(err)
 			}
 			wrong := resultsOf(t, children, c, verdict.NewRun(h.Seed, cause.Of(h, events)))
-			told := func(d results.Defect) bool { return d.Name == entry.Name && slices.Contains(d.Advice.Steps, entry.Fix.SpecStep) }
+			told := func(d results.Defect) bool {
+				return d.Name == entry.Name && slices.Contains(d.Advice.Steps, entry.Fix.SpecStep)
+			}
 			if !slices.ContainsFunc(wrong.Defects, told) {
 				t.Errorf("the spec has the defects %v, and is not told: %s", failing(wrong), entry.Fix.SpecStep)
 			}

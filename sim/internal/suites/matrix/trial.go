@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -21,6 +22,7 @@ type trial struct {
 	seeds      int
 	soundSeeds int // if more than seeds, a sound lock must pass with this many too
 	procs      int
+	maxWork    time.Duration // that each lock declares; 0 for none
 	children   *pool.Pool
 	onlyLikely bool // leave out the scenarios that are not likely to catch a mistake
 	// spoilt lists, by style, the scenarios that its sound lock does not pass. They prove
@@ -31,7 +33,7 @@ type trial struct {
 // judge sets the outcome of each cell, and then calls done with it.
 func (t *trial) judge(ctx context.Context, cells []*cell, done func(*cell)) error {
 	t.spoilt = map[string][]string{}
-	t.children = pool.New(pool.Options{Stateless: true, Procs: t.procs})
+	t.children = pool.New(pool.Options{Stateless: true, Procs: t.procs, MaxWork: t.maxWork})
 	defer t.children.Close()
 	for _, m := range kit.Mistakes {
 		row := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return c.mistake.Name != m.Name })

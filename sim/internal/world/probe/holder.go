@@ -37,7 +37,7 @@ func (p prober) watchHolder(t *history.Traits, calm sighting) {
 		p.strategy = keepingContext(p.strategy)
 		t.NeedsContext = p.watch(work, "clients: 1").renews()
 	}
-	t.TriesRenewal = !t.Renews && calm.wrote
+	t.FailsToRenew = !t.Renews && calm.wrote
 	p.watchLoss(t, calm, lease, work)
 }
 

@@ -1,0 +1,123 @@
+package margin
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// unlimited stands for a fault that never leads to two holders.
+const unlimited = 0
+
+// arithmetic has the work and the limits of the reference locks, in leases. They renew after each third of the
+// lease, and capped stops its holder after five renewals.
+var arithmetic = []struct {
+	lock   string
+	work   float64
+	limits map[guarantee.Kind]float64
+}{
+	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.ClockJump: 0.8}},
+	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.Partition: unlimited}},
+	{"watchdog", 2, map[guarantee.Kind]float64{
+		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 2. / 3, guarantee.ClockJump: 2. / 3, guarantee.Partition: 2. / 3,
+	}},
+	{"capped", 1.5, map[guarantee.Kind]float64{guarantee.Work: 2, guarantee.Pause: 2. / 3, guarantee.ClockJump: 2. / 3}},
+	{"guarded", 2, map[guarantee.Kind]float64{
+		guarantee.Pause: 2. / 3, guarantee.ClockJump: 2. / 3, guarantee.LateGrant: unlimited, guarantee.Partition: unlimited, guarantee.Reset: unlimited,
+	}},
+}
+
+var leases = []time.Duration{3 * time.Second, 30 * time.Second, 2 * time.Minute}
+
+func declaredName(lock string, work float64, lease time.Duration) string {
+	return fmt.Sprint(lock, "-", work, "-", lease)
+}
+
+// registerDeclared makes each reference lock known as a user's lock, with each lease.
+func registerDeclared() {
+	for _, a := range arithmetic {
+		for _, lease := range leases {
+			s, _ := strategy.Lookup(a.lock)
+			s.Name, s.Like, s.Lease, s.MaxWork = declaredName(a.lock, a.work, lease), a.lock, lease, time.Duration(a.work*float64(lease))
+			strategy.Register(s)
+		}
+	}
+}
+
+// passed returns the results of a lock's declared work, which stand in for its whole test.
+func passed(t *testing.T, name string) (Guarantee, results.Results) {
+	t.Helper()
+	g := Guarantee{Options: runner.Options{Pool: pool.New(pool.Options{Stateless: true})}}
+	t.Cleanup(g.Options.Pool.Close)
+	g.Lock, _ = strategy.LookupInfo(name)
+	traits, err := g.Options.Pool.Traits(t.Context(), name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan := runner.Plan{Scenarios: DeclaredWork(g.Lock, traits), Strategies: func(*scenarios.Scenario) []string { return []string{name} }, First: 1, Count: 1}
+	r, err := runner.Run(t.Context(), plan, g.Options)
+	if err != nil || r.Verdict != results.Pass {
+		t.Fatalf("the declared work has the verdict %q: %v", r.Verdict, err)
+	}
+	return g, r
+}
+
+func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
+	for _, a := range arithmetic {
+		for _, lease := range leases {
+			if !testneeds.IsCI() && lease != leases[0] {
+				continue
+			}
+			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {
+				g, r := passed(t, declaredName(a.lock, a.work, lease))
+				if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+					t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
+				}
+				for kind, share := range a.limits {
+					got, _ := r.Guarantees[0].Limit(kind)
+					wantLimit(t, got, share*ms(lease))
+				}
+				const longestPoll = 300
+				if wait, _ := r.Guarantees[0].Limit(guarantee.Crash); wait.SafeMS < 0.99*ms(lease) || wait.SafeMS > ms(lease)+longestPoll {
+					t.Errorf("others wait for %v ms after a crash, want the lease", wait.SafeMS)
+				}
+			})
+		}
+	}
+}
+
+func wantLimit(t *testing.T, got results.Limit, wantMS float64) {
+	t.Helper()
+	switch {
+	case got.Unknown != "" || !strings.Contains(got.Replay, "-scenario limit-"):
+		t.Errorf("got %+v, want a known limit with its replay", got)
+	case wantMS == unlimited && got.BreaksMS > 0:
+		t.Errorf("got %+v, want no limit", got)
+	case wantMS == unlimited:
+	case got.SafeMS > wantMS || got.SafeMS < 0.93*wantMS || got.BreaksMS < 0.99*wantMS || got.BreaksMS > 1.03*wantMS:
+		t.Errorf("got %+v, want a limit a little below %v ms", got, wantMS)
+	}
+}
+
+func TestOnlyACompletePassGetsAGuarantee(t *testing.T) {
+	g, r := passed(t, declaredName("token", 0.2, leases[0]))
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := g.AddTo(ended, &r); err != nil || len(r.Guarantees) > 0 || !r.Interrupted || r.Verdict != results.Unknown {
+		t.Errorf("an interrupt left the verdict %s and %d guarantees: %v", r.Verdict, len(r.Guarantees), err)
+	}
+	r.Interrupted, r.Scenarios[0].Strategies[0].Verdict = false, results.Fail
+	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) > 0 {
+		t.Errorf("a lock that fails got %d guarantees: %v", len(r.Guarantees), err)
+	}
+}
