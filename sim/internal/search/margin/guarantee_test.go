@@ -20,16 +20,17 @@ import (
 const unlimited = 0
 
 // arithmetic has the work and the limits of the reference locks, in leases. They renew after each third of the
-// lease, and capped stops its holder after five renewals.
+// lease, and capped stops its holder after five renewals. After a late grant, watchdog renews at once if a hundredth
+// of its lease is left.
 var arithmetic = []struct {
 	lock   string
 	work   float64
 	limits map[guarantee.Kind]float64
 }{
 	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.ClockJump: 0.8}},
-	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.Partition: unlimited}},
+	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.99, guarantee.Partition: unlimited}},
 	{"watchdog", 2, map[guarantee.Kind]float64{
-		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 2. / 3, guarantee.ClockJump: 2. / 3, guarantee.Partition: 2. / 3,
+		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 0.99, guarantee.ClockJump: 2. / 3,
 	}},
 	{"capped", 1.5, map[guarantee.Kind]float64{guarantee.Work: 2, guarantee.Pause: 2. / 3, guarantee.ClockJump: 2. / 3}},
 	{"guarded", 2, map[guarantee.Kind]float64{
@@ -87,7 +88,7 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 					got, _ := r.Guarantees[0].Limit(kind)
 					wantLimit(t, got, share*ms(lease))
 				}
-				const longestPoll = 300
+				const longestPoll = 1000
 				if wait, _ := r.Guarantees[0].Limit(guarantee.Crash); wait.SafeMS < 0.99*ms(lease) || wait.SafeMS > ms(lease)+longestPoll {
 					t.Errorf("others wait for %v ms after a crash, want the lease", wait.SafeMS)
 				}

@@ -33,7 +33,7 @@ var notRun = []struct{ pattern, reason string }{
 
 var (
 	// slow matches the commands that cost too much for a plain go test.
-	slow = regexp.MustCompile(`^go |^simrun (explore|margin|risk|shrink)|published/|^simrun all -strategy lock|-strategy lock\.py`)
+	slow = regexp.MustCompile(`^go |^simrun (explore|margin|risk|shrink)|published/|^simrun all -strategy (lock|fixed)|-strategy lock\.py`)
 	// live matches the commands that run in real time.
 	live = regexp.MustCompile(`-mode (live|both)|worker-check`)
 
