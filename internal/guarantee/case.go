@@ -28,23 +28,22 @@ const (
 	Crash     Kind = "crash"
 )
 
-// fault is how a kind appears in a scenario. Both texts take the length and the moment. A fault that hits
-// every holder also fills a semaphore with hindered holders.
+// fault is how a kind appears in a scenario. Both texts take the length and the moment, and yaml also the victims.
 type fault struct{ yaml, sentence string }
 
 var faults = map[Kind]fault{
-	Pause: {"pause: {for: %[1]v, on: entered, after: %[2]v, every: 1}", "After %[2]s, it is paused for %[1]s."},
+	Pause: {"pause: {for: %[1]v, on: entered, after: %[2]v, %[3]s}", "After %[2]s, it is paused for %[1]s."},
 	LateGrant: {
 		"message: {do: delay, by: %[1]v, part: reply, client: A, on: locked}",
 		"The reply that grants it the lock is %[1]s late.",
 	},
 	ClockJump: {"clock-jump: {by: %[1]v, on: entered, after: %[2]v}", "After %[2]s, Redis's clock jumps ahead by %[1]s."},
-	Partition: {"partition: {for: %[1]v, on: entered, after: %[2]v, every: 1}", "After %[2]s, it is cut off from Redis for %[1]s."},
+	Partition: {"partition: {for: %[1]v, on: entered, after: %[2]v, %[3]s}", "After %[2]s, it is cut off from Redis for %[1]s."},
 	Reset: {
-		"toxic: {type: reset_peer, for: %[1]v, on: entered, after: %[2]v, every: 1}",
+		"toxic: {type: reset_peer, for: %[1]v, on: entered, after: %[2]v, %[3]s}",
 		"After %[2]s, its connections to Redis fail for %[1]s.",
 	},
-	Crash: {"crash: {on: entered, after: %[2]v, every: 1}", "After %[2]s, it crashes."},
+	Crash: {"crash: {on: entered, after: %[2]v, %[3]s}", "After %[2]s, it crashes."},
 }
 
 // Case is one scenario of a guarantee.
@@ -148,9 +147,13 @@ func (c Case) YAML() []byte {
 	case c.Kind == LateGrant: // the user's client may have no timeout
 		lines = append(lines, fmt.Sprintf("client: {reply-timeout: %v}", long))
 	}
+	victims := "client: A"
+	if c.Polled { // a semaphore has further holders
+		victims = "every: 1"
+	}
 	lines = append(lines, "faults:", "  - "+waiter)
 	if f, hasFault := faults[c.Kind]; hasFault {
-		lines = append(lines, "  - "+fmt.Sprintf(f.yaml, c.Length, c.At))
+		lines = append(lines, "  - "+fmt.Sprintf(f.yaml, c.Length, c.At, victims))
 	}
 	return []byte(strings.Join(lines, "\n") + "\n")
 }

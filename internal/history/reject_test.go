@@ -38,7 +38,7 @@ func TestReaderRejects(t *testing.T) {
 		{"a file that is not JSON", "hello\n", ErrNoHeader, "h.jsonl:1: "},
 		{"a binary file", "\x00\x01\xfe", ErrNoHeader, "h.jsonl:1: "},
 		{"indented JSON", lines("{", `"version": 1`, "}"), ErrNoHeader, "h.jsonl:1: the first line is not a header (the JSON is indented"},
-		{"another version", lines(strings.Replace(goodHeader, `:1,`, `:7,"new":1,`, 1)), ErrVersion, "h.jsonl:1: "},
+		{"another version", lines(strings.Replace(goodHeader, `:1,`, `:99,"new":1,`, 1)), ErrVersion, "h.jsonl:1: "},
 		{"an unknown key in the header", lines(strings.Replace(goodHeader, `"seed"`, `"sead"`, 1)), ErrUnknownKey, "h.jsonl:1: "},
 		{"a header of wrong types", lines(strings.Replace(goodHeader, `"seed":1`, `"seed":-1`, 1)), ErrHeader, "h.jsonl:1: "},
 		{"a header without a lease", lines(strings.Replace(goodHeader, `"lease":1`, `"lease":null`, 1)), ErrHeader, "h.jsonl:1: "},

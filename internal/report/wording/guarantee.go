@@ -90,6 +90,12 @@ var faultNames = map[guarantee.Kind]string{
 	guarantee.Partition: "an outage", guarantee.Reset: "an outage",
 }
 
+// byCommonness orders the words of faultNames.
+func byCommonness(a, b string) int {
+	order := []string{faultNames[guarantee.Pause], faultNames[guarantee.Partition], faultNames[guarantee.LateGrant], faultNames[guarantee.ClockJump]}
+	return slices.Index(order, a) - slices.Index(order, b)
+}
+
 // oneHolder states the measured limits. Faults with nearly the same limit share the lowest.
 func (s statement) oneHolder() string {
 	broken := slices.DeleteFunc(slices.Clone(s.g.Limits), func(l results.Limit) bool { return faultNames[l.Kind] == "" || l.BreaksMS == 0 })
@@ -103,7 +109,7 @@ func (s statement) oneHolder() string {
 				names, named = append(names, name), append(named, name)
 			}
 		}
-		if len(names) > 0 {
+		if slices.SortFunc(names, byCommonness); len(names) > 0 {
 			clauses = append(clauses, s.exceeds(anyOf(names), lowest))
 		}
 	}

@@ -386,7 +386,7 @@
   defects: stale-queue-entry
 
 - name: work beyond its declaration
-  lock: plain/none+max-work=2s
+  lock: plain/never-tells+max-work=2s
   scenario: expiry
   seed: 1
   violations: overlap
