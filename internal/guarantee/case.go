@@ -26,6 +26,7 @@ const (
 	Partition Kind = "partition" // its requests get no answer
 	Reset     Kind = "reset"     // its requests fail at once
 	Crash     Kind = "crash"
+	Hang      Kind = "hang" // its work is stuck, while its renewals go on
 )
 
 // fault is how a kind appears in a scenario. Both texts take the length and the moment, and yaml also the victims.
@@ -44,6 +45,7 @@ var faults = map[Kind]fault{
 		"After %[2]s, its connections to Redis fail for %[1]s.",
 	},
 	Crash: {"crash: {on: entered, after: %[2]v, %[3]s}", "After %[2]s, it crashes."},
+	Hang:  {"hang: {client: A, for: %[1]v, on: entered, after: %[2]v}", "After %[2]s, its work hangs for %[1]s."},
 }
 
 // Case is one scenario of a guarantee.
@@ -116,6 +118,9 @@ func Parse(name string) (Case, bool) {
 	return c, c.Name() == name
 }
 
+// Waits reports whether B asks from the start, so that a run shows how long others wait.
+func (c Case) Waits() bool { return c.Polled || c.Kind == Crash || c.Kind == Hang }
+
 // Summary says what happens.
 func (c Case) Summary() string {
 	said := fmt.Sprintf("A holder with a lease of %s works for %s, while another client waits.", text.Duration(c.Lease), text.Duration(c.Work))
@@ -139,7 +144,7 @@ func (c Case) YAML() []byte {
 	}
 	waiter := fmt.Sprintf("hang: {client: B, at: 0s, for: %v, until: expired}", c.Work+c.Length+time.Second)
 	switch {
-	case c.Kind == Crash: // B's own polls decide how long it waits, and it may rest until the key expires
+	case c.Kind == Crash || c.Kind == Hang: // B's own polls decide how long it waits, and it may rest until the key expires
 		lines = append(lines, "fit: to-lock")
 		fallthrough
 	case c.Polled:

@@ -18,6 +18,17 @@ type LockGuarantee struct {
 	WorkMS    float64 `json:"work_ms"`               // with which the limits of faults were measured
 	Limits    []Limit `json:"limits"`
 	Runs      int     `json:"runs"` // behind the limits
+
+	Comparison *LockComparison `json:"comparison,omitempty"` // absent if the reference locks could not replace this one
+}
+
+// LockComparison shows a lock beside naive, watchdog and capped, at its own lease and work. Its runs count for no verdict.
+type LockComparison struct {
+	Answer      string     `json:"answer"` // whether renewals would help
+	WorkMS      float64    `json:"work_ms"`
+	Renews      bool       `json:"renews,omitempty"`      // the lock renews its lease already
+	Interrupted bool       `json:"interrupted,omitempty"` // some cases are missing
+	Cases       []Scenario `json:"cases"`                 // with counts only
 }
 
 // GuaranteeLine is one statement of a guarantee, such as "one holder" and its condition.

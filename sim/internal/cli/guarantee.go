@@ -58,11 +58,18 @@ func addDeclaredWork(e *env, r *results.Results, p runner.Plan, o runner.Options
 	return nil
 }
 
-// addGuarantees measures the limits of each lock that passes.
+// addGuarantees measures the limits of each lock that passes, and compares it with the reference locks.
 func addGuarantees(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
 	for _, name := range p.Whole {
 		o.Progress = phaseProgress(e, "limits of "+name)
 		if err := (margin.Guarantee{Lock: p.Lock(name, o), Options: o}).AddTo(e.interruptible(), r); err != nil {
+			return err
+		}
+	}
+	// The comparisons come last, so that an interrupt among them leaves no test incomplete.
+	for _, name := range p.Whole {
+		o.Progress = phaseProgress(e, "comparison of "+name)
+		if err := (margin.Guarantee{Lock: p.Lock(name, o), Options: o}).Compare(e.interruptible(), r); err != nil {
 			return err
 		}
 	}

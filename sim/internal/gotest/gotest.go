@@ -83,7 +83,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 		})
 	}
 	if isWhole && !t.Failed() {
-		all.measure(ctx)
+		all.measure(ctx, kept)
 	}
 	if kept && (len(all.judged) > 0 || all.swept != nil) {
 		all.report(write, began)

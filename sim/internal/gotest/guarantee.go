@@ -23,14 +23,19 @@ func (s *session) declaredWork(ctx context.Context) {
 	}
 }
 
-// measure finds the guarantee of a lock that has passed all its subtests.
-func (s *session) measure(ctx context.Context) {
+// measure finds the guarantee of a lock that has passed all its subtests. Only the report shows the comparison with
+// the reference locks, so that runs only if the results are kept.
+func (s *session) measure(ctx context.Context, kept bool) {
 	s.t.Helper()
 	if len(s.judged) < len(s.done) {
 		return // conclude fails the test
 	}
 	all := s.results()
-	s.at.fatalIf(s.t, margin.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}.AddTo(ctx, &all))
+	g := margin.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}
+	s.at.fatalIf(s.t, g.AddTo(ctx, &all))
+	if kept {
+		s.at.fatalIf(s.t, g.Compare(ctx, &all))
+	}
 	s.measured = results.Results{Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees}
 	if all.Interrupted {
 		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(ctx))

@@ -17,6 +17,7 @@ import (
 func TestMain(m *testing.M) {
 	registerDeclared()
 	if pool.IsChild() {
+		_ = registerSpec() // most tests have none
 		pool.Child()
 	}
 	os.Exit(m.Run())

@@ -1,0 +1,163 @@
+package margin
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+const (
+	fixedSpec = `acquire: SET KEY TOKEN NX PX LEASE
+release: return redis.call('GET', KEY) == TOKEN and redis.call('DEL', KEY)
+`
+	renewingSpec = fixedSpec + `renew: return redis.call('GET', KEY) == TOKEN and redis.call('PEXPIRE', KEY, LEASE)
+stop-on-loss: true
+`
+)
+
+// specEnv passes a test's lock spec to its children.
+const specEnv, specName = "MARGIN_TEST_SPEC", "lock.yaml"
+
+func registerSpec() error {
+	s, err := lockspec.Parse(specName, []byte(os.Getenv(specEnv)))
+	if err == nil {
+		strategy.RegisterSpec(s)
+	}
+	return err
+}
+
+// guaranteed returns results with the guarantee of a lock spec. One calm case stands for the lock's whole test.
+func guaranteed(t *testing.T, spec string) (Guarantee, results.Results) {
+	t.Helper()
+	t.Setenv(specEnv, spec)
+	if err := registerSpec(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { strategy.Unregister(specName) })
+	calm, err := scenarios.Load("limit-work1s-lease30s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := runner.Options{Pool: pool.New(pool.Options{Procs: 1})}
+	t.Cleanup(o.Pool.Close)
+	p := runner.Plan{
+		Scenarios: []runner.Input{{Scenario: calm}}, First: 1, Count: 1,
+		Strategies: func(*scenarios.Scenario) []string { return []string{specName} },
+	}
+	r, err := runner.Run(t.Context(), p, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := Guarantee{Lock: p.Lock(specName, o), Options: o}
+	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+		t.Fatalf("%d guarantees: %v", len(r.Guarantees), err)
+	}
+	return g, r
+}
+
+func TestTheAnswerFollowsFromLeaseAndWork(t *testing.T) {
+	const (
+		hang    = "uncapped renewals keep the others out for as long as a holder hangs."
+		overrun = " They would help if the work took 45 s, but " + hang
+		pause   = " But a pause of 45 s gives two holders with or without renewals"
+		short   = "Renewals would not help with work of 2 s, which is over before watchdog's first renewal." + overrun
+		needed  = "lock.yaml already renews, and needs to: without any fault, work of 100 s gives naive two holders."
+	)
+	tests := []struct{ name, spec, want string }{
+		{"short work", fixedSpec + "lease: 30s\nmax-work: 2s",
+			short},
+		{"a holder that stops before its lease ends", fixedSpec + "lease: 30s\nmax-work: 2s\nvalid-for: 90%",
+			short},
+		{"work just beyond the first renewal", fixedSpec + "lease: 30s\nmax-work: 10200ms",
+			"Renewals would not have helped in these runs with work of 10.2 s." + overrun},
+		{"work that takes most of the lease", fixedSpec + "lease: 30s\nmax-work: 26s",
+			"Renewals would help with work of 26 s: watchdog keeps one holder through a pause of 19 s, and lock.yaml only through 3.8 s." +
+				pause + ", and " + hang},
+		{"work beyond the lease", fixedSpec + "lease: 30s\nmax-work: 40s",
+			"Renewals would help: without any fault, work of 40 s gives lock.yaml two holders, while watchdog finishes it with one holder." +
+				pause + ", and " + hang},
+		{"no declared work", fixedSpec + "lease: 30s",
+			"Renewals would help with work of 29 s: a pause of 19 s gives lock.yaml two holders, while watchdog finishes with one holder." +
+				pause + ", and " + hang},
+		{"renewals and short work", renewingSpec + "lease: 30s\nmax-work: 2s",
+			"lock.yaml already renews, which helped only when the work took 45 s instead of 2 s." + pause + "."},
+		{"renewals and most of the lease", renewingSpec + "lease: 30s\nmax-work: 26s\nvalid-for: 90%",
+			"lock.yaml already renews, which helps with work of 26 s: it keeps one holder through a pause of 19 s, and naive does not." + pause + "."},
+		{"renewals and long work", renewingSpec + "lease: 30s\nmax-work: 100s",
+			needed + pause + "."},
+		{"late renewals", renewingSpec + "lease: 30s\nmax-work: 100s\nrenew-every: 80%",
+			needed + " But a pause of 19 s gives lock.yaml two holders, while watchdog, which renews after each third of the lease, finishes with one holder."},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			g, r := guaranteed(t, tt.spec)
+			before, _ := json.Marshal(r)
+			if err := g.Compare(t.Context(), &r); err != nil || r.Guarantees[0].Comparison == nil {
+				t.Fatal("no comparison:", err)
+			}
+			if got := r.Guarantees[0].Comparison.Answer; got != tt.want {
+				t.Errorf("got  %s\nwant %s", got, tt.want)
+			}
+			r.Guarantees[0].Comparison = nil
+			if after, _ := json.Marshal(r); string(after) != string(before) {
+				t.Error("the comparison has changed other results")
+			}
+		})
+	}
+}
+
+func TestAnInterruptKeepsTheGuaranteeAndTheCompleteCases(t *testing.T) {
+	g, r := guaranteed(t, fixedSpec+"lease: 30s\nmax-work: 2s")
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	const runsOfCase = 4 * comparedSeeds
+	g.Options.Procs, g.Options.Progress = 1, func(p runner.Progress) {
+		if p.Ran > 2*runsOfCase {
+			interrupt()
+		}
+	}
+	if err := g.Compare(ctx, &r); err != nil || r.Interrupted || r.Verdict != results.Pass {
+		t.Fatalf("verdict %s, interrupted %t: %v", r.Verdict, r.Interrupted, err)
+	}
+	if c := r.Guarantees[0].Comparison; c == nil || !c.Interrupted || len(c.Cases) != 2 || !strings.Contains(c.Answer, "interrupted") {
+		t.Errorf("got %+v, want two cases and no answer", c)
+	}
+}
+
+func TestOnlyLocksThatTheReferencesCouldReplaceAreCompared(t *testing.T) {
+	tests := []struct {
+		name    string
+		lock    lockinfo.Lock
+		endless bool
+		leaseMS float64
+		want    bool
+	}{
+		{"mutex", lockinfo.Lock{}, false, 30_000, true},
+		{"claim", lockinfo.Lock{Claim: true}, false, 30_000, false},
+		{"leader", lockinfo.Lock{UntilExit: true}, false, 30_000, false},
+		{"semaphore", lockinfo.Lock{Permits: 3}, false, 30_000, false},
+		{"quorum", lockinfo.Lock{Quorum: true}, false, 30_000, false},
+		{"own server", lockinfo.Lock{OwnServer: true}, false, 30_000, false},
+		{"reference lock", lockinfo.Lock{Name: "watchdog"}, false, 30_000, false},
+		{"no TTL", lockinfo.Lock{}, true, 30_000, false},
+		{"unknown TTL", lockinfo.Lock{}, false, 0, false},
+		{"a TTL of two leases", lockinfo.Lock{}, false, 60_000, false},
+	}
+	for _, tt := range tests {
+		traits := &history.Traits{Keyed: true, Endless: tt.endless, Declared: 30e9}
+		if got := isComparable(tt.lock, traits, results.LockGuarantee{LeaseMS: tt.leaseMS}); got != tt.want {
+			t.Errorf("%s: compared is %t", tt.name, got)
+		}
+	}
+}
