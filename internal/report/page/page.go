@@ -57,6 +57,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"mistake":        wording.Mistake,
 		"mismatchText":   wording.MismatchText,
 		"next":           func(i int) int { return i + 1 },
+		"onPage":         onPage,
 		"odd":            func(i int) bool { return i%2 == 1 },
 		"split":          strings.Split,
 		"observation":    countObservation,
@@ -92,6 +93,7 @@ type reportView struct {
 	Links                                []link // to files about all scenarios
 	Agreement                            string // address of the page that compares this report with others
 	Scenarios                            []scenarioView
+	Guarantees                           []guaranteeView
 	Reviews                              []reviewView
 	Counts                               *picture.Picture // nil if nothing was counted
 	cells                                map[store.Cell]*cellView
@@ -155,6 +157,7 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		Agreement: files.agreement(), Many: len(r.Scenarios) > 1, Counts: picture.Counts(r),
 	}
 	v.Guarantee, v.Headline = wording.Headline(r)
+	v.Guarantees = guaranteeViews(r, v.Headline)
 	v.Mark = wording.Mark(v.Guarantee, r.Verdict)
 	if v.SweepAlone = wording.SweepAlone(r) != nil; v.SweepAlone {
 		v.Counts, v.Facts = nil, v.Facts[1:] // both count scenarios

@@ -38,7 +38,7 @@ func Counts(r results.Results) *Picture {
 		return nil
 	}
 	totals := wording.Totals(r)
-	chart := comparison{scenarios: r.Scenarios, explained: len(r.Scenarios) > 1}
+	chart := comparison{scenarios: r.Scenarios, explained: len(r.Scenarios) > 1, lesson: wording.Lesson}
 	p := &Picture{Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Command: command(r.Made)}
 	switch {
 	case len(r.Scenarios) > results.FewScenarios:
@@ -145,6 +145,7 @@ func (l lockLegend) draw(c *canvas.Canvas, width float64) (y float64) {
 type comparison struct {
 	scenarios []results.Scenario
 	explained bool // each group has the scenario's name, summary and lesson
+	lesson    func(results.Scenario) string
 }
 
 func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
@@ -160,18 +161,22 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 		left = max(left, names+min(labelStyle.Width(s.Name), width/5)+12)
 	}
 	step := (width - left) / float64(len(measures))
+	headingWidth := step - 16
+	if narrow { // or "unfinished" breaks beside a long name
+		headingWidth = step - 4
+	}
 	var panels []canvas.Bars
 	for i, m := range measures {
 		b := m.panel(v.scenarios)
 		b.X = left + step*float64(i)
-		panels, y = append(panels, b), max(y, m.heading(c, b.X, step-16, size))
+		panels, y = append(panels, b), max(y, m.heading(c, b.X, headingWidth, size))
 	}
 	for _, sc := range v.scenarios {
 		c.Line(0, y+6, width, y+6, 1, canvas.Rule)
 		y += 12
 		beside := y
 		if v.explained {
-			y, beside = describeScenario(c, sc, y, names, width)
+			y, beside = v.describe(c, sc, y, names, width)
 		}
 		for _, s := range sc.Strategies {
 			middle := y + rowHeight/2
@@ -206,9 +211,9 @@ func (m measure) heading(c *canvas.Canvas, x, width, size float64) float64 {
 	return c.Paragraph(x, y, width, m.meaning, canvas.Sans(size-1, canvas.Quiet))
 }
 
-// describeScenario describes a scenario left of its rows, or above them if left is 0. It returns where
+// describe describes a scenario left of its rows, or above them if left is 0. It returns where
 // the rows begin and where the description ends.
-func describeScenario(c *canvas.Canvas, sc results.Scenario, y, left, width float64) (rows, end float64) {
+func (v comparison) describe(c *canvas.Canvas, sc results.Scenario, y, left, width float64) (rows, end float64) {
 	room := cmp.Or(left, width) - 18
 	end = c.Paragraph(0, y, room, sc.Name, nameStyle)
 	end = c.Paragraph(0, end+1, room, sc.Summary, noteStyle)
@@ -216,7 +221,7 @@ func describeScenario(c *canvas.Canvas, sc results.Scenario, y, left, width floa
 	if left == 0 {
 		y = end
 	}
-	return c.Paragraph(left, y, width-left, sentence(wording.Lesson(sc)), canvas.Bold(13, canvas.Ink)) + 2, end
+	return c.Paragraph(left, y, width-left, sentence(v.lesson(sc)), canvas.Bold(13, canvas.Ink)) + 2, end
 }
 
 // besideLabels returns the widest scale at which every bar and its label fit the room.

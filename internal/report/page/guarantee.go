@@ -1,0 +1,33 @@
+package page
+
+import (
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/report/picture"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// guaranteeView is what guarantee.tmpl shows of one lock.
+type guaranteeView struct {
+	results.LockGuarantee
+	Titled     bool // the page's headline is not this guarantee's
+	Notes      []wording.FixNote
+	Chart      *picture.Picture // nil without a comparison
+	References []wording.Remark
+}
+
+func guaranteeViews(r results.Results, headline string) []guaranteeView {
+	references := wording.Map(wording.References(), func(lock string) wording.Remark {
+		return wording.Remark{Names: []string{lock}, Text: wording.Describe(results.Strategy{Name: lock})}
+	})
+	return wording.Map(r.Guarantees, func(g results.LockGuarantee) guaranteeView {
+		return guaranteeView{g, headline != g.Strategy+" "+g.Headline, wording.LimitNotes(g), picture.Beside(g), references}
+	})
+}
+
+// onPage drops a pointer to -v from a line of a guarantee, because the page has those details itself.
+func onPage(line string) string {
+	line, _, _ = strings.Cut(line, "; -v ")
+	return line
+}
