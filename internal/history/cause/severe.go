@@ -61,7 +61,7 @@ func isRare(f *attempt.Fault) bool {
 func leftAtDeadline(r *attempt.Run, v *check.Violation) bool {
 	key := keyInTheWay(r, v)
 	if key == nil {
-		if standing := question.KeyAt(r, v.At-1); standing != nil {
+		if standing := question.KeyAt(r, (lockedOutSince(r, v)+v.At)/2); standing != nil {
 			key = standing.Locked
 		}
 	}

@@ -240,12 +240,16 @@ class Caller:
     async def attempt_block(self, hold: Callable[[], object], work: Callable[[], Awaitable[None]]) -> Message:
         call = link.call.get()
         network.entries[call] = network.Entry()
+        started_at = link.started_at.get()
         try:
             self.manager = hold()
+            if not hasattr(self.manager, "gen"):  # a library's manager runs without any frame of the user's
+                link.started_at.set(frames.defined_at(self.methods["hold"]) or started_at)
             await self.within(self.manager, work)
         except BaseException as error:
             return failure(error)
         finally:
+            link.started_at.set(started_at)
             network.entries.pop(call, None)
         return {"result": None}
 

@@ -79,7 +79,8 @@ func (p Plan) Lock(name string, o Options) lockinfo.Lock {
 	if i := slices.IndexFunc(p.Own, func(own lockinfo.Lock) bool { return own.Name == name }); i >= 0 {
 		l = p.Own[i]
 	}
-	l.Name, l.Accept = name, slices.Concat(l.Accept, p.Accept)
+	isAccepted := func(entry string) bool { return slices.Contains(l.Accept, entry) }
+	l.Name, l.Accept = name, slices.Concat(l.Accept, slices.DeleteFunc(slices.Clone(p.Accept), isAccepted))
 	l.MaxWork = cmp.Or(o.MaxWork, l.MaxWork)
 	return l
 }

@@ -27,3 +27,21 @@ func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
 		})
 	}
 }
+
+func TestALibrarysContextManagerStandsAtTheAdaptersLine(t *testing.T) {
+	testneeds.InCI(t)
+	adapter := writeFile(t, "update.py", `import redis
+
+options = {"accept": ["minor", "library"], "max_work": 10}
+
+
+def make_lock(env):
+    client = redis.Redis(env.host, env.port, db=env.db)
+    return {"hold": lambda timeout: client.lock(env.key, timeout=5, blocking_timeout=timeout)}
+`)
+	need(t, adapter)
+	o := simrun(t, adapter, []string{"expiry"}, "-seeds", "1")
+	if len(o.Defects) == 0 || o.Defects[0].Name != "no-renewal" || filepath.Base(o.Defects[0].OwnLine()) != "update.py:8" {
+		t.Errorf("want no-renewal at update.py:8:\n%s", o.printed)
+	}
+}
