@@ -86,7 +86,9 @@ func (w *Witness) isTimeout(refused *attempt.Event, p *process) bool {
 	if w.active[""]+w.active[refused.Client] != 0 {
 		return false
 	}
-	waitedItsTime := refused.HasEndedContext() && p.asked >= w.lastFault
+	// A lock may give up one poll before its time is up, as redis-py does.
+	hasWaited := refused.HasEndedContext() || refused.At-p.asked > int64(200*time.Millisecond)
+	waitedItsTime := hasWaited && p.asked >= w.lastFault
 	return !w.faulty || waitedItsTime || refused.At-w.lastFault > int64(time.Second)
 }
 

@@ -169,7 +169,7 @@ func (s statement) othersWait() string {
 	if crash.Unknown != "" {
 		return byAccepted(s.seen.accepted(check.LockedOut))
 	}
-	wait := "up to " + text.Measured(roundUp(fromMS(crash.SafeMS)))
+	wait := "up to " + text.Duration(roundUp(fromMS(crash.SafeMS)))
 	switch {
 	case crash.Harm == check.LockedOut && s.traits.HasNoLease():
 		return "for ever after a crash or a failed request, until somebody deletes the key"
@@ -240,7 +240,7 @@ func LimitNotes(g results.LockGuarantee) []FixNote {
 		case l.Harm == check.LockedOut:
 			said = "the next client never got the lock"
 		case l.Kind == guarantee.Crash:
-			said = "the next client waited for " + text.Measured(roundUp(fromMS(l.SafeMS)))
+			said = "the next client waited for " + text.Duration(roundUp(fromMS(l.SafeMS)))
 		case l.Harm == check.TwoInside:
 			said += ", two at " + durationOf(l.BreaksMS)
 		case l.Harm != "":

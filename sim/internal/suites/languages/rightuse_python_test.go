@@ -45,3 +45,21 @@ def make_lock(env):
 		t.Errorf("want no-renewal at update.py:8:\n%s", o.printed)
 	}
 }
+
+// redis-py gives up one poll before its time is up. With a short lease, that is soon after the scenario's fault.
+func TestAnEarlyTimeoutCounts(t *testing.T) {
+	testneeds.InCI(t)
+	adapter := writeFile(t, "short.py", `import redis
+
+options = {"accept": ["minor", "library"], "lease": 9}
+
+
+def make_lock(env):
+    client = redis.Redis(env.host, env.port, db=env.db)
+    return {"hold": lambda timeout: client.lock(env.key, timeout=9, blocking_timeout=timeout)}
+`)
+	need(t, adapter)
+	if o := simrun(t, adapter, []string{"failed-acquire"}, "-seeds", "1"); o.Verdict != results.Pass {
+		t.Errorf("the verdict is %s:\n%s", o.Verdict, o.printed)
+	}
+}
