@@ -216,7 +216,7 @@ func (s statement) notTested() (all []string) {
 	add(len(faults) > 0, "the limit for "+anyOf(faults))
 	add(s.g.MaxWorkMS > s.g.WorkMS && s.coversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
 	add(len(unknown) > 0, Few(unknown)+" (accepted as unknown)")
-	add(!reenters && isAdapter && s.lock.Releases(), "reentry (set the option reentrant)")
+	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if the lock has it, set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "work that fails (wrap the work, as your handler does)")
 	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")
 	add(s.traits.OwnClock, "clients whose clocks differ")
