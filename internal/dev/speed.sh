@@ -16,7 +16,7 @@ export SIMRUN_PYTHON SIMRUN_COST_FILE=$work/cost
 # Older checkouts refuse an adapter that accepts "library".
 mkdir "$work/redisson"
 cp examples/testing/java/pom.xml "$work/redisson"
-sed 's/, "library")/)/' examples/testing/java/Lock.java >"$work/redisson/Lock.java"
+sed 's/, "library")/)/' examples/testing/java/PlainRedisson.java >"$work/redisson/PlainRedisson.java"
 
 build() {
   local checkout=$1 bin=$2
@@ -34,7 +34,7 @@ play() {
   redis-py) ./simrun all -strategy "$here/examples/testing/python/libraries/redis_py.py" ;;
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
   spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
-  redisson) ./simrun all -strategy "$work/redisson/Lock.java" ;;
+  redisson) ./simrun all -strategy "$work/redisson/PlainRedisson.java" ;;
   expiry) ./simrun -scenario expiry ;;
   esac
 }

@@ -1,18 +1,28 @@
-// Lets simrun test a lock. Replace redlock with your own; times are in milliseconds.
+// Lets simrun test a lock. Edit the two numbered places. Times are in milliseconds.
+import { randomUUID } from "node:crypto";
 import { Redis } from "ioredis";
-import Redlock from "redlock";
 
-// "minor" accepts defects that do little harm, and "library" the known flaws of a lock library. A failing run prints what to add.
-export const options = { accept: ["minor", "library"] };
+// 1. Put in the numbers of your service.
+const LEASE = 30_000; // the TTL of the lock's key
+const MAX_WORK = 2_000; // the longest time for which you work under the lock
+
+// "minor" accepts defects that do little harm. A failing test prints what else you can accept.
+export const options = { lease: LEASE, maxWork: MAX_WORK, accept: ["minor"] };
 
 // Builds one client's lock. It may be async.
-export function makeLock(env: { url: string; key: string; lease: number }) {
-  const client = new Redis(env.url, { socketTimeout: 5000 }).on("error", () => {});
-  // If your service has a lease and a renewal interval of its own, keep both. env.lease could hide that they do not fit.
-  const redlock = new Redlock([client]);
+export function makeLock(env: { url: string; key: string }) {
+  const client = new Redis(env.url, { socketTimeout: 2000, maxRetriesPerRequest: 0 }).on("error", () => {});
   return {
-    // Calls work while it holds the lock, and may pass it an AbortSignal that stops it.
-    // For a lock with two methods, return { acquire: (timeout) => ..., release: () => ... } instead.
-    run: (work: (stop: AbortSignal) => Promise<void>) => redlock.using([env.key], env.lease, work),
+    // If your lock can notify its holder of a loss, pass work an AbortSignal.
+    async run(work: (stop?: AbortSignal) => Promise<void>) {
+      // 2. Replace these lines with those of your handler. Throw if you do not get the lock. work() may throw too.
+      const token = randomUUID();
+      if (!(await client.set(env.key, token, "PX", LEASE, "NX"))) throw new Error("the lock is taken");
+      try {
+        await work();
+      } finally {
+        await client.eval("return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])", 1, env.key, token);
+      }
+    },
   };
 }

@@ -50,7 +50,7 @@ func goStarter(parent string) (starter, error) {
 	if err := cmp.Or(m.useModule(fileAbove(parent, "go.mod")), m.useWorkspace(work), m.AddGoStmt("1.26.0")); err != nil {
 		return starter{}, usagef("new: %v", err)
 	}
-	prefix, next := "", []string{"cd " + goFolder, "# put your lock into lock_test.go"}
+	prefix, next := "", []string{"cd " + goFolder, editStep("lock_test.go")}
 	if work != "" { // the workspace does not list the new module
 		prefix = "GOWORK=off "
 	}

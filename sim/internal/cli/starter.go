@@ -28,9 +28,22 @@ type starter struct {
 	next  []string          // what to do with them
 }
 
-const lockLegend = `# Replace the commands and scripts with those of your lock.
+// specHead goes before a preset, which declares none of these keys.
+const specHead = `# 1. Put in the numbers of your service.
+lease: 30s   # the TTL of the lock's key
+max-work: 2s # the longest time for which you work under the lock
+
+# "minor" accepts defects that do little harm. A failing test prints what else you can accept.
+accept: minor
+
+# 2. Replace the commands and scripts with those of your lock.
 # KEY is its key, TOKEN names the holder, and LEASE is the expiry in milliseconds.
 `
+
+// editStep is the first step after a starter that has two numbered places.
+func editStep(file string) string {
+	return "# put your lease, your longest work and your lock into " + file
+}
 
 func starters() map[string]starter {
 	example := func(path string) string {
@@ -63,7 +76,7 @@ func starters() map[string]starter {
 		},
 		javaAdapter: {
 			map[string]string{javaAdapter: example("testing/java/" + javaAdapter)},
-			[]string{"# put your lock into " + javaAdapter + "; only the sample lock in it needs Redisson", program() + " all -strategy " + javaAdapter},
+			[]string{editStep(javaAdapter) + "; only the sample lock in it needs Jedis", program() + " all -strategy " + javaAdapter},
 		},
 		"scenario": {
 			map[string]string{"scenario.yaml": starterScenario},
@@ -74,19 +87,19 @@ func starters() map[string]starter {
 			[]string{"# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in .github/workflows/simrun.yml", "git add .github/workflows/simrun.yml lock.yaml"},
 		},
 	}
-	const npm = "npm install ioredis@5 redlock@5.0.0-beta.2"
+	const npm = "npm install ioredis@5"
 	for _, a := range []struct{ folder, file, install string }{
 		{"python", "lock.py", "pip install redis"}, {"node", "lock.mjs", npm}, {"node", "lock.cjs", npm}, {"node", "lock.ts", npm + " typescript@5"},
 	} {
 		all[a.file] = starter{
 			map[string]string{a.file: example("testing/" + a.folder + "/" + a.file)},
-			[]string{"# put your lock into " + a.file + "; only the sample lock in it needs the next line", a.install, program() + " all -strategy " + a.file},
+			[]string{editStep(a.file), "# skip the next line if your project has its packages", a.install, program() + " all -strategy " + a.file},
 		}
 	}
 	for _, p := range lockspec.Presets() {
 		all[p.Name] = starter{
-			map[string]string{"lock.yaml": lockLegend + p.Text},
-			[]string{"# put your lock into lock.yaml", program() + " all -strategy lock.yaml -seeds 20"},
+			map[string]string{"lock.yaml": specHead + p.Text},
+			[]string{editStep("lock.yaml"), program() + " all -strategy lock.yaml -seeds 20"},
 		}
 	}
 	return all

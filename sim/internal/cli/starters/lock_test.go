@@ -1,10 +1,13 @@
 //go:build ignore
 
 // Package locktest tests our lock with simrun. It is a separate module, so it changes no dependency of ours.
+// Edit the two numbered places.
 package locktest
 
 import (
 	"context"
+	"crypto/rand"
+	"errors"
 	"testing"
 	"time"
 
@@ -14,27 +17,37 @@ import (
 	"github.com/lockchaos/simrun/sim/simtest"
 )
 
-// simrun calls New once for each simulated client. Make your lock there, from e.Redis, e.Key and e.Lease.
-// If your service has a lease and a renewal interval of its own, keep both. e.Lease could hide that they do not fit.
-// For other methods than these, see: go doc github.com/lockchaos/simrun/sim/simtest.Methods
+// 1. Put in the numbers of your service.
+const (
+	lease   = 30 * time.Second // the TTL of the lock's key
+	maxWork = 2 * time.Second  // the longest time for which you work under the lock
+)
+
 func TestLock(t *testing.T) {
-	// "minor" accepts defects that do little harm, and "library" the known flaws of a lock library. A failing run prints what to add.
-	accept := []string{"minor", "library"}
-	simtest.Test(t, simtest.Strategy{Accept: accept, New: func(e simtest.Env) (lock.Locker, error) {
-		l := &sample{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
-		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
-	}})
+	simtest.Test(t, simtest.Strategy{
+		Lease:   lease,
+		MaxWork: maxWork,
+		Accept:  []string{"minor"}, // defects that do little harm; a failing test prints what else you can accept
+		// simrun calls New once for each simulated client.
+		// For other methods than Do, see: go doc github.com/lockchaos/simrun/sim/simtest.Methods
+		New: func(e simtest.Env) (lock.Locker, error) {
+			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+				return withLock(ctx, e.Redis, e.Key, work)
+			}}, nil
+		},
+	})
 }
 
-// sample stands in for your lock, and has defects. Delete it once the test imports yours.
-type sample struct {
-	Redis *redis.Client
-	Key   string
-	Lease time.Duration
+func withLock(ctx context.Context, rdb *redis.Client, key string, work func(context.Context) error) error {
+	// 2. Replace these lines with those of your handler. Return an error if you do not get the lock. work may fail too.
+	token := rand.Text()
+	if won, err := rdb.SetNX(ctx, key, token, lease).Result(); !won {
+		return errors.Join(errors.New("the lock is not acquired"), err)
+	}
+	defer func() { // if the release fails, the key expires
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+		defer cancel()
+		rdb.Eval(ctx, "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])", []string{key}, token)
+	}()
+	return work(ctx)
 }
-
-func (l *sample) TryLock(ctx context.Context) (bool, error) {
-	return l.Redis.SetNX(ctx, l.Key, "locked", l.Lease).Result()
-}
-
-func (l *sample) Unlock(ctx context.Context) error { return l.Redis.Del(ctx, l.Key).Err() }

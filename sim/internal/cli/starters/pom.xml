@@ -13,9 +13,9 @@
   <!-- simrun takes the adapter's class path from here. -->
   <dependencies>
     <dependency>
-      <groupId>org.redisson</groupId>
-      <artifactId>redisson</artifactId>
-      <version>4.8.0</version>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <version>8.0.2</version>
     </dependency>
   </dependencies>
 </project>

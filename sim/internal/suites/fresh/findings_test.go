@@ -43,7 +43,7 @@ func TestFindingsOfARepository(t *testing.T) {
 	f.run("go test -C svc/tools -vet=off -trimpath ."+flags, 1)
 	f.activateVenv()
 	f.run("mkdir py spec && pip install -q redis && cd py && simrun new lock.py && cd ../spec && simrun new set-nx", 0)
-	f.run("cd py && simrun expiry -strategy lock.py -seeds 1 -out ../out/py", 1)
+	f.run("cd py && simrun expiry -strategy lock.py -max-work 1m -seeds 1 -out ../out/py", 1) // the work outlasts the lease
 	f.run("cd spec && simrun expiry -strategy lock.yaml -mode live -seeds 1 -out ../out/spec", 1)
 	f.run("simrun report out/TestLock/simrun", 0, 1) // this writes the findings again, from another folder
 

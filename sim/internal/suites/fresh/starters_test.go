@@ -8,19 +8,20 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// The service keeps its go.mod, and a switch to live mode needs no further module.
+// The sample passes with a guarantee, the service keeps its go.mod, and a switch to live mode needs no further module.
 func TestTheGoStarter(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	f := newFolder(t, buildProgram(t))
 	const unchanged = "cmp go.mod kept"
 	f.run("go mod init example.com/shop && cp go.mod kept", 0)
 	_, next, _ := strings.Cut(f.run("simrun new go", 0), "next:\n")
-	f.run("set -e\n"+strings.TrimSpace(next)+" -run TestLock/expiry -simrun.out ../out", 1)
-	f.run(unchanged+` && grep -q '"verdict": "fail"' out/TestLock/simrun/results.json`, 0)
+	f.run("set -e\n"+strings.TrimSpace(next)+" -simrun.out ../out", 0)
+	f.run(unchanged+` && grep -q '"guarantees"' out/TestLock/simrun/results.json`, 0)
 	f.run("cd locktest && go list -deps -tags tidy", 0)
 }
 
-// Each starter gets a verdict by the commands that simrun new prints. One preset stands for all lock specs.
+// Each starter gets a verdict by the commands that simrun new prints, and an adapter or a lock spec passes with
+// a guarantee. One preset stands for all lock specs.
 func TestStarters(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	bin := buildProgram(t)
@@ -38,8 +39,12 @@ func TestStarters(t *testing.T) {
 				f.run(line, 0)
 			}
 			printed := f.run(lines[len(lines)-1], 0, 1)
-			if r := f.results(); r.Verdict != results.Pass && r.Verdict != results.Fail {
+			r := f.results()
+			if r.Verdict != results.Pass && r.Verdict != results.Fail {
 				t.Errorf("the verdict is %s:\n%s", r.Verdict, printed)
+			}
+			if isWholeTest := strings.Contains(next, "simrun all "); isWholeTest && (r.Verdict != results.Pass || len(r.Guarantees) != 1) {
+				t.Errorf("the verdict is %s, with %d guarantees; want a pass with one:\n%s", r.Verdict, len(r.Guarantees), printed)
 			}
 		})
 	}

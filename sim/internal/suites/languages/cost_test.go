@@ -10,7 +10,7 @@ import (
 func TestAnAdapterGetsFewSeedsAndASmallCrowd(t *testing.T) {
 	testneeds.InCI(t)
 	need(t, ".py")
-	got := simrun(t, filepath.Join(examples, "python/lock.py"), []string{"crash", "thundering-herd"})
+	got := simrun(t, filepath.Join(examples, "python/libraries/redis_py.py"), []string{"crash", "thundering-herd"})
 	got.wantSound(t)
 	timed, race := got.Scenarios[0].Strategies[0], got.Scenarios[1].Strategies[0]
 	if timed.Runs != 1 || race.Runs != 3 || race.Sections != 3*8 {

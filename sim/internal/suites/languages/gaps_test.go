@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // Each of these adapters has a statement of the test in its line 3, which runs before each try. The rest
@@ -150,8 +151,9 @@ func wantRefusal(t *testing.T, s statement) {
 	}
 }
 
+// A starter declares its work, so it passes a scenario that outlasts its lease. It also wraps the work, which can then fail.
 func TestTheStartersRun(t *testing.T) {
-	for _, name := range testneeds.AllInCI(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs"}) {
+	for _, name := range testneeds.AllInCI(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java"}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			need(t, name)
@@ -159,7 +161,17 @@ func TestTheStartersRun(t *testing.T) {
 			if printed, code := call(t, dir, "new", name); code != 0 {
 				t.Fatalf("exit code %d:\n%s", code, printed)
 			}
-			simrun(t, filepath.Join(dir, name), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+			adapter := filepath.Join(dir, name)
+			o := simrun(t, adapter, []string{"sweep-tiny", "failed-work"}, "-seed", "1")
+			o.wantSound(t)
+			for _, s := range o.Scenarios {
+				if why := s.Strategies[0].NotApplicable; why != "" {
+					t.Errorf("%s does not apply: %s", s.Name, why)
+				}
+			}
+			if o := simrun(t, adapter, []string{"expiry"}, "-seed", "1"); o.Verdict != results.Pass {
+				t.Errorf("the verdict in expiry is %s:\n%s", o.Verdict, o.printed)
+			}
 		})
 	}
 }

@@ -122,7 +122,7 @@ func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
 		want                    []string
 	}
 	for _, c := range testneeds.AllInCI(t, 3, []brokenConnection{
-		{"the pool reuses it", filepath.Join(javaExample, "Lock.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
+		{"the pool reuses it", filepath.Join(javaExample, "PlainRedisson.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
 		{"grants never arrive", writeFile(t, "Lock.java", onLettuce), "sweep-tiny-a-set1-drop-reply", []string{"acquire-leaves-key", "sticky-error"}},
 		{"a release is repeated after its timeout", filepath.Join(javaExample, "SoundRedisson.java"), "sweep-tiny-b-script1-reset-reply", nil},
 	}) {
