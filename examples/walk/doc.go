@@ -1,7 +1,7 @@
 // Package walk has the code of docs/red-to-green.md. [Lock] is the SETNX lock that the
-// page starts with, and [TokenLock] is the same lock with the two fixes that matter.
+// page starts with, and [TokenLock] is the same lock with a safe release.
 //
-// The page's tests run every scenario, and two of them fail on purpose, so they need a flag:
+// The page's tests run every scenario, and the first fails on purpose, so they need a flag:
 //
 //	go test ./examples/walk -run TestLock -walk
 package walk

@@ -15,7 +15,7 @@ var (
 	ErrReleasing = errors.New("the release continues in the background")
 )
 
-// Fixed is [TokenLock] without the minor defects of its release: it reports a loss, and retries.
+// Fixed is like [TokenLock], but its release has no minor defects: it reports a loss, and retries.
 type Fixed struct {
 	Redis redis.UniversalClient
 	Key   string

@@ -2,10 +2,14 @@ package walk
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 )
+
+// ErrNotAcquired means that the work has not run.
+var ErrNotAcquired = errors.New("the lock is not acquired")
 
 // Lock is a plain SETNX lock. It has defects on purpose.
 type Lock struct {
@@ -14,12 +18,11 @@ type Lock struct {
 	Lease time.Duration
 }
 
-// TryLock takes the lock if it is free.
-func (l *Lock) TryLock(ctx context.Context) (bool, error) {
-	return l.Redis.SetNX(ctx, l.Key, "locked", l.Lease).Result()
-}
-
-// Unlock releases the lock.
-func (l *Lock) Unlock(ctx context.Context) error {
-	return l.Redis.Del(ctx, l.Key).Err()
+// Do runs work under the lock, if the lock is free.
+func (l *Lock) Do(ctx context.Context, work func(context.Context) error) error {
+	if won, err := l.Redis.SetNX(ctx, l.Key, "locked", l.Lease).Result(); !won {
+		return errors.Join(ErrNotAcquired, err)
+	}
+	defer l.Redis.Del(ctx, l.Key)
+	return work(ctx)
 }

@@ -3,6 +3,7 @@ package walk
 import (
 	"flag"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/simtest"
@@ -11,51 +12,43 @@ import (
 // The first step fails.
 func TestLock(t *testing.T) {
 	skipUnlessWalking(t)
-	simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+	simtest.Test(t, service(func(e simtest.Env) (lock.Locker, error) {
 		l := &Lock{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
-		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
-	}})
+		return &simtest.Methods{Do: l.Do}, nil
+	}))
 }
 
-// The second step fails only for the defects that the third accepts.
+// The second step passes.
 func TestTokenLock(t *testing.T) {
 	skipUnlessWalking(t)
-	simtest.Test(t, simtest.Strategy{New: newTokenLock})
+	simtest.Test(t, service(newTokenLock))
 }
 
-// The third step passes.
-func TestAccepted(t *testing.T) {
-	skipUnlessWalking(t)
-	simtest.Test(t, accepted)
+// These scenarios are cheap enough for every run of simrun's own tests.
+func TestRelease(t *testing.T) {
+	simtest.Test(t, service(newTokenLock), "expiry", "cancelled-release", "failed-work")
 }
-
-// Two scenarios that Lock fails are cheap enough for every run of simrun's own tests.
-func TestRelease(t *testing.T) { simtest.Test(t, accepted, "expiry", "cancelled-release") }
 
 func TestFixed(t *testing.T) {
-	simtest.Test(t, simtest.Strategy{
-		New: func(e simtest.Env) (lock.Locker, error) {
-			l := &Fixed{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
-			return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
-		},
-		Accept: []string{"no-renewal", "loss-not-reported"},
-	}, "expiry", "refused-release")
+	s := service(func(e simtest.Env) (lock.Locker, error) {
+		l := &Fixed{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
+		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
+	})
+	s.Accept = nil
+	simtest.Test(t, s, "expiry", "refused-release")
 }
 
-var accepted = simtest.Strategy{
-	New: newTokenLock,
-	Accept: []string{
-		"no-renewal", "loss-not-reported", // our work takes 1 s, and the lease is 30 s
-		"minor",
-	},
+// service returns a strategy with the numbers of the tutorial's service.
+func service(newLock func(simtest.Env) (lock.Locker, error)) simtest.Strategy {
+	return simtest.Strategy{Lease: 30 * time.Second, MaxWork: 2 * time.Second, Accept: []string{"minor"}, New: newLock}
 }
 
 func newTokenLock(e simtest.Env) (lock.Locker, error) {
 	l := &TokenLock{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
-	return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
+	return &simtest.Methods{Do: l.Do}, nil
 }
 
-var walk = flag.Bool("walk", false, "run the steps of docs/red-to-green.md, two of which fail on purpose")
+var walk = flag.Bool("walk", false, "run the steps of docs/red-to-green.md, the first of which fails on purpose")
 
 func skipUnlessWalking(t *testing.T) {
 	t.Helper()

@@ -3,6 +3,7 @@ package walk
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -14,14 +15,6 @@ type TokenLock struct {
 	Redis redis.UniversalClient
 	Key   string
 	Lease time.Duration
-
-	token string
-}
-
-// TryLock takes the lock if it is free.
-func (l *TokenLock) TryLock(ctx context.Context) (bool, error) {
-	l.token = rand.Text()
-	return l.Redis.SetNX(ctx, l.Key, l.token, l.Lease).Result()
 }
 
 var deleteIfOwned = redis.NewScript(`
@@ -30,9 +23,16 @@ if redis.call('GET', KEYS[1]) == ARGV[1] then
 end
 return 0`)
 
-// Unlock deletes the key if it still has the token, even if ctx has ended.
-func (l *TokenLock) Unlock(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	return deleteIfOwned.Run(ctx, l.Redis, []string{l.Key}, l.token).Err()
+// Do runs work under the lock, if the lock is free.
+func (l *TokenLock) Do(ctx context.Context, work func(context.Context) error) error {
+	token := rand.Text()
+	if won, err := l.Redis.SetNX(ctx, l.Key, token, l.Lease).Result(); !won {
+		return errors.Join(ErrNotAcquired, err)
+	}
+	defer func() { // if the release fails, the key expires
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+		defer cancel()
+		deleteIfOwned.Run(ctx, l.Redis, []string{l.Key}, token)
+	}()
+	return work(ctx)
 }
