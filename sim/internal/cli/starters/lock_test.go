@@ -1,7 +1,7 @@
 //go:build ignore
 
 // Package locktest tests our lock with simrun. It is a separate module, so it changes no dependency of ours.
-// Edit the two numbered places.
+// Edit the two numbered places. After you add an import, run go mod tidy.
 package locktest
 
 import (
