@@ -153,8 +153,8 @@ func (c Case) YAML() []byte {
 		lines = append(lines, fmt.Sprintf("client: {reply-timeout: %v}", long))
 	}
 	victims := "client: A"
-	if c.Polled { // a semaphore has further holders
-		victims = "every: 1"
+	if c.Polled { // a semaphore gets further holders, if the scenario requires a waiter
+		victims, lines = "every: 1", append(lines, "happens: [contended]")
 	}
 	lines = append(lines, "faults:", "  - "+waiter)
 	if f, hasFault := faults[c.Kind]; hasFault {

@@ -27,7 +27,7 @@ type statement struct {
 
 // State returns a measured guarantee with its headline and its lines. The lock must have been probed.
 func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockGuarantee {
-	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed, seen: v.sightings()}
+	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed, seen: v.sightings(g)}
 	one, two, waits := "one holder", "two holders", "others wait"
 	switch {
 	case lock.Permits > 1:
@@ -116,7 +116,7 @@ func (s statement) oneHolder() string {
 	if len(clauses) > 0 {
 		return "unless " + strings.Join(clauses, ", or ")
 	}
-	if pause, _ := s.g.Limit(guarantee.Pause); pause.Unknown == "" {
+	if pause, _ := s.g.Limit(guarantee.Pause); pause.Unknown == "" && !s.seen.has("paused-holder", check.TwoInside) {
 		return "also after a pause of " + durationOf(pause.SafeMS) + ", the longest tried"
 	}
 	return ""

@@ -26,14 +26,15 @@ type sighting struct {
 // wrongClock is the part of clock-skew that no limit of a guarantee measures.
 var wrongClock = cause.Entry{Name: "client-clock", Kind: cause.Limit, When: "a client's clock is wrong"}
 
-func (v Review) sightings() (s sightings) {
+func (v Review) sightings(g results.LockGuarantee) (s sightings) {
 	hasFixedLease := !v.Probed.HasRenewals()
 	add := func(name string, harm check.Harm, lockOutMS float64, faults []string) {
 		entry, _ := cause.Lookup(name)
 		if name == "clock-skew" && slices.Contains(faults, wrongClock.Name) {
 			entry = wrongClock
 		}
-		entry.Measured = entry.Measured || entry.Omission && hasFixedLease && harm != check.LockedOut
+		limit, _ := g.Limit(results.LimitKind(entry.MeasuredBy))
+		entry.Measured = entry.Measured || limit.BreaksMS > 0 || entry.Omission && hasFixedLease && harm != check.LockedOut
 		i := slices.IndexFunc(s.all, func(known *sighting) bool { return known.Name == entry.Name })
 		if i < 0 {
 			i, s.all = len(s.all), append(s.all, &sighting{Entry: entry})
@@ -89,7 +90,7 @@ func (s sightings) conditions(harm check.Harm) (clauses []string) {
 // accepted names the accepted defects that lead to a harm.
 func (s sightings) accepted(harm check.Harm) (names []string) {
 	for _, one := range s.all {
-		if one.Kind != cause.Limit && one.leadsTo(harm) {
+		if one.Kind != cause.Limit && one.When == "" && one.leadsTo(harm) {
 			names = append(names, one.Name)
 		}
 	}
@@ -101,11 +102,16 @@ func (s sightings) longerWaits(thanMS float64) (clauses, defects []string) {
 	for _, one := range s.all {
 		switch {
 		case one.lockOutMS <= thanMS*1.05:
-		case one.Kind != cause.Limit:
-			defects = append(defects, one.Name)
 		case one.When != "":
 			clauses = append(clauses, one.When)
+		case one.Kind != cause.Limit:
+			defects = append(defects, one.Name)
 		}
 	}
 	return clauses, defects
+}
+
+// has reports whether a cause has done a harm.
+func (s sightings) has(name string, harm check.Harm) bool {
+	return slices.ContainsFunc(s.all, func(one *sighting) bool { return one.Name == name && slices.Contains(one.harms, harm) })
 }

@@ -10,10 +10,12 @@ import (
 )
 
 var lateGrantTrusted = rule.Entry{
-	Name:     "late-grant-trusted",
-	Mistake:  "the acquire trusts a grant that arrives after the lease is over",
-	Harm:     "two holders if the answer to an acquire takes longer than the lease",
-	Evidence: "the acquire succeeds after its key has expired",
+	Name:       "late-grant-trusted",
+	Mistake:    "the acquire trusts a grant that arrives after the lease is over",
+	Harm:       "two holders if the answer to an acquire takes longer than the lease",
+	When:       "a grant is seen after its lease",
+	MeasuredBy: "late-grant",
+	Evidence:   "the acquire succeeds after its key has expired",
 	Fix: rule.Fix{
 		Summary: "do not enter on a grant that arrives after 90 % of the lease",
 		Steps: []string{

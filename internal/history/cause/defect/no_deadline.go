@@ -6,10 +6,12 @@ import (
 )
 
 var noDeadline = rule.Entry{
-	Name:     "no-deadline",
-	Mistake:  "nothing stops the holder when its lease runs out",
-	Harm:     "two holders if one cannot reach Redis for longer than its lease",
-	Evidence: "the lock can stop its holder, but does not when the lease runs out",
+	Name:       "no-deadline",
+	Mistake:    "nothing stops the holder when its lease runs out",
+	Harm:       "two holders if one cannot reach Redis for longer than its lease",
+	When:       "an outage outlasts the lease",
+	MeasuredBy: "partition",
+	Evidence:   "the lock can stop its holder, but does not when the lease runs out",
 	Fix: rule.Fix{
 		Summary: "stop the holder before its lease ends, even while a renewal hangs",
 		Steps: []string{

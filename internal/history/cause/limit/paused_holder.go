@@ -8,11 +8,11 @@ import (
 )
 
 var pausedHolder = rule.Entry{
-	Name:     "paused-holder",
-	Harm:     "two holders if one is paused for longer than its lease",
-	When:     "a holder is paused",
-	Measured: true,
-	Evidence: "the holder was paused when its lease ended, and stopped as soon as it could",
+	Name:       "paused-holder",
+	Harm:       "two holders if one is paused for longer than its lease",
+	MeasuredBy: "pause",
+	When:       "a holder is paused",
+	Evidence:   "the holder was paused when its lease ended, and stopped as soon as it could",
 	Fix: rule.Fix{
 		Summary:       "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write",
 		FencedSummary: "choose a lease that outlasts your longest pause",

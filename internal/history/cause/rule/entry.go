@@ -49,10 +49,12 @@ type Entry struct {
 	AllowedWith   string // a scenario that allows this other limit allows this one too
 	AlwaysAllowed bool   // the user has chosen this limit, so no scenario forbids it
 
-	// When completes "if" in a guarantee, for a limit that has one line of its own there.
+	// When completes "if" in a guarantee. Without it, a guarantee names a defect, and leaves a limit out.
 	When string
 	// Measured marks a limit that the numbers of a guarantee cover, as far as it leads to two holders.
-	Measured bool
+	// MeasuredBy instead names the kind of number that covers the entry, if the lock has such a number.
+	Measured   bool
+	MeasuredBy string
 
 	// Several entries may match one question. Overrides names those that this one refines or explains
 	// better, or is [AllLimits]. YieldsTo names those that beat it, such as the limits that excuse a defect.
