@@ -27,7 +27,7 @@ type statement struct {
 
 // State returns a measured guarantee with its headline and its lines. The lock must have been probed.
 func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockGuarantee {
-	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed, seen: v.sightings(g)}
+	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed, seen: v.sightings(g, lock)}
 	one, two, waits := "one holder", "two holders", "others wait"
 	switch {
 	case lock.Permits > 1:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -14,7 +15,7 @@ import (
 // all, so that it is never kinder than a run.
 type sightings struct {
 	all              []*sighting // in the order in which they first showed
-	overlapHarmsData bool        // the database took the writes of two holders
+	overlapHarmsData bool        // nothing keeps the database from taking the writes of two holders
 }
 
 type sighting struct {
@@ -26,12 +27,17 @@ type sighting struct {
 // wrongClock is the part of clock-skew that no limit of a guarantee measures.
 var wrongClock = cause.Entry{Name: "client-clock", Kind: cause.Limit, When: "a client's clock is wrong"}
 
-func (v Review) sightings(g results.LockGuarantee) (s sightings) {
+func (v Review) sightings(g results.LockGuarantee, lock lockinfo.Lock) (s sightings) {
+	hasTokens := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Sections > 0 && !i.Cell.NoFencing })
+	s.overlapHarmsData = !hasTokens && lock.Permits <= 1
 	hasFixedLease := !v.Probed.HasRenewals()
 	add := func(name string, harm check.Harm, lockOutMS float64, faults []string) {
 		entry, _ := cause.Lookup(name)
 		if name == "clock-skew" && slices.Contains(faults, wrongClock.Name) {
 			entry = wrongClock
+		}
+		if name == "lost-key" && lock.Quorum {
+			entry.When = "servers lose the key (as in a restart)"
 		}
 		limit, _ := g.Limit(results.LimitKind(entry.MeasuredBy))
 		entry.Measured = entry.Measured || limit.BreaksMS > 0 || entry.Omission && hasFixedLease && harm != check.LockedOut

@@ -7,11 +7,11 @@ import (
 )
 
 var clockSkew = rule.Entry{
-	Name:     "clock-skew",
-	Harm:     "a key expires early or late if Redis's clock jumps or drifts",
-	When:     "Redis's clock is set back",
-	Measured: true,
-	Evidence: "a clock fault hit Redis during the key's life",
+	Name:       "clock-skew",
+	Harm:       "a key expires early or late if Redis's clock jumps or drifts",
+	When:       "Redis's clock jumps",
+	MeasuredBy: "clock-jump",
+	Evidence:   "a clock fault hit Redis during the key's life",
 	Fix: rule.Fix{
 		Summary:       "keep the server's clock accurate, so that it neither drifts nor jumps; use fencing tokens",
 		FencedSummary: "keep the server's clock accurate, so that it neither drifts nor jumps",

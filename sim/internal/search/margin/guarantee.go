@@ -182,6 +182,9 @@ func (m *measurer) limitOfFault(c guarantee.Case, hold guarantee.Hold, seed uint
 	if c.Kind != guarantee.LateGrant {
 		c.At = max(hold.Weakest-lead, 0).Truncate(time.Millisecond)
 	}
+	if c.Kind == guarantee.ClockJump && c.Polled { // right after the last renewal, so that B has time for a poll
+		c.At = (max(hold.Weakest-lease+hold.Slack, 0) + lead).Truncate(time.Millisecond)
+	}
 	c.Work = min(c.Work, c.At+polledLeases*lease)
 	// A lock may guard against long faults alone, so shorter ones are tried as well.
 	tries := append(around(hold.Slack+lead), lease-lease/50, 2*lease)
