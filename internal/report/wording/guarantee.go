@@ -55,7 +55,11 @@ func (s statement) headline() string {
 	if s.traits.HasNoLease() {
 		terms = append(terms, "a key that never expires")
 	} else if s.g.LeaseMS > 0 {
-		terms = append(terms, "a lease of "+durationOf(s.g.LeaseMS))
+		lease := "a lease of "
+		if s.traits.Renews {
+			lease = "a renewed lease of "
+		}
+		terms = append(terms, lease+durationOf(s.g.LeaseMS))
 	}
 	work, _ := s.g.Limit(guarantee.Work)
 	switch {
@@ -73,7 +77,11 @@ func (s statement) headline() string {
 	}
 	endsBeforeLease := work.BreaksMS < s.g.LeaseMS/2
 	if isCap := work.BreaksMS > 0 && (s.traits.HasRenewals() || endsBeforeLease); isCap && !work.Meant {
-		said += "; each hold ends after " + text.Measured(fromMS(work.BreaksMS)) + ", a cap that nobody declared"
+		ends := "; it stops the work after "
+		if work.Harm == check.TwoInside {
+			ends = "; the work goes on without it after "
+		}
+		said += ends + text.Measured(fromMS(work.BreaksMS)) + ", a cap that nobody declared"
 	}
 	return said
 }
@@ -86,8 +94,8 @@ func (s statement) coversDeclaredWork() bool {
 
 // faultNames has the words for the faults whose length is limited.
 var faultNames = map[guarantee.Kind]string{
-	guarantee.Pause: "a pause", guarantee.LateGrant: "a late reply", guarantee.ClockJump: "a jump of Redis's clock",
-	guarantee.Partition: "an outage", guarantee.Reset: "an outage",
+	guarantee.Pause: "a process pause", guarantee.LateGrant: "a late reply", guarantee.ClockJump: "a jump of Redis's clock",
+	guarantee.Partition: "a network outage", guarantee.Reset: "a network outage",
 }
 
 // byCommonness orders the words of faultNames.
@@ -114,7 +122,11 @@ func (s statement) oneHolder() string {
 		}
 	}
 	if len(clauses) > 0 {
-		return "unless " + strings.Join(clauses, ", or ")
+		said := "unless " + strings.Join(clauses, ", or ")
+		if outage, _ := s.g.Limit(guarantee.Partition); outage.Unknown == "" && !slices.Contains(named, faultNames[outage.Kind]) {
+			said += "; also in a network outage"
+		}
+		return said
 	}
 	if pause, _ := s.g.Limit(guarantee.Pause); pause.Unknown == "" && !s.seen.has("paused-holder", check.TwoInside) {
 		return "also after a pause of " + durationOf(pause.SafeMS) + ", the longest tried"
@@ -172,15 +184,15 @@ func (s statement) othersWait() string {
 	wait := "up to " + text.Duration(roundUp(fromMS(crash.SafeMS)))
 	switch {
 	case crash.Harm == check.LockedOut && s.traits.HasNoLease():
-		return "for ever after a crash or a failed request, until somebody deletes the key"
+		return "for ever after a crash or a failed Redis call, until somebody deletes the key"
 	case crash.Harm == check.LockedOut:
 		return "for more than three leases after a crash"
 	case s.lock.Claim:
 		return "for " + wait + " after a claim, also if the job fails or its server crashes"
 	}
-	after := " after a crash or a failed request"
+	after := " after a crash or a failed Redis call"
 	if s.lock.UntilExit {
-		after = " after a crash, an exit or a failed request"
+		after = " after a crash, an exit or a failed Redis call"
 	}
 	conditions, defects := s.seen.longerWaits(crash.SafeMS)
 	if longer := joinClauses(ifAny(conditions), byAccepted(defects)); longer != "" {
@@ -217,7 +229,7 @@ func (s statement) notTested() (all []string) {
 	add(s.g.MaxWorkMS > s.g.WorkMS && s.coversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
 	add(len(unknown) > 0, Few(unknown)+" (accepted as unknown)")
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if the lock has it, set the option reentrant)")
-	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "work that fails (wrap the work, as your handler does)")
+	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "work that fails (let the adapter wrap the work)")
 	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")
 	add(s.traits.OwnClock, "clients whose clocks differ")
 	add(len(s.traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")

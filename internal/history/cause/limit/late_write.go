@@ -9,7 +9,7 @@ import (
 var lateWrite = rule.Entry{
 	Name:     "late-write",
 	Harm:     "wrong data if a write reaches the store after the release or the lease",
-	When:     "a write arrives late",
+	When:     "a write lands after the release",
 	Evidence: "the holder decided to write under a valid lease, and the write took effect later",
 	Fix: rule.Fix{
 		Summary:       "commit before the release, and use fencing tokens",

@@ -117,13 +117,13 @@ func (m *measurer) measure() results.LockGuarantee {
 
 // faults lists the kinds of fault that can matter to the lock.
 func (m *measurer) faults() []guarantee.Kind {
-	kinds := []guarantee.Kind{guarantee.Pause}
+	kinds := []guarantee.Kind{guarantee.Pause, guarantee.Partition}
 	// Elsewhere no single reply grants the lock, or no key shows that it came late.
 	if !m.calm.Polled && !m.Lock.Quorum {
 		kinds = append(kinds, guarantee.LateGrant)
 	}
 	if m.traits.HasRenewals() {
-		kinds = append(kinds, guarantee.Partition, guarantee.Reset)
+		kinds = append(kinds, guarantee.Reset)
 	}
 	return append(kinds, guarantee.ClockJump, guarantee.Crash)
 }
