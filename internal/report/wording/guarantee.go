@@ -124,7 +124,7 @@ func (s statement) oneHolder() string {
 	if len(clauses) > 0 {
 		said := "unless " + strings.Join(clauses, ", or ")
 		if outage, _ := s.g.Limit(guarantee.Partition); outage.Unknown == "" && !slices.Contains(named, faultNames[outage.Kind]) {
-			said += "; also in a network outage"
+			said += "; a network outage is safe"
 		}
 		return said
 	}

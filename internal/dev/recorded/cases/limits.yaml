@@ -389,5 +389,5 @@
   lock: plain/never-tells+max-work=2s
   scenario: expiry
   seed: 1
-  violations: overlap
-  limits: outlasted-lease
+  violations: late-notice lost-update overlap stale-write
+  limits: no-fencing outlasted-lease
