@@ -1,6 +1,6 @@
 name: redislock
 files: github.com/bsm/redislock
-tested: [0.9.4, 0.10.0]
+tested: [0.10.0]
 example: [examples/peers/rightuse/redislock.go, examples/peers/rightuse/keep.go]
 lease: TTL
 changes:

@@ -152,8 +152,11 @@ func TestNothingOutlivesClose(t *testing.T) {
 	for _, how := range []string{"", "says nothing", "ignores its end", "leaves a child", "never ends its line"} {
 		leave(how)
 	}
-	if n := descriptors(); n > files {
-		t.Errorf("%d descriptors are open, %d before", n, files)
+	// A descriptor is closed only when the last read of it has returned.
+	for end := time.Now().Add(time.Minute); descriptors() > files; time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%d descriptors are open, %d before", descriptors(), files)
+		}
 	}
 	stacks := ""
 	// A goroutine may still appear for a moment after it was waited for.
