@@ -598,8 +598,8 @@
 
 - name: "cause: a lost key excuses the whole section"
   file: internal/history/cause/question/stay.go
-  old: " || s.Until > s.Due && !s.Traits().HasNoLease()"
-  new: ""
+  old: " || s.Until > s.Due && hasLease"
+  new: " || hasLease && false"
   tests:
     - ./internal/history/cause TestALimitCovers
 

@@ -87,7 +87,8 @@ func (w *Witness) isTimeout(refused *attempt.Event, p *process) bool {
 		return false
 	}
 	// A lock may give up one poll before its time is up, as redis-py does.
-	hasWaited := refused.HasEndedContext() || refused.At-p.asked > int64(200*time.Millisecond)
+	gaveUpEarly := refused.At-p.asked > int64(200*time.Millisecond) && refused.Detail != history.NetworkError
+	hasWaited := refused.HasEndedContext() || gaveUpEarly
 	waitedItsTime := hasWaited && p.asked >= w.lastFault
 	return !w.faulty || waitedItsTime || refused.At-w.lastFault > int64(time.Second)
 }

@@ -69,7 +69,10 @@ func (s *Stay) assured() bool {
 
 // couldKnow reports whether Redis or the holder's own clock showed the loss during the violation.
 func (s *Stay) couldKnow() bool {
-	return s.Warned != nil || s.Denied() != nil || s.Until > s.Due && !s.Traits().HasNoLease()
+	// A lock whose waiters take the key over has a lease, although its key has no expiry.
+	takenOver := s.Lost != nil && s.Lost.Client != "" && s.Lost.Phase == attempt.Asking
+	hasLease := takenOver || !s.Traits().HasNoLease()
+	return s.Warned != nil || s.Denied() != nil || s.Until > s.Due && hasLease
 }
 
 var requestOrRefusal = attempt.Where("request or refusal", func(e *attempt.Event) bool {
