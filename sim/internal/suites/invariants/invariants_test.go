@@ -29,6 +29,7 @@ var needs = map[string][]string{
 	"lock-order":        nil,
 	"lost-counter":      {"delete"},
 	"lost-key":          {"delete"},
+	"outlasted-lease":   nil, // no drawn lock declares its work
 	"paused-holder":     {"pause", "hang"},
 	"unfenced-read":     nil,
 }
