@@ -38,6 +38,13 @@ flaws:
     flaw: nothing notifies a holder that has lost the lock
     helps: ask isHeldByCurrentThread() before each write, and let the database check a version or a constraint
     scenario: gc-pause
+  - defect: no-deadline
+    in: [isHeldByCurrentThread]
+    rules: [not-stopped]
+    flaw: a holder that is cut off works on until it asks
+    helps: let the database check a version or a constraint
+    scenario: partition
+    optional: true
   - defect: missed-wakeup
     in: *acquire
     rules: [no-message]

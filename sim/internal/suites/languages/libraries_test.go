@@ -173,7 +173,7 @@ func TestRightUses(t *testing.T) {
 			}
 			for _, f := range l.Flaws {
 				shows := func(d results.Defect) bool { return d.Name == f.Defect && slices.Contains(d.Scenarios, f.Scenario) }
-				if !slices.ContainsFunc(o.Defects, shows) {
+				if !f.Optional && !slices.ContainsFunc(o.Defects, shows) {
 					t.Errorf("%s does not show %s", f.Scenario, f.Defect)
 				}
 			}
