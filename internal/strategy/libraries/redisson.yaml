@@ -39,7 +39,7 @@ flaws:
     helps: ask isHeldByCurrentThread() before each write, and let the database check a version or a constraint
     scenario: gc-pause
   - defect: no-deadline
-    in: [isHeldByCurrentThread]
+    in: [isHeldByCurrentThread, tryLock, lock, lockInterruptibly]
     rules: [not-stopped]
     flaw: a holder that is cut off works on until it asks
     helps: let the database check a version or a constraint

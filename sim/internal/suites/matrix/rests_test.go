@@ -126,7 +126,7 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 func TestAFindingSaysIfItsWaitersRested(t *testing.T) {
 	for lock, rested := range map[string]bool{"plain/plain-delete": false, longLease: true} {
 		r := playSeeds(t, newPool(t), kit.Lock(lock), 1, builtin(t, "pause-before-write").Scenario)
-		if len(r.Defects) == 0 || strings.Contains(r.Defects[0].Evidence, "rested") != rested {
+		if len(r.Defects) == 0 || strings.Contains(r.Defects[0].Evidence, "retries") != rested {
 			t.Errorf("%s: want a defect that mentions rests: %t; got %+v", lock, rested, r.Defects)
 		}
 	}
