@@ -91,7 +91,10 @@ func isCutShort(s results.Sweep) bool {
 
 // untested says what the scenarios could not do or check.
 func (v Review) untested() (remarks []string) {
-	tested := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Guarantee == results.NotApplicable })
+	tested := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool {
+		mayLackOption := history.LanguageOf(v.Lock) != "" && slices.ContainsFunc(i.Cell.Cannot, history.IsCannotReenter)
+		return i.Cell.Guarantee == results.NotApplicable && !mayLackOption
+	})
 	for _, about := range []func(results.Strategy) string{LimitText, UnjudgedText} {
 		for _, items := range GroupBy(tested, func(i Item) string { return about(i.Cell) }) {
 			if remark := about(items[0].Cell); remark != "" {

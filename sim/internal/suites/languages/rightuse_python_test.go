@@ -3,6 +3,7 @@ package languages
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -61,5 +62,14 @@ def make_lock(env):
 	need(t, adapter)
 	if o := simrun(t, adapter, []string{"failed-acquire"}, "-seeds", "1"); o.Verdict != results.Pass {
 		t.Errorf("the verdict is %s:\n%s", o.Verdict, o.printed)
+	}
+}
+
+func TestAPassSaysThatReentryNeedsItsOption(t *testing.T) {
+	testneeds.InCI(t)
+	adapter := filepath.Join(examples, "python/lock.py")
+	need(t, adapter)
+	if o := simrun(t, adapter, []string{"reentrant", "try-lock"}, "-seeds", "1"); !strings.Contains(o.printed, "reentrant, set") {
+		t.Errorf("want a note on the option reentrant:\n%s", o.printed)
 	}
 }
