@@ -69,7 +69,7 @@ func (s statement) headline() string {
 	case work.BreaksMS > 0:
 		terms = append(terms, "work of up to "+durationOf(work.SafeMS))
 	case !s.lock.UntilExit && !s.traits.HasNoLease():
-		terms = append(terms, "work of up to "+durationOf(work.SafeMS)+", the longest tried")
+		terms = append(terms, "work of up to "+durationOf(work.SafeMS)+" (as tried)")
 	}
 	said := strings.TrimSuffix("passes, with "+strings.Join(terms, " and "), ", with ")
 	if s.g.MaxWorkMS > 0 && !s.coversDeclaredWork() && work.BreaksMS > 0 {
