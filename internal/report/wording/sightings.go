@@ -49,8 +49,8 @@ func (v Review) sightings(g results.LockGuarantee, lock lockinfo.Lock) (s sighti
 	}
 	for _, item := range v.items {
 		for _, x := range item.Cell.Explained {
-			for _, why := range blamed(x.Causes) {
-				add(cmp.Or(why.Suspected, why.Name), x.Harm(), x.LockOutMS, x.Faults)
+			for _, why := range x.Causes {
+				add(likelyName(why), x.Harm(), x.LockOutMS, x.Faults)
 			}
 			s.overlapHarmsData = s.overlapHarmsData || x.Harm() == check.WrongData && slices.ContainsFunc(x.Causes, isNoFencing)
 		}
@@ -66,14 +66,12 @@ func (v Review) sightings(g results.LockGuarantee, lock lockinfo.Lock) (s sighti
 
 func isNoFencing(why results.Cause) bool { return why.Name == "no-fencing" }
 
-// blamed drops the suspicion from a cause that is proven.
-func blamed(causes []results.Cause) []results.Cause {
-	return Map(causes, func(why results.Cause) results.Cause {
-		if why.Kind != string(cause.Unexplained) {
-			why.Suspected = ""
-		}
-		return why
-	})
+// likelyName returns the name of a cause, or the suspected defect if the cause is unexplained.
+func likelyName(why results.Cause) string {
+	if why.Kind == string(cause.Unexplained) {
+		return cmp.Or(why.Suspected, why.Name)
+	}
+	return why.Name
 }
 
 // leadsTo reports whether a guarantee lists the cause under a harm. Wrong data follows from two holders, so it needs
