@@ -42,7 +42,17 @@ type Client struct {
 	ReplyTimeout     time.Duration // how long the Redis client waits for a reply; 0 means 5 s
 	WorkFails        bool          // the work of the last section returns an error
 	StopsAtFault     bool          // the work is done as soon as a fault fires
+	FailingWork      string        // how the work fails after the first section: with Errors or a Panic
 }
+
+// The values of [Client].FailingWork.
+const (
+	Errors = "errors"
+	Panic  = "panic"
+)
+
+// HasFailingWork reports whether the work of any section fails.
+func (c Client) HasFailingWork() bool { return c.WorkFails || c.FailingWork != "" }
 
 // The values of [Client].Neighbours.
 const (
@@ -58,6 +68,7 @@ func (c *Client) keys() []key {
 	order := either(c.Crosswise, "every second client in the opposite order", "all in one order")
 	ends := either(c.AcquireCancelled, "cancels an acquire after", "acquires within")
 	place := either(c.Neighbours == OtherKeys, "at each of two related keys", "in another database")
+	fails := either(c.FailingWork == Panic, "panics in its second section", "fails in its second section and is cancelled in its third")
 	never := otherwise("never")
 	return []key{
 		{"threads", byDefault("1"), integer(&c.Threads, 1, 16).does("has %d threads %s", c.Threads, objects),
@@ -116,6 +127,8 @@ func (c *Client) keys() []key {
 			"go-redis's `ReadTimeout`: how long `Env.Redis` waits for a reply before it sends the command again"},
 		{"last-work", byDefault("succeeds"), toggle(&c.WorkFails, "succeeds", "fails").does("has work that fails in its last section"),
 			"the last section's work `succeeds`, or `fails` with an error or an exception. That applies only to a lock that wraps the work"},
+		{"failing-work", otherwise("none"), word(&c.FailingWork, "failing-work", []string{Errors, Panic}).does("has work that %s", fails),
+			"`errors`: the second section's work fails, and the third's is cancelled. `panic`: the second's panics, in Go. Both need a lock that wraps the work"},
 		{"work-ends", byDefault("on-time"), toggle(&c.StopsAtFault, "on-time", "at-fault").does("finishes its work as soon as a fault fires"),
 			"`on-time`, or `at-fault`: the holder writes and releases as soon as a fault fires"},
 	}

@@ -77,6 +77,13 @@ const (
 	NoWaiting    = 2 // the caller had asked the lock not to wait
 )
 
+// The Detail of [WorkFailed].
+const (
+	WorkErrs      = "" // it returns an error, or throws
+	WorkCancelled = "cancelled"
+	WorkPanics    = "panic"
+)
+
 // The Detail of [Misread].
 const (
 	Ahead  = "ahead"
@@ -139,7 +146,7 @@ const (
 	Published    Kind = "published"      // Redis sent a published message to Client
 	Scripted     Kind = "scripted"       // the script of Client's command made Value calls; Detail names them; only in a survey
 	Misread      Kind = "misread"        // the lock of Client first read its clock, which is wrong by Dur; Detail is Ahead or Behind
-	WorkFailed   Kind = "work-failed"    // the work of Client returns an error to the code that wraps it
+	WorkFailed   Kind = "work-failed"    // the work of Client fails inside the code that wraps it; Detail says how, see WorkErrs
 	Raised       Kind = "raised"         // during a hold of Client, an exception ended a thread or was logged; Text describes it
 	Logged       Kind = "logged"         // Text is what a process of Client wrote to standard error; only at the end of a live run
 )

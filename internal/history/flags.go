@@ -47,3 +47,14 @@ func (e *Event) MayEndEarly() bool { return e.Value == UpperBound }
 
 // IsLeak reports whether the event is a [Residue] that grows with the use of the lock.
 func (e *Event) IsLeak() bool { return e.Kind == Residue && e.Value != OneOff }
+
+// HowWorkFails completes "the work" for a [WorkFailed].
+func (e *Event) HowWorkFails() string {
+	switch e.Detail {
+	case WorkCancelled:
+		return "is cancelled"
+	case WorkPanics:
+		return "panics"
+	}
+	return "fails"
+}

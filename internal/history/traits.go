@@ -49,6 +49,7 @@ type Traits struct {
 	TakesOver    bool `json:"takes_over,omitempty"`     // with Endless: a waiter takes the key of a dead holder
 	ZeroLease    bool `json:"zero_lease,omitempty"`     // a holder ends its own key by giving it a time to live of 0
 	FailsToRenew bool `json:"fails_to_renew,omitempty"` // a holder sends writes during its work, and yet its key expires
+	GoesOn       bool `json:"goes_on,omitempty"`        // it wraps the work, and sends requests long after a release
 	WritesData   bool `json:"writes_data,omitempty"`    // a holder replaces its token, and its release then leaves the key
 
 	Pause   int64 `json:"pause,omitempty"`   // between two requests of a waiter: the longest, or with Eager the mean; 0 unless waiters may rest
@@ -70,6 +71,8 @@ type Traits struct {
 	Polls Polls `json:"polls,omitzero"` // zero unless the probe has watched a waiter
 
 	Cap Cap `json:"cap,omitzero"` // zero unless it stops a healthy holder
+
+	ReleaseError string `json:"release_error,omitempty"` // what a Go handler returns if its release finds another's key
 
 	LateRelease bool `json:"late_release,omitempty"` // its release waits for seconds before it removes the key
 
@@ -114,6 +117,7 @@ func (t *Traits) InHeader() *Traits {
 	}
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
+	kept.ReleaseError = ""
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	return &kept

@@ -204,10 +204,13 @@ func (l *lease) confirm(in input) error {
 func (l *lease) Release(context.Context) error { return l.confirm(input{Method: "release"}) }
 
 // Fail implements [strategy.Fallible].
-func (l *lease) Fail(context.Context) (string, error) {
-	got, err := l.call(context.Background(), input{Method: "release", Error: strategy.ErrWorkFailed.Error()})
+func (l *lease) Fail(_ context.Context, how string) (string, error) {
+	got, err := l.call(context.Background(), input{Method: "release", Error: strategy.ErrWorkFailed.Error(), Cancelled: how == history.WorkCancelled})
 	return got.Caller, err
 }
+
+// Survives implements [strategy.Fallible].
+func (l *lease) Survives() bool { return true }
 
 // CalledAgain serves [strategy.CalledAgain].
 func (l *lease) CalledAgain() (caller string, again bool) {

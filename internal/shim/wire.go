@@ -41,6 +41,8 @@ type input struct {
 	Seed    uint32   `json:"seed,omitempty"`
 	Machine *machine `json:"machine,omitempty"`
 
+	Cancelled bool `json:"cancelled,omitempty"` // that exception is a cancellation, if the language has one
+
 	at      time.Time
 	request *request // for inCall and inCancel
 	refusal *refusal // for inEnd

@@ -60,7 +60,10 @@ var ErrWorkFailed = errors.New("simrun let the work fail")
 // Fallible is a lease whose work can fail.
 type Fallible interface {
 	// Fail replaces Release. It also returns the stack of the code that has called the work.
-	Fail(context.Context) (stack string, err error)
+	// how is the Detail of the event [history.WorkFailed].
+	Fail(ctx context.Context, how string) (stack string, err error)
+	// Survives reports whether the process would outlive a panic of the work.
+	Survives() bool
 }
 
 // CalledAgain reports whether the code around the work has called it again after it had returned, and with which
@@ -99,7 +102,9 @@ func Lacks(l lock.Locker, c scenarios.Client) string {
 	switch {
 	case c.Readers > 0 && !hasReaders(l):
 		return "the lock has no readers"
-	case c.WorkFails && !WrapsWork(l):
+	case c.FailingWork == scenarios.Panic && IsForeign(l):
+		return "only work in Go can panic"
+	case c.HasFailingWork() && !WrapsWork(l):
 		return "the adapter does not wrap the work in your code"
 	case IsForeign(l) && c.PoolBusy.Max > 0:
 		return "the scenario occupies the connection pool of go-redis"

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"runtime"
-	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -35,7 +34,7 @@ type Methods struct {
 	// Reentrant allows a holder to call Lock again.
 	Reentrant bool
 	// Do replaces Lock and Unlock for a lock that runs a callback. The holder stops when the
-	// context that work gets ends. In one scenario, work returns an error. A second call of work
+	// context that work gets ends. In two scenarios, work returns an error or panics. A second call of work
 	// returns at once, and is a defect if the first has written.
 	Do func(ctx context.Context, work func(context.Context) error) error
 	// KeepContext says that the hold lasts as long as the context of Lock. That context then lives
@@ -157,11 +156,7 @@ type lease struct {
 
 	startsGoroutine bool // see LostStartsGoroutine
 
-	// Only a lock with Do has the rest.
-	held          context.Context // of the work
-	fails         atomic.Bool     // the work is to return an error
-	failedAt      atomic.Value    // the stack of its caller, once it has done so
-	calledAgainAt atomic.Value    // the stack of the first call of the work after it has returned
+	callback // only of a lock with Do
 }
 
 // EndJob lets simrun cancel the caller's context during the hold.

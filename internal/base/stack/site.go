@@ -205,6 +205,37 @@ func (s *Site) ForkFrom(other *Site) (fork Frame, found bool) {
 	return Frame{}, false
 }
 
+// Functions lists the lock's functions through which the site has passed.
+func (s *Site) Functions() (names []string) {
+	for _, f := range s.inLock() {
+		names = append(names, f.Func)
+	}
+	return names
+}
+
+// Innermost returns the site's innermost frame in the function of f, or in one of its closures. A deferred call
+// stands there, and not at the return.
+func (s *Site) Innermost(f Frame) Frame {
+	for _, inner := range s.inLock() {
+		if strings.HasPrefix(inner.Func, f.Func+".") {
+			return inner
+		}
+	}
+	return f
+}
+
+// Short returns the frame in the format of a goroutine's stack, with the path that a finding has.
+func (f Frame) Short() string { return f.Func + "\n\t" + f.shortPlace() + "\n" }
+
+// IsInside reports whether the calling goroutine is in a call of the function f.
+func IsInside(f any) bool {
+	all := Here(nil).all()
+	if len(all) >= len(counters{})-1 { // a site has only the inner frames
+		all = Frames(string(debug.Stack()))
+	}
+	return Goroutine{Frames: all}.Calls(f)
+}
+
 // PlaceIn is [Site.Place] for the first goroutine of a dump that is in a lock's code.
 func PlaceIn(dump string) Place {
 	for block := range strings.SplitSeq(dump, "\n\n") {

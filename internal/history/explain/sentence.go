@@ -291,7 +291,7 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 	case e.Kind == history.Signalled:
 		return "the lock of " + who + " reports a loss", trivial
 	case e.Kind == history.WorkFailed:
-		return "the work of " + who + " fails", cause
+		return "the work of " + who + " " + e.HowWorkFails(), cause
 	case e.Kind == history.Raised:
 		return fmt.Sprintf("the lock of %s fails with %q", who, e.Text), cause
 	case e.Kind == history.Retrying:

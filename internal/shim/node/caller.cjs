@@ -83,7 +83,7 @@ class Caller {
    * @param {Message} call
    * @returns {Promise<Message>} the fields of the answer
    */
-  async perform({ method, call, time, error }) {
+  async perform({ method, call, time, error, cancelled }) {
     switch (method) {
       case "acquire":
       case "try":
@@ -91,6 +91,7 @@ class Caller {
       case "release":
         this.#depth = Math.max(this.#depth - 1, 0);
         if (this.#methods.run) this.#locateAsAcquire(call);
+        if (cancelled) this.#request?.abort();
         if (error) return { caller: this.#callerOfWork(), ...(await this.#exits.pop()?.(call, new Error(error)).then(() => ({}), failure)) };
         return { no: isRefusal(await (this.#methods.run ? (this.#exits.pop()?.(call) ?? false) : this.#methods.release?.())) };
       case "extend":
@@ -149,6 +150,7 @@ class Caller {
     if (!Number.isSafeInteger(token)) misused("fence must return an integer");
     this.#depth++;
     this.#acquiredBy = call;
+    this.#request = controller;
     this.#told = false;
     return { fence: token };
   }
@@ -194,6 +196,9 @@ class Caller {
       over.then(() => entered(false), failed);
     });
   }
+
+  /** @type {AbortController | undefined} cancels the request that holds the lock */
+  #request;
 
   /** @type {Set<() => boolean>} each reports whether a callback must stop */
   #stops = new Set();

@@ -16,6 +16,7 @@ from .link import Message
 
 # The adapter's names, by those of the protocol.
 METHODS = {name: name for name in ("acquire", "release", "hold", "run", "extend", "held", "lost", "fence", "close")} | {"try": "try_acquire"}
+CANCEL_DELAY = 0.001  # seconds in which a cancellation passes through any number of tasks
 CLOCK_POLLS = 100  # for each lease, if lost() depends on the time
 
 
@@ -76,6 +77,9 @@ class Caller:
 
     def cancel(self, call: int) -> None:
         """Nothing can interrupt a thread."""
+
+    async def cancel_work(self, reason: str) -> None:
+        pass
 
     def stack(self) -> str:
         return self.thread.stack() if self.thread else ""
@@ -222,6 +226,8 @@ class Caller:
             self.leave_block()
             if "error" in inner:
                 inner["caller"] = frames.here() or self.block_stack()
+                if inner.get("cancelled"):
+                    await self.cancel_work(inner["error"])
                 raise RuntimeError(inner["error"])
 
         if "run" in self.methods:
@@ -323,6 +329,12 @@ class AsyncCaller(Caller):
 
         if self.task:
             self.task.get_loop().call_soon_threadsafe(interrupt, self.task)
+
+    async def cancel_work(self, reason: str) -> None:
+        """Cancels the request's task, as a server does. That reaches the work unless the handler shields it."""
+        if self.task:
+            self.cancelled = self.task.cancel(reason)
+            await asyncio.sleep(CANCEL_DELAY)
 
     def answer(self, call: Message, outcome: Message) -> None:
         # The task lives on, and asyncio.timeout must not see an old cancellation.

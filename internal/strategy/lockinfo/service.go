@@ -65,7 +65,7 @@ func needsLaterCalls(sc *scenarios.Scenario) bool {
 		return f.On == string(history.Releasing) || f.On == string(history.Released) || onceEach && f.Nth > sc.Clients
 	}
 	aboutRelease := c.ReleaseCancelled || c.RequestDeadline.Max > 0 || c.ReleaseRetry > 0 || c.LateCommit.Max > 0 || c.Depth > 1 || c.Closes || c.ShutsDown
-	return aboutRelease || c.WorkFails || c.StopsAtFault || c.Threads > 1 || c.Neighbours != "" || slices.ContainsFunc(sc.Faults, isLate)
+	return aboutRelease || c.HasFailingWork() || c.StopsAtFault || c.Threads > 1 || c.Neighbours != "" || slices.ContainsFunc(sc.Faults, isLate)
 }
 
 // redisOnly names the first part of the scenario that needs Redis.

@@ -1,6 +1,8 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -20,7 +22,20 @@ var errorSkipsRelease = rule.Entry{
 	Example:  rule.Example{Style: "callback", Scenario: "failed-work"},
 	Rules: []rule.Rule{
 		rule.On("failed-work", func(f *question.FailedWork) *rule.Clue {
-			return rule.When(true, "%s %s after successful work, but not after an error", f.Thread, f.Skipped).See(f.Failed, f.Released)
+			skipped := "stops its renewals"
+			if f.KeptKey {
+				skipped = "releases"
+			}
+			return rule.When(!f.KeptKeyAfterCancel(), "%s %s after successful work, but not if %s", f.Thread, skipped, failure(f.Failed)).See(f.Failed, f.Released)
 		}),
 	},
+}
+
+// failure describes failed work. A panic leaves something behind only in a process that lives on.
+func failure(e *attempt.Event) string {
+	said := "the work " + e.HowWorkFails()
+	if e.Detail == history.WorkPanics {
+		said += " and the process recovers, as net/http does"
+	}
+	return said
 }

@@ -13,7 +13,7 @@ var releaseUnderEndedContext = rule.Entry{
 	Fix: rule.Fix{
 		Summary: "release even if the caller has been cancelled",
 		Steps:   []string{"give the release a timeout of its own, such as 5 s"},
-		GoSteps: []string{"release under context.WithoutCancel(ctx), with a timeout of its own, such as 5 s"},
+		GoSteps: []string{"whatever the work returns, release under context.WithoutCancel(ctx), with a timeout of its own, such as 5 s"},
 		By:      rule.Caller,
 	},
 	ForeignMistake: "the release gives up when its caller has been cancelled",
@@ -31,6 +31,9 @@ var releaseUnderEndedContext = rule.Entry{
 			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.Requests().After(o.Releasing).Len() == 0
 			return rule.When(cancelled, "%s's release made its request under a context that had ended; with KeepContext, that of Lock ends when Unlock returns", o.Thread).
 				See(o.Released).Refines()
+		}),
+		rule.On("cancelled-work", func(f *question.FailedWork) *rule.Clue {
+			return rule.When(f.KeptKeyAfterCancel(), "%s releases after other errors, but not if its context has ended", f.Thread).See(f.Failed, f.Released)
 		}),
 	},
 }

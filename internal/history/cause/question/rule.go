@@ -56,6 +56,9 @@ func lostBefore(h *attempt.Hold, t int64) bool {
 func (q *BrokenRule) Interruption() (*attempt.Event, recordUse) {
 	reporter := q.Report.Attempt
 	for _, u := range q.Uses {
+		if u.Failed != nil && u.Access.Seq < u.Failed.Seq && u.Failed.Seq < q.Report.Seq { // the same call may repeat it
+			return u.Failed, u
+		}
 		if u.Asked == reporter.Asked || u.Acquired == nil {
 			continue
 		}

@@ -51,22 +51,21 @@ func callerLocks() map[string]simtest.Strategy {
 
 // handler takes a sound lock, and leaves the rest to a function.
 func handler(rest func(context.Context, *mutex, work) error) simtest.Strategy {
-	return simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
-		m := styleNamed("patient").build(e, None.plant)
-		return &simtest.Methods{Do: func(ctx context.Context, w work) error {
+	return wholeHandler(func(m *mutex) handlerFunc {
+		return func(ctx context.Context, w work) error {
 			if err := m.lock(ctx); err != nil {
 				return err
 			}
 			return rest(m.hold.lease, m, w)
-		}}, nil
-	}}
+		}
+	})
 }
 
 func timed(timeout func(lease time.Duration) time.Duration) simtest.Strategy {
 	return handler(func(ctx context.Context, m *mutex, w work) error {
 		limited, cancel := context.WithTimeout(ctx, timeout(m.Lease))
 		defer cancel()
-		return errors.Join(w(limited), m.unlock(ctx))
+		return defers(limited, m, w)
 	})
 }
 

@@ -86,6 +86,9 @@ func TestMistakesOfCallers(t *testing.T) {
 		{"run.py", skips, inPython + "work()  # HERE\nlock.release()"},
 		{"hold.py", skips, inPython + "yield True  # HERE\nlock.release()"},
 		{"async.py", skips, inAsyncio + "yield True  # HERE\nawait lock.release()"},
+		{"async.py", skips, inAsyncio + "try: yield True  # HERE\nexcept Exception: await lock.release(); raise\nawait lock.release()"},
+		{"async.py", skips, inAsyncio + "try: yield True  # HERE\nexcept RuntimeError: pass\nawait lock.release()"},
+		{"async.py", "", inAsyncio + "try: yield True\nfinally: await lock.release()"},
 		{"run.mjs", skips, "if (!(await lock.acquire(timeout))) return;\nawait work(); // HERE\nawait lock.release();"},
 		{"Run.java", skips, "if (!lock.acquire(timeout)) return;\nwork.run(); // HERE\nlock.release();"},
 		{"run.mjs", skips, "if (!(await lock.acquire(timeout))) return;\nconst timer = setInterval(() => lock.extend('old'), 9000);\n" +

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/scenarios"
@@ -55,7 +54,9 @@ type shutter interface {
 // inProcess is a [Driver] whose lock runs in virtual time. [Holder] documents its methods.
 type inProcess interface {
 	AskLost()
-	FailWork() (class string, caller *stack.Site)
+	FailWork(how string) (released history.Event)
+	CancelsWork() bool
+	SurvivesPanic() bool
 	CalledAgain() (caller string, again bool)
 }
 
@@ -75,14 +76,16 @@ type Actor struct {
 
 	firings       func() int // counts the faults that have fired
 	retryGrowth   float64    // see [Job.retryGrowth]
-	exit          func()     // ends the process; nil unless that takes the place of the release
+	exit          func()     // ends the process
+	untilExit     bool       // that takes the place of the release
 	reads         bool       // it takes the lock for reading, and writes nothing
 	neighbourhood string     // where it locks, if it is a neighbour
 
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
 	last     int             // its last section
-	failed   bool            // its work has returned an error
+	failed   bool            // its work has failed
+	failure  string          // how; see [history.WorkErrs]
 	written  atomic.Int64    // the latest section whose write the store has accepted
 	commit   func()          // the write that waits for the release, or nil
 	deadline time.Duration   // when the current request times out
@@ -126,7 +129,7 @@ func (a *Actor) Emit(e history.Event) {
 
 // Run plays all sections.
 func (a *Actor) Run() {
-	if a.runSections(); a.exit != nil {
+	if a.runSections(); a.untilExit {
 		a.exit()
 	}
 }
@@ -156,14 +159,15 @@ func (a *Actor) runSections() {
 			}
 			a.Emit(history.Event{Kind: history.Left})
 		}
-		if a.exit != nil {
+		if a.untilExit {
 			return
 		}
 		a.beginCall()
 		a.Emit(history.Event{Kind: history.Releasing})
 		released := history.Event{Kind: history.Released}
 		if a.failed {
-			released.Detail, released.Site = a.driver.(inProcess).FailWork()
+			released = a.driver.(inProcess).FailWork(a.failure)
+			a.failed = false
 			a.awaitResume()
 		} else {
 			released.Detail = a.release()

@@ -18,6 +18,7 @@ type attempt struct {
 	entered   *history.Event // nil until its thread enters
 	releasing *history.Event // nil until its release begins
 	shutdown  *history.Event // its event Closed, if another goroutine closes the lock
+	lastTry   *Request       // the latest of its acquire that has arrived
 	closer    string         // the ID of that goroutine, while it is in Close
 	token     string         // that the key has had after one of its requests
 	raised    string         // the latest exception of its hold, since its last renewal

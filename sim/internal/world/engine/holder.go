@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
@@ -283,19 +281,6 @@ func (h *Holder) Release(cancelled bool, ends time.Duration) (class string) {
 		}
 	}
 	return h.end(h.released.Release(ctx))
-}
-
-// FailWork replaces Release for work that returns an error. It also returns where the work was called.
-func (h *Holder) FailWork() (class string, caller *stack.Site) {
-	work := h.Lease().(strategy.Fallible) // see [strategy.Lacks]
-	h.leases = h.leases[:h.Depth()-1]
-	ctx, cancel := h.begin("Release", h.Timeout)
-	defer cancel()
-	frames, err := work.Fail(ctx)
-	if err != nil && strings.Contains(err.Error(), strategy.ErrWorkFailed.Error()) { // it may be wrapped in any way
-		err = nil
-	}
-	return h.end(err), stack.ParseSite(frames)
 }
 
 func (h *Holder) ReleaseAgain() (class string) {

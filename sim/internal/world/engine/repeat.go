@@ -33,7 +33,7 @@ func fromOwnFrame(text string) (cut string) {
 	frames := stack.Frames(text)
 	own := slices.IndexFunc(frames, func(f stack.Frame) bool { return !stack.IsInstalled(f.Place) })
 	for _, f := range frames[max(own, 0):] {
-		cut += f.Func + "\n\t" + f.Place + "\n"
+		cut += f.Short()
 	}
 	return cut
 }

@@ -180,7 +180,7 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
 	if !history.Housekeeping(e.Detail) {
 		r.tokens.find(q, e)
-		r.releases.request(e, q.step)
+		r.releases.request(q)
 		if e.Call == history.InAcquire && q.attempt != nil && !q.attempt.polled {
 			r.poll, q.attempt.polled = e, true
 		}

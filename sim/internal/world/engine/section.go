@@ -25,8 +25,8 @@ func (a *Actor) inside(fence int64) (more bool) {
 	if !a.running() {
 		return false
 	}
-	if a.failed = a.scenario.Client.WorkFails && a.Section() == a.last; a.failed {
-		a.Emit(history.Event{Kind: history.WorkFailed})
+	if a.failure, a.failed = a.plannedFailure(); a.failed {
+		a.fail()
 		return true
 	}
 	checked, cause, lost := a.lastCheck()

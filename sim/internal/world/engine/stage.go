@@ -171,11 +171,10 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 		scenario: s.Scenario, clock: s.Clock, resource: s.resource, rests: s.Rests, retryGrowth: s.retryGrowth(), over: s.Over.Done(),
 		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name), firings: s.countFirings,
 	}
-	if s.Strategy.UntilExit {
-		a.exit = func() {
-			l.exited.Store(true)
-			_, _ = s.world.Crash(l.Name) // it fails only if a fault was faster
-		}
+	a.untilExit = s.Strategy.UntilExit
+	a.exit = func() {
+		l.exited.Store(a.untilExit)
+		_, _ = s.world.Crash(l.Name) // it fails only if a fault was faster
 	}
 	l.Actors, l.record = append(l.Actors, a), s.Emit
 	if l.previous != nil {

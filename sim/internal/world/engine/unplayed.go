@@ -20,7 +20,7 @@ func (j Job) NeedsVirtualTime() string {
 		return "a shutdown from another goroutine needs virtual time"
 	case c.Period() > 0 && j.Scenario.FitToLock:
 		return "periods of minutes need virtual time"
-	case c.WorkFails, c.StopsAtFault:
+	case c.HasFailingWork(), c.StopsAtFault:
 		return "work that fails or ends early needs virtual time"
 	case c.ReplyTimeout > 0:
 		return "another reply timeout needs virtual time"

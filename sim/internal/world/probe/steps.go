@@ -49,6 +49,7 @@ var steps = []step{
 		do:     func(f *findings) { f.MuteRelease = f.hasMuteRelease() },
 		mayDie: true,
 	},
+	{when: (*findings).isGoHandler, do: (*findings).readReleaseError, mayDie: true},
 	{
 		when:   (*findings).waitersMayRest,
 		do:     func(f *findings) { f.watchWaiter(f.Traits) },
@@ -116,6 +117,7 @@ func (f *findings) readCalmRun() {
 func (f *findings) watchShortHold() {
 	alone := f.measureLease(f.Traits, f.calm.life)
 	f.PassesKey, f.NeverFrees = f.passesKey(alone), neverFrees(alone)
+	f.GoesOn = alone.Survey.WrapsWork && goesOn(alone)
 	f.LateRelease = f.strategy.Releases() && releasesLate(alone)
 	f.WritesData = !f.PassesKey && f.strategy.Releases() && writesData(alone)
 }

@@ -52,7 +52,7 @@ func (d *driver) afterCall(call string, err error) {
 		if err == nil {
 			d.world.noteGrant()
 		} else if strategy.WrapsWork(d.Lock) && !d.actor.IsNeighbour() {
-			d.world.Escaped(d.actor.Name, err)
+			d.world.Escaped(d.actor.Name, err, d.world.Traits)
 		}
 	}
 	// An interpreter reaches the simulated Redis at that address, so its ordinary errors quote it.

@@ -1,0 +1,137 @@
+# Handlers whose work fails, is cancelled or panics, and handlers that release after a refusal.
+
+- lock: failures/defers
+  scenario: panicking-work
+  seed: 1
+
+- lock: failures/defers
+  scenario: failed-work
+  seed: 1
+
+- lock: failures/wraps-panic
+  scenario: panicking-work
+  seed: 1
+
+- lock: failures/other-goroutine
+  scenario: panicking-work
+  seed: 1
+
+- lock: failures/no-defer
+  scenario: failed-work
+  seed: 1
+
+- lock: failures/no-defer
+  scenario: panicking-work
+  seed: 1
+  violations: leak orphan stuck zombie
+  defects: error-skips-release
+
+- lock: failures/recovers-without-release
+  scenario: panicking-work
+  seed: 1
+  violations: orphan
+  defects: error-skips-release
+
+- lock: failures/skips-on-canceled
+  scenario: failed-work
+  seed: 1
+  violations: orphan
+  defects: release-under-ended-context
+
+- lock: failures/skips-on-ended-context
+  scenario: failed-work
+  seed: 1
+  violations: orphan
+  defects: release-under-ended-context
+
+- lock: failures/flag-after-error
+  scenario: failed-work
+  seed: 1
+  violations: false-refusal stuck
+  defects: release-keeps-state
+
+- lock: failures/flag-after-cancel
+  scenario: failed-work
+  seed: 1
+  violations: false-refusal stuck
+  defects: release-keeps-state
+
+- lock: failures/flag-after-panic
+  scenario: panicking-work
+  seed: 1
+  violations: false-refusal stuck
+  defects: release-keeps-state
+
+- lock: failures/stray-replaces-error
+  scenario: failed-work
+  seed: 1
+  violations: stray-release
+  defects: release-without-grant
+
+- lock: failures/stray-joins-error
+  scenario: failed-work
+  seed: 1
+  violations: stray-release
+  defects: release-without-grant
+
+- lock: failures/stray-keeps-error
+  scenario: failed-work
+  seed: 1
+
+- lock: failures/one-error-for-both
+  scenario: failed-work
+  seed: 1
+
+- lock: failures/charges
+  scenario: failed-work
+  seed: 1
+  violations: broken-rule
+  limits: unfinished-work
+
+- lock: failures/charges
+  scenario: panicking-work
+  seed: 1
+  violations: broken-rule
+  limits: unfinished-work
+
+- lock: failures/charges-and-retries
+  scenario: failed-work
+  seed: 1
+  violations: broken-rule
+  limits: unfinished-work
+
+- name: returns-early with one section
+  lock: callers/returns-early
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 5s
+    limit: 2m
+    client: {last-work: fails}
+  seed: 1
+  violations: orphan
+  defects: error-skips-release
+
+- name: keeps-ticker with one section
+  lock: callers/keeps-ticker
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 5s
+    limit: 2m
+    client: {last-work: fails}
+  seed: 1
+  violations: leak
+  defects: error-skips-release
+
+- name: never-releases with one section
+  lock: callers/never-releases
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 5s
+    limit: 2m
+    client: {last-work: fails}
+  seed: 1
+  violations: orphan
+  defects: release-leaves-key
