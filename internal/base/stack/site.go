@@ -198,7 +198,8 @@ func (f Frame) sameFunction(other Frame) bool {
 // For a release and an acquire, that is the line at which a handler releases.
 func (s *Site) ForkFrom(other *Site) (fork Frame, found bool) {
 	for _, f := range slices.Backward(s.inLock()) {
-		if !f.inLibrary() && !slices.Contains(other.inLock(), f) && slices.ContainsFunc(other.inLock(), f.sameFunction) {
+		sameLine := func(g Frame) bool { return g.Place == f.Place }
+		if !f.inLibrary() && !slices.ContainsFunc(other.inLock(), sameLine) && slices.ContainsFunc(other.inLock(), f.sameFunction) {
 			return f, true
 		}
 	}

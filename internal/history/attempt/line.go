@@ -37,6 +37,9 @@ func (r *Run) sender(e *Event) stack.Place {
 	if e.Kind == history.Residue {
 		return stack.PlaceIn(e.Text)
 	}
+	if e.Kind == history.Released { // the call of failed work, which no helper makes
+		return e.Site.Place("")
+	}
 	if r.ShowsPermits() {
 		return e.Site.Place(e.Detail, r.siteOf(changeIn(history.InAcquire)), r.siteOf(changeIn(history.InBackground)), r.siteOf(changeIn(history.InRelease)))
 	}
