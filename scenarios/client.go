@@ -35,6 +35,7 @@ type Client struct {
 	TimerDelay       chaos.Range   // how long after that time each client asks; it makes each section a periodic job
 	Restart          chaos.Range   // the delay before a crashed client restarts
 	RestartRenames   bool          // the lock gets a new owner name at each restart
+	RestartAtEntry   bool          // the delay does not begin before a client has entered
 	UnfencedReads    bool          // the store sees the fencing token only in writes
 	Neighbours       string        // unjudged copies of the client use OtherKeys or an OtherDatabase
 	Readers          int           // the first clients take the lock for reading; this many
@@ -115,6 +116,8 @@ func (c *Client) keys() []key {
 			"the delay before a crashed client restarts, at most 10 times; it runs its remaining sections, at least one"},
 		{"restart-name", byDefault("same"), toggle(&c.RestartRenames, "same", "new").does("takes a new name at each restart"),
 			"`Env.Owner` after a restart: `same`, or `new` (A~2, A~3, …). Faults and reports still say A"},
+		{"restart-from", byDefault("crash"), toggle(&c.RestartAtEntry, "crash", "first-entry").does("stays down until a client has entered"),
+			"when the delay of `restart` begins: at the `crash`, or not before the `first-entry` of any client"},
 		{"fence", byDefault("reads-and-writes"), toggle(&c.UnfencedReads, "reads-and-writes", "writes").does("sends its fencing token only with writes"),
 			"the store sees the fencing token in `reads-and-writes`, or only in `writes`"},
 		{"neighbours", otherwise("none"), word(&c.Neighbours, "neighbours", []string{OtherKeys, OtherDatabase}).does("has a neighbour %s", place),

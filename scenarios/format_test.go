@@ -31,7 +31,7 @@ func FuzzFormat(f *testing.F) {
 	for _, src := range []string{
 		head + "source: \"a: b #c\"\nstory: \"two  blanks 'and' \\\"quotes\\\"\"\n",
 		head + "expect: {naive: {}, \"a: b\": {overlap: some}}\ncap: 0\nrenew: 1234567us\n",
-		head + "replica-lag: 1s\nclient: {restart: 1s..2s, restart-name: new, ask-every: 1m, late-commit: 5ms, release-retry: 1s}\n",
+		head + "replica-lag: 1s\nclient: {restart: 1s..2s, restart-name: new, restart-from: first-entry, ask-every: 1m, late-commit: 5ms, release-retry: 1s}\n",
 		fault + "crash: {on: command, script: \"a, }\\n\", command: 'null', nth: 1}\n",
 		fault + "refuse: {error: OOM, commands: [-, .5, yes], for: 1h, at: 0s}\n",
 	} {

@@ -63,6 +63,7 @@ type attempt func(ctx context.Context) (won bool, err error)
 
 // parts are the replaceable functions of a lock. An option or a wrong form replaces some of them.
 type parts struct {
+	start                 func(context.Context) error
 	lock, unlock, acquire func(context.Context) error
 	do                    func(context.Context, Work) error
 	close                 func() error
@@ -108,7 +109,7 @@ func New(c Config) *Lock {
 		begin: l.beginHold, deadline: l.withMargin, keep: l.keepRenewing, renew: l.renewOnce,
 		release: l.releaseDetached, remove: l.removeWithRetries,
 		channel: l.channelOfKey, isFirst: l.firstInLine, draw: l.countIfOwner,
-		acquire: l.waitAndTry, confirm: l.noSecondStep, announce: l.wakeNobody,
+		acquire: l.waitAndTry, confirm: l.noSecondStep, announce: l.wakeNobody, start: l.keepKey,
 	}
 	if c.Fenced && c.Side != Reader {
 		l.confirm = l.drawFence
@@ -133,6 +134,12 @@ func New(c Config) *Lock {
 	}
 	return l
 }
+
+// Start runs when the process starts. It is optional.
+func (l *Lock) Start(ctx context.Context) error { return l.start(ctx) }
+
+// keepKey cleans nothing up. Another process may hold the lock, and the key of a dead one expires.
+func (l *Lock) keepKey(context.Context) error { return nil }
 
 // Lock waits until it has the lock, the context ends, or a request fails.
 func (l *Lock) Lock(ctx context.Context) error { return l.lock(ctx) }

@@ -98,6 +98,7 @@ var wrongForms = map[string]func(*broken){
 	"shrinking-lease":               func(l *broken) { l.keep = l.keepByDeadline },
 	"stale-hold":                    func(l *broken) { l.try = l.tryOnlyOnce },
 	"stale-queue-entry":             func(l *broken) { l.isFirst = l.firstForEver },
+	"start-resets-key":              func(l *broken) { l.start = l.clearStaleKey },
 	"sticky-error":                  func(l *broken) { l.wait = l.pollUnlessFailed },
 	"subscription-leak":             func(l *broken) { l.wait = l.listenAndLeave },
 	"trusts-client-clock":           func(l *broken) { l.take = l.setByOwnClock },

@@ -88,6 +88,11 @@ func (l *broken) closeAndRelease() error {
 	return nil
 }
 
+// clearStaleKey has the defect start-resets-key. It replaces keepKey.
+func (l *broken) clearStaleKey(ctx context.Context) error {
+	return l.rdb.Del(ctx, l.key).Err() // "we have only just started, so this key is a leftover"
+}
+
 // deleteClaim has the defect claim-released. It replaces leaveClaim; see also releaseDetached.
 func (l *broken) deleteClaim(ctx context.Context, token string) error {
 	return l.releaseDetached(ctx, token) // "the job is done, so the lock is free"

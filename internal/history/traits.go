@@ -77,6 +77,8 @@ type Traits struct {
 	LateRelease bool `json:"late_release,omitempty"` // its release waits for seconds before it removes the key
 
 	AsksOnce bool `json:"asks_once,omitempty"` // a second call of its Lost would do harm, such as a leak
+
+	HostToken bool `json:"host_token,omitempty"` // workers on one host have equal tokens, although other clients do not
 }
 
 // Polls says how an acquire asks while the lock is taken.
@@ -120,6 +122,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.ReleaseError = ""
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
+	kept.HostToken = false
 	return &kept
 }
 

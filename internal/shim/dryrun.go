@@ -285,6 +285,7 @@ func (h *dryHost) Await() bool {
 
 func (*dryHost) ID() string                              { return "A" }
 func (*dryHost) Restarted() bool                         { return false }
+func (*dryHost) SharesHost() bool                        { return false }
 func (h *dryHost) Ended() <-chan struct{}                { return h.ctx.Done() }
 func (*dryHost) Rest(<-chan struct{})                    {}
 func (*dryHost) ClockOffset() time.Duration              { return 0 }

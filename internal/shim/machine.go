@@ -17,6 +17,7 @@ type machine struct {
 	Host      string        `json:"host"`
 	Address   string        `json:"address"`
 	PID       int           `json:"pid"`
+	Parent    int           `json:"parent"` // the ID of the process that has imported the code and then forked, or 0; only Python forks
 	Uptime    time.Duration `json:"uptime"` // of its monotonic clock, when the process begins
 }
 
@@ -37,11 +38,17 @@ func machineOf(e strategy.Env) machine {
 	}
 	_, suffix, _ := strings.Cut(e.Host.ID(), strategy.RestartMark)
 	starts, _ := strconv.Atoi(suffix) // the first process has no suffix
+	name, pid, parent := strings.ToLower(e.Owner), firstPID+starts, 0
+	if e.Host.SharesHost() {
+		name, pid, parent = "shared", pid+number, firstPID
+		number = 0
+	}
 	return machine{
 		Client: e.Host.ID(), Restarted: e.Host.Restarted(),
-		Host:    "host-" + strings.ToLower(e.Owner),
+		Host:    "host-" + name,
 		Address: fmt.Sprintf("192.0.2.%d", 1+number%251), // a range that is reserved for documentation
-		PID:     firstPID + starts,
+		PID:     pid,
+		Parent:  parent,
 		Uptime:  time.Hour + time.Duration(number%origins)*originGap,
 	}
 }

@@ -253,6 +253,7 @@ var described = map[string]string{
 	"Cap.lease":                "the lease that gives this hold, in nanoseconds; absent if the cap does not follow the lease",
 	"Cap.meant":                "the lock or its strategy says that this is a cap",
 	"Traits.late_release":      "its release waits for seconds before it removes the key",
+	"Traits.host_token":        "workers on one host have equal tokens, although other clients do not",
 	"Traits.asks_once":         "a second call of its Lost would do harm, such as a leak",
 	"Traits.cross_slot":        "two keys of one command, script or transaction that are in different slots of a Redis Cluster",
 	"Traits.one_key":           "it uses its own key, whatever key it is given",

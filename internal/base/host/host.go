@@ -16,6 +16,8 @@ type Process interface {
 	ID() string
 	// Restarted reports whether the process replaces an earlier one.
 	Restarted() bool
+	// SharesHost reports whether all processes of the run are workers on one host.
+	SharesHost() bool
 
 	// Await waits for the next instant that belongs to this process alone, and for the end of any
 	// pause. It reports false if the process has ended.

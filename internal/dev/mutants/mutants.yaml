@@ -911,8 +911,8 @@
 
 - name: 'shims: process IDs differ'
   file: internal/shim/machine.go
-  old: 'firstPID + starts'
-  new: 'firstPID + starts + number'
+  old: 'firstPID+starts'
+  new: 'firstPID+starts+number'
   tests:
     - ./sim/internal/suites/languages TestContractOfAMachine/.py/pid
 

@@ -128,6 +128,28 @@ func (q *Request) sentBy(client string) bool {
 	return q != nil && q.Call != "" && SameProcess(q.Client, client)
 }
 
+// SentAtStart reports whether the code that starts a process caused an event. e may be nil.
+func (e *Event) SentAtStart() bool {
+	q := e.Command()
+	if q == nil || q.Of != 0 || e.Request.Linked() && q.Call != history.InBackground {
+		return false
+	}
+	log := q.Attempt.LogOfProcess(q.Client).Before(q)
+	last := log.Last(Is(history.Restarted, history.Waiting))
+	if last != nil && last.Kind == history.Restarted {
+		return true
+	}
+	// A task of the constructor may overlap the first acquire. If that sends nothing itself, the task may serve it.
+	var began int64
+	if last = log.Last(Is(history.Restarted, history.Acquired)); last != nil {
+		if last.Kind == history.Acquired {
+			return false
+		}
+		began = last.At
+	}
+	return q.Attempt.clues.sentInAcquire && q.Token == 0 && q.Sent-began < startUp
+}
+
 // stepBehind returns the latest step of an effect's thread when it sent the request, or nil.
 func (r *Run) stepBehind(e *Event) *Event {
 	if q := e.Request; q.sentBy(e.Client) {

@@ -74,3 +74,6 @@ func IsUsualLife(life int64, t *history.Traits) bool {
 
 // MostOf is the part of a wait that a sleeping waiter spends in one pause. It may try at the start.
 func MostOf(wait int64) int64 { return wait * 3 / 4 }
+
+// startUp is how long after a process's start the tasks that its constructor did not wait for may send requests.
+const startUp = int64(time.Second)

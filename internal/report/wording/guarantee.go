@@ -151,6 +151,9 @@ func (s statement) twoHolders() string {
 	if work.Harm == check.TwoInside {
 		conditions = slices.Insert(conditions, 0, "the work exceeds "+durationOf(work.SafeMS))
 	}
+	if s.traits.HostToken {
+		conditions = slices.Insert(conditions, 0, "a host has several workers (same token)")
+	}
 	return joinClauses(ifAny(conditions), byAccepted(s.seen.accepted(check.TwoInside)))
 }
 

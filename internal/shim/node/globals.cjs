@@ -108,7 +108,7 @@ function keepRemovable(owner) {
 
 function isolateEnvironment() {
   const real = { ...process.env };
-  const copy = () => new Proxy({ ...real }, { set: (env, name, value) => Reflect.set(env, name, String(value)) });
+  const copy = () => new Proxy({ ...real, HOSTNAME: state.current.machine.host }, { set: (env, name, value) => Reflect.set(env, name, String(value)) });
   defineProperty(process, "env", { get: () => (state.current.env ??= copy()), set: (env) => (state.current.env = env) });
 }
 

@@ -11,7 +11,7 @@ import inspect
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any
 
-from . import clock, frames, link, network, scheduler, templates
+from . import clock, frames, identity, link, network, scheduler, templates
 from .link import Message
 
 # The adapter's names, by those of the protocol.
@@ -107,7 +107,9 @@ class Caller:
     async def main(self, new: Callable[[], Message], make: Callable[[], object]) -> None:
         link.building += 1
         try:
+            identity.run_fork_hooks()
             lock = await self.resolve(make())
+            identity.run_fork_hooks()  # of late imports
         except BaseException as error:
             self.answer(new(), failure(error))
             return

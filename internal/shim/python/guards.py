@@ -137,7 +137,6 @@ def replacements() -> list[tuple[object, str, Any]]:
         (signal, "signal", _signal),
         (os, "kill", _kill),
         (os, "killpg", _kill),
-        (os, "register_at_fork", lambda **_: None),  # to the lock, a fork of its template is the same process
         (os, "_exit", lambda code: link.finish("died", f"the process called os._exit({code})")),
         (os, "abort", lambda: link.finish("died", "the process called os.abort()")),
     ]

@@ -1,5 +1,6 @@
 """What sets one process apart from the others: its random numbers, its process ID and its host."""
 
+import contextlib
 import os
 import platform
 import random
@@ -13,6 +14,7 @@ from . import frames, link
 from .templates import Identity
 
 DRAWS = ("random", "getrandbits")  # all other methods call these
+HOST_VARIABLE = "HOSTNAME"
 
 _pid = 1
 _host = "simrun"
@@ -22,13 +24,45 @@ _shared: Any = random.random.__self__  # type: ignore[attr-defined]
 _unseeded: dict[int, random.Random] = {id(_shared): _shared}  # a template's generators without a chosen seed
 _chosen_state: object = None
 _real_seed, _real_uuid1, _real_uname = random.Random.seed, uuid.uuid1, os.uname
+_real_variable = type(os.environ).__getitem__
+
+# A forked worker imports as its parent, so all workers get the same values there.
+_parent_pid = 0  # unless this is such a worker
+_parent_generator = random.Random(1)
+_inherited: set[int] = set()  # the generators that an import has made
+_fork_hooks: list[dict[str, Callable[[], object]]] = []
 
 
 def adopt(identity: Identity) -> None:
-    global _pid, _host, _address
+    global _pid, _host, _address, _parent_pid
     _real_seed(_generator, identity.client)
-    _pid, _host, _address = identity.pid, identity.host, identity.address
+    if os.environ.get(HOST_VARIABLE) == _host:  # the adapter may have set its own
+        os.environ[HOST_VARIABLE] = identity.host
+    _pid, _host, _address, _parent_pid = identity.pid, identity.host, identity.address, identity.parent
     _reseed()
+
+
+def _is_parent() -> bool:
+    return _parent_pid > 0 and frames.is_importing(sys._getframe())
+
+
+def _register_at_fork(**hooks: Callable[[], object]) -> None:
+    """To the lock, a fork of its template is the same process. Only a forked worker runs the hooks."""
+    if frames.is_own(sys._getframe(1).f_code.co_filename):
+        _fork_hooks.append(hooks)
+
+
+def run_fork_hooks() -> None:
+    """Lets a forked worker replace what its imports have drawn."""
+    while _parent_pid and _fork_hooks:
+        hooks = _fork_hooks.pop(0)
+        for moment in ("before", "after_in_child"):
+            with contextlib.suppress(Exception):  # as in a real fork
+                hooks.get(moment, link.ignore)()
+
+
+def _new_seed(generator: random.Random) -> bytes:
+    return (_parent_generator if _parent_pid and id(generator) in _inherited else _generator).randbytes(16)
 
 
 def _begin(message: link.Message) -> None:
@@ -38,7 +72,7 @@ def _begin(message: link.Message) -> None:
 
 def _reseed() -> None:
     for generator in _unseeded.values():
-        _real_seed(generator, _generator.randbytes(16))
+        _real_seed(generator, _new_seed(generator))
     if _chosen_state and id(_shared) not in _unseeded:
         _shared.setstate(_chosen_state)
 
@@ -51,12 +85,15 @@ def _remember_state() -> None:
 
 def _urandom(size: int) -> bytes:
     link.before_individual_act()
-    return _generator.randbytes(size)
+    return (_parent_generator if _is_parent() else _generator).randbytes(size)
 
 
 def _seed(self: random.Random, a: Any = None, version: int = 2) -> None:
     _unseeded.pop(id(self), None)
-    _real_seed(self, _generator.randbytes(16) if a is None else a, version)
+    _inherited.discard(id(self))
+    if self is not _shared and frames.is_importing(sys._getframe()):  # a fork seeds only the shared one anew
+        _inherited.add(id(self))
+    _real_seed(self, _new_seed(self) if a is None else a, version)
     if a is None and link.descriptor < 0:  # many libraries make a generator at their import, and draw later
         _unseeded[id(self)] = self
         for name in DRAWS:
@@ -66,20 +103,28 @@ def _seed(self: random.Random, a: Any = None, version: int = 2) -> None:
 def _individual(draw: Callable[..., object]) -> Callable[..., object]:
     def noted(*args: object) -> object:
         link.before_individual_act()
-        return draw(*args)
+        return (getattr(_parent_generator, draw.__name__, draw) if _is_parent() else draw)(*args)
 
     return noted
 
 
 def getpid() -> int:
-    if not frames.only_detects_forks(sys._getframe(1)):
-        link.before_individual_act()
-    return _pid
+    if frames.only_detects_forks(sys._getframe(1)):
+        return _pid
+    link.before_individual_act()
+    return _parent_pid if _is_parent() else _pid
 
 
 def host_name() -> str:
     link.before_individual_act()
     return _host
+
+
+def _variable(environ: Any, name: Any) -> Any:
+    """A copy of the environment reads each variable, so it is individual too."""
+    if name == HOST_VARIABLE:
+        link.before_individual_act()
+    return _real_variable(environ, name)
 
 
 def address_of(host: object) -> str | None:
@@ -102,6 +147,7 @@ def _getnode() -> int:
 
 
 link.handlers["start"] = _begin
+os.environ[HOST_VARIABLE] = _host
 os.register_at_fork(before=_remember_state)
 platform.uname()  # it keeps its answer, and so does not ask for the host's name at each question about the system
 
@@ -114,6 +160,8 @@ def replacements() -> list[tuple[object, str, Any]]:
         (random.Random, "seed", _seed),
         (random, "seed", lambda a=None, version=2: _seed(_shared, a, version)),
         (os, "getpid", getpid),
+        (os, "register_at_fork", _register_at_fork),
+        (type(os.environ), "__getitem__", _variable),
         (os, "uname", _uname),
         (socket, "gethostname", host_name),
         (socket, "getfqdn", lambda _="": host_name()),

@@ -22,7 +22,7 @@ import types
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple, NoReturn, TextIO
 
-from . import frames, link, scheduler, templates
+from . import frames, identity, link, scheduler, templates
 
 ATTEMPTS = 5
 
@@ -41,10 +41,11 @@ class Setting(NamedTuple):
 
     @staticmethod
     def current() -> "Setting":
-        return Setting(dict(os.environ), [str(entry) for entry in sys.path])
+        shared = {name: os.environ[name] for name in os.environ if name != identity.HOST_VARIABLE}
+        return Setting(shared, [str(entry) for entry in sys.path])
 
     def apply(self) -> None:
-        for name in os.environ.keys() - self.environ.keys():
+        for name in os.environ.keys() - self.environ.keys() - {identity.HOST_VARIABLE}:
             del os.environ[name]
         os.environ.update(self.environ)
         sys.path[:] = self.path

@@ -31,6 +31,7 @@ class Identity(NamedTuple):
     host: str
     address: str
     pid: int
+    parent: int
     uptime: int
 
 

@@ -504,6 +504,13 @@
 
 - name: stale-queue-entry fixed
 
+- name: start-resets-key
+  violations: foreign-release late-notice lost-update overlap stale-write
+  defects: start-resets-key?unchecked-release
+  limits: no-fencing
+
+- name: start-resets-key fixed
+
 - name: sticky-error
   violations: false-refusal stuck
   defects: sticky-error

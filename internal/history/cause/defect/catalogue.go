@@ -68,6 +68,7 @@ var All = []*rule.Entry{
 	&shrinkingLease,
 	&staleHold,
 	&staleQueueEntry,
+	&startResetsKey,
 	&stickyError,
 	&subscriptionLeak,
 	&trustsClientClock,

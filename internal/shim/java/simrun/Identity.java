@@ -2,7 +2,10 @@ package simrun;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -12,6 +15,7 @@ public final class Identity {
     static final int PROCESSORS = 2; // as the JVM's flags say
     private static final SplittableRandom OUTSIDE = new SplittableRandom(1); // for the threads of the JVM
     private static final Pattern NUMERIC = Pattern.compile("[\\d.]+|.*:.*");
+    private static final String HOST_VARIABLE = "HOSTNAME";
     private static final byte[] REDIS = {-1, -1, -1, -1};
     private static final ClassValue<Boolean> HASHED_BY_IDENTITY = new ClassValue<>() {
         @Override
@@ -122,6 +126,18 @@ public final class Identity {
 
     private static String hostName() {
         return Machine.current().host();
+    }
+
+    /** Replaces System.getenv for one variable. */
+    public static String getenv(String name) {
+        return name.equals(HOST_VARIABLE) ? hostName() : System.getenv(name);
+    }
+
+    /** Replaces System.getenv for all variables. */
+    public static Map<String, String> getenv() {
+        Map<String, String> all = new HashMap<>(System.getenv());
+        all.put(HOST_VARIABLE, hostName());
+        return Collections.unmodifiableMap(all);
     }
 
     /** Replaces InetAddress.getLocalHost. */

@@ -174,7 +174,7 @@ var clientKeys = sync.OnceValue(func() map[string]schema {
 		// These need matching bounds: a lock is not stuck while its client has no connection.
 		"pool", "pool-busy", "request-deadline",
 		// A lock may rightly rule these out: it may demand unique owner names, or a single Release.
-		"ask-every", "late-commit", "release-retry", "restart", "restart-name",
+		"ask-every", "late-commit", "release-retry", "restart", "restart-name", "restart-from",
 		// These have scenarios and workloads of their own, and do not apply to many locks.
 		"neighbours", "readers", "shutdown",
 	} {

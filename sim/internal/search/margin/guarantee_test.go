@@ -122,3 +122,16 @@ func TestOnlyACompletePassGetsAGuarantee(t *testing.T) {
 		t.Errorf("a lock that fails got %d guarantees: %v", len(r.Guarantees), err)
 	}
 }
+
+func TestATokenOfTheHostIsACondition(t *testing.T) {
+	g, r := passed(t, declaredName("token", 0.2, leases[0]))
+	for _, isOfHost := range []bool{false, true} {
+		r.Guarantees, r.Scenarios[0].Strategies[0].Probed.HostToken = nil, isOfHost
+		if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+			t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
+		}
+		if lines := r.Guarantees[0].Lines; strings.Contains(fmt.Sprint(lines), "workers") != isOfHost {
+			t.Errorf("got %v, want a condition about workers: %v", lines, isOfHost)
+		}
+	}
+}

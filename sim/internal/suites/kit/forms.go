@@ -70,11 +70,11 @@ func form(o forms.Config, defect string) simtest.Strategy {
 			}
 			switch defect {
 			case "":
-				return m, nil
+				return m, l.Start(context.Background())
 			case "loss-not-reported", "no-renewal": // a holder that polls Held would learn of the loss
 				m.Held = nil
 			}
-			return m, forms.Break(sides[o.Side], defect, e.Now)
+			return m, cmp.Or(forms.Break(sides[o.Side], defect, e.Now), l.Start(context.Background()))
 		},
 	}
 }

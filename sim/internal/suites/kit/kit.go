@@ -23,7 +23,7 @@ import (
 var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 	all := map[string]simtest.Strategy{}
 	for _, some := range []map[string]simtest.Strategy{
-		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
+		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), startingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
 		pollers(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(),
 	} {
 		maps.Copy(all, some)

@@ -15,18 +15,21 @@ var dialects = map[string]map[string]string{
 	".py": {
 		"random": `uuid.uuid4().hex`, "server": `"255.255.255.255"`, "release": `client.eval(RELEASE`,
 		"PID": `str(os.getpid())`, "HOST": `socket.gethostname()`, "ADDRESS": `socket.gethostbyname(socket.gethostname())`,
+		"VARIABLE": `os.environ["HOSTNAME"]`, "COPIED": `dict(os.environ)["HOSTNAME"]`,
 		"DAY":  `str(time.monotonic() // 86400)`,
 		"make": `os.mkdir("guard")`, "remove": `os.rmdir("guard") or `,
 	},
 	".cjs": {
 		"random": `crypto.randomUUID()`, "server": `"255.255.255.255"`, "release": `client.eval(RELEASE`,
 		"PID": `String(process.pid)`, "HOST": `require("os").hostname()`, "ADDRESS": `require("os").networkInterfaces().eth0[0].address`,
+		"VARIABLE": `process.env.HOSTNAME`, "COPIED": `({ ...process.env }).HOSTNAME`,
 		"DAY":  `String(Math.floor(process.hrtime()[0] / 86400))`,
 		"make": `require("fs").mkdirSync("guard")`, "remove": `require("fs").rmdirSync("guard") ?? `,
 	},
 	".java": {
 		"random": `UUID.randomUUID().toString()`, "server": `env.host()`, "release": `client.eval(RELEASE`,
 		"PID": `"" + ProcessHandle.current().pid()`, "HOST": `local().getHostName()`, "ADDRESS": `local().getHostAddress()`,
+		"VARIABLE": `System.getenv("HOSTNAME")`, "COPIED": `System.getenv().get("HOSTNAME")`,
 		"DAY":  `"" + TimeUnit.NANOSECONDS.toDays(System.nanoTime())`,
 		"make": `java.nio.file.Files.createDirectory(java.nio.file.Path.of("guard"))`, "remove": `new java.io.File("guard").delete() && `,
 	},
@@ -60,17 +63,23 @@ func TestContractOfAMachine(t *testing.T) {
 		for name, c := range map[string]struct {
 			token    string
 			isShared bool
+			isOfHost bool // only workers on one host share it
 		}{
-			"pid":     {"$PID", true},
-			"host":    {"$HOST + $PID", false},
-			"address": {"$ADDRESS", false},
-			"clock":   {"$DAY", false},
+			"pid":         {"$PID", true, false},
+			"host":        {"$HOST + $PID", false, false},
+			"address":     {"$ADDRESS", false, true},
+			"clock":       {"$DAY", false, true},
+			"variable":    {"$VARIABLE + $PID", false, false},
+			"environment": {"$COPIED", false, true},
 		} {
 			t.Run(name, func(t *testing.T) {
 				adapter := inDialect(t, language, "client.ping()", "random", `"token-of-" + `+c.token)
 				o := simrun(t, adapter, []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
 				if !slices.Contains(o.failing(), "no-renewal") || slices.Contains(o.failing(), "shared-token") != c.isShared {
 					t.Errorf("the defects are %v; want shared-token: %v\n%s", o.failing(), c.isShared, o.printed)
+				}
+				if want := c.isOfHost || language == ".py" && !c.isShared; o.hasHostToken() != want { // Python forks after the import
+					t.Errorf("want host_token: %v", want)
 				}
 			})
 		}

@@ -33,7 +33,7 @@ func (j Job) withinCap() Job {
 	waitsForLaterRenewal := func(f chaos.Plan) bool { return f.On == chaos.Renewing && f.Nth > 1 }
 	switch c := &s.Client; {
 	case s.Work.Max <= s.Lease:
-		s.Work, c.Extend = rangeTimes(s.Work, ratio), times(c.Extend, ratio)
+		s.Work, c.Extend, c.Restart = rangeTimes(s.Work, ratio), times(c.Extend, ratio), rangeTimes(c.Restart, ratio)
 		if s.Wait < j.Scenario.Work.Min { // waiters must still give up during a hold
 			s.Wait = times(s.Wait, ratio)
 		}

@@ -39,6 +39,8 @@ type Job struct {
 	Unfit string
 	// Apart gives each client but the first its own servers and records.
 	Apart bool
+	// OneHost makes the clients of an adapter the workers of one host.
+	OneHost bool
 	// AsksOnce keeps holders from calling Lost again, whatever the traits say.
 	AsksOnce bool
 	// RestTrial is zero outside the probe.

@@ -50,6 +50,9 @@ type Stage[P Process] struct {
 	resource *resource
 	world    chaos.World // nil until Arm
 
+	firstEntry context.Context // done when a client has entered, or with Over
+	noteEntry  func()
+
 	mu        sync.Mutex
 	processes []P
 }
@@ -58,6 +61,7 @@ type Stage[P Process] struct {
 func NewStage[P Process](ctx context.Context, j Job, h history.Header, scale float64) *Stage[P] {
 	s := &Stage[P]{Job: j, Clock: NewClock(scale)}
 	s.Over, s.End = context.WithCancel(ctx)
+	s.firstEntry, s.noteEntry = context.WithCancel(s.Over)
 	s.Recorder = NewRecorder(s.Clock, h, j.Record)
 	s.resource = &resource{emit: s.Emit, stock: j.Scenario.Stock, delays: map[string]delay{}}
 	return s
@@ -69,6 +73,9 @@ func (s *Stage[P]) Emit(e history.Event) {
 		e.Text = stack.Scrub(e.Text)
 	}
 	s.Recorder.Emit(e)
+	if e.Kind == history.Entered {
+		s.noteEntry()
+	}
 }
 
 // EmitAt returns an Emit for the events of one server, counted from 0.
@@ -246,6 +253,9 @@ func (s *Stage[P]) awaitRestart(l *Life, threadEnded <-chan struct{}) *Life {
 	}
 	if !l.Killed.Load() || l.exited.Load() {
 		return nil
+	}
+	if s.Scenario.Client.RestartAtEntry {
+		<-s.firstEntry.Done()
 	}
 	next := NewLife(l.Name)
 	next.previous, next.restarts = l, l.restarts+1

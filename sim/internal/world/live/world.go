@@ -209,6 +209,7 @@ func (w *world) config(c *client) worker.Config {
 	told := s.Client
 	told.TimerDelay = chaos.Range{}
 	told.LateCommit, told.AskEvery, told.Restart, told.RestartRenames = chaos.Range{}, 0, chaos.Range{}, false
+	told.RestartAtEntry = false
 	if told.String() == "" {
 		return cfg
 	}

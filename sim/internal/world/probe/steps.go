@@ -65,6 +65,11 @@ var steps = []step{
 		do:     func(f *findings) { f.AsksOnce = f.mindsSecondLost() },
 		mayDie: true,
 	},
+	{
+		when:   func(f *findings) bool { return history.LanguageOf(f.strategy.Name) != "" }, // Go clients see the real host
+		do:     func(f *findings) { f.HostToken = f.onOneHost().sharesToken() && !f.sharesToken() },
+		mayDie: true,
+	},
 }
 
 // findings is what the steps have found so far.

@@ -25,6 +25,8 @@ func (h processHost) ID() string { return h.p.ID() }
 
 func (h processHost) Restarted() bool { return h.p.ID() != h.p.Name }
 
+func (h processHost) SharesHost() bool { return h.w.OneHost }
+
 func (h processHost) Await() bool {
 	// The slot is that of a thread which no scenario has; see [driver.alone].
 	row, place := rowOfSlots(h.p.scenario), int64(h.p.place)

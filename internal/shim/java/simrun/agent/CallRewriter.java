@@ -126,6 +126,7 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
         return switch (callee) {
             case "java/lang/Thread.yield", "java/lang/Thread.onSpinWait" -> new Hook("Threads", "pause", descriptor);
             case "java/lang/Thread.holdsLock" -> new Hook("Monitors", "holdsLock", descriptor);
+            case "java/lang/System.getenv" -> new Hook("Identity", "getenv", descriptor);
             case "java/lang/System.identityHashCode" -> of.kind == Kind.OWN ? new Hook("Identity", "identityHashCode", descriptor) : null;
             default -> null;
         };
