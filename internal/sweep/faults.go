@@ -17,15 +17,17 @@ type Fault struct {
 	params   string // for the workloads' lease of 30 s
 	fits     func(Message) bool
 	ofRedis  bool // it hits Redis right after the message, and not a client
-	ofClient bool // it holds up all that the client does, so its effect also depends on what came before
 	inScript bool // it hits one call of a script
+	// testsState marks one fault for each way in which a call fails or is held up. What a lock does then may depend
+	// on what it has kept from an earlier try or hold.
+	testsState bool
 }
 
 // Faults lists what a sweep tries. A fault's name is part of replay commands, so it never changes.
 var Faults = []Fault{
 	{Name: "drop", Text: "the message is lost", Kind: "message", params: "do: drop"},
 	{Name: "drop-reply", Text: "the reply is lost", Kind: "message", params: "do: drop, part: reply", fits: isCommand},
-	{Name: "reset", Text: "the connection is reset", Kind: "message", params: "do: reset"},
+	{Name: "reset", Text: "the connection is reset", Kind: "message", params: "do: reset", testsState: true},
 	{Name: "reset-reply", Text: "the connection is reset before the reply", Kind: "message", params: "do: reset, part: reply", fits: isCommand},
 	{Name: "slow", Text: "the message takes 1 s", Kind: "message", params: "do: delay, by: 1s"},
 	{Name: "slow-reply", Text: "the reply takes 1 s", Kind: "message", params: "do: delay, by: 1s, part: reply", fits: isCommand},
@@ -33,13 +35,13 @@ var Faults = []Fault{
 	{Name: "expired", Text: "the message takes longer than the lease", Kind: "message", params: "do: delay, by: 31s"},
 	{Name: "half-open", Text: "the connection dies, and Redis does not notice", Kind: "message", params: "do: half-open, open: redis", fits: listens},
 	{Name: "deaf", Text: "the connection dies, and neither side notices", Kind: "message", params: "do: half-open, open: both", fits: listens},
-	{Name: "busy", Text: "Redis answers BUSY", Kind: "message", params: "do: error, error: BUSY", fits: fails(chaos.Message{Error: "BUSY"})},
+	{Name: "busy", Text: "Redis answers BUSY", Kind: "message", params: "do: error, error: BUSY", fits: fails(chaos.Message{Error: "BUSY"}), testsState: true},
 	{Name: "proxy-error", Text: "a proxy answers with an error, although Redis has applied it", Kind: "message", params: "do: error, part: reply",
 		fits: fails(chaos.Message{Error: dialect.ProxyError, Reply: true})},
 	{Name: "fail-call", Text: "a call inside the script fails", Kind: "message", params: "do: error", inScript: true},
-	{Name: "cancel", Text: "the caller's context ends", Kind: chaos.Cancel, fits: func(m Message) bool { return m.InCall }},
-	{Name: "cut", Text: "the client is cut off for longer than the lease", Kind: "partition", params: "for: 41s", ofClient: true},
-	{Name: "pause", Text: "the client is paused for longer than the lease", Kind: "pause", params: "for: 41s", ofClient: true},
+	{Name: "cancel", Text: "the caller's context ends", Kind: chaos.Cancel, fits: func(m Message) bool { return m.InCall }, testsState: true},
+	{Name: "cut", Text: "the client is cut off for longer than the lease", Kind: "partition", params: "for: 41s", testsState: true},
+	{Name: "pause", Text: "the client is paused for longer than the lease", Kind: "pause", params: "for: 41s", testsState: true},
 	{Name: "crash", Text: "the client crashes", Kind: "crash", fits: func(m Message) bool { return m.Rivals }},
 	{Name: "evict", Text: "Redis evicts the key", Kind: "delete", params: "keys: lock", fits: leavesKey, ofRedis: true},
 	{Name: "failover", Text: "Redis hangs, and Sentinel promotes its replica", Kind: "failover", params: "lag: 1ms, old: hangs",

@@ -17,8 +17,8 @@ type faultAtKind struct {
 // call differs, because the lock has waited or renewed by then.
 func kindOf(m Message, f *Fault) Message {
 	kind := Message{Call: m.Call, Command: m.Command, Script: m.Script, Effect: m.Effect, Reply: m.Reply, Server: m.Server}
-	kind.Again = m.Again && (m.Effect != "" || f.ofClient)
-	kind.Reused = m.Reused && f.ofClient
+	kind.Again = m.Again && (m.Effect != "" || f.testsState)
+	kind.Reused = m.Reused && f.testsState
 	return kind
 }
 

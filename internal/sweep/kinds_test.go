@@ -29,8 +29,8 @@ func TestEachKindGetsEachFaultOnce(t *testing.T) {
 		{"a smaller workload", "tiny", poll, nil},
 		{"another workload", "pool", poll, all},
 		{"another reply", "brisk", Message{Command: "set", Reply: "error"}, all},
-		{"a later poll", "brisk", Message{Command: "set", Again: true}, []string{"cut", "pause"}},
-		{"a later hold", "brisk", Message{Command: "set", Reused: true}, []string{"cut", "pause"}},
+		{"a later poll", "brisk", Message{Command: "set", Again: true}, []string{"reset", "busy", "cut", "pause"}},
+		{"a later hold", "brisk", Message{Command: "set", Reused: true}, []string{"reset", "busy", "cut", "pause"}},
 		{"a fault that fits only now", "brisk", Message{Command: "set", Rivals: true}, []string{"crash"}},
 	} {
 		if got := faults(c.workload, c.message); !slices.Equal(got, c.want) {

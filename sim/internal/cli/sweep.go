@@ -43,7 +43,9 @@ func addSweeps(e *env, r *results.Results, p runner.Plan, o runner.Options) erro
 			break
 		}
 		o.Progress = phaseProgress(e, "sweep of "+name)
-		swept, err := explore.Sweep{Strategy: p.Lock(name, o), ByKind: p.SweepByKind, Beside: *r, Options: o}.Run(e.interruptible())
+		lock := p.Lock(name, o)
+		byKind := p.SweepByKind && explore.ByKindByDefault(lock)
+		swept, err := explore.Sweep{Strategy: lock, ByKind: byKind, Beside: *r, Options: o}.Run(e.interruptible())
 		if err != nil {
 			return err
 		}

@@ -48,7 +48,7 @@ func init() {
 	}
 	flag.Uint64Var(&options.seed, "simrun.seed", 0, "run this one `seed`, as a failure says")
 	flag.UintVar(&options.seeds, "simrun.seeds", 0, fmt.Sprintf("run this `number` of seeds of each scenario (default %d; %d of your own, but %[1]d with -short or -race)", FewSeeds, ManySeeds))
-	flag.UintVar(&options.sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout; without this flag, each kind of message is tried once")
+	flag.UintVar(&options.sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout; without this flag, a lock that is not Go code gets each fault once for each kind of message")
 	flag.BoolVar(&options.keepRests, keepRestsFlag[1:], false, "with -simrun.seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them")
 	flag.StringVar(&options.out, "simrun.out", "", "keep simrun's results and report in this `folder` (default: with the -artifacts, if they are kept)")
 }

@@ -47,7 +47,7 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 	}
 	o := explore.Sweep{
 		Strategy: s.strategy.Info(), First: options.seed, Pairs: options.sweep > 1, Beside: results.Results{Scenarios: s.judged},
-		ByKind:  !isGiven("simrun.sweep"),
+		ByKind:  !isGiven("simrun.sweep") && explore.ByKindByDefault(s.strategy.Info()),
 		Options: s.caseOptions(),
 	}
 	if end, bounded := ctx.Deadline(); bounded {
