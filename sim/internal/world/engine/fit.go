@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // This file decides how a scenario is fitted to its lock.
@@ -99,18 +100,32 @@ func KeyDecides(s strategy.Strategy, t *history.Traits) bool {
 
 // truePolls returns how many polls the waiters send before any of them rests. A waiter's own count, clock or
 // backoff shows only in a long wait with true polls. Each test has such waits: those of every fifth seed, in the
-// scenarios without faults. Most of the budget goes to those whose work clearly outlasts the lease.
+// scenarios that do not disturb the lock. Most of the budget goes to those whose work clearly outlasts the lease.
 func (j Job) truePolls() int {
 	const inLongWork, inOthers = 20_000, 2_000
-	switch s := j.Scenario; {
+	s := j.Scenario
+	switch work, undisturbed := undisturbedWork(s); {
 	case j.TruePolls:
 		return limits.Idle
-	case j.Seed%5 != 1 || len(s.Faults) > 0 || j.Survey:
+	case j.Seed%5 != 1 || !undisturbed || j.Survey:
 		return 0
-	case s.Work.Min > s.Lease+s.Lease/3:
+	case work > s.Lease+s.Lease/3:
 		return inLongWork
 	}
 	return inOthers
+}
+
+// undisturbedWork returns how long some holder is sure to work, or false if a fault disturbs the lock. To a lock,
+// a holder that hangs only works longer.
+func undisturbedWork(s *scenarios.Scenario) (time.Duration, bool) {
+	work := s.Work.Min
+	for _, f := range s.Faults {
+		if f.On != string(history.Entered) || !slices.Contains(f.Effects(), chaos.Hangs) {
+			return 0, false
+		}
+		work = max(work, f.For.Min)
+	}
+	return work, true
 }
 
 // mostRetryGrowth keeps a client's pause between two tries below a second, which no property counts as a lock-out.
