@@ -58,6 +58,10 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		j.Listen = p.listen
 	}
 	out := p.simulating(Simulate, j)
+	if earlier := withEarlierFaults(j, out); earlier != nil {
+		j.Scenario, again.Scenario, p.tape = earlier, earlier, p.tape[:0]
+		out = p.simulating(Simulate, j)
+	}
 	if out.Events == nil && out.Header.NotApplicable == "" { // a constructor may have sent commands all the same
 		out.Events = history.Values(p.tape)
 	}

@@ -25,6 +25,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 	for _, some := range []map[string]simtest.Strategy{
 		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), startingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
 		pollers(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(),
+		requestLocks(), queueLocks(),
 	} {
 		maps.Copy(all, some)
 	}

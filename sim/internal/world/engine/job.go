@@ -58,6 +58,8 @@ type Outcome struct {
 	Survey Survey          // if Job.Survey
 	// Declared describes the job's lock with what its workers have declared; nil in virtual time.
 	Declared *lockinfo.Lock
+	// Unfired lists the ids of the faults that had to fire, and did not.
+	Unfired []string
 	// SkippedPolls estimates how many polls the run's rests have saved.
 	SkippedPolls int
 	// Starts counts the processes of clients; in virtual time only.

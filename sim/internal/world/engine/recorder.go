@@ -138,7 +138,7 @@ func (r *Recorder) Outcome() Outcome {
 	defer r.mu.Unlock()
 	judging.Add(1)
 	defer judging.Add(-1)
-	out := Outcome{Header: r.header, Report: r.judge.Report(), Events: history.Values(r.events)}
+	out := Outcome{Header: r.header, Report: r.judge.Report(), Events: history.Values(r.events), Unfired: r.unfired}
 	if r.header.Mode == history.Live { // such a run is judged again when its probe has ended
 		for i, e := range r.events {
 			out.Events[i].Site = e.Site
