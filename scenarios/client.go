@@ -69,7 +69,7 @@ func (c *Client) keys() []key {
 	order := either(c.Crosswise, "every second client in the opposite order", "all in one order")
 	ends := either(c.AcquireCancelled, "cancels an acquire after", "acquires within")
 	place := either(c.Neighbours == OtherKeys, "at each of two related keys", "in another database")
-	fails := either(c.FailingWork == Panic, "panics in its second section", "fails in its second section and is cancelled in its third")
+	fails := either(c.FailingWork == Panic, "panics in section 2", "fails in section 2 and is cancelled in section 3")
 	never := otherwise("never")
 	return []key{
 		{"threads", byDefault("1"), integer(&c.Threads, 1, 16).does("has %d threads %s", c.Threads, objects),

@@ -9,7 +9,7 @@ import (
 
 var releaseKeepsState = rule.Entry{
 	Name:     "release-keeps-state",
-	Mistake:  "a failed release or failed work leaves the lock marked as held in its process",
+	Mistake:  "a failure leaves the lock marked as held in its process",
 	Harm:     "a process never gets the lock again after one failure",
 	Evidence: "a release or the work fails, and no later acquire of that process asks Redis",
 	Fix: rule.Fix{
