@@ -58,7 +58,7 @@ func findASM(j jdk, files []string) (string, error) {
 		err = errors.New("the jar from Maven has another checksum")
 	}
 	if err != nil {
-		return "", fmt.Errorf("simrun needs %s, and could not get it: %w; install Maven, or add %s to CLASSPATH", r.artifact(), err, r.file())
+		return "", fmt.Errorf("simrun needs %s, and could not get it: %w; install Maven, or add %s to the folder %s", r.artifact(), err, r.file(), cache)
 	}
 	return cached, os.Rename(fresh, cached)
 }

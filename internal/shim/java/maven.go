@@ -5,15 +5,23 @@ import (
 	"cmp"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
 
 const dependencyPlugin = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
+
+// unresolved matches Maven's error for a missing dependency.
+var unresolved = regexp.MustCompile(`Could not (resolve|find artifact)`)
+
+// unresolvedError is such an error.
+type unresolvedError struct{ error }
 
 // rootOf returns the outermost project that lists a module, directly or through others.
 func rootOf(module string) string {
@@ -43,12 +51,16 @@ func modulesOf(dir string) (folders []string) {
 	var pom struct {
 		Modules    []string `xml:"modules>module"`
 		OfProfiles []string `xml:"profiles>profile>modules>module"`
+
+		// Maven 4 has another name for them.
+		Subprojects           []string `xml:"subprojects>subproject"`
+		SubprojectsOfProfiles []string `xml:"profiles>profile>subprojects>subproject"`
 	}
 	text, _ := os.ReadFile(filepath.Join(dir, pomFile))
 	decoder := xml.NewDecoder(bytes.NewReader(bytes.ToValidUTF8(text, nil)))
 	decoder.Strict, decoder.CharsetReader = false, func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	_ = decoder.Decode(&pom)
-	for _, name := range slices.Concat(pom.Modules, pom.OfProfiles) {
+	for _, name := range slices.Concat(pom.Modules, pom.OfProfiles, pom.Subprojects, pom.SubprojectsOfProfiles) {
 		folders = append(folders, realPath(filepath.Join(dir, strings.TrimSuffix(strings.TrimSpace(name), pomFile))))
 	}
 	return folders
@@ -65,7 +77,12 @@ func mavenClassPath(module, scratch string) ([]string, error) {
 	if relative, _ := filepath.Rel(root, module); root != module {
 		args = append(args, "--projects", relative, "--also-make") // the module comes last, so its output stays
 	}
-	if err := maven(root, args...); err != nil {
+	err := maven(root, args...)
+	if _, lacksDependency := errors.AsType[unresolvedError](err); lacksDependency && root != module {
+		args[0] = "test-compile" // it takes longer, but only that phase provides another module's test-jar
+		err = maven(root, args...)
+	}
+	if err != nil {
 		return nil, err
 	}
 	dependencies, err := os.ReadFile(pathFile)
@@ -82,22 +99,32 @@ func mavenClassPath(module, scratch string) ([]string, error) {
 	return append(entries, ofTests...), err
 }
 
-// maven runs Maven in a folder. Its error has Maven's first one.
+// maven runs Maven in a folder. Its error has Maven's first one. The project's wrapper comes first, because it pins
+// the version that the build needs. mvn takes over if the wrapper cannot get that version.
 func maven(dir string, args ...string) error {
-	program, err := exec.LookPath("mvn")
-	if wrapper := filepath.Join(dir, "mvnw"); err != nil && exists(wrapper) {
-		program, err = wrapper, nil
+	var commands [][]string
+	if exists(filepath.Join(dir, "mvnw")) {
+		commands = append(commands, []string{"sh", "./mvnw"}) // a checkout may have lost that script's mode
 	}
-	if err != nil {
-		return errors.New("mvn is not in PATH")
+	if _, err := exec.LookPath("mvn"); err == nil {
+		commands = append(commands, []string{"mvn"})
 	}
-	cmd := exec.Command(program, append([]string{"--batch-mode", "--quiet"}, args...)...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "MAVEN_OPTS="+quickStart+" "+os.Getenv("MAVEN_OPTS"))
-	output, err := cmd.CombinedOutput()
-	if first := firstError(output); err != nil && first != "" {
-		return errors.New(first)
+	failure := errors.New("mvn is not in PATH")
+	for _, command := range commands {
+		cmd := exec.Command(command[0], slices.Concat(command[1:], []string{"--batch-mode", "--quiet"}, args)...)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "MAVEN_OPTS="+quickStart+" "+os.Getenv("MAVEN_OPTS"))
+		output, err := cmd.CombinedOutput()
+		if err == nil {
+			return nil
+		}
+		if first := firstError(output); first != "" && unresolved.Match(output) {
+			return unresolvedError{errors.New(first)}
+		} else if first != "" {
+			return errors.New(first)
+		}
+		failure = fmt.Errorf("%w; make %s --version work", err, strings.Join(command, " "))
 	}
-	return err
+	return failure
 }
 
 // firstError returns the first error of Maven's output that is no heading, or "".

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -25,18 +26,47 @@ func TestMavensErrorNamesItsCause(t *testing.T) {
 
 func TestAModuleFindsItsAggregator(t *testing.T) {
 	for _, c := range []struct{ folder, modules, want string }{
-		{".", "<module>lock/</module>", "."},
-		{".", "<module> ./lock/pom.xml </module>", "."},
-		{"parent", "<module>../lock</module>", "parent"},
-		{".", "<module>unlock</module><!-- <module>lock</module> -->", "lock"},
+		{".", "<modules><module>lock/</module></modules>", "."},
+		{".", "<modules><module> ./lock/pom.xml </module></modules>", "."},
+		{".", "<subprojects><subproject>lock</subproject></subprojects>", "."},
+		{".", "<profiles><profile><subprojects><subproject>lock</subproject></subprojects></profile></profiles>", "."},
+		{"parent", "<modules><module>../lock</module></modules>", "parent"},
+		{".", "<modules><module>unlock</module><!-- <module>lock</module> --></modules>", "lock"},
 	} {
 		dir := realPath(t.TempDir())
-		pom := `<?xml version="1.0" encoding="ISO-8859-1"?><project><modules>` + c.modules + "</modules></project>"
+		pom := `<?xml version="1.0" encoding="ISO-8859-1"?><project>` + c.modules + "</project>"
 		if err := os.CopyFS(dir, fstest.MapFS{".git": {}, "lock/pom.xml": {}, path.Join(c.folder, pomFile): {Data: []byte(pom)}}); err != nil {
 			t.Fatal(err)
 		}
 		if got := rootOf(filepath.Join(dir, "lock")); got != filepath.Join(dir, c.want) {
 			t.Errorf("%s: got %s, want %s", c.modules, got, c.want)
+		}
+	}
+}
+
+func TestMavensWrapperComesFirst(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("adapters do not run on Windows")
+	}
+	for _, c := range []struct {
+		wrapper, ran string
+		fails        bool
+	}{
+		{"true", "mvnw", false},
+		{"echo '[ERROR] Failed to compile'; exit 1", "mvnw", true},
+		{"echo 'wget: Failed to fetch'; exit 1", "mvnw mvn", false},
+	} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, fstest.MapFS{
+			"mvnw": {Data: []byte("printf mvnw >ran; " + c.wrapper)},
+			"mvn":  {Data: []byte("#!/bin/sh\nprintf ' mvn' >>ran"), Mode: 0o700},
+		}); err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+		err := maven(dir, "compile")
+		if ran, _ := os.ReadFile(filepath.Join(dir, "ran")); string(ran) != c.ran || (err != nil) != c.fails {
+			t.Errorf("%s: %q ran, with the error %v", c.wrapper, ran, err)
 		}
 	}
 }

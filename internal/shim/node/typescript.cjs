@@ -58,13 +58,25 @@ function withPlainNamespaces(code, file, ts) {
   return code.replace(/^(const ([\w$]+) = )(__importStar)/gm, (all, start, name, helper) => (names.includes(name) ? start + " ".repeat(helper.length) : all));
 }
 
+/**
+ * Reports whether the project's CommonJS keeps import(). Only that can load a module that awaits at its top level.
+ * @param {string} file
+ * @param {any} [ts] the API that has read the options
+ */
+function keepsDynamicImport(file, ts) {
+  const module = optionsFor(file)?.module;
+  return /^node/i.test((ts ? ts.ModuleKind[module] : module) ?? "");
+}
+
 /** @typedef {(file: string, isModule: boolean) => string | undefined} Compiler returns nothing if it is missing */
 
 /** @type {Compiler} */
 function withTypeScript(file, isModule) {
   const ts = apiFor(file);
   if (!ts) return undefined;
-  const module = isModule ? ts.ModuleKind.ESNext : ts.ModuleKind.CommonJS;
+  // transpileModule sees no package.json, so NodeNext gives CommonJS too.
+  const commonJS = keepsDynamicImport(file, ts) ? ts.ModuleKind.NodeNext : ts.ModuleKind.CommonJS;
+  const module = isModule ? ts.ModuleKind.ESNext : commonJS;
   const compilerOptions = { ...semanticsOf(file, ts), module, target: ts.ScriptTarget.ES2022 ?? ts.ScriptTarget.ES2020, jsx: ts.JsxEmit.ReactJSX, inlineSourceMap: true };
   const { outputText, diagnostics } = ts.transpileModule(textOf(file), { fileName: file, compilerOptions, reportDiagnostics: true });
   const mistake = diagnostics.find((/** @type {{file?: object}} */ d) => d.file);
@@ -77,7 +89,8 @@ function withSWC(file, isModule) {
   const { experimentalDecorators: legacyDecorator, emitDecoratorMetadata: decoratorMetadata, useDefineForClassFields } = semanticsOf(file);
   const parser = { syntax: "typescript", decorators: true, tsx: file.endsWith("x") };
   const jsc = { parser, target: "es2022", keepClassNames: true, transform: { legacyDecorator, decoratorMetadata, useDefineForClassFields } };
-  const options = { filename: file, swcrc: false, sourceMaps: "inline", jsc, module: { type: isModule ? "es6" : "commonjs" } };
+  const module = isModule ? { type: "es6" } : { type: "commonjs", ignoreDynamic: keepsDynamicImport(file) };
+  const options = { filename: file, swcrc: false, sourceMaps: "inline", jsc, module };
   return installed("@swc/core", file)?.transformSync(textOf(file), options).code;
 }
 

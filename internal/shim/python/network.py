@@ -56,11 +56,6 @@ class Socket:
         self._peer: Socket | None = None  # of a socket pair
         sockets[self._id] = self
 
-    def __getattr__(self, name: str) -> object:
-        if not name.startswith("_") and hasattr(_RealSocket, name):
-            return lambda *_, **__: link.refuse(f"socket.{name}", errno.EOPNOTSUPP)
-        raise AttributeError(name)
-
     def readable(self) -> bool:
         return bool(self._data) or self._error is not None
 
@@ -181,7 +176,14 @@ class Socket:
         return ADDRESS if self._is_stream else _address_of(identity.host_name()), 0
 
 
-_RealSocket = socket.socket
+def _refused(name: str) -> Callable[..., object]:
+    return lambda *_, **__: link.refuse(f"socket.{name}", errno.EOPNOTSUPP)
+
+
+# The class itself has the other methods of a real socket, because libraries wrap them while they load.
+for _name in dir(socket.socket):
+    if not _name.startswith("_") and not hasattr(Socket, _name):
+        setattr(Socket, _name, _refused(_name))
 
 
 def _receive(message: link.Message) -> None:

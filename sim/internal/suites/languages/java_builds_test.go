@@ -103,6 +103,27 @@ func TestAnEditOfAJavaLockChangesTheVerdict(t *testing.T) {
 	}
 }
 
+// One project has both, because each call of Maven takes seconds.
+func TestAModuleWithATestJarAndCoroutinesPassesAndRepeats(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	const dispatch = `for (var on : List.of(kotlinx.coroutines.Dispatchers.getIO(), kotlinx.coroutines.Dispatchers.getDefault()))
+		kotlinx.coroutines.BuildersKt.<kotlin.Unit>runBlocking(on, (scope, next) -> kotlinx.coroutines.DelayKt.delay(5, next))`
+	needs := strings.NewReplacer("</dependencies><dependencies>", "", "<version>1</version>", "<version>1</version><type>test-jar</type><scope>test</scope>").Replace(
+		dependency("shop", "core", "1") + dependency("redis.clients", "jedis", "8.0.2") + dependency("org.jetbrains.kotlinx", "kotlinx-coroutines-core-jvm", "1.10.2"))
+	root := t.TempDir()
+	if err := os.CopyFS(root, fstest.MapFS{
+		"pom.xml":                         {Data: []byte(pom("all", "<packaging>pom</packaging><modules><module>core</module><module>app</module></modules>"))},
+		"core/pom.xml":                    {Data: []byte(pom("core", ""))},
+		"core/src/test/java/Fixture.java": {Data: []byte("class Fixture { }")},
+		"app/pom.xml":                     {Data: []byte(pom("app", needs))},
+		"app/Lock.java":                   {Data: []byte(strings.Replace(aroundJava, "STATEMENT", dispatch, 1))},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	repeated(t, filepath.Join(root, "app", "Lock.java"), []string{"sweep-tiny"}).wantSound(t)
+}
+
 // gradle returns the program of the Gradle that the tests use.
 func gradle(t *testing.T) string {
 	t.Helper()

@@ -19,8 +19,8 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 	t.Parallel()
 	const ok, byAlias = `export const ok = true;`, `export { ok } from "@/ok";`
 	dir := nodeProject(t, map[string]string{
-		"lock.cjs": nodeLockAfter(`for (const name of "interop modern configdir references imports workspace roots javascript detected".split(" ")) {
-    if (!(await import("./" + name + "/main.ts")).ok) throw new TypeError(name);
+		"lock.cjs": nodeLockAfter(`for (const name of "interop modern awaits configdir references imports workspace roots javascript detected".split(" ")) {
+    if (!(await (await import("./" + name + "/main.ts")).ok)) throw new TypeError(name);
   }`),
 
 		"interop/tsconfig.json": `{"compilerOptions": {"module": "commonjs"}}`,
@@ -30,6 +30,10 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 
 		"modern/tsconfig.json": `{"compilerOptions": {"module": "nodenext", "optionOfALaterVersion": true}}`,
 		"modern/main.ts":       `import * as yes from "../interop/yes.js"; export const ok = yes.default();`,
+
+		"awaits/tsconfig.json": `{"compilerOptions": {"module": "node16"}}`,
+		"awaits/late.mjs":      `export const ok = await Promise.resolve(true);`,
+		"awaits/main.ts":       `export const ok = import("./late.mjs").then((late) => late.ok && __filename);`,
 
 		"configdir/tsconfig.json":    `{"extends": "./shared/base.json"}`,
 		"configdir/shared/base.json": `{"compilerOptions": {"paths": {"@/*": ["${configDir}/src/*"]}}}`,

@@ -64,6 +64,7 @@ func TestAnImportsThreadMayWaitInNativeCode(t *testing.T) {
 func TestWhatCannotAffectAPythonLockIsAllowed(t *testing.T) {
 	t.Parallel()
 	const before = `import contextlib, fcntl, select, socket, subprocess, threading, urllib.request, redis
+wrapped = socket.socket.recvfrom_into, socket.socket.recvmsg, socket.socket.dup
 queue = redis.Redis("255.255.255.255")
 queue.eval("redis.call('HSET', 'queue:meta', 'version', 1)", 0), queue.set("queue:id", 1)
 events = queue.pubsub()

@@ -25,7 +25,9 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
     /** Each client has all static fields of these shared classes for itself, because they own threads or generators. */
     private static final List<String> SINGLETONS = List.of(
         "io/netty/util/concurrent/GlobalEventExecutor", "org/apache/commons/pool2/impl/EvictionTimer",
-        "reactor/core/scheduler/Schedulers", "org/redisson/connection/ServiceManager");
+        "reactor/core/scheduler/Schedulers", "org/redisson/connection/ServiceManager",
+        "kotlinx/coroutines/Dispatchers", "kotlinx/coroutines/DefaultExecutor", "kotlinx/coroutines/DefaultExecutorKt",
+        "kotlinx/coroutines/scheduling/DefaultScheduler", "kotlinx/coroutines/scheduling/DefaultIoScheduler");
     /** In the packages that talk to Redis, it also has each static field that can change. */
     private static final List<String> REDIS_PACKAGES = List.of(
         "org/redisson/", "io/lettuce/", "redis/clients/", "org/springframework/integration/redis/", "org/springframework/data/redis/");
