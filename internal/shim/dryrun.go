@@ -34,6 +34,7 @@ type trial struct {
 	topology atomic.Pointer[string] // that a client has asked about
 	commands atomic.Int64
 	written  atomic.Bool // the lock has sent a command that may change data
+	unserved atomic.Bool // the server has rejected a command, or lacks the replica that one waits for
 }
 
 // dryRun completes a description. Its warning may be empty.
@@ -70,7 +71,32 @@ func (t *trial) handle(c *miniserver.Client, name string, args []string) {
 	if topology := map[string]string{"cluster": "Cluster", "sentinel": "Sentinel"}[name]; topology != "" {
 		t.topology.Store(&topology)
 	}
+	if name == "waitaof" || name == "wait" && len(args) > 0 && args[0] != "0" {
+		t.unserved.Store(true)
+	}
 	c.Do(name, args)
+}
+
+// trialConn is the server's end of a connection. It notes the errors that the lock's own commands get.
+type trialConn struct {
+	net.Conn
+	trial       *trial
+	answersLock atomic.Bool
+}
+
+func (c *trialConn) handle(client *miniserver.Client, name string, args []string) {
+	c.answersLock.Store(!history.Housekeeping(name))
+	c.trial.handle(client, name, args)
+}
+
+// errorReply also matches an error among the replies of a transaction.
+var errorReply = regexp.MustCompile(`(?m)^-[A-Z]+`)
+
+func (c *trialConn) Write(reply []byte) (int, error) {
+	if code := errorReply.Find(reply); code != nil && string(code) != "-NOSCRIPT" && c.answersLock.Load() {
+		c.trial.unserved.Store(true)
+	}
+	return c.Conn.Write(reply)
 }
 
 // build starts a process and builds a lock in it. The first one also reads the adapter's options.
@@ -118,8 +144,14 @@ func explained(failure error, text string, p *process) error {
 func (t *trial) use(holder *locker) error {
 	const enough = 2 * time.Second
 	taken, err := t.acquire(holder, enough)
-	if mistake := t.checkFirstAcquire(holder.process, taken, err); mistake != nil || err != nil || taken.No {
+	if mistake := t.checkFirstAcquire(holder.process, taken, err); mistake != nil {
 		return mistake
+	}
+	if t.raisesAgain(holder, taken, enough) {
+		return explained(err, describe(err), holder.process)
+	}
+	if err != nil || taken.No {
+		return nil
 	}
 	t.dispense(taken)
 
@@ -150,8 +182,8 @@ func (t *trial) use(holder *locker) error {
 	return nil
 }
 
-// checkFirstAcquire returns an error if the lock cannot work at all. Any other failure is a matter for
-// the scenarios: a lock that has written to Redis may lack a replica or a majority here.
+// checkFirstAcquire returns an error if the lock cannot work at all. One failure does not always show that:
+// a lock that has written to Redis may lack a replica or a majority here.
 func (t *trial) checkFirstAcquire(p *process, taken result, err error) error {
 	p.mu.Lock()
 	refused := p.lastRefusal
@@ -168,6 +200,21 @@ func (t *trial) checkFirstAcquire(p *process, taken result, err error) error {
 		return errors.New("the lock was free, but the adapter's function to take it returned no value; return true when it has the lock")
 	}
 	return nil
+}
+
+// raisesAgain reports whether the exception of the first acquire recurs on an empty Redis that does all that the lock
+// asks. No client would then ever reach its work. One exception alone may come from a slow start.
+func (t *trial) raisesAgain(l *locker, first result, wait time.Duration) bool {
+	if first.Error == "" || t.unserved.Load() || t.d.Options.Quorum {
+		return false
+	}
+	if mayBeTimeout := first.Network && len(first.refusals) == 0; mayBeTimeout {
+		return false
+	}
+	t.server.Mini.FlushAll() // the lock may have left its key
+	t.server.Note()
+	second, _ := t.acquire(l, wait) // the result has the exception
+	return second.Error != "" && second.Stack == first.Stack
 }
 
 func (t *trial) acquire(l *locker, wait time.Duration) (result, error) {
@@ -248,13 +295,15 @@ func loadingWarning(l language, each time.Duration, repeats string) string {
 	if !l.forks {
 		return warning + "; " + l.load + " no more of the project than the lock needs"
 	}
-	return placed(warning+"; each repeats all that follows this line, so let the adapter import the project before it", repeats)
+	return placed(warning+"; each repeats all that follows this line, so let the adapter import the project before it; "+
+		"if the line is part of a framework's start-up, skip that start-up, and import only the lock's module", repeats)
 }
 
 func (t *trial) env(h host.Process) strategy.Env {
 	rdb := redis.NewClient(&redis.Options{Dialer: func(context.Context, string, string) (net.Conn, error) {
 		near, far := net.Pipe()
-		t.server.Serve(far, miniserver.Options{Handle: t.handle})
+		conn := &trialConn{Conn: far, trial: t}
+		t.server.Serve(conn, miniserver.Options{Handle: conn.handle})
 		return near, nil
 	}})
 	_ = rdb.Close() // only its dialer is used
