@@ -94,6 +94,7 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	case r.Missing != "" && !excused:
 		doubt = "a required event did not happen: " + r.Missing
 	}
+	doubt = c.withKeyAdvice(doubt, r)
 	switch {
 	case len(r.Mismatches) > 0 || misbehaved || (blamed && asked):
 		return results.Fail, results.Changed, doubt

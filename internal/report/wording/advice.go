@@ -43,7 +43,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	if !v.Passes() && !details {
 		add("note", v.alreadyAccepted())
 	}
-	add("note", v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease())
+	add("note", v.unseenKey(), v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease())
 	add("note", v.Remarks...)
 	add("more", v.completeTest())
 	if IsOwn(v.Lock) {

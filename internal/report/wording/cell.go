@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -153,11 +154,7 @@ func UnjudgedText(s results.Strategy) string {
 	}
 	what := "not judged: " + strings.Join(s.NotJudged, ", ")
 	if s.KeyUnused {
-		where := "Strategy.Watches, or in a worker's lock.keys"
-		if history.LanguageOf(s.Name) != "" {
-			where = "the option watches"
-		}
-		return "it does not use the key that it was given, so only the critical section was checked (name its key in " + where + "); " + what
+		return "it does not use the key that it was given, so only the critical section was checked (" + verdict.NameKeys(s.Name) + "); " + what
 	}
 	return what
 }

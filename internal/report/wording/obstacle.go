@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -52,6 +53,14 @@ func (form lockForm) obstacle(cell results.Strategy) string {
 			"If it only bounds the wait, renew under context.WithoutCancel."
 	}
 	return ""
+}
+
+// unseenKey warns that the lock's defects were named without a look at its key, or returns "".
+func (v Review) unseenKey() string {
+	if len(v.Open) == 0 || !slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.KeyUnused }) {
+		return ""
+	}
+	return "simrun sees no key of this lock, so causes and times within the lease are estimates; " + verdict.NameKeys(v.Lock)
 }
 
 // panicsAtOnce reports whether a finding is a panic in one of the adapter's first calls.

@@ -214,7 +214,9 @@ func (r *roster) show(test string, began time.Time) (stop func()) {
 
 // wayIn says how to test a lock for which virtual time is not enough, or returns "".
 func (s *session) wayIn() string {
-	unfit := func(f results.Finding) bool { return f.Class == check.Unfit || f.Class == check.StuckTime }
+	unfit := func(f results.Finding) bool {
+		return f.Class == check.Unfit && f.Detail != probe.StartsInNew || f.Class == check.StuckTime
+	}
 	needsLive := slices.ContainsFunc(s.judged, func(sc results.Scenario) bool {
 		cell := sc.Strategies[0]
 		return cell.Verdict != results.Pass && slices.ContainsFunc(cell.Findings, unfit)

@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -170,6 +171,10 @@ func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 		}
 	} else if st.Serve == nil && probe.SharesState(st, o.Traits, s.probeRun) {
 		got.Unfit = probe.SharedState
+	}
+	isAdapter := history.LanguageOf(o.Strategy) != "" && got.Traits != nil
+	if got.Unfit == "" && (isAdapter || o.Sharing && st.Serve == nil) {
+		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), s.probeRun)
 	}
 	return got
 }

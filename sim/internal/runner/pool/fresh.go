@@ -36,7 +36,7 @@ func (p *Pool) lock(name string) *lockState {
 }
 
 // Traits probes a lock once. The result is nil if the lock does not survive its first runs, or if
-// its clients share state.
+// no run can judge it, as when its clients share state.
 func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error) {
 	l := p.lock(name)
 	l.mu.Lock()

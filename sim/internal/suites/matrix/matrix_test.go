@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 		kit.Register(c.lock)
 	}
 	kit.Register("third/digest-in-package", "shared/passes-key", "shared/one-sender", "forms/all/right", "plain/none+lease=2s")
-	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, []string{longLease})...)
+	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease})...)
 	kit.Register(reachedLocks()...)
 	registerSpecs()
 	register()

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,19 +16,20 @@ import (
 
 // findKey returns the key that shows the holder of a lock that does not use Env.Key. A wrong key
 // would blame a sound lock, so the result is "" unless exactly one key qualifies.
-func (p prober) findKey(calm engine.Outcome) string {
+// found lists all keys that come and go with a hold.
+func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 	const maxCandidates = 4
 	s := p.strategy
 	declared := s.Watches != nil || s.Holders != nil || !s.Keyed()
 	usesOwn := slices.ContainsFunc(calm.Events, isGrant)
 	if declared || usesOwn || len(calm.Survey.Keys) > maxCandidates {
-		return ""
+		return "", nil
 	}
-	var found, personal []string
+	var personal []string
 	for _, key := range calm.Survey.Keys {
 		p.strategy = s.Watching(key)
 		out := p.run(takingTurns)
-		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) {
+		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) && !p.blocksForLong(out) {
 			continue
 		}
 		found = append(found, key)
@@ -38,13 +40,47 @@ func (p prober) findKey(calm engine.Outcome) string {
 	if len(found) == 0 && len(calm.Survey.Keys) == 1 && p.overlapsBesideKey() {
 		found = calm.Survey.Keys
 	}
-	if len(found) > 1 { // a key with one value for all clients, such as a count, only accompanies the owner's
-		found = personal
+	switch {
+	case len(found) == 1:
+		return found[0], found
+	case len(personal) == 1: // a key with one value for all clients, such as a count, only accompanies the owner's
+		return personal[0], found
 	}
-	if len(found) != 1 {
-		return ""
+	return "", found
+}
+
+// blocksForLong reports whether the watched key is the lock's although it stays for too long for the clients of
+// [takingTurns]. In rounds that are further apart than its life, exactly one client then takes it and enters.
+func (p prober) blocksForLong(turns engine.Outcome) bool {
+	const allTurns, longestLife = 4, 7 * 24 * time.Hour
+	i := slices.IndexFunc(turns.Events, isGrant)
+	if i < 0 || turns.Report.Sections == allTurns || !eachHolderTookKey(turns) {
+		return false
 	}
-	return found[0]
+	life := time.Duration(turns.Events[i].Dur).Round(time.Second)
+	if life < time.Minute || life > longestLife {
+		return false
+	}
+	round := life + time.Minute
+	out := p.run(fmt.Sprintf("clients: 2\nsections: 2\nwork: 100ms\nwait: 1s\nlimit: %v\nclient: {ask-every: %v, attempts: 1}", 3*round, round))
+	return out.Report.Sections == 2 && eachHolderTookKey(out)
+}
+
+// measureKeys finds the fixed lease of a lock that holds several keys, if all of them have it. The judge would
+// otherwise count with the lease that the lock was given.
+func (f *findings) measureKeys() {
+	var leases []int64
+	for _, key := range f.heldKeys {
+		p, t := f.prober, history.Traits{}
+		p.strategy = p.strategy.Watching(key)
+		if p.measureLease(&t, p.watch(time.Millisecond, "clients: 1").life); !t.Fixed {
+			return
+		}
+		leases = append(leases, t.Lease)
+	}
+	if shortest := slices.Min(leases); slices.Max(leases)-shortest < shortest/4 {
+		f.Lease, f.Fixed = shortest, true
+	}
 }
 
 // overlapsBesideKey reports whether clients share the watched key, and yet enter together in a short run. Such a
@@ -143,7 +179,8 @@ func (p prober) findDatabase(calm engine.Outcome) int {
 		return used[0]
 	}
 	for _, p.database = range used {
-		if out := p.watch(time.Second, "clients: 1"); out.keyed || p.findKey(out.run) != "" {
+		out := p.watch(time.Second, "clients: 1")
+		if key, _ := p.findKey(out.run); out.keyed || key != "" {
 			return p.database
 		}
 	}

@@ -97,6 +97,10 @@ func stepsOfA(out engine.Outcome) string {
 		if e.Client != "A" {
 			continue
 		}
+		// Which of its requests still arrive is a race between its timers, and B's constructor shifts those.
+		if e.Kind == history.GaveUp {
+			break
+		}
 		switch e.Kind {
 		case history.Waiting:
 			asked = e.At

@@ -32,6 +32,10 @@ var steps = []step{
 		when: func(f *findings) bool { return f.calm.life > 0 },
 		do:   (*findings).watchShortHold,
 	},
+	{
+		when: func(f *findings) bool { return !f.Keyed && len(f.heldKeys) > 1 },
+		do:   (*findings).measureKeys,
+	},
 	{when: (*findings).maySwap, do: func(f *findings) { f.PassesKey = f.swapsValue() }},
 	{
 		when:   func(f *findings) bool { return f.Endless },
@@ -76,7 +80,8 @@ var steps = []step{
 type findings struct {
 	prober
 	*history.Traits
-	calm sighting // of a long hold without faults
+	calm     sighting // of a long hold without faults
+	heldKeys []string // see [prober.findKey]
 }
 
 func (f *findings) releaseHasResult() bool {
@@ -98,7 +103,7 @@ func (f *findings) locateKey() {
 		f.database = f.Database
 		f.calm = f.watchRivals()
 	}
-	if f.Key = f.findKey(f.calm.run); f.Key != "" {
+	if f.Key, f.heldKeys = f.findKey(f.calm.run); f.Key != "" {
 		f.strategy = f.strategy.Watching(f.Key)
 		f.calm = f.watchRivals()
 	}

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+)
+
+var (
+	startsEarly = map[string]bool{
+		"setup/elects-in-new": true, "setup/elects-on-own-key": true, "setup/elects-at-first-tick": true,
+		"setup/elects-when-asked": false, "setup/late-request": false,
+	}
+	keysOfJobs   = map[string]string{"setup/job-for-an-hour": "nightly", "setup/job-for-a-day": "nightly", "setup/job-named-after-day": ""}
+	leasesOfKeys = map[string]time.Duration{"setup/two-keys": 5 * time.Second, "setup/three-keys": 5 * time.Second, "setup/unequal-keys": 0}
+
+	setups = slices.Concat(slices.Sorted(maps.Keys(startsEarly)), slices.Sorted(maps.Keys(keysOfJobs)), slices.Sorted(maps.Keys(leasesOfKeys)))
+)
+
+func TestOnlyAnEarlyStartIsAnObstacle(t *testing.T) {
+	children := newPool(t)
+	for lock, early := range startsEarly {
+		r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "crash").Scenario)
+		advice := wording.ReviewOf(r, lock).Obstacle()
+		stopped := r.Verdict == results.Unknown && len(r.Defects) == 0 && strings.Contains(advice, "not in New")
+		if stopped != early || !early && advice != "" {
+			t.Errorf("%s: %s, with the defects %q and the advice %q", lock, r.Verdict, failing(r), advice)
+		}
+	}
+}
+
+func TestTheProbeFindsAKeyThatStaysForLong(t *testing.T) {
+	children := newPool(t)
+	for lock, want := range keysOfJobs {
+		if got, err := children.Traits(t.Context(), lock); got == nil || got.Key != want {
+			t.Errorf("%s: got %+v (%v), want the key %q", lock, got, err, want)
+		}
+	}
+}
+
+func TestALockWithSeveralKeysIsAskedToNameThem(t *testing.T) {
+	children := newPool(t)
+	for lock, lease := range leasesOfKeys {
+		cell := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "crash-between-commands").Scenario).Scenarios[0].Strategies[0]
+		if got := cell.Probed.FixedLease(); got != lease || !strings.Contains(cell.UnknownReason, "Watches") {
+			t.Errorf("%s: the lease is %v, want %v; the reason is %q", lock, got, lease, cell.UnknownReason)
+		}
+	}
+	const lock = "setup/three-keys"
+	r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "expiry").Scenario)
+	notes := wording.ReviewOf(r, lock).Advice(false)
+	if r.Verdict != results.Fail || !slices.ContainsFunc(notes, func(n wording.Note) bool { return strings.Contains(n.Text, "Watches") }) {
+		t.Errorf("%s, with the advice %v", r.Verdict, notes)
+	}
+}
