@@ -17,6 +17,7 @@ type callback struct {
 	held          context.Context        // of the work
 	onCaller      atomic.Bool            // the work runs on the goroutine that has called Do
 	failure       atomic.Pointer[string] // how the work is to fail
+	aborted       atomic.Bool            // the work was rolled back
 	panicked      atomic.Bool
 	failedAt      atomic.Value // the stack of the work's caller, once it has failed
 	calledAgainAt atomic.Value // the stack of the first call of the work after it has returned
@@ -82,6 +83,9 @@ func (c *callback) serve(handler func() error) (err error) {
 
 // endWork returns the result of the work, or panics.
 func (c *callback) endWork(held context.Context) error {
+	if c.aborted.Swap(false) {
+		return held.Err()
+	}
 	how := c.failure.Swap(nil) // only once, because the caller may try again
 	if how == nil {
 		return nil
@@ -103,6 +107,9 @@ func (c *callback) CalledAgain() (caller string, again bool) {
 	caller, again = c.calledAgainAt.Load().(string)
 	return caller, again
 }
+
+// Abort tells the work that it has stopped early.
+func (c *callback) Abort() { c.aborted.Store(c.held != nil && c.held.Err() != nil) }
 
 // Survives implements [strategy.Fallible].
 func (c *callback) Survives() bool { return c.onCaller.Load() }

@@ -135,3 +135,21 @@
   seed: 1
   violations: orphan
   defects: release-leaves-key
+
+- name: a timeout stops the work
+  lock: failures/skips-on-timeout
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1m
+  seed: 1
+  violations: aborted orphan
+  defects: release-leaves-key
+  limits: cap
+
+- lock: failures/deletes-after-error
+  scenario: eviction
+  seed: 1
+  violations: foreign-release late-notice overlap
+  defects: unchecked-release
+  limits: lost-key

@@ -40,6 +40,8 @@ func failureLocks() map[string]simtest.Strategy {
 		}),
 		"failures/skips-on-canceled":      skipsIf(func(_ context.Context, err error) bool { return errors.Is(err, context.Canceled) }),
 		"failures/skips-on-ended-context": skipsIf(func(ctx context.Context, err error) bool { return err != nil && ctx.Err() != nil }),
+		"failures/skips-on-timeout":       handler(skipsOnTimeout),
+		"failures/deletes-after-error":    handler(deletesAfterError),
 		"failures/flag-after-error":       keepsFlag(func(err error) bool { return err != nil }),
 		"failures/flag-after-cancel":      keepsFlag(func(err error) bool { return errors.Is(err, context.Canceled) }),
 		"failures/flag-after-panic":       keepsFlag(func(error) bool { return false }),
@@ -88,6 +90,26 @@ func skipsIf(seemsLost func(context.Context, error) bool) simtest.Strategy {
 			return errors.Join(err, m.unlock(ctx))
 		}
 	})
+}
+
+// skipsOnTimeout takes the end of its own time for the end of the lease.
+func skipsOnTimeout(ctx context.Context, m *mutex, w work) error {
+	defer m.hold.end()
+	limited, cancel := context.WithTimeout(ctx, m.Lease*3/2)
+	defer cancel()
+	if err := w(limited); errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	return m.unlock(ctx)
+}
+
+// deletesAfterError makes sure that failed work leaves no key, even if a loss has stopped that work.
+func deletesAfterError(ctx context.Context, m *mutex, w work) error {
+	err := w(ctx)
+	if err != nil {
+		_, _ = m.del(context.WithoutCancel(ctx), "")
+	}
+	return errors.Join(err, m.unlock(ctx))
 }
 
 // keepsFlag marks its job as running. The mark stays after a panic, and after some errors.

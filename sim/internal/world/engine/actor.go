@@ -55,6 +55,7 @@ type shutter interface {
 type inProcess interface {
 	AskLost()
 	FailWork(how string) (released history.Event)
+	AbortWork()
 	CancelsWork() bool
 	SurvivesPanic() bool
 	CalledAgain() (caller string, again bool)
