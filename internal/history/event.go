@@ -35,7 +35,7 @@ const (
 	Unanswered    Kind = "unanswered"     // the client gave up waiting for the store's answer
 	SoldOut       Kind = "sold-out"       // the client read a stock of 0 and has nothing to write
 	Noticed       Kind = "noticed"        // the client saw that its lease is lost; Detail is the cause; if it had to ask its lock, Dur is the call's duration
-	Aborted       Kind = "aborted"        // the client rolled its section back after a loss; it is inside until Left
+	Aborted       Kind = "aborted"        // the client rolled its section back after a loss; it is inside until Left; Value is ContextEnded if its work returns that error
 	Reentered     Kind = "reentered"      // the client, inside, acquired the lock once more; Value is how deep it is now
 	InnerReleased Kind = "inner-released" // the client, inside, released one of several entries; Value is how deep it still is; Detail is the error's class, empty for success
 	Extended      Kind = "extended"       // the client, inside, extended its lease itself; Detail is the error's class, empty for success

@@ -18,7 +18,7 @@ func (e *Event) AskedLock() bool { return e.Detail == Asked }
 // IsShutdown reports whether a [Closed] is a [Shutdown].
 func (e *Event) IsShutdown() bool { return e.Detail == Shutdown }
 
-// HasEndedContext reports whether an event of an acquire, a release or a [Shutdown] has the flag [ContextEnded].
+// HasEndedContext reports whether an event of an acquire, a release, a rollback or a [Shutdown] has the flag [ContextEnded].
 func (e *Event) HasEndedContext() bool { return e.Value == ContextEnded }
 
 // ReportsCap reports whether the lock has given its cap as the reason for a loss.

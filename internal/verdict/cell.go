@@ -311,6 +311,7 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Digest: Digest(sc),
 		Clients: sc.Clients, Client: sc.Client.String(), LeaseMS: ms(int64(sc.Lease)), Strategies: []results.Strategy{},
 		ShortestWorkMS: ms(int64(sc.Work.Min)), LongestWorkMS: ms(int64(sc.Work.Max)), RenewMS: ms(int64(sc.Renew)), Cap: sc.Cap,
+		SeveralKeys: sc.Client.Keys > 1,
 	}
 	if len(cells) > 0 {
 		s.Verdict = results.Pass

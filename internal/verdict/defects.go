@@ -25,7 +25,7 @@ func signature(x results.Explanation) string {
 
 // AttributionOf returns the part of a cause that decides its verdict and its advice.
 func AttributionOf(why results.Cause) check.Attribution {
-	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
+	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
 }
 
 // CauseNames lists the names of the causes of x.
@@ -37,7 +37,7 @@ func CauseNames(x results.Explanation) (names []string) {
 }
 
 // Defects lists the defects of each lock, each once, the most serious first. Those that fail the lock
-// come before those that are accepted or expected, and a consequence follows its defect.
+// come before those that are accepted or expected, and those of one finding stand together.
 func Defects(r results.Results) (all []results.Defect) {
 	var locks []string
 	seen := map[defectID]*sightings{}
@@ -59,7 +59,7 @@ func Defects(r results.Results) (all []results.Defect) {
 							seen[id] = &sightings{mildest: rareFault, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
 						}
 						all = addDefect(all, sc, cell, x, why, &seen[id].proofWork)
-						seen[id].add(x)
+						seen[id].add(x, why, workOf(sc, cell))
 					}
 				}
 			}

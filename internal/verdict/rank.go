@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// This file orders and groups the defects of a lock. It changes what a report shows first, and never
+// This file orders the defects of a lock. It changes what a report shows first, and never
 // what fails. docs/defects.md states the rules for users.
 
 // trigger says how unusual the conditions of a violation are.
@@ -78,6 +78,7 @@ const (
 	declaredWork workKind = iota
 	usualWork
 	undeclaredWork // it outlasts a fixed lease, although the user has declared other work
+	severalKeys    // clients can then deadlock with any lock
 )
 
 func workOf(sc results.Scenario, cell results.Strategy) workKind {
@@ -85,6 +86,8 @@ func workOf(sc results.Scenario, cell results.Strategy) workKind {
 	switch c, isCase := guarantee.Parse(sc.Name); {
 	case isCase && c.Declared:
 		return declaredWork
+	case sc.SeveralKeys:
+		return severalKeys
 	case cell.MaxWorkMS > 0 && hasFixedLease && sc.LongestWorkMS > sc.LeaseMS:
 		return undeclaredWork
 	}
@@ -98,7 +101,8 @@ func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission && seen[idOf(d)].mildest != rareFault) }
 	return cmp.Or(
 		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),
-		first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b), isMistake(a)-isMistake(b),
+		first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b),
+		first(seen[idOf(a)].everyday)-first(seen[idOf(b)].everyday), isMistake(a)-isMistake(b),
 		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
 	)
@@ -127,62 +131,19 @@ func first(so bool) int {
 type sightings struct {
 	proofWork workKind
 	mildest   trigger
-	beside    []string // the causes that share a violation with it
+	everyday  bool     // it does harm without any fault
+	lines     []string // of the user's
 	bounded   bool     // see [endsByOwnTimeout]
 }
 
-func (s *sightings) add(x results.Explanation) {
+func (s *sightings) add(x results.Explanation, why results.Cause, work workKind) {
 	s.mildest = min(s.mildest, triggerOf(x))
-	s.beside = append(s.beside, CauseNames(x)...)
-}
-
-// follows reports whether d is a consequence of another defect of its lock. The catalogue says what can be one,
-// and the runs must show the link: one violation has both causes, or both stand at one line. The other defect
-// must also show under conditions that are no rarer, or it could not explain d.
-func follows(d, other results.Defect, seen map[defectID]*sightings) bool {
-	alike := d.Strategy == other.Strategy && d.Fails == other.Fails && d.Name != other.Name && (d.Minor || !other.Minor)
-	if !alike || d.FlawOf+other.FlawOf != "" || seen[idOf(other)].mildest > seen[idOf(d)].mildest {
-		return false
+	entry, _ := cause.Lookup(why.Name)
+	isUsersWork := work == declaredWork || work == usualWork && !entry.Omission
+	s.everyday = s.everyday || isUsersWork && why.Follows == "" && triggerOf(x) == noFault && gravityOf(x) != nuisance
+	if line := why.OwnLine(); line != "" && !slices.Contains(s.lines, line) {
+		s.lines = append(s.lines, line)
 	}
-	sameLine := d.Source != "" && d.Source == other.Source && d.CalledFrom == other.CalledFrom
-	if d.Kind == string(cause.Unexplained) {
-		return sameLine && other.Kind == string(cause.Defect)
-	}
-	sameCall := d.CalledFrom != "" && d.CalledFrom == other.CalledFrom
-	shown := sameLine || sameCall || slices.Contains(seen[idOf(d)].beside, other.Name)
-	return shown && slices.Contains(entryOf(other).Consequences, d.Name)
-}
-
-// group sets the ConsequenceOf of sorted defects, and moves each consequence behind its root. A root takes
-// the place of its most serious consequence, unless it may be a choice of design.
-func group(defects []results.Defect, seen map[defectID]*sightings) (grouped []results.Defect) {
-	rootOf := func(d results.Defect) results.Defect {
-		for {
-			i := slices.IndexFunc(defects, func(other results.Defect) bool { return follows(d, other, seen) })
-			if i < 0 {
-				return d
-			}
-			d = defects[i]
-		}
-	}
-	var roots []results.Defect
-	members := map[defectID][]results.Defect{}
-	for _, d := range defects {
-		root := rootOf(d)
-		isRoot := idOf(root) == idOf(d)
-		placed := slices.ContainsFunc(roots, func(r results.Defect) bool { return idOf(r) == idOf(root) })
-		if !placed && (isRoot || !entryOf(root).Omission) {
-			roots = append(roots, root)
-		}
-		if !isRoot {
-			d.ConsequenceOf = root.Name
-			members[idOf(root)] = append(members[idOf(root)], d)
-		}
-	}
-	for _, root := range roots {
-		grouped = append(append(grouped, root), members[idOf(root)]...)
-	}
-	return grouped
 }
 
 // defectID identifies an entry of a list of defects.

@@ -20,7 +20,8 @@ func ranked(violations ...string) (names []string) {
 		var causes []check.Attribution
 		for why := range strings.SplitSeq(words[0], "+") {
 			name, line, _ := strings.Cut(why, "@")
-			causes = append(causes, check.Attribution{Name: name, Source: line})
+			name, follows, _ := strings.Cut(name, "<")
+			causes = append(causes, check.Attribution{Name: name, Source: line, Follows: follows})
 		}
 		x := Rule(check.Violation{Property: words[1], Faults: words[2:], Causes: causes}, Terms{})
 		r.Scenarios = append(r.Scenarios, results.Scenario{Name: v, Strategies: []results.Strategy{{Name: "mine", Explained: []results.Explanation{x}}}})
@@ -62,6 +63,19 @@ func TestOrderOfDefects(t *testing.T) {
 		"a defect that needs a rare fault explains none that needs no fault": {
 			[]string{"release-leaves-key@9 orphan message", "release-under-ended-context@9 orphan"}, "release-under-ended-context release-leaves-key",
 		},
+		"a lock-out without a fault comes before wrong data after one": {
+			[]string{"unchecked-release lost-update pause", "release-leaves-key orphan"}, "release-leaves-key unchecked-release",
+		},
+		"one change cures a constant token and a plain delete": {
+			[]string{"reused-token@1 overlap", "unchecked-release@9 overlap pause"}, "unchecked-release reused-token<unchecked-release",
+		},
+		"a consequence in each run is no finding": {
+			[]string{"fails-open overlap refuse", "renewal-stops<fails-open overlap message"}, "fails-open renewal-stops<fails-open",
+		},
+		"one run in which it stands alone makes it one": {
+			[]string{"fails-open overlap refuse", "renewal-stops<fails-open overlap refuse", "renewal-stops overlap message"}, "fails-open renewal-stops",
+		},
+		"so does an earlier defect that no run proves": {[]string{"renewal-stops<fails-open overlap message"}, "renewal-stops"},
 		"a chain of consequences has one root": {
 			[]string{"no-deadline@5 overlap partition", "no-renewal+loss-not-reported@5 overlap"},
 			"no-renewal no-deadline<no-renewal loss-not-reported<no-renewal",
@@ -80,7 +94,7 @@ func TestTheProofHasTheMildestCondition(t *testing.T) {
 	}
 }
 
-func TestConsequencesAreDefectsWithoutACycle(t *testing.T) {
+func TestCuresAreDefectsWithoutACycle(t *testing.T) {
 	var follow func(path []string)
 	follow = func(path []string) {
 		name := path[len(path)-1]
@@ -88,7 +102,7 @@ func TestConsequencesAreDefectsWithoutACycle(t *testing.T) {
 			t.Fatalf("%q ends in a cycle, or in no defect", path)
 		}
 		entry, _ := cause.Lookup(name)
-		for _, next := range entry.Consequences {
+		for _, next := range slices.Concat(entry.Cures, entry.CuresAtLine) {
 			follow(append(slices.Clone(path), next))
 		}
 	}
@@ -109,5 +123,27 @@ func TestMinorAcceptsOnlyItsList(t *testing.T) {
 	const want = "acquire-leaves-key acquire-not-idempotent late-grant-trusted lease-counted-from-reply no-margin own-token-trusted release-hides-loss release-not-retried unclaimed-grant"
 	if got := strings.Join(accepted, " "); got != want {
 		t.Errorf("minor accepts %s", got)
+	}
+}
+
+func TestOnlyANameAcceptsAConsequence(t *testing.T) {
+	prolonged := check.Attribution{Name: "release-not-retried", Follows: "no-expiry", Severe: true}
+	for _, tt := range []struct {
+		why    check.Attribution
+		accept string
+		fails  bool
+	}{
+		{check.Attribution{Name: "renewal-stops", Follows: "fails-open"}, "fails-open", false},
+		{check.Attribution{Name: "unexplained", Follows: "fails-open"}, "fails-open", false},
+		{check.Attribution{Name: "renewal-stops"}, "fails-open", true},
+		{check.Attribution{Name: "renewal-stops", Follows: "late-grant-trusted"}, "minor library", true},
+		{prolonged, "minor", true},
+		{prolonged, "no-expiry", true},
+		{prolonged, "no-expiry minor", false},
+	} {
+		terms := Terms{Lock: lockinfo.Lock{Accept: strings.Fields(tt.accept)}, Forbidden: []string{"orphan"}}
+		if got := Fails(Rule(check.Violation{Property: "orphan", Causes: []check.Attribution{tt.why}}, terms)); got != tt.fails {
+			t.Errorf("%+v with %q accepted: fails is %v", tt.why, tt.accept, got)
+		}
 	}
 }

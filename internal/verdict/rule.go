@@ -29,7 +29,7 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 	x := results.Explanation{Property: v.Property, Text: v.Text, Steps: v.Lines(), Outline: v.Outline, Faults: v.Faults, Endless: v.Endless}
 	for _, why := range v.Causes {
 		x.Causes = append(x.Causes, results.Cause{
-			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected,
+			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows,
 			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe, NeedsName: why.NeedsName,
 			Library: why.Library, Rule: why.Rule, RuleName: why.RuleName, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
 		})
@@ -51,19 +51,24 @@ func lockOutMS(property string, size int64) float64 {
 
 // blames reports whether a cause is a defect that the lock does not accept.
 func (t Terms) blames(why check.Attribution) bool {
-	lock := t.lockFor(why.Severe)
+	lock := t.lockFor(why)
 	if libraries.Owner(why) != "" && !lock.Blames(lockinfo.Library, t.Scenario) {
 		return false
 	}
 	return lock.Blames(why.Name, t.Scenario) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario)
 }
 
-// lockFor returns the lock with the entries that can accept a violation.
-func (t Terms) lockFor(severe bool) lockinfo.Lock {
-	if severe {
-		return t.Lock.ByNameOnly()
+// lockFor returns the lock with the entries that can accept a violation. The name of a defect also accepts what
+// follows from it.
+func (t Terms) lockFor(why check.Attribution) lockinfo.Lock {
+	lock := t.Lock
+	switch followsAccepted := why.Follows != "" && lock.ByNameOnly().Accepts(why.Follows, t.Scenario); {
+	case followsAccepted && !(why.Severe && lockinfo.IsMinor(why.Name)):
+		lock.Accept = append(slices.Clone(lock.Accept), why.Name)
+	case !followsAccepted && why.Severe:
+		return lock.ByNameOnly()
 	}
-	return t.Lock
+	return lock
 }
 
 // forbids reports whether an expectation fails a violation that would otherwise pass.
@@ -81,7 +86,7 @@ func (t Terms) forbids(x results.Explanation) bool {
 
 // exempts reports whether a cause lifts an inherited expectation. Like does not.
 func (t Terms) exempts(why results.Cause) bool {
-	lock := t.lockFor(why.Severe)
+	lock := t.lockFor(AttributionOf(why))
 	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario)
 	acceptsFlaw := why.FlawOf != "" && lock.Accepts(lockinfo.Library, t.Scenario)
 	return acceptsFlaw || acceptsSuspect || lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)

@@ -191,6 +191,16 @@ type cappedLease struct {
 // caller's own interrupt, because the scheduler drops such a holder without a signal.
 func (l cappedLease) Lost() <-chan struct{} { return l.interrupted }
 
+// Cause names the cap, which is the only reason for an interrupt.
+func (l cappedLease) Cause() error {
+	select {
+	case <-l.interrupted:
+		return lock.ErrRenewalCapped
+	default:
+		return nil
+	}
+}
+
 func (cappedLease) Fence() int64 { return 0 }
 
 // Release lowers the thread's entry count and, at 0, deletes the key, whoever holds it.

@@ -51,6 +51,10 @@ type Cause struct {
 	// defect accepts the violation.
 	Suspected string `json:"suspected,omitempty"`
 
+	// Follows names an earlier defect of the run, without which this step would have been right. With Severe, it
+	// would have been minor. Accepting that defect by its name accepts what follows from it.
+	Follows string `json:"follows,omitempty"`
+
 	// CalledFrom is the user's own line that leads to Source, if that is in a library.
 	CalledFrom string `json:"called_from,omitempty"`
 
@@ -83,6 +87,8 @@ func (c Cause) OwnLine() string { return cmp.Or(c.CalledFrom, c.Source) }
 // whole defect.
 func (c Cause) Leniency() int {
 	switch {
+	case c.Follows != "":
+		return 2
 	case c.Severe:
 		return -1
 	case c.FlawOf != "":
@@ -104,7 +110,7 @@ type Defect struct {
 	LockOutMS float64 `json:"lock_out_ms,omitempty"` // the longest lock-out that was seen
 
 	Minor         bool   `json:"minor,omitempty"`          // the word "minor" accepts all its violations
-	ConsequenceOf string `json:"consequence_of,omitempty"` // another defect of the lock that also shows as this one
+	ConsequenceOf string `json:"consequence_of,omitempty"` // the defect whose fix removes this one too; see Follows
 	Code          *Code  `json:"code,omitempty"`           // around Source, if that file was at hand
 
 	// Worker is a copy of the worker's command in [Setup], for printers that see only this defect.
@@ -112,6 +118,9 @@ type Defect struct {
 	// Advice has the parts of Repair. Files do not store them.
 	Advice Advice `json:"-"`
 }
+
+// IsConsequence reports whether each run shows d only after another defect of the list.
+func (d Defect) IsConsequence() bool { return d.Follows != "" && d.ConsequenceOf != "" }
 
 // Advice is a fix: what must happen, its steps, and the condition under which it is safe.
 type Advice = rule.Advice

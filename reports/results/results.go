@@ -98,6 +98,8 @@ type Scenario struct {
 	LongestWorkMS  float64 `json:"longest_work_ms,omitempty"`
 	RenewMS        float64 `json:"renew_ms,omitempty"` // between renewals
 	Cap            int     `json:"cap,omitempty"`      // the most renewals of a lock that caps them
+
+	SeveralKeys bool `json:"several_keys,omitempty"` // each section takes more than one key; absent before version 8
 }
 
 // Strategy is one cell: one scenario under one lock, over all its seeds.

@@ -108,8 +108,11 @@ func (c *callback) CalledAgain() (caller string, again bool) {
 	return caller, again
 }
 
-// Abort tells the work that it has stopped early.
-func (c *callback) Abort() { c.aborted.Store(c.held != nil && c.held.Err() != nil) }
+// Abort tells the work that it has stopped early, and reports whether it will return an error.
+func (c *callback) Abort() bool {
+	c.aborted.Store(c.held != nil && c.held.Err() != nil)
+	return c.aborted.Load()
+}
 
 // Survives implements [strategy.Fallible].
 func (c *callback) Survives() bool { return c.onCaller.Load() }

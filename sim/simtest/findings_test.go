@@ -335,7 +335,7 @@ var findings = map[string]shape{
 			unset.Lease = 0
 			return renewsBy(p, func(ctx context.Context) error { return unset.eval(ctx, prolong) })
 		},
-		scenarios: "crash expiry", once: []string{"1 defect", "zero-lease: "},
+		scenarios: "crash expiry", once: []string{"1 finding", "zero-lease: "},
 	},
 	"data-in-key": {
 		build: func(p *plain) *simtest.Methods {
@@ -343,7 +343,7 @@ var findings = map[string]shape{
 				return errors.Join(work(ctx), p.Redis.Set(ctx, p.Key, "data", 0).Err())
 			})
 		},
-		scenarios: "expiry failover", once: []string{"1 defect", "data-in-key: "},
+		scenarios: "expiry failover", once: []string{"1 finding", "data-in-key: "},
 	},
 	"job-meets-own-lock": {build: meetsOwnLock, once: []string{"rule-each-job-starts: "}, never: "Do must call work"},
 	"reads-replica":      {build: readsReplica, scenarios: "flash-sale", once: []string{"rule-one-booking: "}, never: "fix:"},

@@ -171,19 +171,27 @@ func (s *Site) Place(command string, unlike ...*Site) Place {
 	return place
 }
 
-// isShared reports whether several of the sites are in the frame's function.
+// isShared reports whether several of the sites pass one line of the frame's function. A handler has a line for
+// each kind of request instead.
 func (f Frame) isShared(sites []*Site) bool {
-	var through [][]Frame
+	through := map[string][]Frame{} // by line
 	for _, s := range sites {
-		if s != nil && slices.ContainsFunc(s.inLock(), f.sameFunction) {
-			through = append(through, s.all())
+		if s == nil {
+			continue
 		}
+		i := slices.IndexFunc(s.inLock(), f.sameFunction)
+		if i < 0 {
+			continue
+		}
+		line := s.inLock()[i].Place
+		other, known := through[line]
+		// In an interpreter, renewals may have the acquire's stack.
+		if known && (!f.isForeign() || line == f.Place && !slices.Equal(other, s.all())) {
+			return true
+		}
+		through[line] = s.all()
 	}
-	if f.isForeign() { // a function with a callback has a line for each request, and its renewals have the acquire's stack
-		through = slices.DeleteFunc(through, func(frames []Frame) bool { return !slices.Contains(frames, f) })
-		through = slices.CompactFunc(through, slices.Equal)
-	}
-	return len(through) > 1
+	return false
 }
 
 // sameFunction reports whether two frames are in one function. In Python and Node, a function's name does

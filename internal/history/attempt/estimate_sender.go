@@ -108,7 +108,7 @@ func (t *Attempt) serves(other *Attempt, command *history.Event) bool {
 	case history.Releasing:
 		return !other.clues.sentInRelease
 	case history.Acquired, history.Left:
-		return command.Call != history.InCleanUp
+		return command.Call != history.InCleanUp || command.Detail == "expire" || command.Detail == "pexpire" // no clean-up extends a key
 	}
 	return false
 }

@@ -27,6 +27,12 @@ func (r *Run) PlaceOf(e *Event) stack.Place {
 	return place
 }
 
+// PlaceOfAcquire returns the user's own line that asks for the lock.
+func (r *Run) PlaceOfAcquire() stack.Place {
+	place := r.PlaceOf(cmp.Or(r.LatestGrant(), r.Latest(Never, IsRequest)))
+	return stack.Place{Line: cmp.Or(place.CalledFrom, place.Line)}
+}
+
 func (r *Run) sender(e *Event) stack.Place {
 	if e != nil && e.Kind != history.Command && e.Of > 0 {
 		e = r.Find(e.Of)

@@ -125,11 +125,11 @@ func mentionRests(all []check.Violation) {
 	}
 }
 
-// locateAtAcquire gives a line to the findings that an acquire returned too late, or took an undeclared lease. No
+// locateAtAcquire gives a line to the findings that a call returned too late, or an acquire took an undeclared lease. No
 // call is left to have a stack then, so they get that of the acquire's requests.
 func (j *Judge) locateAtAcquire(findings []check.Finding) {
 	for i, f := range findings {
-		isLate := f.Class == "blocked" && f.Call == history.InAcquire
+		isLate := f.Class == "blocked" && (f.Call == history.InAcquire || f.Call == history.InRelease)
 		if (isLate || f.Class == check.Undeclared) && f.Stack == "" {
 			findings[i].Stack = j.run.AcquireSite().Text()
 		}
@@ -178,15 +178,18 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 	for _, q := range question.Of(r, v) {
 		found, blamed := answer(Catalogue, q)
 		found = byDeclaredWork(found, q)
+		markConsequence(&found, q)
 		if KindOf(found.Name) != Limit {
 			found.Events = slices.Compact(slices.Sorted(slices.Values(append(found.Events, numbers(question.Mishaps(q))...))))
 		}
-		if !slices.ContainsFunc(causes, func(c check.Attribution) bool { return c.Name == found.Name && c.Suspected == found.Suspected }) {
+		if i := slices.IndexFunc(causes, func(c check.Attribution) bool { return c.Name == found.Name && c.Suspected == found.Suspected }); i < 0 {
 			causes, culprits = append(causes, found), append(culprits, blamed)
+		} else if found.Follows == "" {
+			causes[i].Follows = ""
 		}
 	}
 	if len(causes) == 0 {
-		return []check.Attribution{noAnswer}, nil
+		return []check.Attribution{{Name: noAnswer.Name, Follows: wrongEntryIn(r, v)}}, []*attempt.Event{nil}
 	}
 	return causes, culprits
 }
@@ -226,6 +229,9 @@ func (j *Judge) explain(v *check.Violation) {
 		for i, e := range culprits {
 			place := run.PlaceOf(e)
 			entry, _ := Lookup(v.Causes[i].Name)
+			if place.Line == "" && entry.Kind != Limit { // nothing was sent, so the acquire is the nearest known call
+				place = run.PlaceOfAcquire()
+			}
 			if atCaller := entry.AtCaller || entry.Rule(v.Causes[i].RuleName).BlamesCaller; atCaller && place.CalledFrom != "" {
 				place = stack.Place{Line: place.CalledFrom}
 			}

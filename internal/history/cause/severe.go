@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"sort"
 
@@ -28,6 +29,7 @@ func markSevere(r *attempt.Run, v *check.Violation) {
 		why.Severe, why.NeedsName = reason != "", isCommon && inLibrary
 		if why.Severe && isMinor(why.Name) {
 			why.Evidence += "; that is not minor, because " + reason
+			why.Follows = cmp.Or(why.Follows, prolongedBy(r, v))
 		}
 	}
 }
@@ -42,7 +44,8 @@ func severity(r *attempt.Run, v *check.Violation) (reason string, isCommon bool)
 	}
 	faults := faultsBehind(r, v)
 	length := v.At - max(faults.End(), lockedOutSince(r, v))
-	isLong := locksOut && length > minorLeases*r.LeaseTime()
+	isOnlyLeft := v.Property == "orphan" && r.Traits().TakesOver // the next waiter takes such a key, so its age is no lock-out
+	isLong := locksOut && !isOnlyLeft && length > minorLeases*r.LeaseTime()
 	switch {
 	case !faults.Any():
 		return "it needs no fault", isLong || !locksOut || !leftAtDeadline(r, v)

@@ -128,6 +128,10 @@ type Attribution struct {
 	// it. A lock that accepts that defect accepts the violation.
 	Suspected string `json:"suspected,omitempty"`
 
+	// Follows names an earlier defect of the run, without which this step would have been right. With Severe, it
+	// would have been minor. Accepting that defect by its name accepts what follows from it.
+	Follows string `json:"follows,omitempty"`
+
 	// CalledFrom is the user's own line that leads to Source, if that is in a library.
 	CalledFrom string `json:"called_from,omitempty"`
 
@@ -153,6 +157,9 @@ func (v Violation) Signature() string {
 	for _, c := range v.Causes {
 		if signature += " " + c.Name; c.Suspected != "" {
 			signature += "?" + c.Suspected
+		}
+		if c.Follows != "" {
+			signature += "<" + c.Follows
 		}
 		if c.Severe {
 			signature += "!"

@@ -55,8 +55,7 @@ type result struct {
 	Locations []location `json:"locations"`
 }
 
-// Write writes one result for each defect that fails a lock. A minor defect or a library's flaw is a warning. A consequence
-// is named in the result of its defect.
+// Write writes one result for each finding that fails a lock. A minor one or a library's flaw is a warning.
 func Write(w io.Writer, r results.Results) error {
 	out := run{Results: []result{}}
 	out.Tool.Driver = driver{Name: "simrun", Rules: []rule{}}

@@ -92,7 +92,7 @@ func (t *printer) defects(v wording.Review, all bool) {
 	}
 	for _, d := range listed {
 		t.line(text.OneLine(wording.DefectLine(d)))
-		t.consequences(v, d)
+		t.cured(v, d)
 	}
 	if len(listed) > 0 || !all && len(explained) > provedDefects {
 		t.line(t.dim(wording.MoreProofs))
@@ -150,12 +150,12 @@ func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
 	if withProof {
 		t.command(label("replay"), d.Proof.Replay)
 	}
-	t.consequences(v, d)
+	t.cured(v, d)
 }
 
-func (t *printer) consequences(v wording.Review, d results.Defect) {
-	for _, other := range v.Consequences(d) {
-		t.line(text.OneLine(wording.ConsequenceLine(other)))
+func (t *printer) cured(v wording.Review, d results.Defect) {
+	for _, other := range v.CuredWith(d) {
+		t.hang(gap+t.label("also:"), text.OneLine(wording.CuredText(other, d)))
 	}
 }
 

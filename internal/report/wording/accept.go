@@ -18,6 +18,7 @@ func (v Review) ToAccept() (entries []string) {
 	var minor, library []string
 	for _, d := range v.Open {
 		switch {
+		case d.IsConsequence() && !d.Severe && !lockinfo.IsMinor(d.Follows):
 		case d.FlawOf != "":
 			library = []string{lockinfo.Library}
 		case d.Minor:
@@ -46,12 +47,10 @@ func acceptUnknown(items []Item) []string {
 // offer says what to accept so that a defect no longer fails the lock: the defect, the others that come with
 // it, and the scenarios that are then unknown. It leaves out a separate mistake, which has its own fix.
 func (v Review) offer(defect string) string {
-	entry, _ := cause.Lookup(defect)
 	names := []string{defect}
 	for _, d := range v.Open {
 		other, _ := cause.Lookup(d.Name)
-		related := other.Omission || slices.Contains(entry.Consequences, d.Name)
-		if d.ConsequenceOf == defect || d.Name != defect && related && v.failTogether(defect, d.Name) {
+		if d.ConsequenceOf == defect || d.Name != defect && other.Omission && v.failTogether(defect, d.Name) {
 			names = append(names, d.Name)
 		}
 	}

@@ -88,7 +88,7 @@ func (v *Review) add(scenario string, item Item) (shown []string) {
 	}
 	for _, x := range cell.Explained {
 		for _, c := range x.Causes {
-			if shown = append(shown, c.Name, c.Suspected); lockinfo.IsMinor(c.Name) {
+			if shown = append(shown, c.Name, c.Suspected, c.Follows); lockinfo.IsMinor(c.Name) {
 				shown = append(shown, lockinfo.Minor)
 			}
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Serious lists the open defects that get their proof, the worst first. It leaves out their consequences.
+// Serious lists the open defects that get their proof, the worst first. Each stands for one finding.
 func (v Review) Serious() []results.Defect {
 	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return d.Minor || d.ConsequenceOf != "" })
 }
@@ -26,18 +26,23 @@ func (v Review) Minor() []results.Defect {
 	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return !d.Minor || d.ConsequenceOf != "" })
 }
 
-// Consequences lists the open defects that follow from d.
-func (v Review) Consequences(d results.Defect) []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(other results.Defect) bool { return other.ConsequenceOf != d.Name })
+// CuredWith lists the other defects of the finding of d, without mere consequences.
+func (v Review) CuredWith(d results.Defect) []results.Defect {
+	return slices.DeleteFunc(slices.Clone(v.Open), func(other results.Defect) bool { return other.ConsequenceOf != d.Name || other.IsConsequence() })
 }
 
-// ConsequenceLine is the [DefectLine] of a defect that follows from another.
-func ConsequenceLine(d results.Defect) string {
-	return DefectLine(d) + " (fix " + d.ConsequenceOf + " first)"
+// CuredText names such a defect. It has a line only if that is not the one of its finding.
+func CuredText(d, finding results.Defect) string {
+	said := d.Name + ": " + Mistake(d)
+	if line := d.OwnLine(); line != "" && line != finding.OwnLine() {
+		said += " (" + path.Base(line) + ")"
+	}
+	return said
 }
 
-// DefectCount counts the open defects: "5 defects, 3 of them minor". Every report counts each name once,
-// whether or not it follows from another, because the user must fix or accept each.
+func (v Review) findings() int { return len(v.Serious()) + len(v.Minor()) + len(v.Flaws()) }
+
+// DefectCount counts the findings: "5 findings, 3 of them minor".
 func (v Review) DefectCount() string {
 	flaws := v.Flaws()
 	if len(flaws) == 0 {
@@ -51,14 +56,15 @@ func (v Review) DefectCount() string {
 }
 
 func (v Review) fixableCount() string {
-	all, minor := len(v.fixable()), len(slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return !d.Minor }))
+	minor := len(v.Minor())
+	all := len(v.Serious()) + minor
 	switch minor {
 	case 0:
-		return text.Count(all, "defect")
+		return text.Count(all, "finding")
 	case all:
-		return text.Count(all, "minor defect")
+		return text.Count(all, "minor finding")
 	}
-	return text.Count(all, "defect") + ", " + text.Number(minor) + " of them minor"
+	return text.Count(all, "finding") + ", " + text.Number(minor) + " of them minor"
 }
 
 // ProofKey says how to read the defects and their steps.
@@ -68,7 +74,7 @@ func (v Review) ProofKey() string {
 		work = ", and sells one item: it reads the stock, and writes it back less one."
 	}
 	steps := "A, B, … are clients. Each enters when it has the lock" + work + " The lease is the key's TTL."
-	if len(v.Open) > 1 {
+	if v.findings() > 1 {
 		return "The worst comes first. " + steps
 	}
 	return steps
@@ -186,5 +192,8 @@ func (v Review) DefectLines(d results.Defect) []string {
 		lines = append(lines, fmt.Sprintf("%-8s%s", n.Label+":", n.Text))
 		lines = append(lines, Map(n.Steps, func(step string) string { return fmt.Sprintf("%8s- %s", "", step) })...)
 	}
-	return append(lines, Map(v.Consequences(d), ConsequenceLine)...)
+	for _, other := range v.CuredWith(d) {
+		lines = append(lines, "also:   "+CuredText(other, d))
+	}
+	return lines
 }

@@ -16,7 +16,7 @@ func (v Review) fixable() []results.Defect {
 
 // Flaws lists the open defects that are a library's.
 func (v Review) Flaws() []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.FlawOf == "" })
+	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.FlawOf == "" || d.IsConsequence() })
 }
 
 // FlawsHeading stands above [Review.Flaws], which must not be empty.

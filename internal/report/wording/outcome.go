@@ -70,11 +70,7 @@ func whyRunFails(r results.Results) (said string, beginsWithLock bool) {
 		reasons = append(reasons, whyBuiltinsFail(r, builtin))
 	}
 	if len(own) == 1 {
-		v, noun := ReviewOf(r, own[0]), "defect"
-		if len(v.Flaws()) > 0 { // the headline counts them apart
-			noun = "finding"
-		}
-		reasons = append(reasons, own[0]+" has "+text.Count(len(v.Open), noun)+" to fix or accept")
+		reasons = append(reasons, own[0]+" has "+text.Count(ReviewOf(r, own[0]).findings(), "finding")+" to fix or accept")
 	} else if len(own) > 1 {
 		reasons = append(reasons, text.List(own)+" are not as expected: they have defects to fix or accept")
 	}

@@ -30,7 +30,7 @@ func (v Review) endings() []ending {
 	}
 }
 
-// Headline gives the verdict, and counts the defects: "fails: 2 defects".
+// Headline gives the verdict, and counts the findings: "fails: 2 findings".
 func (v Review) Headline() string {
 	said := verdictVerbs[v.sign()] + ": " + v.defectsText()
 	switch {

@@ -15,7 +15,7 @@ func announcer(w io.Writer, width int) func(results.Defect) {
 	shown := map[[2]string]bool{}
 	return func(d results.Defect) {
 		id := [2]string{d.Strategy, d.Name}
-		if shown[id] {
+		if shown[id] || d.Follows != "" || d.ConsequenceOf != "" {
 			return
 		}
 		shown[id] = true

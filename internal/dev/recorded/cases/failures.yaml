@@ -153,3 +153,4 @@
   violations: foreign-release late-notice overlap
   defects: unchecked-release
   limits: lost-key
+  doubt: missing-event

@@ -18,6 +18,7 @@ var checkThenDelete = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRelease},
 	},
+	Cures:     []string{"shared-token"},
 	Example:   rule.Example{Scenario: "check-then-delete"},
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{

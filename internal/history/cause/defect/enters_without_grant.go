@@ -20,10 +20,10 @@ var entersWithoutGrant = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},
-	Consequences: []string{"fails-open"},
-	AdmitsAll:    true,
-	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s"},
-	YieldsTo:     []string{"lost-key"},
+	AdmitsAll: true,
+	Cures:     []string{"fails-open"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s"},
+	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("no-key", func(a *question.Admission) *rule.Clue {
 			return rule.When(a.Keyless(), "%s's acquire succeeded after %s without the key", a.Thread, rule.Span(a.Acquired.At-a.Asked.At))

@@ -31,7 +31,7 @@ var ignoresContext = rule.Entry{
 		},
 	},
 	ForeignMistake: "a call blocks long after its time is up",
-	Consequences:   []string{"goroutine-leak", "subscription-leak"},
+	CuresAtLine:    []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "two-keys"},
 	Overrides:      []string{"goroutine-leak", "subscription-leak"},
 	Rules: []rule.Rule{

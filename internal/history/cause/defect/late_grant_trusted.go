@@ -26,9 +26,10 @@ var lateGrantTrusted = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditValidFor},
 	},
-	Minor:     true,
-	Example:   rule.Example{Scenario: "late-grant"},
-	Overrides: []string{rule.AllLimits, "no-deadline"},
+	Minor:       true,
+	CuresAtLine: []string{"lease-counted-from-reply"},
+	Example:     rule.Example{Scenario: "late-grant"},
+	Overrides:   []string{rule.AllLimits, "no-deadline"},
 	Rules: []rule.Rule{
 		rule.On("late-grant", func(s *question.Stay) *rule.Clue {
 			if s.Acquired.At <= s.Due || s.Header.Keys > 1 {

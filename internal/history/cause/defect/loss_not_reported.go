@@ -22,11 +22,11 @@ var lossNotReported = rule.Entry{
 		By:       rule.Caller,
 		Edits:    []rule.Edit{rule.EditStopOnLoss, rule.EditRenew, rule.EditValidFor},
 	},
-	Omission:     true,
-	Consequences: []string{"no-deadline", "renewal-result-ignored", "no-margin", "lease-counted-from-reply"},
-	Example:      rule.Example{Scenario: "last-moment"},
-	Overrides:    []string{"no-deadline", "renewal-result-ignored"},
-	YieldsTo:     []string{"early-close", "late-write", "paused-holder"},
+	Omission:  true,
+	Cures:     []string{"no-deadline", "renewal-result-ignored"},
+	Example:   rule.Example{Scenario: "last-moment"},
+	Overrides: []string{"no-deadline", "renewal-result-ignored"},
+	YieldsTo:  []string{"early-close", "late-write", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("no-notice", func(s *question.Stay) *rule.Clue {
 			return rule.When(!s.Traits().Signals && !s.Traits().Answers, "nothing notified %s that its lease was over", s.Thread)

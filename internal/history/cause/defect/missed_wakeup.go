@@ -17,10 +17,10 @@ var missedWakeup = rule.Entry{
 		Steps:   []string{"try once the subscription is confirmed, after each message, and at least every second, until {time is up}"},
 		By:      rule.Author,
 	},
-	Consequences: []string{"long-backoff"},
-	Example:      rule.Example{Style: "subscribed", Scenario: "crash"},
-	Overrides:    []string{"long-backoff", "stale-queue-entry"},
-	YieldsTo:     []string{"cut-off"},
+	Cures:     []string{"long-backoff"},
+	Example:   rule.Example{Style: "subscribed", Scenario: "crash"},
+	Overrides: []string{"long-backoff", "stale-queue-entry"},
+	YieldsTo:  []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("no-message", func(w *question.Wait) *rule.Clue {
 			listens := w.LogOfProcess(w.Thread).Until(w.At).Last(attempt.Where("listens", func(e *attempt.Event) bool {

@@ -22,9 +22,9 @@ var noDeadline = rule.Entry{
 		By:       rule.Caller,
 		Edits:    []rule.Edit{rule.EditValidFor},
 	},
-	Consequences: []string{"no-margin", "lease-counted-from-reply"},
-	Example:      rule.Example{Scenario: "last-moment"},
-	YieldsTo:     []string{"cut-off", "early-close", "late-write", "paused-holder", "slow-rollback"},
+	Cures:    []string{"late-grant-trusted", "lease-counted-from-reply", "no-margin"},
+	Example:  rule.Example{Scenario: "last-moment"},
+	YieldsTo: []string{"cut-off", "early-close", "late-write", "paused-holder", "slow-rollback"},
 	Rules: []rule.Rule{
 		rule.On("not-stopped", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.Until > s.Due, "%s was not stopped when its lease ended", s.Thread)

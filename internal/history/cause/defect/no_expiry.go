@@ -20,10 +20,10 @@ var noExpiry = rule.Entry{
 		By:        rule.Author,
 		Edits:     []rule.Edit{rule.EditAcquire},
 	},
-	Consequences: []string{"waiter-renews-key", "acquire-leaves-key", "acquire-not-idempotent", "release-not-retried"},
-	Example:      rule.Example{Scenario: "crash-between-commands"},
-	Overrides:    []string{"livelock", "long-lease"},
-	YieldsTo:     []string{"clock-skew", "forbidden-command", "foreign-key"},
+	CuresAtLine: []string{"waiter-renews-key"},
+	Example:     rule.Example{Scenario: "crash-between-commands"},
+	Overrides:   []string{"livelock", "long-lease"},
+	YieldsTo:    []string{"clock-skew", "forbidden-command", "foreign-key"},
 	Rules: []rule.Rule{
 		rule.On("created-without", func(o *question.StandingKey) *rule.Clue {
 			return rule.When(o.Keyed() && o.Locked.Dur == 0 && !o.TooLong(o.Set.Dur), "%s created the key without an expiry", o.Locked.Client).

@@ -29,10 +29,10 @@ var noRenewal = rule.Entry{
 		First:     askForWork,
 		Instead:   insteadOfRenewals,
 	},
-	Omission:     true,
-	Consequences: []string{"loss-not-reported", "no-deadline"},
-	Example:      rule.Example{Scenario: "expiry"},
-	YieldsTo:     []string{"cut-off", "fixed-lease", "paused-holder"},
+	Omission: true,
+	Cures:    []string{"loss-not-reported"},
+	Example:  rule.Example{Scenario: "expiry"},
+	YieldsTo: []string{"cut-off", "fixed-lease", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("expired", func(x *question.Expiry) *rule.Clue {
 			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).Oldest(); tried != nil {

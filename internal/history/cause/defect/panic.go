@@ -16,7 +16,6 @@ var panics = rule.Entry{
 		By:      rule.Caller,
 	},
 	ForeignMistake: "{fatal} ends the process",
-	Consequences:   []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "renewal-fails-once"},
 	Rules: []rule.Rule{
 		rule.On("crash", func(f *question.Misbehaviour) *rule.Clue {

@@ -15,10 +15,9 @@ var rareRenewal = rule.Entry{
 		Summary: "renew every third of the lease, and after an error retry every 100 ms",
 		By:      rule.Caller,
 	},
-	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
-	Consequences: []string{"loss-not-reported", "no-deadline", "renewal-result-ignored"},
-	Overrides:    []string{"renewal-stops"},
-	YieldsTo:     []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
+	Overrides: []string{"renewal-stops"},
+	YieldsTo:  []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("only-try", func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
 	},

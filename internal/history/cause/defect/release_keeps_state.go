@@ -17,9 +17,8 @@ var releaseKeepsState = rule.Entry{
 		Steps:   []string{"keep only the hold's token for the release, and clear each flag, entry or mutex, whatever {server} then answers"},
 		By:      rule.Caller,
 	},
-	Consequences: []string{"sticky-error"},
-	Example:      rule.Example{Scenario: "after-loss"},
-	Overrides:    []string{"long-backoff", "sticky-error"},
+	Example:   rule.Example{Scenario: "after-loss"},
+	Overrides: []string{"long-backoff", "sticky-error"},
 	Rules: []rule.Rule{
 		rule.On("no-more-requests", func(w *question.Wait) *rule.Clue {
 			last := silentSince(w, func(e *attempt.Event) bool { return !e.Succeeded() && e.Attempt.Failed == nil })

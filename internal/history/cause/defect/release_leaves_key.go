@@ -25,10 +25,10 @@ var releaseLeavesKey = rule.Entry{
 			return s.Suggest(s.Traits.NeverFrees && !s.Traits.Renews, "if the key stays on purpose until it expires, ", s.Claim)
 		},
 	},
-	Consequences: []string{"release-not-retried", "release-under-ended-context", "acquire-leaves-key", "release-hides-loss"},
-	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:    []string{"acquire-leaves-key", "livelock"},
-	YieldsTo:     []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
+	CuresAtLine: []string{"release-not-retried", "release-under-ended-context"},
+	Example:     rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides:   []string{"acquire-leaves-key", "livelock"},
+	YieldsTo:    []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("nothing-sent", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() || !o.Linked {

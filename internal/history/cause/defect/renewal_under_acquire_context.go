@@ -15,10 +15,9 @@ var renewalUnderAcquireContext = rule.Entry{
 		Steps:   []string{"run them and the timer under context.WithCancel(context.WithoutCancel(ctx)), and cancel that at the start of the release and at a loss"},
 		By:      rule.Caller,
 	},
-	Consequences: []string{"no-renewal", "renewal-stops", "loss-not-reported", "no-deadline", "false-alarm"},
-	Example:      rule.Example{Scenario: "overrun"},
-	Overrides:    []string{"false-alarm", "gives-up-early", "no-deadline", "no-margin", "no-renewal", "renewal-retakes-key"},
-	YieldsTo:     []string{"clock-skew", "cut-off", "early-close", "late-write"},
+	Example:   rule.Example{Scenario: "overrun"},
+	Overrides: []string{"false-alarm", "gives-up-early", "no-deadline", "no-margin", "no-renewal", "renewal-retakes-key"},
+	YieldsTo:  []string{"clock-skew", "cut-off", "early-close", "late-write"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Traits().NeedsContext, "no renewal of %s came after the context of its acquire had ended", x.Thread)

@@ -18,10 +18,10 @@ var renewsAfterRelease = rule.Entry{
 		GoSteps: []string{"give each hold's renewals their own context, and do not wait for a renewal that is under way"},
 		By:      rule.Caller,
 	},
-	Consequences: []string{"goroutine-leak"},
-	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:    []string{"goroutine-leak", "no-expiry"},
-	YieldsTo:     []string{"late-request"},
+	Cures:     []string{"goroutine-leak"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides: []string{"goroutine-leak", "no-expiry"},
+	YieldsTo:  []string{"late-request"},
 	Rules: []rule.Rule{
 		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
 			return rule.When(!n.Foreign(), "%s renewed its key after the release", n.Thread).See(n.Effect)

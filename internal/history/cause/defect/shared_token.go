@@ -25,11 +25,11 @@ var sharedToken = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},
-	Consequences: []string{"reused-token", "unchecked-held"},
-	AdmitsAll:    true,
-	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:    []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
-	YieldsTo:     []string{"lost-counter"},
+	AdmitsAll: true,
+	Cures:     []string{"reused-token"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides: []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
+	YieldsTo:  []string{"lost-counter"},
 	Rules: []rule.Rule{
 		rule.On("entered", func(a *question.Admission) *rule.Clue {
 			if a.OutdatedCheck() != nil { // random tokens would not have kept it out

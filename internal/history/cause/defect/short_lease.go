@@ -18,9 +18,8 @@ var shortLease = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},
-	Consequences: []string{"no-renewal", "renewal-stops", "loss-not-reported", "no-deadline", "renewal-result-ignored", "late-grant-trusted", "release-hides-loss"},
-	Example:      rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:    []string{rule.AllLimits},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides: []string{rule.AllLimits},
 	Rules: []rule.Rule{
 		rule.On("short-life", func(x *question.EarlyEnd) *rule.Clue {
 			if !x.Keyed() || x.LastFaultOn("", x.Set.LeaseStart(), x.Set.At, chaos.SkewsClock) != nil { // a fast clock shortens any life

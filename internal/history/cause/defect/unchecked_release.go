@@ -22,10 +22,11 @@ var uncheckedRelease = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRelease},
 	},
-	Consequences: []string{"waiter-deletes-key", "check-then-delete", "shared-token", "reused-token"},
-	Example:      rule.Example{Scenario: "failover"},
-	Overrides:    []string{"non-atomic-acquire"},
-	YieldsTo:     []string{"lost-key"},
+	Cures:       []string{"shared-token"},
+	CuresAtLine: []string{"check-then-delete", "waiter-deletes-key"},
+	Example:     rule.Example{Scenario: "failover"},
+	Overrides:   []string{"non-atomic-acquire"},
+	YieldsTo:    []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Phase != attempt.Asking, "%s's release removed the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)

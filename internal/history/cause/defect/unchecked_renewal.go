@@ -19,9 +19,10 @@ var uncheckedRenewal = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRenew},
 	},
-	Consequences: []string{"check-then-extend", "renewal-retakes-key", "renewal-result-ignored"},
-	Example:      rule.Example{Scenario: "bare-extend"},
-	Overrides:    []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},
+	Cures:       []string{"renewal-result-ignored", "renewal-retakes-key"},
+	CuresAtLine: []string{"check-then-extend"},
+	Example:     rule.Example{Scenario: "bare-extend"},
+	Overrides:   []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Overwrites && m.Phase != attempt.Asking, "%s's renewal overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)

@@ -104,9 +104,18 @@ func ReleaseRequest(t *attempt.Attempt) *attempt.Event {
 
 // lastInquiry returns the holder's last request or attempt by a time, or else the one that granted its key.
 func lastInquiry(h *attempt.Hold, until int64) *attempt.Event {
-	sent := h.Log().After(h.Entered).UpTo(h.Left).Until(until).Last(attempt.IsRequest)
+	inquiry := attempt.IsRequest
+	if grant := h.Locked.Command(); grant != nil && grant.Site.InLibrary() {
+		inquiry = isNoOwnRead
+	}
+	sent := h.Log().After(h.Entered).UpTo(h.Left).Until(until).Last(inquiry)
 	if sent == nil && h.Entered != nil && h.Entered.Site != nil {
 		return h.Entered
 	}
 	return cmp.Or(sent, h.Set)
 }
+
+// isNoOwnRead leaves out what the caller of a library only reads, because the fix belongs at a call of that library.
+var isNoOwnRead = attempt.Where("no read of the caller", func(e *attempt.Event) bool {
+	return attempt.IsRequest.Match(e) && (e.Site.InLibrary() || !history.OnlyReads(e.Detail))
+}, history.Command)

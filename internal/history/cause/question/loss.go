@@ -242,3 +242,11 @@ func (n *Renewal) FoundWithoutExpiry() *StandingKey {
 	}
 	return nil
 }
+
+// ForeignRenewal asks why another process renewed the holder's key. It returns nil if none did.
+func ForeignRenewal(h *attempt.Hold) Question {
+	if e := h.Renewals.UpTo(h.Left).Newest(); e != nil && h.Keyed() && !attempt.SameProcess(e.Client, h.Thread) {
+		return renewalAt(e)
+	}
+	return nil
+}

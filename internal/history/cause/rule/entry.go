@@ -40,10 +40,10 @@ type Entry struct {
 	AtCaller bool
 	// AdmitsAll marks a defect that can let every client in at once, so that none ever waits.
 	AdmitsAll bool
-	// Consequences names the defects that this one can also show as. A report lists one of them under this
-	// one only if the lock's runs link the two.
-	Consequences []string
-	Example      Example // of a defect
+	// Cures names the defects that the fix removes too, as well as all that they cure. CuresAtLine names those that it
+	// removes if they stand at its line. A report makes one finding of them.
+	Cures, CuresAtLine []string
+	Example            Example // of a defect
 
 	ByCaller      bool   // a limit that is a mistake of the lock's caller or of its setup, and no risk of leases
 	AllowedWith   string // a scenario that allows this other limit allows this one too

@@ -229,7 +229,7 @@ func (o *Outcome) Trial() TrialResult {
 	for _, v := range o.Violations() {
 		brief := check.Violation{Property: v.Property, Text: v.Text}
 		for _, why := range v.Causes {
-			brief.Causes = append(brief.Causes, check.Attribution{Name: why.Name, Suspected: why.Suspected})
+			brief.Causes = append(brief.Causes, check.Attribution{Name: why.Name, Suspected: why.Suspected, Follows: why.Follows})
 		}
 		r.Violations = append(r.Violations, brief)
 	}

@@ -40,6 +40,7 @@ func failureLocks() map[string]simtest.Strategy {
 		}),
 		"failures/skips-on-canceled":      skipsIf(func(_ context.Context, err error) bool { return errors.Is(err, context.Canceled) }),
 		"failures/skips-on-ended-context": skipsIf(func(ctx context.Context, err error) bool { return err != nil && ctx.Err() != nil }),
+		"failures/returns-any-error":      skipsIf(func(_ context.Context, err error) bool { return err != nil }),
 		"failures/skips-on-timeout":       handler(skipsOnTimeout),
 		"failures/deletes-after-error":    handler(deletesAfterError),
 		"failures/flag-after-error":       keepsFlag(func(err error) bool { return err != nil }),
@@ -182,4 +183,20 @@ func charges(tries int) simtest.Strategy {
 			})
 		}
 	})
+}
+
+// entersAfterAnyError only logs a failed acquire. It then has no hold to renew or to release.
+func entersAfterAnyError(m *mutex) {
+	var failure error
+	m.undo, m.Lost, m.Held = func(string) {}, nil, nil
+	m.Lock = func(ctx context.Context) error {
+		failure = m.lock(ctx)
+		return nil
+	}
+	m.Unlock = func(ctx context.Context) error {
+		if failure != nil {
+			return nil
+		}
+		return m.unlock(ctx)
+	}
 }

@@ -11,6 +11,7 @@ var variants = map[string]func(*mutex){
 	"asks-again":             asksAgain(false),
 	"asks-again-and-renews":  asksAgain(true),
 	"digest-in-package":      keepsDigestInPackage,
+	"enters-after-any-error": entersAfterAnyError,
 	"expires-after-set":      expiresAfterSet,
 	"expires-by-env-clock":   expiresByEnvClock,
 	"expires-by-own-clock":   expiresByOwnClock,

@@ -38,6 +38,9 @@ func TestMain(m *testing.M) {
 	for _, p := range pairs() {
 		kit.Register(p.name())
 	}
+	for _, c := range findingCases {
+		kit.Register(c.lock)
+	}
 	for _, c := range neighbourCases {
 		kit.Register(c.lock)
 	}

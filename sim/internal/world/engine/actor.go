@@ -55,7 +55,7 @@ type shutter interface {
 type inProcess interface {
 	AskLost()
 	FailWork(how string) (released history.Event)
-	AbortWork()
+	AbortWork() (fails bool)
 	CancelsWork() bool
 	SurvivesPanic() bool
 	CalledAgain() (caller string, again bool)

@@ -35,10 +35,9 @@ func (a *Actor) fail() {
 }
 
 // AbortWork lets work that was rolled back return the error of its context, if it has one.
-func (h *Holder) AbortWork() {
-	if work, ok := h.Lease().(interface{ Abort() }); ok {
-		work.Abort()
-	}
+func (h *Holder) AbortWork() (fails bool) {
+	work, ok := h.Lease().(interface{ Abort() bool })
+	return ok && work.Abort()
 }
 
 // CancelsWork reports whether the caller can cancel the call that wraps the work.

@@ -34,10 +34,11 @@ func (a *Actor) inside(fence int64) (more bool) {
 		stopWatching()
 		a.Emit(history.Event{Kind: history.Noticed, Detail: cause, Dur: checked.Dur})
 		a.driver.Spend(Draw(a.rng, a.scenario.Rollback)) // the client is still inside
-		a.Emit(history.Event{Kind: history.Aborted})
-		if d, ok := a.driver.(inProcess); ok {
-			d.AbortWork()
+		aborted := history.Event{Kind: history.Aborted}
+		if d, ok := a.driver.(inProcess); ok && d.AbortWork() {
+			aborted.Value = history.ContextEnded
 		}
+		a.Emit(aborted)
 		return true
 	}
 	a.Emit(checked)

@@ -1,0 +1,124 @@
+package cause
+
+import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
+	"github.com/lockchaos/simrun/internal/history/check"
+)
+
+// This file decides which causes are consequences: their step would have been right without an earlier defect.
+//
+// Only what a lock failed to do, or did at the wrong time, can be one. An entry without a grant, or a change of
+// another's key, is wrong in itself.
+
+// markConsequence sets the Follows of the answer to a question.
+func markConsequence(why *check.Attribution, q question.Question) {
+	if KindOf(why.Name) == Limit {
+		return
+	}
+	if earlier := earlierDefect(q); earlier != why.Name {
+		why.Follows = earlier
+	}
+}
+
+func earlierDefect(q question.Question) string {
+	switch q := q.(type) {
+	case *question.Expiry:
+		return spoiltHold(q.Hold)
+	case *question.Stay:
+		return spoiltHold(q.Hold)
+	case *question.Receipt:
+		return spoiltHold(q.Hold())
+	case *question.Abort:
+		return cmp.Or(spoiltHold(q.Hold), defectOf(question.ForeignRenewal(q.Hold)))
+	case *question.EarlyEnd:
+		return wrongEntry(q.Hold)
+	case *question.Orphan:
+		return cmp.Or(wrongEntry(q.Hold()), skippedRelease(q.Attempt))
+	case *question.Renewal:
+		if !q.Foreign() {
+			return skippedRelease(q.Attempt)
+		}
+	case *question.Breach:
+		if last := q.Latest(q.At, attempt.IsRequest); last != nil && q.Left == history.LeftGoroutine {
+			return skippedRelease(last.Attempt)
+		}
+	}
+	return ""
+}
+
+// skippedRelease names the defect of a handler that returned the error of stopped work without a release.
+func skippedRelease(t *attempt.Attempt) string {
+	hasFailed := t.Aborted != nil && t.Aborted.HasEndedContext()
+	if hasFailed && t.Released != nil && t.Released.At-t.Releasing.At <= t.Slack && t.ReleaseRequests().Len() == 0 {
+		return "error-skips-release"
+	}
+	return ""
+}
+
+// wrongEntryIn is [wrongEntry] for a violation that raises no question.
+func wrongEntryIn(r *attempt.Run, v *check.Violation) (name string) {
+	for _, e := range excerpt(r, v) {
+		name = cmp.Or(name, wrongEntry(e.Attempt.Hold()))
+	}
+	return name
+}
+
+// spoiltHold names the defect by which a holder's own lock left it without the lease that it counted on. h may be nil.
+func spoiltHold(h *attempt.Hold) string {
+	if name := wrongEntry(h); name != "" || h == nil || h.Keyless() || h.Partial() || h.Lost == nil {
+		return name
+	}
+	switch loss := question.Loss(h).(type) {
+	case *question.EarlyEnd:
+		return defectOf(loss)
+	case *question.Removal:
+		if loss.Own() && loss.Phase == attempt.Holding {
+			return defectOf(loss)
+		}
+	}
+	return ""
+}
+
+// wrongEntry names the defect by which a client entered although its lock knew of no grant. Such a lock has
+// no reason to renew or to release, even if the key happens to be its own. h may be nil.
+func wrongEntry(h *attempt.Hold) string {
+	switch {
+	case h == nil || h.Partial():
+		return ""
+	case h.Keyless():
+		return defectOf(&question.Admission{Hold: h})
+	case !h.Linked || !h.AcquireFaults().Any() || h.Locked.Request != nil && h.Locked.WasAnswered():
+		return ""
+	}
+	// A fault has hit the grant, so only the last answer can have shown it.
+	last := h.Requests().UpTo(h.Acquired).Newest()
+	isInstant := func(f *attempt.Fault) bool { return f.Fired.Dur == 0 }
+	switch {
+	case last == nil, h.LastTryFaults().Any(), last.ReplyDelays().With(chaos.Blocks).Where(isInstant).Any():
+		return "fails-open"
+	case last.Reply == history.NotHeld:
+		return "enters-without-grant"
+	}
+	return ""
+}
+
+// defectOf names the defect that answers a question, or returns "". q may be nil.
+func defectOf(q question.Question) string {
+	if q == nil {
+		return ""
+	}
+	return defectAmong(Catalogue, q)
+}
+
+// prolongedBy names the defect without which a lock-out would have ended with the lease, or returns "".
+func prolongedBy(r *attempt.Run, v *check.Violation) string {
+	if key := keyInTheWay(r, v); key != nil && key.Dur == 0 && r.Traits().HasNoLease() {
+		return "no-expiry"
+	}
+	return ""
+}
