@@ -122,3 +122,20 @@ func (l *broken) tryOnlyOnce(ctx context.Context) (bool, error) {
 	}
 	return won && l.enter(ctx, token, sent), err
 }
+
+// blockPastTimeout has the defect blocked-connection. It replaces poll.
+func (l *broken) blockPastTimeout(ctx context.Context, try attempt) error {
+	rdb := l.rdb
+	if client, ok := rdb.(*redis.Client); ok {
+		rdb = client.WithTimeout(500 * time.Millisecond)
+	}
+	for {
+		if won, err := try(ctx); won || err != nil {
+			return err
+		}
+		// Redis answers after a second, and the socket has timed out by then.
+		if err := unlessNil(rdb.Do(ctx, "BLPOP", beside(l.key, "signal"), 1).Err()); err != nil {
+			return err
+		}
+	}
+}

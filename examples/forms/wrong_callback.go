@@ -34,3 +34,11 @@ func (l *broken) unlockAlways(ctx context.Context, work Work) (err error) {
 	}
 	return work(ctx)
 }
+
+// lockTwice has the defect nested-acquire. It replaces lockAround.
+func (l *broken) lockTwice(ctx context.Context, work Work) error {
+	return l.lockAround(ctx, func(ctx context.Context) error {
+		inner := New(Config{Redis: l.rdb, Key: l.key, Lease: l.lease, Jitter: l.jitter})
+		return inner.Do(ctx, work) // as in a helper that takes the lock itself
+	})
+}

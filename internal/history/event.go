@@ -99,6 +99,10 @@ const (
 // UpperBound is the Value of [Fired] if an event may end the fault before its Dur is over.
 const UpperBound = 1
 
+// Uncaught is the Value of [Raised] if the exception has ended a thread, or a task that nobody awaited. Such an event
+// may also lie outside a hold.
+const Uncaught = 1
+
 // OneOff is the Value of a [Residue] that is left only once per process or Redis client.
 const OneOff = 1
 
@@ -147,7 +151,7 @@ const (
 	Scripted     Kind = "scripted"       // the script of Client's command made Value calls; Detail names them; only in a survey
 	Misread      Kind = "misread"        // the lock of Client first read its clock, which is wrong by Dur; Detail is Ahead or Behind
 	WorkFailed   Kind = "work-failed"    // the work of Client fails inside the code that wraps it; Detail says how, see WorkErrs
-	Raised       Kind = "raised"         // during a hold of Client, an exception ended a thread or was logged; Text describes it
+	Raised       Kind = "raised"         // during a hold of Client, an exception ended a thread or was logged; Text describes it; Value, see Uncaught
 	Logged       Kind = "logged"         // Text is what a process of Client wrote to standard error; only at the end of a live run
 )
 
@@ -214,6 +218,9 @@ type Event struct {
 	// hit any request, reply or dial of that call, even one that never reached Redis.
 	Faults      Firings `json:"faults,omitempty"`
 	ReplyFaults Firings `json:"reply_faults,omitempty"` // they held, dropped or replaced the reply to a [Command]
+
+	// Try marks a [Command] that asks for the lock when it should not; see [NestedTry]. It is absent before version 7.
+	Try string `json:"try,omitempty"`
 
 	// SentAfter is always 0.
 	//

@@ -42,6 +42,9 @@ func (e *Event) IsAskedAgain() bool { return e.Value == AskedAgain }
 // IsAbandoned reports whether a [Command] has the token of a try that its acquire has replaced.
 func (e *Event) IsAbandoned() bool { return e.Value == Abandoned }
 
+// IsUncaught reports whether the exception of a [Raised] is [Uncaught].
+func (e *Event) IsUncaught() bool { return e.Value == Uncaught }
+
 // MayEndEarly reports whether the Dur of a [Fired] is only an [UpperBound].
 func (e *Event) MayEndEarly() bool { return e.Value == UpperBound }
 

@@ -24,7 +24,7 @@ func quick(line []byte, e *Event) bool {
 		&seq, &e.At, (*string)(&e.Kind), &e.Client, &section, &e.Owner, &server,
 		&e.Fence, &e.Value, &e.Version, &e.Dur, &e.Fault, &e.Detail, &e.Text,
 		&e.Call, &e.Thread, &of, &e.Sent, &e.Answered, &e.Age,
-		&dial, &token, &e.Reply, &firing, (*string)(&e.Faults), (*string)(&e.ReplyFaults),
+		&dial, &token, &e.Reply, &firing, (*string)(&e.Faults), (*string)(&e.ReplyFaults), &e.Try,
 	} {
 		value, found := bytes.CutPrefix(line, quickKeys[i])
 		if !found && i < 3 {

@@ -34,6 +34,12 @@ const (
 	Abandoned  = 3 // it has the token of a try that its acquire has replaced with another; only in version 4
 )
 
+// The values of [Event].Try. A try is a request like the one by which an acquire has last created the key.
+const (
+	NestedTry = "nested" // its call has got the key already, at another place of the code
+	LateTry   = "late"   // it was sent after its acquire had failed
+)
+
 // The values of [Event].Reply. Locks differ in what their scripts return, so these say what the server had.
 const (
 	Held    = "held"     // after the command, the server's key had the command's token

@@ -340,6 +340,6 @@ func (*dryHost) Rest(<-chan struct{})                    {}
 func (*dryHost) ClockOffset() time.Duration              { return 0 }
 func (*dryHost) Caller() host.Call                       { return nil }
 func (*dryHost) As(_ host.Call, _ *stack.Site, f func()) { f() }
-func (*dryHost) Raised(string, *stack.Site)              {}
+func (*dryHost) Raised(string, *stack.Site, bool)        {}
 func (*dryHost) Die(string)                              {}
 func (*dryHost) Abandon(string)                          {}

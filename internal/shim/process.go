@@ -241,7 +241,7 @@ func (p *process) apply(out output) (wakesOthers bool) {
 		delete(p.lost, out.ID)
 		return true
 	case outRaised:
-		p.host.Raised(out.Error, stack.ParseSite(out.Stack))
+		p.host.Raised(out.Error, stack.ParseSite(out.Stack), out.Uncaught)
 	case outDied:
 		reason := limits.Cut(out.Error, limits.Message)
 		p.host.Die(reason + "\n\n" + out.Stack)

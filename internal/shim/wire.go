@@ -103,6 +103,8 @@ type output struct {
 	Fence   int64
 	Caller  string // the stack of the code that has called failed work
 
+	Uncaught bool // Error has ended a thread, or a task that nobody awaits
+
 	Methods []string                   // of a new lock
 	Cancels bool                       // its acquire can be cancelled
 	Repeats string                     // the stack after which each process loads for itself; empty if all of it does

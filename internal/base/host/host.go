@@ -34,8 +34,9 @@ type Process interface {
 	// As runs f, and attributes the requests that f sends to a call and a site. Both may be nil.
 	As(c Call, site *stack.Site, f func())
 
-	// Raised notes an exception that has ended a thread, or that the code has logged.
-	Raised(text string, at *stack.Site)
+	// Raised notes an exception that has ended a thread, or that the code has logged. uncaught means that no
+	// code has received it.
+	Raised(text string, at *stack.Site, uncaught bool)
 	// Die ends the process because of an error that its code did not catch. A stack may follow the
 	// reason after a blank line.
 	Die(reason string)

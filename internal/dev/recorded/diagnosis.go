@@ -27,7 +27,7 @@ func (c Case) Judge(h history.Header, events []history.Event) Diagnosis {
 			e.Thread, e.Of, e.Sent, e.Answered = "", 0, 0, 0
 			e.Dial, e.Token, e.Reply, e.Faults, e.ReplyFaults = 0, 0, "", "", ""
 			if e.Kind == history.Command {
-				e.Call = ""
+				e.Call, e.Try = "", ""
 			}
 		}
 	}

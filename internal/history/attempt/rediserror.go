@@ -30,3 +30,8 @@ var NotAnInteger = Where("not an integer", func(e *Event) bool {
 
 // QuotesGenericError selects the failed acquires that quote an error with the code ERR, which has no class of its own.
 var QuotesGenericError = Where("quotes ERR", func(e *Event) bool { return strings.Contains(e.Text, "ERR ") }, history.Refused)
+
+// HasWrongType selects the errors by which Redis itself said that a key holds another kind of value.
+var HasWrongType = Where("wrong type", func(e *Event) bool {
+	return strings.Contains(e.Text, "WRONGTYPE") && !e.Hits().Any()
+}, history.Errored)

@@ -54,7 +54,7 @@ func earlierDefect(q question.Question) string {
 // skippedRelease names the defect of a handler that returned the error of stopped work without a release.
 func skippedRelease(t *attempt.Attempt) string {
 	hasFailed := t.Aborted != nil && t.Aborted.HasEndedContext()
-	if hasFailed && t.Released != nil && t.Released.At-t.Releasing.At <= t.Slack && t.ReleaseRequests().Len() == 0 {
+	if hasFailed && t.Releasing != nil && t.Released != nil && t.Released.At-t.Releasing.At <= t.Slack && t.ReleaseRequests().Len() == 0 {
 		return "error-skips-release"
 	}
 	return ""
@@ -112,7 +112,10 @@ func defectOf(q question.Question) string {
 	if q == nil {
 		return ""
 	}
-	return defectAmong(Catalogue, q)
+	if why, _ := answerAtOrigin(q); KindOf(why.Name) == Defect {
+		return why.Name
+	}
+	return ""
 }
 
 // prolongedBy names the defect without which a lock-out would have ended with the lease, or returns "".

@@ -176,7 +176,7 @@ func keptAnyOut(r *attempt.Run) bool {
 // causesOf answers the questions of a violation. Each cause has one culprit, which may be nil.
 func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
 	for _, q := range question.Of(r, v) {
-		found, blamed := answer(Catalogue, q)
+		found, blamed := answerAtOrigin(q)
 		found = byDeclaredWork(found, q)
 		markConsequence(&found, q)
 		if KindOf(found.Name) != Limit {

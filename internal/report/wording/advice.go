@@ -95,6 +95,11 @@ func (v Review) untested() (remarks []string) {
 		mayLackOption := history.LanguageOf(v.Lock) != "" && slices.ContainsFunc(i.Cell.Cannot, history.IsCannotReenter)
 		return i.Cell.Guarantee == results.NotApplicable && !mayLackOption
 	})
+	if slices.ContainsFunc(tested, func(i Item) bool { return releasesEarly(i.Cell) }) {
+		for i := range tested {
+			tested[i].Cell.KeyUnused = false
+		}
+	}
 	for _, about := range []func(results.Strategy) string{LimitText, UnjudgedText} {
 		for _, items := range GroupBy(tested, func(i Item) string { return about(i.Cell) }) {
 			if remark := about(items[0].Cell); remark != "" {
@@ -143,13 +148,13 @@ func (v Review) crossSlot() string {
 }
 
 // setupAdvice returns what one of the functions of a defect's fix says about the lock, or "". say may be nil.
-func (v Review) setupAdvice(defect string, say func(rule.Setup) string) string {
+func (v Review) setupAdvice(d results.Defect, say func(rule.Setup) string) string {
 	if say == nil || !IsOwn(v.Lock) {
 		return ""
 	}
 	form := v.form()
 	s := rule.Setup{
-		Live: v.live, MaxWork: v.maxWork, Accept: v.offer(defect), RoundUp: form.roundUp,
+		Live: v.live, MaxWork: v.maxWork, Accept: v.offer(d.Name), RoundUp: form.roundUp, LockOut: time.Duration(d.LockOutMS) * time.Millisecond,
 		SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim), Work: v.declareWork,
 	}
 	if v.Probed != nil {

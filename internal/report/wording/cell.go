@@ -153,10 +153,17 @@ func UnjudgedText(s results.Strategy) string {
 		return ""
 	}
 	what := "not judged: " + strings.Join(s.NotJudged, ", ")
-	if s.KeyUnused {
+	if s.KeyUnused && !releasesEarly(s) {
 		return "it does not use the key that it was given, so only the critical section was checked (" + verdict.NameKeys(s.Name) + "); " + what
 	}
 	return what
+}
+
+// releasesEarly reports whether a defect explains why nobody has entered with the key.
+func releasesEarly(s results.Strategy) bool {
+	return slices.ContainsFunc(s.Explained, func(x results.Explanation) bool {
+		return slices.ContainsFunc(x.Causes, func(why results.Cause) bool { return why.Name == "early-release" })
+	})
 }
 
 // Remark is a text that applies to several locks.

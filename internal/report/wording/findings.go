@@ -177,11 +177,11 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 	}
 	fix := FixNote{Label: "fix", Text: text.OneLine(d.Advice.Summary), Steps: Map(d.Advice.Steps, text.OneLine)}
 	entry, _ := cause.Lookup(d.Name)
-	notes := []FixNote{{Label: "first", Text: v.setupAdvice(d.Name, entry.Fix.First)}, fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}
+	notes := []FixNote{{Label: "first", Text: v.setupAdvice(d, entry.Fix.First)}, fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}
 	if d.Advice.Example != "" {
 		notes = append(notes, FixNote{Label: "code", Text: "simrun explain " + d.Advice.Example, IsCommand: true})
 	}
-	notes = append(notes, FixNote{Label: "or", Text: v.setupAdvice(d.Name, entry.Fix.Instead)})
+	notes = append(notes, FixNote{Label: "or", Text: v.setupAdvice(d, entry.Fix.Instead)})
 	return slices.DeleteFunc(notes, func(n FixNote) bool { return n.Text == "" })
 }
 

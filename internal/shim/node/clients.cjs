@@ -5,6 +5,7 @@ const Module = require("node:module");
 const { state, origin } = require("./process.cjs");
 
 /** @typedef {import("./process.cjs").Origin} Origin */
+/** @typedef {{key: string, client: unknown, from: Origin, pending: boolean}} Issued a command; it is pending until it is written or fails */
 
 /** The methods through which all commands of a client pass, and what replaces each. */
 const ENTRANCES = [
@@ -12,6 +13,9 @@ const ENTRANCES = [
   { file: /(ioredis|iovalkey)[/\\]built[/\\][Pp]ipeline\.js$/, method: "sendCommand", wrap: batching },
   { file: /client[/\\]dist[/\\]lib[/\\]client[/\\]commands-queue\.js$/, method: "addCommand", wrap: sending((args) => args) },
 ];
+
+/** The methods by which node-redis takes commands from its queue to write them. ioredis writes in sendCommand. */
+const EXITS = ["getCommandToSend", "commandsToWrite"];
 
 const MAX_ISSUED = 256;
 
@@ -24,28 +28,32 @@ function keyOf(words) {
   return (name.startsWith("eval") ? ["eval", ...words.slice(2)] : [name, ...words.slice(1)]).join("\n");
 }
 
-/** @type {WeakSet<object>} */
-const seen = new WeakSet();
+/** @type {WeakMap<object, Issued>} */
+const seen = new WeakMap();
 
 /** @type {WeakMap<object, Origin>} who put each command into a pipeline */
 const batched = new WeakMap();
 
 /**
  * Returns the stack of a command that the lock issues.
+ * @param {unknown} client
  * @param {object} command
  * @param {unknown[]} words
  */
-function issue(command, words) {
+function issue(client, command, words) {
   const p = state.current;
-  if (seen.has(command)) return ""; // the client itself passes a command in again
+  const known = seen.get(command);
+  if (known) { // the client itself passes a command in again
+    Object.assign(known, { client, pending: true });
+    if (!p.issued.includes(known)) p.issued.unshift(known);
+    return "";
+  }
   const own = origin();
   const from = own.stack ? own : batched.get(command);
   if (!from?.stack) return ""; // the client's greeting
-  seen.add(command);
-  const key = keyOf(words);
-  p.issued.delete(key);
-  p.issued.set(key, from);
-  if (p.issued.size > MAX_ISSUED) p.issued.delete(p.issued.keys().next().value ?? "");
+  const issued = { key: keyOf(words), client, from, pending: true };
+  seen.set(command, issued);
+  p.issued = [...p.issued.filter((old) => old.pending || old.client !== client || old.key !== issued.key), issued].slice(-MAX_ISSUED);
   if (p.waits.has(from.call)) p.waits.set(from.call, () => from.stack);
   p.emit({ do: "issue", ...from });
   return from.stack;
@@ -69,7 +77,11 @@ const requestedAt = (error) => failed.get(Object(error)) ?? "";
  */
 function sendAndWatch(command, stack, send) {
   // If one error fails the requests of several lines, nothing says which of them was not caught.
-  const note = (/** @type {unknown} */ error) => failed.set(Object(error), (failed.get(Object(error)) ?? stack) === stack ? stack : "");
+  const note = (/** @type {unknown} */ error) => {
+    failed.set(Object(error), (failed.get(Object(error)) ?? stack) === stack ? stack : "");
+    const issued = seen.get(command);
+    if (issued) issued.pending = false;
+  };
   const { reject } = command;
   if (!reject) {
     return send().catch((/** @type {unknown} */ error) => {
@@ -107,15 +119,31 @@ function firstCommand(bytes) {
 }
 
 /**
+ * Returns who has issued a command that a client writes. Several callers may have issued the same words, and
+ * each client writes its own in order.
+ * @param {unknown} client
+ * @param {string} key
+ */
+function takeOrigin(client, key) {
+  const equal = state.current.issued.filter((issued) => issued.key === key);
+  const own = equal.filter((issued) => issued.client === client);
+  const candidates = own.length > 0 ? own : equal;
+  const found = candidates.find((issued) => issued.pending) ?? candidates.at(-1);
+  if (found) found.pending = false;
+  return found?.from;
+}
+
+/**
  * Splits what a client writes into parts whose commands belong to one call.
+ * @param {unknown} client
  * @param {Buffer} bytes
  */
-function splitByOrigin(bytes) {
+function splitByOrigin(client, bytes) {
   /** @type {{bytes: Buffer, from: Origin}[]} */
   const parts = [];
   while (bytes.length > 0) {
     const { words, size } = firstCommand(bytes);
-    const [from, last] = [state.current.issued.get(keyOf(words)), parts.at(-1)];
+    const [from, last] = [takeOrigin(client, keyOf(words)), parts.at(-1)];
     if (last && (!from || from.call === last.from.call)) last.bytes = Buffer.concat([last.bytes, bytes.subarray(0, size)]);
     else parts.push({ bytes: bytes.subarray(0, size), from: from ?? origin() });
     bytes = bytes.subarray(size);
@@ -127,7 +155,8 @@ function splitByOrigin(bytes) {
 function sending(wordsOf) {
   return (/** @type {Function} */ real) =>
     /** @this {unknown} */ function (/** @type {any} */ command, /** @type {unknown[]} */ ...rest) {
-      const [stack, send] = [issue(command, wordsOf(command)), () => real.call(this, command, ...rest)];
+      state.current.activeClient = this;
+      const [stack, send] = [issue(this, command, wordsOf(command)), () => real.call(this, command, ...rest)];
       return stack ? sendAndWatch(command, stack, send) : send();
     };
 }
@@ -143,6 +172,14 @@ function batching(real) {
   };
 }
 
+/** @param {Function} real */
+function writing(real) {
+  return /** @this {unknown} */ function (/** @type {unknown[]} */ ...args) {
+    state.current.activeClient = this;
+    return real.apply(this, args);
+  };
+}
+
 function install() {
   const prototype = /** @type {any} */ (Module.prototype);
   const load = prototype.load;
@@ -152,6 +189,7 @@ function install() {
     const client = entrance && this.exports.default?.prototype;
     const real = entrance && client?.[entrance.method];
     if (entrance && real) client[entrance.method] = entrance.wrap(real);
+    for (const exit of EXITS) if (client?.[exit]) client[exit] = writing(client[exit]);
   };
 }
 

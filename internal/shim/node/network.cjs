@@ -40,6 +40,8 @@ class SimulatedSocket extends Duplex {
   #scope = new AsyncResource("SimulatedSocket");
   /** @type {InstanceType<typeof Timer> | undefined} */
   #idle;
+  /** @type {unknown} the Redis client that writes to it */
+  #client;
 
   constructor() {
     super({ allowHalfOpen: false });
@@ -82,6 +84,17 @@ class SimulatedSocket extends Duplex {
   }
 
   /**
+   * A corked socket passes its bytes on later, when another client may be active.
+   * @override
+   * @param {any} chunk
+   * @param {any[]} rest
+   */
+  write(chunk, ...rest) {
+    this.#client = this.#process.activeClient;
+    return super.write(chunk, ...rest);
+  }
+
+  /**
    * @override
    * @param {{chunk: Buffer}[]} chunks
    * @param {() => void} done
@@ -93,7 +106,7 @@ class SimulatedSocket extends Duplex {
       return;
     }
     this.#idle?.refresh();
-    for (const { bytes, from } of splitByOrigin(Buffer.concat(chunks.map(({ chunk }) => chunk)))) {
+    for (const { bytes, from } of splitByOrigin(this.#client, Buffer.concat(chunks.map(({ chunk }) => chunk)))) {
       this.#process.emit({ do: "write", id: this.#id, bytes: bytes.toString("base64"), ...from });
     }
     done();

@@ -38,7 +38,8 @@ class Process {
   /** @type {import("./globals.cjs").Changes} to the objects that all processes reach */ changes = new Map();
   /** @type {NodeJS.ProcessEnv | undefined} */ env;
   /** @type {Map<number, string>} where each call last entered a library */ userFrames = new Map();
-  /** @type {Map<string, Origin>} who gave its client the latest commands */ issued = new Map();
+  /** @type {import("./clients.cjs").Issued[]} the latest commands that its clients were given */ issued = [];
+  /** @type {unknown} the Redis client that has last handled a command */ activeClient;
   /** @type {Map<number, () => string>} where each call last began to wait */ waits = new Map();
   /** @type {Map<string, Function[]>} for the events of `process` */ listeners = new Map();
 

@@ -8,14 +8,18 @@ from typing import Any
 from . import frames, link, scheduler
 
 
-def report(error: BaseException | None) -> None:
+def report(error: BaseException | None, uncaught: bool = False) -> None:
     if isinstance(error, Exception) and link.running and scheduler.current and (stack := frames.raised_at(error)):
-        link.emit("raised", error=f"{type(error).__name__}: {error}".removesuffix(": "), stack=stack)
+        link.emit("raised", error=f"{type(error).__name__}: {error}".removesuffix(": "), stack=stack, uncaught=uncaught)
 
 
 def report_task(task: "asyncio.Task[Any]") -> None:
-    if not task.cancelled():
-        report(task.exception())
+    def after_waiters() -> None:
+        unread = getattr(task, "_log_traceback", False)  # until somebody asks for the exception
+        report(task.exception(), uncaught=unread)
+
+    if getattr(task, "_exception", None):
+        task.get_loop().call_soon(after_waiters)
 
 
 _real_handle = logging.Logger.handle

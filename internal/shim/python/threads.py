@@ -56,7 +56,7 @@ def _start(thread: Any) -> None:
         try:
             thread.run()
         except BaseException as error:  # it ends only this thread
-            exceptions.report(error)
+            exceptions.report(error, uncaught=True)
             with contextlib.suppress(Exception):
                 threading.excepthook(threading.ExceptHookArgs((type(error), error, error.__traceback__, thread)))
         finally:

@@ -25,6 +25,12 @@
 
 - name: acquire-not-idempotent fixed
 
+- name: blocked-connection
+  violations: false-refusal
+  defects: blocked-connection
+
+- name: blocked-connection fixed
+
 - name: busy-loop
   violations: spin
   defects: busy-loop
@@ -251,6 +257,13 @@
   quick: true
 
 - name: missed-wakeup fixed
+
+- name: nested-acquire
+  violations: orphan stuck
+  defects: nested-acquire?acquire-leaves-key
+  doubt: unknown
+
+- name: nested-acquire fixed
 
 - name: no-deadline
   violations: late-notice overlap

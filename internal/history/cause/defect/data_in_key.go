@@ -9,9 +9,9 @@ import (
 
 var dataInKey = rule.Entry{
 	Name:     "data-in-key",
-	Mistake:  "the holder writes its data to the lock's key",
+	Mistake:  "the lock's key is also used for other data",
 	Harm:     "the write replaces the token and the expiry, so the release fails and the key may stay for ever",
-	Evidence: "in a run without faults, a holder replaces the value of its key, and its release then leaves the key",
+	Evidence: "in a run without faults, a holder replaces the value of its key, and its release then leaves the key; or the key has the wrong type",
 	Fix: rule.Fix{
 		Summary: "use another key for the data, and leave the lock's key to the lock",
 		By:      rule.Caller,
@@ -34,6 +34,9 @@ var dataInKey = rule.Entry{
 			}
 			return nil
 		}),
+		rule.On("wrong-type", func(m *question.MixedKey) *rule.Clue {
+			return rule.When(true, "two kinds of value share the key: %s wrote one, and a command for another then failed with WRONGTYPE", m.Write.Client).See(m.Write, m.Errored)
+		}).WithFix(rule.Fix{Summary: "give each kind of lock or data a key prefix of its own"}),
 	},
 }
 

@@ -8,7 +8,7 @@ import (
 
 var earlyRelease = rule.Entry{
 	Name:     "early-release",
-	Mistake:  "the lock removes its key while its holder is still working",
+	Mistake:  "the lock removes its key before its holder has finished",
 	Harm:     "two holders, because the lock frees its key while the holder works",
 	Evidence: "the holder's own process removes the key before the last release",
 	Fix: rule.Fix{
@@ -19,11 +19,18 @@ var earlyRelease = rule.Entry{
 		},
 		By: rule.Author,
 	},
+	AdmitsAll: true,
 	Example:   rule.Example{Style: "reentrant", Scenario: "reentrant"},
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("own-removal", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Own() && m.Phase == attempt.Holding, "%s removed its key while it was working", m.Thread).See(m.Effect)
+		}),
+		rule.On("before-work", func(h *question.EmptyHold) *rule.Clue {
+			return rule.When(true, "%s got the key, and released it before its work began", h.Grant.Client).See(h.Grant, h.Removal)
+		}).WithFix(rule.Fix{
+			Summary: "hold the lock until the work has ended",
+			Steps:   []string{"move all of the work between the acquire and the release, and wait there for its end"},
 		}),
 	},
 }

@@ -24,7 +24,7 @@ var ignoresContext = rule.Entry{
 		},
 		By: rule.Caller,
 		Instead: func(s rule.Setup) string {
-			if !s.Traits.HasOwnTimeout() {
+			if outlasted := int64(s.LockOut) > s.Traits.GivesUp; outlasted || !s.Traits.HasOwnTimeout() {
 				return ""
 			}
 			return s.Accept + " if the lock's own timeout of " + s.Traits.OwnTimeout() + " is enough"
@@ -60,6 +60,13 @@ var ignoresContext = rule.Entry{
 		rule.On("leak-of-blocked-call", func(b *question.Breach) *rule.Clue {
 			blocked := b.Latest(b.At, attempt.IsBlockedCall)
 			return rule.When(b.Property == "leak" && blocked != nil, "a call that never returned left this behind")
+		}),
+		rule.On("abandoned-acquire", func(a *question.AbandonedAcquire) *rule.Clue {
+			return rule.When(true, "%s abandoned a running acquire, which still asked for the lock %s later", a.Thread, rule.Span(a.Try.Sent-a.Refused.At)).See(a.Refused, a.Try)
+		}).WithFix(rule.Fix{
+			Summary: "end the acquire when its caller gives up",
+			Steps:   []string{"give the acquire the caller's timeout, and wait for its result; release a lock that comes too late"},
+			GoSteps: []string{"pass the caller's context to the acquire, and wait for its result; release a lock that comes too late"},
 		}),
 	},
 }

@@ -23,8 +23,8 @@ var releaseUnderEndedContext = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("gave-up", func(o *question.Orphan) *rule.Clue {
 			ended := o.Released != nil && o.Released.HasEndedContext()
-			// A release that reached Redis was not stopped by its context.
-			sent := o.ReleaseRequests().Len() > 0
+			// A release that reached Redis was not stopped by its context, unless it needed a further request.
+			sent := o.ReleaseRequests().Len() > 0 && !o.Releasing.HasEndedContext()
 			return rule.When(o.AfterRelease() && ended && (!sent || !o.Released.Succeeded()), "%s's context had ended, and its release gave up", o.Thread).See(o.Released)
 		}),
 		rule.On("ended-with-unlock", func(o *question.Orphan) *rule.Clue {

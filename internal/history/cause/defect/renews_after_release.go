@@ -45,6 +45,6 @@ var renewsAfterRelease = rule.Entry{
 func lingering(r *attempt.Run) *rule.Clue {
 	sent := r.Latest(attempt.Never, attempt.IsRequest)
 	hangs := r.Latest(attempt.Never, attempt.Is(history.Finding)) != nil // a call may still be running
-	late := sent != nil && sent.At > sent.IdleSince()+r.LeaseTime() && r.Latest(attempt.Never, attempt.Is(history.End)) != nil
+	late := sent != nil && sent.Try == "" && sent.At > sent.IdleSince()+r.LeaseTime() && r.Latest(attempt.Never, attempt.Is(history.End)) != nil
 	return rule.When(late && !hangs && r.Traits().Renews, "a client still sent commands more than a lease after its last release").See(sent).Blame(sent)
 }

@@ -10,7 +10,7 @@ import (
 
 var stickyError = rule.Entry{
 	Name:     "sticky-error",
-	Mistake:  "acquires keep failing after the fault is over",
+	Mistake:  "acquires keep failing after a fault or an error is over",
 	Harm:     "acquires keep failing after Redis has recovered",
 	Evidence: "a healthy client is refused again and again, at once, with an old error or on a dead connection",
 	Fix: rule.Fix{
@@ -38,6 +38,12 @@ var stickyError = rule.Entry{
 		rule.On("dead-connection", func(w *question.Wait) *rule.Clue {
 			dead := w.DeadConnection()
 			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines().Unless(w.SleptBeforeRefusal())
+		}),
+		rule.On("dead-task", func(d *question.DeadTask) *rule.Clue {
+			return rule.When(true, "%q ended a thread or task of %s, which never asked %s again", d.Raised.Text, history.Process(d.Raised.Client), d.ServerName()).See(d.Raised)
+		}).WithFix(rule.Fix{
+			Summary: "keep the thread or task that takes the lock alive after an error",
+			Steps:   []string{"inside its loop, catch each error of the acquire, the work and the release; report it, and go on with the next turn"},
 		}),
 	},
 }

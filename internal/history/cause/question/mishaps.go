@@ -30,7 +30,7 @@ func Mishaps(q Question) []*attempt.Event {
 // renewalMishaps looks at the time from a holder's last renewal on.
 func renewalMishaps(h *attempt.Hold, until int64) []*attempt.Event {
 	failed := h.Requests().After(h.Entered).After(h.Set).UpTo(h.Left).Until(until).Last(attempt.HasMishap)
-	raised := h.Log().After(h.Entered).After(h.Set).Until(until).Last(attempt.By(h.Thread, history.Raised))
+	raised := h.Log().After(h.Entered).After(h.Set).UpTo(h.Releasing).Until(until).Last(attempt.By(h.Thread, history.Raised))
 	return append(failed.Mishaps(), raised)
 }
 

@@ -326,9 +326,14 @@ func (w *Wait) Hung() *attempt.Event {
 }
 
 // AwaitedForever returns the waiter's last request if it got no reply and the acquire was then found
-// blocked, or nil.
+// blocked, or nil. For a request that never arrived, it returns the fault.
 func (w *Wait) AwaitedForever() *attempt.Event {
 	l := w.LogOf(w.Thread).Until(w.At)
+	if blocked := l.Last(attempt.IsBlockedCall); blocked != nil {
+		if lost := blocked.Attempt.LostBeforeArrival(); lost.Any() {
+			return lost.Fired()
+		}
+	}
 	last := l.Last(attempt.IsRequest)
 	if last == nil || last.Call != history.InAcquire || last.Answered != 0 || l.After(last).First(attempt.IsBlockedCall) == nil {
 		return nil

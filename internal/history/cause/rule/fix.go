@@ -49,6 +49,7 @@ type Setup struct {
 	Live   bool
 
 	MaxWork time.Duration // as declared, or 0
+	LockOut time.Duration // the longest that the defect has caused
 
 	Accept           string // the defect, and those that come with it
 	RoundUp          string // the lease in whole seconds

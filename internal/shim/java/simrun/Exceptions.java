@@ -6,13 +6,18 @@ public final class Exceptions {
 
     /** Is called with such an exception. A scheduled task never runs again after it. */
     public static void report(Throwable raised) {
+        emit(raised, false);
+    }
+
+    /** An exception is uncaught if it has ended a thread. That of a task may still be read from its future. */
+    static void emit(Throwable raised, boolean uncaught) {
         Task t = Scheduler.me();
         if (t == null || t.client.isDead || !(raised instanceof Exception)) {
             return;
         }
         String stack = Frames.raisedAt(raised);
         if (!stack.isEmpty()) {
-            t.client.emit("raised", "error", Caller.describe(raised), "stack", stack);
+            t.client.emit("raised", "error", Caller.describe(raised), "stack", stack, "uncaught", uncaught);
         }
     }
 }

@@ -49,7 +49,7 @@ public final class Link {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         System.setOut(nowhere);
         System.setErr(nowhere);
-        Thread.setDefaultUncaughtExceptionHandler((thread, e) -> Exceptions.report(e)); // it ends only that thread
+        Thread.setDefaultUncaughtExceptionHandler((thread, e) -> Exceptions.emit(e, true)); // it ends only that thread
         ANSWERS.write('\n');
         new Thread(() -> Scheduler.handOver(null)).start();
         Guards.watch();

@@ -35,7 +35,7 @@ func formLocks() map[string]simtest.Strategy {
 		"forms/with-receipt":    panicsAtLoss(""),
 		"forms/without-receipt": panicsAtLoss("unchecked-release"),
 	}
-	for _, defect := range []string{"", "error-skips-release", "release-without-grant", "repeated-work"} {
+	for _, defect := range []string{"", "error-skips-release", "release-without-grant", "repeated-work", "nested-acquire"} {
 		all["forms/callback/"+cmp.Or(defect, "right")] = callbackForm(defect)
 	}
 	for name, o := range formOptions {

@@ -60,6 +60,8 @@ type links struct {
 	labels    []label        // of calls, the oldest first
 	applied   *history.Event // the command whose effects are being recorded
 	command   int            // the Seq of the latest command
+	applying  *Request       // the request of applied
+	won       winningTry
 	tokens    tokens
 	poll      *history.Event // the first request of the latest acquire
 }
@@ -137,6 +139,9 @@ func (l *links) link(e *history.Event) {
 	}
 	if t := l.attempts[e.Client]; t != nil && e.Kind == history.Renewed {
 		t.raised = ""
+	}
+	if e.Kind == history.Locked {
+		l.noteGrant(l.applying)
 	}
 	if e.Kind == history.Fired {
 		e.Text = l.describeFault(e)

@@ -21,6 +21,7 @@ type Request struct {
 	event    *history.Event // nil until it arrives
 	step     *history.Event // see [call.step]
 	attempt  *attempt       // may be nil
+	call     *call          // may be nil
 	form     commandForm
 	args     []string
 	token    string // among args; "" if none is known
@@ -92,8 +93,11 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time) {
 	c.failedAt = cmp.Or(c.failedAt, r.clock.Now())
 	goesOn := step.Kind == history.Waiting && r.clock.Now()-c.failedAt > cleanUp
 	// A deadline that passes during a release is that release's own timeout.
-	passedBefore := hasDeadline && time.Since(deadline) >= r.clock.Now()-time.Duration(step.At)
-	if goesOn || c.name == history.InRelease && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
+	running := r.clock.Now() - time.Duration(step.At)
+	passedBefore := hasDeadline && time.Since(deadline) >= running
+	// Code that wraps the work releases on the goroutine of its acquire. A renewal there has begun earlier.
+	releases := c.name == history.InRelease || step.Kind == history.Releasing && !c.attempt.ended && time.Since(began) < running
+	if goesOn || releases && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
 		step.Value = history.ContextEnded
 	}
 }
@@ -112,6 +116,7 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 		q.origin.Site, q.uncalled = r.here(), true
 		return q
 	}
+	q.call = c
 	if q.step = c.step(); q.step != nil && !r.closed {
 		q.step.Sent = q.origin.Sent
 	}
@@ -131,7 +136,8 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 	if bytes.EqualFold(command, ping) { // a subscription's pings come between a waiter's tries
 		latest = &c.latestPing
 	}
-	if *latest != nil && (*latest).digest == q.digest { // most requests are such tries
+	mayBeNested := c.attempt != nil && c.attempt.granted && c.attempt.entered == nil
+	if *latest != nil && (*latest).digest == q.digest && !mayBeNested { // most requests are such tries
 		q.origin.Site = (*latest).origin.Site
 	} else {
 		q.origin.Site = r.here()
@@ -180,6 +186,7 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
 	if !history.Housekeeping(e.Detail) {
 		r.tokens.find(q, e)
+		e.Try = r.kindOfTry(q, e.Detail)
 		r.releases.request(q)
 		if e.Call == history.InAcquire && q.attempt != nil && !q.attempt.polled {
 			r.poll, q.attempt.polled = e, true
@@ -262,13 +269,13 @@ func (r *Recorder) Answer(q *Request) {
 func (r *Recorder) Applying(q *Request) (done func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	before := r.applied
-	if r.applied = nil; q != nil {
+	event, request := r.applied, r.applying
+	if r.applied, r.applying = nil, q; q != nil {
 		r.applied = q.event
 	}
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.applied = before
+		r.applied, r.applying = event, request
 	}
 }

@@ -89,19 +89,24 @@ func (c endedContext) Done() <-chan struct{} {
 	return c.Context.Done()
 }
 
-// NoteException records an exception for each holder of a process, unless it repeats the one before.
-func (r *Recorder) NoteException(process, text string, at *stack.Site) {
+// NoteException records an exception for each holder of a process, unless it repeats the one before. An uncaught
+// one may have ended the code that asks for the lock, so it concerns the other threads too.
+func (r *Recorder) NoteException(process, text string, at *stack.Site, uncaught bool) {
 	text = errclass.Scrub(text)
+	var value int64
+	if uncaught {
+		value = history.Uncaught
+	}
 	for _, thread := range r.header.Clients {
 		r.mu.Lock()
 		t := r.attempts[thread]
-		isNews := history.Process(thread) == process && t != nil && t.entered != nil && t.releasing == nil && t.raised != text
+		isNews := history.Process(thread) == process && t != nil && (uncaught || t.entered != nil && t.releasing == nil) && t.raised != text
 		if isNews {
 			t.raised = text
 		}
 		r.mu.Unlock()
 		if isNews {
-			r.Emit(history.Event{Kind: history.Raised, Client: thread, Text: text, Site: at})
+			r.Emit(history.Event{Kind: history.Raised, Client: thread, Value: value, Text: text, Site: at})
 		}
 	}
 }

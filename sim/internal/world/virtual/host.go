@@ -53,7 +53,9 @@ func (h processHost) As(c host.Call, site *stack.Site, f func()) {
 	f()
 }
 
-func (h processHost) Raised(text string, at *stack.Site) { h.w.NoteException(h.p.Name, text, at) }
+func (h processHost) Raised(text string, at *stack.Site, uncaught bool) {
+	h.w.NoteException(h.p.Name, text, at, uncaught)
+}
 
 func (h processHost) Die(reason string) {
 	h.p.Actors[0].Emit(history.Event{Kind: history.Finding, Detail: "panic", Text: reason})
