@@ -32,7 +32,7 @@ var sentenceReaders = map[string]string{
 	"internal/report/wording/remedy.go reliefOf":     "it reads old files",
 	"internal/shim/java/jvm.go compileAdapter":       "it replaces a path in javac's error",
 	"sim/internal/cli/flags.go parseFlags":           "package flag has no typed errors",
-	"sim/internal/world/engine/holder.go FailWork":   wrappedMarker,
+	"sim/internal/world/engine/failure.go FailWork":  wrappedMarker,
 	"sim/internal/world/virtual/driver.go afterCall": wrappedMarker,
 	"sim/internal/world/virtual/process.go unmade":   wrappedMarker,
 }

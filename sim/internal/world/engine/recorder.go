@@ -111,6 +111,7 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 		r.deprived.Delete(e.Client)
 	case history.Fired:
 		r.firings++
+		r.releases.disturbed = r.releases.disturbed || history.FaultName(e.Fault) != "crash"
 		r.unfired = slices.DeleteFunc(r.unfired, func(id string) bool { return id == e.Fault })
 	case history.Entered:
 		entered.Add(1)

@@ -23,9 +23,10 @@ type strayReleases struct {
 	escapes  []escape   // the first that differ
 
 	raw, scrubbed string // the latest error
+	disturbed     bool   // a fault has fired that can make a living client fail
 }
 
-// escape is an error with which a handler returned before its work, and before any fault.
+// escape is an error with which a handler returned before its work, while nothing disturbed it.
 type escape struct {
 	thread, text string
 	raisedAt     string   // the stack of an exception; "" in Go
@@ -58,7 +59,7 @@ func (r *Recorder) Escaped(thread string, err error, t *history.Traits) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s, one := &r.releases, escape{thread: thread}
-	if r.firings > 0 || len(s.escapes) == fewSites {
+	if s.disturbed || len(s.escapes) == fewSites {
 		return
 	}
 	switch last := r.attempts[thread].lastTry; {
