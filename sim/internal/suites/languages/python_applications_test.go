@@ -112,15 +112,15 @@ func TestAPythonProjectLoadsOnceForAllRuns(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	const noteLoad = "\nopen(__file__ + '.loads', 'a').write('x')\ndef before(): pass"
-	const survey, clients = 1, 2
+	const survey, clients, workers = 1, 2, 2 // the probe has workers on one host
 	for _, c := range []struct {
 		name, top string
 		loads     int
 		shares    bool // its clients have the same token in reality too
 	}{
 		{"no token at its top level", "generator = random.Random()\ndef token(): return generator.random()", survey + 1, false},
-		{"a random token", "mine = random.Random().random()\ndef token(): return mine", survey + clients, false},
-		{"the time of its start", "mine = time.time_ns()\ndef token(): return mine", survey + clients, false},
+		{"a random token", "mine = random.Random().random()\ndef token(): return mine", survey + clients + workers, false},
+		{"the time of its start", "mine = time.time_ns()\ndef token(): return mine", survey + clients + workers, false},
 		{"a chosen seed", "random.seed(7)\nmine = []\ndef token(): return mine.append(random.random()) or mine[0]", survey + 1, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
