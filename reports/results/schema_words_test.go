@@ -334,6 +334,7 @@ var described = map[string]string{
 	"Violation.nobody_waited":   "a key was in the way, but no client asked for the lock meanwhile",
 	"Breach.nobody_waited":      "how many of the violations locked nobody out, because no client asked for the lock meanwhile",
 	"Attribution.called_from":   "the user's own line that leads to source, if that is in a library",
+	"Defect.follows":            "the defect of which this one is a consequence in each run",
 	"Cause.follows":             "an earlier defect of the run, without which this step would have been right or minor",
 	"Attribution.follows":       "an earlier defect of the run, without which this step would have been right or minor",
 	"Cause.suspected":           "the defect that the violation suggests, but does not prove",
