@@ -74,6 +74,8 @@ type Traits struct {
 
 	ReleaseError string `json:"release_error,omitempty"` // what a Go handler returns if its release finds another's key
 
+	CostlySites bool `json:"costly_sites,omitempty"` // the line of each request takes a look at all goroutines, as with go-redis v8
+
 	LateRelease bool `json:"late_release,omitempty"` // its release waits for seconds before it removes the key
 
 	AsksOnce bool `json:"asks_once,omitempty"` // a second call of its Lost would do harm, such as a leak
@@ -119,7 +121,7 @@ func (t *Traits) InHeader() *Traits {
 	}
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
-	kept.ReleaseError = ""
+	kept.ReleaseError, kept.CostlySites = "", false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken = false

@@ -253,6 +253,7 @@ var described = map[string]string{
 	"Cap.hold":                 "the longest hold, in nanoseconds",
 	"Cap.lease":                "the lease that gives this hold, in nanoseconds; absent if the cap does not follow the lease",
 	"Cap.meant":                "the lock or its strategy says that this is a cap",
+	"Traits.costly_sites":      "the line of each request takes a look at all goroutines, as with go-redis v8",
 	"Traits.goes_on":           "it wraps the work, and sends requests long after a release",
 	"Traits.release_error":     "what a Go handler returns if its release finds another's key",
 	"Traits.late_release":      "its release waits for seconds before it removes the key",

@@ -15,6 +15,7 @@ type Site struct {
 	*trace
 	in      Interpreter // may be nil
 	running bool        // it sends a request, and is not blocked
+	costly  bool        // see IsCostly
 }
 
 // Interpreter is a lock whose source is no Go code.
@@ -29,11 +30,15 @@ func Here(in Interpreter) *Site {
 	n := runtime.Callers(2, pcs[:])
 	if n > 2 && sendsForCreator(pcs[n-2]) { // the last frame is the runtime's
 		if creator := creatorSite(); creator != nil {
+			creator.costly = true
 			return creator
 		}
 	}
 	return &Site{trace: traceOf(&pcs, n), in: in, running: true}
 }
+
+// IsCostly reports whether it took a look at all goroutines to find the site.
+func (s *Site) IsCostly() bool { return s.costly }
 
 const withConn = "github.com/go-redis/redis/v8.(*baseClient).withConn"
 

@@ -108,6 +108,9 @@ func (t *Attempt) serves(other *Attempt, command *history.Event) bool {
 	case history.Releasing:
 		return !other.clues.sentInRelease
 	case history.Acquired, history.Left:
+		if endsOwnRelease := afterRelease && command.Token > 0 && command.Token == t.Token && command.Sent-t.Released.At <= t.Header.Exchange(); endsOwnRelease {
+			return false
+		}
 		return command.Call != history.InCleanUp || command.Detail == "expire" || command.Detail == "pexpire" // no clean-up extends a key
 	}
 	return false

@@ -20,7 +20,7 @@ var reusedToken = rule.Entry{
 		By:      rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 8s\nthink: 0s\nfaults: [message: {do: delay, by: 7s, on: releasing}]"},
-	Overrides: []string{"enters-without-grant", "unchecked-release", "waiter-deletes-key"},
+	Overrides: []string{"enters-without-grant", "unchecked-release", "unchecked-renewal", "waiter-renews-key", "waiter-deletes-key"},
 	Rules: []rule.Rule{
 		rule.On("earlier-try", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.CleansUpEarlierTry() && !m.Bare() && !m.Overwrites,
@@ -31,6 +31,15 @@ var reusedToken = rule.Entry{
 			bySibling := !m.Own() && m.Phase != attempt.Asking && attempt.SameProcess(m.Thread, m.Effect.Owner) && (m.PresentsToken(m.Victim, m.Effect) || m.TokenOfSibling(m.Effect) != nil)
 			return rule.When((byEarlierTurn || bySibling) && !m.Bare() && !m.Overwrites,
 				"an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).See(m.Effect)
+		}),
+		rule.On("renewed-sibling", func(n *question.Renewal) *rule.Clue {
+			sent, key := n.Effect.Command(), question.KeyAt(n.Run, n.Effect.At-1)
+			if sent == nil || key == nil || key.Locked.Request == nil {
+				return nil
+			}
+			bySibling := n.Foreign() && n.Phase != attempt.Asking && attempt.SameProcess(n.Thread, n.Effect.Owner)
+			matches := sent.Token > 0 && sent.Token == key.Locked.Request.Token // so a check of the owner passes
+			return rule.When(bySibling && matches, "%s renewed the key of %s, which had the same token", n.Thread, n.Effect.Owner).See(n.Effect).Refines()
 		}),
 		rule.On("entered-on-sibling", func(a *question.Admission) *rule.Clue {
 			key := question.KeyAt(a.Run, a.Acquired.At)

@@ -19,6 +19,9 @@ var variants = map[string]func(*mutex){
 	"hides-errors":           hidesErrors,
 	"keeps-connection":       keepsConnection,
 	"keeps-connection-tries": keepsConnectionAndTriesOnce,
+	"one-token-set-nx": func(m *mutex) {
+		m.newToken, m.take = func() string { return "token of " + m.Owner[:1] }, m.script(when(luaAbsent, m.layout.put+luaExpire))
+	},
 	"owner-as-token":         usesOwnerAsToken,
 	"remembers-error":        remembersError,
 	"reuses-token":           reusesToken,

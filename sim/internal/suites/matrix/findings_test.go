@@ -13,6 +13,7 @@ import (
 var findingCases = []struct{ lock, scenarios, accept, want string }{
 	{"half/constant-token", "flash-sale shared-eviction", "", "shared-token+reused-token"},
 	{"half/constant-token", "flash-sale shared-eviction", "shared-token", "reused-token"},
+	{"third/one-token-set-nx", "shared-eviction", "", "reused-token"},
 	{"half/plain-delete", "eviction redis-restart-kept", "", "unchecked-release+waiter-deletes-key"},
 	{"half/trusts-late-grant", "late-grant slow-grant", "", "late-grant-trusted+lease-counted-from-reply"},
 

@@ -141,10 +141,11 @@ func (j Job) retryGrowth() float64 {
 }
 
 // withSmallCrowd shrinks the crowd of a built-in scenario if clients are costly: each of an adapter's may load a whole
-// application, and each of a claim's takes a lease. They arrive closer together, so that as many pairs meet.
+// application, each of a claim's takes a lease, and with costly sites each slows all others down.
+// They arrive closer together, so that as many pairs meet.
 func (j Job) withSmallCrowd() Job {
 	const crowd = 8
-	s, costly := *j.Scenario, history.LanguageOf(j.Strategy.Name) != "" || j.Strategy.Claim
+	s, costly := *j.Scenario, history.LanguageOf(j.Strategy.Name) != "" || j.Strategy.Claim || j.Traits != nil && j.Traits.CostlySites
 	if !costly || !s.FitToLock || s.File != "" || s.Clients <= crowd {
 		return j
 	}

@@ -37,6 +37,9 @@ type Recorder struct {
 	// Interpreter, if not nil, finds the lines of a lock that is no Go code. Set it before the first call.
 	Interpreter stack.Interpreter
 
+	// CostlySites is set once the line of a request was [stack.Site.IsCostly].
+	CostlySites atomic.Bool
+
 	// Rests is nil unless waiters may rest; see [Stage.AllowRests].
 	Rests *Rests
 

@@ -39,7 +39,11 @@ func (r *Recorder) here() *stack.Site {
 	if c := r.calls[currentLabel()]; c != nil {
 		name = c.name
 	}
-	return r.ancestors.Complete(stack.Here(r.Interpreter), name)
+	site := stack.Here(r.Interpreter)
+	if site.IsCostly() {
+		r.CostlySites.Store(true)
+	}
+	return r.ancestors.Complete(site, name)
 }
 
 // followShutdown notes an attempt's shutdown, and where its Close still waits when the holder stops.

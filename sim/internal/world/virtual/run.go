@@ -70,6 +70,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey.Uncancelled = strategy.Uncancelled(w.drivers()[0].Lock)
 		survey.HasLost = strategy.HasLost(w.drivers()[0].Lock)
 		survey.WrapsWork = strategy.WrapsWork(w.drivers()[0].Lock)
+		survey.CostlySites = w.CostlySites.Load()
 		survey.SentTime = w.servers[0].sawTime.Load()
 		if keys := w.servers[0].crossSlot.Load(); keys != nil {
 			survey.CrossSlot = *keys

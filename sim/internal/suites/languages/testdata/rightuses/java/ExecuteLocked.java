@@ -8,7 +8,8 @@ import simrun.Env;
 
 /** Spring Integration's executeLocked, which is in another jar than the lock. */
 class ExecuteLocked {
-    static Map<String, Object> options = Map.of("accept", List.of("minor", "library", "renews-after-release"));
+    // After a failed unlock, the registry keeps renewing the key. That lock-out is too long for "library".
+    static Map<String, Object> options = Map.of("accept", List.of("minor", "library", "renews-after-release", "release-not-retried"));
 
     private final RedisLockRegistry registry;
     private final String key;
