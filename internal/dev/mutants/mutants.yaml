@@ -897,14 +897,21 @@
 
 - name: 'minor: it accepts a severe violation'
   file: internal/verdict/rule.go
-  old: 'if severe {'
-  new: 'if false {'
+  old: 'case !followsAccepted && why.Severe:'
+  new: 'case false:'
   tests:
     - ./sim/internal/suites/matrix TestMinorIsTrueOfTheRun
 
+- name: 'consequences: minor accepts one'
+  file: internal/verdict/rule.go
+  old: 'lock.ByNameOnly().Accepts(why.Follows'
+  new: 'lock.Accepts(why.Follows'
+  tests:
+    - ./internal/verdict TestOnlyANameAcceptsAConsequence
+
 - name: 'callers: a lock that never releases is blamed for failed work'
   file: internal/history/cause/question/failed_work.go
-  old: 'releases(succeeded.Attempt) && '
+  old: 'releases(first.Attempt) && '
   new: ''
   tests:
     - ./internal/history/cause TestRecorded/callers

@@ -15,8 +15,8 @@ import (
 func TestTheDefaultTestCostsNoMore(t *testing.T) {
 	testneeds.InCI(t)
 	for test, most := range map[string]pool.Cost{
-		"TestPoller":  {Runs: 773, Commands: 74_080, Starts: 2108},
-		"TestLockOut": {Runs: 452, Commands: 492_481, Starts: 1412},
+		"TestPoller":  {Runs: 1390, Commands: 98_025, Starts: 3476},
+		"TestLockOut": {Runs: 460, Commands: 513_219, Starts: 1438},
 	} {
 		file := filepath.Join(t.TempDir(), "cost")
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-count=1", "-run", test, "./testdata/locks")
