@@ -154,3 +154,23 @@
   defects: unchecked-release
   limits: lost-key
   doubt: missing-event
+
+- name: a lost try with a timeout of 1m
+  lock: patient/reply-timeout-1m
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [message: {do: drop, on: command, command: set}]
+  seed: 1
+  violations: stuck
+  defects: sticky-error
+
+- name: a lost try with a timeout of 5s
+  lock: patient/reply-timeout-5s
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [message: {do: drop, on: command, command: set}]
+  seed: 1

@@ -112,11 +112,25 @@
 - name: enters-without-grant fixed
 
 - name: error-skips-release
+  lock: forms/callback/error-skips-release
+  # The stored histories end with the failed work. In failed-work, their client would ask again.
+  scenario: &last-work-fails |
+    fit: to-lock
+    clients: 2
+    sections: 2
+    client: {last-work: fails}
+    work: 5s
+    think: 1s..2s
+    wait: 2s
+    limit: 4m
+    require: {sections: 2}
   quick: true
   violations: leak orphan stuck zombie
   defects: error-skips-release
 
 - name: error-skips-release fixed
+  lock: forms/callback/right
+  scenario: *last-work-fails
 
 - name: fails-open
   violations: lost-update no-lease overlap stale-write

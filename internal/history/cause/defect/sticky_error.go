@@ -39,6 +39,19 @@ var stickyError = rule.Entry{
 			dead := w.DeadConnection()
 			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines().Unless(w.SleptBeforeRefusal())
 		}),
+		rule.On("late-timeout", func(w *question.Wait) *rule.Clue {
+			refused := w.LateTimeout()
+			if refused == nil {
+				return nil
+			}
+			waited := rule.Span(refused.At - refused.Attempt.Asked.Sent)
+			return rule.When(w.Asleep(), "%s waited %s for a reply on a dead connection", w.Thread, waited).
+				See(refused.Attempt.AcquireFaults().Fired(), refused).Refines()
+		}).WithFix(rule.Fix{
+			Summary: "give up a silent connection after a few seconds",
+			Steps:   []string{"give each request a timeout of at most 5 s, and connect anew after it", "{reconnect}"},
+			By:      rule.Caller,
+		}),
 		rule.On("dead-task", func(d *question.DeadTask) *rule.Clue {
 			return rule.When(true, "%q ended a thread or task of %s, which never asked %s again", d.Raised.Text, history.Process(d.Raised.Client), d.ServerName()).See(d.Raised)
 		}).WithFix(rule.Fix{

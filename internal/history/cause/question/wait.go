@@ -237,6 +237,22 @@ func (w *Wait) DeadConnection() attempt.Faults {
 	})
 }
 
+// LateTimeout returns the refusal with which the waiter's acquire gave a lost request up, if it had waited for it
+// far longer than Redis clients usually do. Otherwise it returns nil.
+func (w *Wait) LateTimeout() *attempt.Event {
+	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	if asked == nil || asked.Sent == 0 || asked.Attempt.Refused == nil {
+		return nil
+	}
+	t := asked.Attempt
+	wasLost := t.AcquireFaults().With(chaos.Blocks).Any() && t.LostConnection()
+	isLate := t.Refused.At-max(asked.Sent, w.From) > w.Bound+history.ReplyTimeout
+	if !wasLost || !isLate || t.Refused.HasEndedContext() {
+		return nil
+	}
+	return t.Refused
+}
+
 // SleptBeforeRefusal reports whether the waiter's acquire got its last answer, slept into the violation, and then
 // returned by itself.
 func (w *Wait) SleptBeforeRefusal() bool {

@@ -5,6 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/simtest"
@@ -198,5 +201,17 @@ func entersAfterAnyError(m *mutex) {
 			return nil
 		}
 		return m.unlock(ctx)
+	}
+}
+
+// timesOutAfter sends each try once, and waits that long for its reply.
+func timesOutAfter(timeout time.Duration) func(*mutex) {
+	return func(m *mutex) {
+		usual := m.Redis.Options()
+		own := redis.NewClient(&redis.Options{Addr: usual.Addr, Dialer: usual.Dialer, MaxRetries: -1, ReadTimeout: timeout})
+		m.Close, m.undo = own.Close, func(string) {}
+		m.take = func(ctx context.Context, token string) (bool, error) {
+			return own.SetNX(ctx, m.Key, token, m.Lease).Result()
+		}
 	}
 }

@@ -22,6 +22,8 @@ var variants = map[string]func(*mutex){
 	"one-token-set-nx": func(m *mutex) {
 		m.newToken, m.take = func() string { return "token of " + m.Owner[:1] }, m.script(when(luaAbsent, m.layout.put+luaExpire))
 	},
+	"reply-timeout-1m":       timesOutAfter(time.Minute),
+	"reply-timeout-5s":       timesOutAfter(5 * time.Second),
 	"owner-as-token":         usesOwnerAsToken,
 	"remembers-error":        remembersError,
 	"reuses-token":           reusesToken,
