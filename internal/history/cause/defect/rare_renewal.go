@@ -12,12 +12,17 @@ var rareRenewal = rule.Entry{
 	Harm:     "one failed renewal ends the lease",
 	Evidence: "the only renewal within a lease comes after half of it, and fails",
 	Fix: rule.Fix{
-		Summary: "renew every third of the lease, and after an error retry every 100 ms",
-		By:      rule.Caller,
+		Summary: "renew every third of the lease, and stop the work if that fails for good",
+		Steps: []string{
+			"after an error, retry every 100 ms; stop the holder if {server} refuses a renewal",
+			stopByTimer,
+		},
+		By: rule.Caller,
 	},
-	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
-	Overrides: []string{"renewal-stops"},
-	YieldsTo:  []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
+	CuresAtLine: []string{"loss-not-reported"},
+	Example:     rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
+	Overrides:   []string{"renewal-stops"},
+	YieldsTo:    []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("only-try", func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
 	},
