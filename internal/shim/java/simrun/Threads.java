@@ -3,6 +3,7 @@ package simrun;
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import jdk.internal.misc.InnocuousThread;
 
 /** The hooks for the life of a thread, and for its waits. The threads of the JVM pass through. */
@@ -146,6 +147,12 @@ public final class Threads {
         Task t = Scheduler.me();
         if (t == null) {
             Scheduler.UNSAFE.park(isAbsolute, time);
+            return;
+        }
+        // A writer of a ConcurrentHashMap waits here for a reader. That is a thread of the JVM, whose unpark is dropped.
+        // A park may return early, so the writer just looks again.
+        Object blocker = LockSupport.getBlocker(Thread.currentThread());
+        if (blocker != null && blocker.getClass().getName().equals("java.util.concurrent.ConcurrentHashMap$TreeBin")) {
             return;
         }
         long relative = isAbsolute ? TimeUnit.MILLISECONDS.toNanos(time - Clocks.currentTimeMillis()) : time;
