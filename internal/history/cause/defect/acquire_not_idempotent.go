@@ -36,7 +36,7 @@ var acquireNotIdempotent = rule.Entry{
 			return rule.When(late != nil && frees, "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late).Refines()
 		}),
 		rule.On("copy-counted", func(o *question.Orphan) *rule.Clue {
-			if !o.AfterRelease() {
+			if !o.AfterRelease() || neverTriedRelease(o) {
 				return nil
 			}
 			// The surplus entry may come from an earlier attempt, or from another thread.

@@ -41,13 +41,12 @@ var releaseNotRetried = rule.Entry{
 
 // releaseFailure returns the fault or the error that made the release fail, or nil.
 func releaseFailure(o *question.Orphan) *attempt.Event {
-	neverTried := o.Linked && o.Releasing.Sent == 0 && o.ReleaseRequests().Len() == 0
 	inTime := o.Released != nil && !o.Released.HasEndedContext()
 	hit := o.ReleaseFaults(o.Until)
 	switch {
 	case inTime && o.Released.HasNetworkError():
 		return cmp.Or(hit.Fired(), o.Released)
-	case neverTried && o.Released != nil && o.Released.Succeeded():
+	case neverTriedRelease(o) && o.Released != nil && o.Released.Succeeded():
 		return nil
 	case hit.Any():
 		return hit.Fired()
@@ -60,4 +59,9 @@ func releaseFailure(o *question.Orphan) *attempt.Event {
 		return o.BrokeIdleConnection().Fired()
 	}
 	return nil
+}
+
+// neverTriedRelease reports whether the history shows that the release did not even try to reach Redis.
+func neverTriedRelease(o *question.Orphan) bool {
+	return o.Linked && o.Releasing.Sent == 0 && o.ReleaseRequests().Len() == 0
 }
