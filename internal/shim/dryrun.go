@@ -203,7 +203,7 @@ func (t *trial) checkFirstAcquire(p *process, taken result, err error) error {
 }
 
 // raisesAgain reports whether the exception of the first acquire recurs on an empty Redis that does all that the lock
-// asks. No client would then ever reach its work. One exception alone may come from a slow start.
+// asks. No client would then ever reach its work. A few exceptions may come from a slow start, or by chance.
 func (t *trial) raisesAgain(l *locker, first result, wait time.Duration) bool {
 	if first.Error == "" || t.unserved.Load() || t.d.Options.Quorum {
 		return false
@@ -211,10 +211,16 @@ func (t *trial) raisesAgain(l *locker, first result, wait time.Duration) bool {
 	if mayBeTimeout := first.Network && len(first.refusals) == 0; mayBeTimeout {
 		return false
 	}
-	t.server.Mini.FlushAll() // the lock may have left its key
-	t.server.Note()
-	second, _ := t.acquire(l, wait) // the result has the exception
-	return second.Error != "" && second.Stack == first.Stack
+	const tries = 20
+	for range tries {
+		t.server.Mini.FlushAll() // the lock may have left its key
+		t.server.Note()
+		again, _ := t.acquire(l, wait) // the result has the exception
+		if again.Error == "" || again.Stack != first.Stack {
+			return false
+		}
+	}
+	return true
 }
 
 func (t *trial) acquire(l *locker, wait time.Duration) (result, error) {
