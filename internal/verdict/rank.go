@@ -103,9 +103,14 @@ func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),
 		first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b),
 		first(seen[idOf(a)].everyday)-first(seen[idOf(b)].everyday), isMistake(a)-isMistake(b),
-		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b),
+		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b), first(neverRecovers(a.Proof))-first(neverRecovers(b.Proof)),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
 	)
+}
+
+// neverRecovers reports whether one dead client locks the others out for good. Each service loses a process sooner or later.
+func neverRecovers(x results.Explanation) bool {
+	return x.Endless && slices.Equal(x.Faults, []string{"crash"})
 }
 
 // endsByOwnTimeout reports whether a defect only shows that the lock has a timeout of its own, and takes none

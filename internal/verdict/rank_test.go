@@ -12,7 +12,7 @@ import (
 )
 
 // ranked returns the defects of violations, each given as "defect@line+defect property fault...". A
-// consequence is written "defect<root".
+// consequence is written "defect<root", and an endless lock-out "ever-stuck".
 func ranked(violations ...string) (names []string) {
 	var r results.Results
 	for _, v := range violations {
@@ -23,7 +23,8 @@ func ranked(violations ...string) (names []string) {
 			name, follows, _ := strings.Cut(name, "<")
 			causes = append(causes, check.Attribution{Name: name, Source: line, Follows: follows})
 		}
-		x := Rule(check.Violation{Property: words[1], Faults: words[2:], Causes: causes}, Terms{})
+		property, endless := strings.CutPrefix(words[1], "ever-")
+		x := Rule(check.Violation{Property: property, Endless: endless, Faults: words[2:], Causes: causes}, Terms{})
 		r.Scenarios = append(r.Scenarios, results.Scenario{Name: v, Strategies: []results.Strategy{{Name: "mine", Explained: []results.Explanation{x}}}})
 	}
 	for _, d := range Defects(r) {
@@ -41,6 +42,15 @@ func TestOrderOfDefects(t *testing.T) {
 			[]string{"late-grant-trusted stale-write message", "unchecked-release lost-update pause", "key-leak leak", "panic panic"},
 			"panic unchecked-release key-leak late-grant-trusted",
 		},
+		"an endless lock-out after a crash comes before wrong data after a fault": {
+			[]string{"refusal-ignored lost-update delete", "no-expiry ever-stuck crash"}, "no-expiry refusal-ignored",
+		},
+		"a lock-out that ends does not": {
+			[]string{"refusal-ignored lost-update delete", "long-backoff stuck crash"}, "refusal-ignored long-backoff",
+		},
+		"wrong data without a fault comes before both": {
+			[]string{"non-atomic-acquire lost-update", "no-expiry ever-stuck crash"}, "non-atomic-acquire no-expiry",
+		},
 		"a common fault comes before a rare one": {
 			[]string{"check-then-delete lost-update message", "fails-open overlap refuse"}, "fails-open check-then-delete",
 		},
@@ -56,12 +66,12 @@ func TestOrderOfDefects(t *testing.T) {
 		"a possible consequence at another line stands alone": {
 			[]string{"ignores-context@3 blocked", "goroutine-leak@7 leak"}, "ignores-context goroutine-leak",
 		},
-		"a release that never works explains each failed one": {
+		"three mistakes of one release need three changes": {
 			[]string{"release-not-retried@9 orphan refuse", "release-under-ended-context@9 orphan", "release-leaves-key@9 orphan"},
-			"release-leaves-key release-under-ended-context<release-leaves-key release-not-retried<release-leaves-key",
+			"release-leaves-key release-under-ended-context release-not-retried",
 		},
 		"a defect that needs a rare fault explains none that needs no fault": {
-			[]string{"release-leaves-key@9 orphan message", "release-under-ended-context@9 orphan"}, "release-under-ended-context release-leaves-key",
+			[]string{"unchecked-release@9 overlap message", "waiter-deletes-key@9 overlap"}, "waiter-deletes-key unchecked-release",
 		},
 		"a lock-out without a fault comes before wrong data after one": {
 			[]string{"unchecked-release lost-update pause", "release-leaves-key orphan"}, "release-leaves-key unchecked-release",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -18,9 +19,14 @@ func TestFindingsHaveALineWithGoRedis8(t *testing.T) {
 	const childVariable = "LINES_TEST_CHILD"
 	if os.Getenv(childVariable) == "" {
 		t.Setenv(childVariable, "1")
-		out, _ := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-simrun.seeds=1").CombinedOutput() // it must fail
-		if !strings.Contains(string(out), "lines_test.go:44: no-renewal") {
+		dir := t.TempDir()
+		out, _ := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-simrun.seeds=1", "-simrun.out="+dir).CombinedOutput() // it must fail
+		if !strings.Contains(string(out), "lines_test.go:50: no-renewal") {
 			t.Errorf("no-renewal is not at the line of its SET:\n%s", out)
+		}
+		files, _ := filepath.Glob(filepath.Join(dir, "*", "*", "results.json")) // the pattern is valid
+		if stored, err := os.ReadFile(strings.Join(files, "")); !strings.Contains(string(stored), `"costly_sites"`) {
+			t.Errorf("the probe has not seen that these lines are costly (%v)", err)
 		}
 		return
 	}

@@ -971,3 +971,17 @@
   new: ""
   tests:
     - ./sim/internal/suites/languages TestRepeatedWork
+
+- name: 'senders: a second release belongs to the next hold'
+  file: internal/history/attempt/estimate_sender.go
+  old: 'afterRelease && t.followsWithToken(command, t.Released.At)'
+  new: 'false'
+  tests:
+    - ./internal/history/cause TestRecorded/senders
+
+- name: 'causes: no pause makes a client repeat its acquire'
+  file: internal/history/cause/defect/acquire_not_idempotent.go
+  old: 'if resent != nil && !lost.Any() {'
+  new: 'if false {'
+  tests:
+    - ./internal/history/cause TestRecorded/failures

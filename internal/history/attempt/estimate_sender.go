@@ -108,12 +108,27 @@ func (t *Attempt) serves(other *Attempt, command *history.Event) bool {
 	case history.Releasing:
 		return !other.clues.sentInRelease
 	case history.Acquired, history.Left:
-		if endsOwnRelease := afterRelease && command.Token > 0 && command.Token == t.Token && command.Sent-t.Released.At <= t.Header.Exchange(); endsOwnRelease {
+		if endsOwnRelease := afterRelease && t.followsWithToken(command, t.Released.At); endsOwnRelease {
 			return false
 		}
 		return command.Call != history.InCleanUp || command.Detail == "expire" || command.Detail == "pexpire" // no clean-up extends a key
 	}
 	return false
+}
+
+// followsWithToken reports whether a command has the attempt's token, and was sent right after a time.
+func (t *Attempt) followsWithToken(command *history.Event, since int64) bool {
+	return command.Token > 0 && command.Token == t.Token && command.Sent-since <= t.Header.Exchange()
+}
+
+// releasesAfterRenewal reports whether a removal follows the reply to a renewal that outlasted the attempt's
+// release. The renewer learns of the release only then. t may be nil.
+func (t *Attempt) releasesAfterRenewal(e *Event) bool {
+	if t == nil || !e.IsRemoval() {
+		return false
+	}
+	last, q := t.Requests().UpTo(t.Releasing).Newest(), e.Request
+	return last != nil && last.Request.WasReadBy(q.Sent) && last.Answered > At(t.Released) && t.followsWithToken(q.Event.Event, last.Answered)
 }
 
 // requestBehind returns the request that had an effect or got an error, or nil. Without links, that is the
@@ -156,7 +171,11 @@ func (e *Event) SentAtStart() bool {
 // stepBehind returns the latest step of an effect's thread when it sent the request, or nil.
 func (r *Run) stepBehind(e *Event) *Event {
 	if q := e.Request; q.sentBy(e.Client) {
-		if t := r.servedAttempt(e.Client, r.linkedAttempt(q.Event.Event), q.Event.Event); t != nil {
+		own := r.linkedAttempt(q.Event.Event)
+		if t := r.servedAttempt(e.Client, own, q.Event.Event); t != nil {
+			if t.stepAt(q.Sent).Kind == history.Acquired && own.releasesAfterRenewal(e) {
+				t = own
+			}
 			return t.stepAt(q.Sent)
 		}
 	}

@@ -38,7 +38,7 @@ func earlierDefect(q question.Question) string {
 	case *question.EarlyEnd:
 		return wrongEntry(q.Hold)
 	case *question.Orphan:
-		return cmp.Or(wrongEntry(q.Hold()), skippedRelease(q.Attempt))
+		return cmp.Or(wrongEntry(q.Hold()), skippedRelease(q.Attempt), futileRelease(q))
 	case *question.Renewal:
 		if !q.Foreign() {
 			return skippedRelease(q.Attempt)
@@ -56,6 +56,20 @@ func skippedRelease(t *attempt.Attempt) string {
 	hasFailed := t.Aborted != nil && t.Aborted.HasEndedContext()
 	if hasFailed && t.Releasing != nil && t.Released != nil && t.Released.At-t.Releasing.At <= t.Slack && t.ReleaseRequests().Len() == 0 {
 		return "error-skips-release"
+	}
+	return ""
+}
+
+// futileRelease names the defect of a release that did all that it ever does, in a run in which no release
+// removes a key. Neither a retry nor another context would have helped it.
+func futileRelease(o *question.Orphan) string {
+	if !o.AfterRelease() || o.OfEarlierTry() || o.Spread || o.Releasing.HasEndedContext() || o.Latest(attempt.Never, attempt.FreesKey) != nil {
+		return ""
+	}
+	last := o.Requests().After(o.Releasing).Until(o.Until).Newest()
+	gotThrough := last.SentIn(history.InRelease) && last.Sent >= o.Releasing.Sent && last.Undisturbed() && last.Reply != history.Error
+	if gotThrough || o.Traits().NeverFrees {
+		return "release-leaves-key"
 	}
 	return ""
 }

@@ -133,3 +133,21 @@ func wantOtherDiagnosis(t *testing.T, cases []recorded.Case) {
 		}
 	}
 }
+
+// The rule chooses the fix, and a diagnosis does not show it.
+func TestASilenceAfterALostRequestHasItsOwnRule(t *testing.T) {
+	for name, want := range map[string]string{
+		"failures/a_lost_try_that_is_resent_after_20s":  "late-retry",
+		"failures/a_reset_try_that_is_resent_after_20s": "late-retry",
+		"senders/one_key": "asleep",
+	} {
+		c, _ := caseWhere(func(c recorded.Case) bool { return c.Name == name })
+		h, events, err := recorded.Read(c.File())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := cause.Of(h, events).Violations; len(got) == 0 || got[0].Causes[0].RuleName != want {
+			t.Errorf("%s: got %+v, want the rule %s", name, got, want)
+		}
+	}
+}

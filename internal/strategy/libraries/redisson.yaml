@@ -83,6 +83,6 @@ flaws:
   - defect: subscription-leak
     in: *acquire
     rules: [after-fault]
-    flaw: an UNSUBSCRIBE that Redis refuses counts as done
+    flaw: a subscription can outlive its wait after a fault; for example, an UNSUBSCRIBE that Redis refuses counts as done
     helps: it ends with its connection, and no data is at risk
     scenario: sweep-long-b-unsubscribe1-busy

@@ -174,3 +174,58 @@
     work: 1s
     faults: [message: {do: drop, on: command, command: set}]
   seed: 1
+
+- name: a lost try that is resent after 20s
+  lock: patient/resends-after-20s
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [message: {do: drop, on: command, command: set}]
+  seed: 1
+  violations: stuck
+  defects: long-backoff
+
+- name: a reset try that is resent after 20s
+  lock: patient/resends-after-20s
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [message: {do: reset, on: command, command: set}]
+  seed: 1
+  violations: stuck
+  defects: long-backoff
+
+- name: a reset try that is resent after 3s
+  lock: patient/resends-after-3s
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [message: {do: reset, on: command, command: set}]
+  seed: 1
+
+- name: a try that is repeated after a pause and counts twice
+  lock: patient/counts-each-take+asks-again-and-renews
+  scenario: |
+    clients: 2
+    sections: 1
+    lease: 4s
+    work: 100ms
+    faults: [pause: {for: 3900ms, on: locked}]
+  seed: 1
+  violations: orphan
+  defects: acquire-not-idempotent?release-leaves-key
+
+- name: a try that is repeated after a pause and is never released
+  lock: patient/release-only-looks+asks-again-and-renews
+  scenario: |
+    clients: 2
+    sections: 1
+    lease: 4s
+    work: 100ms
+    faults: [pause: {for: 3900ms, on: locked}]
+  seed: 1
+  violations: orphan
+  defects: release-leaves-key

@@ -176,3 +176,28 @@
   violations: false-release foreign-release late-notice lost-update overlap stale-write
   defects: unchecked-release
   limits: lost-key no-fencing
+
+- name: a second release with the same token
+  lock: third/reuses-token+releases-twice
+  scenario: |
+    clients: 2
+    sections: 2
+    think: 0s
+    work: 3s
+  violations: late-notice lost-update overlap stale-write
+  defects: reused-token
+  limits: no-fencing
+
+- name: a second release with its own token
+  lock: third/releases-twice
+  scenario: |
+    clients: 2
+    sections: 2
+    think: 0s
+    work: 3s
+
+- name: a second release after a late renewal
+  lock: third/reuses-token+releases-twice
+  scenario: late-renewal
+  violations: late-notice
+  defects: reused-token

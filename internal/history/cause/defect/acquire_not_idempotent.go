@@ -49,6 +49,9 @@ var acquireNotIdempotent = rule.Entry{
 			resent := cmp.Or(l.During(since, attempt.Never).First(resentAcquire), lost.With(chaos.Repeats).Fired())
 			late := resent == nil // the first reply may have come after the client had stopped waiting for it
 			resent = cmp.Or(resent, l.During(since, attempt.Never).First(grantedAgain))
+			if resent != nil && !lost.Any() { // a pause loses no reply, but the client's timeout may end during it
+				lost, late = resent.Attempt.AcquireFaults().With(chaos.Stops), true
+			}
 			frees := o.Latest(attempt.Never, attempt.Where("own release", func(e *attempt.Event) bool { return e.Client == e.Owner }, history.Unlocked)) != nil
 			succeeded := o.Released != nil && o.Released.Succeeded()
 			clue := rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).

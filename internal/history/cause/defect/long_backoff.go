@@ -15,7 +15,7 @@ var longBackoff = rule.Entry{
 	Fix: rule.Fix{
 		Summary:  "pause for at least 50 ms and at most a second between tries",
 		Steps:    []string{"ignore the key's remaining life, and end the pause when {time is up}"},
-		SpecStep: "write `retry: 250ms..750ms`",
+		SpecStep: specRetry,
 		By:       rule.Caller,
 		Edits:    []rule.Edit{rule.EditRetry},
 	},
@@ -24,11 +24,52 @@ var longBackoff = rule.Entry{
 	YieldsTo:  []string{"cut-off", "lock-order"},
 	Rules: []rule.Rule{
 		rule.On("asleep", func(w *question.Wait) *rule.Clue {
-			hangs := w.Hung() != nil || w.AwaitedForever() != nil || w.Overdue() != nil
-			wakes := wakesByItself(w) || w.SleptBeforeRefusal()
-			return rule.When(w.Asleep() && !hangs, "%s did not try while the lock was free", w.Thread).ProvenIf(w.Run, wakes && w.Heedless() == nil)
+			if lost, _ := lateRetry(w); lost != nil {
+				return nil
+			}
+			return silence(w, wakesByItself(w) || w.SleptBeforeRefusal(), "%s did not try while the lock was free", w.Thread)
+		}),
+		// The history does not show where the client's timeout ends and its pause begins, so the fix bounds both.
+		rule.On("late-retry", func(w *question.Wait) *rule.Clue {
+			lost, next := lateRetry(w)
+			if lost == nil {
+				return nil
+			}
+			wakes := wakesByItself(w) || next.IsResent() && next.Sent-lost.Hits().End() > w.Bound
+			return silence(w, wakes, "%s's request got no reply, and it took %s to time out and try again", w.Thread, rule.Span(next.Sent-lost.Sent)).
+				See(lost.Hits().Fired())
+		}).WithFix(rule.Fix{
+			Summary:  "try again within a few seconds if a request gets no reply",
+			Steps:    []string{"set the Redis client's timeout for a reply to at most 3 s", "pause for at least 50 ms and at most a second between tries, also after an error"},
+			SpecStep: specRetry,
+			By:       rule.Caller,
+			Edits:    []rule.Edit{rule.EditRetry},
 		}),
 	},
+}
+
+const specRetry = "write `retry: 250ms..750ms`"
+
+// silence returns a clue if the waiter sent nothing for a long time, and did not hang. It is proven if the waiter wakes by itself.
+func silence(w *question.Wait, wakes bool, format string, args ...any) *rule.Clue {
+	hangs := w.Hung() != nil || w.AwaitedForever() != nil || w.Overdue() != nil
+	return rule.When(w.Asleep() && !hangs, format, args...).ProvenIf(w.Run, wakes && w.Heedless() == nil)
+}
+
+// lateRetry returns the request that a fault left without a reply before the waiter's silence, and the next one
+// of that acquire. Both are nil unless there is such a pair.
+func lateRetry(w *question.Wait) (lost, next *attempt.Event) {
+	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	if asked == nil {
+		return nil, nil
+	}
+	sent := asked.Attempt.Requests()
+	lost = sent.Until(w.From + w.Bound).Newest()
+	next = sent.After(lost).Oldest()
+	if !next.SentIn(history.InAcquire) || lost.Answered > 0 || history.Blocks(lost.Detail) || !lost.Hits().Any() || next.Sent-lost.Sent <= w.Bound {
+		return nil, nil
+	}
+	return lost, next
 }
 
 // wakesByItself reports whether one of the waiter's acquires made a long pause between two tries, with

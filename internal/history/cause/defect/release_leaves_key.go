@@ -25,10 +25,9 @@ var releaseLeavesKey = rule.Entry{
 			return s.Suggest(s.Traits.NeverFrees && !s.Traits.Renews, "if the key stays on purpose until it expires, ", s.Claim)
 		},
 	},
-	CuresAtLine: []string{"release-not-retried", "release-under-ended-context"},
-	Example:     rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides:   []string{"acquire-leaves-key", "livelock"},
-	YieldsTo:    []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides: []string{"acquire-leaves-key", "livelock"},
+	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("nothing-sent", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() || !o.Linked {

@@ -12,10 +12,15 @@ import (
 // Culprit is the request that left something behind.
 func (b *Breach) Culprit() *attempt.Event {
 	if b.Left == history.LeftSubscription {
-		return b.Latest(b.At, attempt.IsSubscribe)
+		return cmp.Or(b.Latest(b.At, subscribesForAttempt), b.Latest(b.At, attempt.IsSubscribe))
 	}
 	return b.ProofLog.Last(attempt.Is(history.Residue))
 }
+
+// subscribesForAttempt leaves out what a Redis client restores on a new connection, which has no line of the lock.
+var subscribesForAttempt = attempt.Where("subscribes for an attempt", func(e *attempt.Event) bool {
+	return attempt.IsSubscribe.Match(e) && e.Of > 0
+}, history.Command)
 
 // Culprit is the removal.
 func (m *Removal) Culprit() *attempt.Event { return m.Effect }
@@ -36,7 +41,15 @@ func (x *Expiry) Culprit() *attempt.Event { return lastInquiry(x.Hold, x.Due) }
 func (a *Abort) Culprit() *attempt.Event { return lastInquiry(a.Hold, a.GaveUp.At) }
 
 // Culprit is the request that showed the loss, or else the holder's last.
-func (s *Stay) Culprit() *attempt.Event { return cmp.Or(s.Warned, lastInquiry(s.Hold, s.Until)) }
+func (s *Stay) Culprit() *attempt.Event {
+	if s.Warned == nil {
+		return lastInquiry(s.Hold, s.Until)
+	}
+	if attempt.IsRequest.Match(s.Warned) && !inquiriesOf(s.Hold).Match(s.Warned) {
+		return cmp.Or(s.Requests().After(s.Warned).UpTo(s.Left).First(isNoOwnRead), s.Warned)
+	}
+	return s.Warned
+}
 
 // Culprit is the grant of one permit too many.
 func (c *Crowd) Culprit() *attempt.Event { return c.Locked }
@@ -104,15 +117,19 @@ func ReleaseRequest(t *attempt.Attempt) *attempt.Event {
 
 // lastInquiry returns the holder's last request or attempt by a time, or else the one that granted its key.
 func lastInquiry(h *attempt.Hold, until int64) *attempt.Event {
-	inquiry := attempt.IsRequest
-	if grant := h.Locked.Command(); grant != nil && grant.Site.InLibrary() {
-		inquiry = isNoOwnRead
-	}
-	sent := h.Log().After(h.Entered).UpTo(h.Left).Until(until).Last(inquiry)
+	sent := h.Log().After(h.Entered).UpTo(h.Left).Until(until).Last(inquiriesOf(h))
 	if sent == nil && h.Entered != nil && h.Entered.Site != nil {
 		return h.Entered
 	}
 	return cmp.Or(sent, h.Set)
+}
+
+// inquiriesOf selects the requests of a holder at which a finding may stand.
+func inquiriesOf(h *attempt.Hold) attempt.Filter {
+	if grant := h.Locked.Command(); grant != nil && grant.Site.InLibrary() {
+		return isNoOwnRead
+	}
+	return attempt.IsRequest
 }
 
 // isNoOwnRead leaves out what the caller of a library only reads, because the fix belongs at a call of that library.

@@ -215,3 +215,19 @@ func timesOutAfter(timeout time.Duration) func(*mutex) {
 		}
 	}
 }
+
+// triesAgainAfter is like [timesOutAfter], but sends a failed try once more when that time is over.
+func triesAgainAfter(timeout time.Duration) func(*mutex) {
+	return func(m *mutex) {
+		timesOutAfter(timeout)(m)
+		take := m.take
+		m.take = func(ctx context.Context, token string) (bool, error) {
+			due := time.Now().Add(timeout)
+			if won, err := take(ctx, token); err == nil {
+				return won, nil
+			}
+			time.Sleep(time.Until(due))
+			return take(ctx, token)
+		}
+	}
+}

@@ -120,3 +120,23 @@ func deletesThroughOneGoroutine(m *mutex) {
 		return nil
 	}
 }
+
+// releasesTwice repeats each release in the background, just after the client's next acquire has returned.
+// It first waits for a renewal that is under way.
+func releasesTwice(m *mutex) {
+	extend, renewing := m.extend, make(chan struct{}, 1)
+	m.extend = func(ctx context.Context, token string) (bool, error) {
+		renewing <- struct{}{}
+		defer func() { <-renewing }()
+		return extend(ctx, token)
+	}
+	m.release = func(ctx context.Context, token string) (bool, error) {
+		go func() {
+			renewing <- struct{}{}
+			<-renewing
+			time.Sleep(10 * time.Millisecond)
+			_, _ = m.free(context.Background(), token)
+		}()
+		return m.insist(ctx, token)
+	}
+}

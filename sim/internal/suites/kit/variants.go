@@ -26,6 +26,8 @@ var variants = map[string]func(*mutex){
 	"reply-timeout-5s":       timesOutAfter(5 * time.Second),
 	"owner-as-token":         usesOwnerAsToken,
 	"remembers-error":        remembersError,
+	"resends-after-20s":      triesAgainAfter(20 * time.Second),
+	"resends-after-3s":       triesAgainAfter(3 * time.Second),
 	"reuses-token":           reusesToken,
 	"rounds-lease-down":      func(m *mutex) { m.Lease = m.Lease.Truncate(time.Second) },
 	"spins":                  spins,
@@ -79,6 +81,7 @@ var variants = map[string]func(*mutex){
 	"releases-for-10m":              releasesFor(10 * time.Minute),
 	"releases-for-ever":             releasesFor(100 * time.Hour),
 	"releases-from-renewer":         releasesFromRenewer,
+	"releases-twice":                releasesTwice,
 	"stays-held":                    staysHeld,
 
 	// Leaks, and the application.

@@ -24,8 +24,11 @@ var findingCases = []struct{ lock, scenarios, accept, want string }{
 	{"half/enters-after-any-error", "sweep-tiny-a-set1-proxy-error sweep-long-a-set1-proxy-error", "fails-open", ""},
 	{"failures/returns-any-error", "failed-work shutdown", "", "error-skips-release"},
 	{"plain/never-tells+plain-delete", "expiry", "no-renewal loss-not-reported", "unchecked-release"},
+	{"half/release-only-looks", "late-start refused-release cancelled-release", "", "release-leaves-key"},
+	{"callers/never-releases", "failed-work refused-release cancelled-release", "", "release-leaves-key"},
 
 	// Independent mistakes.
+	{"third/releases-from-renewer", "renewal-fails-once refused-release", "", "release-leaves-key release-not-retried"},
 	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "", "release-under-ended-context unchecked-renewal"},
 	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "unchecked-renewal", "release-under-ended-context"},
 	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "release-under-ended-context", "unchecked-renewal"},

@@ -143,6 +143,14 @@
     - ["    renewed = time.monotonic()\n", "    renewed = time.monotonic()\n    if int(renewed * 1e6) % 3 == 0:\n        raise KeyError(key)\n"]
 
 - library: redis-py
+  name: reads the key and ignores the loss
+  defect: loss-not-reported
+  scenario: eviction
+  edits:
+    - [", \"lost\": lambda: checks[-1]()", ""]
+    - ["lock.reacquire()\n", "client.get(key)\n                lock.reacquire()\n"]
+
+- library: redis-py
   name: never checks for a loss
   defect: loss-not-reported
   scenario: last-moment

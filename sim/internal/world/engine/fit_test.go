@@ -1,0 +1,27 @@
+package engine
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+func TestCostlySitesGetASmallCrowd(t *testing.T) {
+	all := scenarios.Builtin()
+	herd := all[slices.IndexFunc(all, func(s *scenarios.Scenario) bool { return s.Name == "thundering-herd" })]
+	for _, tt := range []struct {
+		costly bool
+		file   string
+		want   int
+	}{{true, "", 8}, {false, "", herd.Clients}, {true, "herd.yaml", herd.Clients}} {
+		s := *herd
+		s.File = tt.file
+		job := Job{Scenario: &s, Strategy: strategy.Strategy{Name: "mine"}, Traits: &history.Traits{CostlySites: tt.costly}}
+		if got := job.Fitted().Scenario; got.Clients != tt.want || got.MinSections > got.Clients*got.Sections {
+			t.Errorf("%+v: %d clients must finish %d sections", tt, got.Clients, got.MinSections)
+		}
+	}
+}
