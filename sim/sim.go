@@ -15,6 +15,7 @@ package sim
 import (
 	"context"
 	"io"
+	"runtime"
 	"testing"
 	"time"
 
@@ -49,6 +50,10 @@ func Main(args []string, stdout, stderr io.Writer) int { return cli.Main(args, s
 // Deprecated: Use [simtest.Test], which compiles faster. "simrun report DIR" adds the pictures.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
+	if runtime.GOOS == "wasip1" { // this is a simulated process
+		simtest.Test(t, s)
+		return
+	}
 	gotest.TestWith(t, strategy.Strategy(s), reports.Write, scenarios...)
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
 
@@ -111,7 +112,7 @@ func (t *trial) build(first bool) (*locker, error) {
 	p.portOf(e.Redis)
 	if first {
 		var loaded result
-		if loaded, err = (&locker{process: p}).call(context.Background(), input{Method: "load"}); err == nil {
+		if loaded, err = (&locker{process: p}).call(context.Background(), wire.Input{Method: "load"}); err == nil && !p.isGo() { // Go has its Strategy
 			t.d.Options, err = readOptions(t.in.language, loaded.Options)
 		} else if errors.Is(err, host.ErrForeign) {
 			err = explained(err, describe(err), p)
@@ -168,7 +169,7 @@ func (t *trial) use(holder *locker) error {
 	stoppedLocally := t.commands.Load() == before
 	created := slices.DeleteFunc(slices.Clone(taken.files), isGone)
 
-	released, err := call(holder, input{Method: "release"}, enough)
+	released, err := call(holder, wire.Input{Method: "release", Lease: taken.Call}, enough)
 	if isMistake(err) {
 		return explained(err, describe(err), holder.process)
 	}
@@ -192,7 +193,7 @@ func (t *trial) checkFirstAcquire(p *process, taken result, err error) error {
 	switch {
 	case len(taken.files) > 0 && !usedRedis && (taken.No || taken.Error != ""): // an earlier test may have left it
 		return guardError(taken.files[0])
-	case isMistake(err), taken.Error != "" && !usedRedis:
+	case isMistake(err), taken.Error != "" && !taken.No && !usedRedis:
 		return explained(err, describe(err), p)
 	case refused != nil && !usedRedis:
 		return errors.New("the lock wrote nothing to the simulated Redis; " + refused.String())
@@ -208,7 +209,8 @@ func (t *trial) raisesAgain(l *locker, first result, wait time.Duration) bool {
 	if first.Error == "" || t.unserved.Load() || t.d.Options.Quorum {
 		return false
 	}
-	if mayBeTimeout := first.Network && len(first.refusals) == 0; mayBeTimeout {
+	// A Go lock also returns an error if it refuses.
+	if mayBeOrdinary := first.Network || l.process.isGo(); mayBeOrdinary && len(first.refusals) == 0 {
 		return false
 	}
 	const tries = 20
@@ -225,9 +227,9 @@ func (t *trial) raisesAgain(l *locker, first result, wait time.Duration) bool {
 
 func (t *trial) acquire(l *locker, wait time.Duration) (result, error) {
 	if !l.waits() {
-		return call(l, input{Method: "try"}, wait)
+		return call(l, wire.Input{Method: "try"}, wait)
 	}
-	return call(l, input{Method: "acquire", Time: l.inUnit(time.Minute)}, wait)
+	return call(l, wire.Input{Method: "acquire", Time: l.inUnit(time.Minute)}, wait)
 }
 
 // dispense notes that a call has succeeded despite its refusals.
@@ -238,7 +240,7 @@ func (t *trial) dispense(r result) {
 }
 
 // call calls a method, and leaves it running if it waits for too long.
-func call(l *locker, in input, limit time.Duration) (result, error) {
+func call(l *locker, in wire.Input, limit time.Duration) (result, error) {
 	type outcome struct {
 		result
 		err error
@@ -347,5 +349,6 @@ func (*dryHost) ClockOffset() time.Duration              { return 0 }
 func (*dryHost) Caller() host.Call                       { return nil }
 func (*dryHost) As(_ host.Call, _ *stack.Site, f func()) { f() }
 func (*dryHost) Raised(string, *stack.Site, bool)        {}
-func (*dryHost) Die(string)                              {}
+func (*dryHost) ContextEnded(context.Context, time.Time) {}
+func (*dryHost) Die(host.Call, string)                   {}
 func (*dryHost) Abandon(string)                          {}

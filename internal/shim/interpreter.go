@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/shim/wire"
 )
 
 var exchanges atomic.Int32
@@ -26,6 +27,7 @@ const maxProcesses = 2000
 // no timer, which would belong to a run's bubble.
 type interpreter struct {
 	language language
+	program  Program // replaces the process for Go; else nil
 	adapter  string
 	prepared []string // see [language.command]
 	scratch  string   // has the compiled adapter; only the process that has made it knows it
@@ -139,11 +141,16 @@ type link struct {
 	number int
 	socket *socket
 	pid    int // of its fork, or 0
+
+	instance Instance // replaces the socket for Go; else nil
 }
 
 // newProcess starts a simulated process.
-func (in *interpreter) newProcess(m machine) (*link, error) {
+func (in *interpreter) newProcess(m wire.Machine) (*link, error) {
 	defer in.lock()()
+	if in.program != nil {
+		return &link{in: in, instance: in.program()}, nil
+	}
 	if in.hosted >= maxProcesses && in.open == 0 && !in.language.forks {
 		in.stop()
 	}
@@ -170,7 +177,7 @@ func (in *interpreter) newProcess(m machine) (*link, error) {
 
 // fork asks for a new process. Other processes of simrun use the same control socket, so it carries only
 // the socket on which the rest is said.
-func (l *link) fork(m machine) error {
+func (l *link) fork(m wire.Machine) error {
 	near, far, err := socketPair()
 	if err != nil {
 		return err
@@ -192,8 +199,11 @@ func (l *link) fork(m machine) error {
 }
 
 // run lets the process run for one step.
-func (l *link) run(s step) (a answer, err error) {
+func (l *link) run(s wire.Step) (a wire.Answer, err error) {
 	defer l.in.lock()()
+	if l.instance != nil {
+		return l.instance.Run(s), nil
+	}
 	s.Process = l.number
 	line, err := json.Marshal(s)
 	if err == nil {
@@ -222,12 +232,16 @@ func (l *link) kill(cause error) {
 // end ends the process.
 func (l *link) end() {
 	defer l.in.lock()()
+	if l.instance != nil {
+		l.instance.End()
+		return
+	}
 	l.in.open--
 	if l.in.language.forks {
 		l.socket.close()
 		return
 	}
-	line, _ := json.Marshal(step{Process: l.number, Last: true}) // it has only numbers
+	line, _ := json.Marshal(wire.Step{Process: l.number, Last: true}) // it has only numbers
 	if err := l.socket.send(line, nil); err != nil {
 		l.kill(err)
 	}

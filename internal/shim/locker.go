@@ -10,7 +10,10 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -20,6 +23,7 @@ var errEnded = errors.New("the process has ended")
 type foreignError struct {
 	text  string
 	stack string
+	wraps []string // see [wire.Output]
 }
 
 func (e foreignError) Error() string { return e.text }
@@ -27,7 +31,9 @@ func (e foreignError) Error() string { return e.text }
 // Stack returns where the exception has passed through the lock.
 func (e foreignError) Stack() string { return e.stack }
 
-func (foreignError) Is(target error) bool { return target == host.ErrForeign }
+func (e foreignError) Is(target error) bool {
+	return target == host.ErrForeign || errclass.HasSentinel(e.wraps, target)
+}
 
 // networkError is an exception about a connection. It is a [net.Error].
 type networkError struct{ foreignError }
@@ -43,7 +49,7 @@ type locker struct {
 	methods   []string
 	cancels   bool
 	reentrant bool
-	repeats   string                  // see [output]
+	repeats   string                  // see [wire.Output]
 	running   atomic.Pointer[request] // the acquire or the call on a lease
 }
 
@@ -52,15 +58,18 @@ func newLocker(p *process, e strategy.Env, o options) (*locker, error) {
 	p.locks++
 	l := &locker{process: p, id: p.locks, reentrant: o.Reentrant}
 	p.mu.Unlock()
-	settings := &env{Host: address, DB: e.Redis.Options().DB, Key: e.Key, Owner: e.Owner, Lease: l.inUnit(e.Lease), Renew: l.inUnit(e.Renew), Quorum: o.Quorum}
+	settings := &wire.Env{Host: address, DB: e.Redis.Options().DB, Key: e.Key, Owner: e.Owner, Lease: l.inUnit(e.Lease), Renew: l.inUnit(e.Renew), Quorum: o.Quorum}
 	for _, server := range e.Servers {
 		settings.Ports = append(settings.Ports, p.portOf(server))
 	}
 	settings.Replica = p.portOf(e.Replica)
-	made, err := l.call(context.Background(), input{Method: "new", Env: settings})
+	if p.isGo() {
+		settings.Go = goEnvOf(e)
+	}
+	made, err := l.call(context.Background(), wire.Input{Method: "new", Env: settings})
 	if made.Error != "" { // its text gets the line
 		made.Error, made.Stack = placed(made.Error, made.Stack), ""
-		return nil, errorOf(made.output)
+		return nil, errorOf(made.Output)
 	}
 	if err != nil {
 		return nil, err
@@ -74,30 +83,32 @@ func (l *locker) inUnit(d time.Duration) float64 {
 }
 
 // call calls a method, and cancels it when the context ends.
-func (l *locker) call(ctx context.Context, in input) (result, error) {
+func (l *locker) call(ctx context.Context, in wire.Input) (result, error) {
 	p := l.process
 	r := &request{caller: p.host.Caller(), result: make(chan result, 1), loads: in.Method == "load" || in.Method == "new"}
-	in.Do, in.ID, in.request = inCall, l.id, r
-	if in.Method != "close" { // another goroutine may call that one
+	in.Do, in.ID = wire.InCall, l.id
+	if !slices.Contains([]string{"close", wire.EndJob, wire.CloseClients}, in.Method) { // another goroutine may call those
 		l.running.Store(r)
 		defer l.running.Store(nil)
 	}
-	p.post(in)
+	p.queue(input{Input: in, request: r})
 	for ended := ctx.Done(); ; {
 		select {
 		case got := <-r.result:
-			return got, errorOf(got.output)
+			return got, errorOf(got.Output)
 		case <-ended:
 			ended = nil
-			p.post(input{Do: inCancel, ID: l.id, request: r})
+			if endsByItself := in.Ended || in.Timeout > 0 && errors.Is(ctx.Err(), context.DeadlineExceeded); !endsByItself {
+				p.queue(input{Input: wire.Input{Do: wire.InCancel, ID: l.id}, request: r})
+			}
 		case <-p.running.Done():
 			return result{}, context.Cause(p.running)
 		}
 	}
 }
 
-func errorOf(out output) error {
-	switch raised := (foreignError{out.Error, out.Stack}); {
+func errorOf(out wire.Output) error {
+	switch raised := (foreignError{out.Error, out.Stack, out.Wraps}); {
 	case out.Error == "":
 		return nil
 	case out.Network:
@@ -115,7 +126,7 @@ const longestWait = 24 * time.Hour
 // waits reports whether the lock has another way in than a single try.
 func (l *locker) waits() bool { return l.has("acquire") || l.WrapsWork() }
 
-// WrapsWork serves [strategy.WrapsWork].
+// WrapsWork serves [lockers.WrapsWork].
 func (l *locker) WrapsWork() bool { return l.has("hold") || l.has("run") }
 
 func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
@@ -126,7 +137,7 @@ func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
 	if deadline, ok := ctx.Deadline(); ok {
 		wait = min(max(time.Until(deadline), time.Millisecond), wait)
 	}
-	return l.acquire(ctx, input{Method: "acquire", Time: l.inUnit(wait)})
+	return l.acquire(ctx, wire.Input{Method: "acquire", Time: l.inUnit(wait)})
 }
 
 // TryAcquire implements [lock.Trier].
@@ -134,10 +145,10 @@ func (l *locker) TryAcquire(ctx context.Context) (lock.Lease, error) {
 	if !l.has("try") {
 		return nil, errors.ErrUnsupported
 	}
-	return l.acquire(ctx, input{Method: "try"})
+	return l.acquire(ctx, wire.Input{Method: "try"})
 }
 
-func (l *locker) acquire(ctx context.Context, in input) (lock.Lease, error) {
+func (l *locker) acquire(ctx context.Context, in wire.Input) (lock.Lease, error) {
 	switch got, err := l.call(ctx, in); {
 	case err != nil && ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())
@@ -146,14 +157,14 @@ func (l *locker) acquire(ctx context.Context, in input) (lock.Lease, error) {
 	case got.No:
 		return nil, lock.ErrNotAcquired
 	default:
-		return &lease{locker: l, fence: got.Fence, lost: got.lost}, nil
+		return &lease{locker: l, fence: got.Fence, lost: got.lost.signal}, nil
 	}
 }
 
-// Reenters implements [strategy.Entrant].
+// Reenters implements [lockers.Entrant].
 func (l *locker) Reenters() bool { return l.reentrant }
 
-// ForOneThread implements [strategy.Personal].
+// ForOneThread implements [lockers.Personal].
 func (l *locker) ForOneThread() bool { return true }
 
 // Closer gives simrun the adapter's close, if it has one.
@@ -162,12 +173,12 @@ func (l *locker) Closer() func() error {
 		return nil
 	}
 	return func() error {
-		_, err := l.call(context.Background(), input{Method: "close"})
+		_, err := l.call(context.Background(), wire.Input{Method: "close"})
 		return err
 	}
 }
 
-// Stack implements [strategy.Foreign].
+// Stack implements [lockers.Foreign].
 func (l *locker) Stack() string {
 	if r := l.running.Load(); r != nil {
 		return l.process.locate(l.id, r)
@@ -175,7 +186,7 @@ func (l *locker) Stack() string {
 	return ""
 }
 
-// Uncancelled implements [strategy.Foreign]. In these languages, a cancellation does not reach the
+// Uncancelled implements [lockers.Foreign]. In these languages, a cancellation does not reach the
 // clean-up that follows it.
 func (l *locker) Uncancelled() []string {
 	if l.cancels {
@@ -192,7 +203,7 @@ type lease struct {
 }
 
 // confirm calls a method that returns false if the lock is not held.
-func (l *lease) confirm(in input) error {
+func (l *lease) confirm(in wire.Input) error {
 	got, err := l.call(context.Background(), in)
 	l.again = cmp.Or(l.again, got.again)
 	if err == nil && got.No {
@@ -201,18 +212,18 @@ func (l *lease) confirm(in input) error {
 	return err
 }
 
-func (l *lease) Release(context.Context) error { return l.confirm(input{Method: "release"}) }
+func (l *lease) Release(context.Context) error { return l.confirm(wire.Input{Method: "release"}) }
 
-// Fail implements [strategy.Fallible].
+// Fail implements [lockers.Fallible].
 func (l *lease) Fail(_ context.Context, how string) (string, error) {
-	got, err := l.call(context.Background(), input{Method: "release", Error: strategy.ErrWorkFailed.Error(), Cancelled: how == history.WorkCancelled})
+	got, err := l.call(context.Background(), wire.Input{Method: "release", Error: lockers.ErrWorkFailed.Error(), Cancelled: how == history.WorkCancelled})
 	return got.Caller, err
 }
 
-// Survives implements [strategy.Fallible].
+// Survives implements [lockers.Fallible].
 func (l *lease) Survives() bool { return true }
 
-// CalledAgain serves [strategy.CalledAgain].
+// CalledAgain serves [lockers.CalledAgain].
 func (l *lease) CalledAgain() (caller string, again bool) {
 	if l.again == nil {
 		return "", false
@@ -220,10 +231,10 @@ func (l *lease) CalledAgain() (caller string, again bool) {
 	return *l.again, true
 }
 
-// AskLost serves [strategy.AskLost]. The shim answers before it runs any timer that is due.
+// AskLost serves [lockers.AskLost]. The shim answers before it runs any timer that is due.
 func (l *lease) AskLost() <-chan struct{} {
 	if l.has("lost") {
-		_, _ = l.call(context.Background(), input{Method: "lost"}) // it fails only if the process has ended
+		_, _ = l.call(context.Background(), wire.Input{Method: "lost"}) // it fails only if the process has ended
 	}
 	return l.lost
 }
@@ -233,7 +244,7 @@ func (l *lease) Extend(_ context.Context, d time.Duration) error {
 	if !l.has("extend") {
 		return errors.ErrUnsupported
 	}
-	return l.confirm(input{Method: "extend", Time: l.inUnit(d)})
+	return l.confirm(wire.Input{Method: "extend", Time: l.inUnit(d)})
 }
 
 // Held implements [lock.Checker].
@@ -241,7 +252,7 @@ func (l *lease) Held(context.Context) (bool, error) {
 	if !l.has("held") {
 		return false, errors.ErrUnsupported
 	}
-	err := l.confirm(input{Method: "held"})
+	err := l.confirm(wire.Input{Method: "held"})
 	if errors.Is(err, lock.ErrNotHeld) {
 		return false, nil
 	}

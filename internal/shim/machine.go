@@ -6,20 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
-
-// machine is all that a process may know while it loads its code. README.md gives the reasons for its values.
-// It does not depend on the seed, because Python loads once for each machine.
-type machine struct {
-	Client    string        `json:"client"`    // differs between the processes of a run
-	Restarted bool          `json:"restarted"` // the process did not begin with the run
-	Host      string        `json:"host"`
-	Address   string        `json:"address"`
-	PID       int           `json:"pid"`
-	Parent    int           `json:"parent"` // the ID of the process that has imported the code and then forked, or 0; only Python forks
-	Uptime    time.Duration `json:"uptime"` // of its monotonic clock, when the process begins
-}
 
 const (
 	firstPID = 7
@@ -31,7 +20,7 @@ const (
 )
 
 // machineOf returns the machine of the client that gets the settings.
-func machineOf(e strategy.Env) machine {
+func machineOf(e strategy.Env) wire.Machine {
 	number := 0
 	for _, letter := range e.Owner {
 		number = number*26 + int(letter)
@@ -43,7 +32,7 @@ func machineOf(e strategy.Env) machine {
 		name, pid, parent = "shared", pid+number, firstPID
 		number = 0
 	}
-	return machine{
+	return wire.Machine{
 		Client: e.Host.ID(), Restarted: e.Host.Restarted(),
 		Host:    "host-" + name,
 		Address: fmt.Sprintf("192.0.2.%d", 1+number%251), // a range that is reserved for documentation

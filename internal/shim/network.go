@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/shim/wire"
 )
 
 const (
@@ -72,7 +73,7 @@ func (p *process) closeConn(id int) {
 	}
 }
 
-func (p *process) dial(out output) {
+func (p *process) dial(out wire.Output) {
 	p.mu.Lock()
 	servers := p.servers
 	p.mu.Unlock()
@@ -80,7 +81,7 @@ func (p *process) dial(out output) {
 	if i < 0 || i >= len(servers) {
 		p.justRefused = nil
 		p.refuse(out)
-		p.post(input{Do: inEnd, ID: out.ID, Error: "ECONNREFUSED", refusal: p.justRefused})
+		p.queue(input{Input: wire.Input{Do: wire.InEnd, ID: out.ID, Error: "ECONNREFUSED"}, refusal: p.justRefused})
 		return
 	}
 	ctx, cancel := context.WithCancel(p.running)
@@ -92,11 +93,11 @@ func (p *process) dial(out output) {
 		as(func() { established, err = servers[i].dial(host.WithServerName(ctx, serverName(out.Host)), "tcp", "") })
 		switch {
 		case err != nil:
-			p.post(input{Do: inEnd, ID: out.ID, Error: "ECONNREFUSED"})
+			p.post(wire.Input{Do: wire.InEnd, ID: out.ID, Error: "ECONNREFUSED"})
 		case !c.establish(established):
 			_ = established.Close()
 		default:
-			p.post(input{Do: inOpen, ID: out.ID})
+			p.post(wire.Input{Do: wire.InOpen, ID: out.ID})
 			p.receive(ctx, out.ID, established)
 		}
 	}()
@@ -110,25 +111,25 @@ func (p *process) receive(ctx context.Context, id int, c net.Conn) {
 		case ctx.Err() != nil:
 			return
 		case n > 0:
-			p.post(input{Do: inData, ID: id, Bytes: slices.Clone(buffer[:n])})
+			p.post(wire.Input{Do: wire.InData, ID: id, Bytes: slices.Clone(buffer[:n])})
 		case errors.Is(err, io.EOF):
-			p.post(input{Do: inEnd, ID: id})
+			p.post(wire.Input{Do: wire.InEnd, ID: id})
 			return
 		case err != nil:
-			p.post(input{Do: inEnd, ID: id, Error: "ECONNRESET"})
+			p.post(wire.Input{Do: wire.InEnd, ID: id, Error: "ECONNRESET"})
 			return
 		}
 	}
 }
 
-func (p *process) write(out output) {
+func (p *process) write(out wire.Output) {
 	c := p.conns[out.ID]
 	if c == nil || c.established() == nil {
 		return
 	}
 	p.as(out)(func() {
 		if _, err := c.established().Write(out.Bytes); err != nil {
-			p.post(input{Do: inEnd, ID: out.ID, Error: "ECONNRESET"})
+			p.post(wire.Input{Do: wire.InEnd, ID: out.ID, Error: "ECONNRESET"})
 		}
 	})
 }

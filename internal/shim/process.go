@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
 
@@ -38,17 +39,31 @@ type process struct {
 	locks       int      // so far
 	servers     []dialer // by port, from firstPort
 	elapsed     time.Duration
-	wall        int64
+	wall        time.Time
 	lastRefusal *refusal // may be nil
 
 	// Only the goroutine of the steps uses the rest.
 	requests []*request // by their number, from 1
 	conns    map[int]*conn
 	sites    map[string]*stack.Site
-	lost     map[int]chan struct{} // by lock
-	stopped  time.Duration         // how long its clocks have stood still; only the steps of a dry run take time
+	lost     map[int]*loss // by lock
+	stopped  time.Duration // how long its clocks have stood still; only the steps of a dry run take time
 
 	justRefused *refusal // in the current step; may be nil
+}
+
+// input waits for the next step.
+type input struct {
+	wire.Input
+	at      time.Time
+	request *request // for wire.InCall and wire.InCancel
+	refusal *refusal // for wire.InEnd
+}
+
+// loss is the signal with which a lock stops its holder.
+type loss struct {
+	signal chan struct{}
+	cause  error // set before the signal; may be nil
 }
 
 type dialer struct {
@@ -65,15 +80,15 @@ type request struct {
 
 	// Only the goroutine of the steps changes these.
 	refusals []refusal
-	files    []output
-	again    *string // the stack of the first outAgain, or nil
+	files    []wire.Output
+	again    *string // the stack of the first wire.OutAgain, or nil
 }
 
 type result struct {
-	output
-	lost     <-chan struct{}
+	wire.Output
+	lost     *loss
 	refusals []refusal
-	files    []output // of the kind outFile
+	files    []wire.Output // of the kind wire.OutFile
 	again    *string
 }
 
@@ -90,17 +105,19 @@ func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process,
 	p := &process{
 		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: dispensable,
 		redirect: in.language.redirect,
-		conns:    map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]chan struct{}{},
+		conns:    map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]*loss{},
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())
 	processes.Store(e.Host, p)
-	p.post(input{Do: inStart, Machine: &m, Seed: uint32(e.Jitter() * (1 << 32))})
+	p.post(wire.Input{Do: wire.InStart, Machine: &m, Seed: uint32(e.Jitter() * (1 << 32))})
 	go p.run()
 	return p, nil
 }
 
 // post queues an input for the next step.
-func (p *process) post(in input) {
+func (p *process) post(in wire.Input) { p.queue(input{Input: in}) }
+
+func (p *process) queue(in input) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	in.at = time.Now()
@@ -127,7 +144,7 @@ func (p *process) take() []input {
 		p.wake()
 	}
 	for i, in := range due {
-		if in.Do == inCall {
+		if in.Do == wire.InCall {
 			p.requests = append(p.requests, in.request)
 			in.request.number = len(p.requests)
 		}
@@ -176,13 +193,14 @@ func (p *process) finish() {
 // step runs the process until all of it waits. It returns the time of its next timer, or 0.
 func (p *process) step(due []input) time.Duration {
 	offset, began := p.host.ClockOffset(), time.Now()
-	s := step{Now: p.age(), Wall: began.Add(offset - p.stopped).UnixMicro(), Skewed: offset != 0, In: due}
+	wall := began.Add(offset - p.stopped)
+	s := wire.Step{Now: p.age(), Wall: wall.UnixMicro(), ExactWall: wall, Skewed: offset != 0}
 	p.mu.Lock()
-	p.elapsed, p.wall = s.Now, s.Wall
+	p.elapsed, p.wall = s.Now, wall
 	p.mu.Unlock()
 	p.justRefused = nil
 	for _, in := range due {
-		p.justRefused = cmp.Or(in.refusal, p.justRefused)
+		s.In, p.justRefused = append(s.In, in.Input), cmp.Or(in.refusal, p.justRefused)
 	}
 	a, err := p.link.run(s)
 	p.stopped += time.Since(began)
@@ -204,58 +222,65 @@ func (p *process) step(due []input) time.Duration {
 }
 
 // apply carries out what the process did. It reports whether that lets another goroutine run.
-func (p *process) apply(out output) (wakesOthers bool) {
-	if out.Do == outReturn || out.Do == outDied {
+func (p *process) apply(out wire.Output) (wakesOthers bool) {
+	if out.Do == wire.OutReturn || out.Do == wire.OutDied {
 		if r := p.refusalBehind(out); r != nil {
 			p.abandon(r.blame(out.Error, out.Stack))
 			return false
 		}
 	}
 	switch out.Do {
-	case outDial:
+	case wire.OutDial:
 		p.dial(out)
 		return true
-	case outWrite:
+	case wire.OutWrite:
 		p.write(out)
-	case outClose:
+	case wire.OutClose:
 		p.closeConn(out.ID)
-	case outIssue:
+	case wire.OutIssue:
 		p.as(out)(func() {})
-	case outRefused:
+	case wire.OutEnded:
+		p.as(out)(func() { p.host.ContextEnded(endedContext{context.Background(), out}, time.Now().Add(-out.Took)) })
+	case wire.OutRefused:
 		p.refuse(out)
-	case outFile:
+	case wire.OutFile:
 		if r := p.request(out.Call); r != nil {
 			r.files = append(r.files, out)
 		}
-	case outAgain:
+	case wire.OutAgain:
 		if r := p.request(out.Call); r != nil && r.again == nil {
 			r.again = new(out.Stack)
 		}
-	case outReturn:
+	case wire.OutReturn:
 		if r := p.request(out.Call); r != nil {
-			r.result <- result{out, p.lossSignal(out.ID), slices.Clone(r.refusals), slices.Clone(r.files), r.again}
+			r.result <- result{out, p.nextLoss(out.ID), slices.Clone(r.refusals), slices.Clone(r.files), r.again}
 		}
 		return true
-	case outLost:
-		close(p.lossSignal(out.ID))
+	case wire.OutLost:
+		lost := p.nextLoss(out.ID)
+		lost.cause = errorOf(out)
+		close(lost.signal)
 		delete(p.lost, out.ID)
 		return true
-	case outRaised:
+	case wire.OutRaised:
 		p.host.Raised(out.Error, stack.ParseSite(out.Stack), out.Uncaught)
-	case outDied:
+	case wire.OutDied:
 		reason := limits.Cut(out.Error, limits.Message)
-		p.host.Die(reason + "\n\n" + out.Stack)
+		var in host.Call
+		if r := p.request(out.Call); r != nil && p.isGo() {
+			in = r.caller
+		}
+		p.host.Die(in, reason+"\n\n"+out.Stack)
 		p.end(foreignError{text: placed(reason, out.Stack)})
-	case outUnknown:
+	case wire.OutUnknown:
 		p.abandon(placed(limits.Cut(out.Error, limits.Message), out.Stack))
 	}
 	return false
 }
 
-// lossSignal returns the channel that the lock's next loss closes.
-func (p *process) lossSignal(lock int) chan struct{} {
+func (p *process) nextLoss(lock int) *loss {
 	if p.lost[lock] == nil {
-		p.lost[lock] = make(chan struct{})
+		p.lost[lock] = &loss{signal: make(chan struct{})}
 	}
 	return p.lost[lock]
 }
@@ -268,14 +293,18 @@ func (p *process) request(number int) *request {
 }
 
 // as returns the function that runs code on behalf of an output's call and line.
-func (p *process) as(out output) func(func()) {
+func (p *process) as(out wire.Output) func(func()) {
 	var caller host.Call
 	if r := p.request(out.Call); r != nil {
 		caller = r.caller
 	}
 	site := p.sites[out.Stack]
 	if site == nil && out.Stack != "" {
-		site = stack.ParseSite(out.Stack)
+		parse := stack.ParseSite
+		if p.isGo() {
+			parse = stack.ParseSender
+		}
+		site = parse(out.Stack)
 		p.sites[out.Stack] = site
 	}
 	return func(f func()) { p.host.As(caller, site, f) }
@@ -289,12 +318,12 @@ func (p *process) abandon(reason string) {
 // locate returns the stack of a running call. It lets none of the lock's code run.
 func (p *process) locate(lock int, r *request) string {
 	p.mu.Lock()
-	s := step{Now: p.elapsed, Wall: p.wall, In: []input{{Do: inLocate, ID: lock, Call: r.number}}}
+	s := wire.Step{Now: p.elapsed, Wall: p.wall.UnixMicro(), ExactWall: p.wall, In: []wire.Input{{Do: wire.InLocate, ID: lock, Call: r.number}}}
 	p.mu.Unlock()
 	if p.running.Err() != nil {
 		return ""
 	}
-	if a, err := p.link.run(s); err == nil && len(a.Out) == 1 && a.Out[0].Do == outLocated {
+	if a, err := p.link.run(s); err == nil && len(a.Out) == 1 && a.Out[0].Do == wire.OutLocated {
 		return a.Out[0].Stack
 	}
 	return ""

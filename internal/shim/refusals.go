@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/shim/wire"
 )
 
 // refusal is an operation that fails because it would leave the simulation, such as a connection to a
@@ -17,8 +18,8 @@ type refusal struct {
 
 const sentinelPort = 26379
 
-// refusalOf returns the refusal of an outRefused, or of an outDial to a port without a server.
-func (p *process) refusalOf(out output) refusal {
+// refusalOf returns the refusal of an wire.OutRefused, or of an wire.OutDial to a port without a server.
+func (p *process) refusalOf(out wire.Output) refusal {
 	remedy := "if it is for Redis, let the adapter set your project's Redis address to " + p.redirect + ", or else let it replace that operation"
 	if out.Port == sentinelPort {
 		remedy = notSimulated("Sentinel")
@@ -37,7 +38,7 @@ func (r refusal) String() string {
 func (r refusal) id() string { return placed(r.what, r.stack) }
 
 // refuse notes a refusal. It does not count if the dry run has shown that the lock works without the operation.
-func (p *process) refuse(out output) {
+func (p *process) refuse(out wire.Output) {
 	r := p.refusalOf(out)
 	if slices.Contains(p.dispensable, r.id()) {
 		return
@@ -53,8 +54,8 @@ func (p *process) refuse(out output) {
 
 // refusalBehind returns the refusal that may have caused an output's failure, or nil. With a network,
 // the lock might have given its caller another answer.
-func (p *process) refusalBehind(out output) *refusal {
-	if out.Do == outDied {
+func (p *process) refusalBehind(out wire.Output) *refusal {
+	if out.Do == wire.OutDied {
 		return p.justRefused
 	}
 	call := p.request(out.Call)

@@ -13,7 +13,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/adapter"
 )
@@ -56,6 +58,8 @@ func Register(s Strategy) {
 		panic("strategy: no strategy is called all, which stands for every one on the command line")
 	case s.Permits < 0:
 		panic(fmt.Sprintf("strategy: strategy %q: %d permits; a semaphore has 1 or more, and 0 means 1", s.Name, s.Permits))
+	case s.Processes:
+		panic(fmt.Sprintf("strategy: strategy %q: Processes works only with simtest.Test and simtest.Explore", s.Name))
 	case taken:
 		panic(fmt.Sprintf("strategy: strategy %q is registered twice", s.Name))
 	}
@@ -104,7 +108,8 @@ func (s Strategy) Info() lockinfo.Lock {
 		Spec:    specs[s.Name] || lockinfo.IsSpecPath(s.Name),
 		Permits: s.Permits, Quorum: s.Quorum, BySections: s.BySections,
 		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim, UntilExit: s.UntilExit,
-		MaxHold: max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0),
+		Processes: s.Processes,
+		MaxHold:   max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0),
 	}
 	if other, known := Lookup(s.Like); known {
 		info.Inherited = slices.Concat(lockinfo.DefectsLike(other.Like), other.Accept)
@@ -114,6 +119,9 @@ func (s Strategy) Info() lockinfo.Lock {
 
 // Keyed reports whether the key or Holders identifies the holder.
 func (s Strategy) Keyed() bool { return s.Info().Keyed() }
+
+// HasShim reports whether each client is a simulated process.
+func (s Strategy) HasShim() bool { return s.Info().HasShim() }
 
 // Releases reports whether a holder gives the lock back.
 func (s Strategy) Releases() bool { return s.Info().Releases() }
@@ -159,4 +167,40 @@ func (s Strategy) Asked(clients []string) func(context.Context, *redis.Client, s
 		}
 		return names, nil
 	}
+}
+
+// Kept names the keys that may outlive a run in which each client locks the given number of keys.
+func (s Strategy) Kept(key string, keys int) (kept []string) {
+	if s.Keeps == nil {
+		return nil
+	}
+	for _, k := range lockers.KeyNames(key, keys) {
+		kept = append(kept, s.Keeps(k)...)
+	}
+	return kept
+}
+
+// Lock is [lockers.New] for the strategy.
+func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
+	return lockers.New(adapter.Strategy(s), e, keys, opposite)
+}
+
+// Lacks says why such clients have nothing to test in the lock, or returns "".
+func Lacks(l lock.Locker, c scenarios.Client) string {
+	isGo := !lockers.IsForeign(l) || lockers.ProcessOf(l) != nil
+	switch {
+	case c.Readers > 0 && !lockers.HasReaders(l):
+		return "the lock has no readers"
+	case c.FailingWork == scenarios.Panic && !isGo:
+		return "only work in Go can panic"
+	case c.HasFailingWork() && !lockers.WrapsWork(l):
+		return "the adapter does not wrap the work in your code"
+	case !isGo && c.PoolBusy.Max > 0:
+		return "the scenario occupies the connection pool of go-redis"
+	case !isGo && (c.Closes || c.ShutsDown) && lockers.Closer(l) == nil:
+		return "the lock has no close"
+	case c.ShutsDown && lockers.Closer(l) == nil && !lockers.FollowsJob(l):
+		return "the lock has no Close, and is not released when a context ends"
+	}
+	return ""
 }

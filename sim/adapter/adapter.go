@@ -50,7 +50,7 @@ type Env struct {
 	// "rule-no-order-is-charged-twice", unless a known risk or a defect of the lock explains it.
 	// It works in virtual time only.
 	Violated func(rule, format string, args ...any)
-	// Host lets simrun's own adapters for Python, Node and Java take part in virtual time. A Go lock has no use for it.
+	// Host lets simrun's own shims take part in virtual time. A lock has no use for it.
 	Host host.Process
 }
 
@@ -118,4 +118,8 @@ type Strategy struct {
 	// that is at most 90 % of its lease. A lock that stops its holder earlier fails. If the lock follows
 	// Env.Lease, also set Lease.
 	MaxWork time.Duration
+	// Processes gives each client a simulated process of its own, in go test. A pause then stops the lock's timers
+	// too, and a clock jump reaches time.Now. The test takes several times as long. simrun chooses processes by
+	// itself for a lock that needs them, such as one with package variables.
+	Processes bool
 }

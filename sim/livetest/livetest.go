@@ -1,6 +1,8 @@
+//go:build !wasip1
+
 // Package livetest tests your lock in `go test` in real time, with a process for each client. Its only
-// function is [Test]. Use it for a lock that takes only an address, keeps its client or its state in package
-// variables, or holds a mutex during I/O. Only the call differs from a test with package simtest:
+// function is [Test]. Use it for a lock that package simtest cannot run, such as one that takes only an address
+// and needs cgo. Only the call differs from a test with package simtest:
 //
 //	func TestLock(t *testing.T) {
 //		livetest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -75,7 +75,7 @@ func (l *lease) enterCallback(ctx context.Context) error {
 func (c *callback) serve(handler func() error) (err error) {
 	defer func() {
 		if c.panicked.Load() && recover() != nil {
-			err = strategy.ErrWorkFailed
+			err = lockers.ErrWorkFailed
 		}
 	}()
 	return handler()
@@ -94,15 +94,15 @@ func (c *callback) endWork(held context.Context) error {
 	switch *how {
 	case history.WorkPanics:
 		c.panicked.Store(true)
-		panic(strategy.ErrWorkFailed)
+		panic(lockers.ErrWorkFailed)
 	case history.WorkCancelled:
 		time.Sleep(317 * time.Nanosecond) // a goroutine may have to pass the cancellation on
-		return cmp.Or(held.Err(), strategy.ErrWorkFailed)
+		return cmp.Or(held.Err(), lockers.ErrWorkFailed)
 	}
-	return strategy.ErrWorkFailed
+	return lockers.ErrWorkFailed
 }
 
-// CalledAgain serves [strategy.CalledAgain].
+// CalledAgain serves [lockers.CalledAgain].
 func (c *callback) CalledAgain() (caller string, again bool) {
 	caller, again = c.calledAgainAt.Load().(string)
 	return caller, again
@@ -114,10 +114,10 @@ func (c *callback) Abort() bool {
 	return c.aborted.Load()
 }
 
-// Survives implements [strategy.Fallible].
+// Survives implements [lockers.Fallible].
 func (c *callback) Survives() bool { return c.onCaller.Load() }
 
-// Fail implements [strategy.Fallible].
+// Fail implements [lockers.Fallible].
 func (l *lease) Fail(ctx context.Context, how string) (string, error) {
 	l.failure.Store(&how)
 	err := l.release(ctx)

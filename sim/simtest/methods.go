@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -63,7 +63,7 @@ func (m *Methods) Incomplete() error {
 	case m.Lock == nil && m.TryLock == nil:
 		return errors.New("its New returned Methods without Lock; set it, or TryLock, to the function that takes the lock")
 	case m.Unlock == nil:
-		return strategy.ErrNoUnlock
+		return lockers.ErrNoUnlock
 	}
 	return nil
 }

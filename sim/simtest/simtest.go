@@ -16,9 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/adapter"
-	"github.com/lockchaos/simrun/sim/internal/gotest"
 )
 
 // Strategy is a lock under test. A test needs only its field New, which makes the lock of one
@@ -34,7 +32,8 @@ type Env = adapter.Env
 // Test runs a lock in virtual time, with one subtest for each scenario. It takes the
 // built-in scenarios and the subtest "sweep", which tries every fault at every message,
 // unless you name some of these or give YAML files. The lock needs no hook:
-// it gets its Redis from [Env], and time.Now, timers and deadlines are virtual.
+// it gets its Redis from [Env], and time.Now, timers and deadlines are virtual. If it takes only an address,
+// has package variables or holds a mutex during I/O, the test starts over with [Strategy].Processes.
 //
 // The test fails for each defect of the lock that [Strategy].Accept does not name, and for an
 // unknown result. Known risks pass. The test lists each defect once, with its steps, its
@@ -44,17 +43,18 @@ type Env = adapter.Env
 // fails one subtest only. Keep the code before the call short: each child repeats it,
 // and also TestMain and init.
 //
-// A test binary that imports this package has four more flags:
+// A test binary that imports this package has more flags:
 //
 //	-simrun.seed N   run only this seed
 //	-simrun.seeds N  run N seeds of each scenario (default 5; 20 of your own, but 5 with -short or -race)
 //	-simrun.sweep N  sweep N faults at a time: 0 for no sweep, 2 for pairs (default 1)
 //	-simrun.out DIR  keep the results, the histories and report.html in DIR/TEST/simrun
+//	-simrun.processes  give each client a process; with =false, never do that
 //
 // Without -simrun.out, go test's flag -artifacts keeps the results in T.ArtifactDir.
 func Test(t *testing.T, s Strategy, scenarios ...string) {
 	t.Helper()
-	gotest.Test(t, strategy.Strategy(s), scenarios...)
+	test(t, s, scenarios)
 }
 
 // Explore tries random schedules of faults on the lock for the real time d. Judging the
@@ -65,5 +65,5 @@ func Test(t *testing.T, s Strategy, scenarios ...string) {
 // runs them first the next time. As with [Test], the lock runs in child processes.
 func Explore(t *testing.T, s Strategy, d time.Duration) {
 	t.Helper()
-	gotest.Explore(t, strategy.Strategy(s), d)
+	explore(t, s, d)
 }

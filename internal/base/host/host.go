@@ -33,13 +33,15 @@ type Process interface {
 	Caller() Call
 	// As runs f, and attributes the requests that f sends to a call and a site. Both may be nil.
 	As(c Call, site *stack.Site, f func())
+	// ContextEnded notes, inside As, that its context has ended a command which began at a time.
+	ContextEnded(ctx context.Context, began time.Time)
 
 	// Raised notes an exception that has ended a thread, or that the code has logged. uncaught means that no
 	// code has received it.
 	Raised(text string, at *stack.Site, uncaught bool)
 	// Die ends the process because of an error that its code did not catch. A stack may follow the
-	// reason after a blank line.
-	Die(reason string)
+	// reason after a blank line. The call may be nil.
+	Die(in Call, reason string)
 	// Abandon ends the run as unknown, because the lock did something that is not simulated.
 	Abandon(reason string)
 }

@@ -13,8 +13,8 @@ const HasGroups = false
 
 // These signals do not exist here; signalGroup rejects them.
 const (
-	sigStop syscall.Signal = -1
-	sigCont syscall.Signal = -1
+	sigStop syscall.Signal = 255
+	sigCont syscall.Signal = 255
 )
 
 func attributes(sharesGroup bool) (*syscall.SysProcAttr, error) {

@@ -139,14 +139,11 @@ func (s *Site) InTest() bool { return Frame{Place: s.Place("").Line}.inTest() }
 
 // Text returns the lock's frames in the format of a goroutine's stack. It is empty if the site is nil, or the
 // lock is an [Interpreter].
-func (s *Site) Text() (text string) {
+func (s *Site) Text() string {
 	if s == nil || s.in != nil {
 		return ""
 	}
-	for _, f := range s.inLock() {
-		text += f.Func + "\n\t" + f.Place + "\n"
-	}
-	return text
+	return s.text()
 }
 
 // Place returns the innermost line of the lock's code. It is empty if the site is nil or has no such line.

@@ -138,7 +138,7 @@ const (
 	Lock     Owner = iota // a lock, or a library that it uses
 	Standard              // the runtime and the standard library
 	Simrun                // this module, except its locks
-	Bundled               // miniredis and Toxiproxy
+	Bundled               // miniredis, Toxiproxy and wazero
 	Redis                 // go-redis
 )
 
@@ -164,6 +164,7 @@ var prefixes = []struct {
 	{module + "/sim/internal/suites/kit", Lock},
 	{module, Simrun},
 	{miniredis, Bundled},
+	{"github.com/tetratelabs/wazero", Bundled},
 	{"github.com/Shopify/toxiproxy/v2", Bundled},
 	{"github.com/redis/go-redis", Redis},
 }

@@ -14,6 +14,7 @@ type counters [48]uintptr
 type trace struct {
 	all, inLock func() []Frame // the innermost first; callers must not change them
 	inLibrary   func() bool
+	text        func() string // of inLock
 }
 
 var traces = struct {
@@ -42,7 +43,14 @@ func newTrace(read func() []Frame) *trace {
 	inLock := sync.OnceValue(func() []Frame {
 		return slices.DeleteFunc(slices.Clone(all()), func(f Frame) bool { return !f.InLock() })
 	})
-	return &trace{all, inLock, sync.OnceValue(func() bool { return len(inLock()) > 0 && inLock()[0].library().Package != "" })}
+	inLibrary := sync.OnceValue(func() bool { return len(inLock()) > 0 && inLock()[0].library().Package != "" })
+	text := sync.OnceValue(func() (text string) {
+		for _, f := range inLock() {
+			text += f.Func + "\n\t" + f.Place + "\n"
+		}
+		return text
+	})
+	return &trace{all, inLock, inLibrary, text}
 }
 
 func resolve(pcs []uintptr) (frames []Frame) {

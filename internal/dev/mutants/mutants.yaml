@@ -746,7 +746,7 @@
 
 - name: 'a shutdown spares the context of the job'
   file: sim/internal/world/virtual/closing.go
-  old: "strategy.EndJob(lease)"
+  old: "lockers.EndJob(lease)"
   new: "_ = lease"
   tests:
     - ./sim/internal/suites/matrix TestRecordAgain/shutdown

@@ -36,6 +36,9 @@ const (
 	OwnSpin   FindingCode = "own-spin"   // [Internal]: simrun stalled while it worked
 	OwnWait   FindingCode = "own-wait"   // [Internal]: simrun stalled while it waited
 	MutexHeld FindingCode = "mutex-held" // [StuckTime]: a mutex is held across I/O
+	Yields    FindingCode = "yields"     // [StuckTime]: a loop yields until another goroutine is done
+
+	OutsideBubble FindingCode = "outside-bubble" // a panic, because the lock uses something that its run has not made
 )
 
 // The classes of findings about the surroundings. They make a run unknown, and never blame the lock.

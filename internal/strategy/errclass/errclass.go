@@ -71,6 +71,16 @@ func Of(err error) string {
 	return Other
 }
 
+// Sentinels returns the classes of the sentinel errors that err wraps, so that another process can rebuild it.
+func Sentinels(err error) []string {
+	return slices.DeleteFunc(All(), func(class string) bool { return sentinels[class] == nil || !errors.Is(err, sentinels[class]) })
+}
+
+// HasSentinel reports whether target is the sentinel error of one of the classes.
+func HasSentinel(classes []string, target error) bool {
+	return slices.ContainsFunc(classes, func(class string) bool { return errors.Is(sentinels[class], target) })
+}
+
 // redisWord finds the prefix of a Redis error, which may be wrapped. The prefix begins a line or
 // follows a colon, and more text follows it.
 func redisWord(text string) string {

@@ -34,6 +34,7 @@ type Lock struct {
 	SilentRelease bool
 	Claim         bool
 	UntilExit     bool
+	Processes     bool `json:"-"`
 
 	MaxHold, MaxWork time.Duration
 }
@@ -62,6 +63,9 @@ func (l Lock) Keyed() bool {
 	keyNamesHolder := !l.BySections && !l.OwnServer
 	return l.Permits <= 1 && (keyNamesHolder || l.HasHolders)
 }
+
+// HasShim reports whether each client is a simulated process, and no goroutine in the bubble.
+func (l Lock) HasShim() bool { return l.Processes || history.LanguageOf(l.Name) != "" }
 
 // Releases reports whether a holder gives the lock back.
 func (l Lock) Releases() bool { return !l.Claim && !l.UntilExit }

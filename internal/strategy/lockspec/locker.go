@@ -30,7 +30,7 @@ func (l *locker) now() time.Time {
 	return l.env.Now()
 }
 
-// Reenters implements [strategy.Entrant].
+// Reenters implements [lockers.Entrant].
 func (*locker) Reenters() bool { return false }
 
 func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {

@@ -12,18 +12,21 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
 // callEnv tells a child which call to serve.
-const callEnv = "SIMRUN_TEST"
+const callEnv = wire.CallVariable
 
 // call identifies the nth call of [Test] or [Explore] in a test.
 type call struct {
 	test string
 	nth  int64
+
+	processes string // its [processPlan]; empty for the bubble
 }
 
 func (c call) String() string { return fmt.Sprintf("%s %d", c.test, c.nth) }
@@ -34,14 +37,14 @@ var calls sync.Map
 // enter identifies a call, and names an unnamed strategy after the test. In a child that was
 // started for this call, it serves the parent and never returns.
 func enter(t *testing.T, s *strategy.Strategy) (at call, child bool) {
-	return enterWith(t, s, func(s strategy.Strategy) { pool.ChildIn(bubble.In(t), s) })
+	return enterWith(t, s, func(s strategy.Strategy) { pool.ChildIn(bubble.In(t), asPlanned(t, s)) })
 }
 
 // enterWith is enter with another way to serve the parent.
 func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)) (at call, child bool) {
 	count, _ := calls.LoadOrStore(t, new(atomic.Int64))
 	t.Cleanup(func() { calls.Delete(t) })
-	at = call{t.Name(), count.(*atomic.Int64).Add(1)}
+	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1)}
 	s.Name = cmp.Or(s.Name, t.Name())
 	wanted := os.Getenv(callEnv)
 	if wanted == at.String() {
@@ -92,6 +95,6 @@ func (c call) start() (*exec.Cmd, error) {
 	}
 	cmd := exec.Command(exe, slices.Concat(flags, quiet, []string{"-test.run=" + only(c.test)}, rest)...)
 	cmd.Dir = startDir
-	cmd.Env = append(os.Environ(), callEnv+"="+c.String())
+	cmd.Env = append(os.Environ(), callEnv+"="+c.String(), processesEnv+"="+c.processes)
 	return cmd, nil
 }

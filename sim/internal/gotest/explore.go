@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
 )
 
@@ -39,24 +41,41 @@ func search(t *testing.T, s strategy.Strategy, o explore.Search) {
 		t.Fatal("simrun:", err)
 	}
 	warnIgnored(t, s, nil, "simrun.seeds", "simrun.sweep", "simrun.out")
-	o.Strategy, o.Seed, o.Pool.Start = s.Info(), max(options.seed, 1), at.start
+	o.Seed = max(testflags.Seed, 1)
 	if f, err := os.Stat(corpusFolder); err == nil && f.IsDir() {
 		o.Dir = filepath.FromSlash(corpusFolder)
 	}
 	ctx, stop := beforeTimeout(t)
 	defer stop()
+	at = at.asWanted(ctx, t, &s)
+	at.search(ctx, t, s, o)
+}
+
+// search starts over in processes if no run in the bubble can judge the lock.
+func (c call) search(ctx context.Context, t *testing.T, s strategy.Strategy, o explore.Search) {
+	t.Helper()
+	o.Strategy, o.Pool = s.Info(), c.poolOptions()
 	asked := o.For
 	if end, ok := ctx.Deadline(); ok && time.Until(end) < asked {
 		o.For = max(time.Until(end)/2, 1) // judging needs the other half
 	}
 	r, err := explore.Run(ctx, o)
-	at.fatalIf(t, err)
+	c.fatalIf(t, err)
 	verdict, why := r.Verdict()
+	if verdict == results.Unknown && r.Unknown > 0 && !r.Interrupted && mayFallBack(s) {
+		announceFallback(t, "cannot be judged in one process")
+		s.Processes, o.For = true, asked
+		c = c.asWanted(ctx, t, &s)
+		c.search(ctx, t, s, o)
+		return
+	}
 	if verdict == results.Fail {
-		proofs, err := o.Prove(ctx, r.Failing(), func(f explore.Found) string { return replayFound(f, o.Dir) })
+		proofs, err := o.Prove(ctx, r.Failing(), func(f explore.Found) string {
+			return strings.Join(append([]string{replayFound(f, o.Dir)}, c.choice()...), " ")
+		})
 		said := terminal.Findings(proofs, terminal.Options{Width: terminal.DefaultWidth - logIndent, Details: testing.Verbose()})
 		t.Error(text.Lines(strings.TrimSpace("the lock fails: " + why + "\n\n" + said + unsaved(r.Failing(), o.Dir))))
-		at.fatalIf(t, err)
+		c.fatalIf(t, err)
 	}
 	if o.For < asked || r.Interrupted && verdict == results.Unknown {
 		t.Errorf("%v after searching for %v of %v; raise -timeout", errNoTime, o.For.Round(time.Second), asked)

@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
@@ -41,7 +42,7 @@ func (s *session) tell(t *testing.T, sc results.Scenario) {
 	switch {
 	case len(wording.Blamed(cell)) == 0:
 		t.Error(text.Lines(reason(cell) + details(cell)))
-	case options.seed > 0:
+	case testflags.Seed > 0:
 		t.Error(text.Lines(sc.Summary + s.steps(cell) + findings(cell)))
 	case testing.Verbose():
 		t.Error(strings.Join(reasons, ", "))
@@ -117,7 +118,7 @@ func findings(cell results.Strategy) string {
 		}
 		fmt.Fprintf(&b, "\n%s: %s\nreplay: %s", f.Class, f.Detail, f.Replay)
 		// The stacks of a stall fill pages, and its detail says where it is. A replay shows them.
-		if f.Stack != "" && (f.Class != check.StuckTime || options.seed > 0) {
+		if f.Stack != "" && (f.Class != check.StuckTime || testflags.Seed > 0) {
 			b.WriteString("\n" + strings.TrimSpace(f.Stack))
 		}
 	}

@@ -18,40 +18,14 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
-// The seeds of each scenario, unless a flag says otherwise.
-const (
-	// FewSeeds is for a built-in scenario, which is timed to show its defects in nearly every run.
-	// With -short or -race, it is for all scenarios.
-	FewSeeds = 5
-	// ManySeeds is for a scenario from a file.
-	ManySeeds = 20
-)
+// FewSeeds and ManySeeds are the default numbers of seeds.
+const FewSeeds, ManySeeds = testflags.FewSeeds, testflags.ManySeeds
 
-// options holds the flags that a test binary gets by importing this package.
-var options struct {
-	seed  uint64
-	seeds uint
-	sweep uint
-	out   string
-
-	keepRests bool
-}
-
-const keepRestsFlag = "-simrun.keep-rests"
-
-func init() {
-	if !testing.Testing() {
-		return
-	}
-	flag.Uint64Var(&options.seed, "simrun.seed", 0, "run this one `seed`, as a failure says")
-	flag.UintVar(&options.seeds, "simrun.seeds", 0, fmt.Sprintf("run this `number` of seeds of each scenario (default %d; %d of your own, but %[1]d with -short or -race)", FewSeeds, ManySeeds))
-	flag.UintVar(&options.sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout; without this flag, a lock that is not Go code gets each fault once for each kind of message")
-	flag.BoolVar(&options.keepRests, keepRestsFlag[1:], false, "with -simrun.seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them")
-	flag.StringVar(&options.out, "simrun.out", "", "keep simrun's results and report in this `folder` (default: with the -artifacts, if they are kept)")
-}
+const keepRestsFlag, processesFlag = "-simrun.keep-rests", "-simrun.processes"
 
 // seeds returns the seeds of a scenario, and whether the user replays one.
 func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int, replay bool) {
@@ -60,10 +34,10 @@ func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int
 		least = verdict.EnoughForNever
 	}
 	switch {
-	case options.seed > 0:
-		return options.seed, 1, true
-	case options.seeds > 0:
-		return 1, int(options.seeds), false
+	case testflags.Seed > 0:
+		return testflags.Seed, 1, true
+	case testflags.Seeds > 0:
+		return 1, int(testflags.Seeds), false
 	case sc.FitToLock, isCase(sc), testing.Short(), limits.Race: // the race detector makes runs many times slower
 		return 1, max(FewSeeds, least), false
 	}
@@ -94,7 +68,7 @@ func filtersSubtests(t *testing.T) bool {
 
 // replayer returns a function that writes a subtest's replay command. The command keeps the
 // user's flags, because they may select the lock.
-func replayer(subtest string) func(runner.Input, string, string, uint64) string {
+func (c call) replayer(subtest string) func(runner.Input, string, string, uint64) string {
 	return func(_ runner.Input, _, name string, n uint64) string {
 		words := []string{"go", "test"}
 		pkg, tags := tested()
@@ -102,8 +76,19 @@ func replayer(subtest string) func(runner.Input, string, string, uint64) string 
 			words = append(words, "-tags="+tags)
 		}
 		words = append(words, "-run", only(subtest), pkg, fmt.Sprintf("-simrun.%s=%d", name, n))
-		return commandLine(append(words, testsOwn(startArgs[1:], flag.CommandLine)...))
+		return commandLine(slices.Concat(words, c.choice(), testsOwn(startArgs[1:], flag.CommandLine)))
 	}
+}
+
+// choice returns the flag with which a replay keeps the choice between the bubble and processes, if it needs one.
+func (c call) choice() []string {
+	switch {
+	case c.processes != "":
+		return []string{processesFlag}
+	case isGiven(processesFlag[1:]):
+		return []string{processesFlag + "=false"}
+	}
+	return nil
 }
 
 func commandLine(words []string) string {

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 )
 
 // numbered tells the second and later calls of one test apart.
@@ -33,10 +35,10 @@ func packageName() string {
 func resultFolder(t *testing.T, at call) (dir string, kept bool) {
 	t.Helper()
 	name := at.numbered("simrun")
-	if options.out == "" {
+	if testflags.Out == "" {
 		return filepath.Join(t.ArtifactDir(), name), testFlag("artifacts") == "true"
 	}
-	dir, err := testFolder(options.out, packageName(), t.Name())
+	dir, err := testFolder(testflags.Out, packageName(), t.Name())
 	if err != nil {
 		t.Fatalf("-simrun.out: %v", err)
 	}

@@ -31,3 +31,16 @@ func churns(judged []results.Scenario) bool {
 	}
 	return n >= enough
 }
+
+// isAbandoned reports whether the shim has given up in so many scenarios that the others would only cost time.
+// It takes seconds to end a busy loop.
+func isAbandoned(judged []results.Scenario) bool {
+	const enough = 3
+	n := 0
+	for i := range judged {
+		if beyondBubble(judged[i:i+1]) != "" {
+			n++
+		}
+	}
+	return n >= enough
+}

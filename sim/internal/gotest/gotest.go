@@ -21,6 +21,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
@@ -52,8 +53,10 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	ctx, stop := beforeTimeout(t)
 	defer stop()
 	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+	at = at.asWanted(ctx, t, &s)
 	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp}
-	all.children = pool.New(pool.Options{Start: at.start})
+	all.open(ctx)
 	defer all.close()
 	jobs := make([]job, len(inputs))
 	for i, in := range inputs {
@@ -72,7 +75,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 			break
 		}
 	}
-	isWhole := len(names) == 0 && options.seed == 0 && !filtersSubtests(t)
+	isWhole := len(names) == 0 && testflags.Seed == 0 && !filtersSubtests(t)
 	if len(names) == 0 && !all.futile {
 		all.declaredWork(ctx)
 	}
@@ -193,10 +196,14 @@ type session struct {
 	futile   bool                    // further scenarios can show nothing new
 	giveUp   context.CancelCauseFunc // skips the remaining scenarios
 	live     Player                  // nil in virtual time
+
+	mayRunAhead context.Context
+	stopAhead   context.CancelFunc
+	noProcesses error // why the switch to processes has failed, or nil
 }
 
 func (s *session) close() {
-	s.giveUp(nil)
+	s.stopAhead()
 	s.ahead.Wait()
 	s.children.Close()
 }
@@ -206,6 +213,7 @@ type job struct {
 	runner.Input
 	next *job // if not nil, it starts as soon as this job leaves a core idle
 
+	subtest string
 	once    sync.Once
 	running sync.WaitGroup
 	results results.Results
@@ -214,22 +222,23 @@ type job struct {
 
 // run runs a job for the named subtest, or waits for it if it has started.
 func (s *session) run(ctx context.Context, j *job, subtest string) {
+	unstarted := j.next
 	progress := func(p runner.Progress) {
-		if next := j.next; next != nil && p.Ran > 0 && p.Runs-p.Ran < s.children.Procs() {
-			j.next = nil
-			s.ahead.Go(func() { s.run(ctx, next, s.at.test+"/"+next.Scenario.Name) })
+		if next := unstarted; next != nil && p.Ran > 0 && p.Runs-p.Ran < s.children.Procs() {
+			unstarted = nil
+			s.ahead.Go(func() { s.run(s.mayRunAhead, next, s.at.test+"/"+next.Scenario.Name) })
 		}
 	}
 	j.once.Do(func() {
 		j.running.Add(1)
 		defer j.running.Done()
 		earlier := s.started
-		s.started = append(s.started, j)
+		s.started, j.subtest = append(s.started, j), subtest
 		plan := PlanFor(s.strategy, j.Input)
 		plan.First, plan.Count, plan.Replay = seeds(s.strategy, j.Scenario)
-		plan.Repeat, plan.KeepRests = repeatPercent(plan.Count), plan.Replay && options.keepRests
+		plan.Repeat, plan.KeepRests = repeatPercent(plan.Count), plan.Replay && testflags.KeepRests
 		j.results, j.err = runner.Run(ctx, plan, runner.Options{
-			Dir: s.dir, Pool: s.children, Replay: replayer(subtest), KeepRestsFlag: keepRestsFlag, Progress: progress,
+			Dir: s.dir, Pool: s.children, Replay: s.at.replayer(subtest), KeepRestsFlag: keepRestsFlag, Progress: progress,
 			Earlier: func() []results.Scenario { return awaitResults(earlier) },
 		})
 	})
@@ -246,6 +255,15 @@ func awaitResults(jobs []*job) (all []results.Scenario) {
 func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
 	t.Helper()
 	s.run(ctx, j, t.Name())
+	if s.fallBack(ctx, t, j.results) {
+		s.run(ctx, j, t.Name())
+	}
+	s.tell(t, s.judge(ctx, t, j))
+}
+
+// judge adds the results of a job to the session. It ends the subtest if they give no verdict.
+func (s *session) judge(ctx context.Context, t *testing.T, j *job) results.Scenario {
+	t.Helper()
 	s.at.fatalIf(t, j.err)
 	r := j.results
 	s.done = append(s.done, r)
@@ -269,7 +287,10 @@ func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
 	if churns(s.judged) {
 		s.giveUp(errors.New("the lock floods Redis or livelocks; gave up"))
 	}
-	s.tell(t, sc)
+	if s.strategy.Processes && isAbandoned(s.judged) {
+		s.giveUp(errors.New("the lock does what its processes cannot simulate; gave up"))
+	}
+	return sc
 }
 
 // PlanFor says how [Test] runs a scenario. The caller sets the seeds.

@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
 )
 
@@ -72,7 +73,7 @@ func TestSubject(t *testing.T) {
 		}
 		Explore(t, strategy.Strategy{New: token}, time.Hour)
 	case "runs out of time":
-		beforeTimeout = untilExists(filepath.Join(options.out, "TestSubject", "simrun", "calm"))
+		beforeTimeout = untilExists(filepath.Join(testflags.Out, "TestSubject", "simrun", "calm"))
 		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
 			if e.Lease == time.Hour {
 				return spinner{}, nil

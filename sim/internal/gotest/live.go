@@ -16,7 +16,9 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/probe"
@@ -33,8 +35,10 @@ type Live struct {
 // Player plays the live runs of one lock, many at once.
 type Player interface {
 	Run(context.Context, engine.Job) (engine.Outcome, error)
-	// Estimate returns how long a job takes if it needs no repetition.
-	Estimate(context.Context, engine.Job) time.Duration
+	// Estimate returns how long a job takes if it needs no repetition, and whether it fits into the timeout.
+	Estimate(context.Context, engine.Job) (_ time.Duration, fits bool)
+	// OwnLease returns the lease that the lock takes instead of Env.Lease, or 0.
+	OwnLease() time.Duration
 	Setup() *results.Setup
 	Traits() *history.Traits                  // nil until the probe is complete
 	ProvedIn(defect string) (scenario string) // where a run in real time has shown it; may be empty
@@ -45,6 +49,7 @@ type Player interface {
 // TestLive is [Test] in real time. All scenarios run side by side.
 func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	t.Helper()
+	s.Processes = false // these processes are real
 	at, child := enterWith(t, &s, mode.Serve)
 	if child {
 		return
@@ -81,11 +86,24 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	all.conclude(context.Cause(ctx))
 }
 
-// announce says how long the test will take.
+// announce says how long the test will take. It ends a test that would leave out half of its scenarios.
 func (s *session) announce(ctx context.Context, inputs []runner.Input) {
+	s.t.Helper()
 	var longest time.Duration
+	leftOut := 0
 	for _, in := range inputs {
-		longest = max(longest, s.live.Estimate(ctx, engine.Job{Scenario: in.Scenario, Strategy: s.strategy}))
+		length, fits := s.live.Estimate(ctx, engine.Job{Scenario: in.Scenario, Strategy: s.strategy})
+		if longest = max(longest, length); !fits && !slices.Contains(s.strategy.Accept, lockinfo.Unknown+":"+in.Scenario.Name) {
+			leftOut++
+		}
+	}
+	if lease := s.live.OwnLease(); lease > 0 && leftOut > 0 && !filtersSubtests(s.t) {
+		said := fmt.Sprintf("a live test needs Env.Lease: with the lock's own lease of %s, go test's -timeout is too short for %d of %s. "+
+			"Pass e.Lease to the lock, or use simtest.Test, which takes any lease.", text.Duration(lease), leftOut, text.Count(len(inputs), "scenario"))
+		if 2*leftOut >= len(inputs) {
+			s.t.Fatal(said)
+		}
+		announce(s.t, said)
 	}
 	minutes := int(math.Ceil(longest.Minutes()))
 	fmt.Printf("%s: live; this takes about %s, and a few more to confirm a failure\n", s.t.Name(), text.Count(max(minutes, 1), "minute"))
@@ -120,12 +138,12 @@ func (s *session) sideBySide(ctx context.Context, inputs []runner.Input, began t
 
 func (s *session) runLive(ctx context.Context, in runner.Input, subtest string) (results.Results, error) {
 	plan := PlanFor(s.strategy, in)
-	plan.First, plan.Count, plan.Replay = 1, int(max(options.seeds, 1)), true
-	if options.seed > 0 {
-		plan.First, plan.Count = options.seed, 1
+	plan.First, plan.Count, plan.Replay = 1, int(max(testflags.Seeds, 1)), true
+	if testflags.Seed > 0 {
+		plan.First, plan.Count = testflags.Seed, 1
 	}
 	live := probe.ByName{Play: s.live.Run, Own: []strategy.Strategy{s.strategy}}
-	o := runner.Options{Dir: s.dir, Replay: replayer(subtest), Live: live, Setup: s.live.Setup(), Probed: true}
+	o := runner.Options{Dir: s.dir, Replay: s.at.replayer(subtest), Live: live, Setup: s.live.Setup(), Probed: true}
 	o.Procs = plan.Count
 	return runner.Run(ctx, plan, o)
 }
@@ -196,36 +214,24 @@ func (r *roster) String() string {
 
 // show prints the progress until stop is called.
 func (r *roster) show(test string, began time.Time) (stop func()) {
-	const interval = 20 * time.Second
+	return every(20*time.Second, func() { fmt.Printf("%s: live for %v: %v\n", test, time.Since(began).Round(time.Second), r) })
+}
+
+// every calls f at an interval, until stop is called.
+func every(interval time.Duration, f func()) (stop func()) {
 	stopped := make(chan struct{})
 	go func() {
 		ticks := time.Tick(interval)
 		for {
 			select {
 			case <-ticks:
-				fmt.Printf("%s: live for %v: %v\n", test, time.Since(began).Round(time.Second), r)
+				f()
 			case <-stopped:
 				return
 			}
 		}
 	}()
 	return func() { close(stopped) }
-}
-
-// wayIn says how to test a lock for which virtual time is not enough, or returns "".
-func (s *session) wayIn() string {
-	unfit := func(f results.Finding) bool {
-		return f.Class == check.Unfit && f.Detail != probe.StartsInNew || f.Class == check.StuckTime
-	}
-	needsLive := slices.ContainsFunc(s.judged, func(sc results.Scenario) bool {
-		cell := sc.Strategies[0]
-		return cell.Verdict != results.Pass && slices.ContainsFunc(cell.Findings, unfit)
-	})
-	if !needsLive || s.strategy.Serve != nil {
-		return ""
-	}
-	return "To test this lock live, with a process for each client and a real address in e.Redis.Options().Addr,\n" +
-		"    replace simtest.Test( with livetest.Test( and import \"github.com/lockchaos/simrun/sim/livetest\""
 }
 
 // holdsMutex reports whether a mutex of the lock has stopped virtual time.

@@ -19,6 +19,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 )
 
 // conclude counts the results, and fails the test if scenarios were skipped for this cause.
@@ -71,7 +72,7 @@ func (s *session) summary(r results.Results) string {
 		r.Mode = "live"
 	}
 	v := wording.ReviewOf(r, s.strategy.Name)
-	v.InGoTest, v.Partial = true, s.live != nil || options.seed > 0 || filtersSubtests(s.t)
+	v.InGoTest, v.Partial = true, s.live != nil || testflags.Seed > 0 || filtersSubtests(s.t)
 	v.Open = wording.Map(v.Open, s.withSolidProof)
 	if s.live != nil {
 		v.Probed, v.Remarks = s.live.Traits(), s.live.Notes()

@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
 )
@@ -20,7 +21,7 @@ const sweepName = "sweep"
 
 // sweeps reports whether a test of these scenarios includes the sweep.
 func sweeps(names []string) bool {
-	return options.sweep > 0 && (len(names) == 0 || slices.Contains(names, sweepName))
+	return testflags.Sweep > 0 && (len(names) == 0 || slices.Contains(names, sweepName))
 }
 
 // selectedCase returns the run of a sweep or a guarantee that -run selects, as a replay does, or "". names are the
@@ -46,7 +47,7 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 		t.Skipf("not swept: %v", context.Cause(ctx)) // conclude fails the test
 	}
 	o := explore.Sweep{
-		Strategy: s.strategy.Info(), First: options.seed, Pairs: options.sweep > 1, Beside: results.Results{Scenarios: s.judged},
+		Strategy: s.strategy.Info(), First: testflags.Seed, Pairs: testflags.Sweep > 1, Beside: results.Results{Scenarios: s.judged},
 		ByKind:  !isGiven("simrun.sweep") && explore.ByKindByDefault(s.strategy.Info()),
 		Options: s.caseOptions(),
 	}
@@ -55,6 +56,10 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 	}
 	r, err := o.Run(ctx)
 	s.at.fatalIf(t, err)
+	if s.fallBack(ctx, t, r) {
+		s.sweep(ctx, t)
+		return
+	}
 	s.swept = &r
 	switch {
 	case r.Interrupted:
@@ -71,7 +76,7 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 // caseOptions says how to run the cases of a sweep or a guarantee. Each is replayed as a subtest of its own.
 func (s *session) caseOptions() runner.Options {
 	replay := func(in runner.Input, lock, flag string, n uint64) string {
-		return replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
+		return s.at.replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
 	}
 	return runner.Options{Dir: s.dir, Pool: s.children, Replay: replay, KeepRestsFlag: keepRestsFlag}
 }

@@ -19,7 +19,7 @@ var sharedToken = rule.Entry{
 		Steps:   []string{"generate 16 random bytes, store them in the key, and compare them in the scripts that renew and release"},
 		GoSteps: []string{
 			"generate 16 random bytes, store them in the key, and compare them in the scripts that renew and release",
-			"if your token comes from the host name, the process ID or a package variable, test the lock in live mode; in virtual time, all clients share those",
+			"if your token comes from the machine's address, set Strategy.Processes; without it, all clients share one",
 		},
 		SpecStep: "store TOKEN, and compare it in each step, as in " + specAcquire + " and " + specRelease,
 		By:       rule.Author,

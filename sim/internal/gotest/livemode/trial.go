@@ -58,15 +58,21 @@ func (p *player) Run(ctx context.Context, j engine.Job) (engine.Outcome, error) 
 }
 
 // Estimate implements [gotest.Player].
-func (p *player) Estimate(ctx context.Context, j engine.Job) time.Duration {
+func (p *player) Estimate(ctx context.Context, j engine.Job) (_ time.Duration, fits bool) {
 	t := trial{player: p, job: j, lock: p.probe.first}
 	fitted := t.fitted()
-	scale, fits := t.lock.firstScale(fitted.Scenario, timeLeft(ctx))
-	if !fits || fitted.Header("live").NotApplicable != "" {
-		return 0
+	if fitted.Header("live").NotApplicable != "" {
+		return 0, true
 	}
-	return max(usualRun, time.Duration(float64(length(fitted.Scenario))/scale))
+	scale, fits := t.lock.firstScale(fitted.Scenario, timeLeft(ctx))
+	if !fits {
+		return 0, false
+	}
+	return max(usualRun, time.Duration(float64(length(fitted.Scenario))/scale)), true
 }
+
+// OwnLease implements [gotest.Player].
+func (p *player) OwnLease() time.Duration { return p.probe.first.traits.FixedLease() }
 
 func (t *trial) decide(ctx context.Context) (engine.Outcome, error) {
 	last, err := t.first(ctx)

@@ -169,12 +169,15 @@ func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && probe.SharesState(st, got.Traits, s.probeRun) {
 			got.Unfit = probe.SharedLibrary
 		}
-	} else if st.Serve == nil && probe.SharesState(st, o.Traits, s.probeRun) {
+	} else if st.Serve == nil && !st.Processes && probe.SharesState(st, o.Traits, s.probeRun) {
 		got.Unfit = probe.SharedState
 	}
 	isAdapter := history.LanguageOf(o.Strategy) != "" && got.Traits != nil
 	if got.Unfit == "" && (isAdapter || o.Sharing && st.Serve == nil) {
 		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), s.probeRun)
+	}
+	if got.Unfit == "" && o.Sharing && !st.Processes && o.Traits != nil && o.Traits.Keyed {
+		got.Token = []byte(probe.SharedToken(st, o.Traits, s.probeRun))
 	}
 	return got
 }

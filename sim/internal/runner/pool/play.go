@@ -105,7 +105,7 @@ func (p *Player) probeRun(j engine.Job) engine.Outcome { return p.simulating(vir
 
 // mayLeaveState reports whether a run may have left something in this process that a later run could see.
 func mayLeaveState(j engine.Job, r check.Report) bool {
-	if history.LanguageOf(j.Strategy.Name) != "" { // its clients end with the run, unless the shim gave up
+	if j.Strategy.HasShim() { // its clients end with the run, unless the shim gave up
 		return slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) })
 	}
 	inProcess := func(v check.Violation) bool { return v.Property == classLeak && v.Left != history.LeftKey }

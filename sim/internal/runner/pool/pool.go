@@ -30,6 +30,8 @@ type Options struct {
 	MaxWork time.Duration             // if set, it replaces that of each strategy
 	// Stateless promises that no lock keeps state between runs, so no failure needs a new process.
 	Stateless bool
+	// ExtraMemory raises the memory limit of each child, in bytes.
+	ExtraMemory int64
 }
 
 // Pool starts children on demand and keeps the idle ones, because a new child costs as much

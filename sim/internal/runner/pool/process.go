@@ -72,7 +72,7 @@ func start(ctx context.Context, o Options) (*process, error) {
 		cmd.Env = append(cmd.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", min(max(total/o.Procs, least), most)))
 	}
 	p := newProcess(o.Silence)
-	if p.child, err = proc.Start(context.WithoutCancel(ctx), cmd, proc.Options{Piped: true, SharesGroup: !proc.HasGroups, Log: p.stderr, Memory: limits.Process()}); err != nil {
+	if p.child, err = proc.Start(context.WithoutCancel(ctx), cmd, proc.Options{Piped: true, SharesGroup: !proc.HasGroups, Log: p.stderr, Memory: limits.Process() + o.ExtraMemory}); err != nil {
 		return nil, fmt.Errorf("starting a child: %w", err)
 	}
 	defer context.AfterFunc(ctx, p.child.End)()

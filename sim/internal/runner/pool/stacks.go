@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -44,6 +45,8 @@ func classify(dump string) check.Finding {
 		return ownStall(slices.DeleteFunc(all, func(g stack.Goroutine) bool { return !storesHistory(g) }))
 	case onlySimrun(spinning):
 		return ownStall(spinning)
+	case slices.ContainsFunc(spinning, yields):
+		return waitsByYielding(spinning)
 	case len(spinning) > 0:
 		return blame(verdict.Spin, "a goroutine spins: it ran without a pause while virtual time stood still", spinning)
 	case onlySimrun(waiters) && !slices.ContainsFunc(others, calledByRedis):
@@ -61,6 +64,16 @@ func classify(dump string) check.Finding {
 // runs reports whether a goroutine needs only a core. A loop that allocates assists the collector.
 func runs(g stack.Goroutine) bool {
 	return g.State == "running" || g.State == "runnable" || strings.HasPrefix(g.State, "GC ")
+}
+
+func yields(g stack.Goroutine) bool { return g.Calls(runtime.Gosched) }
+
+// waitsByYielding explains a loop that waits for another goroutine. In real time, that may take only a round trip.
+func waitsByYielding(all []stack.Goroutine) check.Finding {
+	_, name := firstWaiter(all)
+	f := blame(check.StuckTime, "virtual time is stuck: "+name+" waits in a loop with runtime.Gosched; if that is in Close, leave out Close; otherwise use live mode", all)
+	f.Code = check.Yields
+	return f
 }
 
 func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
@@ -183,6 +196,7 @@ func crash(stderr, exit string) check.Finding {
 		f.Class = check.Internal
 		f.Detail = "simrun itself crashed, which is not the lock's fault: please report it with its stack: " + f.Detail
 	case strings.Contains(first, "synctest") && strings.Contains(first, "from outside bubble"):
+		f.Code = check.OutsideBubble
 		f.Detail += ": the lock uses something made outside its run, such as its own Redis client or connection, or a goroutine that init has started; use Env.Redis, or dial with Env.Redis.Options().Dialer"
 	}
 	f.Detail = limits.Shorten(f.Detail, limits.Sentence)

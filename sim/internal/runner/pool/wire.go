@@ -77,6 +77,7 @@ type Outcome struct {
 	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
 	Unfit      string          `json:",omitempty"` // for Order.Sharing
+	Token      []byte          `json:",omitempty"` // for Order.Sharing; see [probe.SharedToken]
 	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
 	Cost       Cost            `json:",omitzero"`
 	History    []byte          `json:",omitempty"` // for Order.Proofs

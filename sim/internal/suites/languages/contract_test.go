@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/suites/contract"
 )
 
 // dialects spell the words of the contract's cases. Each expression is a string.
@@ -60,25 +61,14 @@ func inEachLanguage(t *testing.T, test func(t *testing.T, language string)) {
 // A late release removes the next holder's key if their tokens are equal.
 func TestContractOfAMachine(t *testing.T) {
 	inEachLanguage(t, func(t *testing.T, language string) {
-		for name, c := range map[string]struct {
-			token    string
-			isShared bool
-			isOfHost bool // only workers on one host share it
-		}{
-			"pid":         {"$PID", true, false},
-			"host":        {"$HOST + $PID", false, false},
-			"address":     {"$ADDRESS", false, true},
-			"clock":       {"$DAY", false, true},
-			"variable":    {"$VARIABLE + $PID", false, false},
-			"environment": {"$COPIED", false, true},
-		} {
+		for name, c := range contract.Tokens {
 			t.Run(name, func(t *testing.T) {
-				adapter := inDialect(t, language, "client.ping()", "random", `"token-of-" + `+c.token)
+				adapter := inDialect(t, language, "client.ping()", "random", `"token-of-" + `+c.Token)
 				o := simrun(t, adapter, []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
-				if !slices.Contains(o.failing(), "no-renewal") || slices.Contains(o.failing(), "shared-token") != c.isShared {
-					t.Errorf("the defects are %v; want shared-token: %v\n%s", o.failing(), c.isShared, o.printed)
+				if !slices.Contains(o.failing(), "no-renewal") || slices.Contains(o.failing(), "shared-token") != c.IsShared {
+					t.Errorf("the defects are %v; want shared-token: %v\n%s", o.failing(), c.IsShared, o.printed)
 				}
-				if want := c.isOfHost || language == ".py" && !c.isShared; o.hasHostToken() != want { // Python forks after the import
+				if want := c.IsOfHost || language == ".py" && !c.IsShared; o.hasHostToken() != want { // Python forks after the import
 					t.Errorf("want host_token: %v", want)
 				}
 			})

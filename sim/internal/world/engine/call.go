@@ -102,6 +102,14 @@ func (r *Recorder) CurrentCall() host.Call {
 	return r.calls[currentLabel()]
 }
 
+// DescribeCall returns the thread and the name of a result of [Recorder.CurrentCall]. Both are empty for nil.
+func DescribeCall(of host.Call) (thread, name string) {
+	if c, _ := of.(*call); c != nil {
+		return c.thread, c.name
+	}
+	return "", ""
+}
+
 // CallingThread returns the thread whose call has started this goroutine, or else the given one.
 func (r *Recorder) CallingThread(otherwise string) string {
 	r.mu.Lock()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 )
 
 // interruptible is a [Driver] whose calls a fault can cancel.
@@ -70,5 +70,5 @@ func (h *Holder) Interrupt(wanted func(call string) bool) {
 
 // cancels reports whether the end of the context reaches a method of the lock.
 func (h *Holder) cancels(method string) bool {
-	return !slices.Contains(strategy.Uncancelled(h.Lock), history.CallOf(method))
+	return !slices.Contains(lockers.Uncancelled(h.Lock), history.CallOf(method))
 }

@@ -7,11 +7,11 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// This file lets the work fail. [strategy.Lacks] has made sure that the leases are [strategy.Fallible].
+// This file lets the work fail. [strategy.Lacks] has made sure that the leases are [lockers.Fallible].
 
 // plannedFailure reports whether the work of the current section fails, and how.
 func (a *Actor) plannedFailure() (how string, fails bool) {
@@ -43,12 +43,12 @@ func (h *Holder) AbortWork() (fails bool) {
 // CancelsWork reports whether the caller can cancel the call that wraps the work.
 func (h *Holder) CancelsWork() bool { return h.cancels("Acquire") }
 
-// SurvivesPanic is [strategy.Fallible.Survives] for the latest lease.
-func (h *Holder) SurvivesPanic() bool { return h.Lease().(strategy.Fallible).Survives() }
+// SurvivesPanic is [lockers.Fallible.Survives] for the latest lease.
+func (h *Holder) SurvivesPanic() bool { return h.Lease().(lockers.Fallible).Survives() }
 
 // FailWork replaces Release for work that fails, and returns the event of its end.
 func (h *Holder) FailWork(how string) history.Event {
-	work := h.Lease().(strategy.Fallible)
+	work := h.Lease().(lockers.Fallible)
 	h.leases = h.leases[:h.Depth()-1]
 	ctx, cancel := h.begin("Release", h.Timeout)
 	defer cancel()
@@ -58,7 +58,7 @@ func (h *Holder) FailWork(how string) history.Event {
 		released.Value = history.ContextEnded
 	}
 	frames, err := work.Fail(ctx, how)
-	isOfWork := err != nil && strings.Contains(err.Error(), strategy.ErrWorkFailed.Error()) // it may be wrapped in any way
+	isOfWork := err != nil && strings.Contains(err.Error(), lockers.ErrWorkFailed.Error()) // it may be wrapped in any way
 	if isOfWork || how == history.WorkCancelled && errors.Is(err, context.Canceled) {
 		err = nil
 	}

@@ -145,7 +145,7 @@ func (j Job) retryGrowth() float64 {
 // They arrive closer together, so that as many pairs meet.
 func (j Job) withSmallCrowd() Job {
 	const crowd = 8
-	s, costly := *j.Scenario, history.LanguageOf(j.Strategy.Name) != "" || j.Strategy.Claim || j.Traits != nil && j.Traits.CostlySites
+	s, costly := *j.Scenario, j.Strategy.HasShim() || j.Strategy.Claim || j.Traits != nil && j.Traits.CostlySites
 	if !costly || !s.FitToLock || s.File != "" || s.Clients <= crowd {
 		return j
 	}

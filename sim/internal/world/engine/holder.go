@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -96,7 +97,7 @@ func (p LockPlan) Make(threads []*Holder) (err error) {
 		p.Env.Violated = func(string, string, ...any) { panic(onlyVirtual) }
 	}
 	for i, h := range threads {
-		if first := threads[0]; i > 0 && !p.OwnLocks && !strategy.IsPersonal(first.Lock) {
+		if first := threads[0]; i > 0 && !p.OwnLocks && !lockers.IsPersonal(first.Lock) {
 			h.Lock, h.LockClosed, h.AsksAgain, h.Shared = first.Lock, first.LockClosed, first.AsksAgain, true
 			continue
 		}
@@ -121,10 +122,10 @@ func (p LockPlan) Make(threads []*Holder) (err error) {
 			return err
 		}
 		// A Go adapter knows only its latest hold, which may be another thread's or an inner one.
-		isShared := len(threads) > 1 && !p.OwnLocks && !strategy.IsPersonal(h.Lock)
-		_, isAdapter := h.Lock.(strategy.Personal)
+		isShared := len(threads) > 1 && !p.OwnLocks && !lockers.IsPersonal(h.Lock)
+		_, isAdapter := h.Lock.(lockers.Personal)
 		confusesHolds := isAdapter && (isShared || p.Env.Depth > 1)
-		h.AsksAgain = !strategy.HasLost(h.Lock) || !p.AsksOnce && !confusesHolds
+		h.AsksAgain = !lockers.HasLost(h.Lock) || !p.AsksOnce && !confusesHolds
 	}
 	return nil
 }
@@ -148,7 +149,7 @@ func (h *Holder) Depth() int { return len(h.leases) }
 
 // Reenters reports whether the thread may ask for the lock while it holds the lock.
 func (h *Holder) Reenters() bool {
-	e, ok := h.Lock.(strategy.Entrant)
+	e, ok := h.Lock.(lockers.Entrant)
 	return !ok || e.Reenters()
 }
 
@@ -225,9 +226,9 @@ func (h *Holder) Acquire(t Try) (fence int64, class string) {
 	}
 	ask := h.Lock.Acquire
 	if t.Read {
-		ask = func(ctx context.Context) (lock.Lease, error) { return strategy.AcquireRead(ctx, h.Lock, t.Once) }
+		ask = func(ctx context.Context) (lock.Lease, error) { return lockers.AcquireRead(ctx, h.Lock, t.Once) }
 	} else if t.Once {
-		ask = func(ctx context.Context) (lock.Lease, error) { return strategy.TryAcquire(ctx, h.Lock) }
+		ask = func(ctx context.Context) (lock.Lease, error) { return lockers.TryAcquire(ctx, h.Lock) }
 	}
 	got, err := ask(ctx)
 	if class = h.end(err); err != nil {
@@ -303,7 +304,7 @@ func (h *Holder) AskLost() {
 		return
 	}
 	h.calling.Store("Lost")
-	if lost := strategy.AskLost(l.Lease); Closed(lost) {
+	if lost := lockers.AskLost(l.Lease); Closed(lost) {
 		l.lost = lost
 	}
 	h.calling.Store("")
@@ -319,10 +320,10 @@ func (h *Holder) Lost() (cause string, lost bool) {
 	return cause, lost
 }
 
-func (h *Holder) Silent() bool { return strategy.Silent(h.latest().Lease) }
+func (h *Holder) Silent() bool { return lockers.Silent(h.latest().Lease) }
 
 func (h *Holder) Close() {
-	if closeLock := strategy.Closer(h.Lock); closeLock != nil {
+	if closeLock := lockers.Closer(h.Lock); closeLock != nil {
 		h.LockClosed.Store(true)
 		h.calling.Store("Close")
 		ended := h.Mark("Close")
@@ -335,25 +336,18 @@ func (h *Holder) Close() {
 
 // CloseClients closes the process's Redis clients.
 func (h *Holder) CloseClients() {
+	if p := lockers.ProcessOf(h.Lock); p != nil {
+		p.CloseClients()
+	}
 	for _, rdb := range h.Clients {
 		_ = rdb.Close()
 	}
 }
 
 func (h *Holder) Occupy(d time.Duration) {
-	back := time.Now().Add(h.stretch(d))
-	ctx, cancel := context.WithDeadline(context.Background(), back)
-	defer cancel()
-	for _, rdb := range h.Clients {
-		for range rdb.Options().PoolSize {
-			conn := rdb.Conn()
-			err := conn.Ping(ctx).Err() // takes the connection
-			back = back.Add(1009 * time.Nanosecond)
-			if err != nil || !time.Now().Before(back) { // the rest is busy already, or Redis is away
-				_ = conn.Close()
-				break
-			}
-			time.AfterFunc(time.Until(back), func() { _ = conn.Close() })
-		}
+	if p := lockers.ProcessOf(h.Lock); p != nil {
+		p.Occupy(h.stretch(d))
+	} else {
+		lockers.Occupy(h.Clients, h.stretch(d))
 	}
 }

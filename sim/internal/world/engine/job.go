@@ -89,10 +89,11 @@ func (j Job) OutcomeOf(r *Recorder) Outcome {
 // Survey is what Redis holds at the first grant.
 type Survey struct {
 	Keys        []string // the strings and hashes that may be the lock's, in the watched database
+	Stored      string   // their values, or the fields of hashes
 	KeysDiffer  bool     // a later acquire saw other keys
 	Databases   []int    // those with any key
 	Uncancelled []string // see [history.Traits]
-	WrapsWork   bool     // see [strategy.WrapsWork]
+	WrapsWork   bool     // see [lockers.WrapsWork]
 	CostlySites bool     // see [history.Traits]
 	HasLost     bool     // a holder can call Go code that reports a loss
 	SentTime    bool     // an argument of a command was close to time.Now

@@ -6,12 +6,12 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 )
 
-// CalledAgain is [strategy.CalledAgain] for the lease of the last Release.
+// CalledAgain is [lockers.CalledAgain] for the lease of the last Release.
 func (h *Holder) CalledAgain() (caller string, again bool) {
-	return strategy.CalledAgain(h.released.Lease)
+	return lockers.CalledAgain(h.released.Lease)
 }
 
 // reportRepeatedWork records once that the code around the work has called it again. Work that failed, was rolled

@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -76,7 +77,7 @@ func (k contextKeeper) Acquire(ctx context.Context) (lock.Lease, error) {
 }
 
 func (k contextKeeper) Close() error {
-	if closeLock := strategy.Closer(k.Locker); closeLock != nil {
+	if closeLock := lockers.Closer(k.Locker); closeLock != nil {
 		return closeLock()
 	}
 	return nil

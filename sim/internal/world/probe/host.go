@@ -1,7 +1,10 @@
 package probe
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -15,9 +18,23 @@ func (p prober) onOneHost() prober {
 	return p
 }
 
-// sharesToken reports whether two clients enter with the same token. Neither has to wait, so a counter in
-// the token is equal for both.
+// SharedToken returns what two clients both store in their key, or "" if their tokens differ. t is the result of [Run].
+func SharedToken(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) string {
+	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease), traits: &history.Traits{Key: t.Key, Database: t.Database}}
+	if stored, isShared := p.firstToken(); isShared {
+		return stored
+	}
+	return ""
+}
+
 func (p prober) sharesToken() bool {
+	_, isShared := p.firstToken()
+	return isShared
+}
+
+// firstToken returns what the first of two clients stores, and whether the second enters with the same token.
+// Neither has to wait, so a counter in the token is equal for both.
+func (p prober) firstToken() (stored string, isShared bool) {
 	out := p.run("clients: 2\nsections: 1\nwork: 10ms\nwait: 1s\nlimit: 10s\nclient: {attempts: 1}\nfaults: [hang: {client: B, at: 0s, for: 2s}]")
 	owners, isShared, entries := map[int]string{}, false, 0
 	for _, e := range out.Events {
@@ -32,5 +49,5 @@ func (p prober) sharesToken() bool {
 		}
 	}
 	// A claim that keeps the second client out never compares its token.
-	return isShared && (!p.strategy.Claim || entries > 1)
+	return out.Survey.Stored, isShared && (!p.strategy.Claim || entries > 1)
 }

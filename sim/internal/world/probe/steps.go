@@ -70,7 +70,7 @@ var steps = []step{
 		mayDie: true,
 	},
 	{
-		when:   func(f *findings) bool { return history.LanguageOf(f.strategy.Name) != "" }, // Go clients see the real host
+		when:   func(f *findings) bool { return f.strategy.HasShim() }, // clients in the bubble see the real host
 		do:     func(f *findings) { f.HostToken = f.onOneHost().sharesToken() && !f.sharesToken() },
 		mayDie: true,
 	},

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 )
 
 // closePatience is how long a holder waits for its own Close. A sound Close may wait for the holder.
@@ -21,17 +21,17 @@ func (d *driver) ShutDown() {
 	lease, delay := d.Lease(), d.alone(1)
 	d.closeLock(func() {
 		time.Sleep(delay) // so that the lock does not race with its holder
-		strategy.EndJob(lease)
+		lockers.EndJob(lease)
 	}, func() {})
 }
 
 // FollowsJob reports whether the lock and the work share the job's context.
-func (d *driver) FollowsJob() bool { return strategy.FollowsJob(d.Lock) }
+func (d *driver) FollowsJob() bool { return lockers.FollowsJob(d.Lock) }
 
 // closeLock calls before, the lock's Close and after in a new goroutine. A panic ends only the
 // client's process, so the run still counts.
 func (d *driver) closeLock(before, after func()) {
-	closeLock, closed := strategy.Closer(d.Lock), make(chan struct{})
+	closeLock, closed := lockers.Closer(d.Lock), make(chan struct{})
 	d.closed = closed
 	d.LockClosed.Store(true)
 	go func() {

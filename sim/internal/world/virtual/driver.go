@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
@@ -51,12 +51,12 @@ func (d *driver) afterCall(call string, err error) {
 		d.returned.Store(true)
 		if err == nil {
 			d.world.noteGrant()
-		} else if strategy.WrapsWork(d.Lock) && !d.actor.IsNeighbour() {
+		} else if lockers.WrapsWork(d.Lock) && !d.actor.IsNeighbour() {
 			d.world.Escaped(d.actor.Name, err, d.world.Traits)
 		}
 	}
 	// An interpreter reaches the simulated Redis at that address, so its ordinary errors quote it.
-	if err != nil && strings.Contains(err.Error(), unreachable) && !strategy.IsForeign(d.Lock) {
+	if err != nil && strings.Contains(err.Error(), unreachable) && !lockers.IsForeign(d.Lock) {
 		d.bypassed.Store(true)
 		d.world.End() // the rest of the run would show nothing
 	}

@@ -1,13 +1,16 @@
 package virtual
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 
@@ -49,7 +52,9 @@ func (h processHost) Caller() host.Call { return h.w.CurrentCall() }
 
 func (h processHost) As(c host.Call, site *stack.Site, f func()) {
 	defer h.w.Relay(c, site)()
-	h.w.Issue()
+	if site != nil {
+		h.w.Issue()
+	}
 	f()
 }
 
@@ -57,8 +62,12 @@ func (h processHost) Raised(text string, at *stack.Site, uncaught bool) {
 	h.w.NoteException(h.p.Name, text, at, uncaught)
 }
 
-func (h processHost) Die(reason string) {
-	h.p.Actors[0].Emit(history.Event{Kind: history.Finding, Detail: "panic", Text: reason})
+func (h processHost) ContextEnded(ctx context.Context, began time.Time) { h.w.ContextEnded(ctx, began) }
+
+func (h processHost) Die(in host.Call, reason string) {
+	thread, call := engine.DescribeCall(in)
+	i := slices.IndexFunc(h.p.Actors, func(a *engine.Actor) bool { return a.Name == thread })
+	h.p.Actors[max(i, 0)].Emit(history.Event{Kind: history.Finding, Detail: "panic", Call: call, Text: reason})
 	h.p.crash()
 }
 

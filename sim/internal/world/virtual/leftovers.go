@@ -11,7 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -51,7 +51,7 @@ func (w *world) emitBlocked(d *driver, how string) {
 
 // stack returns the stack of the thread's goroutine, after a blank line.
 func (d *driver) stack() (dump string) {
-	if strategy.IsForeign(d.Lock) {
+	if lockers.IsForeign(d.Lock) {
 		return d.foreignStack()
 	}
 	for _, g := range bubbleGoroutines(d.runsOn) {
@@ -62,7 +62,7 @@ func (d *driver) stack() (dump string) {
 
 // runsOn reports whether the thread's running call is on a goroutine. A lock that wraps the work has its own.
 func (d *driver) runsOn(g stack.Goroutine) bool {
-	if strategy.WrapsWork(d.Lock) {
+	if lockers.WrapsWork(d.Lock) {
 		return g.ParentID() == *d.goroutine.Load()
 	}
 	return g.ID() == *d.goroutine.Load()
@@ -70,10 +70,10 @@ func (d *driver) runsOn(g stack.Goroutine) bool {
 
 // foreignStack is like stack for a call that runs in an interpreter. It is empty for any other.
 func (d *driver) foreignStack() string {
-	if !strategy.IsForeign(d.Lock) {
+	if !lockers.IsForeign(d.Lock) {
 		return ""
 	}
-	return "\n\n" + strategy.ForeignStack(d.Lock)
+	return "\n\n" + lockers.ForeignStack(d.Lock)
 }
 
 // locateWaiters notes where each running acquire stands.
@@ -84,9 +84,9 @@ func (w *world) locateWaiters() {
 	if len(waiters) == 0 {
 		return
 	}
-	if strategy.IsForeign(waiters[0].Lock) {
+	if lockers.IsForeign(waiters[0].Lock) {
 		for _, d := range waiters {
-			w.Blocked(d.actor.Name, stack.ParseSite(strategy.ForeignStack(d.Lock)))
+			w.Blocked(d.actor.Name, stack.ParseSite(lockers.ForeignStack(d.Lock)))
 		}
 		return
 	}
@@ -111,9 +111,9 @@ func (w *world) reportBypass() {
 		use = "use Env.Dial"
 	}
 	switch absent := returned && !dialed; {
-	case absent && w.granted.Load() && strategy.IsForeign(w.drivers()[0].Lock):
+	case absent && w.granted.Load() && lockers.IsForeign(w.drivers()[0].Lock):
 		w.Finding("broken", "the lock let a client in without connecting to Redis")
-	case strategy.IsForeign(w.drivers()[0].Lock): // it cannot bypass its shim
+	case lockers.IsForeign(w.drivers()[0].Lock): // it cannot bypass its shim
 	case bypassed, absent && !w.granted.Load():
 		w.Finding(check.Unfit, didNotDial+use)
 	case absent: // it let a client in without the server
@@ -124,6 +124,9 @@ func (w *world) reportBypass() {
 const (
 	didNotDial = "the lock did not dial through its environment: "
 	useRedis   = "use Env.Redis, or dial with Env.Redis.Options().Dialer; a lock that takes only an address needs live mode"
+
+	// OwnConnections is the finding for a lock in the bubble that makes its own connections to Redis.
+	OwnConnections = didNotDial + useRedis
 )
 
 // reportLeftovers records what the clients' locks left behind: subscriptions,
@@ -140,10 +143,10 @@ func (w *world) reportLeftovers() {
 			return // a dead client's goroutines stay, because its process is only simulated
 		}
 	}
-	left := bubbleGoroutines(engine.IsOfLock)
+	left := w.lockGoroutines()
 	if len(left) > 0 { // they may still be ending after Close
 		time.Sleep(leakGrace)
-		left = bubbleGoroutines(engine.IsOfLock)
+		left = w.lockGoroutines()
 	}
 	started := map[string]int{}
 	for _, g := range left {
@@ -160,6 +163,19 @@ func (w *world) reportLeftovers() {
 		}
 		w.Emit(e)
 	}
+}
+
+// lockGoroutines returns the goroutines that the locks have left.
+func (w *world) lockGoroutines() (left []stack.Goroutine) {
+	if !w.Strategy.HasShim() {
+		return bubbleGoroutines(engine.IsOfLock)
+	}
+	for _, p := range w.Processes() {
+		if own := lockers.ProcessOf(p.drivers[0].Lock); own != nil {
+			left = append(left, stack.Parse(own.Leftovers())...)
+		}
+	}
+	return scrubbed(left, engine.IsOfLock)
 }
 
 // poolsOfLock is how many goroutines of one kind a lock's Redis clients may have for each server. rueidis
@@ -201,10 +217,16 @@ const leakGrace = 10 * time.Second
 // bubbleGoroutines returns the wanted goroutines of the caller's bubble, sorted by their stacks.
 func bubbleGoroutines(wanted func(stack.Goroutine) bool) []stack.Goroutine {
 	all := stack.Parse(stack.All())
-	var out []stack.Goroutine
-	for _, g := range all[1:] {
+	return scrubbed(all[1:], func(g stack.Goroutine) bool {
 		// The goroutine that opened the bubble is listed in it, but belongs to the caller of Run.
-		if g.Bubble != "" && g.Bubble == all[0].Bubble && !g.Calls(bubble.Host.Run) && wanted(g) {
+		return g.Bubble != "" && g.Bubble == all[0].Bubble && !g.Calls(bubble.Host.Run) && wanted(g)
+	})
+}
+
+// scrubbed returns the wanted goroutines with stacks that are equal in all runs of a seed, and sorted by those.
+func scrubbed(all []stack.Goroutine, wanted func(stack.Goroutine) bool) (out []stack.Goroutine) {
+	for _, g := range all {
+		if wanted(g) {
 			g.Text = stack.Scrub(g.Text)
 			out = append(out, g)
 		}

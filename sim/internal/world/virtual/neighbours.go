@@ -7,7 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
@@ -32,7 +32,7 @@ func (w *world) addNeighbours(p *process, clients []*redis.Client) {
 
 // makeNeighbours gives each neighbour its lock, by the plan of its process.
 func (w *world) makeNeighbours(p *process, plan engine.LockPlan) error {
-	plan.Env = strategy.Unwatched(plan.Env)
+	plan.Env = lockers.Unwatched(plan.Env)
 	for i, at := range engine.Neighbourhoods(w.Scenario.Client, lockKey) {
 		plan.Env.Key = at.Key
 		if err := plan.Make([]*engine.Holder{&p.drivers[len(p.Actors)+i].Holder}); err != nil {

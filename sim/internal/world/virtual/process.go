@@ -30,7 +30,7 @@ type process struct {
 	pools     []*pool   // one for each server, in their order, then for the replica; then those of a twin
 	drivers   []*driver // one for each thread, and then for each neighbour
 
-	interpreted bool // its lock is in Python, Node or Java
+	interpreted bool // a shim runs its lock
 	began       time.Time
 
 	running context.Context // ends with a crash, or when the world is taken down
@@ -49,7 +49,7 @@ func (p *process) crash() {
 // addProcess adds a process whose threads have no locks yet.
 func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
 	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, clock: new(wallClock), began: time.Now()}
-	p.interpreted = history.LanguageOf(w.Strategy.Name) != ""
+	p.interpreted = w.Strategy.HasShim()
 	p.running, p.end = context.WithCancel(context.Background())
 	var clients []*redis.Client
 	servers := w.reachable()
@@ -134,13 +134,18 @@ func unmade(err error) history.Event {
 	if m := (misbehaviour{}); errors.As(err, &m) {
 		e.Detail, e.Call, e.Text = m.class, history.InNew, stack.Scrub(m.text)
 	}
-	if strings.Contains(err.Error(), unreachable) && !errors.Is(err, host.ErrForeign) {
-		e.Detail, e.Text = check.Unfit, didNotDial+useRedis
+	if dialsItself(err) && !errors.Is(err, host.ErrForeign) {
+		e.Detail, e.Text = check.Unfit, OwnConnections
 	}
 	if abandoned, ok := errors.AsType[host.AbandonedError](err); ok {
 		e.Detail, e.Text = check.Unfit, abandoned.Reason
 	}
 	return e
+}
+
+// dialsItself reports whether an error comes from a real dial. It may have lost its type on the way.
+func dialsItself(err error) bool {
+	return strings.Contains(err.Error(), unreachable) || strings.Contains(err.Error(), "dial tcp")
 }
 
 // newTimeout bounds the time of all constructors of a run.

@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -67,9 +68,9 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		rec = w.Recorder
 		w.run()
 		survey, starts = w.survey, len(w.Processes())
-		survey.Uncancelled = strategy.Uncancelled(w.drivers()[0].Lock)
-		survey.HasLost = strategy.HasLost(w.drivers()[0].Lock)
-		survey.WrapsWork = strategy.WrapsWork(w.drivers()[0].Lock)
+		survey.Uncancelled = lockers.Uncancelled(w.drivers()[0].Lock)
+		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
+		survey.WrapsWork = lockers.WrapsWork(w.drivers()[0].Lock)
 		survey.CostlySites = w.CostlySites.Load()
 		survey.SentTime = w.servers[0].sawTime.Load()
 		if keys := w.servers[0].crossSlot.Load(); keys != nil {
@@ -115,7 +116,7 @@ func newWorld(j engine.Job, h history.Header, viaToxics bool) (*world, error) {
 		w.takeDown()
 		return nil, fmt.Errorf("strategy %s: %w", j.Strategy.Name, err)
 	}
-	w.Interpreter = strategy.InterpreterOf(w.drivers()[0].Lock)
+	w.Interpreter = lockers.InterpreterOf(w.drivers()[0].Lock)
 	w.Arm(func(server, firing int) chaos.FullWorld { return view{w, w.servers[server], firing} })
 	return w, nil
 }
@@ -169,7 +170,7 @@ func within(d time.Duration, done, other <-chan struct{}) bool {
 func (w *world) closeLocks() {
 	closed := false
 	for _, d := range w.drivers() {
-		if strategy.Closer(d.Lock) == nil || d.Shared || !d.p.Alive() {
+		if lockers.Closer(d.Lock) == nil || d.Shared || !d.p.Alive() {
 			continue
 		}
 		if closed = true; d.LockClosed.Load() {

@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -36,6 +37,11 @@ func (w *world) noteGrant() {
 	keys := w.candidateKeys()
 	if isFirst {
 		w.survey.Keys, w.survey.Databases = keys, w.servers[0].mini.UsedDatabases()
+		for _, key := range keys { // each has one of the two types
+			value, _ := w.servers[0].mini.Mini.Get(key)
+			fields, _ := w.servers[0].mini.Mini.HKeys(key)
+			w.survey.Stored += value + strings.Join(fields, " ")
+		}
 	} else if !slices.Equal(keys, w.survey.Keys) {
 		w.survey.KeysDiffer = true
 	}
@@ -77,7 +83,7 @@ func (w *world) takeDown() {
 	}
 	w.stopService()
 	for _, l := range w.pools() {
-		if l.mayHaveWaited() {
+		if !l.client.interpreted && l.mayHaveWaited() { // a shim uses only the pool's dialer
 			waited.Store(true)
 		}
 		if !l.dead.hasChannel.Load() {

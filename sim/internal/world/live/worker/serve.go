@@ -22,6 +22,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -187,7 +188,7 @@ func (s *server) do(h *engine.Holder, r Request) (a Answer) {
 	case DoClose:
 		h.Close()
 	case DoCloseLock:
-		if closeLock := strategy.Closer(h.Lock); closeLock != nil && !h.LockClosed.Swap(true) {
+		if closeLock := lockers.Closer(h.Lock); closeLock != nil && !h.LockClosed.Swap(true) {
 			_ = closeLock()
 		}
 	case DoLeaks:

@@ -1,11 +1,11 @@
-package strategy
+package lockers
 
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/lockchaos/simrun/lock"
-	"github.com/lockchaos/simrun/scenarios"
 )
 
 // readLocker is a read-write lock. Its Acquire is the writer's.
@@ -27,7 +27,8 @@ func AcquireRead(ctx context.Context, l lock.Locker, once bool) (lock.Lease, err
 	return nil, errors.ErrUnsupported
 }
 
-func hasReaders(l lock.Locker) bool {
+// HasReaders reports whether the lock has a reading side.
+func HasReaders(l lock.Locker) bool {
 	if declared, ok := l.(interface{ HasReaders() bool }); ok {
 		return declared.HasReaders()
 	}
@@ -97,31 +98,29 @@ func AskLost(l lock.Lease) <-chan struct{} {
 	return l.Lost()
 }
 
-// Lacks says why such clients have nothing to test in the lock, or returns "".
-func Lacks(l lock.Locker, c scenarios.Client) string {
-	switch {
-	case c.Readers > 0 && !hasReaders(l):
-		return "the lock has no readers"
-	case c.FailingWork == scenarios.Panic && IsForeign(l):
-		return "only work in Go can panic"
-	case c.HasFailingWork() && !WrapsWork(l):
-		return "the adapter does not wrap the work in your code"
-	case IsForeign(l) && c.PoolBusy.Max > 0:
-		return "the scenario occupies the connection pool of go-redis"
-	case IsForeign(l) && (c.Closes || c.ShutsDown) && Closer(l) == nil:
-		return "the lock has no close"
-	case c.ShutsDown && Closer(l) == nil && !FollowsJob(l):
-		return "the lock has no Close, and is not released when a context ends"
-	}
-	return ""
-}
-
 // Foreign is a lock that runs in an interpreter.
 type Foreign interface {
 	// Stack returns where its running call stands, in the format of a goroutine's stack, or "".
 	Stack() string
 	// Uncancelled names the calls that the end of their context does not reach.
 	Uncancelled() []string
+}
+
+// GoProcess is a [Foreign] lock in Go. Its process has the Redis clients and the goroutines.
+type GoProcess interface {
+	// Occupy is [Occupy] for those clients.
+	Occupy(time.Duration)
+	CloseClients()
+	// Leftovers returns a dump of the goroutines that uses of the process's locks have left.
+	Leftovers() string
+}
+
+// ProcessOf returns the process of a Go lock, or nil if it has none.
+func ProcessOf(l lock.Locker) (p GoProcess) {
+	if parts := foreignParts(l); len(parts) > 0 {
+		p, _ = parts[0].(GoProcess)
+	}
+	return p
 }
 
 // foreignParts returns the locks of which l consists, if they run in an interpreter.

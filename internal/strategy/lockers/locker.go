@@ -1,4 +1,6 @@
-package strategy
+// Package lockers makes the lock of one client, and finds out what that lock can do. It imports little, because
+// each simulated Go process contains it.
+package lockers
 
 import (
 	"context"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/adapter"
 )
 
 // Entrant is a lock that declares whether it is re-entrant. Other locks are simply asked again.
@@ -53,8 +56,8 @@ func Silent(l lock.Lease) bool {
 	return ok && s.Silent()
 }
 
-// keyNames are the keys that a client locks together: key itself, and key:2 and so on.
-func keyNames(key string, n int) []string {
+// KeyNames are the keys that a client locks together: key itself, and key:2 and so on.
+func KeyNames(key string, n int) []string {
 	names := []string{key}
 	for i := 2; i <= n; i++ {
 		names = append(names, fmt.Sprintf("%s:%d", key, i))
@@ -62,25 +65,14 @@ func keyNames(key string, n int) []string {
 	return names
 }
 
-// Kept names the keys that may outlive a run in which each client locks the given number of keys.
-func (s Strategy) Kept(key string, keys int) (kept []string) {
-	if s.Keeps == nil {
-		return nil
-	}
-	for _, k := range keyNames(key, keys) {
-		kept = append(kept, s.Keeps(k)...)
-	}
-	return kept
-}
-
-// Lock makes a client's lock over the given number of keys, starting with e.Key. If opposite
+// New makes a client's lock over the given number of keys, starting with e.Key. If opposite
 // is set, it acquires them in reverse order.
-func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
+func New(s adapter.Strategy, e adapter.Env, keys int, opposite bool) (lock.Locker, error) {
 	if e.Replica == nil {
 		e.Replica = e.Redis
 	}
 	var all several
-	for i, key := range keyNames(e.Key, keys) {
+	for i, key := range KeyNames(e.Key, keys) {
 		if e.Key = key; i > 0 {
 			e = Unwatched(e)
 		}
@@ -90,7 +82,7 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 		}
 		// An adapter with a missing function would panic later, and look like a bug in simrun.
 		if a, ok := l.(interface{ Incomplete() error }); ok && err == nil {
-			if err = a.Incomplete(); !s.Releases() && errors.Is(err, ErrNoUnlock) {
+			if err = a.Incomplete(); (s.Claim || s.UntilExit) && errors.Is(err, ErrNoUnlock) {
 				err = nil
 			}
 		}
@@ -111,7 +103,7 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 
 // Unwatched returns the settings for a copy of the lock whose key simrun does not watch. That key does not
 // protect the application's records, so the copy gets empty ones, and cannot break a rule.
-func Unwatched(e Env) Env {
+func Unwatched(e adapter.Env) adapter.Env {
 	e.Transact = func(_ string, f func(*any)) { f(new(any)) }
 	e.Violated = func(string, string, ...any) {}
 	return e

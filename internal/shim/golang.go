@@ -1,0 +1,86 @@
+package shim
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/shim/wire"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
+)
+
+// Program starts a simulated process of a Go test. Package golang makes one; the playground must not import that.
+type Program func() Instance
+
+// Instance is such a process.
+type Instance interface {
+	Run(wire.Step) wire.Answer
+	End()
+}
+
+func goInterpreter(program Program) *interpreter {
+	in := newInterpreter("", "")
+	in.program = program
+	in.language = language{unit: time.Nanosecond, spell: camelCase, redirect: "e.Redis.Options().Addr in New", load: "import"}
+	return in
+}
+
+func (p *process) isGo() bool { return p.link.instance != nil }
+
+// TryGo is the first trial of a Go lock. It returns the operations that [InProcesses] may excuse.
+// The warning may be empty.
+func TryGo(s strategy.Strategy, program Program) (dispensable []string, warning string, err error) {
+	in, d := goInterpreter(program), description{Options: options{Quorum: s.Quorum}}
+	defer in.close()
+	if warning, err = dryRun(in, &d); err != nil {
+		return nil, "", errors.New(text.OneLine(err.Error()))
+	}
+	return d.Dispensable, warning, nil
+}
+
+// InProcesses returns the strategy with a New that makes each client's lock in a process of the program. Call it
+// outside of a bubble.
+func InProcesses(s strategy.Strategy, program Program, dispensable []string) strategy.Strategy {
+	in := goInterpreter(program)
+	s.Processes = true
+	s.New = func(e strategy.Env) (lock.Locker, error) {
+		p, err := processOf(in, e, dispensable)
+		if err != nil {
+			return nil, err
+		}
+		remote, err := newLocker(p, e, options{})
+		if err != nil {
+			return nil, err
+		}
+		if remote.has(wire.Adapted) {
+			return adaptedLocker{goLocker{remote}}, nil
+		}
+		return goLocker{remote}, nil
+	}
+	return s
+}
+
+func goEnvOf(e strategy.Env) *wire.GoEnv {
+	o := e.Redis.Options()
+	return &wire.GoEnv{
+		Cap: e.Cap, Depth: e.Depth, Seed: uint64(e.Jitter() * (1 << 53)),
+		PoolSize: o.PoolSize, DialTimeout: o.DialTimeout, ReadTimeout: o.ReadTimeout, ContextTimeouts: o.ContextTimeoutEnabled,
+	}
+}
+
+// endedContext stands for the context of a [wire.OutEnded], in the instant of that output.
+type endedContext struct {
+	context.Context
+	out wire.Output
+}
+
+func (c endedContext) Err() error { return errorOf(c.out) }
+
+func (c endedContext) Deadline() (time.Time, bool) {
+	if c.out.Deadline == nil {
+		return time.Time{}, false
+	}
+	return time.Now().Add(*c.out.Deadline), true
+}

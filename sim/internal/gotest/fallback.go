@@ -1,0 +1,107 @@
+package gotest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/probe"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual"
+)
+
+// This file moves a lock that cannot run in the bubble to processes.
+
+// beyondBubble returns what keeps the bubble from judging the lock in one of the scenarios, or "".
+func beyondBubble(judged []results.Scenario) string {
+	for _, sc := range judged {
+		cell := sc.Strategies[0]
+		for _, f := range cell.Findings {
+			switch {
+			case cell.Verdict == results.Pass, f.Detail == probe.StartsInNew, f.Code == check.Yields:
+			case f.Detail == virtual.OwnConnections, f.Code == check.OutsideBubble:
+				return "makes its own connections"
+			case f.Class == check.Unfit:
+				return "keeps state in package variables"
+			case f.Code == check.MutexHeld:
+				return "holds a mutex during I/O"
+			case f.Class == check.StuckTime:
+				return "waits for something outside of its run"
+			}
+		}
+	}
+	return ""
+}
+
+func mayFallBack(s strategy.Strategy) bool {
+	return !s.Processes && !isGiven(processesFlag[1:]) && suitsProcesses(s)
+}
+
+func announceFallback(t *testing.T, why string) {
+	fmt.Printf("%s: the lock %s, so the test starts over with a process for each client; to begin so, set Processes: true\n", t.Name(), why)
+}
+
+// fallBack reports whether it has switched to processes because of a subtest's results. It has then judged all
+// earlier scenarios again. They count for t, because a subtest cannot run twice under its name.
+func (s *session) fallBack(ctx context.Context, t *testing.T, r results.Results) bool {
+	t.Helper()
+	why := beyondBubble(r.Scenarios)
+	if why == "" || s.noProcesses != nil || !mayFallBack(s.strategy) || ctx.Err() != nil {
+		return false
+	}
+	announceFallback(s.t, why)
+	s.close()
+	s.at, s.noProcesses = s.at.withProcesses(ctx, s.t, s.strategy)
+	s.strategy.Processes = s.noProcesses == nil
+	s.open(ctx)
+	if s.noProcesses != nil {
+		s.forget(min(len(s.done)+1, len(s.started))) // the later ones were interrupted
+		return false
+	}
+	earlier := slices.Clone(s.started[:len(s.done)])
+	s.forget(0)
+	s.done, s.judged, s.reported = nil, nil, nil
+	for _, j := range earlier {
+		s.run(ctx, j, j.subtest)
+		if sc := s.judge(ctx, t, j); sc.Strategies[0].Verdict != results.Pass {
+			t.Errorf("%s: %s", sc.Name, reason(sc.Strategies[0]))
+		}
+	}
+	return true
+}
+
+// open makes the pool of children.
+func (s *session) open(ctx context.Context) {
+	s.children = pool.New(s.at.poolOptions())
+	s.mayRunAhead, s.stopAhead = context.WithCancel(ctx)
+}
+
+// forget lets the jobs run again, except the first few.
+func (s *session) forget(few int) {
+	for _, j := range s.started[few:] {
+		*j = job{Input: j.Input, next: j.next, subtest: j.subtest}
+	}
+	s.started = s.started[:few]
+}
+
+const useLiveMode = "To test this lock live, with a real address in e.Redis.Options().Addr,\n" +
+	"    replace simtest.Test( with livetest.Test( and import \"github.com/lockchaos/simrun/sim/livetest\""
+
+func whyNoProcesses(err error) string {
+	return "The lock cannot run in simulated processes: " + err.Error() + "\n" + useLiveMode
+}
+
+// wayIn says how to test a lock for which virtual time is not enough, or returns "".
+func (s *session) wayIn() string {
+	switch {
+	case s.noProcesses != nil:
+		return whyNoProcesses(s.noProcesses)
+	case s.strategy.Serve == nil && beyondBubble(s.judged) != "":
+		return useLiveMode
+	}
+	return ""
+}

@@ -1,0 +1,143 @@
+package gotest
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/shim"
+	"github.com/lockchaos/simrun/internal/shim/golang"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// This file gives each client a simulated process.
+
+// processesEnv passes a [processPlan] to a child.
+const processesEnv = "SIMRUN_PROCESSES"
+
+type processPlan struct {
+	golang.Test
+	Dispensable []string // see [shim.TryGo]
+}
+
+// asWanted returns the call with processes if the flag, or else the strategy, asks for them. It notes that choice in s.
+func (c call) asWanted(ctx context.Context, t *testing.T, s *strategy.Strategy) call {
+	t.Helper()
+	if isGiven(processesFlag[1:]) {
+		s.Processes = testflags.Processes
+	}
+	if s.Processes && !suitsProcesses(*s) {
+		announce(t, "simrun: warning: a lock spec or a lock with Serve runs without processes")
+		s.Processes = false
+	}
+	if !s.Processes {
+		return c
+	}
+	c, err := c.withProcesses(ctx, t, *s)
+	if err != nil {
+		t.Fatal(text.Lines(whyNoProcesses(err)))
+	}
+	return c
+}
+
+func suitsProcesses(s strategy.Strategy) bool { return s.Serve == nil && !s.Info().Spec }
+
+// built is this test binary for wasip1. All its tests share it.
+var built struct {
+	sync.Mutex
+	binary []byte
+}
+
+// withProcesses builds the processes, and tries the lock once in them. It returns the call whose children use them.
+func (c call) withProcesses(ctx context.Context, t *testing.T, s strategy.Strategy) (call, error) {
+	t.Helper()
+	plan := processPlan{Test: golang.Test{
+		File: filepath.Join(t.TempDir(), "test.wasm"), Dir: startDir, Call: c.String(),
+		Args: append(testsOwn(startArgs[1:], flag.CommandLine), "-test.run="+only(c.test), fmt.Sprint("-test.short=", testing.Short())),
+	}}
+	program, err := compile(ctx, t, &plan.Test)
+	if ctx.Err() != nil {
+		return c, fmt.Errorf("%w while the processes were built; raise -timeout", context.Cause(ctx))
+	}
+	if err != nil {
+		return c, err
+	}
+	defer func() { _ = program.Close() }()
+	var warning string
+	if plan.Dispensable, warning, err = shim.TryGo(s, starterOf(program)); err != nil {
+		return c, err
+	}
+	if warning != "" {
+		announce(t, "simrun: warning: "+warning)
+	}
+	described, err := json.Marshal(plan)
+	c.processes = string(described)
+	return c, err
+}
+
+// compile writes the test's file, and fills its cache.
+func compile(ctx context.Context, t *testing.T, test *golang.Test) (_ *golang.Program, err error) {
+	built.Lock()
+	defer built.Unlock()
+	began := time.Now()
+	defer every(10*time.Second, func() {
+		fmt.Printf("%s: building the processes for %v; the first build takes a minute or two\n", t.Name(), time.Since(began).Round(time.Second))
+	})()
+	if built.binary == nil {
+		if built.binary, err = golang.Build(ctx, startDir); err != nil {
+			return nil, err
+		}
+	}
+	if test.Cache, err = golang.CacheFor(built.binary); err != nil { // as in a container without a home
+		test.Cache = t.TempDir()
+	}
+	if err := os.WriteFile(test.File, built.binary, 0o600); err != nil {
+		return nil, err
+	}
+	return golang.Load(ctx, *test)
+}
+
+func starterOf(p *golang.Program) shim.Program { return func() shim.Instance { return p.Start() } }
+
+// poolOptions says how to start the children of the call.
+func (c call) poolOptions() pool.Options {
+	if c.processes == "" {
+		return pool.Options{Start: c.start}
+	}
+	return pool.Options{Start: c.start, Stateless: true, ExtraMemory: golang.Memory}
+}
+
+// asPlanned returns the strategy that a child serves.
+func asPlanned(t *testing.T, s strategy.Strategy) strategy.Strategy {
+	described := os.Getenv(processesEnv)
+	if s.Processes = false; described == "" {
+		return s
+	}
+	os.Unsetenv(processesEnv)
+	var plan processPlan
+	if err := json.Unmarshal([]byte(described), &plan); err != nil {
+		t.Fatal(err)
+	}
+	// A child's limit is for its runs. The program and its snapshots come on top.
+	limit := debug.SetMemoryLimit(golang.Memory)
+	program, err := golang.Load(t.Context(), plan.Test)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var loaded runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&loaded)
+	debug.SetMemoryLimit(max(limit, limit+int64(loaded.HeapAlloc)+golang.MaxSnapshots))
+	return shim.InProcesses(s, starterOf(program), plan.Dispensable)
+}

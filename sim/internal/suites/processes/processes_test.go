@@ -1,0 +1,245 @@
+//go:build !wasip1
+
+// Package processes tests Go locks whose clients are simulated processes.
+package processes
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kballard/go-shellquote"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/suites/contract"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+)
+
+const inProcesses, inBubble, oneSeed, tiny = "-simrun.processes", "-simrun.processes=false", "-simrun.seeds=1", "testdata/tiny.yaml"
+
+// outcome is what TestSubject has left.
+type outcome struct {
+	results.Results
+	passed       bool
+	dir, printed string
+}
+
+// run runs TestSubject. Each setting is a flag or a variable.
+func run(t *testing.T, lock, scenarios string, settings ...string) outcome {
+	t.Helper()
+	testneeds.InCI(t) // the first build for wasip1 takes a minute
+	out := t.TempDir()
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSubject$", "-simrun.out="+out)
+	if isOfKit := strings.Contains(lock, "/"); isOfKit {
+		cmd = exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-timeout=1h", "./kitlocks", "-simrun.out="+out)
+	}
+	cmd.Env = append(os.Environ(), lockEnv+"="+lock, scenariosEnv+"="+scenarios)
+	for _, s := range settings {
+		if strings.HasPrefix(s, "-") {
+			cmd.Args = append(cmd.Args, s)
+		} else {
+			cmd.Env = append(cmd.Env, s)
+		}
+	}
+	printed, err := cmd.CombinedOutput()
+	o := outcome{passed: err == nil, dir: filepath.Join(out, "TestSubject", "simrun"), printed: string(printed)}
+	if stored, err := os.ReadFile(filepath.Join(o.dir, "results.json")); err == nil {
+		if err := json.Unmarshal(stored, &o.Results); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return o
+}
+
+func (o outcome) failing() (names []string) {
+	for _, d := range o.Defects {
+		if d.Fails {
+			names = append(names, d.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func (o outcome) cell(t *testing.T) results.Strategy {
+	t.Helper()
+	if len(o.Scenarios) == 0 {
+		t.Fatalf("no results:\n%s", o.printed)
+	}
+	return o.Scenarios[0].Strategies[0]
+}
+
+// want checks that the lock fails for a defect, at the line whose comment names it if there is one.
+func (o outcome) want(t *testing.T, defect string) results.Defect {
+	t.Helper()
+	i := slices.IndexFunc(o.Defects, func(d results.Defect) bool { return d.Name == defect })
+	if i < 0 {
+		t.Fatalf("want %s:\n%s", defect, o.printed)
+	}
+	d, place := o.Defects[i], "locks_test.go:"
+	source, _ := os.ReadFile("locks_test.go")
+	if before, _, isMarked := strings.Cut(string(source), "// "+defect+"\n"); isMarked {
+		place += fmt.Sprint(strings.Count(before, "\n") + 1)
+	}
+	if !strings.HasPrefix(d.Source, place) || o.passed && !d.Minor {
+		t.Errorf("%s stands at %q, want a failure at %s:\n%s", defect, d.Source, place, o.printed)
+	}
+	return d
+}
+
+func TestFormsThatTheBubbleCannotRun(t *testing.T) {
+	for _, c := range []struct{ form, mistake, defect, scenarios string }{
+		{"address", "callers-context", "release-under-ended-context", "cancelled-release"},
+		{"package-client", "plain-delete", "unchecked-release", "gc-pause"},
+		{"package-state", "no-ttl", "no-expiry", "crash"},
+		{"mutex", "plain-delete", "unchecked-release", "gc-pause flash-sale"},
+		{"init-dials", "callers-context", "release-under-ended-context", "cancelled-release"},
+	} {
+		t.Run(c.form, func(t *testing.T) {
+			scenarios, seeds := testneeds.Size(c.scenarios, ""), testneeds.Size(oneSeed, "-simrun.seeds=0")
+			if o := run(t, c.form, scenarios, seeds); !o.passed {
+				t.Errorf("the sound lock does not pass:\n%s", o.printed)
+			}
+			broken := c.form + "+" + c.mistake
+			if c.form == "package-state" { // it wraps the mistake
+				broken = c.mistake + "+" + c.form
+			}
+			if d := run(t, broken, scenarios, seeds).want(t, c.defect); !strings.HasSuffix(d.Proof.Replay, inProcesses) {
+				t.Errorf("the replay forgets the processes: %s", d.Proof.Replay)
+			}
+		})
+	}
+}
+
+func TestTheEarlierScenariosRunAgainAfterASwitch(t *testing.T) {
+	o := run(t, "mutex-in-release+leak", tiny+" testdata/stall.yaml", oneSeed)
+	if d := o.want(t, "goroutine-leak"); len(o.Scenarios) != 2 || !strings.HasSuffix(o.cell(t).Explained[0].Replay, inProcesses) {
+		t.Errorf("%s:\n%s", d.Proof.Replay, o.printed)
+	}
+}
+
+func TestBothWaysAgree(t *testing.T) {
+	var locks []string
+	for _, s := range kit.Styles {
+		locks = append(locks, s.Name+"/none")
+	}
+	for i, m := range kit.Mistakes {
+		if styles := slices.DeleteFunc(slices.Clone(kit.Styles), func(s kit.Style) bool { return !m.CanOccurIn(s) }); m.Name != kit.None.Name {
+			locks = append(locks, styles[i%len(styles)].Name+"/"+m.Name)
+		}
+	}
+	for _, lock := range testneeds.Sample(t, len(locks), locks) {
+		t.Run(lock, func(t *testing.T) {
+			sweep := testneeds.Size("-simrun.sweep=0", "-simrun.sweep=1")
+			bubble, processes := run(t, lock, "", inBubble, oneSeed, sweep), run(t, lock, "", inProcesses, oneSeed, sweep)
+			if bubble.cell(t); bubble.Verdict != processes.Verdict || !slices.Equal(bubble.failing(), processes.failing()) {
+				t.Errorf("%v in the bubble, but %v in processes:\n%s", bubble.failing(), processes.failing(), processes.printed)
+			}
+		})
+	}
+}
+
+func TestAPauseStopsTheTimers(t *testing.T) {
+	for lock, want := range map[string]int{"timer": 20, "clock": 0} {
+		if o := run(t, lock, "testdata/wakes.yaml"); o.cell(t).Violations["stale-write"].Count != want {
+			t.Errorf("%s: want %d stale writes, got %v:\n%s", lock, want, o.cell(t).Violations, o.printed)
+		}
+	}
+}
+
+func TestMistakesThatOnlyTheShimSees(t *testing.T) {
+	for _, c := range []struct{ lock, scenario, defect string }{
+		{"wall-clock", "skewed-clocks", "trusts-client-clock"},
+		{"panic", tiny, "panic"},
+		{"background-panic", tiny, "panic"},
+	} {
+		t.Run(c.lock, func(t *testing.T) { run(t, c.lock, c.scenario, inProcesses, oneSeed).want(t, c.defect) })
+	}
+}
+
+func TestASoundLockPassesTheTraps(t *testing.T) {
+	o := run(t, "linux+one-worker+signals+monotonic", "skewed-clocks", inProcesses, "-simrun.seed=1")
+	if !o.passed || len(o.Defects) > 0 {
+		t.Error(o.printed)
+	}
+	if bytes.Contains(o.history(t), []byte(`"misread"`)) {
+		t.Error("the lock is said to read the wall clock")
+	}
+}
+
+func (o outcome) history(t *testing.T) []byte {
+	t.Helper()
+	history, err := os.ReadFile(filepath.Join(o.dir, o.cell(t).History))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return history
+}
+
+func TestAReplayGivesTheSameHistory(t *testing.T) {
+	const lock = "races+plain-delete"
+	first := run(t, lock, "gc-pause", inProcesses, oneSeed)
+	words, _ := shellquote.Split(first.want(t, "unchecked-release").Proof.Replay) // go test -run PATTERN PACKAGE FLAGS
+	for i := range testneeds.Seeds(2, 100) {
+		again := run(t, lock, "gc-pause", slices.Concat(words[5:], []string{"-test.run=" + words[3], "PADDING=" + strings.Repeat("x", 999*i)})...)
+		if !bytes.Equal(first.history(t), again.history(t)) {
+			t.Fatalf("replay %d differs:\n%s", i, again.printed)
+		}
+	}
+}
+
+func TestContractOfAMachine(t *testing.T) {
+	for name, c := range contract.Tokens {
+		t.Run(name, func(t *testing.T) {
+			o := run(t, "machine-token", "testdata/late.yaml", inProcesses, oneSeed, tokenEnv+"="+c.Token)
+			if slices.Contains(o.failing(), "shared-token") != c.IsShared || o.cell(t).Probed.HostToken != c.IsOfHost {
+				t.Errorf("want %+v:\n%s", c, o.printed)
+			}
+		})
+	}
+}
+
+func TestTheBubbleDoesNotBlameATokenOfTheProcess(t *testing.T) {
+	for _, c := range []struct {
+		lock, token string
+		want        results.Verdict
+	}{{"instance-token", "", results.Unknown}, {"machine-token", "$HOST", results.Unknown}, {"machine-token", "all", results.Fail}} {
+		if o := run(t, c.lock, "testdata/late.yaml", inBubble, oneSeed, tokenEnv+"="+c.token); o.Verdict != c.want {
+			t.Errorf("want %+v:\n%s", c, o.printed)
+		}
+	}
+}
+
+func TestWhatIsNotSimulatedHasNoVerdict(t *testing.T) {
+	for lock, want := range map[string]string{
+		"spin": "never waits", "database": "port 5432", "rule": "simtest.Shared", "two-hosts": "host-b.invalid", "guard-file": `guard"`,
+	} {
+		t.Run(lock, func(t *testing.T) {
+			o := run(t, lock, tiny, inProcesses, oneSeed, tokenEnv+"="+filepath.Join(t.TempDir(), "guard"))
+			if o.passed || len(o.failing()) > 0 || !strings.Contains(o.printed, want) {
+				t.Errorf("want no verdict, and %q:\n%s", want, o.printed)
+			}
+		})
+	}
+}
+
+func TestALoopThatYieldsIsUnknown(t *testing.T) {
+	if o := run(t, "yield", tiny, oneSeed); o.Verdict != results.Unknown || o.cell(t).Findings[0].Code != check.Yields {
+		t.Error(o.printed)
+	}
+}
+
+func TestAFailedBuildAdvisesLiveMode(t *testing.T) {
+	o := run(t, "address", tiny, "GOFLAGS=-overlay=testdata/overlay.json")
+	if o.Verdict != results.Unknown || !strings.Contains(o.printed, "syscall.Flock") || !strings.Contains(o.printed, "livetest.Test") {
+		t.Error(o.printed)
+	}
+}

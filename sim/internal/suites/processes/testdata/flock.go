@@ -1,0 +1,5 @@
+package processes
+
+import "syscall"
+
+var _ = syscall.Flock // wasip1 lacks it

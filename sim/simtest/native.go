@@ -1,0 +1,21 @@
+//go:build !wasip1
+
+package simtest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/gotest"
+)
+
+func test(t *testing.T, s Strategy, scenarios []string) {
+	t.Helper()
+	gotest.Test(t, strategy.Strategy(s), scenarios...)
+}
+
+func explore(t *testing.T, s Strategy, d time.Duration) {
+	t.Helper()
+	gotest.Explore(t, strategy.Strategy(s), d)
+}
