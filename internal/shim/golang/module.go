@@ -12,7 +12,7 @@ import (
 const header = "\x00asm\x01\x00\x00\x00"
 
 // The IDs of sections.
-const customSection, importSection, globalSection, exportSection, codeSection = 0, 2, 6, 7, 10
+const customSection, importSection, globalSection, exportSection, codeSection, dataSection = 0, 2, 6, 7, 10, 11
 
 // module is a program as Go's linker writes it.
 type module struct {
@@ -50,6 +50,16 @@ func (r *reader) block() reader { return r.take(r.number()) }
 
 func number(n int) []byte { return binary.AppendUvarint(nil, uint64(n)) }
 
+// signed is like number, for a place that also takes negative ones.
+func signed(n int) []byte {
+	encoded := number(n)
+	if last := &encoded[len(encoded)-1]; *last&0x40 != 0 {
+		*last |= 0x80
+		encoded = append(encoded, 0)
+	}
+	return encoded
+}
+
 func parseModule(file []byte) (*module, error) {
 	rest, isModule := bytes.CutPrefix(file, []byte(header))
 	m := new(module)
@@ -71,7 +81,7 @@ func parseModule(file []byte) (*module, error) {
 			m.readNames(content.block())
 		}
 	}
-	if len(m.functions) == 0 || m.section(globalSection) == nil || m.section(exportSection) == nil {
+	if len(m.functions) == 0 || m.section(globalSection) == nil || m.section(exportSection) == nil || m.section(dataSection) == nil {
 		return nil, errors.New("the compiled test is no WebAssembly program")
 	}
 	return m, nil

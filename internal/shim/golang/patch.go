@@ -64,7 +64,33 @@ func patch(file []byte, standard []string) ([]byte, error) {
 	// A snapshot needs the globals in which Go keeps the stack pointer and the goroutine.
 	m.section(exportSection).add("\x02sp\x03\x00")
 	m.section(exportSection).add("\x01g\x03\x02")
+	m.joinData()
 	return m.encode(), nil
+}
+
+// joinData joins the segments of the initial memory. Go's linker writes up to 100,000 to leave out zeros, and each
+// slows down every new instance.
+func (m *module) joinData() {
+	const atAddress, maxGap = "\x00\x41", 4096
+	var starts []int
+	var segments [][]byte
+	data, next := reader(m.section(dataSection).content), -maxGap
+	for data.number(); len(data) > 0; {
+		if string(data.take(len(atAddress))) != atAddress {
+			return
+		}
+		start, _, content := data.number(), data.take(len(end)), data.block()
+		if start < next || start >= next+maxGap {
+			starts, segments, next = append(starts, start), append(segments, nil), start
+		}
+		last := &segments[len(segments)-1]
+		*last, next = append(append(*last, make([]byte, start-next)...), content...), start+len(content)
+	}
+	joined := number(len(segments))
+	for i, content := range segments {
+		joined = append(joined, slices.Concat([]byte(atAddress), signed(starts[i]), []byte(end), number(len(content)), content)...)
+	}
+	m.section(dataSection).content = joined
 }
 
 var notInNames = regexp.MustCompile(`[^\w.]`)
@@ -79,12 +105,7 @@ func (m *module) find(name string) (f *function, operand string) {
 	if i < 0 {
 		return nil, ""
 	}
-	index := number(len(m.imports) + i)
-	if last := &index[len(index)-1]; *last&0x40 != 0 { // Go's linker writes it as a signed number
-		*last |= 0x80
-		index = append(index, 0)
-	}
-	return &m.functions[i], string(index)
+	return &m.functions[i], string(signed(len(m.imports) + i)) // as Go's linker writes it
 }
 
 // redirect lets the original jump to its replacement, which finds the arguments on Go's stack. If the replacement

@@ -95,10 +95,10 @@ func mayShareState(lock string, got *Outcome) bool {
 	return isOwnGo && !got.Dead && (got.Traits == nil || !got.Traits.SharedClient)
 }
 
-// once runs the first seed of an order. A user's lock gets a new process for it.
+// once runs the first seed of an order. A lock that may keep state gets a new process for it.
 func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
-	builtin := lockinfo.IsBuiltin(o.Strategy)
-	c, err := p.take(ctx, !builtin)
+	stateless := p.opt.Stateless || lockinfo.IsBuiltin(o.Strategy)
+	c, err := p.take(ctx, !stateless)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 	p.pin(c, o)
 	c.send(o)
 	got, err := c.outcome(ctx, o)
-	if err != nil || got.Dead || !builtin {
+	if err != nil || got.Dead || !stateless {
 		c.kill()
 		return got, err
 	}
