@@ -3,9 +3,11 @@
 package guest
 
 import (
+	"fmt"
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/strategy/lockers"
@@ -45,12 +47,18 @@ func leftovers() (dump string) {
 
 // stack returns where the call waits. A lock that wraps the work has a goroutine of its own.
 func (c *call) stack() string {
-	wrapsWork, owner := lockers.WrapsWork(locks[c.ID].Locker), c.goroutine
+	all, own := stack.Parse(stack.All()), ""
+	for _, g := range all { // to note the ID at each call would cost as much as a command
+		if strings.Contains(g.Text, fmt.Sprintf("(*call).run(%p", c)) {
+			own = g.ID()
+		}
+	}
+	wrapsWork, owner := lockers.WrapsWork(locks[c.ID].Locker), own
 	if l := leases[c.Lease]; l != nil && wrapsWork {
 		owner = l.goroutine
 	}
-	for _, g := range stack.Parse(stack.All()) {
-		isOfCall := g.ID() == c.goroutine || wrapsWork && g.ParentID() == owner
+	for _, g := range all {
+		isOfCall := g.ID() == own || wrapsWork && g.ParentID() == owner
 		if isOfCall && slices.ContainsFunc(g.Frames, stack.Frame.InLock) {
 			return stack.Scrub(g.Text)
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
@@ -33,7 +34,7 @@ func (c *call) grant(got lock.Lease, err error) wire.Output {
 	out.Methods = trueKeys(map[string]bool{wire.Silent: lockers.Silent(got), wire.Survives: canFail && work.Survives()})
 
 	watching, stop := context.WithCancel(context.Background())
-	l := &lease{Lease: got, number: c.Call, goroutine: c.goroutine, lost: got.Lost(), stopWatching: stop}
+	l := &lease{Lease: got, number: c.Call, goroutine: stack.CurrentID(), lost: got.Lost(), stopWatching: stop}
 	leases[c.Call] = l
 	go func() {
 		select {

@@ -27,9 +27,8 @@ var (
 // call is one call of the host.
 type call struct {
 	wire.Input
-	cancel    context.CancelFunc
-	goroutine string
-	returned  bool
+	cancel   context.CancelFunc
+	returned bool
 }
 
 // Serve makes this process a client of the strategy, and never returns. It does nothing if the process was
@@ -88,7 +87,7 @@ func (c *call) run() {
 		c.cancel()
 		ctx = endedContext{ctx}
 	}
-	running[c.Call], c.goroutine = c, stack.CurrentID()
+	running[c.Call] = c
 	c.labelGoroutine()
 	defer c.reportPanic()
 	out := c.perform(ctx)

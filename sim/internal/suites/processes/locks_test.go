@@ -143,6 +143,9 @@ var changes = map[string]func(*handler){
 			return h.rdb().Do(ctx, "set", h.e.Key, token, "nx", "pxat", time.Now().Add(h.e.Lease).UnixMilli()).Err() == nil, nil // trusts-client-clock
 		}
 	},
+	"blocks": always(func() {
+		select {} // ignores-context
+	}),
 	"leak":             always(func() { go time.Sleep(1000 * time.Hour) }),
 	"panic":            func(h *handler) { h.remove = func(context.Context, string) { panic("boom") } },
 	"background-panic": always(func() { time.AfterFunc(time.Millisecond, func() { panic("boom") }) }),

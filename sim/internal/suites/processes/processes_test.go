@@ -23,7 +23,10 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
-const inProcesses, inBubble, oneSeed, tiny = "-simrun.processes", "-simrun.processes=false", "-simrun.seeds=1", "testdata/tiny.yaml"
+const (
+	inProcesses, inBubble, oneSeed = "-simrun.processes", "-simrun.processes=false", "-simrun.seeds=1"
+	tiny, late                     = "testdata/tiny.yaml", "testdata/late.yaml"
+)
 
 // outcome is what TestSubject has left.
 type outcome struct {
@@ -98,9 +101,9 @@ func (o outcome) want(t *testing.T, defect string) results.Defect {
 func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 	for _, c := range []struct{ form, mistake, defect, scenarios string }{
 		{"address", "callers-context", "release-under-ended-context", "cancelled-release"},
-		{"package-client", "plain-delete", "unchecked-release", "gc-pause"},
+		{"package-client", "plain-delete", "unchecked-release", late},
 		{"package-state", "no-ttl", "no-expiry", "crash"},
-		{"mutex", "plain-delete", "unchecked-release", "gc-pause flash-sale"},
+		{"mutex", "plain-delete", "unchecked-release", late},
 		{"init-dials", "callers-context", "release-under-ended-context", "cancelled-release"},
 	} {
 		t.Run(c.form, func(t *testing.T) {
@@ -158,6 +161,7 @@ func TestAPauseStopsTheTimers(t *testing.T) {
 func TestMistakesThatOnlyTheShimSees(t *testing.T) {
 	for _, c := range []struct{ lock, scenario, defect string }{
 		{"wall-clock", "skewed-clocks", "trusts-client-clock"},
+		{"blocks", tiny, "ignores-context"},
 		{"panic", tiny, "panic"},
 		{"background-panic", tiny, "panic"},
 	} {
@@ -186,10 +190,10 @@ func (o outcome) history(t *testing.T) []byte {
 
 func TestAReplayGivesTheSameHistory(t *testing.T) {
 	const lock = "races+plain-delete"
-	first := run(t, lock, "gc-pause", inProcesses, oneSeed)
+	first := run(t, lock, late, inProcesses, oneSeed)
 	words, _ := shellquote.Split(first.want(t, "unchecked-release").Proof.Replay) // go test -run PATTERN PACKAGE FLAGS
 	for i := range testneeds.Seeds(2, 100) {
-		again := run(t, lock, "gc-pause", slices.Concat(words[5:], []string{"-test.run=" + words[3], "PADDING=" + strings.Repeat("x", 999*i)})...)
+		again := run(t, lock, late, slices.Concat(words[5:], []string{"-test.run=" + words[3], "PADDING=" + strings.Repeat("x", 999*i)})...)
 		if !bytes.Equal(first.history(t), again.history(t)) {
 			t.Fatalf("replay %d differs:\n%s", i, again.printed)
 		}
@@ -199,7 +203,7 @@ func TestAReplayGivesTheSameHistory(t *testing.T) {
 func TestContractOfAMachine(t *testing.T) {
 	for name, c := range contract.Tokens {
 		t.Run(name, func(t *testing.T) {
-			o := run(t, "machine-token", "testdata/late.yaml", inProcesses, oneSeed, tokenEnv+"="+c.Token)
+			o := run(t, "machine-token", late, inProcesses, oneSeed, tokenEnv+"="+c.Token)
 			if slices.Contains(o.failing(), "shared-token") != c.IsShared || o.cell(t).Probed.HostToken != c.IsOfHost {
 				t.Errorf("want %+v:\n%s", c, o.printed)
 			}
@@ -212,7 +216,7 @@ func TestTheBubbleDoesNotBlameATokenOfTheProcess(t *testing.T) {
 		lock, token string
 		want        results.Verdict
 	}{{"instance-token", "", results.Unknown}, {"machine-token", "$HOST", results.Unknown}, {"machine-token", "all", results.Fail}} {
-		if o := run(t, c.lock, "testdata/late.yaml", inBubble, oneSeed, tokenEnv+"="+c.token); o.Verdict != c.want {
+		if o := run(t, c.lock, late, inBubble, oneSeed, tokenEnv+"="+c.token); o.Verdict != c.want {
 			t.Errorf("want %+v:\n%s", c, o.printed)
 		}
 	}

@@ -4,5 +4,5 @@ clients: 2
 sections: 1
 lease: 3s
 think: 0s
-work: 0s
+work: 1us
 faults: [pause: {on: read, for: 5s}]
