@@ -17,6 +17,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/livetest"
@@ -43,6 +44,9 @@ func TestSubject(t *testing.T) {
 		t.Fatal("no port is free")
 	}
 	s := simtest.Strategy{New: locks[strings.Replace(*subject, "absent", "address", 1)], Like: *like, Accept: strings.Fields(*accept)}
+	if *subject == "own-lease" {
+		s.New = func(e simtest.Env) (lock.Locker, error) { e.Lease = 15 * time.Minute; return locks["address"](e) }
+	}
 	if *virtual {
 		simtest.Test(t, s, strings.Fields(*names)...)
 	} else {
@@ -79,7 +83,7 @@ func TestVirtualTimeGivesTheLineToChange(t *testing.T) {
 			if lock == "mutex" { // each stall takes real time
 				testneeds.InCI(t)
 			}
-			cmd := command(t, lock, "-virtual", "-like=token", "-simrun.seeds=3", "-scenarios="+scenarios+" "+brief)
+			cmd := command(t, lock, "-virtual", "-simrun.processes=false", "-like=token", "-simrun.seeds=3", "-scenarios="+scenarios+" "+brief)
 			out := expect(t, cmd, false, "livetest.Test(")
 			if strings.Contains(out, "repair:") || strings.Contains(out, "gave up") {
 				t.Errorf("the lock is blamed, or a stall ends the other scenarios:\n%s", out)
@@ -111,6 +115,14 @@ func TestALockWithItsOwnClientRunsLive(t *testing.T) {
 	r, err := reports.Read(dir)
 	if err != nil || r.Mode != "live" || len(r.Scenarios) != 1 || r.Scenarios[0].Strategies[0].Guarantee != results.Holds {
 		t.Errorf("want one live scenario that passes, got %+v, %v", r, err)
+	}
+}
+
+func TestAnOwnLeaseThatCannotFitStopsTheTest(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	if out := expect(t, command(t, "own-lease", "-scenarios=expiry crash", "-test.v"), false, "Env.Lease"); strings.Contains(out, "TestSubject/") {
+		t.Errorf("a scenario has begun:\n%s", out)
 	}
 }
 

@@ -90,7 +90,7 @@ func checkShape(t *testing.T, name string, seeds int, flags ...string) string {
 	if !ok {
 		t.Fatalf("there is no shape %q", name)
 	}
-	args := []string{"-test.run=^TestShape$", "-shape=" + name, fmt.Sprint("-simrun.seeds=", max(sh.seeds, seeds))}
+	args := []string{"-test.run=^TestShape$", "-shape=" + name, "-simrun.processes=false", fmt.Sprint("-simrun.seeds=", max(sh.seeds, seeds))}
 	output, err := exec.Command(os.Args[0], append(args, flags...)...).CombinedOutput()
 	out := string(output)
 	t.Log(out)

@@ -122,6 +122,20 @@ func TestSimtestNeedsNeitherLiveModeNorPNGs(t *testing.T) {
 	}
 }
 
+// Only go test runs Go processes, and each of those is slow to compile.
+func TestGoProcessesStayApart(t *testing.T) {
+	for _, c := range []struct{ system, pkg, unwanted string }{
+		{"js", "/sim/internal/playground/wasm", "wazero"},
+		{"wasip1", "/sim/livetest", "/internal/history/cause"},
+	} {
+		cmd := exec.Command("go", "list", "-deps", module+c.pkg)
+		cmd.Env = append(os.Environ(), "GOOS="+c.system, "GOARCH=wasm")
+		if out, err := cmd.Output(); err != nil || strings.Contains(string(out), c.unwanted) {
+			t.Errorf("for %s, %s imports %s (%v)", c.system, c.pkg, c.unwanted, err)
+		}
+	}
+}
+
 // A package that uses redis.Client, even through a field or an inlined function, is slow to compile
 // with a recent go-redis. Its archive then names that type.
 func TestVerdictsSearchesAndReportsDoNotUseTheRedisClient(t *testing.T) {

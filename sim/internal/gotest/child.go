@@ -26,7 +26,8 @@ type call struct {
 	test string
 	nth  int64
 
-	processes string // its [processPlan]; empty for the bubble
+	processes          string // its [processPlan]; empty for the bubble
+	overridesProcesses bool   // the strategy asks for them, but a flag decides
 }
 
 func (c call) String() string { return fmt.Sprintf("%s %d", c.test, c.nth) }

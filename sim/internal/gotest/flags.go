@@ -85,7 +85,7 @@ func (c call) choice() []string {
 	switch {
 	case c.processes != "":
 		return []string{processesFlag}
-	case isGiven(processesFlag[1:]):
+	case c.overridesProcesses:
 		return []string{processesFlag + "=false"}
 	}
 	return nil

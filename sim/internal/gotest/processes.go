@@ -35,7 +35,7 @@ type processPlan struct {
 func (c call) asWanted(ctx context.Context, t *testing.T, s *strategy.Strategy) call {
 	t.Helper()
 	if isGiven(processesFlag[1:]) {
-		s.Processes = testflags.Processes
+		c.overridesProcesses, s.Processes = s.Processes, testflags.Processes
 	}
 	if s.Processes && !suitsProcesses(*s) {
 		announce(t, "simrun: warning: a lock spec or a lock with Serve runs without processes")
@@ -115,7 +115,8 @@ func (c call) poolOptions() pool.Options {
 	if c.processes == "" {
 		return pool.Options{Start: c.start}
 	}
-	return pool.Options{Start: c.start, Stateless: true, ExtraMemory: golang.Memory}
+	const loading = 3 * time.Minute // of a large program, under the race detector
+	return pool.Options{Start: c.start, Stateless: true, Silence: loading, ExtraMemory: golang.Memory}
 }
 
 // asPlanned returns the strategy that a child serves.

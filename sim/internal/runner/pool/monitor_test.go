@@ -1,8 +1,8 @@
 package pool
 
 import (
-	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,8 +41,7 @@ func recording(h bubble.Host, run func(*engine.Recorder)) engine.Outcome {
 }
 
 func spin() {
-	for {
-		runtime.Gosched()
+	for never := new(atomic.Bool); !never.Load(); {
 	}
 }
 
