@@ -916,6 +916,27 @@
   tests:
     - ./internal/history/cause TestRecorded/callers
 
+- name: 'shims: Go clients have one host name'
+  file: internal/shim/golang/program.go
+  old: 'wire.HostVariable, m.Host'
+  new: 'wire.HostVariable, "host"'
+  tests:
+    - ./sim/internal/suites/processes TestContractOfAMachine/host
+
+- name: 'shims: the timers of a Go client run before its check'
+  file: internal/shim/golang/clock.go
+  old: 's.descriptor() == wire.Control'
+  new: 's.descriptor() == -1+wire.Control'
+  tests:
+    - ./sim/internal/suites/processes TestAPauseStopsTheTimers
+
+- name: 'shims: a token of the process is blamed in the bubble'
+  file: sim/internal/runner/pool/fresh.go
+  old: 'len(got.Token) == 0'
+  new: 'len(got.Token) >= 0'
+  tests:
+    - ./sim/internal/suites/processes TestTheBubbleDoesNotBlameATokenOfTheProcess
+
 - name: 'shims: process IDs differ'
   file: internal/shim/machine.go
   old: 'firstPID+starts'

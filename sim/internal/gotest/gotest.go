@@ -190,7 +190,7 @@ type session struct {
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
 	swept    *results.Results        // nil without a sweep
-	measured results.Results         // only the guarantee, or that it was interrupted
+	measured *results.Results        // only the guarantee, or that it was interrupted; may be nil
 	reported []string                // the defects and doubts that have failed a subtest
 	obstacle string                  // why no scenario can judge the lock
 	futile   bool                    // further scenarios can show nothing new

@@ -36,7 +36,7 @@ func (s *session) measure(ctx context.Context, kept bool) {
 	if kept {
 		s.at.fatalIf(s.t, g.Compare(ctx, &all))
 	}
-	s.measured = results.Results{Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees}
+	s.measured = &results.Results{Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees}
 	if all.Interrupted {
 		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(ctx))
 	}
@@ -48,6 +48,8 @@ func (s *session) results() results.Results {
 	if s.swept != nil {
 		all.Add(*s.swept)
 	}
-	all.Add(s.measured)
+	if s.measured != nil {
+		all.Add(*s.measured)
+	}
 	return all
 }

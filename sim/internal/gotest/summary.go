@@ -96,7 +96,9 @@ func (s *session) report(write WriteFunc, began time.Time) {
 	for _, part := range parts[1:] {
 		r.Add(part)
 	}
-	r.Add(s.measured)
+	if s.measured != nil {
+		r.Add(*s.measured)
+	}
 	r.WallSeconds = time.Since(began).Seconds()
 	r.Defects = verdict.DefectsWithCode(r)
 	r.RequireTested()

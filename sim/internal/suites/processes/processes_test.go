@@ -108,7 +108,7 @@ func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 	} {
 		t.Run(c.form, func(t *testing.T) {
 			scenarios, seeds := testneeds.Size(c.scenarios, ""), testneeds.Size(oneSeed, "-simrun.seeds=0")
-			if o := run(t, c.form, scenarios, seeds); !o.passed {
+			if o := run(t, c.form, scenarios, seeds); !o.passed || o.Verdict != results.Pass {
 				t.Errorf("the sound lock does not pass:\n%s", o.printed)
 			}
 			broken := c.form + "+" + c.mistake
