@@ -26,7 +26,7 @@ func (f Filter) Match(e *Event) bool {
 //
 // A [journal] remembers the selection by its name and kinds, so the name must say all that the test
 // depends on, apart from the run. That may be a client, but never an attempt or a time: each new name
-// reads the whole journal.
+// may read the whole journal.
 func Where(name string, test func(*Event) bool, kinds ...history.Kind) Filter {
 	return Filter{keyOf(name, kinds), kinds, test}
 }

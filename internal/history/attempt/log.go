@@ -2,12 +2,13 @@ package attempt
 
 import (
 	"sort"
+	"sync/atomic"
 
 	"github.com/lockchaos/simrun/internal/history"
 )
 
 // journal is a list of events in the order of the history. It remembers which of them each filter
-// selects, so a filter reads an event only once, however many violations ask.
+// selects, so a filter reads an event about once, however many violations ask.
 type journal struct {
 	events   []*Event
 	kinds    []history.Kind        // of the events; reading them here spares a cache miss for each
@@ -18,8 +19,15 @@ type journal struct {
 // selection holds the events that a filter selected from the start of a journal.
 type selection struct {
 	journal
-	read int // how many events the filter has seen
+	read    int // how many events the filter has seen
+	scanned int // how many it has tested without this index; see [Log.All]
 }
+
+var filterTests atomic.Int64
+
+// FilterTests returns how many events the logs of this process have tested against a filter. Unlike a time, this
+// measure of the judge's work is the same on every machine.
+func FilterTests() int64 { return filterTests.Load() }
 
 // log returns all events of the journal, which may be nil.
 func (j *journal) log() Log {
@@ -30,7 +38,9 @@ func (j *journal) log() Log {
 }
 
 // filtered returns the events that a filter selects.
-func (j *journal) filtered(f Filter) Log {
+func (j *journal) filtered(f Filter) Log { return j.selectionOf(f).catchUp(j, f) }
+
+func (j *journal) selectionOf(f Filter) *selection {
 	s := j.selected[f.key]
 	if s == nil {
 		if j.selected == nil {
@@ -39,6 +49,15 @@ func (j *journal) filtered(f Filter) Log {
 		s = &selection{}
 		j.selected[f.key] = s
 	}
+	return s
+}
+
+// catchUp reads the new events of the journal, and returns the whole selection.
+func (s *selection) catchUp(j *journal, f Filter) Log {
+	if s.read == len(j.events) {
+		return s.log()
+	}
+	filterTests.Add(int64(len(j.events) - s.read))
 	for _, e := range j.events[len(j.kinds):] {
 		j.kinds = append(j.kinds, e.Kind)
 	}
@@ -133,12 +152,28 @@ func (l Log) find(seq int) *Event {
 	return nil
 }
 
-// All returns the events that a filter selects.
+// scanShare limits the scans of a filter to a tenth of the events that its index has yet to read.
+const scanShare = 10
+
+// All returns the events that a filter selects. An index reads the whole journal, which does not pay for a few
+// questions about short stretches, so All scans those.
 func (l Log) All(f Filter) Log {
 	if l.Len() == 0 {
 		return Log{}
 	}
-	return l.source.filtered(f).From(l.Oldest()).UpTo(l.Newest())
+	s := l.source.selectionOf(f)
+	if unread := len(l.source.events) - s.read; s.scanned+l.Len() > unread/scanShare {
+		return s.catchUp(l.source, f).From(l.Oldest()).UpTo(l.Newest())
+	}
+	s.scanned += l.Len()
+	filterTests.Add(int64(l.Len()))
+	var selected []*Event
+	for _, e := range l.Events {
+		if f.Match(e) {
+			selected = append(selected, e)
+		}
+	}
+	return LogFrom(selected)
 }
 
 func (l Log) First(f Filter) *Event { return l.All(f).Oldest() }

@@ -41,6 +41,24 @@ func TestAFilterReadsEachEventOnce(t *testing.T) {
 	}
 }
 
+func TestShortStretchesAreScannedUntilAnIndexPays(t *testing.T) {
+	var events []*Event
+	for seq := range 100 {
+		events = append(events, &Event{Event: &history.Event{Seq: seq}})
+	}
+	before, tested := FilterTests(), int64(0)
+	stretch := LogFrom(events).After(events[50]).UpTo(events[55])
+	for _, want := range []int64{5, 10, 110, 110} {
+		got := stretch.All(Where("even", func(e *Event) bool { tested++; return e.Seq%2 == 0 }))
+		if !slices.Equal(got.Events, []*Event{events[52], events[54]}) {
+			t.Errorf("got %d events, want numbers 52 and 54", got.Len())
+		}
+		if counted := FilterTests() - before; tested != want || counted != want {
+			t.Errorf("%d tests, of which %d were counted; want %d", tested, counted, want)
+		}
+	}
+}
+
 func TestFaultsOnFindsWhatAScanFinds(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	r := newRun(history.Header{})

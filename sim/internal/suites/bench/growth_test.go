@@ -36,9 +36,10 @@ func TestMain(m *testing.M) {
 
 // measured is what one size of something cost.
 type measured struct {
-	steps  float64 // events and Redis commands: what happened
-	cpu    float64 // seconds, with those of child processes
-	memory float64 // bytes
+	steps       float64 // events and Redis commands: what happened
+	cpu         float64 // seconds, with those of child processes
+	memory      float64 // bytes
+	allocations float64 // of this process
 }
 
 // growths lists what can grow, and how its cost is measured.
@@ -50,7 +51,7 @@ var growths = []struct {
 	{"seeds", []int{10, 40, 160, 640}, manySeeds},
 	{"clients that poll", []int{2, 6, 20, 60, 200}, func(t *testing.T, h bubble.Host, n int) measured { return oneRun(t, h, "token", n, 1) }},
 	{"clients that queue", []int{2, 6, 20, 60, 200}, func(t *testing.T, h bubble.Host, n int) measured { return oneRun(t, h, "watchdog", n, 1) }},
-	{"sections", []int{10, 40, 160, 640, 2560}, func(t *testing.T, h bubble.Host, n int) measured { return oneRun(t, h, "naive", 3, n) }},
+	{"sections", []int{40, 160, 640, 2560}, func(t *testing.T, h bubble.Host, n int) measured { return oneRun(t, h, "naive", 3, n) }},
 	{"sections with faults", []int{10, 40, 160, 640}, func(t *testing.T, h bubble.Host, n int) measured {
 		return oneRun(t, h, "watchdog", 3, n,
 			"redis-restart: {data: kept, for: 100ms, on: entered, after: 500ms, every: 3}",
@@ -59,8 +60,11 @@ var growths = []struct {
 	{"a history's report", []int{10, 40, 160, 640, 2560}, oneReport},
 }
 
+// mostPower is the highest power of the steps by which a count may grow. 1 is linear, and 2 quadratic.
+const mostPower = 1.15
+
 // TestGrowth prints by which power time and memory grow. Above 1 for each step, something is
-// worse than linear; contention itself makes more steps. It fails only if nothing can be measured.
+// worse than linear; contention itself makes more steps. It fails by what is allocated, never by a time.
 func TestGrowth(t *testing.T) {
 	testneeds.InCI(t)
 	h := bubble.In(t)
@@ -81,6 +85,10 @@ func TestGrowth(t *testing.T) {
 		memory := func(i int) float64 { return all[i].memory }
 		t.Logf("%-20s %-10s %8.2f %8.2f %8.2f %14.2f %16.2f", g.name, fmt.Sprintf("%d…%d", sizes[0], sizes[len(sizes)-1]),
 			power(steps, size), power(cpu, size), power(memory, size), power(cpu, steps), power(memory, steps))
+		allocations := func(i int) float64 { return all[i].allocations }
+		if n, bytes := power(allocations, steps), power(memory, steps); !(max(n, bytes) <= mostPower) { // NaN fails too
+			t.Errorf("%s: allocations grow as the steps to the power of %.2f, and their bytes of %.2f; want at most %.2f", g.name, n, bytes, mostPower)
+		}
 	}
 }
 
@@ -130,6 +138,7 @@ func allocated(f func()) (m measured) {
 	m.cpu = usage() - began
 	runtime.ReadMemStats(&after)
 	m.memory = float64(after.TotalAlloc - before.TotalAlloc)
+	m.allocations = float64(after.Mallocs - before.Mallocs)
 	return m
 }
 

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -32,11 +33,45 @@ var workloads = []struct {
 }{
 	{"sound", "watchdog", "", 80},
 	{"violations", "naive", "", 80},
-	{"violations+threads", "naive", withThreads, 20},
+	{"violations+threads", "naive", withThreads, 16},
 	{"violations+faults", "naive", withFaults, 60},
 	{"violations+threads+faults", "naive", withThreads + withFaults, 12},
 	{"violations+faults+long-hold", "naive", withLongHold, 60},
-	{"aborts+threads+faults", "watchdog", withThreads + withFaults, 6},
+	{"aborts+threads+faults", "watchdog", withThreads + withFaults, 3},
+}
+
+// TestGrowthOfJudging bounds by counts what [BenchmarkJudge] measures by time.
+func TestGrowthOfJudging(t *testing.T) {
+	testneeds.InCI(t)
+	for _, w := range workloads {
+		t.Run(w.name, func(t *testing.T) {
+			few := max(w.sections/4, 2)
+			wantLinear(t, recorded(t, w.lock, w.yaml, few, 1), recorded(t, w.lock, w.yaml, 4*few, 1))
+		})
+	}
+	t.Run("beyond the window", func(t *testing.T) { // the judge drops its indexes when it forgets
+		long := recorded(t, "watchdog", withThreads+withFaults, 60, 1)
+		if !long.fillsWindow() {
+			t.Fatalf("%d events do not fill the judge's window: use more sections", len(long.events))
+		}
+		wantLinear(t, recorded(t, "watchdog", withThreads+withFaults, 6, 1), long)
+	})
+}
+
+// wantLinear checks that a long history takes about as many filter tests per event as a short one.
+func wantLinear(t *testing.T, short, long judged) {
+	t.Helper()
+	const mostGrowth = 1.2
+	perEvent := func(j judged) float64 {
+		before := attempt.FilterTests()
+		j.judge()
+		return float64(attempt.FilterTests()-before) / float64(len(j.events))
+	}
+	few, many := perEvent(short), perEvent(long)
+	t.Logf("filter tests per event: %.1f for %d events, %.1f for %d", few, len(short.events), many, len(long.events))
+	if many > mostGrowth*few {
+		t.Errorf("they grow by a factor of %.2f, want at most %.1f", many/few, mostGrowth)
+	}
 }
 
 // BenchmarkJudge compares the CPU time for ten short histories and for one that is as long as all.
@@ -49,6 +84,9 @@ func BenchmarkJudge(b *testing.B) {
 				short = append(short, recorded(b, w.lock, w.yaml, w.sections, seed+1))
 			}
 			long := recorded(b, w.lock, w.yaml, 10*w.sections, 1)
+			if long.fillsWindow() {
+				b.Fatalf("%d events fill the judge's window, which would hide the growth: use fewer sections", len(long.events))
+			}
 			b.Run("judge", func(b *testing.B) { compare(b, short, long, judged.judge) })
 			if len(long.violations) > 0 {
 				b.Run("narrate", func(b *testing.B) { compare(b, short, long, judged.narrate) })
@@ -65,6 +103,17 @@ type judged struct {
 }
 
 func (j judged) judge() { cause.Of(j.header, j.events) }
+
+// fillsWindow reports whether the judge forgets a part of the history. An event counts once for each log that has
+// it, so threads fill the window early.
+func (j judged) fillsWindow() bool {
+	record := attempt.NewBuilder(j.header, func(*attempt.Event) {})
+	for i := range j.events {
+		record.Add(&j.events[i])
+	}
+	record.Flush()
+	return record.Full()
+}
 
 // narrate explains the last violation, which takes the most reading.
 func (j judged) narrate() {
@@ -96,7 +145,7 @@ func compare(b *testing.B, short []judged, long judged, work func(judged)) {
 }
 
 // recorded runs a workload in a child process, because a benchmark cannot open a bubble.
-func recorded(b *testing.B, lock, yaml string, sections int, seed uint64) (j judged) {
+func recorded(b testing.TB, lock, yaml string, sections int, seed uint64) (j judged) {
 	b.Helper()
 	source := fmt.Sprintf("name: growing\nsummary: It grows.\nclients: 3\nsections: %d\nstock: 100000\nlease: 1s\nwork: 500ms..1500ms\nwait: 1000h\nlimit: 8000h\n%s", sections, yaml)
 	order := pool.Order{
@@ -111,9 +160,6 @@ func recorded(b *testing.B, lock, yaml string, sections int, seed uint64) (j jud
 	}
 	if err != nil {
 		b.Fatal(err)
-	}
-	if len(j.events) > attempt.Window {
-		b.Fatalf("%d events exceed the judge's window, which would hide the growth: use fewer sections", len(j.events))
 	}
 	r := cause.Of(j.header, j.events)
 	j.violations = append(r.Aborts, r.Violations...)
