@@ -95,7 +95,7 @@ func NewJudge(h history.Header) *Judge {
 
 func newJudge(h history.Header, props ...Property) *Judge {
 	st := newState(h)
-	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}}, witness: required.NewWitness(h), props: props}
+	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}}, witness: required.NewWitness(st), props: props}
 	for _, id := range h.Faults {
 		j.tally.unfired[id] = ""
 	}
@@ -145,7 +145,7 @@ func (j *Judge) Fresh() iter.Seq[*Violation] {
 
 // Report ends the history and returns what it shows. Call it once.
 func (j *Judge) Report() Report {
-	j.tally.Story, j.tally.Renewing = j.witness.Outcome(), oneIf(j.witness.Renews())
+	j.tally.Story, j.tally.Renewing = j.witness.Outcome(), state.OneIf(j.witness.Renews())
 	r := j.tally.Report
 	r.Unknown = strings.Join(j.tally.doubts(), "; ")
 	if r.spoilt() {
@@ -191,10 +191,3 @@ func (j *Judge) violations() (all []Violation) {
 }
 
 func newState(h history.Header) *state.State { return state.New(h, lateNoticeProperty.bound(h)) }
-
-func oneIf(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}

@@ -59,7 +59,7 @@ func (t *tally) event(e *attempt.Event) {
 		if c != nil && c.Asked.Known() {
 			t.Waits = append(t.Waits, e.At-c.Asked.At)
 		}
-		t.Fenced += oneIf(e.Fence > 0)
+		t.Fenced += state.OneIf(e.Fence > 0)
 	case history.Entered:
 		t.Sections++
 		t.keyed = t.keyed || c != nil && c == st.Owner
@@ -76,7 +76,7 @@ func (t *tally) event(e *attempt.Event) {
 	case history.Command:
 		t.Commands++
 	case history.Checked:
-		t.Finished += oneIf(c != nil && c.Reads)
+		t.Finished += state.OneIf(c != nil && c.Reads)
 	case history.Wrote:
 		t.Finished++
 	case history.Unsupported:
@@ -93,8 +93,8 @@ func (t *tally) event(e *attempt.Event) {
 	case history.Finding:
 		t.finding(e)
 	case history.End:
-		t.Keyless = oneIf(t.Sections > 0 && !t.keyed && !st.Header.BySections)
-		t.SoldOut = oneIf(e.Value == 0 && st.Header.Stock > 0)
+		t.Keyless = state.OneIf(t.Sections > 0 && !t.keyed && !st.Header.BySections)
+		t.SoldOut = state.OneIf(e.Value == 0 && st.Header.Stock > 0)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // Damage is what a violation cost in its run. Each client sells one item per section:
@@ -95,7 +96,7 @@ func (l *ledger) lostSale(d *Damage) bool {
 		}
 		between := l.sales[s.Version:i]
 		j := slices.IndexFunc(between, func(u sale) bool { return u.by.involved })
-		if involved := oneIf(j >= 0) + oneIf(s.by.involved); involved > most {
+		if involved := state.OneIf(j >= 0) + state.OneIf(s.by.involved); involved > most {
 			best, most, undone = i, involved, between[max(j, 0)]
 		}
 	}

@@ -176,7 +176,7 @@ func (n *narrator) add(l line) {
 		prev := &n.lines[i]
 		if was, is := prev.event.Kind, e.Kind; was == history.Renewed && is == history.Renewed || asksOrIsRefused(was) && asksOrIsRefused(is) {
 			prev.until = l.At
-			prev.times += oneIf(was == is)
+			prev.times += state.OneIf(was == is)
 			return
 		}
 	}
@@ -199,7 +199,7 @@ func (n *narrator) steps() []Step {
 	for w := routine; w < proven; w++ {
 		n.lines = slices.DeleteFunc(n.lines, func(l line) bool {
 			drop := l.weight == w && excess > 0
-			excess -= oneIf(drop)
+			excess -= state.OneIf(drop)
 			return drop
 		})
 	}

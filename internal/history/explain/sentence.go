@@ -416,10 +416,3 @@ func (st *scene) partitionText(e *history.Event) string {
 }
 
 func span(ns int64) string { return text.Measured(time.Duration(ns)) }
-
-func oneIf(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/state"
 )
 
 // events reads "SECONDS CLIENT KIND [DURATION or DETAIL]", separated by semicolons.
@@ -36,6 +37,19 @@ func events(t *testing.T, script string) (all []*history.Event) {
 		all = append(all, e)
 	}
 	return all
+}
+
+func witnessOf(t *testing.T, happens, script string) *Witness {
+	t.Helper()
+	var tracker attempt.Tracker
+	st := state.New(history.Header{Lease: int64(30 * time.Second), Happens: strings.Fields(happens)}, 0)
+	w := NewWitness(st)
+	for _, raw := range events(t, script) {
+		e := tracker.Follow(raw)
+		st.Update(e)
+		w.Event(e)
+	}
+	return w
 }
 
 func TestOutcome(t *testing.T) {
@@ -67,11 +81,7 @@ func TestOutcome(t *testing.T) {
 		{"a cap", "finished", in + "10 A command set; 40 A aborted", "", "stops renewing"},
 		{"a fact of a later version", "other", in + "1 A left", "does not know", ""},
 	} {
-		var tracker attempt.Tracker
-		w := NewWitness(history.Header{Lease: int64(30 * time.Second), Happens: strings.Fields(tt.happens)})
-		for _, e := range events(t, tt.script) {
-			w.Event(tracker.Follow(e))
-		}
+		w := witnessOf(t, tt.happens, tt.script)
 		says := func(got, want string) bool {
 			return strings.Contains(got, want) && (got == "") == (want == "")
 		}
@@ -113,11 +123,7 @@ func TestReasonsHaveTheirCode(t *testing.T) {
 		{"contended", in + "1 A left", Other},
 		{"", "0 A waiting; 0 A command wait", Unconfirmed},
 	} {
-		var tracker attempt.Tracker
-		w := NewWitness(history.Header{Lease: int64(30 * time.Second), Happens: strings.Fields(tt.happens)})
-		for _, e := range events(t, tt.script) {
-			w.Event(tracker.Follow(e))
-		}
+		w := witnessOf(t, tt.happens, tt.script)
 		if got := w.Outcome(); got.Code != tt.want || got == (Outcome{}) {
 			t.Errorf("%s: %+v, want a reason with the code %q", tt.script, got, tt.want)
 		}

@@ -12,12 +12,13 @@ import (
 
 // Witness follows a history to check the facts that its header names.
 type Witness struct {
-	clients
+	st        *state.State
 	header    history.Header
 	disturbed map[string]int   // by victim: the Seq of the latest start or end of a fault, or of the loss of its key to another victim
 	hit       map[victim]int64 // holders that a fault holds up or has killed, and since when
 	heldUp    int64            // the longest that a fault held up a holder
 	life      int64            // the key's life at its latest grant; 0: endless or unknown
+	keyed     bool             // the key was seen at least once
 	faulty    bool             // a fault has fired
 	lastFault int64            // when a fault last fired or ended
 	active    map[string]int   // faults that have not ended, by victim; "" is Redis
@@ -38,35 +39,37 @@ type victim struct{ fault, client string }
 func (w *Witness) lease() int64 { return cmp.Or(w.life, w.header.Lease) }
 
 // NewWitness returns the Witness of a run that has not begun.
-func NewWitness(h history.Header) *Witness {
-	return &Witness{header: h, disturbed: map[string]int{}, active: map[string]int{}, hit: map[victim]int64{}}
+func NewWitness(st *state.State) *Witness {
+	return &Witness{st: st, header: st.Header, disturbed: map[string]int{}, active: map[string]int{}, hit: map[victim]int64{}}
 }
 
-// Event takes the next event.
+// Event takes the next event, which the state has already applied.
 func (w *Witness) Event(e *attempt.Event) {
-	if e.Kind == history.Crashed && w.holds(e.Client) {
-		w.holderHit, w.hit[victim{client: e.Client}] = true, e.At
-	}
-	keyed := w.keyed
-	p := w.update(e.Event)
-	if w.keyed && !keyed { // until the first key, every victim counted as a holder
+	if w.st.KeySeen && !w.keyed { // until the first key, every victim counted as a holder
+		w.keyed = true
 		maps.DeleteFunc(w.hit, func(v victim, _ int64) bool { return !w.holds(v.client) })
 	}
-	w.contended = w.contended || w.waiting > 0 && w.waiting+w.inside > max(w.header.Permits, 1)
-	switch e.Kind {
+	if e.Kind == history.Waiting || e.Kind == history.Entered {
+		w.contended = w.contended || w.isContended()
+	}
+	switch p := w.st.Actor(); e.Kind {
+	case history.Crashed:
+		if c := w.st.Who; c != nil && (c == w.st.Exited || c.Releases() || w.holds(c.Name)) {
+			w.holderHit, w.hit[victim{client: e.Client}] = true, e.At
+		}
 	case history.Command:
-		w.triedRenewal = w.triedRenewal || p.mayRenew(e.Event)
+		w.triedRenewal = w.triedRenewal || mayRenew(p, e.Event)
 		w.replicates = w.replicates || history.Replicates(e.Detail)
-		w.subscribed = w.subscribed || p.subscribes(e.Event)
-		w.sentRelease = w.sentRelease || p.releasing > 0 && !history.Housekeeping(e.Detail)
+		w.subscribed = w.subscribed || subscribes(p, e.Event)
+		w.sentRelease = w.sentRelease || p.Releases() && !history.Housekeeping(e.Detail)
 	case history.Released:
 		w.released = w.released || e.Succeeded()
 	case history.Locked:
 		w.life = cmp.Or(e.Dur, w.life)
 	case history.Renewed:
-		w.renewed = w.renewed || p.inside > 0
+		w.renewed = w.renewed || p.Inside()
 	case history.Expired, history.Unlocked:
-		w.leaseLost = w.leaseLost || e.Client != e.Owner && (w.faulty || len(w.header.Faults) == 0 || w.inside > 0)
+		w.leaseLost = w.leaseLost || e.Client != e.Owner && (w.faulty || len(w.header.Faults) == 0 || len(w.st.Inside) > 0)
 		if _, isVictim := w.disturbed[history.Process(e.Client)]; isVictim && e.Client != "" && e.Client != e.Owner {
 			w.disturbed[e.Owner] = e.Seq
 		}
@@ -81,22 +84,32 @@ func (w *Witness) Event(e *attempt.Event) {
 	}
 }
 
+// isContended reports whether a client waits, and more want the lock than it admits.
+func (w *Witness) isContended() bool {
+	waiting := 0
+	for _, c := range w.st.Clients {
+		waiting += state.OneIf(c.Waits())
+	}
+	return waiting > 0 && waiting+len(w.st.Inside) > max(w.header.Permits, 1)
+}
+
 // isTimeout reports whether an acquire of p failed by its time, and not by a fault.
-func (w *Witness) isTimeout(refused *attempt.Event, p *process) bool {
+func (w *Witness) isTimeout(refused *attempt.Event, p *state.Process) bool {
 	if w.active[""]+w.active[refused.Client] != 0 {
 		return false
 	}
+	asked, _ := p.Latest()
 	// A lock may give up one poll before its time is up, as redis-py does.
-	gaveUpEarly := refused.At-p.asked > int64(200*time.Millisecond) && refused.Detail != history.NetworkError
+	gaveUpEarly := refused.At-asked > int64(200*time.Millisecond) && refused.Detail != history.NetworkError
 	hasWaited := refused.HasEndedContext() || gaveUpEarly
-	waitedItsTime := hasWaited && p.asked >= w.lastFault
+	waitedItsTime := hasWaited && asked >= w.lastFault
 	return !w.faulty || waitedItsTime || refused.At-w.lastFault > int64(time.Second)
 }
 
 // holds reports whether a client has the lock. Without a key to watch, any client may have it.
 func (w *Witness) holds(client string) bool {
-	p := w.process(client)
-	return p.inside > 0 || p.releasing > 0 || w.owner == client || !w.keyed
+	c := w.st.ByName[client]
+	return !w.keyed || c != nil && (c.Process.Inside() || c.Process.Releases() || c == w.st.Owner)
 }
 
 func (w *Witness) fault(e *attempt.Event) {
@@ -111,7 +124,7 @@ func (w *Witness) fault(e *attempt.Event) {
 		return
 	}
 	w.faulty = true
-	hits := e.Client == "" && w.inside > 0 || e.Client != "" && w.holds(e.Client)
+	hits := e.Client == "" && len(w.st.Inside) > 0 || e.Client != "" && w.holds(e.Client)
 	w.holderHit = w.holderHit || hits
 	if e.Dur > 0 {
 		w.active[e.Client]++

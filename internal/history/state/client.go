@@ -1,7 +1,6 @@
 package state
 
 import (
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 )
 
@@ -24,6 +23,7 @@ func RefOf(e *attempt.Event) Ref {
 // Client is what the history has shown of one client so far.
 type Client struct {
 	Name       string
+	Process    *Process
 	Reads      bool             // it takes the lock for reading
 	Attempt    *attempt.Attempt // its present one; empty after it has stopped asking, or has restarted
 	outsider   bool             // it is a third party that has written the key
@@ -80,7 +80,7 @@ func (c *Client) SharesWith(other *Client) bool { return c.Reads && other != nil
 
 // SharesProcess reports whether both clients exist, and are threads of one process or the same.
 func (c *Client) SharesProcess(other *Client) bool {
-	return c != nil && other != nil && history.Process(c.Name) == history.Process(other.Name)
+	return c != nil && other != nil && c.Process == other.Process
 }
 
 // HasReleased reports whether the client is releasing its key, or has released it.

@@ -1,5 +1,5 @@
 // Package state follows the record of a run event by event: who waits, who is inside, and who owns the key.
-// Package check judges by it, and package explain words its steps from it.
+// Packages check and required judge by it, and package explain words its steps from it.
 package state
 
 import (
@@ -23,8 +23,10 @@ type State struct {
 	ByName  map[string]*Client
 	Inside  []*Client // in the order of entry
 
+	processes map[string]*Process
+
 	Owner      *Client // of the key; nil if there is no key or its owner is not known
-	keySeen    bool    // it has existed
+	KeySeen    bool    // it has existed
 	KeyExists  bool
 	Expires    int64 // when the key expires; 0: never
 	leaseStart int64 // when the key was created, or last renewed by its holder
@@ -52,7 +54,7 @@ type State struct {
 
 // New returns the state before the first event. A holder has notice nanoseconds to learn of a loss.
 func New(h history.Header, notice int64) *State {
-	st := &State{notice: notice, Header: h, Lease: h.Lease, ByName: make(map[string]*Client, len(h.Clients)), faults: map[[2]string]int{}}
+	st := &State{notice: notice, Header: h, Lease: h.Lease, ByName: make(map[string]*Client, len(h.Clients)), faults: map[[2]string]int{}, processes: map[string]*Process{}}
 	for _, name := range h.Clients {
 		st.ClientNamed(name)
 	}
@@ -67,6 +69,7 @@ func (st *State) ClientNamed(name string) *Client {
 	c, ok := st.ByName[name]
 	if !ok {
 		c = &Client{Name: name, Reads: slices.Contains(st.Header.Readers, name), Attempt: &attempt.Attempt{}, Late: map[*attempt.Attempt]*Visit{}}
+		st.addToProcess(c)
 		st.ByName[name] = c
 		st.Clients = append(st.Clients, c)
 	}
@@ -103,7 +106,7 @@ func (st *State) Update(e *attempt.Event) {
 			break
 		}
 		st.Faulty, st.LastFault = true, st.Now
-		st.countFault(e.Event, oneIf(e.Dur != 0))
+		st.countFault(e.Event, OneIf(e.Dur != 0))
 	case history.Over:
 		if st.faults[[2]string{e.Fault, e.Client}] > 0 {
 			st.LastFault = st.Now
@@ -126,7 +129,7 @@ func (st *State) lock(e *history.Event) {
 	}
 	st.Owner = st.Who
 	st.leaseStart, st.Lease = e.At, st.Header.Lease
-	st.KeyExists, st.keySeen = true, true
+	st.KeyExists, st.KeySeen = true, true
 	if e.Dur <= st.Header.Traits.Longest() {
 		st.Lease = max(st.Lease, e.Dur)
 	}
@@ -150,8 +153,8 @@ func (st *State) countFault(e *history.Event, n int) {
 		}
 		c.Hit, c.HitAt = c.Hit+n, st.Now
 		if known {
-			c.Paused += n * oneIf(spec.StopsProcess)
-			c.Slowed += n * oneIf(spec.Network)
+			c.Paused += n * OneIf(spec.StopsProcess)
+			c.Slowed += n * OneIf(spec.Network)
 		}
 	}
 }
@@ -269,7 +272,7 @@ func (st *State) SeesKey() bool { return !st.Header.BySections && !st.Header.Tol
 
 // SeesAll reports whether the watched key is all of the lock.
 func (st *State) SeesAll() bool {
-	return st.SeesKey() && st.keySeen && st.Header.Servers <= 1 && st.Header.Keys <= 1
+	return st.SeesKey() && st.KeySeen && st.Header.Servers <= 1 && st.Header.Keys <= 1
 }
 
 // PromisedUntil returns when the latest key was due to expire.
@@ -308,7 +311,8 @@ func After(t, d int64) int64 {
 	return t + d
 }
 
-func oneIf(b bool) int {
+// OneIf counts a condition: it returns 1 or 0.
+func OneIf(b bool) int {
 	if b {
 		return 1
 	}
