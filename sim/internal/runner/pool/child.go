@@ -52,6 +52,9 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(800)
 	}
+	// The user's init or TestMain may have overridden the environment's GOMAXPROCS=1. The race detector of Go 1.26
+	// crashes if two threads fire the timers of one bubble at once.
+	runtime.GOMAXPROCS(1)
 	debug.SetMaxStack(limits.GoStack)
 	in, out := proc.TakeStreams()
 	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
