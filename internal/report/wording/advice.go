@@ -11,7 +11,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/required"
-	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -55,8 +54,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 // extent says in short what has been tried.
 func (v Review) extent() string {
 	scenarios := slices.DeleteFunc(ScenariosOf(v.items), func(name string) bool {
-		_, swept := sweep.Parse(name)
-		return swept || slices.Contains(v.Skipped, name)
+		return v.isProofOfSweep(name) || slices.Contains(v.Skipped, name)
 	})
 	said := text.Count(len(scenarios), "scenario")
 	if v.Sweep != nil {

@@ -49,10 +49,7 @@ func (v Review) Headline() string {
 // ScenarioCounts accounts for each scenario: "40 scenarios: 9 fail, 31 pass". The runs of a sweep that
 // prove a defect are no scenarios. It returns "" if there is no other.
 func (v Review) ScenarioCounts() string {
-	left := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool {
-		_, swept := sweep.Parse(i.Scenario)
-		return swept
-	})
+	left := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return v.isProofOfSweep(i.Scenario) })
 	all := len(left)
 	var parts []string
 	for _, e := range v.endings() {
@@ -72,6 +69,12 @@ func (v Review) ScenarioCounts() string {
 		return ""
 	}
 	return text.Count(all, "scenario") + ": " + strings.Join(parts, ", ")
+}
+
+// isProofOfSweep reports whether a sweep has added the scenario. Without a sweep, the user has asked for it by name.
+func (v Review) isProofOfSweep(scenario string) bool {
+	_, swept := sweep.Parse(scenario)
+	return swept && v.Sweep != nil
 }
 
 func (v Review) defectsText() string {

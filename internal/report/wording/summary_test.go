@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
@@ -24,12 +25,38 @@ func TestAHeadlineAccountsForEveryScenario(t *testing.T) {
 		"g": {Verdict: results.Unknown, Guarantee: results.Unclear},
 		"h": {Verdict: results.Pass, Guarantee: results.Unclear}, // accepted as unknown
 
-		"sweep-tiny-a-set1-drop-reply": failing, // a proof of the sweep, and no scenario
+		"sweep-tiny-a-set1-drop-reply": failing,
 	} {
 		s.Name = "ours"
 		r.Scenarios = append(r.Scenarios, results.Scenario{Name: name, Strategies: []results.Strategy{s}})
 	}
 	reporttest.Golden(t, "review-headline.txt", []byte(ReviewOf(r, "ours").Headline()+"\n"))
+}
+
+func TestRunsOfASweepCountAsScenariosIfTheUserNamedThem(t *testing.T) {
+	const first, second = "sweep-tiny-a-set1-drop-reply", "sweep-tiny-a-set2-drop-reply"
+	for _, tt := range []struct {
+		names []string
+		sweep *results.Sweep
+		want  string
+	}{
+		{[]string{first, second}, nil, "2 "},
+		{[]string{"a", first, second}, nil, "3 "},
+		{[]string{"a", first, second}, &results.Sweep{}, "1 "},
+	} {
+		var r results.Results
+		for _, name := range tt.names {
+			cell := results.Strategy{Name: "ours", Verdict: results.Pass, Guarantee: results.Holds}
+			r.Scenarios = append(r.Scenarios, results.Scenario{Name: name, Strategies: []results.Strategy{cell}})
+		}
+		v := ReviewOf(r, "ours")
+		v.Sweep = tt.sweep
+		for _, got := range []string{v.extent(), v.ScenarioCounts()} {
+			if !strings.HasPrefix(got, tt.want) {
+				t.Errorf("%v: got %q, want the count %s", tt.names, got, tt.want)
+			}
+		}
+	}
 }
 
 func TestOnlyAFailureHasACross(t *testing.T) {
