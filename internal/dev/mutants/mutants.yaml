@@ -993,6 +993,13 @@
   tests:
     - ./sim/internal/suites/languages TestRepeatedWork
 
+- name: 'senders: a thread that still asks has passed its key on'
+  file: internal/history/attempt/estimate_threads.go
+  old: ' || b.entersOnItsKey(owner, heir)'
+  new: ''
+  tests:
+    - ./internal/history/cause TestRecorded/senders
+
 - name: 'senders: a second release belongs to the next hold'
   file: internal/history/attempt/estimate_sender.go
   old: 'afterRelease && t.followsWithToken(command, t.Released.At)'

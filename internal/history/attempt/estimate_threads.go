@@ -106,11 +106,34 @@ func (b *Builder) handOver(acquired *history.Event) []*history.Event {
 	if heir == nil || owner == nil || heir.Thread == owner.Thread || heir.clues.hasKey || owner.holds() {
 		return nil
 	}
-	if history.Process(heir.Thread) != history.Process(owner.Thread) {
+	if history.Process(heir.Thread) != history.Process(owner.Thread) || b.entersOnItsKey(owner, heir) {
 		return nil
 	}
 	owner.clues.hasKey = false
 	return []*history.Event{b.withThreads(history.Event{Seq: acquired.Seq, At: acquired.At, Kind: history.Locked, Client: heir.Thread, Dur: b.life(acquired)})}
+}
+
+// entersOnItsKey reports whether the owner's acquire is still running, and will succeed without a new key, at a
+// time when the heir cannot have passed this one back. The owner has then never given its key up.
+func (b *Builder) entersOnItsKey(owner, heir *Attempt) bool {
+	if !owner.asks() {
+		return false
+	}
+	mayComeBack := false
+	for _, e := range b.ahead {
+		switch {
+		case !SameProcess(e.Client, owner.Thread):
+		case e.Kind == history.Locked, e.Kind == history.Changed, e.Kind == history.Crashed:
+			return false
+		case e.Kind == history.Unlocked:
+			mayComeBack = false
+		case e.Client == heir.Thread && (e.Kind == history.Noticed || e.Kind == history.Left):
+			mayComeBack = true
+		case e.Client == owner.Thread && (e.Kind == history.Acquired || e.Kind == history.Refused):
+			return e.Kind == history.Acquired && !mayComeBack
+		}
+	}
+	return false
 }
 
 // life returns the time that the key has left at an event, or 0 if it never expires.

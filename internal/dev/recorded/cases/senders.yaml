@@ -201,3 +201,51 @@
   scenario: late-renewal
   violations: late-notice
   defects: reused-token
+
+- name: a sibling with the same token hears of the grant first
+  lock: third/constant-token
+  scenario: |
+    clients: 1
+    sections: 1
+    client: {threads: 2, lock-objects: own}
+    think: 0s
+    work: 100ms
+    faults: [message: {do: delay, by: 50ms, part: reply, on: locked}]
+  violations: foreign-release lost-update overlap stale-write
+  defects: reused-token
+
+- name: a sibling with the same token releases before the grant arrives
+  lock: third/constant-token
+  scenario: |
+    clients: 1
+    sections: 1
+    client: {threads: 2, lock-objects: own}
+    think: 0s
+    work: 100ms
+    faults: [message: {do: delay, by: 500ms, part: reply, on: locked}]
+  violations: foreign-release
+  defects: reused-token
+
+- name: a sibling with its own token waits for a late grant
+  lock: third/none
+  scenario: |
+    clients: 1
+    sections: 1
+    client: {threads: 2, lock-objects: own}
+    think: 0s
+    work: 100ms
+    faults: [message: {do: delay, by: 50ms, part: reply, on: locked}]
+
+- name: a sibling with the same clock token enters first
+  lock: third/clock-token
+  scenario: refused-tries
+  seed: 1
+  violations: lost-update no-lease overlap stale-write
+  defects: reused-token
+
+- name: a sibling with the same token draws its fence first
+  lock: fencing/constant-token
+  scenario: refused-tries
+  seed: 1
+  violations: foreign-release no-lease overlap
+  defects: shared-token
