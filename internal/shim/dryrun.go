@@ -155,6 +155,7 @@ func (t *trial) use(holder *locker) error {
 		return nil
 	}
 	t.dispense(taken)
+	t.d.OwnClient = slices.Contains(taken.Methods, wire.OwnClient)
 
 	began := time.Now()
 	rival, err := t.build(false)

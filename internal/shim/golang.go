@@ -29,24 +29,29 @@ func goInterpreter(program Program) *interpreter {
 
 func (p *process) isGo() bool { return p.link.instance != nil }
 
-// TryGo is the first trial of a Go lock. It returns the operations that [InProcesses] may excuse.
-// The warning may be empty.
-func TryGo(s strategy.Strategy, program Program) (dispensable []string, warning string, err error) {
+// GoTrial is what the first trial has shown of a Go lock.
+type GoTrial struct {
+	Dispensable []string // the refused operations without which it has worked
+	OwnClient   bool     // it does not use Env.Redis
+}
+
+// TryGo is the first trial of a Go lock. The warning may be empty.
+func TryGo(s strategy.Strategy, program Program) (_ GoTrial, warning string, err error) {
 	in, d := goInterpreter(program), description{Options: options{Quorum: s.Quorum}}
 	defer in.close()
 	if warning, err = dryRun(in, &d); err != nil {
-		return nil, "", errors.New(text.OneLine(err.Error()))
+		return GoTrial{}, "", errors.New(text.OneLine(err.Error()))
 	}
-	return d.Dispensable, warning, nil
+	return GoTrial{d.Dispensable, d.OwnClient}, warning, nil
 }
 
 // InProcesses returns the strategy with a New that makes each client's lock in a process of the program. Call it
 // outside of a bubble.
-func InProcesses(s strategy.Strategy, program Program, dispensable []string) strategy.Strategy {
+func InProcesses(s strategy.Strategy, program Program, tried GoTrial) strategy.Strategy {
 	in := goInterpreter(program)
 	s.Processes = true
 	s.New = func(e strategy.Env) (lock.Locker, error) {
-		p, err := processOf(in, e, dispensable)
+		p, err := processOf(in, e, tried.Dispensable)
 		if err != nil {
 			return nil, err
 		}
@@ -54,10 +59,11 @@ func InProcesses(s strategy.Strategy, program Program, dispensable []string) str
 		if err != nil {
 			return nil, err
 		}
+		l := goLocker{remote, tried.OwnClient}
 		if remote.has(wire.Adapted) {
-			return adaptedLocker{goLocker{remote}}, nil
+			return adaptedLocker{l}, nil
 		}
-		return goLocker{remote}, nil
+		return l, nil
 	}
 	return s
 }

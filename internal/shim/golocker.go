@@ -13,13 +13,17 @@ import (
 
 // goLocker stands for a lock in a Go process. Unlike [locker], it passes on contexts and errors whole, and
 // distinguishes leases. Package lockers documents its methods.
-type goLocker struct{ remote *locker }
+type goLocker struct {
+	remote    *locker
+	ownClient bool
+}
 
 // adaptedLocker stands for a lock that is [lockers.Personal].
 type adaptedLocker struct{ goLocker }
 
 func (l adaptedLocker) ForOneThread() bool { return l.remote.has(wire.Personal) }
 
+func (l goLocker) HasOwnClient() bool    { return l.ownClient }
 func (l goLocker) Reenters() bool        { return l.remote.has(wire.Reentrant) }
 func (l goLocker) FollowsJob() bool      { return l.remote.has(wire.FollowsJob) }
 func (l goLocker) HasReaders() bool      { return l.remote.has(wire.Read) }

@@ -34,6 +34,8 @@ type description struct {
 
 	// Dispensable are the refused operations without which the lock has worked in the dry run.
 	Dispensable []string
+	// OwnClient is as in [GoTrial].
+	OwnClient bool `json:"-"`
 	// Control is the inherited socket of an interpreter that forks, or 0.
 	Control int
 	// Prepared is as in [interpreter].

@@ -187,7 +187,9 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 
 // Lacks says why such clients have nothing to test in the lock, or returns "".
 func Lacks(l lock.Locker, c scenarios.Client) string {
-	isGo := !lockers.IsForeign(l) || lockers.ProcessOf(l) != nil
+	process := lockers.ProcessOf(l)
+	isGo := !lockers.IsForeign(l) || process != nil
+	needsEnvRedis := c.PoolBusy.Max > 0 || c.Closes && lockers.Closer(l) == nil
 	switch {
 	case c.Readers > 0 && !lockers.HasReaders(l):
 		return "the lock has no readers"
@@ -195,6 +197,8 @@ func Lacks(l lock.Locker, c scenarios.Client) string {
 		return "only work in Go can panic"
 	case c.HasFailingWork() && !lockers.WrapsWork(l):
 		return "the adapter does not wrap the work in your code"
+	case needsEnvRedis && process != nil && process.HasOwnClient():
+		return "the scenario occupies or closes Env.Redis, but the lock has its own client"
 	case !isGo && c.PoolBusy.Max > 0:
 		return "the scenario occupies the connection pool of go-redis"
 	case !isGo && (c.Closes || c.ShutsDown) && lockers.Closer(l) == nil:

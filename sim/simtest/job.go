@@ -4,23 +4,38 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 )
 
 // job is one context for the wait, the work and the release. simrun's clients have a separate
 // context for each call, so the job follows them in turn.
 type job struct {
-	ctx context.Context
+	ctx *jobContext
 	end context.CancelFunc
+}
+
+type jobContext struct {
+	context.Context
+	endedBy atomic.Pointer[context.Context] // of a call whose caller had given up before
+}
+
+// Done also looks at the context that has ended the job. That shows simrun the line of a command which is never sent.
+func (c *jobContext) Done() <-chan struct{} {
+	if ended := c.endedBy.Load(); ended != nil {
+		(*ended).Done()
+	}
+	return c.Context.Done()
 }
 
 func newJob(parent context.Context) job {
 	ctx, end := context.WithCancel(context.WithoutCancel(parent))
-	return job{ctx, end}
+	return job{&jobContext{Context: ctx}, end}
 }
 
 // during ends the job if ctx ends before the call returns.
 func (j job) during(ctx context.Context, call func() error) error {
 	if ctx.Err() != nil { // AfterFunc would race with the call
+		j.ctx.endedBy.Store(&ctx)
 		j.end()
 	}
 	stop := context.AfterFunc(ctx, j.end)

@@ -185,7 +185,8 @@ func (f Frame) Owner() Owner {
 		return Lock
 	}
 	pkg := f.Package()
-	if pkg == "" || f.standard(pkg+"/") || f.standard("runtime/") && pkg == "time" { // time.Sleep is written in package runtime
+	isLinked := pkg == "time" || pkg == "sync" || strings.HasPrefix(pkg, "internal/") // package runtime has some of their functions
+	if pkg == "" || f.standard(pkg+"/") || isLinked && f.standard("runtime/") {
 		return Standard
 	}
 	if file, _, _ := strings.Cut(f.Place, ".go:"); strings.HasSuffix(file, "_test") {

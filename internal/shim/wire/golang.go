@@ -21,8 +21,9 @@ const (
 
 // What a Go lease lists among its Methods.
 const (
-	Silent   = "silent"
-	Survives = "survives"
+	Silent    = "silent"
+	Survives  = "survives"
+	OwnClient = "own client" // it was granted without a command of Env.Redis
 )
 
 // InCollect lets a Go process collect its garbage.

@@ -12,10 +12,11 @@ changes:
       - from a goroutine, extend every third of the expiry, and again after 100 ms if Redis cannot be reached; end that before you unlock
       - &stop cancel the work's context if Extend fails with anything but a *redsync.RedisError, and by a timer a tenth of the expiry before mutex.Until()
       - &check read Until() after Lock and after each Extend, and compare the clock with it before each write
+      - &update update redsync if it lacks RedisError or Until; 4.13 has both
     condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [loss-not-reported, no-deadline, false-alarm, renewal-result-ignored]
     summary: stop the work when the lock is lost, and only then
-    steps: [*stop, *check]
+    steps: [*stop, *check, *update]
   - defects: [renewal-retakes-key]
     in: [Extend, ExtendContext]
     summary: remove WithSetNXOnExtend, which lets Extend take a lost key again

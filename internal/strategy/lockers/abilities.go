@@ -111,6 +111,8 @@ type GoProcess interface {
 	// Occupy is [Occupy] for those clients.
 	Occupy(time.Duration)
 	CloseClients()
+	// HasOwnClient reports whether the lock uses none of them.
+	HasOwnClient() bool
 	// Leftovers returns a dump of the goroutines that uses of the process's locks have left.
 	Leftovers() string
 }

@@ -28,7 +28,7 @@ const processesEnv = "SIMRUN_PROCESSES"
 
 type processPlan struct {
 	golang.Test
-	Dispensable []string // see [shim.TryGo]
+	Tried shim.GoTrial
 }
 
 // asWanted returns the call with processes if the flag, or else the strategy, asks for them. It notes that choice in s.
@@ -75,7 +75,7 @@ func (c call) withProcesses(ctx context.Context, t *testing.T, s strategy.Strate
 	}
 	defer func() { _ = program.Close() }()
 	var warning string
-	if plan.Dispensable, warning, err = shim.TryGo(s, starterOf(program)); err != nil {
+	if plan.Tried, warning, err = shim.TryGo(s, starterOf(program)); err != nil {
 		return c, err
 	}
 	if warning != "" {
@@ -92,7 +92,7 @@ func compile(ctx context.Context, t *testing.T, test *golang.Test) (_ *golang.Pr
 	defer built.Unlock()
 	began := time.Now()
 	defer every(10*time.Second, func() {
-		fmt.Printf("%s: building the processes for %v; the first build takes a minute or two\n", t.Name(), time.Since(began).Round(time.Second))
+		fmt.Printf("%s: building the processes for %v; the first build can take some minutes\n", t.Name(), time.Since(began).Round(time.Second))
 	})()
 	if built.binary == nil {
 		if built.binary, err = golang.Build(ctx, startDir); err != nil {
@@ -140,5 +140,5 @@ func asPlanned(t *testing.T, s strategy.Strategy) strategy.Strategy {
 	runtime.GC()
 	runtime.ReadMemStats(&loaded)
 	debug.SetMemoryLimit(max(limit, limit+int64(loaded.HeapAlloc)+golang.MaxSnapshots))
-	return shim.InProcesses(s, starterOf(program), plan.Dispensable)
+	return shim.InProcesses(s, starterOf(program), plan.Tried)
 }

@@ -31,7 +31,9 @@ func (c *call) grant(got lock.Lease, err error) wire.Output {
 	}
 	work, canFail := got.(lockers.Fallible)
 	out := wire.Output{ID: c.Call, Fence: got.Fence()}
-	out.Methods = trueKeys(map[string]bool{wire.Silent: lockers.Silent(got), wire.Survives: canFail && work.Survives()})
+	out.Methods = trueKeys(map[string]bool{
+		wire.Silent: lockers.Silent(got), wire.Survives: canFail && work.Survives(), wire.OwnClient: locks[c.ID].clients[0].PoolStats().Misses == 0,
+	})
 
 	watching, stop := context.WithCancel(context.Background())
 	l := &lease{Lease: got, number: c.Call, goroutine: stack.CurrentID(), lost: got.Lost(), stopWatching: stop}

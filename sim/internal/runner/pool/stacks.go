@@ -99,9 +99,6 @@ func waitsOutside(all []stack.Goroutine) check.Finding {
 
 // lineOf returns the line of the lock at which a goroutine waits, or "".
 func lineOf(g stack.Goroutine) string {
-	// The runtime implements some functions of these packages, so their files do not show that they are standard.
-	blocks := func(f stack.Frame) bool { return f.Package() == "sync" || strings.HasPrefix(f.Package(), "internal/") }
-	g.Frames = slices.DeleteFunc(slices.Clone(g.Frames), blocks)
 	return g.Site(nil).Place("").Line
 }
 

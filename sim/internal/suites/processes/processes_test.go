@@ -169,6 +169,14 @@ func TestMistakesThatOnlyTheShimSees(t *testing.T) {
 	}
 }
 
+func TestAFaultOfEnvRedisDoesNotApplyToAnotherClient(t *testing.T) {
+	for lock, applies := range map[string]bool{"address": false, "package-client": true} {
+		if o := run(t, lock, "early-close", inProcesses, oneSeed); (o.cell(t).Guarantee != results.NotApplicable) != applies {
+			t.Errorf("%s:\n%s", lock, o.printed)
+		}
+	}
+}
+
 func TestASoundLockPassesTheTraps(t *testing.T) {
 	o := run(t, "linux+one-worker+signals+monotonic", "skewed-clocks", inProcesses, "-simrun.seed=1")
 	if !o.passed || len(o.Defects) > 0 {
