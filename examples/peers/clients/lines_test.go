@@ -49,3 +49,26 @@ func TestFindingsHaveALineWithGoRedis8(t *testing.T) {
 func setIfFree(ctx context.Context, tx *redis8.Tx, e simtest.Env) (bool, error) {
 	return tx.SetNX(ctx, e.Key, e.Owner, e.Lease).Result()
 }
+
+// It sends nothing under a context that has ended.
+func TestACancelledHandlerHasTheLineOfItsRelease(t *testing.T) {
+	const childVariable = "LINES_TEST_CHILD"
+	if os.Getenv(childVariable) == "" {
+		t.Setenv(childVariable, "1")
+		out, _ := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-simrun.seeds=1").CombinedOutput() // it must fail
+		if !strings.Contains(string(out), "lines_test.go:70: release-under-ended-context") {
+			t.Errorf("the defect is not at the line of its DEL:\n%s", out)
+		}
+		return
+	}
+	simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		rdb := GoRedis8(e)
+		return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+			if won, err := rdb.SetNX(ctx, e.Key, e.Owner, e.Lease).Result(); !won {
+				return err
+			}
+			defer func() { rdb.Del(ctx, e.Key) }()
+			return work(ctx)
+		}}, nil
+	}}, "cancelled-release")
+}

@@ -158,3 +158,11 @@ func TestFunctionsOfOneNameInTwoFilesAreNoHelper(t *testing.T) {
 		t.Errorf("got %s, want the helper's caller", got)
 	}
 }
+
+func TestAFunctionThatTheRuntimeLendsIsStandard(t *testing.T) {
+	for _, name := range []string{"time.Sleep", "internal/poll.runtime_pollWait", "sync.runtime_notifyListWait"} {
+		if owner := (Frame{Func: name, Place: "/go/src/runtime/wait.go:7"}).Owner(); owner != Standard {
+			t.Errorf("%s has the owner %d", name, owner)
+		}
+	}
+}

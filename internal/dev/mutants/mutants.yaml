@@ -931,7 +931,7 @@
     - ./sim/internal/suites/processes TestAPauseStopsTheTimers
 
 - name: 'shims: a token of the process is blamed in the bubble'
-  file: sim/internal/runner/pool/fresh.go
+  file: sim/internal/runner/pool/token.go
   old: 'len(got.Token) == 0'
   new: 'len(got.Token) >= 0'
   tests:

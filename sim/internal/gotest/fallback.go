@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -49,8 +50,14 @@ func announceFallback(t *testing.T, why string) {
 // earlier scenarios again. They count for t, because a subtest cannot run twice under its name.
 func (s *session) fallBack(ctx context.Context, t *testing.T, r results.Results) bool {
 	t.Helper()
+	if s.noProcesses != nil || !mayFallBack(s.strategy) || ctx.Err() != nil {
+		return false
+	}
 	why := beyondBubble(r.Scenarios)
-	if why == "" || s.noProcesses != nil || !mayFallBack(s.strategy) || ctx.Err() != nil {
+	if why == "" && s.blamesTokenOfProcess(ctx, t, r) {
+		why = "takes its token from the host or the process"
+	}
+	if why == "" {
 		return false
 	}
 	announceFallback(s.t, why)
@@ -72,6 +79,19 @@ func (s *session) fallBack(ctx context.Context, t *testing.T, r results.Results)
 		}
 	}
 	return true
+}
+
+// blamesTokenOfProcess reports whether the lock fails for a token that real processes would not share.
+func (s *session) blamesTokenOfProcess(ctx context.Context, t *testing.T, r results.Results) bool {
+	t.Helper()
+	const defect = "shared-token"
+	isBlamed := func(sc results.Scenario) bool { return slices.Contains(wording.Blamed(sc.Strategies[0]), defect) }
+	if slices.Contains(s.reported, defect) || !slices.ContainsFunc(r.Scenarios, isBlamed) {
+		return false
+	}
+	isOfProcess, err := s.children.HasTokenOfProcess(ctx, s.strategy.Name)
+	s.at.fatalIf(t, err)
+	return isOfProcess
 }
 
 // open makes the pool of children.

@@ -19,7 +19,7 @@ var sharedToken = rule.Entry{
 		Steps:   []string{"generate 16 random bytes, store them in the key, and compare them in the scripts that renew and release"},
 		GoSteps: []string{
 			"generate 16 random bytes, store them in the key, and compare them in the scripts that renew and release",
-			"if your token comes from the machine's address, set Strategy.Processes; without it, all clients share one",
+			"if your token comes from the host, the process or a package variable, set Strategy.Processes or use live mode; otherwise all clients share those",
 		},
 		SpecStep: "store TOKEN, and compare it in each step, as in " + specAcquire + " and " + specRelease,
 		By:       rule.Author,

@@ -165,6 +165,10 @@ func (s *server) run(o Order) (err error) {
 
 func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 	got := &Outcome{Run: verdict.Run{Seed: o.First}}
+	if o.Token {
+		got.Token = []byte(probe.SharedToken(st, o.Traits, s.probeRun))
+		return got
+	}
 	if !o.Sharing {
 		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
 		got.Traits = probe.RunInSteps(st, s.probeRun, soFar)
@@ -178,9 +182,6 @@ func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 	isAdapter := history.LanguageOf(o.Strategy) != "" && got.Traits != nil
 	if got.Unfit == "" && (isAdapter || o.Sharing && st.Serve == nil) {
 		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), s.probeRun)
-	}
-	if got.Unfit == "" && o.Sharing && !st.Processes && o.Traits != nil && o.Traits.Keyed {
-		got.Token = []byte(probe.SharedToken(st, o.Traits, s.probeRun))
 	}
 	return got
 }

@@ -1,11 +1,8 @@
 package pool
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"os"
-	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -14,7 +11,6 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
-	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
 
 // lockState is what a pool has learned of one lock.
@@ -52,9 +48,10 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 		}
 		p.count(got.Cost)
 		if l.traits = got.Traits; mayShareState(name, got) {
-			if got, err = p.probeSharing(ctx, name, l.traits); err != nil {
+			if got, err = p.once(ctx, Order{Strategy: name, Probe: true, Sharing: true, Traits: l.traits, First: 1}); err != nil {
 				return nil, err
 			}
+			p.count(got.Cost)
 		}
 		if l.unfit = got.Unfit; l.unfit != "" {
 			l.traits = nil
@@ -64,35 +61,10 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 	return l.traits, nil
 }
 
-// probeSharing asks whether the clients share state. If they share a token, a second process shows whether real ones would.
-func (p *Pool) probeSharing(ctx context.Context, name string, t *history.Traits) (*Outcome, error) {
-	o := Order{Strategy: name, Probe: true, Sharing: true, Traits: t, First: 1}
-	got, err := p.once(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	if p.count(got.Cost); len(got.Token) == 0 {
-		return got, nil
-	}
-	other, err := p.once(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	if p.count(other.Cost); !other.Dead && !bytes.Equal(got.Token, other.Token) || hasHostName(got.Token) {
-		got.Unfit = probe.TokenOfProcess
-	}
-	return got, nil
-}
-
-func hasHostName(token []byte) bool {
-	host, err := os.Hostname()
-	return err == nil && host != "" && regexp.MustCompile(`(\b|_)`+regexp.QuoteMeta(host)+`(\b|\PL)`).Match(token)
-}
-
 // mayShareState reports whether a lock is the user's Go code, and its probe has met no other obstacle.
-func mayShareState(lock string, got *Outcome) bool {
+func mayShareState(lock string, probe *Outcome) bool {
 	isOwnGo := !lockinfo.IsBuiltin(lock) && !lockinfo.IsPath(lock)
-	return isOwnGo && !got.Dead && (got.Traits == nil || !got.Traits.SharedClient)
+	return isOwnGo && !probe.Dead && (probe.Traits == nil || !probe.Traits.SharedClient)
 }
 
 // once runs the first seed of an order. A lock that may keep state gets a new process for it.

@@ -40,6 +40,7 @@ type Order struct {
 	Hold     bool            // report the first hold of each run
 	Probe    bool            // probe the strategy instead of playing a scenario
 	Sharing  bool            // with Probe and Traits: only ask whether its clients share state
+	Token    bool            // with Probe and Traits: only ask for [probe.SharedToken]
 	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
 	// KeepRests returns a run that fails with rests as it is, unless it ends its process; see [Pool.Repeat].
 	KeepRests bool
@@ -77,7 +78,7 @@ type Outcome struct {
 	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
 	Unfit      string          `json:",omitempty"` // for Order.Sharing
-	Token      []byte          `json:",omitempty"` // for Order.Sharing; see [probe.SharedToken]
+	Token      []byte          `json:",omitempty"` // for Order.Token
 	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
 	Cost       Cost            `json:",omitzero"`
 	History    []byte          `json:",omitempty"` // for Order.Proofs

@@ -222,9 +222,10 @@ func TestContractOfAMachine(t *testing.T) {
 func TestTheBubbleDoesNotBlameATokenOfTheProcess(t *testing.T) {
 	for _, c := range []struct {
 		lock, token string
-		want        results.Verdict
-	}{{"instance-token", "", results.Unknown}, {"machine-token", "$HOST", results.Unknown}, {"machine-token", "all", results.Fail}} {
-		if o := run(t, c.lock, late, inBubble, oneSeed, tokenEnv+"="+c.token); o.Verdict != c.want {
+		isShared    bool
+	}{{"instance-token", "", false}, {"machine-token", "$HOST", false}, {"machine-token", "all", true}} {
+		o := run(t, c.lock, late, oneSeed, tokenEnv+"="+c.token)
+		if slices.Contains(o.failing(), "shared-token") != c.isShared || strings.Contains(o.printed, inProcesses) == c.isShared {
 			t.Errorf("want %+v:\n%s", c, o.printed)
 		}
 	}

@@ -18,10 +18,6 @@ import (
 const SharedState = "clients with separate Redis servers affect each other, so they share state, as in a package variable; " +
 	"keep that state in the lock that New returns, or use live mode, where each client is a process"
 
-// TokenOfProcess is the reason for a lock whose clients share a token only because they share a process.
-const TokenOfProcess = "the token comes from the host name, the process ID or a package variable, which all clients share here; " +
-	"draw it in New, or use live mode, where each client is a process"
-
 // SharedLibrary is [SharedState] for a Java lock.
 const SharedLibrary = "clients with separate Redis servers affect each other, so they share state in a static field of the JDK or of a large library; " +
 	"keep that state in a class of your own, or run the lock as a worker"

@@ -1,0 +1,32 @@
+package pool
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"regexp"
+)
+
+// HasTokenOfProcess reports whether the clients of a Go lock share a token only because they share a process. Such a
+// token differs between two children, or contains the host name.
+func (p *Pool) HasTokenOfProcess(ctx context.Context, name string) (bool, error) {
+	traits, err := p.Traits(ctx, name)
+	if traits == nil {
+		return false, err
+	}
+	var tokens [2][]byte
+	for i := range tokens {
+		got, err := p.once(ctx, Order{Strategy: name, Probe: true, Token: true, Traits: traits, First: 1})
+		if err != nil || len(got.Token) == 0 {
+			return false, err
+		}
+		p.count(got.Cost)
+		tokens[i] = got.Token
+	}
+	return !bytes.Equal(tokens[0], tokens[1]) || hasHostName(tokens[0]), nil
+}
+
+func hasHostName(token []byte) bool {
+	host, err := os.Hostname()
+	return err == nil && host != "" && regexp.MustCompile(`(^|\PL)`+regexp.QuoteMeta(host)+`($|\PL)`).Match(token)
+}
