@@ -3,6 +3,7 @@ package shim
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -35,14 +36,30 @@ type GoTrial struct {
 	OwnClient   bool     // it does not use Env.Redis
 }
 
-// TryGo is the first trial of a Go lock. The warning may be empty.
+// TryGo is the first trial of a Go lock. The warning may be empty. It returns when all its processes have ended.
 func TryGo(s strategy.Strategy, program Program) (_ GoTrial, warning string, err error) {
-	in, d := goInterpreter(program), description{Options: options{Quorum: s.Quorum}}
+	var running sync.WaitGroup
+	defer running.Wait()
+	counted := func() Instance {
+		running.Add(1)
+		return countedInstance{program(), &running}
+	}
+	in, d := goInterpreter(counted), description{Options: options{Quorum: s.Quorum}}
 	defer in.close()
 	if warning, err = dryRun(in, &d); err != nil {
 		return GoTrial{}, "", errors.New(text.OneLine(err.Error()))
 	}
 	return GoTrial{d.Dispensable, d.OwnClient}, warning, nil
+}
+
+type countedInstance struct {
+	Instance
+	running *sync.WaitGroup
+}
+
+func (c countedInstance) End() {
+	defer c.running.Done()
+	c.Instance.End()
 }
 
 // InProcesses returns the strategy with a New that makes each client's lock in a process of the program. Call it

@@ -33,3 +33,14 @@ func TestCompilesElsewhere(t *testing.T) {
 		})
 	}
 }
+
+// A test whose clients are simulated processes may import any public package.
+func TestCompilesForGoProcesses(t *testing.T) {
+	testneeds.InCI(t)
+	all, err := packages.Load(&packages.Config{
+		Mode: packages.LoadAllSyntax, Dir: "../../..", Env: append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"),
+	}, "./sim", "./sim/livetest")
+	if err != nil || packages.PrintErrors(all) > 0 {
+		t.Errorf("some packages do not compile for wasip1 (%v)", err)
+	}
+}

@@ -43,7 +43,7 @@ const emergencyHeap = 64 << 20
 // offerSnapshot ends the loading, and never returns. A collection reorders goroutines, and its time would depend on
 // such things as the size of the environment. So the host decides when to collect.
 func offerSnapshot() {
-	runtime.KeepAlive(replacements())
+	runtime.KeepAlive(append(replacements(), resume))
 	runtime.GC()
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(int64(memorySize) + emergencyHeap)

@@ -218,7 +218,7 @@ func race() {
 		go func() { a <- n; b <- mathrand.N(100) + int(rand.Text()[0]) }()
 	}
 	for i := range 8 {
-		n := 0
+		var n int
 		select {
 		case n = <-a:
 		case n = <-b:
