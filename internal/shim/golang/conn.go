@@ -1,6 +1,7 @@
 package golang
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/shim/wire"
@@ -82,12 +83,13 @@ func (p *Process) write(a arguments) uint64 {
 		p.log = append(p.log[max(0, len(p.log)-maxLog):], buffer...)
 	case c == nil:
 		return isFile
-	case c.errno != 0:
-		return c.errno
 	case !c.isOpen:
-		return eAgain
-	case len(buffer) > 0:
+		return cmp.Or(c.errno, eAgain)
+	case len(buffer) > 0: // the history must also show a try on a connection that was reset
 		p.fromSender(wire.Output{Do: wire.OutWrite, ID: int(fd), Bytes: slices.Clone(buffer)})
+		if c.errno != 0 {
+			return c.errno
+		}
 	}
 	little.PutUint32(count, uint32(len(buffer)))
 	return 0

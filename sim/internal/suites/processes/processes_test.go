@@ -177,6 +177,14 @@ func TestAFaultOfEnvRedisDoesNotApplyToAnotherClient(t *testing.T) {
 	}
 }
 
+// The client of that lock does not retry.
+func TestAReleaseOnAResetConnectionWasTried(t *testing.T) {
+	o := run(t, "init-dials", "connection-reset", inProcesses, oneSeed)
+	if o.want(t, "release-not-retried"); !o.passed {
+		t.Error(o.printed)
+	}
+}
+
 func TestASoundLockPassesTheTraps(t *testing.T) {
 	o := run(t, "linux+one-worker+signals+monotonic", "skewed-clocks", inProcesses, "-simrun.seed=1")
 	if !o.passed || len(o.Defects) > 0 {
