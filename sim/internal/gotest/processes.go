@@ -116,7 +116,7 @@ func (c call) poolOptions() pool.Options {
 		return pool.Options{Start: c.start}
 	}
 	const loading = 3 * time.Minute // of a large program, under the race detector
-	return pool.Options{Start: c.start, Stateless: true, Silence: loading, ExtraMemory: golang.Memory}
+	return pool.Options{Start: c.start, Stateless: true, Isolated: true, Silence: loading, ExtraMemory: golang.Memory}
 }
 
 // asPlanned returns the strategy that a child serves.

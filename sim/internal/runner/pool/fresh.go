@@ -69,7 +69,7 @@ func mayShareState(lock string, probe *Outcome) bool {
 
 // once runs the first seed of an order. A lock that may keep state gets a new process for it.
 func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
-	stateless := p.opt.Stateless || lockinfo.IsBuiltin(o.Strategy)
+	stateless := p.opt.Isolated || lockinfo.IsBuiltin(o.Strategy)
 	c, err := p.take(ctx, !stateless)
 	if err != nil {
 		return nil, err

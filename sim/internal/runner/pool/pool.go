@@ -30,6 +30,8 @@ type Options struct {
 	MaxWork time.Duration             // if set, it replaces that of each strategy
 	// Stateless promises that no lock keeps state between runs, so no failure needs a new process.
 	Stateless bool
+	// Isolated promises that the locks run outside of the child's own memory, so a probe needs no new process either.
+	Isolated bool
 	// ExtraMemory raises the memory limit of each child, in bytes.
 	ExtraMemory int64
 }

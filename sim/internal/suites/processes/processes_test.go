@@ -101,9 +101,9 @@ func (o outcome) want(t *testing.T, defect string) results.Defect {
 func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 	for _, c := range []struct{ form, mistake, defect, scenarios string }{
 		{"address", "callers-context", "release-under-ended-context", "cancelled-release"},
-		{"package-client", "plain-delete", "unchecked-release", late},
+		{"package-client", "plain-delete", "unchecked-release", "testdata/paused.yaml"},
 		{"package-state", "no-ttl", "no-expiry", "crash"},
-		{"mutex", "plain-delete", "unchecked-release", late},
+		{"mutex", "plain-delete", "unchecked-release", "testdata/paused.yaml"},
 		{"init-dials", "callers-context", "release-under-ended-context", "cancelled-release"},
 	} {
 		t.Run(c.form, func(t *testing.T) {
