@@ -121,7 +121,9 @@ func (s Strategy) Info() lockinfo.Lock {
 func (s Strategy) Keyed() bool { return s.Info().Keyed() }
 
 // HasShim reports whether each client is a simulated process.
-func (s Strategy) HasShim() bool { return s.Info().HasShim() }
+func (s Strategy) HasShim() bool {
+	return lockinfo.Lock{Name: s.Name, Processes: s.Processes}.HasShim()
+}
 
 // Releases reports whether a holder gives the lock back.
 func (s Strategy) Releases() bool { return s.Info().Releases() }

@@ -1,8 +1,6 @@
 package probe
 
 import (
-	"cmp"
-
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -16,10 +14,7 @@ const StartsInNew = tooEarly + "start it in the first call of Do or Lock, and no
 // EarlyStart returns the reason why a lock that is taken before its client asks cannot be judged, or "" for any other
 // lock. Its grant belongs to no attempt, so it would look like a defect. t is the result of [Run], or nil.
 func EarlyStart(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) string {
-	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
-	if t != nil {
-		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
-	}
+	p := fittedProber(s, t, play)
 	// An elector may wait for its first tick.
 	if !entersOnEarlyKey(p.runThinking("15s", "clients: 1\nsections: 1\nwork: 1ms\nwait: 2s\nlimit: 30s\nclient: {attempts: 1}").Events) {
 		return ""

@@ -1,8 +1,6 @@
 package probe
 
 import (
-	"cmp"
-
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -20,8 +18,7 @@ func (p prober) onOneHost() prober {
 
 // SharedToken returns what two clients both store in their key, or "" if their tokens differ. t is the result of [Run].
 func SharedToken(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) string {
-	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease), traits: &history.Traits{Key: t.Key, Database: t.Database}}
-	if stored, isShared := p.firstToken(); isShared {
+	if stored, isShared := fittedProber(s, t, play).firstToken(); isShared {
 		return stored
 	}
 	return ""

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -25,6 +26,15 @@ type prober struct {
 
 	pollingTime time.Duration
 	asksAgain   bool // holders call Lost at each check
+}
+
+// fittedProber returns a prober with the lock's own lease, key and database. t is the result of [Run], or nil.
+func fittedProber(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) prober {
+	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
+	if t != nil {
+		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
+	}
+	return p
 }
 
 // sighting is what one probe run shows of its first holder.

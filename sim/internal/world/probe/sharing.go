@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"fmt"
 	"math/bits"
 	"slices"
@@ -25,10 +24,7 @@ const SharedLibrary = "clients with separate Redis servers affect each other, so
 // SharesState reports whether a client notices another that uses other Redis servers. A process could not.
 // t is the result of [Run], or nil. State may outlive a run, so call it in a new process.
 func SharesState(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) bool {
-	p := prober{strategy: s, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
-	if t != nil {
-		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
-	}
+	p := fittedProber(s, t, play)
 	soon, long := min(p.lease/20, time.Second), 3*p.lease
 	late := func(client string, by time.Duration) string {
 		return fmt.Sprintf("hang: {client: %s, at: 0s, for: %v}", client, by)
