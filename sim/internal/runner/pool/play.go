@@ -53,13 +53,13 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	j.Record = j.Record || twice || o.Watch || o.Hold || o.Record != ""
 	again := j
 	again.Record = true
-	p.tape = p.tape[:0]
+	p.tape = nil // a reused array would keep the longest run alive, and each collection would scan it
 	if o.Proofs != nil || o.Sweep {
 		j.Listen = p.listen
 	}
 	out := p.simulating(Simulate, j)
 	if earlier := withEarlierFaults(j, out); earlier != nil {
-		j.Scenario, again.Scenario, p.tape = earlier, earlier, p.tape[:0]
+		j.Scenario, again.Scenario, p.tape = earlier, earlier, nil
 		out = p.simulating(Simulate, j)
 	}
 	if out.Events == nil && out.Header.NotApplicable == "" { // a constructor may have sent commands all the same
