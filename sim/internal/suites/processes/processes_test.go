@@ -99,15 +99,20 @@ func (o outcome) want(t *testing.T, defect string) results.Defect {
 }
 
 func TestFormsThatTheBubbleCannotRun(t *testing.T) {
-	for _, c := range []struct{ form, mistake, defect, scenarios string }{
+	forms := []struct{ form, mistake, defect, scenarios string }{
 		{"address", "callers-context", "release-under-ended-context", "cancelled-release"},
 		{"package-client", "plain-delete", "unchecked-release", "testdata/paused.yaml"},
 		{"package-state", "no-ttl", "no-expiry", "crash"},
 		{"mutex", "plain-delete", "unchecked-release", "testdata/paused.yaml"},
 		{"init-dials", "callers-context", "release-under-ended-context", "cancelled-release"},
-	} {
+	}
+	getsDefaultTest := testneeds.Size(nil, testneeds.Sample(t, len(forms), forms))
+	for _, c := range forms {
 		t.Run(c.form, func(t *testing.T) {
-			scenarios, seeds := testneeds.Size(c.scenarios, ""), testneeds.Size(oneSeed, "-simrun.seeds=0")
+			scenarios, seeds := c.scenarios, oneSeed
+			if slices.Contains(getsDefaultTest, c) {
+				scenarios, seeds = "", "-simrun.seeds=0"
+			}
 			if o := run(t, c.form, scenarios, seeds); !o.passed || o.Verdict != results.Pass {
 				t.Errorf("the sound lock does not pass:\n%s", o.printed)
 			}
@@ -139,9 +144,14 @@ func TestBothWaysAgree(t *testing.T) {
 			locks = append(locks, styles[i%len(styles)].Name+"/"+m.Name)
 		}
 	}
-	for _, lock := range testneeds.Sample(t, len(locks), locks) {
+	locks = testneeds.Sample(t, len(locks), locks)
+	swept := testneeds.Size(nil, testneeds.Sample(t, len(locks), locks)) // each takes minutes
+	for _, lock := range locks {
 		t.Run(lock, func(t *testing.T) {
-			sweep := testneeds.Size("-simrun.sweep=0", "-simrun.sweep=1")
+			sweep := "-simrun.sweep=0"
+			if slices.Contains(swept, lock) {
+				sweep = "-simrun.sweep=1"
+			}
 			bubble, processes := run(t, lock, "", inBubble, oneSeed, sweep), run(t, lock, "", inProcesses, oneSeed, sweep)
 			if bubble.cell(t); bubble.Verdict != processes.Verdict || !slices.Equal(bubble.failing(), processes.failing()) {
 				t.Errorf("%v in the bubble, but %v in processes:\n%s", bubble.failing(), processes.failing(), processes.printed)
