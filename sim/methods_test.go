@@ -31,7 +31,7 @@ func TestMethodsHaveEachMethodOfSimtest(t *testing.T) {
 func TestMethodsHaveReaders(t *testing.T) {
 	does := func(context.Context) error { return nil }
 	var l lock.Locker = &Methods{Lock: does, Unlock: does, RLock: does, RUnlock: does}
-	if lacks := strategy.Lacks(l, scenarios.Client{Readers: 1}); lacks != "" {
+	if lacks := strategy.Lacks(l, nil, scenarios.Client{Readers: 1}); lacks != "" {
 		t.Error(lacks)
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -40,8 +41,8 @@ func TestFindings(t *testing.T) {
 		{"cancelled-release", "rueidislock", ""},
 		{"busy-pool", "redsync", "orphan"},
 		{"busy-pool", "redislock", "orphan"},
-		{"busy-pool", "go-zero", ""}, // has its own pool, like rueidislock
-		{"busy-pool", "rueidislock", ""},
+		{"busy-pool", "go-zero", "does-not-apply"}, // has its own pool, like rueidislock
+		{"busy-pool", "rueidislock", "does-not-apply"},
 		{"request-deadline", "redsync", "orphan"},
 		{"request-deadline", "redislock", "orphan"},
 		{"request-deadline", "go-zero", "orphan"},
@@ -72,7 +73,7 @@ func TestFindings(t *testing.T) {
 			}
 			got := results.Scenarios[0].Strategies[0]
 			_, breached := got.Violations[tt.breaches]
-			if tt.breaches == "" && got.Guarantee != "holds" || tt.breaches != "" && !breached {
+			if !breached && got.Guarantee != cmp.Or(tt.breaches, "holds") {
 				t.Errorf("guarantee %s, breaches %v, want %q\n%s", got.Guarantee, got.Violations, tt.breaches, said.String())
 			}
 		})

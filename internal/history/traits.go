@@ -81,6 +81,8 @@ type Traits struct {
 	AsksOnce bool `json:"asks_once,omitempty"` // a second call of its Lost would do harm, such as a leak
 
 	HostToken bool `json:"host_token,omitempty"` // workers on one host have equal tokens, although other clients do not
+
+	OwnClient bool `json:"own_client,omitempty"` // it is a Go lock that sends no command through Env.Redis
 }
 
 // Polls says how an acquire asks while the lock is taken.
@@ -124,7 +126,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.ReleaseError, kept.CostlySites = "", false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
-	kept.HostToken = false
+	kept.HostToken, kept.OwnClient = false, false
 	return &kept
 }
 

@@ -108,8 +108,8 @@ func (s Strategy) Info() lockinfo.Lock {
 		Spec:    specs[s.Name] || lockinfo.IsSpecPath(s.Name),
 		Permits: s.Permits, Quorum: s.Quorum, BySections: s.BySections,
 		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim, UntilExit: s.UntilExit,
-		Processes: s.Processes,
-		MaxHold:   max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0),
+		Processes: s.Processes, Lease: max(s.Lease, 0),
+		MaxHold: max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0),
 	}
 	if other, known := Lookup(s.Like); known {
 		info.Inherited = slices.Concat(lockinfo.DefectsLike(other.Like), other.Accept)
@@ -187,10 +187,9 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 	return lockers.New(adapter.Strategy(s), e, keys, opposite)
 }
 
-// Lacks says why such clients have nothing to test in the lock, or returns "".
-func Lacks(l lock.Locker, c scenarios.Client) string {
-	process := lockers.ProcessOf(l)
-	isGo := !lockers.IsForeign(l) || process != nil
+// Lacks says why such clients have nothing to test in the lock, or returns "". t may be nil.
+func Lacks(l lock.Locker, t *history.Traits, c scenarios.Client) string {
+	isGo := !lockers.IsForeign(l) || lockers.ProcessOf(l) != nil
 	needsEnvRedis := c.PoolBusy.Max > 0 || c.Closes && lockers.Closer(l) == nil
 	switch {
 	case c.Readers > 0 && !lockers.HasReaders(l):
@@ -199,7 +198,7 @@ func Lacks(l lock.Locker, c scenarios.Client) string {
 		return "only work in Go can panic"
 	case c.HasFailingWork() && !lockers.WrapsWork(l):
 		return "the adapter does not wrap the work in your code"
-	case needsEnvRedis && process != nil && process.HasOwnClient():
+	case needsEnvRedis && t != nil && t.OwnClient:
 		return "the scenario occupies or closes Env.Redis, but the lock has its own client"
 	case !isGo && c.PoolBusy.Max > 0:
 		return "the scenario occupies the connection pool of go-redis"

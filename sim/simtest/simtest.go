@@ -30,7 +30,7 @@ type Strategy = adapter.Strategy
 type Env = adapter.Env
 
 // Test runs a lock in virtual time, with one subtest for each scenario. It takes the
-// built-in scenarios and the subtest "sweep", which tries every fault at every message,
+// built-in scenarios and the subtest "sweep", which aims faults at the lock's messages,
 // unless you name some of these or give YAML files. The lock needs no hook:
 // it gets its Redis from [Env], and time.Now, timers and deadlines are virtual. If it takes only an address,
 // has package variables or holds a mutex during I/O, the test starts over with [Strategy].Processes.

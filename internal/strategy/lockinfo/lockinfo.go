@@ -36,6 +36,7 @@ type Lock struct {
 	UntilExit     bool
 	Processes     bool `json:"-"`
 
+	Lease            time.Duration `json:"-"`
 	MaxHold, MaxWork time.Duration
 }
 

@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
@@ -26,6 +26,7 @@ const quorumServers = 3
 type drawer struct {
 	*rand.Rand
 	faults   []*chaos.Spec // the faults to choose from
+	lock     lockinfo.Lock
 	servers  int
 	commands []string        // that the lock has sent, in order of appearance
 	happened map[string]int  // how often each fault took effect at each event
@@ -39,7 +40,7 @@ func pick[T any](d *drawer, from ...T) T { return from[d.IntN(len(from))] }
 
 // scenario draws a small scenario, which is cheap to run and easy to read.
 func (d *drawer) scenario() draft {
-	d.lease = time.Duration(pick(d, 900, 1500, 2000, 2000, 3000, 5000)) * time.Millisecond
+	d.lease = d.newLease()
 	s := draft{}.With("name", "explored").With("summary", `"Found by exploration."`).With("clients", pick(d, 2, 2, 2, 3, 3, 4))
 	if d.servers > 1 {
 		s = s.With("servers", d.servers)
@@ -61,6 +62,17 @@ func (d *drawer) scenario() draft {
 		s = s.With("faults", append(s.Faults(), d.fault()))
 	}
 	return s
+}
+
+// newLease draws a short lease, which needs few polls. If the work is declared, the lease leaves it ample room, or
+// else is the lock's own. Any other could blame the lock for work that fits its true lease.
+func (d *drawer) newLease() time.Duration {
+	const room = 10
+	lease := time.Duration(pick(d, 900, 1500, 2000, 2000, 3000, 5000)) * time.Millisecond
+	if d.lock.MaxWork == 0 {
+		return lease
+	}
+	return min(max(lease, room*d.lock.MaxWork), cmp.Or(d.lock.Lease, history.UsualLease))
 }
 
 // vary changes a scenario in one to three places. It may copy a fault from other.
@@ -367,51 +379,3 @@ func (d *drawer) delay() time.Duration {
 	}
 	return d.part(0, 2)
 }
-
-// longest returns the upper end of the duration or range under a key, or 0.
-func longest(s draft, key string) time.Duration {
-	if inner := s.Mapping(key); len(inner) == 1 {
-		return longest(inner, inner.Keys()[0])
-	}
-	ends := strings.Split(s.Text(key), "..")
-	length, _ := time.ParseDuration(ends[len(ends)-1])
-	return max(length, 0)
-}
-
-func leaseOf(s draft) time.Duration { return cmp.Or(longest(s, "lease"), 30*time.Second) }
-
-// count returns the number under a key, or 1.
-func count(s draft, key string) int {
-	n, _ := strconv.Atoi(s.Text(key))
-	return max(n, 1)
-}
-
-// sensible reports whether a scenario is valid and worth running. Work beyond ten leases costs
-// time and shows little more. If contexts end before a reply can come, no lock makes progress.
-func sensible(s draft) bool {
-	client := s.Mapping("client")
-	sections := count(s, "clients") * count(s, "sections") * count(client, "threads")
-	long := sections > 2 && time.Duration(sections)*longest(s, "work") > 10*longest(s, "lease")
-	hurried := slices.ContainsFunc(client.Keys(), func(key string) bool {
-		ends := longest(client, key)
-		return ends > 0 && ends < 12*max(longest(s, "network"), time.Millisecond)
-	})
-	_, err := s.Scenario()
-	return err == nil && !long && !hurried
-}
-
-// limited sets a tight limit on virtual time. By default a stuck client would retry for ten minutes.
-func limited(s draft) draft {
-	limit := 11*leaseOf(s) + time.Duration(count(s, "clients")*count(s, "sections"))*(longest(s, "work")+longest(s, "think"))
-	for _, f := range s.Faults() {
-		for _, key := range f.Params.Keys() {
-			limit += longest(f.Params, key)
-		}
-	}
-	if s.Mapping("client").Get("acquire-context") != nil {
-		limit = min(limit, time.Minute) // a short try costs as much as a long one
-	}
-	return s.With("limit", limit.Round(time.Second))
-}
-
-func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }

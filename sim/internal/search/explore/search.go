@@ -108,7 +108,7 @@ type search struct {
 
 func newSearch(o Search) *search {
 	s := &search{
-		session: open(o), corpus: corpus{dir: o.Dir}, drawer: drawer{happened: map[string]int{}},
+		session: open(o), corpus: corpus{dir: o.Dir}, drawer: drawer{lock: o.Strategy, happened: map[string]int{}},
 		marks: map[uint32]int{}, seen: map[string]*sighting{},
 	}
 	if o.Strategy.Quorum {

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -31,6 +32,27 @@ func TestExploreBlamesNoStyleForBadLuck(t *testing.T) {
 		r, err := explore.Run(t.Context(), s)
 		if v, why := r.Verdict(); err != nil || v != results.Pass || len(r.Found) == 0 {
 			t.Errorf("%s: %s: %s, %v: %+v", name, v, why, err, r.Found)
+		}
+	}
+}
+
+// outlastsLease says for some locks without renewals whether their declared work is too long.
+var outlastsLease = map[string]bool{
+	"patient-plain/none+lease=1h+max-work=2s": false,
+	"patient-plain/none+max-work=6s":          false,
+	"patient-plain/none+lease=8s+max-work=7s": false,
+	"patient-plain/none+lease=1s+max-work=2s": true,
+}
+
+func TestExploreComparesDeclaredWorkWithTheDeclaredLease(t *testing.T) {
+	testneeds.InCI(t)
+	for name, want := range outlastsLease {
+		s := explore.Search{Seed: 1, Runs: 12, Faults: []string{"pause"}}
+		s.Strategy, _ = strategy.LookupInfo(name)
+		r, err := explore.Run(t.Context(), s)
+		isBlamed := slices.ContainsFunc(r.Found, func(f explore.Found) bool { return f.Defect == "no-renewal" })
+		if err != nil || isBlamed != want || len(r.Found) == 0 {
+			t.Errorf("%s: no-renewal is %t, %v: %+v", name, isBlamed, err, r.Found)
 		}
 	}
 }

@@ -46,6 +46,7 @@ func TestMain(m *testing.M) {
 	}
 	kit.Register("third/digest-in-package", "shared/passes-key", "shared/one-sender", "forms/all/right", "plain/none+lease=2s")
 	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease})...)
+	kit.Register(slices.Sorted(maps.Keys(outlastsLease))...)
 	kit.Register(reachedLocks()...)
 	registerSpecs()
 	register()

@@ -95,6 +95,7 @@ type Survey struct {
 	Uncancelled []string // see [history.Traits]
 	WrapsWork   bool     // see [lockers.WrapsWork]
 	CostlySites bool     // see [history.Traits]
+	OwnClient   bool     // see [history.Traits]
 	HasLost     bool     // a holder can call Go code that reports a loss
 	SentTime    bool     // an argument of a command was close to time.Now
 	CrossSlot   []string // see [history.Traits]; of the whole run

@@ -117,7 +117,7 @@ func (f *findings) readCalmRun() {
 	f.Declared, f.Uncancelled = int64(max(f.strategy.Lease, 0)), calm.run.Survey.Uncancelled
 	f.Tries, f.Overdue = patience(calm.run.Events)
 	f.AsksOnce = calm.run.Survey.HasLost && !lockinfo.IsBuiltin(f.strategy.Name) // until a step shows that a second call is safe
-	f.CostlySites = calm.run.Survey.CostlySites
+	f.CostlySites, f.OwnClient = calm.run.Survey.CostlySites, calm.run.Survey.OwnClient
 	f.pollingTime = pollingTime(calm)
 	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {
 		f.Lease = int64(calm.life.Round(time.Millisecond))

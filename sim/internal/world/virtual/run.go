@@ -60,7 +60,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 			rec.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
 			return
 		}
-		if j.Unplayable = strategy.Lacks(w.drivers()[0].Lock, j.Scenario.Client); j.Unplayable != "" {
+		if j.Unplayable = strategy.Lacks(w.drivers()[0].Lock, j.Traits, j.Scenario.Client); j.Unplayable != "" {
 			w.closeLocks()
 			w.takeDown()
 			return
@@ -72,6 +72,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
 		survey.WrapsWork = lockers.WrapsWork(w.drivers()[0].Lock)
 		survey.CostlySites = w.CostlySites.Load()
+		survey.OwnClient = j.Strategy.Serve == nil && w.hasOwnClient()
 		survey.SentTime = w.servers[0].sawTime.Load()
 		if keys := w.servers[0].crossSlot.Load(); keys != nil {
 			survey.CrossSlot = *keys
@@ -92,6 +93,17 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: "leak", Detail: err.Error()})
 	}
 	return out
+}
+
+// hasOwnClient reports whether a Go lock has connected to Redis, but never through Env.Redis.
+func (w *world) hasOwnClient() bool {
+	if l := w.drivers()[0].Lock; lockers.IsForeign(l) {
+		process := lockers.ProcessOf(l)
+		return process != nil && process.HasOwnClient()
+	}
+	hasDialed := func(l *pool) bool { return l.dialed.Load() > 0 }
+	isUsed := func(l *pool) bool { return l.rdb.PoolStats().Misses > 0 }
+	return slices.ContainsFunc(w.pools(), hasDialed) && !slices.ContainsFunc(w.pools(), isUsed)
 }
 
 func newWorld(j engine.Job, h history.Header, viaToxics bool) (*world, error) {
