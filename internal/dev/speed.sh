@@ -10,7 +10,8 @@ here=${checkouts[0]} locks=sim/internal/suites/bench/testdata/locks
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$here"
-SIMRUN_PYTHON=${SIMRUN_PYTHON:-$(.ci/packages)}
+python=$(.ci/packages) # it also installs the packages for Node
+SIMRUN_PYTHON=${SIMRUN_PYTHON:-$python}
 export SIMRUN_PYTHON SIMRUN_COST_FILE=$work/cost
 
 # Older checkouts refuse an adapter that accepts "library".
