@@ -17,7 +17,8 @@ const (
 	Stack    = 16 << 10  // a goroutine dump
 	Text     = 64 << 10  // the text of an event: a message, stacks, and the output of the process
 	History  = 1 << 20   // a line of history.jsonl; larger than the sum of the sizes above
-	Output   = 32 << 10  // the head of a process's output, and again its tail
+	Output   = 32 << 10  // the head of a process's output
+	Crash    = 1 << 20   // its tail; a fatal error prints its cause first, and then all goroutines
 	Reply    = 32 << 20  // a child's reply for one seed
 	Answer   = 16 << 10  // a line of the worker protocol
 	Value    = 16 << 20  // a Redis command or reply that simrun inspects

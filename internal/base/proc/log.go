@@ -23,17 +23,26 @@ func (l *Log) Write(b []byte) (int, error) {
 	k := min(l.Head-len(l.head), len(b))
 	l.head = append(l.head, b[:k]...)
 	l.tail = append(l.tail, b[k:]...)
-	if over := len(l.tail) - cmp.Or(l.Tail, limits.Stack); over > 0 {
+	if len(l.tail) > 2*l.tailSize() { // not at each write, because it copies the tail
+		l.trim()
+	}
+	return len(b), nil
+}
+
+func (l *Log) tailSize() int { return cmp.Or(l.Tail, limits.Stack) }
+
+func (l *Log) trim() {
+	if over := len(l.tail) - l.tailSize(); over > 0 {
 		l.cut = true
 		l.tail = append(l.tail[:0], l.tail[over:]...)
 	}
-	return len(b), nil
 }
 
 // String returns what was kept, with a mark where a Log with a Head was cut.
 func (l *Log) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.trim()
 	if l.cut && l.Head > 0 {
 		return string(l.head) + "\n… cut\n" + string(l.tail)
 	}

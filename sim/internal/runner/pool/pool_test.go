@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -78,6 +79,22 @@ func TestOutputOfAChildBesideItsRepliesIsKept(t *testing.T) {
 	kept := p.stderr.String()
 	if !strings.HasPrefix(kept, "a log line\nxxx") || !strings.HasSuffix(kept, "xxx\nthe end") || strings.Contains(kept, replyMark) {
 		t.Errorf("kept %.40q … %q", kept, kept[len(kept)-20:])
+	}
+}
+
+func TestALongCrashAfterMuchOutputKeepsItsCause(t *testing.T) {
+	logs := strings.Repeat("a log line\n", 200_000)
+	dump := strings.Repeat("\ngoroutine 7 [select]:\nmain.wait()\n\t/app/lock.go:9 +0x1\n", 1000)
+	for cause, class := range map[string]string{
+		"runtime: goroutine stack exceeds its limit": classPanic,
+		"fatal error: concurrent map writes":         classPanic,
+		"fatal error: runtime: out of memory":        check.Memory,
+	} {
+		p := newProcess(time.Second)
+		_, _ = p.stderr.Write([]byte(logs + cause + "\n" + dump))
+		if f := crash(p.stderr.String(), "exit status 2"); f.Detail != cause || f.Class != class {
+			t.Errorf("%s gives %s: %s", cause, f.Class, f.Detail)
+		}
 	}
 }
 

@@ -86,7 +86,7 @@ func start(ctx context.Context, o Options) (*process, error) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return nil, NotHookedError{p.stderr.String()}
+		return nil, NotHookedError{limits.Shorten(p.stderr.String(), limits.Text)}
 	}
 	return p, nil
 }
@@ -102,7 +102,7 @@ func thisProgram() (*exec.Cmd, error) {
 func newProcess(silence time.Duration) *process {
 	return &process{
 		signature: rand.Text(), replies: make(chan reply), silence: silence,
-		stderr: &proc.Log{Head: limits.Output, Tail: limits.Output}, // a crash begins with its cause, and may come late
+		stderr: &proc.Log{Head: limits.Output, Tail: limits.Crash},
 	}
 }
 
