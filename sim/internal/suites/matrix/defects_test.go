@@ -68,9 +68,13 @@ func explains(m kit.Mistake, defect string) bool {
 }
 
 // explainedBy also knows the style: a lock that renews late survives a failed renewal if it renews more often.
+// A cap that does not stop its holder only stops the renewals.
 func (c cell) explainedBy(defect string) bool {
 	mishandlesFailedRenewal := c.mistake.Name == "error-renews" || c.mistake.Name == "error-ends-renewals"
-	return explains(c.mistake, defect) || defect == "rare-renewal" && c.style.RenewsLate() && mishandlesFailedRenewal
+	hasSilentCap := c.style.Renewals > 0 && c.mistake.Name == "never-tells"
+	return explains(c.mistake, defect) ||
+		defect == "rare-renewal" && c.style.RenewsLate() && mishandlesFailedRenewal ||
+		defect == "renewal-stops" && hasSilentCap
 }
 
 func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {
