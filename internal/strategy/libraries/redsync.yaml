@@ -45,4 +45,4 @@ flaws:
     rules: [earlier-try]
     flaw: all tries of one Lock have one value, so the late clean-up of a try can remove the key of a later one
     helps: call TryLockContext in a loop of your own, which draws a new value for each try
-    scenario: sweep-long-b-evalsha1-late
+    scenario: sweep-long-b-evalsha205-expired

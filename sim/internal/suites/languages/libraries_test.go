@@ -93,6 +93,9 @@ func goTest(t *testing.T, example, edited string, scenarios []string) outcome {
 		"test", "-vet=off", "-count=1", "-overlay", overlay, "-run", "(?i)^Test" + strings.TrimSuffix(filepath.Base(example), ".go"), ".",
 		"-scenarios=" + strings.Join(scenarios, " "), "-simrun.out=" + o.dir,
 	}
+	if len(scenarios) > 0 {
+		args = append(args, "-simrun.seeds=1") // the name of a sweep's run counts the messages of seed 1
+	}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir = filepath.Dir(example)
 	printed, failure := cmd.CombinedOutput()
