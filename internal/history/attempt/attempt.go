@@ -9,6 +9,7 @@ package attempt
 import (
 	"cmp"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -116,7 +117,11 @@ func (t *Attempt) ReachedCap(length int64) bool {
 		return false
 	}
 	tolerance := history.CapTolerance(length) + t.Slack
-	held := stopped.At - cmp.Or(t.Asked.Sent, t.Acquired.At)
+	began := cmp.Or(t.Asked.Sent, t.Acquired.At)
+	if pauses := t.FaultsBetween(began-t.Grace, began, chaos.Stops); pauses.Any() {
+		began = max(t.Asked.At, pauses.Fired().At) // the lock may have read its clock before the pause
+	}
+	held := stopped.At - began
 	beyond := stopped.At - t.Asked.At - length
 	return held >= length-tolerance || max(beyond, -beyond) <= tolerance
 }

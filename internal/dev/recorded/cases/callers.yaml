@@ -52,6 +52,24 @@
   violations: late-notice overlap
   limits: cap paused-holder
 
+- name: a hung holder whose renewals add the expiry
+  lock: short-cap/no-expiry
+  scenario: hung-holder
+  seed: 1
+  violations: late-notice overlap
+  limits: cap paused-holder
+
+- name: a cap that counts from before a pause
+  lock: short-cap/none
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 25s
+    faults: [pause: {for: 9s, on: waiting, after: 10us}]
+  seed: 1
+  violations: aborted
+  limits: cap
+
 - name: a cap that failed renewals never reach
   lock: short-cap/no-own-clock
   scenario: last-moment

@@ -1,6 +1,7 @@
 package question
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -30,11 +31,11 @@ func (b *Breach) aboutOrphan() []Question {
 	if key == nil || !b.Keyed() {
 		return []Question{o}
 	}
-	renewedByOther := !attempt.SameProcess(key.Set.Client, locked.Client)
+	foreign := key.renewalByOther()
 	expiresTooLate := key.Endless() && !b.Traits().TakesOver || b.TooLong(key.Set.Dur)
 	switch {
-	case helpless && renewedByOther:
-		return []Question{renewalAt(key.Set)}
+	case helpless && foreign != nil:
+		return []Question{renewalAt(foreign)}
 	case helpless && expiresTooLate:
 		return []Question{key}
 	case !key.keptByClock():
@@ -140,36 +141,6 @@ func (o *Orphan) WaitsForAnotherKey() bool {
 	return o.Header.Keys > 1 && o.AfterAcquire() && returned >= o.Until-check.Bound(o.Header, "stuck")
 }
 
-// StandingKey is the key that stood at some time. As a question, it asks why the key outlived its lease.
-type StandingKey struct {
-	*attempt.Run
-	Locked, Set *attempt.Event // set gave the key its present life
-	Until       int64
-	Leftover    bool // it is only known to be left at the end of the run
-}
-
-// KeyAt returns the key that stood at a time, or nil.
-func KeyAt(r *attempt.Run, now int64) *StandingKey {
-	locked := r.Latest(now, attempt.Is(history.Locked, history.Unlocked, history.Expired))
-	if locked == nil || locked.Kind != history.Locked {
-		return nil
-	}
-	set := r.Latest(now, attempt.Is(history.Renewed, history.Shortened))
-	if set == nil || set.Seq < locked.Seq {
-		set = locked
-	}
-	return &StandingKey{Run: r, Locked: locked, Set: set, Until: now}
-}
-
-// Endless reports whether the key has no expiry.
-func (o *StandingKey) Endless() bool { return o.Keyed() && o.Set.Dur == 0 }
-
-// keptByClock reports whether a fault of Redis's clock has let the key outlive its lease.
-func (o *StandingKey) keptByClock() bool {
-	outlived := o.Until > o.Set.At+o.LeaseTime()+o.Slack
-	return outlived && !o.Endless() && o.LastFaultOn("", o.Set.At, o.Until, chaos.SkewsClock) != nil
-}
-
 // Wait asks why a client did not get a lock that was free.
 type Wait struct {
 	*Breach
@@ -200,8 +171,8 @@ func (b *Breach) aboutWait() []Question {
 		return []Question{w}
 	}
 	zombie := key.Set != key.Locked && key.Set.Phase == attempt.Over && !key.Set.UnderWayAt(attempt.At(key.Set.Attempt.Released))
-	if renewedByOther := !attempt.SameProcess(key.Set.Client, key.Locked.Client); renewedByOther || zombie {
-		return []Question{renewalAt(key.Set)}
+	if foreign := key.renewalByOther(); foreign != nil || zombie {
+		return []Question{renewalAt(cmp.Or(foreign, key.Set))}
 	}
 	crashed := b.LogOf(key.Locked.Client).After(key.Locked).Until(b.At).First(attempt.Is(history.Crashed)) != nil
 	withinLife := key.Until <= key.Set.At+key.Set.Dur && !b.TooLong(key.Set.Dur)

@@ -20,6 +20,7 @@ var findingCases = []struct{ lock, scenarios, accept, want string }{
 	// Consequences.
 	{"plain-watch/waiter-extends", "expiry", "", "waiter-renews-key"},
 	{"plain-watch/waiter-extends", "expiry", "waiter-renews-key", ""},
+	{"short-cap/waiter-extends", "check-then-extend", "", "waiter-renews-key"},
 	{"half/enters-after-any-error", "sweep-tiny-a-set1-busy sweep-tiny-a-set1-proxy-error sweep-long-a-set1-proxy-error", "", "fails-open"},
 	{"half/enters-after-any-error", "sweep-tiny-a-set1-proxy-error sweep-long-a-set1-proxy-error", "fails-open", ""},
 	{"failures/returns-any-error", "failed-work shutdown", "", "error-skips-release"},
