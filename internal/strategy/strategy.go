@@ -190,7 +190,8 @@ func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
 // Lacks says why such clients have nothing to test in the lock, or returns "". t may be nil.
 func Lacks(l lock.Locker, t *history.Traits, c scenarios.Client) string {
 	isGo := !lockers.IsForeign(l) || lockers.ProcessOf(l) != nil
-	needsEnvRedis := c.PoolBusy.Max > 0 || c.Closes && lockers.Closer(l) == nil
+	// A scenario whose pool may also be free has something to test without it.
+	needsEnvRedis := c.PoolBusy.Min > 0 || c.Closes && lockers.Closer(l) == nil
 	switch {
 	case c.Readers > 0 && !lockers.HasReaders(l):
 		return "the lock has no readers"
