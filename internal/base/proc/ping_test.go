@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 // Each kind of child answers once it runs again, and only the pause is excused.
@@ -21,7 +23,7 @@ func TestPingWaitsForAStoppedProcess(t *testing.T) {
 			if !answers && runtime.GOOS != "linux" {
 				t.Skip("only Linux reports the states of threads")
 			}
-			c, err := Start(t.Context(), exec.Command(command[0], command[1:]...), Options{Pinged: true})
+			c, err := Start(t.Context(), exec.Command(testneeds.Program(t, command[0]), command[1:]...), Options{Pinged: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,7 +61,7 @@ func TestPingWaitsForAStoppedProcess(t *testing.T) {
 }
 
 func TestADeadProcessAnswersNoPing(t *testing.T) {
-	c, err := Start(t.Context(), exec.Command("sleep", "1000"), Options{})
+	c, err := Start(t.Context(), exec.Command(os.Args[0], pinged), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

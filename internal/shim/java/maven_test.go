@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 func TestMavensErrorNamesItsCause(t *testing.T) {
@@ -48,6 +50,7 @@ func TestMavensWrapperComesFirst(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("adapters do not run on Windows")
 	}
+	testneeds.Program(t, "sh")
 	for _, c := range []struct {
 		wrapper, ran string
 		fails        bool
