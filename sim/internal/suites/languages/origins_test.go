@@ -34,6 +34,7 @@ func TestEqualRequestsKeepTheirSenders(t *testing.T) {
 		t.Run(c.name+"-"+c.objects, func(t *testing.T) {
 			t.Parallel()
 			lock := writeFile(t, "lock.cjs", fmt.Sprintf(sameBytes, c.client))
+			need(t, lock)
 			o := simrun(t, lock, []string{writeFile(t, "equal.yaml", fmt.Sprintf(scenario, c.objects))}, "-seed", "1")
 			o.wantSound(t)
 			wantOwnSets(t, o)
