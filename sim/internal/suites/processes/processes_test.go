@@ -144,14 +144,9 @@ func TestBothWaysAgree(t *testing.T) {
 			locks = append(locks, styles[i%len(styles)].Name+"/"+m.Name)
 		}
 	}
-	locks = testneeds.Sample(t, len(locks), locks)
-	swept := testneeds.Size(nil, testneeds.Sample(t, len(locks), locks)) // each takes minutes
-	for _, lock := range locks {
+	for _, lock := range testneeds.Sample(t, len(locks), locks) {
 		t.Run(lock, func(t *testing.T) {
-			sweep := "-simrun.sweep=0"
-			if slices.Contains(swept, lock) {
-				sweep = "-simrun.sweep=1"
-			}
+			sweep := testneeds.Size("-simrun.sweep=0", "-simrun.sweep=1")
 			bubble, processes := run(t, lock, "", inBubble, oneSeed, sweep), run(t, lock, "", inProcesses, oneSeed, sweep)
 			if bubble.cell(t); bubble.Verdict != processes.Verdict || !slices.Equal(bubble.failing(), processes.failing()) {
 				t.Errorf("%v in the bubble, but %v in processes:\n%s", bubble.failing(), processes.failing(), processes.printed)
