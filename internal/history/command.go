@@ -17,6 +17,14 @@ func Blocks(command string) bool {
 	return false
 }
 
+// Subscribes reports whether a [Command] of this name begins a subscription.
+func Subscribes(command string) bool {
+	return command == "subscribe" || command == "psubscribe" || command == "ssubscribe"
+}
+
+// Listens reports whether a client sends a [Command] of this name to wait for a message.
+func Listens(command string) bool { return Subscribes(command) || Blocks(command) }
+
 // Replicates reports whether a [Command] of this name waits for replicas.
 func Replicates(command string) bool { return command == "wait" || command == "waitaof" }
 

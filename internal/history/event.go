@@ -58,6 +58,10 @@ const (
 // Asked is the Detail of [Checked] if the lock was asked whether it still held, and said yes.
 const Asked = "asked"
 
+// Listening is the Detail of [Waiting] if a fault hit a request by which the acquire [Listens] on its way to Redis.
+// No [Command] shows a request that never arrives.
+const Listening = "listening"
+
 // Shutdown is the Detail of [Closed] if another goroutine begins to close the lock, and the
 // connections stay open. Value is [ContextEnded] if the job's context ends too; Answered is when Close returned.
 const Shutdown = "shutdown"

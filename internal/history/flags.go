@@ -12,6 +12,9 @@ func (e *Event) HasNetworkError() bool { return e.Detail == NetworkError }
 // IsNonBlocking reports whether the caller of a [Refused] acquire had asked the lock not to wait.
 func (e *Event) IsNonBlocking() bool { return e.Value == NoWaiting }
 
+// TriedToListen reports whether a [Waiting] has the Detail [Listening].
+func (e *Event) TriedToListen() bool { return e.Detail == Listening }
+
 // AskedLock reports whether the client of a [Checked] asked its lock whether it still held.
 func (e *Event) AskedLock() bool { return e.Detail == Asked }
 

@@ -74,7 +74,7 @@ var (
 	IgnoresOwner = IsCommand("exists", "ttl", "pttl") // reads that do not show whose key it is
 	IsDelete     = IsCommand("del", "unlink", "getdel")
 	IsExpire     = IsCommand("expire", "pexpire", "expireat", "pexpireat", "set", "setex", "psetex")
-	IsSubscribe  = IsCommand("subscribe", "psubscribe", "ssubscribe")
+	IsSubscribe  = Where("subscribes", func(e *Event) bool { return history.Subscribes(e.Detail) }, history.Command)
 )
 
 // IsRequest selects the commands that can read or change a lock.

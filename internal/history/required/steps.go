@@ -104,5 +104,5 @@ func mayRenew(p *state.Process, e *history.Event) bool {
 
 // subscribes reports whether a command begins a subscription for a thread that waits.
 func subscribes(p *state.Process, e *history.Event) bool {
-	return (e.Detail == "subscribe" || e.Detail == "psubscribe" || e.Detail == "ssubscribe") && p.Waits()
+	return history.Subscribes(e.Detail) && p.Waits()
 }

@@ -151,6 +151,24 @@
   fails: stuck
   near-miss: cut-off/wait
 
+- name: only-listens subscribes at the old primary
+  lock: hash/only-listens
+  scenario: sweep-brisk-subscribe1-failover
+  violations: stuck
+  defects: missed-wakeup
+
+- name: missed-wakeup subscribes at the old primary
+  lock: subscriber/missed-wakeup
+  scenario: sweep-brisk-subscribe1-failover
+  violations: stuck
+  defects: missed-wakeup
+
+- name: only-blocks blocks at the old primary
+  lock: blocker/only-blocks
+  scenario: sweep-brisk-blpop1-failover
+  violations: stuck
+  defects: missed-wakeup
+
 - name: only-listens
   lock: subscriber/only-listens
   scenario: crash

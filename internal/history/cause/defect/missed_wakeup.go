@@ -24,8 +24,8 @@ var missedWakeup = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("no-message", func(w *question.Wait) *rule.Clue {
 			listens := w.LogOfProcess(w.Thread).Until(w.At).Last(attempt.Where("listens", func(e *attempt.Event) bool {
-				return attempt.IsSubscribe.Match(e) || history.Blocks(e.Detail)
-			}, history.Command))
+				return history.Listens(e.Detail) || e.TriedToListen()
+			}, history.Command, history.Waiting))
 			return rule.When(w.Asleep() && listens != nil, "%s waited for a message that did not come", w.Thread).See(listens)
 		}),
 	},

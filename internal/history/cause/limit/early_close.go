@@ -12,7 +12,7 @@ var earlyClose = rule.Entry{
 	ByCaller:  true,
 	Harm:      "the key stays for its lease if the client is closed before the release",
 	When:      "a client closes before its release",
-	Evidence:  "the caller closed the lock or its connections while it held the lock",
+	Evidence:  "the caller shut down, or closed the lock or its connections, while it held the lock",
 	Fix:       rule.Fix{Summary: "release before you close the client"},
 	Overrides: []string{"cap", "clock-skew", "cut-off", "slow-network"},
 	Rules: []rule.Rule{
@@ -21,10 +21,10 @@ var earlyClose = rule.Entry{
 			return rule.When(closed != nil, "%s closed its client before the release", o.Thread).See(closed)
 		}),
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
-			return rule.When(attempt.At(x.Closed) < x.Due && !question.Abandoned(x.Hold, x.Due), "%s closed its client while it was working", x.Thread).See(x.Closed)
+			return rule.When(attempt.At(x.Closed) < x.Due && !question.Abandoned(x.Hold, x.Due), "%s was shut down while it was working", x.Thread).See(x.Closed)
 		}),
 		rule.On("abort", func(a *question.Abort) *rule.Clue {
-			return rule.When(attempt.At(a.Closed) <= a.GaveUp.At+a.Grace && !question.Abandoned(a.Hold, a.End()), "%s closed its client while it was working", a.Thread).See(a.Closed)
+			return rule.When(attempt.At(a.Closed) <= a.GaveUp.At+a.Grace && !question.Abandoned(a.Hold, a.End()), "%s was shut down while it was working", a.Thread).See(a.Closed)
 		}),
 		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			return rule.When(s.JobEnded() && s.Closed.At < s.Due, "%s worked on after the shutdown had cancelled its context", s.Thread).See(s.Closed)

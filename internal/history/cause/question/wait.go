@@ -196,7 +196,7 @@ func (w *Wait) ConstantFaults() attempt.Faults {
 }
 
 // DeadConnection returns the faults that hit the waiter's first acquire of the violation, and also one that
-// it began after their end. Its client has then kept a connection that they broke.
+// it began after their end and that did not connect anew. Its client has then kept a connection that they broke.
 func (w *Wait) DeadConnection() attempt.Faults {
 	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
 	if asked == nil {
@@ -204,7 +204,12 @@ func (w *Wait) DeadConnection() attempt.Faults {
 	}
 	return asked.Attempt.AcquireFaults().With(chaos.Blocks).Where(func(f *attempt.Fault) bool {
 		later := w.LogOf(w.Thread).During(max(f.Until, asked.At), attempt.Never).First(attempt.By(w.Thread, history.Waiting))
-		return later != nil && later.At > f.Until && slices.Contains(later.Attempt.AcquireFaults(), f)
+		if later == nil || later.At <= f.Until {
+			return false
+		}
+		t := later.Attempt
+		reconnected := t.Log().After(later).Until(attempt.At(cmp.Or(t.Acquired, t.Refused))).Last(attempt.OpensConnection)
+		return slices.Contains(t.AcquireFaults(), f) && !reconnected.SentIn(history.InAcquire)
 	})
 }
 

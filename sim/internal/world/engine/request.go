@@ -7,6 +7,7 @@ import (
 	"errors"
 	"hash/maphash"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -26,6 +27,7 @@ type Request struct {
 	args     []string
 	token    string // among args; "" if none is known
 	answered bool
+	listens  bool // an acquire has sent it to wait for a message
 	uncalled bool // no call into the lock has started the code that sent it
 }
 
@@ -119,6 +121,7 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 	q.call = c
 	if q.step = c.step(); q.step != nil && !r.closed {
 		q.step.Sent = q.origin.Sent
+		q.listens = q.step.Kind == history.Waiting && listens(command)
 	}
 	if !c.returned || c.name == history.InNeighbour {
 		q.origin.Call = c.name
@@ -157,6 +160,15 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 		c.unanswered = append(c.unanswered, q)
 	}
 	return q
+}
+
+// listens is [history.Listens] for a command in RESP, whose third line is its name.
+func listens(command []byte) bool {
+	var line []byte
+	for range 3 {
+		line, command, _ = bytes.Cut(command, []byte("\r\n"))
+	}
+	return history.Listens(strings.ToLower(string(line)))
 }
 
 // asksAgain notes a request, and reports whether it repeats one of an acquire that has the key already.
@@ -223,6 +235,9 @@ func (r *Recorder) hit(q *Request, firings []int, field func(*history.Event) *hi
 	*set = set.With(firings...)
 	if q.step != nil {
 		q.step.Faults = q.step.Faults.With(firings...)
+	}
+	if q.listens && q.event == nil {
+		q.step.Detail = history.Listening
 	}
 }
 
