@@ -89,14 +89,14 @@ func (p *plain) forJob(keep bool) *simtest.Methods {
 
 // callback runs the work between the acquire and this release.
 func (p *plain) callback(release func(context.Context) error) *simtest.Methods {
-	return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+	return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) (err error) {
 		if err := p.lock(ctx); err != nil {
 			return err
 		}
+		defer func() { err = errors.Join(err, release(ctx)) }()
 		held, end := p.renew(ctx)
-		err := work(held)
-		end()
-		return errors.Join(err, release(ctx))
+		defer end()
+		return work(held)
 	}}
 }
 

@@ -113,11 +113,12 @@ var shapes = map[string]shape{
 	},
 	"callback-skips": {
 		build: func(p *plain) *simtest.Methods {
-			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
+			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) (err error) {
 				if won, err := p.try(ctx); !won {
 					return err
 				}
-				return cmp.Or(work(ctx), p.unlock(ctx))
+				defer func() { err = cmp.Or(err, p.unlock(ctx)) }()
+				return work(ctx)
 			}}
 		},
 		scenarios: "check-then-delete", passes: true, golden: true,
@@ -208,7 +209,7 @@ var shapes = map[string]shape{
 			unlock := func(ctx context.Context) error { return p.eval(ctx, ifOwner+`redis.pcall('DEL', KEYS[1]) return 1`) }
 			return &simtest.Methods{Lock: p.lock, Unlock: unlock}
 		},
-		scenarios: "refused-release", passes: true, once: []string{"release-not-retried: "}, never: "release-leaves-key",
+		scenarios: "refused-release", passes: true, part: true, once: []string{"release-not-retried: "}, never: "release-leaves-key",
 	},
 	"client-without-the-database": {
 		build: func(p *plain) *simtest.Methods {
@@ -217,7 +218,7 @@ var shapes = map[string]shape{
 			lock := func(ctx context.Context) error { return p.lock(context.WithoutCancel(ctx)) }
 			return &simtest.Methods{Lock: lock, Unlock: p.unlock, Close: p.Redis.Close}
 		},
-		scenarios: "sweep-twin sweep-tiny", passes: true,
+		scenarios: "sweep-twin sweep-tiny", passes: true, part: true,
 	},
 	"callback-without-context": {
 		build: func(p *plain) *simtest.Methods {
@@ -232,11 +233,12 @@ var shapes = map[string]shape{
 	},
 	"close-after-failed-work": {
 		build: func(p *plain) *simtest.Methods {
-			do := func(ctx context.Context, work func(context.Context) error) error {
+			do := func(ctx context.Context, work func(context.Context) error) (err error) {
 				if err := p.lock(ctx); err != nil {
 					return err
 				}
-				return errors.Join(work(ctx), p.unlock(ctx))
+				defer func() { err = errors.Join(err, p.unlock(ctx)) }()
+				return work(ctx)
 			}
 			return &simtest.Methods{Do: do, Close: func() error { return p.Redis.Exists(context.Background(), p.Key).Err() }}
 		},
