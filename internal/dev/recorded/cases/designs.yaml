@@ -144,7 +144,7 @@
   scenario: crash
   violations: foreign-release late-notice lost-update overlap stale-write
   defects: non-atomic-acquire
-  limits: late-write no-fencing
+  limits: no-fencing
   fails: foreign-release
 
 - lock: take-over/overwrite

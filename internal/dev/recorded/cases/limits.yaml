@@ -166,6 +166,28 @@
   violations: lost-update stale-write
   limits: late-write no-fencing
 
+- name: a write in time after an eviction
+  lock: third/none
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 65s
+    faults: [delete: {keys: lock, on: entered, after: 61s}]
+  violations: late-notice lost-update overlap stale-write
+  limits: lost-key no-fencing
+
+- name: a write in time after a clock jump
+  lock: third/none
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 65s
+    faults: [clock-jump: {by: +36s, on: entered, after: 61s}]
+  violations: late-notice lost-update overlap stale-write
+  limits: clock-skew no-fencing
+
 - name: late-write near miss
   lock: plain/never-tells
   scenario: |

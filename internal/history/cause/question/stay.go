@@ -10,7 +10,7 @@ import (
 // Stay asks why a holder worked on after the end of its key.
 type Stay struct {
 	*attempt.Hold
-	Until   int64          // the end of the violation
+	Until   int64          // the end of the holder's part in the violation
 	Unaware int64          // until this time the lock could have stopped the holder, and did not
 	Warned  *attempt.Event // a command after the loss whose answer came in time to stop the holder
 	misled  *attempt.Event // the holder renewed or overwrote another client's key, and took that for success
@@ -19,6 +19,10 @@ type Stay struct {
 func (b *Breach) stayOf(h *attempt.Hold) *Stay {
 	h = h.AsConfirmed()
 	s := &Stay{Hold: h, Until: b.At, Unaware: min(b.At, attempt.At(h.Checked), attempt.At(h.Noticed))}
+	// A lost update shows only at the rival's write, which may come long after this holder's.
+	if left := attempt.At(h.Left); h.Gone < left && left < b.At {
+		s.Until = min(s.Until, attempt.At(h.Write))
+	}
 	// A holder that asks before its write is not interrupted. That is enough where a fault has
 	// let the next client in anyway.
 	asks := h.Traits().Answers && h.Checked == nil
@@ -27,7 +31,7 @@ func (b *Breach) stayOf(h *attempt.Hold) *Stay {
 	} else if asks && h.Gone < h.Due-h.Slack {
 		s.Until = min(s.Until, h.Due)
 	}
-	if !h.Keyed() || h.Header.Keys > 1 {
+	if !h.Keyed() {
 		return s
 	}
 	since := h.Log().After(h.Lost).After(h.Entered).Until(s.Unaware)
@@ -37,6 +41,9 @@ func (b *Breach) stayOf(h *attempt.Hold) *Stay {
 	s.misled = foreign.First(attempt.Where("no mere removal", func(e *attempt.Event) bool {
 		return e.Kind == history.Renewed || removalAt(e).Overwrites
 	}))
+	if h.Header.Keys > 1 { // a command does not show which key it is about
+		return s
+	}
 	inquiries := since.All(attempt.Where("answered inquiry of "+h.Thread, func(e *attempt.Event) bool {
 		asks := e.Kind == history.Locked || e.Request.Inquires() && e.Attempt.Thread == h.Thread
 		return asks && e.WasAnswered()
