@@ -881,6 +881,13 @@
   tests:
     - ./sim/internal/suites/matrix TestSoundLocksShareNoState
 
+- name: 'caps: a fault in an earlier try excuses an early stop'
+  file: internal/history/attempt/attempt.go
+  old: 'refusal != nil && !t.Spread'
+  new: 'refusal != nil && t.Spread'
+  tests:
+    - ./internal/history/cause TestRecorded/callers
+
 - name: 'caps: any early stop counts as the declared cap'
   file: internal/history/attempt/attempt.go
   old: 'held >= length-tolerance ||'

@@ -9,7 +9,6 @@ package attempt
 import (
 	"cmp"
 
-	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -110,21 +109,33 @@ func (t *Attempt) JobEnded() bool { return t.Closed != nil && t.Closed.HasEndedC
 func (t *Attempt) Notified() *Event { return cmp.Or(t.Signalled, t.Noticed) }
 
 // ReachedCap reports whether the lock stopped its holder at a cap of the given length, which may be 0. A timeout
-// counts from the request that got the lock, or from the start of the acquire.
+// counts from the try that got the lock, or from the start of the acquire.
 func (t *Attempt) ReachedCap(length int64) bool {
 	stopped := t.Notified()
 	if length == 0 || stopped == nil || t.Acquired == nil || t.Asked == nil {
 		return false
 	}
 	tolerance := history.CapTolerance(length) + t.Slack
-	began := cmp.Or(t.Asked.Sent, t.Acquired.At)
-	if pauses := t.FaultsBetween(began-t.Grace, began, chaos.Stops); pauses.Any() {
-		began = max(t.Asked.At, pauses.Fired().At) // the lock may have read its clock before the pause
-	}
-	held := stopped.At - began
+	held := stopped.At - t.lastTryStart()
 	beyond := stopped.At - t.Asked.At - length
 	return held >= length-tolerance || max(beyond, -beyond) <= tolerance
 }
+
+// lastTryStart returns when the try that got the lock may have begun. The history has only the time of its last
+// request. A fault since the previous refusal can have delayed that request, or made the Redis client send it again.
+func (t *Attempt) lastTryStart() int64 {
+	earliest, sent := t.Asked.At, cmp.Or(t.Asked.Sent, t.Acquired.At)
+	// On several servers, a refusal does not end a try.
+	if refusal := t.Requests().Until(sent).Last(wasRefused); refusal != nil && !t.Spread {
+		earliest = min(refusal.Answered, sent)
+	}
+	if faults := t.FaultsBetween(earliest, sent, Hindrances...); faults.Any() {
+		return max(earliest, faults[0].Fired.At-t.Header.Trip())
+	}
+	return sent
+}
+
+var wasRefused = Where("refused", func(e *Event) bool { return e.Reply == history.NotHeld && e.Answered > 0 })
 
 // DiscardedGrant reports whether an acquire failed, although it had read the grant and no fault had hit it.
 func (t *Attempt) DiscardedGrant(grant *Event) bool {

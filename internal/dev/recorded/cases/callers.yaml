@@ -70,6 +70,46 @@
   violations: aborted
   limits: cap
 
+- name: a cap that counts from before a slow handshake
+  lock: callers/timeout-from-try
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 25s
+    faults:
+      - crash: {on: entered}
+      - reset: {client: all, on: entered, after: 28s}
+      - partition: {client: all, on: entered, after: 28s, for: 4s}
+  seed: 1
+  violations: aborted
+  limits: cap
+
+- name: a cap that counts from a lost request
+  lock: callers/timeout-from-try
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 25s
+    faults:
+      - crash: {on: entered}
+      - message: {do: drop, client: all, on: entered, after: 28s}
+  seed: 1
+  violations: aborted
+  limits: cap
+
+- name: an early timeout after a fault in an earlier try
+  lock: callers/declares-more
+  scenario: |
+    clients: 2
+    sections: 1
+    work: 25s
+    faults:
+      - crash: {on: entered}
+      - partition: {client: all, on: entered, after: 5s, for: 4s}
+  seed: 1
+  violations: aborted
+  defects: false-alarm
+
 - name: a cap that failed renewals never reach
   lock: short-cap/no-own-clock
   scenario: last-moment

@@ -27,6 +27,7 @@ func callerLocks() map[string]simtest.Strategy {
 		"callers/declared-timeout": declares(15*time.Second, halfLease),
 		"callers/declares-more":    declares(25*time.Second, halfLease),
 		"callers/fixed-timeout":    declares(12*time.Second, timed(func(time.Duration) time.Duration { return 12 * time.Second })),
+		"callers/timeout-from-try": declares(15*time.Second, wholeHandler(timedFromTry)),
 		"callers/unmoved-timer":    timed(func(lease time.Duration) time.Duration { return lease * 9 / 10 }),
 		"callers/reports-cap": {Like: "capped", New: func(e simtest.Env) (lock.Locker, error) {
 			return lock.NewCapped(e.Redis, e.Key, lock.WithLease(e.Lease), lock.WithRenewEvery(e.Lease/10), lock.WithMaxRenewals(5), lock.WithJitter(e.Jitter))
@@ -67,6 +68,23 @@ func timed(timeout func(lease time.Duration) time.Duration) simtest.Strategy {
 		defer cancel()
 		return defers(limited, m, w)
 	})
+}
+
+// timedFromTry stops the work half a lease after the start of the try that got the lock.
+func timedFromTry(m *mutex) handlerFunc {
+	var deadline time.Time
+	m.grantedAt = func(sent time.Time) time.Time {
+		deadline = sent.Add(m.Lease / 2)
+		return sent
+	}
+	return func(ctx context.Context, w work) error {
+		if err := m.lock(ctx); err != nil {
+			return err
+		}
+		limited, cancel := context.WithDeadline(m.hold.lease, deadline)
+		defer cancel()
+		return defers(limited, m, w)
+	}
 }
 
 // returnsEarly ends the renewals after an error, but leaves the key.
