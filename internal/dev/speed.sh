@@ -41,7 +41,7 @@ play() {
 }
 
 # The interpreters' forks are nobody's children, so the shell's own times would miss them.
-clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{print ($2+$3+$4+$7+$8)/100, wall}' /proc/stat; }
+clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{printf "%.2f %s\n", ($2+$3+$4+$7+$8)/100, wall}' /proc/stat; }
 
 # An older checkout writes none.
 counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands %5d client starts", r, c, s}' "$SIMRUN_COST_FILE"; }
