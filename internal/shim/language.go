@@ -30,9 +30,8 @@ type language struct {
 	boot    string // the shim's file that loads the others
 	forks   bool   // each simulated process is a fork, and one interpreter serves all of simrun's processes
 
-	unit     time.Duration // of the times that an adapter sees
-	unitName string
-	spell    func(first, second string) string // joins two words into a name
+	unit  time.Duration                     // of the times that an adapter sees
+	spell func(first, second string) string // joins two words into a name
 
 	redirect string // completes "set your project's Redis address to"
 	load     string // the verb for what an adapter does with the project's code
@@ -42,7 +41,7 @@ var languages = map[history.Language]language{
 	history.Python: {
 		name: history.Python, variable: "SIMRUN_PYTHON", programs: []string{"python3", "python"},
 		flags: []string{"-c"}, environ: []string{"PYTHONHASHSEED=0"}, boot: "python/boot.py", forks: true,
-		unit: time.Second, unitName: "seconds",
+		unit:     time.Second,
 		spell:    func(first, second string) string { return first + "_" + second },
 		redirect: "env.url in make_lock, before it loads the settings and the lock", load: "import",
 	},
@@ -50,15 +49,15 @@ var languages = map[history.Language]language{
 		name: history.Node, variable: "SIMRUN_NODE", programs: []string{"node"},
 		flags: []string{"--experimental-vm-modules", "--experimental-import-meta-resolve", "--no-warnings", "--input-type=commonjs", "-e"},
 		// With one thread and no io_uring, Node's work in the background ends in the order in which it began.
-		environ: []string{"UV_THREADPOOL_SIZE=1", "UV_USE_IO_URING=0"},
-		boot:    "node/boot.cjs",
-		unit:    time.Millisecond, unitName: "milliseconds",
+		environ:  []string{"UV_THREADPOOL_SIZE=1", "UV_USE_IO_URING=0"},
+		boot:     "node/boot.cjs",
+		unit:     time.Millisecond,
 		spell:    camelCase,
 		redirect: "env.url in makeLock, before it loads the settings and the lock", load: "import",
 	},
 	history.Java: {
 		name: history.Java, variable: "SIMRUN_JAVA", programs: []string{"java"}, prepare: java.Prepare,
-		unit: time.Millisecond, unitName: "milliseconds or as a Duration", spell: camelCase,
+		unit: time.Millisecond, spell: camelCase,
 		redirect: "env.url() before it builds the lock", load: "build",
 	},
 }

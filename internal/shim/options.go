@@ -18,33 +18,31 @@ type options struct {
 	Permits                 int
 
 	Quorum, Reentrant, BySections, SilentRelease, Claim bool
+
+	warnings []string // some may be empty
 }
 
 // readOptions reads the adapter's options, whose names and units are those of its language.
 func readOptions(l language, given map[string]json.RawMessage) (o options, err error) {
-	times := map[string]*time.Duration{"lease": &o.Lease, l.spell("max", "hold"): &o.MaxHold, l.spell("max", "work"): &o.MaxWork}
 	fields := map[string]any{
 		"accept": &o.Accept, "keeps": &o.Keeps, "watches": &o.Watches, "permits": &o.Permits,
+		"lease": &o.Lease, l.spell("max", "hold"): &o.MaxHold, l.spell("max", "work"): &o.MaxWork,
 		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
-	}
-	for name := range times {
-		fields[name] = new(float64)
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		field, known := fields[name]
 		if !known {
 			return o, fmt.Errorf("unknown option %.40q; %s", name, text.Suggest(name, slices.Sorted(maps.Keys(fields))))
 		}
-		if json.Unmarshal(given[name], field) != nil {
-			return o, fmt.Errorf("option %s is %.40s; write %s", name, given[name], formOf(field))
-		}
-		if number, isTime := field.(*float64); isTime && *number != 0 {
-			d := time.Duration(*number * float64(l.unit))
-			if d < time.Millisecond || d > 24*time.Hour {
-				return o, fmt.Errorf("option %s is %v; write a time from 1 ms to 24 h, in %s", name, *number, l.unitName)
+		if d, isTime := field.(*time.Duration); isTime {
+			var warning string
+			if *d, warning, err = readTime(name, given[name], l.unit); err != nil {
+				return o, err
 			}
-			*times[name] = d
+			o.warnings = append(o.warnings, warning)
+		} else if json.Unmarshal(given[name], field) != nil {
+			return o, fmt.Errorf("option %s is %.40s; write %s", name, given[name], formOf(field))
 		}
 	}
 	if o.Permits < 0 {
@@ -59,8 +57,6 @@ func formOf(field any) string {
 		return "a list of strings"
 	case *bool:
 		return "a boolean"
-	case *int:
-		return "a whole number"
 	}
-	return "a number"
+	return "a whole number"
 }

@@ -87,8 +87,10 @@ func (d *description) complete(in *interpreter, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if warning != "" {
-		fmt.Fprintf(w, "simrun: warning: %s\n", warning)
+	for _, warning := range append(d.Options.warnings, warning) {
+		if warning != "" {
+			fmt.Fprintf(w, "simrun: warning: %s\n", warning)
+		}
 	}
 	if !in.language.forks {
 		in.close()

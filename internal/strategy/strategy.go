@@ -58,6 +58,8 @@ func Register(s Strategy) {
 		panic("strategy: no strategy is called all, which stands for every one on the command line")
 	case s.Permits < 0:
 		panic(fmt.Sprintf("strategy: strategy %q: %d permits; a semaphore has 1 or more, and 0 means 1", s.Name, s.Permits))
+	case s.CheckTimes() != nil:
+		panic(fmt.Sprintf("strategy: strategy %q: %v", s.Name, s.CheckTimes()))
 	case s.Processes:
 		panic(fmt.Sprintf("strategy: strategy %q: Processes works only with simtest.Test and simtest.Explore", s.Name))
 	case taken:

@@ -2,6 +2,7 @@
 
 import asyncio
 import collections
+import datetime
 import functools
 import inspect
 import json
@@ -99,12 +100,16 @@ def _first_new() -> link.Message:
     return message
 
 
+def _option_text(value: object) -> str:
+    return f"{value.total_seconds():f}s" if isinstance(value, datetime.timedelta) else repr(value)
+
+
 def main(path: str) -> None:
     """Loads the adapter, and builds the first lock before simrun asks for it."""
     global _options
     try:
         module = _load(path)
-        _options = json.loads(json.dumps(getattr(module, "options", {}), default=repr))
+        _options = json.loads(json.dumps(getattr(module, "options", {}), default=_option_text))
     except BaseException as error:
         link.emit("return", call=_next_first_call()["call"], **failure(error))
         return

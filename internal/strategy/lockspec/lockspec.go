@@ -236,10 +236,10 @@ func readField(n ast.Node, field any) (err error) {
 		valid, want = *field > 0, "a number above 0"
 	case *time.Duration:
 		*field, _ = time.ParseDuration(v.text) // 0 after an error
-		valid, want = *field >= time.Millisecond && *field <= 24*time.Hour, "a time from 1ms to 24h"
+		valid, want = *field >= time.Millisecond && *field <= 24*time.Hour, "a time from 1ms to 24h with its unit, such as 2s"
 	case *period:
 		*field, valid = parsePeriod(v.text)
-		want = "a time from 1ms to 24h, or a share of the lease such as 1/3 or 90%"
+		want = "a time from 1ms to 24h such as 2s, or a share of the lease such as 1/3 or 90%"
 	}
 	if !valid {
 		return errorAt(v.line, "%.40q is not valid here; write %s", v.text, want)

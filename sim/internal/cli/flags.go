@@ -106,7 +106,7 @@ func (f *flags) defs() []flagDef {
 		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
 		{name: "accept", verbs: []string{verbRun, verbExplore}, listIn: []string{verbRun, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
-		{name: "max-work", verbs: []string{verbRun}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h",
+		{name: "max-work", verbs: []string{verbRun}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h with its unit, such as 2s",
 			parseDays, func(d time.Duration) bool { return d >= time.Millisecond && d <= 24*time.Hour })},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
 		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},

@@ -120,6 +120,9 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 	if s.New == nil {
 		return nil, errors.New("the strategy needs New, which makes the lock of one client")
 	}
+	if err := s.CheckTimes(); err != nil {
+		return nil, err
+	}
 	known := []string{s.Name}
 	for _, other := range strategy.All() {
 		known = append(known, other.Name)

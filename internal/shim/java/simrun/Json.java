@@ -119,7 +119,7 @@ final class Json {
         } else if (value instanceof byte[] bytes) {
             out.append('"').append(Base64.getEncoder().encodeToString(bytes)).append('"');
         } else if (value instanceof Duration duration) {
-            out.append(duration.toMillis());
+            out.append('"').append(duration.toMillis()).append("ms\"");
         } else if (value == null || value instanceof Number || value instanceof Boolean) {
             out.append(value);
         } else {

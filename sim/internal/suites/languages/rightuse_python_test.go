@@ -31,9 +31,9 @@ func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
 
 func TestALibrarysContextManagerStandsAtTheAdaptersLine(t *testing.T) {
 	testneeds.InCI(t)
-	adapter := writeFile(t, "update.py", `import redis
-
-options = {"accept": ["minor", "library"], "max_work": 10}
+	adapter := writeFile(t, "update.py", `from datetime import timedelta
+import redis
+options = {"accept": ["minor", "library"], "max_work": timedelta(seconds=10)}
 
 
 def make_lock(env):

@@ -40,7 +40,7 @@ func (d *Declaration) UnmarshalJSON(b []byte) error {
 		return errors.New(`in "lock": "permits" is negative`)
 	}
 	if d.MaxWorkMS < 0 || d.MaxWorkMS > (24*time.Hour).Milliseconds() {
-		return errors.New(`in "lock": "max_work_ms" is no time from 1 ms to 24 h`)
+		return errors.New(`in "lock": "max_work_ms" is no time from 1 ms to 24 h; write milliseconds, such as 2000 for 2 s`)
 	}
 	if slices.Contains(d.Keys, "") || len(slices.Compact(slices.Sorted(slices.Values(d.Keys)))) < len(d.Keys) {
 		return errors.New(`in "lock": "keys" has an empty or a repeated name`)
