@@ -102,3 +102,9 @@ func cpuOf(pid int) time.Duration {
 func usageOf(pid int) (cpu time.Duration, runnable bool) {
 	return cpuOf(pid), slices.ContainsFunc(tasksOf(pid), func(s stat) bool { return s.state == "R" })
 }
+
+// Parent returns the command line and the folder of this process's parent.
+func Parent() (args []string, dir string) {
+	dir, _ = os.Readlink(fmt.Sprintf("/proc/%d/cwd", os.Getppid())) // empty if it is another user's
+	return strings.Split(readProc(os.Getppid(), "cmdline"), "\x00"), dir
+}

@@ -118,10 +118,14 @@ func idIn(dump string) string {
 var clients = []string{"github.com/go-redis/redis", "github.com/gomodule/redigo", "github.com/garyburd/redigo", "github.com/valkey-io/valkey-go"}
 
 // InLock reports whether the frame belongs to a lock, and not to its Redis client.
-func (f Frame) InLock() bool {
-	inRueidis := f.within("github.com/redis/rueidis") && !f.within("github.com/redis/rueidis/rueidislock")
-	inClient := inRueidis || slices.ContainsFunc(clients, f.within) && !f.within("github.com/valkey-io/valkey-go/valkeylock")
-	return f.Owner() == Lock && !inClient
+func (f Frame) InLock() bool { return f.Owner() == Lock && !f.InRedisClient() }
+
+// InRedisClient reports whether the frame belongs to a known Redis client.
+func (f Frame) InRedisClient() bool {
+	if f.within("github.com/redis/rueidis/rueidislock") || f.within("github.com/valkey-io/valkey-go/valkeylock") {
+		return false
+	}
+	return f.Owner() == Redis || f.within("github.com/redis/rueidis") || slices.ContainsFunc(clients, f.within)
 }
 
 // wrappers are the names that a wrapper of a Redis client gives its functions.

@@ -38,7 +38,7 @@ const (
 	MutexHeld FindingCode = "mutex-held" // [StuckTime]: a mutex is held across I/O
 	Yields    FindingCode = "yields"     // [StuckTime]: a loop yields until another goroutine is done
 
-	OutsideBubble FindingCode = "outside-bubble" // a panic, because the lock uses something that its run has not made
+	OutsideBubble FindingCode = "outside-bubble" // the lock uses something that its run has not made: a panic, or [Unfit] for a real Redis
 )
 
 // The classes of findings about the surroundings. They make a run unknown, and never blame the lock.

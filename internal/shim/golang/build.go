@@ -4,70 +4,87 @@ package golang
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 )
 
-// Build compiles the running test, whose package is in dir, for [Load].
-func Build(ctx context.Context, dir string) ([]byte, error) {
+// Built is the running test, compiled for wasip1.
+type Built struct {
+	Binary []byte // for [Load]
+	Sources
+}
+
+// forWasip1 is the environment of that build.
+var forWasip1 = []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"}
+
+// builder runs the go command on the package of the running test.
+type builder struct {
+	dir   string
+	flags buildFlags
+	tags  []string // that only wasip1 gets
+}
+
+// Build compiles the running test, whose package is in dir.
+func Build(ctx context.Context, dir string) (*Built, error) {
 	scratch, err := os.MkdirTemp("", "simrun-go-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(scratch) }()
 	file := filepath.Join(scratch, "test.wasm")
-	output, err := goCommand(ctx, dir, buildArgs(file)...)
+	b := builder{dir: dir, flags: ownFlags(), tags: []string{"timetzdata"}} // wasip1 knows no folder with time zones
+	output, err := b.compile(ctx, file)
 	if err != nil && bytes.Contains(output, []byte("# github.com/sirupsen/logrus\n")) { // before 1.9.4, it needs this tag
-		output, err = goCommand(ctx, dir, buildArgs(file, "appengine")...)
+		b.tags = append(b.tags, "appengine")
+		output, err = b.compile(ctx, file)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the test does not compile for wasip1 (%w)%s", err, firstLines(output))
 	}
-	standard, err := goCommand(ctx, dir, "list", "std")
-	if err != nil {
-		return nil, fmt.Errorf("go list std: %w%s", err, firstLines(standard))
-	}
-	binary, err := os.ReadFile(file)
-	if err != nil {
+	var built Built
+	if built.Binary, err = os.ReadFile(file); err != nil {
 		return nil, fmt.Errorf("%s has no test for wasip1: %w", dir, err)
 	}
-	return patch(binary, strings.Fields(string(standard)))
+	if built.Sources, err = b.sources(ctx); err != nil {
+		return nil, err
+	}
+	if built.Binary, err = patch(built.Binary, built.standard()); err != nil {
+		return nil, err
+	}
+	return &built, nil
 }
 
-func buildArgs(file string, tags ...string) []string {
-	// wasip1 knows no folder with time zones.
-	tags = append(tags, "timetzdata", setting("-tags"))
-	return []string{
-		"test", "-c", "-o", file, "-vet=off", "-race=false", "-tags=" + strings.Join(tags, ","),
-		"-trimpath=" + fmt.Sprint(setting("-trimpath") == "true"),
-		// A redirection needs the names of functions, and misses a call that is inlined.
-		"-ldflags=" + strings.TrimSpace(setting("-ldflags")+" -s=false -checklinkname=0"),
+func (b builder) compile(ctx context.Context, file string) ([]byte, error) {
+	// A redirection needs the names of functions, and misses a call that is inlined.
+	redirectable := []string{
+		"-ldflags=" + strings.TrimSpace(b.flags.last("-ldflags")+" -s=false -checklinkname=0"),
 		"-gcflags=syscall=-l", "-gcflags=net=-l", "-gcflags=time=-l",
 	}
+	args := slices.Concat([]string{"test", "-c", "-o", file, "-vet=off", "-race=false"}, b.flags.with(b.tags...), redirectable)
+	return b.command(ctx, forWasip1, args).CombinedOutput()
 }
 
-// setting returns the value of a flag with which the running test was built, or "".
-func setting(flag string) string {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		if i := slices.IndexFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == flag }); i >= 0 {
-			return info.Settings[i].Value
-		}
+// command returns the go command that has started the test, which puts itself first in PATH.
+func (b builder) command(ctx context.Context, env, args []string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "go", append(args, b.dir)...)
+	cmd.Dir = spelledAs(b.dir, cmp.Or(b.flags.last("-C"), b.dir))
+	cmd.Env = append(cmd.Environ(), env...)
+	return cmd
+}
+
+// spelledAs returns a folder with the symbolic links of another path, because the go command compares paths as text.
+func spelledAs(other, folder string) string {
+	resolved, err := filepath.EvalSymlinks(other)
+	if way, noWay := filepath.Rel(resolved, folder); err == nil && noWay == nil && folder != other {
+		return filepath.Join(other, way)
 	}
-	return ""
-}
-
-// goCommand runs the go command that has started the test, which puts itself first in PATH.
-func goCommand(ctx context.Context, dir string, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0")
-	return cmd.CombinedOutput()
+	return folder
 }
 
 // firstLines returns the start of a compiler's output, each line indented after a line break.

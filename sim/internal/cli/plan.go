@@ -155,6 +155,7 @@ func (e *env) runOptions() runner.Options {
 	o := base
 	o.Procs, o.Program, o.Progress = e.flags.procs, program(), newProgress(e)
 	o.MaxWork = e.flags.maxWork
+	o.Warn = func(warning string) { e.warnf("%s", warning) }
 	if e.onTerminal() && !e.flags.quiet {
 		o.Found = announcer(e.err, cmp.Or(reports.TerminalFor(e.err).Width, columns))
 	}

@@ -43,6 +43,9 @@ func enter(t *testing.T, s *strategy.Strategy) (at call, child bool) {
 
 // enterWith is enter with another way to serve the parent.
 func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)) (at call, child bool) {
+	if err := disableCache(); err != nil {
+		t.Fatalf("simrun cannot keep go test from caching this result; pass -count=1: %v", err)
+	}
 	count, _ := calls.LoadOrStore(t, new(atomic.Int64))
 	t.Cleanup(func() { calls.Delete(t) })
 	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1)}

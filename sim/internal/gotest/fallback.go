@@ -115,9 +115,17 @@ func whyNoProcesses(err error) string {
 	return "The lock cannot run in simulated processes: " + err.Error() + "\n" + useLiveMode
 }
 
+func usesRealRedis(sc results.Scenario) bool {
+	return slices.ContainsFunc(sc.Strategies[0].Findings, func(f results.Finding) bool {
+		return f.Class == check.Unfit && f.Code == check.OutsideBubble
+	})
+}
+
 // wayIn says how to test a lock for which virtual time is not enough, or returns "".
 func (s *session) wayIn() string {
 	switch {
+	case slices.ContainsFunc(s.judged, usesRealRedis): // live mode would let it through
+		return ""
 	case s.noProcesses != nil:
 		return whyNoProcesses(s.noProcesses)
 	case s.strategy.Serve == nil && beyondBubble(s.judged) != "":

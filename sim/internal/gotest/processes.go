@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"flag"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -56,7 +58,7 @@ func suitsProcesses(s strategy.Strategy) bool { return s.Serve == nil && !s.Info
 // built is this test binary for wasip1. All its tests share it.
 var built struct {
 	sync.Mutex
-	binary []byte
+	*golang.Built
 }
 
 // withProcesses builds the processes, and tries the lock once in them. It returns the call whose children use them.
@@ -94,18 +96,44 @@ func compile(ctx context.Context, t *testing.T, test *golang.Test) (_ *golang.Pr
 	defer every(10*time.Second, func() {
 		fmt.Printf("%s: building the processes for %v; the first build can take some minutes\n", t.Name(), time.Since(began).Round(time.Second))
 	})()
-	if built.binary == nil {
-		if built.binary, err = golang.Build(ctx, startDir); err != nil {
+	if built.Built == nil {
+		if built.Built, err = golang.Build(ctx, startDir); err != nil {
 			return nil, err
 		}
 	}
-	if test.Cache, err = golang.CacheFor(built.binary); err != nil { // as in a container without a home
+	if err := checkSources(t, built.Sources); err != nil {
+		return nil, err
+	}
+	if test.Cache, err = golang.CacheFor(built.Binary); err != nil { // as in a container without a home
 		test.Cache = t.TempDir()
 	}
-	if err := os.WriteFile(test.File, built.binary, 0o600); err != nil {
+	if err := os.WriteFile(test.File, built.Binary, 0o600); err != nil {
 		return nil, err
 	}
 	return golang.Load(ctx, *test)
+}
+
+// checkSources returns an error if the processes would test other code than the user's.
+func checkSources(t *testing.T, sources golang.Sources) error {
+	function, _, _ := strings.Cut(t.Name(), "/")
+	all, used := sources.Differences(function)
+	if len(used) > 0 {
+		return fmt.Errorf("the result is unknown, because the test may use files that wasip1 and this system do not share: %s\n"+
+			"Let both build the same files, as with //go:build unix || wasip1", fileList(used))
+	}
+	if len(all) > 0 {
+		announce(t, "simrun: warning: wasip1 and this system do not share these files, which the test does not refer to: "+fileList(all))
+	}
+	return nil
+}
+
+func fileList(files []string) string {
+	var names []string
+	for _, file := range files {
+		relative, _ := filepath.Rel(startDir, file) // empty after an error
+		names = append(names, cmp.Or(relative, file))
+	}
+	return strings.Join(names, ", ")
 }
 
 func starterOf(p *golang.Program) shim.Program { return func() shim.Instance { return p.Start() } }
@@ -113,7 +141,7 @@ func starterOf(p *golang.Program) shim.Program { return func() shim.Instance { r
 // poolOptions says how to start the children of the call.
 func (c call) poolOptions() pool.Options {
 	if c.processes == "" {
-		return pool.Options{Start: c.start}
+		return pool.Options{Start: c.start, Warn: func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) }}
 	}
 	const loading = 3 * time.Minute // of a large program, under the race detector
 	return pool.Options{Start: c.start, Stateless: true, Isolated: true, Silence: loading, ExtraMemory: golang.Memory}

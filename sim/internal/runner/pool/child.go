@@ -58,6 +58,7 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	debug.SetMaxStack(limits.GoStack)
 	in, out := proc.TakeStreams()
 	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
+	s.guard = sync.OnceFunc(func() { s.guardNetwork(out) })
 	go s.monitor.watch(stall, s.send)
 	go s.monitor.watchMutexes(s.send)
 	_ = s.send(reply{Error: s.serve(in).Error()})
@@ -73,7 +74,8 @@ type server struct {
 	Player
 	own        []strategy.Strategy
 	monitor    monitor
-	goroutines int // before the first run
+	guard      func() // calls guardNetwork once
+	goroutines int    // before the first run
 
 	signature string
 	mu        sync.Mutex // guards out
@@ -142,6 +144,9 @@ func (s *server) run(o Order) (err error) {
 	st, ok := strategy.Lookup(o.Strategy, s.own...)
 	if !ok {
 		return fmt.Errorf("strategy %q is not registered in the child", o.Strategy)
+	}
+	if isOwnGo(st.Name) && !st.Processes && !st.Info().Spec {
+		s.guard()
 	}
 	if o.Probe {
 		s.monitor.begin(o.First)

@@ -61,10 +61,11 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 	return l.traits, nil
 }
 
+func isOwnGo(lock string) bool { return !lockinfo.IsBuiltin(lock) && !lockinfo.IsPath(lock) }
+
 // mayShareState reports whether a lock is the user's Go code, and its probe has met no other obstacle.
 func mayShareState(lock string, probe *Outcome) bool {
-	isOwnGo := !lockinfo.IsBuiltin(lock) && !lockinfo.IsPath(lock)
-	return isOwnGo && !probe.Dead && (probe.Traits == nil || !probe.Traits.SharedClient)
+	return isOwnGo(lock) && !probe.Dead && (probe.Traits == nil || !probe.Traits.SharedClient)
 }
 
 // once runs the first seed of an order. A lock that may keep state gets a new process for it.

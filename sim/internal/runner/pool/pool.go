@@ -34,6 +34,8 @@ type Options struct {
 	Isolated bool
 	// ExtraMemory raises the memory limit of each child, in bytes.
 	ExtraMemory int64
+	// Warn, if set, gets each warning about real servers once.
+	Warn func(string)
 }
 
 // Pool starts children on demand and keeps the idle ones, because a new child costs as much
@@ -56,6 +58,7 @@ func New(o Options) *Pool {
 	if o.Start == nil {
 		o.Start = thisProgram
 	}
+	o.Warn = onceEach(o.Warn)
 	p := &Pool{opt: o, cores: make(chan int, o.Procs), locks: map[string]*lockState{}}
 	for n := range o.Procs {
 		p.cores <- n

@@ -50,6 +50,7 @@ type process struct {
 	replies   chan reply
 	stderr    *proc.Log // all output except the replies
 	silence   time.Duration
+	warn      func(string)
 	seeds     int       // runs so far
 	began     time.Time // start of the current run
 }
@@ -72,6 +73,7 @@ func start(ctx context.Context, o Options) (*process, error) {
 		cmd.Env = append(cmd.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", min(max(total/o.Procs, least), most)))
 	}
 	p := newProcess(o.Silence)
+	p.warn = o.Warn
 	if p.child, err = proc.Start(context.WithoutCancel(ctx), cmd, proc.Options{Piped: true, SharesGroup: !proc.HasGroups, Log: p.stderr, Memory: limits.Process() + o.ExtraMemory}); err != nil {
 		return nil, fmt.Errorf("starting a child: %w", err)
 	}
@@ -181,6 +183,8 @@ func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error
 			got = diedOf(o.First, *r.Stall)
 		case r.Outcome != nil:
 			got = r.Outcome
+		case r.Warning != "":
+			p.warn(r.Warning)
 		case r.Traits != nil:
 			soFar = r.Traits
 		case o.Pace != nil:

@@ -27,6 +27,8 @@ import (
 // The environment chooses the lock of TestSubject, because init needs it too. Most names have the form CHANGE+CHANGE.
 const lockEnv, scenariosEnv, tokenEnv = "SUBJECT_LOCK", "SUBJECT_SCENARIOS", "SUBJECT_TOKEN"
 
+const leaseEnv = "SUBJECT_LEASE"
+
 // nowhere is an address to which TCP never connects, so the native test reaches no server.
 const nowhere = "255.255.255.255:6379"
 
@@ -93,6 +95,13 @@ func always(f func()) func(*handler) {
 }
 
 var changes = map[string]func(*handler){
+	"lease-of-variable": func(h *handler) {
+		lease, _ := time.ParseDuration(os.Getenv(leaseEnv))
+		h.set = func(ctx context.Context, token string) (bool, error) {
+			return h.rdb().SetNX(ctx, h.e.Key, token, lease).Result()
+		}
+	},
+
 	// The forms that the bubble cannot run.
 	"address": func(h *handler) {
 		rdb := redis.NewClient(&redis.Options{Addr: h.e.Redis.Options().Addr})

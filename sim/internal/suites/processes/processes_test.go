@@ -26,6 +26,8 @@ import (
 const (
 	inProcesses, inBubble, oneSeed = "-simrun.processes", "-simrun.processes=false", "-simrun.seeds=1"
 	tiny, late                     = "testdata/tiny.yaml", "testdata/late.yaml"
+
+	byGoTest = "go test" // as the first setting, it allows build flags
 )
 
 // outcome is what TestSubject has left.
@@ -43,6 +45,9 @@ func run(t *testing.T, lock, scenarios string, settings ...string) outcome {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSubject$", "-simrun.out="+out)
 	if isOfKit := strings.Contains(lock, "/"); isOfKit {
 		cmd = exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-timeout=1h", "./kitlocks", "-simrun.out="+out)
+	}
+	if len(settings) > 0 && settings[0] == byGoTest {
+		cmd, settings = exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-run=^TestSubject$", ".", "-simrun.out="+out), settings[1:]
 	}
 	cmd.Env = append(os.Environ(), lockEnv+"="+lock, scenariosEnv+"="+scenarios)
 	for _, s := range settings {
@@ -264,8 +269,27 @@ func TestALoopThatYieldsIsUnknown(t *testing.T) {
 }
 
 func TestAFailedBuildAdvisesLiveMode(t *testing.T) {
-	o := run(t, "address", tiny, "GOFLAGS=-overlay=testdata/overlay.json")
+	o := run(t, "address", tiny, byGoTest, "-overlay=testdata/overlay.json")
 	if o.Verdict != results.Unknown || !strings.Contains(o.printed, "syscall.Flock") || !strings.Contains(o.printed, "livetest.Test") {
 		t.Error(o.printed)
+	}
+}
+
+func TestOtherCodeThanTheUsersHasNoVerdict(t *testing.T) {
+	o := run(t, "address", tiny, byGoTest, "-tags=split", inProcesses)
+	if o.passed || len(o.Scenarios) > 0 || !strings.Contains(o.printed, "share: split_test.go\n") {
+		t.Error(o.printed)
+	}
+}
+
+// Only the children read the variable.
+func TestGoTestRepeatsNoStalePass(t *testing.T) {
+	testneeds.InCI(t)
+	for _, lease := range []string{"30s", "0s"} {
+		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-run=^TestSubject$", ".")
+		cmd.Env = append(os.Environ(), lockEnv+"=lease-of-variable", scenariosEnv+"=crash", leaseEnv+"="+lease)
+		if printed, err := cmd.CombinedOutput(); (err != nil) != (lease == "0s") {
+			t.Errorf("with a lease of %s:\n%s", lease, printed)
+		}
 	}
 }

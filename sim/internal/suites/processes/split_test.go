@@ -1,0 +1,6 @@
+//go:build split && unix
+
+package processes
+
+// Only the native build has this change.
+func init() { changes["address"] = changes["no-ttl"] }
