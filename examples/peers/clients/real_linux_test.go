@@ -31,7 +31,7 @@ func TestAClientWithoutTheDialerReachesNoRealRedis(t *testing.T) {
 			}
 			server := miniredis.RunT(t)
 			t.Setenv(addressVariable, server.Addr())
-			out, err := exec.Command(os.Args[0], "-test.run="+t.Name(), "-simrun.processes=false").CombinedOutput()
+			out, err := exec.Command(os.Args[0], "-test.run="+t.Name()).CombinedOutput()
 			if err == nil || server.CommandCount() > 0 || !strings.Contains(string(out), server.Addr()) {
 				t.Errorf("the server got %d commands:\n%s", server.CommandCount(), out)
 			}

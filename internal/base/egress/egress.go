@@ -21,7 +21,8 @@ type Write struct {
 	head []byte // the first bytes
 }
 
-const redisPort = 6379
+// HasRedisPort reports whether the address has the usual port of Redis.
+func (w Write) HasRedisPort() bool { return w.port == 6379 }
 
 var (
 	command   = regexp.MustCompile(`^\*\d+\r\n(\$|$)`) // a client may write each line on its own
@@ -30,7 +31,7 @@ var (
 
 // IsForRedis reports whether the write goes to a Redis. Call it while the write is held back.
 func (w Write) IsForRedis() bool {
-	if w.port == redisPort || command.Match(w.head) {
+	if w.HasRedisPort() || command.Match(w.head) {
 		return true
 	}
 	inRedisClient := func(g stack.Goroutine) bool { return slices.ContainsFunc(g.Frames, stack.Frame.InRedisClient) }

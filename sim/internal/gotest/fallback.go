@@ -24,6 +24,7 @@ func beyondBubble(judged []results.Scenario) string {
 		for _, f := range cell.Findings {
 			switch {
 			case cell.Verdict == results.Pass, f.Detail == probe.StartsInNew, f.Code == check.Yields:
+			case f.Class == check.Unfit && f.Code == check.OutsideBubble: // a real Redis, which processes refuse and live mode reaches
 			case f.Detail == virtual.OwnConnections, f.Code == check.OutsideBubble:
 				return "makes its own connections"
 			case f.Class == check.Unfit:
@@ -115,17 +116,9 @@ func whyNoProcesses(err error) string {
 	return "The lock cannot run in simulated processes: " + err.Error() + "\n" + useLiveMode
 }
 
-func usesRealRedis(sc results.Scenario) bool {
-	return slices.ContainsFunc(sc.Strategies[0].Findings, func(f results.Finding) bool {
-		return f.Class == check.Unfit && f.Code == check.OutsideBubble
-	})
-}
-
 // wayIn says how to test a lock for which virtual time is not enough, or returns "".
 func (s *session) wayIn() string {
 	switch {
-	case slices.ContainsFunc(s.judged, usesRealRedis): // live mode would let it through
-		return ""
 	case s.noProcesses != nil:
 		return whyNoProcesses(s.noProcesses)
 	case s.strategy.Serve == nil && beyondBubble(s.judged) != "":

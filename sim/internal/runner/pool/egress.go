@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
 // The bubble does not isolate the network. This file keeps a user's Go code from a real Redis.
@@ -29,20 +30,23 @@ func (s *server) beforeWrite(w egress.Write) {
 	case !w.IsForRedis():
 		s.warn("the test uses the real service at " + w.Address + limits)
 	default:
-		s.warn("the test tried to use the real Redis at " + w.Address + ", and was kept from it")
-		_ = s.send(reply{Stall: new(realRedis(w.Address))})
+		s.warn("a command for the real Redis at " + w.Address + " was not sent")
+		_ = s.send(reply{Stall: new(realRedis(w))})
 		os.Exit(3)
 	}
 }
 
 func (s *server) warn(warning string) { _ = s.send(reply{Warning: warning}) } // the run's outcome reports a broken pipe
 
-func realRedis(address string) check.Finding {
+func realRedis(w egress.Write) check.Finding {
+	if w.HasRedisPort() { // in processes, that address reaches the simulated Redis
+		return check.Finding{Class: check.Unfit, Detail: virtual.OwnConnections}
+	}
 	writers, place := egress.Writers(), ""
 	if len(writers) == 1 && lineOf(writers[0]) != "" {
 		place = " (" + lineOf(writers[0]) + ")"
 	}
-	f := blame(check.Unfit, "a client connects to the real Redis at "+address+place+
+	f := blame(check.Unfit, "a client connects to the real Redis at "+w.Address+place+
 		"; replace it with e.Redis, or give it the Addr and the Dialer of e.Redis.Options()", writers)
 	f.Code = check.OutsideBubble
 	return f

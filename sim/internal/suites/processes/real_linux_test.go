@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // silentServer fails the test if it gets a byte.
@@ -33,25 +35,34 @@ func silentServer(t *testing.T, network, address string) string {
 }
 
 func TestARealRedisGetsNothing(t *testing.T) {
-	for _, c := range []struct {
-		lock, scenario, network, way string
-		passes                       bool
-	}{
-		{"fixed-address", tiny, "tcp", oneSeed, false},
-		{"second-client", tiny, "tcp", oneSeed, true}, // in processes, the handler works without its queue
-		{"second-client", tiny, "unix", inBubble, false},
-		{"tls-client", tiny, "tcp", inBubble, false},
-		{"early-connection", tiny, "tcp", inBubble, false},
-		{"client-after-error", "failed-acquire", "tcp", inBubble, false},
+	for _, c := range []struct{ lock, scenario, network string }{
+		{"fixed-address", tiny, "tcp"},
+		{"second-client", tiny, "tcp"},
+		{"second-client", tiny, "unix"},
+		{"tls-client", tiny, "tcp"},
+		{"early-connection", tiny, "tcp"},
+		{"client-after-error", "failed-acquire", "tcp"},
 	} {
 		t.Run(c.lock, func(t *testing.T) {
 			places := map[string]string{"tcp": "127.0.0.1:0", "unix": filepath.Join(t.TempDir(), "s")}
 			address := silentServer(t, c.network, places[c.network])
-			o := run(t, c.lock, c.scenario, c.way, serverEnv+"="+address)
-			if o.passed != c.passes || len(o.failing()) > 0 || !strings.Contains(o.printed, "real Redis at "+address) {
+			o := run(t, c.lock, c.scenario, oneSeed, serverEnv+"="+address)
+			if o.Verdict != results.Unknown || len(o.failing()) > 0 || !strings.Contains(o.printed, "real Redis at "+address) {
 				t.Error(o.printed)
 			}
 		})
+	}
+}
+
+func TestAClientOfTheUsualPortGetsTheSimulatedRedis(t *testing.T) {
+	const address = "127.0.63.79:6379" // a developer's own Redis seldom listens here
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		t.Skip(err)
+	}
+	_ = l.Close()
+	if o := run(t, "fixed-address", tiny, oneSeed, serverEnv+"="+silentServer(t, "tcp", address)); !o.passed || !strings.Contains(o.printed, address) {
+		t.Error(o.printed)
 	}
 }
 
