@@ -21,6 +21,9 @@ func (e *Event) AskedLock() bool { return e.Detail == Asked }
 // IsShutdown reports whether a [Closed] is a [Shutdown].
 func (e *Event) IsShutdown() bool { return e.Detail == Shutdown }
 
+// ClosesNothing reports whether a [Closed] is the [Shutdown] of a lock that has no Close.
+func (e *Event) ClosesNothing() bool { return e.IsShutdown() && e.Answered == e.At }
+
 // HasEndedContext reports whether an event of an acquire, a release, a rollback or a [Shutdown] has the flag [ContextEnded].
 func (e *Event) HasEndedContext() bool { return e.Value == ContextEnded }
 

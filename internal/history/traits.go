@@ -152,6 +152,17 @@ func (t *Traits) FixedLease() time.Duration {
 	return time.Duration(t.Lease)
 }
 
+// TestedLease returns the lease to which scenarios are scaled, or 0. That is the declared one, unless the key lives
+// several times as long: it would then outlast the faults and the work, and so hide other defects. t may be nil.
+func (t *Traits) TestedLease(declared time.Duration) time.Duration {
+	const wrongUnit = 30 // from this factor on, the rest of the lock surely goes by the declared lease
+	fixed := t.FixedLease()
+	if exceeds := int64(fixed) > t.Longest() && fixed/wrongUnit < declared; exceeds || declared <= 0 {
+		return fixed
+	}
+	return declared
+}
+
 // HasRenewals reports whether the lock renews its lease, or tries to.
 func (t Traits) HasRenewals() bool {
 	return t.Renews || t.NeedsContext || t.FailsToRenew || t.ZeroLease

@@ -658,6 +658,13 @@
   tests:
     - ./sim/simtest TestShapes/lease-1h-undeclared
 
+- name: "shutdown: early-close excuses a lock without a Close"
+  file: internal/history/cause/limit/early_close.go
+  old: "closed == nil || closed.ClosesNothing()"
+  new: "closed == nil"
+  tests:
+    - ./internal/history/cause Test
+
 - name: 'replica: what WAIT has confirmed is lost in a failover'
   file: internal/redis/miniserver/failover.go
   old: "if !r.steady {"

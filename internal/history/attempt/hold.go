@@ -98,6 +98,9 @@ func (h *Hold) Estimate(gone int64) {
 // Keyless reports whether the client entered although Redis never had the key for it.
 func (h *Hold) Keyless() bool { return h.Locked == nil }
 
+// EndedEarly reports whether the key was gone before the end of its life.
+func (h *Hold) EndedEarly() bool { return h.Gone < h.Due-h.Drift()-h.Slack }
+
 // LostToEarlierAttempt reports whether a request of one of the client's earlier attempts ended the key.
 func (h *Hold) LostToEarlierAttempt() bool {
 	if h.Lost == nil || h.Lost.Client != h.Thread || !h.Lost.Request.Linked() {

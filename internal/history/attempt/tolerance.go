@@ -54,17 +54,22 @@ func (r *Run) HandOver() int64 { return 4 * r.Header.Trip() }
 func (r *Run) LongestLockOut() int64 { return 2 * r.LeaseTime() }
 
 // TooShort and tooLong report whether a key's life suggests a wrong unit. That is off by a factor of
-// 1,000, while a lock may round its lease, or choose another. A declared lease must be right within a factor of 2.
+// 1,000, while a lock may round its lease, or choose another.
 func (r *Run) TooShort(life int64) bool {
-	t := r.Header.Traits
-	if beliesDeclaration := t != nil && t.Fixed && t.Lease < t.Declared/2; beliesDeclaration && IsUsualLife(life, t) {
-		return true
+	if r.IsBelowDeclared(life) { // the lock may well work with the lease that it takes
+		return r.Header.Traits.Lease <= int64(history.ShortestLease)
 	}
 	return life > 0 && life <= max(r.Header.Lease/200, min(r.Header.Lease/10, int64(history.ShortestLease)))
 }
 
 func (r *Run) TooLong(life int64) bool {
 	return life > max(2*r.Header.Lease, r.Header.Traits.Longest())
+}
+
+// IsBelowDeclared reports whether a key's life is the lock's usual one, and less than half of the declared lease.
+func (r *Run) IsBelowDeclared(life int64) bool {
+	t := r.Header.Traits
+	return t != nil && t.Fixed && t.Lease < t.Declared/2 && IsUsualLife(life, t)
 }
 
 // IsUsualLife reports whether a key's life is the one that the probe saw. A lock may add a random part.

@@ -40,18 +40,21 @@ func (j *Judge) blameOverdue(r *Report) {
 	}
 }
 
-// Undeclared is the class of the finding that a lock has a very long lease of its own, and does not
-// declare it.
+// Undeclared is the class of the finding that a lock has a long lease of its own, and declares
+// none, or a far shorter one.
 const Undeclared = "undeclared-lease"
 
 // blameUndeclared reports such a lease if the run was scaled to it, and a client died. The
 // properties then take the lease for granted, although its unit may be wrong.
 func (j *Judge) blameUndeclared(r *Report) {
 	h := j.st.Header
-	scaled := h.Traits != nil && h.Traits.Fixed && h.Traits.Declared == 0 && h.Traits.Lease == h.Lease
+	scaled := h.Traits != nil && h.Traits.Fixed && h.Traits.Lease == h.Lease
 	died := slices.ContainsFunc(j.st.Clients, func(c *state.Client) bool { return c.Crashed })
 	if scaled && died && h.Lease > h.Traits.Longest() {
 		detail := "its key lives for " + text.Duration(time.Duration(h.Lease)) + ", and no such lease is declared"
+		if declared := time.Duration(h.Traits.Declared); declared > 0 {
+			detail = "its key lives for " + text.Duration(time.Duration(h.Lease)) + ", but the declared lease is " + text.Duration(declared)
+		}
 		r.Findings = append(r.Findings, Finding{Class: Undeclared, Detail: detail})
 	}
 }

@@ -50,6 +50,24 @@
   violations: aborted
   limits: early-close
 
+- lock: releases-under-job
+  scenario: shutdown
+  violations: aborted orphan
+  defects: release-under-ended-context
+  limits: early-close
+
+- lock: releases-under-job-and-closes
+  scenario: shutdown
+  violations: aborted orphan
+  defects: release-under-ended-context
+  limits: early-close
+
+- lock: cancel-skips-release
+  scenario: shutdown
+  violations: aborted orphan
+  defects: release-leaves-key
+  limits: early-close
+
 - lock: close-hangs
   scenario: shutdown
   violations: blocked

@@ -52,7 +52,8 @@ func declaration(h history.Header, life int64) string {
 
 func askForLease(s rule.Setup) string {
 	lease := time.Duration(s.Traits.Lease)
-	if !s.Traits.Fixed || s.Traits.Declared > 0 || s.Lease == nil || lease <= history.LongestLease {
+	mayBeMeant := s.Traits.Declared == 0 || s.Traits.TestedLease(time.Duration(s.Traits.Declared)) == lease
+	if !s.Traits.Fixed || !mayBeMeant || s.Lease == nil || s.Traits.Lease <= s.Traits.Longest() {
 		return ""
 	}
 	return "if a lease of " + text.Duration(lease) + " is meant, " + s.Lease(lease)

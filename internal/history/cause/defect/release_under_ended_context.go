@@ -22,7 +22,8 @@ var releaseUnderEndedContext = rule.Entry{
 	YieldsTo:       []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("gave-up", func(o *question.Orphan) *rule.Clue {
-			ended := o.Released != nil && o.Released.HasEndedContext()
+			endedByShutdown := o.AfterRelease() && o.JobEnded() && o.Releasing.HasEndedContext()
+			ended := o.Released != nil && (o.Released.HasEndedContext() || endedByShutdown)
 			// A release that reached Redis was not stopped by its context, unless it needed a further request.
 			sent := o.ReleaseRequests().Len() > 0 && !o.Releasing.HasEndedContext()
 			return rule.When(o.AfterRelease() && ended && (!sent || !o.Released.Succeeded()), "%s's context had ended, and its release gave up", o.Thread).See(o.Released)

@@ -25,8 +25,10 @@ var shortLease = rule.Entry{
 			if !x.Keyed() || x.LastFaultOn("", x.Set.LeaseStart(), x.Set.At, chaos.SkewsClock) != nil { // a fast clock shortens any life
 				return nil
 			}
-			return rule.When(x.TooShort(x.Set.FullLife()), "%s's key lived for %s, and the lease is %s%s",
-				x.Thread, rule.Span(x.Set.FullLife()), rule.Span(x.Header.Lease), declaration(x.Header, x.Set.FullLife())).See(x.Set)
+			life := x.Set.FullLife()
+			beliesDeclaration := x.IsBelowDeclared(life) && !x.EndedEarly()
+			return rule.When(x.TooShort(life) || beliesDeclaration, "%s's key lived for %s, and the lease is %s%s",
+				x.Thread, rule.Span(life), rule.Span(x.Header.Lease), declaration(x.Header, life)).See(x.Set)
 		}),
 	},
 }

@@ -18,7 +18,11 @@ var earlyClose = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			closed := o.Log().Until(o.Until).Last(attempt.Is(history.Closed))
-			return rule.When(closed != nil, "%s closed its client before the release", o.Thread).See(closed)
+			if closed == nil || closed.ClosesNothing() {
+				return nil
+			}
+			failedByContext := closed.IsShutdown() && o.AfterRelease() && o.Releasing.HasEndedContext()
+			return rule.When(!failedByContext, "%s closed its client before the release", o.Thread).See(closed)
 		}),
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(attempt.At(x.Closed) < x.Due && !question.Abandoned(x.Hold, x.Due), "%s was shut down while it was working", x.Thread).See(x.Closed)

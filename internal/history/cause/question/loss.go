@@ -20,7 +20,7 @@ func Loss(h *attempt.Hold) Question {
 			return removalAt(e)
 		}
 	}
-	early := h.Gone < h.Due-h.Drift()-h.Slack
+	early := h.EndedEarly()
 	if early && h.Keyed() {
 		if cut := h.Renewals.After(h.Set).Last(attempt.Is(history.Shortened)); cut != nil {
 			return renewalAt(cut)

@@ -104,6 +104,9 @@ func (b *Breach) aboutLoss(h *attempt.Hold) (questions []Question) {
 		if endedByLock || leaseUnknown || mayHaveLease { // the holder had no reason to stop
 			return []Question{loss}
 		}
+		if ranOut := !removed && !early && !h.EndedEarly(); ranOut && b.Keyed() && b.IsBelowDeclared(h.Set.FullLife()) {
+			questions = append(questions, &EarlyEnd{h}) // by the declared lease; the other questions go by the true one
+		}
 		questions = append(questions, loss)
 	}
 	s := b.stayOf(h)

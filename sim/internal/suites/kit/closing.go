@@ -75,6 +75,15 @@ func renewsUnderJob(s *side, m *simtest.Methods) {
 	}
 }
 
+// releasesUnderJob makes a handler that releases under the job's context. closeLock may be nil.
+func releasesUnderJob(closeLock func() error) simtest.Strategy {
+	return simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		m := soundMutex(e)
+		m.release = m.free
+		return &simtest.Methods{Close: closeLock, Do: func(ctx context.Context, w work) error { return withLock(ctx, m, w) }}, nil
+	}}
+}
+
 func closingLocks() map[string]simtest.Strategy {
 	frees := closing(func(s *side, m *simtest.Methods) { m.Close = func() error { return s.unlock(context.Background()) } })
 	unwatched := frees
@@ -102,6 +111,10 @@ func closingLocks() map[string]simtest.Strategy {
 		"drains-for-a-while": draining(100, func(mute, tell, wait func()) { mute(); time.Sleep(10 * time.Second); tell(); wait() }),
 		"close-lets-lapse":   draining(100, func(mute, _, _ func()) { mute() }),
 		"renews-under-job":   closing(renewsUnderJob),
+
+		"releases-under-job":            releasesUnderJob(nil),
+		"releases-under-job-and-closes": releasesUnderJob(func() error { return nil }),
+		"cancel-skips-release":          skipsIf(func(ctx context.Context, _ error) bool { return ctx.Err() != nil }),
 
 		"slow-close": {New: func(e simtest.Env) (lock.Locker, error) {
 			m := soundMutex(e)

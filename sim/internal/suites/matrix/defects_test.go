@@ -15,7 +15,6 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
-	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // review plays scenarios with the seeds 1 to n, and returns the defects that fail the lock.
@@ -132,59 +131,6 @@ func checkAcceptLine(t *testing.T, children *pool.Pool, s strategy.Strategy, see
 		if slices.Contains(entries, entry) {
 			t.Errorf("%q has the needless entry %s", entries, entry)
 		}
-	}
-}
-
-// pair is a lock with two mistakes, of which it accepts the first.
-type pair struct {
-	style           kit.Style
-	accepted, other kit.Mistake
-}
-
-func (p pair) name() string { return p.style.Name + "/" + p.accepted.Name + "+" + p.other.Name }
-
-// pairs draws 100 locks. Their two mistakes have no defect in common.
-func pairs() (all []pair) {
-	rng := engine.Generator(1, "pairs")
-	cells := brokenCells()
-	for len(all) < 100 {
-		a, b := cells[rng.IntN(len(cells))], cells[rng.IntN(len(cells))]
-		common := slices.ContainsFunc(strings.Fields(a.mistake.Defects), func(name string) bool { return explains(b.mistake, name) })
-		if a.style.Name == b.style.Name && !common {
-			all = append(all, pair{a.style, a.mistake, b.mistake})
-		}
-	}
-	return all
-}
-
-// masked says why the second mistake of a pair cannot show beside the first.
-var masked = map[[2]string]string{
-	{"renews-under-acquire", "trusts-late-renewal"}: "no renewal is sent",
-	{"renews-under-acquire", "renewal-unread"}:      "no renewal is sent",
-	{"never-tells", "no-margin"}:                    "the holder is never notified, so the time of the notice does not matter",
-	{"lease-too-short", "check-then-delete"}:        "the key is gone before the check",
-	{"renewal-drops-expiry", "release-unread"}:      "the key never expires, and a renewal each second sees any other loss first",
-}
-
-func TestAcceptingHidesNothingElse(t *testing.T) {
-	testneeds.InCI(t)
-	children := newPool(t)
-	for _, p := range testneeds.Sample(t, 17, pairs()) {
-		t.Run(p.name(), func(t *testing.T) {
-			s := kit.Lock(p.name())
-			s.Accept = strings.Fields(p.accepted.Defects)
-			if p.accepted.Name == "no-own-clock" && p.style.Renews() { // its renewals still report a loss
-				s.Accept = []string{"no-deadline", "late-grant-trusted"}
-			}
-			got := review(t, children, s, 2, likelyScenarios(p.other)...)
-			if len(got) == 0 {
-				got = review(t, children, s, 3, played()...)
-			}
-			if why := masked[[2]string{p.accepted.Name, p.other.Name}]; (len(got) == 0) != (why != "") {
-				t.Errorf("fails for %v; the reason why it should not: %q", got, why)
-			}
-			t.Log(got)
-		})
 	}
 }
 

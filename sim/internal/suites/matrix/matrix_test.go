@@ -35,8 +35,11 @@ func TestMain(m *testing.M) {
 		os.Setenv(locksEnv, strings.Join(names, " "))
 	}
 	kit.Register(strings.Fields(os.Getenv(locksEnv))...)
-	for _, p := range pairs() {
+	for _, p := range slices.Concat(drawnPairs(), misdeclaredPairs()) {
 		kit.Register(p.name())
+	}
+	for style, declaration := range wrongDeclarations {
+		kit.Register(style + "/" + declaration.Name)
 	}
 	for _, c := range findingCases {
 		kit.Register(c.lock)

@@ -49,6 +49,8 @@ type shutter interface {
 	ShutDown()
 	// FollowsJob reports whether the lock and the work share the job's context.
 	FollowsJob() bool
+	// HasClose reports whether the lock has a Close.
+	HasClose() bool
 }
 
 // inProcess is a [Driver] whose lock runs in virtual time. [Holder] documents its methods.

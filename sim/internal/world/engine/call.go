@@ -75,7 +75,7 @@ func (r *Recorder) BeginCall(thread, name string) (end func()) {
 	if name != history.InNeighbour {
 		c.attempt = r.attempts[thread]
 	}
-	shutsDown := name == history.InClose && c.attempt != nil && c.attempt.shutdown != nil
+	shutsDown := name == history.InClose && c.attempt != nil && c.attempt.shutdown != nil && !c.attempt.shutdown.ClosesNothing()
 	if shutsDown {
 		c.attempt.closer = stack.CurrentID()
 	}

@@ -49,10 +49,10 @@ func (j Job) Fitted() Job {
 	return j
 }
 
-// OwnLease returns the lease to which scenarios are scaled: the declared one, or else the
-// fixed one that the probe saw. It is 0 if the lock follows Env.Lease, or its unit is surely wrong.
+// OwnLease returns the lease to which scenarios are scaled; see [history.Traits.TestedLease].
+// It is 0 if the lock follows Env.Lease, or its unit is surely wrong.
 func OwnLease(s strategy.Strategy, t *history.Traits) time.Duration {
-	return cmp.Or(max(s.Lease, 0), t.FixedLease())
+	return t.TestedLease(s.Lease)
 }
 
 // MayRest reports whether the job's waiters may rest.

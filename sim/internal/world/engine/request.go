@@ -98,7 +98,9 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time) {
 	running := r.clock.Now() - time.Duration(step.At)
 	passedBefore := hasDeadline && time.Since(deadline) >= running
 	// Code that wraps the work releases on the goroutine of its acquire. A renewal there has begun earlier.
-	releases := c.name == history.InRelease || step.Kind == history.Releasing && !c.attempt.ended && time.Since(began) < running
+	// A shutdown has ended the job's context long before, so a release under it fails in the release's first instant.
+	beganInStep := time.Since(began) < running || time.Since(began) == running && c.attempt.shutdown != nil
+	releases := c.name == history.InRelease || step.Kind == history.Releasing && !c.attempt.ended && beganInStep
 	if goesOn || releases && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
 		step.Value = history.ContextEnded
 	}

@@ -114,6 +114,9 @@ func (a *Actor) close() {
 		if s.FollowsJob() {
 			closed.Value = history.ContextEnded
 		}
+		if !s.HasClose() {
+			closed.Answered = int64(a.clock.Now())
+		}
 		a.Emit(closed)
 		s.ShutDown()
 		return

@@ -28,6 +28,9 @@ func (d *driver) ShutDown() {
 // FollowsJob reports whether the lock and the work share the job's context.
 func (d *driver) FollowsJob() bool { return lockers.FollowsJob(d.Lock) }
 
+// HasClose reports whether the lock has a Close.
+func (d *driver) HasClose() bool { return lockers.Closer(d.Lock) != nil }
+
 // closeLock calls before, the lock's Close and after in a new goroutine. A panic ends only the
 // client's process, so the run still counts.
 func (d *driver) closeLock(before, after func()) {
