@@ -39,7 +39,7 @@ changes:
     summary: limit the wait, and each request
     steps:
       - pass blocking_timeout to acquire(), and skip the work if that returns False
-      - give the lock a client of its own, with a socket_timeout and a socket_connect_timeout
+      - give the lock a client of its own on the same database, with a socket_timeout and a socket_connect_timeout
 flaws:
   - defect: release-not-retried
     in: &release [release, __enter__, __exit__, __aenter__, __aexit__]

@@ -3,17 +3,17 @@ language: Java
 files: redisson/
 tested: [3.27.2, 3.40.2, 4.8.0]
 example: [examples/testing/java/libraries/RightRedisson.java]
-lease: setLockWatchdogTimeout
+lease: setLockWatchdogTimeout, which all locks of the client share,
 changes:
   - defects: [no-renewal]
     summary: drop the argument leaseTime, as in tryLock(wait, unit); it turns the watchdog off
     steps:
-      - set the lease with config.setLockWatchdogTimeout(millis) instead
+      - the lease is then 30 s; config.setLockWatchdogTimeout(millis) changes it for all locks of that client
     condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [long-lease, short-lease]
     summary: correct the TimeUnit, which applies to both the wait and the leaseTime
     steps:
-      - without a leaseTime, correct config.setLockWatchdogTimeout(), which takes milliseconds
+      - without a leaseTime, correct config.setLockWatchdogTimeout(), which takes milliseconds and applies to all locks of that client
     condition: a leaseTime turns the watchdog off, so it must outlast your longest work
   - defects: [unchecked-release, waiter-deletes-key]
     summary: call unlock() instead of forceUnlock(), and only after tryLock has returned true

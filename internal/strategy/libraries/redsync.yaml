@@ -28,6 +28,7 @@ changes:
   - defects: [lost-key]
     summary: keep a constraint in the database, and turn eviction off
     steps:
+      - first move any cache to another server, because a full Redis then refuses writes
       - on several servers, add WithSetNXOnExtend, so that each Extend restores the key on a server that has lost it
     condition: that option hides the loss if a majority loses the key at once, so never use it on one server
   - defects: [release-hides-loss]

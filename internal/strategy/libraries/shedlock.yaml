@@ -9,11 +9,13 @@ changes:
     summary: wrap the provider in new KeepAliveLockProvider(provider, scheduler)
     steps:
       - give it a scheduler of its own, Executors.newSingleThreadScheduledExecutor(), and make that no bean; a job on the same scheduler would block the renewals
-      - set lockAtMostFor to at least 30 s
+      - set lockAtMostFor to at least 30 s for each job of that provider, which throws for a shorter one
       - turn safeUpdate on, or a renewal can overwrite another holder's key
-      - &spring with Spring's provider, call new RedisLockProvider.Builder(connections).safeUpdate(true).build()
+      - &spring >-
+        with Spring's provider, call new RedisLockProvider.Builder(connections).environment(environment).keyPrefix(prefix).safeUpdate(true).build();
+        keep your environment and prefix ("default" and "job-lock" if you had none), or old and new nodes lock different keys
       - &others with the provider for Jedis or Lettuce, pass true to its constructor after the environment; that is part of the key, so pass "default" if you had none
-      - &reactive ReactiveRedisLockProvider has no safeUpdate and cannot renew, so replace it with RedisLockProvider
+      - &reactive ReactiveRedisLockProvider has no safeUpdate and cannot renew, so replace it with RedisLockProvider, on the same database
     condition: >-
       a job that hangs then keeps the lock for ever, so give it a timeout; if you know your longest job,
       set lockAtMostFor well above it instead, and accept no-renewal by name
@@ -27,7 +29,8 @@ changes:
   - defects: [sticky-error]
     summary: give the lock a JedisConnectionFactory of its own; Lettuce keeps a silent connection
     steps:
-      - add redis.clients:jedis, create the factory with your server's settings, and call its afterPropertiesSet(); without Spring, use JedisLockProvider
+      - add redis.clients:jedis, create the factory with your server's settings and the same database, and call its afterPropertiesSet(); without Spring, use JedisLockProvider
+      - keep the provider's environment and prefix, which are part of the key
       - make it no bean, and leave spring.data.redis.client-type alone; either would replace the client of the whole application, and Jedis has no reactive API
       - or keep Lettuce, and set SocketOptions.tcpUserTimeout, which needs Lettuce 6.2.7 and Netty's epoll or io_uring; simrun ignores socket options, so then accept sticky-error by name
 flaws:

@@ -12,7 +12,7 @@ changes:
       - give it a scheduler of its own, a new ThreadPoolTaskScheduler() on which you call initialize()
       - make that no bean, and do not pass Spring Boot's; it has one thread, so a @Scheduled job that holds the lock would block its own renewals
       - alert if unlock() cannot reach Redis, and then restart that process, because it may go on renewing the key
-    condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
+    condition: all locks of that registry then renew, and a holder that hangs keeps its lock for ever, so give the work a timeout
   - defects: [release-hides-loss]
     summary: let the exception of unlock() or executeLocked() through
     steps:
@@ -27,7 +27,7 @@ changes:
   - defects: [sticky-error]
     summary: give the lock a JedisConnectionFactory of its own; Lettuce keeps a silent connection
     steps:
-      - add redis.clients:jedis, create the factory with your server's settings, and call its afterPropertiesSet()
+      - add redis.clients:jedis, create the factory with your server's settings and the same database, and call its afterPropertiesSet(); keep the registryKey
       - make it no bean, and leave spring.data.redis.client-type alone; either would replace the client of the whole application, and Jedis has no reactive API
       - or keep Lettuce, and set SocketOptions.tcpUserTimeout, which needs Lettuce 6.2.7 and Netty's epoll or io_uring; simrun ignores socket options, so then accept sticky-error by name
 flaws:

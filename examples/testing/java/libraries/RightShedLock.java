@@ -20,7 +20,9 @@ class RightShedLock {
     private final String name;
 
     RightShedLock(Env env) {
-        var provider = new RedisLockProvider.Builder(Connections.to(env)).safeUpdate(true).build();
+        // Keep your own environment and prefix. Both are part of the key, which old and new nodes must share.
+        var provider = new RedisLockProvider.Builder(Connections.to(env))
+            .environment("default").keyPrefix("job-lock").safeUpdate(true).build();
         var scheduler = Executors.newSingleThreadScheduledExecutor(); // on the application's scheduler, a job would block the renewals
         executor = new DefaultLockingTaskExecutor(new KeepAliveLockProvider(provider, scheduler));
         name = env.key();

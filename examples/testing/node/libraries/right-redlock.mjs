@@ -11,9 +11,11 @@ export function makeLock({ url, key, lease }) {
   // would end a blocking command too, so the lock has a client of its own.
   const client = new Redis(url, { socketTimeout: 2000, connectTimeout: 2000, maxRetriesPerRequest: 0 });
   client.on("error", () => {}); // the requests report them
-  // By default, redlock renews only in the last half second of the lease. With a retryCount of 0 here, it would
-  // repeat a refused renewal without a pause.
-  const redlock = new Redlock([client], { automaticExtensionThreshold: lease / 2 });
+  // With a retryCount of 0 here, redlock would repeat a refused renewal without a pause.
+  const redlock = new Redlock([client]);
+  // Each call tries once, because redlock would count the lease from before its first try. By default, it renews
+  // only in the last half second. On the Redlock, this threshold would make shorter locks throw.
+  const settings = { retryCount: 0, automaticExtensionThreshold: lease / 2 };
 
   /**
    * @param {(stop?: AbortSignal) => Promise<void>} work
@@ -27,8 +29,7 @@ export function makeLock({ url, key, lease }) {
     };
     for (const end = performance.now() + timeout; ; await sleep(100 + 200 * Math.random())) {
       try {
-        // Each call tries once, because redlock would count the lease from before its first try.
-        return await redlock.using([key], lease, { retryCount: 0 }, routine);
+        return await redlock.using([key], lease, settings, routine);
       } catch (error) {
         // A failed release throws the same error as a refusal.
         if (hasBegun || !(error instanceof ExecutionError) || performance.now() >= end) throw error;

@@ -22,6 +22,7 @@ var acquireNotIdempotent = rule.Entry{
 			"use a new random token for each try; a reentrant lock sets its count, and does not add to it",
 		},
 		SpecStep: "let an acquire that finds its own token succeed without counting twice: in a hash, use HSET for HINCRBY; for a plain key, write " + specAcquire,
+		First:    warnOfNewValue,
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},

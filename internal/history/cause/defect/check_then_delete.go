@@ -15,6 +15,7 @@ var checkThenDelete = rule.Entry{
 		Summary:  "check the owner and delete the key in one step",
 		Steps:    []string{"compare the token and delete in one script, and use a new random token for each try"},
 		SpecStep: "compare and delete in one script, as in " + specRelease,
+		First:    warnOfNewValue,
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRelease},
 	},

@@ -13,8 +13,9 @@ var dataInKey = rule.Entry{
 	Harm:     "the write replaces the token and the expiry, so the release fails and the key may stay for ever",
 	Evidence: "in a run without faults, a holder replaces the value of its key, and its release then leaves the key; or the key has the wrong type",
 	Fix: rule.Fix{
-		Summary: "use another key for the data, and leave the lock's key to the lock",
-		By:      rule.Caller,
+		Summary:   "use another key for the data, and leave the lock's key to the lock",
+		Condition: "old code still looks for the data in the lock's key, so " + rule.StopOldCode,
+		By:        rule.Caller,
 	},
 	Example: rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Overrides: []string{
@@ -36,7 +37,7 @@ var dataInKey = rule.Entry{
 		}),
 		rule.On("wrong-type", func(m *question.MixedKey) *rule.Clue {
 			return rule.When(true, "two kinds of value share the key: %s wrote one, and a command for another then failed with WRONGTYPE", m.Write.Client).See(m.Write, m.Errored)
-		}).WithFix(rule.Fix{Summary: "give each kind of lock or data a key prefix of its own"}),
+		}).WithFix(rule.Fix{Summary: "give each kind of lock or data a key prefix of its own", Condition: rule.RenamedKey}),
 	},
 }
 

@@ -40,7 +40,7 @@ var longBackoff = rule.Entry{
 				See(lost.Hits().Fired())
 		}).WithFix(rule.Fix{
 			Summary:  "try again within a few seconds if a request gets no reply",
-			Steps:    []string{"set the Redis client's timeout for a reply to at most 3 s", "pause for at least 50 ms and at most a second between tries, also after an error"},
+			Steps:    []string{"set the Redis client's timeout for a reply to at most 3 s; if other code needs longer, give the lock a client of its own on the same database", "pause for at least 50 ms and at most a second between tries, also after an error"},
 			SpecStep: specRetry,
 			By:       rule.Caller,
 			Edits:    []rule.Edit{rule.EditRetry},

@@ -17,6 +17,7 @@ var reusedToken = rule.Entry{
 	Fix: rule.Fix{
 		Summary: "use a new random token for each try",
 		Steps:   []string{"keep it with that hold, not with the process or the lock object, and pass it to the hold's renewals, release and clean-up"},
+		First:   warnOfNewValue,
 		By:      rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 8s\nthink: 0s\nfaults: [message: {do: delay, by: 7s, on: releasing}]"},

@@ -22,6 +22,7 @@ var sharedToken = rule.Entry{
 			"if your token comes from the host, the process or a package variable, set Strategy.Processes or use live mode; otherwise all clients share those",
 		},
 		SpecStep: "store TOKEN, and compare it in each step, as in " + specAcquire + " and " + specRelease,
+		First:    warnOfNewValue,
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},

@@ -21,7 +21,7 @@ var staleQueueEntry = rule.Entry{
 			"let an entry expire 3 s after its waiter's last try, try at least every second, and skip expired entries",
 			"also remove the entry, in the background, on every way out of the acquire",
 		},
-		Condition: "in a cluster, begin the name of each key of the queue with <key>:{<key>}:line",
+		Condition: "in a cluster, begin the name of each key of the queue with <key>:{<key>}:line; if the queue's name or format changes, " + rule.StopOldCode,
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Style: "fair", Scenario: "waiter-crash"},

@@ -18,9 +18,20 @@ const (
 // in the key's slot whether or not the key has a hash tag of its own.
 const (
 	outlastWork   = "the lease must outlast your longest work, unless you renew it"
-	counterInSlot = "in a cluster, name the counter <key>:{<key>}:fence, and start it above any earlier token"
-	readersInSlot = "in a cluster, name the readers' key <key>:{<key>}:readers"
+	counterInSlot = "in a cluster, name the counter <key>:{<key>}:fence; if the counter is new, start it above any earlier token, and " + rule.StopOldCode
+	readersInSlot = "in a cluster, name the readers' key <key>:{<key>}:readers; an old writer sees no reader in a new key or format, so then " + rule.StopOldCode
 )
+
+// readsValue is the condition of each fix that changes the key's value.
+const readsValue = "if the old code reads a time from the key's value, it may take a new value for expired; then " + rule.StopOldCode
+
+// warnOfNewValue comes first in each fix that stores another token, if the lock may keep its deadline in the value.
+func warnOfNewValue(s rule.Setup) string {
+	if t := s.Traits; t.TakesOver || t.PassesKey || t.OwnClock {
+		return readsValue
+	}
+	return ""
+}
 
 // declareCap is the alternative for a lock that may end each hold on purpose.
 func declareCap(s rule.Setup) string {

@@ -19,6 +19,7 @@ var uncheckedRelease = rule.Entry{
 			"release by one script that deletes the key or the permit only if it has that token",
 		},
 		SpecStep: "delete the key only if it has the TOKEN that acquire has stored, as in " + specRelease,
+		First:    warnOfNewValue,
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRelease},
 	},

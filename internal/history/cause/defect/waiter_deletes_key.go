@@ -19,6 +19,7 @@ var waiterDeletesKey = rule.Entry{
 			"store that token by the same command that takes the key",
 		},
 		SpecStep: "leave another client's key to its expiry, as in " + specAcquire + "; clean-up runs the release, so that must check the token too",
+		First:    warnOfNewValue,
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},

@@ -12,7 +12,7 @@ var foreignKey = rule.Entry{
 	Harm:      "nobody gets the lock while another program uses its key",
 	When:      "another program uses the key",
 	Evidence:  "a third party wrote the key",
-	Fix:       rule.Fix{Summary: "give locks a key prefix of their own"},
+	Fix:       rule.Fix{Summary: "give locks a key prefix of their own", Condition: rule.RenamedKey},
 	Overrides: []string{"clock-skew"},
 	Rules: []rule.Rule{
 		rule.On("third-party", func(o *question.StandingKey) *rule.Clue {

@@ -10,7 +10,10 @@ var lateTimer = rule.Entry{
 	Harm:     "a job runs again if a server asks for it after the first run's claim has expired",
 	When:     "a server asks after the key has expired",
 	Evidence: "a fault held the second client up for longer than the claim lived",
-	Fix:      rule.Fix{Summary: "put the period into the key, let the claim live for longer than any delay, and make the job idempotent"},
+	Fix: rule.Fix{
+		Summary:   "put the period into the key, let the claim live for longer than any delay, and make the job idempotent",
+		Condition: "old and new code then claim different keys, so between two periods, " + rule.StopOldCode,
+	},
 	Rules: []rule.Rule{
 		rule.On("held-up", func(q *question.Rerun) *rule.Clue {
 			late := q.Lateness()

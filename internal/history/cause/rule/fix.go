@@ -23,7 +23,7 @@ type Fix struct {
 
 	FencedSummary string // replaces a limit's advice to use fencing tokens, for a lock that has them
 	Edits         []Edit // that may apply the fix to a lock spec, the smallest first
-	// First returns what to declare before the fix is worth a look, or "".
+	// First returns what to declare or to check before the fix, or "".
 	First func(Setup) string
 	// Instead returns what to declare or accept if the lock only seems to have the defect, or has it by design,
 	// or else "". A declaration turns checks off, so the probe must have seen that the lock is of that kind.
@@ -41,6 +41,12 @@ const (
 
 // HungHolder is the condition of each fix that adds renewals.
 const HungHolder = "a holder that hangs then keeps the lock for ever, so give the work a timeout"
+
+// StopOldCode ends the condition of each fix after which old and new code no longer keep each other out.
+const StopOldCode = "stop all old processes before the first new one starts"
+
+// RenamedKey is the condition of each fix that gives a lock another key.
+const RenamedKey = "old and new code then lock different keys, so " + StopOldCode
 
 // Setup is what [Fix].First and Instead know of a lock. The settings are in the words of the user's test, and are
 // empty if that kind of test lacks them.

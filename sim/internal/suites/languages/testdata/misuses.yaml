@@ -198,7 +198,7 @@
   defect: no-renewal
   scenario: foreign-delete
   edits:
-    - ["return await redlock.using([key], lease, { retryCount: 0 }, routine);", "const lock = await redlock.acquire([key], lease, { retryCount: 0 });\ntry { return await routine(); } finally { await lock.release(); }"]
+    - ["return await redlock.using([key], lease, settings, routine);", "const lock = await redlock.acquire([key], lease, { retryCount: 0 });\ntry { return await routine(); } finally { await lock.release(); }"]
 
 - library: redlock
   name: ignores the signal
@@ -219,21 +219,21 @@
   defect: release-hides-loss
   scenario: pause-before-write
   edits:
-    - ["return await redlock.using([key], lease, { retryCount: 0 }, routine);", "const lock = await redlock.acquire([key], lease, { retryCount: 0 });\ntry { return await routine(); } finally { await lock.release().catch(() => {}); }"]
+    - ["return await redlock.using([key], lease, settings, routine);", "const lock = await redlock.acquire([key], lease, { retryCount: 0 });\ntry { return await routine(); } finally { await lock.release().catch(() => {}); }"]
 
 - library: redlock
   name: lets the library retry
   defect: false-alarm
   scenario: late-grant
   edits:
-    - ["{ retryCount: 0 }, ", ""]
+    - ["retryCount: 0, ", ""]
 
 - library: redlock
   name: lets the library wait for more than a lease
   defect: renewal-stops
   scenario: expiry
   edits:
-    - ["{ retryCount: 0 }", "{ retryCount: 100, retryDelay: 250 }"]
+    - ["retryCount: 0", "retryCount: 100, retryDelay: 250"]
     - ["{ url, key, lease }", "{ url, key }, lease = 5000"]
     - ["work(signal)", "work()"]
 
@@ -243,7 +243,7 @@
   scenario: eviction
   shares-name: true
   edits:
-    - ["return await redlock.using([key], lease, { retryCount: 0 }, routine);", "let lock = await redlock.acquire([key], lease, { retryCount: 0 });\nconst stop = new AbortController(), end = setTimeout(() => stop.abort(), lease * 0.9);\nconst timer = setInterval(async () => { try { lock = await lock.extend(lease); end.refresh(); } catch {} }, lease / 3);\ntry { return await routine(stop.signal); } finally { clearInterval(timer); clearTimeout(end); await lock.release(); }"]
+    - ["return await redlock.using([key], lease, settings, routine);", "let lock = await redlock.acquire([key], lease, { retryCount: 0 });\nconst stop = new AbortController(), end = setTimeout(() => stop.abort(), lease * 0.9);\nconst timer = setInterval(async () => { try { lock = await lock.extend(lease); end.refresh(); } catch {} }, lease / 3);\ntry { return await routine(stop.signal); } finally { clearInterval(timer); clearTimeout(end); await lock.release(); }"]
 
 - library: Redisson
   name: pings every 30 s
