@@ -663,7 +663,7 @@
   old: "closed == nil || closed.ClosesNothing()"
   new: "closed == nil"
   tests:
-    - ./internal/history/cause Test
+    - ./internal/history/cause TestRecorded/shutdown
 
 - name: 'replica: what WAIT has confirmed is lost in a failover'
   file: internal/redis/miniserver/failover.go
