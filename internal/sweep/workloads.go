@@ -19,10 +19,15 @@ type Workload struct {
 	only  func(Hit) bool // selects its faults; nil means all
 	keys  string         // of its scenario file
 	fault string         // that all its runs have, or ""
+
+	firstServerOnly bool // the messages of the other servers get no faults
 }
 
 // Hits lists the faults that the workload tries at a message.
 func (w *Workload) Hits(m Message) []Hit {
+	if w.firstServerOnly && m.Server > 1 {
+		return nil
+	}
 	return slices.DeleteFunc(Hits(m), func(h Hit) bool { return w.only != nil && !w.only(h) })
 }
 
@@ -35,7 +40,7 @@ const crowd = "clients: 3\nsections: 8\nthink: 0s..1ms\nwork: 1ms..3ms\nnetwork:
 
 // Workloads lists the workloads, the smallest first. Their names are part of replay commands and
 // of accepted entries, so a workload never changes: add another.
-var Workloads = []Workload{{
+var Workloads = withQuorumCopies([]Workload{{
 	Name: "tiny", Like: "brisk", Summary: "Two clients want the lock once, for 3 ms.",
 	keys: "clients: 2\nsections: 1\nthink: 0s\nwork: 3ms",
 }, {
@@ -80,7 +85,26 @@ var Workloads = []Workload{{
 }, {
 	Name: "longquorum", Summary: "Two clients use three servers, and work for longer than the lease.", Quorum: true,
 	keys: "clients: 2\nservers: 3\nsections: 1\nthink: 0s\nwork: 35s",
-}}
+}}, "threads", "pool", "hasty", "line", "relay", "keys", "twin", "slow", "job")
+
+// withQuorumCopies adds a copy on three servers of each named workload. The copies are about what the clients do, so
+// they leave the differences between the servers to quorum and longquorum.
+func withQuorumCopies(all []Workload, names ...string) []Workload {
+	for _, w := range all {
+		if !slices.Contains(names, w.Name) {
+			continue
+		}
+		if w.Like != "" {
+			w.Like += "quorum"
+		}
+		w.Name += "quorum"
+		w.Summary += " There are three servers."
+		w.keys += "\nservers: 3"
+		w.Quorum, w.firstServerOnly = true, true
+		all = append(all, w)
+	}
+	return all
+}
 
 // Lookup returns the workload with this name, or nil.
 func Lookup(name string) *Workload {

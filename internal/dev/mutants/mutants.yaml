@@ -1021,6 +1021,13 @@
   tests:
     - ./internal/history/cause TestRecorded/senders
 
+- name: 'causes: an outage counts once for each server'
+  file: internal/history/attempt/fault.go
+  old: 'f.Fired.Server != earlier.Fired.Server && f.Fired.At < earlier.Until'
+  new: 'false'
+  tests:
+    - ./sim/internal/suites/matrix TestASoundQuorumLockPasses
+
 - name: 'causes: no pause makes a client repeat its acquire'
   file: internal/history/cause/defect/acquire_not_idempotent.go
   old: 'if resent != nil && !lost.Any() {'

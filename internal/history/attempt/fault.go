@@ -201,15 +201,21 @@ func (fs Faults) LongestGap(from, until int64) (longest int64) {
 // Recovery returns how long a client may need to see that the faults are over: its pauses between
 // retries grow with an outage, up to go-redis's timeout.
 func (fs Faults) Recovery() (sum int64) {
-	var last *Event
+	var last *Fault
 	for _, f := range fs {
-		// One firing has an event for each thread and server.
-		if last == nil || last.Fault != f.Fired.Fault || last.At != f.Fired.At {
+		if last == nil || !f.isSameOutage(last) {
 			sum += min(f.Until-f.Fired.At+LongestRetryPause, history.ReplyTimeout)
 		}
-		last = f.Fired
+		last = f
 	}
 	return sum
+}
+
+// isSameOutage reports whether a fault is part of an earlier one. An outage has an event for each thread and server,
+// and each server may show it only at its next request.
+func (f *Fault) isSameOutage(earlier *Fault) bool {
+	onAnotherServer := f.Fired.Server != earlier.Fired.Server && f.Fired.At < earlier.Until
+	return f.Fired.Fault == earlier.Fired.Fault && (f.Fired.At == earlier.Fired.At || onAnotherServer)
 }
 
 // FirstFault returns the event of the first fault that the run remembers, or nil.

@@ -237,7 +237,7 @@ func (s statement) notTested() (all []string) {
 	add(s.traits.OwnClock, "clients whose clocks differ")
 	add(len(s.traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")
 	add(s.Sweep == nil, "a fault at each message")
-	return all
+	return append(all, s.lock.FaultsLeftOut()...)
 }
 
 func (s statement) method() string {

@@ -33,14 +33,16 @@ func chooseSeeds(f *flags, p *runner.Plan) {
 	}
 }
 
-// leaveOutSeveralServers takes the scenarios with several servers out of "all", if only the user's locks run, and
-// each uses one server.
-func leaveOutSeveralServers(f *flags, p *runner.Plan) {
-	needsThem := func(name string) bool {
-		lock, _ := strategy.LookupInfo(name)
-		return lock.Quorum || lockinfo.IsBuiltin(name)
+// leaveOutUnsuited takes the scenarios that suit none of the locks out of "all", if only the user's locks run.
+func leaveOutUnsuited(f *flags, p *runner.Plan) {
+	locks := locksOf(*p)
+	if !slices.Contains(splitPaths(f.scenario), "all") || slices.ContainsFunc(locks, lockinfo.IsBuiltin) {
+		return
 	}
-	if slices.Contains(splitPaths(f.scenario), "all") && !slices.ContainsFunc(locksOf(*p), needsThem) {
-		p.Scenarios = slices.DeleteFunc(p.Scenarios, func(in runner.Input) bool { return in.Scenario.File == "" && in.Scenario.Servers > 1 })
-	}
+	p.Scenarios = slices.DeleteFunc(p.Scenarios, func(in runner.Input) bool {
+		return in.Scenario.File == "" && !slices.ContainsFunc(locks, func(name string) bool {
+			lock, _ := strategy.LookupInfo(name)
+			return lock.Suits(in.Scenario)
+		})
+	})
 }

@@ -140,7 +140,7 @@ func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 		var out []string
 		for _, st := range strategy.All() {
 			_, expected := s.Expect[st.Name]
-			onRequest := st.OnRequest || st.Quorum && s.Servers == 1 // a majority of one
+			onRequest := st.OnRequest || st.Quorum && st.Info().OnItsServers(s).Servers == 1 // a majority of one
 			runs := (all || !onRequest) && (expected || len(s.Expect) == 0 || !known[st.Name])
 			if runs || slices.Contains(named, st.Name) {
 				out = append(out, st.Name)
@@ -184,7 +184,7 @@ func newPlan(e *env) (p runner.Plan, err error) {
 	if err == nil {
 		locks := locksOf(p)
 		e.warnIgnoredByLocks(locks, mapped(p.Scenarios, func(in runner.Input) string { return in.Scenario.Name }))
-		leaveOutSeveralServers(f, &p)
+		leaveOutUnsuited(f, &p)
 		chooseSeeds(f, &p)
 		err = changeScenarios(e, p.Scenarios, locks)
 	}

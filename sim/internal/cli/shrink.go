@@ -43,7 +43,8 @@ func shrinkScenario(e *env) (int, error) {
 	}
 	m.opt.Progress, m.opt.Pool = nil, pool.New(m.opt.Options)
 	defer m.opt.Pool.Close()
-	ctx, whole, runs := e.interruptible(), m.plan.Scenarios[0].Scenario, text.Count(m.plan.Count, "run")
+	lock, _ := strategy.LookupInfo(m.strategy)
+	ctx, whole, runs := e.interruptible(), lock.OnItsServers(m.plan.Scenarios[0].Scenario), text.Count(m.plan.Count, "run")
 	before := m.run(ctx, whole)
 	if m.err != nil || e.interrupted() {
 		return 0, cmp.Or(m.err, errInterrupted)

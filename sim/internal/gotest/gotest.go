@@ -163,8 +163,8 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 	return inputs, nil
 }
 
-// About reports whether a scenario suits a lock: quorum locks need several servers, others one.
-func About(s strategy.Strategy, sc *scenarios.Scenario) bool { return s.Quorum == (sc.Servers > 1) }
+// About reports whether a built-in scenario is part of a lock's test.
+func About(s strategy.Strategy, sc *scenarios.Scenario) bool { return s.Info().Suits(sc) }
 
 // early lists short scenarios that catch common mistakes. They run first, so that go test -v
 // shows most broken locks at once.

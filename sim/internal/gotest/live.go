@@ -58,6 +58,9 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 		t.Fatal("simrun: the sweep needs virtual time; use simtest.Test for it")
 	}
 	inputs := inputsFor(t, s, names, false)
+	if s.Quorum && len(names) == 0 {
+		inputs = withSeveralServers(t, inputs)
+	}
 	began := time.Now()
 	dir, kept := resultFolder(t, at)
 	ctx, stop := beforeTimeout(t)
@@ -84,6 +87,13 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 		all.report(withoutPNG, began)
 	}
 	all.conclude(context.Cause(ctx))
+}
+
+// withSeveralServers leaves out the scenarios that get several servers only in virtual time, and says so.
+func withSeveralServers(t *testing.T, inputs []runner.Input) []runner.Input {
+	t.Helper()
+	announce(t, "a live test of a quorum lock runs only the redlock scenarios; use simtest.Test for failing work, cancellation, crashes and outages")
+	return slices.DeleteFunc(inputs, func(in runner.Input) bool { return in.Scenario.Servers <= 1 })
 }
 
 // announce says how long the test will take. It ends a test that would leave out half of its scenarios.

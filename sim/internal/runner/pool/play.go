@@ -62,6 +62,10 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		j.Scenario, again.Scenario, p.tape = earlier, earlier, nil
 		out = p.simulating(Simulate, j)
 	}
+	if keptOutByPool(j, out) {
+		j, again, p.tape = withFreePoolAtAcquire(j), withFreePoolAtAcquire(again), nil
+		out = p.simulating(Simulate, j)
+	}
 	if out.Events == nil && out.Header.NotApplicable == "" { // a constructor may have sent commands all the same
 		out.Events = history.Values(p.tape)
 	}

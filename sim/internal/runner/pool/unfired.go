@@ -34,6 +34,23 @@ func withEarlierFaults(j engine.Job, out engine.Outcome) *scenarios.Scenario {
 	return &s
 }
 
+// keptOutByPool reports whether nobody has entered in a built-in scenario with a busy pool. A sound acquire may give up
+// before a connection is free: Redlock allows each server only a small part of the lease.
+func keptOutByPool(j engine.Job, out engine.Outcome) bool {
+	hasBusyPool := j.Scenario.IsBuiltin() && j.Scenario.Client.PoolBusy.Max > 0
+	return hasBusyPool && out.Report.Unknown != "" && out.Report.Sections == 0 && !showsDefect(out.Report)
+}
+
+// withFreePoolAtAcquire returns the job that repeats such a run. The work takes the time that the acquire saves, so the
+// release meets the request's deadline as planned.
+func withFreePoolAtAcquire(j engine.Job) engine.Job {
+	s := *j.Scenario
+	s.Work.Min += s.Client.PoolBusy.Min
+	s.Work.Max += s.Client.PoolBusy.Max
+	j.Scenario, j.FreePoolAtAcquire = &s, true
+	return j
+}
+
 func showsDefect(r check.Report) bool {
 	isDefect := func(why check.Attribution) bool { return cause.KindOf(why.Name) != cause.Limit }
 	hasDefect := func(v check.Violation) bool { return slices.ContainsFunc(v.Causes, isDefect) }

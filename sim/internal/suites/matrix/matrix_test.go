@@ -51,6 +51,7 @@ func TestMain(m *testing.M) {
 	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease})...)
 	kit.Register(slices.Sorted(maps.Keys(outlastsLease))...)
 	kit.Register(reachedLocks()...)
+	kit.Register("quorum/sound", "quorum/returns-early", "quorum/releases-under-request", "quorum/plain-delete")
 	registerSpecs()
 	register()
 	os.Exit(m.Run())

@@ -77,12 +77,13 @@ type Actor struct {
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the store
 
-	firings       func() int // counts the faults that have fired
-	retryGrowth   float64    // see [Job.retryGrowth]
-	exit          func()     // ends the process
-	untilExit     bool       // that takes the place of the release
-	reads         bool       // it takes the lock for reading, and writes nothing
-	neighbourhood string     // where it locks, if it is a neighbour
+	firings           func() int // counts the faults that have fired
+	retryGrowth       float64    // see [Job.retryGrowth]
+	freePoolAtAcquire bool       // see [Job]
+	exit              func()     // ends the process
+	untilExit         bool       // that takes the place of the release
+	reads             bool       // it takes the lock for reading, and writes nothing
+	neighbourhood     string     // where it locks, if it is a neighbour
 
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
@@ -204,7 +205,9 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		a.awaitResume()
 		a.beginCall()
 		a.Emit(history.Event{Kind: history.Waiting})
-		a.occupy()
+		if !a.freePoolAtAcquire {
+			a.occupy()
+		}
 		try := a.try()
 		try.Wait = a.rests.limitWait(try.Wait, a.clock.Now()-began)
 		asked := a.clock.Now()

@@ -43,6 +43,8 @@ type Job struct {
 	OneHost bool
 	// AsksOnce keeps holders from calling Lost again, whatever the traits say.
 	AsksOnce bool
+	// FreePoolAtAcquire lets the scenario's busy pool delay only the releases.
+	FreePoolAtAcquire bool
 	// RestTrial is zero outside the probe.
 	RestTrial RestTrial
 

@@ -32,6 +32,7 @@ var waited atomic.Bool
 // Run runs one seed. A lock that panics, blocks or leaks gets a finding. A panic in one of the
 // lock's goroutines or in simrun ends the process, so package pool calls Run in a child.
 func Run(h bubble.Host, j engine.Job) engine.Outcome {
+	j.Scenario = j.Strategy.Info().OnItsServers(j.Scenario)
 	if j.Unfit != "" {
 		return j.Unplayed("sim")
 	}
