@@ -18,6 +18,8 @@ var oneServerFaults = []struct {
 	{"replicas and failovers", []string{"failover", "planned-failover", "replica-stall"}},
 	// A sound renewal may restore lost keys, and relies on the others to stay. The redlock scenarios take some keys.
 	{"a renewal after all servers lose the key", []string{"clock-jump", "eviction", "redis-restart", "resurrect-evicted"}},
+	// The workload poolquorum gets no faults.
+	{"faults in a small shared pool", nil},
 }
 
 // FaultsLeftOut names the kinds of fault that the lock's test leaves out.
