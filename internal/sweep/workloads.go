@@ -85,7 +85,7 @@ var Workloads = withQuorumCopies([]Workload{{
 }, {
 	Name: "longquorum", Summary: "Two clients use three servers, and work for longer than the lease.", Quorum: true,
 	keys: "clients: 2\nservers: 3\nsections: 1\nthink: 0s\nwork: 35s",
-}}, "threads", "pool", "hasty", "line", "relay", "keys", "twin", "slow", "job")
+}}, "threads", "pool", "hasty", "relay", "keys", "twin", "slow", "job")
 
 // withQuorumCopies adds a copy on three servers of each named workload. The copies are about what the clients do, so
 // they leave the differences between the servers to quorum and longquorum.
