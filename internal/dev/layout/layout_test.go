@@ -124,12 +124,13 @@ func TestSimtestNeedsNeitherLiveModeNorPNGs(t *testing.T) {
 
 // Only go test runs Go processes, and each of those is slow to compile.
 func TestGoProcessesStayApart(t *testing.T) {
-	for _, c := range []struct{ system, pkg, unwanted string }{
-		{"js", "/sim/internal/playground/wasm", "wazero"},
-		{"wasip1", "/sim/livetest", "/internal/history/cause"},
+	for _, c := range []struct{ system, arch, pkg, unwanted string }{
+		{"linux", "amd64", "/cmd/simrun", "wazero"},
+		{"js", "wasm", "/sim/internal/playground/wasm", "wazero"},
+		{"wasip1", "wasm", "/sim/livetest", "/internal/history/cause"},
 	} {
 		cmd := exec.Command("go", "list", "-deps", module+c.pkg)
-		cmd.Env = append(os.Environ(), "GOOS="+c.system, "GOARCH=wasm")
+		cmd.Env = append(os.Environ(), "GOOS="+c.system, "GOARCH="+c.arch)
 		if out, err := cmd.Output(); err != nil || strings.Contains(string(out), c.unwanted) {
 			t.Errorf("for %s, %s imports %s (%v)", c.system, c.pkg, c.unwanted, err)
 		}
