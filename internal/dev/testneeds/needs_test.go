@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -113,6 +114,27 @@ func TestSizesOfAPushAndOfARelease(t *testing.T) {
 		cases, seeds := testneeds.Sample(t, 3, make([]int, 6)), testneeds.Seeds(2, 6)
 		if len(cases) != want || len(seeds) != want || seeds[0] != 1 || testneeds.Size(2, 6) != want {
 			t.Errorf("%s=%q: %d cases and the seeds %v, want %d of each", testneeds.NightlyEnv, nightly, len(cases), seeds, want)
+		}
+	}
+}
+
+func TestARotationTriesEachCaseOnce(t *testing.T) {
+	all := strings.Split("abcdefghijklmnopq", "")
+	var tried []string
+	for day := 10; day < 24; day++ {
+		t.Setenv(testneeds.NightlyEnv, fmt.Sprint("2026-12-", day))
+		for _, c := range testneeds.Rotation(t, 2, all) {
+			if tried = append(tried, c); !slices.Contains(testneeds.Sample(t, len(all), all), c) {
+				t.Errorf("day %d: %s is not in the night's sample", day, c)
+			}
+		}
+	}
+	if slices.Sort(tried); !slices.Equal(tried, all) {
+		t.Errorf("two weeks try %q", tried)
+	}
+	for size, want := range map[string]int{"": 0, testneeds.Full: len(all)} {
+		if t.Setenv(testneeds.NightlyEnv, size); len(testneeds.Rotation(t, 2, all)) != want {
+			t.Errorf("the size %q should have %d cases", size, want)
 		}
 	}
 }

@@ -69,6 +69,19 @@ func Sample[T any](t interface{ Name() string }, n int, all []T) []T {
 	return everyNth(t.Name(), Size(n, 1), 0, all)
 }
 
+// Rotation is for cases that take minutes. It returns none on a push, each case on one night in some weeks, and
+// all at full size.
+func Rotation[T any](t interface{ Name() string }, weeks int, all []T) (some []T) {
+	if night() == 0 {
+		return Size(nil, all)
+	}
+	nights := weeks * nightsForAll
+	for i := firstCase(t.Name(), nights, night()); i < len(all); i += nights {
+		some = append(some, all[i])
+	}
+	return some
+}
+
 // AllInCI returns every nth case in a plain go test, and all cases on a push and at night.
 func AllInCI[T any](t interface{ Name() string }, n int, all []T) []T {
 	if IsCI() {
@@ -77,9 +90,12 @@ func AllInCI[T any](t interface{ Name() string }, n int, all []T) []T {
 	return everyNth(t.Name(), n, 0, all)
 }
 
+func firstCase(name string, among, shift int) int {
+	return int((uint64(crc32.ChecksumIEEE([]byte(name))) + uint64(shift)) % uint64(among))
+}
+
 func everyNth[T any](name string, n, shift int, all []T) (some []T) {
-	first := (uint64(crc32.ChecksumIEEE([]byte(name))) + uint64(shift)) % uint64(min(n, len(all)))
-	for i := int(first); i < len(all); i += n {
+	for i := firstCase(name, min(n, len(all)), shift); i < len(all); i += n {
 		some = append(some, all[i])
 	}
 	return some

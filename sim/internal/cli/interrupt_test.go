@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -43,6 +44,8 @@ func TestRepeatedSIGTERMLosesNothing(t *testing.T) {
 	})
 }
 
+var someRunsDone = regexp.MustCompile(`^[1-9]\d* %`)
+
 // checkInterrupted starts a long run, interrupts it, and checks what it leaves.
 func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*os.Process) error) {
 	t.Helper()
@@ -55,7 +58,7 @@ func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*o
 		t.Fatal(err)
 	}
 	dir := filepath.Join(t.TempDir(), "r")
-	cmd := &exec.Cmd{Path: exe, Args: []string{"simrun", "-scenario", "expiry", "-strategy", "naive,fenced", "-seeds", "100000", "-procs", "1", "-out", dir}, SysProcAttr: attr}
+	cmd := &exec.Cmd{Path: exe, Args: []string{"simrun", "-scenario", "expiry", "-strategy", "naive,fenced", "-seeds", "10000", "-procs", "1", "-out", dir}, SysProcAttr: attr}
 	var stdout bytes.Buffer
 	cmd.Stdout = &stdout
 	progress, err := cmd.StderrPipe()
@@ -67,7 +70,7 @@ func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*o
 	}
 	lines := bufio.NewScanner(progress)
 	t.Cleanup(func() { _ = cmd.Process.Kill() })
-	for !strings.Contains(lines.Text(), " %, ") { // an estimate needs a finished run
+	for !someRunsDone.MatchString(lines.Text()) {
 		if !lines.Scan() {
 			t.Fatal("the run ended without a line of progress")
 		}
@@ -76,7 +79,7 @@ func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*o
 		t.Fatal(err)
 	}
 	for lines.Scan() {
-		if !strings.Contains(lines.Text(), " %, ") {
+		if !someRunsDone.MatchString(lines.Text()) {
 			t.Errorf("standard error says %q", lines.Text())
 		}
 	}
@@ -92,7 +95,7 @@ func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*o
 		t.Fatal(err)
 	}
 	naive := r.Scenarios[0].Strategies[0]
-	if !r.Interrupted || r.Verdict != results.Unknown || naive.Runs == 0 || naive.Runs == 100_000 || len(naive.Findings) != 0 {
+	if !r.Interrupted || r.Verdict != results.Unknown || naive.Runs == 0 || naive.Runs == 10_000 || len(naive.Findings) != 0 {
 		t.Errorf("interrupted %t, %s, %d runs, findings %+v", r.Interrupted, r.Verdict, naive.Runs, naive.Findings)
 	}
 	if naive.UnknownReason != "not all seeds ran" {

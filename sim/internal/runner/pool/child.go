@@ -141,6 +141,9 @@ func (s *server) run(o Order) (err error) {
 			return fmt.Errorf("scenario %s: %w", o.Scenario.Name, err)
 		}
 	}
+	if TestHooks.Register != nil {
+		TestHooks.Register(o.Strategy)
+	}
 	st, ok := strategy.Lookup(o.Strategy, s.own...)
 	if !ok {
 		return fmt.Errorf("strategy %q is not registered in the child", o.Strategy)
@@ -170,23 +173,28 @@ func (s *server) run(o Order) (err error) {
 
 func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 	got := &Outcome{Run: verdict.Run{Seed: o.First}}
+	play := func(j engine.Job) engine.Outcome {
+		out := s.probeRun(j)
+		got.Tainted = got.Tainted || mayLeaveState(j, out.Report)
+		return out
+	}
 	if o.Token {
-		got.Token = []byte(probe.SharedToken(st, o.Traits, s.probeRun))
+		got.Token = []byte(probe.SharedToken(st, o.Traits, play))
 		return got
 	}
 	if !o.Sharing {
 		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
-		got.Traits = probe.RunInSteps(st, s.probeRun, soFar)
+		got.Traits = probe.RunInSteps(st, play, soFar)
 		// Java's clients share the large libraries. This JVM must do, because a new one takes seconds.
-		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && probe.SharesState(st, got.Traits, s.probeRun) {
+		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && probe.SharesState(st, got.Traits, play) {
 			got.Unfit = probe.SharedLibrary
 		}
-	} else if st.Serve == nil && !st.Processes && probe.SharesState(st, o.Traits, s.probeRun) {
+	} else if st.Serve == nil && !st.Processes && probe.SharesState(st, o.Traits, play) {
 		got.Unfit = probe.SharedState
 	}
 	isAdapter := history.LanguageOf(o.Strategy) != "" && got.Traits != nil
 	if got.Unfit == "" && (isAdapter || o.Sharing && st.Serve == nil) {
-		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), s.probeRun)
+		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), play)
 	}
 	return got
 }

@@ -30,7 +30,7 @@ func (p *Pool) lock(name string) *lockState {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.locks[name] == nil {
-		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}}
+		p.locks[name] = &lockState{confirmed: map[[2]string]uint64{}, traits: TestHooks.Traits, probed: TestHooks.Traits != nil}
 	}
 	return p.locks[name]
 }
@@ -79,7 +79,7 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 	p.pin(c, o)
 	c.send(o)
 	got, err := c.outcome(ctx, o)
-	if err != nil || got.Dead || !stateless {
+	if err != nil || got.Dead || !stateless && !isReusable(o, got) {
 		c.kill()
 		return got, err
 	}
@@ -87,6 +87,13 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 	defer p.mu.Unlock()
 	p.idle = append(p.idle, c)
 	return got, nil
+}
+
+// isReusable reports whether the child of an adapter's probe may play its runs, which saves the start of an interpreter.
+// Its clients have ended, as after any run. Java's also share libraries, which a complete probe has checked for state.
+func isReusable(o Order, probe *Outcome) bool {
+	isClean := probe.Traits != nil && probe.Unfit == "" && !probe.Tainted
+	return o.Probe && history.LanguageOf(o.Strategy) != "" && isClean && !TestHooks.EndAfterProbe
 }
 
 // confirm makes sure that a failure also shows in a new process, as it must for the user who

@@ -77,6 +77,7 @@ func writeHandler(t *testing.T, file, body string) string {
 }
 
 func TestMistakesOfCallers(t *testing.T) {
+	t.Parallel()
 	const (
 		skips, stray = "error-skips-release", "release-without-grant"
 		inPython     = "if not lock.acquire(timeout): raise RuntimeError('busy')\n"
@@ -119,6 +120,7 @@ const wake = "name: wake\nsummary: A case.\nclients: 2\nsections: 1\nwork: 1us\n
 // The handlers keep their lock for each thread or task, so lost fails anywhere else.
 func TestAWokenHolderChecksBeforeItsTimers(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for _, c := range []struct {
 		file, body string
 		aborted    int
@@ -142,6 +144,7 @@ func TestAWokenHolderChecksBeforeItsTimers(t *testing.T) {
 
 func TestAFindingShowsTheExceptionThatEndedARenewal(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const (
 		long     = "name: long\nsummary: A case.\nclients: 2\nsections: 1\nlease: 3s\nwork: 5s\n"
 		inThread = "lock.watch = lambda *_: threading.Timer(1, renew).start()\nwith lock.holding(timeout): work()"

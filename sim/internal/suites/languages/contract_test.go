@@ -60,6 +60,7 @@ func inEachLanguage(t *testing.T, test func(t *testing.T, language string)) {
 
 // A late release removes the next holder's key if their tokens are equal.
 func TestContractOfAMachine(t *testing.T) {
+	t.Parallel()
 	inEachLanguage(t, func(t *testing.T, language string) {
 		for name, c := range contract.Tokens {
 			t.Run(name, func(t *testing.T) {
@@ -79,6 +80,7 @@ func TestContractOfAMachine(t *testing.T) {
 // Each statement ends its process on the second thread. Node has only one.
 func TestContractOfThreads(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `threading.current_thread().name == "caller-2" and os._exit(1)`, ""},
 		{".java", `if (Thread.currentThread().getName().equals("caller-2")) System.exit(1)`, ""},
@@ -91,6 +93,7 @@ func TestContractOfThreads(t *testing.T) {
 }
 
 func TestContractOfHosts(t *testing.T) {
+	t.Parallel()
 	inEachLanguage(t, func(t *testing.T, language string) {
 		o := simrun(t, inDialect(t, language, "client.ping()", "server", `$HOST + ".invalid"`), []string{"sweep-tiny"}, "-seed", "1")
 		if reason := o.Scenarios[0].Strategies[0].UnknownReason; o.Verdict != results.Unknown || !strings.Contains(reason, `"host-a.invalid" and "host-b.invalid"`) {
@@ -100,6 +103,7 @@ func TestContractOfHosts(t *testing.T) {
 }
 
 func TestContractOfFiles(t *testing.T) {
+	t.Parallel()
 	inEachLanguage(t, func(t *testing.T, language string) {
 		adapter, dir := inDialect(t, language, dialects[language]["make"], "release", "$remove$release"), t.TempDir()
 		printed, code := call(t, dir, "try-lock", "-strategy", adapter)
@@ -109,17 +113,23 @@ func TestContractOfFiles(t *testing.T) {
 	})
 }
 
+// The first trial has only the client A.
 func TestARefusalIsExcusedOnlyAtItsLine(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const request = `await fetch("http://255.255.255.255/")`
 	s := statement{".cjs", request + `.catch(() => {});` + "\n" + `if (require("os").hostname() !== "host-a") ` + request, ""}
-	if o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1"); !strings.Contains(o.Scenarios[0].Strategies[0].UnknownReason, "lock.cjs:4") {
-		t.Errorf("want an unknown run that names line 4:\n%s", o.printed)
+	o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1")
+	reason := o.Scenarios[0].Strategies[0].UnknownReason
+	namesCall := strings.Contains(reason, "lock.cjs:4") && strings.Contains(reason, "fetch")
+	if o.Verdict != results.Unknown || len(o.Defects) > 0 || !namesCall {
+		t.Errorf("want an unknown run that names fetch at line 4:\n%s", o.printed)
 	}
 }
 
 func TestASetupThatCannotRunHasARemedy(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const cluster, sentinel, encoding = "Redis Cluster is not simulated", "Redis Sentinel is not simulated", "as UTF-8"
 	eachStatement(t, []statement{
 		{".py", `redis.RedisCluster("255.255.255.255").get("key")`, cluster},

@@ -59,6 +59,7 @@ func eachStatement(t *testing.T, all []statement, test func(*testing.T, statemen
 }
 
 func TestWhatTheLockReliesOnMustBeSimulated(t *testing.T) {
+	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `subprocess.run(["true"])`, "a child process"},
 		{".py", `socket.create_connection(("255.255.255.255", 25432))`, "a connection to port 25432"},
@@ -70,6 +71,7 @@ func TestWhatTheLockReliesOnMustBeSimulated(t *testing.T) {
 
 func TestAStallStopsTheTest(t *testing.T) {
 	testneeds.InCI(t) // each takes seconds to see
+	t.Parallel()
 	eachStatement(t, testneeds.Sample(t, 2, []statement{
 		{".py", `while True: pass`, "a loop that never waits"},
 		{".py", `raw = _thread.allocate_lock(); raw.acquire(); raw.acquire()`, "a wait in native code"},
@@ -87,6 +89,7 @@ func wantStop(t *testing.T, s statement) {
 
 func TestTheEndOfAProcessIsADefect(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `os._exit(3)`, "os._exit(3)"},
 		{".py", `sys.exit(2)`, "SystemExit(2)"},
@@ -104,6 +107,7 @@ func wantPanic(t *testing.T, s statement) {
 
 // If two clients had the same copy of the module, the late release would remove the other's key.
 func TestEachClientHasItsOwnModules(t *testing.T) {
+	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `concurrent.futures.ThreadPoolExecutor(1).submit(client.ping).result()`, ""},
 		{".py", `with threading.Lock(): client.ping(); time.sleep(0.01)`, ""},
@@ -118,6 +122,7 @@ func TestEachClientHasItsOwnModules(t *testing.T) {
 }
 
 func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
+	t.Parallel()
 	for _, s := range testneeds.AllInCI(t, 4, []statement{
 		{".py", "def make_lock(env:\n", "lock.py:1: SyntaxError"},
 		{".py", "import os\nimport missing_package\n", "lock.py:2: ModuleNotFoundError"},
@@ -153,6 +158,7 @@ func wantRefusal(t *testing.T, s statement) {
 
 // A starter declares its work, so it passes a scenario that outlasts its lease. It also wraps the work, which can then fail.
 func TestTheStartersRun(t *testing.T) {
+	t.Parallel()
 	for _, name := range testneeds.AllInCI(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java"}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -48,28 +48,22 @@ func TestTheJavaShimBehavesAsTheJVM(t *testing.T) {
 }
 
 func TestJavaStyles(t *testing.T) {
+	t.Parallel()
 	forEach(t, testneeds.Sample(t, 2, []string{"WithCallback.java", "AsJdkLock.java"}), func(t *testing.T, name string) {
 		repeated(t, copyOf(t, name), testneeds.Size(mixed[2:3], mixed)).wantSound(t)
 	})
 }
 
 // If two clients had the same token, the late release would remove the other's key.
+// An identity hash makes a good token, as in a real JVM.
 func TestEachJavaClientHasItsOwnStaticFields(t *testing.T) {
 	t.Parallel()
-	s := statement{".java", `CompletableFuture.supplyAsync(client::ping).get()`, ""}
-	o := simrun(t, s.adapter(t), []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
-	if want := []string{"loss-not-reported", "no-renewal"}; !slices.Equal(o.failing(), want) {
-		t.Errorf("the defects are %v, want %v:\n%s", o.failing(), want, o.printed)
-	}
-}
-
-func TestAJavaTokenMayBeAnIdentityHash(t *testing.T) {
 	need(t, ".java")
 	tokens := []string{`new Object().hashCode() + ""`, `"" + new Object()`, `new Object() { String token() { return "" + super.hashCode(); } }.token()`}
 	for _, token := range testneeds.Sample(t, len(tokens), tokens) {
 		t.Run(token, func(t *testing.T) {
 			t.Parallel()
-			source := strings.NewReplacer("STATEMENT", "", "UUID.randomUUID().toString()", token).Replace(aroundJava)
+			source := strings.NewReplacer("STATEMENT", "CompletableFuture.supplyAsync(client::ping).get()", "UUID.randomUUID().toString()", token).Replace(aroundJava)
 			o := simrun(t, writeFile(t, "lock.java", source), []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
 			if want := []string{"loss-not-reported", "no-renewal"}; !slices.Equal(o.failing(), want) {
 				t.Errorf("the defects are %v, want %v:\n%s", o.failing(), want, o.printed)
@@ -116,15 +110,16 @@ class Lock {
 `
 
 func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
+	t.Parallel()
 	need(t, ".java")
 	type brokenConnection struct {
 		name, adapter, scenario string
 		want                    []string
 	}
 	for _, c := range testneeds.AllInCI(t, 3, []brokenConnection{
-		{"the pool reuses it", filepath.Join(javaExample, "PlainRedisson.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
+		{"the pool reuses it", copyOf(t, "PlainRedisson.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
 		{"grants never arrive", writeFile(t, "Lock.java", onLettuce), "sweep-tiny-a-set1-drop-reply", []string{"acquire-leaves-key", "sticky-error"}},
-		{"a release is repeated after its timeout", filepath.Join(javaExample, "SoundRedisson.java"), "sweep-tiny-b-script1-reset-reply", nil},
+		{"a release is repeated after its timeout", copyOf(t, "SoundRedisson.java"), "sweep-tiny-b-script1-reset-reply", nil},
 	}) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -137,6 +132,7 @@ func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
 }
 
 func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
+	t.Parallel()
 	all := []struct {
 		statement
 		test func(*testing.T, statement)
@@ -155,6 +151,7 @@ func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
 }
 
 func TestAMistakeInAJavaAdapterIsRefused(t *testing.T) {
+	t.Parallel()
 	const begin, release = "class Lock { Lock(simrun.Env env) { }\n", "void release() { } }\n"
 	all := []statement{
 		{".java", begin + "int x = typo; }\n", "lock.java:2: cannot find symbol variable typo"},

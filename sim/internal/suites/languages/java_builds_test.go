@@ -56,6 +56,7 @@ var javaBuilds = []struct {
 
 // The adapter also has a byte order mark, needs the names of its parameters, and meets a second collector.
 func TestAnEditOfAJavaLockChangesTheVerdict(t *testing.T) {
+	t.Parallel()
 	need(t, ".java")
 	adapter := "\ufeff" + strings.NewReplacer(
 		"STATEMENT", `if (!Adapter.class.getDeclaredConstructors()[0].getParameters()[0].isNamePresent()) throw new Error("no names")`,
@@ -93,7 +94,7 @@ func TestAnEditOfAJavaLockChangesTheVerdict(t *testing.T) {
 			if printed := run("Other.java", "new", "Other.java"); strings.Contains(printed, "pom.xml") {
 				t.Errorf("the starter adds a project:\n%s", printed)
 			}
-			test := []string{"sweep-tiny", "-strategy", "Lock.java", "-seed", "1", "-q", "-no-png"}
+			test := []string{"sweep-tiny", "-strategy", "Lock.java", "-seed", "1", "-q", "-no-png", withoutProbe}
 			run("Lock.java passes", test...)
 			if err := os.WriteFile(filepath.Join(root, lock), []byte(strings.Replace(takeJava, ".nx()", "", 1)), 0o600); err != nil {
 				t.Fatal(err)
@@ -172,7 +173,7 @@ func TestAClassOfAnotherJavaRunsOrHasARemedy(t *testing.T) {
 		}
 		program, _ := os.Executable() // the command reports an empty name
 		jars, _ := javaClassPath()    // need has reported the error
-		cmd := exec.CommandContext(t.Context(), program, "sweep-tiny", "-seed", "1", "-no-png", "-strategy", statement{".java", "Other.call()", ""}.adapter(t))
+		cmd := exec.CommandContext(t.Context(), program, "sweep-tiny", "-seed", "1", "-no-png", withoutProbe, "-strategy", statement{".java", "Other.call()", ""}.adapter(t))
 		cmd.Dir, cmd.Env = t.TempDir(), append(environ(nil), "CLASSPATH="+jars+string(os.PathListSeparator)+filepath.Dir(file))
 		if printed, _ := cmd.CombinedOutput(); !strings.Contains(string(printed), want) {
 			t.Errorf("class version %d: want %q:\n%s", version, want, printed)

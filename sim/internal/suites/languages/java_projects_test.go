@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,22 +20,30 @@ var javaExample = filepath.Join(examples, "java")
 
 func java() string { return cmp.Or(os.Getenv("SIMRUN_JAVA"), "java") }
 
-// javaClassPath builds the example. Most adapters get the result as CLASSPATH, because Maven takes seconds each time.
-var javaClassPath = sync.OnceValues(func() (string, error) {
+// Most adapters get one of these as CLASSPATH, because Maven takes seconds each time.
+var (
+	javaClassPath      = sync.OnceValues(func() (string, error) { return buildWithMaven(javaExample) })
+	librariesClassPath = sync.OnceValues(func() (string, error) { return buildWithMaven(javaLibraries) })
+)
+
+// librariesFolder is the name of a folder whose adapters get [librariesClassPath].
+const librariesFolder = "with-libraries"
+
+func buildWithMaven(project string) (classPath string, err error) {
 	if _, err := exec.LookPath(java()); err != nil {
 		return "", err
 	}
-	target := filepath.Join(javaExample, "target")
+	target := filepath.Join(project, "target")
 	output := filepath.Join(target, "classpath")
 	cmd := exec.Command("mvn", "--batch-mode", "--quiet", "compile",
 		"org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath", "-Dmdep.outputFile="+output)
-	cmd.Dir, cmd.Env = javaExample, append(os.Environ(), "MAVEN_OPTS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "+os.Getenv("MAVEN_OPTS"))
+	cmd.Dir, cmd.Env = project, append(os.Environ(), "MAVEN_OPTS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "+os.Getenv("MAVEN_OPTS"))
 	if printed, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w %s", err, printed)
 	}
 	jars, err := os.ReadFile(output)
 	return filepath.Join(target, "classes") + string(os.PathListSeparator) + string(jars), err
-})
+}
 
 func missingForJava() string {
 	if _, err := javaClassPath(); err != nil {
@@ -48,6 +57,9 @@ func javaEnviron(args []string) []string {
 	for _, arg := range args {
 		if filepath.Ext(arg) == ".java" {
 			classPath, _ := javaClassPath() // need has reported the error
+			if filepath.Base(filepath.Dir(arg)) == librariesFolder {
+				classPath, _ = librariesClassPath() // and withJavaLibraries this one
+			}
 			return []string{"CLASSPATH=" + classPath}
 		}
 	}
@@ -59,7 +71,7 @@ func besideExamples(t *testing.T, adapter string) string {
 	t.Helper()
 	sound, _ := filepath.Glob(filepath.Join(javaExample, "Sound*.java")) // the patterns are valid
 	others, _ := filepath.Glob(filepath.Join(testdata, "java", "*.java"))
-	for _, file := range append(sound, others...) {
+	for _, file := range slices.Concat(sound, others, []string{filepath.Join(javaExample, "PlainRedisson.java")}) {
 		text, err := os.ReadFile(file)
 		if err := errors.Join(err, os.WriteFile(filepath.Join(filepath.Dir(adapter), filepath.Base(file)), text, 0o600)); err != nil {
 			t.Fatal(err)
@@ -102,7 +114,7 @@ func onPreviousVersions(t *testing.T, name string) string {
 // repeated runs scenarios in one JVM, so that the first run is in a fresh one and each repeat in a warm one.
 func repeated(t *testing.T, adapter string, scenarios []string) outcome {
 	t.Helper()
-	got := simrun(t, adapter, scenarios, "-seeds", "1", "-procs", "1", "-check-determinism", "100")
+	got := simrun(t, adapter, scenarios, "-seeds", "1", "-procs", "1", newInterpreter, "-check-determinism", "100")
 	got.wantApplied(t)
 	if d := got.Determinism; d == nil || d.Runs != len(scenarios) || d.Differ > 0 {
 		t.Errorf("the repeats are %+v, want %d runs and no difference:\n%s", d, len(scenarios), got.printed)
@@ -114,14 +126,16 @@ var javaClients = []string{"SoundRedisson.java", "SoundJedis.java", "SoundSpring
 
 // On a push, the Spring Boot example stands for Spring, and the other tests try Jedis.
 func TestJavaClientsPassAndRepeat(t *testing.T) {
-	forEach(t, testneeds.Size(javaClients[:1], javaClients), func(t *testing.T, name string) {
+	t.Parallel()
+	forEach(t, testneeds.Size(javaClients[:1], testneeds.Sample(t, len(javaClients), javaClients)), func(t *testing.T, name string) {
 		repeated(t, copyOf(t, name), testneeds.Size(mixed[:1], mixed)).wantSound(t)
 	})
 }
 
 func TestPreviousJavaClientsPassAndRepeat(t *testing.T) {
 	testneeds.OnlyAtNight(t)
-	forEach(t, javaClients, func(t *testing.T, name string) {
+	t.Parallel()
+	forEach(t, testneeds.Sample(t, len(javaClients), javaClients), func(t *testing.T, name string) {
 		repeated(t, onPreviousVersions(t, name), mixed).wantSound(t)
 	})
 }

@@ -74,7 +74,8 @@ func (u javaUse) furtherProject(t *testing.T) (dir string) {
 
 func TestJavaRightUsesInOtherStyles(t *testing.T) {
 	testneeds.InCI(t)
-	for _, u := range testneeds.Size(testneeds.Sample(t, len(javaUses), javaUses), javaUses) {
+	t.Parallel()
+	for _, u := range testneeds.Sample(t, len(javaUses), javaUses) {
 		t.Run(u.library, func(t *testing.T) {
 			t.Parallel()
 			need(t, u.file)
@@ -82,14 +83,15 @@ func TestJavaRightUsesInOtherStyles(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			u.wantPass(t, inJavaProject(t, filepath.Join(javaLibraries, u.file), string(text)))
+			u.wantPass(t, withJavaLibraries(t, filepath.Join(javaLibraries, u.file), string(text)))
 		})
 	}
 }
 
 func TestJavaRightUsesOnFurtherVersions(t *testing.T) {
 	testneeds.OnlyAtNight(t)
-	for _, u := range javaUses {
+	t.Parallel()
+	for _, u := range testneeds.Sample(t, len(javaUses), javaUses) {
 		t.Run(u.library, func(t *testing.T) {
 			t.Parallel()
 			need(t, u.file)

@@ -1,7 +1,6 @@
 package languages
 
 import (
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -61,7 +60,7 @@ func useOf(t *testing.T, l libraries.Library, edits [][2]string, scenarios ...st
 		return goTest(t, example, edited, scenarios)
 	}
 	if need(t, example); filepath.Ext(example) == ".java" {
-		edited = inJavaProject(t, example, text)
+		edited = withJavaLibraries(t, example, text)
 	}
 	if len(scenarios) == 0 {
 		return simrun(t, edited, []string{"all"})
@@ -69,12 +68,13 @@ func useOf(t *testing.T, l libraries.Library, edits [][2]string, scenarios ...st
 	return simrun(t, edited, scenarios, "-seeds", "1")
 }
 
-// inJavaProject writes an adapter below the example's project, so that Maven resolves its libraries only once.
-func inJavaProject(t *testing.T, example, text string) string {
+// withJavaLibraries writes an adapter that has the libraries of the example's project.
+func withJavaLibraries(t *testing.T, example, text string) string {
 	t.Helper()
-	project := filepath.Dir(example)
-	dir := filepath.Join(project, "target", "misuse"+rand.Text())
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	if _, err := librariesClassPath(); err != nil {
+		t.Fatal(err)
+	}
+	project, dir := filepath.Dir(example), filepath.Join(t.TempDir(), librariesFolder)
 	adapter := filepath.Join(dir, filepath.Base(example))
 	helper, err := os.ReadFile(filepath.Join(project, "Connections.java"))
 	err = errors.Join(err, os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, "Connections.java"), helper, 0o600))
@@ -131,8 +131,8 @@ func TestEachFixHasAMisuse(t *testing.T) {
 
 func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
 	testneeds.InCI(t)
-	all := misuses(t)
-	for _, m := range testneeds.Size(testneeds.Sample(t, 12, all), all) {
+	t.Parallel()
+	for _, m := range testneeds.Sample(t, 12, misuses(t)) {
 		t.Run(m.Library+"/"+m.Name, func(t *testing.T) {
 			t.Parallel()
 			l := m.library()
@@ -156,7 +156,8 @@ func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
 // The right use has none of its misuses' defects, and each listed flaw.
 func TestRightUses(t *testing.T) {
 	testneeds.InCI(t)
-	for _, l := range testneeds.Size(testneeds.Sample(t, 7, libraries.All()), libraries.All()) {
+	t.Parallel()
+	for _, l := range testneeds.Sample(t, testneeds.Size(7, 3), libraries.All()) {
 		t.Run(l.Name, func(t *testing.T) {
 			t.Parallel()
 			var scenarios []string
@@ -186,9 +187,12 @@ func TestRightUses(t *testing.T) {
 
 func TestRightUsesPassTheDefaultTest(t *testing.T) {
 	testneeds.OnlyAtNight(t)
+	t.Parallel()
 	for _, l := range testneeds.Sample(t, 7, libraries.All()) {
-		if o := useOf(t, l, nil); o.Verdict != results.Pass {
-			t.Errorf("%s has the verdict %s:\n%s", l.Name, o.Verdict, o.printed)
-		}
+		t.Run(l.Name, func(t *testing.T) {
+			if o := useOf(t, l, nil); o.Verdict != results.Pass {
+				t.Errorf("%s has the verdict %s:\n%s", l.Name, o.Verdict, o.printed)
+			}
+		})
 	}
 }

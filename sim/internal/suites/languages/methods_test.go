@@ -36,6 +36,7 @@ export default (env) => {
 }
 
 func TestOptionalMethods(t *testing.T) {
+	t.Parallel()
 	const common = "summary: A case.\nclients: 2\nsections: 1\nlease: 3s\nthink: 0s\n"
 	for _, language := range testneeds.AllInCI(t, 2, []string{".py", ".mjs"}) {
 		t.Run(language, func(t *testing.T) {
@@ -64,6 +65,7 @@ func TestOptionalMethods(t *testing.T) {
 // meanwhile, but it does not back off.
 func TestARequestWithoutTimeoutIsNoBackoff(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	lock := filepath.Join(examples, "node", "libraries", "redlock.mjs")
 	need(t, lock)
 	o := simrun(t, lock, []string{"sweep-tiny-eval1-failover", "sweep-brisk-evalsha5-failover"}, "-seeds", "1")

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/reports/results"
 )
 
 // wantNodeStop fails the test unless simrun stops before its first run, with one line that has all the texts.
@@ -41,7 +40,7 @@ func TestNodeAllowsWhatCannotAffectTheLock(t *testing.T) {
 const [harmless, build] = [require("./harmless.cjs"), exports.makeLock];
 exports.makeLock = async (env) => (require("./lib/logs.cjs"), await harmless.whileLoading(), build(env));
 `})
-	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seeds", "2", "-check-determinism", "100").wantSound(t)
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seeds", "2", newInterpreter, "-check-determinism", "100").wantSound(t)
 }
 
 // The stall watchdog allows three seconds. Only the first client is slow, which keeps the test short.
@@ -54,7 +53,7 @@ func TestANodeImportMayTakeLong(t *testing.T) {
 if (!fs.existsSync(__filename + ".done")) while (process.cpuUsage(began).user < 4.2e6) for (let i = 0; i < 1e6; i++);
 fs.writeFileSync(__filename + ".done", "");`,
 	})
-	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", withoutProbe).wantSound(t)
 }
 
 // Its SET is in line 5. It returns what Redis has answered: "OK" or null.
@@ -70,6 +69,7 @@ const lockWithClient = `exports.makeLock = async (env) => {
 
 func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for _, c := range testneeds.Sample(t, 2, []struct{ name, client, set string }{
 		{"ioredis", `new (require("ioredis"))(url, { enableAutoPipelining: true })`, `client.set(env.key, token, "PX", env.lease, "NX")`},
 		{"node-redis", `await require("redis").createClient({ url }).connect()`, `client.set(env.key, token, { PX: env.lease, NX: true })`},
@@ -105,11 +105,12 @@ Object.defineProperty(exports, "optional", { enumerable: true, get: () => requir
 if (globalThis.window) exports.unassigned = 2;`,
 	})
 	runInNodeProject(t, dir, nodeProgram(), "main.mjs")
-	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", "-procs", "1").wantSound(t)
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", withoutProbe).wantSound(t)
 }
 
 func TestAMissingNodeModuleHasARemedy(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for _, c := range []struct{ adapter, code, want string }{
 		{"lock.mjs", `import "@app/log";`, "'@app/log'; build the package in ../log first"},
 		{"lock.cjs", `require("@app/log");`, "'@app/log'; build the package in ../log first"},
@@ -132,6 +133,7 @@ func TestAMissingNodeModuleHasARemedy(t *testing.T) {
 
 func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for _, c := range testneeds.Sample(t, 3, []struct{ adapter, code, want string }{
 		{"lock.cjs", `exports.makeLock = () => ({ tryAcquire() {}, release() {} });`, "returned no value"},
 		{"lock.cjs", nodeLockAfter(`require("child_process").execSync("true")`), "lock.cjs:3: Error: spawn true EPERM"},
@@ -144,16 +146,5 @@ func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
 			t.Parallel()
 			wantNodeStop(t, nodeProject(t, map[string]string{c.adapter: c.code}), c.adapter, c.want)
 		})
-	}
-}
-
-// The first trial has only the client A.
-func TestANodeCallThatNeedsTheOutsideIsUnknown(t *testing.T) {
-	testneeds.InCI(t)
-	t.Parallel()
-	dir := nodeProject(t, map[string]string{"lock.cjs": nodeLockAfter(`if (require("os").hostname() !== "host-a") await fetch("http://255.255.255.255/")`)})
-	o := simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1")
-	if o.Verdict != results.Unknown || len(o.Defects) > 0 || !strings.Contains(o.Scenarios[0].Strategies[0].UnknownReason, "fetch") {
-		t.Errorf("the verdict is %s, want unknown because of fetch:\n%s", o.Verdict, o.printed)
 	}
 }

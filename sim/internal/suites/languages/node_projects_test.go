@@ -69,7 +69,7 @@ func TestNodeTimersKeepTheirOrder(t *testing.T) {
 	if printed, err := exec.CommandContext(t.Context(), nodeProgram(), filepath.Join(dir, "plain.cjs")).CombinedOutput(); err != nil {
 		t.Fatalf("%v:\n%s", err, printed)
 	}
-	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", withoutProbe).wantSound(t)
 	want, _ := os.ReadFile(filepath.Join(dir, "plain.cjs.txt")) // a missing file is empty
 	got, _ := os.ReadFile(filepath.Join(dir, "lock.cjs.txt"))
 	if len(want) == 0 || string(got) != string(want) {
@@ -97,6 +97,7 @@ export const makeLock = (env: Env) => new Lock(env, new Traced(env.url));
 
 func TestTypeScriptFindingsNameTheirLine(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const compile = `const options = { module: "commonjs", target: "es2022", sourceMap: true };
 const out = require("typescript").transpileModule(fs.readFileSync("lock.ts", "utf8"), { fileName: "lock.ts", compilerOptions: options });
 fs.writeFileSync("built.cjs", out.outputText);
@@ -121,6 +122,7 @@ fs.writeFileSync("lock.js.map", out.sourceMapText);`
 
 func TestNestJSRunsUnedited(t *testing.T) {
 	testneeds.OnlyAtNight(t)
+	t.Parallel()
 	need(t, ".ts")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(testdata, "node", "nest"))); err != nil {

@@ -73,11 +73,12 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 	if err := os.Symlink("../packages/config", filepath.Join(dir, "workspace", "node_modules", "config")); err != nil {
 		t.Fatal(err)
 	}
-	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", "-procs", "1").wantSound(t)
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", withoutProbe).wantSound(t)
 }
 
 func TestAMistakeInATypeScriptProjectNamesItsLine(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for want, files := range map[string]map[string]string{
 		`tsconfig.json:3: ',' expected`: {"lock.ts": "", "tsconfig.json": "{\n\"files\": []\n\"include\": []\n}"},
 		`index.ts:2: SyntaxError: The requested module './take.js' does not provide an export named 'Options'; if Options is a type, write "export type`: {
@@ -131,6 +132,7 @@ var syntaxForACompiler = map[string]string{
 
 func TestAMissingCompilerIsNamed(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for name, code := range syntaxForACompiler {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -143,6 +145,7 @@ func TestAMissingCompilerIsNamed(t *testing.T) {
 
 func TestTheNamedCompilerWorksBesideTypeScript7(t *testing.T) {
 	testneeds.OnlyAtNight(t)
+	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"package.json": `{"dependencies": {"typescript": "7", "ioredis": "5"}}`,
 		"names.mts":    strings.Join(slices.Sorted(maps.Values(syntaxForACompiler)), "\n"),
@@ -156,6 +159,7 @@ func TestTheNamedCompilerWorksBesideTypeScript7(t *testing.T) {
 // The edit keeps the file's size and time, so that only its text shows the change.
 func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for _, entry := range []string{"folder", "link"} {
 		t.Run(entry, func(t *testing.T) {
 			t.Parallel()
@@ -177,7 +181,7 @@ func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
 				if err := cmp.Or(os.WriteFile(lock, []byte(text), 0o600), os.Chtimes(lock, stamp, stamp)); err != nil {
 					t.Fatal(err)
 				}
-				return call(t, dir, "-scenario", "sweep-tiny", "-strategy", filepath.Join(dir, "adapter.ts"), "-seed", "1", "-procs", "1", "-no-png")
+				return call(t, dir, "-scenario", "sweep-tiny", "-strategy", filepath.Join(dir, "adapter.ts"), "-seed", "1", "-procs", "1", "-no-png", withoutProbe)
 			}
 			const condition = "Mode.IfAbsent"
 			if printed, code := runWith(typedLock); code != 0 {
@@ -194,6 +198,7 @@ func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
 // TypeScript 7 has no API, and tsx brings a compiler of its own.
 func TestTypeScriptRunsOnTsx(t *testing.T) {
 	testneeds.OnlyAtNight(t)
+	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"tsconfig.json": `{"compilerOptions": {"paths": {"@app/*": ["${configDir}/src/*"]}}}`,
 		"src/mode.ts":   `export enum Mode { IfAbsent = "NX" }`,

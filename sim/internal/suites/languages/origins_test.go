@@ -22,6 +22,7 @@ exports.makeLock = (env) => {
 
 // The callers of one process queue equal commands while their clients connect. Only one of them gets the key.
 func TestEqualRequestsKeepTheirSenders(t *testing.T) {
+	t.Parallel()
 	const (
 		scenario  = "name: equal\nsummary: A case.\nclients: 1\nsections: 1\nthink: 0s\nwork: 100ms\nnetwork: 5ms..20ms\nclient: {threads: 3, lock-objects: %s}\n"
 		ioredis   = `const client = new (require("ioredis").Redis)(env.url), send = (words) => client.call(...words);`
@@ -104,6 +105,7 @@ async def make_lock(env):
 // The release raises an exception in a task. If a caller awaits that task, its end is not the mistake.
 func TestExceptionThatEndsATask(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const evicted = "name: evicted\nsummary: A case.\nclients: 1\nsections: 2\nwork: 10ms\nwait: 5s\nlimit: 30s\nfaults: [delete: {keys: lock, on: read}]\n"
 	for run, want := range map[string]string{"queued": "sticky-error", "awaited": "release-keeps-state"} {
 		t.Run(run, func(t *testing.T) {
@@ -118,6 +120,7 @@ func TestExceptionThatEndsATask(t *testing.T) {
 
 func TestCallersBehindALostRequest(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	lock := writeFile(t, "lock.cjs", `let redlock;
 exports.makeLock = (env) => {
   redlock ??= new (require("redlock").default)([new (require("ioredis").Redis)(env.url).on("error", () => {})], { retryCount: 100 });

@@ -126,7 +126,7 @@ func TestAPythonProjectLoadsOnceForAllRuns(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			adapter := pythonProject(t, "import random, time\n"+c.top+noteLoad+tryLock, "")
-			o := simrun(t, adapter, []string{writeFile(t, "late.yaml", lateRelease)}, "-seeds", "2")
+			o := simrun(t, adapter, []string{writeFile(t, "late.yaml", lateRelease)}, "-seeds", "2", "-procs", "2")
 			if loads, _ := os.ReadFile(adapter + ".loads"); len(loads) != c.loads || slices.Contains(o.failing(), "shared-token") != c.shares {
 				t.Errorf("%d loads, want %d; want shared-token: %v\n%s", len(loads), c.loads, c.shares, o.printed)
 			}

@@ -38,6 +38,7 @@ def make_lock(env):
 `
 
 func TestPythonImportsStartClean(t *testing.T) {
+	t.Parallel()
 	for _, c := range testneeds.AllInCI(t, 4, []struct{ name, adapter, library string }{
 		{"probes", "import library", `import atexit, contextlib, ctypes.util, platform, signal, socket, subprocess, threading
 with contextlib.suppress(OSError): socket.socket(socket.AF_INET6).bind(("::1", 0))
@@ -69,6 +70,7 @@ const lateRelease = "name: late\nsummary: A release after the lease.\nclients: 2
 
 func TestAPythonFindingStandsInTheUsersCode(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const adapter = `import library, redis, uuid
 class Wrapping(redis.Redis):
     def execute_command(self, *words, **options):
@@ -90,6 +92,7 @@ def make_lock(env):
 
 func TestAYieldedRefusalGetsAdvice(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const adapter = `import contextlib, redis, uuid
 def make_lock(env):
     @contextlib.contextmanager
@@ -103,6 +106,7 @@ def make_lock(env):
 }
 
 func TestThePythonShimBehavesAsTheInterpreter(t *testing.T) {
+	t.Parallel()
 	need(t, ".py")
 	programs := filepath.Join(testdata, "python", "runtime.py")
 	want, err := exec.CommandContext(t.Context(), python(), programs).Output()

@@ -11,6 +11,7 @@ import (
 // Each handler takes the last two of three servers, and skips the release if its work fails.
 func TestACallerOfAQuorumLock(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for file, text := range map[string]string{
 		"lock.py": `import redis
 options = {"quorum": True}

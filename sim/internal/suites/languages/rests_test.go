@@ -43,6 +43,7 @@ exports.makeLock = (env) => {
 
 func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for _, s := range testneeds.Sample(t, 3, []statement{
 		{".py", `if refusals % 400 == 399: client.delete(env.key)`, "waiter-deletes-key"},
 		{".py", `if refusals: time.sleep(time.monotonic() - refused_at)`, ""},

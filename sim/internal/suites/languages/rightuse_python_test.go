@@ -13,6 +13,7 @@ import (
 // The starter hands lock.release itself to simrun, so that request has no line of the user's.
 func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	for name, tt := range map[string]struct{ adapter, scenario, flaw string }{
 		"a bound method":        {filepath.Join(examples, "python/libraries/redis_py.py"), "refused-release", "release-not-retried"},
 		"the caller's deadline": {filepath.Join(testdata, "rightuses/python/short_work.py"), "cancelled-acquire", "acquire-leaves-key"},
@@ -31,6 +32,7 @@ func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
 
 func TestALibrarysContextManagerStandsAtTheAdaptersLine(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	adapter := writeFile(t, "update.py", `from datetime import timedelta
 import redis
 options = {"accept": ["minor", "library"], "max_work": timedelta(seconds=10)}
@@ -50,6 +52,7 @@ def make_lock(env):
 // redis-py gives up one poll before its time is up. With a short lease, that is soon after the scenario's fault.
 func TestAnEarlyTimeoutCounts(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	adapter := writeFile(t, "short.py", `import redis
 
 options = {"accept": ["minor", "library"], "lease": 9}
@@ -67,6 +70,7 @@ def make_lock(env):
 
 func TestAPassSaysThatReentryNeedsItsOption(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	adapter := filepath.Join(examples, "python/lock.py")
 	need(t, adapter)
 	if o := simrun(t, adapter, []string{"reentrant", "try-lock"}, "-seeds", "1"); !strings.Contains(o.printed, "reentrant, set") {

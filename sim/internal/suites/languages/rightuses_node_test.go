@@ -11,13 +11,17 @@ import (
 
 func TestRedlockWithOwnRenewalsPasses(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const name = "redlock_extend.cjs"
 	need(t, name)
 	text, err := os.ReadFile(filepath.Join(testdata, "rightuses", "node", name))
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := testneeds.Size([]string{"eviction,late-grant,refused-release", "-seeds", "1"}, []string{"all"})
+	args := []string{"eviction,late-grant,refused-release", "-seeds", "1"}
+	if defaultTest := testneeds.Rotation(t, 1, []string{"all"}); defaultTest != nil {
+		args = defaultTest
+	}
 	if o := simrun(t, writeFile(t, name, string(text)), args[:1], args[1:]...); o.Verdict != results.Pass {
 		t.Errorf("the verdict is %s:\n%s", o.Verdict, o.printed)
 	}

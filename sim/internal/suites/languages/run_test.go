@@ -21,6 +21,9 @@ import (
 // asSimrun makes the test binary serve as simrun, so that an adapter takes the same way as a user's.
 const asSimrun = "SIMRUN_TEST_AS_SIMRUN"
 
+// skipJava is for a run that repeats the tests with another Python and Node.
+const skipJava = "SIMRUN_TEST_SKIP_JAVA"
+
 func TestMain(m *testing.M) {
 	if os.Getenv(asSimrun) == "" {
 		os.Exit(m.Run())
@@ -28,7 +31,7 @@ func TestMain(m *testing.M) {
 	for _, c := range mistakes {
 		sim.Register(c.inGo())
 	}
-	os.Exit(sim.Main(os.Args[1:], os.Stdout, os.Stderr))
+	os.Exit(sim.Main(applyHooks(os.Args[1:]), os.Stdout, os.Stderr))
 }
 
 var (
@@ -66,6 +69,9 @@ func need(t *testing.T, file string) {
 	}
 	if filepath.Ext(file) == ".java" {
 		testneeds.InCI(t) // Maven downloads the clients, and each call of simrun takes seconds
+		if os.Getenv(skipJava) != "" {
+			t.Skip(skipJava + " is set")
+		}
 	}
 	if why := missing[filepath.Ext(file)](); why != "" {
 		testneeds.Missing(t, why)
@@ -74,7 +80,8 @@ func need(t *testing.T, file string) {
 
 // environ returns the environment in which the test binary serves as simrun with these arguments.
 func environ(args []string) []string {
-	return slices.Concat(os.Environ(), javaEnviron(args), []string{asSimrun + "=1"})
+	const noCertificates = "NODE_EXTRA_CA_CERTS=" // Node would read them at each start
+	return slices.Concat(os.Environ(), javaEnviron(args), []string{asSimrun + "=1", noCertificates})
 }
 
 // outcome is what one call of simrun has left.
@@ -93,6 +100,9 @@ func simrun(t *testing.T, lock string, scenarios []string, flags ...string) outc
 	}
 	o := outcome{dir: t.TempDir()}
 	args := []string{"-scenario", strings.Join(scenarios, ","), "-strategy", lock, "-out", o.dir, "-q", "-no-png"}
+	if !slices.Contains(flags, "-procs") && !slices.Contains(scenarios, "all") {
+		args = append(args, "-procs", "1") // each child starts an interpreter, and other tests use the other cores
+	}
 	cmd := exec.CommandContext(t.Context(), program, append(args, flags...)...)
 	cmd.Env = append(environ(args), "PYTHONDONTWRITEBYTECODE=1",
 		"PYTHONPATH="+filepath.Join(examples, "python")+string(os.PathListSeparator)+testdata)

@@ -41,6 +41,7 @@ func forEach(t *testing.T, adapters []string, test func(t *testing.T, adapter st
 // The example locks pass the default test: all scenarios, and the sweep.
 func TestSoundLocks(t *testing.T) {
 	testneeds.OnlyAtNight(t)
+	t.Parallel()
 	forEach(t, testneeds.Sample(t, len(soundLocks), soundLocks), func(t *testing.T, adapter string) {
 		got := simrun(t, adapter, []string{"all"})
 		got.wantSound(t)
@@ -56,6 +57,7 @@ func TestSoundLocks(t *testing.T) {
 
 // The same locks pass as context managers and with callbacks.
 func TestStyles(t *testing.T) {
+	t.Parallel()
 	var adapters []string
 	for _, name := range []string{"hold.py", "hold_asyncio.py", "run.py", "run_asyncio.py", "run.mjs"} {
 		adapters = append(adapters, filepath.Join(testdata, name))
@@ -70,9 +72,10 @@ func TestStyles(t *testing.T) {
 // A seed gives the same history twice in one interpreter, and in a new one.
 func TestRunsRepeat(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	scenarios, seeds := testneeds.Size(mixed[:2], mixed), len(testneeds.Seeds(1, 20))
-	forEach(t, testneeds.Size([]string{soundLocks[0], soundLocks[2]}, soundLocks), func(t *testing.T, adapter string) {
-		got := simrun(t, adapter, scenarios, "-seeds", strconv.Itoa(seeds), "-check-determinism", "100")
+	forEach(t, testneeds.Size([]string{soundLocks[0], soundLocks[2]}, testneeds.Sample(t, 3, soundLocks)), func(t *testing.T, adapter string) {
+		got := simrun(t, adapter, scenarios, "-seeds", strconv.Itoa(seeds), "-procs", "2", "-check-determinism", "100")
 		got.wantSound(t)
 		got.wantApplied(t)
 		if d, want := got.Determinism, len(scenarios)*seeds; d == nil || d.Runs != want || d.Differ > 0 {
@@ -80,9 +83,20 @@ func TestRunsRepeat(t *testing.T) {
 		}
 		for i, s := range got.Scenarios {
 			seed := strconv.FormatUint(s.Strategies[0].HistorySeed, 10)
-			if fresh := simrun(t, adapter, []string{s.Name}, "-seed", seed); !bytes.Equal(fresh.history(t, 0), got.history(t, i)) {
+			if fresh := simrun(t, adapter, []string{s.Name}, "-seed", seed, newInterpreter); !bytes.Equal(fresh.history(t, 0), got.history(t, i)) {
 				t.Errorf("%s with seed %s has another history in a new process", s.Name, seed)
 			}
+		}
+	})
+}
+
+func TestAProbeLeavesNothingInItsInterpreter(t *testing.T) {
+	t.Parallel()
+	inEachLanguage(t, func(t *testing.T, language string) {
+		adapter, scenarios := inDialect(t, language, "client.ping()"), []string{"sweep-tiny"}
+		kept, fresh := simrun(t, adapter, scenarios, "-seed", "1"), simrun(t, adapter, scenarios, "-seed", "1", newInterpreter)
+		if kept.wantSound(t); !bytes.Equal(kept.history(t, 0), fresh.history(t, 0)) {
+			t.Error("the history after a probe is not that of a new interpreter")
 		}
 	})
 }

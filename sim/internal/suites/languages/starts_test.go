@@ -12,6 +12,7 @@ func (o outcome) hasHostToken() bool { return o.Scenarios[0].Strategies[0].Probe
 
 func TestAProcessStartsDuringAHold(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	const defect = "start-resets-key"
 	before := map[string]string{".py": "def make_lock", ".cjs": "exports.makeLock", ".java": "  }\n  boolean tryAcquire"}
 	eachStatement(t, []statement{
@@ -35,6 +36,7 @@ func TestAProcessStartsDuringAHold(t *testing.T) {
 
 func TestTokensOfForkedWorkers(t *testing.T) {
 	testneeds.InCI(t)
+	t.Parallel()
 	need(t, ".py")
 	const (
 		head = "import itertools, os, random, socket, uuid, sound\nfrom sound import make_lock, options\ntries = itertools.count()\n"

@@ -28,6 +28,7 @@ def make_lock(env):
 }
 
 func TestAnExceptionBeforeEachWorkStopsTheTest(t *testing.T) {
+	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `{}["zone"]`, "lock.py:3: KeyError"},
 		{".cjs", `throw new RangeError("no zone")`, "lock.cjs:3: RangeError"},

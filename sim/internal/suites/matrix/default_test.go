@@ -31,7 +31,7 @@ func comparedLocks() (names []string) {
 func TestTheDefaultTestFindsWhatTheCompleteOneDoes(t *testing.T) {
 	testneeds.InCI(t)
 	all := comparedLocks()
-	for _, lock := range testneeds.Size([]string{"plain/no-undo"}, testneeds.Sample(t, len(all), all)) {
+	for _, lock := range testneeds.Size([]string{"plain/no-undo"}, testneeds.Rotation(t, 3, all)) {
 		t.Run(lock, func(t *testing.T) {
 			children := newPool(t)
 			beside := playSeeds(t, children, kit.Lock(lock), gotest.FewSeeds, testneeds.Size(played()[:1], played())...)

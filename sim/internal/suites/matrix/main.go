@@ -28,6 +28,7 @@ import (
 )
 
 func main() {
+	serveIfChild(func(lock string) { kit.Register(lock) })
 	register()
 	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
 		args := os.Args[1:]
@@ -42,13 +43,18 @@ func main() {
 	}
 }
 
-// register makes the locks known. In a child process it then serves the parent, and never returns.
+// register makes the locks known.
 func register() {
 	for _, c := range allCells() {
 		kit.Register(c.name())
 	}
 	kit.Register(slices.Sorted(maps.Keys(subtle.Locks()))...)
+}
+
+// serveIfChild never returns in a child. Each probe has a new child, and to register all locks costs more than a probe.
+func serveIfChild(onDemand func(lock string)) {
 	if pool.IsChild() {
+		pool.TestHooks.Register = onDemand
 		pool.Child()
 	}
 }

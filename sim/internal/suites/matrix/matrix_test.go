@@ -16,25 +16,17 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
-	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 var update = flag.Bool("update", false, "store the histories that are missing")
 
-// locksEnv gives child processes the locks of the recorded cases. Reading the cases costs as much as a probe.
-const locksEnv = "SIMRUN_TEST_LOCKS"
-
 // TestMain registers the locks, so that all tests can share their child processes.
 func TestMain(m *testing.M) {
-	if !pool.IsChild() {
-		var names []string
-		for _, c := range recordedCases() {
-			names = append(names, c.Lock)
-		}
-		os.Setenv(locksEnv, strings.Join(names, " "))
+	serveIfChild(registerLockOrSpecs)
+	for _, c := range recordedCases() {
+		kit.Register(c.Lock)
 	}
-	kit.Register(strings.Fields(os.Getenv(locksEnv))...)
 	for _, p := range slices.Concat(drawnPairs(), misdeclaredPairs()) {
 		kit.Register(p.name())
 	}

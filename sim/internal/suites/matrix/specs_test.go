@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
@@ -42,6 +43,13 @@ func registerSpecs() {
 			kit.RegisterSpec(specName(text), text)
 		}
 	}
+}
+
+func registerLockOrSpecs(name string) {
+	if strings.HasPrefix(name, "spec-") {
+		registerSpecs()
+	}
+	kit.Register(name)
 }
 
 func TestEachSpecFixHasAWrongSpec(t *testing.T) {

@@ -111,7 +111,7 @@ func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 		{"mutex", "plain-delete", "unchecked-release", "testdata/paused.yaml"},
 		{"init-dials", "callers-context", "release-under-ended-context", "cancelled-release"},
 	}
-	getsDefaultTest := testneeds.Size(nil, testneeds.Sample(t, len(forms), forms))
+	getsDefaultTest := testneeds.Rotation(t, 1, forms)
 	for _, c := range forms {
 		t.Run(c.form, func(t *testing.T) {
 			scenarios, seeds := c.scenarios, oneSeed
@@ -149,9 +149,13 @@ func TestBothWaysAgree(t *testing.T) {
 			locks = append(locks, styles[i%len(styles)].Name+"/"+m.Name)
 		}
 	}
+	getsSweep := testneeds.Rotation(t, 4, locks)
 	for _, lock := range testneeds.Sample(t, len(locks), locks) {
 		t.Run(lock, func(t *testing.T) {
-			sweep := testneeds.Size("-simrun.sweep=0", "-simrun.sweep=1")
+			sweep := "-simrun.sweep=0"
+			if slices.Contains(getsSweep, lock) {
+				sweep = "-simrun.sweep=1"
+			}
 			bubble, processes := run(t, lock, "", inBubble, oneSeed, sweep), run(t, lock, "", inProcesses, oneSeed, sweep)
 			if bubble.cell(t); bubble.Verdict != processes.Verdict || !slices.Equal(bubble.failing(), processes.failing()) {
 				t.Errorf("%v in the bubble, but %v in processes:\n%s", bubble.failing(), processes.failing(), processes.printed)
