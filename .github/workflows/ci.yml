@@ -1,36 +1,58 @@
-# Runs simrun's own tests. The workflow for projects that test a lock with simrun
+# Runs simrun's own tests. Each part of .ci/run is a job. The workflow for projects that test a lock with simrun
 # is examples/testing/ci/simrun.yml.
 name: ci
-on: [push, pull_request]
+on:
+  push:
+    branches: [main] # other branches run as pull requests
+  pull_request:
+  workflow_dispatch:
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
 permissions:
   contents: read
 jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      all: ${{ steps.list.outputs.all }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: |
+          all=$(.ci/run --list)
+          echo "all=$all" >>"$GITHUB_OUTPUT"
   test:
-    runs-on: ubuntu-24.04 # has conda, which .ci/servers uses
-    timeout-minutes: 50
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.all) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60 # above the timeout of go test, which names the test that hangs
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # package lock is tested beside its released versions
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/setup
         with:
-          go-version: "1.26" # with its latest fixes
-      - uses: actions/setup-java@v5 # the runner has Maven
-        with:
-          distribution: temurin
-          java-version: "17"
-      - run: bash .ci/run
+          part: ${{ matrix.part }}
+      - run: .ci/run ${{ matrix.part }}
   smoke:
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 25
+    timeout-minutes: 40
+    defaults:
+      run:
+        shell: bash
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
           go-version: stable
       - run: go build -o bin/ ./cmd/simrun && .ci/smoke bin
-        shell: bash
+      - run: go test -vet=off -count=1 -run '^TestRelease$' ./examples/walk

@@ -4,6 +4,9 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+concurrency:
+  group: nightly-${{ github.ref }}
+  cancel-in-progress: true
 permissions:
   contents: read
 jobs:
@@ -27,20 +30,15 @@ jobs:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.all) }}
-    runs-on: ubuntu-24.04 # has conda, which .ci/servers and .ci/interpreter use
-    timeout-minutes: 30
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # package lock is tested beside its released versions
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/setup
         with:
-          go-version: "1.26" # with its latest fixes, or govulncheck reports the standard library
-          check-latest: true
-      - uses: actions/setup-java@v5 # the runner has Maven
-        with:
-          distribution: temurin
-          java-version: "17"
+          part: ${{ matrix.part }}
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}
         env:
           FUZZTIME: 2m
@@ -51,16 +49,14 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.newest) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/setup
         with:
-          go-version: stable
-      - uses: actions/setup-java@v5 # the runner has Maven
-        with:
-          distribution: temurin
-          java-version: "25"
+          part: ${{ matrix.part }}
+          go: stable
+          java: "25"
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}

@@ -15,7 +15,7 @@ only_time_ended=$'--- FAIL: Fuzz[A-Za-z]* \\([0-9.]+s\\)\n    context deadline e
 fuzz() { # PACKAGE NAME
   local said code=0
   # To make inputs smaller would take most of the time.
-  said=$(go test "$1" -run '^$' -fuzz "^$2\$" -fuzztime "${FUZZTIME:-10m}" -fuzzminimizetime 1s | grep -v '^fuzz: elapsed') || code=1
+  said=$(go test "$1" -vet=off -run '^$' -fuzz "^$2\$" -fuzztime "${FUZZTIME:-10m}" -fuzzminimizetime 1s | grep -v '^fuzz: elapsed') || code=1
   if [[ $said =~ $only_time_ended ]]; then
     echo "ok: no input failed before the time ended"
     return

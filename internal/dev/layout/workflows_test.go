@@ -10,10 +10,10 @@ import (
 
 // Older versions of these actions ask for Node 20, and warn in workflows that users copy.
 func TestWorkflowsUseActionsForNode24(t *testing.T) {
-	oldest := map[string]int{"checkout": 5, "setup-go": 6, "upload-artifact": 6, "download-artifact": 7}
+	oldest := map[string]int{"checkout": 5, "setup-go": 6, "upload-artifact": 6, "download-artifact": 7, "upload-pages-artifact": 5, "deploy-pages": 5}
 	uses, found := regexp.MustCompile(`actions/([a-z-]+)@v(\d+)`), 0
 	paths, _ := filepath.Glob("../../../*/*/*.yml") // the pattern is valid
-	for _, path := range paths {
+	for _, path := range append(paths, "../../../.github/actions/setup/action.yml") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
