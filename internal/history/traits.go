@@ -52,7 +52,7 @@ type Traits struct {
 	GoesOn       bool `json:"goes_on,omitempty"`        // it wraps the work, and sends requests long after a release
 	WritesData   bool `json:"writes_data,omitempty"`    // a holder replaces its token, and its release then leaves the key
 
-	Pause   int64 `json:"pause,omitempty"`   // between two requests of a waiter: the longest, or with Eager the mean; 0 unless waiters may rest
+	Pause   int64 `json:"pause,omitempty"`   // between two requests of a waiter: the longest, or the mean if only Eager is known; 0 unless waiters may rest
 	Patient bool  `json:"patient,omitempty"` // an acquire asks until its deadline, and does not notice a rest
 
 	Uncancelled []string `json:"uncancelled,omitempty"` // the calls, such as [InRelease], that its caller cannot cancel

@@ -25,6 +25,8 @@ type Judge struct {
 	told    map[string]bool // the signatures that have steps
 	rested  bool            // a waiter has skipped polls
 
+	restedInAcquire bool
+
 	callsLibrary bool // an installed package has taken the key
 	ended        endedRun
 }
@@ -73,7 +75,9 @@ func (j *Judge) take(e *attempt.Event) {
 	if takes := e.Kind == history.Locked || e.Kind == history.Changed; takes && !j.callsLibrary && e.Request != nil {
 		j.callsLibrary = e.Request.Site.InLibrary()
 	}
-	j.rested = j.rested || e.Kind == history.Rested
+	if e.Kind == history.Rested {
+		j.rested, j.restedInAcquire = true, j.restedInAcquire || e.Attempt == nil || e.Attempt.Refused == nil
+	}
 	if e.Kind == history.Noticed {
 		j.notices = append(j.notices, e)
 	}
@@ -101,7 +105,7 @@ func (j *Judge) Report() check.Report {
 	}
 	j.examineAborts()
 	if j.rested {
-		mentionRests(slices.Concat(r.Violations, j.aborts))
+		j.mentionRests(slices.Concat(r.Violations, j.aborts))
 	}
 	j.locateAtAcquire(r.Findings)
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
@@ -115,10 +119,10 @@ func (j *Judge) Report() check.Report {
 
 // mentionRests warns that a rest, and not the lock, may be behind a defect. Such a run proves a defect only
 // if true polls would take too long.
-func mentionRests(all []check.Violation) {
+func (j *Judge) mentionRests(all []check.Violation) {
 	for _, v := range all {
 		for i, why := range v.Causes {
-			if KindOf(why.Name) != Limit {
+			if KindOf(why.Name) != Limit && (j.restedInAcquire || v.IsDelay()) {
 				v.Causes[i].Evidence = strings.TrimPrefix(why.Evidence+"; simrun skipped some of the waiters' retries in this run", "; ")
 			}
 		}

@@ -272,3 +272,9 @@ func appendNew(list []string, s string) []string {
 	}
 	return append(list, s)
 }
+
+// IsDelay reports whether the violation is about how long clients have waited.
+func (v Violation) IsDelay() bool {
+	p, _ := Lookup(v.Property)
+	return p.Severity == Delay
+}

@@ -58,6 +58,10 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		j.Listen = p.listen
 	}
 	out := p.simulating(Simulate, j)
+	if out.Overslept {
+		j.PollsThroughLockOut, again.PollsThroughLockOut, p.tape = true, true, nil
+		out = p.simulating(Simulate, j)
+	}
 	if earlier := withEarlierFaults(j, out); earlier != nil {
 		j.Scenario, again.Scenario, p.tape = earlier, earlier, nil
 		out = p.simulating(Simulate, j)

@@ -35,6 +35,8 @@ type Job struct {
 
 	// TruePolls keeps the waiters from resting, as far as simrun's bounds allow.
 	TruePolls bool
+	// PollsThroughLockOut keeps those polls even after they have proven a lock-out.
+	PollsThroughLockOut bool
 	// Unfit, if not empty, says why no run in virtual time can judge the lock.
 	Unfit string
 	// Apart gives each client but the first its own servers and records.
@@ -62,8 +64,10 @@ type Outcome struct {
 	Declared *lockinfo.Lock
 	// Unfired lists the ids of the faults that had to fire, and did not.
 	Unfired []string
-	// SkippedPolls estimates how many polls the run's rests have saved.
+	// SkippedPolls estimates how many polls the run's rests have saved. It is 0 if they cannot have misled.
 	SkippedPolls int
+	// Overslept means that a run with TruePolls needs PollsThroughLockOut.
+	Overslept bool
 	// Starts counts the processes of clients; in virtual time only.
 	Starts int
 	// PollLine is the result of [Recorder.PollLine], if Job.Survey.
@@ -76,7 +80,7 @@ type Outcome struct {
 func (j Job) OutcomeOf(r *Recorder) Outcome {
 	out := r.Outcome()
 	out.Report.Work = int64(j.Scenario.Work.Max) // a history does not have it
-	out.SkippedPolls = r.Rests.skippedPolls()
+	out.SkippedPolls, out.Overslept = r.Rests.doubts(out.Report)
 	if j.Survey {
 		out.PollLine = r.PollLine()
 	}

@@ -8,21 +8,17 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 // Most commands of a test are polls that cannot succeed. This file lets a waiter skip them, as if it had
-// overslept. A rest saves time, but never decides: a run with true polls must confirm each defect.
+// overslept. A rest saves time, but never decides: a run with true polls must confirm what it may have caused.
 
 const (
 	// pollsBeforeRest is how many requests a waiter sends after each change.
 	pollsBeforeRest = 4
 	// pausesAwake is for how many of its pauses a waiter polls before and after a planned moment.
 	pausesAwake = 2
-	// waitBeforeRest is for how long a waiter asks before rests of a fixed length. It outlasts go-redis's
-	// timeouts, and the short faults of the built-in scenarios.
-	waitBeforeRest = 20 * time.Second
-	// waitBetweenRests is the limit of its acquires from then on.
-	waitBetweenRests = 400 * time.Millisecond
 	// RetryPause is the longest that a client pauses after its first refusals; see [Actor.backoff].
 	RetryPause = 100 * time.Millisecond
 	// countedTimeout is the timeout for a lock that turns it into tries. It may cut that to whole seconds.
@@ -43,8 +39,10 @@ type restPlan struct {
 	pause     time.Duration // between two requests of a waiter
 	truePolls int           // of all waiters together, before the first rest
 	inAcquire bool          // a waiter may rest inside an acquire, and not only between two
-	// length is 0 if a rest lasts until the key may change hands. Otherwise each rest has this length, and
-	// lies between two short acquires. That suits any lock, whether or not one key shows its holder.
+	oneKey    bool          // one key shows when a waiter cannot succeed
+	numbered  bool          // the run numbers its polls, so it has all those of a run whose fault counts them
+	confirms  bool          // it repeats a run with true polls
+	// length, if not 0, is that of a rest between two short acquires, where the key does not say how long to rest.
 	length time.Duration
 
 	polls           history.Polls
@@ -62,8 +60,10 @@ type Rests struct {
 	lease time.Duration
 
 	mu      sync.Mutex
-	polled  int                  // requests of all acquires so far
-	rested  time.Duration        // by all waiters so far
+	polled  int           // requests of all acquires so far
+	rested  time.Duration // by all waiters so far, outside of proven lock-outs
+	turns   int           // how often the key has changed hands, or a fault has ended
+	lockOut lockOut
 	owner   string               // of the key; "" if it is free
 	expiry  []time.Duration      // the end of the key's lease, and that of its TTL
 	planned []time.Duration      // when faults begin or end, when work ends, and the run's limit
@@ -72,6 +72,7 @@ type Rests struct {
 	threads map[string][]*waiter // by process, and by thread
 	// ownerAskedAgain means that the owner has left the acquire that took the key, so its old key may refuse it.
 	ownerAskedAgain bool
+	restedInAcquire bool
 	changed         chan struct{} // closed at the next change; nil unless a waiter rests
 }
 
@@ -94,6 +95,9 @@ func (s *Stage[P]) AllowRests() {
 		restPlan: s.rests, clock: s.Clock, emit: s.Emit, over: s.Over.Done(), lease: s.Scenario.Lease,
 		planned: []time.Duration{s.Scenario.Limit}, victims: map[int]string{}, waiters: map[string]*waiter{}, threads: map[string][]*waiter{},
 	}
+	if s.rests.oneKey && !s.PollsThroughLockOut {
+		s.Rests.lockOut.bound = time.Duration(check.Bound(s.header, "stuck"))
+	}
 	for _, name := range s.header.Clients {
 		w := &waiter{name: name, rng: Generator(s.Seed, "rest "+name)}
 		s.Rests.waiters[name], s.Rests.threads[name] = w, []*waiter{w}
@@ -110,6 +114,7 @@ func (r *Rests) event(e *history.Event) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.followLockOut(e)
 	switch e.Kind {
 	case history.Waiting, history.Refused:
 		if e.Client == r.owner {
@@ -132,9 +137,11 @@ func (r *Rests) event(e *history.Event) {
 	case history.Locked:
 		r.owner, r.ownerAskedAgain = e.Client, false
 		r.setExpiry(e)
+		r.turns++
 	case history.Unlocked, history.Expired:
+		r.turns++
 		r.owner = ""
-	case history.Acquired, history.Releasing, history.Released, history.Restarted:
+	case history.Acquired, history.Releasing, history.Released, history.Crashed, history.Restarted:
 		if w := r.waiters[e.Client]; w != nil {
 			w.latest = e.Kind
 		}
@@ -144,6 +151,7 @@ func (r *Rests) event(e *history.Event) {
 		}
 	case history.Over:
 		delete(r.victims, e.Firing)
+		r.turns++
 	}
 	r.change()
 }
@@ -246,42 +254,15 @@ func (r *Rests) timeout(wait time.Duration) time.Duration {
 	return min(wait, max(r.truePollsLeft(), countedTimeout))
 }
 
-// limitWait returns the limit of the next acquire, for a client that has waited so long already.
-func (r *Rests) limitWait(usual, waited time.Duration) time.Duration {
-	if r == nil || r.length == 0 {
-		return usual
-	}
-	return min(usual, max(r.awakeFor(waited), waitBetweenRests))
-}
-
-// awakeFor returns how much longer a client must ask before rests of a fixed length.
-func (r *Rests) awakeFor(waited time.Duration) time.Duration {
-	return max(waitBeforeRest-waited, r.truePollsLeft())
-}
-
 // truePollsLeft returns how long a waiter takes for its share of the remaining true polls.
 func (r *Rests) truePollsLeft() time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return time.Duration((r.truePolls-r.polled)/len(r.waiters)) * r.gap()
+	return time.Duration(r.truePollsDue()/len(r.waiters)) * r.gap()
 }
 
 // gap is the mean time between two requests of a waiter.
 func (r *Rests) gap() time.Duration { return cmp.Or(time.Duration(r.polls.Gap), r.pause) }
-
-// afterRefusal lets a client rest before its next acquire. took is how long the last one lasted.
-func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
-	switch {
-	case r == nil:
-	case r.length == 0 && r.inAcquire && r.polls.AreFast() && took > RetryPause: // it rests inside the next one
-	case r.length == 0 && a.scenario.Client.Attempts == 0:
-		_, d := r.untilChange(a.Name, false, took, nil)
-		r.record(a.Name, a.Emit, d)
-	case r.length > 0 && r.awakeFor(waited) <= 0:
-		a.driver.Spend(r.length)
-		r.record(a.Name, a.Emit, r.length)
-	}
-}
 
 // record notes a rest, unless it took no time.
 func (r *Rests) record(client string, emit func(history.Event), d time.Duration) {
@@ -289,17 +270,26 @@ func (r *Rests) record(client string, emit func(history.Event), d time.Duration)
 		return
 	}
 	r.mu.Lock()
-	r.rested += d
+	r.rested += max(d-r.lockedOutFor(), 1)
+	r.restedInAcquire = r.restedInAcquire || r.waiters[client].deadline > 0
 	r.mu.Unlock()
 	emit(history.Event{Kind: history.Rested, Client: client, Dur: int64(d)})
 }
 
-// skippedPolls estimates how many polls the rests have saved. It is 0 only if nobody has rested.
-func (r *Rests) skippedPolls() int {
+// doubts returns [Outcome].SkippedPolls and Overslept.
+func (r *Rests) doubts(report check.Report) (skippedPolls int, overslept bool) {
 	if r == nil {
-		return 0
+		return 0, false
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return int((r.rested + r.gap() - 1) / r.gap())
+	if r.restedInAcquire || dependsOnAsking(report) {
+		skippedPolls = int((r.rested + r.gap() - 1) / r.gap())
+	}
+	return skippedPolls, r.lockOut.overslept
+}
+
+// dependsOnAsking reports whether a run might hold the time in which nobody asked against the lock.
+func dependsOnAsking(report check.Report) bool {
+	return report.Unknown != "" || len(report.Findings) > 0 || slices.ContainsFunc(report.Violations, check.Violation.IsDelay)
 }

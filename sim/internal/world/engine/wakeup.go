@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -27,15 +28,7 @@ func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, 
 	left := func() time.Duration { return r.nextMoment(waiters, pause) - lead - r.clock.Now() }
 	setResting(waiters, true)
 	for woken := false; !woken && left() > pause; {
-		if r.changed == nil {
-			r.changed = make(chan struct{})
-		}
-		changed, d := r.changed, left()
-		r.mu.Unlock()
-		if woken = r.wait(d, changed, early); woken {
-			time.Sleep(time.Duration(1 + rng.Int64N(int64(time.Millisecond)))) // leaves the instant of the change
-		}
-		r.mu.Lock()
+		woken = r.sleep(left(), early, rng)
 	}
 	setResting(waiters, false)
 	return waiters, r.clock.Now() - began
@@ -49,7 +42,7 @@ func setResting(waiters []*waiter, resting bool) {
 
 // mayRest returns the waiters that rest if a thread or a process does. It returns none if any thread must stay awake.
 func (r *Rests) mayRest(client string, inAcquire bool) (waiters []*waiter) {
-	if r.polled < r.truePolls || r.isHit(history.Process(client)) {
+	if r.truePollsDue() > 0 || r.isHit(history.Process(client)) {
 		return nil
 	}
 	for _, w := range r.threads[client] {
@@ -100,15 +93,21 @@ func (r *Rests) nextMoment(waiters []*waiter, pause time.Duration) time.Duration
 	return slices.Min(moments)
 }
 
-// wait reports whether the wait was cut short.
-func (r *Rests) wait(d time.Duration, changed, early <-chan struct{}) (woken bool) {
-	timer := time.NewTimer(d)
+// sleep waits without the mutex, and reports whether a change or early has cut that short.
+func (r *Rests) sleep(d time.Duration, early <-chan struct{}, rng *rand.Rand) (woken bool) {
+	if r.changed == nil {
+		r.changed = make(chan struct{})
+	}
+	changed, timer := r.changed, time.NewTimer(d)
 	defer timer.Stop()
+	r.mu.Unlock()
+	defer r.mu.Lock()
 	select {
 	case <-timer.C:
 		return false
 	case <-changed:
 	case <-early:
 	}
+	time.Sleep(time.Duration(1 + rng.Int64N(int64(time.Millisecond)))) // leaves the instant of the change
 	return true
 }

@@ -39,7 +39,7 @@ func isPoll(e history.Event) bool {
 // watchWaiter sets the traits GivesUp, Pause, Patient and Polls. It watches a short wait with true polls, and
 // a long one with rests.
 func (p prober) watchWaiter(t *history.Traits) {
-	wait, long := min(p.pollingTime, engine.LongWait(p.lease)), engine.LongWait(p.lease)
+	wait, long := min(p.pollingTime, p.longWait(t)), p.longWait(t)
 	polled := p.waitForTakenKey(wait, t.Endless, nil)
 	if wait < long && polled.pause > longestPause { // it backs off, so the long wait has few polls too
 		wait, polled = long, p.waitForTakenKey(long, t.Endless, nil)
@@ -63,9 +63,17 @@ func (p prober) watchWaiter(t *history.Traits) {
 	}
 }
 
+// longWait is the longest acquire in which a waiter will rest. Those of an eager one do not grow with the lease.
+func (p prober) longWait(t *history.Traits) time.Duration {
+	if t.Eager {
+		return engine.LongWait(history.UsualLease)
+	}
+	return engine.LongWait(p.lease)
+}
+
 // watchRests finds out what rests do to an acquire that has outlasted the short wait.
 func (p prober) watchRests(t *history.Traits, polled futileWait) {
-	wait := engine.LongWait(p.lease)
+	wait := p.longWait(t)
 	resting := &history.Traits{Pause: t.Pause, Patient: true, Database: p.database, Polls: history.Polls{Gap: t.Polls.Gap, Forever: true}}
 	rested := p.waitForTakenKey(wait, t.Endless, resting)
 	// A lock with a timeout for each try sends a request during a rest, or fails. One that times its tries pauses longer.
@@ -135,7 +143,7 @@ func (p prober) waitForTakenKey(wait time.Duration, endless bool, t *history.Tra
 // watchEagerness sets the traits Eager, Pause and Polls if a waiter would send thousands of commands during one lease.
 func (p prober) watchEagerness(t *history.Traits) {
 	const (
-		longest = 2 * time.Minute
+		longest = engine.LongLease
 		enough  = 2000
 	)
 	if p.lease <= longest {

@@ -89,7 +89,7 @@ func (f *findings) releaseHasResult() bool {
 }
 
 func (f *findings) waitersMayRest() bool {
-	return engine.KeyDecides(f.strategy, f.Traits) && !f.Eager && !lockinfo.IsBuiltin(f.strategy.Name)
+	return engine.KeyDecides(f.strategy, f.Traits) && !lockinfo.IsBuiltin(f.strategy.Name)
 }
 
 func (f *findings) mayNotNeedBySections() bool {

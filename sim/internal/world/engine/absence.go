@@ -1,0 +1,82 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// This file lets a client rest between two acquires. A real caller may ask again at any time, so such a run is
+// a true one.
+
+const (
+	// waitBeforeRest is for how long a client asks before it rests although it might succeed. It outlasts
+	// go-redis's timeouts, and the short faults of the built-in scenarios.
+	waitBeforeRest = 20 * time.Second
+	// waitBetweenRests is the limit of its acquires from then on, if rests have a fixed length.
+	waitBetweenRests = 400 * time.Millisecond
+	// LongLease is the lease beyond which a client asks no more often in each lease than it does in a usual one.
+	LongLease = 2 * time.Minute
+)
+
+// afterRefusal lets a client rest before its next acquire. took is how long the last one lasted.
+func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
+	if r == nil {
+		return
+	}
+	var d time.Duration
+	restsInNextAcquire := r.length == 0 && r.inAcquire && r.polls.AreFast() && took > RetryPause
+	isFutile, isBlocked := r.outlook(a.Name)
+	switch {
+	case isFutile && restsInNextAcquire:
+	case isFutile && a.scenario.Client.Attempts == 0:
+		_, d = r.untilChange(a.Name, false, took, nil)
+	case r.awakeFor(waited) > 0:
+	case isBlocked && r.lease > LongLease:
+		stretch := float64(r.lease) / float64(history.UsualLease)
+		d = r.untilTurn(a.Name, max(r.length, times(took+RetryPause, stretch)))
+	case r.length > 0:
+		d = r.length
+		a.driver.Spend(d)
+	}
+	r.record(a.Name, a.Emit, d)
+}
+
+// outlook reports whether a client's next tries would show nothing, and whether the key or a fault is in its way.
+func (r *Rests) outlook(client string) (isFutile, isBlocked bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.oneKey {
+		return false, false
+	}
+	return !r.numbered && len(r.mayRest(client, false)) > 0, r.owner != "" || r.isHit(history.Process(client))
+}
+
+// untilTurn rests until the key changes hands, a fault ends or a planned moment is near, but at most for longest.
+// The polls of others do not end it, even if they write.
+func (r *Rests) untilTurn(client string, longest time.Duration) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	began, turns, pause := r.clock.Now(), r.turns, max(r.pause, RetryPause)
+	for r.turns == turns && !Closed(r.over) {
+		left := min(began+longest, r.nextMoment(nil, pause)-pausesAwake*pause) - r.clock.Now()
+		if left <= pause {
+			break
+		}
+		r.sleep(left, r.over, r.waiters[client].rng)
+	}
+	return r.clock.Now() - began
+}
+
+// limitWait returns the limit of the next acquire, for a client that has waited so long already.
+func (r *Rests) limitWait(usual, waited time.Duration) time.Duration {
+	if r == nil || r.length == 0 {
+		return usual
+	}
+	return min(usual, max(r.awakeFor(waited), waitBetweenRests))
+}
+
+// awakeFor returns how much longer a client must ask before it rests although it might succeed.
+func (r *Rests) awakeFor(waited time.Duration) time.Duration {
+	return max(waitBeforeRest-waited, r.truePollsLeft())
+}
