@@ -2,7 +2,7 @@
 # Times whole tests of some locks. It needs an idle Linux machine, whose CPU time it counts, and Python, Node and Java.
 #
 #	internal/dev/speed.sh [CHECKOUT...]    this checkout and the others, in turn
-#	CASES='poller expiry'                  chooses some cases
+#	CASES='poller@300 expiry'              chooses some cases; a number is a lease in seconds
 set -euo pipefail
 checkouts=()
 for checkout in "$(dirname "$0")/../.." "$@"; do checkouts+=("$(realpath "$checkout")"); done
@@ -17,7 +17,8 @@ export SIMRUN_PYTHON SIMRUN_COST_FILE=$work/cost
 # Older checkouts refuse an adapter that accepts "library".
 mkdir "$work/redisson"
 cp examples/testing/java/pom.xml "$work/redisson"
-sed 's/, "library")/)/' examples/testing/java/PlainRedisson.java >"$work/redisson/PlainRedisson.java"
+declared='"lease", Duration.ofSeconds(Long.parseLong(System.getenv("BENCH_LEASE")))'
+sed 's/, "library")/), '"$declared/" examples/testing/java/PlainRedisson.java >"$work/redisson/PlainRedisson.java"
 
 build() {
   local checkout=$1 bin=$2
@@ -27,10 +28,14 @@ build() {
   go test -C "$checkout" -vet=off -c -o "$bin/locks" -overlay "$work/overlay.json" "./$locks"
 }
 
-play() {
-  case $1 in
+play() { # CASE CHECKOUT
+  export BENCH_LEASE=0
+  [[ $1 != *@* ]] || BENCH_LEASE=${1#*@}
+  case ${1%@*} in
   TestLock) ./gotest -test.run '^TestLock$' ;;
   poller) ./locks -test.run TestPoller ;;
+  processes) (cd "$2/$locks" && "$OLDPWD/locks" -test.run TestPoller -simrun.processes) ;;
+  short-wait) ./simrun all -strategy "$here/$locks/../short_wait.py" ;;
   lock-out) ./locks -test.run TestLockOut ;;
   redis-py) ./simrun all -strategy "$here/examples/testing/python/libraries/redis_py.py" ;;
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
@@ -47,13 +52,14 @@ clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{printf "%.2f %s\n", ($2+$3+$4+$
 counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands %5d client starts", r, c, s}' "$SIMRUN_COST_FILE"; }
 
 for i in "${!checkouts[@]}"; do build "${checkouts[i]}" "$work/$i"; done
-for name in ${CASES:-TestLock poller lock-out redis-py redlock spring redisson expiry}; do
+cases=(TestLock lock-out redis-py redlock spring expiry {poller,short-wait,redisson}@{30,300,43200} processes@300)
+for name in ${CASES:-${cases[*]}}; do
   for i in "${!checkouts[@]}"; do
     : >"$SIMRUN_COST_FILE"
     before=$(clocks) code=0
-    (cd "$work/$i" && play "$name" >output 2>&1) || code=$?
+    (cd "$work/$i" && play "$name" "${checkouts[i]}" >output 2>&1) || code=$?
     [ "$code" -le 1 ] || { cat "$work/$i/output" >&2; exit "$code"; }
     echo "$before $(clocks)" | awk -v name="$name" -v counts="$(counts)" -v where="${checkouts[i]}" \
-      '{printf "%-9s %6.1f s of CPU %6.1f s of wall time %48s  %s\n", name, $3-$1, $4-$2, counts, where}'
+      '{printf "%-16s %6.1f s of CPU %6.1f s of wall time %48s  %s\n", name, $3-$1, $4-$2, counts, where}'
   done
 done

@@ -46,8 +46,9 @@ type Child struct {
 	o    Options
 	done chan struct{} // closed once the process has been waited for
 
-	pings  *pingSocket // nil unless Options.Pinged
-	paused pauseClock
+	pings   *pingSocket // nil unless Options.Pinged
+	paused  pauseClock
+	threads threadWatch
 
 	signals sync.Mutex   // serializes signals
 	pauses  atomic.Int32 // not resumed yet, or about to begin
@@ -119,6 +120,7 @@ func (c *Child) run(ctx context.Context, started chan<- error) {
 		go c.limitMemory()
 	}
 	_ = c.cmd.Wait() // its result is in cmd.ProcessState
+	c.threads.close()
 	c.sweep()
 	forget()
 	if c.Out != nil {

@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"io"
 	"os"
-	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -68,17 +66,18 @@ func (c *Child) Ping(ctx context.Context) (excused time.Duration, err error) {
 	case <-c.done: // another process may have its pid by now
 		err = ErrDied
 	default:
-		err = awaitProgress(ctx, c.Pid())
+		err = c.awaitProgress(ctx)
 	}
 	return c.paused.total(), err
 }
 
-// awaitProgress waits until a process has used CPU time, or until none of its threads is held up.
-func awaitProgress(ctx context.Context, pid int) error {
-	const pollInterval = 5 * time.Millisecond
-	isHeldUp := func(thread stat) bool { return strings.Contains("RDT", thread.state) } // by a core, a disk or a signal
-	before := cpuOf(pid)
-	for slices.ContainsFunc(tasksOf(pid), isHeldUp) {
+const pollInterval = 5 * time.Millisecond
+
+// awaitProgress waits until the process has used CPU time, or until none of its threads is held up.
+func (c *Child) awaitProgress(ctx context.Context) error {
+	pid := c.Pid()
+	for c.threads.isHeldUp(pid) {
+		before := cpuOf(pid)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()

@@ -13,12 +13,13 @@ import (
 
 // stat is what the system reports about a process or a thread.
 type stat struct {
-	pid    int
-	thread int
-	state  string // one letter; see [Child.State]
-	group  int
-	born   string // the start time, which tells apart processes with the same pid; may be empty
-	cpu    time.Duration
+	pid     int
+	thread  int
+	state   string // one letter; see [Child.State]
+	group   int
+	born    string // the start time, which tells apart processes with the same pid; may be empty
+	cpu     time.Duration
+	threads int // of its process
 }
 
 // dead reports whether a process is a zombie, or about to be one.
@@ -28,7 +29,7 @@ func (s stat) dead() bool { return s.state == "Z" || s.state == "X" }
 // parenthesis, since the name before it may contain spaces and parentheses:
 // state, parent, group, and so on.
 func parseStat(text string) (stat, error) {
-	const utime, stime, starttime = 11, 12, 19
+	const utime, stime, threads, starttime = 11, 12, 17, 19
 	const clockTick = 10 * time.Millisecond // their unit, USER_HZ
 	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
 	if len(fields) < 3 || len(fields[0]) != 1 {
@@ -40,6 +41,7 @@ func parseStat(text string) (stat, error) {
 	}
 	s := stat{state: fields[0], group: group}
 	if len(fields) > starttime {
+		s.threads, _ = strconv.Atoi(fields[threads])
 		s.born = fields[starttime]
 		user, _ := strconv.Atoi(fields[utime])
 		system, _ := strconv.Atoi(fields[stime])

@@ -157,7 +157,8 @@ func (e *env) runOptions() runner.Options {
 	o.MaxWork = e.flags.maxWork
 	o.Warn = func(warning string) { e.warnf("%s", warning) }
 	if e.onTerminal() && !e.flags.quiet {
-		o.Found = announcer(e.err, cmp.Or(reports.TerminalFor(e.err).Width, columns))
+		width := cmp.Or(reports.TerminalFor(e.err).Width, columns)
+		o.Found = runner.Announcer(func(line string) { fmt.Fprintf(e.err, "\r%-*s\n", width-1, line) }) // over the status line
 	}
 	return o
 }

@@ -91,6 +91,9 @@ func conclude(e *env, dir string, before, r results.Results) (int, error) {
 func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Results, error) {
 	o.Dir, o.Pool = dir, pool.New(o.Options) // the sweep keeps the probe and the warm interpreters
 	defer o.Pool.Close()
+	if isLog := !e.onTerminal() && !e.flags.quiet; isLog && len(p.Scenarios) > 1 { // the report of a single one follows at once
+		o.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
+	}
 	r, broken := runner.Run(e.interruptible(), p, o)
 	if broken != nil && len(r.Scenarios) == 0 {
 		return r, broken

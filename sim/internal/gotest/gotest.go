@@ -56,6 +56,10 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	defer giveUp(nil)
 	at = at.asWanted(ctx, t, &s)
 	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp}
+	isWhole := len(names) == 0 && testflags.Seed == 0 && !filtersSubtests(t)
+	if isWhole { // without -v, go test holds back the log until the test ends
+		all.found = runner.Announcer(func(line string) { fmt.Printf("%s: %s\n", t.Name(), line) })
+	}
 	all.open(ctx)
 	defer all.close()
 	jobs := make([]job, len(inputs))
@@ -75,7 +79,6 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 			break
 		}
 	}
-	isWhole := len(names) == 0 && testflags.Seed == 0 && !filtersSubtests(t)
 	if len(names) == 0 && !all.futile {
 		all.declaredWork(ctx)
 	}
@@ -134,7 +137,7 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 		return nil, fmt.Errorf("in Accept, %w", err)
 	}
 	builtin := scenarios.Builtin()
-	slices.SortStableFunc(builtin, func(a, b *scenarios.Scenario) int { return rank(a.Name) - rank(b.Name) })
+	slices.SortStableFunc(builtin, runner.CompareOrder)
 	var inputs []runner.Input
 	for _, sc := range builtin {
 		if _, taken := sc.Expect[s.Name]; taken {
@@ -166,21 +169,6 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 // About reports whether a built-in scenario is part of a lock's test.
 func About(s strategy.Strategy, sc *scenarios.Scenario) bool { return s.Info().Suits(sc) }
 
-// early lists short scenarios that catch common mistakes. They run first, so that go test -v
-// shows most broken locks at once.
-var early = []string{
-	"flash-sale", "check-then-delete", "crash-between-commands", "bare-extend", "cancelled-release",
-	"refused-release", "resent-acquire", "cancelled-acquire", "failed-acquire", "check-then-extend",
-	"late-grant", "renewal-fails-once", "slow-replies",
-}
-
-func rank(scenario string) int {
-	if i := slices.Index(early, scenario); i >= 0 {
-		return i
-	}
-	return len(early)
-}
-
 // session is one call of [Test].
 type session struct {
 	t        *testing.T
@@ -199,6 +187,7 @@ type session struct {
 	futile   bool                    // further scenarios can show nothing new
 	giveUp   context.CancelCauseFunc // skips the remaining scenarios
 	live     Player                  // nil in virtual time
+	found    func(results.Defect)    // may be nil
 
 	mayRunAhead context.Context
 	stopAhead   context.CancelFunc
@@ -283,6 +272,9 @@ func (s *session) judge(ctx context.Context, t *testing.T, j *job) results.Scena
 			s.obstacle += findings(cell) // with the stack
 		}
 		t.FailNow() // conclude says why
+	}
+	for i := 0; s.found != nil && i < len(r.Defects); i++ {
+		s.found(r.Defects[i])
 	}
 	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once
 		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))

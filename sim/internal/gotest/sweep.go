@@ -51,6 +51,7 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 		ByKind:  !isGiven("simrun.sweep") && explore.ByKindByDefault(s.strategy.Info()),
 		Options: s.caseOptions(),
 	}
+	o.Options.Found = s.found
 	if end, bounded := ctx.Deadline(); bounded {
 		o.For = max(time.Until(end)/2, 1) // other tests need time too
 	}

@@ -105,7 +105,7 @@ type Options struct {
 	Earlier func() []results.Scenario
 	// Progress is called at the start, after each run and at the end, never concurrently.
 	Progress func(Progress)
-	// Found, if set, gets each defect of each run that fails a lock, as soon as the run ends. It is called as Progress is.
+	// Found, if set, gets each defect of each run that fails a lock, as soon as that is confirmed. It is called as Progress is.
 	Found  func(results.Defect)
 	Live   Live           // if set, it replaces the children, and runs up to Procs seeds at once
 	Setup  *results.Setup // describes live runs

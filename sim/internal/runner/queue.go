@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -20,9 +21,11 @@ type queue struct {
 	probes       sync.Map // by strategy; see liveTraits
 
 	mu         sync.Mutex
-	cells      []*cell // in the order of the plan
-	spent      int     // the cells before this index have no seeds left
-	reruns     []task  // go before new seeds
+	cells      []*cell            // in the order of the plan
+	order      []*cell            // in which they run
+	suggested  map[[2]string]bool // by lock and defect; see announce
+	spent      int                // in that order, the cells before this index have no seeds left
+	reruns     []task             // go before new seeds
 	progress   Progress
 	historyErr error // of the first history that could not be written
 	// onRun, if set, sees each run after it was added. The mutex is held.
@@ -57,6 +60,8 @@ type task struct {
 	pool.Order
 	cell  *cell
 	rerun bool // the seed has been counted, and runs again for its history or to test its replay
+
+	suggestion *verdict.Run // if not nil, the task only repeats this run for [queue.announce]
 }
 
 func newQueue(p Plan, o Options) *queue {
@@ -65,7 +70,7 @@ func newQueue(p Plan, o Options) *queue {
 		o.Progress = func(Progress) {}
 	}
 	first, count := p.share()
-	q := &queue{plan: p, opt: o, batch: min(max(count/(8*o.Procs), 1), 25)}
+	q := &queue{plan: p, opt: o, suggested: map[[2]string]bool{}, batch: min(max(count/(8*o.Procs), 1), 25)}
 	if o.Live != nil {
 		q.batch = 1
 	}
@@ -93,6 +98,10 @@ func newQueue(p Plan, o Options) *queue {
 			}
 			q.cells = append(q.cells, c)
 		}
+	}
+	q.order = slices.Clone(q.cells)
+	if slices.ContainsFunc(q.cells, func(c *cell) bool { return !lockinfo.IsBuiltin(c.Strategy.Name) }) {
+		slices.SortStableFunc(q.order, func(a, b *cell) int { return CompareOrder(a.Scenario, b.Scenario) })
 	}
 	return q
 }
@@ -142,10 +151,10 @@ func (q *queue) seedTask(c *cell, first uint64, count int) task {
 // nextCell returns the cell with the most seeds left in the first unfinished scenario. Its
 // strategies advance together, so they can be compared after an interrupt.
 func (q *queue) nextCell() (pick *cell) {
-	for q.spent < len(q.cells) && !q.cells[q.spent].hasSeeds() {
+	for q.spent < len(q.cells) && !q.order[q.spent].hasSeeds() {
 		q.spent++
 	}
-	for _, c := range q.cells[q.spent:] {
+	for _, c := range q.order[q.spent:] {
 		if pick != nil && c.input != pick.input {
 			break
 		}
@@ -175,21 +184,13 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	c.done.add(got.Seed)
 	c.addRun(&got.Run)
 	if more := q.plan.Count - c.Planned; more > 0 && got.Story.Missing != "" {
-		c.Planned, c.left, q.spent = q.plan.Count, more, min(q.spent, c.index) // another seed may have the required events
+		c.Planned, c.left, q.spent = q.plan.Count, more, 0 // another seed may have the required events
 		q.progress.Runs += more
 	}
 	if got.History != nil {
 		c.held = append(c.held, got)
 	}
-	if q.opt.Found != nil && !lockinfo.IsBuiltin(c.Strategy.Name) {
-		for _, d := range verdict.Failing(c.Scenario, c.Strategy, &got.Run) {
-			if c.Worker {
-				d.Worker = q.opt.Setup.Worker
-			}
-			d.Proof.Rested = len(got.Unconfirmed) > 0
-			q.opt.Found(d)
-		}
-	}
+	q.announce(c, &got.Run)
 	if q.onRun != nil {
 		q.onRun(c, &got.Run)
 	}

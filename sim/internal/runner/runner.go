@@ -123,6 +123,9 @@ func (q *queue) doTasks(ctx context.Context) (err error) {
 
 // playVirtual runs a task in a child.
 func (q *queue) playVirtual(ctx context.Context, t task) error {
+	if t.suggestion != nil {
+		return q.preview(ctx, t)
+	}
 	t.Pace = func(seed uint64, sections int, took time.Duration) { q.pace(t.cell, seed, sections, took) }
 	return q.opt.Pool.Do(ctx, t.Order, func(got *pool.Outcome) bool { return q.add(&t, got) })
 }

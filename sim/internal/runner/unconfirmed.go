@@ -115,6 +115,11 @@ func (q *queue) confirm(ctx context.Context) error {
 		}
 		wasGivenUp := c.givenUp()
 		c.replace(candidates)
+		for _, one := range candidates {
+			if one.Replacement != nil {
+				q.announce(c, &one.Replacement.Run)
+			}
+		}
 		doubtsOthers := c.unconfirmed.Seeds.size() > len(candidates) && slices.ContainsFunc(candidates, confirmer.Doubts)
 		if doubtsOthers || wasGivenUp && !c.givenUp() {
 			q.startOver(c)

@@ -1,4 +1,4 @@
-// Package locks has the Go locks that internal/dev/speed.sh times. Both tests fail, as those of most real locks do.
+// Package locks has the Go locks that internal/dev/speed.sh times. The tests fail, as those of most real locks do.
 // It uses only the public API, so it also builds in an older checkout.
 package locks
 
@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"os"
 	"testing"
 	"time"
 
@@ -43,8 +44,24 @@ func (p *poller) unlock(ctx context.Context) error {
 	return err
 }
 
+// lease is BENCH_LEASE in seconds, or 0 without that variable.
+var lease, _ = time.ParseDuration(os.Getenv("BENCH_LEASE") + "s")
+
+// It ignores its caller and gives up after five seconds, as many uses of redis-py's Lock do.
+func TestShortWait(t *testing.T) {
+	simtest.Test(t, simtest.Strategy{Lease: lease, MaxWork: 2 * time.Second, New: func(e simtest.Env) (lock.Locker, error) {
+		p := &poller{Env: e}
+		briefly := func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+			defer cancel()
+			return p.lock(ctx)
+		}
+		return &simtest.Methods{Lock: briefly, Unlock: p.unlock}, nil
+	}})
+}
+
 func TestPoller(t *testing.T) {
-	simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+	simtest.Test(t, simtest.Strategy{Lease: lease, New: func(e simtest.Env) (lock.Locker, error) {
 		p := &poller{Env: e}
 		return &simtest.Methods{Lock: p.lock, Unlock: p.unlock}, nil
 	}})
@@ -52,7 +69,7 @@ func TestPoller(t *testing.T) {
 
 // The first holder replaces its key with one that never expires.
 func TestLockOut(t *testing.T) {
-	simtest.Test(t, simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+	simtest.Test(t, simtest.Strategy{Lease: lease, New: func(e simtest.Env) (lock.Locker, error) {
 		p := &poller{Env: e}
 		unlock := func(ctx context.Context) error {
 			return errors.Join(p.Redis.Set(ctx, p.Key, "data", 0).Err(), p.unlock(ctx))
