@@ -3,6 +3,7 @@
 #
 #	internal/dev/speed.sh [CHECKOUT...]    this checkout and the others, in turn
 #	CASES='poller@300 expiry'              chooses some cases; a number is a lease in seconds
+#	PATIENCE=10m                           stops Redisson, whose pings take hours with a lease of 12 h
 set -euo pipefail
 checkouts=()
 for checkout in "$(dirname "$0")/../.." "$@"; do checkouts+=("$(realpath "$checkout")"); done
@@ -40,7 +41,7 @@ play() { # CASE CHECKOUT
   redis-py) ./simrun all -strategy "$here/examples/testing/python/libraries/redis_py.py" ;;
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
   spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
-  redisson) ./simrun all -strategy "$work/redisson/PlainRedisson.java" ;;
+  redisson) timeout "${PATIENCE:-10m}" ./simrun all -strategy "$work/redisson/PlainRedisson.java" ;;
   expiry) ./simrun -scenario expiry ;;
   esac
 }
@@ -58,6 +59,7 @@ for name in ${CASES:-${cases[*]}}; do
     : >"$SIMRUN_COST_FILE"
     before=$(clocks) code=0
     (cd "$work/$i" && play "$name" "${checkouts[i]}" >output 2>&1) || code=$?
+    [ "$code" != 124 ] || { echo "$name was stopped unfinished in ${checkouts[i]}:" && code=0; }
     [ "$code" -le 1 ] || { cat "$work/$i/output" >&2; exit "$code"; }
     echo "$before $(clocks)" | awk -v name="$name" -v counts="$(counts)" -v where="${checkouts[i]}" \
       '{printf "%-16s %6.1f s of CPU %6.1f s of wall time %48s  %s\n", name, $3-$1, $4-$2, counts, where}'

@@ -19,6 +19,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
@@ -273,8 +274,10 @@ func (s *session) judge(ctx context.Context, t *testing.T, j *job) results.Scena
 		}
 		t.FailNow() // conclude says why
 	}
-	for i := 0; s.found != nil && i < len(r.Defects); i++ {
-		s.found(r.Defects[i])
+	if s.found != nil && cell.Verdict == results.Fail {
+		for _, d := range verdict.Defects(results.Results{Scenarios: s.judged}) { // together they show what is a consequence
+			s.found(d)
+		}
 	}
 	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once
 		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))

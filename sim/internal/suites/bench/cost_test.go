@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -15,13 +16,15 @@ import (
 func TestTheDefaultTestCostsNoMore(t *testing.T) {
 	testneeds.InCI(t)
 	for test, most := range map[string]pool.Cost{
-		"TestPoller":  {Runs: 1390, Commands: 98_025, Starts: 3476},
-		"TestLockOut": {Runs: 460, Commands: 513_219, Starts: 1438},
+		"TestPoller":          {Runs: 1, Commands: 98_025, Starts: 3476},
+		"TestLockOut":         {Runs: 1, Commands: 513_219, Starts: 1438},
+		"TestShortWait 43200": {Runs: 1},
 	} {
+		test, lease, _ := strings.Cut(test, " ")
 		file := filepath.Join(t.TempDir(), "cost")
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-count=1", "-run", test, "./testdata/locks")
-		cmd.Env = append(os.Environ(), pool.CostEnv+"="+file)
-		printed, _ := cmd.CombinedOutput() // both locks have defects
+		cmd.Env = append(os.Environ(), pool.CostEnv+"="+file, "BENCH_LEASE="+lease)
+		printed, _ := cmd.CombinedOutput() // the locks have defects
 		counts, _ := os.ReadFile(file)
 		var got pool.Cost
 		if _, err := fmt.Sscan(string(counts), &got.Runs, &got.Commands, &got.Starts); err != nil {

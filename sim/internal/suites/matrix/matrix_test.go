@@ -40,7 +40,8 @@ func TestMain(m *testing.M) {
 		kit.Register(c.lock)
 	}
 	kit.Register("third/digest-in-package", "shared/passes-key", "shared/one-sender", "forms/all/right", "plain/none+lease=2s")
-	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease})...)
+	kit.Register(slices.Sorted(maps.Keys(kit.LongWaiters()))...)
+	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease, brokenForMinutes})...)
 	kit.Register(slices.Sorted(maps.Keys(outlastsLease))...)
 	kit.Register(reachedLocks()...)
 	kit.Register("quorum/sound", "quorum/returns-early", "quorum/releases-under-request", "quorum/plain-delete")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -8,8 +9,10 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
@@ -122,6 +125,38 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 		})
 	}
 }
+
+func TestAMistakeThatNeedsALongWaitIsCaughtAtEachLease(t *testing.T) {
+	testneeds.InCI(t)
+	children, locks := newPool(t), kit.LongWaiters()
+	delete(locks, "waiters/keeps-its-backoff+lease=30s") // whether its pause covers the release is chance
+	for _, lock := range testneeds.Sample(t, 5, slices.Sorted(maps.Keys(locks))) {
+		if r := runPlan(t, children, planOf(t, lock, 1, "hung-holder")); r.Verdict != results.Fail {
+			t.Errorf("%s: the verdict is %s", lock, r.Verdict)
+		}
+	}
+}
+
+func TestADefectIsNamedInTheFirstFifthOfItsScenarios(t *testing.T) {
+	testneeds.InCI(t)
+	plan := planOf(t, brokenForMinutes, 1)
+	for _, sc := range played() {
+		plan.Scenarios = append(plan.Scenarios, runner.Input{Scenario: sc})
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var at runner.Progress
+	o := runner.Options{Options: pool.Options{Procs: 1}, Progress: func(p runner.Progress) { at = p }, Found: func(d results.Defect) {
+		if d.Name == "unchecked-release" && !d.Proof.Rested {
+			stop()
+		}
+	}}
+	if _, err := runner.Run(ctx, plan, o); err != nil || 5*at.Ran > at.Runs {
+		t.Errorf("it took %d of %d runs (%v)", at.Ran, at.Runs, err)
+	}
+}
+
+const brokenForMinutes = "plain/plain-delete+lease=5m"
 
 func TestAFindingSaysIfItsWaitersRested(t *testing.T) {
 	for lock, rested := range map[string]bool{"plain/plain-delete": false, longLease: true} {

@@ -46,10 +46,8 @@ func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
 func (r *Rests) outlook(client string) (isFutile, isBlocked bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.oneKey {
-		return false, false
-	}
-	return !r.numbered && len(r.mayRest(client, false)) > 0, r.owner != "" || r.isHit(history.Process(client))
+	isBlocked = r.oneKey && (r.owner != "" || r.isHit(history.Process(client)))
+	return !r.numbered && len(r.mayRest(client, false)) > 0, isBlocked
 }
 
 // untilTurn rests until the key changes hands, a fault ends or a planned moment is near, but at most for longest.

@@ -67,8 +67,7 @@ func (j Job) planRests() restPlan {
 		t = *j.Traits
 	}
 	plan := restPlan{pause: time.Duration(t.Pause), polls: t.Polls, truePolls: j.truePolls(), holderHasTimers: t.Renews || t.NeedsContext || t.Signals}
-	// With several keys, only the expiry of the last one is a planned moment. A fast poller has to do with that.
-	oneKey := s.Servers <= 1 && (c.Keys <= 1 || t.Polls.AreFast()) && c.Readers == 0 && c.Neighbours == ""
+	plan.seesKey = s.Servers <= 1 && c.Readers == 0 && c.Neighbours == ""
 	switch {
 	case j.RestTrial.Length > 0:
 		plan.longest = j.RestTrial.Length
@@ -76,18 +75,20 @@ func (j Job) planRests() restPlan {
 		return restPlan{}
 	case t.Eager || j.Strategy.Claim: // it would poll through a lease of hours, or a lease for each section
 		plan.pause, plan.length = cmp.Or(plan.pause, RetryPause), s.Lease/30
-		oneKey = oneKey && KeyDecides(j.Strategy, &t)
-	case !oneKey:
+		plan.seesKey = plan.seesKey && KeyDecides(j.Strategy, &t)
+	case !plan.seesKey:
 		return restPlan{}
 	}
-	plan.oneKey, plan.confirms, plan.numbered = oneKey, j.TruePolls, j.Survey && j.RestTrial.Length == 0
+	// With several keys, only the expiry of the last one is a planned moment. A fast poller has to do with that.
+	plan.oneKey = plan.seesKey && (c.Keys <= 1 || t.Polls.AreFast())
+	plan.confirms, plan.numbered = j.TruePolls, j.Survey && j.RestTrial.Length == 0
 	// Rests change when a lock that counts its tries gives up, so it keeps its polls where that is under test.
 	waitsItOut := c.Attempts == 0 && s.Wait > 2*countedTimeout && c.AcquireEnds.Max == 0 && c.RequestDeadline.Max == 0
 	needsRests := t.Polls.AreFast() && (waitsItOut || !t.Polls.Counted)
 	enoughConnections := c.Pool == 0 || c.Pool >= c.Threads // a Go thread keeps its connection while it rests
 	// Each poll of a thread may race with another's on the lock object that they share.
-	testsRaces := c.Threads > 1 && len(s.Faults) == 0 && !t.Polls.AreFast()
-	plan.inAcquire = oneKey && !plan.numbered && enoughConnections && !testsRaces && (t.Patient && s.Wait <= LongWait(s.Lease) || needsRests)
+	plan.testsRaces = c.Threads > 1 && len(s.Faults) == 0 && !t.Polls.AreFast()
+	plan.inAcquire = plan.seesKey && !plan.numbered && enoughConnections && (t.Patient && s.Wait <= LongWait(s.Lease) || needsRests)
 	if t.Overdue > 0 {
 		plan.ownTimeout = time.Duration(t.GivesUp)
 	}

@@ -23,7 +23,7 @@ func (r *Rests) followLockOut(e *history.Event) {
 		l.overslept = l.overslept || l.skipped
 		l.since, l.skipped = at+r.lease, false
 	case history.Expired:
-		l.skipped = false
+		l.skipped = l.skipped && !r.oneKey // with one key, the waiters were awake for this
 	case history.Released, history.Crashed, history.Over:
 		l.since = max(l.since, at)
 	}

@@ -36,12 +36,14 @@ type RestTrial struct {
 
 // restPlan says how the waiters of a run may rest. The zero plan lets nobody rest.
 type restPlan struct {
-	pause     time.Duration // between two requests of a waiter
-	truePolls int           // of all waiters together, before the first rest
-	inAcquire bool          // a waiter may rest inside an acquire, and not only between two
-	oneKey    bool          // one key shows when a waiter cannot succeed
-	numbered  bool          // the run numbers its polls, so it has all those of a run whose fault counts them
-	confirms  bool          // it repeats a run with true polls
+	pause      time.Duration // between two requests of a waiter
+	truePolls  int           // of all waiters together, before the first rest
+	inAcquire  bool          // a waiter may rest inside an acquire, and not only between two
+	seesKey    bool          // the events show who has a key
+	oneKey     bool          // one key shows when a waiter cannot succeed; otherwise only a lock-out does
+	testsRaces bool          // inside an acquire, threads rest only in a lock-out
+	numbered   bool          // the run numbers its polls, so it has all those of a run whose fault counts them
+	confirms   bool          // it repeats a run with true polls
 	// length, if not 0, is that of a rest between two short acquires, where the key does not say how long to rest.
 	length time.Duration
 
@@ -78,12 +80,13 @@ type Rests struct {
 
 // waiter is what [Rests] knows of a thread.
 type waiter struct {
-	name     string
-	latest   history.Kind  // its latest step in holding the lock, such as Acquired
-	polls    int           // since the latest change
-	deadline time.Duration // of its acquire; 0 unless it is in one that waits
-	resting  bool
-	rng      *rand.Rand
+	name      string
+	latest    history.Kind  // its latest step in holding the lock, such as Acquired
+	polls     int           // since the latest change
+	deadline  time.Duration // of its acquire; 0 unless it is in one that waits
+	resting   bool
+	hasPolled bool // in its present acquire
+	rng       *rand.Rand
 }
 
 // AllowRests lets the waiters rest as [Job.Fitted] has planned. Call it before the first event.
@@ -95,7 +98,7 @@ func (s *Stage[P]) AllowRests() {
 		restPlan: s.rests, clock: s.Clock, emit: s.Emit, over: s.Over.Done(), lease: s.Scenario.Lease,
 		planned: []time.Duration{s.Scenario.Limit}, victims: map[int]string{}, waiters: map[string]*waiter{}, threads: map[string][]*waiter{},
 	}
-	if s.rests.oneKey && !s.PollsThroughLockOut {
+	if s.rests.seesKey && !s.PollsThroughLockOut {
 		s.Rests.lockOut.bound = time.Duration(check.Bound(s.header, "stuck"))
 	}
 	for _, name := range s.header.Clients {
@@ -119,6 +122,12 @@ func (r *Rests) event(e *history.Event) {
 	case history.Waiting, history.Refused:
 		if e.Client == r.owner {
 			r.ownerAskedAgain = true
+		}
+		if w := r.waiters[e.Client]; w != nil {
+			if e.Kind == history.Refused && !w.hasPolled { // or the true polls would never end
+				r.polled++
+			}
+			w.hasPolled = false
 		}
 		return
 	case history.Rested, history.Scripted:
@@ -165,6 +174,7 @@ func (r *Rests) command(e *history.Event) {
 	case e.Call == history.InAcquire:
 		w.polls++
 		r.polled++
+		w.hasPolled = true
 	default:
 		w.polls = 0
 	}
@@ -248,7 +258,7 @@ func (r *Rests) InAcquire(client string, early <-chan struct{}) {
 // timeout returns the timeout that the lock gets for an acquire. A lock that turns it into tries would have
 // thousands left at its deadline, because rests use up none.
 func (r *Rests) timeout(wait time.Duration) time.Duration {
-	if r == nil || !r.inAcquire || !r.polls.Counted {
+	if r == nil || !r.inAcquire || !r.oneKey || !r.polls.Counted {
 		return wait
 	}
 	return min(wait, max(r.truePollsLeft(), countedTimeout))
@@ -286,7 +296,7 @@ func (r *Rests) doubts(report check.Report) (skippedPolls int, overslept bool) {
 	if r.restedInAcquire || dependsOnAsking(report) {
 		skippedPolls = int((r.rested + r.gap() - 1) / r.gap())
 	}
-	return skippedPolls, r.lockOut.overslept
+	return skippedPolls, r.lockOut.overslept || r.lockOut.skipped && len(report.Findings) > 0
 }
 
 // dependsOnAsking reports whether a run might hold the time in which nobody asked against the lock.

@@ -45,6 +45,9 @@ func (r *Rests) mayRest(client string, inAcquire bool) (waiters []*waiter) {
 	if r.truePollsDue() > 0 || r.isHit(history.Process(client)) {
 		return nil
 	}
+	if needsLockOut := !r.oneKey || inAcquire && r.testsRaces; needsLockOut && r.lockedOutFor() == 0 {
+		return nil
+	}
 	for _, w := range r.threads[client] {
 		switch waits := inAcquire == (w.deadline > 0); {
 		case waits && r.isRefused(w):

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
@@ -33,6 +35,8 @@ type poller struct {
 	givesUp        time.Duration // its own timeout; 0: none
 	heedless       bool          // it ignores the end of its context
 	triesByTimeout bool
+	takesOver      time.Duration // it deletes a key that has refused it for so long; 0: never
+	refusedSince   time.Time
 }
 
 func (p *poller) Acquire(ctx context.Context) (lock.Lease, error) {
@@ -67,6 +71,11 @@ func (p *poller) try(ctx context.Context) (bool, error) {
 		p.env.Redis.Set(ctx, "waiting", p.env.Owner, time.Second)
 	}
 	won, err := p.env.Redis.SetNX(ctx, p.env.Key, fmt.Sprint(p.env.Owner, p.n), cmp.Or(p.lease, p.env.Lease)).Result()
+	if won || p.refusedSince.IsZero() {
+		p.refusedSince = began
+	} else if p.takesOver > 0 && time.Since(p.refusedSince) > p.takesOver {
+		p.env.Redis.Del(ctx, p.env.Key)
+	}
 	if p.timeout > 0 && time.Since(began) > p.timeout {
 		return false, context.DeadlineExceeded
 	}
@@ -209,5 +218,45 @@ func TestALongerLeaseCostsNoMoreTries(t *testing.T) {
 	long := playIn(t, withTruePolls(probedJob(t, poller{tries: 1, lease: 2 * time.Minute})), "foreign-delete").Report.Commands
 	if long > usual*11/10 {
 		t.Errorf("%d commands, and %d with a lease of 30 s", long, usual)
+	}
+}
+
+func TestALongLeaseCostsAtMostTwiceTheCommands(t *testing.T) {
+	for name, p := range map[string]poller{"until its deadline": {}, "for five seconds": {heedless: true, givesUp: 5 * time.Second}, "once": {tries: 1}} {
+		usual := 0
+		for _, lease := range []time.Duration{30 * time.Second, 5 * time.Minute, 12 * time.Hour} {
+			s, commands := p.strategy(), 0
+			s.Lease = lease
+			job := engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 2}
+			for _, scenario := range []string{"expiry", "crash", "gc-pause", "partition", "redis-restart"} {
+				commands += playIn(t, job, scenario).Report.Commands
+			}
+			if usual = cmp.Or(usual, commands); commands > 2*usual {
+				t.Errorf("a lock that asks %s sends %d commands with a lease of %v, and %d with 30 s", name, commands, lease, usual)
+			}
+		}
+	}
+}
+
+func TestAClientThatAsksSeldomNeedsNoRepeat(t *testing.T) {
+	out := playIn(t, probedJob(t, poller{tries: 1}), "overrun")
+	if !slices.ContainsFunc(out.Events, isRest) || len(out.Report.Violations) == 0 || out.SkippedPolls > 0 {
+		t.Errorf("want rests and violations; got %q and %d doubtful polls", signatures(out), out.SkippedPolls)
+	}
+}
+
+func TestTruePollsEndOnceALockOutIsProven(t *testing.T) {
+	for _, takesOver := range []time.Duration{0, 2 * time.Minute} {
+		job := withTruePolls(probedJob(t, poller{tries: 1, lease: redis.KeepTTL, takesOver: takesOver}))
+		short := playIn(t, job, "crash")
+		job.PollsThroughLockOut = true
+		all := playIn(t, job, "crash")
+		if short.Overslept != (takesOver > 0) || all.Overslept {
+			t.Errorf("with a takeover after %v, the waiters overslept: %t", takesOver, short.Overslept)
+		}
+		isAlike := len(all.Report.Violations) > 0 && slices.Equal(signatures(short), signatures(all))
+		if takesOver == 0 && (!isAlike || short.Report.Commands >= all.Report.Commands*2/3) {
+			t.Errorf("%q in %d commands; with all polls %q in %d", signatures(short), short.Report.Commands, signatures(all), all.Report.Commands)
+		}
 	}
 }
