@@ -25,6 +25,7 @@
 
 - name: start-deletes during its first acquire
   lock: start-deletes-in-background
+  seed: 1 # with others, A's start may delete A's own key, which is early-release
   scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s\nclient: {restart: 1s}\nfaults: [crash: {client: B, at: 0s}]"
   violations: foreign-release late-notice lost-update overlap stale-write
   defects: start-resets-key?waiter-deletes-key
