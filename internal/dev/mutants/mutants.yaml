@@ -1034,3 +1034,24 @@
   new: 'if false {'
   tests:
     - ./internal/history/cause TestRecorded/failures
+
+- name: 'rests: time in which nobody asked counts against the lock'
+  file: sim/internal/world/engine/rest.go
+  old: 'r.restedInAcquire || dependsOnAsking(report)'
+  new: 'r.restedInAcquire'
+  tests:
+    - ./sim/internal/suites/matrix TestRestsFailNoSoundLock
+
+- name: 'rests: a waiter may oversleep the end of a lock-out'
+  file: sim/internal/world/engine/lockout.go
+  old: 'l.overslept || l.skipped'
+  new: 'false'
+  tests:
+    - ./sim/internal/world/virtual TestTruePollsEndOnceALockOutIsProven
+
+- name: 'egress: only its port shows a real Redis'
+  file: internal/base/egress/egress.go
+  old: 'w.HasRedisPort() || command.Match(w.head)'
+  new: 'w.HasRedisPort()'
+  tests:
+    - ./sim/internal/suites/processes TestARealRedisGetsNothing/early-connection
