@@ -41,7 +41,7 @@ func TestRepeatedWork(t *testing.T) {
 func TestWorkThatALibraryRepeatsStandsAtItsCaller(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
-	edits := [][2]string{{"hasBegun || ", ""}, {"}, routine);", "}, work); // HERE"}}
+	edits := [][2]string{{"hasBegun || ", ""}, {"settings, routine);", "settings, work); // HERE"}}
 	o := useOf(t, misuse{Library: "redlock"}.library(), edits, "eviction")
 	if !slices.Equal(o.failing(), []string{"repeated-work"}) || !strings.Contains(blamedLine(o.Defects[0]), "HERE") {
 		t.Errorf("want only repeated-work, first and at the marked line:\n%s", o.printed)
