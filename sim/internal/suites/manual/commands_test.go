@@ -46,7 +46,7 @@ var (
 // lines, but may have other numbers.
 var smaller = []struct{ pattern, flags string }{
 	{`^(simrun|go run \.) (margin|risk) `, "-seeds 2"},
-	{`^go test -run TestLock -walk`, "-simrun.seeds=1 -simrun.sweep=0"},
+	{`^go test -run TestLock -walk`, "-simrun.seeds=2 -simrun.sweep=0"},
 }
 
 // everyTime lists the pages whose commands run in a plain go test. The others run in CI.
