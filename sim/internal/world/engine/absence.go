@@ -35,7 +35,7 @@ func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
 	case isBlocked && r.lease > LongLease:
 		stretch := float64(r.lease) / float64(history.UsualLease)
 		d = r.untilTurn(a.Name, max(r.length, times(took+RetryPause, stretch)))
-	case r.length > 0:
+	case r.length > 0 && !r.hasJustTurned():
 		d = r.length
 		a.driver.Spend(d)
 	}
@@ -50,13 +50,20 @@ func (r *Rests) outlook(client string) (isFutile, isBlocked bool) {
 	return !r.numbered && len(r.mayRest(client, false)) > 0, isBlocked
 }
 
+// hasJustTurned reports whether the key may have become free since a client's last request.
+func (r *Rests) hasJustTurned() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.oneKey && r.clock.Now()-r.turned < waitBeforeRest
+}
+
 // untilTurn rests until the key changes hands, a fault ends or a planned moment is near, but at most for longest.
 // The polls of others do not end it, even if they write.
 func (r *Rests) untilTurn(client string, longest time.Duration) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	began, turns, pause := r.clock.Now(), r.turns, max(r.pause, RetryPause)
-	for r.turns == turns && !Closed(r.over) {
+	began, turned, pause := r.clock.Now(), r.turned, max(r.pause, RetryPause)
+	for r.turned == turned && !Closed(r.over) {
 		left := min(began+longest, r.nextMoment(nil, pause)-pausesAwake*pause) - r.clock.Now()
 		if left <= pause {
 			break

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -68,9 +69,15 @@ func (j Job) planRests() restPlan {
 	}
 	plan := restPlan{pause: time.Duration(t.Pause), polls: t.Polls, truePolls: j.truePolls(), holderHasTimers: t.Renews || t.NeedsContext || t.Signals}
 	plan.seesKey = s.Servers <= 1 && c.Readers == 0 && c.Neighbours == ""
+	measure, isMeasure := guarantee.Parse(s.Name)
+	isLongMeasure := isMeasure && !measure.Polled && s.Lease > LongLease
+	t.Eager = t.Eager || isLongMeasure && lockinfo.IsBuiltin(j.Strategy.Name) // beside the user's lock, nobody sees its counts
 	switch {
 	case j.RestTrial.Length > 0:
 		plan.longest = j.RestTrial.Length
+	case !s.FitToLock && isLongMeasure: // each acquire stays as it is, because it decides the limit
+		plan.oneKey = plan.seesKey && KeyDecides(j.Strategy, &t)
+		return plan
 	case !s.FitToLock:
 		return restPlan{}
 	case t.Eager || j.Strategy.Claim: // it would poll through a lease of hours, or a lease for each section

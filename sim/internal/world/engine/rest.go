@@ -64,7 +64,7 @@ type Rests struct {
 	mu      sync.Mutex
 	polled  int           // requests of all acquires so far
 	rested  time.Duration // by all waiters so far, outside of proven lock-outs
-	turns   int           // how often the key has changed hands, or a fault has ended
+	turned  time.Duration // when the key last changed hands, or a fault ended
 	lockOut lockOut
 	owner   string               // of the key; "" if it is free
 	expiry  []time.Duration      // the end of the key's lease, and that of its TTL
@@ -146,9 +146,9 @@ func (r *Rests) event(e *history.Event) {
 	case history.Locked:
 		r.owner, r.ownerAskedAgain = e.Client, false
 		r.setExpiry(e)
-		r.turns++
+		r.turned = time.Duration(e.At)
 	case history.Unlocked, history.Expired:
-		r.turns++
+		r.turned = time.Duration(e.At)
 		r.owner = ""
 	case history.Acquired, history.Releasing, history.Released, history.Crashed, history.Restarted:
 		if w := r.waiters[e.Client]; w != nil {
@@ -160,7 +160,7 @@ func (r *Rests) event(e *history.Event) {
 		}
 	case history.Over:
 		delete(r.victims, e.Firing)
-		r.turns++
+		r.turned = time.Duration(e.At)
 	}
 	r.change()
 }

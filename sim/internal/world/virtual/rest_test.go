@@ -260,3 +260,24 @@ func TestTruePollsEndOnceALockOutIsProven(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCasesOfAGuaranteeDoNotPollThroughALongLease(t *testing.T) {
+	own := poller{tries: 1, timeout: time.Second}.strategy()
+	own.Lease = 12 * time.Hour
+	reference, _ := strategy.Lookup("naive")
+	for scenario, s := range map[string]strategy.Strategy{
+		"limit-late-grant2s-at0s-work2s-lease43200s": own, // it times out, and then meets its own key
+		"limit-crash0s-at10ms-work30ms-lease43200s":  reference,
+	} {
+		job := engine.Job{Strategy: s, Traits: traitsOf(t, s), Record: true}
+		for job.Seed = 1; job.Seed <= 5; job.Seed++ {
+			out := playIn(t, job, scenario)
+			isLate := func(e history.Event) bool {
+				return e.Kind == history.Entered && time.Duration(e.At) > own.Lease+time.Minute
+			}
+			if r := out.Report; r.Commands > 1000 || r.Sections != 2 || slices.ContainsFunc(out.Events, isLate) {
+				t.Errorf("%s, seed %d: %d commands and %d sections, or the free key had to wait", scenario, job.Seed, r.Commands, r.Sections)
+			}
+		}
+	}
+}
