@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // early lists short scenarios that catch common mistakes.
@@ -13,9 +14,6 @@ var early = []string{
 	"late-grant", "renewal-fails-once", "slow-replies", "failed-work", "panicking-work", "crash", "pause-before-write",
 }
 
-// late lists the scenarios whose waiters keep their polls through a long wait.
-var late = []string{"expiry", "overrun", "hung-holder", "drain"}
-
 // CompareOrder orders scenarios so that a test shows most broken locks at once.
 func CompareOrder(a, b *scenarios.Scenario) int { return rank(a) - rank(b) }
 
@@ -23,5 +21,5 @@ func rank(sc *scenarios.Scenario) int {
 	if i := slices.Index(early, sc.Name); i >= 0 {
 		return i - len(early)
 	}
-	return slices.Index(late, sc.Name) + 1
+	return slices.Index(engine.LongWaits, sc.Name) + 1
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 func TestCheapScenariosRunFirst(t *testing.T) {
@@ -17,8 +18,8 @@ func TestCheapScenariosRunFirst(t *testing.T) {
 	for next, ok := q.take(); ok; next, ok = q.take() {
 		got = append(got, next.Scenario.Name)
 	}
-	rest := slices.DeleteFunc(scenarios.Names(), func(name string) bool { return slices.Contains(slices.Concat(early, late), name) })
-	if want := slices.Concat(early, rest, late); !slices.Equal(got, want) {
+	rest := slices.DeleteFunc(scenarios.Names(), func(name string) bool { return slices.Contains(slices.Concat(early, engine.LongWaits), name) })
+	if want := slices.Concat(early, rest, engine.LongWaits); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

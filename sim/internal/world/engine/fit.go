@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -13,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -107,6 +109,9 @@ func KeyDecides(s strategy.Strategy, t *history.Traits) bool {
 	return t.Keyed && s.Releases() && s.Permits <= 1 && s.Serve == nil && s.Holders == nil && !s.Quorum
 }
 
+// LongWaits names the built-in scenarios whose waiters keep their polls through a long wait.
+var LongWaits = []string{"expiry", "overrun", "hung-holder", "drain"}
+
 // truePolls returns how many polls the waiters send before any of them rests. A waiter's own count, clock or
 // backoff shows only in a long wait with true polls. Each test has such waits: those of every fifth seed, in the
 // scenarios that do not disturb the lock. Most of the budget goes to those whose work clearly outlasts the lease.
@@ -118,10 +123,15 @@ func (j Job) truePolls() int {
 		return limits.Idle
 	case j.Seed%5 != 1 || !undisturbed || j.Survey:
 		return 0
+	case isInLibrary(s.Name) && !slices.Contains(LongWaits, s.Name): // a report also runs those without their faults
 	case work > s.Lease+s.Lease/3:
 		return inLongWork
 	}
 	return inOthers
+}
+
+func isInLibrary(scenario string) bool {
+	return !strings.HasPrefix(scenario, sweep.Prefix) && scenarios.Text(scenario) != nil
 }
 
 // undisturbedWork returns how long some holder is sure to work, or false if a fault disturbs the lock. To a lock,
