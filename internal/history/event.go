@@ -64,7 +64,7 @@ const Listening = "listening"
 
 // Shutdown is the Detail of [Closed] if another goroutine begins to close the lock, and the
 // connections stay open. Value is [ContextEnded] if the job's context ends too; Answered is when Close returned.
-// That is always after the event, so Answered equals At only if the lock has no Close.
+// Call is [InClose], or empty if the lock has no Close.
 const Shutdown = "shutdown"
 
 // cannotReenter begins the Detail of an [Unsupported] event. Histories and results store it, so it is a part of their formats.
@@ -263,7 +263,7 @@ func FaultName(id string) string {
 
 // FormatVersion is the version of the history file that this package writes. The events of older
 // files are converted when they are read.
-const FormatVersion = 7
+const FormatVersion = 8
 
 // Live is the Mode of a run with real processes.
 const Live = "live"

@@ -22,7 +22,7 @@ func (e *Event) AskedLock() bool { return e.Detail == Asked }
 func (e *Event) IsShutdown() bool { return e.Detail == Shutdown }
 
 // ClosesNothing reports whether a [Closed] is the [Shutdown] of a lock that has no Close.
-func (e *Event) ClosesNothing() bool { return e.IsShutdown() && e.Answered == e.At }
+func (e *Event) ClosesNothing() bool { return e.IsShutdown() && e.Call != InClose }
 
 // HasEndedContext reports whether an event of an acquire, a release, a rollback or a [Shutdown] has the flag [ContextEnded].
 func (e *Event) HasEndedContext() bool { return e.Value == ContextEnded }

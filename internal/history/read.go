@@ -148,9 +148,7 @@ func (r *reader) readEvent(line []byte, whole bool) error {
 	case e.At > int64(MaxTime):
 		return r.fail(ErrTime, fmt.Sprintf("t is %d", e.At))
 	}
-	if r.header.Version < 4 {
-		upgrade(e)
-	}
+	upgrade(e, r.header.Version)
 	r.events = append(r.events, *e)
 	return nil
 }

@@ -2,11 +2,28 @@ package history
 
 import "strings"
 
-// This file recovers the facts that versions 1 to 3 had only in the words of a sentence. Stored
-// sentences never change, so only this file may read them.
+// upgrade gives an event of a version the fields of the present one.
+func upgrade(e *Event, version int) {
+	if version < 4 {
+		upgradeSentence(e)
+	}
+	if version < 8 && e.Kind == Closed && e.IsShutdown() {
+		upgradeShutdown(e)
+	}
+}
 
-// upgrade gives an event of such a version the fields of the present one.
-func upgrade(e *Event) {
+// upgradeShutdown names the call of a shutdown. Version 7 marks a lock without Close by a Close that takes no time.
+func upgradeShutdown(e *Event) {
+	if e.Answered == e.At {
+		e.Answered = 0
+	} else {
+		e.Call = InClose
+	}
+}
+
+// upgradeSentence recovers the facts that versions 1 to 3 had only in the words of a sentence. Stored
+// sentences never change, so only this file may read them.
+func upgradeSentence(e *Event) {
 	if class, detail, joined := strings.Cut(e.Detail, ": "); joined && e.Kind == Finding {
 		e.Detail, e.Text = class, strings.TrimSuffix(detail+"\n\n"+e.Text, "\n\n")
 	}

@@ -39,3 +39,30 @@ func TestOldSentencesBecomeFields(t *testing.T) {
 		}
 	}
 }
+
+func TestShutdownWithoutCloseInEachVersion(t *testing.T) {
+	for _, tt := range []struct {
+		version       int
+		fields        string
+		closesNothing bool
+	}{
+		{4, ``, false},
+		{7, ``, false},
+		{7, `,"answered":6`, false},
+		{7, `,"answered":5`, true},
+		{8, ``, true},
+		{8, `,"call":"close","answered":5`, false},
+	} {
+		const file = `{"version":%d}
+{"n":1,"t":5,"k":"closed","detail":"shutdown"%s}
+{"n":2,"t":9,"k":"end"}
+`
+		_, events, err := ReadAll(strings.NewReader(fmt.Sprintf(file, tt.version, tt.fields)), "old.jsonl")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := events[0].ClosesNothing(); got != tt.closesNothing {
+			t.Errorf("version %d with %q: ClosesNothing is %v", tt.version, tt.fields, got)
+		}
+	}
+}

@@ -16,14 +16,21 @@ import (
 // because users keep theirs too.
 const extension = ".jsonl.gz"
 
-// File returns the path of the case's history in the current version of the format. One of version 5 will do,
-// because version 6 only adds events and a cap, which those runs do not have.
+// usableVersions are the versions in which a case needs no new history, the newest first.
+var usableVersions = []int{history.FormatVersion, 7, 5}
+
+// File returns the path of the case's newest usable history. If it has none, that is the path in the current version.
 func (c Case) File() string {
-	older := filepath.Join(dir, "histories", "v5", c.Name+extension)
-	if _, err := os.Stat(older); err == nil {
-		return older
+	for _, version := range usableVersions {
+		if _, err := os.Stat(c.fileIn(version)); err == nil {
+			return c.fileIn(version)
+		}
 	}
-	return filepath.Join(dir, "histories", fmt.Sprint("v", history.FormatVersion), c.Name+extension)
+	return c.fileIn(history.FormatVersion)
+}
+
+func (c Case) fileIn(version int) string {
+	return filepath.Join(dir, "histories", fmt.Sprint("v", version), c.Name+extension)
 }
 
 // Files lists the case's histories in all versions.

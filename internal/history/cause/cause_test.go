@@ -163,7 +163,7 @@ func TestARepeatedAcquireIsNoRenewal(t *testing.T) {
 }
 
 func TestAShutdownIsAReasonToStopTheHolder(t *testing.T) {
-	shutdown := []step{{5, history.Event{Kind: history.Closed, Client: "A", Detail: history.Shutdown}}}
+	shutdown := []step{{5, history.Event{Kind: history.Closed, Client: "A", Detail: history.Shutdown, Call: history.InClose}}}
 	for want, before := range [][]step{shutdown, nil} {
 		r := play(enters(0, "A"), before, does(5, "A", history.Noticed, history.Aborted, history.Left)).Report()
 		if len(r.Findings) != want || (before != nil && r.Story.Missing != "") {

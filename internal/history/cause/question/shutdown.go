@@ -28,7 +28,7 @@ func Abandoned(h *attempt.Hold, due int64) bool {
 
 // closeWaits reports whether the Close of the attempt's shutdown had not returned by a time.
 func closeWaits(t *attempt.Attempt, now int64) bool {
-	return t.Closed.Answered == 0 || t.Closed.Answered >= now
+	return !t.Closed.ClosesNothing() && (t.Closed.Answered == 0 || t.Closed.Answered >= now)
 }
 
 // workedLonger reports whether the thread's previous attempt finished work that took longer than d. No cap

@@ -114,8 +114,8 @@ func (a *Actor) close() {
 		if s.FollowsJob() {
 			closed.Value = history.ContextEnded
 		}
-		if !s.HasClose() {
-			closed.Answered = int64(a.clock.Now())
+		if s.HasClose() {
+			closed.Call = history.InClose
 		}
 		a.Emit(closed)
 		s.ShutDown()
