@@ -1,7 +1,7 @@
 // Package kit has the locks that simrun's own tests run: sound ones, and the same with planted mistakes.
 //
 // Most names have the form STYLE/CHANGE+CHANGE, such as "third/plain-delete". The style is one of
-// [Styles]. A change is one of [Mistakes], an entry of variants.go, or a declaration such as lease=2s.
+// [Styles]. A change is one of [Mistakes] or [Habits], an entry of variants.go, or a declaration such as lease=2s.
 // Locks of another structure have a name of their own; see [Lock].
 package kit
 
@@ -70,7 +70,7 @@ func RegisterSpec(name string, text []byte) {
 func compose(name string) simtest.Strategy {
 	styleName, changes, _ := strings.Cut(name, "/")
 	s := simtest.Strategy{Keeps: func(key string) []string { return []string{fenceKey(key)} }}
-	var plants []func(*mutex)
+	var plants, around, last []func(*mutex)
 	for change := range strings.SplitSeq(changes, "+") {
 		if declare(&s, change) {
 			continue
@@ -79,11 +79,18 @@ func compose(name string) simtest.Strategy {
 			s.Summary, plants = m.Summary, append(plants, m.plant)
 		} else if plant, ok := variants[change]; ok {
 			plants = append(plants, plant)
+		} else if habit, ok := habits[change]; ok {
+			around = append(around, habit)
+		} else if change == "as-handler" {
+			last = append(last, asHandler)
 		} else {
-			panic(fmt.Sprintf("kit: lock %q: %q is no mistake, variant or declaration", name, change))
+			panic(fmt.Sprintf("kit: lock %q: %q is no mistake, variant, habit or declaration", name, change))
 		}
 	}
-	return styleNamed(styleName).with(s, plants...)
+	if slices.Contains(strings.Split(changes, "+"), "prefix") {
+		s.Keeps = func(key string) []string { return []string{fenceKey(keyPrefix + key)} }
+	}
+	return styleNamed(styleName).with(s, slices.Concat(plants, around, last)...)
 }
 
 // declare sets a field of the strategy, and reports whether the change is such a declaration.

@@ -7,6 +7,8 @@ import (
 
 // variants are the changes to a sound lock that the matrix has no row for. Some leave it sound.
 var variants = map[string]func(*mutex){
+	"simple": keepsItSimple,
+
 	// Acquiring.
 	"asks-again":             asksAgain(false),
 	"asks-again-and-renews":  asksAgain(true),
