@@ -126,7 +126,7 @@ func Busy(e *Event) bool {
 
 // Events at Redis. They come from watching the key around each command, so they work for any lock.
 const (
-	Command  Kind = "command"  // a command arrived; Client sent it; Detail is its name; Value, see Resent
+	Command  Kind = "command"  // a command of the lock arrived; Client sent it; Detail is its name; Value, see Resent
 	Locked   Kind = "locked"   // the key was created or changed hands; Client owns it; Dur is its time to live
 	Renewed  Kind = "renewed"  // Client lengthened the life of the key of Owner; Dur is its new time to live
 	Joined   Kind = "joined"   // Client raised the entry count of Owner's key, as if Owner had reentered
@@ -137,6 +137,7 @@ const (
 
 // Events that only explain a run; see [Kind.Note].
 const (
+	OtherCommand Kind = "other-command"  // like Command, for a request of the service around the lock; see [Scope]
 	Shortened    Kind = "shortened"      // Client shortened the life of the key of Owner; Dur is its new time to live
 	Changed      Kind = "changed"        // the key of a lock that is judged by sections changed; Detail says how, see KeyCreated
 	Rewritten    Kind = "rewritten"      // Client replaced the value by which it owns the key
@@ -178,7 +179,7 @@ var Kinds = []Kind{
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Accessed, Violated,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
+	OtherCommand, Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
 	WorkFailed, Raised, Logged,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
@@ -226,6 +227,11 @@ type Event struct {
 
 	// Try marks a [Command] that asks for the lock when it should not; see [NestedTry]. It is absent before version 7.
 	Try string `json:"try,omitempty"`
+
+	// Keys numbers the keys or channels that a [Command] names, as in "1,3". The watched keys have the first
+	// numbers. It is absent before version 8, as is Result.
+	Keys   string `json:"keys,omitempty"`
+	Result string `json:"result,omitempty"` // the form of the reply to a [Command], such as [NilResult]; only in virtual time
 
 	// SentAfter is always 0.
 	//
@@ -333,10 +339,10 @@ func (h *Header) EffectsOf(fault string) []chaos.Effect {
 }
 
 // Note reports whether events of this kind only explain a run. No violation depends on them, and
-// only [Published] can trigger a fault.
+// only [Published] and [OtherCommand] can trigger a fault.
 func (k Kind) Note() bool {
 	switch k {
-	case Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
+	case OtherCommand, Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
 		WorkFailed, Raised, Logged:
 		return true
 	}

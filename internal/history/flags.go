@@ -67,3 +67,6 @@ func (e *Event) HowWorkFails() string {
 	}
 	return "fails"
 }
+
+// IsAnyCommand reports whether the event is a [Command] or an [OtherCommand].
+func (e *Event) IsAnyCommand() bool { return e.Kind == Command || e.Kind == OtherCommand }

@@ -25,6 +25,7 @@ func quick(line []byte, e *Event) bool {
 		&e.Fence, &e.Value, &e.Version, &e.Dur, &e.Fault, &e.Detail, &e.Text,
 		&e.Call, &e.Thread, &of, &e.Sent, &e.Answered, &e.Age,
 		&dial, &token, &e.Reply, &firing, (*string)(&e.Faults), (*string)(&e.ReplyFaults), &e.Try,
+		&e.Keys, &e.Result,
 	} {
 		value, found := bytes.CutPrefix(line, quickKeys[i])
 		if !found && i < 3 {

@@ -48,6 +48,18 @@ const (
 	Error   = "error"    // of Redis, or of a proxy
 )
 
+// The values of [Event].Result. An error has none.
+const (
+	NilResult      = "nil"
+	EmptyResult    = "empty"
+	StatusResult   = "status" // such as OK
+	ZeroResult     = "zero"
+	PositiveResult = "positive"
+	NegativeResult = "negative"
+	TokenResult    = "token" // the value by which the sender's attempt has had the key
+	ValueResult    = "value" // any other string or collection
+)
+
 // The values of [Header].KeyOrder.
 const (
 	SameOrder      = "same"

@@ -83,6 +83,8 @@ type Traits struct {
 	HostToken bool `json:"host_token,omitempty"` // workers on one host have equal tokens, although other clients do not
 
 	OwnClient bool `json:"own_client,omitempty"` // it is a Go lock that sends no command through Env.Redis
+
+	Scope *Scope `json:"scope,omitempty"` // nil if all requests count as the lock's
 }
 
 // Polls says how an acquire asks while the lock is taken.
@@ -126,7 +128,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.ReleaseError, kept.CostlySites = "", false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
-	kept.HostToken, kept.OwnClient = false, false
+	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
 	return &kept
 }
 

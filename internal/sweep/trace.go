@@ -140,7 +140,7 @@ func (o *observer) event(e *history.Event) {
 		o.refused[e.Client] = e.Kind == history.Refused
 	}
 	switch {
-	case e.Kind == history.Command:
+	case e.IsAnyCommand():
 		o.command(e)
 	case e.Kind == history.Published:
 		o.add(o.count(e, Published))

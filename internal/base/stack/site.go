@@ -220,10 +220,14 @@ func (s *Site) ForkFrom(other *Site) (fork Frame, found bool) {
 	return Frame{}, false
 }
 
-// Functions lists the lock's functions through which the site has passed.
+// Functions lists the lock's functions through which the site has passed, each after its file. The site may be nil.
 func (s *Site) Functions() (names []string) {
+	if s == nil {
+		return nil
+	}
 	for _, f := range s.inLock() {
-		names = append(names, f.Func)
+		file, _ := SplitLine(f.Place)
+		names = append(names, file+" "+f.Func)
 	}
 	return names
 }

@@ -42,7 +42,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	if !v.Passes() && !details {
 		add("note", v.alreadyAccepted())
 	}
-	add("note", v.unseenKey(), v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease())
+	add("note", v.unseenKey(), v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease(), v.unownedKeys())
 	add("note", v.Remarks...)
 	add("more", v.completeTest())
 	if IsOwn(v.Lock) {
@@ -130,6 +130,19 @@ func (v Review) lateRelease() string {
 		return ""
 	}
 	return "the key stays for seconds after the work, because the code waits before it releases; release first"
+}
+
+// unownedKeys names the leftover keys that nothing ties to the lock, or returns "".
+func (v Review) unownedKeys() string {
+	if v.Probed == nil || v.Probed.Scope == nil || len(v.Probed.Scope.Left) == 0 {
+		return ""
+	}
+	left := v.Probed.Scope.Left
+	keys := fmt.Sprintf("the key %.80q stays", left[0])
+	if len(left) > 1 {
+		keys = fmt.Sprintf("the key %.80q and %d more stay", left[0], len(left)-1)
+	}
+	return keys + " without an expiry; nothing shows that the lock needs such a key, so it counts as your service's data, and not as a leak"
 }
 
 func (v Review) hasLongLease() bool {

@@ -161,13 +161,20 @@ func unmade(out engine.Outcome) error {
 // exactRun starts a run in real time, unless it has begun. The function waits for it.
 func (p *prober) exactRun(j engine.Job) func() (engine.Outcome, error) {
 	const halfMinute = 35 * time.Second // two such rounds still outlast a key that is named after the minute
-	id := fmt.Sprint(verdict.Digest(j.Scenario), j.Strategy.Watched(""), j.Database())
+	id := fmt.Sprint(verdict.Digest(j.Scenario), j.Strategy.Watched(""), j.Database(), serviceNames(j))
 	run := sync.OnceValues(func() (engine.Outcome, error) { return p.run(j, 1, j.Scenario.Work.Max, halfMinute, 3*time.Minute) })
 	if earlier, started := p.runs.LoadOrStore(id, run); started {
 		return earlier.(func() (engine.Outcome, error))
 	}
 	p.running.Go(func() { _, _ = run() })
 	return run
+}
+
+func serviceNames(j engine.Job) []string {
+	if j.Scope == nil {
+		return nil
+	}
+	return j.Scope.Service
 }
 
 func (p *prober) shortRun(j engine.Job) (engine.Outcome, error) {

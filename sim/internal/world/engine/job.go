@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
 // VirtualKey is the key that a lock is given in virtual time.
@@ -47,6 +48,8 @@ type Job struct {
 	AsksOnce bool
 	// FreePoolAtAcquire lets the scenario's busy pool delay only the releases.
 	FreePoolAtAcquire bool
+	// Scope stands in for that of the traits in a probe run.
+	Scope *history.Scope
 	// RestTrial is zero outside the probe.
 	RestTrial RestTrial
 
@@ -96,7 +99,7 @@ func (j Job) OutcomeOf(r *Recorder) Outcome {
 type Survey struct {
 	Keys        []string // the strings and hashes that may be the lock's, in the watched database
 	Stored      string   // their values, or the fields of hashes
-	KeysDiffer  bool     // a later acquire saw other keys
+	Endless     []string // those of Keys without an expiry
 	Databases   []int    // those with any key
 	Uncancelled []string // see [history.Traits]
 	WrapsWork   bool     // see [lockers.WrapsWork]
@@ -105,6 +108,16 @@ type Survey struct {
 	HasLost     bool     // a holder can call Go code that reports a loss
 	SentTime    bool     // an argument of a command was close to time.Now
 	CrossSlot   []string // see [history.Traits]; of the whole run
+
+	Requests *scope.Run // of the whole run; nil if its scope is known
+}
+
+// Likeliest returns the keys with an expiry, or else all.
+func (s Survey) Likeliest() []string {
+	if len(s.Endless) == len(s.Keys) {
+		return s.Keys
+	}
+	return slices.DeleteFunc(slices.Clone(s.Keys), func(key string) bool { return slices.Contains(s.Endless, key) })
 }
 
 // IdleCommands returns after how many commands of each client the run ends, if nobody enters meanwhile.

@@ -154,7 +154,11 @@ func (n *Nemesis) Observe(e *history.Event) {
 
 // hit reports whether the event makes the fault fire, and on which client.
 func (f *armedFault) hit(e *history.Event, step string) (client string, ok bool) {
-	if f.plan.On != string(e.Kind) && (step == "" || f.plan.On != step) || e.Kind == history.Command && !f.plan.Sets(e.Detail, e.Text) {
+	kind := e.Kind
+	if e.IsAnyCommand() {
+		kind = history.Command
+	}
+	if f.plan.On != string(kind) && (step == "" || f.plan.On != step) || kind == history.Command && !f.plan.Sets(e.Detail, e.Text) {
 		return "", false
 	}
 	who := history.Process(cmp.Or(e.Client, e.Owner))

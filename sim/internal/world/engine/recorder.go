@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
 var progress, entered atomic.Uint64
@@ -43,6 +44,9 @@ type Recorder struct {
 	// Rests is nil unless waiters may rest; see [Stage.AllowRests].
 	Rests *Rests
 
+	// Classifier says which requests are the lock's; see [Stage.Watch].
+	Classifier *scope.Classifier
+
 	clock  *Clock
 	header history.Header
 	keep   bool
@@ -52,6 +56,7 @@ type Recorder struct {
 	deprived sync.Map // the clients that have lost their key, and not yet been denied
 	events   []*history.Event
 	links
+	names     names
 	idle      idleWatch
 	seq       int
 	firings   int // so far
@@ -69,10 +74,10 @@ func NewRecorder(c *Clock, h history.Header, keep bool) *Recorder {
 }
 
 // Emit stamps an event and records it. Events after the end are dropped.
-func (r *Recorder) Emit(e history.Event) { r.emit(e, nil) }
+func (r *Recorder) Emit(e history.Event) { r.emit(e, nil, nil) }
 
 // emit is [Recorder.Emit] for an event that may be the arrival of a request.
-func (r *Recorder) emit(e history.Event, arrival *Request) {
+func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 	progress.Add(1)
 	r.mu.Lock()
 	if r.closed {
@@ -84,8 +89,9 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 	e.At = int64(r.clock.Now())
 	e.Detail = limits.Cut(e.Detail, limits.Line)
 	script := ""
-	if e.Kind == history.Command { // only faults need the script's text
+	if e.IsAnyCommand() { // only faults need the script's text
 		script, e.Text = e.Text, ""
+		r.names.note(&e, args)
 	}
 	e.Text = limits.Cut(e.Text, limits.Text)
 	if arrival != nil {
@@ -128,7 +134,7 @@ func (r *Recorder) emit(e history.Event, arrival *Request) {
 	}
 	notify := r.Notify
 	r.mu.Unlock()
-	if notify != nil && (!e.Kind.Note() || e.Kind == history.Published) {
+	if notify != nil && (!e.Kind.Note() || e.Kind == history.Published || e.Kind == history.OtherCommand) {
 		if isEffect { // what a fault does in response is no effect of the request
 			defer r.Applying(nil)()
 		}

@@ -29,6 +29,8 @@ type Request struct {
 	answered bool
 	listens  bool // an acquire has sent it to wait for a message
 	uncalled bool // no call into the lock has started the code that sent it
+
+	ofService bool // see [scope.Classifier]
 }
 
 // question identifies a request. Its copies on one server are equal.
@@ -111,8 +113,8 @@ var digestSeed = maphash.MakeSeed() // digests are only compared, so no history 
 var ping = []byte("*1\r\n$4\r\nping\r\n")
 
 // Send returns the request for a command that this goroutine is writing to a server.
-func (r *Recorder) Send(server int, command []byte) *Request {
-	q := &Request{question: question{server: server}, origin: history.Event{Call: history.InBackground, Sent: int64(r.clock.Now())}}
+func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
+	q := &Request{ofService: ofService, question: question{server: server}, origin: history.Event{Call: history.InBackground, Sent: int64(r.clock.Now())}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c := r.calls[currentLabel()]
@@ -121,7 +123,7 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 		return q
 	}
 	q.call = c
-	if q.step = c.step(); q.step != nil && !r.closed {
+	if q.step = c.step(); q.step != nil && !r.closed && !ofService {
 		q.step.Sent = q.origin.Sent
 		q.listens = q.step.Kind == history.Waiting && listens(command)
 	}
@@ -135,6 +137,10 @@ func (r *Recorder) Send(server int, command []byte) *Request {
 		if c.thread != history.Process(c.thread) && !c.attempt.ended {
 			q.origin.Thread = c.thread
 		}
+	}
+	if ofService {
+		q.origin.Site = r.here()
+		return q
 	}
 	q.digest = maphash.Bytes(digestSeed, command)
 	latest := &c.latest
@@ -191,14 +197,17 @@ func (r *Recorder) Arrive(q *Request, e history.Event, args []string) {
 	if q != nil {
 		q.form, q.args = commandForm{cmp.Or(e.Text, e.Detail), len(args)}, args
 	}
-	r.emit(e, q)
+	if q.IsOfService() {
+		e.Kind = history.OtherCommand
+	}
+	r.emit(e, q, args)
 }
 
 // arrive gives the event of a request what is known of it so far.
 func (r *Recorder) arrive(q *Request, e *history.Event) {
 	o := &q.origin
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
-	if !history.Housekeeping(e.Detail) {
+	if !history.Housekeeping(e.Detail) && !q.ofService {
 		r.tokens.find(q, e)
 		e.Try = r.kindOfTry(q, e.Detail)
 		r.releases.request(q)
@@ -243,12 +252,12 @@ func (r *Recorder) hit(q *Request, firings []int, field func(*history.Event) *hi
 	}
 }
 
-// Replied notes that the server has replied to a request, with an error or not. holds reports whether the
+// Replied notes that the server has replied to a request, in Redis's protocol. holds reports whether the
 // server's key has a token now.
-func (r *Recorder) Replied(q *Request, isError bool, holds func(token string) bool) {
+func (r *Recorder) Replied(q *Request, answer []byte, holds func(token string) bool) {
 	reply := history.NotHeld
 	switch {
-	case isError:
+	case bytes.HasPrefix(answer, []byte("-")):
 		reply = history.Error
 	case q.token == "": // only the server's goroutine writes it
 		reply = history.Replied
@@ -260,8 +269,12 @@ func (r *Recorder) Replied(q *Request, isError bool, holds func(token string) bo
 	if reply == history.Held && q.attempt != nil {
 		q.attempt.token = q.token
 	}
+	token := ""
+	if q.attempt != nil {
+		token = q.attempt.token
+	}
 	if q.args = nil; q.event != nil && !r.closed {
-		q.event.Reply = reply
+		q.event.Reply, q.event.Result = reply, resultOf(answer, token)
 	}
 }
 

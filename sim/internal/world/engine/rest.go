@@ -139,6 +139,10 @@ func (r *Rests) event(e *history.Event) {
 	case history.Command:
 		r.command(e)
 		return
+	case history.OtherCommand:
+		if !slices.ContainsFunc(r.threads[e.Client], isResting) { // or else its reply may be behind the rest
+			return
+		}
 	case history.Renewed, history.Shortened:
 		if r.setExpiry(e); e.Kind == history.Renewed && e.Client == r.owner {
 			return

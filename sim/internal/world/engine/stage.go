@@ -19,6 +19,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
 // Reasons why a fault cannot fire.
@@ -114,6 +115,7 @@ func (s *Stage[P]) showsKeyAnyway() bool {
 // Watch returns the keys in which the strategy keeps a lock, and the ballot for their observers.
 func (s *Stage[P]) Watch(key string) ([]string, *keyobserver.Ballot) {
 	keys := s.Strategy.Watched(key)
+	s.useKeys(scope.Keys{Given: key, Watched: keys, Kept: s.Strategy.Kept(key, 1)})
 	s.ballot = keyobserver.NewBallot(s.Scenario.Servers, len(keys), s.Strategy.Quorum, func(e history.Event) {
 		e.Dur, e.Age = int64(s.Clock.Scaled(time.Duration(e.Dur))), int64(s.Clock.Scaled(time.Duration(e.Age)))
 		s.Emit(e)

@@ -16,20 +16,23 @@ import (
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
 // observer reads the lock's keys before and after each command that can touch them.
 type observer struct {
-	admin   *redis.Client
-	keys    []string            // in which the lock is kept
-	emit    func(history.Event) // records commands and their errors
-	scripts engine.Scripts
-	replies engine.Replies
-	resends resends
-	watch   keyobserver.Group // one observer for each key
-	serial  proxy.Serializer
-	broken  atomic.Pointer[error] // the first reason why the key could not be watched
-	there   atomic.Bool           // one of the keys was there at the last look
+	admin      *redis.Client
+	keys       []string                             // in which the lock is kept
+	emit       func(history.Event)                  // records commands and their errors
+	arrive     func(e history.Event, args []string) // like emit, for a command
+	classifier *scope.Classifier                    // may be nil
+	scripts    engine.Scripts
+	replies    engine.Replies
+	resends    resends
+	watch      keyobserver.Group // one observer for each key
+	serial     proxy.Serializer
+	broken     atomic.Pointer[error] // the first reason why the key could not be watched
+	there      atomic.Bool           // one of the keys was there at the last look
 
 	// Under serial:
 	last []keyobserver.State // each key as last seen
@@ -45,6 +48,7 @@ type observer struct {
 // grows by less than a tenth of renew does not count as renewed.
 func newObserver(admin *redis.Client, keys []string, renew time.Duration, b *keyobserver.Ballot, emit func(history.Event)) *observer {
 	o := &observer{admin: admin, keys: keys, emit: emit, serial: proxy.NewSerializer(), last: make([]keyobserver.State, len(keys)), again: renew / 20}
+	o.arrive = func(e history.Event, _ []string) { emit(e) }
 	o.resends.last = map[string]*lastCommand{}
 	for i := range keys {
 		w := b.Observe(func() keyobserver.State { return o.look(i) }, keyobserver.Slack{Life: renew / 10, Expiry: expirySlack})
@@ -59,6 +63,7 @@ const expirySlack = 3 * time.Millisecond
 
 // options make a client's tap report to the observer.
 func (o *observer) options() proxy.Options {
+	requests := clientRequests{classifier: o.classifier}
 	return proxy.Options{
 		Keys:   o.keys,
 		Serial: o.serial,
@@ -73,18 +78,25 @@ func (o *observer) options() proxy.Options {
 			o.made = false
 		},
 		Command: func(client, name string, args []string, site string) {
-			o.watch.Hear(client, name, args)
 			e := o.scripts.Command(client, name, args)
-			if e.Site = stack.ParseSender(site); o.resends.sent(client, name, args) {
+			if e.Site = stack.ParseSender(site); !requests.isOfLock(name, args) {
+				e.Kind = history.OtherCommand
+				o.arrive(e, args)
+				return
+			}
+			if o.watch.Hear(client, name, args); o.resends.sent(client, name, args) {
 				e.Value = history.Resent
 			}
-			o.emit(e)
+			o.arrive(e, args)
 			if why := keyobserver.Leaves(name, args); why != "" && args[0] != strconv.Itoa(o.admin.Options().DB) {
 				o.breaks(errors.New(why))
 			}
 		},
 		Published: func(client string) { o.emit(history.Event{Kind: history.Published, Client: client}) },
 		Reply: func(client, name string, reply []byte) {
+			if requests.wasOfService(name) {
+				return
+			}
 			o.resends.replied(client, name, reply)
 			if e, ok := o.replies.Errored(client, name, reply); ok {
 				o.emit(e)

@@ -85,6 +85,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	w.conclude(begun, failure{})
 	out := w.Outcome()
 	out.Survey = w.survey
+	out.Survey.Requests = w.Requests()
 	return Played{out, w.stallsSoFar()}, ctx.Err()
 }
 

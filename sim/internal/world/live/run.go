@@ -141,7 +141,7 @@ func (w *world) reportLeftovers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookTimeout)
 	defer cancel()
 	for i, s := range w.servers {
-		for _, left := range s.leftovers(ctx, w.Strategy.Kept(w.key, w.Scenario.Client.Keys)) {
+		for _, left := range s.leftovers(ctx, w.Recorder, w.Strategy.Kept(w.key, w.Scenario.Client.Keys)) {
 			w.EmitAt(i)(left)
 		}
 	}

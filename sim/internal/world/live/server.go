@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // server is one Redis of a run, or the run's key prefix on a shared Redis.
@@ -82,11 +83,13 @@ func (s *server) usedDatabases() (used []int) {
 	return used
 }
 
-// leftovers describes the remaining subscriptions and keys without expiry. It skips the keys in
+// leftovers describes the lock's remaining subscriptions and keys without expiry. It skips the keys in
 // keeps.
-func (s *server) leftovers(ctx context.Context, keeps []string) (left []history.Event) {
+func (s *server) leftovers(ctx context.Context, r *engine.Recorder, keeps []string) (left []history.Event) {
 	for _, c := range s.channels(ctx) {
-		left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
+		if r.Classifier.IsLockName(c) {
+			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
+		}
 	}
 	var keys []string
 	for found := s.admin.Scan(ctx, 0, s.namesOfRun(), 100).Iterator(); found.Next(ctx); {
@@ -94,7 +97,7 @@ func (s *server) leftovers(ctx context.Context, keeps []string) (left []history.
 	}
 	slices.Sort(keys)
 	for _, k := range keys {
-		if life, err := s.admin.PTTL(ctx, k).Result(); err == nil && life == -1 && !slices.Contains(keeps, k) {
+		if life, err := s.admin.PTTL(ctx, k).Result(); err == nil && life == -1 && !slices.Contains(keeps, k) && r.IsLeakedKey(k) {
 			what := "key " + k + " is left without expiry"
 			if entries, err := s.admin.LLen(ctx, k).Result(); err == nil {
 				what += fmt.Sprintf(", with %d entries", entries)

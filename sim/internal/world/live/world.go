@@ -159,7 +159,11 @@ func (w *world) connect(threads []string) error {
 	keys, ballot := w.Watch(w.key)
 	for i, s := range w.servers {
 		s.observer = newObserver(s.admin, keys, w.Clock.Real(w.Scenario.Renew), ballot, w.EmitAt(i))
-		s.observer.holders = w.Strategy.Asked(threads)
+		s.observer.holders, s.observer.classifier = w.Strategy.Asked(threads), w.Classifier
+		s.observer.arrive = func(e history.Event, args []string) {
+			e.Server = w.ServerNumber(i)
+			w.Arrive(nil, e, args)
+		}
 		for _, name := range w.Scenario.ClientNames() {
 			t, err := proxy.New(name, s.redis.Addr, s.observer.options())
 			if err != nil {

@@ -18,16 +18,56 @@ import (
 // would blame a sound lock, so the result is "" unless exactly one key qualifies.
 // found lists all keys that come and go with a hold.
 func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
-	const maxCandidates = 4
 	s := p.strategy
-	declared := s.Watches != nil || s.Holders != nil || !s.Keyed()
-	usesOwn := slices.ContainsFunc(calm.Events, isGrant)
-	if declared || usesOwn || len(calm.Survey.Keys) > maxCandidates {
+	if declared := s.Watches != nil || s.Holders != nil || !s.Keyed(); declared {
 		return "", nil
 	}
+	isContested := calm.Survey.Requests.IsContested
+	contested := keysWith(calm.Survey.Keys, isContested)
+	if slices.ContainsFunc(calm.Events, isGrant) {
+		if calm.Survey.Requests == nil || isContested(calm.Survey.Requests.Given) {
+			return "", nil
+		}
+		return p.chooseKey(contested) // the service may keep its data in Env.Key
+	}
+	if only, found = p.chooseKey(calm.Survey.Likeliest()); len(found) > 1 && only == "" || isContested(only) {
+		return only, found
+	}
+	// The service's keys may hide the lock's, or come and go with a hold too.
+	if !slices.Equal(contested, calm.Survey.Likeliest()) {
+		if key, all := p.chooseKey(contested); key != "" {
+			return key, all
+		}
+	}
+	if suspects := preferDerived(contested); len(suspects) == 1 && p.failsOn(suspects[0]) {
+		return suspects[0], suspects
+	}
+	return only, found
+}
+
+func keysWith(keys []string, test func(string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !test(key) })
+}
+
+// preferDerived returns the keys that are named after Env.Key, or else all.
+func preferDerived(keys []string) []string {
+	if derived := keysWith(keys, func(key string) bool { return strings.Contains(key, engine.VirtualKey) }); len(derived) > 0 {
+		return derived
+	}
+	return keys
+}
+
+// chooseKey is [prober.findKey] among some keys.
+func (p prober) chooseKey(candidates []string) (only string, found []string) {
+	const maxCandidates = 4
+	if len(candidates) > maxCandidates {
+		if candidates = preferDerived(candidates); len(candidates) > maxCandidates {
+			return "", nil
+		}
+	}
 	var personal []string
-	for _, key := range calm.Survey.Keys {
-		p.strategy = s.Watching(key)
+	for _, key := range candidates {
+		p.strategy = p.strategy.Watching(key)
 		out := p.run(takingTurns)
 		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) && !p.blocksForLong(out) {
 			continue
@@ -37,10 +77,7 @@ func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 			personal = append(personal, key)
 		}
 	}
-	if len(found) == 0 && len(calm.Survey.Keys) == 1 && p.overlapsBesideKey() {
-		found = calm.Survey.Keys
-	}
-	switch {
+	switch found = preferDerived(found); {
 	case len(found) == 1:
 		return found[0], found
 	case len(personal) == 1: // a key with one value for all clients, such as a count, only accompanies the owner's
@@ -83,13 +120,14 @@ func (f *findings) measureKeys() {
 	}
 }
 
-// overlapsBesideKey reports whether clients share the watched key, and yet enter together in a short run. Such a
-// lock is broken whichever key is watched, and its only key can tell why.
-func (p prober) overlapsBesideKey() bool {
+// failsOn reports whether a lock fails in a short run, in a way that the key for which its clients contend can
+// explain. They enter together although one has the key, or a holder overwrites it and then cannot release it.
+func (p prober) failsOn(key string) bool {
+	p.strategy = p.strategy.Watching(key)
 	out := p.run("clients: 3\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s")
-	isShared := len(out.Survey.Keys) == 1 && !out.Survey.KeysDiffer
 	isTaken := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
-	return isShared && isTaken && overlaps(out)
+	blocksOthers := out.Report.Sections == 1 && eachHolderTookKey(out)
+	return isTaken && (overlaps(out) || blocksOthers && writesData(out))
 }
 
 // blocksUntilExpiry reports whether the watched key is the lock's although releases leave it. Each holder has

@@ -22,6 +22,7 @@ type prober struct {
 	soFar    func(history.Traits)
 	lease    time.Duration
 	database int
+	scope    *history.Scope
 	traits   *history.Traits // for the next run; may be nil
 
 	pollingTime time.Duration
@@ -32,7 +33,7 @@ type prober struct {
 func fittedProber(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) prober {
 	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
 	if t != nil {
-		p.traits = &history.Traits{Key: t.Key, Database: t.Database}
+		p.traits, p.scope = &history.Traits{Key: t.Key, Database: t.Database}, t.Scope
 	}
 	return p
 }
@@ -68,7 +69,7 @@ func (p prober) runThinking(think, keys string) engine.Outcome {
 	if err != nil {
 		panic(err) // the text is ours
 	}
-	job := engine.Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true, Traits: p.traits, AsksOnce: !p.asksAgain}
+	job := engine.Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true, Traits: p.traits, Scope: p.scope, AsksOnce: !p.asksAgain}
 	if p.traits != nil {
 		job.RestTrial = engine.RestTrial{Length: probedRest, Commands: 2 * probedPolls}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
 // step finds some traits. It may rely on those of earlier steps.
@@ -18,6 +19,7 @@ type step struct {
 
 var steps = []step{
 	{do: (*findings).locateKey, alsoLive: true},
+	{when: func(f *findings) bool { return f.calm.run.Survey.Requests != nil }, do: (*findings).findScope, alsoLive: true},
 	{do: (*findings).readCalmRun, alsoLive: true},
 	{do: func(f *findings) { f.OneKey = f.hasOneKey(f.Key, f.calm.run) }},
 	{
@@ -105,6 +107,14 @@ func (f *findings) locateKey() {
 	}
 	if f.Key, f.heldKeys = f.findKey(f.calm.run); f.Key != "" {
 		f.strategy = f.strategy.Watching(f.Key)
+		f.calm = f.watchRivals()
+	}
+}
+
+// findScope makes all later runs set the service's other requests apart.
+func (f *findings) findScope() {
+	f.Scope = scope.Find(*f.calm.run.Survey.Requests)
+	if f.scope = f.Scope; f.Scope != nil && len(f.Scope.Service) > 0 {
 		f.calm = f.watchRivals()
 	}
 }

@@ -182,11 +182,11 @@ func (w *world) lockGoroutines() (left []stack.Goroutine) {
 // has one for each of up to four connections.
 const poolsOfLock = 4
 
-// leftovers lists the subscriptions and the keys without expiry, except those in keeps.
+// leftovers lists the lock's subscriptions and its keys without expiry, except those in keeps.
 func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 	m := s.mini.Mini
 	for _, c := range slices.Sorted(slices.Values(m.PubSubChannels("*"))) {
-		if !has(&s.loaded.channels, c) {
+		if !has(&s.loaded.channels, c) && s.classifier().IsLockName(c) {
 			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
 		}
 	}
@@ -194,7 +194,7 @@ func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 		left = append(left, history.NewResidue(history.LeftSubscription, fmt.Sprintf("%d pattern subscriptions are still there", n)))
 	}
 	for _, k := range m.Keys() {
-		if m.TTL(k) != 0 || slices.Contains(keeps, k) || has(&s.loaded.keys, k) {
+		if m.TTL(k) != 0 || slices.Contains(keeps, k) || has(&s.loaded.keys, k) || !s.recorder.IsLeakedKey(k) {
 			continue
 		}
 		e := history.NewResidue(history.LeftKey, "key "+k+" is left without expiry")

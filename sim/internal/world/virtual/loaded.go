@@ -19,7 +19,7 @@ const loadingTime = time.Second
 // hear notes a connection's next command.
 func (l *loaded) hear(c *conn, name string, args []string) {
 	loads := c.process.interpreted && c.current.IsUncalled() && time.Since(c.process.began) < loadingTime
-	if l.isCurrent.Store(loads); !loads {
+	if l.isCurrent.Store(loads); !loads && !c.current.IsOfService() {
 		return
 	}
 	for _, arg := range args {

@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 
@@ -54,9 +55,10 @@ type redisServer struct {
 	idle    atomic.Int64  // commands since a client last entered
 	most    int64         // limit of idle
 
-	sender   atomic.Pointer[conn] // of the command whose event is being emitted
-	receiver atomic.Pointer[conn] // of the published message whose event is being emitted
-	tampered atomic.Bool          // a fault has tampered with messages
+	serving  atomic.Pointer[engine.Request] // the latest that mini has been given
+	sender   atomic.Pointer[conn]           // of the command whose event is being emitted
+	receiver atomic.Pointer[conn]           // of the published message whose event is being emitted
+	tampered atomic.Bool                    // a fault has tampered with messages
 
 	mu     sync.Mutex // never held while calling mini
 	open   map[*conn]bool
@@ -75,9 +77,10 @@ type conn struct {
 	id         string
 	serverName string // see [host.ServerName]
 	obstacles  obstacles
-	heldBy     []int        // see [pausedWrites]; only the goroutine that writes uses it
-	slot       int64        // memnet slot of the client's messages
-	near, far  *memnet.Conn // the client's end and the server's
+	heldBy     []int            // see [pausedWrites]; only the goroutine that writes uses it
+	scope      scope.Connection // under the mutex of traffic
+	slot       int64            // memnet slot of the client's messages
+	near, far  *memnet.Conn     // the client's end and the server's
 	traffic    traffic
 
 	cut      atomic.Bool                        // the server applies no more commands
@@ -117,13 +120,29 @@ func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot
 		o.Changed = func(actor string) { s.invalidate(key, history.Process(actor)) }
 		s.watch = append(s.watch, o)
 	}
-	mini.InScript, mini.OnWrite = s.tries, s.writes
+	mini.InScript, mini.OnWrite = s.inScript, s.writes
 	return s, nil
+}
+
+// inScript notes a command that a script calls.
+func (s *redisServer) inScript(name string, args []string) {
+	if s.links() {
+		s.recorder.InScript(s.serving.Load(), name, args)
+	}
+	s.tries(name, args)
+}
+
+// classifier is nil, and so gives all names to the lock, if the server links no requests.
+func (s *redisServer) classifier() *scope.Classifier {
+	if !s.links() {
+		return nil
+	}
+	return s.recorder.Classifier
 }
 
 // writes notes a command that may change data. The observers report what happens to the lock's keys.
 func (s *redisServer) writes(args []string) {
-	if besideLock := len(args) == 0 || !slices.Contains(s.keys, args[0]); besideLock && s.links() {
+	if besideLock := len(args) == 0 || !slices.Contains(s.keys, args[0]); besideLock && s.links() && !s.serving.Load().IsOfService() {
 		s.recorder.Rests.Wrote()
 	}
 }
@@ -163,7 +182,7 @@ func (c *conn) sends(b []byte) ([]byte, error) {
 	c.meetHang(b)
 	if c.srv.links() {
 		c.traffic.write(b, func(command []byte) *engine.Request {
-			q := c.srv.recorder.Send(c.srv.place, command)
+			q := c.srv.recorder.Send(c.srv.place, command, c.isOfService(command))
 			c.srv.recorder.HitRequest(q, append(c.obstructions(toServer), c.heldBy...)...)
 			return q
 		})
@@ -171,15 +190,24 @@ func (c *conn) sends(b []byte) ([]byte, error) {
 	return b, nil
 }
 
+// isOfService classifies the connection's next command.
+func (c *conn) isOfService(command []byte) bool {
+	if c.srv.classifier() == nil {
+		return false
+	}
+	words := bulkStrings(command)
+	return !c.srv.classifier().IsLockRequest(&c.scope, strings.ToLower(words[0]), words[1:])
+}
+
 // receives runs on the client's goroutine that has read n bytes.
 func (c *conn) receives(n int) {
-	sender := c.client
+	sender, ofService := c.client, false
 	c.traffic.read(n, func(q *engine.Request) {
-		sender = q.Sender(c.client)
+		sender, ofService = q.Sender(c.client), q.IsOfService()
 		c.srv.recorder.Answer(q)
 	})
 	// A Go lock's sleep cannot be stretched, so its waiter rests with the reply in its hands.
-	if c.srv.links() && !c.process.interpreted && c.traffic.isAnswered() {
+	if c.srv.links() && !c.process.interpreted && !ofService && c.traffic.isAnswered() {
 		c.srv.recorder.Rests.InAcquire(sender, nil)
 	}
 }
@@ -199,20 +227,21 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 		return
 	}
 	c.greets = chaos.Greets(name)
-	if c.srv.survey && slices.ContainsFunc(args, isNow) {
+	ofLock := !c.current.IsOfService()
+	if c.srv.survey && ofLock && slices.ContainsFunc(args, isNow) {
 		c.srv.sawTime.Store(true)
 	}
 	if watched {
 		c.expire(name, args)
 	}
-	if watched && !c.greets {
+	if watched && ofLock && !c.greets {
 		c.srv.watch.Hear(c.sender(), name, args)
 	}
 	c.record(name, args)
-	if !watched && !history.Housekeeping(name) {
+	if !watched && ofLock && !history.Housekeeping(name) {
 		c.srv.emit(history.Event{Kind: history.AtOldPrimary, Client: c.sender(), Detail: name})
 	}
-	if !c.arrives(to, name, args) {
+	if c.srv.serving.Store(c.current); !c.arrives(to, name, args) {
 		return
 	}
 	to.Do(name, args)
@@ -232,6 +261,9 @@ func (s *redisServer) tries(name string, args []string) {
 	if keyobserver.Makes(name) && len(args) > 0 {
 		if i := slices.Index(s.keys, args[0]); i >= 0 {
 			s.watch[i].Try()
+			return
+		}
+		if !s.classifier().IsLockName(args[0]) {
 			return
 		}
 		if name == "rpush" || name == "lpush" || name == "zadd" {
@@ -312,7 +344,7 @@ func (c *conn) replied(b []byte) ([]byte, error) {
 		answer = b
 	}
 	c.recordReply(answer)
-	if name := c.command.Swap(nil); name != nil {
+	if name := c.command.Swap(nil); name != nil && !c.current.IsOfService() {
 		if e, ok := c.srv.replies.Errored(c.client, *name, b); ok {
 			e.Client = c.sender()
 			c.srv.emit(e)
@@ -331,7 +363,7 @@ func (c *conn) recordReply(reply []byte) {
 		return
 	}
 	isError := bytes.HasPrefix(reply, []byte("-"))
-	c.srv.recorder.Replied(c.current, isError, c.srv.watch.Contains)
+	c.srv.recorder.Replied(c.current, reply, c.srv.watch.Contains)
 	c.srv.recorder.HitReply(c.current, c.obstructions(toClient)...)
 	if isError || c.served.WasRefused() {
 		c.srv.recorder.HitRequest(c.current, c.obstructions(refusals)...)

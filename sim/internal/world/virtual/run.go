@@ -72,6 +72,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey.Uncancelled = lockers.Uncancelled(w.drivers()[0].Lock)
 		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
 		survey.WrapsWork = lockers.WrapsWork(w.drivers()[0].Lock)
+		survey.Requests = w.Requests()
 		survey.CostlySites = w.CostlySites.Load()
 		survey.OwnClient = j.Strategy.Serve == nil && w.hasOwnClient()
 		survey.SentTime = w.servers[0].sawTime.Load()

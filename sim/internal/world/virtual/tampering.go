@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"fmt"
+	"slices"
 	"syscall"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -42,7 +43,7 @@ type flow struct {
 	part   part
 }
 
-// tamper applies a fault to the client's next message on any connection. If the event of a command
+// tamper applies a fault to the lock's next message on any connection. If the event of a command
 // or of a published message triggered the fault, it hits that message, or the command's reply.
 func (s *redisServer) tamper(client string, t *tampering) {
 	s.mu.Lock()
@@ -73,7 +74,7 @@ func (c *conn) fate(p part) *tampering {
 	}
 	of := flow{c.client, p}
 	all := c.srv.awaits[of]
-	if c.greets && p != published || len(all) == 0 {
+	if p != published && (c.greets || c.traffic.atServer().IsOfService()) || len(all) == 0 {
 		return nil
 	}
 	c.srv.awaits[of] = all[1:]
@@ -103,6 +104,7 @@ func (c *conn) arrives(to *miniserver.Client, name string, args []string) bool {
 		if c.isCut() {
 			return false
 		}
+		c.srv.serving.Store(c.current)
 		c.expire(name, args)
 	case chaos.Duplicate:
 		t.fired(what + "applied twice, the first reply dropped")
@@ -148,6 +150,11 @@ func (c *conn) leaves(b []byte) ([]byte, error) {
 // own, it counts as the next reply.
 func (c *conn) publish(b []byte) {
 	if c.mute.Load() {
+		return
+	}
+	// A message has its kind, its pattern or channel, or both, and its text.
+	if words := bulkStrings(b); len(words) > 2 && !slices.ContainsFunc(words[1:len(words)-1], c.srv.classifier().IsLockName) {
+		_ = c.far.Push(b) // fails only after a close
 		return
 	}
 	c.srv.receiver.Store(c)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -128,4 +129,19 @@ func commandLength(b []byte) (length int, valid bool) {
 		rest = rest[size+len("\r\n"):]
 	}
 	return len(b) - len(rest), true
+}
+
+// bulkStrings returns the strings of a complete command or published message.
+func bulkStrings(message []byte) []string {
+	words := make([]string, 0, 8)
+	_, rest, _ := strings.Cut(string(message), "\r\n")
+	for strings.HasPrefix(rest, "$") {
+		line, after, _ := strings.Cut(rest, "\r\n")
+		size, err := strconv.Atoi(line[1:])
+		if err != nil || size < 0 || size > len(after) {
+			break
+		}
+		words, rest = append(words, after[:size]), strings.TrimPrefix(after[size:], "\r\n")
+	}
+	return words
 }

@@ -31,40 +31,32 @@ func (w *world) noteGrant() {
 	w.surveyMu.Lock()
 	defer w.surveyMu.Unlock()
 	isFirst := !w.granted.Swap(true)
-	if !w.Survey {
+	if !w.Survey || !isFirst {
 		return
 	}
-	keys := w.candidateKeys()
-	if isFirst {
-		w.survey.Keys, w.survey.Databases = keys, w.servers[0].mini.UsedDatabases()
-		for _, key := range keys { // each has one of the two types
-			value, _ := w.servers[0].mini.Mini.Get(key)
-			fields, _ := w.servers[0].mini.Mini.HKeys(key)
-			w.survey.Stored += value + strings.Join(fields, " ")
-		}
-	} else if !slices.Equal(keys, w.survey.Keys) {
-		w.survey.KeysDiffer = true
+	w.survey.Databases = w.servers[0].mini.UsedDatabases()
+	for _, r := range w.servers {
+		w.surveyKeys(r)
+	}
+	for _, key := range w.survey.Likeliest() { // each has one of the two types
+		value, _ := w.servers[0].mini.Mini.Get(key)
+		fields, _ := w.servers[0].mini.Mini.HKeys(key)
+		w.survey.Stored += value + strings.Join(fields, " ")
 	}
 }
 
-// candidateKeys returns the strings and hashes that may be a lock's: those with an expiry, or else all.
-func (w *world) candidateKeys() []string {
-	var expiring, endless []string
-	for _, r := range w.servers {
-		for _, key := range r.mini.Mini.Keys() {
-			keys := &expiring
-			if r.mini.Key(key).Expires.IsZero() {
-				keys = &endless
-			}
-			if kind := r.mini.Mini.Type(key); (kind == "string" || kind == "hash") && !slices.Contains(*keys, key) {
-				*keys = append(*keys, key)
-			}
+// surveyKeys notes a server's strings and hashes that may be the lock's.
+func (w *world) surveyKeys(r *redisServer) {
+	for _, key := range r.mini.Mini.Keys() {
+		kind := r.mini.Mini.Type(key)
+		if kind != "string" && kind != "hash" || slices.Contains(w.survey.Keys, key) || !w.Classifier.IsLockName(key) {
+			continue
+		}
+		w.survey.Keys = append(w.survey.Keys, key)
+		if r.mini.Key(key).Expires.IsZero() {
+			w.survey.Endless = append(w.survey.Endless, key)
 		}
 	}
-	if len(expiring) == 0 {
-		return endless
-	}
-	return expiring
 }
 
 const (
