@@ -59,7 +59,6 @@ const (
 const Asked = "asked"
 
 // Listening is the Detail of [Waiting] if a fault hit a request by which the acquire [Listens] on its way to Redis.
-// No [Command] shows a request that never arrives.
 const Listening = "listening"
 
 // Shutdown is the Detail of [Closed] if another goroutine begins to close the lock, and the
@@ -146,6 +145,7 @@ const (
 	AtReplica    Kind = "at-replica"     // Client sent a command to the replica; Detail is its name, Dur the lag
 	AtOldPrimary Kind = "at-old-primary" // the command of Client went to a primary that a failover has replaced; Detail is its name
 	Errored      Kind = "errored"        // Redis answered a command of Client with an error; Detail is the command's name, Text the error
+	Undelivered  Kind = "undelivered"    // a send of Client can no longer arrive; it has the links of a Command; Detail is its name, or Dialing; Sent is 0 if it never left the client
 	Denied       Kind = "denied"         // Redis said no to a command of Client, which had lost its key; Detail is the command's name, Text the answer
 	SameToken    Kind = "same-token"     // Client sent or stored the value by which Owner has, or had, the key
 	Queued       Kind = "queued"         // Client added an entry to a list or sorted set beside the lock's key; Text names that key; Value numbers the entry
@@ -179,7 +179,7 @@ var Kinds = []Kind{
 	Noticed, Aborted, Reentered, InnerReleased, Extended, Closed, Left, Releasing, Released, GaveUp, Crashed, Restarted, Done,
 	Accessed, Violated,
 	Command, Locked, Renewed, Joined, Unlocked, Voted, Expired,
-	OtherCommand, Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
+	OtherCommand, Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Undelivered, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
 	WorkFailed, Raised, Logged,
 	Unsupported, Unkept, Fired, Over, Unfired, Finding, Residue, End,
 }
@@ -232,6 +232,13 @@ type Event struct {
 	// numbers. It is absent before version 8, as is Result.
 	Keys   string `json:"keys,omitempty"`
 	Result string `json:"result,omitempty"` // the form of the reply to a [Command], such as [NilResult]; only in virtual time
+
+	// Version 8 records how a [Command] or an [Undelivered] send ended at its client, if not with a reply. Both
+	// fields are empty if the client died, if it waited to the end of the run, and in live runs.
+	Ended   int64  `json:"ended,omitempty"`
+	Outcome string `json:"outcome,omitempty"` // such as [TimedOut]
+	// Deadline is when the time is up that the caller gives the acquire of a [Waiting].
+	Deadline int64 `json:"deadline,omitempty"`
 
 	// SentAfter is always 0.
 	//
@@ -342,7 +349,7 @@ func (h *Header) EffectsOf(fault string) []chaos.Effect {
 // only [Published] and [OtherCommand] can trigger a fault.
 func (k Kind) Note() bool {
 	switch k {
-	case OtherCommand, Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
+	case OtherCommand, Shortened, Changed, Rewritten, Signalled, Retrying, AtReplica, AtOldPrimary, Errored, Undelivered, Denied, SameToken, Queued, Dequeued, Neighbour, Rested, Occupied, Published, Scripted, Misread,
 		WorkFailed, Raised, Logged:
 		return true
 	}

@@ -70,3 +70,6 @@ func (e *Event) HowWorkFails() string {
 
 // IsAnyCommand reports whether the event is a [Command] or an [OtherCommand].
 func (e *Event) IsAnyCommand() bool { return e.Kind == Command || e.Kind == OtherCommand }
+
+// IsOfService reports whether an [Undelivered] send has the flag [OfService].
+func (e *Event) IsOfService() bool { return e.Value == OfService }

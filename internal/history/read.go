@@ -143,6 +143,8 @@ func (r *reader) readEvent(line []byte, whole bool) error {
 		return r.fail(ErrOrder, fmt.Sprintf("of is %d in event %d", e.Of, e.Seq))
 	case min(e.Sent, e.Answered) < 0 || max(e.Sent, e.Answered) > int64(MaxTime):
 		return r.fail(ErrTime, fmt.Sprintf("sent is %d, answered is %d", e.Sent, e.Answered))
+	case min(e.Ended, e.Deadline) < 0 || max(e.Ended, e.Deadline) > int64(MaxTime):
+		return r.fail(ErrTime, fmt.Sprintf("ended is %d, deadline is %d", e.Ended, e.Deadline))
 	case e.Age < 0 || e.Age > e.At:
 		return r.fail(ErrTime, fmt.Sprintf("age is %d, t is %d", e.Age, e.At))
 	case e.At > int64(MaxTime):

@@ -60,6 +60,21 @@ const (
 	ValueResult    = "value" // any other string or collection
 )
 
+// The values of [Event].Outcome.
+const (
+	TimedOut = "timed-out" // a deadline of its connection or its context passed
+	// Cancelled means that its context was cancelled, or that the client closed its connection. Behind a shim, a timeout
+	// also shows in this way.
+	Cancelled        = "cancelled"
+	ConnectionFailed = "connection-failed" // the other side refused, reset or closed its connection
+)
+
+// OfService is the Value of [Undelivered] for what would have been an [OtherCommand].
+const OfService = 1
+
+// Dialing is the Detail of [Undelivered] for a connection that did not open.
+const Dialing = "dial"
+
 // The values of [Header].KeyOrder.
 const (
 	SameOrder      = "same"

@@ -341,15 +341,15 @@ func (h *dryHost) Await() bool {
 	return h.ctx.Err() == nil
 }
 
-func (*dryHost) ID() string                              { return "A" }
-func (*dryHost) Restarted() bool                         { return false }
-func (*dryHost) SharesHost() bool                        { return false }
-func (h *dryHost) Ended() <-chan struct{}                { return h.ctx.Done() }
-func (*dryHost) Rest(<-chan struct{})                    {}
-func (*dryHost) ClockOffset() time.Duration              { return 0 }
-func (*dryHost) Caller() host.Call                       { return nil }
-func (*dryHost) As(_ host.Call, _ *stack.Site, f func()) { f() }
-func (*dryHost) Raised(string, *stack.Site, bool)        {}
-func (*dryHost) ContextEnded(context.Context, time.Time) {}
-func (*dryHost) Die(host.Call, string)                   {}
-func (*dryHost) Abandon(string)                          {}
+func (*dryHost) ID() string                                        { return "A" }
+func (*dryHost) Restarted() bool                                   { return false }
+func (*dryHost) SharesHost() bool                                  { return false }
+func (h *dryHost) Ended() <-chan struct{}                          { return h.ctx.Done() }
+func (*dryHost) Rest(<-chan struct{})                              {}
+func (*dryHost) ClockOffset() time.Duration                        { return 0 }
+func (*dryHost) Caller() host.Call                                 { return nil }
+func (*dryHost) As(_ host.Call, _ *stack.Site, f func())           { f() }
+func (*dryHost) Raised(string, *stack.Site, bool)                  {}
+func (*dryHost) ContextEnded(context.Context, time.Time, []string) {}
+func (*dryHost) Die(host.Call, string)                             {}
+func (*dryHost) Abandon(string)                                    {}

@@ -240,7 +240,9 @@ func (p *process) apply(out wire.Output) (wakesOthers bool) {
 	case wire.OutIssue:
 		p.as(out)(func() {})
 	case wire.OutEnded:
-		p.as(out)(func() { p.host.ContextEnded(endedContext{context.Background(), out}, time.Now().Add(-out.Took)) })
+		p.as(out)(func() {
+			p.host.ContextEnded(endedContext{context.Background(), out}, time.Now().Add(-out.Took), out.Words)
+		})
 	case wire.OutRefused:
 		p.refuse(out)
 	case wire.OutFile:

@@ -34,7 +34,7 @@ type Process interface {
 	// As runs f, and attributes the requests that f sends to a call and a site. Both may be nil.
 	As(c Call, site *stack.Site, f func())
 	// ContextEnded notes, inside As, that its context has ended a command which began at a time.
-	ContextEnded(ctx context.Context, began time.Time)
+	ContextEnded(ctx context.Context, began time.Time, words []string)
 
 	// Raised notes an exception that has ended a thread, or that the code has logged. uncaught means that no
 	// code has received it.

@@ -26,7 +26,8 @@ func (c Case) Judge(h history.Header, events []history.Event) Diagnosis {
 			e := &events[i]
 			e.Thread, e.Of, e.Sent, e.Answered = "", 0, 0, 0
 			e.Dial, e.Token, e.Reply, e.Faults, e.ReplyFaults = 0, 0, "", "", ""
-			if e.Kind == history.Command {
+			e.Ended, e.Outcome = 0, ""
+			if e.Kind == history.Command || e.Kind == history.Undelivered {
 				e.Call, e.Try = "", ""
 			}
 		}

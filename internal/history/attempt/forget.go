@@ -23,7 +23,7 @@ func (r *Run) Forget() {
 			open := firstOpen(events, old)
 			r.horizon[name] = events[old].At
 			older := slices.Concat(LogFrom(events[:open]).standingKey(name), events[open:old])
-			events = slices.Concat(slices.DeleteFunc(older, Is(history.Command).Match), events[old:])
+			events = slices.Concat(slices.DeleteFunc(older, Is(history.Command, history.Undelivered).Match), events[old:])
 		}
 		r.logs[name] = &journal{events: events}
 		r.kept += len(events)

@@ -302,6 +302,10 @@ func (st *scene) noteSentence(who string, e *history.Event) (string, weight) {
 		return "the old primary answers " + strings.ToUpper(e.Detail) + " of " + who, cause
 	case e.Kind == history.Errored:
 		return fmt.Sprintf("%s answers %s of %s with %q", server, strings.ToUpper(e.Detail), who, e.Text), cause
+	case e.Kind == history.Undelivered && e.Detail == history.Dialing:
+		return who + " cannot connect to " + server, trivial
+	case e.Kind == history.Undelivered:
+		return strings.ToUpper(e.Detail) + " of " + who + " never reaches " + server, trivial
 	case e.Kind == history.Denied:
 		return fmt.Sprintf("%s answers %s of %s with %s", server, strings.ToUpper(e.Detail), who, e.Text), trivial
 	case e.Kind == history.SameToken:

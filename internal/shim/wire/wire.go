@@ -140,6 +140,7 @@ type Output struct {
 
 	// Only for Go.
 	Wraps    []string       `json:",omitempty"` // the classes of the sentinels that Error wraps
+	Words    []string       `json:",omitempty"` // for OutEnded: the command's name and arguments
 	Took     time.Duration  `json:",omitempty"`
 	Deadline *time.Duration `json:",omitempty"` // for OutEnded: the time until its context's deadline, or nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/shim/wire"
 )
@@ -68,11 +69,13 @@ type commandHook struct{}
 func (commandHook) DialHook(next redis.DialHook) redis.DialHook { return next }
 
 func (commandHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
-	return func(ctx context.Context, cmd redis.Cmder) error { return noteEnded(ctx, issue(), next(ctx, cmd)) }
+	return func(ctx context.Context, cmd redis.Cmder) error { return noteEnded(ctx, issue(), next(ctx, cmd), cmd) }
 }
 
 func (commandHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
-	return func(ctx context.Context, cmds []redis.Cmder) error { return noteEnded(ctx, issue(), next(ctx, cmds)) }
+	return func(ctx context.Context, cmds []redis.Cmder) error {
+		return noteEnded(ctx, issue(), next(ctx, cmds), cmds...)
+	}
 }
 
 // issue reports the line of a command, unless that is one of the many polls. It returns the time.
@@ -83,10 +86,10 @@ func issue() time.Time {
 	return time.Now()
 }
 
-func noteEnded(ctx context.Context, began time.Time, err error) error {
+func noteEnded(ctx context.Context, began time.Time, err error, cmds ...redis.Cmder) error {
 	if c := byLabel[currentLabel()]; c != nil && err != nil && errors.Is(err, ctx.Err()) {
 		out := outputOf(ctx.Err())
-		out.Do, out.Call, out.Took = wire.OutEnded, c.Call, time.Since(began)
+		out.Do, out.Call, out.Took, out.Words = wire.OutEnded, c.Call, time.Since(began), host.WordsOf(cmds)
 		if deadline, ok := ctx.Deadline(); ok {
 			out.Deadline = new(time.Until(deadline))
 		}

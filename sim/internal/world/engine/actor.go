@@ -77,6 +77,8 @@ type Actor struct {
 	rng      *rand.Rand      // draws the durations of the sections
 	net      *rand.Rand      // draws the latencies to the store
 
+	noteDeadline func(thread string, deadline time.Duration) // nil for a neighbour
+
 	firings           func() int // counts the faults that have fired
 	retryGrowth       float64    // see [Job.retryGrowth]
 	freePoolAtAcquire bool       // see [Job]
@@ -212,6 +214,9 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		try.Wait = a.rests.limitWait(try.Wait, a.clock.Now()-began)
 		asked := a.clock.Now()
 		deadline := asked + cmp.Or(try.Ends, try.Wait)
+		if !a.IsNeighbour() && a.life.Alive() {
+			a.noteDeadline(a.Name, deadline)
+		}
 		if !try.Once {
 			a.rests.setDeadline(a.Name, deadline)
 			try.Wait = a.rests.timeout(try.Wait)

@@ -26,6 +26,8 @@ type attempt struct {
 	granted   bool           // a request of it has created the key, and the key stands
 	ended     bool           // its acquire has failed, or its release has returned
 	failed    bool           // it has ended with an error
+
+	hasUnsentRelease bool // a context has ended a command of its release inside the client
 }
 
 // call is one call into the lock. It owns the goroutines that it starts.
@@ -64,6 +66,9 @@ type links struct {
 	won       winningTry
 	tokens    tokens
 	poll      *history.Event // the first request of the latest acquire
+
+	lost        []lostSend // all of one instant
+	undelivered int        // the sends that were lost before
 }
 
 // BeginCall marks this goroutine, and each one that it starts, as part of a thread's call into its
@@ -92,6 +97,15 @@ func (r *Recorder) BeginCall(thread, name string) (end func()) {
 		if shutsDown && !r.closed {
 			c.attempt.closer, c.attempt.shutdown.Answered = "", int64(r.clock.Now())
 		}
+	}
+}
+
+// noteDeadline records the deadline of a thread's present acquire.
+func (r *Recorder) noteDeadline(thread string, deadline time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if t := r.attempts[thread]; t != nil && !r.closed {
+		t.asked.Deadline = int64(min(deadline, history.MaxTime))
 	}
 }
 

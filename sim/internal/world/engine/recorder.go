@@ -84,9 +84,12 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 		r.mu.Unlock()
 		return
 	}
+	e.At = int64(r.clock.Now())
+	if r.recordLostBefore(e.At); e.Kind == history.End {
+		r.recordLostBefore(e.At + 1)
+	}
 	r.seq++
 	e.Seq = r.seq
-	e.At = int64(r.clock.Now())
 	e.Detail = limits.Cut(e.Detail, limits.Line)
 	script := ""
 	if e.IsAnyCommand() { // only faults need the script's text
@@ -101,15 +104,7 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 	r.followShutdown(&e)
 	r.idle.event(&e)
 	r.Rests.event(&e)
-	judging.Add(1)
-	r.judge.Event(&e)
-	if r.Listen != nil {
-		r.Listen(&e)
-	}
-	judging.Add(-1)
-	if r.keep {
-		r.events = append(r.events, &e)
-	}
+	r.store(&e)
 	r.closed = e.Kind == history.End
 	switch e.Kind {
 	case history.Expired, history.Unlocked:
@@ -139,6 +134,19 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 			defer r.Applying(nil)()
 		}
 		notify(notice)
+	}
+}
+
+// store adds a stamped event to the history.
+func (r *Recorder) store(e *history.Event) {
+	judging.Add(1)
+	r.judge.Event(e)
+	if r.Listen != nil {
+		r.Listen(e)
+	}
+	judging.Add(-1)
+	if r.keep {
+		r.events = append(r.events, e)
 	}
 }
 

@@ -15,19 +15,20 @@ import (
 
 // This file records what happens to each request. The recorder's mutex guards all of it.
 
-// Request is a command from the moment at which its client sends it.
+// Request is a command or a dial, from the moment at which its client sends it.
 type Request struct {
 	origin history.Event // has the fields of its event until it arrives
 	question
 	event    *history.Event // nil until it arrives
-	step     *history.Event // see [call.step]
+	step     *history.Event // see [call.step]; it sums up the requests that point to it
 	attempt  *attempt       // may be nil
 	call     *call          // may be nil
 	form     commandForm
+	command  []byte // in RESP; nil for a dial
 	args     []string
 	token    string // among args; "" if none is known
 	answered bool
-	listens  bool // an acquire has sent it to wait for a message
+	lost     bool // it will never arrive, so origin is its event
 	uncalled bool // no call into the lock has started the code that sent it
 
 	ofService bool // see [scope.Classifier]
@@ -70,23 +71,43 @@ func (c *call) step() *history.Event {
 	return c.attempt.releasing
 }
 
-// Dialing notes that this goroutine tries to connect to Redis, and the faults that are in its way.
-func (r *Recorder) Dialing(firings ...int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if step := r.calls[currentLabel()].step(); step != nil && !r.closed {
-		step.Sent, step.Faults = int64(r.clock.Now()), step.Faults.With(firings...)
+// newRequest returns a request of this goroutine, with its call and attempt.
+func (r *Recorder) newRequest() *Request {
+	c := r.calls[currentLabel()]
+	q := &Request{origin: history.Event{Call: history.InBackground}, call: c, step: c.step(), uncalled: c == nil}
+	if c == nil {
+		return q
+	}
+	if !c.returned || c.name == history.InNeighbour {
+		q.origin.Call = c.name
+	} else if c.attempt != nil && c.attempt.failed {
+		q.origin.Call = history.InCleanUp
+	}
+	if c.attempt != nil {
+		q.attempt, q.origin.Of = c.attempt, c.attempt.asked.Seq
+		if c.thread != history.Process(c.thread) && !c.attempt.ended {
+			q.origin.Thread = c.thread
+		}
+	}
+	return q
+}
+
+// noteSent notes that a request leaves its client now.
+func (r *Recorder) noteSent(q *Request) {
+	if q.origin.Sent = int64(r.clock.Now()); q.step != nil && !r.closed && !q.ofService {
+		q.step.Sent = q.origin.Sent
 	}
 }
 
 // ContextEnded notes that a command of this goroutine, which began at a time, has failed because its context had ended.
-func (r *Recorder) ContextEnded(ctx context.Context, began time.Time) {
+// words are its name and arguments.
+func (r *Recorder) ContextEnded(ctx context.Context, began time.Time, words []string) {
 	const cleanUp = time.Second // an acquire may try to undo its last request
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c := r.calls[currentLabel()]
-	step := c.step()
-	if step == nil || r.closed {
+	q := r.newRequest()
+	c, step := q.call, q.step
+	if step == nil || r.closed || r.isServiceCommand(words) {
 		return
 	}
 	deadline, hasDeadline := ctx.Deadline()
@@ -106,6 +127,13 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time) {
 	if goesOn || releases && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
 		step.Value = history.ContextEnded
 	}
+	// Whether a loop gives one more command after the end of its context can depend on a select, which no seed
+	// decides. So only the first command of a release has an event.
+	if releases && step.Sent == 0 && !c.attempt.hasUnsentRelease && len(words) > 0 {
+		c.attempt.hasUnsentRelease, q.origin.Site = true, cmp.Or(r.here(), step.Site)
+		r.fail(q, ctx.Err())
+		r.lose(q, Route{Client: history.Process(c.thread)}, words)
+	}
 }
 
 var digestSeed = maphash.MakeSeed() // digests are only compared, so no history depends on it
@@ -114,31 +142,13 @@ var ping = []byte("*1\r\n$4\r\nping\r\n")
 
 // Send returns the request for a command that this goroutine is writing to a server.
 func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
-	q := &Request{ofService: ofService, question: question{server: server}, origin: history.Event{Call: history.InBackground, Sent: int64(r.clock.Now())}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c := r.calls[currentLabel()]
-	if c == nil {
-		q.origin.Site, q.uncalled = r.here(), true
-		return q
-	}
-	q.call = c
-	if q.step = c.step(); q.step != nil && !r.closed && !ofService {
-		q.step.Sent = q.origin.Sent
-		q.listens = q.step.Kind == history.Waiting && listens(command)
-	}
-	if !c.returned || c.name == history.InNeighbour {
-		q.origin.Call = c.name
-	} else if c.attempt != nil && c.attempt.failed {
-		q.origin.Call = history.InCleanUp
-	}
-	if c.attempt != nil {
-		q.attempt, q.origin.Of = c.attempt, c.attempt.asked.Seq
-		if c.thread != history.Process(c.thread) && !c.attempt.ended {
-			q.origin.Thread = c.thread
-		}
-	}
-	if ofService {
+	q := r.newRequest()
+	q.server, q.command, q.ofService = server, bytes.Clone(command), ofService
+	r.noteSent(q)
+	c := q.call
+	if c == nil || ofService {
 		q.origin.Site = r.here()
 		return q
 	}
@@ -170,13 +180,10 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 	return q
 }
 
-// listens is [history.Listens] for a command in RESP, whose third line is its name.
-func listens(command []byte) bool {
-	var line []byte
-	for range 3 {
-		line, command, _ = bytes.Cut(command, []byte("\r\n"))
-	}
-	return history.Listens(strings.ToLower(string(line)))
+// listens reports whether an acquire has sent the request to wait for a message.
+func (q *Request) listens() bool {
+	isOfAcquire := q.step != nil && q.step.Kind == history.Waiting && !q.ofService
+	return isOfAcquire && q.command != nil && history.Listens(strings.ToLower(BulkStrings(q.command)[0]))
 }
 
 // asksAgain notes a request, and reports whether it repeats one of an acquire that has the key already.
@@ -207,6 +214,7 @@ func (r *Recorder) Arrive(q *Request, e history.Event, args []string) {
 func (r *Recorder) arrive(q *Request, e *history.Event) {
 	o := &q.origin
 	e.Call, e.Thread, e.Of, e.Sent, e.Value, e.Site, e.Faults = o.Call, o.Thread, o.Of, o.Sent, o.Value, o.Site, o.Faults
+	e.Ended, e.Outcome = o.Ended, o.Outcome
 	if !history.Housekeeping(e.Detail) && !q.ofService {
 		r.tokens.find(q, e)
 		e.Try = r.kindOfTry(q, e.Detail)
@@ -247,7 +255,7 @@ func (r *Recorder) hit(q *Request, firings []int, field func(*history.Event) *hi
 	if q.step != nil {
 		q.step.Faults = q.step.Faults.With(firings...)
 	}
-	if q.listens && q.event == nil {
+	if q.event == nil && q.listens() {
 		q.step.Detail = history.Listening
 	}
 }
@@ -291,6 +299,7 @@ func (r *Recorder) Answer(q *Request) {
 	defer r.mu.Unlock()
 	if q.answered = true; q.event != nil && !r.closed {
 		q.event.Answered = int64(r.clock.Now())
+		q.event.Ended, q.event.Outcome = 0, "" // a client may read again after a timeout
 	}
 }
 

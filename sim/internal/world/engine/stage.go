@@ -178,8 +178,8 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 	a := &Actor{
 		Name: name, thread: thread, life: l, driver: d, reads: place < s.Scenario.Client.Readers, last: s.Scenario.Sections, reported: map[string]bool{},
 		scenario: s.Scenario, clock: s.Clock, resource: s.resource, rests: s.Rests, retryGrowth: s.retryGrowth(), over: s.Over.Done(),
-		freePoolAtAcquire: s.FreePoolAtAcquire,
-		rng:               Generator(seed, "worker "+name), net: Generator(seed, "resource "+name), firings: s.countFirings,
+		freePoolAtAcquire: s.FreePoolAtAcquire, noteDeadline: s.noteDeadline,
+		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name), firings: s.countFirings,
 	}
 	a.untilExit = s.Strategy.UntilExit
 	a.exit = func() {

@@ -62,7 +62,9 @@ func (h processHost) Raised(text string, at *stack.Site, uncaught bool) {
 	h.w.NoteException(h.p.Name, text, at, uncaught)
 }
 
-func (h processHost) ContextEnded(ctx context.Context, began time.Time) { h.w.ContextEnded(ctx, began) }
+func (h processHost) ContextEnded(ctx context.Context, began time.Time, words []string) {
+	h.w.ContextEnded(ctx, began, words)
+}
 
 func (h processHost) Die(in host.Call, reason string) {
 	thread, call := engine.DescribeCall(in)

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/internal/base/host"
 )
 
 // orderHook is a [redis.Hook] that orders the commands of one instant, before go-redis looks for a
@@ -17,21 +19,21 @@ type orderHook struct{ *pool }
 func (h orderHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
 		h.awaitOrder(ctx, commands, cmd)
-		return h.noteEnded(ctx, time.Now(), next(ctx, cmd))
+		return h.noteEnded(ctx, time.Now(), next(ctx, cmd), cmd)
 	}
 }
 
 func (h orderHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return func(ctx context.Context, cmds []redis.Cmder) error {
 		h.awaitOrder(ctx, commands, cmds...)
-		return h.noteEnded(ctx, time.Now(), next(ctx, cmds))
+		return h.noteEnded(ctx, time.Now(), next(ctx, cmds), cmds...)
 	}
 }
 
 // noteEnded records a command that its context has ended, because it may never have left the client.
-func (h orderHook) noteEnded(ctx context.Context, began time.Time, err error) error {
+func (h orderHook) noteEnded(ctx context.Context, began time.Time, err error, cmds ...redis.Cmder) error {
 	if err != nil && errors.Is(err, ctx.Err()) && h.server.links() && h.client.Alive() {
-		h.server.recorder.ContextEnded(ctx, began)
+		h.server.recorder.ContextEnded(ctx, began, host.WordsOf(cmds))
 	}
 	return err
 }

@@ -89,13 +89,12 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	if err := l.mayDial(ctx); err != nil {
 		return nil, err
 	}
-	if l.server.links() {
-		l.server.recorder.Dialing()
-	}
 	n := l.dialed.Add(1)
 	id := fmt.Sprintf("%s#%d", l.name, n)
 	up, down := l.slots(n)
-	if err := l.handshake(ctx, l.latency(id+" handshake"), up, down); err != nil {
+	failed := l.recordDial(id)
+	if firings, err := l.handshake(ctx, l.latency(id+" handshake"), up, down); err != nil {
+		failed(err, firings)
 		return nil, err
 	}
 	if l.rdb.Options().DB != 0 {
@@ -103,7 +102,7 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	}
 	c := &conn{srv: l.server, process: l.client, dial: int(n), client: l.client.Name, id: id, slot: up, serverName: host.ServerName(ctx)}
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
-	near.Stopped, near.OnWrite, near.OnRead = l.client.Stop.IsStopped, c.sends, c.receives
+	near.Stopped, near.OnWrite, near.OnRead, near.OnError = l.client.Stop.IsStopped, c.sends, c.receives, c.fails
 	far := memnet.End{Send: l.latency(id + " down"), Slot: down, OnWrite: c.replied}
 	if l.server.service != nil {
 		far.OnWrite = c.leaves
@@ -175,8 +174,8 @@ func (l *pool) mayDial(ctx context.Context) error {
 	return errDead
 }
 
-// handshake takes one round trip, as in TCP, whether the server accepts or refuses.
-func (l *pool) handshake(ctx context.Context, latency memnet.Latency, up, down int64) error {
+// handshake takes one round trip, as in TCP, whether the server accepts or refuses. A refusal comes with its faults.
+func (l *pool) handshake(ctx context.Context, latency memnet.Latency, up, down int64) (firings []int, err error) {
 	refused, faults := false, l.server.obstacles.on(toServer)
 	for _, slot := range [...]int64{up, down} {
 		if within(memnet.Stretch(latency(), slot), ctx.Done(), nil) {
@@ -185,15 +184,12 @@ func (l *pool) handshake(ctx context.Context, latency memnet.Latency, up, down i
 		refused = refused || l.server.down.Load()
 	}
 	if err := l.mayDial(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	if refused || l.server.down.Load() {
-		if l.server.links() {
-			l.server.recorder.Dialing(append(faults, l.server.obstacles.on(toServer)...)...)
-		}
-		return fmt.Errorf("dial: %w", syscall.ECONNREFUSED)
+		return append(faults, l.server.obstacles.on(toServer)...), fmt.Errorf("dial: %w", syscall.ECONNREFUSED)
 	}
-	return nil
+	return nil, nil
 }
 
 // slots returns the memnet slots of a connection's two directions. They are unique

@@ -161,6 +161,7 @@ func (s *redisServer) accept(c *conn) {
 }
 
 func (c *conn) forget() {
+	c.lose(c.traffic.disconnect()...)
 	c.srv.mu.Lock()
 	defer c.srv.mu.Unlock()
 	delete(c.srv.open, c)
@@ -181,11 +182,12 @@ func (c *conn) isCut() bool { return c.cut.Load() }
 func (c *conn) sends(b []byte) ([]byte, error) {
 	c.meetHang(b)
 	if c.srv.links() {
-		c.traffic.write(b, func(command []byte) *engine.Request {
+		lost := c.traffic.write(b, func(command []byte) *engine.Request {
 			q := c.srv.recorder.Send(c.srv.place, command, c.isOfService(command))
 			c.srv.recorder.HitRequest(q, append(c.obstructions(toServer), c.heldBy...)...)
 			return q
 		})
+		c.lose(lost...)
 	}
 	return b, nil
 }
@@ -195,7 +197,7 @@ func (c *conn) isOfService(command []byte) bool {
 	if c.srv.classifier() == nil {
 		return false
 	}
-	words := bulkStrings(command)
+	words := engine.BulkStrings(command)
 	return !c.srv.classifier().IsLockRequest(&c.scope, strings.ToLower(words[0]), words[1:])
 }
 
@@ -216,6 +218,7 @@ func (c *conn) receives(n int) {
 func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	c.served = to
 	if c.current = c.traffic.arrive(); c.isCut() {
+		c.lose(c.current)
 		return
 	}
 	c.srv.loaded.hear(c, name, args)
@@ -223,7 +226,11 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	if watched {
 		c.srv.tries(name, args)
 	}
-	if name == "client" && c.track(to, args) || !c.admit() {
+	if name == "client" && c.track(to, args) {
+		return
+	}
+	if !c.admit() {
+		c.lose(c.current)
 		return
 	}
 	c.greets = chaos.Greets(name)

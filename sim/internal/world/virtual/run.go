@@ -162,6 +162,9 @@ func (w *world) run() {
 	}
 	w.stopService()
 	w.reportLeftovers()
+	for _, r := range w.servers {
+		r.loseInFlight()
+	}
 	w.Finish()
 	w.takeDown()
 }

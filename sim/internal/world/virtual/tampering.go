@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 
@@ -153,7 +154,7 @@ func (c *conn) publish(b []byte) {
 		return
 	}
 	// A message has its kind, its pattern or channel, or both, and its text.
-	if words := bulkStrings(b); len(words) > 2 && !slices.ContainsFunc(words[1:len(words)-1], c.srv.classifier().IsLockName) {
+	if words := engine.BulkStrings(b); len(words) > 2 && !slices.ContainsFunc(words[1:len(words)-1], c.srv.classifier().IsLockName) {
 		_ = c.far.Push(b) // fails only after a close
 		return
 	}

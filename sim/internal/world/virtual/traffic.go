@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -20,6 +19,9 @@ type traffic struct {
 	current  *engine.Request   // at the server, which has not replied yet; may be nil
 	replies  []reply           // not yet at the client
 	received int64             // bytes that the client has read
+
+	skipped      []*engine.Request // the server has gone on without a reply, and the client still waits
+	disconnected bool              // the server reads no more
 }
 
 // reply is the reply to a request. It ends at a place in the server's stream.
@@ -28,8 +30,8 @@ type reply struct {
 	end int64
 }
 
-// write calls send for each command that the client's bytes complete.
-func (q *traffic) write(b []byte, send func(command []byte) *engine.Request) {
+// write calls send for each command that the client's bytes complete. It returns those that cannot arrive.
+func (q *traffic) write(b []byte, send func(command []byte) *engine.Request) (lost []*engine.Request) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.partial) > 0 {
@@ -41,10 +43,14 @@ func (q *traffic) write(b []byte, send func(command []byte) *engine.Request) {
 			break
 		}
 		q.sent, b = append(q.sent, send(b[:n])), b[n:]
+		if q.disconnected {
+			lost = append(lost, q.sent[len(q.sent)-1])
+		}
 	}
 	if q.partial = nil; !q.garbled && len(b) > 0 {
 		q.partial = bytes.Clone(b)
 	}
+	return lost
 }
 
 // arrive returns the request of the command that the server has read, or nil if it is not known.
@@ -53,6 +59,9 @@ func (q *traffic) arrive() (next *engine.Request) {
 	defer q.mu.Unlock()
 	if len(q.sent) > 0 {
 		next, q.sent = q.sent[0], q.sent[1:]
+	}
+	if q.current != nil {
+		q.skipped = append(q.skipped, q.current)
 	}
 	q.current = next
 	return next
@@ -73,6 +82,28 @@ func (q *traffic) inFlight() (sent, unread []*engine.Request) {
 		unread = append(unread, r.to)
 	}
 	return slices.Clone(q.sent), unread
+}
+
+// disconnect notes that the server reads no more. It returns the requests that it may not have seen; some may be nil.
+func (q *traffic) disconnect() []*engine.Request {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.disconnected = true
+	return append([]*engine.Request{q.current}, q.sent...)
+}
+
+// giveUp returns the requests whose replies the client was waiting for.
+func (q *traffic) giveUp() (awaited []*engine.Request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	awaited, q.skipped = slices.Concat(q.skipped, q.sent), nil
+	if q.current != nil {
+		awaited = append(awaited, q.current)
+	}
+	for _, r := range q.replies {
+		awaited = append(awaited, r.to)
+	}
+	return awaited
 }
 
 // reply notes that the reply to a request ends at a place in the server's stream.
@@ -129,19 +160,4 @@ func commandLength(b []byte) (length int, valid bool) {
 		rest = rest[size+len("\r\n"):]
 	}
 	return len(b) - len(rest), true
-}
-
-// bulkStrings returns the strings of a complete command or published message.
-func bulkStrings(message []byte) []string {
-	words := make([]string, 0, 8)
-	_, rest, _ := strings.Cut(string(message), "\r\n")
-	for strings.HasPrefix(rest, "$") {
-		line, after, _ := strings.Cut(rest, "\r\n")
-		size, err := strconv.Atoi(line[1:])
-		if err != nil || size < 0 || size > len(after) {
-			break
-		}
-		words, rest = append(words, after[:size]), strings.TrimPrefix(after[size:], "\r\n")
-	}
-	return words
 }

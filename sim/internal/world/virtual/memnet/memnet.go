@@ -58,6 +58,8 @@ type End struct {
 	OnWrite func(b []byte) ([]byte, error)
 	// OnRead gets the number of bytes of each Read that returns some.
 	OnRead func(n int)
+	// OnError gets the error of each Read or Write that fails, and net.ErrClosed for a Close.
+	OnError func(error)
 }
 
 // Conn is one end of an in-memory connection.
@@ -79,7 +81,14 @@ func (c *Conn) Read(b []byte) (int, error) {
 	if n > 0 && c.end.OnRead != nil {
 		c.end.OnRead(n)
 	}
+	c.report(err)
 	return n, err
+}
+
+func (c *Conn) report(err error) {
+	if err != nil && c.end.OnError != nil {
+		c.end.OnError(err)
+	}
 }
 
 // Write sends bytes. It never waits for the peer.
@@ -95,6 +104,7 @@ func (c *Conn) Write(b []byte) (n int, err error) {
 		err = c.Push(sent)
 	}
 	if err != nil {
+		c.report(err)
 		return 0, err
 	}
 	return len(b), nil
@@ -133,6 +143,7 @@ func (c *Conn) EndDelay() {
 // Close sends an end of file after the bytes in flight. In a stopped process it takes effect
 // later but returns at once: the caller may hold a mutex, and waiting for one stops virtual time.
 func (c *Conn) Close() error {
+	c.report(net.ErrClosed)
 	if c.end.Stopped == nil || c.out.isShut() || !c.end.Stopped() {
 		c.Die()
 		return nil
