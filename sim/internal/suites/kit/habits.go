@@ -67,9 +67,14 @@ func limitsRate(m *mutex) {
 	m.requires(func(ctx context.Context) error { return countInWindow.Run(ctx, m.Redis, []string{"rate:user"}).Err() })
 }
 
-// marksRequest sets an idempotency key, which has a random name and looks like a lock.
+// marksRequest sets an idempotency key, which has a random name and looks like a lock. A retry has the same key.
 func marksRequest(m *mutex) {
-	m.requires(func(ctx context.Context) error { return m.Redis.SetNX(ctx, "request:"+rand.Text(), 1, time.Hour).Err() })
+	id := rand.Text()
+	m.afterRelease(func(context.Context) error {
+		id = rand.Text()
+		return nil
+	})
+	m.requires(func(ctx context.Context) error { return m.Redis.SetNX(ctx, "request:"+id, 1, time.Hour).Err() })
 }
 
 func fillsCache(m *mutex) {
