@@ -94,6 +94,9 @@ const (
 	Behind = "behind"
 )
 
+// Harmless is the Value of [Misread] if the run has the same events with right clocks.
+const Harmless = 1
+
 // The Value of [Unlocked].
 const (
 	Overwritten = 1 // the client replaced the key with its own
@@ -107,7 +110,7 @@ const UpperBound = 1
 // may also lie outside a hold.
 const Uncaught = 1
 
-// OneOff is the Value of a [Residue] that is left only once per process or Redis client.
+// OneOff is the Value of a [Residue] that is left only once per process, lock object or Redis client.
 const OneOff = 1
 
 // Classes of errors that the judge reads. Package errclass has them all.
@@ -155,7 +158,7 @@ const (
 	Occupied     Kind = "occupied"       // other requests of Client take all its connections for Dur
 	Published    Kind = "published"      // Redis sent a published message to Client
 	Scripted     Kind = "scripted"       // the script of Client's command made Value calls; Detail names them; only in a survey
-	Misread      Kind = "misread"        // the lock of Client first read its clock, which is wrong by Dur; Detail is Ahead or Behind
+	Misread      Kind = "misread"        // the lock of Client first read its clock, which is wrong by Dur; Detail is Ahead or Behind; Value, see Harmless
 	WorkFailed   Kind = "work-failed"    // the work of Client fails inside the code that wraps it; Detail says how, see WorkErrs
 	Raised       Kind = "raised"         // during a hold of Client, an exception ended a thread or was logged; Text describes it; Value, see Uncaught
 	Logged       Kind = "logged"         // Text is what a process of Client wrote to standard error; only at the end of a live run
@@ -169,7 +172,7 @@ const (
 	Over        Kind = "over"        // a fault that lasted has ended; Fault, Client
 	Unfired     Kind = "unfired"     // a fault could not take effect on its target; Fault, Client, Detail says why
 	Finding     Kind = "finding"     // the lock misbehaved as a program: Detail is the class (panic, blocked, spin, ...), Text the stack
-	Residue     Kind = "residue"     // the run left Detail behind; Value is OneOff if that happens only once per process or Redis client
+	Residue     Kind = "residue"     // the run left Detail behind; Value, see OneOff
 	End         Kind = "end"         // the last event; Value is the store's stock
 )
 

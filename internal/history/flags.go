@@ -54,6 +54,9 @@ func (e *Event) IsUncaught() bool { return e.Value == Uncaught }
 // MayEndEarly reports whether the Dur of a [Fired] is only an [UpperBound].
 func (e *Event) MayEndEarly() bool { return e.Value == UpperBound }
 
+// IsHarmless reports whether a [Misread] is [Harmless].
+func (e *Event) IsHarmless() bool { return e.Value == Harmless }
+
 // IsLeak reports whether the event is a [Residue] that grows with the use of the lock.
 func (e *Event) IsLeak() bool { return e.Kind == Residue && e.Value != OneOff }
 

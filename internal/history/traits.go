@@ -84,6 +84,8 @@ type Traits struct {
 
 	OwnClient bool `json:"own_client,omitempty"` // it is a Go lock that sends no command through Env.Redis
 
+	Residents map[string]int `json:"residents,omitempty"` // by function: the goroutines that a lock without Close starts once, and keeps
+
 	Scope *Scope `json:"scope,omitempty"` // nil if all requests count as the lock's
 }
 
@@ -129,6 +131,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
+	kept.Residents = nil
 	return &kept
 }
 

@@ -346,7 +346,7 @@ func (*dryHost) Restarted() bool                                   { return fals
 func (*dryHost) SharesHost() bool                                  { return false }
 func (h *dryHost) Ended() <-chan struct{}                          { return h.ctx.Done() }
 func (*dryHost) Rest(<-chan struct{})                              {}
-func (*dryHost) ClockOffset() time.Duration                        { return 0 }
+func (*dryHost) ClockOffset() (time.Duration, bool)                { return 0, false }
 func (*dryHost) Caller() host.Call                                 { return nil }
 func (*dryHost) As(_ host.Call, _ *stack.Site, f func())           { f() }
 func (*dryHost) Raised(string, *stack.Site, bool)                  {}

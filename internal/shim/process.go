@@ -192,9 +192,10 @@ func (p *process) finish() {
 
 // step runs the process until all of it waits. It returns the time of its next timer, or 0.
 func (p *process) step(due []input) time.Duration {
-	offset, began := p.host.ClockOffset(), time.Now()
+	offset, isSkewed := p.host.ClockOffset()
+	began := time.Now()
 	wall := began.Add(offset - p.stopped)
-	s := wire.Step{Now: p.age(), Wall: wall.UnixMicro(), ExactWall: wall, Skewed: offset != 0}
+	s := wire.Step{Now: p.age(), Wall: wall.UnixMicro(), ExactWall: wall, Skewed: isSkewed}
 	p.mu.Lock()
 	p.elapsed, p.wall = s.Now, wall
 	p.mu.Unlock()

@@ -269,6 +269,7 @@ var described = map[string]string{
 	"Traits.barred":            "the error with which it refuses even a lone client",
 	"Traits.admits_all":        "a second client enters beside the holder at once",
 	"Traits.own_clock":         "it sends its own time to Redis, and no fault can skew that clock",
+	"Traits.residents":         "by function: the number of goroutines that a lock without Close starts once, and keeps",
 	"Traits.passes_key":        "a release leaves the key, and the next holder takes it over",
 	"Traits.rejected":          "with barred: the error with which Redis answered its command",
 	"Traits.never_frees":       "a release sends no command, and leaves the key",

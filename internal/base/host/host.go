@@ -27,7 +27,8 @@ type Process interface {
 	// Ended is closed when the process has crashed or the run is over.
 	Ended() <-chan struct{}
 	// ClockOffset is the error of the process's wall clock. Unlike Env.Now, it records no reading.
-	ClockOffset() time.Duration
+	// isSkewed says that a fault has stepped the clock, even in a run that keeps the time right.
+	ClockOffset() (offset time.Duration, isSkewed bool)
 
 	// Caller returns the call into the lock that this goroutine is making, or nil.
 	Caller() Call

@@ -433,6 +433,27 @@
   tests:
     - ./internal/history/check TestTooLittleEvidence
 
+- name: 'required: a release ends when its call returns'
+  file: internal/history/required/steps.go
+  old: 'return r.sentLast && s.is'
+  new: 'return p.Releases() && s.is'
+  tests:
+    - ./sim/internal/suites/matrix TestRecordAgain/background
+
+- name: 'probe: the goroutine of a hold may stay'
+  file: sim/internal/world/probe/residents.go
+  old: 'if !isRestarted[kind] && n >='
+  new: 'if n >='
+  tests:
+    - ./sim/internal/suites/matrix TestRecordAgain/background
+
+- name: 'cause: a harmless reading of the clock is blamed'
+  file: internal/history/attempt/filter.go
+  old: 'return !e.IsHarmless()'
+  new: 'return e != nil'
+  tests:
+    - ./sim/internal/suites/matrix TestRecordAgain/background
+
 - name: 'check: a run whose fault never fired is enough evidence'
   file: internal/history/check/tally.go
   old: '		if reason, unfired := t.unfired[id]; unfired &&'

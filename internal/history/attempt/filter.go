@@ -64,6 +64,9 @@ func onKeyOf(owner string, kinds ...history.Kind) Filter {
 // EndsKeyOf selects the events that end the key of a client.
 func EndsKeyOf(owner string) Filter { return onKeyOf(owner, history.Unlocked, history.Expired) }
 
+// MayMislead selects the readings of a wrong clock that may have changed the run.
+var MayMislead = Where("may mislead", func(e *Event) bool { return !e.IsHarmless() }, history.Misread)
+
 // IsCommand selects commands by their names.
 func IsCommand(names ...string) Filter {
 	return Where(keyOf("command", names), func(e *Event) bool { return slices.Contains(names, e.Detail) }, history.Command)

@@ -21,7 +21,7 @@ var checkThenDelete = rule.Entry{
 	},
 	Cures:     []string{"shared-token"},
 	Example:   rule.Example{Scenario: "check-then-delete"},
-	Overrides: []string{"unchecked-release"},
+	Overrides: []string{"unchecked-release", "reused-token"},
 	Rules: []rule.Rule{
 		rule.On("late-delete", func(m *question.Removal) *rule.Clue {
 			outdated := m.HadKeyAt(m.OwnerCheck()) && attempt.At(m.OwnerCheck()) < attempt.At(m.Victim)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -54,7 +53,7 @@ func misclocked(r *attempt.Run, who string, condition bool, until int64, what st
 	if !condition || r.FirstFault() == nil {
 		return nil
 	}
-	read := cmp.Or(r.LogOf(who).Until(until).Last(attempt.Is(history.Misread)), r.Latest(until, attempt.Is(history.Misread)))
+	read := cmp.Or(r.LogOf(who).Until(until).Last(attempt.MayMislead), r.Latest(until, attempt.MayMislead))
 	if read == nil {
 		return nil
 	}

@@ -19,7 +19,7 @@ type Crowd struct {
 // end of a lease may explain them.
 func (b *Breach) crowdOf(holds []*attempt.Hold) *Crowd {
 	newest := holds[len(holds)-1]
-	if !b.ShowsPermits() || b.Latest(newest.Acquired.At, attempt.Is(history.Misread)) != nil {
+	if !b.ShowsPermits() || b.Latest(newest.Acquired.At, attempt.MayMislead) != nil {
 		return nil
 	}
 	valid := slices.DeleteFunc(slices.Clone(holds[:len(holds)-1]), func(h *attempt.Hold) bool { return !h.ValidAt(newest.Locked) })

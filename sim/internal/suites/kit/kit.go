@@ -100,6 +100,10 @@ func declare(s *simtest.Strategy, change string) bool {
 		s.Accept = append(s.Accept, value)
 	case "like":
 		s.Like = value
+	case "by-sections":
+		s.BySections = true
+	case "silent-release":
+		s.SilentRelease = true
 	case "claim":
 		s.Claim = true
 	case "lease":

@@ -1,7 +1,7 @@
 package kit
 
 import (
-	"context"
+	"sync"
 	"time"
 )
 
@@ -88,9 +88,23 @@ var variants = map[string]func(*mutex){
 
 	// Leaks, and the application.
 	"counts-tries":           func(m *mutex) { m.take = both(m.script(`return redis.call('incr', KEYS[1] .. ':tries')`), m.take) },
-	"leaves-goroutine":       func(m *mutex) { go func() { _ = sleep(context.Background(), 24*time.Hour) }() },
+	"leaves-goroutine":       func(m *mutex) { m.afterGrant(func() { go idle() }) },
 	"checks-before-the-lock": chargesOnce(false),
 	"checks-inside":          chargesOnce(true),
+
+	// Code that runs beside the calls; see background.go.
+	"closes-nothing":          func(m *mutex) { m.Close = func() error { return nil } },
+	"loop-from-first-use":     func(m *mutex) { m.afterGrant(sync.OnceFunc(func() { go idle() })) },
+	"loop-from-new":           func(*mutex) { go idle() },
+	"loop-per-failure":        startsLoopPerFailure,
+	"loop-until-next-hold":    keepsLoopUntilNextHold,
+	"reads-env-clock":         func(m *mutex) { m.afterGrant(func() { m.Now() }) },
+	"releases-by-worker":      releasesByWorker,
+	"releases-unawaited":      releasesUnawaited,
+	"renews-before-delete":    renewsBeforeDelete(0),
+	"renews-long-before":      renewsBeforeDelete(900 * time.Millisecond),
+	"unclosed-client":         makesClient,
+	"unclosed-client-per-use": func(m *mutex) { m.afterGrant(func() { makesClient(m) }) },
 
 	// For the searches; see searched.go.
 	"counts-each-take":           countsEachTake,

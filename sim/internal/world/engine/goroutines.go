@@ -18,7 +18,17 @@ func IsOfLock(g stack.Goroutine) bool {
 // IsOfPool reports whether a goroutine lives as long as its Redis client does.
 func IsOfPool(g stack.Goroutine) bool { return poolPackage.MatchString(g.Origin().Package()) }
 
-var poolPackage = regexp.MustCompile(`^github\.com/(go-redis/redis(/v\d)?/internal/pool|redis/rueidis)$`)
+var poolPackage = regexp.MustCompile(`^github\.com/(go-redis/redis(/v\d)?/internal/pool|redis/go-redis/v9/maintnotifications|redis/rueidis)$`)
+
+// KindOf names the function that a goroutine runs, and the one that has started it.
+func KindOf(g stack.Goroutine) string {
+	for _, f := range slices.Backward(g.Frames) {
+		if !f.Created && f.Owner() != stack.Standard {
+			return f.Func + " from " + g.Creator().Func
+		}
+	}
+	return g.Creator().Func
+}
 
 // LeftBehind returns the event for a goroutine that is still there at the end of a run, without its stack.
 func LeftBehind(g stack.Goroutine) history.Event {

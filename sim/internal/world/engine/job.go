@@ -44,6 +44,8 @@ type Job struct {
 	Apart bool
 	// OneHost makes the clients of an adapter the workers of one host.
 	OneHost bool
+	// RightClocks gives the clients the right time. The history still has the faults of their clocks, and their readings.
+	RightClocks bool
 	// AsksOnce keeps holders from calling Lost again, whatever the traits say.
 	AsksOnce bool
 	// FreePoolAtAcquire lets the scenario's busy pool delay only the releases.
@@ -105,6 +107,7 @@ type Survey struct {
 	WrapsWork   bool     // see [lockers.WrapsWork]
 	CostlySites bool     // see [history.Traits]
 	OwnClient   bool     // see [history.Traits]
+	HasClose    bool     // the lock has a Close
 	HasLost     bool     // a holder can call Go code that reports a loss
 	SentTime    bool     // an argument of a command was close to time.Now
 	CrossSlot   []string // see [history.Traits]; of the whole run

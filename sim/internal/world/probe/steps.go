@@ -49,6 +49,7 @@ var steps = []step{
 		do:   (*findings).adoptOwnLease,
 	},
 	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
+	{when: (*findings).mayHaveResidents, do: func(f *findings) { f.Residents = f.findResidents() }, mayDie: true},
 	{when: (*findings).mayHaveCap, do: (*findings).measureCap, mayDie: true},
 	{
 		when:   (*findings).releaseHasResult,

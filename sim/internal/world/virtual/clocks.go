@@ -3,11 +3,14 @@ package virtual
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // wallClock is a client's wall clock. It belongs to the machine, and so outlives a process.
@@ -35,10 +38,64 @@ func (w *world) nowOf(p *process) func() time.Time {
 			if offset < 0 {
 				e.Dur, e.Detail = -offset, history.Behind
 			}
+			if w.RightClocks {
+				e.Value = history.Harmless
+			}
 			w.Emit(e)
 		}
-		return time.Now().Add(time.Duration(offset))
+		return time.Now().Add(w.clockError(p))
 	}
+}
+
+// clockError returns how wrong the time is that a process reads.
+func (w *world) clockError(p *process) time.Duration {
+	if w.RightClocks {
+		return 0
+	}
+	return time.Duration(p.clock.offset.Load())
+}
+
+func skewsClient(p chaos.Plan) bool { return p.Spec.Name == "client-clock" }
+
+// runWithClockControl runs a job with wrong clocks. A reading does not show whether the time is for a lease or
+// for a log line, so a run with a violation is repeated with right clocks. If no event changes, the readings
+// are [history.Harmless].
+func runWithClockControl(j engine.Job, run func(engine.Job) engine.Outcome) engine.Outcome {
+	var events, readings []*history.Event
+	skewed := j
+	skewed.Listen = func(e *history.Event) {
+		if events = append(events, e); e.Kind == history.Misread {
+			readings = append(readings, e)
+		}
+		if j.Listen != nil {
+			j.Listen(e)
+		}
+	}
+	out := run(skewed)
+	if len(readings) == 0 || len(out.Report.Violations)+len(out.Report.Aborts) == 0 {
+		return out
+	}
+	right := j
+	right.RightClocks, right.Record, right.Listen = true, true, nil
+	control := run(right)
+	out.Starts += control.Starts
+	if !slices.EqualFunc(history.Values(events), control.Events, sameButForMark) {
+		return out
+	}
+	for _, e := range readings {
+		e.Value = history.Harmless // the job's listener has these events too
+	}
+	if out.Report = control.Report; j.Record {
+		out.Events = history.Values(events)
+	}
+	return out
+}
+
+func sameButForMark(skewed, control history.Event) bool {
+	if skewed.Kind == history.Misread {
+		skewed.Value = history.Harmless
+	}
+	return skewed.Same(control)
 }
 
 // isNow reports whether an argument is a Unix time near time.Now, in s, ms, µs or ns.

@@ -46,7 +46,9 @@ func (h processHost) Rest(early <-chan struct{}) { h.w.Rests.InAcquire(h.p.Name,
 
 func (h processHost) Ended() <-chan struct{} { return h.p.running.Done() }
 
-func (h processHost) ClockOffset() time.Duration { return time.Duration(h.p.clock.offset.Load()) }
+func (h processHost) ClockOffset() (time.Duration, bool) {
+	return h.w.clockError(h.p), h.p.clock.offset.Load() != 0
+}
 
 func (h processHost) Caller() host.Call { return h.w.CurrentCall() }
 

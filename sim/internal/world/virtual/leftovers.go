@@ -150,19 +150,30 @@ func (w *world) reportLeftovers() {
 	}
 	started := map[string]int{}
 	for _, g := range left {
-		started[g.Origin().Place]++
+		started[engine.KindOf(g)]++
 	}
-	// More goroutines than this mean that the lock makes a Redis client for each use.
-	usual := poolsOfLock * len(w.drivers()) * w.Scenario.Client.Keys * len(w.reachable())
 	for _, g := range left {
 		e := engine.LeftBehind(g)
-		if engine.IsOfPool(g) && started[g.Origin().Place] <= usual {
+		if started[engine.KindOf(g)] <= w.mayKeep(g) {
 			e.Value = history.OneOff
 		} else {
 			e.Text += "\n\n" + g.Text
 		}
 		w.Emit(e)
 	}
+}
+
+// mayKeep returns how many goroutines of g's kind the locks may keep. More mean that they multiply, as when a
+// lock makes a Redis client for each use.
+func (w *world) mayKeep(g stack.Goroutine) int {
+	each := 0
+	if w.Traits != nil {
+		each = w.Traits.Residents[engine.KindOf(g)]
+	}
+	if engine.IsOfPool(g) {
+		each = max(each, poolsOfLock)
+	}
+	return each * len(w.drivers()) * w.Scenario.Client.Keys * len(w.reachable())
 }
 
 // lockGoroutines returns the goroutines that the locks have left.

@@ -37,7 +37,11 @@ func Run(h bubble.Host, j engine.Job) engine.Outcome {
 		return j.Unplayed("sim")
 	}
 	j.Unplayable = j.Dependence(func(j engine.Job) engine.Outcome { return runVia(h, j, false) })
-	return runVia(h, j, slices.ContainsFunc(j.Scenario.Faults, func(p chaos.Plan) bool { return p.Spec.NeedsToxics }))
+	viaToxics := slices.ContainsFunc(j.Scenario.Faults, func(p chaos.Plan) bool { return p.Spec.NeedsToxics })
+	if slices.ContainsFunc(j.Scenario.Faults, skewsClient) {
+		return runWithClockControl(j, func(j engine.Job) engine.Outcome { return runVia(h, j, viaToxics) })
+	}
+	return runVia(h, j, viaToxics)
 }
 
 // runVia runs one seed. The clients' connections go through Toxiproxy's links if
@@ -70,6 +74,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		w.run()
 		survey, starts = w.survey, len(w.Processes())
 		survey.Uncancelled = lockers.Uncancelled(w.drivers()[0].Lock)
+		survey.HasClose = w.drivers()[0].HasClose()
 		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
 		survey.WrapsWork = lockers.WrapsWork(w.drivers()[0].Lock)
 		survey.Requests = w.Requests()
