@@ -54,3 +54,8 @@ func OnlyReads(command string) bool {
 	}
 	return false
 }
+
+// MayChangeLock reports whether an event is a request of the lock that does more than read.
+func MayChangeLock(e *Event) bool {
+	return e.Kind == Command && !Housekeeping(e.Detail) && !OnlyReads(e.Detail)
+}

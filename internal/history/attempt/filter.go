@@ -83,6 +83,9 @@ var (
 // IsRequest selects the commands that can read or change a lock.
 var IsRequest = Where("request", func(e *Event) bool { return !history.Housekeeping(e.Detail) }, history.Command)
 
+// MayChange selects the requests that do more than read. A service may look at its lock's key at any time, as for a log.
+var MayChange = Where("may change", func(e *Event) bool { return history.MayChangeLock(e.Event) }, history.Command)
+
 var IsWaiting = Is(history.Waiting)
 
 // CheckThenAct returns the last read in a log that one of the commands follows directly, or nil.

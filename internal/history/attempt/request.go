@@ -2,6 +2,7 @@ package attempt
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -145,7 +146,15 @@ func (e *Event) Mishaps() []*Event {
 var HasMishap = Where("has a mishap", func(e *Event) bool { return e.Mishaps() != nil }, history.Command)
 
 // Inquires reports whether the reply to the request may tell a holder of its loss.
-func (q *Request) Inquires() bool { return history.Inquires(q.Detail) && !q.CleansUp() }
+func (q *Request) Inquires() bool {
+	return history.Inquires(q.Detail) && !q.CleansUp() && q.ConcernsWatchedKey()
+}
+
+// ConcernsWatchedKey reports whether the request is about the lock whose key the history shows. If clients have
+// several, a history before version 8 cannot say so.
+func (q *Request) ConcernsWatchedKey() bool {
+	return q.Attempt.Header.Keys <= 1 || slices.Contains(strings.Split(q.Keys, ","), "1")
+}
 
 // OpensConnection selects the first command on each connection. A history before version 5 shows only
 // the greeting of go-redis.

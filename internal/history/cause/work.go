@@ -19,7 +19,8 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 		return why
 	}
 	work, renews := h.Header.MaxWork, h.Traits().HasRenewals()
-	fits := history.FitsLease(work, h.Life)
+	prelude := usualPrelude(h)
+	fits := history.FitsLease(work+prelude, h.Life)
 	revised := func(name, format string, args ...any) check.Attribution {
 		return check.Attribution{Name: name, RuleName: "declared-work", Events: why.Events, Evidence: fmt.Sprintf(format, args...)}
 	}
@@ -33,16 +34,40 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 			return revised(cappedEarly(renews), "the lock ended the hold of %s after %s, but the declared work takes up to %s", h.Thread, rule.Span(held), rule.Span(work))
 		}
 	case renews:
-	case fits && (name == "loss-not-reported" || name == "no-renewal" && !failedToExtend(h)):
+	case fits && onlyOutlasts(name, h):
 		return revised("outlasted-lease", "%s stayed for longer than its lease, which the declared work of %s fits into", h.Thread, rule.Span(work))
 	case !fits && (name == "no-renewal" || name == "fixed-lease"):
 		said := fmt.Sprintf("the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(h.Life))
+		if prelude > 0 {
+			said += fmt.Sprintf(", with the %s that the code takes before it", rule.Span(prelude))
+		}
 		if pauses := h.FaultsBetween(h.Entered.At, h.Due, chaos.Stops); pauses.Any() {
 			said += fmt.Sprintf("; a pause of %s added the rest", rule.Span(pauses.Length()))
 		}
 		return revised("no-renewal", "%s", said)
 	}
 	return why
+}
+
+// usualPrelude returns how long the service's own steps take before the work. It is 0 if a fault may have added to
+// them, or if they are only a few requests.
+func usualPrelude(h *attempt.Hold) int64 {
+	from, until := h.Prelude()
+	if until-from <= h.Header.Prompt() || h.FaultsBetween(h.Asked.At, until, attempt.Hindrances...).Any() {
+		return 0
+	}
+	return until - from
+}
+
+// onlyOutlasts reports whether a defect of a fixed lease says no more than that its holder stayed too long.
+func onlyOutlasts(defect string, h *attempt.Hold) bool {
+	switch defect {
+	case "no-renewal":
+		return !failedToExtend(h)
+	case "no-deadline": // a monitor that stops the holder late is no worse than none
+		return !h.Traits().Times
+	}
+	return defect == "loss-not-reported"
 }
 
 // holdOf returns the hold of a question about the end of a lease, or nil.

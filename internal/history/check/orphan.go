@@ -11,7 +11,7 @@ import (
 )
 
 // orphan: a key existed for longer than the bound while its owner held no lease. Either the owner
-// never learned of the grant, or its release left the key. A lease lasts from acquired to released.
+// never learned of the grant, or its release left the key. A lease lasts from the grant to released.
 // The size is how long the key was an orphan, without the owner's pauses and its wait for replicas.
 //
 // Three keys are not orphans: a dead client's key, a key whose value marks the lock as free, and a
@@ -44,6 +44,29 @@ type orphan struct {
 	free       bool      // its owner released it, so its value may mean "free"
 
 	release, retry state.Ref // the start of the owner's release, and a command long after it
+
+	spans []orphanSpan // one for each violation
+}
+
+// orphanSpan is the time of an orphan. Only the rest of its attempt shows whether it was part of a hold.
+type orphanSpan struct {
+	acquire      *attempt.Attempt // nil unless its owner was in that acquire throughout
+	stood, delay int64
+	from, until int64
+}
+
+// isPrelude reports whether the owner had read its grant in time, and spent the rest on steps of its own.
+func (s orphanSpan) isPrelude(bound int64) bool {
+	if s.acquire == nil {
+		return false
+	}
+	from, until := s.acquire.Prelude()
+	own := min(until, s.until) - max(from, s.from)
+	return own > 0 && (s.stood-own <= bound || isDelayedGrant(s.stood-own, s.delay, bound))
+}
+
+func isDelayedGrant(stood, delay, bound int64) bool {
+	return stood <= history.ReplyTimeout && stood-delay <= bound
 }
 
 // endless finds a release that retries until the key expires, although no fault hinders it.
@@ -61,6 +84,7 @@ func (o *orphan) endless(e *attempt.Event) {
 			size := e.At - o.release.At
 			o.add(size, named(c), proof(c.Locked, o.release, o.retry, st.Now),
 				"%s tried for %s to release its key, without any fault, until the key expired", c.Name, span(size))
+			o.spans = append(o.spans, orphanSpan{})
 		}
 		o.release = state.Ref{}
 	}
@@ -121,7 +145,7 @@ func (o *orphan) close() {
 	if cause.Seq < o.locked.Seq {
 		cause = state.Ref{}
 	}
-	delayedGrant := c.Holds() && !cause.Known() && o.stood <= history.ReplyTimeout && o.stood-o.delay <= o.bound
+	delayedGrant := c.Holds() && !cause.Known() && isDelayedGrant(o.stood, o.delay, o.bound)
 	if delayedGrant || o.circular(c, cause) || o.free && o.st.MarksFree {
 		return
 	}
@@ -136,6 +160,11 @@ func (o *orphan) close() {
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
 		"the key of %s existed for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)
 	o.found[len(o.found)-1].NobodyWaited = !o.turnedAway && o.waited <= o.st.Header.Prompt()
+	s := orphanSpan{stood: o.stood, delay: o.delay, from: o.locked.At, until: o.st.Now.At}
+	if !cause.Known() {
+		s.acquire = c.Attempt
+	}
+	o.spans = append(o.spans, s)
 }
 
 // circular reports whether c waited with its key, and others waited behind it, before any fault. The
@@ -145,7 +174,12 @@ func (o *orphan) circular(c *state.Client, cause state.Ref) bool {
 		slices.ContainsFunc(o.st.Clients, func(other *state.Client) bool { return other != c && other.Asks() })
 }
 
-func (o *orphan) end() []Violation {
+func (o *orphan) end() (proven []Violation) {
 	o.close()
-	return o.found
+	for i, v := range o.found {
+		if !o.spans[i].isPrelude(o.bound) {
+			proven = append(proven, v)
+		}
+	}
+	return proven
 }

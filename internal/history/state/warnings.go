@@ -37,7 +37,7 @@ func (st *State) warnHolder(c *Client, e *attempt.Event) {
 	v := c.Current
 	switch e.Kind {
 	case history.Command:
-		if st.deprived(c) && st.Header.Keys <= 1 && e.Request != nil && e.Request.Inquires() {
+		if st.deprived(c) && e.Request != nil && e.Request.Inquires() {
 			c.inquiries = append(c.inquiries, e)
 		}
 	case history.Locked:

@@ -32,13 +32,13 @@ var lateGrantTrusted = rule.Entry{
 	Overrides:   []string{rule.AllLimits, "no-deadline"},
 	Rules: []rule.Rule{
 		rule.On("late-grant", func(s *question.Stay) *rule.Clue {
-			if s.Acquired.At <= s.Due || s.Header.Keys > 1 {
+			if s.GrantedAt() <= s.Due || s.Header.Keys > 1 {
 				return nil
 			}
 			// A pause that begins after the last answer comes too late for the lock to see.
 			last := cmp.Or(s.Log().UpTo(s.Acquired).Last(attempt.IsRequest), s.Locked)
 			unseen := last.Undisturbed() && last.At < s.Due && s.FaultsAt(s.Due, chaos.Stops).Any()
-			return rule.When(!unseen, "%s's acquire succeeded %s after the end of its lease", s.Thread, rule.Span(s.Acquired.At-s.Due)).
+			return rule.When(!unseen, "%s's acquire succeeded %s after the end of its lease", s.Thread, rule.Span(s.GrantedAt()-s.Due)).
 				See(s.Locked, s.Lost, s.FaultsBetween(s.Locked.At, s.Due, attempt.Hindrances...).Fired()).Blame(s.Locked)
 		}),
 	},

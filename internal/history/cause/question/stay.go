@@ -41,12 +41,10 @@ func (b *Breach) stayOf(h *attempt.Hold) *Stay {
 	s.misled = foreign.First(attempt.Where("no mere removal", func(e *attempt.Event) bool {
 		return e.Kind == history.Renewed || removalAt(e).Overwrites
 	}))
-	if h.Header.Keys > 1 { // a command does not show which key it is about
-		return s
-	}
 	inquiries := since.All(attempt.Where("answered inquiry of "+h.Thread, func(e *attempt.Event) bool {
-		asks := e.Kind == history.Locked || e.Request.Inquires() && e.Attempt.Thread == h.Thread
-		return asks && e.WasAnswered()
+		asks := e.Kind == history.Command && e.Request.Inquires() && e.Attempt.Thread == h.Thread
+		retakes := e.Kind == history.Locked && h.Header.Keys <= 1
+		return (asks || retakes) && e.WasAnswered()
 	}, history.Command, history.Locked))
 	// A lock that cannot be entered twice expects Redis to refuse its second acquire.
 	if h.Log().After(h.Entered).UpTo(h.Left).First(attempt.By(h.Thread, history.Unsupported)) != nil {

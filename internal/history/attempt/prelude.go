@@ -1,0 +1,43 @@
+package attempt
+
+import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// A service may take steps of its own between its lock's grant and the work, such as a query. This prelude belongs
+// to the hold, although the history shows the end of the acquire only with the start of the work.
+
+// Prelude returns when the lock had the last answer of its acquire, and when the client then began its work, died,
+// or gave the key back. Both are Never if the history shows no such steps.
+func (t *Attempt) Prelude() (from, until int64) {
+	// Before version 8, any request may be the service's. A quorum lock may wait for its last server.
+	if t.Run == nil || t.Header.Version < 8 || t.Spread {
+		return Never, Never
+	}
+	end := cmp.Or(t.Acquired, t.Refused, t.Crashed)
+	sent, until := t.Requests().UpTo(end), At(end)
+	grant := t.Log().UpTo(end).Last(By(t.Thread, history.Locked))
+	if tookKey := grant.Command() != nil && grant.Request.Attempt == t; end == nil || t.Keyed() && !tookKey {
+		return Never, Never
+	}
+	if end == t.Refused {
+		release := t.Log().After(grant).UpTo(end).First(FreesKey).Command()
+		if release == nil {
+			return Never, Never
+		}
+		sent, until = sent.Before(release), release.Sent
+	}
+	last := sent.Newest()
+	if last == nil || !last.Request.WasReadBy(until) || last.Reply == history.Error {
+		return Never, Never
+	}
+	return last.Answered, until
+}
+
+// GrantedAt returns when the lock's own part of a successful acquire ended.
+func (t *Attempt) GrantedAt() int64 {
+	from, _ := t.Prelude()
+	return min(from, At(t.Acquired))
+}
