@@ -55,7 +55,11 @@ func OnlyReads(command string) bool {
 	return false
 }
 
-// MayChangeLock reports whether an event is a request of the lock that does more than read.
-func MayChangeLock(e *Event) bool {
-	return e.Kind == Command && !Housekeeping(e.Detail) && !OnlyReads(e.Detail)
+// Glances reports whether a command only asks if a key is there, or for how long. That shows no owner, and a service
+// may ask it of its lock's key at any time, as for a log.
+func Glances(command string) bool {
+	return command == "exists" || command == "ttl" || command == "pttl"
 }
+
+// Acts reports whether an event is a request by which the lock may take, check, renew or remove its key.
+func Acts(e *Event) bool { return e.Kind == Command && !Housekeeping(e.Detail) && !Glances(e.Detail) }

@@ -83,8 +83,8 @@ var (
 // IsRequest selects the commands that can read or change a lock.
 var IsRequest = Where("request", func(e *Event) bool { return !history.Housekeeping(e.Detail) }, history.Command)
 
-// MayChange selects the requests that do more than read. A service may look at its lock's key at any time, as for a log.
-var MayChange = Where("may change", func(e *Event) bool { return history.MayChangeLock(e.Event) }, history.Command)
+// Acts selects the requests that do more than glance at the key; see [history.Acts].
+var Acts = Where("acts", func(e *Event) bool { return history.Acts(e.Event) }, history.Command)
 
 var IsWaiting = Is(history.Waiting)
 

@@ -65,7 +65,7 @@ func (h *Hold) followKey(ends []*Event) {
 	// A key does not show its renewals if it has no expiry, or if Redis's clock has prolonged it.
 	skewed := h.LastFaultOn(h.Thread, h.Set.LeaseStart(), At(h.Lost), chaos.SkewsClock) != nil
 	if (h.Set.Dur == 0 || skewed) && h.Traits().Renews {
-		sent := h.Requests().After(h.Set).UpTo(h.Lost).UpTo(h.Left)
+		sent := h.Requests().All(Acts).After(h.Set).UpTo(h.Lost).UpTo(h.Left)
 		h.Set = cmp.Or(sent.Last(isUndisturbed), h.Set)
 	}
 	h.Gone, h.Life = At(h.Lost), h.Set.FullLife()
@@ -84,7 +84,7 @@ func (h *Hold) Estimate(gone int64) {
 	h.Locked = cmp.Or(h.Log().After(h.Asked).UpTo(h.Acquired).Until(h.Gone).Last(IsRequest), h.Asked)
 	h.Set, h.Renewals = h.Locked, Log{}
 	if h.Traits().Renews {
-		h.Renewals = h.Requests().After(h.Entered).UpTo(cmp.Or(h.Noticed, h.Left)).Until(h.Gone)
+		h.Renewals = h.Requests().All(Acts).After(h.Entered).UpTo(cmp.Or(h.Noticed, h.Left)).Until(h.Gone)
 		h.Set = cmp.Or(h.Renewals.Last(isUndisturbed), h.Set)
 	}
 	h.Life = h.LeaseTime()
@@ -169,7 +169,7 @@ func (h *Hold) AwaitsReplyAt(now int64) bool {
 // Silent reports whether Redis answered no request of the holder well within an interval. A lock that
 // keeps asking without success has some other defect.
 func (h *Hold) Silent(from, until int64) bool {
-	return h.Partial() || h.Requests().During(from+h.Grace, until-h.Grace).First(isUndisturbed) == nil
+	return h.Partial() || h.Requests().All(Acts).During(from+h.Grace, until-h.Grace).First(isUndisturbed) == nil
 }
 
 // Shrank reports whether the latest renewals each gave the key a slightly shorter life, down to less than

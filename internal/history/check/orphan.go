@@ -52,7 +52,7 @@ type orphan struct {
 type orphanSpan struct {
 	acquire      *attempt.Attempt // nil unless its owner was in that acquire throughout
 	stood, delay int64
-	from, until int64
+	from, until  int64
 }
 
 // isPrelude reports whether the owner had read its grant in time, and spent the rest on steps of its own.

@@ -116,7 +116,7 @@ func (s *Steps) command(p *state.Process, e *history.Event) string {
 	if subscribes(p, e) {
 		return chaos.Subscribing
 	}
-	if history.Housekeeping(e.Detail) {
+	if !history.Acts(e) {
 		return ""
 	}
 	c := command{script: e.Text}
@@ -153,7 +153,7 @@ func mayRenew(p *state.Process, e *history.Event) bool {
 		return false
 	}
 	_, entered := p.Latest()
-	return e.At-entered > tidying && !history.Housekeeping(e.Detail)
+	return e.At-entered > tidying && history.Acts(e)
 }
 
 // subscribes reports whether a command begins a subscription for a thread that waits.

@@ -61,7 +61,7 @@ func (w *Witness) Event(e *attempt.Event) {
 		w.triedRenewal = w.triedRenewal || mayRenew(p, e.Event)
 		w.replicates = w.replicates || history.Replicates(e.Detail)
 		w.subscribed = w.subscribed || subscribes(p, e.Event)
-		w.sentRelease = w.sentRelease || p.Releases() && !history.Housekeeping(e.Detail)
+		w.sentRelease = w.sentRelease || p.Releases() && history.Acts(e.Event)
 	case history.Released:
 		w.released = w.released || e.Succeeded()
 	case history.Locked:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -35,7 +36,7 @@ var noRenewal = rule.Entry{
 	YieldsTo: []string{"cut-off", "fixed-lease", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("expired", func(x *question.Expiry) *rule.Clue {
-			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).Oldest(); tried != nil {
+			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).First(attempt.Acts); tried != nil {
 				return rule.When(!x.Traits().Renews, "%s sent %s while it was working, but that did not extend its key", x.Thread, strings.ToUpper(tried.Detail)).See(tried)
 			}
 			return rule.When(!x.Traits().Renews, "%s did not renew its key within the lease", x.Thread)

@@ -56,7 +56,7 @@ func (c *Crowd) Culprit() *attempt.Event { return c.Locked }
 
 // Culprit is the acquire's last request. If none has arrived, another acquire shows the line.
 func (a *Admission) Culprit() *attempt.Event {
-	return cmp.Or(a.LastRequest(a.Acquired), a.LatestGrant())
+	return cmp.Or(a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.Acts), a.LatestGrant(), a.LastRequest(a.Acquired))
 }
 
 // Culprit is the last request of the check.
@@ -79,7 +79,7 @@ func (o *Orphan) Culprit() *attempt.Event {
 // Culprit is where a sleeping waiter was blocked, or else its last request.
 func (w *Wait) Culprit() *attempt.Event {
 	l := w.LogOf(w.Thread).Until(w.At - 1)
-	request := l.Last(attempt.IsRequest)
+	request := cmp.Or(l.Last(attempt.Acts), l.Last(attempt.IsRequest))
 	blocked := l.Last(attempt.Where("blocked acquire", func(e *attempt.Event) bool { return e.Site != nil }, history.Waiting))
 	wasBlocked := blocked != nil && attempt.At(blocked.Attempt.Refused) > w.From
 	if wasBlocked && w.Asleep() && !waitsInAdapter(blocked, request) {
@@ -112,7 +112,7 @@ func ReleaseRequest(t *attempt.Attempt) *attempt.Event {
 	if t.Releasing.Site != nil {
 		return t.Releasing
 	}
-	return cmp.Or(t.ReleaseRequests().Oldest(), t.Latest(attempt.Never, attempt.FreesKey))
+	return cmp.Or(t.ReleaseRequests().First(attempt.Acts), t.Latest(attempt.Never, attempt.FreesKey))
 }
 
 // lastInquiry returns the holder's last request or attempt by a time, or else the one that granted its key.
@@ -129,7 +129,7 @@ func inquiriesOf(h *attempt.Hold) attempt.Filter {
 	if grant := h.Locked.Command(); grant != nil && grant.Site.InLibrary() {
 		return isNoOwnRead
 	}
-	return attempt.IsRequest
+	return attempt.Acts
 }
 
 // isNoOwnRead leaves out what the caller of a library only reads, because the fix belongs at a call of that library.

@@ -58,6 +58,7 @@ type links struct {
 	attempts  map[string]*attempt // the latest of each thread
 	calls     map[label]*call
 	relayed   map[label]*stack.Site // see [Recorder.Relay]
+	asides    map[string]bool       // see [Recorder.setAside]
 	ancestors stack.Ancestors
 	labels    []label        // of calls, the oldest first
 	applied   *history.Event // the command whose effects are being recorded

@@ -69,7 +69,7 @@ type Recorder struct {
 // NewRecorder makes a recorder, which keeps the events themselves if keep is true.
 func NewRecorder(c *Clock, h history.Header, keep bool) *Recorder {
 	empty := links{attempts: map[string]*attempt{}, calls: map[label]*call{}, relayed: map[label]*stack.Site{}, ancestors: stack.Ancestors{}}
-	empty.server, empty.terms = h.ServerName(), h.Terms()
+	empty.server, empty.terms, empty.asides = h.ServerName(), h.Terms(), map[string]bool{}
 	return &Recorder{clock: c, header: h, keep: keep, judge: cause.NewJudge(h), links: empty, unfired: slices.Clone(h.Faults)}
 }
 

@@ -107,7 +107,11 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time, words []st
 	defer r.mu.Unlock()
 	q := r.newRequest()
 	c, step := q.call, q.step
-	if step == nil || r.closed || r.isServiceCommand(words) {
+	if step == nil || r.closed {
+		return
+	}
+	if r.isServiceCommand(words) || len(words) > 0 && history.Glances(strings.ToLower(words[0])) {
+		r.setAside(q.attempt, r.here())
 		return
 	}
 	deadline, hasDeadline := ctx.Deadline()
@@ -150,6 +154,7 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 	c := q.call
 	if c == nil || ofService {
 		q.origin.Site = r.here()
+		r.setAside(q.attempt, q.origin.Site)
 		return q
 	}
 	q.digest = maphash.Bytes(digestSeed, command)
@@ -164,6 +169,9 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		q.origin.Site = r.here()
 	}
 	*latest = q
+	if c.attempt != nil && c.attempt.entered != nil && history.Glances(strings.ToLower(BulkStrings(command)[0])) {
+		r.setAside(c.attempt, q.origin.Site)
+	}
 	if c.asksAgain(q) {
 		q.origin.Value = history.AskedAgain
 	}
@@ -218,7 +226,9 @@ func (r *Recorder) arrive(q *Request, e *history.Event) {
 	if !history.Housekeeping(e.Detail) && !q.ofService {
 		r.tokens.find(q, e)
 		e.Try = r.kindOfTry(q, e.Detail)
-		r.releases.request(q)
+		if !history.Glances(e.Detail) {
+			r.releases.request(q)
+		}
 		if e.Call == history.InAcquire && q.attempt != nil && !q.attempt.polled {
 			r.poll, q.attempt.polled = e, true
 		}

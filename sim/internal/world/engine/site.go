@@ -69,13 +69,33 @@ func (r *Recorder) followShutdown(e *history.Event) {
 func (r *Recorder) Issue() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch c := r.calls[currentLabel()]; {
+	c := r.calls[currentLabel()]
+	var step *history.Event
+	switch {
 	case c == nil || c.attempt == nil || r.closed:
+		return
 	case c.attempt.releasing != nil && c.attempt.releasing.Site == nil && (c.name == history.InRelease || !c.attempt.ended):
-		// Go code that wraps the work releases on the goroutine of its acquire.
-		c.attempt.releasing.Site = r.here()
+		step = c.attempt.releasing // Go code that wraps the work releases on the goroutine of its acquire
 	case c.returned && c.attempt.entered != nil && c.attempt.releasing == nil:
-		c.attempt.entered.Site = r.here()
+		step = c.attempt.entered
+	default:
+		return
+	}
+	if site := r.here(); len(r.asides) == 0 || !r.asides[site.Text()] {
+		step.Site = site
+	}
+}
+
+// setAside notes that a site neither renews nor releases, which shows only with its command. It undoes [Recorder.Issue].
+func (r *Recorder) setAside(t *attempt, site *stack.Site) {
+	if t == nil || t.entered == nil || site.Text() == "" || r.closed {
+		return
+	}
+	r.asides[site.Text()] = true
+	for _, step := range []*history.Event{t.entered, t.releasing} {
+		if step != nil && r.asides[step.Site.Text()] {
+			step.Site = nil
+		}
 	}
 }
 

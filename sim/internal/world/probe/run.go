@@ -106,7 +106,7 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 				s.keyed, s.life = !out.Header.Told, time.Duration(e.Dur)
 			}
 			s.renewed = s.renewed || (inside > tidying && e.Kind != history.Locked)
-		case e.Kind == history.Command && !history.Housekeeping(e.Detail):
+		case history.Acts(&e):
 			atWork := inside > tidying && inside < work
 			s.spoke, s.wrote = s.spoke || atWork, s.wrote || atWork && !history.OnlyReads(e.Detail)
 		case (e.Kind == history.Noticed || e.Kind == history.Checked) && e.Dur > 0:

@@ -84,9 +84,7 @@ func (p prober) takesOver() bool {
 // a short run of one client.
 func neverFrees(alone engine.Outcome) bool {
 	i := slices.IndexFunc(alone.Events, func(e history.Event) bool { return e.Kind == history.Releasing })
-	return i >= 0 && !slices.ContainsFunc(alone.Events[i:], func(e history.Event) bool {
-		return e.Kind == history.Command && !history.Housekeeping(e.Detail)
-	})
+	return i >= 0 && !slices.ContainsFunc(alone.Events[i:], func(e history.Event) bool { return history.Acts(&e) })
 }
 
 // hasMuteRelease reports whether a release returns no error although Redis refuses it.
