@@ -23,9 +23,10 @@ type Attempt struct {
 	Closed  *Event // its process closed the lock, or began to
 	Crashed *Event
 
-	sent  journal // see [Attempt.Requests]
-	stage int     // how far it has got; see [stages]
-	clues senderClues
+	sent       journal  // see [Attempt.Requests]
+	otherSends []*Event // its latest housekeeping, and sends that never arrived
+	stage      int      // how far it has got; see [stages]
+	clues      senderClues
 }
 
 // Acquire is the call that asks for the lock.

@@ -51,8 +51,8 @@ func (t *Attempt) TimedOutWait() *Event {
 // LostBeforeArrival returns the faults that kept the last request of a running acquire from Redis. One lost request
 // does that to all others on its connection.
 func (t *Attempt) LostBeforeArrival() Faults {
-	last := t.Requests().Newest()
-	if t.Asked == nil || !t.recordsCall(t.Asked) || cmp.Or(t.Acquired, t.Refused) != nil || last != nil && last.Sent >= t.Asked.Sent {
+	last := t.LastAcquireSend()
+	if last == nil || IsRequest.Match(last) || !t.recordsCall(t.Asked) || cmp.Or(t.Acquired, t.Refused) != nil {
 		return nil
 	}
 	return t.AcquireFaults().With(chaos.Blocks)

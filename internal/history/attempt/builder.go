@@ -80,6 +80,7 @@ func (r *Run) addRequest(raw *history.Event) *Event {
 	r.Spread = r.Spread || raw.Server > 1
 	r.meetStall(raw)
 	if history.Housekeeping(raw.Detail) {
+		r.addOtherSend(&q.Event)
 		return &q.Event
 	}
 	if raw.Call == "" {
@@ -121,6 +122,10 @@ func (r *Run) addOther(raw *history.Event) *Event {
 		}
 	case history.Noticed:
 		r.seen.Signals = r.seen.Signals || e.Dur == 0
+	case history.Undelivered:
+		if !e.IsOfService() {
+			r.addOtherSend(e)
+		}
 	case history.Voted:
 		r.votes[e.Server] = e.Client
 	case history.Changed, history.Rewritten, history.Queued, history.Denied, history.Residue:

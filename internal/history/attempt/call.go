@@ -8,8 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// This file says which faults hit an acquire or a release. A request that a fault drops never reaches
-// Redis, so the history has these faults in the event that begins the call.
+// This file says which faults hit an acquire or a release. The event that begins a call sums up those of its sends.
 
 // callFaults returns the faults that hit the requests, replies and dials of a call. If the history does not
 // name them, they are those that lay on the client until a time.
@@ -22,10 +21,6 @@ func (t *Attempt) callFaults(began *Event, until int64) Faults {
 	}
 	return t.FaultsBetween(began.At, until, chaos.Blocks, chaos.Stops)
 }
-
-// recordsCall reports whether the history names the faults of a call. It cannot if the call leaves its
-// requests to a goroutine that serves all calls.
-func (t *Attempt) recordsCall(began *Event) bool { return t.namesFirings() && began.Sent > 0 }
 
 // AcquireFaults returns the faults that hit the acquire.
 func (t *Attempt) AcquireFaults() Faults {
@@ -45,15 +40,11 @@ func (t *Attempt) ReleaseFaults(until int64) Faults {
 
 // LastTryFaults returns the faults that made the last request of a successful acquire fail.
 func (t *Attempt) LastTryFaults() Faults {
-	last := cmp.Or(t.Requests().UpTo(t.Acquired).Newest(), t.Asked)
-	found := t.FaultsBetween(last.At, t.Acquired.At, chaos.Blocks)
-	switch {
-	case !t.recordsCall(t.Asked):
-	case t.Asked.Sent > last.Sent || last == t.Asked: // the last request never arrived
-		found = t.AcquireFaults().Since(last)
-	case last.Answered > 0 && last.Answered <= t.Acquired.At && last.Reply != history.Error:
-		return nil
-	default:
+	var found Faults
+	switch last := t.LastAcquireSend(); {
+	case !t.recordsCall(t.Asked), Is(history.Undelivered).Match(last) && last.Faults == "":
+		found = t.estimateLastTryFaults()
+	case last != nil && !last.succeededBy(t.Acquired.At):
 		found = last.Hits()
 	}
 	return found.With(chaos.Blocks).Where(func(f *Fault) bool { return f.Fired.Seq <= t.Acquired.Seq })
@@ -62,20 +53,10 @@ func (t *Attempt) LastTryFaults() Faults {
 // LostConnection reports whether a refused acquire ended because its connection broke.
 func (t *Attempt) LostConnection() bool {
 	if !t.recordsCall(t.Asked) {
-		return OpensConnection.Match(t.Log().After(t.Refused).First(Is(history.Command)))
+		return t.estimateLostConnection()
 	}
-	last := t.Requests().UpTo(t.Refused).Newest()
-	return last == nil || last.Answered == 0 || t.Asked.Sent > last.Sent
-}
-
-// BrokeIdleConnection returns the faults that came between the last command and a release that never
-// reached Redis. Some clients notice a broken connection only at its next use.
-func (t *Attempt) BrokeIdleConnection() Faults {
-	last := cmp.Or(t.Requests().UpTo(t.Released).Newest(), t.Acquired)
-	if t.recordsCall(t.Releasing) || At(last) >= t.Releasing.At { // then the release's faults have them
-		return nil
-	}
-	return t.FaultsBetween(At(last), t.Releasing.At, chaos.Blocks)
+	last := t.LastAcquireSend()
+	return last == nil || last.Answered == 0 || last.At > At(t.Refused)
 }
 
 // FaultsOnRequests returns the faults that blocked the requests or calls of a client's process between two

@@ -3,7 +3,6 @@ package attempt
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -43,9 +42,7 @@ func (q *Request) CleansUp() bool {
 	if q.Call != history.InBackground {
 		return q.Call == history.InCleanUp
 	}
-	// Nothing shows the token of a try that a fault has kept from Redis.
-	mayFollowLostTry := q.Token == 0 && q.Attempt.Token > 0 && q.Attempt.Asked.Faults != "" && q.Of > 0 && strings.HasPrefix(q.Detail, "eval")
-	return q.hasSpentToken() || mayFollowLostTry
+	return q.hasSpentToken() || q.mayFollowLostTry()
 }
 
 // tokenOf returns the token of the request behind an event, or 0. e may be nil.

@@ -66,8 +66,8 @@ func futileRelease(o *question.Orphan) string {
 	if !o.AfterRelease() || o.OfEarlierTry() || o.Spread || o.Releasing.HasEndedContext() || o.Latest(attempt.Never, attempt.FreesKey) != nil {
 		return ""
 	}
-	last := o.Requests().After(o.Releasing).Until(o.Until).Newest()
-	gotThrough := last.SentIn(history.InRelease) && last.Sent >= o.Releasing.Sent && last.Undisturbed() && last.Reply != history.Error
+	last := o.LastReleaseSend()
+	gotThrough := last.SentIn(history.InRelease) && last.At <= o.Until && last.Undisturbed() && last.Reply != history.Error
 	if gotThrough || o.Traits().NeverFrees {
 		return "release-leaves-key"
 	}

@@ -68,7 +68,7 @@ func (f *falseRefusal) groundless(e *attempt.Event, k *calls) bool {
 	free := st.SeesAll() && f.taken.Seq < k.began.Seq
 	switch {
 	case e.HasEndedContext():
-		return free && k.sent.Known() && e.At-k.sent.At > moment
+		return free && k.sent.Known() && min(e.At, e.Attempt.Deadline())-k.sent.At > moment
 	case e.HasNetworkError():
 		return true
 	}

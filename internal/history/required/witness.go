@@ -100,7 +100,8 @@ func (w *Witness) isTimeout(refused *attempt.Event, p *state.Process) bool {
 	}
 	asked, _ := p.Latest()
 	// A lock may give up one poll before its time is up, as redis-py does.
-	gaveUpEarly := refused.At-asked > int64(200*time.Millisecond) && refused.Detail != history.NetworkError
+	shortestWait := min(int64(200*time.Millisecond), (refused.Attempt.Deadline()-asked)/2)
+	gaveUpEarly := refused.At-asked > shortestWait && refused.Detail != history.NetworkError
 	hasWaited := refused.HasEndedContext() || gaveUpEarly
 	waitedItsTime := hasWaited && asked >= w.lastFault
 	return !w.faulty || waitedItsTime || refused.At-w.lastFault > int64(time.Second)

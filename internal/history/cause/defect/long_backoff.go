@@ -27,9 +27,9 @@ var longBackoff = rule.Entry{
 			if lost, _ := lateRetry(w); lost != nil {
 				return nil
 			}
-			return silence(w, wakesByItself(w) || w.SleptBeforeRefusal(), "%s did not try while the lock was free", w.Thread)
+			return silence(w, wakesByItself(w) || w.SleptBeforeRefusal() || w.SleptAfterTimeout(), "%s did not try while the lock was free", w.Thread)
 		}),
-		// The history does not show where the client's timeout ends and its pause begins, so the fix bounds both.
+		// Not each client shows where its timeout ends and its pause begins, so the fix bounds both.
 		rule.On("late-retry", func(w *question.Wait) *rule.Clue {
 			lost, next := lateRetry(w)
 			if lost == nil {
@@ -59,14 +59,16 @@ func silence(w *question.Wait, wakes bool, format string, args ...any) *rule.Clu
 // lateRetry returns the request that a fault left without a reply before the waiter's silence, and the next one
 // of that acquire. Both are nil unless there is such a pair.
 func lateRetry(w *question.Wait) (lost, next *attempt.Event) {
-	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	asked := w.FirstAcquire()
 	if asked == nil {
 		return nil, nil
 	}
-	sent := asked.Attempt.Requests()
-	lost = sent.Until(w.From + w.Bound).Newest()
-	next = sent.After(lost).Oldest()
-	if !next.SentIn(history.InAcquire) || lost.Answered > 0 || history.Blocks(lost.Detail) || !lost.Hits().Any() || next.Sent-lost.Sent <= w.Bound {
+	next = asked.Attempt.Requests().During(w.From+w.Bound+1, attempt.Never).Oldest()
+	if !next.SentIn(history.InAcquire) {
+		return nil, nil
+	}
+	lost = asked.Attempt.SendBefore(next)
+	if lost == nil || lost.Answered > 0 || history.Blocks(lost.Detail) || !lost.Hits().Any() || next.Sent-lost.Sent <= w.Bound {
 		return nil, nil
 	}
 	return lost, next

@@ -29,6 +29,17 @@ var releaseLeavesKey = rule.Entry{
 	Overrides: []string{"acquire-leaves-key", "livelock"},
 	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
 	Rules: []rule.Rule{
+		rule.On("timed-out-unsent", func(o *question.Orphan) *rule.Clue {
+			unsent := o.UnsentRelease()
+			if !o.AfterRelease() || o.OfEarlierTry() || unsent == nil || unsent.Outcome != history.TimedOut {
+				return nil
+			}
+			hindered := o.FaultsBetween(o.From, unsent.Ended, attempt.Hindrances...).Any()
+			return rule.When(!hindered, "%s's release timed out before its request was sent", o.Thread).See(o.Locked, o.Released)
+		}).OfCaller(rule.Fix{
+			Summary: "give the release enough time to reach {server}",
+			Steps:   []string{"give the release a timeout of its own, such as 5 s, and check the unit of that timeout"},
+		}),
 		rule.On("nothing-sent", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() || !o.Linked {
 				return nil

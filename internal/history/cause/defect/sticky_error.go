@@ -40,12 +40,11 @@ var stickyError = rule.Entry{
 			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines().Unless(w.SleptBeforeRefusal())
 		}),
 		rule.On("late-timeout", func(w *question.Wait) *rule.Clue {
-			refused := w.LateTimeout()
+			refused, waited := w.LateTimeout()
 			if refused == nil {
 				return nil
 			}
-			waited := rule.Span(refused.At - refused.Attempt.Asked.Sent)
-			return rule.When(w.Asleep(), "%s waited %s for a reply on a dead connection", w.Thread, waited).
+			return rule.When(w.Asleep(), "%s waited %s for a reply on a dead connection", w.Thread, rule.Span(waited)).
 				See(refused.Attempt.AcquireFaults().Fired(), refused).Refines()
 		}).WithFix(rule.Fix{
 			Summary: "give up a silent connection after a few seconds",

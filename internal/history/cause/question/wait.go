@@ -184,6 +184,11 @@ func (b *Breach) aboutWait() []Question {
 	return []Question{key}
 }
 
+// FirstAcquire returns the start of the waiter's latest acquire when the wait passed its bound, or nil.
+func (w *Wait) FirstAcquire() *attempt.Event {
+	return w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+}
+
 // ConstantFaults returns the faults that hit the waiter again and again, if they never left it alone for as
 // long as its bound.
 func (w *Wait) ConstantFaults() attempt.Faults {
@@ -198,7 +203,7 @@ func (w *Wait) ConstantFaults() attempt.Faults {
 // DeadConnection returns the faults that hit the waiter's first acquire of the violation, and also one that
 // it began after their end and that did not connect anew. Its client has then kept a connection that they broke.
 func (w *Wait) DeadConnection() attempt.Faults {
-	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	asked := w.FirstAcquire()
 	if asked == nil {
 		return nil
 	}
@@ -213,35 +218,54 @@ func (w *Wait) DeadConnection() attempt.Faults {
 	})
 }
 
-// LateTimeout returns the refusal with which the waiter's acquire gave a lost request up, if it had waited for it
-// far longer than Redis clients usually do. Otherwise it returns nil.
-func (w *Wait) LateTimeout() *attempt.Event {
-	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+// LateTimeout returns the refusal with which the waiter's acquire gave a lost request up, and how long it had waited
+// for the reply, if that is far longer than Redis clients usually do. Otherwise it returns nil.
+func (w *Wait) LateTimeout() (refused *attempt.Event, waited int64) {
+	t, lost := w.lostAcquire()
+	if lost == nil {
+		return nil, 0
+	}
+	until := lost.AwaitedUntil(t.Refused.At)
+	if until-max(lost.Sent, w.From) <= w.Bound+history.ReplyTimeout {
+		return nil, 0
+	}
+	return t.Refused, until - lost.Sent
+}
+
+// SleptAfterTimeout reports whether the waiter's acquire gave a lost request up, slept for longer than its bound, and
+// then returned by itself.
+func (w *Wait) SleptAfterTimeout() bool {
+	t, lost := w.lostAcquire()
+	return lost != nil && t.Refused.At-lost.AwaitedUntil(t.Refused.At) > w.Bound
+}
+
+// lostAcquire returns the waiter's attempt and its last send, if a fault left that without a reply, and the acquire failed
+// before its time was up.
+func (w *Wait) lostAcquire() (*attempt.Attempt, *attempt.Event) {
+	asked := w.FirstAcquire()
 	if asked == nil || asked.Sent == 0 || asked.Attempt.Refused == nil {
-		return nil
+		return nil, nil
 	}
 	t := asked.Attempt
-	wasLost := t.AcquireFaults().With(chaos.Blocks).Any() && t.LostConnection()
-	isLate := t.Refused.At-max(asked.Sent, w.From) > w.Bound+history.ReplyTimeout
-	if !wasLost || !isLate || t.Refused.HasEndedContext() {
-		return nil
+	if t.Refused.HasEndedContext() || !t.AcquireFaults().With(chaos.Blocks).Any() || !t.LostConnection() {
+		return nil, nil
 	}
-	return t.Refused
+	return t, t.LastAcquireSend()
 }
 
 // SleptBeforeRefusal reports whether the waiter's acquire got its last answer, slept into the violation, and then
 // returned by itself.
 func (w *Wait) SleptBeforeRefusal() bool {
-	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	asked := w.FirstAcquire()
 	if asked == nil {
 		return false
 	}
 	refused := asked.Attempt.Refused
-	last := asked.Attempt.Requests().UpTo(refused).Newest()
+	last := asked.Attempt.LastAcquireSend()
 	if refused == nil || last == nil || refused.HasEndedContext() || refused.HasNetworkError() {
 		return false
 	}
-	return last.Undisturbed() && last.Sent >= asked.Sent && refused.At-last.At > w.Bound
+	return attempt.IsRequest.Match(last) && last.Undisturbed() && refused.At-last.At > w.Bound
 }
 
 // LostHold returns the end of the waiter's last key, if that was no release, and the waiter has been refused with
@@ -351,7 +375,7 @@ func (w *Wait) Overdue() *attempt.Event {
 // Heedless returns the start of the waiter's acquire that ran during the violation, if it went on under a context
 // that had ended, so that none of its requests could leave. Otherwise it returns nil.
 func (w *Wait) Heedless() *attempt.Event {
-	asked := w.LogOf(w.Thread).Until(w.From + w.Bound).Last(attempt.By(w.Thread, history.Waiting))
+	asked := w.FirstAcquire()
 	if asked == nil || !asked.HasEndedContext() || attempt.At(asked.Attempt.Refused) <= w.From+w.Bound {
 		return nil
 	}

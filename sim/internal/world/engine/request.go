@@ -134,7 +134,7 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time, words []st
 	// Whether a loop gives one more command after the end of its context can depend on a select, which no seed
 	// decides. So only the first command of a release has an event.
 	if releases && step.Sent == 0 && !c.attempt.hasUnsentRelease && len(words) > 0 {
-		c.attempt.hasUnsentRelease, q.origin.Site = true, cmp.Or(r.here(), step.Site)
+		c.attempt.hasUnsentRelease, step.Site = true, cmp.Or(step.Site, r.here())
 		r.fail(q, ctx.Err())
 		r.lose(q, Route{Client: history.Process(c.thread)}, words)
 	}
