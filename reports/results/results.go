@@ -14,7 +14,7 @@ import (
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,
 // so older files stay readable.
-const SchemaVersion = 8
+const SchemaVersion = 9
 
 // FewScenarios is the most scenarios for which a report gives each lock a line in each.
 const FewScenarios = 8
