@@ -127,6 +127,8 @@ func readField(t testing.TB, e *history.Event, sections map[string]int, w string
 		e.Value = number(t, v)
 	case "fence":
 		e.Fence = number(t, v)
+	case "deadline":
+		e.Deadline = duration(t, v)
 	case "dur":
 		e.Dur = duration(t, v)
 	case "fault":

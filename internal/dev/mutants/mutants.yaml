@@ -1076,3 +1076,10 @@
   new: 'w.HasRedisPort()'
   tests:
     - ./sim/internal/suites/processes TestARealRedisGetsNothing/early-connection
+
+- name: 'sends: a client waits for a reply until its call returns'
+  file: internal/history/attempt/send.go
+  old: 'return min(e.Ended, returned)'
+  new: 'return returned'
+  tests:
+    - ./internal/history/cause TestRecorded/sends

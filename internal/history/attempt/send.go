@@ -84,10 +84,10 @@ func (t *Attempt) SendBefore(next *Event) *Event {
 }
 
 // UnsentRelease returns the command of a release that its context has ended inside the client, if the release
-// has sent nothing else. Otherwise it returns nil.
+// has sent nothing since. Otherwise it returns nil.
 func (t *Attempt) UnsentRelease() *Event {
 	i := slices.IndexFunc(t.otherSends, func(e *Event) bool { return e.Kind == history.Undelivered && e.Sent == 0 })
-	if i < 0 || sentAt(t.Releasing) > 0 {
+	if i < 0 || sentAt(t.Releasing) > t.otherSends[i].Ended {
 		return nil
 	}
 	return t.otherSends[i]

@@ -140,6 +140,9 @@ func TestASilenceAfterALostRequestHasItsOwnRule(t *testing.T) {
 		"failures/a_lost_try_that_is_resent_after_20s":  "late-retry",
 		"failures/a_reset_try_that_is_resent_after_20s": "late-retry",
 		"senders/one_key": "asleep",
+
+		"sends/a_try_that_never_arrives_and_is_resent_after_20s": "late-retry",
+		"sends/a_release_within_5ns":                             "timed-out-unsent",
 	} {
 		c, _ := caseWhere(func(c recorded.Case) bool { return c.Name == name })
 		h, events, err := recorded.Read(c.File())

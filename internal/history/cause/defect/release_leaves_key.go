@@ -1,6 +1,8 @@
 package defect
 
 import (
+	"strings"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
@@ -35,7 +37,8 @@ var releaseLeavesKey = rule.Entry{
 				return nil
 			}
 			hindered := o.FaultsBetween(o.From, unsent.Ended, attempt.Hindrances...).Any()
-			return rule.When(!hindered, "%s's release timed out before its request was sent", o.Thread).See(o.Locked, o.Released)
+			byCaller := o.Released != nil && o.Released.HasEndedContext()
+			return rule.When(!hindered && !byCaller, "%s's release timed out before it could send %s", o.Thread, strings.ToUpper(unsent.Detail)).See(o.Locked, o.Released)
 		}).OfCaller(rule.Fix{
 			Summary: "give the release enough time to reach {server}",
 			Steps:   []string{"give the release a timeout of its own, such as 5 s, and check the unit of that timeout"},

@@ -42,6 +42,11 @@ var variants = map[string]func(*mutex){
 	"undoes-for-one-lease":   undoesForOneLease,
 	"undoes-in-background":   undoesInBackground,
 
+	// Sends that fail at the client.
+	"releases-within-5ns":  releasesWithin(5 * time.Nanosecond),
+	"releases-within-5s":   releasesWithin(5 * time.Second),
+	"sleeps-after-timeout": sleepsAfterTimeout,
+
 	// Waiting for replicas.
 	"wait-100ms":      replicated(100*time.Millisecond, true),
 	"wait-1s":         replicated(time.Second, true),

@@ -131,12 +131,8 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time, words []st
 	if goesOn || releases && (passedBefore || errors.Is(ctx.Err(), context.Canceled)) {
 		step.Value = history.ContextEnded
 	}
-	// Whether a loop gives one more command after the end of its context can depend on a select, which no seed
-	// decides. So only the first command of a release has an event.
-	if releases && step.Sent == 0 && !c.attempt.hasUnsentRelease && len(words) > 0 {
-		c.attempt.hasUnsentRelease, step.Site = true, cmp.Or(step.Site, r.here())
-		r.fail(q, ctx.Err())
-		r.lose(q, Route{Client: history.Process(c.thread)}, words)
+	if releases {
+		r.loseUnsent(q, words, ctx.Err())
 	}
 }
 

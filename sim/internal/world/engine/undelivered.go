@@ -84,6 +84,20 @@ func (r *Recorder) lose(q *Request, on Route, words []string) {
 	}
 }
 
+// loseUnsent notes a command of a release that its context has ended inside the client. It leaves out retries: whether a
+// loop gives one more command after the end of its context can depend on a select, which no seed decides.
+func (r *Recorder) loseUnsent(q *Request, words []string, err error) {
+	previous := q.call.latest
+	followsReply := previous != nil && previous.answered && q.step.Faults == ""
+	mayBeRetry := q.step.Sent > 0 && !followsReply
+	if mayBeRetry || q.attempt.hasUnsentRelease || len(words) == 0 {
+		return
+	}
+	q.attempt.hasUnsentRelease, q.step.Site = true, cmp.Or(q.step.Site, r.here())
+	r.fail(q, err)
+	r.lose(q, Route{Client: history.Process(q.call.thread)}, words)
+}
+
 // recordLostBefore records the sends that were lost before a time. They wait for the end of their instant, and
 // are sorted, because no seed orders the goroutines that lose them.
 func (r *Recorder) recordLostBefore(now int64) {
