@@ -86,6 +86,8 @@ type Traits struct {
 
 	Residents map[string]int `json:"residents,omitempty"` // by function: the goroutines that a lock without Close starts once, and keeps
 
+	AcquireTime int64 `json:"acquire_time,omitempty"` // from the call to the work while the lock is free; 0 if that takes only a few requests
+
 	Scope *Scope `json:"scope,omitempty"` // nil if all requests count as the lock's
 }
 
@@ -132,6 +134,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
 	kept.Residents = nil
+	kept.AcquireTime = 0
 	return &kept
 }
 

@@ -249,6 +249,7 @@ var described = map[string]string{
 	"Scope.service":            "the names that nothing ties to the lock",
 	"Scope.left":               "those of them that a call has left without an expiry",
 	"Scope.transacts":          "the lock sends MULTI",
+	"Traits.acquire_time":      "nanoseconds from the call to the work while the lock is free; absent if that takes only a few requests",
 	"Traits.polls":             "how an acquire asks while the lock is taken",
 	"Polls.gap":                "the mean time between two requests, in nanoseconds; absent if an acquire only tries",
 	"Polls.line":               "the line that sends them",

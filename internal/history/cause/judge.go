@@ -110,7 +110,7 @@ func (j *Judge) Report() check.Report {
 	j.locateAtAcquire(r.Findings)
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
-		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) {
+		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) || endsInDeadlock(r) {
 			r.Unknown, r.Story.Missing = "", ""
 		}
 	}
@@ -152,6 +152,13 @@ func (j *Judge) cutsShort(v check.Violation) bool {
 	entered := j.run.Latest(attempt.Never, attempt.Is(history.Entered))
 	final := (entered == nil || entered.At <= began) && j.run.Latest(attempt.Never, attempt.Is(history.End)) != nil
 	return struck && final && v.Size > j.run.LongestLockOut()
+}
+
+// endsInDeadlock reports whether clients that take their keys in opposite orders have kept each other out to the end.
+// That is the result of such a run, and no lack of evidence.
+func endsInDeadlock(r check.Report) bool {
+	byOrder := func(v check.Violation) bool { return len(v.Causes) == 1 && v.Causes[0].Name == "lock-order" }
+	return r.Sections == 0 && len(r.Findings) == 0 && slices.ContainsFunc(r.Violations, byOrder)
 }
 
 // admitsAll reports whether a defect let every client in at once. A required event that needs a waiter

@@ -61,13 +61,10 @@ func usualPrelude(h *attempt.Hold) int64 {
 
 // onlyOutlasts reports whether a defect of a fixed lease says no more than that its holder stayed too long.
 func onlyOutlasts(defect string, h *attempt.Hold) bool {
-	switch defect {
-	case "no-renewal":
+	if defect == "no-renewal" {
 		return !failedToExtend(h)
-	case "no-deadline": // a monitor that stops the holder late is no worse than none
-		return !h.Traits().Times
 	}
-	return defect == "loss-not-reported"
+	return defect == "loss-not-reported" || defect == "no-deadline" // a monitor that stops the holder late is no worse than none
 }
 
 // holdOf returns the hold of a question about the end of a lease, or nil.

@@ -56,7 +56,8 @@ func insteadOfRenewals(s rule.Setup) string {
 	case s.Traits.HasRenewals():
 		return s.Accept + " if the work is always much shorter than the lease"
 	case s.MaxWork > 0:
-		return "take a lease of at least " + text.Duration((s.MaxWork*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
+		hold := s.MaxWork + time.Duration(s.Traits.AcquireTime)
+		return "take a lease of at least " + text.Duration((hold*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
 	}
 	return ""
 }

@@ -27,7 +27,7 @@ func (j Job) Fitted() Job {
 	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.FitToLock {
 		j = j.scaled(own)
 	}
-	j = j.withinCap()
+	j = j.withinCap().withTimeToAcquire()
 	if j.rests = j.planRests(); j.rests.length > 0 { // such a waiter may oversleep the release
 		s := *j.Scenario
 		s.Bounds = map[string]time.Duration{}

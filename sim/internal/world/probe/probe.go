@@ -3,6 +3,7 @@
 package probe
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -43,6 +44,13 @@ func RunInSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar
 func takeSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar func(history.Traits)) *history.Traits {
 	p := prober{strategy: s, play: play, soFar: soFar, lease: history.ProbeLease}
 	f := &findings{prober: p, Traits: &history.Traits{}, calm: p.watchRivals()}
+	timesOut := func(e history.Event) bool { return e.Kind == history.Refused && e.HasEndedContext() }
+	if f.calm.entered == 0 && !f.calm.live && slices.ContainsFunc(f.calm.run.Events, timesOut) {
+		f.acquireTime = p.watch(longEnough/3, "clients: 1\nwait: 30s\nclient: {attempts: 1}").entered
+	}
+	if f.acquireTime > 0 {
+		f.calm = f.watchRivals()
+	}
 	if f.calm.entered == 0 {
 		return p.barred(f.calm)
 	}

@@ -25,6 +25,7 @@ type prober struct {
 	scope    *history.Scope
 	traits   *history.Traits // for the next run; may be nil
 
+	acquireTime time.Duration // 0 unless a free lock takes longer than probeWait
 	pollingTime time.Duration
 	asksAgain   bool // holders call Lost at each check
 }
@@ -69,6 +70,7 @@ func (p prober) runThinking(think, keys string) engine.Outcome {
 	if err != nil {
 		panic(err) // the text is ours
 	}
+	sc.Wait, sc.Limit = sc.Wait+p.acquireTime, sc.Limit+p.acquireTime*time.Duration(sc.Clients*sc.Sections)
 	job := engine.Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true, Traits: p.traits, Scope: p.scope, AsksOnce: !p.asksAgain}
 	if p.traits != nil {
 		job.RestTrial = engine.RestTrial{Length: probedRest, Commands: 2 * probedPolls}

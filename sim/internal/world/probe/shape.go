@@ -55,8 +55,8 @@ func entersByProxy(events []history.Event) bool {
 	return false
 }
 
-// patience returns [history.Traits].Tries and Overdue for a run whose clients wait for probeWait.
-func patience(events []history.Event) (tries bool, overdue int64) {
+// patience returns [history.Traits].Tries and Overdue for a run whose clients wait for a time.
+func patience(events []history.Event, wait time.Duration) (tries bool, overdue int64) {
 	const atOnce = 20 * time.Millisecond // enough to connect and ask
 	asked := map[string]int64{}
 	for _, e := range events {
@@ -65,7 +65,7 @@ func patience(events []history.Event) (tries bool, overdue int64) {
 			asked[e.Client] = e.At
 		case history.Acquired, history.Refused:
 			tries = tries || (e.Kind == history.Refused && took < atOnce)
-			if late := took - probeWait; late > probeWait {
+			if late := took - wait; late > probeWait {
 				overdue = int64(late.Round(time.Second))
 			}
 		}

@@ -126,9 +126,12 @@ func (f *findings) readCalmRun() {
 	f.Keyed, f.Waits, f.Answers = calm.keyed, calm.waited >= time.Second, calm.asked
 	f.Endless, f.ZeroLease = calm.keyed && calm.life == 0, zeroesLease(calm.run)
 	f.Declared, f.Uncancelled = int64(max(f.strategy.Lease, 0)), calm.run.Survey.Uncancelled
-	f.Tries, f.Overdue = patience(calm.run.Events)
+	f.Tries, f.Overdue = patience(calm.run.Events, probeWait+f.acquireTime)
 	f.AsksOnce = calm.run.Survey.HasLost && !lockinfo.IsBuiltin(f.strategy.Name) // until a step shows that a second call is safe
 	f.CostlySites, f.OwnClient = calm.run.Survey.CostlySites, calm.run.Survey.OwnClient
+	if step := 100 * time.Millisecond; calm.entered > step && !calm.live {
+		f.AcquireTime = int64(calm.entered.Truncate(step) + step)
+	}
 	f.pollingTime = pollingTime(calm)
 	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {
 		f.Lease = int64(calm.life.Round(time.Millisecond))

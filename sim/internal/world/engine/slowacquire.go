@@ -1,0 +1,20 @@
+package engine
+
+import "time"
+
+// withTimeToAcquire adds the time of a slow acquire to the caller's deadlines. A handler that queries a database
+// before its work would otherwise never get there.
+func (j Job) withTimeToAcquire() Job {
+	if j.Traits == nil || j.Traits.AcquireTime == 0 || !j.Scenario.FitToLock {
+		return j
+	}
+	s, extra := *j.Scenario, time.Duration(j.Traits.AcquireTime)
+	c := &s.Client
+	for _, d := range []*time.Duration{&s.Wait, &c.AcquireEnds.Min, &c.AcquireEnds.Max, &c.RequestDeadline.Min, &c.RequestDeadline.Max} {
+		if *d > 0 {
+			*d += extra
+		}
+	}
+	j.Scenario = &s
+	return j
+}
