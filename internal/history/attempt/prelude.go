@@ -27,6 +27,9 @@ func (t *Attempt) Prelude() (from, until int64) {
 		if release == nil {
 			return Never, Never
 		}
+		for before := sent.Before(release).Newest(); before != grant.Command() && release.followsAtOnce(before); before = sent.Before(release).Newest() {
+			release = before // it may take several requests
+		}
 		sent, until = sent.Before(release), release.Sent
 	}
 	last := sent.Newest()

@@ -237,13 +237,21 @@ func (e *Event) UnderWayAt(now int64) bool {
 		if request == nil {
 			return false
 		}
-		call := request.Call
+		call, later := request.Call, request
 		request = request.Attempt.Requests().Before(request).Last(Where("sent in "+call, func(q *Event) bool { return q.Call == call }))
-		followsAtOnce := request != nil && (request.Sent == sent || request.Answered > 0 && sent-request.Answered < int64(time.Millisecond))
-		if !followsAtOnce || len(request.Request.Effects) > 0 {
+		if !later.followsAtOnce(request) || len(request.Request.Effects) > 0 {
 			return false
 		}
 		sent = request.Sent
 	}
 	return false
+}
+
+// followsAtOnce reports whether a request was sent together with an earlier one, or right after its answer. The
+// earlier one may be nil.
+func (e *Event) followsAtOnce(earlier *Event) bool {
+	if earlier == nil {
+		return false
+	}
+	return earlier.Sent == e.Sent || earlier.Answered > 0 && e.Sent-earlier.Answered < int64(time.Millisecond)
 }

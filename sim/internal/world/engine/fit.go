@@ -29,11 +29,7 @@ func (j Job) Fitted() Job {
 	}
 	j = j.withinCap().withTimeToAcquire()
 	if j.rests = j.planRests(); j.rests.length > 0 { // such a waiter may oversleep the release
-		s := *j.Scenario
-		s.Bounds = map[string]time.Duration{}
-		maps.Copy(s.Bounds, j.Scenario.Bounds)
-		s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + j.rests.length
-		j.Scenario = &s
+		j = j.withLongerWaits(j.rests.length)
 	}
 	j = j.withSmallCrowd()
 	if j.Strategy.UntilExit {
@@ -49,6 +45,16 @@ func (j Job) Fitted() Job {
 		j.Strategy = j.Strategy.Watching(j.Traits.Key)
 	}
 	j.Scenario = lockinfo.ForPermits(j.Scenario, j.Strategy.Permits)
+	return j
+}
+
+// withLongerWaits lets nobody be inside for that much longer, before the clients count as stuck.
+func (j Job) withLongerWaits(extra time.Duration) Job {
+	s := *j.Scenario
+	s.Bounds = map[string]time.Duration{}
+	maps.Copy(s.Bounds, j.Scenario.Bounds)
+	s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + extra
+	j.Scenario = &s
 	return j
 }
 

@@ -10,11 +10,14 @@ func (j Job) withTimeToAcquire() Job {
 	}
 	s, extra := *j.Scenario, time.Duration(j.Traits.AcquireTime)
 	c := &s.Client
-	for _, d := range []*time.Duration{&s.Wait, &c.AcquireEnds.Min, &c.AcquireEnds.Max, &c.RequestDeadline.Min, &c.RequestDeadline.Max} {
+	for _, d := range []*time.Duration{&s.Wait, &c.AcquireEnds.Min, &c.AcquireEnds.Max, &c.RequestDeadline.Min} {
 		if *d > 0 {
 			*d += extra
 		}
 	}
+	if c.RequestDeadline.Max > 0 { // deadlines still pass at any step, and most of them after the acquire
+		c.RequestDeadline.Max += 3 * extra
+	}
 	j.Scenario = &s
-	return j
+	return j.withLongerWaits(extra)
 }
