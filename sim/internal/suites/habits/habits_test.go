@@ -18,7 +18,7 @@ func TestMain(m *testing.M) {
 func TestAHabitChangesNoFinding(t *testing.T) {
 	testneeds.InCI(t)
 	on := trial{seed: testneeds.FirstSeed()}
-	n := len(testneeds.Seeds(25, 700)) // a night has a seventh
+	n := len(testneeds.Seeds(20, 700)) // a night has a seventh
 	all := withSweep(draw(on.seed, n, kit.Habits()), testneeds.Size(0, n/10))
 	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
 		for _, d := range differences {

@@ -67,13 +67,19 @@ func onlyIn(one, other Side) (all []Difference, err error) {
 			}
 		}
 	}
+	listed := map[string]int{}
 	for _, sc := range one.Results.Scenarios {
+		outcome := outcomeOf(one.Results, sc.Name)
+		if listed[outcome] == maxListed {
+			continue
+		}
 		differs, err := outcomeDiffers(one, other, sc.Name)
 		if err != nil {
 			return nil, err
 		}
 		if differs {
-			all = append(all, Difference{Name: outcomeOf(one.Results, sc.Name), Scenario: sc.Name})
+			listed[outcome]++
+			all = append(all, Difference{Name: outcome, Scenario: sc.Name})
 		}
 	}
 	return all, nil
@@ -108,6 +114,7 @@ func showing(r results.Results, defect results.Cause, detail string) (names []st
 const (
 	maxRetried = 3 // scenarios that get more seeds for one defect
 	maxLucky   = 8 // what more scenarios show is no luck
+	maxListed  = 3 // scenarios with the same wrong outcome; they usually have one reason
 )
 
 // canShow reports whether the side has a defect, at least with more seeds in these scenarios.

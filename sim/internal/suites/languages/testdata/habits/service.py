@@ -23,6 +23,12 @@ Step = Callable[[], object]
 def habits(client: redis.Redis, key: str) -> dict[str, dict[str, Step]]:
     """Returns the steps of each habit, by their place in the handler."""
 
+    def count_request() -> None:
+        both = client.pipeline()
+        both.incr("rate:user")
+        both.expire("rate:user", 60)
+        both.execute()
+
     def log_time() -> None:
         logging.getLogger("jobs").debug("%s at %f", key, time.time())
 
@@ -30,7 +36,7 @@ def habits(client: redis.Redis, key: str) -> dict[str, dict[str, Step]]:
         "none": {},
         "prefix": {},
         "cache-before": {"before": lambda: client.get("cache:price")},
-        "rate-limit": {"before": lambda: client.pipeline().incr("rate:user").expire("rate:user", 60).execute()},
+        "rate-limit": {"before": count_request},
         "cache-inside": {"inside": lambda: client.get("cache:price")},
         "status": {
             "inside": lambda: client.set("job:status", "running", ex=3600),
