@@ -463,8 +463,8 @@
 
 - name: 'check: a network fault excuses every orphan'
   file: internal/history/check/orphan.go
-  old: 'c.Holds() && !cause.Known() && o.stood'
-  new: 'o.stood'
+  old: 'c.Holds() && !cause.Known() && isDelayedGrant'
+  new: 'isDelayedGrant'
   tests:
     - ./internal/history/check TestProperties/orphan
 

@@ -106,7 +106,7 @@ func (b *Builder) handOver(acquired *history.Event) []*history.Event {
 	if heir == nil || owner == nil || heir.Thread == owner.Thread || heir.clues.hasKey || owner.holds() {
 		return nil
 	}
-	if history.Process(heir.Thread) != history.Process(owner.Thread) || b.entersOnItsKey(owner, heir) {
+	if history.Process(heir.Thread) != history.Process(owner.Thread) || b.entersOnItsKey(owner, heir) || b.isRemovingKey(owner, acquired) {
 		return nil
 	}
 	owner.clues.hasKey = false
@@ -134,6 +134,16 @@ func (b *Builder) entersOnItsKey(owner, heir *Attempt) bool {
 		}
 	}
 	return false
+}
+
+// isRemovingKey reports whether a release has turned to Redis by an event, and will remove the key. It has then
+// passed nothing on.
+func (b *Builder) isRemovingKey(owner *Attempt, now *history.Event) bool {
+	i := slices.IndexFunc(b.ahead, func(e *history.Event) bool { return e.Kind.IsEffect() || e.Kind == history.Expired })
+	if !owner.releases() || i < 0 || !b.ahead[i].IsRemoval() || b.ahead[i].Client != owner.Thread {
+		return false
+	}
+	return owner.ReleaseRequests().Len() > 0 || b.ahead[i].Sent > 0 && b.ahead[i].Sent < now.At
 }
 
 // life returns the time that the key has left at an event, or 0 if it never expires.

@@ -96,7 +96,7 @@ func TestStepsAreLearned(t *testing.T) {
 1 B waiting; 1 B command set; 1 B refused; 9 A command get; 9 A command pexpire; 9 A renewed; 9 A left;
 9 A releasing; 9 A command get; 9 A command del; 9 A unlocked; 9 A command lpush; 9 A released`
 	s := NewSteps(history.Header{})
-	for _, want := range []string{"locking=exists renewing=get unlocking=get", "locking=set renewing=pexpire unlocking=del"} {
+	for _, want := range []string{"locking=set renewing=get unlocking=get", "locking=set renewing=pexpire unlocking=del"} {
 		var got []string
 		for _, e := range events(t, section) {
 			if step := s.Event(e); step != "" {

@@ -77,7 +77,7 @@ func unknownScript(l attempt.Log) *rule.Clue {
 		return nil
 	}
 	e := failures[i]
-	if l.After(e).First(sendsScript) != nil {
+	if reload := l.After(e).First(sendsScript); reload != nil && !repeatsDigest(l.After(e).Before(reload), e) {
 		return nil
 	}
 	// The script may arrive after the end of l, and much later if Redis holds commands back.
@@ -94,6 +94,12 @@ func unknownScript(l attempt.Log) *rule.Clue {
 		call = l.UpTo(e).Last(attempt.IsCommand("evalsha"))
 	}
 	return rule.When(!outOfTime, "%s got NOSCRIPT, and did not send its script again", e.Client).See(e).Blame(call)
+}
+
+// repeatsDigest reports whether a client keeps getting NOSCRIPT long after the first. If another call sends the
+// script in the end, that is no answer to the error.
+func repeatsDigest(l attempt.Log, first *attempt.Event) bool {
+	return l.During(first.At+history.ReplyTimeout, attempt.Never).All(attempt.LacksScript).Len() >= attempt.Pattern
 }
 
 // reachedClient reports whether the client read an error soon after Redis sent it, as far as the history shows.

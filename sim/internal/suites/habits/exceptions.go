@@ -12,7 +12,16 @@ type exception struct {
 	reason                  string
 }
 
-var exceptions = []exception{}
+var exceptions = []exception{
+	{
+		habit: "^consumer$", difference: " in sweep-pool-",
+		reason: "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
+	},
+	{
+		lock: "fails-open", habit: "^(feature-flag|ping-first|rate-limit|request-id)$", difference: "^loses ",
+		reason: "in an outage, the request fails before it reaches its lock; only the sweep hits the lock's own command",
+	},
+}
 
 // excuse returns the reason for which a difference is right, or "".
 func excuse(listed []exception, c combination, d compare.Difference) string {

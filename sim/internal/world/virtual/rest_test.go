@@ -68,7 +68,7 @@ func (p *poller) Acquire(ctx context.Context) (lock.Lease, error) {
 func (p *poller) try(ctx context.Context) (bool, error) {
 	began := time.Now()
 	if p.counts {
-		p.env.Redis.Set(ctx, "waiting", p.env.Owner, time.Second)
+		p.env.Redis.Set(ctx, p.env.Key+":waiting", p.env.Owner, time.Second)
 	}
 	won, err := p.env.Redis.SetNX(ctx, p.env.Key, fmt.Sprint(p.env.Owner, p.n), cmp.Or(p.lease, p.env.Lease)).Result()
 	if won || p.refusedSince.IsZero() {
