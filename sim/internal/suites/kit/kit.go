@@ -69,7 +69,7 @@ func RegisterSpec(name string, text []byte) {
 // compose builds the lock STYLE/CHANGE+CHANGE. It tells simrun no more than a user would.
 func compose(name string) simtest.Strategy {
 	styleName, changes, _ := strings.Cut(name, "/")
-	s := simtest.Strategy{Keeps: func(key string) []string { return []string{fenceKey(key)} }}
+	s := simtest.Strategy{Keeps: func(key string) []string { return []string{fenceKey(keyAfter(strings.Split(changes, "+"), key))} }}
 	var plants, around, last []func(*mutex)
 	for change := range strings.SplitSeq(changes, "+") {
 		if declare(&s, change) {
@@ -86,9 +86,6 @@ func compose(name string) simtest.Strategy {
 		} else {
 			panic(fmt.Sprintf("kit: lock %q: %q is no mistake, variant, habit or declaration", name, change))
 		}
-	}
-	if slices.Contains(strings.Split(changes, "+"), "prefix") {
-		s.Keeps = func(key string) []string { return []string{fenceKey(keyPrefix + key)} }
 	}
 	return styleNamed(styleName).with(s, slices.Concat(plants, around, last)...)
 }
