@@ -1083,3 +1083,17 @@
   new: 'return returned'
   tests:
     - ./internal/history/cause TestRecorded/sends
+
+- name: 'scope: a key in the script of the lock is the service''s'
+  file: sim/internal/world/scope/evidence.go
+  old: 'return q.onLock && isScript(q.Detail)'
+  new: 'return false'
+  tests:
+    - ./sim/internal/world/scope TestEvidence/in_the_lock
+
+- name: 'scope: each key of the resource is the lock''s'
+  file: sim/internal/world/scope/scope.go
+  old: 'case !slices.Contains(c.scope.Service, pattern):'
+  new: 'default:'
+  tests:
+    - ./sim/internal/world/scope TestEvidence/cache

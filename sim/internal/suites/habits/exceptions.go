@@ -14,6 +14,10 @@ type exception struct {
 
 var exceptions = []exception{
 	{
+		habit: "^slow-step$", difference: "^gains does-not-apply in odd-lease$",
+		reason: "the step and the scenario's work together outlast a fixed lease, so the lock rightly stops each holder",
+	},
+	{
 		habit: "^consumer$", difference: " in sweep-pool-",
 		reason: "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
 	},

@@ -14,18 +14,19 @@ import (
 
 // attempt has the events of one attempt to use the lock, to which its requests add their facts.
 type attempt struct {
-	asked     *history.Event // its event Waiting
-	entered   *history.Event // nil until its thread enters
-	releasing *history.Event // nil until its release begins
-	shutdown  *history.Event // its event Closed, if another goroutine closes the lock
-	lastTry   *Request       // the latest of its acquire that has arrived
-	closer    string         // the ID of that goroutine, while it is in Close
-	token     string         // that the key has had after one of its requests
-	raised    string         // the latest exception of its hold, since its last renewal
-	polled    bool           // its acquire has sent a request
-	granted   bool           // a request of it has created the key, and the key stands
-	ended     bool           // its acquire has failed, or its release has returned
-	failed    bool           // it has ended with an error
+	asked        *history.Event // its event Waiting
+	entered      *history.Event // nil until its thread enters
+	releasing    *history.Event // nil until its release begins
+	shutdown     *history.Event // its event Closed, if another goroutine closes the lock
+	lastTry      *Request       // the latest of its acquire that has arrived
+	replacedSite *stack.Site    // by the latest [Recorder.Issue]
+	closer       string         // the ID of that goroutine, while it is in Close
+	token        string         // that the key has had after one of its requests
+	raised       string         // the latest exception of its hold, since its last renewal
+	polled       bool           // its acquire has sent a request
+	granted      bool           // a request of it has created the key, and the key stands
+	ended        bool           // its acquire has failed, or its release has returned
+	failed       bool           // it has ended with an error
 
 	hasUnsentRelease bool // a context has ended a command of its release inside the client
 }

@@ -82,7 +82,7 @@ func (r *Recorder) Issue() {
 		return
 	}
 	if site := r.here(); len(r.asides) == 0 || !r.asides[site.Text()] {
-		step.Site = site
+		step.Site, c.attempt.replacedSite = site, step.Site
 	}
 }
 
@@ -94,7 +94,7 @@ func (r *Recorder) setAside(t *attempt, site *stack.Site) {
 	r.asides[site.Text()] = true
 	for _, step := range []*history.Event{t.entered, t.releasing} {
 		if step != nil && r.asides[step.Site.Text()] {
-			step.Site = nil
+			step.Site, t.replacedSite = t.replacedSite, nil
 		}
 	}
 }

@@ -25,10 +25,7 @@ func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 	isContested := calm.Survey.Requests.IsContested
 	contested := keysWith(calm.Survey.Keys, isContested)
 	if slices.ContainsFunc(calm.Events, isGrant) {
-		if calm.Survey.Requests == nil || isContested(calm.Survey.Requests.Given) {
-			return "", nil
-		}
-		return p.chooseKey(contested) // the service may keep its data in Env.Key
+		return p.keyBesideData(calm.Survey, contested), nil
 	}
 	if only, found = p.chooseKey(calm.Survey.Likeliest()); len(found) > 1 && only == "" || isContested(only) {
 		return only, found
@@ -43,6 +40,24 @@ func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 		return suspects[0], suspects
 	}
 	return only, found
+}
+
+// keyBesideData returns the lock's key if Env.Key has only the service's data, or else "".
+func (p prober) keyBesideData(calm engine.Survey, contested []string) string {
+	others := keysWith(contested, func(key string) bool { return key != calm.Requests.Given })
+	if len(others) == 0 {
+		return ""
+	}
+	// A lock's own key stands at the entry, and rivals ask for it.
+	mayBeOwn := len(others) < len(contested)
+	if mayBeOwn && (!slices.Contains(calm.Endless, calm.Requests.Given) || showsHolder(p.run(takingTurns))) {
+		return ""
+	}
+	key, _ := p.chooseKey(others)
+	if suspects := preferDerived(others); key == "" && !mayBeOwn && len(suspects) == 1 && p.failsOn(suspects[0]) {
+		return suspects[0]
+	}
+	return key
 }
 
 func keysWith(keys []string, test func(string) bool) []string {

@@ -43,21 +43,25 @@ func (u use) sharesScript() bool {
 // carriesToken needs a second sign, because a token may be the name of a host or a job.
 func (u use) carriesToken() bool {
 	hasToken := func(q request) bool {
-		return slices.ContainsFunc(q.Args, func(arg string) bool { return u.run.tokens[arg] })
+		return slices.ContainsFunc(q.Args[1:], func(arg string) bool { return u.run.tokens[arg] })
 	}
-	if u.derived || u.isJoinedByWaiter() {
+	if u.derived || u.has(history.Waiting, joins...) {
 		return u.any(hasToken)
 	}
 	return u.any(func(q request) bool { return isScript(q.Detail) && hasToken(q) })
 }
 
-func (u use) isJoinedByWaiter() bool { return u.has(history.Waiting, "rpush", "lpush", "zadd") }
+// joins are the commands that add to a queue.
+var joins = []string{"rpush", "lpush", "zadd"}
 
 func (u use) queuesWaiters() bool {
 	leaves := func(q request) bool {
 		return slices.Contains([]string{"lrem", "lpop", "rpop", "zrem", "zpopmin"}, q.Detail)
 	}
-	return u.derived && u.isJoinedByWaiter() && u.any(leaves)
+	hasOwnEntry := func(q request) bool {
+		return slices.Contains(joins, q.Detail) && q.step == history.Waiting && u.run.senders[q.Args[len(q.Args)-1]] != ""
+	}
+	return u.derived && u.any(hasOwnEntry) && u.any(leaves)
 }
 
 // wakesWaiters reports whether a client listens to the name before it has the lock.

@@ -19,7 +19,7 @@ type Keys struct {
 const givenMark = "<key>"
 
 var (
-	furtherKey = regexp.MustCompile(`\{*` + givenMark + `(?::\d\b)?\}*`) // of a neighbour, or of a client with several
+	furtherKey = regexp.MustCompile(`\{*` + givenMark + `(?::\d+)?\}*`) // of a neighbour, or of a client with several
 	clientName = regexp.MustCompile(`\b[A-Z]{1,2}\b`)
 )
 
