@@ -143,7 +143,10 @@ func (b *Builder) isRemovingKey(owner *Attempt, now *history.Event) bool {
 	if !owner.releases() || i < 0 || !b.ahead[i].IsRemoval() || b.ahead[i].Client != owner.Thread {
 		return false
 	}
-	return owner.ReleaseRequests().Len() > 0 || b.ahead[i].Sent > 0 && b.ahead[i].Sent < now.At
+	isOnItsWay := func(e *history.Event) bool {
+		return e.Kind == history.Command && e.Of == owner.Asked.Seq && e.Sent < now.At
+	}
+	return owner.ReleaseRequests().Len() > 0 || slices.ContainsFunc(b.ahead[:i], isOnItsWay)
 }
 
 // life returns the time that the key has left at an event, or 0 if it never expires.

@@ -49,15 +49,15 @@ func (r *Run) sender(e *Event) stack.Place {
 	if r.ShowsPermits() {
 		return e.Site.Place(e.Detail, r.siteOf(changeIn(history.InAcquire)), r.siteOf(changeIn(history.InBackground)), r.siteOf(changeIn(history.InRelease)))
 	}
-	return e.Site.Place(e.Detail, r.siteOf(takesKey), r.siteOf(renewsKey), cmp.Or(r.siteOf(FreesKey), r.siteOf(removesKey)))
+	return e.Site.Place(e.Detail, r.siteOf(takesKey), r.siteOf(renewsKey), cmp.Or(r.siteOf(FreesKey), r.siteOf(triesRelease)))
 }
 
 // These select the usual effect of each part of a lock.
 var (
-	takesKey   = Where("by an acquire", func(e *Event) bool { return e.Of > 0 && e.Phase == Asking }, history.Locked)
-	renewsKey  = Where("by its holder", func(e *Event) bool { return e.Of > 0 && e.Client == e.Owner && e.Phase == Holding }, history.Renewed)
-	FreesKey   = Where("by its owner", func(e *Event) bool { return e.Of > 0 && e.Client == e.Owner }, history.Unlocked)
-	removesKey = Where("by a release", func(e *Event) bool { return e.Of > 0 && e.Phase == Releasing }, history.Unlocked)
+	takesKey     = Where("by an acquire", func(e *Event) bool { return e.Of > 0 && e.Phase == Asking }, history.Locked)
+	renewsKey    = Where("by its holder", func(e *Event) bool { return e.Of > 0 && e.Client == e.Owner && e.Phase == Holding }, history.Renewed)
+	FreesKey     = Where("by its owner", func(e *Event) bool { return e.Of > 0 && e.Client == e.Owner }, history.Unlocked)
+	triesRelease = Where("in a release", func(e *Event) bool { return history.Acts(e.Event) && e.Attempt.PhaseAt(e) == Releasing }, history.Command)
 )
 
 // AcquireSite returns where the latest acquire asked for the key that it got, or nil.

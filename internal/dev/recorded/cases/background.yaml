@@ -187,3 +187,11 @@
     work: 1s
   violations: zombie
   defects: renews-after-release
+
+- name: request before the work
+  lock: plain/none+as-handler+cache-inside
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    faults: [message: {do: delay, by: 3s, on: command, command: GET}]

@@ -91,6 +91,10 @@ func (s *Stay) Denied() *attempt.Event {
 	if last == nil || last.Kind != history.Denied || s.Header.Servers > 1 || s.Header.Keys > 1 {
 		return nil
 	}
+	// Renewals may begin while the service takes its own steps before the work.
+	if isReportedAtEntry := attempt.At(s.Notified()) <= s.Acquired.At+s.Header.Prompt(); isReportedAtEntry {
+		return nil
+	}
 	return last
 }
 

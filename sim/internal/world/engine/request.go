@@ -258,7 +258,7 @@ func (r *Recorder) hit(q *Request, firings []int, field func(*history.Event) *hi
 	}
 	set := field(cmp.Or(q.event, &q.origin))
 	*set = set.With(firings...)
-	if q.step != nil {
+	if q.step != nil && !q.ofService {
 		q.step.Faults = q.step.Faults.With(firings...)
 	}
 	if q.event == nil && q.listens() {

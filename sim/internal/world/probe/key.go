@@ -36,7 +36,7 @@ func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 			return key, all
 		}
 	}
-	if suspects := preferDerived(contested); len(suspects) == 1 && p.failsOn(suspects[0]) {
+	if suspects := p.suspects(contested); len(suspects) == 1 {
 		return suspects[0], suspects
 	}
 	return only, found
@@ -54,10 +54,24 @@ func (p prober) keyBesideData(calm engine.Survey, contested []string) string {
 		return ""
 	}
 	key, _ := p.chooseKey(others)
-	if suspects := preferDerived(others); key == "" && !mayBeOwn && len(suspects) == 1 && p.failsOn(suspects[0]) {
+	if key != "" {
+		return key
+	}
+	if suspects := p.suspects(others); len(suspects) == 1 && !mayBeOwn {
 		return suspects[0]
 	}
-	return key
+	return ""
+}
+
+// maxCandidates bounds the keys that get runs of their own.
+const maxCandidates = 4
+
+// suspects returns the keys that the lock [prober.failsOn].
+func (p prober) suspects(keys []string) []string {
+	if keys = preferDerived(keys); len(keys) > maxCandidates {
+		return nil
+	}
+	return keysWith(keys, p.failsOn)
 }
 
 func keysWith(keys []string, test func(string) bool) []string {
@@ -74,7 +88,6 @@ func preferDerived(keys []string) []string {
 
 // chooseKey is [prober.findKey] among some keys.
 func (p prober) chooseKey(candidates []string) (only string, found []string) {
-	const maxCandidates = 4
 	if len(candidates) > maxCandidates {
 		if candidates = preferDerived(candidates); len(candidates) > maxCandidates {
 			return "", nil
@@ -84,7 +97,7 @@ func (p prober) chooseKey(candidates []string) (only string, found []string) {
 	for _, key := range candidates {
 		p.strategy = p.strategy.Watching(key)
 		out := p.run(takingTurns)
-		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) && !p.blocksForLong(out) {
+		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) && !p.blocksForLong(out) && !p.showsHolderWithoutRace(out) {
 			continue
 		}
 		found = append(found, key)
@@ -99,6 +112,16 @@ func (p prober) chooseKey(candidates []string) (only string, found []string) {
 		return personal[0], found
 	}
 	return "", found
+}
+
+// showsHolderWithoutRace gives a second chance to the key of a lock whose clients entered together, as after a
+// check and a separate write. This time the rival comes late.
+func (p prober) showsHolderWithoutRace(turns engine.Outcome) bool {
+	if !overlaps(turns) {
+		return false
+	}
+	late := p.run("clients: 2\nsections: 1\nwork: 1s\nfaults: [hang: {client: B, for: 500ms, at: 0s}]")
+	return showsHolder(late) && !overlaps(late)
 }
 
 // blocksForLong reports whether the watched key is the lock's although it stays for too long for the clients of
