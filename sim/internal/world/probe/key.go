@@ -114,10 +114,10 @@ func (p prober) chooseKey(candidates []string) (only string, found []string) {
 	return "", found
 }
 
-// showsHolderWithoutRace gives a second chance to the key of a lock whose clients entered together, as after a
+// showsHolderWithoutRace gives a second chance to the key of a lock whose clients have raced for it, as after a
 // check and a separate write. This time the rival comes late.
 func (p prober) showsHolderWithoutRace(turns engine.Outcome) bool {
-	if !overlaps(turns) {
+	if !overlaps(turns) && !slices.ContainsFunc(turns.Events, overwritesOther) {
 		return false
 	}
 	late := p.run("clients: 2\nsections: 1\nwork: 1s\nfaults: [hang: {client: B, for: 500ms, at: 0s}]")
