@@ -193,8 +193,8 @@ func checkHarms(t *testing.T, harms []harm, args ...string) {
 	}
 	for i, h := range harms {
 		t.Run(h.lock, func(t *testing.T) {
-			if h.lock == "guards-elsewhere" && !strings.Contains(out, "guards-elsewhere: it does not use the key that it was given") {
-				t.Errorf("nothing is said of a key that guards nothing:\n%s", out)
+			if h.lock == "guards-elsewhere" && !strings.Contains(out, `guards-elsewhere: its key "lock:item:real"`) {
+				t.Errorf("a key that guards nothing hides the real one:\n%s", out)
 			}
 			got, first := together[i], true
 			testneeds.Undisturbed(t, func() string {

@@ -55,15 +55,17 @@ func (r *Recorder) InScript(q *Request, command string, args []string) {
 	if q == nil || q.ofService || r.Classifier == nil && r.names.probed == nil {
 		return
 	}
-	used := scope.Names(command, args)
-	for _, name := range used {
+	for _, name := range scope.Names(command, args) {
 		r.Classifier.Adopt(name)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.names.probed != nil && q.event != nil {
-		sent := r.names.probed.Sent[q.event.Seq]
-		sent.InScript = append(sent.InScript, used...)
+	if r.names.probed == nil || q.event == nil {
+		return
+	}
+	const mostCalls = 64 // a script may loop
+	if sent := r.names.probed.Sent[q.event.Seq]; len(sent.InScript) < mostCalls {
+		sent.InScript = append(sent.InScript, append([]string{command}, args...))
 	}
 }
 

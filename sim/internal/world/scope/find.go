@@ -11,7 +11,7 @@ import (
 // Sent is what a probe run keeps of a command beside its event.
 type Sent struct {
 	Args     []string
-	InScript []string // the keys and channels that its script has used; in virtual time only
+	InScript [][]string // the commands that its script has called, with their arguments; in virtual time only
 }
 
 // Run is a probe run without faults, in which one client holds the lock for long, and another is refused.
@@ -24,10 +24,10 @@ type Run struct {
 	Left   []string      // the keys that it has left without an expiry
 }
 
-// request is a command of a probe run.
+// request is a command of a probe run, or of one of its scripts. A script has the names of all its commands.
 type request struct {
 	*history.Event
-	*Sent
+	Args   []string
 	names  []string
 	step   history.Kind // the latest of its client: Waiting, Refused, Entered or Releasing
 	onLock bool         // it names a key that is surely the lock's
@@ -85,9 +85,17 @@ func (r Run) requests() (all []request) {
 		case history.Waiting, history.Refused, history.Entered, history.Releasing:
 			steps[e.Client] = e.Kind
 		}
-		if sent := r.Sent[e.Seq]; sent != nil {
-			all = append(all, request{Event: e, Sent: sent, names: slices.Concat(Names(e.Detail, sent.Args), sent.InScript), step: steps[e.Client]})
+		sent := r.Sent[e.Seq]
+		if sent == nil {
+			continue
 		}
+		q := request{Event: e, Args: sent.Args, names: Names(e.Detail, sent.Args), step: steps[e.Client]}
+		for _, words := range sent.InScript {
+			call := request{Event: new(*e), Args: words[1:], names: Names(words[0], words[1:]), step: q.step}
+			call.Detail = words[0]
+			all, q.names = append(all, call), slices.Concat(q.names, call.names)
+		}
+		all = append(all, q)
 	}
 	return all
 }
