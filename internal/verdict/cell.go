@@ -90,9 +90,9 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	switch {
 	case c.panicsExplainDoubts(r):
 	case r.UnknownRuns > 0:
-		doubt = c.UnknownReason
+		doubt, r.UnknownAfter = c.UnknownReason, c.UnknownAfter
 	case r.Missing != "" && !excused:
-		doubt = "a required event did not happen: " + r.Missing
+		doubt, r.UnknownAfter = "a required event did not happen: "+r.Missing, c.Missing.After
 	}
 	doubt = c.withKeyAdvice(doubt, r)
 	switch {
@@ -176,6 +176,9 @@ func (c *Cell) figures() results.Strategy {
 	if c.Probed != nil && !c.Probed.Renews && c.Renewing > 0 {
 		r.Probed = new(*c.Probed)
 		r.Probed.TriesRenewal = true
+	}
+	if r.MaxWorkMS > 0 {
+		r.WorkMS = ms(c.Work)
 	}
 	if len(c.HarmRuns) > 0 {
 		r.HarmRuns = maps.Clone(c.HarmRuns)

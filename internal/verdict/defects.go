@@ -25,7 +25,7 @@ func signature(x results.Explanation) string {
 
 // AttributionOf returns the part of a cause that decides its verdict and its advice.
 func AttributionOf(why results.Cause) check.Attribution {
-	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
+	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Observed: why.Observed, Suspected: why.Suspected, Follows: why.Follows, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
 }
 
 // CauseNames lists the names of the causes of x.
@@ -52,9 +52,9 @@ func Defects(r results.Results) (all []results.Defect) {
 			}
 			for _, x := range cell.Explained {
 				for _, why := range x.Causes {
-					provenElsewhere := why.Kind == string(cause.Unexplained) && !why.Severe && proven[defectID{cell.Name, why.Suspected, why.Fails}]
+					provenElsewhere := why.Kind == string(cause.Unexplained) && !why.Severe && proven[defectID{lock: cell.Name, name: why.Suspected, fails: why.Fails}]
 					if (isDefect(why) || why.Fails) && !provenElsewhere {
-						id := defectID{cell.Name, why.Name, why.Fails}
+						id := idIn(cell.Name, why)
 						if seen[id] == nil {
 							seen[id] = &sightings{mildest: rareFault, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
 						}
@@ -80,7 +80,7 @@ func provenDefects(r results.Results) map[defectID]bool {
 			for _, x := range cell.Explained {
 				for _, why := range x.Causes {
 					if why.FlawOf == "" { // the word "library" would not accept the other run
-						proven[defectID{cell.Name, why.Name, why.Fails}] = true
+						proven[idIn(cell.Name, why)] = true
 					}
 				}
 			}
@@ -103,14 +103,12 @@ func DefectsWithCode(r results.Results) []results.Defect {
 // addDefect adds a scenario to a defect, and keeps the better proof. proofWork describes the work of the kept one.
 func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy, x results.Explanation, why results.Cause, proofWork *workKind) []results.Defect {
 	scenario, work := sc.Name, workOf(sc, cell)
-	i := slices.IndexFunc(all, func(d results.Defect) bool {
-		return d.Strategy == cell.Name && d.Name == why.Name && d.Fails == why.Fails
-	})
+	i := slices.IndexFunc(all, func(d results.Defect) bool { return idOf(d) == idIn(cell.Name, why) })
 	if i < 0 {
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
-	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
+	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), objections(x, work)-objections(d.Proof, *proofWork), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
 		*proofWork = work
 		d.Cause, d.Proof, d.Minor = why, x, lockinfo.IsMinor(why.Name) && !why.Severe
 		d.Advice = adviceOn(why, cell)
@@ -132,6 +130,9 @@ func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy,
 func adviceOn(why results.Cause, cell results.Strategy) results.Advice {
 	if why.NoRepair {
 		return results.Advice{}
+	}
+	if why.Invariant != "" && why.FlawOf == "" {
+		return results.Advice{Summary: why.Invariant}
 	}
 	return libraries.Advise(AttributionOf(why), FormOf(cell), cell.Probed != nil && cell.Probed.Renews)
 }

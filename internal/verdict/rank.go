@@ -77,6 +77,7 @@ type workKind int
 const (
 	declaredWork workKind = iota
 	usualWork
+	longerWork     // than the user has declared
 	undeclaredWork // it outlasts a fixed lease, although the user has declared other work
 	severalKeys    // clients can then deadlock with any lock
 )
@@ -90,8 +91,20 @@ func workOf(sc results.Scenario, cell results.Strategy) workKind {
 		return severalKeys
 	case cell.MaxWorkMS > 0 && hasFixedLease && sc.LongestWorkMS > sc.LeaseMS:
 		return undeclaredWork
+	case cell.WorkMS > cell.MaxWorkMS:
+		return longerWork
 	}
 	return usualWork
+}
+
+// objections weighs what a user can hold against a proof. Each weighs more than all the later ones together.
+func objections(x results.Explanation, work workKind) (weight int) {
+	for _, applies := range []bool{work == severalKeys, x.NoDamage || x.NobodyWaited, work >= longerWork, triggerOf(x) == rareFault} {
+		if weight *= 2; applies {
+			weight++
+		}
+	}
+	return weight
 }
 
 // compareDefects orders the defects of one lock, the most serious first.
@@ -105,6 +118,7 @@ func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 		first(seen[idOf(a)].everyday)-first(seen[idOf(b)].everyday), isMistake(a)-isMistake(b),
 		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b), first(neverRecovers(a.Proof))-first(neverRecovers(b.Proof)),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
+		cmp.Compare(a.Observed, b.Observed), cmp.Compare(a.OwnLine(), b.OwnLine()),
 	)
 }
 
@@ -144,7 +158,7 @@ type sightings struct {
 func (s *sightings) add(x results.Explanation, why results.Cause, work workKind) {
 	s.mildest = min(s.mildest, triggerOf(x))
 	entry, _ := cause.Lookup(why.Name)
-	isUsersWork := work == declaredWork || work == usualWork && !entry.Omission
+	isUsersWork := work == declaredWork || work <= longerWork && !entry.Omission
 	s.everyday = s.everyday || isUsersWork && why.Follows == "" && triggerOf(x) == noFault && gravityOf(x) != nuisance
 	if line := why.OwnLine(); line != "" && !slices.Contains(s.lines, line) {
 		s.lines = append(s.lines, line)
@@ -155,6 +169,16 @@ func (s *sightings) add(x results.Explanation, why results.Cause, work workKind)
 type defectID struct {
 	lock, name string
 	fails      bool
+
+	observed, line string // equal observations at one line are one entry
 }
 
-func idOf(d results.Defect) defectID { return defectID{d.Strategy, d.Name, d.Fails} }
+func idOf(d results.Defect) defectID { return idIn(d.Strategy, d.Cause) }
+
+func idIn(lock string, why results.Cause) defectID {
+	id := defectID{lock: lock, name: why.Name, fails: why.Fails, observed: why.Observed}
+	if why.Observed != "" {
+		id.line = why.OwnLine()
+	}
+	return id
+}

@@ -26,10 +26,11 @@ type Terms struct {
 // Rule marks the causes of a violation that fail the lock. Scenarios, sweeps, searches, live tests
 // and the playground all decide here. docs/reports.md states the rule for users.
 func Rule(v check.Violation, t Terms) results.Explanation {
-	x := results.Explanation{Property: v.Property, Text: v.Text, Steps: v.Lines(), Outline: v.Outline, Faults: v.Faults, Endless: v.Endless}
+	x := results.Explanation{Property: v.Property, Text: v.Text, Steps: v.Lines(), Outline: v.Outline, Faults: v.Faults, Endless: v.Endless, NoDamage: v.NoDamage}
 	for _, why := range v.Causes {
 		x.Causes = append(x.Causes, results.Cause{
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows,
+			Observed: why.Observed, Invariant: why.Invariant,
 			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe, NeedsName: why.NeedsName,
 			Library: why.Library, Rule: why.Rule, RuleName: why.RuleName, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
 		})

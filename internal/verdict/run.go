@@ -30,6 +30,8 @@ type Run struct {
 	Repeated  bool                      `json:"repeated,omitempty"` // the seed ran twice
 	Differs   string                    `json:"differs,omitempty"`  // how the second run differed
 
+	UnknownAfter string `json:"unknown_after,omitempty"` // see [check.Report]
+
 	Skipped int `json:"skipped,omitempty"` // the polls that rests have saved
 	// Unconfirmed is the result of [Blamed] if the waiters rested, and so may have caused it.
 	Unconfirmed []string `json:"unconfirmed,omitempty"`
@@ -41,7 +43,7 @@ type Run struct {
 // NewRun summarizes the report of one seed.
 func NewRun(seed uint64, r check.Report) *Run {
 	run := &Run{
-		Seed: seed, Counters: r.Counters, Waits: r.Waits, Unknown: r.Unknown, Story: r.Story, Cannot: r.Cannot,
+		Seed: seed, Counters: r.Counters, Waits: r.Waits, Unknown: r.Unknown, Story: r.Story, Cannot: r.Cannot, UnknownAfter: r.UnknownAfter,
 		Breaches: map[string]results.Breach{}, Explained: map[string]results.Breach{},
 	}
 	for _, f := range r.Findings {

@@ -32,6 +32,7 @@ type Totals struct {
 	Waits              histogram                  `json:"waits"`
 	UnknownSeed        uint64                     `json:"unknown_seed"` // the seed that gave UnknownReason
 	UnknownReason      string                     `json:"unknown_reason"`
+	UnknownAfter       string                     `json:"unknown_after,omitempty"` // of that seed
 	Missing            missed                     `json:"missing,omitzero"`        // runs that lacked a part of the story
 	NotApplicable      missed                     `json:"does_not_apply,omitzero"` // runs in which the story does not apply to the lock
 	Evidence           map[string]evidence        `json:"evidence"`                // by property and observation
@@ -54,6 +55,7 @@ type missed struct {
 	Seed   uint64        `json:"seed"`
 	Reason string        `json:"reason"`
 	Code   required.Kind `json:"code,omitempty"`
+	After  string        `json:"after,omitempty"` // see [Run].UnknownAfter
 }
 
 func (m *missed) add(o missed) {
@@ -62,7 +64,7 @@ func (m *missed) add(o missed) {
 	}
 	m.Runs += o.Runs
 	if lower(&m.Seed, o.Seed) {
-		m.Reason, m.Code = o.Reason, o.Code
+		m.Reason, m.Code, m.After = o.Reason, o.Code, o.After
 	}
 }
 
@@ -97,8 +99,8 @@ func (s *Sum) Add(r *Run) {
 	if r.Explained != nil {
 		one.Explained, one.Judged = r.Explained, 1
 	}
-	one.Missing = missed{1, r.Seed, r.Story.Missing, r.Story.Code}
-	one.NotApplicable = missed{1, r.Seed, r.Story.NotApplicable, r.Story.Code}
+	one.Missing = missed{1, r.Seed, r.Story.Missing, r.Story.Code, r.UnknownAfter}
+	one.NotApplicable = missed{1, r.Seed, r.Story.NotApplicable, r.Story.Code, ""}
 	if len(r.Breaches) > 0 || slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return !check.OfSurroundings(f.Class) }) {
 		one.Broken = 1
 	}
@@ -123,7 +125,7 @@ func (s *Sum) Add(r *Run) {
 		one.Proof[name] = evidenceOf(r.Seed, r.Breaches[name].Count)
 	}
 	if r.Unknown != "" {
-		one.Unknown, one.UnknownSeed, one.UnknownReason = 1, r.Seed, r.Unknown
+		one.Unknown, one.UnknownSeed, one.UnknownReason, one.UnknownAfter = 1, r.Seed, r.Unknown, r.UnknownAfter
 		one.Virtual, one.Commands = r.Virtual, r.Commands
 	} else {
 		for _, o := range check.Observations {
@@ -156,7 +158,7 @@ func (s *Sum) Merge(o *Sum) {
 	}
 	s.Waits.merge(o.Waits)
 	if lower(&s.UnknownSeed, o.UnknownSeed) {
-		s.UnknownReason = o.UnknownReason
+		s.UnknownReason, s.UnknownAfter = o.UnknownReason, o.UnknownAfter
 	}
 	s.Missing.add(o.Missing)
 	s.NotApplicable.add(o.NotApplicable)

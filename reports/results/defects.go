@@ -24,6 +24,7 @@ type Explanation struct {
 
 	LockOutMS float64 `json:"lock_out_ms,omitempty"` // the longest, if the harm is a lock-out
 
+	NoDamage     bool `json:"no_damage,omitempty"`     // the run of Seed got away with it
 	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but locked nobody out in any run
 	Rested       bool `json:"rested,omitempty"`        // the run of Seed failed while simrun skipped retries, and was not repeated with all of them
 }
@@ -46,6 +47,10 @@ type Cause struct {
 	Evidence string `json:"evidence,omitempty"` // one sentence
 	Source   string `json:"source,omitempty"`   // the line of the lock that is to blame, as in "lock.go:34"
 	Fails    bool   `json:"fails,omitempty"`    // it fails the lock in this scenario
+
+	// Observed says what happened if the cause is unexplained, and Invariant which rule a lock must keep there.
+	Observed  string `json:"observed,omitempty"`
+	Invariant string `json:"invariant,omitempty"`
 
 	// Suspected is the defect that the violation suggests, but does not prove. Accepting that
 	// defect accepts the violation.

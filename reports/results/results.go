@@ -116,6 +116,7 @@ type Strategy struct {
 	Runs           int         `json:"runs"`
 	UnknownRuns    int         `json:"unknown_runs,omitempty"`
 	UnknownReason  string      `json:"unknown_reason,omitempty"` // of the first such run
+	UnknownAfter   string      `json:"unknown_after,omitempty"`  // a defect that came before the missing evidence in that run
 	MissedRuns     int         `json:"missed_runs,omitempty"`    // in which the scenario's required events did not happen
 	Missing        string      `json:"missing,omitempty"`        // what was missing, if the required events happened in no run
 	NotApplicable  string      `json:"does_not_apply,omitempty"` // why the required events cannot happen with this lock
@@ -152,6 +153,7 @@ type Strategy struct {
 	NoFencing bool       `json:"no_fencing,omitempty"`  // the store checked no fencing tokens, or only those of writes; absent in older files
 	Scaled    bool       `json:"scaled,omitempty"`      // the scenario's times were scaled to the lock's own lease
 	MaxWorkMS float64    `json:"max_work_ms,omitempty"` // the longest work, if it was declared
+	WorkMS    float64    `json:"work_ms,omitempty"`     // with MaxWorkMS: the longest work of the scenario, as fitted to the lock
 	Spec      bool       `json:"spec,omitempty"`        // the lock is a lock spec or a preset; absent in older files
 
 	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable

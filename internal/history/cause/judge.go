@@ -113,6 +113,7 @@ func (j *Judge) Report() check.Report {
 		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) || endsInDeadlock(r) {
 			r.Unknown, r.Story.Missing = "", ""
 		}
+		r.UnknownAfter = defectBeforeDoubt(j.run, r)
 	}
 	return r
 }
@@ -190,6 +191,9 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 		found, blamed := answerAtOrigin(q)
 		found = byDeclaredWork(found, q)
 		markConsequence(&found, q)
+		if KindOf(found.Name) == Unexplained {
+			found = observed(found, q, v)
+		}
 		if KindOf(found.Name) != Limit {
 			found.Events = slices.Compact(slices.Sorted(slices.Values(append(found.Events, numbers(question.Mishaps(q))...))))
 		}
@@ -200,7 +204,7 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 		}
 	}
 	if len(causes) == 0 {
-		return []check.Attribution{{Name: noAnswer.Name, Follows: wrongEntryIn(r, v)}}, []*attempt.Event{nil}
+		return []check.Attribution{observed(check.Attribution{Name: noAnswer.Name, Follows: wrongEntryIn(r, v)}, nil, v)}, []*attempt.Event{nil}
 	}
 	return causes, culprits
 }
@@ -235,7 +239,7 @@ func (j *Judge) explain(v *check.Violation) {
 	markSevere(run, v)
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Outline = j.outline(run, v)
+		v.Outline, v.NoDamage = j.outline(run, v)
 		v.Faults, v.Endless = faultsOf(run, v), v.Property == "stuck" && v.Size > run.LongestLockOut()
 		for i, e := range culprits {
 			place := run.PlaceOf(e)

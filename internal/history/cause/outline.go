@@ -13,13 +13,13 @@ import (
 
 // outline returns the steps that prove a violation. They begin at its cause. If the lock is to blame, they end with
 // the damage.
-func (j *Judge) outline(r *attempt.Run, v *check.Violation) []check.Step {
+func (j *Judge) outline(r *attempt.Run, v *check.Violation) (_ []check.Step, noDamage bool) {
 	shown := *v
 	shown.Events = slices.Concat(v.Events, lossesBefore(r, v))
 	shown.Events = append(shown.Events, fatesOfKeys(r, &shown)...)
 	damage, known := j.damageOf(r, v)
 	if !known {
-		return brief(r, excerpt(r, &shown))
+		return brief(r, excerpt(r, &shown)), false
 	}
 	if damage.Harm == check.WrongData {
 		shown.Events = append(shown.Events, damage.Events...)
@@ -29,7 +29,7 @@ func (j *Judge) outline(r *attempt.Run, v *check.Violation) []check.Step {
 		return damage.Harm == check.WrongData && (e.Kind == history.Wrote && e.At == damage.At || e.At > max(damage.At, v.At))
 	})
 	steps := brief(r, events)
-	return append(steps, check.Step{At: max(damage.At, v.At), Text: "damage: " + damage.Text})
+	return append(steps, check.Step{At: max(damage.At, v.At), Text: "damage: " + damage.Text}), damage.Harm == check.OtherFlaw && v.Property != check.Aborted
 }
 
 func brief(r *attempt.Run, excerpt []*attempt.Event) []check.Step {

@@ -85,11 +85,12 @@ type Violation struct {
 
 	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but no client had to wait for it
 
-	Causes  []Attribution `json:"causes,omitempty"`  // see package cause; absent in older files
-	Faults  []string      `json:"faults,omitempty"`  // the kinds of fault that had fired; set like Outline
-	Endless bool          `json:"endless,omitempty"` // clients were locked out for longer than a lease explains; set like Outline
-	Outline []Step        `json:"outline,omitempty"` // the proof in a few steps; only the first violation of a signature has it
-	Steps   []string      `json:"steps,omitempty"`   // the Outline of an older file, as lines
+	Causes   []Attribution `json:"causes,omitempty"`    // see package cause; absent in older files
+	Faults   []string      `json:"faults,omitempty"`    // the kinds of fault that had fired; set like Outline
+	Endless  bool          `json:"endless,omitempty"`   // clients were locked out for longer than a lease explains; set like Outline
+	NoDamage bool          `json:"no_damage,omitempty"` // its run got away with it; set like Outline
+	Outline  []Step        `json:"outline,omitempty"`   // the proof in a few steps; only the first violation of a signature has it
+	Steps    []string      `json:"steps,omitempty"`     // the Outline of an older file, as lines
 }
 
 // Step is one step of a proof.
@@ -113,7 +114,7 @@ func (v Violation) Lines() []string {
 
 // WithoutSteps returns the violation without the steps of its proof.
 func (v Violation) WithoutSteps() Violation {
-	v.Outline, v.Steps, v.Faults, v.Endless = nil, nil, nil, false
+	v.Outline, v.Steps, v.Faults, v.Endless, v.NoDamage = nil, nil, nil, false, false
 	return v
 }
 
@@ -123,6 +124,10 @@ type Attribution struct {
 	Evidence string `json:"evidence,omitempty"` // one sentence
 	Events   []int  `json:"events,omitempty"`   // Seq of the events that show it
 	Source   string `json:"source,omitempty"`   // the line of the lock that is to blame, as in "lock.go:34"
+
+	// Observed says what happened if the cause is unexplained, and Invariant which rule a lock must keep there.
+	Observed  string `json:"observed,omitempty"`
+	Invariant string `json:"invariant,omitempty"`
 
 	// Suspected is the defect that the violation suggests, but does not prove. No report prints
 	// it. A lock that accepts that defect accepts the violation.
@@ -157,6 +162,9 @@ func (v Violation) Signature() string {
 	for _, c := range v.Causes {
 		if signature += " " + c.Name; c.Suspected != "" {
 			signature += "?" + c.Suspected
+		}
+		if c.Observed != "" {
+			signature += "(" + c.Observed + ")"
 		}
 		if c.Follows != "" {
 			signature += "<" + c.Follows

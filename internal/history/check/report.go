@@ -17,6 +17,8 @@ type Report struct {
 	Cannot     []string         // operations that the lock does not support
 	Violations []Violation      // empty if the surroundings spoilt the run
 	Aborts     []Violation      // sections rolled back although their key stood; see package cause
+
+	UnknownAfter string // a defect that came before the evidence which the run lacks; see package cause
 }
 
 // Finding is a failure of the lock as a program, or of the run's surroundings.

@@ -85,6 +85,9 @@ func (r *run) addRule(d results.Defect) {
 		if d.NoRepair {
 			help = "read the steps in the message: the run does not show the usual cause"
 		}
+		if d.Observed != "" { // all observations share one rule
+			d.Observed, help = "", entry.Fix.Summary
+		}
 		*rules = append(*rules, rule{d.Name, sentence(wording.Mistake(d)), sentence(entry.Harm), sentence(help)})
 	}
 }

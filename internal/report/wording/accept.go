@@ -26,7 +26,8 @@ func (v Review) ToAccept() (entries []string) {
 		case d.Kind == string(cause.Defect):
 			entries = append(entries, d.Name)
 		default:
-			entries = append(entries, Map(d.Scenarios, func(scenario string) string { return d.Name + ":" + sweep.Family(scenario) })...)
+			inScenarios := Map(d.Scenarios, func(scenario string) string { return d.Name + ":" + sweep.Family(scenario) })
+			entries = append(entries, slices.DeleteFunc(inScenarios, func(entry string) bool { return slices.Contains(entries, entry) })...)
 		}
 	}
 	if len(minor) > 1 {

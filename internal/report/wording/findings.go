@@ -97,7 +97,7 @@ func Mistake(d results.Defect) string {
 		return flaw
 	}
 	entry, _ := cause.Lookup(d.Name)
-	return cmp.Or(entry.MistakeIn(rule.FormOf(d.Strategy, d.Worker)), entry.Harm)
+	return cmp.Or(d.Observed, entry.MistakeIn(rule.FormOf(d.Strategy, d.Worker)), entry.Harm)
 }
 
 // DefectLine states a defect as a compiler would: "lock.go:34: unchecked-release: the release deletes …".
@@ -176,6 +176,9 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 		return []FixNote{{Label: "helps", Text: d.Repair}}
 	}
 	fix := FixNote{Label: "fix", Text: text.OneLine(d.Advice.Summary), Steps: Map(d.Advice.Steps, text.OneLine)}
+	if d.Invariant != "" {
+		fix.Label = "rule"
+	}
 	entry, _ := cause.Lookup(d.Name)
 	notes := []FixNote{{Label: "first", Text: v.setupAdvice(d, entry.Fix.First)}, fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}
 	if d.Advice.Example != "" {

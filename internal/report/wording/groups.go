@@ -75,7 +75,7 @@ func (v Review) acceptedRows() (all []Row) {
 		if d.FlawOf != "" {
 			entry.Harm = "in " + d.FlawOf + ", " + Mistake(d)
 		}
-		add(d.Name, entry.Harm, results.AcceptedHarm{Harm: check.Harm(d.Harm), LockOutMS: d.LockOutMS}, d.Scenarios)
+		add(d.Name, cmp.Or(d.Observed, entry.Harm), results.AcceptedHarm{Harm: check.Harm(d.Harm), LockOutMS: d.LockOutMS}, d.Scenarios)
 	}
 	for _, accepted := range v.acceptedInSweep() {
 		name, _, _ := strings.Cut(accepted, ":")
@@ -101,12 +101,18 @@ func (v Review) whyUnknown(s results.Strategy) string {
 	}
 	hasOwnAdvice := s.Missed() == required.LongLease ||
 		slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return check.OfSurroundings(f.Class) })
-	fellShort := s.UnknownRuns > 0 || s.Missing != ""
-	suspects := slices.Concat(DefectsOf("", s), v.Serious())
-	if hasOwnAdvice || !fellShort || len(suspects) == 0 || suspects[0].Kind != string(cause.Defect) {
+	if hasOwnAdvice || s.UnknownAfter == "" {
 		return why
 	}
-	return why + "; " + suspects[0].Name + " may be the reason, so fix it first"
+	return why + "; " + v.findingOf(s.UnknownAfter) + " may be the reason, so fix it first"
+}
+
+// findingOf returns the name under which the report lists a defect.
+func (v Review) findingOf(defect string) string {
+	if i := slices.IndexFunc(v.Open, func(d results.Defect) bool { return d.Name == defect }); i >= 0 && v.Open[i].IsConsequence() {
+		return v.Open[i].ConsequenceOf
+	}
+	return defect
 }
 
 // whyFailed explains a failure that no defect explains.

@@ -42,11 +42,12 @@ func declareCap(s rule.Setup) string {
 	return "if each hold is meant to end after " + text.Duration(hold) + ", " + s.Cap(hold)
 }
 
-// raiseCap comes first for a lock that may have a cap below the declared work. The probe does not see a late cap.
+// raiseCap comes first for a lock that has shown a cap below the declared work. The probe does not see a late cap, but
+// a run does in which the renewals end without a fault.
 func raiseCap(s rule.Setup) string {
 	hold := time.Duration(s.Traits.Cap.Hold)
-	mayHaveLateCap := hold == 0 && s.Traits.Renews && s.MaxWork > time.Minute
-	if !mayHaveLateCap && (hold == 0 || hold >= s.MaxWork) {
+	hasLateCap := hold == 0 && s.Traits.Renews && s.MaxWork > time.Minute && s.NeedsNoFault
+	if !hasLateCap && (hold == 0 || hold >= s.MaxWork) {
 		return ""
 	}
 	return "if the lock ends each hold on purpose, raise that cap above your longest work of " + text.Duration(s.MaxWork)

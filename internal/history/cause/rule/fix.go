@@ -57,6 +57,8 @@ type Setup struct {
 	MaxWork time.Duration // as declared, or 0
 	LockOut time.Duration // the longest that the defect has caused
 
+	NeedsNoFault bool // its proof has none
+
 	Accept           string // the defect, and those that come with it
 	RoundUp          string // the lease in whole seconds
 	SilentRelease    string
