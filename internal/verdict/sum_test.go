@@ -114,7 +114,7 @@ func TestSumsCombine(t *testing.T) {
 			r.Violations = []check.Violation{{Property: "overlap", Size: rng.Int64N(100), Events: []int{int(seed)}, Clients: []string{"A"}}}
 		}
 		if rng.IntN(9) == 0 {
-			r.Unknown = "too few sections"
+			r.Unknown, r.UnknownAfter = "too few sections", "no-expiry"
 		}
 		if rng.IntN(9) == 0 {
 			r.Findings = []check.Finding{{Class: "panic", Detail: "one", Stack: "stack"}}
