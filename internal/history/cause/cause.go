@@ -20,9 +20,51 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
-// answer returns the entry that matches the question and that no other match beats, and the event whose line is
-// to blame. That event may be nil. If a limit and a defect match and declare no relation, the defect wins.
+// match is an entry's answer to a question.
+type match struct {
+	why     check.Attribution
+	culprit *attempt.Event // its line is to blame; may be nil
+	refuted bool           // see [rule.Clue.Unless]
+}
+
+func matchOf(entry *Entry, n int, found *rule.Clue, q question.Question) match {
+	why := check.Attribution{Name: entry.Name, Rule: n, RuleName: entry.Rules[n].Name, Evidence: found.Text, Events: numbers(found.Events)}
+	return match{why, cmp.Or(found.Culprit, q.Culprit()), found.Refuted}
+}
+
+// answer returns the cause that answers a question, and the event whose line is to blame. That event may be nil.
+// If a fact refutes the best match, its defect is only suspected.
 func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attempt.Event) {
+	best := bestMatch(catalogue, q)
+	if !best.refuted {
+		return best.why, best.culprit
+	}
+	if other, found := provenDefect(catalogue, q); found {
+		if other.why.Name != best.why.Name {
+			other.why.Suspected = best.why.Name
+		}
+		return other.why, other.culprit
+	}
+	return check.Attribution{Name: noAnswer.Name, Suspected: best.why.Name, RuleName: best.why.RuleName, Events: best.why.Events}, best.culprit
+}
+
+// provenDefect returns the first defect that matches beyond doubt.
+func provenDefect(catalogue []*Entry, q question.Question) (m match, found bool) {
+	for _, entry := range catalogue {
+		if entry.Kind != Defect {
+			continue
+		}
+		for n, r := range entry.Rules {
+			if clue := r.Match(q); clue != nil && clue.Doubt == rule.Proven && !clue.Refuted {
+				return matchOf(entry, n, clue, q), true
+			}
+		}
+	}
+	return match{}, false
+}
+
+// bestMatch returns the match that no other beats. If a limit and a defect match and declare no relation, the defect wins.
+func bestMatch(catalogue []*Entry, q question.Question) match {
 	fallback := noAnswer
 	for i, entry := range catalogue {
 		for n, r := range entry.Rules {
@@ -31,19 +73,19 @@ func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attemp
 			case found == nil:
 				continue
 			case found.Doubt == rule.Proven:
-				if why, culprit := defectBeside(entry, catalogue[i+1:], q); why != nil {
-					return *why, culprit
+				if stronger := defectBeside(entry, catalogue[i+1:], q); stronger != nil {
+					return *stronger
 				}
-				why := check.Attribution{Name: entry.Name, Evidence: found.Text, Events: numbers(found.Events), Suspected: fallback.Suspected}
-				if why.Rule, why.RuleName = n, r.Name; found.Refined {
-					why.Suspected = cmp.Or(why.Suspected, defectAmong(catalogue[i+1:], q))
+				m := matchOf(entry, n, found, q)
+				if m.why.Suspected = fallback.Suspected; found.Refined {
+					m.why.Suspected = cmp.Or(m.why.Suspected, defectAmong(catalogue[i+1:], q))
 				}
-				return why, cmp.Or(found.Culprit, q.Culprit())
+				return m
 			case fallback.Suspected == "":
 				fallback.Suspected, fallback.Events = entry.Name, numbers(found.Events)
 			}
 			if found.Doubt == rule.Undecided {
-				return fallback, q.Culprit()
+				return match{why: fallback, culprit: q.Culprit()}
 			}
 		}
 	}
@@ -51,16 +93,16 @@ func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attemp
 		found := defect.Blame(broken)
 		why := check.Attribution{Name: defect.RuleName(broken.Report.Detail), Evidence: found.Text, Events: numbers(found.Events)}
 		why.NoRepair = broken.Unguarded() == nil
-		return why, found.Culprit
+		return match{why: why, culprit: found.Culprit}
 	}
-	return fallback, q.Culprit()
+	return match{why: fallback, culprit: q.Culprit()}
 }
 
 // defectBeside returns a defect that answers the question, and that the limit e does not beat. It returns nil if
 // there is none, or if e is no limit.
-func defectBeside(e *Entry, later []*Entry, q question.Question) (*check.Attribution, *attempt.Event) {
+func defectBeside(e *Entry, later []*Entry, q question.Question) *match {
 	if e.Kind != Limit {
-		return nil, nil
+		return nil
 	}
 	about := reflect.TypeOf(q)
 	var unbeaten []*Entry
@@ -70,15 +112,15 @@ func defectBeside(e *Entry, later []*Entry, q question.Question) (*check.Attribu
 		}
 	}
 	// A broken rule has no entry. It is the answer only if no entry matches.
-	if why, culprit := answer(unbeaten, q); KindOf(why.Name) == Defect && !defect.IsRuleName(why.Name) {
-		return &why, culprit
+	if m := bestMatch(unbeaten, q); KindOf(m.why.Name) == Defect && !defect.IsRuleName(m.why.Name) {
+		return &m
 	}
-	return nil, nil
+	return nil
 }
 
 // defectAmong returns the defect with which some entries answer a question, or "".
 func defectAmong(entries []*Entry, q question.Question) string {
-	if why, _ := answer(entries, q); KindOf(why.Name) == Defect {
+	if why := bestMatch(entries, q).why; KindOf(why.Name) == Defect {
 		return why.Name
 	}
 	return ""

@@ -126,8 +126,8 @@ func defectOf(q question.Question) string {
 	if q == nil {
 		return ""
 	}
-	if why, _ := answerAtOrigin(q); KindOf(why.Name) == Defect {
-		return why.Name
+	if why, _ := answerAtOrigin(q); KindOf(check.MatchedName(why)) == Defect {
+		return check.MatchedName(why)
 	}
 	return ""
 }

@@ -145,7 +145,8 @@ func (j *Judge) locateAtAcquire(findings []check.Finding) {
 // run then lacks sections and later faults because of that defect, so it is not unknown.
 func (j *Judge) cutsShort(v check.Violation) bool {
 	noDefect := func(c check.Attribution) bool { return KindOf(cmp.Or(c.Suspected, c.Name)) != Defect }
-	if v.Property != "stuck" || slices.ContainsFunc(v.Causes, noDefect) {
+	locksOut := v.Property == "stuck" || v.Property == "orphan" && !v.NobodyWaited
+	if !locksOut || slices.ContainsFunc(v.Causes, noDefect) {
 		return false
 	}
 	began := v.At - v.Size
@@ -166,7 +167,8 @@ func endsInDeadlock(r check.Report) bool {
 // then cannot happen because of that defect, so the run is not unknown.
 func (j *Judge) admitsAll(r check.Report) bool {
 	admits := func(c check.Attribution) bool {
-		return byName[c.Name] != nil && byName[c.Name].AdmitsAll
+		entry, _ := Lookup(check.MatchedName(c))
+		return entry.AdmitsAll
 	}
 	admitted := func(v check.Violation) bool { return v.Property == "overlap" && slices.ContainsFunc(v.Causes, admits) }
 	doubted := r.Unknown != "" || r.Story.Missing != ""
@@ -217,12 +219,13 @@ func (j *Judge) explainByKey(v *check.Violation) (causes []check.Attribution, cu
 		return nil, nil
 	}
 	causes, culprits = causesOf(j.byKey.Run, v)
+	other := check.MatchedName(v.Causes[blamed])
 	for i, why := range causes {
-		if KindOf(why.Name) == Unexplained {
+		if KindOf(check.MatchedName(why)) == Unexplained {
 			return nil, nil
 		}
-		if KindOf(why.Name) == Defect && why.Name != v.Causes[blamed].Name { // the other name still accepts it
-			causes[i].Suspected = v.Causes[blamed].Name
+		if KindOf(why.Name) == Defect && why.Name != other { // that name still accepts it
+			causes[i].Suspected = other
 		}
 	}
 	return causes, culprits

@@ -286,3 +286,12 @@ func (v Violation) IsDelay() bool {
 	p, _ := Lookup(v.Property)
 	return p.Severity == Delay
 }
+
+// MatchedName returns the name of the entry that has the rule RuleName. If a fact has refuted that rule, the cause is
+// unexplained and only suspects that entry, but must have the same effect on the verdict.
+func MatchedName(why Attribution) string {
+	if why.Name == "unexplained" && why.RuleName != "" {
+		return why.Suspected
+	}
+	return why.Name
+}

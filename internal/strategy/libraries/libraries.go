@@ -109,7 +109,7 @@ func exampleName(of string) string {
 
 // flawsLike lists the flaws that have the rule and the call of a cause, whatever its version and harm.
 func (l Library) flawsLike(why check.Attribution) []Flaw {
-	return slices.DeleteFunc(slices.Clone(l.Flaws), func(f Flaw) bool { return f.Defect != why.Name || !f.include(why) })
+	return slices.DeleteFunc(slices.Clone(l.Flaws), func(f Flaw) bool { return f.Defect != check.MatchedName(why) || !f.include(why) })
 }
 
 // Owner returns the name of a cause's library if the word "library" accepts that cause. In doubt, it returns "".

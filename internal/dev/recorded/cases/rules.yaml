@@ -122,7 +122,6 @@
   violations: leak orphan stuck
   defects: acquire-leaves-key
   limits: forbidden-command
-  doubt: unknown
   needs: forbidden-command/standingKey
 
 - name: forbidden-command breach

@@ -22,9 +22,13 @@ var absoluteExpiry = rule.Entry{
 	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("gone-at-once", func(a *question.Admission) *rule.Clue {
+			if a.LastTryFaults().Any() || a.WasRefused() {
+				return nil
+			}
 			skew := a.LastFaultOn(a.Thread, 0, a.Acquired.At, chaos.SkewsClock)
-			return rule.When(skew != nil && !a.LastTryFaults().Any() && !a.WasRefused() && question.KeyAt(a.Run, a.Acquired.At) == nil,
-				"%s's key was gone at once, after %s's clock had moved", a.Thread, a.ServerName()).See(skew)
+			keptNoKey := question.KeyAt(a.Run, a.Acquired.At) == nil
+			setNothing := a.LastRequest(a.Acquired) == nil || question.IsRefusedSet(a.LastTry())
+			return rule.When(skew != nil && keptNoKey, "%s's key was gone at once, after %s's clock had moved", a.Thread, a.ServerName()).See(skew).Unless(setNothing)
 		}),
 	},
 }

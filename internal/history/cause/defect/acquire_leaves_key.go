@@ -36,20 +36,30 @@ var acquireLeavesKey = rule.Entry{
 			return rule.When(o.OfEarlierTry(), "an earlier try of %s arrived late and created the key", o.Thread).See(o.Locked)
 		}),
 		rule.On("discarded-grant", func(o *question.Orphan) *rule.Clue {
-			if !o.AfterAcquire() || o.Refused == nil || o.Locked == nil || !o.Locked.Request.Linked() || o.Header.Keys > 1 || o.Spread {
+			if !o.AfterAcquire() || o.Refused == nil {
+				return nil
+			}
+			if needsOneGrant := o.Header.Keys <= 1 && !o.Spread; !needsOneGrant || !o.Locked.Request.Linked() {
 				return nil
 			}
 			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.Locked.Request.WasReadBy(o.Refused.At)
-			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread)
+			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread).Unless(o.Locked.HandedOverBy() != nil)
 		}).OfCaller(rule.Fix{
 			Summary: "release the lock on every path after the acquire has succeeded",
 			Steps:   []string{"begin the try block right after the acquire, before any check that can return or fail, and release in its finally block"},
 			GoSteps: []string{"defer the release right after the acquire, before any check that can return"},
 		}),
 		rule.On("unseen-grant", func(o *question.Orphan) *rule.Clue {
+			if o.AfterRelease() {
+				return rule.When(o.EnteredAfterRefusal() && neverTriedRelease(o), "a try of %s took the key, but its acquire saw only refusals", o.Thread).Blame(o.Locked)
+			}
+			if !o.AfterAcquire() || o.RecognizedAtOnce() {
+				return nil
+			}
 			// An acquire of several keys renews and releases the earlier ones, so a renewal may have left this key.
 			gaveBack := o.Header.Keys > 1 && o.Log().After(o.Asked).UpTo(o.Locked).First(attempt.By(o.Thread, history.Unlocked)) != nil
-			return rule.When(o.AfterAcquire() && !gaveBack && !o.RecognizedAtOnce(), "%s got the key, and neither entered nor removed it", o.Thread)
+			byOwnTry := o.Locked.HandedOverBy() == nil && !o.Retaken()
+			return rule.When(!gaveBack, "%s got the key, and neither entered nor removed it", o.Thread).Unless(!byOwnTry)
 		}),
 	},
 }

@@ -24,10 +24,15 @@ var checkThenDelete = rule.Entry{
 	Overrides: []string{"unchecked-release", "reused-token"},
 	Rules: []rule.Rule{
 		rule.On("late-delete", func(m *question.Removal) *rule.Clue {
-			outdated := m.HadKeyAt(m.OwnerCheck()) && attempt.At(m.OwnerCheck()) < attempt.At(m.Victim)
-			return rule.When(m.Phase != attempt.Holding && !m.Overwrites && outdated,
-				"%s read the key, and its delete arrived after %s had taken the key anew", m.Thread, m.Effect.Owner).
-				See(m.OwnerCheck(), m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()))
+			if m.Phase == attempt.Holding || m.Overwrites {
+				return nil
+			}
+			const said = "%s read the key, and its delete arrived after %s had taken the key anew"
+			if read := m.OwnerCheck(); read != nil {
+				return rule.When(m.IsOutdated(read), said, m.Thread, m.Effect.Owner).See(read, m.Effect).Unless(attempt.IgnoresOwner.Match(read))
+			}
+			read := m.OutdatedOwnerRead()
+			return rule.When(read != nil && !m.ByScript(), said, m.Thread, m.Effect.Owner).See(read, m.Effect).Refines()
 		}),
 	},
 }

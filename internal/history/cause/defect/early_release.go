@@ -24,7 +24,8 @@ var earlyRelease = rule.Entry{
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("own-removal", func(m *question.Removal) *rule.Clue {
-			return rule.When(m.Own() && m.Phase == attempt.Holding, "%s removed its key while it was working", m.Thread).See(m.Effect)
+			return rule.When(m.Own() && m.Phase == attempt.Holding, "%s removed its key while it was working", m.Thread).
+				See(m.Effect).Unless(m.Effect.SetsZeroTTL() || m.OutsideAttempts())
 		}),
 		rule.On("before-work", func(h *question.EmptyHold) *rule.Clue {
 			return rule.When(true, "%s got the key, and released it before its work began", h.Grant.Client).See(h.Grant, h.Removal)

@@ -26,7 +26,8 @@ var entersWithoutGrant = rule.Entry{
 	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("no-key", func(a *question.Admission) *rule.Clue {
-			return rule.When(a.Keyless(), "%s's acquire succeeded after %s without the key", a.Thread, rule.Span(a.Acquired.At-a.Asked.At))
+			return rule.When(a.Keyless(), "%s's acquire succeeded after %s without the key", a.Thread, rule.Span(a.Acquired.At-a.Asked.At)).
+				Unless(a.MayHaveBeenGranted())
 		}),
 	},
 }

@@ -35,7 +35,8 @@ var falseAlarm = rule.Entry{
 				See(late.Hits().Fired(), late.Attempt.Released, late).Blame(late)
 		}),
 		rule.On("early-notice", func(a *question.Abort) *rule.Clue {
-			return rule.When(a.Remaining > attempt.LongestRenewalPause(a.Life), "%s was notified of a loss with %s of its lease left", a.Thread, rule.Span(a.Remaining))
+			return rule.When(a.Remaining > attempt.LongestRenewalPause(a.Life), "%s was notified of a loss with %s of its lease left", a.Thread, rule.Span(a.Remaining)).
+				Unless(question.Intruder(a.Hold) != nil)
 		}),
 	},
 }

@@ -25,7 +25,8 @@ var fenceRepeats = rule.Entry{
 	YieldsTo: []string{"lost-counter"},
 	Rules: []rule.Rule{
 		rule.On("disorder", func(t *question.Tokens) *rule.Clue {
-			return rule.When(t.Disordered(), "%s got the token %d after %d", t.Newer.Thread, t.Newer.Acquired.Fence, t.Older.Acquired.Fence)
+			return rule.When(t.Disordered(), "%s got the token %d after %d", t.Newer.Thread, t.Newer.Acquired.Fence, t.Older.Acquired.Fence).
+				Unless(t.DrawnAfterLoss() != nil) // the counter may have grown all along
 		}),
 	},
 }

@@ -1,7 +1,6 @@
 package defect
 
 import (
-	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -23,7 +22,7 @@ var lateFence = rule.Entry{
 	Overrides: []string{"fence-repeats"},
 	Rules: []rule.Rule{
 		rule.On("drawn-after-loss", func(t *question.Tokens) *rule.Clue {
-			drawn := t.Older.Log().After(t.Older.Lost).UpTo(t.Older.Acquired).Last(attempt.IsRequest)
+			drawn := t.DrawnAfterLoss()
 			return rule.When(t.Disordered() && drawn != nil, "%s got its fencing token after it had lost its key", t.Older.Thread).See(drawn).Blame(drawn)
 		}),
 	},

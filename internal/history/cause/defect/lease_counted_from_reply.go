@@ -23,8 +23,14 @@ var leaseCountedFromReply = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("slow-reply", func(s *question.Stay) *rule.Clue {
 			slow := s.Set.ReplyDelays().Where(func(f *attempt.Fault) bool { return f.Until < s.Due }) // otherwise no answer came
-			explains := s.Running(s.Due, s.Unaware) <= slow.End()-s.Set.At+s.Grace
-			return rule.When(s.Traits().Times && slow.Any() && explains, "%s's lease began %s before the answer reached it", s.Thread, rule.Span(slow.End()-s.Set.At)).See(s.Set, slow.Fired()).Blame(s.Set)
+			if !s.Traits().Times || !slow.Any() {
+				return nil
+			}
+			delay := slow.End() - s.Set.At
+			explains := s.Running(s.Due, s.Unaware) <= delay+s.Grace
+			enteredOnLaterAnswer := s.AskedAgain() != nil || s.Denied() != nil
+			return rule.When(explains, "%s's lease began %s before the answer reached it", s.Thread, rule.Span(delay)).
+				See(s.Set, slow.Fired()).Blame(s.Set).Unless(enteredOnLaterAnswer)
 		}),
 	},
 }

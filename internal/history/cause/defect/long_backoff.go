@@ -27,7 +27,9 @@ var longBackoff = rule.Entry{
 			if lost, _ := lateRetry(w); lost != nil {
 				return nil
 			}
-			return silence(w, wakesByItself(w) || w.SleptBeforeRefusal() || w.SleptAfterTimeout(), "%s did not try while the lock was free", w.Thread)
+			wakes := wakesByItself(w) || w.SleptBeforeRefusal() || w.SleptAfterTimeout()
+			madeNoFirstTry := silentSince(w, func(*attempt.Event) bool { return true }) != nil
+			return silence(w, wakes, "%s did not try while the lock was free", w.Thread).Unless(madeNoFirstTry)
 		}),
 		// Not each client shows where its timeout ends and its pause begins, so the fix bounds both.
 		rule.On("late-retry", func(w *question.Wait) *rule.Clue {

@@ -1,6 +1,8 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -27,7 +29,40 @@ var noDeadline = rule.Entry{
 	YieldsTo: []string{"cut-off", "early-close", "late-write", "paused-holder", "slow-rollback"},
 	Rules: []rule.Rule{
 		rule.On("not-stopped", func(s *question.Stay) *rule.Clue {
-			return rule.When(s.Until > s.Due, "%s was not stopped when its lease ended", s.Thread)
+			if s.Until <= s.Due {
+				return nil
+			}
+			hadLease := s.Retaken() != nil || renewedBesideIntruder(s)
+			return rule.When(true, "%s was not stopped when its lease ended", s.Thread).Unless(hadLease || mayHaveLateTimer(s))
 		}),
 	},
+}
+
+// renewedBesideIntruder reports whether only the entry of the other side suggests that a renewing holder's lease ended.
+func renewedBesideIntruder(s *question.Stay) bool {
+	if s.Keyed() || question.Intruder(s.Hold) == nil {
+		return false
+	}
+	return s.Traits().Renews && !s.RenewalHindrances().Any()
+}
+
+// mayHaveLateTimer reports whether a lock with a timer had its holder out within a lease of Redis's last answer.
+// The run then shows at most that the timer counts wrongly, and not that there is none.
+func mayHaveLateTimer(s *question.Stay) bool {
+	if !s.Traits().Times {
+		return false
+	}
+	stopped := min(attempt.At(s.Notified()), attempt.At(s.Checked), attempt.At(s.Left))
+	heard := s.GrantedAt()
+	last := s.Requests().Until(stopped - s.Grace).Last(attempt.Where("answered", func(e *attempt.Event) bool {
+		return attempt.Acts.Match(e) && e.Answered > 0 && e.Reply != history.Error
+	}, history.Command))
+	if last != nil && last.Request.WasReadBy(stopped-s.Grace) {
+		heard = max(heard, last.Answered)
+	}
+	lease := s.Life
+	if s.Traits().RoundsDown {
+		lease = max(lease, s.Header.Lease)
+	}
+	return stopped <= heard+lease+s.Margin()+s.Header.Trip()
 }

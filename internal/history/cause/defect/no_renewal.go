@@ -39,7 +39,7 @@ var noRenewal = rule.Entry{
 			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).First(attempt.Acts); tried != nil {
 				return rule.When(!x.Traits().Renews, "%s sent %s while it was working, but that did not extend its key", x.Thread, strings.ToUpper(tried.Detail)).See(tried)
 			}
-			return rule.When(!x.Traits().Renews, "%s did not renew its key within the lease", x.Thread)
+			return rule.When(!x.Traits().Renews, "%s did not renew its key within the lease", x.Thread).Unless(x.Traits().NeedsContext)
 		}),
 	},
 }

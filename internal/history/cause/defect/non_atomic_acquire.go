@@ -1,6 +1,9 @@
 package defect
 
 import (
+	"cmp"
+
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -22,10 +25,15 @@ var nonAtomicAcquire = rule.Entry{
 	YieldsTo:  []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
-			return rule.When(m.Overwrites, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
+			if !m.Overwrites {
+				return nil
+			}
+			byAcquire := m.Phase == attempt.Asking && !m.OutsideAttempts()
+			inOneStep := m.TestsAndSets() || m.IsFailedSwap()
+			return rule.When(true, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Unless(!byAcquire || inOneStep)
 		}),
 		rule.On("outdated-check", func(a *question.Admission) *rule.Clue {
-			read := a.OutdatedCheck()
+			read := cmp.Or(a.OutdatedCheck(), a.VacancyCheck())
 			return rule.When(read != nil, "%s looked at the key before the holder took it, and set it afterwards", a.Thread).See(read)
 		}),
 		rule.On("outdated-check-renews", func(n *question.Renewal) *rule.Clue {

@@ -1,7 +1,6 @@
 package defect
 
 import (
-	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -25,11 +24,8 @@ var ownTokenTrusted = rule.Entry{
 	Overrides: []string{"lease-counted-from-reply", "no-deadline", "no-margin"},
 	Rules: []rule.Rule{
 		rule.On("old-key", func(s *question.Stay) *rule.Clue {
-			if s.Partial() || !s.Traits().Times || s.Set.Seq > s.Acquired.Seq {
-				return nil
-			}
-			again := s.Requests().After(s.Set).UpTo(s.Acquired).Last(attempt.AskedAgain)
-			if again == nil || again.Sent-s.Set.At <= s.Grace {
+			again := s.AskedAgain()
+			if again == nil || !s.Traits().Times {
 				return nil
 			}
 			age := again.Sent - s.Set.At

@@ -41,6 +41,17 @@ func onlyTry(h *attempt.Hold, hindrances attempt.Faults) *rule.Clue {
 	}
 	interval := first.Sent - h.Set.LeaseStart()
 	isLate := 2*interval >= h.Life-h.Slack && hindrances[0].Fired.At >= first.Sent
-	return rule.When(isLate && h.Silent(hindrances.End(), h.Due) && tries.Len() < attempt.Pattern, "%s renews after %s of a lease of %s, and that try failed", h.Thread, rule.Span(interval), rule.Span(h.Life)).
-		See(hindrances.Fired()).Refines()
+	isOnlyTry := h.Silent(hindrances.End(), h.Due) && tries.Len() < attempt.Pattern
+	return rule.When(isLate && isOnlyTry, "%s renews after %s of a lease of %s, and that try failed", h.Thread, rule.Span(interval), rule.Span(h.Life)).
+		See(hindrances.Fired()).Refines().Unless(skippedTurn(h, hindrances.End()+hindrances.Recovery()+interval))
+}
+
+// skippedTurn reports whether the holder worked on beyond the latest time of its next renewal, and sent none. A shorter
+// interval would not have helped it.
+func skippedTurn(h *attempt.Hold, latest int64) bool {
+	stopped := min(attempt.At(h.Notified()), attempt.At(h.Left))
+	if stopped <= latest+h.Grace || h.FaultsBetween(h.Due, latest, attempt.Hindrances...).Any() {
+		return false
+	}
+	return h.Requests().During(h.Due-h.Grace, stopped).First(attempt.Acts) == nil
 }

@@ -1,8 +1,10 @@
 package defect
 
 import (
+	"cmp"
 	"strings"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
@@ -48,7 +50,8 @@ var releaseLeavesKey = rule.Entry{
 				return nil
 			}
 			sentNothing := o.Releasing.Sent == 0 && o.Log().After(o.Releasing).UpTo(o.Released).First(attempt.IsRequest) == nil
-			return rule.When(sentNothing, "%s's release sent no request", o.Thread).See(o.Locked, o.Released)
+			knewNoKey := o.Retaken() || o.EnteredAfterRefusal()
+			return rule.When(sentNothing, "%s's release sent no request", o.Thread).See(o.Locked, o.Released).Unless(knewNoKey || wasCancelled(o))
 		}).OfCaller(rule.Fix{
 			Summary: "release each hold, also after a loss or a failed renewal",
 			Steps:   []string{"call the release on every path, with the lock object and on the thread that has acquired; the key may still be yours"},
@@ -60,7 +63,8 @@ var releaseLeavesKey = rule.Entry{
 			if sent := o.ReleaseRequests().Oldest(); sent != nil && sent.Compared != "" {
 				return rule.When(true, "%s's release looked for %q, but its acquire had stored %q", o.Thread, sent.Compared, sent.Stored).See(o.Locked, o.Released)
 			}
-			return rule.When(true, "%s's release left its key, although no fault hit it", o.Thread).See(o.Locked, o.Released)
+			return rule.When(true, "%s's release left its key, although no fault hit it", o.Thread).
+				See(o.Locked, o.Released).Unless(!ranUndisturbed(o) || !isKeyOfOneGrant(o))
 		}),
 		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {
 			// An acquire of several keys gives the earlier ones back by the lock's release.
@@ -77,6 +81,35 @@ var releaseLeavesKey = rule.Entry{
 				See(released).Blame(question.ReleaseRequest(released.Attempt))
 		}),
 	},
+}
+
+// wasCancelled reports whether the end of a context has stopped the release.
+func wasCancelled(o *question.Orphan) bool {
+	if o.Releasing.HasEndedContext() {
+		return true
+	}
+	return o.Released != nil && o.Released.HasEndedContext() && (neverTriedRelease(o) || !o.Released.Succeeded())
+}
+
+// ranUndisturbed reports whether the release reached Redis, and neither a fault, an error nor its context stopped it.
+func ranUndisturbed(o *question.Orphan) bool {
+	if wasCancelled(o) || o.EnteredAfterRefusal() {
+		return false
+	}
+	if last := o.ReleaseRequests().Newest(); last != nil && last.Reply == history.Error {
+		return false
+	}
+	return cmp.Or(releaseFailure(o), abortedTransaction(o)) == nil
+}
+
+// isKeyOfOneGrant reports whether the release met the key as one grant had left it, or no release works anyway.
+func isKeyOfOneGrant(o *question.Orphan) bool {
+	if o.Retaken() || o.Traits().WritesData {
+		return false
+	}
+	asking := o.Requests().UpTo(o.Acquired)
+	repeated := cmp.Or(asking.First(resentAcquire), asking.First(grantedAgain), o.AcquireFaults().With(chaos.Repeats).Fired(), o.LateEntry())
+	return repeated == nil || o.Latest(attempt.Never, attempt.FreesKey) == nil
 }
 
 // leftEntry returns a release that met no fault, changed nothing, and whose entry still stood well into the

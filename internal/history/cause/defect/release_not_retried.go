@@ -3,6 +3,7 @@ package defect
 import (
 	"cmp"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -34,6 +35,9 @@ var releaseNotRetried = rule.Entry{
 				return nil
 			}
 			failed := releaseFailure(o)
+			if aborted := abortedTransaction(o); failed == nil && aborted != nil {
+				return rule.When(true, "%s aborted the transaction of %s's release, which was not repeated", o.ServerName(), o.Thread).See(aborted, o.Released).Refines()
+			}
 			return rule.When(failed != nil, "%s's release failed, and was not repeated in time", o.Thread).See(failed, o.Released)
 		}),
 	},
@@ -64,4 +68,13 @@ func releaseFailure(o *question.Orphan) *attempt.Event {
 // neverTriedRelease reports whether the history shows that the release did not even try to reach Redis.
 func neverTriedRelease(o *question.Orphan) bool {
 	return o.Linked && o.Releasing.Sent == 0 && o.ReleaseRequests().Len() == 0
+}
+
+// abortedTransaction returns the EXEC with which the release ended, if a WATCH has aborted it. Otherwise it returns nil.
+func abortedTransaction(o *question.Orphan) *attempt.Event {
+	last := o.Requests().After(o.Releasing).Until(o.Until).Newest()
+	if !attempt.IsCommand("exec").Match(last) || last.Result != history.NilResult {
+		return nil
+	}
+	return last
 }

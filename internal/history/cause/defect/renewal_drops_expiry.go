@@ -1,6 +1,7 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -21,7 +22,8 @@ var renewalDropsExpiry = rule.Entry{
 	Overrides: []string{"no-expiry"},
 	Rules: []rule.Rule{
 		rule.On("expiry-removed", func(o *question.StandingKey) *rule.Clue {
-			return rule.When(o.Endless() && o.Set != o.Locked, "a renewal of %s removed the key's expiry", o.Set.Client).See(o.Set)
+			return rule.When(o.Endless() && o.Set != o.Locked, "a renewal of %s removed the key's expiry", o.Set.Client).
+				See(o.Set).Unless(o.Set.SentIn(history.InRelease) || o.Traits().WritesData)
 		}),
 	},
 }

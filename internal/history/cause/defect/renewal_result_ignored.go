@@ -1,6 +1,8 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -24,7 +26,18 @@ var renewalResultIgnored = rule.Entry{
 	Overrides: []string{"lease-counted-from-reply", "no-deadline", "own-token-trusted"},
 	Rules: []rule.Rule{
 		rule.On("refusal-ignored", func(s *question.Stay) *rule.Clue {
-			return rule.When(s.Warned != nil, "%s's lock asked %s after the loss, and did not stop it", s.Thread, s.ServerName()).See(s.Warned)
+			if s.Warned == nil {
+				return nil
+			}
+			return rule.When(true, "%s's lock asked %s after the loss, and did not stop it", s.Thread, s.ServerName()).See(s.Warned).Unless(!wasToldOfLoss(s))
 		}),
 	},
+}
+
+// wasToldOfLoss reports whether Redis's answer can have shown the loss. Neither a new key nor an error does.
+func wasToldOfLoss(s *question.Stay) bool {
+	if attempt.At(s.Retaken()) <= s.Warned.At+s.Header.Exchange() {
+		return false
+	}
+	return s.Warned.Reply != history.Error || s.Requests().After(s.Warned).Until(s.Unaware).First(question.GotAnswer) != nil
 }

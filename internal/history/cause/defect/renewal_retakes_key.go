@@ -32,7 +32,7 @@ var renewalRetakesKey = rule.Entry{
 			return rule.When(renews && s.Retaken() != nil, "%s took the key again, and was not notified of the gap", s.Thread).See(s.Retaken()).Blame(s.Retaken())
 		}),
 		rule.On("after-hold", func(o *question.Orphan) *rule.Clue {
-			return rule.When(o.Retaken() && o.Traits().Renews, "%s created the key again after its acquire", o.Thread)
+			return rule.When(o.Retaken() && o.Traits().Renews, "%s created the key again after its acquire", o.Thread).Unless(o.Locked.SentIn(history.InRelease))
 		}),
 	},
 }

@@ -37,8 +37,10 @@ var renewalStops = rule.Entry{
 				See(x.Hindrances.Fired(), longWait(x.Hold)).ProvenIf(x.Run, x.Silent(since, x.Due) && !answeredLate(x.Hold))
 		}),
 		rule.On("silent-abort", func(a *question.Abort) *rule.Clue {
+			answersFailure := a.Blip() || a.StaleReply != nil
+			hadLeaseLeft := a.Remaining > attempt.LongestRenewalPause(a.Life) || answersFailure && a.Hasty()
 			return rule.When(a.Traits().Renews, "%s let its lease run out although it could reach %s", a.Thread, a.ServerName()).
-				See(a.Hindrances.Fired()).ProvenIf(a.Run, a.Silent(max(a.Set.At, a.Hindrances.End()), a.GaveUp.At))
+				See(a.Hindrances.Fired()).ProvenIf(a.Run, a.Silent(max(a.Set.At, a.Hindrances.End()), a.GaveUp.At)).Unless(hadLeaseLeft)
 		}),
 	},
 }

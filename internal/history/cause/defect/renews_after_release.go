@@ -24,7 +24,7 @@ var renewsAfterRelease = rule.Entry{
 	YieldsTo:  []string{"late-request"},
 	Rules: []rule.Rule{
 		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
-			return rule.When(!n.Foreign(), "%s renewed its key after the release", n.Thread).See(n.Effect)
+			return rule.When(!n.Foreign(), "%s renewed its key after the release", n.Thread).See(n.Effect).Unless(n.Effect.SentIn(history.InAcquire))
 		}),
 		rule.On("left-goroutine", func(b *question.Breach) *rule.Clue {
 			if b.Left != history.LeftGoroutine {

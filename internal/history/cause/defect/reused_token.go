@@ -28,10 +28,12 @@ var reusedToken = rule.Entry{
 				"the clean-up of an earlier try of %s removed the key of a later try, which had the same token", m.Thread).See(m.Effect)
 		}),
 		rule.On("earlier-acquire", func(m *question.Removal) *rule.Clue {
-			byEarlierTurn := m.Own() && m.Phase != attempt.Holding
-			bySibling := !m.Own() && m.Phase != attempt.Asking && attempt.SameProcess(m.Thread, m.Effect.Owner) && (m.PresentsToken(m.Victim, m.Effect) || m.TokenOfSibling(m.Effect) != nil)
-			return rule.When((byEarlierTurn || bySibling) && !m.Bare() && !m.Overwrites,
-				"an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).See(m.Effect)
+			if m.Bare() || m.Overwrites || !removedLaterKey(m) {
+				return nil
+			}
+			checkedOlderKey := m.OutdatedOwnerRead() != nil && !m.ByScript()
+			return rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
+				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || m.OutsideAttempts())
 		}),
 		rule.On("renewed-sibling", func(n *question.Renewal) *rule.Clue {
 			sent, key := n.Effect.Command(), question.KeyAt(n.Run, n.Effect.At-1)
@@ -49,11 +51,23 @@ var reusedToken = rule.Entry{
 			}
 			// The lock either answered at once, or Redis took its request for the holder's.
 			atOnce := a.Acquired.At-a.Asked.At <= a.Header.Prompt()
-			return rule.When(atOnce || a.PresentsToken(key.Locked, a.Acquired), "%s entered on the key of %s", a.Thread, key.Locked.Client).See(key.Locked)
+			return rule.When(atOnce || a.PresentsToken(key.Locked, a.Acquired), "%s entered on the key of %s", a.Thread, key.Locked.Client).
+				See(key.Locked).Unless(ignoredToken(a))
 		}),
 		rule.On("same-fence", func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
 			same := cmp.Or(t.Older.TokenOfSibling(t.Newer.Acquired), t.Newer.TokenOfSibling(t.Newer.Acquired))
 			return rule.When(same != nil && t.Disordered(), "%s and %s had the same token", t.Older.Thread, t.Newer.Thread).See(same)
 		}),
 	},
+}
+
+// removedLaterKey reports whether a thread removed the key of its next turn, or used the token of another thread's key.
+func removedLaterKey(m *question.Removal) bool {
+	if m.Own() {
+		return m.Phase != attempt.Holding
+	}
+	if m.Phase == attempt.Asking || !attempt.SameProcess(m.Thread, m.Effect.Owner) {
+		return false
+	}
+	return m.PresentsToken(m.Victim, m.Effect) || m.TokenOfSibling(m.Effect) != nil
 }

@@ -2,7 +2,9 @@ package defect
 
 import (
 	"cmp"
+	"strings"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
@@ -44,19 +46,27 @@ var sharedToken = rule.Entry{
 			if joined != nil && joined.Kind == history.Joined && !attempt.SameProcess(a.Thread, joined.Owner) {
 				same = joined
 			}
-			return rule.When(same != nil && (joined != nil || !a.LastTryFaults().Any()), "%s and the holder had the same token", a.Thread).See(same)
+			enteredOnError := joined == nil && a.LastTryFaults().Any()
+			return rule.When(same != nil && !enteredOnError, "%s and the holder had the same token", a.Thread).See(same).Unless(ignoredToken(a))
 		}),
 		rule.On("removed", func(m *question.Removal) *rule.Clue {
+			if m.Own() || m.Bare() || m.Overwrites {
+				return nil
+			}
 			same := cmp.Or(m.TokenOfOtherProcess(m.Effect), m.LaterSharedToken(m.Effect))
-			return rule.When(same != nil && !m.Own() && !m.Bare() && !m.Overwrites, "%s and %s stored the same value", m.Thread, m.Effect.Owner).
-				See(same, m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()))
+			said, reset := "%s and %s stored the same value", counterReset(m)
+			if reset != nil {
+				said += " after " + m.ServerName() + " had lost data; that sets back a counter from which a script draws tokens"
+			}
+			return rule.When(same != nil, said, m.Thread, m.Effect.Owner).
+				See(same, reset, m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()) || m.OutsideAttempts())
 		}),
 		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
 			same := n.TokenOfOtherProcess(n.Effect)
 			sent := n.Log().After(n.Asked).UpTo(n.Effect)
 			bare := attempt.IsExpire.Match(sent.Last(attempt.IsRequest)) && sent.CheckThenAct(attempt.IsExpire) == nil
 			return rule.When(same != nil && n.Foreign() && !bare, "%s and %s stored the same value", n.Thread, n.Effect.Owner).
-				See(same, n.Effect).Unless(attempt.IgnoresOwner.Match(sent.CheckThenAct(attempt.IsExpire)))
+				See(same, n.Effect).Unless(attempt.IgnoresOwner.Match(sent.CheckThenAct(attempt.IsExpire)) || n.VacancyCheck() != nil)
 		}),
 		rule.On("same-fence", func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
 			same := cmp.Or(t.Newer.TokenOfOtherProcess(t.Newer.Acquired), t.Older.TokenOfOtherProcess(t.Older.Acquired))
@@ -67,4 +77,22 @@ var sharedToken = rule.Entry{
 			return rule.When(same != nil, "%s and the holder had the same token", a.Thread).See(same)
 		}),
 	},
+}
+
+// ignoredToken reports whether the client would have entered with any token: after a refusal, or by a plain SET.
+func ignoredToken(a *question.Admission) bool {
+	return question.IsRefusedSet(a.LastTry()) || a.VacancyCheck() != nil
+}
+
+// counterReset returns the loss of data between the two grants of a removal, if a script with a second key has made the
+// token. Otherwise it returns nil.
+func counterReset(m *question.Removal) *attempt.Event {
+	grant := m.Victim.Command()
+	if grant == nil || m.Asked == nil {
+		return nil
+	}
+	if madeByScript := grant.Token == 0 && strings.Contains(grant.Keys, ","); !madeByScript {
+		return nil
+	}
+	return m.LastFaultOn("", m.Asked.At, grant.At, chaos.LosesData)
 }

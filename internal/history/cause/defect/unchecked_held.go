@@ -4,13 +4,14 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
 
 var uncheckedHeld = rule.Entry{
 	Name:     "unchecked-held",
-	Mistake:  "the lock says \"still held\" without checking the key's owner",
+	Mistake:  "the lock says \"still held\" although the key is not its own",
 	Harm:     "a former holder is told that it still holds the lock",
 	Evidence: "\"still held?\" is answered with yes after the loss",
 	Fix: rule.Fix{
@@ -31,7 +32,20 @@ var uncheckedHeld = rule.Entry{
 			case asked.Kind == history.AtReplica:
 				return rule.When(true, "%s's lock asked a replica", a.Thread).See(asked)
 			}
-			return rule.When(true, "%s's lock sent %s, and did not compare the owner", a.Thread, strings.ToUpper(asked.Detail)).See(asked)
+			return rule.When(true, "%s's lock sent %s, %s", a.Thread, strings.ToUpper(asked.Detail), groundsOfYes(asked)).See(asked)
 		}),
 	},
+}
+
+// groundsOfYes says what the lock had learned from its request.
+func groundsOfYes(asked *attempt.Event) string {
+	switch {
+	case asked.Request.Failure() != nil:
+		return "and said yes although that failed"
+	case asked.Result == history.NilResult:
+		return "and said yes although the reply was nil"
+	case attempt.IgnoresOwner.Match(asked):
+		return "which does not show the owner"
+	}
+	return "and said yes although it had lost the key"
 }

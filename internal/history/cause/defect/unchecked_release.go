@@ -30,7 +30,11 @@ var uncheckedRelease = rule.Entry{
 	YieldsTo:    []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
-			return rule.When(m.Phase != attempt.Asking, "%s's release removed the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
+			if m.Phase == attempt.Asking {
+				return nil
+			}
+			mayHaveChecked := m.OutdatedOwnerRead() != nil || m.HasOwnersToken()
+			return rule.When(true, "%s's release removed the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Unless(!isRelease(m) || mayHaveChecked)
 		}),
 		rule.On("foreign-entry", func(x *question.EarlyEnd) *rule.Clue {
 			removed := x.TakenAway()
@@ -47,4 +51,13 @@ var uncheckedRelease = rule.Entry{
 				See(c.Surplus.Attempt.Permit().Ended, c.Surplus).Blame(c.Surplus)
 		}),
 	},
+}
+
+// isRelease reports whether a removal was meant to give back a key that its client had lost.
+func isRelease(m *question.Removal) bool {
+	if m.Overwrites {
+		return m.Effect.SentIn(history.InRelease)
+	}
+	endsOwnHold := m.Own() && m.Phase == attempt.Holding
+	return !endsOwnHold && !m.OutsideAttempts()
 }

@@ -25,14 +25,33 @@ var uncheckedRenewal = rule.Entry{
 	Overrides:   []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
-			return rule.When(m.Overwrites && m.Phase != attempt.Asking, "%s's renewal overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
+			if !m.Overwrites || m.Phase == attempt.Asking {
+				return nil
+			}
+			return rule.When(true, "%s's renewal overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Unless(!isBlindRenewal(m.Effect))
 		}),
 		rule.On("foreign-key", func(n *question.Renewal) *rule.Clue {
-			did := "extended"
-			if n.Effect.Kind == history.Unlocked {
-				did = "overwrote"
+			if !n.Foreign() || n.Phase == attempt.Asking {
+				return nil
 			}
-			return rule.When(n.Foreign() && n.Phase != attempt.Asking, "%s's renewal %s the key of %s", n.Thread, did, n.Effect.Owner).See(n.Effect)
+			did := "extended"
+			switch n.Effect.Kind {
+			case history.Unlocked:
+				did = "overwrote"
+			case history.Shortened:
+				did = "shortened the life of"
+			}
+			return rule.When(true, "%s's renewal %s the key of %s", n.Thread, did, n.Effect.Owner).See(n.Effect).Unless(!isBlindRenewal(n.Effect) || n.HasOwnersToken())
 		}),
 	},
+}
+
+// isBlindRenewal reports whether a change may come from a renewal, and no read of the owner had just allowed it.
+func isBlindRenewal(change *attempt.Event) bool {
+	if change.SentAtStart() || change.SentIn(history.InRelease) {
+		return false
+	}
+	t := change.Attempt
+	read := t.Log().After(t.Entered).UpTo(change).CheckThenAct(attempt.IsExpire)
+	return !t.HadKeyAt(read) || attempt.IgnoresOwner.Match(read)
 }

@@ -28,7 +28,8 @@ var waiterDeletesKey = rule.Entry{
 	YieldsTo:  []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
-			return rule.When(m.Phase == attempt.Asking, "%s removed the key of %s while it asked for the lock", m.Thread, m.Effect.Owner).See(m.Effect)
+			return rule.When(m.Phase == attempt.Asking, "%s removed the key of %s while it asked for the lock", m.Thread, m.Effect.Owner).
+				See(m.Effect).Unless(m.Overwrites || m.OutsideAttempts())
 		}),
 		rule.On("foreign-entry", func(x *question.EarlyEnd) *rule.Clue {
 			removed := x.TakenAway()

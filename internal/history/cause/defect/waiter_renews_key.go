@@ -1,6 +1,7 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -25,8 +26,13 @@ var waiterRenewsKey = rule.Entry{
 		}),
 		rule.On("foreign-key", func(n *question.Renewal) *rule.Clue {
 			addsExpiry := n.CreatedWithoutExpiry() != nil || n.FoundWithoutExpiry() != nil
-			return rule.When(n.Foreign() && !addsExpiry && n.VacancyCheck() == nil,
-				"%s renewed the key of %s while it waited for it", n.Thread, n.Effect.Owner).See(n.Effect)
+			if !n.Foreign() || addsExpiry || attempt.IgnoresOwner.Match(n.VacancyCheck()) {
+				return nil
+			}
+			byTry := n.Phase == attempt.Asking && !n.Effect.SentAtStart()
+			tookItForFree := n.VacancyCheck() != nil
+			return rule.When(true, "%s renewed the key of %s while it waited for it", n.Thread, n.Effect.Owner).
+				See(n.Effect).Unless(!byTry || tookItForFree || n.HasOwnersToken())
 		}),
 	},
 }

@@ -36,8 +36,9 @@ func intruded(h *attempt.Hold) *rule.Clue {
 	if h.IsReader(h.Thread) {
 		sides = "writer %s entered beside reader %s"
 	}
+	checksReaders := h.IsReader(h.Thread) && question.KeptOut(h, entry)
 	if died := question.DeadReader(h.Run, entry.At); died != nil {
-		return rule.When(true, sides+", after reader %s had died", entry.Client, h.Thread, died.Client).See(died)
+		return rule.When(true, sides+", after reader %s had died", entry.Client, h.Thread, died.Client).See(died).Unless(checksReaders)
 	}
-	return rule.When(true, sides, entry.Client, h.Thread)
+	return rule.When(true, sides, entry.Client, h.Thread).Unless(checksReaders)
 }

@@ -32,7 +32,7 @@ var clockSkew = rule.Entry{
 		}),
 		rule.On("wait", func(w *question.Wait) *rule.Clue {
 			// The history shows neither the keys of some locks, nor the times in a queue.
-			hidden := !w.Keyed() || w.Spread || !w.Asleep()
+			hidden := !w.Keyed() || w.Spread || !w.Asleep() && w.IgnoredFreeKey() == nil
 			skew := w.FaultsOn("", w.From-w.LongestLockOut(), w.At, chaos.SkewsClock)
 			return rule.When(skew.Any() && hidden, "%s's clock was wrong while %s waited", w.ServerName(), w.Thread).See(skew.Fired())
 		}),

@@ -36,6 +36,8 @@ func wait(w *question.Wait) Observation {
 		o = seen("an acquire failed, and no request of it reached the server", invariant)
 	case w.Asleep():
 		o = seen("a waiter was silent for long while nobody held the lock", invariant)
+	case w.IgnoredFreeKey() != nil:
+		o = seen("a waiter read that the key was free, and did not try to take it", "try to take the key as soon as a read finds none")
 	case w.Property == "stuck":
 		o = seen("a waiter's requests did not get it a lock that nobody held", invariant)
 	default:

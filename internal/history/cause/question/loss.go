@@ -203,7 +203,7 @@ func (n *Renewal) VacancyCheck() *attempt.Event {
 	if n.Phase != attempt.Asking || !sets.Match(n.Effect.Command()) {
 		return nil
 	}
-	if read := n.Log().After(n.Asked).UpTo(n.Effect).CheckThenAct(sets); attempt.IgnoresOwner.Match(read) {
+	if read := n.Log().After(n.Asked).UpTo(n.Effect).CheckThenAct(sets); attempt.IgnoresOwner.Match(read) || foundNoKey(read) {
 		return read
 	}
 	return nil

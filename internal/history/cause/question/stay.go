@@ -76,7 +76,7 @@ func (s *Stay) assured() bool {
 func (s *Stay) couldKnow() bool {
 	// A lock whose waiters take the key over has a lease, although its key has no expiry.
 	takenOver := s.Lost != nil && s.Lost.Client != "" && s.Lost.Phase == attempt.Asking
-	expired := s.Lost != nil && s.Lost.Kind == history.Expired // a renewal may add the expiry
+	expired := s.Lost != nil && s.Lost.Kind == history.Expired && s.Renewals.Len() > 0 // a renewal may add the expiry
 	hasLease := takenOver || expired || !s.Traits().HasNoLease()
 	return s.Warned != nil || s.Denied() != nil || s.Until > s.Due && hasLease
 }

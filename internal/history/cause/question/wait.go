@@ -350,7 +350,10 @@ func (w *Wait) AwaitedForever() *attempt.Event {
 			return lost.Fired()
 		}
 	}
-	last := l.Last(attempt.IsRequest)
+	last := l.Last(attempt.Where("request of "+w.Thread, func(e *attempt.Event) bool {
+		isOfSibling := e.Call == history.InBackground && e.Attempt.Thread != w.Thread
+		return attempt.IsRequest.Match(e) && !isOfSibling
+	}, history.Command))
 	if last == nil || last.Call != history.InAcquire || last.Answered != 0 || l.After(last).First(attempt.IsBlockedCall) == nil {
 		return nil
 	}

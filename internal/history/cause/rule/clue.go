@@ -15,6 +15,7 @@ type Clue struct {
 	Culprit *attempt.Event // see [Clue.Blame]
 	Doubt   doubt
 	Refined bool // see [Clue.Refines]
+	Refuted bool // see [Clue.Unless]
 }
 
 // doubt says how far the events support a clue.
@@ -61,10 +62,10 @@ func (c *Clue) Refines() *Clue {
 }
 
 // Unless withdraws a clue if a fact speaks against it. Its defect is then only suspected, so a lock that accepts it
-// still accepts the violation. The clue may be nil.
+// still accepts the violation. That changes only the name: no limit takes its place. The clue may be nil.
 func (c *Clue) Unless(refuted bool) *Clue {
 	if c != nil && refuted {
-		c.Doubt = unproven
+		c.Refuted = true
 	}
 	return c
 }
