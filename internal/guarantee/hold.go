@@ -56,7 +56,7 @@ func (h *Hold) followLease(header history.Header, events []history.Event, entry 
 		life := e.Dur
 		renews := e.Kind == history.Locked || e.Kind == history.Renewed || e.Kind == history.Shortened
 		if !hasKey {
-			life, renews = header.Lease, history.Acts(&e)
+			life, renews = int64(header.Traits.ShorterLease(time.Duration(header.Lease))), history.Acts(&e)
 		}
 		ends := i > entry && (e.Kind == history.Checked || e.Kind == history.Noticed || e.Kind == history.Left)
 		if e.Client != "A" || !renews && !ends {

@@ -66,6 +66,8 @@ type Traits struct {
 
 	OneKey bool `json:"one_key,omitempty"` // it uses Key, whatever key it is given
 
+	KeyPerTick bool `json:"key_per_tick,omitempty"` // it is a claim that takes another key in each period
+
 	CrossSlot []string `json:"cross_slot,omitempty"` // two keys of one script or transaction that are in different slots of a Cluster
 
 	Polls Polls `json:"polls,omitzero"` // zero unless the probe has watched a waiter
@@ -134,7 +136,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
 	kept.Residents = nil
-	kept.AcquireTime = 0
+	kept.AcquireTime, kept.KeyPerTick = 0, false
 	return &kept
 }
 
@@ -169,6 +171,14 @@ func (t *Traits) TestedLease(declared time.Duration) time.Duration {
 		return fixed
 	}
 	return declared
+}
+
+// ShorterLease returns the lock's fixed lease if that is below the given one, and else the given one. t may be nil.
+func (t *Traits) ShorterLease(given time.Duration) time.Duration {
+	if fixed := t.FixedLease(); fixed > 0 {
+		return min(fixed, given)
+	}
+	return given
 }
 
 // HasRenewals reports whether the lock renews its lease, or tries to.

@@ -56,6 +56,12 @@ func (t Terms) blames(why check.Attribution) bool {
 	if libraries.Owner(why) != "" && !lock.Blames(lockinfo.Library, t.Scenario) {
 		return false
 	}
+	if cause.IsOwnOrder(why) {
+		if lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow) {
+			return false
+		}
+		why.Name = string(cause.Unexplained) // it fails like the answer that it refines, whose entries accept it too
+	}
 	return lock.Blames(why.Name, t.Scenario) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario)
 }
 
@@ -90,6 +96,9 @@ func (t Terms) exempts(why results.Cause) bool {
 	lock := t.lockFor(AttributionOf(why))
 	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario)
 	acceptsFlaw := why.FlawOf != "" && lock.Accepts(lockinfo.Library, t.Scenario)
+	if cause.IsOwnOrder(AttributionOf(why)) && lock.Accepts(string(cause.Unexplained), t.Scenario) {
+		return true
+	}
 	return acceptsFlaw || acceptsSuspect || lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)
 }
 

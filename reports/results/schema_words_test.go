@@ -249,6 +249,7 @@ var described = map[string]string{
 	"Scope.service":            "the names that nothing ties to the lock",
 	"Scope.left":               "those of them that a call has left without an expiry",
 	"Scope.transacts":          "the lock sends MULTI",
+	"Traits.key_per_tick":      "it is a claim that takes another key in each period",
 	"Traits.acquire_time":      "nanoseconds from the call to the work while the lock is free; absent if that takes only a few requests",
 	"Defect.observed":          "what happened, if the cause is unexplained",
 	"Cause.observed":           "what happened, if the cause is unexplained",

@@ -1097,3 +1097,24 @@
   new: 'default:'
   tests:
     - ./sim/internal/world/scope TestEvidence/cache
+
+- name: 'kinds: a hidden failure of a release frees the lock'
+  file: internal/history/check/stuck.go
+  old: ' && !mayHideFailure(s.st, e)'
+  new: ' && true'
+  tests:
+    - ./sim/internal/suites/matrix TestRecordAgain/kinds
+
+- name: 'kinds: a leader''s extension begins no lease'
+  file: internal/history/check/stuck.go
+  old: 's.grantExtension(e)'
+  new: '_ = e'
+  tests:
+    - ./sim/internal/suites/matrix TestRecordAgain/kinds
+
+- name: 'kinds: no scenario applies to a key for each tick'
+  file: sim/internal/world/engine/unplayed.go
+  old: 'j.Scenario.Client.Period() == 0 {'
+  new: 'j.Scenario.Client.Period() >= 0 {'
+  tests:
+    - ./sim/internal/suites/matrix TestRecordAgain/kinds

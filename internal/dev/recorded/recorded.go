@@ -32,7 +32,7 @@ type Case struct {
 	Diagnosis `yaml:",inline"`
 	// InVersion4 is the diagnosis of the history of that version, if that differs. It may lack a fact.
 	InVersion4 *Diagnosis `yaml:"in-version-4"`
-	// Fails is a property that fails the lock, if that is the point of the case. A scenario may forbid
+	// Fails is a property or a limit that fails the lock, if that is the point of the case. A scenario may forbid
 	// a property although a limit explains it.
 	Fails string
 

@@ -91,6 +91,15 @@ func (t *Attempt) Permit() Permit {
 	return p
 }
 
+// HasPermitUnderTTL reports whether the attempt's permit is an entry of a key that was created with an expiry.
+func (t *Attempt) HasPermitUnderTTL() bool {
+	if !t.Permit().Listed {
+		return false
+	}
+	created := t.LatestBefore(t.Acquired, change(history.KeyCreated))
+	return created != nil && created.Dur > 0
+}
+
 // endedBy reports whether the permit was gone before an event.
 func (p Permit) endedBy(e *Event) bool { return p.Ended != nil && p.Ended.Seq < e.Seq }
 

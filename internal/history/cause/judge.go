@@ -192,6 +192,7 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 	for _, q := range question.Of(r, v) {
 		found, blamed := answerAtOrigin(q)
 		found = byDeclaredWork(found, q)
+		found, blamed = byOwnOrder(found, blamed, r, v)
 		markConsequence(&found, q)
 		if KindOf(found.Name) == Unexplained {
 			found = observed(found, q, v)

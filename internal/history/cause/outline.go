@@ -80,7 +80,7 @@ func fatesOfKeys(r *attempt.Run, v *check.Violation) (seqs []int) {
 // damageOf follows a defect's violation to the end of the run. The damage is not known in a run that is so long that
 // the judge has forgotten events.
 func (j *Judge) damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, known bool) {
-	byDefect := slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return KindOf(why.Name) != Limit })
+	byDefect := slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return KindOf(why.Name) != Limit || IsOwnOrder(why) })
 	if !byDefect || r.HasForgotten() || r.Latest(attempt.Never, attempt.Is(history.End)) == nil {
 		return d, false
 	}

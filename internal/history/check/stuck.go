@@ -60,6 +60,8 @@ type stuck struct {
 	life   int64         // how long the key lives; 0: for ever
 	by     *state.Client // a client that renewed the key without holding it
 	keeper *state.Client // a client that has the key but was not granted the lock
+
+	extension *attempt.Event // the renewal of the field by
 }
 
 func (s *stuck) event(e *attempt.Event) {
@@ -146,7 +148,7 @@ func (s *stuck) watchHolder(e *attempt.Event) {
 	case history.Released:
 		c := s.st.Who
 		undisturbed := c != nil && !s.closed && !s.disputed && c.Hit == 0 && c.HitAt.Seq < s.releases.Seq
-		confirmed := e.Succeeded() && !s.st.Header.SilentRelease
+		confirmed := e.Succeeded() && !s.st.Header.SilentRelease && !mayHideFailure(s.st, e)
 		inherited := s.bequest.Seq > s.releases.Seq
 		last := s.owner == c || (c != nil && c.Reads)
 		if last && (confirmed || undisturbed) && !inherited && !s.st.Header.Claim {
@@ -162,6 +164,16 @@ func (s *stuck) watchHolder(e *attempt.Event) {
 			s.block(e)
 		}
 	}
+}
+
+// mayHideFailure reports whether a release's success proves nothing, because the lock drops its errors, and Redis has
+// not answered it. An older history keeps its verdict.
+func mayHideFailure(st *state.State, released *attempt.Event) bool {
+	if h := st.Header; h.Version < 8 || h.Traits == nil || !h.Traits.MuteRelease {
+		return false
+	}
+	last := released.Attempt.ReleaseRequests().Newest()
+	return last == nil || last.Reply == history.Error
 }
 
 // block notes that the lock may stay taken for one more lease. Among readers, the next release does
@@ -183,8 +195,10 @@ func (s *stuck) watchKey(e *attempt.Event) {
 		if s.st.HolderRenewed() || s.st.Retook {
 			s.beginLease(e)
 		} else {
-			s.by = s.st.Who
+			s.by, s.extension = s.st.Who, e
 		}
+	case history.Acquired:
+		s.grantExtension(e)
 	case history.Locked:
 		s.keeper = s.st.Owner // until it is granted the lock
 		s.owner = s.st.Owner
@@ -202,6 +216,16 @@ func (s *stuck) beginLease(e *attempt.Event) {
 	s.free, s.key = s.st.LeaseOver(), s.st.Now
 	s.life = e.Dur
 	s.gone, s.by = state.Ref{}, nil
+}
+
+// grantExtension begins a lease at the renewal by which a successful acquire has extended its own key, as a leader
+// does on each tick.
+func (s *stuck) grantExtension(acquired *attempt.Event) {
+	byOwner := s.by != nil && s.by == s.st.Owner
+	if e := s.extension; byOwner && e.Attempt == acquired.Attempt {
+		s.free, s.key = state.After(e.At, s.st.Lease), state.Ref{At: e.At, Seq: e.Seq}
+		s.by = nil
+	}
 }
 
 // livelock finds an acquire that wins the key again and again, while nobody gets the lock.

@@ -28,7 +28,7 @@ type vacancy struct {
 func (v *vacancy) event(e *attempt.Event) {
 	st := v.st
 	v.count()
-	if st.LastFault == st.Now || e.Kind == history.Crashed || e.Kind == history.Released && !e.Succeeded() {
+	if st.LastFault == st.Now || e.Kind == history.Crashed || v.isFailedRelease(e) {
 		v.cause = st.Now
 	}
 	v.holders, v.next, v.last = 0, nil, e.At
@@ -43,6 +43,13 @@ func (v *vacancy) event(e *attempt.Event) {
 	if len(st.Inside) > 0 && v.holders < st.Header.Permits && st.Active == 0 && slices.ContainsFunc(st.Clients, (*state.Client).Waits) {
 		v.next = st.LongestWaiter()
 	}
+}
+
+func (v *vacancy) isFailedRelease(e *attempt.Event) bool {
+	if e.Kind != history.Released {
+		return false
+	}
+	return !e.Succeeded() || e.Attempt.Closed != nil && mayHideFailure(v.st, e)
 }
 
 // count adds the time since the last event.

@@ -247,6 +247,9 @@ func (st *State) exit(c *Client) {
 // waiter could keep its key for ever.
 func (st *State) retakes(renewal *attempt.Event) bool {
 	c := st.Who
+	if st.extendsTermUnheard(renewal) {
+		return true
+	}
 	if c == nil || c != st.Owner || !c.Acquires() {
 		return false
 	}
@@ -254,6 +257,15 @@ func (st *State) retakes(renewal *attempt.Event) bool {
 		return true
 	}
 	return c.Locked.Seq <= c.Asked.Seq && st.leaseStart < c.Asked.At
+}
+
+// extendsTermUnheard reports whether a fault hit the request by which a claim's acquire has renewed its own key.
+// Nothing gives a claim back, so that lease stands although its client may not know.
+func (st *State) extendsTermUnheard(renewal *attempt.Event) bool {
+	if !st.Header.Claim || !renewal.SentIn(history.InAcquire) {
+		return false
+	}
+	return st.Who.SharesProcess(st.Owner) && renewal.Hits().Any()
 }
 
 // HolderRenewed reports whether the present renewal comes from the owner's process, during its lease.

@@ -28,6 +28,9 @@ type statement struct {
 // State returns a measured guarantee with its headline and its lines. The lock must have been probed.
 func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockGuarantee {
 	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed, seen: v.sightings(g, lock)}
+	if s.traits.KeyPerTick {
+		return s.ofKeyPerTick()
+	}
 	one, two, waits := "one holder", "two holders", "others wait"
 	switch {
 	case lock.Permits > 1:
@@ -48,6 +51,18 @@ func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockG
 		{Label: "measured", Text: s.method()},
 	}, func(l results.GuaranteeLine) bool { return l.Text == "" })
 	return g
+}
+
+// ofKeyPerTick returns the guarantee of a claim that only the periodic scenarios have tested.
+func (s statement) ofKeyPerTick() results.LockGuarantee {
+	s.g.Headline = "passes, as a claim with one key for each period"
+	s.g.Lines = []results.GuaranteeLine{
+		{Label: "two at once", Text: "if a job lasts into the next period"},
+		{Label: "runs again", Text: s.runsAgain()},
+		{Label: "no retry", Text: "while the period's key stands, also if the job fails or its server crashes"},
+		{Label: "not tested", Text: strings.Join(append([]string{"scenarios without a period"}, s.notTested()...), "; ")},
+	}
+	return s.g
 }
 
 func (s statement) headline() string {

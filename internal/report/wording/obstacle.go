@@ -57,6 +57,9 @@ func (form lockForm) obstacle(cell results.Strategy) string {
 
 // unseenKey warns that the lock's defects were named without a look at its key, or returns "".
 func (v Review) unseenKey() string {
+	if v.Probed != nil && v.Probed.KeyPerTick { // nobody can name such keys
+		return ""
+	}
 	if len(v.Open) == 0 || !slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.KeyUnused }) {
 		return ""
 	}

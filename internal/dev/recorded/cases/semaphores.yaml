@@ -129,7 +129,8 @@
 - lock: counter/one-expiry-for-all
   scenario: crash
   violations: stuck
-  defects: no-expiry
+  defects: unexplained?no-expiry
+  in-version-4: {violations: stuck, defects: no-expiry}
   fails: stuck
 
 - lock: counter-ok/two

@@ -45,7 +45,8 @@ var noExpiry = rule.Entry{
 			// Without a key to watch, a dead holder whose place never comes back shows the same.
 			died := death(w)
 			held := died != nil && died.Attempt.PhaseAt(died) == attempt.Holding
-			return rule.When(!w.Keyed() && held && !w.Asleep(), "the place of a dead holder was not freed within its lease").See(died)
+			return rule.When(!w.Keyed() && held && !w.Asleep(), "the place of a dead holder was not freed within its lease").
+				See(died).Unless(w.DeathUnderSharedTTL() != nil)
 		}),
 	},
 }

@@ -30,9 +30,9 @@ var waiterRenewsKey = rule.Entry{
 				return nil
 			}
 			byTry := n.Phase == attempt.Asking && !n.Effect.SentAtStart()
-			tookItForFree := n.VacancyCheck() != nil
+			tookItForFree, tookItForOwn := n.VacancyCheck() != nil, n.TermCheck() != nil
 			return rule.When(true, "%s renewed the key of %s while it waited for it", n.Thread, n.Effect.Owner).
-				See(n.Effect).Unless(!byTry || tookItForFree || n.HasOwnersToken())
+				See(n.Effect).Unless(!byTry || tookItForFree || tookItForOwn || n.HasOwnersToken())
 		}),
 	},
 }

@@ -65,11 +65,23 @@ func expiry(x *question.Expiry) Observation {
 
 func earlyEnd(x *question.EarlyEnd) Observation {
 	const invariant = "keep others out for the whole lease that the holder counts on"
+	if end := x.Permit().Ended; attempt.At(end) <= x.Gone {
+		return permitEnd(x, end)
+	}
 	if !x.Keyed() || x.Lost == nil {
 		return seen("another client got the lock within a holder's lease", invariant).see(x.Set)
 	}
 	return seen("a holder's key ended before its lease did", invariant).
 		with("the key of %s got %s, and was gone %s later", x.Thread, life(x.Set), rule.Span(x.Gone-x.Set.At)).see(x.Set, x.Lost)
+}
+
+func permitEnd(x *question.EarlyEnd, end *attempt.Event) Observation {
+	o := seen(senderOf(end)+" removed a holder's permit within its lease", "let each permit last for a whole lease, counted from the try that gets it")
+	if end.Client == "" {
+		o = seen("the key ended with all its permits, within a holder's lease", "extend the key's TTL with each permit, so that it outlasts them all")
+	}
+	return o.with("%s had waited for %s, and its permit was gone after %s of a lease of %s",
+		x.Thread, rule.Span(x.Locked.At-x.Asked.At), rule.Span(x.Gone-x.Set.At), rule.Span(x.Life)).see(x.Set, end)
 }
 
 func stay(s *question.Stay) Observation {

@@ -48,6 +48,11 @@ func Of(q question.Question, v *check.Violation) Observation {
 		return assurance(q)
 	case *question.Receipt:
 		return receipt(q)
+	case *question.Rerun:
+		if q.ClaimedDifferentKeys() {
+			return seen("two servers claimed different keys for one period", "name the key after the planned time of the tick, which is the same on all servers").
+				see(q.First.Locked, q.Second.Locked)
+		}
 	case *question.Crowd:
 		return seen("more clients were inside than there are permits", "grant a permit only while fewer unexpired ones exist than the limit")
 	case *question.Tokens:

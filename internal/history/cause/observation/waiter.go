@@ -28,6 +28,9 @@ func standingKey(k *question.StandingKey) Observation {
 }
 
 func wait(w *question.Wait) Observation {
+	if died := w.DeathUnderSharedTTL(); died != nil {
+		return seen("a dead holder's permit outlived its lease", "store the end of each permit, and let each acquire remove those that are over").see(died)
+	}
 	const invariant = "try again within a few seconds, and let a try succeed whenever nobody holds the lock"
 	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))
 	var o Observation

@@ -34,6 +34,12 @@ func (q *Rerun) Released() *attempt.Event {
 	return nil
 }
 
+// ClaimedDifferentKeys reports whether the last requests of the two acquires named different keys.
+func (q *Rerun) ClaimedDifferentKeys() bool {
+	first, second := q.First.Locked.Keys, q.Second.Locked.Keys
+	return first != "" && second != "" && first != second
+}
+
 // Lateness returns the faults that kept the second client from Redis until the claim had expired.
 func (q *Rerun) Lateness() attempt.Faults {
 	asked := q.Second.Asked.At

@@ -209,6 +209,21 @@ func (n *Renewal) VacancyCheck() *attempt.Event {
 	return nil
 }
 
+// TermCheck returns the read by which an acquire found its own key just before it extended the key, as a leader does
+// on each tick. Otherwise it returns nil.
+func (n *Renewal) TermCheck() *attempt.Event {
+	extend := n.Effect.Command()
+	if !n.Effect.SentIn(history.InAcquire) || !attempt.IsCommand("expire", "pexpire").Match(extend) {
+		return nil
+	}
+	read := n.Requests().Before(extend).Newest()
+	foundOwnKey := attempt.IsCommand("get", "hget", "hexists").Match(read) && n.HadKeyAt(read)
+	if !foundOwnKey || n.CreatedWithoutExpiry() != nil {
+		return nil
+	}
+	return read
+}
+
 func renewalAt(e *attempt.Event) *Renewal {
 	return &Renewal{e.Attempt, e.Phase, e}
 }

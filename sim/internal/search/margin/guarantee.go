@@ -93,6 +93,10 @@ func inputOf(c guarantee.Case) (runner.Input, error) {
 // measure finds all limits. It first finds the longest safe work, and then tries the faults during such work.
 func (m *measurer) measure() results.LockGuarantee {
 	g := results.LockGuarantee{Strategy: m.Lock.Name, MaxWorkMS: ms(m.Lock.MaxWork)}
+	if m.traits.KeyPerTick { // it keeps no two holders apart, so it has no such limits
+		g.WorkMS = g.MaxWorkMS
+		return g
+	}
 	longest, work := m.limitOfWork()
 	g.Limits, g.WorkMS = []results.Limit{longest}, ms(work)
 	c := m.calm
@@ -109,7 +113,7 @@ func (m *measurer) measure() results.LockGuarantee {
 		g.LeaseMS = ms(hold.Lease.Round(time.Millisecond))
 	}
 	if m.calm.Polled {
-		g.LeaseMS = ms(time.Duration(m.traits.Declared))
+		g.LeaseMS = ms(m.traits.ShorterLease(time.Duration(m.traits.Declared)))
 	}
 	g.Runs = m.runs
 	return g
@@ -141,7 +145,11 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 	if first.hold != nil && first.hold.Lasted > 0 {
 		tries = append(around(first.hold.Lasted), c.Work)
 	}
-	l := m.search(c, 1, tries, guarantee.LongestTime)
+	most := guarantee.LongestTime
+	if m.Lock.Permits > 1 && !m.traits.HasRenewals() { // the probe has seen the shortest life of a permit
+		most = m.traits.ShorterLease(most)
+	}
+	l := m.search(c, 1, tries, most)
 	declaresCap := m.traits.Cap.Meant || m.Lock.MaxHold > 0 || m.Lock.Spec // a spec has no other cap than max-renewals
 	l.Meant = l.BreaksMS > 0 && (declaresCap || first.hold != nil && first.hold.ReportsCap)
 	safe, breaks := fromMS(l.SafeMS), fromMS(l.BreaksMS)
@@ -176,7 +184,7 @@ func (m *measurer) limitOfFault(c guarantee.Case, hold guarantee.Hold, seed uint
 	if c.Kind == guarantee.Crash {
 		return m.waitAfterCrash(c, hold)
 	}
-	lease := cmp.Or(hold.Lease, c.Lease)
+	lease := cmp.Or(hold.Lease, m.traits.ShorterLease(c.Lease))
 	// The fault must come before the request that ends the weak moment is sent.
 	lead := max(lease/1000, guarantee.ShortestWork/4)
 	if c.Kind != guarantee.LateGrant {

@@ -39,6 +39,9 @@ func drawLock(random *rand.Rand, turn int) string {
 	if turn%4 == 0 {
 		style = kit.Styles[0]
 	}
+	if turn%8 == 5 {
+		style = kit.Designs[random.IntN(len(kit.Designs))]
+	}
 	if turn%5 >= 2 {
 		possible := slices.DeleteFunc(slices.Clone(kit.Mistakes), func(m kit.Mistake) bool { return !m.CanOccurIn(style) })
 		mistake = possible[random.IntN(len(possible))]

@@ -25,7 +25,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 	for _, some := range []map[string]simtest.Strategy{
 		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), startingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
 		setupLocks(), pollers(), LongWaiters(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(),
-		requestLocks(), queueLocks(), originLocks(), quorumLocks(),
+		requestLocks(), queueLocks(), originLocks(), quorumLocks(), designLocks(),
 	} {
 		maps.Copy(all, some)
 	}
@@ -122,6 +122,9 @@ func (s Style) with(declared simtest.Strategy, plants ...func(*mutex)) simtest.S
 	if s.Renewals > 0 {
 		declared.MaxHold = time.Duration(s.Renewals+1) * 3 * time.Second
 	}
+	if d := s.design; d != nil {
+		declared.Permits, declared.Claim = d.permits, d.claim
+	}
 	declared.New = func(e simtest.Env) (lock.Locker, error) {
 		return &s.build(e, func(m *mutex) {
 			for _, plant := range plants {
@@ -133,7 +136,7 @@ func (s Style) with(declared simtest.Strategy, plants ...func(*mutex)) simtest.S
 }
 
 func styleNamed(name string) Style {
-	all := slices.Concat(Styles, otherStyles)
+	all := slices.Concat(Styles, Designs, otherStyles)
 	i := slices.IndexFunc(all, func(s Style) bool { return s.Name == name })
 	if i < 0 {
 		panic(fmt.Sprintf("kit: there is no lock or style %q", name))

@@ -3,6 +3,7 @@ package kit
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -25,7 +26,12 @@ type Mistake struct {
 }
 
 // CanOccurIn reports whether a lock of the style can have the mistake.
-func (m Mistake) CanOccurIn(s Style) bool { return m.needs == nil || m.needs(s) }
+func (m Mistake) CanOccurIn(s Style) bool {
+	if s.design != nil {
+		return m.Name == None.Name || slices.Contains(s.design.mistakes, m.Name)
+	}
+	return m.needs == nil || m.needs(s)
+}
 
 // None leaves a style sound.
 var None = Mistake{Name: "none", Summary: "the sound lock", plant: func(*mutex) {}}

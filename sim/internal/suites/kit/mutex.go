@@ -21,6 +21,7 @@ type mutex struct {
 	simtest.Env
 	simtest.Methods
 	layout layout
+	tick   string // ends the key of a claim that has one for each period
 
 	every      time.Duration // between renewals; 0: the lock never renews
 	renewals   int           // the most that succeed in one hold; 0: no cap
@@ -61,7 +62,7 @@ func newMutex(e simtest.Env) *mutex {
 	m.grantedAt = func(sent time.Time) time.Time { return sent }
 	m.renewedAt = m.grantedAt
 	m.owns = func(ctx context.Context, token string) (bool, error) {
-		return m.layout.owns(ctx, m.Redis, m.Key, token)
+		return m.layout.owns(ctx, m.Redis, m.Key+m.tick, token)
 	}
 	m.listen = func(ctx context.Context, sub *redis.PubSub) error {
 		_, err := receive(ctx, sub, m.around(m.longestNap))

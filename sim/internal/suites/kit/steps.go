@@ -12,7 +12,7 @@ import (
 func (m *mutex) script(source string) step {
 	s := redis.NewScript(source)
 	return func(ctx context.Context, token string) (bool, error) {
-		return s.Run(ctx, m.Redis, []string{m.Key}, token, m.Lease.Milliseconds()).Bool()
+		return s.Run(ctx, m.Redis, []string{m.Key + m.tick}, token, m.Lease.Milliseconds()).Bool()
 	}
 }
 
@@ -37,7 +37,7 @@ func either(first, second step) step {
 }
 
 func (m *mutex) absent(ctx context.Context, _ string) (bool, error) {
-	n, err := m.Redis.Exists(ctx, m.Key).Result()
+	n, err := m.Redis.Exists(ctx, m.Key+m.tick).Result()
 	return n == 0, err
 }
 

@@ -18,6 +18,8 @@ type Style struct {
 	Fenced    bool
 	Reentrant bool
 	Renewals  int // if not 0, it stops its holder when one more is due
+
+	design *design // nil for a mutex
 }
 
 type (
@@ -95,6 +97,9 @@ func (s Style) build(e simtest.Env, plant func(*mutex)) *mutex {
 	}[s.Waiter]
 	signal := map[waiter]step{subscribes: m.publish, blocks: m.push}[s.Waiter]
 	m.draw = m.drawFence()
+	if s.design != nil {
+		s.design.plant(m)
+	}
 	plant(m)
 	// These come last, so that a mistake in take or free keeps them.
 	if s.Fenced {

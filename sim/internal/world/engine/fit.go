@@ -214,8 +214,9 @@ func (j Job) Faults() []chaos.Plan {
 		if f.On == string(history.Locked) && !keyed {
 			atGrant(f)
 		}
-		// Others enter a semaphore at any time, which says nothing about the victim's lease.
-		if f.Until == string(history.Expired) && !keyed || f.Until == string(history.Entered) && j.Strategy.Permits > 1 {
+		// Others enter and leave a semaphore at any time, which says nothing about the victim's lease.
+		awaitsRival := f.Until == string(history.Entered) || f.Until == string(history.Released) && j.Scenario.FitToLock
+		if f.Until == string(history.Expired) && !keyed || awaitsRival && j.Strategy.Permits > 1 {
 			forLease(f, j.Scenario.Lease)
 		}
 	}

@@ -174,7 +174,7 @@ func (j Job) Header(mode string) history.Header {
 	h.UnfencedReads, h.Period = s.Client.UnfencedReads, int64(s.Client.Period())
 	lock := j.Strategy.Info()
 	lock.Describe(&h)
-	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), j.needsSeveralKeys(), j.needsRenewals(), j.Unplayable); h.NotApplicable != "" {
+	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), j.needsSeveralKeys(), j.needsRenewals(), j.needsLastingKey(), j.Unplayable); h.NotApplicable != "" {
 		h.MinSections = 0
 	}
 	for _, f := range s.Faults {

@@ -54,6 +54,14 @@ func (j Job) needsSeveralKeys() string {
 	return ""
 }
 
+// needsLastingKey returns why the lock does not mean to keep the scenario's clients apart, or "".
+func (j Job) needsLastingKey() string {
+	if j.Traits != nil && j.Traits.KeyPerTick && j.Scenario.Client.Period() == 0 {
+		return "the claim has one key for each period, and the scenario has no period"
+	}
+	return ""
+}
+
 // needsRenewals returns why the scenario's work, which ends at a renewal, would never end early. Otherwise it returns "".
 func (j Job) needsRenewals() string {
 	endsAtRenewal := j.Scenario.Client.StopsAtFault && slices.Contains(j.Scenario.Happens, "renewal")

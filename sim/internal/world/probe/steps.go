@@ -49,6 +49,8 @@ var steps = []step{
 		do:   (*findings).adoptOwnLease,
 	},
 	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
+	{when: (*findings).mayHaveKeyPerTick, do: func(f *findings) { f.KeyPerTick = f.hasKeyPerTick() }, mayDie: true},
+	{when: (*findings).mayHaveShortPermits, do: (*findings).measurePermit, mayDie: true},
 	{when: (*findings).mayHaveResidents, do: func(f *findings) { f.Residents = f.findResidents() }, mayDie: true},
 	{when: (*findings).mayHaveCap, do: (*findings).measureCap, mayDie: true},
 	{
