@@ -64,7 +64,10 @@ func TestOrderOfDefects(t *testing.T) {
 			[]string{"no-renewal+no-deadline lost-update", "goroutine-leak leak pause"}, "goroutine-leak no-renewal no-deadline<no-renewal",
 		},
 		"a possible consequence at another line stands alone": {
-			[]string{"ignores-context@3 blocked", "goroutine-leak@7 leak"}, "ignores-context goroutine-leak",
+			[]string{"unchecked-release@3 overlap", "waiter-deletes-key@3 overlap pause", "waiter-deletes-key@7 overlap pause"}, "unchecked-release waiter-deletes-key",
+		},
+		"a fix that is not printed cures nothing": {
+			[]string{"renewal-stops+no-deadline overlap pause", "late-grant-trusted overlap message"}, "renewal-stops no-deadline<renewal-stops late-grant-trusted",
 		},
 		"three mistakes of one release need three changes": {
 			[]string{"release-not-retried@9 orphan refuse", "release-under-ended-context@9 orphan", "release-leaves-key@9 orphan"},

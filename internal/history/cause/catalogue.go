@@ -27,7 +27,7 @@ const (
 const Livelock = "livelock"
 
 // Catalogue lists all defects and limits. Each stands before those that it overrides. If two match a question
-// and neither declares a relation, a defect wins against a limit; otherwise their order here decides.
+// and neither declares a relation, their order here decides: limits come first, and then the alphabet.
 var Catalogue = byPrecedence(slices.Concat(entriesOf(Limit, limit.All), entriesOf(Defect, defect.All)))
 
 // entriesOf sets the kind of entries, and sorts them by name.

@@ -1,7 +1,6 @@
 package cause_test
 
 import (
-	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -12,7 +11,8 @@ import (
 )
 
 // TestRecorded judges each stored history. For each of its questions, it also checks that the entries which
-// match have declared their relations, and that a shuffled catalogue gives the same answer.
+// match have declared their relations, and that a shuffled catalogue gives the same answer. On a push, it
+// checks that the histories test each rule and each relation.
 func TestRecorded(t *testing.T) {
 	catalogue := cause.Catalogue
 	var shuffled [][]*cause.Entry
@@ -25,8 +25,10 @@ func TestRecorded(t *testing.T) {
 			t.Errorf(format, a, b)
 		}
 	}
+	covered := newCoverage(catalogue)
 	cause.OnQuestion(t, func(q question.Question) {
 		matches := matching(catalogue, q)
+		covered.add(q, matches)
 		for i, a := range matches {
 			for _, b := range matches[i+1:] {
 				if !a.Beats(b) && !b.Beats(a) {
@@ -44,7 +46,13 @@ func TestRecorded(t *testing.T) {
 			}
 		}
 	})
-	judgeAll(t)
+	judged := judgeAll(t)
+	t.Cleanup(func() { // after the parallel subtests
+		if int(judged.Load()) == len(cases()) {
+			covered.checkRules(t)
+			covered.checkRelations(t)
+		}
+	})
 }
 
 func matching(catalogue []*cause.Entry, q question.Question) []*cause.Entry {
@@ -63,17 +71,6 @@ func TestRelationsNameEntriesWithACommonQuestion(t *testing.T) {
 			if !common && name != rule.AllLimits {
 				t.Errorf("%s declares a relation to %q, which answers none of its questions", e.Name, name)
 			}
-		}
-	}
-}
-
-func TestADefectWinsAgainstALimitUnlessOneSaysOtherwise(t *testing.T) {
-	matchesAll := []rule.Rule{{About: reflect.TypeFor[*question.Misbehaviour](), Match: func(question.Question) *rule.Clue { return &rule.Clue{} }}}
-	for want, overrides := range map[string][]string{"no-renewal?": nil, "cap?": {"no-renewal"}} {
-		limit := &cause.Entry{Name: "cap", Kind: cause.Limit, Rules: matchesAll, Overrides: overrides}
-		defect := &cause.Entry{Name: "no-renewal", Kind: cause.Defect, Rules: matchesAll}
-		if got := cause.Answer([]*cause.Entry{limit, defect}, &question.Misbehaviour{}); got != want {
-			t.Errorf("if the limit overrides %q, the answer is %s, want %s", overrides, got, want)
 		}
 	}
 }

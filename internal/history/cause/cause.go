@@ -10,7 +10,6 @@ package cause
 
 import (
 	"cmp"
-	"reflect"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history/attempt"
@@ -63,7 +62,7 @@ func provenDefect(catalogue []*Entry, q question.Question) (m match, found bool)
 	return match{}, false
 }
 
-// bestMatch returns the match that no other beats. If a limit and a defect match and declare no relation, the defect wins.
+// bestMatch returns the match that no other beats.
 func bestMatch(catalogue []*Entry, q question.Question) match {
 	fallback := noAnswer
 	for i, entry := range catalogue {
@@ -73,9 +72,6 @@ func bestMatch(catalogue []*Entry, q question.Question) match {
 			case found == nil:
 				continue
 			case found.Doubt == rule.Proven:
-				if stronger := defectBeside(entry, catalogue[i+1:], q); stronger != nil {
-					return *stronger
-				}
 				m := matchOf(entry, n, found, q)
 				if m.why.Suspected = fallback.Suspected; found.Refined {
 					m.why.Suspected = cmp.Or(m.why.Suspected, defectAmong(catalogue[i+1:], q))
@@ -96,26 +92,6 @@ func bestMatch(catalogue []*Entry, q question.Question) match {
 		return match{why: why, culprit: found.Culprit}
 	}
 	return match{why: fallback, culprit: q.Culprit()}
-}
-
-// defectBeside returns a defect that answers the question, and that the limit e does not beat. It returns nil if
-// there is none, or if e is no limit.
-func defectBeside(e *Entry, later []*Entry, q question.Question) *match {
-	if e.Kind != Limit {
-		return nil
-	}
-	about := reflect.TypeOf(q)
-	var unbeaten []*Entry
-	for _, other := range later {
-		if slices.ContainsFunc(other.Rules, func(r rule.Rule) bool { return r.About == about }) && !e.Beats(other) {
-			unbeaten = append(unbeaten, other)
-		}
-	}
-	// A broken rule has no entry. It is the answer only if no entry matches.
-	if m := bestMatch(unbeaten, q); KindOf(m.why.Name) == Defect && !defect.IsRuleName(m.why.Name) {
-		return &m
-	}
-	return nil
 }
 
 // defectAmong returns the defect with which some entries answer a question, or "".

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
@@ -10,12 +11,34 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 )
 
-// This file decides which causes are consequences: their step would have been right without an earlier defect.
+// This file alone decides what is a consequence of what:
+//
+//   - [answerAtOrigin] replaces a symptom with the mistake behind it.
+//   - [markConsequence] and [markProlonged] note the earlier defect in one run.
+//   - [RootOf] chooses, from the defects of all runs, the one whose fix removes another.
+
+// answerAtOrigin is like [answer], but names the mistake behind a symptom; see [question.Origin]. It never replaces
+// a limit, and the symptom's name still accepts the violation.
+func answerAtOrigin(q question.Question) (check.Attribution, *attempt.Event) {
+	symptom, culprit := answer(Catalogue, q)
+	if KindOf(symptom.Name) == Limit {
+		return symptom, culprit
+	}
+	origin := question.Origin(q)
+	if origin == nil {
+		return symptom, culprit
+	}
+	why, culprit := answer(Catalogue, origin)
+	if why.Suspected = symptom.Suspected; KindOf(symptom.Name) == Defect && symptom.Name != why.Name {
+		why.Suspected = symptom.Name
+	}
+	return why, culprit
+}
+
+// markConsequence sets the Follows of an answer whose step would have been right without an earlier defect.
 //
 // Only what a lock failed to do, or did at the wrong time, can be one. An entry without a grant, or a change of
 // another's key, is wrong in itself.
-
-// markConsequence sets the Follows of the answer to a question.
 func markConsequence(why *check.Attribution, q question.Question) {
 	if KindOf(why.Name) == Limit {
 		return
@@ -132,10 +155,75 @@ func defectOf(q question.Question) string {
 	return ""
 }
 
-// prolongedBy names the defect without which a lock-out would have ended with the lease, or returns "".
-func prolongedBy(r *attempt.Run, v *check.Violation) string {
+// markProlonged notes the defect without which a lock-out would have ended with the lease.
+func markProlonged(why *check.Attribution, r *attempt.Run, v *check.Violation) {
 	if key := keyInTheWay(r, v); key != nil && key.Dur == 0 && r.Traits().HasNoLease() {
-		return "no-expiry"
+		why.Follows = cmp.Or(why.Follows, "no-expiry")
 	}
-	return ""
+}
+
+// Shown is what all runs of one lock show of a defect.
+type Shown struct {
+	Name, Follows string
+	Lines         []string // of the user's code
+	Minor         bool
+	LibraryFlaw   bool
+
+	NeedsNoFault, NeedsRareFault bool
+}
+
+// RootOf returns the defect whose fix removes d, which may be d itself. follows reports whether the defect
+// that d follows is among all; in doubt, a defect counts by itself.
+func RootOf(d *Shown, all []*Shown) (root *Shown, follows bool) {
+	first := d
+	for range all {
+		earlier := first.earlierAmong(all)
+		if earlier == nil {
+			return cmp.Or(first.cureAmong(all), first), first != d
+		}
+		first = earlier
+	}
+	return d, true // the runs disagree about which came first
+}
+
+// earlierAmong returns the defect that d follows, or nil.
+func (d *Shown) earlierAmong(all []*Shown) *Shown {
+	for _, other := range all {
+		if other.Name == d.Follows && other.mayStandFor(d) {
+			return other
+		}
+	}
+	return nil
+}
+
+// cureAmong returns a defect whose fix cures d, or nil. That defect is a root, because a report prints no other fix.
+func (d *Shown) cureAmong(all []*Shown) *Shown {
+	for _, other := range all {
+		if !other.mayStandFor(d) || !other.cures(d) {
+			continue
+		}
+		if other.earlierAmong(all) == nil && other.cureAmong(all) == nil {
+			return other
+		}
+	}
+	return nil
+}
+
+// mayStandFor reports whether a finding may list the other defect below d.
+func (d *Shown) mayStandFor(other *Shown) bool {
+	hidesSerious := d.Minor && !other.Minor
+	return d.Name != other.Name && !d.LibraryFlaw && !hidesSerious
+}
+
+func (d *Shown) cures(other *Shown) bool {
+	playsDown := d.NeedsRareFault && other.NeedsNoFault // the finding has only the proof of d
+	if playsDown || other.LibraryFlaw {
+		return false
+	}
+	entry, _ := Lookup(d.Name)
+	if slices.Contains(entry.CuresAtLine, other.Name) {
+		isElsewhere := func(line string) bool { return !slices.Contains(d.Lines, line) }
+		return len(other.Lines) > 0 && !slices.ContainsFunc(other.Lines, isElsewhere)
+	}
+	return slices.Contains(entry.Cures, other.Name)
 }

@@ -64,6 +64,12 @@ func Answer(catalogue []*Entry, q question.Question) string {
 	return why.Name + "?" + why.Suspected
 }
 
+// Winner returns the rule that answers a question, as ENTRY/RULE.
+func Winner(catalogue []*Entry, q question.Question) string {
+	why, _ := answer(catalogue, q)
+	return why.Name + "/" + why.RuleName
+}
+
 // OnQuestion calls f with each question that any judge asks until the test ends.
 func OnQuestion(t *testing.T, f func(q question.Question)) {
 	original := Catalogue

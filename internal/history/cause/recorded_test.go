@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -27,9 +28,12 @@ func judge(t *testing.T, c recorded.Case, file string) (got, want recorded.Diagn
 }
 
 // judgeAll checks the diagnosis of each stored history, or of a sample in a plain go test.
-func judgeAll(t *testing.T) {
+// It counts the cases that are done.
+func judgeAll(t *testing.T) *atomic.Int64 {
+	var done atomic.Int64
 	for _, c := range testneeds.AllInCI(t, 4, cases()) {
 		if c.Dies {
+			done.Add(1)
 			continue
 		}
 		t.Run(c.Name, func(t *testing.T) {
@@ -40,8 +44,10 @@ func judgeAll(t *testing.T) {
 					t.Errorf("%s (-want +got):\n%s", file, diff)
 				}
 			}
+			done.Add(1)
 		})
 	}
+	return &done
 }
 
 func TestEachHistoryHasACase(t *testing.T) {

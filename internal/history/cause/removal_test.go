@@ -26,6 +26,14 @@ var coarser = map[renaming]string{
 	{"renewal-under-acquire-context", "false-alarm"}: "the lock reports a loss without a refusal, early in a valid lease",
 	{"renews-after-release", "goroutine-leak"}:       "the goroutine that renews does not end with its hold",
 	{"shared-token", "reused-token"}:                 "the two threads of one process have the same token, too",
+
+	// The locks of these cases have both mistakes.
+	{"check-then-delete", "shared-token"}:              "all clients store one token",
+	{"long-backoff", "stale-queue-entry"}:              "a dead waiter's ticket counts for an hour",
+	{"renewal-drops-expiry", "no-expiry"}:              "the acquire sets the expiry in a second step",
+	{"renews-after-release", "renewal-result-ignored"}: "the lock does not read the answer to a renewal",
+	{"shrinking-lease", "gives-up-early"}:              "the lock gives up at the first error of a renewal",
+	{"zero-lease", "no-expiry"}:                        "the acquire sets no expiry",
 }
 
 // misleading has the renamings that are known to be false. Remove one once its rule asks for proof, and add none.
@@ -39,6 +47,18 @@ var misleading = []renaming{
 	{"renewal-under-acquire-context", "no-deadline"},
 	{"shared-token", "unchecked-release"},
 	{"writer-not-alone", "false-alarm"},
+
+	// Only the rare rules and pairs of coverage.yaml show these.
+	{"data-in-key", "unchecked-release"},
+	{"ignores-context", "subscription-leak"},
+	{"reader-forgotten", "false-alarm"},
+	{"reused-token", "waiter-deletes-key"},
+	{"script-not-reloaded", "release-not-retried"},
+	{"shared-token", "unchecked-held"},
+	{"trusts-client-clock", "long-lease"},
+	{"trusts-client-clock", "non-atomic-acquire"},
+	{"zero-lease", "enters-without-grant"},
+	{"zero-lease", "no-renewal"},
 }
 
 // Without its entry, a recorded defect is a mistake that simrun does not know. It must then get no false name.

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"cmp"
 	"fmt"
 	"sort"
 
@@ -29,7 +28,7 @@ func markSevere(r *attempt.Run, v *check.Violation) {
 		why.Severe, why.NeedsName = reason != "", isCommon && inLibrary
 		if why.Severe && isMinor(why.Name) {
 			why.Evidence += "; that is not minor, because " + reason
-			why.Follows = cmp.Or(why.Follows, prolongedBy(r, v))
+			markProlonged(why, r, v)
 		}
 	}
 }

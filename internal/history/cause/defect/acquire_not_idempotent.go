@@ -29,7 +29,7 @@ var acquireNotIdempotent = rule.Entry{
 	Minor:     true,
 	Example:   rule.Example{Scenario: "reply-lost"},
 	Overrides: []string{"acquire-leaves-key", "release-leaves-key"},
-	YieldsTo:  []string{"cut-off", "late-request", "lost-key"},
+	YieldsTo:  []string{"cut-off", "late-request"},
 	Rules: []rule.Rule{
 		rule.On("late-try-counted", func(o *question.Orphan) *rule.Clue {
 			late := o.LateEntry()

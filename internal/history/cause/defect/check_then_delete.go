@@ -19,9 +19,9 @@ var checkThenDelete = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRelease},
 	},
-	Cures:     []string{"shared-token"},
+	Cures:     []string{"reused-token", "shared-token"},
 	Example:   rule.Example{Scenario: "check-then-delete"},
-	Overrides: []string{"unchecked-release", "reused-token"},
+	Overrides: []string{"unchecked-release", "reused-token", "shared-token"},
 	Rules: []rule.Rule{
 		rule.On("late-delete", func(m *question.Removal) *rule.Clue {
 			if m.Phase == attempt.Holding || m.Overwrites {

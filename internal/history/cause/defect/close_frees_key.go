@@ -16,9 +16,8 @@ var closeFreesKey = rule.Entry{
 		Steps:   []string{"leave the key to the holder's own release, or to its expiry"},
 		By:      rule.Caller,
 	},
-	CuresAtLine: []string{"unchecked-release"},
-	Example:     rule.Example{Scenario: "shutdown"},
-	Overrides:   []string{"early-release", "unchecked-release"},
+	Example:   rule.Example{Scenario: "shutdown"},
+	Overrides: []string{"early-release", "unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("key-removed", func(m *question.Removal) *rule.Clue {
 			// A holder that closes its own lock records that when Close has returned.

@@ -17,11 +17,8 @@ var dataInKey = rule.Entry{
 		Condition: "old code still looks for the data in the lock's key, so " + rule.StopOldCode,
 		By:        rule.Caller,
 	},
-	Example: rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides: []string{
-		rule.AllLimits, "acquire-leaves-key", "acquire-not-idempotent", "long-lease", "no-expiry", "release-leaves-key", "release-not-retried", "release-under-ended-context",
-		"renewal-drops-expiry", "renewal-retakes-key", "renews-after-release", "unchecked-release", "unchecked-renewal", "check-then-extend",
-	},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
+	Overrides: []string{rule.AllLimits, "acquire-leaves-key", "release-leaves-key", "renewal-drops-expiry", "renewal-retakes-key", "unchecked-release", "unchecked-renewal", "non-atomic-acquire", "waiter-renews-key"},
 	Rules: []rule.Rule{
 		rule.On("standing-key", func(o *question.StandingKey) *rule.Clue { return wroteData(o.Locked) }),
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue { return wroteData(o.Locked) }),

@@ -24,7 +24,7 @@ var falseAlarm = rule.Entry{
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 20s"},
 	Overrides: []string{"renewal-stops"},
-	YieldsTo:  []string{"cap", "clock-skew", "cut-off", "early-close", "fixed-lease", "lost-key", "paused-holder", "slow-network"},
+	YieldsTo:  []string{"cap", "clock-skew", "cut-off", "early-close", "lost-key", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("earlier-hold", func(a *question.Abort) *rule.Clue {
 			late := a.StaleReply

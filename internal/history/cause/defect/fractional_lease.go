@@ -24,7 +24,7 @@ var fractionalLease = rule.Entry{
 		},
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nlease: 4900ms\nwork: 1s\nlimit: 20s"},
-	Overrides: []string{rule.AllLimits, "renewal-stops", "sticky-error"},
+	Overrides: []string{rule.AllLimits, "renewal-stops"},
 	Rules: []rule.Rule{
 		rule.On("acquire", func(w *question.Wait) *rule.Clue { return refusedFraction(w.Run, w.Thread, w.Log) }),
 		rule.On("renewal", func(x *question.Expiry) *rule.Clue {

@@ -21,7 +21,7 @@ var givesUpEarly = rule.Entry{
 	},
 	Example:   rule.Example{Scenario: "renewal-fails-once"},
 	Overrides: []string{"false-alarm", "renewal-stops"},
-	YieldsTo:  []string{"cap", "early-close", "fixed-lease", "lost-key"},
+	YieldsTo:  []string{"cap"},
 	Rules: []rule.Rule{
 		rule.On("short-fault", func(a *question.Abort) *rule.Clue {
 			return rule.When(a.Blip() && a.Hasty(), "%s gave up after a short fault, with %s of its lease left", a.Thread, rule.Span(a.Remaining)).See(a.Hindrances.Fired())

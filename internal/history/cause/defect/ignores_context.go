@@ -31,7 +31,6 @@ var ignoresContext = rule.Entry{
 		},
 	},
 	ForeignMistake: "a call blocks long after its time is up",
-	CuresAtLine:    []string{"goroutine-leak", "subscription-leak"},
 	Example:        rule.Example{Scenario: "two-keys"},
 	Overrides:      []string{"goroutine-leak", "subscription-leak"},
 	Rules: []rule.Rule{

@@ -19,8 +19,8 @@ var keyLeak = rule.Entry{
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides: []string{"no-expiry", "renewal-drops-expiry"},
-	YieldsTo:  []string{"forbidden-command", "foreign-key"},
+	Overrides: []string{"renewal-drops-expiry"},
+	YieldsTo:  []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("left-key", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Left == history.LeftKey, "%s", b.Text)

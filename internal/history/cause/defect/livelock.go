@@ -21,8 +21,7 @@ var livelock = rule.Entry{
 		By:       rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s\nlimit: 30s"},
-	Overrides: []string{"release-keeps-state", "sticky-error"},
-	YieldsTo:  []string{"clock-skew"},
+	Overrides: []string{"sticky-error"},
 	Rules: []rule.Rule{
 		rule.On("futile-wins", func(w *question.Wait) *rule.Clue {
 			wins := w.FutileWins()

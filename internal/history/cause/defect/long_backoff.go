@@ -20,7 +20,7 @@ var longBackoff = rule.Entry{
 		Edits:    []rule.Edit{rule.EditRetry},
 	},
 	Example:   rule.Example{Scenario: "crash"},
-	Overrides: []string{"stale-queue-entry"},
+	Overrides: []string{"stale-queue-entry", "ignores-context"},
 	YieldsTo:  []string{"cut-off", "lock-order"},
 	Rules: []rule.Rule{
 		rule.On("asleep", func(w *question.Wait) *rule.Clue {

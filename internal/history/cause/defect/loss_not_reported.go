@@ -23,7 +23,7 @@ var lossNotReported = rule.Entry{
 		Edits:    []rule.Edit{rule.EditStopOnLoss, rule.EditRenew, rule.EditValidFor},
 	},
 	Omission:  true,
-	Cures:     []string{"no-deadline", "renewal-result-ignored"},
+	Cures:     []string{"late-grant-trusted"},
 	Example:   rule.Example{Scenario: "last-moment"},
 	Overrides: []string{"no-deadline", "renewal-result-ignored"},
 	YieldsTo:  []string{"early-close", "late-write", "paused-holder"},

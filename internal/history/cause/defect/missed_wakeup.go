@@ -17,9 +17,8 @@ var missedWakeup = rule.Entry{
 		Steps:   []string{"try once the subscription is confirmed, after each message, and at least every second, until {time is up}"},
 		By:      rule.Author,
 	},
-	Cures:     []string{"long-backoff"},
 	Example:   rule.Example{Style: "subscribed", Scenario: "crash"},
-	Overrides: []string{"long-backoff", "stale-queue-entry"},
+	Overrides: []string{"long-backoff"},
 	YieldsTo:  []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("no-message", func(w *question.Wait) *rule.Clue {

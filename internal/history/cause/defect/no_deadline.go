@@ -24,7 +24,7 @@ var noDeadline = rule.Entry{
 		By:       rule.Caller,
 		Edits:    []rule.Edit{rule.EditValidFor},
 	},
-	Cures:    []string{"late-grant-trusted", "lease-counted-from-reply", "no-margin"},
+	Cures:    []string{"late-grant-trusted"},
 	Example:  rule.Example{Scenario: "last-moment"},
 	YieldsTo: []string{"cut-off", "early-close", "late-write", "paused-holder", "slow-rollback"},
 	Rules: []rule.Rule{

@@ -22,7 +22,7 @@ var noExpiry = rule.Entry{
 	},
 	CuresAtLine: []string{"waiter-renews-key"},
 	Example:     rule.Example{Scenario: "crash-between-commands"},
-	Overrides:   []string{"livelock", "long-lease"},
+	Overrides:   []string{"livelock"},
 	YieldsTo:    []string{"clock-skew", "forbidden-command", "foreign-key"},
 	Rules: []rule.Rule{
 		rule.On("created-without", func(o *question.StandingKey) *rule.Clue {

@@ -21,7 +21,6 @@ var noMargin = rule.Entry{
 	Minor:     true,
 	Example:   rule.Example{Scenario: "last-moment"},
 	Overrides: []string{"lease-counted-from-reply", "no-deadline"},
-	YieldsTo:  []string{"late-write"},
 	Rules: []rule.Rule{
 		rule.On("last-moment", func(s *question.Stay) *rule.Clue {
 			off := min(attempt.At(s.Noticed), attempt.At(s.Checked)) - s.Due

@@ -31,7 +31,7 @@ var noRenewal = rule.Entry{
 		Instead:   insteadOfRenewals,
 	},
 	Omission: true,
-	Cures:    []string{"loss-not-reported"},
+	Cures:    []string{"late-grant-trusted", "loss-not-reported", "no-deadline"},
 	Example:  rule.Example{Scenario: "expiry"},
 	YieldsTo: []string{"cut-off", "fixed-lease", "paused-holder"},
 	Rules: []rule.Rule{

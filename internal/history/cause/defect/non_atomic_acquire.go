@@ -21,7 +21,7 @@ var nonAtomicAcquire = rule.Entry{
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},
 	Example:   rule.Example{Scenario: "thundering-herd"},
-	Overrides: []string{"waiter-deletes-key"},
+	Overrides: []string{"waiter-deletes-key", "enters-without-grant"},
 	YieldsTo:  []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {

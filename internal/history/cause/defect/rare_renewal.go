@@ -19,10 +19,9 @@ var rareRenewal = rule.Entry{
 		},
 		By: rule.Caller,
 	},
-	CuresAtLine: []string{"loss-not-reported"},
-	Example:     rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
-	Overrides:   []string{"renewal-stops"},
-	YieldsTo:    []string{"cap", "cut-off", "early-close", "paused-holder", "slow-network"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
+	Overrides: []string{"renewal-stops"},
+	YieldsTo:  []string{"cut-off", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("only-try", func(x *question.Expiry) *rule.Clue { return onlyTry(x.Hold, x.Hindrances) }),
 	},

@@ -23,6 +23,7 @@ var readerForgotten = rule.Entry{
 	},
 	Example:   rule.Example{Style: "reader", Scenario: "long-readers"},
 	Overrides: []string{"false-alarm", "renewal-stops", "writer-not-alone"},
+	YieldsTo:  []string{"cap"},
 	Rules: append(onIntrusion(forgotten),
 		rule.On("lost-place", func(a *question.Abort) *rule.Clue {
 			if !a.IsReader(a.Thread) || question.Intruder(a.Hold) != nil {

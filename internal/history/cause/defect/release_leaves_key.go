@@ -30,8 +30,8 @@ var releaseLeavesKey = rule.Entry{
 		},
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides: []string{"acquire-leaves-key", "livelock"},
-	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "late-request", "lock-order", "lost-key"},
+	Overrides: []string{"acquire-leaves-key"},
+	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("timed-out-unsent", func(o *question.Orphan) *rule.Clue {
 			unsent := o.UnsentRelease()

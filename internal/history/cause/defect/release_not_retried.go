@@ -27,7 +27,7 @@ var releaseNotRetried = rule.Entry{
 	},
 	Minor:     true,
 	Example:   rule.Example{Scenario: "refused-release"},
-	Overrides: []string{"acquire-not-idempotent", "release-leaves-key", "release-under-ended-context"},
+	Overrides: []string{"release-leaves-key", "release-under-ended-context"},
 	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("failed-release", func(o *question.Orphan) *rule.Clue {

@@ -19,7 +19,6 @@ var releaseUnderEndedContext = rule.Entry{
 	ForeignMistake: "the release gives up when its caller has been cancelled",
 	Example:        rule.Example{Scenario: "cancelled-release"},
 	Overrides:      []string{"acquire-not-idempotent", "release-leaves-key"},
-	YieldsTo:       []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("gave-up", func(o *question.Orphan) *rule.Clue {
 			endedByShutdown := o.AfterRelease() && o.JobEnded() && o.Releasing.HasEndedContext()

@@ -23,7 +23,7 @@ var renewalResultIgnored = rule.Entry{
 		Edits:    []rule.Edit{rule.EditStopOnLoss, rule.EditRenew},
 	},
 	Example:   rule.Example{Scenario: "eviction"},
-	Overrides: []string{"lease-counted-from-reply", "no-deadline", "own-token-trusted"},
+	Overrides: []string{"no-deadline", "own-token-trusted"},
 	Rules: []rule.Rule{
 		rule.On("refusal-ignored", func(s *question.Stay) *rule.Clue {
 			if s.Warned == nil {

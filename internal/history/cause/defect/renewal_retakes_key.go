@@ -23,8 +23,8 @@ var renewalRetakesKey = rule.Entry{
 		Edits:    []rule.Edit{rule.EditRenew},
 	},
 	Example:   rule.Example{Scenario: "resurrect-evicted"},
-	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent", "lease-counted-from-reply", "no-deadline", "release-leaves-key", "release-not-retried", "renewal-result-ignored"},
-	YieldsTo:  []string{"cut-off", "late-request", "late-write", "lost-key"},
+	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent", "no-deadline", "release-leaves-key", "release-not-retried", "renewal-result-ignored"},
+	YieldsTo:  []string{"late-request", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("during-hold", func(s *question.Stay) *rule.Clue {
 			// Without renewals, only a late copy of the acquire can create the key again.

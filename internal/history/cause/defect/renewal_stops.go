@@ -25,9 +25,9 @@ var renewalStops = rule.Entry{
 		First:    raiseCap,
 		Instead:  declareCap,
 	},
-	CuresAtLine: []string{"no-deadline"},
-	Example:     rule.Example{Scenario: "renewal-fails-once"},
-	YieldsTo:    []string{"cap", "clock-skew", "cut-off", "early-close", "lost-key", "paused-holder", "slow-network"},
+	Cures:    []string{"no-deadline"},
+	Example:  rule.Example{Scenario: "renewal-fails-once"},
+	YieldsTo: []string{"cap", "clock-skew", "cut-off", "early-close", "lost-key", "paused-holder", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("abandoned", func(x *question.Expiry) *rule.Clue { return abandonment(x.Hold, x.Due, x.Hindrances) }),
 		rule.On("abandoned-abort", func(a *question.Abort) *rule.Clue { return abandonment(a.Hold, a.End(), a.Hindrances) }),

@@ -16,8 +16,8 @@ var renewalUnderAcquireContext = rule.Entry{
 		By:      rule.Caller,
 	},
 	Example:   rule.Example{Scenario: "overrun"},
-	Overrides: []string{"false-alarm", "gives-up-early", "no-deadline", "no-margin", "no-renewal", "renewal-retakes-key"},
-	YieldsTo:  []string{"clock-skew", "cut-off", "early-close", "late-write"},
+	Overrides: []string{"false-alarm", "no-deadline", "no-renewal", "renewal-retakes-key"},
+	YieldsTo:  []string{"cut-off", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Traits().NeedsContext, "no renewal of %s came after the context of its acquire had ended", x.Thread)

@@ -21,9 +21,8 @@ var scriptNotReloaded = rule.Entry{
 		Steps:   []string{"when EVALSHA answers NOSCRIPT, send the script with EVAL at once, as {script} does; do so for every script"},
 		By:      rule.Author,
 	},
-	CuresAtLine: []string{"release-not-retried"},
-	Example:     rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 1s\nfaults: [script-flush: {on: entered, nth: 2}]"},
-	Overrides:   []string{rule.AllLimits, "acquire-leaves-key", "release-leaves-key", "release-not-retried", "renewal-result-ignored", "renewal-stops"},
+	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 1s\nfaults: [script-flush: {on: entered, nth: 2}]"},
+	Overrides: []string{rule.AllLimits, "release-leaves-key", "release-not-retried", "renewal-result-ignored", "renewal-stops"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			if o.Header.Keys > 1 { // the script may belong to a key that is not watched

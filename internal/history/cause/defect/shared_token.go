@@ -31,7 +31,7 @@ var sharedToken = rule.Entry{
 	AdmitsAll: true,
 	Cures:     []string{"reused-token"},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides: []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
+	Overrides: []string{"enters-without-grant", "fence-repeats", "reused-token", "unchecked-release", "unchecked-renewal", "waiter-renews-key", "non-atomic-acquire", "unchecked-held"},
 	YieldsTo:  []string{"lost-counter"},
 	Rules: []rule.Rule{
 		rule.On("entered", func(a *question.Admission) *rule.Clue {

@@ -16,11 +16,10 @@ var shrinkingLease = rule.Entry{
 		By:      rule.Caller,
 	},
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 1\nthink: 0s\nwork: 280s\nfaults: [{toxic: {type: latency, stream: downstream, attributes: {latency: 900}, on: entered, after: 1s, for: 270s}}]"},
-	Overrides: []string{rule.AllLimits, "false-alarm", "gives-up-early", "no-renewal", "rare-renewal", "renewal-stops", "short-lease"},
+	Overrides: []string{rule.AllLimits, "gives-up-early", "renewal-stops"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue { return shrunk(x.Hold) }),
 		rule.On("abort", func(a *question.Abort) *rule.Clue { return shrunk(a.Hold) }),
-		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue { return shrunk(x.Hold) }),
 	},
 }
 

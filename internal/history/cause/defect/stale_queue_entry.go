@@ -26,7 +26,7 @@ var staleQueueEntry = rule.Entry{
 	},
 	Example:   rule.Example{Style: "fair", Scenario: "waiter-crash"},
 	Overrides: []string{"ignores-context"},
-	YieldsTo:  []string{"clock-skew", "cut-off", "fair-turn"},
+	YieldsTo:  []string{"clock-skew", "fair-turn"},
 	Rules: []rule.Rule{
 		rule.On("left-entry", func(w *question.Wait) *rule.Clue {
 			left := w.Latest(w.From+w.Bound, attempt.Is(history.Refused))

@@ -16,11 +16,9 @@ var startResetsKey = rule.Entry{
 		Steps:   []string{"remove that reset, and leave the key of a dead holder to its expiry"},
 		By:      rule.Caller,
 	},
-	AtCaller: true,
-	Example:  rule.Example{Scenario: "late-start"},
-	Overrides: []string{
-		"data-in-key", "non-atomic-acquire", "shared-token", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key",
-	},
+	AtCaller:  true,
+	Example:   rule.Example{Scenario: "late-start"},
+	Overrides: []string{"data-in-key", "unchecked-release", "unchecked-renewal", "waiter-deletes-key", "waiter-renews-key"},
 	Rules: []rule.Rule{
 		rule.On("removed", func(m *question.Removal) *rule.Clue { return resetAtStart(m.Effect, m.Effect.Owner) }),
 		rule.On("new-expiry", func(n *question.Renewal) *rule.Clue { return resetAtStart(n.Effect, n.Effect.Owner) }),

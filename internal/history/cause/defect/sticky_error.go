@@ -21,10 +21,9 @@ var stickyError = rule.Entry{
 		},
 		By: rule.Author,
 	},
-	CuresAtLine: []string{"acquire-leaves-key", "release-not-retried"},
-	Example:     rule.Example{Scenario: "clients: 2\nsections: 2\nwork: 10s\nlimit: 1m\nfaults: [refuse: {error: OOM, for: 1s, at: 4s, commands: [evalsha]}]"},
-	Overrides:   []string{"long-backoff", "missed-wakeup"},
-	YieldsTo:    []string{"cut-off"},
+	Example:   rule.Example{Scenario: "clients: 2\nsections: 2\nwork: 10s\nlimit: 1m\nfaults: [refuse: {error: OOM, for: 1s, at: 4s, commands: [evalsha]}]"},
+	Overrides: []string{"long-backoff", "missed-wakeup"},
+	YieldsTo:  []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("repeated-error", func(w *question.Wait) *rule.Clue {
 			failed := w.Log.All(attempt.Where("refused in time", func(e *attempt.Event) bool { return !e.HasEndedContext() }, history.Refused)).Events

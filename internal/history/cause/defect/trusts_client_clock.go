@@ -25,7 +25,7 @@ var trustsClientClock = rule.Entry{
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Scenario: "skewed-clocks"},
-	Overrides: []string{rule.AllLimits, "enters-without-grant"},
+	Overrides: []string{rule.AllLimits, "enters-without-grant", "long-lease", "non-atomic-acquire", "waiter-deletes-key"},
 	Rules: []rule.Rule{
 		rule.On("takeover", func(m *question.Removal) *rule.Clue {
 			return misclocked(m.Run, m.Thread, m.Phase == attempt.Asking && !m.Own(), m.Effect.At, m.Thread+" took the lock from "+m.Effect.Owner+" within its lease")
@@ -35,11 +35,6 @@ var trustsClientClock = rule.Entry{
 		}),
 		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			return misclocked(x.Run, x.Thread, !x.Struck(chaos.LosesKey, chaos.SkewsClock).Any(), x.Gone, "the lease of "+x.Thread+" ended early")
-		}),
-		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
-			// Without a key to watch, the end of a lease is only a guess.
-			withinLease := !x.Keyed() && x.Gone-x.Set.At < x.LeaseTime()-x.Slack && !x.Hindrances.Any()
-			return misclocked(x.Run, x.Thread, withinLease, x.Gone, "the lease of "+x.Thread+" ended early")
 		}),
 		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			return misclocked(o.Run, o.Locked.Client, o.Set.Dur > o.LeaseTime()+o.Slack, o.Set.At, "the key of "+o.Locked.Client+" outlived its lease")

@@ -23,11 +23,10 @@ var uncheckedRelease = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRelease},
 	},
-	Cures:       []string{"shared-token"},
-	CuresAtLine: []string{"check-then-delete", "waiter-deletes-key"},
+	Cures:       []string{"reused-token", "shared-token"},
+	CuresAtLine: []string{"waiter-deletes-key"},
 	Example:     rule.Example{Scenario: "failover"},
 	Overrides:   []string{"non-atomic-acquire"},
-	YieldsTo:    []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
 			if m.Phase == attempt.Asking {

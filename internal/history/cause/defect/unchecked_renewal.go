@@ -19,10 +19,9 @@ var uncheckedRenewal = rule.Entry{
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditRenew},
 	},
-	Cures:       []string{"renewal-result-ignored", "renewal-retakes-key"},
-	CuresAtLine: []string{"check-then-extend"},
-	Example:     rule.Example{Scenario: "bare-extend"},
-	Overrides:   []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},
+	Cures:     []string{"renewal-result-ignored", "renewal-retakes-key"},
+	Example:   rule.Example{Scenario: "bare-extend"},
+	Overrides: []string{"non-atomic-acquire", "unchecked-release", "waiter-renews-key"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			if !m.Overwrites || m.Phase == attempt.Asking {

@@ -23,7 +23,6 @@ var unclaimedGrant = rule.Entry{
 	Minor:     true,
 	Example:   rule.Example{Style: "subscribed", Scenario: "late-subscription"},
 	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent"},
-	YieldsTo:  []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("handed-over", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterAcquire() {

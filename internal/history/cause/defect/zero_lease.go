@@ -19,7 +19,6 @@ var zeroLease = rule.Entry{
 	},
 	Example:   rule.Example{Scenario: "expiry"},
 	Overrides: []string{"early-release", "enters-without-grant", "fixed-lease", "no-expiry", "no-renewal", "unchecked-release"},
-	YieldsTo:  []string{"foreign-key"},
 	Rules: []rule.Rule{
 		rule.On("renewal", func(m *question.Removal) *rule.Clue {
 			zeroed := m.Effect.SetsZeroTTL() && m.Own() && m.Phase == attempt.Holding
@@ -35,9 +34,6 @@ var zeroLease = rule.Entry{
 		// Such a lock does renew, but no renewal can extend its key.
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Traits().ZeroLease, "%s's renewals send a lease of 0", x.Thread).Refines()
-		}),
-		rule.On("abort", func(a *question.Abort) *rule.Clue {
-			return rule.When(a.Traits().ZeroLease && !a.Hindrances.Any(), "%s's renewals send a lease of 0", a.Thread).Refines()
 		}),
 	},
 }

@@ -16,7 +16,7 @@ var clockSkew = rule.Entry{
 		Summary:       "keep the server's clock accurate, so that it neither drifts nor jumps; use fencing tokens",
 		FencedSummary: "keep the server's clock accurate, so that it neither drifts nor jumps",
 	},
-	Overrides: []string{"cap", "cut-off", "fixed-lease", "slow-network"},
+	Overrides: []string{"cap"},
 	Rules: []rule.Rule{
 		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			skew := x.Struck(chaos.SkewsClock)

@@ -17,7 +17,7 @@ var cutOff = rule.Entry{
 	Measured:  true,
 	Evidence:  "a fault affected this client or Redis during that time",
 	Fix:       rule.Fix{Summary: "choose a lease that outlasts the usual outage"},
-	Overrides: []string{"fixed-lease", "slow-network"},
+	Overrides: []string{"fixed-lease", "slow-network", "cap"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			return rule.When(x.Prevented(), "%s could not reach %s to renew", x.Thread, x.ServerName()).See(x.Hindrances.Fired())

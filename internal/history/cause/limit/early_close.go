@@ -14,7 +14,7 @@ var earlyClose = rule.Entry{
 	When:      "a client closes before its release",
 	Evidence:  "the caller shut down, or closed the lock or its connections, while it held the lock",
 	Fix:       rule.Fix{Summary: "release before you close the client"},
-	Overrides: []string{"cap", "clock-skew", "cut-off", "slow-network"},
+	Overrides: []string{"cap", "clock-skew", "slow-network"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			closed := o.Log().Until(o.Until).Last(attempt.Is(history.Closed))

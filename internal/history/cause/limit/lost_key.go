@@ -17,7 +17,7 @@ var lostKey = rule.Entry{
 		Summary:       "keep a constraint in the database, or use fencing tokens that do not come from Redis; turn eviction off",
 		FencedSummary: "turn eviction off, and keep a constraint in the database",
 	},
-	Overrides: []string{"cap", "clock-skew", "cut-off", "fixed-lease", "late-request", "slow-network", "unfinished-work"},
+	Overrides: []string{"cap", "clock-skew", "cut-off", "late-request", "unfinished-work"},
 	Rules: []rule.Rule{
 		rule.On("two-primaries", func(t *question.TwoPrimaries) *rule.Clue {
 			return rule.When(true, "after a failover, the old primary still answered %s", t.Answered.Client).See(t.Answered)

@@ -17,7 +17,7 @@ var pausedHolder = rule.Entry{
 		Summary:       "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write",
 		FencedSummary: "choose a lease that outlasts your longest pause",
 	},
-	Overrides: []string{"cut-off", "fixed-lease", "late-write", "slow-network"},
+	Overrides: []string{"cut-off", "fixed-lease", "late-write"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			pauses := x.Hindrances.With(chaos.Stops)

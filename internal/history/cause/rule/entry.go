@@ -40,8 +40,8 @@ type Entry struct {
 	AtCaller bool
 	// AdmitsAll marks a defect that can let every client in at once, so that none ever waits.
 	AdmitsAll bool
-	// Cures names the defects that the fix removes too, as well as all that they cure. CuresAtLine names those that it
-	// removes if they stand at its line. A report makes one finding of them.
+	// Cures names the defects that the fix removes too. CuresAtLine names those that it removes if they stand
+	// only at its lines. A report makes one finding of them. Each pair needs a lock in TestEachCureIsShown.
 	Cures, CuresAtLine []string
 	Example            Example // of a defect
 

@@ -59,6 +59,15 @@ func draining(limit int, shut func(mute, tell, wait func())) simtest.Strategy {
 	})
 }
 
+// withoutLost takes away a lock's way to notify its holder.
+func withoutLost(s simtest.Strategy) simtest.Strategy {
+	return simtest.Strategy{New: func(e simtest.Env) (lock.Locker, error) {
+		l, err := s.New(e)
+		l.(*simtest.Methods).Lost = nil
+		return l, err
+	}}
+}
+
 // renewsUnderJob renews while the job's context lives, and relies on the work to watch that context too.
 func renewsUnderJob(s *side, m *simtest.Methods) {
 	s.renew, m.KeepContext, m.Lost = "", true, nil
@@ -107,6 +116,7 @@ func closingLocks() map[string]simtest.Strategy {
 
 		"drains":             draining(100, func(_, _, wait func()) { wait() }),
 		"drains-unrenewed":   draining(100, func(mute, _, wait func()) { mute(); wait() }),
+		"drains-unwarned":    withoutLost(draining(100, func(mute, _, wait func()) { mute(); wait() })),
 		"drains-to-its-cap":  draining(3, func(_, _, wait func()) { wait() }),
 		"drains-for-a-while": draining(100, func(mute, tell, wait func()) { mute(); time.Sleep(10 * time.Second); tell(); wait() }),
 		"close-lets-lapse":   draining(100, func(mute, _, _ func()) { mute() }),

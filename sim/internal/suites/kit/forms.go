@@ -44,6 +44,9 @@ func formLocks() map[string]simtest.Strategy {
 			all["forms/"+name+"/"+defect] = form(o, defect)
 		}
 	}
+	unwatched := all["forms/subscribed/crossed-grant"]
+	unwatched.BySections = true
+	all["crossed-grant-by-sections"] = unwatched
 	return all
 }
 

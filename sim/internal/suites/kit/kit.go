@@ -1,7 +1,7 @@
 // Package kit has the locks that simrun's own tests run: sound ones, and the same with planted mistakes.
 //
 // Most names have the form STYLE/CHANGE+CHANGE, such as "third/plain-delete". The style is one of
-// [Styles]. A change is one of [Mistakes] or [Habits], an entry of variants.go, or a declaration such as lease=2s.
+// [Styles]. A change is one of [Mistakes] or [Habits], an entry of variants.go or fixes.go, or a declaration such as lease=2s.
 // Locks of another structure have a name of their own; see [Lock].
 package kit
 
@@ -79,6 +79,8 @@ func compose(name string) simtest.Strategy {
 			s.Summary, plants = m.Summary, append(plants, m.plant)
 		} else if plant, ok := variants[change]; ok {
 			plants = append(plants, plant)
+		} else if defect, ok := strings.CutPrefix(change, "fix="); ok && fixes[defect] != nil {
+			plants = append(plants, fixes[defect]...)
 		} else if habit, ok := habits[change]; ok {
 			around = append(around, habit)
 		} else if change == "as-handler" {

@@ -129,6 +129,19 @@ var variants = map[string]func(*mutex){
 	"second-as-token":            usesSecondAsToken,
 	"waiter-stops-timer":         waiterStopsTimer,
 
+	// For single rules of the judge; see rare.go.
+	"adds-missing-expiry":       addsMissingExpiry,
+	"checks-then-renews-by-set": func(m *mutex) { m.extend = both(m.owns, m.set) },
+	"exists-then-set":           func(m *mutex) { m.take = both(m.absent, m.set) },
+	"hangs-after-error":         hangsAfterError,
+	"retries-heedlessly":        retriesHeedlessly,
+	"saves-result-in-key":       savesResultInKey,
+	"shrinks-lease":             shrinksLease,
+	"takes-over-by-env-clock":   takesOverByEnvClock,
+	"takes-with-zero-lease":     takesWithZeroLease,
+	"tries-drop-expiry":         triesDropExpiry,
+	"undoes-each-try":           undoesLateAndRetries,
+
 	// For the steps of a violation; see explained.go.
 	"blocks-for-a-lease":      blocksForALease,
 	"counts-to-three":         countsToThree,

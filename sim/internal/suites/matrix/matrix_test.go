@@ -36,6 +36,9 @@ func TestMain(m *testing.M) {
 	for _, c := range findingCases {
 		kit.Register(c.lock)
 	}
+	for _, c := range cureCases {
+		kit.Register(c.lock, c.fixedLock())
+	}
 	for _, c := range neighbourCases {
 		kit.Register(c.lock)
 	}
