@@ -57,6 +57,9 @@
   scenario: crash
   doubt: does-not-apply
 
+- lock: tick/usage-pool
+  scenario: periodic-job
+
 - lock: tick/by-the-second
   scenario: periodic-job
   violations: double-run

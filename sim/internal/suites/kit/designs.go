@@ -60,6 +60,7 @@ func claimTicks(m *mutex, period time.Duration) {
 }
 
 // leadOnEachTick becomes the leader if there is none, and then extends its term if it is the leader.
+// It never resigns, so a lost reply shows the minor defect acquire-leaves-key.
 func leadOnEachTick(m *mutex) {
 	keepKey(m)
 	node := m.newToken()

@@ -41,6 +41,9 @@ func (j Job) Fitted() Job {
 		j.Scenario = &s
 	}
 	j.Strategy = j.Strategy.In(j.Scenario)
+	if j.Traits != nil && j.Traits.KeyPerTick {
+		j.Strategy.BySections = true
+	}
 	if j.Traits != nil && j.Traits.Key != "" {
 		j.Strategy = j.Strategy.Watching(j.Traits.Key)
 	}

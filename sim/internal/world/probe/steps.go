@@ -18,6 +18,7 @@ type step struct {
 }
 
 var steps = []step{
+	{when: (*findings).mayHaveKeyPerTick, do: (*findings).findKeyPerTick},
 	{do: (*findings).locateKey, alsoLive: true},
 	{when: func(f *findings) bool { return f.calm.run.Survey.Requests != nil }, do: (*findings).findScope, alsoLive: true},
 	{do: (*findings).readCalmRun, alsoLive: true},
@@ -49,7 +50,6 @@ var steps = []step{
 		do:   (*findings).adoptOwnLease,
 	},
 	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
-	{when: (*findings).mayHaveKeyPerTick, do: func(f *findings) { f.KeyPerTick = f.hasKeyPerTick() }, mayDie: true},
 	{when: (*findings).mayHaveShortPermits, do: (*findings).measurePermit, mayDie: true},
 	{when: (*findings).mayHaveResidents, do: func(f *findings) { f.Residents = f.findResidents() }, mayDie: true},
 	{when: (*findings).mayHaveCap, do: (*findings).measureCap, mayDie: true},
@@ -99,7 +99,7 @@ func (f *findings) waitersMayRest() bool {
 
 func (f *findings) mayNotNeedBySections() bool {
 	s := f.strategy
-	return s.BySections && s.Permits <= 1 && !s.Quorum && s.Serve == nil && s.Holders == nil
+	return s.BySections && !f.KeyPerTick && s.Permits <= 1 && !s.Quorum && s.Serve == nil && s.Holders == nil
 }
 
 // locateKey makes all later runs watch the right database and key.
@@ -107,6 +107,9 @@ func (f *findings) locateKey() {
 	if f.Database = f.findDatabase(f.calm.run); f.Database > 0 {
 		f.database = f.Database
 		f.calm = f.watchRivals()
+	}
+	if f.KeyPerTick {
+		return
 	}
 	if f.Key, f.heldKeys = f.findKey(f.calm.run); f.Key != "" {
 		f.strategy = f.strategy.Watching(f.Key)
@@ -116,7 +119,11 @@ func (f *findings) locateKey() {
 
 // findScope makes all later runs set the service's other requests apart.
 func (f *findings) findScope() {
-	f.Scope = scope.Find(*f.calm.run.Survey.Requests)
+	run := *f.calm.run.Survey.Requests
+	if f.KeyPerTick && f.Key != "" { // within one period, that key is all of the lock
+		run.Header.BySections = false
+	}
+	f.Scope = scope.Find(run)
 	if f.scope = f.Scope; f.Scope != nil && len(f.Scope.Service) > 0 {
 		f.calm = f.watchRivals()
 	}
