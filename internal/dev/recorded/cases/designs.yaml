@@ -142,8 +142,12 @@
 
 - lock: take-over/too-soon
   scenario: crash
+  in-version-4: # it lacks the replies that show one script to test and set the key
+    violations: foreign-release late-notice lost-update overlap stale-write
+    defects: non-atomic-acquire
+    limits: no-fencing
   violations: foreign-release late-notice lost-update overlap stale-write
-  defects: non-atomic-acquire
+  defects: unexplained?non-atomic-acquire
   limits: no-fencing
   fails: foreign-release
 

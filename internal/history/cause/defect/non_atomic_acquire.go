@@ -1,8 +1,6 @@
 package defect
 
 import (
-	"cmp"
-
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -21,8 +19,8 @@ var nonAtomicAcquire = rule.Entry{
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},
 	Example:   rule.Example{Scenario: "thundering-herd"},
-	Overrides: []string{"waiter-deletes-key", "enters-without-grant"},
-	YieldsTo:  []string{"forbidden-command"},
+	Overrides: []string{"enters-without-grant", "waiter-deletes-key"},
+	YieldsTo:  []string{"forbidden-command", "reused-token"},
 	Rules: []rule.Rule{
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			if !m.Overwrites {
@@ -33,8 +31,12 @@ var nonAtomicAcquire = rule.Entry{
 			return rule.When(true, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Unless(!byAcquire || inOneStep)
 		}),
 		rule.On("outdated-check", func(a *question.Admission) *rule.Clue {
-			read := cmp.Or(a.OutdatedCheck(), a.VacancyCheck())
-			return rule.When(read != nil, "%s looked at the key before the holder took it, and set it afterwards", a.Thread).See(read)
+			const said = "%s looked at the key before the holder took it, and set it afterwards"
+			if read := a.OutdatedCheck(); read != nil {
+				return rule.When(true, said, a.Thread).See(read)
+			}
+			read := a.VacancyCheck()
+			return rule.When(read != nil, said, a.Thread).See(read).Refines()
 		}),
 		rule.On("outdated-check-renews", func(n *question.Renewal) *rule.Clue {
 			read := n.VacancyCheck()

@@ -24,7 +24,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 	all := map[string]simtest.Strategy{}
 	for _, some := range []map[string]simtest.Strategy{
 		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), startingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
-		setupLocks(), pollers(), LongWaiters(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(),
+		setupLocks(), pollers(), LongWaiters(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(), lookalikes(),
 		requestLocks(), queueLocks(), originLocks(), quorumLocks(), designLocks(),
 	} {
 		maps.Copy(all, some)
