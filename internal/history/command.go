@@ -55,6 +55,11 @@ func OnlyReads(command string) bool {
 	return false
 }
 
+// MayExtend reports whether a command can be a try to renew a key.
+func MayExtend(command string) bool {
+	return !OnlyReads(command) && command != "del" && command != "unlink"
+}
+
 // Glances reports whether a command only asks if a key is there, or for how long. That shows no owner, and a service
 // may ask it of its lock's key at any time, as for a log.
 func Glances(command string) bool {

@@ -136,6 +136,11 @@ func (f Frame) forwards() bool {
 	return slices.Contains(wrappers, f.Func[strings.LastIndexByte(f.Func, '.')+1:])
 }
 
+// callsLease reports whether a function of package lock only calls a method of the lease that it is given.
+func (f Frame) callsLease() bool {
+	return f.Func == module+"/lock.Held" || f.Func == module+"/lock.Extend"
+}
+
 func (f Frame) inTest() bool { return strings.Contains(f.Place, "_test.go:") }
 
 // InTest reports whether the site's line is in a Go test file. The site may be nil.
@@ -163,7 +168,7 @@ func (s *Site) Place(command string, unlike ...*Site) Place {
 	}
 	frames := s.inLock()
 	// A lock's own function is a better place than the test that calls it, or that sends its commands.
-	if i := slices.IndexFunc(frames, func(f Frame) bool { return !f.inTest() }); i > 0 && s.running {
+	if i := slices.IndexFunc(frames, func(f Frame) bool { return !f.inTest() && !f.callsLease() }); i > 0 && s.running {
 		frames = frames[i:]
 	}
 	var called Library

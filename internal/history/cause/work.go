@@ -91,7 +91,7 @@ func cappedEarly(renews bool) string {
 // failedToExtend reports whether the holder tried to extend its key, and never did.
 func failedToExtend(h *attempt.Hold) bool {
 	extends := attempt.Where("try to extend", func(e *attempt.Event) bool {
-		return (e.Call == history.InExtend || e.Call == history.InBackground) && !history.OnlyReads(e.Detail)
+		return (e.Call == history.InExtend || e.Call == history.InBackground) && history.MayExtend(e.Detail)
 	}, history.Command)
 	return h.Renewals.Len() == 0 && h.Requests().After(h.Entered).During(h.Entered.At+h.Grace, h.Due).First(extends) != nil
 }

@@ -184,7 +184,9 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 	if d.Advice.Example != "" {
 		notes = append(notes, FixNote{Label: "code", Text: "simrun explain " + d.Advice.Example, IsCommand: true})
 	}
-	notes = append(notes, FixNote{Label: "or", Text: v.setupAdvice(d, entry.Fix.Instead)})
+	if r := entry.Rule(d.RuleName); r.Fix == nil || r.BlamesCaller { // it is an alternative only to the entry's fix
+		notes = append(notes, FixNote{Label: "or", Text: v.setupAdvice(d, entry.Fix.Instead)})
+	}
 	return slices.DeleteFunc(notes, func(n FixNote) bool { return n.Text == "" })
 }
 

@@ -99,3 +99,19 @@
   violations: false-release foreign-release late-notice lost-update overlap stale-write
   defects: shared-token
   limits: lost-key no-fencing
+
+- name: a janitor during a slow grant
+  lock: janitor
+  scenario: late-grant
+  seed: 1
+  violations: foreign-release late-notice lost-update overlap stale-write
+  defects: late-grant-trusted unexplained?unchecked-release unexplained?waiter-deletes-key
+  limits: no-fencing outlasted-lease
+
+- name: a janitor is no renewal
+  lock: janitor
+  scenario: partition
+  seed: 1
+  violations: foreign-release late-notice lost-update overlap stale-write
+  defects: unexplained?early-release unexplained?unchecked-release unexplained?waiter-deletes-key
+  limits: no-fencing outlasted-lease

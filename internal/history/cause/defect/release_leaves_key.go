@@ -34,16 +34,27 @@ var releaseLeavesKey = rule.Entry{
 	YieldsTo:  []string{"cut-off", "early-close", "forbidden-command", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("timed-out-unsent", func(o *question.Orphan) *rule.Clue {
-			unsent := o.UnsentRelease()
-			if !o.AfterRelease() || o.OfEarlierTry() || unsent == nil || unsent.Outcome != history.TimedOut {
+			t := o.Attempt
+			if leftFirstKey(o) { // any release shows why
+				t = o.Latest(attempt.Never, attempt.Is(history.Released)).Attempt
+			} else if !o.AfterRelease() || o.OfEarlierTry() {
 				return nil
 			}
-			hindered := o.FaultsBetween(o.From, unsent.Ended, attempt.Hindrances...).Any()
-			byCaller := o.Released != nil && o.Released.HasEndedContext()
-			return rule.When(!hindered && !byCaller, "%s's release timed out before it could send %s", o.Thread, strings.ToUpper(unsent.Detail)).See(o.Locked, o.Released)
-		}).OfCaller(rule.Fix{
+			unsent := t.UnsentRelease()
+			if unsent == nil || unsent.Outcome != history.TimedOut {
+				return nil
+			}
+			hindered := t.FaultsBetween(attempt.At(t.Releasing), unsent.Ended, attempt.Hindrances...).Any()
+			byCaller := t.Released != nil && t.Released.HasEndedContext()
+			clue := rule.When(!hindered && !byCaller, "%s's release timed out before it could send %s", t.Thread, strings.ToUpper(unsent.Detail)).See(o.Locked, t.Released)
+			if leftFirstKey(o) {
+				return clue.Blame(question.ReleaseRequest(t)).Refines()
+			}
+			return clue
+		}).WithFix(rule.Fix{
 			Summary: "give the release enough time to reach {server}",
 			Steps:   []string{"give the release a timeout of its own, such as 5 s, and check the unit of that timeout"},
+			By:      rule.Caller,
 		}),
 		rule.On("nothing-sent", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() || !o.Linked {
@@ -67,10 +78,7 @@ var releaseLeavesKey = rule.Entry{
 				See(o.Locked, o.Released).Unless(!ranUndisturbed(o) || !isKeyOfOneGrant(o))
 		}),
 		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {
-			// An acquire of several keys gives the earlier ones back by the lock's release.
-			givesBack := o.Header.Keys > 1 && o.AfterAcquire() && o.Locked.Undisturbed() && !o.WaitsForAnotherKey()
-			neverFrees := o.Latest(attempt.Never, attempt.FreesKey) == nil && o.Latest(attempt.Never, attempt.Is(history.Released)) != nil
-			return rule.When(givesBack && neverFrees, "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked).Refines()
+			return rule.When(leftFirstKey(o), "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked).Refines()
 		}),
 		rule.On("entry-left", func(w *question.Wait) *rule.Clue {
 			released := leftEntry(w)
@@ -81,6 +89,16 @@ var releaseLeavesKey = rule.Entry{
 				See(released).Blame(question.ReleaseRequest(released.Attempt))
 		}),
 	},
+}
+
+// leftFirstKey reports whether an acquire of several keys gave the first one back, by a release that never works.
+func leftFirstKey(o *question.Orphan) bool {
+	if o.Header.Keys <= 1 || !o.AfterAcquire() {
+		return false
+	}
+	givesBack := o.Locked.Undisturbed() && !o.WaitsForAnotherKey()
+	neverFrees := o.Latest(attempt.Never, attempt.FreesKey) == nil && o.Latest(attempt.Never, attempt.Is(history.Released)) != nil
+	return givesBack && neverFrees
 }
 
 // wasCancelled reports whether the end of a context has stopped the release.

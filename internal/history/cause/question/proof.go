@@ -116,8 +116,11 @@ func (m *Removal) TestsAndSets() bool {
 // GotAnswer selects the requests that Redis did not answer with an error.
 var GotAnswer = attempt.Where("no error", func(e *attempt.Event) bool { return e.Reply != history.Error }, history.Command)
 
-// LastTry returns the last request of the acquire, or nil.
-func (a *Admission) LastTry() *attempt.Event { return a.Requests().UpTo(a.Acquired).Newest() }
+// LastTry returns the last request of the acquire, or nil. A task of the process counts only if it has sent them all.
+func (a *Admission) LastTry() *attempt.Event {
+	sent := a.Requests().UpTo(a.Acquired)
+	return cmp.Or(sent.Last(hasAttempt), sent.Newest())
+}
 
 // VacancyCheck returns the read that found no key, if Redis then accepted the acquire's SET over another's key.
 func (a *Admission) VacancyCheck() *attempt.Event {

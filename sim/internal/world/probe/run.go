@@ -50,7 +50,7 @@ type sighting struct {
 	renewed bool          // its key got a new life before its end
 	asked   bool          // it asked its lock before the write
 	spoke   bool          // it sent a command during its work
-	wrote   bool          // and that command may have changed something
+	wrote   bool          // and that command may have been a renewal
 	stopped time.Duration // how long after its entry the lock interrupted it; 0: never
 	waited  time.Duration // when the other client was refused
 }
@@ -110,7 +110,7 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 			s.renewed = s.renewed || (inside > tidying && e.Kind != history.Locked)
 		case history.Acts(&e):
 			atWork := inside > tidying && inside < work
-			s.spoke, s.wrote = s.spoke || atWork, s.wrote || atWork && !history.OnlyReads(e.Detail)
+			s.spoke, s.wrote = s.spoke || atWork, s.wrote || atWork && history.MayExtend(e.Detail)
 		case (e.Kind == history.Noticed || e.Kind == history.Checked) && e.Dur > 0:
 			s.asked = true
 		case e.Kind == history.Noticed && inside < work:
