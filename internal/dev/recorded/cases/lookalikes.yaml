@@ -49,11 +49,15 @@
 
 - name: a blind waiter and a wrong clock
   lock: blind-waiter
-  scenario: clock-back
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1s
+    faults: [clock-jump: {by: 1s, on: read}]
   seed: 1
   violations: stuck
   defects: unexplained
-  limits: clock-skew
 
 - name: rare renewals that end at an error
   lock: quits-at-half
@@ -87,7 +91,7 @@
     sections: 1
     think: 0s
     work: 40s
-    faults: [delete: {keys: lock, on: read}]
+    faults: [redis-restart: {on: read, for: 100ms}]
   seed: 1
   violations: late-notice lost-update overlap stale-write
   limits: lost-key no-fencing
@@ -100,13 +104,10 @@
   defects: shared-token
   limits: lost-key no-fencing
 
-- name: a janitor during a slow grant
+- name: a janitor between two grants
   lock: janitor
-  scenario: late-grant
+  scenario: two-keys
   seed: 1
-  violations: foreign-release late-notice lost-update overlap stale-write
-  defects: late-grant-trusted unexplained?unchecked-release unexplained?waiter-deletes-key
-  limits: no-fencing outlasted-lease
 
 - name: a janitor is no renewal
   lock: janitor
@@ -115,3 +116,20 @@
   violations: foreign-release late-notice lost-update overlap stale-write
   defects: unexplained?early-release unexplained?unchecked-release unexplained?waiter-deletes-key
   limits: no-fencing outlasted-lease
+
+- name: a hung acquire beside a late release
+  lock: has-no-timeout
+  scenario: sweep-pool-a-set1-drop
+  seed: 1
+  violations: blocked stuck
+  defects: ignores-context
+
+- name: a DECR between the check and the delete
+  lock: published/queue
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 5s
+    faults: [message: {do: delay, by: 2s, on: unlocking, nth: 3}, delete: {keys: lock, on: releasing, after: 50ms}]
+  seed: 1

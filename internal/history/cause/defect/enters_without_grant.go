@@ -27,7 +27,7 @@ var entersWithoutGrant = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("no-key", func(a *question.Admission) *rule.Clue {
 			return rule.When(a.Keyless(), "%s's acquire succeeded after %s without the key", a.Thread, rule.Span(a.Acquired.At-a.Asked.At)).
-				Unless(a.MayHaveBeenGranted())
+				Unless(a.MayHaveBeenGranted() || a.LostGrantUnseen())
 		}),
 	},
 }

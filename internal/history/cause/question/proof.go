@@ -78,9 +78,9 @@ func (m *Removal) OutsideAttempts() bool {
 	if q := m.Effect.Request; q.Of > 0 || q.Token > 0 {
 		return false
 	}
-	call := cmp.Or(m.Releasing, m.Asked)
-	if m.Phase != attempt.Releasing {
-		call = m.Asked
+	call := m.Asked
+	if m.Phase == attempt.Releasing {
+		call = cmp.Or(m.Releasing, call)
 	}
 	return call == nil || m.Requests().After(call).First(hasAttempt) != nil
 }
@@ -155,6 +155,12 @@ func (a *Admission) MayHaveBeenGranted() bool {
 		return true
 	}
 	return len(try.Request.Effects) == 0 && try.Undisturbed() && KeyAt(a.Run, try.At) == nil
+}
+
+// LostGrantUnseen reports whether Redis did grant the key, and a task of the client then removed it during the acquire.
+func (a *Admission) LostGrantUnseen() bool {
+	ended := a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.EndsKeyOf(a.Thread))
+	return ended.Command() != nil && removalAt(ended).OutsideAttempts()
 }
 
 // EnteredAfterRefusal reports whether the owner went to work although the last answer to its acquire was a refusal.

@@ -17,6 +17,7 @@ func lookalikes() map[string]simtest.Strategy {
 	counter := plainLock(countsTokens)
 	counter.Keeps = func(key string) []string { return []string{fenceKey(key)} }
 	return map[string]simtest.Strategy{
+		"has-no-timeout":            plainLock(hasNoTimeout),
 		"janitor":                   plainLock(hasJanitor),
 		"checks-well-before-delete": plainLock(checksWellBeforeDelete),
 		"watches-once":              plainLock(watchesOnce),
@@ -49,6 +50,7 @@ func (s *side) setNX(ctx context.Context) (bool, error) {
 func hasJanitor(s *side, m *simtest.Methods) {
 	ctx, stop := context.WithCancel(context.Background())
 	m.Close = func() error { stop(); return nil }
+	s.renew, m.TryLock, m.Lock = "", nil, s.lock
 	go func() {
 		for sleep(ctx, s.Lease/6) == nil {
 			if left := s.Redis.PTTL(ctx, s.Key).Val(); left > 0 && left < s.Lease/2 {
@@ -143,4 +145,15 @@ func countsTokens(s *side, m *simtest.Methods) {
 		s.token, err = s.Redis.Eval(ctx, take, []string{s.Key, fenceKey(s.Key)}, s.Lease.Milliseconds()).Text()
 		return err == nil, unlessNil(err)
 	})
+}
+
+// hasNoTimeout waits for each reply, and releases in the background.
+func hasNoTimeout(s *side, m *simtest.Methods) {
+	s.Redis = s.Redis.WithTimeout(24 * time.Hour)
+	m.TryLock = simtest.Try(func(ctx context.Context) (bool, error) { return s.setNX(context.WithoutCancel(ctx)) })
+	m.Unlock = func(ctx context.Context) error {
+		token := s.token
+		time.AfterFunc(time.Millisecond, func() { _, _ = s.eval(context.WithoutCancel(ctx), s.free, token) })
+		return nil
+	}
 }
