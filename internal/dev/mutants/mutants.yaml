@@ -1118,3 +1118,10 @@
   new: 'j.Scenario.Client.Period() >= 0 {'
   tests:
     - ./sim/internal/suites/matrix TestRecordAgain/kinds
+
+- name: 'cause: a refuted defect keeps its name'
+  file: internal/history/cause/cause.go
+  old: 'if !best.refuted {'
+  new: 'if true {'
+  tests:
+    - ./internal/history/cause TestAnUnknownMistakeGetsNoFalseName

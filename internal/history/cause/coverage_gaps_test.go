@@ -11,7 +11,6 @@ var rulesWithoutCase = []string{
 	"acquire-not-idempotent/late-try-counted",
 
 	// Without these, a rare run would lose a name that its lock may accept.
-	"ignores-context/no-reply",
 	"ignores-context/overdue",
 	"key-leak/left-for-takeover",
 	"reader-forgotten/stayed-beside",
@@ -41,7 +40,6 @@ var rulesWithoutNearMiss = []string{
 	"repeated-work/called-again",
 	"subscription-leak/after-fault",
 	"unchecked-held/said-yes",
-	"waiter-deletes-key/foreign-key",
 }
 
 // Without one of these, two entries for one type of question would change places, and a rare run its cause.

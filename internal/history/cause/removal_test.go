@@ -39,7 +39,6 @@ var coarser = map[renaming]string{
 // misleading has the renamings that are known to be false. Remove one once its rule asks for proof, and add none.
 var misleading = []renaming{
 	{"acquire-not-idempotent", "acquire-leaves-key"},
-	{"ignores-context", "goroutine-leak"},
 	{"late-grant-trusted", "no-deadline"},
 	{"rare-renewal", "renewal-stops"},
 	{"refusal-ignored", "no-deadline"},
@@ -49,16 +48,9 @@ var misleading = []renaming{
 	{"writer-not-alone", "false-alarm"},
 
 	// Only the rare rules and pairs of coverage.yaml show these.
-	{"data-in-key", "unchecked-release"},
-	{"ignores-context", "subscription-leak"},
 	{"reader-forgotten", "false-alarm"},
-	{"reused-token", "waiter-deletes-key"},
-	{"script-not-reloaded", "release-not-retried"},
 	{"shared-token", "unchecked-held"},
-	{"trusts-client-clock", "long-lease"},
 	{"trusts-client-clock", "non-atomic-acquire"},
-	{"zero-lease", "enters-without-grant"},
-	{"zero-lease", "no-renewal"},
 }
 
 // Without its entry, a recorded defect is a mistake that simrun does not know. It must then get no false name.

@@ -91,7 +91,7 @@
     sections: 1
     think: 0s
     work: 40s
-    faults: [redis-restart: {on: read, for: 100ms}]
+    faults: [redis-restart: {data: lost, on: read, for: 100ms}]
   seed: 1
   violations: late-notice lost-update overlap stale-write
   limits: lost-key no-fencing
@@ -103,11 +103,6 @@
   violations: false-release foreign-release late-notice lost-update overlap stale-write
   defects: shared-token
   limits: lost-key no-fencing
-
-- name: a janitor between two grants
-  lock: janitor
-  scenario: two-keys
-  seed: 1
 
 - name: a janitor is no renewal
   lock: janitor
@@ -131,5 +126,9 @@
     sections: 1
     think: 0s
     work: 5s
-    faults: [message: {do: delay, by: 2s, on: unlocking, nth: 3}, delete: {keys: lock, on: releasing, after: 50ms}]
+    faults:
+      - toxic: {type: latency, stream: upstream, attributes: {latency: 2000}, on: releasing, for: 7s}
+      - delete: {keys: lock, on: releasing, after: 4100ms}
   seed: 1
+  violations: foreign-release late-notice leak
+  defects: check-then-delete?unchecked-release key-leak

@@ -22,7 +22,7 @@ var goroutineLeak = rule.Entry{
 	Example: rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Rules: []rule.Rule{
 		rule.On("left-goroutine", func(b *question.Breach) *rule.Clue {
-			return rule.When(b.Left == history.LeftGoroutine, "%s", b.Text)
+			return rule.When(b.Left == history.LeftGoroutine, "%s", b.Text).Unless(b.HasBlockedCall())
 		}),
 	},
 }

@@ -2,7 +2,6 @@ package defect
 
 import (
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -57,8 +56,7 @@ var ignoresContext = rule.Entry{
 			return rule.When(asked != nil, "%s's acquire went on after %s, and each of its requests failed", w.Thread, w.Header.Terms().HadEnded).See(asked)
 		}),
 		rule.On("leak-of-blocked-call", func(b *question.Breach) *rule.Clue {
-			blocked := b.Latest(b.At, attempt.IsBlockedCall)
-			return rule.When(b.Property == "leak" && blocked != nil, "a call that never returned left this behind")
+			return rule.When(b.Property == "leak" && b.HasBlockedCall(), "a call that never returned left this behind")
 		}),
 		rule.On("abandoned-acquire", func(a *question.AbandonedAcquire) *rule.Clue {
 			return rule.When(true, "%s abandoned a running acquire, which still asked for the lock %s later", a.Thread, rule.Span(a.Try.Sent-a.Refused.At)).See(a.Refused, a.Try)

@@ -33,8 +33,9 @@ var longLease = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			life := max(o.Set.Dur, o.Locked.Dur)
+			readWrongClock := o.Latest(o.Set.At, attempt.MayMislead) != nil
 			return rule.When(life > o.LeaseTime(), "%s gave its key a life of %s, and the lease is %s",
-				o.Set.Client, text.Duration(time.Duration(life)), rule.Span(o.Header.Lease)).See(o.Set)
+				o.Set.Client, text.Duration(time.Duration(life)), rule.Span(o.Header.Lease)).See(o.Set).Unless(readWrongClock)
 		}),
 		rule.On("undeclared", func(f *question.Misbehaviour) *rule.Clue {
 			return rule.When(f.Class == check.Undeclared, "%s", f.Detail)

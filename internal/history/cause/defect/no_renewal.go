@@ -36,10 +36,15 @@ var noRenewal = rule.Entry{
 	YieldsTo: []string{"cut-off", "fixed-lease", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("expired", func(x *question.Expiry) *rule.Clue {
-			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).First(attempt.Acts); tried != nil {
-				return rule.When(!x.Traits().Renews, "%s sent %s while it was working, but that did not extend its key", x.Thread, strings.ToUpper(tried.Detail)).See(tried)
+			traits := x.Traits()
+			if traits.Renews {
+				return nil
 			}
-			return rule.When(!x.Traits().Renews, "%s did not renew its key within the lease", x.Thread).Unless(x.Traits().NeedsContext)
+			hasRenewer := traits.NeedsContext || traits.ZeroLease
+			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).First(attempt.Acts); tried != nil {
+				return rule.When(true, "%s sent %s while it was working, but that did not extend its key", x.Thread, strings.ToUpper(tried.Detail)).See(tried).Unless(hasRenewer)
+			}
+			return rule.When(true, "%s did not renew its key within the lease", x.Thread).Unless(hasRenewer)
 		}),
 	},
 }

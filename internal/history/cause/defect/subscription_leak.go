@@ -22,10 +22,10 @@ var subscriptionLeak = rule.Entry{
 	Example: rule.Example{Style: "subscribed", Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
 	Rules: []rule.Rule{
 		rule.On("without-fault", func(b *question.Breach) *rule.Clue {
-			return rule.When(b.Left == history.LeftSubscription && b.FirstFault() == nil, "%s", b.Text)
+			return rule.When(b.Left == history.LeftSubscription && b.FirstFault() == nil, "%s", b.Text).Unless(b.HasBlockedCall())
 		}),
 		rule.On("after-fault", func(b *question.Breach) *rule.Clue {
-			return rule.When(b.Left == history.LeftSubscription, "%s", b.Text)
+			return rule.When(b.Left == history.LeftSubscription, "%s", b.Text).Unless(b.HasBlockedCall())
 		}),
 	},
 }

@@ -55,7 +55,7 @@ var uncheckedRelease = rule.Entry{
 // isRelease reports whether a removal was meant to give back a key that its client had lost.
 func isRelease(m *question.Removal) bool {
 	if m.Overwrites {
-		return m.Effect.SentIn(history.InRelease)
+		return m.Effect.SentIn(history.InRelease) && !m.Traits().WritesData
 	}
 	endsOwnHold := m.Own() && m.Phase == attempt.Holding
 	return !endsOwnHold && !m.OutsideAttempts()

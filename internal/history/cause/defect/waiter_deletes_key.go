@@ -29,7 +29,7 @@ var waiterDeletesKey = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("foreign-key", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.Phase == attempt.Asking, "%s removed the key of %s while it asked for the lock", m.Thread, m.Effect.Owner).
-				See(m.Effect).Unless(m.Overwrites || m.OutsideAttempts())
+				See(m.Effect).Unless(m.Own() || m.Overwrites || m.OutsideAttempts())
 		}),
 		rule.On("foreign-entry", func(x *question.EarlyEnd) *rule.Clue {
 			removed := x.TakenAway()

@@ -157,10 +157,13 @@ func (a *Admission) MayHaveBeenGranted() bool {
 	return len(try.Request.Effects) == 0 && try.Undisturbed() && KeyAt(a.Run, try.At) == nil
 }
 
-// LostGrantUnseen reports whether Redis did grant the key, and a task of the client then removed it during the acquire.
+// LostGrantUnseen reports whether Redis did grant the key, and a TTL of 0 or another task ended it during the acquire.
 func (a *Admission) LostGrantUnseen() bool {
 	ended := a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.EndsKeyOf(a.Thread))
-	return ended.Command() != nil && removalAt(ended).OutsideAttempts()
+	if ended.Command() == nil {
+		return false
+	}
+	return ended.SetsZeroTTL() || removalAt(ended).OutsideAttempts()
 }
 
 // EnteredAfterRefusal reports whether the owner went to work although the last answer to its acquire was a refusal.
@@ -200,3 +203,6 @@ func (s *Stay) AskedAgain() *attempt.Event {
 	}
 	return again
 }
+
+// HasBlockedCall reports whether a call never returned. It may still need what seems to be left behind.
+func (b *Breach) HasBlockedCall() bool { return b.Latest(b.At, attempt.IsBlockedCall) != nil }
