@@ -34,6 +34,11 @@ func (q *Rerun) Released() *attempt.Event {
 	return nil
 }
 
+func (q *Rerun) inOnePeriod() bool {
+	period := q.First.Header.Period
+	return period > 0 && q.First.Asked.At/period == q.Second.Asked.At/period
+}
+
 // ClaimedDifferentKeys reports whether the last requests of the two acquires named different keys.
 func (q *Rerun) ClaimedDifferentKeys() bool {
 	first, second := q.First.Locked.Keys, q.Second.Locked.Keys

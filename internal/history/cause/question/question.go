@@ -66,6 +66,9 @@ func (b *Breach) aboutRivals() (questions []Question) {
 	}
 	older, newer := holds[0], holds[len(holds)-1]
 	if !b.Keyed() {
+		if q := (&Rerun{older, newer}); q.inOnePeriod() && q.ClaimedDifferentKeys() {
+			return []Question{q}
+		}
 		if c := b.crowdOf(holds); c != nil {
 			return []Question{c}
 		}

@@ -87,7 +87,7 @@ func takeTwoKeys(sorted bool) func(*mutex) {
 		a.Key, b.Key = m.Key+":a", m.Key+":b"
 		first, second := styleNamed("plain").build(a, asHandler), styleNamed("plain").build(b, asHandler)
 		m.Methods = simtest.Methods{Do: func(ctx context.Context, w work) error {
-			if !sorted && m.around(time.Second) < m.around(time.Second) {
+			if one, other := m.around(time.Second), m.around(time.Second); !sorted && one < other {
 				first, second = second, first
 			}
 			return first.Do(ctx, func(context.Context) error { return second.Do(ctx, w) })
