@@ -106,6 +106,9 @@ func (m *Removal) TestsAndSets() bool {
 	if !m.ByScript() || m.Effect.Request.Result == "" {
 		return false
 	}
+	if next := m.Requests().After(m.Effect).UpTo(m.Acquired).Oldest(); next.SentIn(history.InAcquire) {
+		return false // the victim's acquire may have been between its two steps
+	}
 	earlier := m.Requests().Before(m.Effect.Command()).Last(GotAnswer)
 	if earlier == nil {
 		return m.Latest(attempt.Never, isRefusedScript) != nil
