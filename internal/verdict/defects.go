@@ -108,7 +108,7 @@ func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy,
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
-	if d.Name == "" || cmp.Or(why.Leniency()-d.Leniency(), objections(x, work)-objections(d.Proof, *proofWork), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
+	if d.Name == "" || cmp.Or(leniencyOf(why)-leniencyOf(d.Cause), objections(x, work)-objections(d.Proof, *proofWork), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
 		*proofWork = work
 		d.Cause, d.Proof, d.Minor = why, x, lockinfo.IsMinor(why.Name) && !why.Severe
 		d.Advice = adviceOn(why, cell)
@@ -124,6 +124,13 @@ func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy,
 		d.Scenarios = append(d.Scenarios, scenario)
 	}
 	return all
+}
+
+// leniencyOf is [results.Cause.Leniency] for the choice of a proof. Severity counts only where a word such as "minor"
+// would accept a milder run.
+func leniencyOf(why results.Cause) int {
+	why.Severe = why.Severe && (lockinfo.IsMinor(why.Name) || lockinfo.IsMinor(why.Suspected) || why.FlawOf != "")
+	return why.Leniency()
 }
 
 // adviceOn returns the fix for a cause. It is zero if the run suggests none.
