@@ -134,9 +134,13 @@ func (c Case) Summary() string {
 func (c Case) YAML() []byte {
 	// B's wait and the bounds on it must never end a case early.
 	long := 2*(c.Work+c.Length) + 3*c.Lease + time.Minute
+	clients := 2
+	if c.Declared && c.Kind == Crash { // waiters that give up on a dead holder can only harm each other
+		clients = 3
+	}
 	lines := []string{
 		"name: " + c.Name(), fmt.Sprintf("summary: %q", c.Summary()),
-		"clients: 2", "sections: 1", "think: 0s", "network: 50us..100us", "require: {sections: 1}",
+		fmt.Sprint("clients: ", clients), "sections: 1", "think: 0s", "network: 50us..100us", "require: {sections: 1}",
 		fmt.Sprintf("lease: %v\nwork: %v\nwait: %[3]v\nlimit: %[3]v\nbounds: {starved: %[3]v}", c.Lease, c.Work, long),
 	}
 	if c.Quorum {
@@ -157,6 +161,9 @@ func (c Case) YAML() []byte {
 		victims, lines = "every: 1", append(lines, "happens: [contended]")
 	}
 	lines = append(lines, "faults:", "  - "+waiter)
+	if clients > 2 {
+		lines = append(lines, "  - "+strings.Replace(waiter, "client: B", "client: C", 1))
+	}
 	if f, hasFault := faults[c.Kind]; hasFault {
 		lines = append(lines, "  - "+fmt.Sprintf(f.yaml, c.Length, c.At, victims))
 	}

@@ -129,7 +129,7 @@ func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy,
 // leniencyOf is [results.Cause.Leniency] for the choice of a proof. Severity counts only where a word such as "minor"
 // would accept a milder run.
 func leniencyOf(why results.Cause) int {
-	why.Severe = why.Severe && (lockinfo.IsMinor(why.Name) || lockinfo.IsMinor(why.Suspected) || why.FlawOf != "")
+	why.Severe = why.Severe && (lockinfo.IsMinor(why.Name) || why.FlawOf != "")
 	return why.Leniency()
 }
 

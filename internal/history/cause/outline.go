@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/explain"
 )
@@ -15,7 +16,7 @@ import (
 // the damage.
 func (j *Judge) outline(r *attempt.Run, v *check.Violation) (_ []check.Step, noDamage bool) {
 	shown := *v
-	shown.Events = slices.Concat(v.Events, lossesBefore(r, v))
+	shown.Events = slices.Concat(v.Events, lossesBefore(r, v), deadOwners(r, v))
 	shown.Events = append(shown.Events, fatesOfKeys(r, &shown)...)
 	damage, known := j.damageOf(r, v)
 	if !known {
@@ -52,6 +53,20 @@ func lossesBefore(r *attempt.Run, v *check.Violation) (seqs []int) {
 			causes := h.FaultsBetween(h.Set.At, h.Lost.At, slices.Concat(attempt.Hindrances, []chaos.Effect{chaos.LosesKey, chaos.SkewsClock})...)
 			wrote := h.Log().After(h.Acquired).UpTo(e).First(attempt.By(h.Thread, history.Wrote))
 			seqs = append(seqs, numbers([]*attempt.Event{cmp.Or(h.Entered, h.Locked), causes.Fired(), h.Lost, wrote})...)
+		}
+	}
+	return seqs
+}
+
+// deadOwners explains why a client of the proof entered without the key: it returns the grant and the crash of a
+// client whose key was in the way.
+func deadOwners(r *attempt.Run, v *check.Violation) (seqs []int) {
+	for _, e := range excerpt(r, v) {
+		if e.Kind != history.Entered {
+			continue
+		}
+		if key := question.KeyAt(r, e.At); key != nil && attempt.At(key.Locked.Attempt.Crashed) < e.At {
+			seqs = append(seqs, key.Locked.Seq, key.Locked.Attempt.Crashed.Seq)
 		}
 	}
 	return seqs
@@ -110,7 +125,8 @@ func faultsOf(r *attempt.Run, v *check.Violation) (names []string) {
 		names = append(names, chaos.Cancel)
 	}
 	for _, f := range faultsBehind(r, v) {
-		if name := history.FaultName(f.Fired.Fault); name != "" && !slices.Contains(names, name) {
+		onlyArrivesLate := history.FaultName(f.Fired.Fault) == "hang" && f.Fired.At <= r.Slack // before its client has begun
+		if name := history.FaultName(f.Fired.Fault); name != "" && !onlyArrivesLate && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -165,7 +165,7 @@ func (v Review) setupAdvice(d results.Defect, say func(rule.Setup) string) strin
 	}
 	form := v.form()
 	s := rule.Setup{
-		NeedsNoFault: len(d.Proof.Faults) == 0 || slices.Equal(d.Proof.Faults, []string{"hang"}), // that only delays the work
+		NeedsNoFault: len(d.Proof.Faults) == 0,
 		Live:         v.live, MaxWork: v.maxWork, Accept: v.offer(d.Name), RoundUp: form.roundUp, LockOut: time.Duration(d.LockOutMS) * time.Millisecond,
 		SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim), Work: v.declareWork,
 	}

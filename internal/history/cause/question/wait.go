@@ -352,8 +352,9 @@ func (w *Wait) AwaitedForever() *attempt.Event {
 	}
 	last := l.Last(attempt.Where("request of "+w.Thread, func(e *attempt.Event) bool {
 		isOfSibling := e.Call == history.InBackground && e.Attempt.Thread != w.Thread
-		return attempt.IsRequest.Match(e) && !isOfSibling
-	}, history.Command))
+		holdsUpAcquire := e.Kind == history.OtherCommand && e.Call == history.InAcquire
+		return attempt.IsRequest.Match(e) && !isOfSibling || holdsUpAcquire
+	}, history.Command, history.OtherCommand))
 	if last == nil || last.Call != history.InAcquire || last.Answered != 0 || l.After(last).First(attempt.IsBlockedCall) == nil {
 		return nil
 	}

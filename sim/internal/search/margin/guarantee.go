@@ -52,14 +52,16 @@ func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
 	return nil
 }
 
-// DeclaredWork returns the scenario that runs a lock with its own lease and its declared work, or none if it
-// declares no work. t may be nil.
+// DeclaredWork returns the scenarios that run a lock with its own lease and its declared work, with and without
+// a crash. It returns none if the lock declares no work. t may be nil.
 func DeclaredWork(l lockinfo.Lock, t *history.Traits) []runner.Input {
 	if l.MaxWork == 0 || t == nil || t.Barred != "" || t.SharedClient {
 		return nil
 	}
 	c := calmCase(l, t)
 	c.Declared, c.Work = true, testedWork(l, c.Lease)
+	crash := c
+	crash.Kind, crash.At = guarantee.Crash, (min(c.Work, c.Lease) / 2).Round(time.Microsecond)
 	// Work that only just fits shows its harm after a short pause.
 	if beyond := c.Lease + c.Lease/20; !t.HasRenewals() && !history.FitsLease(int64(c.Work), int64(c.Lease)) && c.Work < beyond {
 		c.Kind, c.Length, c.At = guarantee.Pause, (beyond - c.Work).Round(time.Microsecond), (c.Lease / 10).Round(time.Microsecond)
@@ -67,6 +69,9 @@ func DeclaredWork(l lockinfo.Lock, t *history.Traits) []runner.Input {
 	in, err := inputOf(c)
 	if err != nil { // the lease is no valid time, and other scenarios report that
 		return nil
+	}
+	if crashed, err := inputOf(crash); err == nil && !c.Polled && l.Releases() {
+		return []runner.Input{in, crashed}
 	}
 	return []runner.Input{in}
 }

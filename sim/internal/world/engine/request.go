@@ -258,7 +258,8 @@ func (r *Recorder) hit(q *Request, firings []int, field func(*history.Event) *hi
 	}
 	set := field(cmp.Or(q.event, &q.origin))
 	*set = set.With(firings...)
-	if q.step != nil && !q.ofService {
+	// A request of the service can hold up the acquire, but its failure is no failed release.
+	if q.step != nil && (!q.ofService || q.step.Kind == history.Waiting) {
 		q.step.Faults = q.step.Faults.With(firings...)
 	}
 	if q.event == nil && q.listens() {

@@ -98,6 +98,10 @@ func (s *Stage[P]) AllowRests() {
 		restPlan: s.rests, clock: s.Clock, emit: s.Emit, over: s.Over.Done(), lease: s.Scenario.Lease,
 		planned: []time.Duration{s.Scenario.Limit}, victims: map[int]string{}, waiters: map[string]*waiter{}, threads: map[string][]*waiter{},
 	}
+	// With a long lease, the pause after a rest can pass the limit. Only a last try shows that the client still waits.
+	if s.Scenario.Lease > LongLease {
+		s.Rests.planned = append(s.Rests.planned, s.Scenario.Limit-waitBeforeRest)
+	}
 	if s.rests.seesKey && !s.PollsThroughLockOut {
 		s.Rests.lockOut.bound = time.Duration(check.Bound(s.header, "stuck"))
 	}
