@@ -88,7 +88,7 @@ func TestALimitCoversOnlyItsClientAndItsTime(t *testing.T) {
 		{"the pause comes too late", suffers("A", "pause", 35, 40), 30, 40.1, "no-renewal loss-not-reported"},
 		{"Redis loses the key", suffers("", "failover", 5, 5), 5, 20, "lost-key"},
 		{"the holder works beyond its lease too", suffers("", "failover", 5, 5), 5, 33, "lost-key loss-not-reported"},
-		{"the key is gone for no reason", nil, 5, 20, "unexplained"},
+		{"the key is gone for no reason", nil, 5, 20, "unexplained(a holder's key ended before its lease did)"},
 	} {
 		j := play(enters(0, "A"), tt.fault, does(tt.loses, "A", history.Expired), enters(tt.loses, "B"), does(tt.leaves, "A", history.Left))
 		if got := overlaps(j); !slices.Equal(got, []string{"overlap " + tt.want}) {

@@ -180,7 +180,7 @@ func takesInnerLock(m *mutex, resource string) {
 		if won, err := m.Redis.SetNX(ctx, inner, token, 15*time.Minute).Result(); !won {
 			return err
 		}
-		err := m.Redis.SetEx(ctx, "delete_upon_arrival:7:"+resource, 1, 6*time.Hour).Err()
+		err := m.Redis.Set(ctx, "delete_upon_arrival:7:"+resource, 1, 6*time.Hour).Err()
 		return errors.Join(err, m.sends("eval", freeInnerLock, 1, inner, token)(ctx))
 	})
 }
