@@ -256,6 +256,10 @@ func (s *stuck) close() {
 	if s.keeper == nil || s.st.Faulty {
 		size = end.At - max(s.since, s.free, s.partly)
 	}
+	if s.keeper != nil && !s.st.Faulty { // its own steps after the grant are part of its hold
+		from, until := s.keeper.Attempt.Prelude()
+		size -= until - from
+	}
 	if size <= s.bound {
 		return
 	}

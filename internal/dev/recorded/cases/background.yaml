@@ -195,3 +195,10 @@
     sections: 1
     work: 1s
     faults: [message: {do: delay, by: 3s, on: command, command: GET}]
+
+- name: a lock-out behind a long lease
+  lock: plain/simple+no-expiry+lease=30m
+  scenario: crash
+  violations: leak stuck
+  defects: no-expiry
+  doubt: does-not-apply

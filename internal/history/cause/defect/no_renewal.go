@@ -1,10 +1,12 @@
 package defect
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -62,6 +64,9 @@ func insteadOfRenewals(s rule.Setup) string {
 		return s.Accept + " if the work is always much shorter than the lease"
 	case s.MaxWork > 0:
 		hold := s.MaxWork + time.Duration(s.Traits.AcquireTime)
+		if history.FitsLease(int64(hold), cmp.Or(s.Traits.Lease, s.Traits.Declared)) { // something else has used the lease up
+			return ""
+		}
 		return "take a lease of at least " + text.Duration((hold*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
 	}
 	return ""

@@ -58,5 +58,15 @@ func isRelease(m *question.Removal) bool {
 		return m.Effect.SentIn(history.InRelease) && !m.Traits().WritesData
 	}
 	endsOwnHold := m.Own() && m.Phase == attempt.Holding
-	return !endsOwnHold && !m.OutsideAttempts()
+	return !endsOwnHold && !m.OutsideAttempts() && !followsRelease(m)
+}
+
+// followsRelease reports whether a plain DEL came after the release's own script, which had the token and an answer.
+func followsRelease(m *question.Removal) bool {
+	removal := m.Effect.Command()
+	if !attempt.IsDelete.Match(removal) {
+		return false
+	}
+	script := m.ReleaseRequests().Before(removal).Last(attempt.IsCommand("eval", "evalsha"))
+	return script != nil && script.Token != 0 && script.Result != "" && script.WasAnswered()
 }

@@ -35,7 +35,7 @@ func wait(w *question.Wait) Observation {
 	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))
 	var o Observation
 	switch {
-	case sent.Len() == 0 && refused != nil:
+	case sent.Len() == 0 && refused != nil && refused.Attempt.Requests().Len() == 0:
 		o = seen("an acquire failed, and no request of it reached the server", invariant)
 	case w.Asleep():
 		o = seen("a waiter was silent for long while nobody held the lock", invariant)

@@ -166,7 +166,7 @@ func (a *Admission) LostGrantUnseen() bool {
 	if ended.Command() == nil {
 		return false
 	}
-	return ended.SetsZeroTTL() || removalAt(ended).OutsideAttempts()
+	return ended.SetsZeroTTL() || ended.SentIn(history.InBackground) || removalAt(ended).OutsideAttempts()
 }
 
 // EnteredAfterRefusal reports whether the owner went to work although the last answer to its acquire was a refusal.
@@ -178,13 +178,19 @@ func (o *Orphan) EnteredAfterRefusal() bool {
 	return IsRefusedSet(last) && o.AcquireFaults().Any() // without a fault, nil is the grant of a SET with GET
 }
 
+// showsFreeKey is for a time without a key, in which a negative TTL cannot mean a key without an expiry.
+var showsFreeKey = attempt.Where("shows a free key", func(e *attempt.Event) bool {
+	hasNoTTL := history.Glances(e.Detail) && e.Result == history.NegativeResult && e.Keys == "1"
+	return foundNoKey(e) || hasNoTTL
+}, history.Command)
+
 // IgnoredFreeKey returns the first read that showed the waiter no key, if it sent only such reads for as long as its bound.
 func (w *Wait) IgnoredFreeKey() *attempt.Event {
 	sent := w.Log.During(w.From+w.Grace, w.From+w.Bound).All(attempt.IsRequest)
 	if sent.Len() < attempt.Pattern || w.Spread {
 		return nil
 	}
-	if sent.All(attempt.Where("found no key", foundNoKey, history.Command)).Len() < sent.Len() {
+	if sent.All(showsFreeKey).Len() < sent.Len() {
 		return nil
 	}
 	return sent.Oldest()

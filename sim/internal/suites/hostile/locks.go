@@ -62,8 +62,10 @@ var locks = map[string]hostile{
 	"owns-hugely":        {made: func(e *sim.Env) error { e.Owner += strings.Repeat("o", 64<<10); return nil }},
 	"panics-hugely":      {asks: func(context.Context, *client) error { panic(strings.Repeat("all work "+nasty, megabyte/16)) }},
 	"panics-hugely-late": {acquired: func(context.Context, *client) { go func() { panic(strings.Repeat("x", 5*megabyte)) }() }},
-	"names-hugely":       {acquired: func(ctx context.Context, c *client) { c.Redis.Set(ctx, nasty+strings.Repeat("k", 2*megabyte), "", 0) }},
-	"sends-hugely":       {acquired: func(ctx context.Context, c *client) { c.Redis.Set(ctx, "big", make([]byte, 64*megabyte), time.Second) }},
+	"names-hugely": {acquired: func(ctx context.Context, c *client) {
+		c.Redis.Eval(ctx, "redis.call('set', KEYS[2], '')", []string{c.Key, nasty + strings.Repeat("k", 2*megabyte)}) // the script ties it to the lock
+	}},
+	"sends-hugely": {acquired: func(ctx context.Context, c *client) { c.Redis.Set(ctx, "big", make([]byte, 64*megabyte), time.Second) }},
 
 	// The guards of the simulated Redis.
 	"garbles":             {acquired: func(_ context.Context, c *client) { garble(c.Redis) }},

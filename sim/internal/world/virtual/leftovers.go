@@ -21,7 +21,11 @@ func (w *world) reportBlocked() {
 	stacks := stacksIn(new(driver).run)
 	for _, d := range w.drivers() {
 		if d.Calling() != "" && d.p.Alive() {
-			w.emitBlocked(d, "did not return, though "+w.Terms().Ended+" long ago"+cmp.Or(d.foreignStack(), stacks))
+			own := d.foreignStack()
+			if lockers.WrapsWork(d.Lock) { // its code runs on a goroutine of its own
+				own = d.stack()
+			}
+			w.emitBlocked(d, "did not return, though "+w.Terms().Ended+" long ago"+cmp.Or(own, stacks))
 		}
 	}
 }
