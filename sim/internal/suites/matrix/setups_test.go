@@ -38,7 +38,8 @@ func TestOnlyAnEarlyStartIsAnObstacle(t *testing.T) {
 func TestTheProbeFindsAKeyThatStaysForLong(t *testing.T) {
 	children := newPool(t)
 	for lock, want := range keysOfJobs {
-		if got, err := children.Traits(t.Context(), lock); got == nil || got.Key != want {
+		got, err := children.Traits(t.Context(), lock)
+		if isPerTick := want == ""; got == nil || got.KeyPerTick != isPerTick || !isPerTick && got.Key != want {
 			t.Errorf("%s: got %+v (%v), want the key %q", lock, got, err, want)
 		}
 	}
