@@ -244,11 +244,11 @@ func TestTheOutputOfAChildEndsWithIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	said, _ := io.ReadAll(c.Out)
-	_ = c.Out.Close() // which ends the writer
 	var writer int
 	if _, err := fmt.Sscan(string(said), &writer); err != nil || !alive(writer) {
 		t.Errorf("pid %d has ended too: %v", writer, err)
 	}
+	_ = c.Out.Close()   // which ends the writer
 	for alive(writer) { // until the test times out
 		runtime.Gosched()
 	}
