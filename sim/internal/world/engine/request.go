@@ -159,7 +159,8 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		latest = &c.latestPing
 	}
 	mayBeNested := c.attempt != nil && c.attempt.granted && c.attempt.entered == nil
-	if *latest != nil && (*latest).digest == q.digest && !mayBeNested { // most requests are such tries
+	repeats := *latest != nil && (*latest).digest == q.digest && (*latest).origin.Call == q.origin.Call // a renewal may equal the try
+	if repeats && !mayBeNested { // most requests are such tries
 		q.origin.Site = (*latest).origin.Site
 	} else {
 		q.origin.Site = r.here()
