@@ -159,8 +159,9 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		latest = &c.latestPing
 	}
 	mayBeNested := c.attempt != nil && c.attempt.granted && c.attempt.entered == nil
-	repeats := *latest != nil && (*latest).digest == q.digest && (*latest).origin.Call == q.origin.Call // a renewal may equal the try
-	if repeats && !mayBeNested { // most requests are such tries
+	// Most requests repeat a try. A renewal may be the same command, but has another line.
+	repeats := *latest != nil && (*latest).digest == q.digest && (*latest).origin.Call == q.origin.Call
+	if repeats && !mayBeNested {
 		q.origin.Site = (*latest).origin.Site
 	} else {
 		q.origin.Site = r.here()
