@@ -113,10 +113,6 @@ func spoiltHold(h *attempt.Hold) string {
 	switch loss := question.Loss(h).(type) {
 	case *question.EarlyEnd:
 		return defectOf(loss)
-	case *question.Expiry: // like a short lease, such an interval ends a key that the lock meant to keep
-		if name := defectOf(loss); name == "rare-renewal" {
-			return name
-		}
 	case *question.Removal:
 		if loss.Own() && loss.Phase == attempt.Holding {
 			return defectOf(loss)
