@@ -74,7 +74,7 @@ func IsCommand(names ...string) Filter {
 
 var (
 	isRead       = IsCommand("get", "exists", "hget", "hexists", "hgetall", "ttl", "pttl")
-	IgnoresOwner = IsCommand("exists", "ttl", "pttl") // reads that do not show whose key it is
+	IgnoresOwner = Where("glances", func(e *Event) bool { return history.Glances(e.Detail) }, history.Command)
 	IsDelete     = IsCommand("del", "unlink", "getdel")
 	IsExpire     = IsCommand("expire", "pexpire", "expireat", "pexpireat", "set", "setex", "psetex")
 	IsSubscribe  = Where("subscribes", func(e *Event) bool { return history.Subscribes(e.Detail) }, history.Command)

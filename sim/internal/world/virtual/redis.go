@@ -124,22 +124,6 @@ func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot
 	return s, nil
 }
 
-// inScript notes a command that a script calls.
-func (s *redisServer) inScript(name string, args []string) {
-	if s.links() {
-		s.recorder.InScript(s.serving.Load(), name, args)
-	}
-	s.tries(name, args)
-}
-
-// classifier is nil, and so gives all names to the lock, if the server links no requests.
-func (s *redisServer) classifier() *scope.Classifier {
-	if !s.links() {
-		return nil
-	}
-	return s.recorder.Classifier
-}
-
 // writes notes a command that may change data. The observers report what happens to the lock's keys.
 func (s *redisServer) writes(args []string) {
 	if besideLock := len(args) == 0 || !slices.Contains(s.keys, args[0]); besideLock && s.links() && !s.serving.Load().IsOfService() {
@@ -190,15 +174,6 @@ func (c *conn) sends(b []byte) ([]byte, error) {
 		c.lose(lost...)
 	}
 	return b, nil
-}
-
-// isOfService classifies the connection's next command.
-func (c *conn) isOfService(command []byte) bool {
-	if c.srv.classifier() == nil {
-		return false
-	}
-	words := engine.BulkStrings(command)
-	return !c.srv.classifier().IsLockRequest(&c.scope, strings.ToLower(words[0]), words[1:])
 }
 
 // receives runs on the client's goroutine that has read n bytes.

@@ -1,0 +1,35 @@
+package virtual
+
+import (
+	"strings"
+
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/scope"
+)
+
+// This file connects a server to the classifier of its requests.
+
+// inScript notes a command that a script calls.
+func (s *redisServer) inScript(name string, args []string) {
+	if s.links() {
+		s.recorder.InScript(s.serving.Load(), name, args)
+	}
+	s.tries(name, args)
+}
+
+// classifier is nil, and so gives all names to the lock, if the server links no requests.
+func (s *redisServer) classifier() *scope.Classifier {
+	if !s.links() {
+		return nil
+	}
+	return s.recorder.Classifier
+}
+
+// isOfService classifies the connection's next command.
+func (c *conn) isOfService(command []byte) bool {
+	if c.srv.classifier() == nil {
+		return false
+	}
+	words := engine.BulkStrings(command)
+	return !c.srv.classifier().IsLockRequest(&c.scope, strings.ToLower(words[0]), words[1:])
+}
