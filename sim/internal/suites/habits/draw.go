@@ -22,12 +22,7 @@ func draw(seed uint64, n int, habits []string) (all []combination) {
 	order := random.Perm(len(habits))
 	// The bound ends a draw for more combinations than there are.
 	for tries := 0; len(all) < n && tries < 100*n; tries++ {
-		// simrun may not find the key of a semaphore or a claim among others of its resource.
-		needsMutex := false
-		for i := range habitsOfALock {
-			needsMutex = needsMutex || kit.IsResourceHabit(habits[order[(len(all)+i)%len(habits)]])
-		}
-		lock := drawLock(random, tries, needsMutex)
+		lock := drawLock(random, tries)
 		for range min(habitsOfALock, len(habits), n-len(all)) {
 			if c := (combination{lock: lock, habit: habits[order[len(all)%len(habits)]]}); !slices.Contains(all, c) {
 				all = append(all, c)
@@ -39,12 +34,12 @@ func draw(seed uint64, n int, habits []string) (all []combination) {
 
 // drawLock favours sound locks, where a false finding changes the verdict, and the plain style, which most services have.
 // They take turns, as do the API styles, so that a small sample has each.
-func drawLock(random *rand.Rand, turn int, needsMutex bool) string {
+func drawLock(random *rand.Rand, turn int) string {
 	style, mistake := kit.Styles[random.IntN(len(kit.Styles))], kit.None
 	if turn%4 == 0 {
 		style = kit.Styles[0]
 	}
-	if turn%2 == 1 && !needsMutex {
+	if turn%8 == 5 {
 		style = kit.Designs[random.IntN(len(kit.Designs))]
 	}
 	if turn%5 >= 2 {

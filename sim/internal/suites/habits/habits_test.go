@@ -20,6 +20,9 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 	on := trial{seed: testneeds.FirstSeed()}
 	n := len(testneeds.Seeds(20, 700)) // a night has a seventh
 	all := withSweep(draw(on.seed, n, kit.Habits()), testneeds.Size(0, n/10))
+	// A small draw has no lock whose key shows no holder.
+	all = append(all, combination{lock: "permits/none", habit: "pending-set"}, combination{lock: "tick/none", habit: "pending-set"},
+		combination{lock: "leader/none", habit: "flush-counter"})
 	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
 		for _, d := range differences {
 			if excuse(exceptions, c, d) == "" {

@@ -39,12 +39,6 @@ func init() {
 	}
 }
 
-// IsResourceHabit reports whether a habit may name the service's keys after the lock's resource.
-func IsResourceHabit(name string) bool {
-	_, is := resourceHabits[name]
-	return is
-}
-
 func (h resourceHabit) key(resource string) string { return fmt.Sprintf(h.lockKey, resource) }
 
 // keyAfter returns the lock's key once the habits among the changes have renamed it.

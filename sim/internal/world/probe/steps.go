@@ -20,6 +20,7 @@ type step struct {
 var steps = []step{
 	{when: (*findings).mayHaveKeyPerTick, do: (*findings).findKeyPerTick},
 	{do: (*findings).locateKey, alsoLive: true},
+	{when: (*findings).mayHavePermitKey, do: (*findings).findPermitKey},
 	{when: func(f *findings) bool { return f.calm.run.Survey.Requests != nil }, do: (*findings).findScope, alsoLive: true},
 	{do: (*findings).readCalmRun, alsoLive: true},
 	{do: func(f *findings) { f.OneKey = f.hasOneKey(f.Key, f.calm.run) }},

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
 // This file recognizes a claim whose key is named after the period.
@@ -30,7 +29,7 @@ func (f *findings) findKeyPerTick() {
 	if next < 0 {
 		return
 	}
-	first, second := decidingKeys(run, events[:next]), decidingKeys(run, events[next:])
+	first, second := decidingKeys(run, events[:next], "B"), decidingKeys(run, events[next:], "B")
 	isReused := func(key string) bool { return slices.Contains(second, key) }
 	if len(first) == 0 || len(second) == 0 || slices.ContainsFunc(first, isReused) {
 		return
@@ -42,32 +41,4 @@ func (f *findings) findKeyPerTick() {
 		f.Key, f.strategy = ofCalmRun[0], f.strategy.Watching(ofCalmRun[0])
 	}
 	f.calm = f.watchRivals()
-}
-
-// decidingKeys returns the keys that A's acquire writes, and on which B's gets another first reply. If there are
-// none, it returns all that A's writes.
-func decidingKeys(run *scope.Run, period []*history.Event) []string {
-	var written []string
-	replies := map[[2]string]string{} // by client and key
-	for _, e := range period {
-		if e.Kind != history.Command || e.Call != history.InAcquire || run.Sent[e.Seq] == nil || e.Result == "" {
-			continue
-		}
-		for _, key := range scope.Names(e.Detail, run.Sent[e.Seq].Args) {
-			if use := [2]string{e.Client, key}; replies[use] == "" {
-				replies[use] = e.Result
-			}
-			if e.Client == "A" && !history.OnlyReads(e.Detail) {
-				written = append(written, key)
-			}
-		}
-	}
-	deciding := keysWith(written, func(key string) bool {
-		rivals := replies[[2]string{"B", key}]
-		return rivals != "" && rivals != replies[[2]string{"A", key}]
-	})
-	if len(deciding) == 0 {
-		return written
-	}
-	return deciding
 }

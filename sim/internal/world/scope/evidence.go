@@ -105,6 +105,9 @@ func (s *survey) hasLease(q request) bool {
 
 // isReleasedInstead reports whether a release asks for the name, and never for the lock's key.
 func (u use) isReleasedInstead() bool {
+	if u.run.Header.Claim { // it keeps its key
+		return false
+	}
 	releases := func(q request) bool { return q.onLock && q.step == history.Releasing }
 	return u.derived && u.has(history.Releasing, "del", "unlink", "get") && !slices.ContainsFunc(u.run.requests, releases)
 }

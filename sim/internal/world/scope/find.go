@@ -100,6 +100,14 @@ func (r Run) requests() (all []request) {
 	return all
 }
 
+// Names returns the keys and channels of all requests, with repeats.
+func (r *Run) Names() (all []string) {
+	for _, q := range r.requests() {
+		all = append(all, q.names...)
+	}
+	return all
+}
+
 // IsContested reports whether a rival has asked for a key during the first hold. r may be nil.
 func (r *Run) IsContested(key string) bool {
 	if r == nil {
