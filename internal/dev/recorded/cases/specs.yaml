@@ -190,6 +190,13 @@
   defects: non-atomic-acquire
   limits: no-fencing
 
+- name: rare-renewal
+  lock: spec/rare-renewal
+  scenario: renewal-fails-once
+  violations: ignored-loss late-notice lost-update overlap stale-write
+  defects: loss-not-reported rare-renewal?renewal-stops
+  limits: no-fencing
+
 - name: refusal-ignored
   lock: spec/refusal-ignored
   scenario: |

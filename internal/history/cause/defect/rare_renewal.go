@@ -14,11 +14,16 @@ var rareRenewal = rule.Entry{
 	Fix: rule.Fix{
 		Summary: "renew every third of the lease, and stop the work if that fails for good",
 		Steps: []string{
-			"after an error, retry every 100 ms; stop the holder if {server} refuses a renewal",
+			"after an error, retry every 100 ms",
+			"give each hold {a signal} that stops the work, and {let lost read it}; {raise} if {server} refuses a renewal",
 			stopByTimer,
+			compareClock,
 		},
-		By: rule.Caller,
+		SpecStep: "renew with `renew-every: 1/3`, and stop the holder with `stop-on-loss: true` and `valid-for: 90%`",
+		By:       rule.Caller,
+		Edits:    []rule.Edit{rule.EditRenewSooner},
 	},
+	Cures:     []string{"late-grant-trusted", "loss-not-reported"},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 65s\nfaults: [{message: {do: error, on: renewing}}]"},
 	Overrides: []string{"renewal-stops"},
 	YieldsTo:  []string{"cut-off", "paused-holder"},

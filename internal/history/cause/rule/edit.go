@@ -14,4 +14,6 @@ var (
 	EditAcquire    = Edit{"take the key in one step that recognises your own token", "guarded", "acquire"}
 	EditRetry      = Edit{"ask again after half a second", "guarded", "retry"}
 	EditFence      = Edit{"hand out fencing tokens, which the store checks", "fenced", "acquire fence keeps"}
+
+	EditRenewSooner = Edit{"renew more often, and stop the work when that fails", "guarded", "renew-every stop-on-loss valid-for"}
 )

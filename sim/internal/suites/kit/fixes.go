@@ -15,6 +15,7 @@ var fixes = map[string][]func(*mutex){
 	"no-deadline":          {stopsByTimer},
 	"no-expiry":            {takesByScript},
 	"no-renewal":           {keepsRenewing, renewsByScript, signalsLoss, stopsByTimer},
+	"rare-renewal":         {keepsRenewing, signalsLoss, stopsByTimer},
 	"renewal-stops":        {keepsRenewing, stopsByTimer},
 	"renews-after-release": {stopsRenewalsAtRelease},
 	"shared-token":         {usesNewTokens},

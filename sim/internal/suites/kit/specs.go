@@ -46,6 +46,7 @@ var specMistakes = map[string]Spec{
 	"no-margin":              {"valid-for": "100%"},
 	"no-renewal":             {"renew": "", "renew-every": "", "stop-on-loss": "", "valid-for": ""},
 	"non-atomic-acquire":     {"acquire": "[GET KEY => nil, SET KEY TOKEN PX LEASE]"},
+	"rare-renewal":           {"renew-every": "2/3", "stop-on-loss": "", "valid-for": ""},
 	"refusal-ignored":        {"acquire": `[SET KEY TOKEN NX PX LEASE, {script: "` + ifMine + `1 or 0", success: any}]`},
 	"release-hides-loss":     {"release": "if redis.call('GET', KEY) == TOKEN then redis.call('DEL', KEY) end return 1"},
 	"release-leaves-key":     {"release": "DEL KEY:other => any"},

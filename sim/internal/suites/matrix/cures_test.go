@@ -25,6 +25,7 @@ var cureCases = []cureCase{
 	{"no-expiry", "waiter-renews-key", "patient/tries-drop-expiry", "crash-between-commands expiry"},
 	{"no-renewal", "late-grant-trusted loss-not-reported", "patient-plain/never-tells+no-own-clock", "expiry late-grant"},
 	{"no-renewal", "no-deadline", "patient-plain/only-asked+no-own-clock", "expiry"},
+	{"rare-renewal", "late-grant-trusted loss-not-reported", "patient-late/renewal-error-skips+never-tells+no-own-clock", "last-moment late-grant renewal-fails-once"},
 	{"renewal-stops", "no-deadline", "patient/error-ends-renewals", "last-moment renewal-fails-once"},
 	{"renews-after-release", "goroutine-leak", "patient/renews-after-release", "early-close expiry"},
 	{"shared-token", "reused-token", "half/constant-token", "cancelled-release shared-eviction"},
