@@ -821,6 +821,20 @@
   tests:
     - ./internal/history/cause TestALockOutByADefectIsNotUnknown
 
+- name: 'a deadlock to the end of the run is unknown'
+  file: internal/history/cause/judge.go
+  old: " || endsInDeadlock(r)"
+  new: ""
+  tests:
+    - ./internal/history/cause TestRecorded
+
+- name: 'a DEL after the script of a release counts as unchecked'
+  file: internal/history/cause/defect/unchecked_release.go
+  old: " && !followsRelease(m)"
+  new: ""
+  tests:
+    - ./internal/history/cause TestRecorded
+
 - name: 'an overlap excuses a run without evidence although clients waited'
   file: internal/history/cause/judge.go
   old: " && !keptAnyOut(j.run)"

@@ -46,6 +46,7 @@ func TestRecorded(t *testing.T) {
 			}
 		}
 	})
+	judgeEdited(t, covered)
 	judged := judgeAll(t)
 	t.Cleanup(func() { // after the parallel subtests
 		if int(judged.Load()) == len(cases()) {

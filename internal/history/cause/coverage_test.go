@@ -41,6 +41,12 @@ func (c *coverage) add(q question.Question, matches []*cause.Entry) {
 	}
 }
 
+func (c *coverage) addNearMiss(name string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.nearMisses[name] = true
+}
+
 // ask returns the rule that answers a question, and the rules of its type that have declined before.
 // Each of those would change the answer if it were widened.
 func (c *coverage) ask(q question.Question) (winner string, declined []string) {
@@ -65,7 +71,6 @@ func (c *coverage) ask(q question.Question) (winner string, declined []string) {
 
 // checkRules demands a case and a near miss for each rule of a defect. TestRulesOfLimits has the other rules.
 func (c *coverage) checkRules(t *testing.T) {
-	var noCase, noNearMiss []string
 	for _, e := range c.catalogue {
 		if e.Kind != cause.Defect {
 			continue
@@ -73,40 +78,23 @@ func (c *coverage) checkRules(t *testing.T) {
 		for _, r := range e.Rules {
 			name := e.Name + "/" + r.Name
 			if !c.wins[name] {
-				noCase = append(noCase, name)
+				t.Errorf("the rule %s wins in no case; record one, or delete the rule", name)
 			}
 			if !c.nearMisses[name] {
-				noNearMiss = append(noNearMiss, name)
+				t.Errorf("the rule %s has no near miss; record one, or add one to editedNearMisses", name)
 			}
-		}
-	}
-	wantOnly(t, noCase, rulesWithoutCase, "rule", "case in which it wins")
-	wantOnly(t, noNearMiss, rulesWithoutNearMiss, "rule", "near miss")
-}
-
-func wantOnly(t *testing.T, lacking, exceptions []string, kind, what string) {
-	for _, name := range lacking {
-		if !slices.Contains(exceptions, name) {
-			t.Errorf("the %s %s has no %s; record one, or delete it", kind, name, what)
-		}
-	}
-	for _, name := range exceptions {
-		if !slices.Contains(lacking, name) {
-			t.Errorf("the %s %s is gone or has a %s; remove it from the exceptions", kind, name, what)
 		}
 	}
 }
 
 // checkRelations demands for each relation a question that both of its entries match.
 func (c *coverage) checkRelations(t *testing.T) {
-	var noCase []string
 	for _, e := range c.catalogue {
 		for _, other := range slices.Concat(e.Overrides, e.YieldsTo) {
 			// AllLimits says that nothing excuses the defect, not even a limit that is added later.
 			if other != rule.AllLimits && !c.together[[2]string{e.Name, other}] {
-				noCase = append(noCase, e.Name+" to "+other)
+				t.Errorf("no question matches both %s and %s; record one, or delete their relation", e.Name, other)
 			}
 		}
 	}
-	wantOnly(t, noCase, relationsWithoutCase, "relation", "question that both entries match")
 }

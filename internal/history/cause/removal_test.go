@@ -20,6 +20,7 @@ var coarser = map[renaming]string{
 	{"crossed-grant", "enters-without-grant"}:        "the client enters on a message, and Redis has granted nothing",
 	{"fails-open", "enters-without-grant"}:           "the client enters on an error, and Redis has granted nothing",
 	{"gives-up-early", "false-alarm"}:                "the lock reports a loss without a refusal, early in a valid lease",
+	{"key-leak", "no-expiry"}:                        "a key that is left for a takeover has no expiry",
 	{"loss-not-reported", "no-deadline"}:             "a lock that never stops its holder does not do so at the lease's end",
 	{"loss-not-reported", "renewal-result-ignored"}:  "a lock that never stops its holder does not do so at a refusal",
 	{"missed-wakeup", "long-backoff"}:                "without a message, the waiter tries again only after a long pause",
@@ -30,9 +31,13 @@ var coarser = map[renaming]string{
 	// The locks of these cases have both mistakes.
 	{"check-then-delete", "shared-token"}:              "all clients store one token",
 	{"long-backoff", "stale-queue-entry"}:              "a dead waiter's ticket counts for an hour",
+	{"own-token-trusted", "no-margin"}:                 "the timer has no margin",
+	{"reader-forgotten", "loss-not-reported"}:          "nothing stops a reader at the end of its lease",
 	{"renewal-drops-expiry", "no-expiry"}:              "the acquire sets the expiry in a second step",
+	{"renewal-result-ignored", "own-token-trusted"}:    "a second try finds its own token, and does not renew",
 	{"renews-after-release", "renewal-result-ignored"}: "the lock does not read the answer to a renewal",
 	{"shrinking-lease", "gives-up-early"}:              "the lock gives up at the first error of a renewal",
+	{"stale-queue-entry", "ignores-context"}:           "the acquire goes on after its context has ended",
 	{"zero-lease", "no-expiry"}:                        "the acquire sets no expiry",
 }
 
@@ -48,8 +53,13 @@ var misleading = []renaming{
 	{"writer-not-alone", "false-alarm"},
 
 	// Only the rare rules and pairs of coverage.yaml show these.
+	{"no-margin", "lease-counted-from-reply"},
 	{"reader-forgotten", "false-alarm"},
+	{"release-keeps-state", "sticky-error"},
+	{"reused-token", "fence-repeats"},
+	{"shared-token", "fence-repeats"},
 	{"shared-token", "unchecked-held"},
+	{"sticky-error", "missed-wakeup"},
 	{"trusts-client-clock", "non-atomic-acquire"},
 }
 

@@ -388,3 +388,363 @@
   seed: 1
   violations: foreign-release late-notice
   defects: check-then-delete
+
+- name: acquire-leaves-key late-try
+  lock: patient/reply-timeout-5s+acquires-twice
+  scenario: |
+    clients: 1
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 5s
+    faults: [message: {do: delay, by: 8s, on: command, command: set}, delete: {keys: lock, on: entered}]
+  seed: 1
+  violations: late-notice orphan
+  defects: acquire-leaves-key
+  limits: lost-key
+
+- name: acquire-not-idempotent late-try-counted
+  lock: patient/counts-each-take+owner-as-token+no-undo
+  scenario: |
+    clients: 1
+    sections: 2
+    think: 0s
+    limit: 2m
+    work: 8s
+    wait: 1s
+    faults: [message: {do: delay, by: 9s, on: command, command: evalsha, nth: 3}]
+  seed: 1
+  violations: orphan
+  defects: acquire-not-idempotent?release-leaves-key
+
+- name: ignores-context overdue
+  lock: patient/reply-timeout-90s
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 3m
+    work: 1s
+    wait: 5s
+    faults: [message: {do: drop, on: command, command: set}]
+  seed: 1
+  violations: stuck
+  defects: ignores-context
+
+- name: key-leak left-for-takeover
+  lock: take-over/remove-first
+  scenario: |
+    clients: 1
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 1s
+    faults: [crash: {on: entered}]
+  seed: 1
+  violations: leak
+  defects: key-leak?no-expiry
+
+- name: reused-token same-fence
+  lock: fencing/one-token-set-nx
+  scenario: |
+    clients: 1
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 5s
+    client: {threads: 2}
+    faults: [message: {do: delay, by: 2s, on: command, script: incr}, delete: {keys: lock, on: locked, after: 10ms}]
+  seed: 1
+  violations: late-notice old-fence overlap
+  defects: reused-token
+  limits: lost-key
+
+- name: shared-token same-fence
+  lock: fencing/constant-token+own-token-unknown
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 5s
+    faults: [message: {do: delay, by: 2s, on: command, script: incr}, delete: {keys: lock, on: locked, after: 10ms}]
+  seed: 1
+  violations: late-notice old-fence overlap
+  defects: shared-token
+  limits: lost-key
+
+- name: long-lease long-life near miss
+  lock: patient/saves-result-in-key+renewal-drops-expiry
+  scenario: crash-after-renewal
+  seed: 1
+  violations: leak stuck
+  defects: unexplained?renewal-drops-expiry
+
+- name: renewal-stops silent near miss
+  lock: patient/fallback-returns-nil+never-tells
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 3m
+    work: 60s
+    faults: [message: {do: error, on: renewing}]
+  seed: 1
+  violations: late-notice lost-update overlap stale-write
+  defects: loss-not-reported unexplained?renewal-stops
+  limits: no-fencing
+
+- name: renewal-stops silent-abort near miss
+  lock: patient/fallback-returns-nil
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 45s
+    faults: [message: {do: error, on: renewing}]
+  seed: 1
+  violations: aborted
+  defects: unexplained?renewal-stops
+
+- name: early-close and clock-skew
+  lock: close-frees-unwatched
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 20s
+    client: {shutdown: inside}
+    faults: [clock-jump: {by: 100ms, on: entered}]
+  seed: 1
+  violations: aborted
+  limits: early-close
+
+- name: forbidden-command and lost-key
+  lock: patient/none
+  scenario: |
+    clients: 1
+    sections: 3
+    think: 0s
+    limit: 2m
+    work: 2s
+    faults: [failover: {lag: 1s, on: entered, nth: 2}, message: {do: error, call: 1, on: command, command: EVAL, nth: 3}]
+  seed: 1
+  violations: orphan
+  limits: forbidden-command
+
+- name: foreign-key and clock-skew
+  lock: patient/none
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 1s
+    faults: [overwrite: {expiry: lease, on: entered}, clock-jump: {by: -40s, at: 5s}]
+  seed: 1
+  violations: late-notice stuck
+  limits: foreign-key lost-key
+
+- name: no-margin and lease-counted-from-reply
+  lock: patient-plain/asks-again+no-margin
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 40s
+    rollback: 5s
+    faults: [reply-lost: {client: any, on: locked}]
+  seed: 1
+  violations: aborted overlap
+  defects: no-margin
+  limits: fixed-lease
+  doubt: does-not-apply
+
+- name: own-token-trusted and no-margin
+  lock: patient-plain/confirms-grant+no-margin
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 40s
+    rollback: 5s
+    bounds: {orphan: 5s}
+  seed: 1
+  violations: aborted overlap
+  defects: own-token-trusted
+  limits: fixed-lease
+  doubt: does-not-apply
+
+- name: paused-holder and late-write
+  lock: patient/none
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 1s
+    faults: [delayed-write: {by: 40s, on: entered}, pause: {on: entered, after: 2s, for: 45s}]
+  seed: 1
+  violations: late-notice lost-update overlap stale-write
+  limits: no-fencing paused-holder
+
+- name: release-keeps-state and sticky-error
+  lock: plain/stays-held
+  scenario: |
+    clients: 1
+    sections: 2
+    think: 0s
+    limit: 2m
+    work: 1s
+    faults: [partition: {on: entered, for: 200ms}, delete: {keys: lock, on: entered, after: 100ms}]
+  seed: 1
+  violations: false-refusal stuck
+  defects: release-keeps-state
+
+- name: renewal-result-ignored and own-token-trusted
+  lock: patient/confirms-grant+renewal-unread
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 25s
+    bounds: {orphan: 5s}
+    faults: [delete: {keys: lock, at: 5s}]
+  seed: 1
+  violations: ignored-loss late-notice lost-update overlap stale-write
+  defects: renewal-result-ignored
+  limits: lost-key no-fencing
+
+- name: slow-network and cap
+  lock: short-cap/none
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 30s
+    lease: 2s
+    network: 200ms
+  seed: 1
+  violations: aborted
+  limits: slow-network
+  fails: false-alarm
+
+- name: stale-hold and clock-skew
+  lock: forms/claim/stale-hold
+  scenario: |
+    clients: 1
+    sections: 2
+    think: 40s
+    limit: 100s
+    work: 1s
+    wait: 20s
+    faults: [clock-jump: {by: 1s, at: 75s}]
+  seed: 1
+  violations: stuck
+  defects: stale-hold
+
+- name: stale-queue-entry and ignores-context
+  lock: patient/queues-1h+retries-heedlessly
+  scenario: waiter-crash
+  seed: 1
+  violations: blocked stuck
+  defects: ignores-context stale-queue-entry?long-backoff
+
+- name: sticky-error and missed-wakeup
+  lock: subscriber/remembers-error
+  scenario: |
+    clients: 2
+    sections: 2
+    think: 0s
+    limit: 1m
+    work: 10s
+    faults: [refuse: {error: OOM, for: 1s, at: 4s, commands: [evalsha]}]
+  seed: 1
+  violations: false-refusal stuck
+  defects: sticky-error
+
+- name: zero-lease and fixed-lease
+  lock: patient/renews-for-zero+error-ends-renewals
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 40s
+    rollback: 30s
+    faults: [message: {do: error, on: renewing}]
+  seed: 1
+  violations: late-notice overlap stale-write
+  defects: no-deadline zero-lease zero-lease?early-release
+  limits: no-fencing
+
+- name: a DEL after the script of a release
+  lock: patient/deletes-after-script
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 2m
+    work: 5s
+    faults: [delete: {keys: lock, at: 1s}]
+  seed: 1
+  violations: false-release foreign-release late-notice lost-update overlap stale-write
+  defects: unexplained?unchecked-release
+  limits: lost-key no-fencing
+
+- name: a deadlock to the end of the run
+  lock: patient/none
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    limit: 15s
+    work: 1s
+    client: {keys: 2, key-order: opposite}
+    wait: 20s
+    network: 5ms..6ms
+  seed: 1
+  violations: stuck
+  limits: lock-order
+
+- name: an abort without a grant by sections
+  lock: third/expires-by-own-clock+by-sections
+  scenario: clock-jump
+  seed: 1
+  violations: aborted overlap
+  defects: absolute-expiry?false-alarm absolute-expiry?unexplained
+  limits: clock-skew
+
+- name: reader-forgotten stayed-beside
+  lock: frees-unrenewed
+  scenario: |
+    clients: 3
+    sections: 1
+    think: 0s..3s
+    limit: 4m
+    work: 2s..60s
+    client: {readers: 2}
+  seed: 1
+  violations: overlap
+  defects: reader-forgotten
+
+- name: livelock after a fault
+  lock: third/frees-what-it-takes
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 1s
+    limit: 70s
+    work: 1s
+    wait: 8s
+    faults: [partition: {client: A, at: 0s, for: 100ms}, partition: {client: B, at: 0s, for: 100ms}]
+  seed: 1
+  violations: stuck
+  defects: livelock
+  doubt: unknown

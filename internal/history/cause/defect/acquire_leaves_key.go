@@ -26,7 +26,7 @@ var acquireLeavesKey = rule.Entry{
 	},
 	Minor:    true,
 	Example:  rule.Example{Scenario: "cancelled-acquire"},
-	YieldsTo: []string{"cut-off", "late-request", "lock-order", "lost-key"},
+	YieldsTo: []string{"cut-off", "late-request", "lock-order", "lost-key", "forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("unconfirmed-by-replica", func(o *question.Orphan) *rule.Clue {
 			wait := o.Confirming()

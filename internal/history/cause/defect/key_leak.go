@@ -19,7 +19,7 @@ var keyLeak = rule.Entry{
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides: []string{"renewal-drops-expiry"},
+	Overrides: []string{"renewal-drops-expiry", "no-expiry"},
 	YieldsTo:  []string{"forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("left-key", func(b *question.Breach) *rule.Clue {

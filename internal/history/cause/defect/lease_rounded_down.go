@@ -24,7 +24,7 @@ var leaseRoundedDown = rule.Entry{
 	},
 	Omission:  true,
 	Example:   rule.Example{Scenario: "odd-lease"},
-	Overrides: []string{rule.AllLimits, "no-deadline", "no-renewal", "refusal-ignored"},
+	Overrides: []string{rule.AllLimits, "no-deadline", "no-renewal", "refusal-ignored", "late-grant-trusted"},
 	Rules: []rule.Rule{
 		rule.On("early-expiry", func(x *question.Expiry) *rule.Clue {
 			t := x.Traits()

@@ -22,7 +22,7 @@ var readerForgotten = rule.Entry{
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Style: "reader", Scenario: "long-readers"},
-	Overrides: []string{"false-alarm", "renewal-stops", "writer-not-alone"},
+	Overrides: []string{"false-alarm", "renewal-stops", "writer-not-alone", "loss-not-reported", "no-deadline"},
 	YieldsTo:  []string{"cap"},
 	Rules: append(onIntrusion(forgotten),
 		rule.On("lost-place", func(a *question.Abort) *rule.Clue {

@@ -24,7 +24,7 @@ var renewalRetakesKey = rule.Entry{
 	},
 	Example:   rule.Example{Scenario: "resurrect-evicted"},
 	Overrides: []string{"acquire-leaves-key", "acquire-not-idempotent", "no-deadline", "release-leaves-key", "release-not-retried", "renewal-result-ignored"},
-	YieldsTo:  []string{"late-request", "lost-key"},
+	YieldsTo:  []string{"late-request", "lost-key", "forbidden-command"},
 	Rules: []rule.Rule{
 		rule.On("during-hold", func(s *question.Stay) *rule.Clue {
 			// Without renewals, only a late copy of the acquire can create the key again.

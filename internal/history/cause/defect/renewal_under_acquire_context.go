@@ -16,7 +16,7 @@ var renewalUnderAcquireContext = rule.Entry{
 		By:      rule.Caller,
 	},
 	Example:   rule.Example{Scenario: "overrun"},
-	Overrides: []string{"false-alarm", "no-deadline", "no-renewal", "renewal-retakes-key"},
+	Overrides: []string{"false-alarm", "no-deadline", "no-renewal", "renewal-retakes-key", "renewal-result-ignored", "renewal-stops"},
 	YieldsTo:  []string{"cut-off", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {

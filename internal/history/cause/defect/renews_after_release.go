@@ -20,7 +20,7 @@ var renewsAfterRelease = rule.Entry{
 	},
 	Cures:     []string{"goroutine-leak"},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"},
-	Overrides: []string{"goroutine-leak", "no-expiry", "renewal-result-ignored"},
+	Overrides: []string{"goroutine-leak", "renewal-result-ignored"},
 	YieldsTo:  []string{"late-request"},
 	Rules: []rule.Rule{
 		rule.On("renewed", func(n *question.Renewal) *rule.Clue {

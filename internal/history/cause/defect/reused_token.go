@@ -21,7 +21,7 @@ var reusedToken = rule.Entry{
 		By:      rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clients: 1\nsections: 2\nwork: 8s\nthink: 0s\nfaults: [message: {do: delay, by: 7s, on: releasing}]"},
-	Overrides: []string{"enters-without-grant", "unchecked-release", "unchecked-renewal", "waiter-renews-key", "waiter-deletes-key"},
+	Overrides: []string{"enters-without-grant", "unchecked-release", "unchecked-renewal", "waiter-renews-key", "waiter-deletes-key", "fence-repeats"},
 	Rules: []rule.Rule{
 		rule.On("earlier-try", func(m *question.Removal) *rule.Clue {
 			return rule.When(m.CleansUpEarlierTry() && !m.Bare() && !m.Overwrites,

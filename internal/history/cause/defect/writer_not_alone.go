@@ -21,7 +21,7 @@ var writerNotAlone = rule.Entry{
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Style: "writer", Scenario: "read-write"},
-	Overrides: []string{"false-alarm", "no-deadline", "renewal-stops", "renewal-under-acquire-context"},
+	Overrides: []string{"false-alarm", "no-deadline", "renewal-stops", "renewal-under-acquire-context", "loss-not-reported"},
 	YieldsTo:  []string{"cap"},
 	Rules:     onIntrusion(intruded),
 }

@@ -15,7 +15,6 @@ var lateWrite = rule.Entry{
 		Summary:       "commit before the release, and use fencing tokens",
 		FencedSummary: "commit before the release",
 	},
-	Overrides: []string{"cut-off"},
 	Rules: []rule.Rule{
 		rule.On("after-check", func(s *question.Stay) *rule.Clue {
 			delays := s.WriteDelays(s.Until)

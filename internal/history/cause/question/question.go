@@ -138,6 +138,15 @@ func (b *Breach) aboutRelease() []Question {
 	return []Question{&Receipt{t}}
 }
 
+// aboutAbort asks why a holder gave up its work. The key of a lock that declares BySections may show that it had no grant.
+func (b *Breach) aboutAbort() []Question {
+	h := b.last.Attempt.Hold()
+	if h.Keyless() {
+		return []Question{&Admission{h}}
+	}
+	return []Question{abort(h)}
+}
+
 // aboutTokens asks why fencing tokens were out of order.
 func (b *Breach) aboutTokens() []Question {
 	if holds := b.holds(history.Acquired); len(holds) == 2 {
@@ -238,7 +247,7 @@ func Of(r *attempt.Run, v *check.Violation) []Question {
 	case "leak":
 		return b.aboutLeak()
 	case check.Aborted:
-		return []Question{abort(b.last.Attempt.Hold())}
+		return b.aboutAbort()
 	}
 	return []Question{b}
 }

@@ -89,3 +89,27 @@ func triesDropExpiry(m *mutex) {
 	set := m.eval(when(m.layout.available(), m.layout.put))
 	m.take = either(both(set, m.extend), m.eval(`redis.call('persist', KEYS[1]) return 0`))
 }
+
+// acquiresTwice repeats a failed acquire with a new token.
+func acquiresTwice(m *mutex) {
+	m.Lock = func(ctx context.Context) error {
+		if m.lock(ctx) == nil {
+			return nil
+		}
+		return m.lock(ctx)
+	}
+}
+
+// confirmsGrant repeats a successful try after a while. The second one finds its own token, and does not renew.
+func confirmsGrant(m *mutex) {
+	take := m.script(`if ` + m.layout.mine + ` then return 1 end ` + when(luaAbsent, m.layout.put+luaExpire))
+	m.take = both(take, func(ctx context.Context, token string) (bool, error) {
+		time.Sleep(m.Lease / 20)
+		return take(ctx, token)
+	})
+}
+
+// renewsInVainAfterError falls back to a script that does nothing once a renewal has failed.
+func renewsInVainAfterError(m *mutex) {
+	m.renewalFailed = func(*hold) { m.extend = m.eval("return nil") }
+}

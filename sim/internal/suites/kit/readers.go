@@ -121,6 +121,7 @@ func readWriteLocks() map[string]simtest.Strategy {
 		"marks-not-renewed": readWrite("true", lua{marks.take, listed + prolong, marks.free}),
 		"readers-unrenewed": readWrite(noLive, lua{sorted.take, "", sorted.free}),
 		"first-frees-all":   readWrite(noLive, lua{sorted.take, sorted.renew, `return r('del', readers)`}),
+		"frees-unrenewed":   readWrite(noLive, lua{sorted.take, "", `return r('del', readers)`}),
 		"readers-ignored":   readWrite("true", sorted),
 		"writer-ignored":    readWrite(noLive, lua{enlist, sorted.renew, sorted.free}),
 		"exclusive-readers": readWrite("true", writing),

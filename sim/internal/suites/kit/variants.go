@@ -26,6 +26,7 @@ var variants = map[string]func(*mutex){
 	},
 	"reply-timeout-1m":       timesOutAfter(time.Minute),
 	"reply-timeout-5s":       timesOutAfter(5 * time.Second),
+	"reply-timeout-90s":      timesOutAfter(90 * time.Second),
 	"owner-as-token":         usesOwnerAsToken,
 	"remembers-error":        remembersError,
 	"resends-after-20s":      triesAgainAfter(20 * time.Second),
@@ -130,9 +131,13 @@ var variants = map[string]func(*mutex){
 	"waiter-stops-timer":         waiterStopsTimer,
 
 	// For single rules of the judge; see rare.go.
+	"acquires-twice":            acquiresTwice,
 	"adds-missing-expiry":       addsMissingExpiry,
 	"checks-then-renews-by-set": func(m *mutex) { m.extend = both(m.owns, m.set) },
+	"confirms-grant":            confirmsGrant,
+	"deletes-after-script":      func(m *mutex) { m.free = either(m.free, m.del) },
 	"exists-then-set":           func(m *mutex) { m.take = both(m.absent, m.set) },
+	"fallback-returns-nil":      renewsInVainAfterError,
 	"hangs-after-error":         hangsAfterError,
 	"retries-heedlessly":        retriesHeedlessly,
 	"saves-result-in-key":       savesResultInKey,
