@@ -45,6 +45,16 @@ func (t *Attempt) HoldUpTo(ends []*Event) *Hold {
 	return h
 }
 
+// tookLaterKeyForOwn reports whether the acquire learned that its key was gone, and then matched another's token.
+func (h *Hold) tookLaterKeyForOwn() bool {
+	if h.Lost == nil {
+		return false
+	}
+	sinceLoss := h.Log().After(h.Lost).UpTo(h.Acquired)
+	denied := sinceLoss.Last(By(h.Thread, history.Denied))
+	return denied != nil && sinceLoss.After(denied).First(By(h.Thread, history.SameToken)) != nil
+}
+
 func (h *Hold) followKey(ends []*Event) {
 	h.Locked = h.Log().UpTo(h.Acquired).Last(By(h.Thread, history.Locked))
 	for h.isOfAbandonedTry(h.Locked) {
@@ -53,7 +63,7 @@ func (h *Hold) followKey(ends []*Event) {
 	h.Lost = h.Log().After(h.Locked).First(EndsKeyOf(h.Thread))
 	earlier := h.Lost != nil && h.Lost.Seq < h.Asked.Seq
 	undone := h.Lost != nil && h.Lost.Seq < h.Acquired.Seq && h.Lost.Client == h.Thread && !h.LostToEarlierAttempt()
-	if h.Locked == nil || earlier || undone {
+	if h.Locked == nil || earlier || undone || h.tookLaterKeyForOwn() {
 		h.Locked, h.Lost = nil, nil
 		return
 	}
@@ -143,7 +153,7 @@ func (h *Hold) RenewalHindrances() Faults {
 // LastHeard returns the last grant or renewal whose answer the lock had when it reported a loss.
 func (h *Hold) LastHeard() *Event {
 	gaveUp := h.Notified()
-	confirmed := h.Renewals.UpTo(gaveUp).All(isUndisturbed)
+	confirmed := h.Renewals.UpTo(gaveUp).All(ByProcessOf(h.Thread)).All(isUndisturbed)
 	if last := confirmed.Newest(); last.Command() != nil && last.Kind != history.Command && last.Request.Answered > gaveUp.At {
 		confirmed = confirmed.Before(last)
 	}

@@ -236,6 +236,13 @@
     work: 100ms
     faults: [message: {do: delay, by: 50ms, part: reply, on: locked}]
 
+- name: after a pause, a second try has the clock token of a sibling
+  lock: plain/clock-token+flush-counter
+  scenario: sweep-threads-a-set5-pause
+  seed: 1
+  violations: late-notice lost-update overlap stale-write
+  defects: reused-token
+
 - name: a sibling with the same clock token enters first
   lock: third/clock-token
   scenario: refused-tries

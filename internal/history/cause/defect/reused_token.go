@@ -32,8 +32,9 @@ var reusedToken = rule.Entry{
 				return nil
 			}
 			checkedOlderKey := m.OutdatedOwnerRead() != nil && !m.ByScript()
+			sawNoToken := attempt.IgnoresOwner.Match(m.OwnerCheck())
 			return rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
-				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || m.OutsideAttempts())
+				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || sawNoToken || m.OutsideAttempts())
 		}),
 		rule.On("renewed-sibling", func(n *question.Renewal) *rule.Clue {
 			sent, key := n.Effect.Command(), question.KeyAt(n.Run, n.Effect.At-1)

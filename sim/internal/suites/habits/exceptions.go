@@ -22,7 +22,7 @@ var exceptions = []exception{
 		reason: "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
 	},
 	{
-		lock: "fails-open", habit: "^(feature-flag|ping-first|rate-limit|request-id)$", difference: "^loses ",
+		lock: "fails-open", habit: "^(feature-flag|ping-first|rate-limit|request-id|worker-registry|next-stage|presence)$", difference: "^loses ",
 		reason: "in an outage, the request fails before it reaches its lock; only the sweep hits the lock's own command",
 	},
 }

@@ -22,7 +22,7 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 	all := withSweep(draw(on.seed, n, kit.Habits()), testneeds.Size(0, n/10))
 	// A small draw has no lock whose key shows no holder.
 	all = append(all, combination{lock: "permits/none", habit: "pending-set"}, combination{lock: "tick/none", habit: "pending-set"},
-		combination{lock: "leader/none", habit: "flush-counter"})
+		combination{lock: "leader/none", habit: "flush-counter"}, combination{lock: "permits/constant-token+as-handler", habit: "inner-lock"})
 	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
 		for _, d := range differences {
 			if excuse(exceptions, c, d) == "" {

@@ -13,17 +13,12 @@ import (
 // decidingKeys compares the acquire of A, which wins, with that of a rival. It returns the keys of the rival's last
 // request that gets another first reply on a key that A writes. If there is none, it returns all that A writes.
 func decidingKeys(run *scope.Run, events []*history.Event, rival string) []string {
-	var written, deciding []string
+	var deciding []string
+	written := writtenKeys(run, events, history.InAcquire)
 	replies := map[[2]string]string{} // by client and key
 	for _, e := range events {
-		if e.Kind != history.Command || e.Call != history.InAcquire || run.Sent[e.Seq] == nil || e.Result == "" {
-			continue
-		}
 		var differing []string
-		for _, key := range scope.Names(e.Detail, run.Sent[e.Seq].Args) {
-			if e.Client == "A" && !history.OnlyReads(e.Detail) && !slices.Contains(written, key) {
-				written = append(written, key)
-			}
+		for _, key := range keysOf(run, e, history.InAcquire) {
 			use := [2]string{e.Client, key}
 			if replies[use] != "" {
 				continue
@@ -41,6 +36,25 @@ func decidingKeys(run *scope.Run, events []*history.Event, rival string) []strin
 		return written
 	}
 	return deciding
+}
+
+// writtenKeys returns the keys that A writes in a call.
+func writtenKeys(run *scope.Run, events []*history.Event, call string) (keys []string) {
+	for _, e := range events {
+		if e.Client == "A" && !history.OnlyReads(e.Detail) {
+			keys = append(keys, keysOf(run, e, call)...)
+		}
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// keysOf returns the keys of an event that is a command of this call, and has a result.
+func keysOf(run *scope.Run, e *history.Event, call string) []string {
+	if e.Kind != history.Command || e.Call != call || run.Sent[e.Seq] == nil || e.Result == "" {
+		return nil
+	}
+	return scope.Names(e.Detail, run.Sent[e.Seq].Args)
 }
 
 // mayHavePermitKey reports whether a semaphore uses other keys than the one that it is given.
@@ -64,11 +78,27 @@ func (f *findings) findPermitKey() {
 		return
 	}
 	deciding := decidingKeys(run, run.Events, last)
+	isRefused := slices.ContainsFunc(run.Events, func(e *history.Event) bool { return e.Kind == history.Refused && e.Client == last })
+	if !isRefused { // the semaphore is broken, and only the service's keys can have given other replies
+		deciding = takenAndReleased(run)
+	}
 	if len(deciding) != 1 || deciding[0] == run.Given || hasSiblings(run, deciding[0]) {
 		return
 	}
 	f.Key, f.strategy = deciding[0], f.strategy.Watching(deciding[0])
 	f.calm = f.watchRivals()
+}
+
+// takenAndReleased returns the keys that A writes both in its acquire and after its work.
+func takenAndReleased(run *scope.Run) []string {
+	end := slices.IndexFunc(run.Events, func(e *history.Event) bool { return e.Kind == history.Releasing && e.Client == "A" })
+	if end < 0 {
+		return nil
+	}
+	afterWork := run.Events[end:]
+	// A handler has no call for its release.
+	released := append(writtenKeys(run, afterWork, history.InRelease), writtenKeys(run, afterWork, history.InBackground)...)
+	return keysWith(writtenKeys(run, run.Events, history.InAcquire), func(key string) bool { return slices.Contains(released, key) })
 }
 
 // hasSiblings reports whether a key is one of several like it, such as a slot.
