@@ -71,7 +71,18 @@ func (p prober) suspects(keys []string) []string {
 	if keys = preferDerived(keys); len(keys) > maxCandidates {
 		return nil
 	}
-	return keysWith(keys, p.failsOn)
+	if keys = keysWith(keys, p.failsOn); len(keys) > 1 {
+		return keysWith(keys, p.isReleased)
+	}
+	return keys
+}
+
+// isReleased reports whether a lone holder keeps a key during its work, and then removes it.
+func (p prober) isReleased(key string) bool {
+	p.strategy = p.strategy.Watching(key)
+	events := p.run("clients: 1\nsections: 1\nwork: 10ms").Events
+	left := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Left })
+	return left >= 0 && slices.IndexFunc(events, func(e history.Event) bool { return e.IsRemoval() }) > left
 }
 
 func keysWith(keys []string, test func(string) bool) []string {
