@@ -2,7 +2,7 @@
 //
 // In a [Case], A holds the lock and meets one fault, while B waits. Its name says all about it, so any program can
 // replay it: in limit-pause28s-at1970ms-work2s-lease30s, A is paused for 28 s just before the end of its work.
-// Package scenarios reads such names, and package margin plays the cases.
+// Package scenarios reads such names, and package measure runs the cases.
 package guarantee
 
 import (
@@ -27,6 +27,7 @@ const (
 	Reset     Kind = "reset"     // its requests fail at once
 	Crash     Kind = "crash"
 	Hang      Kind = "hang" // its work is stuck, while its renewals go on
+	Stop      Kind = "stop" // the time that its work takes to stop once the lock cancels it; no case has this kind
 )
 
 // fault is how a kind appears in a scenario. Both texts take the length and the moment, and yaml also the victims.

@@ -11,7 +11,8 @@ import (
 type LockGuarantee struct {
 	Strategy string          `json:"strategy"`
 	Headline string          `json:"headline"` // follows the lock's name
-	Lines    []GuaranteeLine `json:"lines"`
+	Rows     []GuaranteeRow  `json:"rows,omitempty"` // absent before version 9
+	Lines    []GuaranteeLine `json:"lines"`          // they follow the rows
 
 	LeaseMS   float64 `json:"lease_ms,omitempty"`    // absent if the lock has none, or does not show it
 	MaxWorkMS float64 `json:"max_work_ms,omitempty"` // as declared
@@ -31,13 +32,63 @@ type LockComparison struct {
 	Cases       []Scenario `json:"cases"`                 // with counts only
 }
 
-// GuaranteeLine is one statement of a guarantee, such as "one holder" and its condition.
+// FaultClass names a row of a guarantee.
+type FaultClass string
+
+// The classes of faults, in the order of their rows.
+const (
+	LongWork  FaultClass = "work" // long or hung
+	Pause     FaultClass = "pause"
+	Outage    FaultClass = "outage" // requests get no answer, or fail
+	LateReply FaultClass = "late-reply"
+	ClockJump FaultClass = "clock-jump"
+	Crash     FaultClass = "crash"
+	LostKey   FaultClass = "lost-key" // as in a failover or an eviction
+)
+
+// Exclusion says when a fault gives a lock more holders than it may have.
+type Exclusion string
+
+// The values of [GuaranteeRow].TwoHolders.
+const (
+	Beyond      Exclusion = "beyond"   // if the fault is longer than LimitMS
+	AtAnyTime   Exclusion = "any"      // however short the fault is
+	NotSeen     Exclusion = "not-seen" // in no run, with faults of up to LimitMS
+	NotMeasured Exclusion = "unknown"
+)
+
+// Wait says for how long a fault keeps other clients out while nobody works.
+type Wait string
+
+// The values of [GuaranteeRow].OthersWait.
+const (
+	FromStart Wait = "from-start" // until at most WaitMS after the fault begins
+	FromEnd   Wait = "from-end"   // for the length of the fault, and at most WaitMS more
+	Unbounded Wait = "unbounded"
+)
+
+// GuaranteeRow says what one fault of a class can do.
+type GuaranteeRow struct {
+	Fault      FaultClass `json:"fault"`
+	TwoHolders Exclusion  `json:"two_holders"`
+	LimitMS    float64    `json:"limit_ms,omitempty"`
+	Kind       LimitKind  `json:"kind,omitempty"`      // of the Limit that gives LimitMS
+	WithWork   bool       `json:"with_work,omitempty"` // LimitMS bounds the work and the fault together
+	Through    []string   `json:"through,omitempty"`   // the accepted defects that lead to two holders
+
+	OthersWait Wait     `json:"others_wait,omitempty"` // absent if the guarantee does not say
+	WaitMS     float64  `json:"wait_ms,omitempty"`
+	Longer     []string `json:"longer,omitempty"` // the accepted defects and known risks that made clients wait longer
+}
+
+// GuaranteeLine is one further statement of a guarantee, such as what was not tested.
 type GuaranteeLine struct {
 	Label string `json:"label"`
 	Text  string `json:"text"`
 }
 
-// LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "partition", "reset" or "crash".
+// LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "partition", "reset", "crash",
+// "hang" or "stop".
 type LimitKind = guarantee.Kind
 
 // Limit is one measured number of a guarantee.
@@ -50,6 +101,8 @@ type Limit struct {
 	Meant    bool       `json:"meant,omitempty"`     // that stop is a cap which the lock declares or reports
 	Unknown  string     `json:"unknown,omitempty"`   // why the limit could not be measured
 	Replay   string     `json:"replay,omitempty"`    // of the run at BreaksMS, or else of the one at SafeMS
+	Start    string     `json:"start,omitempty"`     // where the fault of BreaksMS began, unless when least of the lease was left
+	Varies   bool       `json:"varies,omitempty"`    // runs differ, as with jitter, so SafeMS leaves a margin
 }
 
 // Limit returns the limit of one kind, and whether the lock has it.
@@ -59,6 +112,15 @@ func (g LockGuarantee) Limit(kind LimitKind) (Limit, bool) {
 		return Limit{}, false
 	}
 	return g.Limits[i], true
+}
+
+// Row returns the row of one class of faults, and whether the guarantee has it.
+func (g LockGuarantee) Row(fault FaultClass) (GuaranteeRow, bool) {
+	i := slices.IndexFunc(g.Rows, func(row GuaranteeRow) bool { return row.Fault == fault })
+	if i < 0 {
+		return GuaranteeRow{}, false
+	}
+	return g.Rows[i], true
 }
 
 // GuaranteeOf returns the guarantee of a lock, or nil.

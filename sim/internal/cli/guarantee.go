@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/search/margin"
+	"github.com/lockchaos/simrun/sim/internal/search/measure"
 )
 
 // testedWhole lists the user's own locks, if the plan has all scenarios as they are.
@@ -41,12 +41,12 @@ func addDeclaredWork(e *env, r *results.Results, p runner.Plan, o runner.Options
 			break
 		}
 		own := p
-		own.Scenarios = margin.DeclaredWork(p.Lock(name, o), wording.ReviewOf(*r, name).Probed)
+		own.Scenarios = measure.DeclaredWork(p.Lock(name, o), wording.ReviewOf(*r, name).Probed)
 		if len(own.Scenarios) == 0 {
 			continue
 		}
 		own.Strategies = func(*scenarios.Scenario) []string { return []string{name} }
-		own.Count, own.Control = min(p.Count, margin.Seeds), false
+		own.Count, own.Control = min(p.Count, measure.Seeds), false
 		o.Progress = phaseProgress(e, "declared work of "+name)
 		ran, err := runner.Run(e.interruptible(), own, o)
 		if err != nil {
@@ -62,14 +62,14 @@ func addDeclaredWork(e *env, r *results.Results, p runner.Plan, o runner.Options
 func addGuarantees(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
 	for _, name := range p.Whole {
 		o.Progress = phaseProgress(e, "limits of "+name)
-		if err := (margin.Guarantee{Lock: p.Lock(name, o), Options: o}).AddTo(e.interruptible(), r); err != nil {
+		if err := (measure.Guarantee{Lock: p.Lock(name, o), Options: o}).AddTo(e.interruptible(), r); err != nil {
 			return err
 		}
 	}
 	// The comparisons come last, so that an interrupt among them leaves no test incomplete.
 	for _, name := range p.Whole {
 		o.Progress = phaseProgress(e, "comparison of "+name)
-		if err := (margin.Guarantee{Lock: p.Lock(name, o), Options: o}).Compare(e.interruptible(), r); err != nil {
+		if err := (measure.Guarantee{Lock: p.Lock(name, o), Options: o}).Compare(e.interruptible(), r); err != nil {
 			return err
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim/internal/search/margin"
+	"github.com/lockchaos/simrun/sim/internal/search/measure"
 )
 
 // declaredWork is the subtest with the lock's own lease and its declared work, if it declares any.
@@ -15,7 +15,7 @@ func (s *session) declaredWork(ctx context.Context) {
 	if len(s.judged) == 0 {
 		return
 	}
-	for _, in := range margin.DeclaredWork(s.strategy.Info(), s.judged[0].Strategies[0].Probed) {
+	for _, in := range measure.DeclaredWork(s.strategy.Info(), s.judged[0].Strategies[0].Probed) {
 		s.t.Run(in.Scenario.Name, func(t *testing.T) {
 			t.Helper()
 			s.subtest(ctx, t, &job{Input: in})
@@ -31,7 +31,7 @@ func (s *session) measure(ctx context.Context, kept bool) {
 		return // conclude fails the test
 	}
 	all := s.results()
-	g := margin.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}
+	g := measure.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}
 	s.at.fatalIf(s.t, g.AddTo(ctx, &all))
 	if kept {
 		s.at.fatalIf(s.t, g.Compare(ctx, &all))

@@ -15,7 +15,6 @@ import (
 
 // TestMain lets the test binary serve as its own child.
 func TestMain(m *testing.M) {
-	registerDeclared()
 	if pool.IsChild() {
 		_ = registerSpec() // most tests have none
 		pool.Child()

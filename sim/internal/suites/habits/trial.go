@@ -15,7 +15,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
-	"github.com/lockchaos/simrun/sim/internal/search/margin"
+	"github.com/lockchaos/simrun/sim/internal/search/measure"
 	"github.com/lockchaos/simrun/sim/internal/suites/habits/compare"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
@@ -90,7 +90,7 @@ func (t trial) scenariosOf(ctx context.Context, lock string) (names []string, er
 		}
 	}
 	traits, err := t.children.Traits(ctx, lock)
-	for _, in := range margin.DeclaredWork(info, traits) {
+	for _, in := range measure.DeclaredWork(info, traits) {
 		names = append(names, in.Scenario.Name)
 	}
 	return names, err

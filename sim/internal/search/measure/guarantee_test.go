@@ -1,8 +1,9 @@
-package margin
+package measure
 
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -53,6 +54,15 @@ func registerDeclared() {
 			strategy.Register(s)
 		}
 	}
+}
+
+// TestMain lets the test binary serve as its own child.
+func TestMain(m *testing.M) {
+	registerDeclared()
+	if pool.IsChild() {
+		pool.Child()
+	}
+	os.Exit(m.Run())
 }
 
 // passed returns the results of a lock's declared work, which stand in for its whole test.

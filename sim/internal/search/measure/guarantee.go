@@ -1,4 +1,5 @@
-package margin
+// Package measure computes what a lock guarantees. Package guarantee defines its cases, and package wording its words.
+package measure
 
 import (
 	"cmp"

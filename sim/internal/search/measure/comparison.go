@@ -1,4 +1,4 @@
-package margin
+package measure
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package margin
+package measure
 
 import (
 	"cmp"
@@ -126,19 +126,13 @@ func (m *measurer) search(c guarantee.Case, seed uint64, tries []time.Duration, 
 		l.SafeMS, l.Replay = ms(holds), m.replay(with(c, holds), seed)
 		return l
 	}
-	// The axis counts milliseconds.
-	a := axis{from: 1, to: breaks.Milliseconds()}
-	for l.Unknown == "" {
-		middle, isWide := a.between(holds.Milliseconds(), breaks.Milliseconds(), precision)
-		if !isWide {
-			break
-		}
-		if value := time.Duration(middle) * time.Millisecond; try(value, seed) {
+	for l.Unknown == "" && breaks-holds > max(breaks/precision, time.Millisecond) {
+		if value := ((holds + breaks) / 2).Round(time.Millisecond); try(value, seed) {
 			holds = value
 		}
 	}
-	for round := range a.retreat(min(breaks, most).Milliseconds(), false) {
-		value, held := time.Duration(round)*time.Millisecond, true
+	for value := roundBelow(min(breaks, most)); value > 0; value = roundBelow(value) {
+		held := true
 		if value > holds {
 			continue
 		}
@@ -153,4 +147,17 @@ func (m *measurer) search(c guarantee.Case, seed uint64, tries []time.Duration, 
 		}
 	}
 	return l
+}
+
+// roundBelow returns the next round time below d. Such times are 2 to 5 % apart.
+func roundBelow(d time.Duration) time.Duration {
+	step := time.Millisecond
+	for unit := step; unit <= d/20; unit *= 10 {
+		for _, digit := range []time.Duration{1, 2, 5} {
+			if digit*unit <= d/20 {
+				step = digit * unit
+			}
+		}
+	}
+	return max(d-1, 0).Truncate(step)
 }
