@@ -19,6 +19,11 @@ type Hold struct {
 	Lasted     time.Duration // until the lock stopped A, or B entered beside it; 0 if A finished its work first
 	ReportsCap bool          // the lock stopped A, and gave its cap as the reason
 	Waited     time.Duration // from the first crash until B entered; 0 if it never did
+	Freed      time.Duration // from that crash until the key expired; 0 if no key shows it
+	Pause      time.Duration // the longest between two requests of B during that wait
+	Grace      time.Duration // what was left of the lease when the lock stopped A
+
+	Timeline
 }
 
 // Observe returns the hold in the history of a case, or nil if A never entered.
@@ -27,7 +32,7 @@ func Observe(header history.Header, events []history.Event) *Hold {
 	if entry < 0 {
 		return nil
 	}
-	h := &Hold{}
+	h := &Hold{Timeline: timelineOf(header, events), Pause: longestPause(events)}
 	h.followLease(header, events, entry)
 	inside, crashed := true, int64(0)
 	for _, e := range events[entry:] {
@@ -39,6 +44,8 @@ func Observe(header history.Header, events []history.Event) *Hold {
 			inside = false
 		case inside && (stopped || joined):
 			inside, h.Lasted, h.ReportsCap = false, time.Duration(e.At-events[entry].At), stopped && e.ReportsCap()
+		case e.Kind == history.Expired && crashed > 0 && h.Waited == 0:
+			h.Freed = time.Duration(e.At - crashed)
 		case joined && crashed > 0:
 			h.Waited = time.Duration(e.At - crashed)
 		}
@@ -50,7 +57,7 @@ func Observe(header history.Header, events []history.Event) *Hold {
 func (h *Hold) followLease(header history.Header, events []history.Event, entry int) {
 	var due, longest int64
 	entered := events[entry].At
-	hasKey := !header.BySections && !header.Told
+	hasKey := showsHolder(header)
 	h.Slack = LongestTime
 	for i, e := range events {
 		life := e.Dur
@@ -67,6 +74,9 @@ func (h *Hold) followLease(header history.Header, events []history.Event, entry 
 			h.Weakest, h.Slack = time.Duration(e.At-entered), left
 		}
 		if ends {
+			if e.Kind == history.Noticed {
+				h.Grace = time.Duration(max(due-e.At, 0))
+			}
 			return
 		}
 		if due = e.At + life; i < entry && hasKey {
@@ -76,4 +86,26 @@ func (h *Hold) followLease(header history.Header, events []history.Event, entry 
 			longest, h.Strongest = life, time.Duration(max(e.At-entered, 0))
 		}
 	}
+}
+
+func showsHolder(header history.Header) bool { return !header.BySections && !header.Told }
+
+// longestPause returns the longest time between two requests of B before its entry. A rest is no pause of the lock.
+func longestPause(events []history.Event) (longest time.Duration) {
+	var last int64
+	for _, e := range events {
+		switch {
+		case e.Client != "B":
+		case e.Kind == history.Entered:
+			return longest
+		case e.Kind == history.Rested:
+			last = 0
+		case history.Acts(&e):
+			if last > 0 {
+				longest = max(longest, time.Duration(e.At-last))
+			}
+			last = e.At
+		}
+	}
+	return longest
 }

@@ -10,9 +10,11 @@ import (
 // LockGuarantee says what a lock guarantees, for its lease and its work.
 type LockGuarantee struct {
 	Strategy string          `json:"strategy"`
-	Headline string          `json:"headline"` // follows the lock's name
-	Rows     []GuaranteeRow  `json:"rows,omitempty"` // absent before version 9
-	Lines    []GuaranteeLine `json:"lines"`          // they follow the rows
+	Headline string          `json:"headline"`          // follows the lock's name
+	Columns  []string        `json:"columns,omitempty"` // the lock's words for "two holders" and "others wait"
+	Rows     []GuaranteeRow  `json:"rows,omitempty"`    // absent before version 9
+	Risks    []GuaranteeRisk `json:"risks,omitempty"`
+	Lines    []GuaranteeLine `json:"lines"` // they follow the rows
 
 	LeaseMS   float64 `json:"lease_ms,omitempty"`    // absent if the lock has none, or does not show it
 	MaxWorkMS float64 `json:"max_work_ms,omitempty"` // as declared
@@ -74,11 +76,19 @@ type GuaranteeRow struct {
 	LimitMS    float64    `json:"limit_ms,omitempty"`
 	Kind       LimitKind  `json:"kind,omitempty"`      // of the Limit that gives LimitMS
 	WithWork   bool       `json:"with_work,omitempty"` // LimitMS bounds the work and the fault together
-	Through    []string   `json:"through,omitempty"`   // the accepted defects that lead to two holders
+	Through    []string   `json:"through,omitempty"`   // the accepted defects that give two holders at the limit
+	Also       []string   `json:"also,omitempty"`      // those that did so in other runs, at a length that is not known
 
 	OthersWait Wait     `json:"others_wait,omitempty"` // absent if the guarantee does not say
 	WaitMS     float64  `json:"wait_ms,omitempty"`
 	Longer     []string `json:"longer,omitempty"` // the accepted defects and known risks that made clients wait longer
+}
+
+// GuaranteeRisk is a harm that some run has shown, and that no row covers.
+type GuaranteeRisk struct {
+	Harm  check.Harm `json:"harm"`
+	Cause string     `json:"cause"`          // a known risk or an accepted defect
+	When  string     `json:"when,omitempty"` // completes "if"
 }
 
 // GuaranteeLine is one further statement of a guarantee, such as what was not tested.
@@ -88,7 +98,7 @@ type GuaranteeLine struct {
 }
 
 // LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "partition", "reset", "crash",
-// "hang" or "stop".
+// "hang", "eviction" or "stop".
 type LimitKind = guarantee.Kind
 
 // Limit is one measured number of a guarantee.
@@ -112,6 +122,12 @@ func (g LockGuarantee) Limit(kind LimitKind) (Limit, bool) {
 		return Limit{}, false
 	}
 	return g.Limits[i], true
+}
+
+// CoversDeclaredWork reports whether the limits were measured with the user's work.
+func (g LockGuarantee) CoversDeclaredWork() bool {
+	work, _ := g.Limit(guarantee.Work)
+	return g.MaxWorkMS > 0 && (work.BreaksMS == 0 || g.MaxWorkMS < work.BreaksMS)
 }
 
 // Row returns the row of one class of faults, and whether the guarantee has it.

@@ -12,6 +12,7 @@ import (
 type guaranteeView struct {
 	results.LockGuarantee
 	Titled     bool // the page's headline is not this guarantee's
+	Table      [][]string
 	Notes      []wording.FixNote
 	Chart      *picture.Picture // nil without a comparison
 	References []wording.Remark
@@ -22,7 +23,7 @@ func guaranteeViews(r results.Results, headline string) []guaranteeView {
 		return wording.Remark{Names: []string{lock}, Text: wording.Describe(results.Strategy{Name: lock})}
 	})
 	return wording.Map(r.Guarantees, func(g results.LockGuarantee) guaranteeView {
-		return guaranteeView{g, headline != g.Strategy+" "+g.Headline, wording.LimitNotes(g), picture.Beside(g), references}
+		return guaranteeView{g, headline != g.Strategy+" "+g.Headline, wording.GuaranteeTable(g), wording.LimitNotes(g), picture.Beside(g), references}
 	})
 }
 

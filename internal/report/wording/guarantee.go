@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -16,37 +15,37 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// statement has all that a guarantee is made of: the measured limits, and what the test's runs have shown.
+// statement puts a measured guarantee into words.
 type statement struct {
 	Review
 	g      results.LockGuarantee
 	lock   lockinfo.Lock
 	traits history.Traits
-	seen   sightings
 }
 
-// State returns a measured guarantee with its headline and its lines. The lock must have been probed.
+// State returns a measured guarantee with its headline, the heads of its columns and its lines. The lock must have
+// been probed.
 func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockGuarantee {
-	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed, seen: v.sightings(g, lock)}
+	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed}
 	if s.traits.KeyPerTick {
 		return s.ofKeyPerTick()
 	}
-	one, two, waits := "one holder", "two holders", "others wait"
+	two, waits := "two holders", "others wait"
 	switch {
 	case lock.Permits > 1:
-		one, two = fmt.Sprintf("%d at most", lock.Permits), fmt.Sprintf("more than %d", lock.Permits)
+		two = fmt.Sprintf("more than %d", lock.Permits)
 	case lock.UntilExit:
-		one, two, waits = "one leader", "two leaders", "no leader"
+		two, waits = "two leaders", "no leader"
 	case lock.Claim:
-		one, two, waits = "one at a time", "two at once", "no retry"
+		two, waits = "two at once", "no retry"
 	}
-	g.Headline = s.headline()
+	g.Headline, g.Columns = s.headline(), []string{two, waits}
 	g.Lines = slices.DeleteFunc([]results.GuaranteeLine{
-		{Label: one, Text: s.oneHolder()},
-		{Label: two, Text: s.twoHolders()},
+		{Label: two, Text: prefixed("also ", s.risks(check.TwoInside, s.slowStop()...))},
 		{Label: "wrong data", Text: s.wrongData(two)},
 		{Label: "runs again", Text: s.runsAgain()},
-		{Label: waits, Text: s.othersWait()},
+		{Label: waits, Text: s.furtherWaits()},
+		{Label: "callers", Text: s.callers()},
 		{Label: "not tested", Text: strings.Join(s.notTested(), "; ")},
 		{Label: "measured", Text: s.method()},
 	}, func(l results.GuaranteeLine) bool { return l.Text == "" })
@@ -78,7 +77,7 @@ func (s statement) headline() string {
 	}
 	work, _ := s.g.Limit(guarantee.Work)
 	switch {
-	case s.coversDeclaredWork():
+	case s.g.CoversDeclaredWork():
 		terms = append(terms, "work of up to "+durationOf(s.g.WorkMS))
 	case work.Unknown != "":
 	case work.BreaksMS > 0:
@@ -87,7 +86,7 @@ func (s statement) headline() string {
 		terms = append(terms, "work of up to "+durationOf(work.SafeMS)+" (as tried)")
 	}
 	said := strings.TrimSuffix("passes, with "+strings.Join(terms, " and "), ", with ")
-	if s.g.MaxWorkMS > 0 && !s.coversDeclaredWork() && work.BreaksMS > 0 {
+	if s.g.MaxWorkMS > 0 && !s.g.CoversDeclaredWork() && work.BreaksMS > 0 {
 		said += ", but you declared " + durationOf(s.g.MaxWorkMS)
 	}
 	endsBeforeLease := work.BreaksMS < s.g.LeaseMS/2
@@ -101,90 +100,49 @@ func (s statement) headline() string {
 	return said
 }
 
-// coversDeclaredWork reports whether the limits were measured with the user's work.
-func (s statement) coversDeclaredWork() bool {
-	work, _ := s.g.Limit(guarantee.Work)
-	return s.g.MaxWorkMS > 0 && (work.BreaksMS == 0 || s.g.MaxWorkMS < work.BreaksMS)
-}
-
-// faultNames has the words for the faults whose length is limited.
-var faultNames = map[guarantee.Kind]string{
-	guarantee.Pause: "a process pause", guarantee.LateGrant: "a late reply", guarantee.ClockJump: "a jump of Redis's clock",
-	guarantee.Partition: "a network outage", guarantee.Reset: "a network outage",
-}
-
-// byCommonness orders the words of faultNames.
-func byCommonness(a, b string) int {
-	order := []string{faultNames[guarantee.Pause], faultNames[guarantee.Partition], faultNames[guarantee.LateGrant], faultNames[guarantee.ClockJump]}
-	return slices.Index(order, a) - slices.Index(order, b)
-}
-
-// oneHolder states the measured limits. Faults with nearly the same limit share the lowest.
-func (s statement) oneHolder() string {
-	broken := slices.DeleteFunc(slices.Clone(s.g.Limits), func(l results.Limit) bool { return faultNames[l.Kind] == "" || l.BreaksMS == 0 })
-	slices.SortStableFunc(broken, func(a, b results.Limit) int { return cmp.Compare(a.SafeMS, b.SafeMS) })
-	var clauses, named []string
-	for len(broken) > 0 {
-		lowest := broken[0].SafeMS
-		var names []string
-		for ; len(broken) > 0 && broken[0].SafeMS <= lowest*1.06; broken = broken[1:] {
-			if name := faultNames[broken[0].Kind]; !slices.Contains(named, name) {
-				names, named = append(names, name), append(named, name)
-			}
-		}
-		if slices.SortFunc(names, byCommonness); len(names) > 0 {
-			clauses = append(clauses, s.exceeds(anyOf(names), lowest))
-		}
-	}
-	if len(clauses) > 0 {
-		said := "unless " + strings.Join(clauses, ", or ")
-		if outage, _ := s.g.Limit(guarantee.Partition); outage.Unknown == "" && !slices.Contains(named, faultNames[outage.Kind]) {
-			said += "; a network outage is safe"
-		}
-		return said
-	}
-	if pause, _ := s.g.Limit(guarantee.Pause); pause.Unknown == "" && !s.seen.has("paused-holder", check.TwoInside) {
-		return "also after a pause of " + durationOf(pause.SafeMS) + ", the longest tried"
-	}
-	return ""
-}
-
-// exceeds states one limit. Without declared work, a fixed lease has to cover the work and the fault together.
-func (s statement) exceeds(faults string, limitMS float64) string {
+func (s statement) slowStop() []string {
+	stop, cancels := s.g.Limit(guarantee.Stop)
 	switch {
-	case limitMS == 0:
-		return "there is " + faults + ", however short"
-	case !s.coversDeclaredWork() && !s.traits.HasRenewals():
-		return "the work and " + faults + " together exceed " + durationOf(limitMS)
+	case !cancels:
+		return nil
+	case stop.SafeMS == 0:
+		return []string{"cancelled work does not stop at once"}
 	}
-	return faults + " exceeds " + durationOf(limitMS)
+	return []string{"cancelled work takes over " + durationOf(stop.SafeMS) + " to stop"}
 }
 
-func (s statement) twoHolders() string {
-	conditions := s.seen.conditions(check.TwoInside)
-	work, _ := s.g.Limit(guarantee.Work)
-	if work.Harm == check.TwoInside {
-		conditions = slices.Insert(conditions, 0, "the work exceeds "+durationOf(work.SafeMS))
+// risks says what else leads to a harm.
+func (s statement) risks(harm check.Harm, conditions ...string) string {
+	var defects []string
+	for _, risk := range s.g.Risks {
+		switch {
+		case risk.Harm != harm:
+		case risk.When != "":
+			conditions = append(conditions, risk.When)
+		default:
+			defects = append(defects, risk.Cause)
+		}
 	}
-	if s.traits.HostToken {
-		conditions = slices.Insert(conditions, 0, "a host has several workers (same token)")
-	}
-	return joinClauses(ifAny(conditions), byAccepted(s.seen.accepted(check.TwoInside)))
+	return joinSome(", or ", prefixed("if ", anyOf(conditions)), prefixed("through ", causeList(defects)))
 }
 
 func (s statement) wrongData(two string) string {
-	var clauses []string
-	if s.seen.overlapHarmsData {
-		clauses = append(clauses, "with "+two)
-	}
-	if conditions := s.seen.conditions(check.WrongData); len(conditions) > 0 {
-		clauses = append(clauses, ifAny(conditions))
-	}
-	said := joinClauses(strings.Join(clauses, ", or "), byAccepted(s.seen.accepted(check.WrongData)))
-	if said == "" {
+	hasTokens := slices.ContainsFunc(s.items, func(i Item) bool { return i.Cell.Sections > 0 && !i.Cell.NoFencing })
+	isFenced := hasTokens && !slices.ContainsFunc(s.items, func(i Item) bool { return slices.ContainsFunc(i.Cell.Explained, lacksFencing) })
+	said := s.risks(check.WrongData)
+	switch {
+	case isFenced:
+		return joinSome("; but ", "not seen with "+two+", where the database checks the fencing token", said)
+	case s.lock.Permits <= 1:
+		said = joinSome(", or ", "with "+two, said)
+	case said == "":
 		return ""
 	}
 	return said + "; keep a database constraint"
+}
+
+func lacksFencing(x results.Explanation) bool {
+	return x.Harm() == check.WrongData && slices.ContainsFunc(x.Causes, func(why results.Cause) bool { return why.Name == "no-fencing" })
 }
 
 func (s statement) runsAgain() string {
@@ -194,38 +152,49 @@ func (s statement) runsAgain() string {
 	return "if a server asks after the key has expired or was lost"
 }
 
-func (s statement) othersWait() string {
-	crash, _ := s.g.Limit(guarantee.Crash)
-	if crash.Unknown != "" {
-		return byAccepted(s.seen.accepted(check.LockedOut))
-	}
-	wait := "up to " + text.Duration(roundUp(fromMS(crash.SafeMS)))
+func (s statement) furtherWaits() string {
+	var always string
 	switch {
-	case crash.Harm == check.LockedOut && s.traits.HasNoLease():
-		return "for ever after a crash or a failed Redis call, until somebody deletes the key"
-	case crash.Harm == check.LockedOut:
-		return "for more than three leases after a crash"
+	case s.traits.HasNoLease():
+		always = "until somebody deletes the key"
 	case s.lock.Claim:
-		return "for " + wait + " after a claim, also if the job fails or its server crashes"
+		always = "as after a crash, also if the job ends or fails"
+	case s.lock.UntilExit:
+		always = "as after a crash, also after an exit"
 	}
-	after := " after a crash or a failed Redis call"
-	if s.lock.UntilExit {
-		after = " after a crash, an exit or a failed Redis call"
+	return joinSome("; ", always, prefixed("longer ", s.risks(check.LockedOut)))
+}
+
+// callers says when a request fails because its acquire gives up. Those of claims and leaders are meant to.
+func (s statement) callers() string {
+	patience := time.Duration(s.traits.GivesUp)
+	switch {
+	case !s.lock.Releases():
+		return ""
+	case patience == 0 && s.traits.Tries:
+		return "do not wait, so a request fails whenever the lock is taken"
+	case patience == 0:
+		return ""
 	}
-	conditions, defects := s.seen.longerWaits(crash.SafeMS)
-	if longer := joinClauses(ifAny(conditions), byAccepted(defects)); longer != "" {
-		after += "; longer " + longer
+	var fails []string
+	if crash, _ := s.g.Row(results.Crash); crash.OthersWait == results.Unbounded || fromMS(crash.WaitMS) > patience {
+		fails = append(fails, "after a crash")
 	}
-	return wait + after
+	if work := fromMS(s.g.MaxWorkMS); work > 0 {
+		fails = append(fails, "behind "+text.Count(int(patience/work+1)*max(s.lock.Permits, 1), "other request"))
+	}
+	return "give up after " + s.traits.OwnTimeout() + prefixed(", so a request can fail ", anyOf(fails))
 }
 
 // notTested lists what a reader could take for tested.
-func (s statement) notTested() (all []string) {
-	var faults, unknown []string
-	for _, l := range s.g.Limits {
-		name := cmp.Or(faultNames[l.Kind], map[guarantee.Kind]string{guarantee.Work: "long work", guarantee.Crash: "a crash"}[l.Kind])
-		if l.Unknown != "" && l.BreaksMS == 0 && !slices.Contains(faults, name) {
-			faults = append(faults, name)
+func (s statement) notTested() []string {
+	all := []string{"other callers, and their choice of key"}
+	var unknown, givenUp []string
+	if s.Sweep != nil {
+		for _, w := range s.Sweep.Workloads {
+			if w.GivenUp != "" {
+				givenUp = append(givenUp, w.Scenario)
+			}
 		}
 	}
 	reenters, wrapsWork, judgesKey := true, true, true
@@ -243,8 +212,7 @@ func (s statement) notTested() (all []string) {
 		}
 	}
 	isAdapter := history.LanguageOf(s.Lock) != ""
-	add(len(faults) > 0, "the limit for "+anyOf(faults))
-	add(s.g.MaxWorkMS > s.g.WorkMS && s.coversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
+	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
 	add(len(unknown) > 0, Few(unknown)+" (accepted as unknown)")
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "failing work (let the adapter wrap it)")
@@ -252,11 +220,16 @@ func (s statement) notTested() (all []string) {
 	add(s.traits.OwnClock, "clients whose clocks differ")
 	add(len(s.traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")
 	add(s.Sweep == nil, "a fault at each message")
+	add(len(givenUp) > 0, "some faults in "+Few(givenUp))
 	return append(all, s.lock.FaultsLeftOut()...)
 }
 
 func (s statement) method() string {
-	return "in " + text.Count(s.g.Runs, "run") + ", with each fault at its worst moment; -v shows replays and risks"
+	said := "in " + text.Count(s.g.Runs, "run") + " of one fault each"
+	if slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.Varies && l.SafeMS > 0 }) {
+		said += ", with a margin because runs differ"
+	}
+	return said + "; -v shows replays"
 }
 
 // LimitNotes returns a line for each limit of the guarantee, and the command that replays it.
@@ -265,14 +238,18 @@ func LimitNotes(g results.LockGuarantee) []FixNote {
 	for _, l := range g.Limits {
 		said := "one holder at " + durationOf(l.SafeMS)
 		switch {
-		case l.Unknown != "" && l.BreaksMS == 0:
+		case l.Unknown != "" && l.Harm == "":
 			said = "unknown: " + l.Unknown
 		case l.Harm == check.LockedOut:
 			said = "the next client never got the lock"
 		case l.Kind == guarantee.Crash:
-			said = "the next client waited for " + text.Duration(roundUp(fromMS(l.SafeMS)))
+			said = "the next client waits for up to " + durationOf(l.SafeMS) + ", with its pause between tries"
+		case l.Kind == guarantee.Eviction && l.Harm == "":
+			said = "one holder"
+		case l.Kind == guarantee.Eviction:
+			said = "two holders"
 		case l.Harm == check.TwoInside:
-			said += ", two at " + durationOf(l.BreaksMS)
+			said += ", two at " + durationOf(l.BreaksMS) + prefixed(", from ", l.Start) + prefixed("; elsewhere unknown: ", l.Unknown)
 		case l.Harm != "":
 			said += ", and the lock stops it before " + durationOf(l.BreaksMS)
 		}
@@ -284,26 +261,6 @@ func LimitNotes(g results.LockGuarantee) []FixNote {
 	return notes
 }
 
-func ifAny(conditions []string) string {
-	if len(conditions) == 0 {
-		return ""
-	}
-	return "if " + anyOf(conditions)
-}
-
-func byAccepted(defects []string) string {
-	if len(defects) == 0 {
-		return ""
-	}
-	if len(defects) > mostNamed {
-		return "through " + text.Count(len(defects), "accepted defect")
-	}
-	return "through the accepted " + text.List(defects)
-}
-
-// mostNamed keeps a guarantee short. The details name all.
-const mostNamed = 2
-
 func anyOf(words []string) string {
 	if last := len(words) - 1; last > 0 {
 		return strings.Join(words[:last], ", ") + " or " + words[last]
@@ -311,22 +268,19 @@ func anyOf(words []string) string {
 	return strings.Join(words, "")
 }
 
-func joinClauses(a, b string) string {
-	if a == "" || b == "" {
-		return a + b
+// joinSome joins the parts that are not empty.
+func joinSome(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)
+}
+
+// prefixed returns "" if said is empty.
+func prefixed(prefix, said string) string {
+	if said == "" {
+		return ""
 	}
-	return a + "; also " + b
+	return prefix + said
 }
 
 func fromMS(ms float64) time.Duration { return time.Duration(math.Round(ms * 1e6)) }
 
 func durationOf(ms float64) string { return text.Duration(fromMS(ms)) }
-
-// roundUp returns the next time that has three digits.
-func roundUp(d time.Duration) time.Duration {
-	unit := time.Duration(1)
-	for d > 1000*unit {
-		unit *= 10
-	}
-	return (d + unit - 1) / unit * unit
-}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
@@ -24,6 +25,10 @@ func (s *session) tell(t *testing.T, sc results.Scenario) {
 	cell := sc.Strategies[0]
 	if cell.Verdict == results.Pass && cell.Guarantee == results.NotApplicable {
 		t.Skip(passed(cell))
+	}
+	if _, isCase := guarantee.Parse(sc.Name); cell.Verdict == results.Pass && isCase && testflags.Seed > 0 {
+		announce(t, sc.Summary+"\n"+passed(cell)+s.steps(cell)) // it replays a limit, whose harm fails no test
+		return
 	}
 	if cell.Verdict == results.Pass {
 		t.Log(passed(cell))

@@ -6,11 +6,12 @@ import (
 )
 
 var noCap = rule.Entry{
-	Name:     "no-cap",
-	Harm:     "a hung holder keeps everybody out",
-	When:     "a holder hangs",
-	Evidence: "the holder was still working, and kept its key",
-	Fix:      rule.Fix{Summary: "limit the number of renewals, if two holders do less harm than a blocked lock"},
+	Name:       "no-cap",
+	Harm:       "a hung holder keeps everybody out",
+	When:       "a holder hangs",
+	MeasuredBy: "hang",
+	Evidence:   "the holder was still working, and kept its key",
+	Fix:        rule.Fix{Summary: "limit the number of renewals, if two holders do less harm than a blocked lock"},
 	Rules: []rule.Rule{
 		rule.On("starved", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Property == "starved", "the holder kept its key for as long as it worked")

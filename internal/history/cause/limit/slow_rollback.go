@@ -7,11 +7,12 @@ import (
 )
 
 var slowRollback = rule.Entry{
-	Name:     "slow-rollback",
-	Harm:     "two holders if stopping takes longer than the lock's margin",
-	When:     "a holder is slow to stop",
-	Evidence: "the holder was notified in time, and was still leaving when its lease ended",
-	Fix:      rule.Fix{Summary: "make the lock's margin longer than your rollback"},
+	Name:       "slow-rollback",
+	Harm:       "two holders if stopping takes longer than the lock's margin",
+	When:       "a holder is slow to stop",
+	MeasuredBy: "stop",
+	Evidence:   "the holder was notified in time, and was still leaving when its lease ended",
+	Fix:        rule.Fix{Summary: "make the lock's margin longer than your rollback"},
 	Rules: []rule.Rule{
 		rule.On("still-leaving", func(s *question.Stay) *rule.Clue {
 			told := attempt.At(s.Noticed)

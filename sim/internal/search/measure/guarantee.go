@@ -8,7 +8,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -18,6 +17,11 @@ import (
 
 // Seeds is the number of seeds behind each number of a guarantee.
 const Seeds = 3
+
+// jitterSeeds replaces Seeds if those disagree.
+const jitterSeeds = 30
+
+const nobodyEntered = "nobody got the lock"
 
 // The longest work that a guarantee tries, in leases.
 const (
@@ -39,7 +43,7 @@ func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
 	if r.Interrupted || !v.Passes() || wording.VerdictOf(*r, g.Lock.Name) != results.Pass || v.Probed == nil {
 		return nil
 	}
-	m := &measurer{Guarantee: g, ctx: ctx, traits: *v.Probed, calm: calmCase(g.Lock, v.Probed)}
+	m := &measurer{Guarantee: g, ctx: ctx, traits: *v.Probed, calm: calmCase(g.Lock, v.Probed), through: map[guarantee.Kind][]string{}}
 	measured := m.measure()
 	m.report(true)
 	switch {
@@ -48,6 +52,8 @@ func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
 	case m.err != nil:
 		return m.err
 	default:
+		seen := sightingsOf(*r, v.Sweep, g.Lock.Name)
+		m.tabulate(&measured, seen)
 		r.Guarantees = append(r.Guarantees, v.State(measured, g.Lock))
 	}
 	return nil
@@ -96,7 +102,7 @@ func inputOf(c guarantee.Case) (runner.Input, error) {
 	return runner.Input{Scenario: sc}, err
 }
 
-// measure finds all limits. It first finds the longest safe work, and then tries the faults during such work.
+// measure finds all limits. It first finds the longest work with one holder, and then tries the faults during such work.
 func (m *measurer) measure() results.LockGuarantee {
 	g := results.LockGuarantee{Strategy: m.Lock.Name, MaxWorkMS: ms(m.Lock.MaxWork)}
 	if m.traits.KeyPerTick { // it keeps no two holders apart, so it has no such limits
@@ -107,38 +113,43 @@ func (m *measurer) measure() results.LockGuarantee {
 	g.Limits, g.WorkMS = []results.Limit{longest}, ms(work)
 	c := m.calm
 	c.Work = work
-	hold, seed, unknown := m.weakestHold(c)
-	for _, kind := range m.faults() {
-		if c.Kind = kind; hold == nil {
-			g.Limits = append(g.Limits, results.Limit{Kind: kind, Unknown: unknown})
-		} else {
-			g.Limits = append(g.Limits, m.limitOfFault(c, *hold, seed))
+	w := m.weakestHold(c)
+	if w.hold == nil {
+		for _, kind := range append([]guarantee.Kind{guarantee.Crash}, lastingFaults...) {
+			g.Limits = append(g.Limits, results.Limit{Kind: kind, Unknown: w.unknown})
 		}
-	}
-	if hold != nil {
-		g.LeaseMS = ms(hold.Lease.Round(time.Millisecond))
+	} else {
+		g.LeaseMS = ms(w.hold.Lease.Round(time.Millisecond))
+		g.Limits = append(g.Limits, m.limitsOfFaults(w, longest)...)
 	}
 	if m.calm.Polled {
 		g.LeaseMS = ms(m.traits.ShorterLease(time.Duration(m.traits.Declared)))
 	}
-	g.Runs = m.runs
+	g.Runs = len(m.played)
 	return g
 }
 
-// faults lists the kinds of fault that can matter to the lock.
-func (m *measurer) faults() []guarantee.Kind {
-	kinds := []guarantee.Kind{guarantee.Pause, guarantee.Partition}
-	// Elsewhere no single reply grants the lock, or no key shows that it came late.
-	if !m.calm.Polled && !m.Lock.Quorum {
-		kinds = append(kinds, guarantee.LateGrant)
+// lastingFaults are the kinds that have a length, and can begin at any moment.
+var lastingFaults = []guarantee.Kind{guarantee.Pause, guarantee.Partition, guarantee.LateGrant, guarantee.Reset, guarantee.ClockJump}
+
+func (m *measurer) limitsOfFaults(w weakness, work results.Limit) (all []results.Limit) {
+	m.acquireTime = cmp.Or(w.hold.Locked, w.hold.Entered)
+	for _, kind := range lastingFaults {
+		all = append(all, m.limitOfFault(kind, w))
 	}
-	if m.traits.HasRenewals() {
-		kinds = append(kinds, guarantee.Reset)
+	all = append(all, m.waitAfterCrash(w), m.limitOfHang(w, work), m.limitOfEviction(w))
+	if stop := m.limitOfStop(); stop.BreaksMS > 0 {
+		all = append(all, stop)
 	}
-	return append(kinds, guarantee.ClockJump, guarantee.Crash)
+	return all
 }
 
-// limitOfWork finds the longest work that is safe without a fault. It also returns the work for the other limits.
+// longestFault returns the length up to which a kind of fault is tried.
+func (m *measurer) longestFault(_ guarantee.Kind, lease time.Duration) time.Duration {
+	return 2 * lease
+}
+
+// limitOfWork finds the longest work that has one holder without a fault. It also returns the work for the other limits.
 func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 	c, declared := m.calm, testedWork(m.Lock, m.calm.Lease)
 	leases := time.Duration(unaskedLeases)
@@ -155,7 +166,7 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 	if m.Lock.Permits > 1 && !m.traits.HasRenewals() { // the probe has seen the shortest life of a permit
 		most = m.traits.ShorterLease(most)
 	}
-	l := m.search(c, 1, tries, most)
+	l := m.find(c.Kind, series{at: varying(c), seed: 1, tries: tries, most: most})
 	declaresCap := m.traits.Cap.Meant || m.Lock.MaxHold > 0 || m.Lock.Spec // a spec has no other cap than max-renewals
 	l.Meant = l.BreaksMS > 0 && (declaresCap || first.hold != nil && first.hold.ReportsCap)
 	safe, breaks := fromMS(l.SafeMS), fromMS(l.BreaksMS)
@@ -170,69 +181,49 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 	return l, polledLeases * c.Lease
 }
 
-// weakestHold returns the hold with the least slack among some runs without a fault, and its seed. If a run shows
-// no hold, it says why.
-func (m *measurer) weakestHold(c guarantee.Case) (weakest *guarantee.Hold, seed uint64, unknown string) {
-	for s := uint64(1); s <= Seeds; s++ {
-		run := m.play(c, s)
-		if run.hold == nil {
-			return nil, 0, cmp.Or(run.unknown, "nobody got the lock")
-		}
-		if weakest == nil || run.hold.Slack < weakest.Slack-weakest.Slack/200 {
-			weakest, seed = run.hold, s
-		}
-	}
-	return weakest, seed, ""
+// afterEntry returns the timed case whose fault begins as soon as A works.
+func afterEntry(kind guarantee.Kind, w weakness) guarantee.Case {
+	c := w.Case
+	c.Kind, c.Timed, c.At = kind, true, (w.hold.Entered + guarantee.ShortestWork/4).Truncate(time.Millisecond)
+	return c
 }
 
-// limitOfFault finds the longest fault that is safe at the worst moment of a hold.
-func (m *measurer) limitOfFault(c guarantee.Case, hold guarantee.Hold, seed uint64) results.Limit {
-	if c.Kind == guarantee.Crash {
-		return m.waitAfterCrash(c, hold)
+// limitOfHang finds for how long work can be stuck, and deaf to its lock, before another client enters.
+func (m *measurer) limitOfHang(w weakness, work results.Limit) results.Limit {
+	c := afterEntry(guarantee.Hang, w)
+	c.Work = guarantee.ShortestWork
+	longest := (fromMS(work.BreaksMS) + polledLeases*w.lease).Round(time.Millisecond)
+	s := series{at: varying(c), seed: w.seed, tries: append(around(w.lease), longest)}
+	if hold := m.play(with(c, longest), w.seed).hold; hold != nil && hold.Exposed > c.At {
+		s.tries = append(around(hold.Exposed-c.At), longest)
 	}
-	lease := cmp.Or(hold.Lease, m.traits.ShorterLease(c.Lease))
-	// The fault must come before the request that ends the weak moment is sent.
-	lead := max(lease/1000, guarantee.ShortestWork/4)
-	if c.Kind != guarantee.LateGrant {
-		c.At = max(hold.Weakest-lead, 0).Truncate(time.Millisecond)
+	if c.Polled && !m.traits.HasRenewals() { // the probe has seen the shortest life of a permit
+		s.most = w.lease
 	}
-	if c.Kind == guarantee.ClockJump && c.Polled { // right after the last renewal, so that B has time for a poll
-		c.At = (max(hold.Weakest-lease+hold.Slack, 0) + lead).Truncate(time.Millisecond)
-	}
-	c.Work = min(c.Work, c.At+polledLeases*lease)
-	// A lock may guard against long faults alone, so shorter ones are tried as well.
-	tries := append(around(hold.Slack+lead), lease-lease/50, 2*lease)
-	if c.Kind == guarantee.LateGrant { // A then enters just after B, however short their work is
-		tries = append(tries, lease+guarantee.ShortestWork/2)
-	}
-	most := guarantee.LongestTime
-	if c.Polled && hold.Slack > 0 { // B's last poll may come well before the lease ends
-		most = hold.Slack + lead
-	}
-	return m.search(c, seed, tries, most)
+	return m.find(c.Kind, s)
 }
 
-// waitAfterCrash measures how long B waits if A crashes when its key has most time left.
-func (m *measurer) waitAfterCrash(c guarantee.Case, hold guarantee.Hold) results.Limit {
-	c.At = (hold.Strongest + guarantee.ShortestWork/2).Truncate(time.Millisecond)
-	c.Work = c.At + guarantee.ShortestWork
-	l := results.Limit{Kind: c.Kind}
-	for seed := uint64(1); seed <= Seeds; seed++ {
-		switch run := m.play(c, seed); {
-		case run.hold == nil || run.hold.Waited == 0 && run.unknown != "" && !m.traits.HasNoLease():
-			return results.Limit{Kind: c.Kind, Unknown: cmp.Or(run.unknown, "nobody got the lock")}
-		case run.hold.Waited == 0:
-			return results.Limit{Kind: c.Kind, Harm: check.LockedOut, Replay: m.replay(c, seed)}
-		case ms(run.hold.Waited) > l.SafeMS:
-			l.SafeMS, l.Replay = ms(run.hold.Waited), m.replay(c, seed)
-		}
-	}
-	return l
+// limitOfEviction finds out whether the loss of its keys gives the lock two holders.
+func (m *measurer) limitOfEviction(w weakness) results.Limit {
+	c := afterEntry(guarantee.Eviction, w)
+	c.Work = max(min(c.Work, w.lease/10), 2*guarantee.ShortestWork+2*w.hold.Entered).Truncate(time.Millisecond)
+	run := m.contest(c, w.seed)
+	return results.Limit{Kind: c.Kind, Harm: run.harm, Unknown: run.unknown, Replay: m.replay(run.trial)}
 }
 
-// around returns a time just below an estimate, and one just above it.
-func around(estimate time.Duration) []time.Duration {
-	return []time.Duration{estimate - estimate/200, estimate + estimate/200 + guarantee.ShortestWork/4}
+// limitOfStop finds how soon work must stop once its lock has cancelled it. It is zero if the lock never did.
+func (m *measurer) limitOfStop() results.Limit {
+	run := m.hurried
+	if run.hold == nil {
+		return results.Limit{}
+	}
+	at := func(value time.Duration, _ uint64) guarantee.Case {
+		c := run.Case
+		c.Rollback = value
+		return c
+	}
+	grace := run.hold.Grace
+	return m.find(guarantee.Stop, series{at: at, seed: run.seed, tries: append(around(grace), grace+run.Lease), most: grace})
 }
 
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }

@@ -2,94 +2,31 @@ package measure
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
-// This file searches for one limit of a guarantee. It bisects and retreats as a [Finder] does, but it begins with
-// estimates in place of a grid, and so needs only a few runs.
+// This file searches for one limit of a guarantee. It begins with estimates, and so needs only a few runs.
 
-// measurer is the state of one guarantee.
-type measurer struct {
-	Guarantee
-	ctx    context.Context
-	traits history.Traits
-	calm   guarantee.Case
-	played map[trial]caseRun
-	runs   int
-	err    error // the first; each later run is unknown
+// series is a family of cases that differ in the value which a limit measures.
+type series struct {
+	at    func(value time.Duration, seed uint64) guarantee.Case
+	seed  uint64
+	tries []time.Duration // the first that does harm bounds the limit
+	start string          // see [results.Limit]
+
+	most  time.Duration // a limit is at most this, although no run may show it; 0 for no bound
+	least time.Duration // harm at this value counts as harm at any
 }
 
-type trial struct {
-	guarantee.Case
-	seed uint64
+// varying returns the cases with other lengths of the fault, or else of the work.
+func varying(c guarantee.Case) func(time.Duration, uint64) guarantee.Case {
+	return func(value time.Duration, _ uint64) guarantee.Case { return with(c, value) }
 }
 
-// caseRun is what one run shows.
-type caseRun struct {
-	harm    check.Harm // "" if there was one holder
-	unknown string
-	hold    *guarantee.Hold
-}
-
-// play runs a case, unless it has done that before.
-func (m *measurer) play(c guarantee.Case, seed uint64) caseRun {
-	run, done := m.played[trial{c, seed}]
-	if done {
-		return run
-	}
-	run.unknown = "the run did not end"
-	if m.err == nil {
-		order := pool.Order{Scenario: pool.Definition{Name: c.Name()}, Strategy: m.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: true}
-		m.err = m.Options.Pool.Do(m.ctx, order, func(got *pool.Outcome) bool {
-			run = caseRun{harm: harmOf(c, got), unknown: got.Trial().Unknown, hold: got.Hold}
-			return true
-		})
-	}
-	if m.played == nil {
-		m.played = map[trial]caseRun{}
-	}
-	m.played[trial{c, seed}] = run
-	m.runs++
-	m.report(false)
-	return run
-}
-
-// harmOf returns the harm that ends a limit, or "". A fault may stop the holder, but its work alone may not.
-func harmOf(c guarantee.Case, got *pool.Outcome) check.Harm {
-	switch {
-	case got.Breaches[results.Overlap].Count+got.Breaches[results.LostUpdate].Count+got.Breaches["no-lease"].Count > 0:
-		return check.TwoInside
-	case c.Kind == guarantee.Work && got.Aborted > 0:
-		return check.OtherFlaw
-	}
-	return ""
-}
-
-func (m *measurer) report(done bool) {
-	const usualRuns = 40
-	if m.Options.Progress != nil {
-		m.Options.Progress(runner.Progress{Runs: max(usualRuns, m.runs), Ran: m.runs, Done: done})
-	}
-}
-
-func (m *measurer) replay(c guarantee.Case, seed uint64) string {
-	in, err := inputOf(c)
-	if m.err = cmp.Or(m.err, err); err != nil {
-		return ""
-	}
-	return m.Options.ReplayOf(in, m.Lock.Name, "seed", seed)
-}
-
-// with returns the case with another value of what its limit measures.
 func with(c guarantee.Case, value time.Duration) guarantee.Case {
 	value = min(max(value, time.Millisecond), guarantee.LongestTime).Truncate(time.Microsecond)
 	if c.Kind == guarantee.Work {
@@ -100,53 +37,82 @@ func with(c guarantee.Case, value time.Duration) guarantee.Case {
 	return c
 }
 
-// search finds the limit of a case. The first of the tries that does harm bounds it. A safe value is at most most.
-func (m *measurer) search(c guarantee.Case, seed uint64, tries []time.Duration, most time.Duration) results.Limit {
+// search is the state of the search in one series.
+type search struct {
+	*measurer
+	series
+	limit         results.Limit
+	holds, breaks time.Duration
+}
+
+// find returns the limit of a series.
+func (m *measurer) find(kind guarantee.Kind, of series) results.Limit {
+	s := search{measurer: m, series: of, limit: results.Limit{Kind: kind}}
+	for _, value := range slices.Sorted(slices.Values(of.tries)) {
+		if value = value.Round(time.Millisecond); value > 0 && s.breaks == 0 {
+			s.narrow(value)
+		}
+	}
+	if s.breaks == 0 {
+		s.limit.SafeMS, s.limit.Replay = ms(s.holds), m.replay(trial{of.at(s.holds, of.seed), of.seed})
+		return s.limit
+	}
+	if s.holds < of.least && of.least < s.breaks {
+		s.narrow(of.least)
+	}
 	const precision = 50
-	l := results.Limit{Kind: c.Kind}
-	var holds, breaks time.Duration
-	try := func(value time.Duration, seed uint64) (held bool) {
-		at := with(c, value)
-		switch run := m.play(at, seed); {
-		case run.harm != "":
-			breaks, l.BreaksMS, l.Harm, l.Replay = value, ms(value), run.harm, m.replay(at, seed)
-		case run.unknown != "":
-			l.Unknown = run.unknown
-		default:
-			return true
-		}
-		return false
+	for s.limit.Unknown == "" && s.breaks > of.least && s.breaks-s.holds > max(s.breaks/precision, time.Millisecond) {
+		s.narrow(((s.holds + s.breaks) / 2).Truncate(time.Millisecond))
 	}
-	for _, value := range slices.Sorted(slices.Values(tries)) {
-		if value = value.Round(time.Millisecond); value > 0 && breaks == 0 && l.Unknown == "" && try(value, seed) {
-			holds = value
+	s.limit.SafeMS, s.limit.Start = ms(s.confirmed()), of.start
+	return s.limit
+}
+
+func (s *search) narrow(value time.Duration) {
+	if s.limit.Unknown == "" && s.survives(value, s.seed) {
+		s.holds = value
+	}
+}
+
+func (s *search) survives(value time.Duration, seed uint64) bool {
+	switch run := s.contest(s.at(value, seed), seed); {
+	case run.harm != "":
+		s.breaks, s.through[s.limit.Kind] = value, run.defects
+		s.limit.BreaksMS, s.limit.Harm, s.limit.Replay = ms(value), run.harm, s.replay(run.trial)
+	case run.unknown != "":
+		s.limit.Unknown = run.unknown
+	default:
+		return true
+	}
+	return false
+}
+
+// confirmed returns a round value that several seeds survive, or 0. If they disagree, it tries more and leaves a margin.
+func (s *search) confirmed() time.Duration {
+	seeds, bound := uint64(Seeds), min(s.breaks, cmp.Or(s.most, s.breaks))
+	s.limit.Varies = bound < s.breaks-s.breaks/25
+	for value := roundBelow(bound); value >= max(s.least, time.Millisecond); value = roundBelow(value) {
+		held := value <= s.holds
+		for seed := uint64(1); held && seed <= seeds; seed++ {
+			if held = s.survives(value, seed); !held && s.limit.Unknown == "" {
+				seeds, s.limit.Varies = jitterSeeds, true
+			}
+		}
+		switch {
+		case held && seeds > Seeds:
+			return roundBelow(value - value/20)
+		case held:
+			return value
+		case value <= s.holds && s.limit.Unknown != "":
+			return 0
 		}
 	}
-	if breaks == 0 {
-		l.SafeMS, l.Replay = ms(holds), m.replay(with(c, holds), seed)
-		return l
-	}
-	for l.Unknown == "" && breaks-holds > max(breaks/precision, time.Millisecond) {
-		if value := ((holds + breaks) / 2).Round(time.Millisecond); try(value, seed) {
-			holds = value
-		}
-	}
-	for value := roundBelow(min(breaks, most)); value > 0; value = roundBelow(value) {
-		held := true
-		if value > holds {
-			continue
-		}
-		for s := uint64(1); s <= Seeds && held; s++ {
-			held = try(value, s)
-		}
-		if held {
-			l.SafeMS = ms(value)
-		}
-		if held || l.Unknown != "" {
-			break
-		}
-	}
-	return l
+	return 0
+}
+
+// around returns a time just below an estimate, and one just above it.
+func around(estimate time.Duration) []time.Duration {
+	return []time.Duration{estimate - estimate/200, estimate + estimate/200 + guarantee.ShortestWork/4}
 }
 
 // roundBelow returns the next round time below d. Such times are 2 to 5 % apart.

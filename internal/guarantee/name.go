@@ -1,0 +1,79 @@
+package guarantee
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Name returns the name of the case's scenario.
+func (c Case) Name() string {
+	var words []string
+	add := func(so bool, w string) {
+		if so {
+			words = append(words, w)
+		}
+	}
+	add(!c.Declared, "limit")
+	add(c.Declared, "declared")
+	add(c.Kind != Work, string(c.Kind)+word(c.Length)+"-at"+word(c.At))
+	add(true, "work"+word(c.Work)+"-lease"+word(c.Lease))
+	add(c.Polled, "polled")
+	add(c.Quorum, "quorum")
+	add(c.Rollback > 0, "stop"+word(c.Rollback))
+	add(c.Patient, "patient")
+	add(c.Timed, "timed")
+	add(c.Company != Alone, string(c.Company))
+	add(c.Rivals > 0, fmt.Sprint("rivals", c.Rivals, "at", word(c.Arrival)))
+	add(c.Server > 0, fmt.Sprint("server", c.Server))
+	add(c.Refuses, "refused")
+	return strings.Join(words, "-")
+}
+
+// word writes a time in the characters that a name may have.
+func word(d time.Duration) string {
+	switch {
+	case d%time.Second == 0:
+		return fmt.Sprint(int64(d/time.Second), "s")
+	case d%time.Millisecond == 0:
+		return fmt.Sprint(d.Milliseconds(), "ms")
+	}
+	return fmt.Sprint(d.Microseconds(), "us")
+}
+
+var namePattern = regexp.MustCompile(strings.ReplaceAll(
+	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-at(?P<at>TIME))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
+		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?:-stop(?P<stop>TIME))?(?P<patient>-patient)?`+
+		`(?P<timed>-timed(?:-(?P<company>waiting|followed))?(?:-rivals(?P<rivals>[0-9]{1,2})at(?P<arrival>TIME))?`+
+		`(?:-server(?P<server>[1-3]))?(?P<refused>-refused)?)?$`,
+	"TIME", `[0-9]{1,13}[mu]?s`))
+
+// Parse returns the case that has this name.
+func Parse(name string) (Case, bool) {
+	m := namePattern.FindStringSubmatch(name)
+	if m == nil {
+		return Case{}, false
+	}
+	part := func(group string) string { return m[namePattern.SubexpIndex(group)] }
+	has := func(group string) bool { return part(group) != "" }
+	c := Case{
+		Kind: Work, Declared: has("declared"), Polled: has("polled"), Quorum: has("quorum"), Patient: has("patient"),
+		Timed: has("timed"), Company: Company(part("company")), Refuses: has("refused"),
+	}
+	// A number that is absent reads as 0.
+	c.Rivals, _ = strconv.Atoi(part("rivals"))
+	c.Server, _ = strconv.Atoi(part("server"))
+	for group, field := range map[string]*time.Duration{
+		"length": &c.Length, "at": &c.At, "work": &c.Work, "lease": &c.Lease, "stop": &c.Rollback, "arrival": &c.Arrival,
+	} {
+		if *field, _ = time.ParseDuration(part(group)); *field > LongestTime {
+			return Case{}, false
+		}
+	}
+	if _, isFault := faults[Kind(part("kind"))]; isFault {
+		c.Kind = Kind(part("kind"))
+	}
+	return c, c.Name() == name && c.Rivals <= MostRivals
+}

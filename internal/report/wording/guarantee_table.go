@@ -1,0 +1,80 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// rowWords has the label of each row, and the words for the length of its fault.
+var rowWords = map[results.FaultClass]struct{ label, length string }{
+	results.LongWork:  {"long or hung work", "the work"},
+	results.Pause:     {"process pause", "the pause"},
+	results.Outage:    {"network outage", "the outage"},
+	results.LateReply: {"one late reply", "the delay"},
+	results.ClockJump: {"Redis's clock jumps", "a jump back"},
+	results.Crash:     {label: "crash"},
+	results.LostKey:   {label: "failover, eviction"},
+}
+
+// GuaranteeTable returns the heads and the rows of a guarantee, with three texts each. Older results have none.
+func GuaranteeTable(g results.LockGuarantee) [][]string {
+	if len(g.Columns) != 2 {
+		return nil
+	}
+	table := [][]string{{"", g.Columns[0], g.Columns[1]}}
+	for _, row := range g.Rows {
+		table = append(table, []string{cmp.Or(rowWords[row.Fault].label, string(row.Fault)), twoHolders(row), othersWait(row)})
+	}
+	return table
+}
+
+func twoHolders(row results.GuaranteeRow) string {
+	said, limit := "unknown", durationOf(row.LimitMS)
+	if row.WithWork {
+		limit += " with the work"
+	}
+	switch {
+	case row.TwoHolders == results.Beyond:
+		said = "beyond " + limit
+	case row.TwoHolders == results.AtAnyTime && row.Fault == results.LostKey:
+		said = "at any time"
+	case row.TwoHolders == results.AtAnyTime:
+		said = "however short"
+	case len(row.Also) > 0:
+		return "through " + causeList(row.Also)
+	case row.TwoHolders == results.NotSeen && row.LimitMS > 0:
+		said = "not seen up to " + limit
+	case row.TwoHolders == results.NotSeen:
+		said = "not seen"
+	}
+	if len(row.Through) > 0 {
+		said += " (" + causeList(row.Through) + ")"
+	}
+	return said + prefixed(", or through ", causeList(row.Also))
+}
+
+func othersWait(row results.GuaranteeRow) string {
+	said := "up to " + durationOf(row.WaitMS)
+	switch {
+	case row.OthersWait == "":
+		return ""
+	case row.OthersWait == results.Unbounded:
+		said = "possibly for ever"
+	case row.OthersWait == results.FromEnd && row.Fault == results.LongWork:
+		said = "as long as it lasts"
+	case row.OthersWait == results.FromEnd:
+		said = rowWords[row.Fault].length + " plus " + said
+	}
+	return said + prefixed("; longer through ", causeList(row.Longer))
+}
+
+// causeList keeps a guarantee short. The details name all causes.
+func causeList(names []string) string {
+	if len(names) > 2 {
+		return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
+	}
+	return text.List(names)
+}

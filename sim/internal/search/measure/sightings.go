@@ -1,0 +1,100 @@
+package measure
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// sighting is a harm that a known risk or an accepted defect did in a run of the test. A guarantee names them all,
+// so that it is never kinder than a run.
+type sighting struct {
+	cause.Entry
+	trigger   results.FaultClass // "" if no row has its fault
+	harm      check.Harm
+	lockOutMS float64
+}
+
+// triggers has the faults of each row. A scenario may order its clients with the last ones, so the first match counts.
+var triggers = []struct {
+	class  results.FaultClass
+	faults []string
+}{
+	{"", []string{"cancel", "client-clock", "overwrite", "delayed-write"}},
+	{results.LostKey, []string{"failover", "delete"}},
+	{results.ClockJump, []string{"clock-jump", "clock-rate"}},
+	{results.Crash, []string{"crash"}},
+	{results.Outage, []string{
+		"partition", "toxic", "reset", "reply-lost", "message", "refuse", "redis-restart", "client-kill", "client-pause", "script-flush",
+	}},
+	{results.Pause, []string{"pause"}},
+}
+
+func triggerOf(faults ...string) results.FaultClass {
+	for _, t := range triggers {
+		if slices.ContainsFunc(faults, func(name string) bool { return slices.Contains(t.faults, name) }) {
+			return t.class
+		}
+	}
+	return ""
+}
+
+// wrongClock is the part of clock-skew that no limit of a guarantee measures.
+var wrongClock = cause.Entry{Name: "client-clock", Kind: cause.Limit, When: "a client's clock is wrong"}
+
+// sightingsOf returns those of a lock. swept may be nil.
+func sightingsOf(r results.Results, swept *results.Sweep, lock string) (all []sighting) {
+	for _, sc := range r.Scenarios {
+		for _, cell := range sc.Strategies {
+			if cell.Name == lock {
+				all = append(all, sightingsIn(cell)...)
+			}
+		}
+	}
+	if swept == nil {
+		return all
+	}
+	for _, accepted := range swept.Accepted {
+		name, _, _ := strings.Cut(accepted, ":")
+		entry, _ := cause.Lookup(name)
+		all = append(all, sighting{entry, sweptTrigger(*swept, name), swept.Harms[accepted].Harm, swept.Harms[accepted].LockOutMS})
+	}
+	return all
+}
+
+func sightingsIn(cell results.Strategy) (all []sighting) {
+	for _, x := range cell.Explained {
+		for _, why := range x.Causes {
+			name := why.Name
+			if why.Kind == string(cause.Unexplained) {
+				name = cmp.Or(why.Suspected, name)
+			}
+			entry, _ := cause.Lookup(name)
+			if name == "clock-skew" && slices.Contains(x.Faults, wrongClock.Name) {
+				entry = wrongClock
+			}
+			all = append(all, sighting{entry, triggerOf(x.Faults...), x.Harm(), x.LockOutMS})
+		}
+	}
+	return all
+}
+
+// sweptTrigger returns the row of the first fault after which a sweep has seen a cause.
+func sweptTrigger(s results.Sweep, name string) results.FaultClass {
+	for _, workload := range s.Workloads {
+		for _, message := range workload.Messages {
+			for _, run := range message.Runs {
+				i := slices.IndexFunc(sweep.Faults, func(f sweep.Fault) bool { return f.Name == run.Fault })
+				if i >= 0 && slices.Contains(run.Causes, name) {
+					return triggerOf(sweep.Faults[i].Kind)
+				}
+			}
+		}
+	}
+	return ""
+}

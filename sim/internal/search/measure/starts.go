@@ -1,0 +1,127 @@
+package measure
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// start is a fault that begins at one request of a run.
+type start struct {
+	guarantee.Case     // without its times
+	index          int // of the request
+	request        guarantee.Request
+	hitsReply      bool
+}
+
+func (s start) String() string {
+	said := "a holder's " + s.request.Command
+	switch {
+	case s.Company == guarantee.AfterHolder:
+		said = "a waiter's " + s.request.Command
+	case s.request.Step == history.Waiting:
+		said = s.request.Command + " before the work"
+	case s.request.Step == history.Releasing:
+		said = s.request.Command + " after the work"
+	}
+	if s.hitsReply {
+		said = "the reply to " + said
+	}
+	if s.Server > 0 {
+		said += fmt.Sprint(", on server ", s.Server)
+	}
+	if s.Patient {
+		said += ", without a read timeout"
+	}
+	return said
+}
+
+// starts lists the ways in which a kind of fault can begin at the requests of a holder, of its release, and of a waiter.
+func (m *measurer) starts(kind guarantee.Kind, w weakness) (all []start) {
+	add := func(company guarantee.Company, work time.Duration, step history.Kind) {
+		c := w.Case
+		c.Kind, c.Timed, c.Company, c.Work = kind, true, company, max(work, guarantee.ShortestWork).Truncate(time.Microsecond)
+		for i, q := range m.requests(c, w.seed) {
+			if q.Step == step {
+				all = append(all, m.variants(start{Case: c, index: i, request: q})...)
+			}
+		}
+	}
+	whole := min(w.Work, w.hold.Weakest.Truncate(time.Millisecond)+polledLeases*w.lease)
+	untilWeakest := whole
+	if m.traits.HasRenewals() && w.hold.Weakest < whole {
+		untilWeakest = (w.hold.Weakest - w.lead).Truncate(time.Millisecond)
+	}
+	add(guarantee.Alone, whole, history.Waiting)
+	add(guarantee.Alone, whole, history.Entered)
+	add(guarantee.BeforeNext, untilWeakest, history.Releasing)
+	add(guarantee.AfterHolder, untilWeakest, history.Waiting)
+	return all
+}
+
+// variants returns the forms that a fault can take at one request.
+func (m *measurer) variants(atRequest start) (all []start) {
+	atReply := atRequest
+	atReply.hitsReply = true
+	// The user's client may have a longer timeout than Env.Redis, which matters while the lease runs.
+	patient, refused := atReply, atRequest
+	patient.hitsReply = atRequest.request.Step == history.Waiting || atRequest.Kind == guarantee.LateGrant
+	patient.Patient, refused.Refuses = true, true
+	hasOwnClient := m.traits.OwnClient || history.LanguageOf(m.Lock.Name) != ""
+	if delays := atRequest.Kind == guarantee.Partition || atRequest.Kind == guarantee.LateGrant; delays && !hasOwnClient && atRequest.Company == guarantee.Alone {
+		all = append(all, patient)
+	}
+	switch atRequest.Kind {
+	case guarantee.Pause, guarantee.LateGrant:
+		all = append(all, atReply)
+	case guarantee.Partition:
+		all = append(all, atReply, atRequest)
+	case guarantee.Reset:
+		all = append(all, atReply, atRequest, refused)
+	}
+	if !atRequest.Quorum {
+		return all
+	}
+	return onServers(all)
+}
+
+// onServers lets each fault hit the server of its request. At the first server, it also hits all of them.
+func onServers(starts []start) (all []start) {
+	for _, s := range starts {
+		if s.request.Server == 1 && s.Kind != guarantee.LateGrant {
+			all = append(all, s)
+		}
+		if s.Server = s.request.Server; s.Kind != guarantee.Pause {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// requests returns those of A in a timed case without its fault.
+func (m *measurer) requests(c guarantee.Case, seed uint64) []guarantee.Request {
+	calm := m.calm
+	calm.Timed, calm.Work = true, c.Work
+	if c.Company == guarantee.AfterHolder {
+		calm.Company = c.Company
+	}
+	if hold := m.play(calm, seed).hold; hold != nil {
+		return hold.Requests
+	}
+	return nil
+}
+
+// aim returns the case of a start for one seed, because each seed has its own latencies.
+func (m *measurer) aim(s start, seed uint64) guarantee.Case {
+	const underWay = 20 * time.Microsecond // less than any latency of a case
+	if all := m.requests(s.Case, seed); s.index < len(all) {
+		s.request = all[s.index]
+	}
+	if s.At = s.request.Sent; s.hitsReply && s.Kind != guarantee.LateGrant { // that fault chooses the next request
+		s.At = s.request.Arrived
+	}
+	s.At = (s.At + underWay).Truncate(time.Microsecond)
+	return s.Case
+}

@@ -1,0 +1,136 @@
+package measure
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// tabulate makes the rows of a guarantee from its limits, and adds what the test's runs have shown.
+func (m *measurer) tabulate(g *results.LockGuarantee, seen []sighting) {
+	if len(g.Limits) == 0 {
+		return
+	}
+	g.Rows = []results.GuaranteeRow{
+		m.row(*g, results.LongWork, guarantee.Work, guarantee.Hang),
+		m.row(*g, results.Pause, guarantee.Pause),
+		m.row(*g, results.Outage, guarantee.Partition, guarantee.Reset),
+		m.row(*g, results.LateReply, guarantee.LateGrant),
+		m.row(*g, results.ClockJump, guarantee.ClockJump),
+		m.row(*g, results.Crash, guarantee.Crash),
+		m.row(*g, results.LostKey, guarantee.Eviction),
+	}
+	for i := range g.Rows {
+		g.Rows[i].OthersWait, g.Rows[i].WaitMS = waitOf(*g, g.Rows[i].Fault)
+	}
+	for _, s := range seen {
+		alsoOverlaps := slices.ContainsFunc(seen, func(o sighting) bool { return o.Name == s.Name && o.harm == check.TwoInside })
+		if s.harm != check.WrongData || !alsoOverlaps { // wrong data follows from two holders
+			m.addSighting(g, s)
+		}
+	}
+	if m.traits.HostToken {
+		g.Risks = append(g.Risks, results.GuaranteeRisk{Harm: check.TwoInside, Cause: "shared-token", When: "a host has several workers (same token)"})
+	}
+}
+
+// row states the lowest of some limits. If one of them is unknown, it promises nothing.
+func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds ...guarantee.Kind) results.GuaranteeRow {
+	row := results.GuaranteeRow{Fault: class, TwoHolders: results.NotSeen, Kind: kinds[0]}
+	var unknown guarantee.Kind
+	for _, kind := range kinds {
+		l, measured := g.Limit(kind)
+		if !measured || l.Unknown != "" {
+			unknown = kind
+		}
+		switch {
+		case l.Harm == check.TwoInside && (row.TwoHolders == results.NotSeen || l.SafeMS < row.LimitMS):
+			row.TwoHolders, row.LimitMS, row.Kind = results.Beyond, l.SafeMS, kind
+		case row.TwoHolders == results.NotSeen && kind != guarantee.Crash:
+			row.LimitMS = max(row.LimitMS, l.SafeMS)
+		}
+	}
+	switch {
+	case row.TwoHolders == results.Beyond && row.LimitMS == 0:
+		row.TwoHolders = results.AtAnyTime
+	case unknown != "":
+		return results.GuaranteeRow{Fault: class, TwoHolders: results.NotMeasured, Kind: unknown}
+	}
+	hasLength := class != results.LongWork && row.LimitMS > 0
+	row.WithWork = hasLength && !g.CoversDeclaredWork() && !m.traits.HasRenewals()
+	for _, name := range m.through[row.Kind] {
+		if entry, _ := cause.Lookup(name); !m.isByDesign(entry) {
+			row.Through = appendNew(row.Through, name)
+		}
+	}
+	return row
+}
+
+// isByDesign reports whether a defect only says that the lease is fixed, which the numbers show.
+func (m *measurer) isByDesign(e cause.Entry) bool { return e.Omission && !m.traits.HasRenewals() }
+
+// waitOf returns how long a class of faults keeps others out. Each can leave a key behind, as a crash does.
+func waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, float64) {
+	crash, _ := g.Limit(guarantee.Crash)
+	hang, _ := g.Limit(guarantee.Hang)
+	switch {
+	case crash.Unknown != "", class == results.LostKey:
+		return "", 0
+	case crash.Harm == check.LockedOut:
+		return results.Unbounded, 0
+	case class == results.Outage, class == results.LateReply, class == results.ClockJump:
+		return results.FromEnd, crash.SafeMS
+	case class != results.LongWork:
+		return results.FromStart, crash.SafeMS
+	case hang.BreaksMS == 0: // the renewals go on
+		return results.FromEnd, crash.SafeMS
+	case hang.SafeMS > g.LeaseMS: // they do until their cap
+		return results.FromStart, ms(roundUp(fromMS(crash.SafeMS + hang.BreaksMS - g.LeaseMS)))
+	}
+	return results.FromStart, crash.SafeMS
+}
+
+// addSighting names a defect in the row of its trigger, and anything else among the risks, unless a number covers it.
+func (m *measurer) addSighting(g *results.LockGuarantee, s sighting) {
+	if m.isCovered(*g, s) {
+		return
+	}
+	i := slices.IndexFunc(g.Rows, func(row results.GuaranteeRow) bool { return row.Fault == s.trigger })
+	switch hasRow := i >= 0 && s.harm != check.WrongData; {
+	case hasRow && s.harm == check.LockedOut && g.Rows[i].OthersWait != "":
+		g.Rows[i].Longer = appendNew(g.Rows[i].Longer, s.Name)
+	case hasRow && s.harm == check.TwoInside && s.Kind != cause.Limit:
+		if row := &g.Rows[i]; row.TwoHolders != results.AtAnyTime && !slices.Contains(row.Through, s.Name) {
+			row.Also = appendNew(row.Also, s.Name)
+		}
+	default:
+		g.Risks = appendNew(g.Risks, results.GuaranteeRisk{Harm: s.harm, Cause: s.Name, When: s.When})
+	}
+}
+
+// isCovered reports whether the numbers of the guarantee say all that a sighting shows.
+func (m *measurer) isCovered(g results.LockGuarantee, s sighting) bool {
+	if s.Measured || s.Kind == cause.Limit && s.When == "" {
+		return true
+	}
+	switch s.harm {
+	case check.LockedOut:
+		crash, _ := g.Limit(guarantee.Crash)
+		hasOwnRow := s.Kind == cause.Limit && s.MeasuredBy != ""
+		return hasOwnRow || crash.Harm == check.LockedOut || s.lockOutMS <= crash.SafeMS*1.05
+	case check.TwoInside, check.WrongData:
+		limit, _ := g.Limit(results.LimitKind(s.MeasuredBy))
+		return limit.Harm == check.TwoInside || m.isByDesign(s.Entry)
+	}
+	return true
+}
+
+func appendNew[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}
