@@ -61,6 +61,11 @@ func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds 
 	}
 	hasLength := class != results.LongWork && row.LimitMS > 0
 	row.WithWork = hasLength && !g.CoversDeclaredWork() && !m.traits.HasRenewals()
+	// Any lease ends with a jump of the clock. Only an outage gives the lock a chance to stop its holder before that.
+	jump, _ := g.Limit(guarantee.ClockJump)
+	if isInherent := class != results.Outage && row.LimitMS >= 0.9*jump.SafeMS; isInherent {
+		return row
+	}
 	for _, name := range m.through[row.Kind] {
 		if entry, _ := cause.Lookup(name); !m.isByDesign(entry) {
 			row.Through = appendNew(row.Through, name)
@@ -103,7 +108,7 @@ func (m *measurer) addSighting(g *results.LockGuarantee, s sighting) {
 	case hasRow && s.harm == check.LockedOut && g.Rows[i].OthersWait != "":
 		g.Rows[i].Longer = appendNew(g.Rows[i].Longer, s.Name)
 	case hasRow && s.harm == check.TwoInside && s.Kind != cause.Limit:
-		if row := &g.Rows[i]; row.TwoHolders != results.AtAnyTime && !slices.Contains(row.Through, s.Name) {
+		if row := &g.Rows[i]; row.TwoHolders != results.AtAnyTime {
 			row.Also = appendNew(row.Also, s.Name)
 		}
 	default:
@@ -123,7 +128,8 @@ func (m *measurer) isCovered(g results.LockGuarantee, s sighting) bool {
 		return hasOwnRow || crash.Harm == check.LockedOut || s.lockOutMS <= crash.SafeMS*1.05
 	case check.TwoInside, check.WrongData:
 		limit, _ := g.Limit(results.LimitKind(s.MeasuredBy))
-		return limit.Harm == check.TwoInside || m.isByDesign(s.Entry)
+		setsLimit := slices.ContainsFunc(g.Rows, func(row results.GuaranteeRow) bool { return slices.Contains(row.Through, s.Name) })
+		return limit.Harm == check.TwoInside || setsLimit || m.isByDesign(s.Entry)
 	}
 	return true
 }
