@@ -130,6 +130,11 @@ var variants = map[string]func(*mutex){
 	"second-as-token":            usesSecondAsToken,
 	"waiter-stops-timer":         waiterStopsTimer,
 
+	// For guarantees; see strained.go.
+	"polls-every-3s":     pollsEvery(3 * time.Second),
+	"renews-with-jitter": renewsWithJitter,
+	"reserves-first":     reservesFirst,
+
 	// For single rules of the judge; see rare.go.
 	"acquires-twice":            acquiresTwice,
 	"adds-missing-expiry":       addsMissingExpiry,

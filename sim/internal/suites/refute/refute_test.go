@@ -1,0 +1,113 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+)
+
+func TestMain(m *testing.M) {
+	serveIfChild()
+	os.Exit(m.Run())
+}
+
+func newTrial(t *testing.T, seed uint64, runs int) trial {
+	on := trial{seed: seed, first: 1, runs: runs, dir: t.TempDir(), children: pool.New(pool.Options{Stateless: true})}
+	t.Cleanup(on.children.Close)
+	return on
+}
+
+// fixedLease keeps one holder through faults of 8 s, and a crash keeps others out for 10 s.
+const fixedLease = "plain/" + service + "+cache-inside+lease=10s+max-work=2s"
+
+func TestAnInflatedRowIsRefuted(t *testing.T) {
+	kit.Register(fixedLease)
+	on := newTrial(t, 1, 40)
+	for _, c := range []struct {
+		row  results.GuaranteeRow
+		want claim // "" if the row is true
+	}{
+		{results.GuaranteeRow{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 7900, OthersWait: results.FromStart, WaitMS: 12000}, ""},
+		{results.GuaranteeRow{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 8800}, exclusion},
+		{results.GuaranteeRow{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 9900, WithWork: true}, ""},
+		{results.GuaranteeRow{Fault: results.LongWork, TwoHolders: results.Beyond, LimitMS: 11000}, exclusion},
+		{results.GuaranteeRow{Fault: results.ClockJump, TwoHolders: results.Beyond, LimitMS: 8800}, exclusion},
+		{results.GuaranteeRow{Fault: results.LostKey, TwoHolders: results.NotSeen}, exclusion},
+		{results.GuaranteeRow{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 9000}, wait},
+		{results.GuaranteeRow{Fault: results.Outage, OthersWait: results.FromEnd, WaitMS: 1000}, wait},
+	} {
+		g := results.LockGuarantee{WorkMS: 2000, Rows: []results.GuaranteeRow{c.row}}
+		sum, err := on.refute(t.Context(), subject{lock: kit.Lock(fixedLease).Info(), guarantee: g})
+		var got claim
+		if len(sum.refutations) > 0 {
+			got = sum.refutations[0].claim
+		}
+		if err != nil || got != c.want {
+			t.Errorf("%+v: the refutations are %v (%v), want %q", c.row, sum.refutations, err, c.want)
+		}
+	}
+}
+
+func TestALooseLimitIsRefuted(t *testing.T) {
+	testneeds.InCI(t)
+	on := newTrial(t, 1, 0)
+	s, err := on.subjectOf(t.Context(), fixedLease)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tight, _ := s.guarantee.Limit("pause")
+	crash, _ := s.guarantee.Limit("crash")
+	low, harmless := tight, tight
+	low.Kind, low.SafeMS = "low", tight.SafeMS*0.85
+	harmless.Kind, harmless.Replay = "harmless", crash.Replay
+	s.guarantee.Limits = []results.Limit{tight, low, harmless}
+	got, err := on.looseLimits(t.Context(), s)
+	if want := []string{"low", "harmless"}; err != nil || !slices.EqualFunc(got, want, func(r refutation, kind string) bool { return r.row == kind }) {
+		t.Errorf("the loose limits are %v (%v), want %v", got, err, want)
+	}
+}
+
+func TestAWaitCountsWhileNobodyWorksAndTheWaiterIsHealthy(t *testing.T) {
+	for _, c := range []struct {
+		fault, victim string
+		wait          time.Duration
+	}{
+		{"1:pause", "A", 7}, {"1:hang", "A", 7}, {"1:partition", "A", 2}, {"1:pause", "B", 2}, {"1:partition", "B", 1},
+	} {
+		events := []history.Event{
+			{At: 0, Kind: history.Entered, Client: "A"},
+			{At: 1, Kind: history.Waiting, Client: "B"},
+			{At: 3, Kind: history.Fired, Client: c.victim, Fault: c.fault},
+			{At: 5, Kind: history.Refused, Client: "B"},
+			{At: 10, Kind: history.Over, Client: c.victim, Fault: c.fault},
+			{At: 20, Kind: history.Left, Client: "A"},
+			{At: 21, Kind: history.Command, Client: "B", Sent: 20, Answered: 22},
+			{At: 22, Kind: history.Entered, Client: "B"},
+		}
+		if got := observe(history.Header{Clients: []string{"A", "B"}}, events, 7); got.wait != c.wait || got.holders != 1 || !got.fired {
+			t.Errorf("%s of %s: observed %+v, want one holder and a wait of %v", c.fault, c.victim, got, c.wait)
+		}
+	}
+}
+
+func TestNoFaultRefutesAGuarantee(t *testing.T) {
+	testneeds.InCI(t)
+	on := newTrial(t, testneeds.FirstSeed(), testneeds.Size(100, 450))
+	on.checkAll(t.Context(), drawLocks(on.seed, testneeds.Size(8, len(locks))), func(lock string, sum tally, err error) {
+		for _, r := range sum.refutations {
+			t.Error(r)
+		}
+		if err != nil {
+			t.Errorf("%s: %v", lock, err)
+		} else if sum.fired < sum.runs*2/3 {
+			t.Errorf("%s: the fault took effect in only %d of %d runs", lock, sum.fired, sum.runs)
+		}
+	})
+}
