@@ -9,11 +9,17 @@ import (
 )
 
 func TestEachCaseLoadsByItsName(t *testing.T) {
-	kinds := []guarantee.Kind{guarantee.Pause, guarantee.LateGrant, guarantee.ClockJump, guarantee.Partition, guarantee.Reset, guarantee.Crash}
+	kinds := []guarantee.Kind{guarantee.Pause, guarantee.LateGrant, guarantee.ClockJump, guarantee.Partition, guarantee.Reset, guarantee.Crash, guarantee.Hang, guarantee.Eviction}
 	cases := []guarantee.Case{{Kind: guarantee.Work, Work: guarantee.LongestTime, Lease: 24 * time.Hour, Declared: true}}
 	for i, kind := range kinds {
 		c := guarantee.Case{Kind: kind, Length: 28500 * time.Millisecond, At: 1500 * time.Microsecond, Work: 2 * time.Second, Lease: time.Minute}
 		c.Polled, c.Quorum = i%2 == 0, i%3 == 0
+		cases = append(cases, c)
+		c.Timed, c.Patient, c.Rollback, c.Rivals, c.Arrival = true, true, time.Second, 1+i, time.Minute
+		c.Company, c.Refuses = []guarantee.Company{guarantee.Alone, guarantee.AfterHolder, guarantee.BeforeNext}[i%3], kind == guarantee.Reset
+		if kind == guarantee.Partition {
+			c.Server = 2
+		}
 		cases = append(cases, c)
 	}
 	for _, c := range cases {

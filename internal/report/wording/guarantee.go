@@ -131,8 +131,10 @@ func (s statement) wrongData(two string) string {
 	isFenced := hasTokens && !slices.ContainsFunc(s.items, func(i Item) bool { return slices.ContainsFunc(i.Cell.Explained, lacksFencing) })
 	said := s.risks(check.WrongData)
 	switch {
+	case isFenced && said == "":
+		return "not seen even with " + two + ", because the database checks the fencing token"
 	case isFenced:
-		return joinSome("; but ", "not seen with "+two+", where the database checks the fencing token", said)
+		return said + "; otherwise the fencing token prevented it, even with " + two
 	case s.lock.Permits <= 1:
 		said = joinSome(", or ", "with "+two, said)
 	case said == "":

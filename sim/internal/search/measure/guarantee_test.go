@@ -28,8 +28,8 @@ var arithmetic = []struct {
 	work   float64
 	limits map[guarantee.Kind]float64
 }{
-	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.ClockJump: 0.8}},
-	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.99, guarantee.Partition: unlimited}},
+	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.Partition: 0.8, guarantee.Hang: 1, guarantee.ClockJump: 0.8}},
+	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.99, guarantee.Partition: 0.99}},
 	{"watchdog", 2, map[guarantee.Kind]float64{
 		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 0.99, guarantee.ClockJump: 2. / 3,
 	}},
@@ -98,7 +98,7 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 					got, _ := r.Guarantees[0].Limit(kind)
 					wantLimit(t, got, share*ms(lease))
 				}
-				const longestPoll = 1000
+				const longestPoll = 2000 // with its margin, and rounded up
 				if wait, _ := r.Guarantees[0].Limit(guarantee.Crash); wait.SafeMS < 0.99*ms(lease) || wait.SafeMS > ms(lease)+longestPoll {
 					t.Errorf("others wait for %v ms after a crash, want the lease", wait.SafeMS)
 				}
