@@ -43,8 +43,19 @@ var faults = map[Kind]fault{
 	Eviction:  {"delete: {keys: all, %[2]s}", "Redis loses its keys%.0[1]s"},
 }
 
-// refusal replaces the fault of [Reset]. A client library repeats a command after a reset, but not after this.
-var refusal = fault{"refuse: {error: BUSY, for: %[1]v, %[2]s}", "Redis refuses all commands for %[1]s"}
+// Failure is another way in which the requests of a [Reset] fail.
+type Failure string
+
+// The failures.
+const (
+	Refused Failure = "refused" // a client library repeats a command after a reset, but not after this
+	Dropped Failure = "dropped" // unlike a reset, this loses a reply that is on its way
+)
+
+var failures = map[Failure]fault{
+	Refused: {"refuse: {error: BUSY, for: %[1]v, %[2]s}", "Redis refuses all commands for %[1]s"},
+	Dropped: {"partition: {mode: drop, for: %[1]v, %[2]s, %[3]s}", "its messages are lost for %[1]s"},
+}
 
 // Case is one scenario of a guarantee.
 type Case struct {
@@ -65,7 +76,7 @@ type Case struct {
 	Rivals  int           // further clients
 	Arrival time.Duration // of the rivals
 	Server  int           // the only one that the fault hits; 0 for all
-	Refuses bool          // see [refusal]
+	Failure Failure
 }
 
 // Company says what B does in a timed case.
@@ -88,8 +99,8 @@ const LongestTime = 1000 * time.Hour
 func (c Case) Waits() bool { return !c.Timed && (c.Polled || c.Kind == Crash || c.Kind == Hang) }
 
 func (c Case) fault() (fault, bool) {
-	if c.Refuses {
-		return refusal, true
+	if f, ok := failures[c.Failure]; ok {
+		return f, true
 	}
 	f, ok := faults[c.Kind]
 	return f, ok

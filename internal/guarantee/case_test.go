@@ -16,7 +16,10 @@ func TestEachCaseLoadsByItsName(t *testing.T) {
 		c.Polled, c.Quorum = i%2 == 0, i%3 == 0
 		cases = append(cases, c)
 		c.Timed, c.Patient, c.Rollback, c.Rivals, c.Arrival = true, true, time.Second, 1+i, time.Minute
-		c.Company, c.Refuses = []guarantee.Company{guarantee.Alone, guarantee.AfterHolder, guarantee.BeforeNext}[i%3], kind == guarantee.Reset
+		c.Company = []guarantee.Company{guarantee.Alone, guarantee.AfterHolder, guarantee.BeforeNext}[i%3]
+		if kind == guarantee.Reset {
+			c.Failure = guarantee.Dropped
+		}
 		if kind == guarantee.Partition {
 			c.Server = 2
 		}

@@ -28,7 +28,7 @@ func (c Case) Name() string {
 	add(c.Company != Alone, string(c.Company))
 	add(c.Rivals > 0, fmt.Sprint("rivals", c.Rivals, "at", word(c.Arrival)))
 	add(c.Server > 0, fmt.Sprint("server", c.Server))
-	add(c.Refuses, "refused")
+	add(c.Failure != "", string(c.Failure))
 	return strings.Join(words, "-")
 }
 
@@ -47,7 +47,7 @@ var namePattern = regexp.MustCompile(strings.ReplaceAll(
 	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-at(?P<at>TIME))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
 		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?:-stop(?P<stop>TIME))?(?P<patient>-patient)?`+
 		`(?P<timed>-timed(?:-(?P<company>waiting|followed))?(?:-rivals(?P<rivals>[0-9]{1,2})at(?P<arrival>TIME))?`+
-		`(?:-server(?P<server>[1-3]))?(?P<refused>-refused)?)?$`,
+		`(?:-server(?P<server>[1-3]))?(?:-(?P<failure>refused|dropped))?)?$`,
 	"TIME", `[0-9]{1,13}[mu]?s`))
 
 // Parse returns the case that has this name.
@@ -60,7 +60,7 @@ func Parse(name string) (Case, bool) {
 	has := func(group string) bool { return part(group) != "" }
 	c := Case{
 		Kind: Work, Declared: has("declared"), Polled: has("polled"), Quorum: has("quorum"), Patient: has("patient"),
-		Timed: has("timed"), Company: Company(part("company")), Refuses: has("refused"),
+		Timed: has("timed"), Company: Company(part("company")), Failure: Failure(part("failure")),
 	}
 	// A number that is absent reads as 0.
 	c.Rivals, _ = strconv.Atoi(part("rivals"))

@@ -16,7 +16,6 @@ import (
 // TestMain lets the test binary serve as its own child.
 func TestMain(m *testing.M) {
 	if pool.IsChild() {
-		_ = registerSpec() // most tests have none
 		pool.Child()
 	}
 	os.Exit(m.Run())

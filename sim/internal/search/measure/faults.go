@@ -112,7 +112,9 @@ func (m *measurer) lengthsAt(at start, s series, delays []time.Duration, known r
 	}
 	// If the fault ends before the client gives up, Redis gets the request twice.
 	c := s.at(longest, s.seed)
-	if hold := m.play(c, s.seed).hold; at.hitsReply && hold != nil && hold.Failed > 0 {
+	if at.Failure == guarantee.Dropped {
+		shorter = append(shorter, s.least)
+	} else if hold := m.play(c, s.seed).hold; at.hitsReply && hold != nil && hold.Failed > 0 {
 		shorter = append(shorter, max(hold.Failed-c.At, 0)+2*time.Millisecond)
 	}
 	return append(slices.DeleteFunc(shorter, func(d time.Duration) bool { return d >= longest }), longest)

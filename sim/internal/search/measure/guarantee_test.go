@@ -60,6 +60,7 @@ func registerDeclared() {
 func TestMain(m *testing.M) {
 	registerDeclared()
 	if pool.IsChild() {
+		_ = registerSpec() // most tests have none
 		pool.Child()
 	}
 	os.Exit(m.Run())

@@ -101,7 +101,7 @@ func (m *measurer) contest(c guarantee.Case, seed uint64) caseRun {
 		return run
 	}
 	c.Rivals, c.Arrival = min(max(m.Lock.Permits, 1), guarantee.MostRivals), opening-m.acquireTime
-	if recovery := c.At + c.Length; c.Refuses && recovery < run.hold.Left {
+	if recovery := c.At + c.Length; c.Failure == guarantee.Refused && recovery < run.hold.Left {
 		c.Arrival = max(c.Arrival, recovery)
 	}
 	c.Arrival = max(c.Arrival, 0).Truncate(time.Millisecond) + 2*time.Millisecond

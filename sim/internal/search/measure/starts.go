@@ -65,26 +65,34 @@ func (m *measurer) starts(kind guarantee.Kind, w weakness) (all []start) {
 func (m *measurer) variants(atRequest start) (all []start) {
 	atReply := atRequest
 	atReply.hitsReply = true
-	// The user's client may have a longer timeout than Env.Redis, which matters while the lease runs.
-	patient, refused := atReply, atRequest
-	patient.hitsReply = atRequest.request.Step == history.Waiting || atRequest.Kind == guarantee.LateGrant
-	patient.Patient, refused.Refuses = true, true
-	hasOwnClient := m.traits.OwnClient || history.LanguageOf(m.Lock.Name) != ""
-	if delays := atRequest.Kind == guarantee.Partition || atRequest.Kind == guarantee.LateGrant; delays && !hasOwnClient && atRequest.Company == guarantee.Alone {
-		all = append(all, patient)
-	}
 	switch atRequest.Kind {
-	case guarantee.Pause, guarantee.LateGrant:
-		all = append(all, atReply)
+	case guarantee.Pause:
+		all = []start{atReply}
+	case guarantee.LateGrant:
+		all = append(m.withoutTimeout(atReply), atReply)
 	case guarantee.Partition:
-		all = append(all, atReply, atRequest)
+		worst := atRequest
+		worst.hitsReply = atRequest.request.Step == history.Waiting // only then does the lease run
+		all = append(m.withoutTimeout(worst), atReply, atRequest)
 	case guarantee.Reset:
-		all = append(all, atReply, atRequest, refused)
+		refused := atRequest
+		atReply.Failure, refused.Failure = guarantee.Dropped, guarantee.Refused
+		all = []start{atReply, atRequest, refused}
 	}
 	if !atRequest.Quorum {
 		return all
 	}
 	return onServers(all)
+}
+
+// withoutTimeout returns a holder's start with a patient Env.Redis, because the user's client may wait longer than
+// that one. It returns none if the lock has its own client.
+func (m *measurer) withoutTimeout(s start) []start {
+	if hasOwnClient := m.traits.OwnClient || history.LanguageOf(m.Lock.Name) != ""; hasOwnClient || s.Company != guarantee.Alone {
+		return nil
+	}
+	s.Patient = true
+	return []start{s}
 }
 
 // onServers lets each fault hit the server of its request. At the first server, it also hits all of them.
