@@ -34,6 +34,9 @@ type Strategy = adapter.Strategy
 // Env holds the settings that [Strategy].New gets for one client. See [adapter.Env] for its fields.
 type Env = adapter.Env
 
+// Thresholds is what a service needs of its lock: a Pause, an Outage and a Wait. See [adapter.Thresholds].
+type Thresholds = adapter.Thresholds
+
 // Register adds a strategy. Call it before [Main]. It panics if the name is empty,
 // taken or "all", or contains a comma or a control character: a mistake in the program.
 func Register(s Strategy) { strategy.Register(strategy.Strategy(s)) }

@@ -16,6 +16,7 @@ type options struct {
 	Accept, Keeps, Watches  []string
 	Lease, MaxHold, MaxWork time.Duration
 	Permits                 int
+	Thresholds              lockinfo.Thresholds `json:",omitzero"`
 
 	Quorum, Reentrant, BySections, SilentRelease, Claim bool
 
@@ -27,7 +28,7 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 	fields := map[string]any{
 		"accept": &o.Accept, "keeps": &o.Keeps, "watches": &o.Watches, "permits": &o.Permits,
 		"lease": &o.Lease, l.spell("max", "hold"): &o.MaxHold, l.spell("max", "work"): &o.MaxWork,
-		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim,
+		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim, "thresholds": &o.Thresholds,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
@@ -41,6 +42,10 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 				return o, err
 			}
 			o.warnings = append(o.warnings, warning)
+		} else if thresholds, is := field.(*lockinfo.Thresholds); is {
+			if err := readThresholds(given[name], thresholds); err != nil {
+				return o, err
+			}
 		} else if json.Unmarshal(given[name], field) != nil {
 			return o, fmt.Errorf("option %s is %.40s; write %s", name, given[name], formOf(field))
 		}
@@ -49,6 +54,20 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 		return o, fmt.Errorf("option permits is %d; write a number above 0", o.Permits)
 	}
 	return o, lockinfo.CheckAccept(o.Accept)
+}
+
+// readThresholds refuses a bare number in every language: in a wrong unit, a threshold would always be met.
+func readThresholds(given json.RawMessage, into *lockinfo.Thresholds) error {
+	var times map[string]any
+	if json.Unmarshal(given, &times) != nil {
+		return fmt.Errorf(`option thresholds is %.40s; write a map such as {"pause": "10s", "outage": "10s", "wait": "60s"}`, given)
+	}
+	for _, name := range slices.Sorted(maps.Keys(times)) {
+		if err := into.Set(name, fmt.Sprint(times[name])); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func formOf(field any) string {

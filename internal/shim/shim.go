@@ -142,7 +142,7 @@ func Parse(name string, described []byte) (strategy.Strategy, error) {
 	s := strategy.Strategy{
 		Name: name, Summary: "your lock in " + string(in.language.name), Accept: o.Accept,
 		Lease: o.Lease, Quorum: o.Quorum, Permits: o.Permits, BySections: o.BySections, SilentRelease: o.SilentRelease, Claim: o.Claim,
-		Keeps: keyNames(o.Keeps), MaxHold: o.MaxHold, MaxWork: o.MaxWork,
+		Keeps: keyNames(o.Keeps), MaxHold: o.MaxHold, MaxWork: o.MaxWork, Thresholds: strategy.Thresholds(o.Thresholds),
 		New: func(e strategy.Env) (lock.Locker, error) {
 			if e.Host == nil {
 				return nil, host.AbandonedError{Reason: name + " runs only in virtual time; for live mode, write a worker"}

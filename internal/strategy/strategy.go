@@ -23,6 +23,9 @@ import (
 // Env holds the settings from which a strategy makes a client's lock.
 type Env = adapter.Env
 
+// Thresholds is what the owner of a lock needs of it.
+type Thresholds = adapter.Thresholds
+
 // Strategy is a lock under test, with the methods that only simrun needs.
 type Strategy adapter.Strategy
 
@@ -111,7 +114,7 @@ func (s Strategy) Info() lockinfo.Lock {
 		Permits: s.Permits, Quorum: s.Quorum, BySections: s.BySections,
 		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim, UntilExit: s.UntilExit,
 		Processes: s.Processes, Lease: max(s.Lease, 0),
-		MaxHold: max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0),
+		MaxHold: max(s.MaxHold, 0), MaxWork: max(s.MaxWork, 0), Thresholds: lockinfo.Thresholds(s.Thresholds),
 	}
 	if other, known := Lookup(s.Like); known {
 		info.Inherited = slices.Concat(lockinfo.DefectsLike(other.Like), other.Accept)

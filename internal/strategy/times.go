@@ -3,14 +3,23 @@ package strategy
 import (
 	"fmt"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 )
 
 // CheckTimes refuses a declared time that has lost its unit. Go reads such a number as nanoseconds.
 func (s Strategy) CheckTimes() error {
-	for _, field := range []struct {
+	type namedTime struct {
 		name string
 		time time.Duration
-	}{{"Lease", s.Lease}, {"MaxWork", s.MaxWork}, {"MaxHold", s.MaxHold}} {
+	}
+	thresholds := []namedTime{{"Thresholds.Pause", s.Thresholds.Pause}, {"Thresholds.Outage", s.Thresholds.Outage}, {"Thresholds.Wait", s.Thresholds.Wait}}
+	for _, field := range thresholds {
+		if field.time < 0 || field.time > lockinfo.LongestThreshold {
+			return fmt.Errorf("%s is %v; write a time from 1 ms to 24 h", field.name, field.time)
+		}
+	}
+	for _, field := range append([]namedTime{{"Lease", s.Lease}, {"MaxWork", s.MaxWork}, {"MaxHold", s.MaxHold}}, thresholds...) {
 		if field.time <= 0 || field.time >= time.Millisecond {
 			continue
 		}

@@ -27,6 +27,8 @@ type Diff struct {
 	Old, New Results
 	Cells    []CellDiff // all cells, sorted by Change, then as in New
 
+	Guarantees []GuaranteeDiff // one for each guarantee in Old whose lock is also in New
+
 	// AcceptUnknown lets a result pass that is unknown, and was so in Old.
 	AcceptUnknown bool
 }
@@ -43,9 +45,9 @@ type CellDiff struct {
 	builtIn bool
 }
 
-// Compare compares two results, cell by cell.
+// Compare compares two results: their guarantees, and each cell.
 func Compare(older, newer Results) Diff {
-	d := Diff{Old: older, New: newer}
+	d := Diff{Old: older, New: newer, Guarantees: compareGuarantees(older, newer)}
 	before := older.cells()
 	for _, c := range newer.cells() {
 		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key() == c.key() }); i >= 0 {
@@ -172,9 +174,12 @@ func (d Diff) Comparable() bool { return d.Count(Added)+d.Count(Removed) < len(d
 
 // Verdict judges only the change: fail if a cell got worse, unknown if evidence is missing.
 // An added cell counts with its own verdict, and a removed cell does not count. A cell whose
-// scenario was replaced fails only if its own verdict has turned to fail.
+// scenario was replaced fails only if its own verdict has turned to fail. [Diff.GuaranteeVerdict] counts too.
 func (d Diff) Verdict() Verdict {
-	v := Pass
+	v := d.GuaranteeVerdict()
+	if v == Fail {
+		return Fail
+	}
 	for _, c := range d.Cells {
 		switch {
 		case c.Change == Worse, c.Change == Added && c.Is.Verdict == Fail:

@@ -26,16 +26,18 @@ type Results struct {
 	Mode           string          `json:"mode"`            // "sim" or "live"
 	Setup          *Setup          `json:"setup,omitempty"` // of live runs
 	Verdict        Verdict         `json:"verdict"`
-	Interrupted    bool            `json:"interrupted,omitempty"` // stopped early; the results are valid but incomplete
-	NotRun         []NotRun        `json:"not_run,omitempty"`     // the cells that lack runs, also in omitted scenarios
-	Determinism    *Determinism    `json:"determinism,omitempty"` // absent in live results and older files
-	VirtualSeconds float64         `json:"virtual_seconds"`       // of all runs
-	WallSeconds    float64         `json:"wall_seconds"`          // real seconds from the start to the end
-	Defects        []Defect        `json:"defects,omitempty"`     // of each lock, the worst first
-	Guarantees     []LockGuarantee `json:"guarantees,omitempty"`  // one for each lock that has passed its whole test
-	Sweeps         []Sweep         `json:"sweeps,omitempty"`      // one for each lock that was swept
-	Curves         *Curves         `json:"curves,omitempty"`      // only of simrun curves
-	Scenarios      []Scenario      `json:"scenarios"`             // those with at least one run
+	Interrupted    bool            `json:"interrupted,omitempty"`  // stopped early; the results are valid but incomplete
+	NotRun         []NotRun        `json:"not_run,omitempty"`      // the cells that lack runs, also in omitted scenarios
+	Determinism    *Determinism    `json:"determinism,omitempty"`  // absent in live results and older files
+	VirtualSeconds float64         `json:"virtual_seconds"`        // of all runs
+	WallSeconds    float64         `json:"wall_seconds"`           // real seconds from the start to the end
+	Defects        []Defect        `json:"defects,omitempty"`      // of each lock, the worst first
+	Guarantees     []LockGuarantee `json:"guarantees,omitempty"`   // one for each lock that has passed its whole test
+	NoGuarantee    []string        `json:"no_guarantee,omitempty"` // the locks whose whole test gave none
+	Thresholds     []Threshold     `json:"thresholds,omitempty"`   // of each lock
+	Sweeps         []Sweep         `json:"sweeps,omitempty"`       // one for each lock that was swept
+	Curves         *Curves         `json:"curves,omitempty"`       // only of simrun curves
+	Scenarios      []Scenario      `json:"scenarios"`              // those with at least one run
 }
 
 // Determinism counts the seeds that ran twice to compare their histories.

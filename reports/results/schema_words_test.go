@@ -98,6 +98,18 @@ var described = map[string]string{
 	"Limit.unknown":              "why the limit could not be measured",
 	"Limit.replay":               "the command that replays the run at breaks_ms, or else the one at safe_ms",
 
+	"Results.no_guarantee":    "the locks whose whole test gave no guarantee, because they did not pass it",
+	"Results.thresholds":      "each threshold of each lock",
+	"Threshold.strategy":      "name of the lock",
+	"Threshold.name":          "pause, outage or wait",
+	"Threshold.needed_ms":     "the time that the lock's owner needs, in milliseconds",
+	"Threshold.status":        "met, missed, unknown, or not-checked in a partial test",
+	"Threshold.guaranteed_ms": "the time that the guarantee states, in milliseconds; absent if it has none",
+	"Threshold.reason":        "why the threshold is not met, for people",
+	"Threshold.replay":        "the command that replays the run behind a miss",
+	"Threshold.fix":           "a change that would meet the threshold, for people",
+	"Threshold.fix_lease_ms":  "the lease that fix advises, in milliseconds",
+
 	"Made.simrun":    "version of simrun, or of the program that ran the locks",
 	"Made.command":   "the command as it was typed, without passwords",
 	"Made.date":      "when it began: RFC 3339, UTC",

@@ -130,6 +130,8 @@ func (r *Results) Add(other Results) {
 	r.WallSeconds += other.WallSeconds
 	r.Sweeps = append(r.Sweeps, other.Sweeps...)
 	r.Guarantees = append(r.Guarantees, other.Guarantees...)
+	r.NoGuarantee = append(r.NoGuarantee, other.NoGuarantee...)
+	r.Thresholds = append(r.Thresholds, other.Thresholds...)
 	for _, sc := range other.Scenarios {
 		i := slices.IndexFunc(r.Scenarios, func(known Scenario) bool { return known.Name == sc.Name })
 		if i < 0 {

@@ -118,8 +118,17 @@ type Strategy struct {
 	// that is at most 90 % of its lease. A lock that stops its holder earlier fails. If the lock follows
 	// Env.Lease, also set Lease.
 	MaxWork time.Duration
+	// Thresholds is what you need of the lock. The whole test fails if the lock's guarantee is weaker.
+	Thresholds Thresholds
 	// Processes gives each client a simulated process of its own, in go test. A pause then stops the lock's timers
 	// too, and a clock jump reaches time.Now. The test takes several times as long. simrun chooses processes by
 	// itself for a lock that needs them, such as one with package variables.
 	Processes bool
+}
+
+// Thresholds is what a service needs of its lock. Each time is from 1 ms to 24 h, or 0 if it is not to be checked.
+type Thresholds struct {
+	Pause  time.Duration // the lock keeps one holder through a process pause of this length
+	Outage time.Duration // the lock keeps one holder through a network outage of this length
+	Wait   time.Duration // after a holder's crash, the next client gets the lock within this time
 }

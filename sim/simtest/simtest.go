@@ -29,6 +29,9 @@ type Strategy = adapter.Strategy
 // name, the Lease and more. [adapter.Env] documents each field.
 type Env = adapter.Env
 
+// Thresholds is what a service needs of its lock: a Pause, an Outage and a Wait. See [adapter.Thresholds].
+type Thresholds = adapter.Thresholds
+
 // Test runs a lock in virtual time, with one subtest for each scenario. It takes the
 // built-in scenarios and the subtest "sweep", which aims faults at the lock's messages,
 // unless you name some of these or give YAML files. The lock needs no hook:

@@ -110,6 +110,9 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 	if len(r.Sweeps) > 0 {
 		add(sweepSuite, 0, wording.Map(r.Sweeps, func(s results.Sweep) testCase { return sweepCase(r, s) }))
 	}
+	if len(r.Thresholds) > 0 {
+		add(thresholdSuite, 0, wording.Map(r.Thresholds, thresholdCase))
+	}
 	b, err := xml.MarshalIndent(all, "", "  ")
 	if err != nil {
 		return err

@@ -88,6 +88,7 @@ func date(s string) string {
 type reportView struct {
 	results.Results
 	Title, Headline, Outcome, Next, Note string
+	ThresholdViews                       []thresholdsView
 	Guarantee, Mark                      results.Guarantee
 	Facts, Lacks                         []string
 	Links                                []link // to files about all scenarios
@@ -158,6 +159,7 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 	}
 	v.Guarantee, v.Headline = wording.Headline(r)
 	v.Guarantees = guaranteeViews(r, v.Headline)
+	v.ThresholdViews = thresholdsViews(r)
 	v.Mark = wording.Mark(v.Guarantee, r.Verdict)
 	if v.SweepAlone = wording.SweepAlone(r) != nil; v.SweepAlone {
 		v.Counts, v.Facts = nil, v.Facts[1:] // both count scenarios

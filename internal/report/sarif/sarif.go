@@ -71,6 +71,7 @@ func Write(w io.Writer, r results.Results) error {
 			out.Results = append(out.Results, resultOf(in, v, d))
 		}
 	}
+	out.addThresholds(in)
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	enc.SetEscapeHTML(false)

@@ -14,7 +14,7 @@ import (
 // DiffMarkdown implements reports.DiffMarkdown.
 func DiffMarkdown(w io.Writer, d results.Diff) error {
 	var out strings.Builder
-	fmt.Fprintf(&out, "**%s**\n", diffSentence(d))
+	fmt.Fprintf(&out, "**%s**\n%s", diffSummary(d), guaranteeMarkdown(d))
 	for i, c := range changedCells(d) {
 		if i == 0 {
 			out.WriteString("\n| scenario | strategy | was | is | counts |\n| --- | --- | --- | --- | --- |\n")
@@ -41,7 +41,8 @@ func Diff(w io.Writer, baseline string, d results.Diff, o Options) error {
 	missing, verdict := d.Count(results.Removed), d.Verdict()
 	d.Cells = slices.DeleteFunc(slices.Clone(d.Cells), func(c results.CellDiff) bool { return c.Change == results.Removed })
 	t.line()
-	t.line("compared with ", text.OneLine(baseline), ": ", diffSentence(d))
+	t.line("compared with ", text.OneLine(baseline), ": ", diffSummary(d))
+	t.guaranteeDiff(d)
 	for _, c := range changedCells(d) {
 		t.line(fmt.Sprintf("  %-7s %s %s  %s → %s", changeWords[c.Change], text.OneLine(c.Scenario), text.OneLine(c.Strategy),
 			cellText(c.Was), cellText(c.Is)))
@@ -63,7 +64,9 @@ func Diff(w io.Writer, baseline string, d results.Diff, o Options) error {
 	for _, note := range notes {
 		t.line("  ", note)
 	}
-	if o.Exit {
+	if o.Exit && d.GuaranteeVerdict() == results.Fail {
+		t.outcome(verdict, guaranteeLead(d))
+	} else if o.Exit {
 		t.outcome(verdict, baselineOutcomes[verdict])
 	}
 	return t.flush(w)
@@ -175,6 +178,7 @@ func diffNotes(d results.Diff, name func(string) string) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s: %s → %s", what, name(was), name(is)))
 		}
 	}
+	notes = guaranteeNotes(d, name)
 	differ("version of simrun", version(d.Old), version(d.New))
 	differ("mode", d.Old.Mode, d.New.Mode)
 	var changed []string

@@ -39,7 +39,8 @@ func Findings(runs []results.Scenario, o Options) string {
 
 // review writes the defects of a lock and how to accept them, or else the risks that remain.
 func (t *printer) review(v wording.Review) {
-	if t.guarantee(v); v.Guarantee != nil && !t.o.Details {
+	t.guarantee(v)
+	if t.thresholds(v); v.Guarantee != nil && !t.o.Details {
 		return
 	}
 	t.obstacle(v)

@@ -28,7 +28,8 @@ type Review struct {
 	Risks    []Risk
 	Sweep    *results.Sweep // nil if the lock was not swept
 
-	Guarantee *results.LockGuarantee // nil unless the lock has passed its whole test
+	Guarantee  *results.LockGuarantee // nil unless the lock has passed its whole test
+	Thresholds []results.Threshold
 
 	Probed *history.Traits // nil if the lock was not probed
 	// Partial means that the runs are only some of a test's, so an accepted defect need not show.
@@ -50,7 +51,7 @@ func ReviewOf(r results.Results, lock string) Review {
 	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock), alone: SweepAlone(r) != nil}
 	v.Partial, v.worker = r.Interrupted || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
 	v.live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
-	v.Guarantee, v.Interrupted = r.GuaranteeOf(lock), r.Interrupted
+	v.Guarantee, v.Thresholds, v.Interrupted = r.GuaranteeOf(lock), r.ThresholdsOf(lock), r.Interrupted
 	if v.Sweep != nil {
 		g, _ := SweepHeadline(r, *v.Sweep)
 		v.sweepUnknown = g == results.Unclear && r.Verdict != results.Pass

@@ -25,6 +25,9 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 		}
 		return g, sentence
 	}
+	if missed := missedThresholds(r); len(missed) > 0 {
+		return results.Broken, text.List(missed)
+	}
 	count, locks := guarantees(r)
 	switch holding := count[results.Holds]; {
 	case count[results.Broken] > 0:
@@ -106,7 +109,7 @@ var verdictVerbs = map[results.Guarantee]string{results.Broken: "fails", results
 
 // VerdictOf returns the worst verdict of one lock.
 func VerdictOf(r results.Results, lock string) results.Verdict {
-	verdict := results.Pass
+	verdict := verdictOfThresholds(r.ThresholdsOf(lock))
 	for _, item := range itemsOf(r, lock) {
 		verdict = verdict.Worse(item.Cell.Verdict)
 	}
@@ -115,10 +118,10 @@ func VerdictOf(r results.Results, lock string) results.Verdict {
 
 // sign returns the guarantee whose sign stands before [Review.Headline].
 func (v Review) sign() results.Guarantee {
-	switch {
-	case len(v.Open)+len(v.Others) > 0:
+	switch thresholds := verdictOfThresholds(v.Thresholds); {
+	case len(v.Open)+len(v.Others) > 0, thresholds == results.Fail:
 		return results.Broken
-	case len(v.Unknown) > 0 || v.sweepUnknown:
+	case len(v.Unknown) > 0 || v.sweepUnknown, thresholds == results.Unknown && v.Guarantee != nil:
 		return results.Unclear
 	}
 	return results.Holds

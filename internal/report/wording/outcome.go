@@ -74,13 +74,15 @@ func whyRunFails(r results.Results) (said string, beginsWithLock bool) {
 	} else if len(own) > 1 {
 		reasons = append(reasons, text.List(own)+" are not as expected: they have defects to fix or accept")
 	}
+	reasons = append(reasons, missedThresholds(r)...)
+	beginsWithLock = len(reasons) > 0
 	if changed > 0 {
 		reasons = append(reasons, checksOf(r)+" fail: "+text.Count(changed, "result")+" not as expected")
 	}
 	if len(reasons) == 0 {
 		return "a lock is broken, and the scenario does not expect that", false
 	}
-	return strings.Join(reasons, "; "), len(builtin)+len(own) > 0
+	return strings.Join(reasons, "; "), beginsWithLock
 }
 
 // whyBuiltinsFail gives no advice, because these locks are not the user's to fix.

@@ -38,6 +38,7 @@ type Lock struct {
 
 	Lease            time.Duration `json:"-"`
 	MaxHold, MaxWork time.Duration
+	Thresholds       Thresholds `json:"-"`
 }
 
 // Ladder names the reference locks, the simplest first.

@@ -58,6 +58,7 @@ type spec struct {
 	lease                       time.Duration // 0: the scenario's
 	maxWork                     time.Duration // 0: not declared
 	permits                     int           // 0: a mutex
+	thresholds                  lockinfo.Thresholds
 	bySections, claim           bool
 	lines                       map[string]int // where each key stands
 }
@@ -68,7 +69,7 @@ func (s *spec) fields() map[string]any {
 		"summary": &s.summary, "like": &s.like, "accept": &s.accept, "keeps": &s.keeps,
 		"acquire": &s.acquire, "renew": &s.renew, "release": &s.release,
 		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
-		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence,
+		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence, "thresholds": &s.thresholds,
 		"permits": &s.permits, "by-sections": &s.bySections, "lease": &s.lease, "max-work": &s.maxWork, "claim": &s.claim,
 	}
 }
@@ -109,6 +110,7 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
 
 		Lease: s.lease, MaxWork: s.maxWork, Permits: s.permits, BySections: s.bySections || s.storesTimes(), Claim: s.claim,
+		Thresholds: strategy.Thresholds(s.thresholds),
 	}, nil
 }
 
@@ -209,6 +211,8 @@ func readField(n ast.Node, field any) (err error) {
 			return err
 		}
 		return checkOrder(*field)
+	case *lockinfo.Thresholds:
+		return readThresholds(n, field)
 	case *acceptList:
 		*field, err = readAccept(n)
 		return err
@@ -245,6 +249,20 @@ func readField(n ast.Node, field any) (err error) {
 		return errorAt(v.line, "%.40q is not valid here; write %s", v.text, want)
 	}
 	return err
+}
+
+func readThresholds(n ast.Node, into *lockinfo.Thresholds) error {
+	times, isMapping := n.(*ast.MappingNode)
+	if !isMapping {
+		return errorAt(n.GetToken().Position.Line, "write thresholds as {pause: 10s, outage: 10s, wait: 60s}")
+	}
+	for _, entry := range times.Values {
+		name := entry.Key.GetToken()
+		if err := into.Set(name.Value, entry.Value.GetToken().Value); err != nil {
+			return errorAt(name.Position.Line, "%v", err)
+		}
+	}
+	return nil
 }
 
 // scalar is a YAML text and the line on which it begins.

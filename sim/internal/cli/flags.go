@@ -14,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
@@ -67,7 +68,8 @@ type flags struct {
 	renew time.Duration
 	cap   int
 
-	maxWork time.Duration
+	maxWork    time.Duration
+	thresholds lockinfo.Thresholds
 
 	pause string // risk
 	every time.Duration
@@ -108,6 +110,7 @@ func (f *flags) defs() []flagDef {
 		{name: "accept", verbs: []string{verbRun, verbExplore}, listIn: []string{verbRun, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
 		{name: "max-work", verbs: []string{verbRun}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h with its unit, such as 2s",
 			parseDays, func(d time.Duration) bool { return d >= time.Millisecond && d <= 24*time.Hour })},
+		{name: "thresholds", verbs: []string{verbRun}, listIn: []string{verbRun}, usage: "the `times` that your lock must guarantee, such as pause=10s,outage=10s,wait=60s (default: what the lock declares)", set: f.thresholds.SetList},
 		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
 		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",

@@ -22,6 +22,12 @@ func testedWhole(f *flags, p runner.Plan) []string {
 
 // completeTests adds what follows the scenarios in virtual time: the declared work, the sweeps and the guarantees.
 func completeTests(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
+	for _, name := range locksOf(p) {
+		isReference := len(p.Whole) > 0 && !wording.IsOwn(name) // it runs only for comparison
+		if !isReference && (o.Live != nil || !slices.Contains(p.Whole, name)) {
+			r.Thresholds = append(r.Thresholds, measure.Unchecked(p.Lock(name, o))...)
+		}
+	}
 	if o.Live != nil {
 		return nil
 	}
@@ -65,6 +71,7 @@ func addGuarantees(e *env, r *results.Results, p runner.Plan, o runner.Options) 
 		if err := (measure.Guarantee{Lock: p.Lock(name, o), Options: o}).AddTo(e.interruptible(), r); err != nil {
 			return err
 		}
+		measure.Conclude(r, p.Lock(name, o))
 	}
 	// The comparisons come last, so that an interrupt among them leaves no test incomplete.
 	for _, name := range p.Whole {

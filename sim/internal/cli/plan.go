@@ -154,7 +154,7 @@ func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 func (e *env) runOptions() runner.Options {
 	o := base
 	o.Procs, o.Program, o.Progress = e.flags.procs, program(), newProgress(e)
-	o.MaxWork = e.flags.maxWork
+	o.MaxWork, o.Thresholds = e.flags.maxWork, e.flags.thresholds
 	o.Warn = func(warning string) { e.warnf("%s", warning) }
 	if e.onTerminal() && !e.flags.quiet {
 		width := cmp.Or(reports.TerminalFor(e.err).Width, columns)

@@ -32,7 +32,7 @@ func diffResults(e *env) (int, error) {
 	d, code := results.Compare(older, newer), ExitPass
 	if d.Verdict() == results.Fail {
 		code = ExitFail
-	} else if d.New.Interrupted || !d.Comparable() {
+	} else if d.New.Interrupted || !d.Comparable() || d.GuaranteeVerdict() == results.Unknown {
 		code = ExitUnknown
 	}
 	return code, reports.DiffMarkdown(e.out, d)
@@ -121,7 +121,8 @@ func mergeShards(e *env) (int, error) {
 	s.Plan.MayVary = first.Flags["check-determinism"] == "" || s.Plan.Repeat == 0
 	ctx := e.interruptible()
 	o := e.runOptions()
-	o.MaxWork, _ = parseDays(first.Flags["max-work"]) // 0 without that flag
+	o.MaxWork, _ = parseDays(first.Flags["max-work"])   // 0 without that flag
+	_ = o.Thresholds.SetList(first.Flags["thresholds"]) // likewise
 	if o.Dir, err = openDir(e, first.Flags["scenario"], written(s.Plan, modeSim)...); err != nil {
 		return 0, err
 	}

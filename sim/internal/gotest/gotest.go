@@ -89,7 +89,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 			all.sweep(ctx, t)
 		})
 	}
-	if isWhole && !t.Failed() {
+	if isWhole {
 		all.measure(ctx, kept)
 	}
 	if kept && (len(all.judged) > 0 || all.swept != nil) {
@@ -182,7 +182,7 @@ type session struct {
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
 	swept    *results.Results        // nil without a sweep
-	measured *results.Results        // only the guarantee, or that it was interrupted; may be nil
+	measured *results.Results        // only the guarantee and the thresholds; nil in a partial test
 	reported []string                // the defects and doubts that have failed a subtest
 	obstacle string                  // why no scenario can judge the lock
 	futile   bool                    // further scenarios can show nothing new

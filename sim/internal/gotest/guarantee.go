@@ -23,33 +23,44 @@ func (s *session) declaredWork(ctx context.Context) {
 	}
 }
 
-// measure finds the guarantee of a lock that has passed all its subtests. Only the report shows the comparison with
-// the reference locks, so that runs only if the results are kept.
+// measure finds the guarantee of a lock that has passed all its subtests, and checks its thresholds. Only the report
+// shows the comparison with the reference locks, so that runs only if the results are kept.
 func (s *session) measure(ctx context.Context, kept bool) {
 	s.t.Helper()
-	if len(s.judged) < len(s.done) {
-		return // conclude fails the test
-	}
 	all := s.results()
 	g := measure.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}
-	s.at.fatalIf(s.t, g.AddTo(ctx, &all))
-	if kept {
-		s.at.fatalIf(s.t, g.Compare(ctx, &all))
+	if !s.t.Failed() && len(s.judged) == len(s.done) { // conclude fails a test with skipped scenarios
+		s.at.fatalIf(s.t, g.AddTo(ctx, &all))
+		if kept {
+			s.at.fatalIf(s.t, g.Compare(ctx, &all))
+		}
+		if all.Interrupted {
+			s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(ctx))
+		}
 	}
-	s.measured = &results.Results{Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees}
-	if all.Interrupted {
-		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(ctx))
+	measure.Conclude(&all, g.Lock)
+	s.measured = &results.Results{
+		Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees, NoGuarantee: all.NoGuarantee, Thresholds: all.Thresholds,
+	}
+	if slices.ContainsFunc(all.Thresholds, func(t results.Threshold) bool { return t.Verdict() != results.Pass }) {
+		s.t.Fail() // conclude says why
 	}
 }
 
-// results returns all that has been judged.
+// addMeasured adds the guarantee and the thresholds to r.
+func (s *session) addMeasured(r *results.Results) {
+	if s.measured == nil {
+		r.Thresholds = measure.Unchecked(s.strategy.Info())
+		return
+	}
+	r.Add(*s.measured)
+}
+
+// results returns the scenarios that have been judged, and the sweep.
 func (s *session) results() results.Results {
 	all := results.Results{Verdict: results.Pass, Scenarios: slices.Clone(s.judged), Interrupted: len(s.judged) < len(s.done)}
 	if s.swept != nil {
 		all.Add(*s.swept)
-	}
-	if s.measured != nil {
-		all.Add(*s.measured)
 	}
 	return all
 }

@@ -40,6 +40,7 @@ func (s *session) conclude(cause error) {
 		announce(s.t, "runs of one seed differ, so a replay may differ too; "+results.Repeatable)
 	}
 	all := s.results()
+	s.addMeasured(&all)
 	if len(all.Scenarios) == 0 {
 		return
 	}
@@ -96,9 +97,7 @@ func (s *session) report(write WriteFunc, began time.Time) {
 	for _, part := range parts[1:] {
 		r.Add(part)
 	}
-	if s.measured != nil {
-		r.Add(*s.measured)
-	}
+	s.addMeasured(&r)
 	r.WallSeconds = time.Since(began).Seconds()
 	r.Defects = verdict.DefectsWithCode(r)
 	r.RequireTested()

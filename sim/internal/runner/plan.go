@@ -82,6 +82,7 @@ func (p Plan) Lock(name string, o Options) lockinfo.Lock {
 	isAccepted := func(entry string) bool { return slices.Contains(l.Accept, entry) }
 	l.Name, l.Accept = name, slices.Concat(l.Accept, slices.DeleteFunc(slices.Clone(p.Accept), isAccepted))
 	l.MaxWork = cmp.Or(o.MaxWork, l.MaxWork)
+	l.Thresholds = o.Thresholds.Or(l.Thresholds)
 	return l
 }
 
@@ -99,6 +100,8 @@ type Options struct {
 	Program string     // the program's name in replay commands; default "simrun"
 	// Replay returns the command that runs a cell with -seed n or -seeds n. The default calls Program.
 	Replay func(in Input, strategy, flag string, n uint64) string
+	// Thresholds replace those of each lock, where they are set.
+	Thresholds lockinfo.Thresholds
 	// KeepRestsFlag makes such a command set [Plan].KeepRests; default "-keep-rests".
 	KeepRestsFlag string
 	// Earlier, if set, waits for the earlier scenarios of the same test. What they have confirmed needs no repeat.

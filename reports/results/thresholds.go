@@ -1,0 +1,44 @@
+package results
+
+import "slices"
+
+// ThresholdStatus says whether a guarantee meets a threshold.
+type ThresholdStatus string
+
+// The values of [Threshold].Status.
+const (
+	ThresholdMet        ThresholdStatus = "met"
+	ThresholdMissed     ThresholdStatus = "missed"
+	ThresholdUnknown    ThresholdStatus = "unknown"     // a whole test could not measure it
+	ThresholdNotChecked ThresholdStatus = "not-checked" // the test was partial
+)
+
+// Threshold compares one time that a lock's owner needs with the lock's guarantee.
+type Threshold struct {
+	Strategy string          `json:"strategy"`
+	Name     string          `json:"name"` // "pause", "outage" or "wait"
+	NeededMS float64         `json:"needed_ms"`
+	Status   ThresholdStatus `json:"status"`
+
+	GuaranteedMS float64 `json:"guaranteed_ms,omitempty"` // absent if the guarantee has no such time
+	Reason       string  `json:"reason,omitempty"`        // why it is not met
+	Replay       string  `json:"replay,omitempty"`        // of the run behind a miss
+	Fix          string  `json:"fix,omitempty"`
+	FixLeaseMS   float64 `json:"fix_lease_ms,omitempty"` // the lease that Fix advises
+}
+
+// Verdict returns what the threshold adds to the verdict of its test.
+func (t Threshold) Verdict() Verdict {
+	switch t.Status {
+	case ThresholdMet, ThresholdNotChecked:
+		return Pass
+	case ThresholdMissed:
+		return Fail
+	}
+	return Unknown
+}
+
+// ThresholdsOf returns the thresholds of one lock.
+func (r Results) ThresholdsOf(lock string) []Threshold {
+	return slices.DeleteFunc(slices.Clone(r.Thresholds), func(t Threshold) bool { return t.Strategy != lock })
+}

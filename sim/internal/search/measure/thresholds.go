@@ -1,0 +1,150 @@
+package measure
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// This file compares a guarantee with the thresholds of its lock.
+
+// rowOfThreshold has the row of the guarantee that decides each threshold.
+var rowOfThreshold = map[string]results.FaultClass{"pause": results.Pause, "outage": results.Outage, "wait": results.Crash}
+
+// thresholdsOf lists the thresholds of a lock, all with the same result.
+func thresholdsOf(l lockinfo.Lock, status results.ThresholdStatus, reason string) (all []results.Threshold) {
+	add := func(name string, neededMS float64) {
+		if neededMS > 0 {
+			all = append(all, results.Threshold{Strategy: l.Name, Name: name, NeededMS: neededMS, Status: status, Reason: reason})
+		}
+	}
+	add("pause", ms(l.Thresholds.Pause))
+	add("outage", ms(l.Thresholds.Outage))
+	add("wait", ms(l.Thresholds.Wait))
+	return all
+}
+
+// Unchecked returns the thresholds of a lock for the results of a partial test.
+func Unchecked(l lockinfo.Lock) []results.Threshold {
+	return thresholdsOf(l, results.ThresholdNotChecked, "that takes the whole test of your lock, in virtual time")
+}
+
+// Conclude ends the whole test of a lock, after [Guarantee.AddTo]. It judges the lock's thresholds, and records if
+// the lock has got no guarantee.
+func Conclude(r *results.Results, l lockinfo.Lock) {
+	all := thresholdsOf(l, results.ThresholdUnknown, "only a lock that passes its whole test gets a guarantee")
+	if v := wording.ReviewOf(*r, l.Name); v.Guarantee == nil {
+		r.NoGuarantee = append(r.NoGuarantee, l.Name)
+	} else {
+		all = thresholdCheck{lock: l, g: *v.Guarantee, traits: *v.Probed, review: v}.judge()
+		v.Guarantee.Headline = wording.HeadlineWithThresholds(*v.Guarantee, all)
+	}
+	for _, t := range all {
+		r.Thresholds, r.Verdict = append(r.Thresholds, t), r.Verdict.Worse(t.Verdict())
+	}
+}
+
+// thresholdCheck has all that decides the thresholds of one lock.
+type thresholdCheck struct {
+	lock   lockinfo.Lock
+	g      results.LockGuarantee
+	traits history.Traits
+	review wording.Review
+}
+
+func (c thresholdCheck) judge() []results.Threshold {
+	all := thresholdsOf(c.lock, results.ThresholdUnknown, "")
+	for i := range all {
+		switch row, exists := c.g.Row(rowOfThreshold[all[i].Name]); {
+		case !exists:
+			all[i].Reason, all[i].Fix = "this kind of lock has no such limit", "remove the threshold"
+		case row.Fault == results.Crash:
+			c.judgeWait(&all[i], row)
+		default:
+			c.judgeFault(&all[i], row)
+		}
+	}
+	c.adviseLease(all)
+	return all
+}
+
+// judgeFault decides whether the lock keeps one holder through a fault. It leaves Fix empty if another lease would help.
+func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
+	limit, harm := c.g.LimitOf(row), "two holders"
+	if c.lock.Permits > 1 {
+		harm = "too many holders"
+	}
+	t.GuaranteedMS = limit.SafeMS
+	switch isCovered := t.NeededMS <= limit.SafeMS; {
+	case limit.Unknown != "":
+		t.Reason = limit.Unknown
+	case isCovered && row.WithWork:
+		t.Reason = "the limit of " + timeText(limit.SafeMS) + " is for the work and the " + t.Name + " together"
+		t.Fix = c.askForWork()
+	case isCovered:
+		t.Status = results.ThresholdMet
+	case row.TwoHolders == results.NotSeen:
+		t.Reason = "no " + t.Name + " longer than " + timeText(limit.SafeMS) + " could be tried"
+	case row.TwoHolders == results.AtAnyTime:
+		t.Status, t.Reason = results.ThresholdMissed, "any "+t.Name+" can lead to "+harm+", however short"
+		t.Replay = cmp.Or(limit.Replay, c.replayOfDefect(row.Through))
+		t.Fix = cmp.Or(fixDefects(row.Through), "no lease helps; the replay shows how the next client gets in")
+	default:
+		t.Status, t.Replay, t.Fix = results.ThresholdMissed, limit.Replay, fixDefects(row.Through)
+		t.Reason = "the guarantee covers only " + timeText(limit.SafeMS) + ", and a run with " + timeText(limit.BreaksMS) + " had " + harm
+	}
+}
+
+// judgeWait decides whether the next client gets in soon enough after a crash.
+func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow) {
+	limit, _ := c.g.Limit(guarantee.Crash)
+	switch {
+	case row.OthersWait == "":
+		t.Reason = cmp.Or(limit.Unknown, "the wait after a crash could not be measured")
+	case row.OthersWait == results.Unbounded:
+		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others can wait for ever"
+		t.Replay = cmp.Or(c.replayOfDefect(row.Longer), limit.Replay)
+		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+timeText(t.NeededMS))
+	case len(row.Longer) > 0:
+		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others can wait longer than "+timeText(row.WaitMS)+", with no known bound"
+		t.Replay, t.Fix = c.replayOfDefect(row.Longer), fixDefects(row.Longer)
+	case row.WaitMS > t.NeededMS:
+		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+timeText(row.WaitMS)
+		t.GuaranteedMS, t.Replay = row.WaitMS, limit.Replay
+	default:
+		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
+	}
+}
+
+// askForWork says how to get limits that leave out the work.
+func (c thresholdCheck) askForWork() string {
+	if c.lock.MaxWork > 0 {
+		return "take a lease that outlasts the declared work by the threshold"
+	}
+	return c.review.AskForWork()
+}
+
+// replayOfDefect returns the run that proves the worst of these accepted defects, or "".
+func (c thresholdCheck) replayOfDefect(names []string) string {
+	for _, d := range c.review.Accepted {
+		if slices.Contains(names, d.Name) {
+			return d.Proof.Replay
+		}
+	}
+	return ""
+}
+
+func fixDefects(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	return "stop accepting " + text.List(names) + ", and apply the fix that the test then prints"
+}
+
+func timeText(ms float64) string { return text.Duration(fromMS(ms)) }

@@ -1,0 +1,121 @@
+package measure
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// This file computes a lease that meets all thresholds. It extrapolates from the measured limits, because most
+// locks have their lease in their code, where simrun cannot change it. Times are in milliseconds.
+
+// leaseMargin covers the precision of a search.
+const leaseMargin = 1.02
+
+// leaseRange has the leases that meet the thresholds.
+type leaseRange struct {
+	least, most float64
+	leastFor    string // what needs the least
+}
+
+func (r *leaseRange) needs(lease float64, what string) {
+	if lease > r.least {
+		r.least, r.leastFor = lease, what
+	}
+}
+
+// adviseLease gives one fix to all missed thresholds that have none.
+func (c thresholdCheck) adviseLease(all []results.Threshold) {
+	for i, t := range all {
+		if t.Status == results.ThresholdMissed && t.Fix == "" {
+			all[i].Fix, all[i].FixLeaseMS = c.leaseFix(c.leasesThatMeet(all))
+		}
+	}
+}
+
+// lease returns the lease with which the limits were measured.
+func (c thresholdCheck) lease() float64 {
+	return cmp.Or(c.g.LeaseMS, ms(calmCase(c.lock, &c.traits).Lease))
+}
+
+func (c thresholdCheck) leasesThatMeet(all []results.Threshold) leaseRange {
+	const shortestLease = 200 // a shorter one looks like a wrong unit
+	r := leaseRange{least: shortestLease, leastFor: "any lock", most: math.Inf(1)}
+	r.needs(c.leaseForWork(), "the work")
+	for _, t := range all {
+		switch row, _ := c.g.Row(rowOfThreshold[t.Name]); {
+		case t.GuaranteedMS == 0:
+		case row.Fault == results.Crash: // what the wait adds to the lease may be fixed, or grow with it
+			wait := t.NeededMS / leaseMargin
+			r.most = min(wait-(row.WaitMS-c.lease()), wait*c.lease()/row.WaitMS)
+		case row.TwoHolders == results.Beyond && len(row.Through) == 0:
+			r.needs(c.leaseForFault(t.NeededMS, c.g.LimitOf(row)), "the "+t.Name)
+		}
+	}
+	return r
+}
+
+// leaseForWork returns the least lease with which the declared work passes.
+func (c thresholdCheck) leaseForWork() (lease float64) {
+	if work, _ := c.g.Limit(guarantee.Work); work.BreaksMS > 0 && work.SafeMS > 0 && c.lock.MaxHold == 0 {
+		lease = c.g.MaxWorkMS * c.lease() / work.SafeMS // a cap counts renewals
+	}
+	if !c.traits.HasRenewals() {
+		lease = max(lease, (c.g.MaxWorkMS+ms(time.Duration(c.traits.AcquireTime)))*10/9)
+	}
+	return lease
+}
+
+// leaseForFault returns a lease whose guarantee covers a fault of the needed length.
+func (c thresholdCheck) leaseForFault(needed float64, l results.Limit) float64 {
+	stated := fromMS(2 * needed) // a guarantee states only round times
+	for ms(roundBelow(stated)) >= needed {
+		stated = roundBelow(stated)
+	}
+	target, holds := ms(stated)*leaseMargin, max(l.SafeMS, l.BreaksMS/leaseMargin)
+	if l.Varies || calmCase(c.lock, &c.traits).Polled { // chance or a poll has decided BreaksMS
+		holds = l.SafeMS
+	}
+	used := max(c.lease()-holds, 0) // of the lease, when the fault begins
+	added, scaled := target+used, target*c.lease()/holds
+	endsBeforeRenewal := math.Abs(used-c.g.WorkMS) <= c.lease()*(leaseMargin-1)
+	switch {
+	case l.Varies:
+		return max(added, scaled) * l.BreaksMS / l.SafeMS
+	case !c.traits.HasRenewals():
+		return added
+	case endsBeforeRenewal:
+		return max(added, target+c.g.WorkMS)
+	}
+	return scaled
+}
+
+// leaseFix advises the round lease in r that is nearest to the lock's own. If there is none, it says why.
+func (c thresholdCheck) leaseFix(r leaseRange) (fix string, lease float64) {
+	lease, found := r.nearest(c.lease(), 1000)
+	if !found && !c.traits.RoundsDown {
+		lease, found = r.nearest(c.lease(), 100)
+	}
+	pause, _ := c.g.Row(results.Pause)
+	switch {
+	case r.most < 100:
+		return "no lease is short enough for that wait; let waiters try more often, or raise the threshold", 0
+	case !found:
+		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + timeText(math.Ceil(r.least/100)*100) +
+			", but the wait allows only about " + timeText(math.Floor(r.most/100)*100) + "; relax one of them", 0
+	case pause.WithWork && c.lock.MaxWork == 0 && lease > c.lease():
+		return "set the lease to " + timeText(lease) + " plus your longest work, and " + c.askForWork(), 0
+	case c.traits.HasRenewals():
+		return "set the lease to " + timeText(lease) + ", and renew after the same share of it as now", lease
+	}
+	return "set the lease to " + timeText(lease), lease
+}
+
+// nearest returns the multiple of step in r that is nearest to a lease, and whether there is one.
+func (r leaseRange) nearest(lease, step float64) (float64, bool) {
+	least, most := math.Ceil(r.least/step)*step, math.Floor(r.most/step)*step
+	return min(max(lease, least), most), least <= most
+}
