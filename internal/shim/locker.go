@@ -152,6 +152,8 @@ func (l *locker) acquire(ctx context.Context, in wire.Input) (lock.Lease, error)
 	switch got, err := l.call(ctx, in); {
 	case err != nil && ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())
+	case got.Skipped, err == nil && got.No && in.Method == "acquire" && l.has("run"):
+		return nil, lockers.ErrWorkSkipped
 	case err != nil:
 		return nil, err
 	case got.No:

@@ -161,6 +161,16 @@ func (c *Cell) panicsExplainDoubts(r *results.Strategy) bool {
 	return panics > 0 && panics >= max(r.UnknownRuns, r.MissedRuns)
 }
 
+// losesRequests reports whether requests gave up in a way that may surprise the lock's owner. A claim or a single
+// try is meant to refuse, and some built-in scenarios end requests on purpose.
+func (c *Cell) losesRequests() bool {
+	if c.Requests.GaveUp == 0 || lockinfo.IsBuiltin(c.Strategy.Name) || !c.lock().Releases() {
+		return false
+	}
+	hasOwnTimeout := c.Probed != nil && c.Probed.GivesUp > 0
+	return hasOwnTimeout || c.Requests.Unreported || c.Requests.Final > 0 && c.Scenario.File != ""
+}
+
 // figures converts the sum into the units of results.json.
 func (c *Cell) figures() results.Strategy {
 	r := results.Strategy{
@@ -179,6 +189,9 @@ func (c *Cell) figures() results.Strategy {
 	}
 	if r.MaxWorkMS > 0 {
 		r.WorkMS = ms(c.Work)
+	}
+	if c.losesRequests() {
+		r.Requests = new(c.Requests)
 	}
 	if len(c.HarmRuns) > 0 {
 		r.HarmRuns = maps.Clone(c.HarmRuns)

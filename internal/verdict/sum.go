@@ -27,7 +27,7 @@ type Totals struct {
 	Runs               int               `json:"runs"`
 	Unknown            int               `json:"unknown"`
 	Broken             int               `json:"broken"` // runs with a violation or misbehaviour, unknown runs too
-	check.Counters     `json:"counters"` // unknown runs add only Virtual and Commands
+	check.Counters     `json:"counters"` // unknown runs add only Virtual, Commands and Requests
 	check.ObservedRuns `json:"observed"`
 	Waits              histogram                  `json:"waits"`
 	UnknownSeed        uint64                     `json:"unknown_seed"` // the seed that gave UnknownReason
@@ -126,7 +126,7 @@ func (s *Sum) Add(r *Run) {
 	}
 	if r.Unknown != "" {
 		one.Unknown, one.UnknownSeed, one.UnknownReason, one.UnknownAfter = 1, r.Seed, r.Unknown, r.UnknownAfter
-		one.Virtual, one.Commands = r.Virtual, r.Commands
+		one.Virtual, one.Commands, one.Requests = r.Virtual, r.Commands, r.Requests
 	} else {
 		for _, o := range check.Observations {
 			one.Proof[o.Name] = evidenceOf(r.Seed, o.Count(r.Counters))

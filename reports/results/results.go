@@ -158,6 +158,8 @@ type Strategy struct {
 	WorkMS    float64    `json:"work_ms,omitempty"`     // with MaxWorkMS: the longest work of the scenario, as fitted to the lock
 	Spec      bool       `json:"spec,omitempty"`        // the lock is a lock spec or a preset; absent in older files
 
+	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good
+
 	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable
 	InherentCode InherentCode  `json:"inherent_code,omitempty"` // of Inherent
 	Probed       *Traits       `json:"probed,omitempty"`        // nil if the lock was not probed, or did not survive the probe
@@ -170,6 +172,9 @@ type Strategy struct {
 
 // Traits is what probe runs have shown of a lock. The header of a history has those that the judge needs.
 type Traits = history.Traits
+
+// Requests counts the times that a client wanted the lock, and how often it gave up. It includes unknown runs.
+type Requests = check.Requests
 
 // Price says what a lock's safety cost. Like Sections and Aborted, it leaves out unknown runs.
 type Price struct {

@@ -98,6 +98,12 @@ var described = map[string]string{
 	"Limit.unknown":              "why the limit could not be measured",
 	"Limit.replay":               "the command that replays the run at breaks_ms, or else the one at safe_ms",
 
+	"Strategy.requests":   "present if requests gave up by the lock's own timeout, without an error, or for good in a scenario file",
+	"Requests.all":        "number of times that a client wanted the lock and got an answer, without its retries",
+	"Requests.gave_up":    "number of requests whose first acquire failed",
+	"Requests.final":      "number of those that the scenario stopped repeating",
+	"Requests.unreported": "a handler returned without an error and without running its work",
+
 	"Results.no_guarantee":    "the locks whose whole test gave no guarantee, because they did not pass it",
 	"Results.thresholds":      "each threshold of each lock",
 	"Threshold.strategy":      "name of the lock",

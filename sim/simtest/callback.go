@@ -9,7 +9,6 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/lockers"
-	"github.com/lockchaos/simrun/lock"
 )
 
 // callback is the state of one call of [Methods].Do.
@@ -56,7 +55,7 @@ func (l *lease) enterCallback(ctx context.Context) error {
 			return nil
 		case <-returned: // without an error, Do has skipped the work because the lock is taken
 			leave()
-			return cmp.Or(result, lock.ErrNotAcquired)
+			return cmp.Or(result, lockers.ErrWorkSkipped)
 		}
 	}
 	l.release = func(ctx context.Context) error {

@@ -127,6 +127,8 @@ type Counters struct {
 	LockOut     int64 `json:"lock_out,omitempty"`    // the longest time in which clients waited and none entered; a maximum
 	Work        int64 `json:"work,omitempty"`        // the longest work that the scenario gives a section; a maximum that the engine sets
 
+	Requests Requests `json:"requests,omitzero"`
+
 	// Only shards of version 2 have these counts.
 	Forced    int `json:"forced,omitempty"`    // aborts because a fault prevented the last renewal
 	Outstayed int `json:"outstayed,omitempty"` // sections that outlasted their key
@@ -138,6 +140,7 @@ type Counters struct {
 // Add adds the counters of other runs.
 func (c *Counters) Add(o Counters) {
 	c.Sections += o.Sections
+	c.Requests.Add(o.Requests)
 	c.Finished += o.Finished
 	c.Aborted += o.Aborted
 	c.Rejected += o.Rejected

@@ -16,14 +16,15 @@ import (
 // tally collects all parts of a report except the violations.
 type tally struct {
 	Report
-	st      *state.State
-	unfired map[string]string // required faults that have not fired → the first reason
-	lacking *Finding          // of class Lacking or Elsewhere
-	alarmed bool              // there was a false alarm
-	locked  bool              // the key was taken at least once
-	keyed   bool              // a client entered with the key
-	closing map[string]bool   // the processes that have closed their lock, or begun to
-	shut    state.Ref         // since when clients have waited and none has entered
+	st       *state.State
+	unfired  map[string]string // required faults that have not fired → the first reason
+	lacking  *Finding          // of class Lacking or Elsewhere
+	alarmed  bool              // there was a false alarm
+	locked   bool              // the key was taken at least once
+	keyed    bool              // a client entered with the key
+	closing  map[string]bool   // the processes that have closed their lock, or begun to
+	retrying map[string]bool   // the threads whose request has been refused, and goes on
+	shut     state.Ref         // since when clients have waited and none has entered
 }
 
 // advance counts the time up to an event. Call it before the state applies that event.
@@ -54,6 +55,7 @@ func (t *tally) lockOut(e *attempt.Event) {
 
 func (t *tally) event(e *attempt.Event) {
 	t.lockOut(e)
+	t.countRequest(e)
 	switch st, c := t.st, t.st.Who; e.Kind {
 	case history.Acquired:
 		if c != nil && c.Asked.Known() {

@@ -44,6 +44,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	}
 	add("note", v.unseenKey(), v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease(), v.unownedKeys())
 	add("note", v.Remarks...)
+	add("note", v.requestNotes()...)
 	add("note", UncheckedThresholds(v.Thresholds))
 	add("more", v.completeTest())
 	if IsOwn(v.Lock) {

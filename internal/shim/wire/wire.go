@@ -128,6 +128,7 @@ type Output struct {
 	Network bool   `json:",omitempty"` // Error is about a connection
 	No      bool   `json:",omitempty"` // the method returned false
 	Null    bool   `json:",omitempty"` // it returned no value, which counts as false
+	Skipped bool   `json:",omitempty"` // a Go handler has returned nil without running its work
 	Fence   int64  `json:",omitempty"`
 	Caller  string `json:",omitempty"` // the stack of the code that has called failed work
 

@@ -3,6 +3,7 @@ package lockers
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/lockchaos/simrun/lock"
@@ -54,6 +55,9 @@ func WrapsWork(l lock.Locker) bool {
 	w, ok := l.(interface{ WrapsWork() bool })
 	return ok && w.WrapsWork()
 }
+
+// ErrWorkSkipped is the refusal of a handler that has returned without an error and without running its work.
+var ErrWorkSkipped = fmt.Errorf("%w", lock.ErrNotAcquired)
 
 // ErrWorkFailed is the error of work that fails. An exception has its text.
 var ErrWorkFailed = errors.New("simrun let the work fail")

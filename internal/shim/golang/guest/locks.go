@@ -75,6 +75,7 @@ func outputOf(err error) wire.Output {
 	_, isNetwork := errors.AsType[net.Error](err)
 	return wire.Output{
 		Error: cmp.Or(err.Error(), "an error without a text"), Wraps: errclass.Sentinels(err), Network: isNetwork, No: errors.Is(err, lock.ErrNotAcquired),
+		Skipped: errors.Is(err, lockers.ErrWorkSkipped),
 	}
 }
 

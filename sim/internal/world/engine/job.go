@@ -85,6 +85,7 @@ type Outcome struct {
 func (j Job) OutcomeOf(r *Recorder) Outcome {
 	out := r.Outcome()
 	out.Report.Work = int64(j.Scenario.Work.Max) // a history does not have it
+	out.Report.Requests.Unreported = r.skippedWork.Load()
 	out.SkippedPolls, out.Overslept = r.Rests.doubts(out.Report)
 	if j.Survey {
 		out.PollLine = r.PollLine()

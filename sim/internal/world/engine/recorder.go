@@ -64,6 +64,8 @@ type Recorder struct {
 	closed    bool
 	explained bool     // see Explained
 	unfired   []string // the ids of the faults that must fire, and have not yet
+
+	skippedWork atomic.Bool // a handler has returned no error without running its work
 }
 
 // NewRecorder makes a recorder, which keeps the events themselves if keep is true.

@@ -12,6 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -58,6 +59,9 @@ func (r *Recorder) Escaped(thread string, err error, t *history.Traits) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if errors.Is(err, lockers.ErrWorkSkipped) {
+		r.skippedWork.Store(true)
+	}
 	s, one := &r.releases, escape{thread: thread}
 	if s.disturbed || len(s.escapes) == fewSites {
 		return
