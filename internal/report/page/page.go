@@ -167,6 +167,9 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 	if locks := wording.Unrepeatable(r); len(locks) > 0 {
 		v.Note = "The same seed gives different runs of " + text.List(locks) + "; " + results.Repeatable + "."
 	}
+	if said := wording.UncheckedThresholds(r.Thresholds); said != "" {
+		v.Note = strings.TrimSpace(v.Note + " " + text.Capital(said) + ".")
+	}
 	v.Links = files.in(".", ".json", ".xml", ".sarif")
 	drawn := evidence.Drawn(r)
 	if len(r.Scenarios) > evidence.MaxDrawn {
