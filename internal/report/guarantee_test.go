@@ -68,7 +68,7 @@ func TestThePageBeginsWithTheGuaranteeAndItsComparison(t *testing.T) {
 	with := redrawn(t, dir, r)
 	rest := with[store.ReportFile]
 	for _, want := range []string{
-		lock + " passes, with a lease of 30 s", "process pause", html.EscapeString("beyond 27 s (<i>)"), "one holder", html.EscapeString("unless <b> pauses"), "in 9 runs</dd>",
+		lock + " passes, with a lease of 30 s", "process pause", html.EscapeString("beyond 27\u00a0s (<i>)"), "one holder", html.EscapeString("unless <b> pauses"), "in 9 runs</dd>",
 		"one holder at 27 s", `data-copy="simrun -scenario the-pause"`,
 		"Renewals would help.", "with a lease of 30 s and work of 29 s", "You declared no work, so these runs use 29 s, the longest",
 		"pause of 19 s", lock + " allows two holders; watchdog keeps one holder", `id="_scenarios"`,

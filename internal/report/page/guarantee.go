@@ -1,6 +1,7 @@
 package page
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/report/picture"
@@ -27,8 +28,13 @@ func guaranteeViews(r results.Results, headline string) []guaranteeView {
 	})
 }
 
-// onPage drops a pointer to -v from a line of a guarantee, because the page has those details itself.
+// onPage drops a pointer to -v from a line of an older guarantee, because the page has those details itself.
 func onPage(line string) string {
 	line, _, _ = strings.Cut(line, "; -v ")
 	return line
 }
+
+var spaceBeforeUnit = regexp.MustCompile(`(\d) (ms|s|min|h)\b`)
+
+// withUnits keeps each number on one line with its unit.
+func withUnits(cell string) string { return spaceBeforeUnit.ReplaceAllString(cell, "$1\u00a0$2") }

@@ -58,6 +58,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"mismatchText":   wording.MismatchText,
 		"next":           func(i int) int { return i + 1 },
 		"onPage":         onPage,
+		"withUnits":      withUnits,
 		"odd":            func(i int) bool { return i%2 == 1 },
 		"split":          strings.Split,
 		"observation":    countObservation,

@@ -47,7 +47,7 @@ func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockG
 		{Label: waits, Text: s.furtherWaits()},
 		{Label: "callers", Text: s.callers()},
 		{Label: "not tested", Text: strings.Join(s.notTested(), "; ")},
-		{Label: "measured", Text: s.method()},
+		{Label: "measured", Text: s.margin()},
 	}, func(l results.GuaranteeLine) bool { return l.Text == "" })
 	return g
 }
@@ -140,7 +140,7 @@ func (s statement) wrongData(two string) string {
 	case said == "":
 		return ""
 	}
-	return said + "; keep a database constraint"
+	return said + "; keep a DB constraint"
 }
 
 func lacksFencing(x results.Explanation) bool {
@@ -226,12 +226,11 @@ func (s statement) notTested() []string {
 	return append(all, s.lock.FaultsLeftOut()...)
 }
 
-func (s statement) method() string {
-	said := "in " + text.Count(s.g.Runs, "run") + " of one fault each"
+func (s statement) margin() string {
 	if slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.Varies && l.SafeMS > 0 }) {
-		said += ", with a margin because runs differ"
+		return "with a margin, because runs differ, as with jitter"
 	}
-	return said + "; -v shows replays"
+	return ""
 }
 
 // LimitNotes returns a line for each limit of the guarantee, and the command that replays it.

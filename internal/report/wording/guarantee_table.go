@@ -24,7 +24,7 @@ func GuaranteeTable(g results.LockGuarantee) [][]string {
 	if len(g.Columns) != 2 {
 		return nil
 	}
-	table := [][]string{{"", g.Columns[0], g.Columns[1]}}
+	table := [][]string{{"with one fault", g.Columns[0], g.Columns[1]}}
 	for _, row := range g.Rows {
 		table = append(table, []string{cmp.Or(rowWords[row.Fault].label, string(row.Fault)), twoHolders(row), othersWait(row)})
 	}
