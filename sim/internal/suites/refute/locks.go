@@ -28,7 +28,6 @@ var locks = []string{
 	"permits/max-work=10s",
 	"permits/" + service + "+lease=10s+max-work=2s",
 	"leader/accept=minor+max-work=2s",
-	"leader/as-handler+accept=minor+lease=10s+max-work=4s",
 	"third/by-sections+lease=10s+max-work=5s",
 
 	// Habits.

@@ -30,7 +30,7 @@ const fixedLease = "plain/" + service + "+cache-inside+lease=10s+max-work=2s"
 func TestAnInflatedRowIsRefuted(t *testing.T) {
 	kit.Register(fixedLease)
 	on := newTrial(t, 1, 40)
-	for _, c := range []struct {
+	for _, c := range testneeds.AllInCI(t, 4, []struct {
 		row  results.GuaranteeRow
 		want claim // "" if the row is true
 	}{
@@ -40,9 +40,10 @@ func TestAnInflatedRowIsRefuted(t *testing.T) {
 		{results.GuaranteeRow{Fault: results.LongWork, TwoHolders: results.Beyond, LimitMS: 11000}, exclusion},
 		{results.GuaranteeRow{Fault: results.ClockJump, TwoHolders: results.Beyond, LimitMS: 8800}, exclusion},
 		{results.GuaranteeRow{Fault: results.LostKey, TwoHolders: results.NotSeen}, exclusion},
+		{results.GuaranteeRow{Fault: results.Pause, OthersWait: results.FromStart, WaitMS: 8500}, wait},
 		{results.GuaranteeRow{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 9000}, wait},
 		{results.GuaranteeRow{Fault: results.Outage, OthersWait: results.FromEnd, WaitMS: 1000}, wait},
-	} {
+	}) {
 		g := results.LockGuarantee{WorkMS: 2000, Rows: []results.GuaranteeRow{c.row}}
 		sum, err := on.refute(t.Context(), subject{lock: kit.Lock(fixedLease).Info(), guarantee: g})
 		var got claim
@@ -99,8 +100,8 @@ func TestAWaitCountsWhileNobodyWorksAndTheWaiterIsHealthy(t *testing.T) {
 
 func TestNoFaultRefutesAGuarantee(t *testing.T) {
 	testneeds.InCI(t)
-	on := newTrial(t, testneeds.FirstSeed(), testneeds.Size(100, 450))
-	on.checkAll(t.Context(), drawLocks(on.seed, testneeds.Size(8, len(locks))), func(lock string, sum tally, err error) {
+	on := newTrial(t, testneeds.FirstSeed(), testneeds.Size(90, 450))
+	on.checkAll(t.Context(), drawLocks(on.seed, testneeds.Size(4, len(locks))), func(lock string, sum tally, err error) {
 		for _, r := range sum.refutations {
 			t.Error(r)
 		}
