@@ -24,6 +24,7 @@ type Timeline struct {
 type Request struct {
 	Step          history.Kind // Waiting, Entered or Releasing
 	Command       string
+	OfService     bool
 	Server        int
 	Sent, Arrived time.Duration
 }
@@ -76,6 +77,7 @@ func requestsOf(events []history.Event) (all []Request) {
 	}
 	began, count := map[kind]int64{}, map[kind]int{}
 	var step history.Kind
+	isDone := false
 	for _, e := range events {
 		if e.Client != "A" {
 			continue
@@ -83,7 +85,9 @@ func requestsOf(events []history.Event) (all []Request) {
 		if slices.Contains([]history.Kind{history.Waiting, history.Entered, history.Releasing}, e.Kind) {
 			step = e.Kind
 		}
-		isRequest := e.Kind == history.Command || e.Kind == history.OtherCommand
+		isDone = isDone || e.Kind == history.Done
+		ofService := e.Kind == history.OtherCommand
+		isRequest := e.Kind == history.Command || ofService && !isDone
 		onlyPrepares := chaos.Greets(e.Detail) || e.Detail == "script" || e.Detail == "evalsha" && e.Result == ""
 		if !isRequest || onlyPrepares || step == "" {
 			continue
@@ -95,7 +99,7 @@ func requestsOf(events []history.Event) (all []Request) {
 			continue
 		}
 		count[ofStep]++
-		all = append(all, Request{step, strings.ToUpper(command), e.Server, time.Duration(cmp.Or(e.Sent, e.At)), time.Duration(e.At)})
+		all = append(all, Request{step, strings.ToUpper(command), ofService, e.Server, time.Duration(cmp.Or(e.Sent, e.At)), time.Duration(e.At)})
 	}
 	return all
 }

@@ -59,6 +59,11 @@ func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 		s.at, s.tries = varying(c), delays
 		limit = m.find(kind, s)
 	}
+	if kind == guarantee.ClockJump && !w.Polled { // a rival may need more time to enter than that has left it
+		s := usual
+		s.at, s.tries, s.start = varying(earlyJump(w)), upTo(longestWithin(limit, delays), delays), "the start of the lease"
+		return withMargin(lower(limit, m.find(kind, s)), w)
+	}
 	for _, at := range m.starts(kind, w) {
 		if limit.BreaksMS > 0 && limit.SafeMS == 0 {
 			break
@@ -68,8 +73,20 @@ func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 		s.tries = m.lengthsAt(at, s, delays, limit)
 		limit = lower(limit, m.find(kind, s))
 	}
-	limit.Varies = limit.Varies || w.margin > 0 && limit.BreaksMS > 0
-	return limit
+	return withMargin(limit, w)
+}
+
+func withMargin(l results.Limit, w weakness) results.Limit {
+	l.Varies = l.Varies || w.margin > 0 && l.BreaksMS > 0
+	return l
+}
+
+// earlyJump returns the case in which the clock jumps right after the last renewal before the weakest moment.
+func earlyJump(w weakness) guarantee.Case {
+	c := w.Case
+	c.Kind, c.At = guarantee.ClockJump, (max(w.hold.Weakest-w.lease+w.hold.Slack, 0) + guarantee.ShortestWork/4).Truncate(time.Millisecond)
+	c.Work = min(c.Work, c.At+polledLeases*w.lease)
+	return c
 }
 
 // lower returns the worse of two limits. The second has been tried only within the first.
@@ -91,8 +108,8 @@ func (m *measurer) atWeakest(kind guarantee.Kind, w weakness) (c guarantee.Case,
 		applies = m.traits.HasRenewals()
 	case kind == guarantee.LateGrant: // elsewhere no single reply grants the lock
 		c.At, applies = 0, !c.Polled && !c.Quorum
-	case kind == guarantee.ClockJump && c.Polled: // right after the last renewal, so that B has time for a poll
-		c.At = max(w.hold.Weakest-w.lease+w.hold.Slack, 0) + w.lead
+	case kind == guarantee.ClockJump && c.Polled: // B needs time for a poll
+		return earlyJump(w), true
 	}
 	c.At = c.At.Truncate(time.Millisecond)
 	c.Work = min(c.Work, c.At+polledLeases*w.lease)
@@ -101,10 +118,7 @@ func (m *measurer) atWeakest(kind guarantee.Kind, w weakness) (c guarantee.Case,
 
 // lengthsAt returns the lengths within a known limit that may do harm at one start.
 func (m *measurer) lengthsAt(at start, s series, delays []time.Duration, known results.Limit) []time.Duration {
-	longest := slices.Max(delays).Round(time.Millisecond)
-	if known.BreaksMS > 0 {
-		longest = fromMS(known.SafeMS)
-	}
+	longest := longestWithin(known, delays)
 	var shorter []time.Duration
 	delaysWork := at.Company == guarantee.Alone && at.request.Step == history.Waiting && at.Kind != guarantee.Reset
 	if delaysWork {
@@ -117,5 +131,17 @@ func (m *measurer) lengthsAt(at start, s series, delays []time.Duration, known r
 	} else if hold := m.play(c, s.seed).hold; at.hitsReply && hold != nil && hold.Failed > 0 {
 		shorter = append(shorter, max(hold.Failed-c.At, 0)+2*time.Millisecond)
 	}
-	return append(slices.DeleteFunc(shorter, func(d time.Duration) bool { return d >= longest }), longest)
+	return upTo(longest, shorter)
+}
+
+func longestWithin(known results.Limit, delays []time.Duration) time.Duration {
+	if known.BreaksMS > 0 {
+		return fromMS(known.SafeMS)
+	}
+	return slices.Max(delays).Round(time.Millisecond)
+}
+
+// upTo returns a length, and those of the others that are shorter.
+func upTo(longest time.Duration, others []time.Duration) []time.Duration {
+	return append(slices.DeleteFunc(slices.Clone(others), func(d time.Duration) bool { return d >= longest }), longest)
 }

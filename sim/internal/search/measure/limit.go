@@ -80,7 +80,7 @@ func (s *search) survives(value time.Duration, seed uint64) bool {
 		s.breaks, s.through[s.limit.Kind] = value, run.defects
 		s.limit.BreaksMS, s.limit.Harm, s.limit.Replay = ms(value), run.harm, s.replay(run.trial)
 	case run.unknown != "":
-		s.limit.Unknown = run.unknown
+		s.limit.Unknown = run.unknown + " (in " + run.Name() + ")"
 	default:
 		return true
 	}

@@ -69,11 +69,18 @@ func (m *measurer) variants(atRequest start) (all []start) {
 	case guarantee.Pause:
 		all = []start{atReply}
 	case guarantee.LateGrant:
+		if atReply.request.OfService {
+			atReply.Failure = guarantee.Held
+		}
 		all = append(m.withoutTimeout(atReply), atReply)
 	case guarantee.Partition:
-		worst := atRequest
+		worst, delayed := atRequest, atRequest
+		delayed.Failure = guarantee.Delayed
 		worst.hitsReply = atRequest.request.Step == history.Waiting // only then does the lease run
 		all = append(m.withoutTimeout(worst), atReply, atRequest)
+		if !delayed.request.OfService {
+			all = append(all, delayed)
+		}
 	case guarantee.Reset:
 		refused := atRequest
 		atReply.Failure, refused.Failure = guarantee.Dropped, guarantee.Refused
@@ -98,7 +105,7 @@ func (m *measurer) withoutTimeout(s start) []start {
 // onServers lets each fault hit the server of its request. At the first server, it also hits all of them.
 func onServers(starts []start) (all []start) {
 	for _, s := range starts {
-		if s.request.Server == 1 && s.Kind != guarantee.LateGrant {
+		if hitsOneMessage := s.Kind == guarantee.LateGrant || s.Failure == guarantee.Delayed; s.request.Server == 1 && !hitsOneMessage {
 			all = append(all, s)
 		}
 		if s.Server = s.request.Server; s.Kind != guarantee.Pause {

@@ -37,7 +37,7 @@ func (m *measurer) waitAfterCrash(w weakness) results.Limit {
 		}
 	}
 	// The crash may come a little earlier, and a pause with jitter may be longer than any that these runs have.
-	wait := max(longest.hold.Waited, freed+pause+pause/8) + guarantee.ShortestWork + m.acquireTime
+	wait := max(longest.hold.Waited, freed+pause+pause/8) + guarantee.ShortestWork + w.hold.Entered
 	return results.Limit{Kind: c.Kind, SafeMS: ms(roundUp(wait)), Replay: m.replay(longest.trial)}
 }
 
