@@ -49,7 +49,7 @@ func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 		delays = append(delays, w.lease+guarantee.ShortestWork/2)
 	}
 	// A client library's own few retries bridge a fault below least, which nobody can rely on.
-	usual := series{seed: w.seed, least: min(w.lease/50, time.Second/2).Round(time.Millisecond)}
+	usual := series{seed: w.seed, lead: w.lead, least: min(w.lease/50, time.Second/2).Round(time.Millisecond)}
 	if (w.Polled || w.margin > 0) && w.hold.Slack > w.margin { // B's last poll may come well before the lease ends
 		usual.most = w.hold.Slack - w.margin
 	}

@@ -19,6 +19,7 @@ type series struct {
 	start string          // see [results.Limit]
 
 	most  time.Duration // a limit is at most this, although no run may show it; 0 for no bound
+	lead  time.Duration // a fault that begins a little later may be shorter by this, and do the same harm
 	least time.Duration // harm at this value counts as harm at any
 }
 
@@ -92,7 +93,10 @@ func (s *search) confirmed() time.Duration {
 	seeds, bound := uint64(Seeds), min(s.breaks, cmp.Or(s.most, s.breaks))
 	s.limit.Varies = bound < s.breaks-s.breaks/25
 	for value := roundBelow(bound); value >= max(s.least, time.Millisecond); value = roundBelow(value) {
-		held := value <= s.holds
+		if value > s.holds-s.lead {
+			continue
+		}
+		held := true
 		for seed := uint64(1); held && seed <= seeds; seed++ {
 			if held = s.survives(value, seed); !held && s.limit.Unknown == "" {
 				seeds, s.limit.Varies = jitterSeeds, true
@@ -103,7 +107,7 @@ func (s *search) confirmed() time.Duration {
 			return roundBelow(value - value/20)
 		case held:
 			return value
-		case value <= s.holds && s.limit.Unknown != "":
+		case s.limit.Unknown != "":
 			return 0
 		}
 	}

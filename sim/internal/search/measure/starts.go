@@ -56,6 +56,7 @@ func (m *measurer) starts(kind guarantee.Kind, w weakness) (all []start) {
 	}
 	add(guarantee.Alone, whole, history.Waiting)
 	add(guarantee.Alone, whole, history.Entered)
+	add(guarantee.Alone, untilWeakest, history.Entered) // for the requests at the end of the work
 	add(guarantee.BeforeNext, untilWeakest, history.Releasing)
 	add(guarantee.AfterHolder, untilWeakest, history.Waiting)
 	return all
