@@ -40,7 +40,8 @@ func TestFixed(t *testing.T) {
 
 // service returns a strategy with the numbers of the tutorial's service.
 func service(newLock func(simtest.Env) (lock.Locker, error)) simtest.Strategy {
-	return simtest.Strategy{Lease: 30 * time.Second, MaxWork: 2 * time.Second, Accept: []string{"minor"}, New: newLock}
+	thresholds := simtest.Thresholds{Pause: 10 * time.Second, Outage: 10 * time.Second, Wait: time.Minute}
+	return simtest.Strategy{Lease: 30 * time.Second, MaxWork: 2 * time.Second, Thresholds: thresholds, Accept: []string{"minor"}, New: newLock}
 }
 
 func newTokenLock(e simtest.Env) (lock.Locker, error) {

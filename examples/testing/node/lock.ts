@@ -5,9 +5,11 @@ import { Redis } from "ioredis";
 // 1. Put in the numbers of your service.
 const LEASE = 30_000; // the TTL of the lock's key
 const MAX_WORK = 2_000; // the longest time for which you work under the lock
+// What you need: one holder through such a pause or outage, and no longer wait after a crash.
+const THRESHOLDS = { pause: "10s", outage: "10s", wait: "60s" };
 
 // "minor" accepts defects that do little harm. A failing test prints what else you can accept.
-export const options = { lease: LEASE, maxWork: MAX_WORK, accept: ["minor"] };
+export const options = { lease: LEASE, maxWork: MAX_WORK, thresholds: THRESHOLDS, accept: ["minor"] };
 
 // Builds one client's lock. It may be async.
 export function makeLock(env: { url: string; key: string }) {

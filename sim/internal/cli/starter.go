@@ -32,6 +32,8 @@ type starter struct {
 const specHead = `# 1. Put in the numbers of your service.
 lease: 30s   # the TTL of the lock's key
 max-work: 2s # the longest time for which you work under the lock
+# What you need: one holder through such a pause or outage, and no longer wait after a crash.
+thresholds: {pause: 10s, outage: 10s, wait: 60s}
 
 # "minor" accepts defects that do little harm. A failing test prints what else you can accept.
 accept: minor

@@ -23,11 +23,15 @@ const (
 	maxWork = 2 * time.Second  // the longest time for which you work under the lock
 )
 
+// What you need: one holder through such a pause or outage, and no longer wait after a crash.
+var thresholds = simtest.Thresholds{Pause: 10 * time.Second, Outage: 10 * time.Second, Wait: time.Minute}
+
 func TestLock(t *testing.T) {
 	simtest.Test(t, simtest.Strategy{
-		Lease:   lease,
-		MaxWork: maxWork,
-		Accept:  []string{"minor"}, // defects that do little harm; a failing test prints what else you can accept
+		Lease:      lease,
+		MaxWork:    maxWork,
+		Thresholds: thresholds,
+		Accept:     []string{"minor"}, // defects that do little harm; a failing test prints what else you can accept
 		// simrun calls New once for each simulated client.
 		// For other methods than Do, see: go doc github.com/lockchaos/simrun/sim/simtest.Methods
 		New: func(e simtest.Env) (lock.Locker, error) {

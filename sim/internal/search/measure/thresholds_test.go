@@ -1,0 +1,119 @@
+package measure
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+func seconds(pause, outage, wait time.Duration) lockinfo.Thresholds {
+	return lockinfo.Thresholds{Pause: pause * time.Second, Outage: outage * time.Second, Wait: wait * time.Second}
+}
+
+// misses has reference locks that miss a threshold. Times are in seconds.
+var misses = []struct {
+	lock        string
+	lease, work int
+	needs       lockinfo.Thresholds
+}{
+	{"token", 3, 2, seconds(10, 10, 60)},
+	{"token", 30, 25, seconds(10, 10, 60)},
+	{"token", 30, 2, seconds(10, 10, 15)},
+	{"watchdog", 6, 20, seconds(10, 10, 60)},
+	{"watchdog", 30, 2, seconds(41, 0, 0)},
+	{"guarded", 30, 40, seconds(5, 100, 12)},
+}
+
+func nameOfMiss(i, lease int) string { return fmt.Sprint("miss-", i, "-lease-", lease) }
+
+// registerMisses makes each of these locks known with each lease that a fix may advise.
+func registerMisses() {
+	for i, miss := range misses {
+		for lease := 1; lease <= 50; lease++ {
+			s, _ := strategy.Lookup(miss.lock)
+			s.Name, s.Like, s.Thresholds = nameOfMiss(i, lease), miss.lock, strategy.Thresholds(miss.needs)
+			s.Lease, s.MaxWork = time.Duration(lease)*time.Second, time.Duration(miss.work)*time.Second
+			strategy.Register(s)
+		}
+	}
+}
+
+func concluded(t *testing.T, name string) results.Results {
+	t.Helper()
+	g, r := passed(t, name)
+	if err := g.AddTo(t.Context(), &r); err != nil {
+		t.Fatal(err)
+	}
+	Conclude(&r, g.Lock)
+	return r
+}
+
+func TestTheAdvisedLeaseMeetsAllThresholds(t *testing.T) {
+	for i, miss := range misses {
+		t.Run(nameOfMiss(i, miss.lease), func(t *testing.T) {
+			if i > 0 {
+				testneeds.InCI(t)
+			}
+			r := concluded(t, nameOfMiss(i, miss.lease))
+			first := slices.IndexFunc(r.Thresholds, func(t results.Threshold) bool { return t.FixLeaseMS > 0 && t.Replay != "" })
+			if r.Verdict != results.Fail || first < 0 {
+				t.Fatalf("got %s with %+v, want a miss with a run and a lease", r.Verdict, r.Thresholds)
+			}
+			advised := int(r.Thresholds[first].FixLeaseMS / 1000)
+			if r = concluded(t, nameOfMiss(i, advised)); r.Verdict != results.Pass {
+				t.Errorf("a lease of %d s gives %s with %+v", advised, r.Verdict, r.Thresholds)
+			}
+		})
+	}
+}
+
+func TestOnlyWhatARowPromisesMeetsAThreshold(t *testing.T) {
+	type row = results.GuaranteeRow
+	for _, c := range []struct {
+		row  row
+		want results.ThresholdStatus
+	}{
+		{row{TwoHolders: results.Beyond, LimitMS: 10_000}, results.ThresholdMet},
+		{row{TwoHolders: results.Beyond, LimitMS: 9800}, results.ThresholdMissed},
+		{row{TwoHolders: results.Beyond, LimitMS: 29_000, WithWork: true}, results.ThresholdUnknown},
+		{row{TwoHolders: results.Beyond, LimitMS: 9800, WithWork: true}, results.ThresholdMissed},
+		{row{TwoHolders: results.AtAnyTime}, results.ThresholdMissed},
+		{row{TwoHolders: results.NotSeen, LimitMS: 10_000}, results.ThresholdMet},
+		{row{TwoHolders: results.NotSeen, LimitMS: 6000}, results.ThresholdUnknown},
+		{row{TwoHolders: results.NotMeasured}, results.ThresholdUnknown},
+		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 10_000}, results.ThresholdMet},
+		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 10_100}, results.ThresholdMissed},
+		{row{Fault: results.Crash, OthersWait: results.Unbounded}, results.ThresholdMissed},
+		{row{Fault: results.Crash}, results.ThresholdUnknown},
+	} {
+		lock := lockinfo.Lock{Thresholds: seconds(0, 0, 10)}
+		if c.row.Fault == "" {
+			c.row.Fault, lock.Thresholds = results.Pause, seconds(10, 0, 0)
+		}
+		if got := (thresholdCheck{lock: lock, g: results.LockGuarantee{Rows: []row{c.row}}}).judge()[0]; got.Status != c.want {
+			t.Errorf("%+v: got %+v, want %s", c.row, got, c.want)
+		}
+	}
+}
+
+func TestConflictingThresholdsGetNoLease(t *testing.T) {
+	g := results.LockGuarantee{LeaseMS: 30_000, MaxWorkMS: 2000, WorkMS: 2000, Rows: []results.GuaranteeRow{
+		{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 27_000},
+		{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 30_100},
+	}}
+	for needs, conflict := range map[lockinfo.Thresholds]bool{
+		seconds(20, 0, 20): true, seconds(0, 0, 2): true, seconds(20, 0, 25): false,
+	} {
+		all := thresholdCheck{lock: lockinfo.Lock{Thresholds: needs}, g: g, traits: history.Traits{Keyed: true}}.judge()
+		if wait := all[len(all)-1]; wait.Fix == "" || (wait.FixLeaseMS == 0) != conflict {
+			t.Errorf("%v: got %+v, want a conflict: %v", needs, wait, conflict)
+		}
+	}
+}
