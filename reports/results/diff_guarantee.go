@@ -86,7 +86,7 @@ func compareGuarantees(older, newer Results) (all []GuaranteeDiff) {
 // measuredAlike reports whether a simrun that wrote no rows has searched for this limit in the same way.
 func measuredAlike(l Limit) bool {
 	hasSameCases := l.Kind == guarantee.Work || l.Kind == guarantee.Pause || l.Kind == guarantee.ClockJump
-	return hasSameCases && l.Start == "" && !l.Varies
+	return hasSameCases && l.Start == "" && !l.Varies && l.Unknown == ""
 }
 
 func (d *GuaranteeDiff) compareLimits(older, newer LockGuarantee) {

@@ -1139,3 +1139,17 @@
   new: 'if true {'
   tests:
     - ./internal/history/cause TestAnUnknownMistakeGetsNoFalseName
+
+- name: 'thresholds: a limit that includes the work meets one'
+  file: sim/internal/search/measure/thresholds.go
+  old: 'case isCovered && row.WithWork:'
+  new: 'case isCovered && false:'
+  tests:
+    - ./sim/internal/search/measure TestOnlyWhatARowPromisesMeetsAThreshold
+
+- name: 'diff: a weaker guarantee passes'
+  file: reports/results/diff.go
+  old: 'v := d.GuaranteeVerdict()'
+  new: 'v := Pass'
+  tests:
+    - ./reports/results TestALimitThatFallsFailsTheBaseline

@@ -114,6 +114,8 @@ func TestSubject(t *testing.T) {
 		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) { return doubter{door{e}}, nil }}, calm, "crash", "expiry", "overrun")
 	case "accepts":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "no-expiry", "unknown:few"}}, "expiry", "testdata/few.yaml")
+	case "misses a threshold":
+		Test(t, strategy.Strategy{New: token, Like: "token", Lease: 3 * time.Second, MaxWork: time.Second, Thresholds: strategy.Thresholds{Pause: 5 * time.Second}})
 	case "accepts too much":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"unknown"}})
 	case "misspells":

@@ -44,7 +44,7 @@ func (m *measurer) weakestHold(c guarantee.Case) (w weakness) {
 // limitOfFault finds the longest fault of a kind that leaves one holder, wherever it begins.
 func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 	// A lock may guard against long faults alone, so shorter ones are tried as well.
-	delays := append(around(w.hold.Slack+w.lead), w.lease-w.lease/50, m.longestFault(kind, w.lease))
+	delays := append(around(w.hold.Slack+w.lead), w.lease-w.lease/50, 2*w.lease, m.longestFault(kind, w.lease))
 	if kind == guarantee.LateGrant { // A then enters just after B, however short their work is
 		delays = append(delays, w.lease+guarantee.ShortestWork/2)
 	}

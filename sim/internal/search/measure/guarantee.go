@@ -144,9 +144,11 @@ func (m *measurer) limitsOfFaults(w weakness, work results.Limit) (all []results
 	return all
 }
 
-// longestFault returns the length up to which a kind of fault is tried.
-func (m *measurer) longestFault(_ guarantee.Kind, lease time.Duration) time.Duration {
-	return 2 * lease
+// longestFault returns the length up to which a kind of fault is tried: two leases, or a higher threshold.
+func (m *measurer) longestFault(kind guarantee.Kind, lease time.Duration) time.Duration {
+	needs := m.Lock.Thresholds
+	needed := map[guarantee.Kind]time.Duration{guarantee.Pause: needs.Pause, guarantee.Partition: needs.Outage, guarantee.Reset: needs.Outage}[kind]
+	return max(2*lease, (needed + time.Millisecond - 1).Truncate(time.Millisecond))
 }
 
 // limitOfWork finds the longest work that has one holder without a fault. It also returns the work for the other limits.

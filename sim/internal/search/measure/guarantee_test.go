@@ -59,6 +59,7 @@ func registerDeclared() {
 // TestMain lets the test binary serve as its own child.
 func TestMain(m *testing.M) {
 	registerDeclared()
+	registerMisses()
 	if pool.IsChild() {
 		_ = registerSpec() // most tests have none
 		pool.Child()

@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -84,9 +85,16 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 	switch isCovered := t.NeededMS <= limit.SafeMS; {
 	case limit.Unknown != "":
 		t.Reason = limit.Unknown
+	case row.WithWork && c.lock.MaxWork > 0:
+		work, _ := c.g.Limit(guarantee.Work)
+		t.Status, t.Reason = results.ThresholdMissed, "the declared work alone exceeds the limit of "+timeText(work.SafeMS)
+		t.GuaranteedMS, t.Replay = 0, work.Replay
+	case isCovered && len(row.Also) > 0:
+		t.Reason = text.List(row.Also) + " led to " + harm + " in another run, and the shortest such " + t.Name + " is not known"
+		t.GuaranteedMS, t.Replay, t.Fix = 0, c.replayOfDefect(row.Also), fixDefects(row.Also)
 	case isCovered && row.WithWork:
 		t.Reason = "the limit of " + timeText(limit.SafeMS) + " is for the work and the " + t.Name + " together"
-		t.Fix = c.askForWork()
+		t.Fix = c.review.AskForWork()
 	case isCovered:
 		t.Status = results.ThresholdMet
 	case row.TwoHolders == results.NotSeen:
@@ -96,7 +104,9 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 		t.Replay = cmp.Or(limit.Replay, c.replayOfDefect(row.Through))
 		t.Fix = cmp.Or(fixDefects(row.Through), "no lease helps; the replay shows how the next client gets in")
 	default:
-		t.Status, t.Replay, t.Fix = results.ThresholdMissed, limit.Replay, fixDefects(row.Through)
+		if t.Status, t.Replay = results.ThresholdMissed, limit.Replay; !c.endsWithLease(row) {
+			t.Fix = fixDefects(row.Through)
+		}
 		t.Reason = "the guarantee covers only " + timeText(limit.SafeMS) + ", and a run with " + timeText(limit.BreaksMS) + " had " + harm
 	}
 }
@@ -108,26 +118,24 @@ func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow
 	case row.OthersWait == "":
 		t.Reason = cmp.Or(limit.Unknown, "the wait after a crash could not be measured")
 	case row.OthersWait == results.Unbounded:
-		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others can wait for ever"
+		t.Status, t.Reason = results.ThresholdMissed, "after a crash, no other client got the lock"
 		t.Replay = cmp.Or(c.replayOfDefect(row.Longer), limit.Replay)
 		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+timeText(t.NeededMS))
-	case len(row.Longer) > 0:
-		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others can wait longer than "+timeText(row.WaitMS)+", with no known bound"
-		t.Replay, t.Fix = c.replayOfDefect(row.Longer), fixDefects(row.Longer)
 	case row.WaitMS > t.NeededMS:
 		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+timeText(row.WaitMS)
 		t.GuaranteedMS, t.Replay = row.WaitMS, limit.Replay
+	case len(row.Longer) > 0:
+		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + timeText(row.WaitMS) + ", and no bound is known"
+		t.Replay, t.Fix = c.replayOfDefect(row.Longer), fixDefects(row.Longer)
 	default:
 		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
 	}
 }
 
-// askForWork says how to get limits that leave out the work.
-func (c thresholdCheck) askForWork() string {
-	if c.lock.MaxWork > 0 {
-		return "take a lease that outlasts the declared work by the threshold"
-	}
-	return c.review.AskForWork()
+// endsWithLease reports whether a fault does harm only once it has used up the lease, as a jump of the clock does.
+func (c thresholdCheck) endsWithLease(row results.GuaranteeRow) bool {
+	jump, _ := c.g.Limit(guarantee.ClockJump)
+	return jump.BreaksMS > 0 && row.LimitMS >= 0.9*jump.SafeMS
 }
 
 // replayOfDefect returns the run that proves the worst of these accepted defects, or "".
@@ -140,11 +148,16 @@ func (c thresholdCheck) replayOfDefect(names []string) string {
 	return ""
 }
 
-func fixDefects(names []string) string {
+// fixDefects advises to fix those of the causes that are no known risks, or returns "".
+func fixDefects(causes []string) string {
+	names := slices.DeleteFunc(slices.Clone(causes), func(name string) bool {
+		entry, _ := cause.Lookup(name)
+		return entry.Kind == cause.Limit
+	})
 	if len(names) == 0 {
 		return ""
 	}
-	return "stop accepting " + text.List(names) + ", and apply the fix that the test then prints"
+	return "fix " + text.List(names) + "; the test says how if you do not accept that"
 }
 
 func timeText(ms float64) string { return text.Duration(fromMS(ms)) }

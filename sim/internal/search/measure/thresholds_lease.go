@@ -29,9 +29,10 @@ func (r *leaseRange) needs(lease float64, what string) {
 
 // adviseLease gives one fix to all missed thresholds that have none.
 func (c thresholdCheck) adviseLease(all []results.Threshold) {
+	fix, lease := c.leaseFix(c.leasesThatMeet(all))
 	for i, t := range all {
 		if t.Status == results.ThresholdMissed && t.Fix == "" {
-			all[i].Fix, all[i].FixLeaseMS = c.leaseFix(c.leasesThatMeet(all))
+			all[i].Fix, all[i].FixLeaseMS = fix, lease
 		}
 	}
 }
@@ -47,11 +48,13 @@ func (c thresholdCheck) leasesThatMeet(all []results.Threshold) leaseRange {
 	r.needs(c.leaseForWork(), "the work")
 	for _, t := range all {
 		switch row, _ := c.g.Row(rowOfThreshold[t.Name]); {
-		case t.GuaranteedMS == 0:
-		case row.Fault == results.Crash: // what the wait adds to the lease may be fixed, or grow with it
+		case row.Fault == results.Crash && row.WaitMS > 0: // what the wait adds to the lease may be fixed, or grow with it
 			wait := t.NeededMS / leaseMargin
 			r.most = min(wait-(row.WaitMS-c.lease()), wait*c.lease()/row.WaitMS)
-		case row.TwoHolders == results.Beyond && len(row.Through) == 0:
+		case row.TwoHolders != results.Beyond, t.Status == results.ThresholdMissed && t.Fix != "": // no lease decides it
+		case row.WithWork:
+			r.needs(c.leaseForFault(t.NeededMS, c.g.LimitOf(row))+c.g.MaxWorkMS, "the "+t.Name)
+		default:
 			r.needs(c.leaseForFault(t.NeededMS, c.g.LimitOf(row)), "the "+t.Name)
 		}
 	}
@@ -76,14 +79,15 @@ func (c thresholdCheck) leaseForFault(needed float64, l results.Limit) float64 {
 		stated = roundBelow(stated)
 	}
 	target, holds := ms(stated)*leaseMargin, max(l.SafeMS, l.BreaksMS/leaseMargin)
-	if l.Varies || calmCase(c.lock, &c.traits).Polled { // chance or a poll has decided BreaksMS
+	isPolled := calmCase(c.lock, &c.traits).Polled
+	if l.Varies || isPolled { // chance or a poll has decided BreaksMS
 		holds = l.SafeMS
 	}
 	used := max(c.lease()-holds, 0) // of the lease, when the fault begins
 	added, scaled := target+used, target*c.lease()/holds
 	endsBeforeRenewal := math.Abs(used-c.g.WorkMS) <= c.lease()*(leaseMargin-1)
 	switch {
-	case l.Varies:
+	case l.Varies && !isPolled:
 		return max(added, scaled) * l.BreaksMS / l.SafeMS
 	case !c.traits.HasRenewals():
 		return added
@@ -107,7 +111,7 @@ func (c thresholdCheck) leaseFix(r leaseRange) (fix string, lease float64) {
 		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + timeText(math.Ceil(r.least/100)*100) +
 			", but the wait allows only about " + timeText(math.Floor(r.most/100)*100) + "; relax one of them", 0
 	case pause.WithWork && c.lock.MaxWork == 0 && lease > c.lease():
-		return "set the lease to " + timeText(lease) + " plus your longest work, and " + c.askForWork(), 0
+		return "set the lease to " + timeText(lease) + " plus your longest work, and " + c.review.AskForWork(), 0
 	case c.traits.HasRenewals():
 		return "set the lease to " + timeText(lease) + ", and renew after the same share of it as now", lease
 	}

@@ -84,6 +84,7 @@ func TestOnlyWhatARowPromisesMeetsAThreshold(t *testing.T) {
 		{row{TwoHolders: results.Beyond, LimitMS: 9800}, results.ThresholdMissed},
 		{row{TwoHolders: results.Beyond, LimitMS: 29_000, WithWork: true}, results.ThresholdUnknown},
 		{row{TwoHolders: results.Beyond, LimitMS: 9800, WithWork: true}, results.ThresholdMissed},
+		{row{TwoHolders: results.Beyond, LimitMS: 27_000, Also: []string{"unchecked-release"}}, results.ThresholdUnknown},
 		{row{TwoHolders: results.AtAnyTime}, results.ThresholdMissed},
 		{row{TwoHolders: results.NotSeen, LimitMS: 10_000}, results.ThresholdMet},
 		{row{TwoHolders: results.NotSeen, LimitMS: 6000}, results.ThresholdUnknown},
@@ -91,6 +92,7 @@ func TestOnlyWhatARowPromisesMeetsAThreshold(t *testing.T) {
 		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 10_000}, results.ThresholdMet},
 		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 10_100}, results.ThresholdMissed},
 		{row{Fault: results.Crash, OthersWait: results.Unbounded}, results.ThresholdMissed},
+		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 5000, Longer: []string{"no-expiry"}}, results.ThresholdUnknown},
 		{row{Fault: results.Crash}, results.ThresholdUnknown},
 	} {
 		lock := lockinfo.Lock{Thresholds: seconds(0, 0, 10)}
