@@ -65,7 +65,8 @@ func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 		return withMargin(lower(limit, m.find(kind, s)), w)
 	}
 	for _, at := range m.starts(kind, w) {
-		if limit.BreaksMS > 0 && limit.SafeMS == 0 {
+		isTooLong := limit.Unknown != "" && limit.BreaksMS == 0 && m.longestFault(kind, w.lease) > 2*w.lease // each such run is costly
+		if isTooLong || limit.BreaksMS > 0 && limit.SafeMS == 0 {
 			break
 		}
 		s := usual

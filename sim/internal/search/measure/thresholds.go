@@ -85,6 +85,9 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 	switch isCovered := t.NeededMS <= limit.SafeMS; {
 	case limit.Unknown != "":
 		t.Reason = limit.Unknown
+		if usual := 2 * c.lease(); t.NeededMS > usual {
+			t.Fix = "a run with so long a fault may be too large; try a threshold of " + timeText(usual)
+		}
 	case row.WithWork && c.lock.MaxWork > 0:
 		work, _ := c.g.Limit(guarantee.Work)
 		t.Status, t.Reason = results.ThresholdMissed, "the declared work alone exceeds the limit of "+timeText(work.SafeMS)
