@@ -18,6 +18,7 @@ type sighting struct {
 	trigger   results.FaultClass // "" if no row has its fault
 	harm      check.Harm
 	lockOutMS float64
+	longWork  bool // the scenario has longer work than the lock declares
 }
 
 // triggers has the faults of each row. A scenario may order its clients with the last ones, so the first match counts.
@@ -62,7 +63,7 @@ func sightingsOf(r results.Results, swept *results.Sweep, lock string) (all []si
 	for _, accepted := range swept.Accepted {
 		name, _, _ := strings.Cut(accepted, ":")
 		entry, _ := cause.Lookup(name)
-		all = append(all, sighting{entry, sweptTrigger(*swept, name), swept.Harms[accepted].Harm, swept.Harms[accepted].LockOutMS})
+		all = append(all, sighting{entry, sweptTrigger(*swept, name), swept.Harms[accepted].Harm, swept.Harms[accepted].LockOutMS, false})
 	}
 	return all
 }
@@ -78,7 +79,7 @@ func sightingsIn(cell results.Strategy) (all []sighting) {
 			if name == "clock-skew" && slices.Contains(x.Faults, wrongClock.Name) {
 				entry = wrongClock
 			}
-			all = append(all, sighting{entry, triggerOf(x.Faults...), x.Harm(), x.LockOutMS})
+			all = append(all, sighting{entry, triggerOf(x.Faults...), x.Harm(), x.LockOutMS, cell.WorkMS > cell.MaxWorkMS})
 		}
 	}
 	return all

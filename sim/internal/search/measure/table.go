@@ -127,9 +127,11 @@ func (m *measurer) isCovered(g results.LockGuarantee, s sighting) bool {
 		hasOwnRow := s.Kind == cause.Limit && s.MeasuredBy != ""
 		return hasOwnRow || crash.Harm == check.LockedOut || s.lockOutMS <= crash.SafeMS*1.05
 	case check.TwoInside, check.WrongData:
-		limit, _ := g.Limit(results.LimitKind(s.MeasuredBy))
+		limit, isMeasured := g.Limit(results.LimitKind(s.MeasuredBy))
+		// The limit has tried the defect's fault with the declared work, and the row is about that work.
+		needsLongWork := s.Kind == cause.Defect && s.longWork && isMeasured && limit.Unknown == "" && g.CoversDeclaredWork()
 		setsLimit := slices.ContainsFunc(g.Rows, func(row results.GuaranteeRow) bool { return slices.Contains(row.Through, s.Name) })
-		return limit.Harm == check.TwoInside || setsLimit || m.isByDesign(s.Entry)
+		return limit.Harm == check.TwoInside || setsLimit || needsLongWork || m.isByDesign(s.Entry)
 	}
 	return true
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -116,6 +118,17 @@ func TestConflictingThresholdsGetNoLease(t *testing.T) {
 		all := thresholdCheck{lock: lockinfo.Lock{Thresholds: needs}, g: g, traits: history.Traits{Keyed: true}}.judge()
 		if wait := all[len(all)-1]; wait.Fix == "" || (wait.FixLeaseMS == 0) != conflict {
 			t.Errorf("%v: got %+v, want a conflict: %v", needs, wait, conflict)
+		}
+	}
+}
+
+// A client's read timeout bounds a late reply, so that it does harm only before long work.
+func TestARunWithUndeclaredWorkLeavesAMeasuredRowAlone(t *testing.T) {
+	entry, _ := cause.Lookup("late-grant-trusted")
+	g := results.LockGuarantee{MaxWorkMS: 2000, WorkMS: 2000, Limits: []results.Limit{{Kind: "late-grant", SafeMS: 26_000}}}
+	for _, longWork := range []bool{false, true} {
+		if got := new(measurer).isCovered(g, sighting{Entry: entry, harm: check.TwoInside, longWork: longWork}); got != longWork {
+			t.Errorf("with long work %v, the limit covers the run: %v", longWork, got)
 		}
 	}
 }
