@@ -91,7 +91,7 @@ func HeadlineWithThresholds(g results.LockGuarantee, all []results.Threshold) st
 		said += "; lease " + text.Duration(fromMS(g.LeaseMS))
 	}
 	if g.MaxWorkMS > 0 {
-		said += ", declared work " + text.Duration(fromMS(g.MaxWorkMS))
+		said += ", work " + text.Duration(fromMS(g.MaxWorkMS))
 	}
 	return said
 }
