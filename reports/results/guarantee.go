@@ -11,7 +11,7 @@ import (
 type LockGuarantee struct {
 	Strategy string          `json:"strategy"`
 	Headline string          `json:"headline"`          // follows the lock's name
-	Columns  []string        `json:"columns,omitempty"` // the lock's words for "two holders" and "others wait"
+	Columns  []string        `json:"columns,omitempty"` // the lock's words for "two holders" and "locked out"
 	Rows     []GuaranteeRow  `json:"rows,omitempty"`    // absent before version 9
 	Risks    []GuaranteeRisk `json:"risks,omitempty"`
 	Lines    []GuaranteeLine `json:"lines"` // they follow the rows

@@ -75,7 +75,7 @@ var described = map[string]string{
 	"Limit.kind":                 "work, pause, late-grant, clock-jump, partition, reset, crash, hang, eviction or stop",
 	"Limit.start":                "the request at which the fault of breaks_ms began; absent if it began when least of the lease was left",
 	"Limit.varies":               "runs differ, as with jitter, so safe_ms leaves a margin",
-	"LockGuarantee.columns":      "the lock's words for two holders and others wait",
+	"LockGuarantee.columns":      "the lock's words for two holders and locked out",
 	"LockGuarantee.rows":         "what one fault of each class can do; absent before version 9",
 	"LockGuarantee.risks":        "the harms that some run has shown, and that no row covers",
 	"GuaranteeRow.fault":         "work, pause, outage, late-reply, clock-jump, crash or lost-key",

@@ -30,7 +30,7 @@ func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockG
 	if s.traits.KeyPerTick {
 		return s.ofKeyPerTick()
 	}
-	two, waits := "two holders", "others wait"
+	two, waits := "two holders", "locked out"
 	switch {
 	case lock.Permits > 1:
 		two = fmt.Sprintf("more than %d", lock.Permits)
@@ -78,7 +78,7 @@ func (s statement) headline() string {
 	work, _ := s.g.Limit(guarantee.Work)
 	switch {
 	case s.g.CoversDeclaredWork():
-		terms = append(terms, "work of up to "+durationOf(s.g.WorkMS))
+		terms = append(terms, "work of up to "+durationOf(s.g.WorkMS)+" (as declared)")
 	case work.Unknown != "":
 	case work.BreaksMS > 0:
 		terms = append(terms, "work of up to "+durationOf(work.SafeMS))
@@ -108,7 +108,7 @@ func (s statement) slowStop() []string {
 	case stop.SafeMS == 0:
 		return []string{"cancelled work does not stop at once"}
 	}
-	return []string{"cancelled work takes over " + durationOf(stop.SafeMS) + " to stop"}
+	return []string{"the work takes over " + durationOf(stop.SafeMS) + " to stop once the lock cancels it"}
 }
 
 // risks says what else leads to a harm.
@@ -190,7 +190,7 @@ func (s statement) callers() string {
 
 // notTested lists what a reader could take for tested.
 func (s statement) notTested() []string {
-	all := []string{"other callers, and their choice of key"}
+	all := []string{"your other call sites, and the choice of key"}
 	var unknown, givenUp []string
 	if s.Sweep != nil {
 		for _, w := range s.Sweep.Workloads {
@@ -215,7 +215,7 @@ func (s statement) notTested() []string {
 	}
 	isAdapter := history.LanguageOf(s.Lock) != ""
 	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
-	add(len(unknown) > 0, Few(unknown)+" (accepted as unknown)")
+	add(len(unknown) > 0, Few(unknown)+" (you accept an unknown result)")
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "failing work (let the adapter wrap it)")
 	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -26,7 +27,11 @@ func GuaranteeTable(g results.LockGuarantee) [][]string {
 	}
 	table := [][]string{{"with one fault", g.Columns[0], g.Columns[1]}}
 	for _, row := range g.Rows {
-		table = append(table, []string{cmp.Or(rowWords[row.Fault].label, string(row.Fault)), twoHolders(row), othersWait(row)})
+		holders := twoHolders(row)
+		if _, cancels := g.Limit(guarantee.Stop); cancels && row.Fault == results.Outage && row.TwoHolders == results.NotSeen {
+			holders += " if work stops"
+		}
+		table = append(table, []string{cmp.Or(rowWords[row.Fault].label, string(row.Fault)), holders, othersWait(row)})
 	}
 	return table
 }
