@@ -31,6 +31,8 @@ type Config struct {
 	Lease  time.Duration  // at least a second, and 100 times the latency
 	Jitter func() float64 // in [0,1); nil means rand.Float64
 
+	Replica redis.UniversalClient // only a wrong form reads it
+
 	Fenced    bool // give each writer a fencing token
 	Subscribe bool // wake the waiters at each release
 	Fair      bool // serve the waiters in order
@@ -42,10 +44,11 @@ type Config struct {
 // Lock is one client's lock. Only Close may be called from another goroutine.
 type Lock struct {
 	parts
-	rdb    redis.UniversalClient
-	key    string
-	lease  time.Duration
-	jitter func() float64
+	rdb     redis.UniversalClient
+	replica redis.UniversalClient
+	key     string
+	lease   time.Duration
+	jitter  func() float64
 
 	open context.Context // ends with Close
 	shut context.CancelFunc
@@ -97,7 +100,7 @@ type parts struct {
 
 // New returns a lock made of the right forms.
 func New(c Config) *Lock {
-	l := &Lock{rdb: c.Redis, key: c.Key, lease: c.Lease, jitter: c.Jitter}
+	l := &Lock{rdb: c.Redis, replica: c.Replica, key: c.Key, lease: c.Lease, jitter: c.Jitter}
 	if l.jitter == nil {
 		l.jitter = rand.Float64
 	}

@@ -100,6 +100,7 @@ var wrongForms = map[string]func(*broken){
 	"shrinking-lease":               func(l *broken) { l.keep = l.keepByDeadline },
 	"stale-hold":                    func(l *broken) { l.try = l.tryOnlyOnce },
 	"stale-queue-entry":             func(l *broken) { l.isFirst = l.firstForEver },
+	"stale-read":                    func(l *broken) { l.free = l.deleteIfReplicaAgrees },
 	"start-resets-key":              func(l *broken) { l.start = l.clearStaleKey },
 	"sticky-error":                  func(l *broken) { l.wait = l.pollUnlessFailed },
 	"subscription-leak":             func(l *broken) { l.wait = l.listenAndLeave },

@@ -21,6 +21,14 @@ func (l *broken) checkThenDelete(ctx context.Context, token string) (bool, error
 	return n == 1, err
 }
 
+// deleteIfReplicaAgrees has the defect stale-read. It replaces deleteIfOwner.
+func (l *broken) deleteIfReplicaAgrees(ctx context.Context, token string) (bool, error) {
+	if owner, err := l.replica.Get(ctx, l.key).Result(); owner != token { // it may not have the key yet
+		return false, unlessNil(err)
+	}
+	return l.deleteIfOwner(ctx, token)
+}
+
 // deleteAndRecord has the defect key-leak. It replaces deleteIfOwner.
 func (l *broken) deleteAndRecord(ctx context.Context, token string) (bool, error) {
 	const script = `

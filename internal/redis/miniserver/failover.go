@@ -18,7 +18,11 @@ func (s *Server) wait(c *Client, q call) reply {
 		return answer
 	}
 	r := s.replica.Load()
-	if wanted, _ := parseInt(q.args[0]); wanted > 1 || wanted == 1 && r == nil {
+	switch wanted, _ := parseInt(q.args[0]); {
+	case wanted == 1 && s.successor != nil: // its replica has become the primary
+	case wanted == 1 && r == nil && s.AssumesReplica:
+		return integer(1)
+	case wanted > 1 || wanted == 1 && r == nil:
 		s.Lack("replicas for WAIT " + q.args[0] + " in this scenario")
 	}
 	switch {

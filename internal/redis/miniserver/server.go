@@ -32,6 +32,8 @@ type Server struct {
 	OnWrite func(args []string)
 	// OnAtomic is like InScript, and gets the keys of each command, script and transaction.
 	OnAtomic func(keys []string)
+	// AssumesReplica lets WAIT count one healthy replica where none is simulated, because no fault needs it.
+	AssumesReplica bool
 
 	mu           sync.Mutex // held for a whole command; taken before miniredis's lock
 	dialect      *dialect.Dialect

@@ -15,7 +15,7 @@ var oneServerFaults = []struct {
 	scenarios []string
 }{
 	// Independent servers take the place of replicas.
-	{"replicas and failovers", []string{"failover", "planned-failover", "replica-stall"}},
+	{"replicas and failovers", []string{"failover", "planned-failover", "replica-stall", "lagging-replica"}},
 	// A sound renewal may restore lost keys, and relies on the others to stay. The redlock scenarios take some keys.
 	{"a renewal after all servers lose the key", []string{"clock-jump", "eviction", "redis-restart", "resurrect-evicted"}},
 	// The workload poolquorum gets no faults.

@@ -531,6 +531,13 @@
 
 - name: stale-queue-entry fixed
 
+- name: stale-read
+  violations: orphan
+  defects: stale-read?release-leaves-key
+  quick: true
+
+- name: stale-read fixed
+
 - name: start-resets-key
   violations: foreign-release late-notice lost-update overlap stale-write
   defects: start-resets-key?unchecked-release

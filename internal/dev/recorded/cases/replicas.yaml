@@ -1,4 +1,4 @@
-# Locks that wait for a replica before they count a grant.
+# Locks that wait for a replica before they count a grant, or that read one.
 
 - name: a patient WAIT
   lock: patient/wait-10s
@@ -34,3 +34,36 @@
   scenario: failover
   violations: late-notice lost-update overlap stale-write
   limits: lost-key no-fencing
+
+- name: an old primary confirms nothing
+  lock: patient/wait-in-multi
+  scenario: planned-failover
+
+- name: a WAIT is answered in a scenario without a replica
+  lock: third/wait-in-multi
+  scenario: crash
+
+- name: an acquire asks the replica
+  lock: plain/replica-if-free
+  scenario: lagging-replica
+  violations: foreign-release lost-update overlap stale-write
+  defects: stale-read?non-atomic-acquire
+  limits: no-fencing
+
+- name: a holder asks the replica
+  lock: plain/replica-if-held
+  scenario: |
+    clients: 1
+    sections: 1
+    replica-lag: 1s
+    work: 100ms
+    client: {before-write: ask}
+  violations: aborted
+  defects: stale-read?false-alarm
+  doubt: missing-event
+
+- name: only the service reads the replica
+  lock: plain/replica-and-forgets
+  scenario: lagging-replica
+  violations: orphan
+  defects: release-leaves-key

@@ -70,6 +70,7 @@ var All = []*rule.Entry{
 	&shrinkingLease,
 	&staleHold,
 	&staleQueueEntry,
+	&staleRead,
 	&startResetsKey,
 	&stickyError,
 	&subscriptionLeak,

@@ -2,8 +2,10 @@ package measure
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -32,9 +34,24 @@ func (m *measurer) tabulate(g *results.LockGuarantee, seen []sighting) {
 			m.addSighting(g, s)
 		}
 	}
+	if m.sendsWait() {
+		const when = "the key is lost despite WAIT (by an eviction, a restart, or a failover to a replica that has not confirmed it)"
+		g.Risks = append(g.Risks, results.GuaranteeRisk{Harm: check.TwoInside, Cause: "lost-key", When: when})
+	}
 	if m.traits.HostToken {
 		g.Risks = append(g.Risks, results.GuaranteeRisk{Harm: check.TwoInside, Cause: "shared-token", When: "a host has several workers (same token)"})
 	}
+}
+
+// sendsWait reports whether the lock asks a replica to confirm its key.
+func (m *measurer) sendsWait() bool {
+	isWait := func(q guarantee.Request) bool { return !q.OfService && history.Replicates(strings.ToLower(q.Command)) }
+	for _, run := range m.played {
+		if run.hold != nil && slices.ContainsFunc(run.hold.Requests, isWait) {
+			return true
+		}
+	}
+	return false
 }
 
 // row states the lowest of some limits. If one of them is unknown, it promises nothing.

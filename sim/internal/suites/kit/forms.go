@@ -58,7 +58,7 @@ func form(o forms.Config, defect string) simtest.Strategy {
 		New: func(e simtest.Env) (lock.Locker, error) {
 			c := o
 			c.Redis, c.Key, c.Lease, c.Jitter = e.Redis, e.Key, e.Lease, e.Jitter
-			c.Side = min(o.Side, forms.Writer)
+			c.Side, c.Replica = min(o.Side, forms.Writer), e.Replica
 			l := forms.New(c)
 			m := &simtest.Methods{Lock: l.Lock, Unlock: l.Unlock, Lost: l.Lost, Held: l.Held, Close: l.Close, Reentrant: o.Reentrant}
 			if o.Fenced {

@@ -49,3 +49,28 @@ func undoneUnless(m *mutex, take step) step {
 		return won, err
 	}
 }
+
+// asksReplicaIfFree overwrites the key if the replica has none.
+func asksReplicaIfFree(m *mutex) {
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		if keys, err := m.Replica.Exists(ctx, m.Key).Result(); keys > 0 || err != nil {
+			return false, err
+		}
+		err := m.Redis.Set(ctx, m.Key, token, m.Lease).Err()
+		return err == nil, err
+	}
+}
+
+func asksReplicaIfHeld(m *mutex) {
+	m.Held = func(ctx context.Context) (bool, error) {
+		keys, err := m.Replica.Exists(ctx, m.Key).Result()
+		return keys > 0, err
+	}
+}
+
+// readsReplicaAndForgets reads its service's data in place of a release.
+func readsReplicaAndForgets(m *mutex) {
+	m.free = func(ctx context.Context, _ string) (bool, error) {
+		return true, m.Replica.Exists(ctx, "settings").Err()
+	}
+}

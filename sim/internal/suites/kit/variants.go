@@ -49,13 +49,16 @@ var variants = map[string]func(*mutex){
 	"sleeps-after-timeout": sleepsAfterTimeout,
 
 	// Waiting for replicas.
-	"wait-100ms":      replicated(100*time.Millisecond, true),
-	"wait-1s":         replicated(time.Second, true),
-	"wait-1s-no-undo": replicated(time.Second, false),
-	"wait-10s":        replicated(10*time.Second, true),
-	"wait-1m":         replicated(time.Minute, true),
-	"wait-in-multi":   waitsInMulti,
-	"wait-in-script":  waitsInScript,
+	"wait-100ms":          replicated(100*time.Millisecond, true),
+	"wait-1s":             replicated(time.Second, true),
+	"wait-1s-no-undo":     replicated(time.Second, false),
+	"wait-10s":            replicated(10*time.Second, true),
+	"wait-1m":             replicated(time.Minute, true),
+	"replica-if-free":     asksReplicaIfFree,
+	"replica-if-held":     asksReplicaIfHeld,
+	"replica-and-forgets": readsReplicaAndForgets,
+	"wait-in-multi":       waitsInMulti,
+	"wait-in-script":      waitsInScript,
 
 	// Waiting for the lock.
 	"deadlocks":          deadlocks,

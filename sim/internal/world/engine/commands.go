@@ -104,7 +104,7 @@ func AtReplica(lag time.Duration, emit func(history.Event)) func(history.Event) 
 		case e.Kind != history.Command:
 			emit(e)
 		case !chaos.Greets(e.Detail):
-			emit(history.Event{Kind: history.AtReplica, Client: e.Client, Detail: e.Detail, Dur: int64(lag)})
+			emit(history.Event{Kind: history.AtReplica, Client: e.Client, Detail: e.Detail, Dur: int64(lag), Site: e.Site})
 		}
 	}
 }

@@ -156,3 +156,10 @@ func (r *Recorder) PollLine() string {
 	}
 	return r.poll.Site.Place(r.poll.Detail).Line
 }
+
+// SiteOfCaller returns where this goroutine is in the lock's code.
+func (r *Recorder) SiteOfCaller() *stack.Site {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.here()
+}

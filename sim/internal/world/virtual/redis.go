@@ -12,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
@@ -37,6 +38,7 @@ type redisServer struct {
 	asker     *redis.Client     // for Strategy.Holders, or nil
 	emit      func(history.Event)
 	recorder  *engine.Recorder // links requests; nil for a replica
+	readers   *engine.Recorder // of a replica: finds the lines of the lock's reads
 	number    int              // of the server in events
 	scripts   engine.Scripts
 	replies   engine.Replies
@@ -85,6 +87,7 @@ type conn struct {
 
 	cut      atomic.Bool                        // the server applies no more commands
 	command  atomic.Pointer[string]             // name of the command whose reply comes next
+	readAt   atomic.Pointer[stack.Site]         // of the latest command to a replica
 	tracking atomic.Pointer[tracking]           // nil without client-side caching
 	half     atomic.Pointer[halfOpen]           // nil unless a fault has left the connection half open
 	hung     atomic.Pointer[func(proof string)] // set while the client has yet to meet its hung server
@@ -172,6 +175,8 @@ func (c *conn) sends(b []byte) ([]byte, error) {
 			return q
 		})
 		c.lose(lost...)
+	} else if c.srv.readers != nil {
+		c.readAt.Store(c.srv.readers.SiteOfCaller())
 	}
 	return b, nil
 }
@@ -287,7 +292,8 @@ func (c *conn) record(name string, args []string) {
 	if e := c.srv.scripts.Command(c.client, name, args); c.srv.links() {
 		e.Server, e.Dial, c.dial = c.srv.number, c.dial, 0
 		c.srv.recorder.Arrive(c.current, e, args)
-	} else {
+	} else if c.srv.readers == nil || c.srv.readers.Classifier.IsLockRequest(&c.scope, name, args) {
+		e.Site = c.readAt.Load()
 		c.srv.emit(e)
 	}
 	c.srv.sender.Store(nil)

@@ -127,6 +127,7 @@ func (w *world) openServers(threads []string) error {
 		}
 		r.most = int64(w.IdleCommands() * len(threads))
 		r.mini.Watch(w.Database())
+		r.mini.AssumesReplica = true
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
 		if w.Strategy.Serve != nil {
 			r.service = &service{serve: w.Strategy.Serve, now: r.mini.Tick, emit: w.Emit}
@@ -167,6 +168,7 @@ func (w *world) openReplica() (err error) {
 	if err != nil {
 		return err
 	}
+	w.replica.readers = w.Recorder
 	primary.mini.Replicate(lag)
 	w.replica.mini.Watch(w.Database())
 	w.replica.mini.Follow(primary.mini)

@@ -1,0 +1,28 @@
+# Each hold is over before the replica has its key.
+#
+# A release that first asks the replica finds no key of its own, and leaves it: orphan. An acquire
+# that asks there takes a held lock for free: overlap. A lock that reads only the primary notices nothing.
+name: lagging-replica
+summary: The replica is further behind than a hold lasts.
+source: "the Redis documentation, Redis replication; redisson#1498"
+story: >-
+  Nothing fails, but the replica is a second behind. A client that reads it does not see the key that it has just written.
+fit: to-lock
+clients: 2
+sections: 2
+lease: 30s
+replica-lag: 1s
+work: 300ms..500ms
+think: 0s..200ms
+expect:
+  naive:    {overlap: none, stuck: none, orphan: none}
+  token:    {overlap: none, stuck: none, orphan: none}
+  watchdog: {overlap: none, stuck: none, orphan: none}
+  capped:   {overlap: none, stuck: none, orphan: none}
+  guarded:  {overlap: none, stuck: none, orphan: none}
+  fenced:   {overlap: none, stuck: none, orphan: none}
+  fair:     {overlap: none, stuck: none, orphan: none}
+  redlock:  {overlap: none, stuck: none, orphan: none}
+  published/capped:          {overlap: none, stale-write: none, stuck: none}
+  published/queue:           {overlap: none, stale-write: none, stuck: none, leak: every}
+  published/redisson-2.2.12: {overlap: none, stale-write: none, stuck: none}
