@@ -91,5 +91,8 @@ func (c Case) timedCast() cast {
 	for range c.Rivals {
 		all.arrives(c.Arrival, "")
 	}
+	if len(all.delays) == 0 { // see [startOf]
+		all.delays = []string{"noop: {at: 0s}"}
+	}
 	return all
 }

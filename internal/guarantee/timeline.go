@@ -10,7 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// Timeline has the moments of a run by which a timed case is aimed. They count from the start of the run.
+// Timeline has the moments of a run by which a timed case is aimed. They count from [startOf].
 type Timeline struct {
 	Requests []Request // of A; only if no fault has hit it
 
@@ -29,8 +29,18 @@ type Request struct {
 	Sent, Arrived time.Duration
 }
 
+// startOf returns the time from which a scenario's faults count. That is after the constructors of all clients, so
+// it depends on their number. Each case has a fault that fires just then.
+func startOf(events []history.Event) int64 {
+	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Fired }); i >= 0 {
+		return events[i].At
+	}
+	return 0
+}
+
 func timelineOf(header history.Header, events []history.Event) (t Timeline) {
-	first := func(moment *time.Duration, at int64) { *moment = cmp.Or(*moment, time.Duration(at)) }
+	start := startOf(events)
+	first := func(moment *time.Duration, at int64) { *moment = cmp.Or(*moment, time.Duration(at-start)) }
 	owner, inside, isCalm := "", "", true
 	for _, e := range events {
 		isA := e.Client == "A"
@@ -46,11 +56,11 @@ func timelineOf(header history.Header, events []history.Event) (t Timeline) {
 				first(&t.Entered, e.At)
 			}
 		case history.Left, history.Crashed:
-			if inside, t.LastLeft = "", time.Duration(e.At); isA {
+			if inside, t.LastLeft = "", time.Duration(e.At-start); isA {
 				t.Left = t.LastLeft
 			}
 		case history.Fired:
-			isCalm = isCalm && e.At == 0 // that only delays a client's arrival
+			isCalm = isCalm && e.At == start // that only delays a client's arrival
 		}
 		if isA && e.Outcome != "" {
 			first(&t.Failed, e.Ended)
@@ -60,7 +70,7 @@ func timelineOf(header history.Header, events []history.Event) (t Timeline) {
 		}
 	}
 	if isCalm {
-		t.Requests = requestsOf(events)
+		t.Requests = requestsOf(events, start)
 	}
 	return t
 }
@@ -69,7 +79,7 @@ func timelineOf(header history.Header, events []history.Event) (t Timeline) {
 const mostRequests = 12
 
 // requestsOf returns the requests of A, without those that repeat an earlier one after a pause, as polls and renewals do.
-func requestsOf(events []history.Event) (all []Request) {
+func requestsOf(events []history.Event, start int64) (all []Request) {
 	type kind struct {
 		step                  history.Kind
 		server                int
@@ -99,7 +109,8 @@ func requestsOf(events []history.Event) (all []Request) {
 			continue
 		}
 		count[ofStep]++
-		all = append(all, Request{step, strings.ToUpper(command), ofService, e.Server, time.Duration(cmp.Or(e.Sent, e.At)), time.Duration(e.At)})
+		sent := cmp.Or(e.Sent, e.At)
+		all = append(all, Request{step, strings.ToUpper(command), ofService, e.Server, time.Duration(sent - start), time.Duration(e.At - start)})
 	}
 	return all
 }

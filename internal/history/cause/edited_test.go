@@ -29,6 +29,7 @@ var editedCases = []editedCase{
 	{"release-under-ended-context and acquire-not-idempotent", "callers/a_resent_acquire_counts_twice", releaseContextEnds, "release-under-ended-context"},
 	{"renewal-under-acquire-context and renewal-retakes-key", "forms/renewal-retakes-key", needsContext, "renewal-under-acquire-context lost-key no-fencing"},
 	{"start-resets-key and data-in-key", "starts/start-shortens_in_late-start", holderWritesData, "start-resets-key?data-in-key no-fencing"},
+	{"stale-read/lacks-grant", "forms/stale-read", replicaKeepsUp, "release-leaves-key"},
 	{"sticky-error/dead-task", "defects/sticky-error", taskDies, "sticky-error"},
 	{"unfenced-read and no-fencing", "limits/unfenced-read", firstGrantLacksFence, "paused-holder unfenced-read"},
 	{"waiter-deletes-key and crossed-grant", "semaphores/a_clean-up_that_deletes_all", neighbourReleases, "waiter-deletes-key"},

@@ -158,6 +158,12 @@ func popsDoNotBlock(r *editedRun) {
 	}
 }
 
+func replicaKeepsUp(r *editedRun) {
+	for _, e := range r.each(history.AtReplica) {
+		e.Dur = 1000
+	}
+}
+
 func errorsHaveOtherReason(r *editedRun) {
 	for _, e := range r.each(history.Errored) {
 		e.Text = "ERR syntax error"

@@ -48,7 +48,7 @@ func twoHolders(row results.GuaranteeRow) string {
 		said = "at any time"
 	case row.TwoHolders == results.AtAnyTime:
 		said = "however short"
-	case len(row.Also) > 0:
+	case row.TwoHolders == results.NotSeen && len(row.Also) > 0:
 		return "through " + causeList(row.Also)
 	case row.TwoHolders == results.NotSeen && row.LimitMS > 0:
 		said = "not seen up to " + limit

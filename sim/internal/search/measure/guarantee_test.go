@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -47,6 +48,14 @@ func declaredName(lock string, work float64, lease time.Duration) string {
 
 // registerDeclared makes each reference lock known as a user's lock, with each lease.
 func registerDeclared() {
+	s, _ := strategy.Lookup("token")
+	build := s.New
+	s.Name, s.Like, s.Lease, s.MaxWork = "connects-first", "token", 10*time.Second, 2*time.Second
+	s.New = func(e strategy.Env) (lock.Locker, error) {
+		e.Redis.Ping(context.Background())
+		return build(e)
+	}
+	strategy.Register(s)
 	for _, a := range arithmetic {
 		for _, lease := range leases {
 			s, _ := strategy.Lookup(a.lock)
@@ -107,6 +116,16 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 			})
 		}
 	}
+}
+
+// Each constructor that waits for Redis delays the start of a run.
+func TestFaultsHitTheirRequestsAfterSlowConstructors(t *testing.T) {
+	g, r := passed(t, "connects-first")
+	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+		t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
+	}
+	got, _ := r.Guarantees[0].Limit(guarantee.Partition)
+	wantLimit(t, got, 8000)
 }
 
 func wantLimit(t *testing.T, got results.Limit, wantMS float64) {
