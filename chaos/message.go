@@ -131,9 +131,13 @@ func (m Message) Wait(stop <-chan struct{}) (early bool) {
 	return false
 }
 
-// Greets reports whether a command, in lower case, only sets up its connection.
+// Greets reports whether a command, in lower case, only sets up its connection, or discovers the servers.
 func Greets(command string) bool {
-	return command == "hello" || command == "auth" || command == "client" || command == "select" || command == "info"
+	switch command {
+	case "hello", "auth", "client", "select", "info", "sentinel", "cluster", "role", "readonly", "readwrite", "command":
+		return true
+	}
+	return false
 }
 
 // readMessage returns the message of the arguments, with its defaults.

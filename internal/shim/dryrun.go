@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/internal/shim/wire"
@@ -32,7 +33,6 @@ type trial struct {
 	server   *miniserver.Server
 	ctx      context.Context // ends its processes
 	warning  string
-	topology atomic.Pointer[string] // that a client has asked about
 	commands atomic.Int64
 	written  atomic.Bool // the lock has sent a command that may change data
 	unserved atomic.Bool // the server has rejected a command, or lacks the replica that one waits for
@@ -58,8 +58,8 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 	if err == nil {
 		err = t.use(holder)
 	}
-	if asked := t.topology.Load(); asked != nil && !t.written.Load() {
-		return "", errors.New(notSimulated(*asked))
+	if _, lack := t.server.Harm(); lack == miniserver.NoSentinel && !t.written.Load() {
+		return "", errors.New(lack)
 	}
 	return t.warning, err
 }
@@ -68,9 +68,6 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 func (t *trial) handle(c *miniserver.Client, name string, args []string) {
 	if !history.Housekeeping(name) {
 		t.commands.Add(1)
-	}
-	if topology := map[string]string{"cluster": "Cluster", "sentinel": "Sentinel"}[name]; topology != "" {
-		t.topology.Store(&topology)
 	}
 	if name == "waitaof" || name == "wait" && len(args) > 0 && args[0] != "0" {
 		t.unserved.Store(true)
@@ -105,7 +102,7 @@ func (t *trial) build(first bool) (*locker, error) {
 	ctx, cancel := context.WithCancel(t.ctx)
 	defer afterWaiting(time.Minute, cancel)()
 	e := t.env(&dryHost{ctx})
-	p, err := processOf(t.in, e, t.d.Dispensable)
+	p, err := processOf(t.in, e, t.d.Dispensable, t.d.Options.Sentinel)
 	if err != nil {
 		return nil, withOutput(err, t.in.log)
 	}
@@ -120,6 +117,10 @@ func (t *trial) build(first bool) (*locker, error) {
 	}
 	if err != nil && !errors.Is(err, errEnded) {
 		return nil, err
+	}
+	if declared := t.d.Options.Sentinel; first && !p.isGo() && (declared.Group != "" || declared.Ports != nil) {
+		cancel() // this process may have connected before its options were known
+		return t.build(false)
 	}
 	l, err := newLocker(p, e, t.d.Options)
 	if errors.Is(err, errEnded) {
@@ -308,13 +309,28 @@ func loadingWarning(l language, each time.Duration, repeats string) string {
 		"if the line is part of a framework's start-up, skip that start-up, and import only the lock's module", repeats)
 }
 
-func (t *trial) env(h host.Process) strategy.Env {
-	rdb := redis.NewClient(&redis.Options{Dialer: func(context.Context, string, string) (net.Conn, error) {
-		near, far := net.Pipe()
-		conn := &trialConn{Conn: far, trial: t}
-		t.server.Serve(conn, miniserver.Options{Handle: conn.handle})
+func (t *trial) dial(ctx context.Context, _, address string) (net.Conn, error) {
+	near, far := net.Pipe()
+	o := miniserver.Options{Discovers: true, Address: topology.Parse(address, nil), Group: topology.Group(ctx)}
+	if o.Address.Kind == topology.Sentinel {
+		sentinel, err := t.server.Sentinel()
+		if err != nil {
+			return nil, err
+		}
+		sentinel.Serve(far, o)
 		return near, nil
-	}})
+	}
+	if o.Address.IsNode() {
+		t.server.EnsureReplica()
+	}
+	conn := &trialConn{Conn: far, trial: t}
+	o.Handle = conn.handle
+	t.server.Serve(conn, o)
+	return near, nil
+}
+
+func (t *trial) env(h host.Process) strategy.Env {
+	rdb := redis.NewClient(&redis.Options{Addr: topology.Address{}.String(), Dialer: t.dial})
 	_ = rdb.Close() // only its dialer is used
 	return strategy.Env{
 		Host: h, Redis: rdb, Servers: []*redis.Client{rdb}, Replica: rdb, Key: "lock:item", Owner: "A",

@@ -44,7 +44,7 @@ func TryGo(s strategy.Strategy, program Program) (_ GoTrial, warning string, err
 		running.Add(1)
 		return countedInstance{program(), &running}
 	}
-	in, d := goInterpreter(counted), description{Options: options{Quorum: s.Quorum}}
+	in, d := goInterpreter(counted), description{Options: options{Quorum: s.Quorum, Sentinel: sentinelOptions{Ports: s.SentinelPorts}}}
 	defer in.close()
 	if warning, err = dryRun(in, &d); err != nil {
 		return GoTrial{}, "", errors.New(text.OneLine(err.Error()))
@@ -68,7 +68,7 @@ func InProcesses(s strategy.Strategy, program Program, tried GoTrial) strategy.S
 	in := goInterpreter(program)
 	s.Processes = true
 	s.New = func(e strategy.Env) (lock.Locker, error) {
-		p, err := processOf(in, e, tried.Dispensable)
+		p, err := processOf(in, e, tried.Dispensable, sentinelOptions{Ports: s.SentinelPorts})
 		if err != nil {
 			return nil, err
 		}

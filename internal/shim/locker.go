@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -58,11 +59,11 @@ func newLocker(p *process, e strategy.Env, o options) (*locker, error) {
 	p.locks++
 	l := &locker{process: p, id: p.locks, reentrant: o.Reentrant}
 	p.mu.Unlock()
-	settings := &wire.Env{Host: address, DB: e.Redis.Options().DB, Key: e.Key, Owner: e.Owner, Lease: l.inUnit(e.Lease), Renew: l.inUnit(e.Renew), Quorum: o.Quorum}
+	settings := &wire.Env{Host: topology.Host, DB: e.Redis.Options().DB, Key: e.Key, Owner: e.Owner, Lease: l.inUnit(e.Lease), Renew: l.inUnit(e.Renew), Quorum: o.Quorum}
 	for _, server := range e.Servers {
 		settings.Ports = append(settings.Ports, p.portOf(server))
 	}
-	settings.Replica = p.portOf(e.Replica)
+	settings.Replica, settings.Sentinel = p.portOf(e.Replica), int(topology.Sentinel)
 	if p.isGo() {
 		settings.Go = goEnvOf(e)
 	}

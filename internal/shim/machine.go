@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy"
 )
@@ -47,7 +48,7 @@ func serverName(dialed string) string {
 	switch name := strings.ToLower(strings.Trim(dialed, "[].")); name {
 	case "", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1":
 		return "localhost"
-	case address:
+	case topology.Host:
 		return "env.host"
 	default:
 		return name

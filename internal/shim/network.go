@@ -11,17 +11,13 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/shim/wire"
 )
 
-const (
-	// address is a broadcast address, to which TCP never connects. Native code that bypasses the shim
-	// therefore reaches no real server.
-	address = "255.255.255.255"
-	// firstPort is the port of the first server. Any host will do, so a lock that connects
-	// to localhost at Redis's default port reaches the simulated Redis too.
-	firstPort = 6379
-)
+// firstPort is the port of the first server. Any host will do, so a lock that connects
+// to localhost at Redis's default port reaches the simulated Redis too.
+const firstPort = 6379
 
 // portOf returns the port at which the process reaches the server of a client.
 func (p *process) portOf(rdb *redis.Client) int {
@@ -77,20 +73,25 @@ func (p *process) dial(out wire.Output) {
 	p.mu.Lock()
 	servers := p.servers
 	p.mu.Unlock()
-	i := out.Port - firstPort
+	i, to := out.Port-firstPort, topology.At(out.Port, p.sentinel.Ports)
+	if to.Kind != topology.Plain {
+		i = 0
+	}
 	if i < 0 || i >= len(servers) {
 		p.justRefused = nil
 		p.refuse(out)
 		p.queue(input{Input: wire.Input{Do: wire.InEnd, ID: out.ID, Error: "ECONNREFUSED"}, refusal: p.justRefused})
 		return
 	}
-	ctx, cancel := context.WithCancel(p.running)
+	ctx, cancel := context.WithCancel(topology.WithGroup(p.running, p.sentinel.Group))
 	c, as := &conn{cancel: cancel}, p.as(out)
 	p.conns[out.ID] = c
 	go func() {
 		var established net.Conn
 		var err error
-		as(func() { established, err = servers[i].dial(host.WithServerName(ctx, serverName(out.Host)), "tcp", "") })
+		as(func() {
+			established, err = servers[i].dial(host.WithServerName(ctx, serverName(out.Host)), "tcp", to.String())
+		})
 		switch {
 		case err != nil:
 			p.post(wire.Input{Do: wire.InEnd, ID: out.ID, Error: "ECONNREFUSED"})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 )
 
@@ -17,10 +18,17 @@ type options struct {
 	Lease, MaxHold, MaxWork time.Duration
 	Permits                 int
 	Thresholds              lockinfo.Thresholds `json:",omitzero"`
+	Sentinel                sentinelOptions     `json:",omitzero"`
 
 	Quorum, Reentrant, BySections, SilentRelease, Claim bool
 
 	warnings []string // some may be empty
+}
+
+// sentinelOptions say where a project's settings expect Sentinel, and by which name they know the primary.
+type sentinelOptions struct {
+	Ports []int
+	Group string
 }
 
 // readOptions reads the adapter's options, whose names and units are those of its language.
@@ -30,6 +38,7 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 		"lease": &o.Lease, l.spell("max", "hold"): &o.MaxHold, l.spell("max", "work"): &o.MaxWork,
 		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim, "thresholds": &o.Thresholds,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
+		l.spell("sentinel", "ports"): &o.Sentinel.Ports, l.spell("sentinel", "group"): &o.Sentinel.Group,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		field, known := fields[name]
@@ -53,6 +62,9 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 	if o.Permits < 0 {
 		return o, fmt.Errorf("option permits is %d; write a number above 0", o.Permits)
 	}
+	if err := topology.CheckSentinelPorts(o.Sentinel.Ports); err != nil {
+		return o, fmt.Errorf("option %s: %w", l.spell("sentinel", "ports"), err)
+	}
 	return o, lockinfo.CheckAccept(o.Accept)
 }
 
@@ -74,6 +86,10 @@ func formOf(field any) string {
 	switch field.(type) {
 	case *[]string:
 		return "a list of strings"
+	case *[]int:
+		return "a list of whole numbers"
+	case *string:
+		return "a string"
 	case *bool:
 		return "a boolean"
 	}

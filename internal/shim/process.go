@@ -28,7 +28,7 @@ type process struct {
 	began time.Time
 
 	dispensable []string // see [description]
-	redirect    string   // see [language]
+	sentinel    sentinelOptions
 
 	running context.Context // its cause is the error of each call after the end
 	end     context.CancelCauseFunc
@@ -93,7 +93,7 @@ type result struct {
 }
 
 // processOf returns the process of the client that gets the settings. It starts that process if necessary.
-func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process, error) {
+func processOf(in *interpreter, e strategy.Env, dispensable []string, sentinel sentinelOptions) (*process, error) {
 	if p, known := processes.Load(e.Host); known {
 		return p.(*process), nil
 	}
@@ -104,7 +104,7 @@ func processOf(in *interpreter, e strategy.Env, dispensable []string) (*process,
 	}
 	p := &process{
 		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: dispensable,
-		redirect: in.language.redirect,
+		sentinel: sentinel,
 		conns:    map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]*loss{},
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())

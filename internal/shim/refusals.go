@@ -16,15 +16,15 @@ type refusal struct {
 	remedy string
 }
 
-const sentinelPort = 26379
-
 // refusalOf returns the refusal of an wire.OutRefused, or of an wire.OutDial to a port without a server.
 func (p *process) refusalOf(out wire.Output) refusal {
-	remedy := "if it is for Redis, let the adapter set your project's Redis address to " + p.redirect + ", or else let it replace that operation"
-	if out.Port == sentinelPort {
-		remedy = notSimulated("Sentinel")
-	}
+	remedy := "if it is for Redis, let the adapter set your project's Redis address to " + p.link.in.language.redirect + ", or else let it replace that operation"
 	if out.Port != 0 {
+		option := "the option " + p.link.in.language.spell("sentinel", "ports")
+		if p.isGo() {
+			option = "Strategy.SentinelPorts"
+		}
+		remedy = "if it is for Sentinel, list the port in " + option + "; " + remedy
 		return refusal{fmt.Sprintf("a connection to port %d", out.Port), out.Stack, remedy}
 	}
 	return refusal{limits.Cut(out.Error, limits.Message), out.Stack, remedy}

@@ -7,13 +7,9 @@ import (
 
 const saveAsUTF8 = "save the source file as UTF-8, without a byte order mark"
 
-func notSimulated(topology string) string {
-	return "Redis " + topology + " is not simulated, so let the adapter give the lock a client for one server, at env.host and env.port"
-}
-
 // remedies complete the errors with which compilers, interpreters and Redis clients reject a setup that simrun cannot run.
 var remedies = []struct{ symptom, remedy string }{
-	{`Cluster mode is not enabled`, notSimulated("Cluster")},
+	{`No master found for`, "name that group in the option sentinel_group"}, // only redis-py does not tell Sentinel the name
 	{`class file has wrong version|UnsupportedClassVersionError`, "the project needs a newer JDK, so set SIMRUN_JAVA to the program java of the one that builds it"},
 	{`unmappable character|illegal character: '\\u(feff|0000)|Non-UTF-8|'utf-8' codec can't decode|contain null bytes`, saveAsUTF8},
 }

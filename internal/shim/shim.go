@@ -147,7 +147,7 @@ func Parse(name string, described []byte) (strategy.Strategy, error) {
 			if e.Host == nil {
 				return nil, host.AbandonedError{Reason: name + " runs only in virtual time; for live mode, write a worker"}
 			}
-			p, err := processOf(in, e, d.Dispensable)
+			p, err := processOf(in, e, d.Dispensable, o.Sentinel)
 			if err != nil {
 				return nil, err
 			}

@@ -39,6 +39,9 @@ type Env struct {
 	// Replica is the client's pool for a read-only replica that lags by the scenario's
 	// replica-lag. In a scenario without a replica it equals Redis.
 	Replica *redis.Client
+	// SentinelAddr is the address of the simulated Sentinel, which knows Redis by any name. A Cluster client starts
+	// from Redis.Options().Addr instead. It is empty in live mode.
+	SentinelAddr string
 	// Dial connects the client to the server of [Strategy].Serve, whatever the address. It is
 	// nil for a strategy without Serve.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -124,6 +127,8 @@ type Strategy struct {
 	// too, and a clock jump reaches time.Now. The test takes several times as long. simrun chooses processes by
 	// itself for a lock that needs them, such as one with package variables.
 	Processes bool
+	// SentinelPorts are further ports at which any host is the simulated Sentinel, besides 26379 to 26381.
+	SentinelPorts []int
 }
 
 // Thresholds is what a service needs of its lock. Each time is from 1 ms to 24 h, or 0 if it is not to be checked.

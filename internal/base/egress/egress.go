@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/base/topology"
 )
 
 // Write is a write to a stream socket that has not happened yet.
@@ -21,8 +22,10 @@ type Write struct {
 	head []byte // the first bytes
 }
 
-// HasRedisPort reports whether the address has the usual port of Redis.
-func (w Write) HasRedisPort() bool { return w.port == 6379 }
+// HasRedisPort reports whether the address has the usual port of Redis or of Sentinel.
+func (w Write) HasRedisPort() bool {
+	return w.port == 6379 || topology.At(w.port, nil).Kind == topology.Sentinel
+}
 
 var (
 	command   = regexp.MustCompile(`^\*\d+\r\n(\$|$)`) // a client may write each line on its own

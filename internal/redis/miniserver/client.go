@@ -11,12 +11,20 @@ import (
 	"time"
 
 	mini "github.com/alicebob/miniredis/v2/server"
+
+	"github.com/lockchaos/simrun/internal/base/topology"
 )
 
 // Options configure one connection. All are optional.
 type Options struct {
 	Name   string // of the client, for the proof of a refusal
 	Exempt bool   // from refusals and from the finding that it uses another database
+	// Discovers says that the client can reach the addresses of package topology.
+	Discovers bool
+	Address   topology.Address // that the client has dialled
+	Group     string           // the only name in Sentinel's list of primaries
+	// Demoted makes the connection one to a former primary; see [Server.Demote].
+	Demoted func(proof string)
 	// Stretch lengthens a wait, so that no other connection's wait ends at the same instant.
 	Stretch func(time.Duration) time.Duration
 	// Handle gets each command in place of [Client.Do], with its name in lower case.
@@ -60,6 +68,8 @@ type Client struct {
 	demoted  *refusal // nil unless the connection has stayed with a former primary
 	inbox    []reply  // published messages that are not sent yet
 	after    []func() // run before the reply, without the mutex
+
+	readsReplica bool // it has sent READONLY
 }
 
 // Serve serves a connection in a new goroutine. Miniredis's own loop would cost a second
@@ -74,6 +84,9 @@ func (s *Server) Serve(conn net.Conn, o Options) {
 	c := &Client{Options: o, home: s.store.server, conn: conn, in: commandReader{from: conn}, done: make(chan struct{})}
 	c.server.Store(s)
 	c.use(0)
+	if o.Demoted != nil {
+		c.demote(o.Demoted)
+	}
 	c.peer = mini.NewPeer(bufio.NewWriter(c))
 	if c.Publish == nil {
 		c.Publish = func(message []byte) { _, _ = c.Write(message) }
@@ -87,6 +100,9 @@ func (s *Server) Serve(conn net.Conn, o Options) {
 // Disconnect ends all connections and refusals, and waits for the connections' goroutines.
 // The server can serve new connections afterwards.
 func (s *Server) Disconnect() {
+	if sentinel := s.sentinel.Load(); sentinel != nil {
+		sentinel.Disconnect()
+	}
 	s.mu.Lock()
 	clients := maps.Clone(s.clients)
 	for c := range clients {

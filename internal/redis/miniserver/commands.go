@@ -44,23 +44,22 @@ func (s *Server) identify(c *Client, q call) reply {
 func (s *Server) info(c *Client, q call) reply {
 	clients := fmt.Sprintf("# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n", len(s.clients), len(s.waiters))
 	stats := fmt.Sprintf("# Stats\r\ntotal_connections_received:%d\r\ntotal_commands_processed:%d\r\n", s.lastID, s.store.server.TotalCommands())
-	replicas := 0
-	if s.replica.Load() != nil {
-		replicas = 1
+	mode, clustered := "standalone", 0
+	if c.inCluster() {
+		mode, clustered = "cluster", 1
+	} else if s.monitored != nil {
+		mode = "sentinel"
 	}
-	role := "master"
-	if c.demoted != nil {
-		role, replicas = "slave", 0
+	server := fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:%s\r\nuptime_in_seconds:%d\r\n",
+		s.dialect.Release, mode, int(s.now.Sub(s.started).Seconds()))
+	sections := map[string]string{"": clients + stats, "clients": clients, "stats": stats, "replication": s.replication(c), "server": server}
+	if c.Address.IsNode() { // its client may check the role, or count the replicas
+		sections["persistence"] = "# Persistence\r\nloading:0\r\naof_enabled:0\r\n"
+		sections["cluster"] = fmt.Sprintf("# Cluster\r\ncluster_enabled:%d\r\n", clustered)
+		all := strings.Join([]string{server, clients, sections["persistence"], stats, sections["replication"], sections["cluster"]}, "\r\n")
+		sections[""], sections["default"], sections["all"], sections["everything"] = all, all, all, all
 	}
-	section, known := map[string]string{
-		"":            clients + stats,
-		"clients":     clients,
-		"stats":       stats,
-		"replication": fmt.Sprintf("# Replication\r\nrole:%s\r\nconnected_slaves:%d\r\n", role, replicas),
-		"server": fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:standalone\r\nuptime_in_seconds:%d\r\n",
-			s.dialect.Release, int(s.now.Sub(s.started).Seconds())),
-	}[strings.ToLower(strings.Join(q.args, " "))]
-	if known {
+	if section, known := sections[strings.ToLower(strings.Join(q.args, " "))]; known {
 		return bulk(section)
 	}
 	return s.pass(c, q)

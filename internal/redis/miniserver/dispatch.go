@@ -20,12 +20,17 @@ type call struct {
 func (s *Server) process(c *Client, name string, args []string) (r reply, w *waiter) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.catchUp(name)
+	s.catchUp()
 	if c.id == 0 {
 		s.lastID++
 		c.id = s.lastID
 	}
 	c.resp3, c.calls = c.Resp3(), c.calls[:0]
+	if s.monitored != nil {
+		if r = s.asSentinel(c, name, args); r != "" {
+			return r, nil
+		}
+	}
 	q := call{s.dialect.Lookup(name, args), args}
 	if r = s.reject(c, name, q); r != "" {
 		c.abort(name)
@@ -62,18 +67,22 @@ func (s *Server) reject(c *Client, name string, q call) reply {
 	switch {
 	case q.Command == nil && s.dialect.Lookup(name, nil) != nil:
 		return failure("ERR unknown subcommand '%.128s'. Try %s HELP.", q.args[0], strings.ToUpper(name))
+	case name == "sentinel" && c.Discovers:
+		s.lackTopology(NoSentinel)
+		return unknownCommand(name, q.args)
 	case q.Command == nil:
 		s.noteUnknown(name)
-		var quoted strings.Builder
-		for _, a := range q.args {
-			fmt.Fprintf(&quoted, "'%.128s' ", a)
-		}
-		return failure("ERR unknown command '%.128s', with args beginning with: %.256s", strings.ToUpper(name), &quoted)
+		return unknownCommand(name, q.args)
 	case !q.Takes(len(q.args)):
 		return wrongArity(q)
 	case c.tx != nil && q.Has(dialect.NoMulti):
 		return failure("ERR Command not allowed inside a transaction")
-	case len(s.refusals) == 0 && c.failing == nil && c.demoted == nil:
+	case c.inCluster():
+		if r := s.route(c, q); r != "" {
+			return r
+		}
+	}
+	if !s.mayRefuse(c) {
 		return ""
 	}
 	request := s.request(q)
@@ -185,6 +194,11 @@ func init() {
 		"rpoplpush lmove": (*Server).move,
 		"zinterstore zunionstore sinterstore sunionstore sdiffstore": (*Server).storeResult,
 
+		"cluster|slots cluster|shards cluster|nodes cluster|myid cluster|keyslot cluster|info": (*Server).cluster,
+		"readonly readwrite pubsub|shardnumsub":                                                (*Server).cluster,
+
+		"role":    (*Server).role,
+		"waitaof": (*Server).waitAOF,
 		"publish": (*Server).publish,
 		"select":  (*Server).selectDB,
 		"info":    (*Server).info,
@@ -195,6 +209,14 @@ func init() {
 			handlers[name] = h
 		}
 	}
+}
+
+func unknownCommand(name string, args []string) reply {
+	var quoted strings.Builder
+	for _, a := range args {
+		fmt.Fprintf(&quoted, "'%.128s' ", a)
+	}
+	return failure("ERR unknown command '%.128s', with args beginning with: %.256s", strings.ToUpper(name), &quoted)
 }
 
 func wrongArity(q call) reply {

@@ -10,7 +10,7 @@ import (
 // wait counts the replicas that have acknowledged the client's finished writes. That is the whole
 // answer in a transaction or a script, where WAIT cannot block and does not cover the writes beside it.
 func (s *Server) wait(c *Client, q call) reply {
-	if c.demoted != nil {
+	if c.follows() {
 		return failure("ERR WAIT cannot be used with replica instances.")
 	}
 	answer := s.pass(c, q) // checks the arguments
@@ -100,14 +100,18 @@ func (s *Server) Demote(met func(proof string)) (connections int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.clients {
-		if c.Exempt || c.demoted != nil {
+		if c.Exempt || c.follows() {
 			continue
 		}
 		connections++
-		c.demoted = &refusal{Refusal: dialect.Refusal{Error: "READONLY"}, fired: func(proof string) {
-			met(fmt.Sprintf("at the old primary, %s", proof))
-		}}
+		c.demote(met)
 	}
 	s.unblock()
 	return connections
+}
+
+func (c *Client) demote(met func(proof string)) {
+	c.demoted = &refusal{Refusal: dialect.Refusal{Error: "READONLY"}, fired: func(proof string) {
+		met(fmt.Sprintf("at the old primary, %s", proof))
+	}}
 }

@@ -45,6 +45,14 @@ func (s *Server) Lack(what string) {
 	}
 }
 
+// NoSentinel is the finding for a client that sends SENTINEL to Redis.
+const NoSentinel = "the client takes Redis for a Sentinel; give it the simulated Sentinel, at port 26379"
+
+// lackTopology is like [Server.Lack] for a whole sentence. Live mode would not help, because it has no Sentinel.
+func (s *Server) lackTopology(finding string) {
+	cmp.Or(s.primary, s.successor, s).lack.CompareAndSwap(nil, &harm{check.Lacking, finding})
+}
+
 // lacks notes a lack and returns it as an error.
 func (s *Server) lacks(what string) reply {
 	s.Lack(what)

@@ -5,38 +5,90 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
+
+type publication struct{ channel, text string }
 
 // publish queues a message for each subscription that matches. Miniredis would send them from
 // goroutines of its own, in an order that no seed decides.
 func (s *Server) publish(c *Client, q call) reply {
-	channel, message := q.args[0], q.args[1]
-	var receivers []*Client
+	p := publication{q.args[0], q.args[1]}
 	var n int64
-	for to := range s.clients {
-		if c.demoted != nil && to.demoted == nil { // a replica sends nothing to its primary
+	for _, to := range s.subscribers() {
+		sameRole := c.follows() == to.follows()
+		if c.follows() && !sameRole && !c.inCluster() { // a replica sends nothing to its primary
 			continue
 		}
-		had := len(to.inbox)
-		if to.channels["subscribe "+channel] {
-			to.inbox = append(to.inbox, to.pushOf("message", channel, message))
+		queued := to.queue(p)
+		if queued > 0 {
+			c.receivers = append(c.receivers, to)
 		}
-		for _, name := range slices.Sorted(maps.Keys(to.channels)) {
-			if pattern, is := strings.CutPrefix(name, "psubscribe "); is && matches(pattern, channel) {
-				to.inbox = append(to.inbox, to.pushOf("pmessage", pattern, channel, message))
-			}
-		}
-		if len(to.inbox) > had {
-			receivers = append(receivers, to)
-		}
-		if (c.demoted == nil) == (to.demoted == nil) { // a server counts only its own subscribers
-			n += int64(len(to.inbox) - had)
+		if sameRole { // a server counts only its own subscribers
+			n += int64(queued)
 		}
 	}
-	slices.SortFunc(receivers, func(a, b *Client) int { return cmp.Compare(a.id, b.id) })
-	c.receivers = append(c.receivers, receivers...)
 	s.writers = append(s.writers, c) // Redis replicates each message
+	s.relay(p)
 	return integer(n)
+}
+
+// subscribers returns the clients that have subscriptions, oldest first.
+func (s *Server) subscribers() (clients []*Client) {
+	for c := range s.clients {
+		if len(c.channels) > 0 {
+			clients = append(clients, c)
+		}
+	}
+	slices.SortFunc(clients, func(a, b *Client) int { return cmp.Compare(a.id, b.id) })
+	return clients
+}
+
+// queue adds a message to the inbox for each subscription that matches, and returns their number.
+func (c *Client) queue(p publication) int {
+	had := len(c.inbox)
+	if c.channels["subscribe "+p.channel] {
+		c.inbox = append(c.inbox, c.pushOf("message", p.channel, p.text))
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.channels)) {
+		if pattern, is := strings.CutPrefix(name, "psubscribe "); is && matches(pattern, p.channel) {
+			c.inbox = append(c.inbox, c.pushOf("pmessage", pattern, p.channel, p.text))
+		}
+	}
+	return len(c.inbox) - had
+}
+
+// relay passes a message on to the follower's subscribers, as late as the writes before it.
+func (s *Server) relay(p publication) {
+	if s.follower == nil {
+		return
+	}
+	s.relayed = append(s.relayed, p)
+	takeOldest := func() (oldest []publication) { // the timers of one instant fire in any order
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		oldest, s.relayed = s.relayed[:1], s.relayed[1:]
+		return oldest
+	}
+	lag, _ := s.Lag()
+	time.AfterFunc(lag, func() { s.follower.broadcast(takeOldest) })
+}
+
+// broadcast sends messages that come from no client. It calls compose with the mutex held.
+func (s *Server) broadcast(compose func() []publication) {
+	s.broadcasting.Lock()
+	defer s.broadcasting.Unlock()
+	s.mu.Lock()
+	subscribers := s.subscribers()
+	for _, p := range compose() {
+		for _, c := range subscribers {
+			c.queue(p)
+		}
+	}
+	s.mu.Unlock()
+	for _, c := range subscribers {
+		c.deliver()
+	}
 }
 
 // pushOf encodes a published message in the client's protocol.

@@ -46,12 +46,20 @@ func (s *Server) request(q call) dialect.Request {
 	return request
 }
 
+func (s *Server) mayRefuse(c *Client) bool {
+	return len(s.refusals) > 0 || c.failing != nil || c.follows()
+}
+
 // refuse returns the error with which a request is refused, or "".
 func (s *Server) refuse(c *Client, q dialect.Request) reply {
-	if c.Exempt || len(s.refusals) == 0 && c.demoted == nil && c.failing == nil {
+	if c.Exempt || !s.mayRefuse(c) {
 		return ""
 	}
-	for _, r := range slices.Concat(s.refusals, []*refusal{c.demoted, c.failing}) {
+	ofNode := s.refusals
+	if c.atReplica() {
+		ofNode = []*refusal{{Refusal: dialect.Refusal{Error: "READONLY"}}}
+	}
+	for _, r := range slices.Concat(ofNode, []*refusal{c.demoted, c.failing}) {
 		if r == nil || r.call > 0 {
 			continue
 		}
@@ -63,11 +71,13 @@ func (s *Server) refuse(c *Client, q dialect.Request) reply {
 }
 
 // hit reports the first refused command, and returns the error.
-func (r *refusal) hit(c *Client, what, text string) reply {
+func (r *refusal) hit(c *Client, what, text string) reply { return r.hitAs(r.Error, c, what, text) }
+
+func (r *refusal) hitAs(code string, c *Client, what, text string) reply {
 	c.refused = true
 	if fired := r.fired; fired != nil {
 		r.fired = nil
-		proof := fmt.Sprintf("%s of client %s answered with %s and not applied", what, c.Name, r.Error)
+		proof := fmt.Sprintf("%s of client %s answered with %s and not applied", what, c.Name, code)
 		c.after = append(c.after, func() { fired(proof) })
 	}
 	return failure("%s", text)

@@ -3,7 +3,6 @@ package miniserver
 import (
 	"fmt"
 	"maps"
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
@@ -118,6 +117,13 @@ func (s *Server) Replicate(lag time.Duration) {
 	s.replica.Store(newReplica(lag, time.Now(), take(s.Mini, s.tick())))
 }
 
+// EnsureReplica gives the server a replica without lag, unless it has one.
+func (s *Server) EnsureReplica() {
+	if s.replica.Load() == nil {
+		s.Replicate(0)
+	}
+}
+
 // Lag returns the replica's lag, if there is a replica.
 func (s *Server) Lag() (lag time.Duration, ok bool) {
 	if r := s.replica.Load(); r != nil {
@@ -151,6 +157,7 @@ func (s *Server) Promote() (lag time.Duration, loss Loss, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.replica.Swap(nil)
+	s.failovers.Add(1)
 	s.boot()
 	held, loss := r.promote(time.Now(), s.now, take(s.Mini, s.now))
 	if err := held.restore(s.Mini, s.now); err != nil {
@@ -163,17 +170,16 @@ func (s *Server) Promote() (lag time.Duration, loss Loss, err error) {
 // [Server.Replicate], and before s gets a command.
 func (s *Server) Follow(primary *Server) {
 	s.primary, s.dialect = primary, primary.dialect
-	primary.replica.Load().steady = true
+	primary.mu.Lock()
+	primary.follower, primary.replica.Load().steady = s, true
+	primary.mu.Unlock()
 	s.Refuse(dialect.Refusal{Error: "READONLY"}, nil)
 }
 
 // catchUp loads what has reached the replica, before a command. The mutex is held.
-func (s *Server) catchUp(command string) {
+func (s *Server) catchUp() {
 	if s.primary == nil {
 		return
-	}
-	if strings.HasSuffix(command, "subscribe") {
-		s.Lack("subscriptions at a replica")
 	}
 	s.primary.mu.Lock()
 	defer s.primary.mu.Unlock()

@@ -102,6 +102,17 @@ func array[T any](items []T, element func(T) reply) reply {
 	return reply(b)
 }
 
+func list(elements ...reply) reply { return array(elements, func(r reply) reply { return r }) }
+
+// mapOf encodes keys and their values in the client's protocol.
+func (c *Client) mapOf(pairs ...reply) reply {
+	if !c.resp3 {
+		return list(pairs...)
+	}
+	_, elements, _ := strings.Cut(string(list(pairs...)), "\r\n")
+	return reply(fmt.Sprintf("%%%d\r\n%s", len(pairs)/2, elements))
+}
+
 func (r reply) failed() bool { return strings.HasPrefix(string(r), "-") }
 
 func (r reply) isNull() bool { return r == nullBulk || r == nullArray || r == nullResp3 }

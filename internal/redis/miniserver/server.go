@@ -1,6 +1,6 @@
 // Package miniserver makes miniredis behave like Redis, for the virtual and the live world.
 // Miniredis holds the data and applies plain commands. This package adds the clock, restarts,
-// a replica, refusals, transactions, scripts, blocking and newer commands.
+// a replica, Sentinel, a Cluster of one shard, refusals, transactions, scripts, blocking and newer commands.
 //
 // The replica is a series of snapshots of the watched database. It has no streams or HyperLogLogs,
 // because locks do not use them.
@@ -61,6 +61,15 @@ type Server struct {
 	primary *Server                 // set by Follow; it gets the findings of both servers
 
 	successor *Server // of the old primary that Split has made; it gets the findings too
+
+	follower     *Server       // the server that has called Follow, or nil
+	relayed      []publication // on their way to the follower, oldest first
+	broadcasting sync.Mutex    // keeps broadcasts apart; taken before mu
+
+	failovers atomic.Int64
+	sentinel  atomic.Pointer[Server] // nil until a client needs it
+	monitored *Server                // set if this server is a Sentinel
+	asked     []string               // the groups that clients have asked this Sentinel about
 
 	harm, lack atomic.Pointer[harm] // set by SetHarm and Lack
 	harmed     chan struct{}

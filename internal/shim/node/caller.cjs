@@ -36,8 +36,8 @@ const failure = (error) => ({ error: describe(error), network: isNetworkError(er
 const isRefusal = (result) => result === false || result === 0;
 
 /** @param {Message} settings */
-function envOf({ host, ports, replica, db, key, owner, lease, renew, quorum }) {
-  const env = { host, port: ports[0], replicaPort: replica, db, url: `redis://${host}:${ports[0]}/${db}`, key, owner, lease: Math.round(lease), renew: Math.round(renew) };
+function envOf({ host, ports, replica, sentinel, db, key, owner, lease, renew, quorum }) {
+  const env = { host, port: ports[0], replicaPort: replica, sentinelPort: sentinel, db, url: `redis://${host}:${ports[0]}/${db}`, key, owner, lease: Math.round(lease), renew: Math.round(renew) };
   const get = () => (quorum ? [...ports] : misused("env.ports is for a lock that needs a majority of servers; export options = { quorum: true }"));
   return Object.defineProperty(env, "ports", { get });
 }

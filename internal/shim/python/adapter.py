@@ -16,7 +16,7 @@ from . import exceptions, frames, link, network, scheduler
 from .caller import AsyncCaller, Caller, complete, failure
 
 MODULE = "simrun_adapter"
-FIRST_PORT = network.REDIS_PORTS[0]
+FIRST_PORT = network.FIRST_PORT
 
 _callers: dict[int, Caller] = {}
 _first_calls: collections.deque[link.Message] = collections.deque()  # up to the one for the first lock
@@ -35,6 +35,7 @@ class Env:
     def __init__(self, settings: Callable[[], link.Message], db: int = 0) -> None:
         self._settings = settings
         self.host, self.port, self.db = network.ADDRESS, FIRST_PORT, db
+        self.sentinel_port = network.SENTINEL_PORT
         self.url = f"redis://{self.host}:{self.port}/{self.db}"
 
     key = property(lambda self: self._settings()["key"])
@@ -117,6 +118,8 @@ def main(path: str) -> None:
         link.misused("the function make_lock(env) is missing; simrun new lock.py writes an example")
     if not isinstance(_options, dict):
         link.misused("options must be a dict")
+    if isinstance(sentinel_ports := _options.get("sentinel_ports"), list):  # simrun rejects any other value
+        network.ports += sentinel_ports
     _build(1, _first_new, Env(lambda: _first_new()["env"]))
 
 

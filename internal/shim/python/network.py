@@ -14,9 +14,11 @@ from typing import Any
 from . import identity, link, scheduler
 
 ADDRESS = "255.255.255.255"
-REDIS_PORTS = range(6379, 6400)  # simrun knows which of them have a server
+FIRST_PORT, SENTINEL_PORT = 6379, 26379
 FIRST_DESCRIPTOR = 1 << 20  # no real file has such a number
 
+# Those of Redis, of Sentinel, and of the nodes in package topology. simrun knows which of them have a server.
+ports: list[object] = [*range(FIRST_PORT, 6400), *range(SENTINEL_PORT, 26382), *range(46400, 46600)]
 sockets: dict[int, "Socket"] = {}
 _descriptors = itertools.count(FIRST_DESCRIPTOR)
 last_error_reply = ""  # redis-py removes the first word, which says what kind of error it is
@@ -73,7 +75,7 @@ class Socket:
             return
         if not isinstance(address, tuple):
             link.refuse("a Unix socket", errno.ECONNREFUSED)
-        if address[1] not in REDIS_PORTS:
+        if address[1] not in ports:
             port = int(address[1]) if address[1] in range(1 << 16) else 0  # the lock may pass anything
             link.refuse(f"a connection to port {address[1]}", errno.ECONNREFUSED, port)
         link.before_dependence()

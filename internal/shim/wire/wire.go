@@ -67,15 +67,16 @@ type Machine struct {
 
 // Env is what the adapter gets to build a lock. Times are in the language's unit.
 type Env struct {
-	Host    string  `json:"host"`
-	Ports   []int   `json:"ports"`
-	Replica int     `json:"replica"`
-	DB      int     `json:"db"`
-	Key     string  `json:"key"`
-	Owner   string  `json:"owner"`
-	Lease   float64 `json:"lease"`
-	Renew   float64 `json:"renew"`
-	Quorum  bool    `json:"quorum"`
+	Host     string  `json:"host"`
+	Ports    []int   `json:"ports"`
+	Replica  int     `json:"replica"`
+	Sentinel int     `json:"sentinel"`
+	DB       int     `json:"db"`
+	Key      string  `json:"key"`
+	Owner    string  `json:"owner"`
+	Lease    float64 `json:"lease"`
+	Renew    float64 `json:"renew"`
+	Quorum   bool    `json:"quorum"`
 
 	Go *GoEnv `json:"go,omitempty"`
 }

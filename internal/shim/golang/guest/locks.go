@@ -15,6 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/shim/wire"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/internal/strategy/lockers"
@@ -86,8 +87,9 @@ func newLock(id int, given *wire.Env) wire.Output {
 	e := adapter.Env{
 		Key: given.Key, Owner: given.Owner, Lease: time.Duration(given.Lease), Renew: time.Duration(given.Renew),
 		Cap: given.Go.Cap, Depth: given.Go.Depth, Now: time.Now, Jitter: rand.New(rand.NewPCG(given.Go.Seed, 0)).Float64,
-		Transact: func(string, func(*any)) { abandon(needsBubble) },
-		Violated: func(string, string, ...any) { abandon(needsBubble) },
+		SentinelAddr: net.JoinHostPort(given.Host, strconv.Itoa(given.Sentinel)),
+		Transact:     func(string, func(*any)) { abandon(needsBubble) },
+		Violated:     func(string, string, ...any) { abandon(needsBubble) },
 	}
 	for _, port := range given.Ports {
 		e.Servers = append(e.Servers, clientAt(port, given))
@@ -128,7 +130,9 @@ func clientAt(port int, e *wire.Env) *redis.Client {
 			MinRetryBackoff: time.Nanosecond, MaxRetryBackoff: time.Nanosecond, ReadBufferSize: 1 << 10,
 			DialTimeout: e.Go.DialTimeout, ReadTimeout: e.Go.ReadTimeout, ContextTimeoutEnabled: e.Go.ContextTimeouts, PoolSize: e.Go.PoolSize,
 			MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
-			Dialer:                   func(ctx context.Context, _, _ string) (net.Conn, error) { return connect(ctx, e.Host, port) },
+			Dialer: func(ctx context.Context, _, address string) (net.Conn, error) {
+				return connect(ctx, e.Host, cmp.Or(topology.Parse(address, served.SentinelPorts).Port(), port))
+			},
 		})
 	}
 	return clients[port]

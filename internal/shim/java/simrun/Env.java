@@ -45,6 +45,11 @@ public final class Env {
         return Json.integer(settings, "replica");
     }
 
+    /** Returns the port of the simulated Sentinel. */
+    public int sentinelPort() {
+        return Json.integer(settings, "sentinel");
+    }
+
     /** Returns the lock's key. */
     public String key() {
         return (String) settings.get("key");

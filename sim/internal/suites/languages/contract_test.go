@@ -130,14 +130,11 @@ func TestARefusalIsExcusedOnlyAtItsLine(t *testing.T) {
 func TestASetupThatCannotRunHasARemedy(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
-	const cluster, sentinel, encoding = "Redis Cluster is not simulated", "Redis Sentinel is not simulated", "as UTF-8"
+	const sentinel, encoding = "at port 26379", "as UTF-8"
 	eachStatement(t, []statement{
-		{".py", `redis.RedisCluster("255.255.255.255").get("key")`, cluster},
-		{".py", `redis.Sentinel([("255.255.255.255", 26379)]).discover_master("main")`, sentinel},
+		{".py", `redis.Sentinel([("255.255.255.255", 26379)]).discover_master("main")`, "sentinel_group"},
 		{".py", "'caf\xe9'", encoding},
-		{".cjs", `await new Redis.Cluster([{ host: "255.255.255.255" }]).get("key")`, cluster},
 		{".cjs", `await new Redis({ sentinels: [{ host: "255.255.255.255", port: 6379 }], name: "main" }).get("key")`, sentinel},
-		{".java", `new JedisCluster(new HostAndPort(env.host(), env.port())).get("key")`, cluster},
 		{".java", "String caf\xe9", encoding},
 	}, func(t *testing.T, s statement) {
 		if printed, code := call(t, t.TempDir(), "sweep-tiny", "-seed", "1", "-strategy", s.adapter(t)); code != exitUsage || !strings.Contains(printed, s.want) {

@@ -3,9 +3,12 @@ package virtual
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/topology"
+	"github.com/lockchaos/simrun/internal/redis/miniserver"
 )
 
 func (w view) Replicate(lag time.Duration) error {
@@ -19,9 +22,7 @@ func (w view) Replicate(lag time.Duration) error {
 }
 
 func (w view) EnsureReplica() error {
-	if _, ok := w.redis.mini.Lag(); !ok {
-		w.redis.mini.Replicate(0)
-	}
+	w.redis.mini.EnsureReplica()
 	return nil
 }
 
@@ -33,7 +34,10 @@ func (w view) StallReplica() (func(), string, error) {
 }
 
 func (w view) Promote() (string, error) {
-	return w.promote(func() string { return fmt.Sprintf("Redis is dead, %d connections closed", w.hangUp()) })
+	return w.promote(func() string {
+		w.leaveBehind(nil)
+		return fmt.Sprintf("Redis is dead, %d connections closed", w.hangUp())
+	})
 }
 
 func (w view) Demote(hangs bool, met func(string)) (string, error) {
@@ -41,27 +45,61 @@ func (w view) Demote(hangs bool, met func(string)) (string, error) {
 		if hangs {
 			return fmt.Sprintf("Redis hangs with %d open connections", w.abandon(met))
 		}
-		for _, c := range connectionsOf(w.serverPools()) {
+		w.leaveBehind(w.asReplica(met))
+		for _, c := range w.primaryConns() {
 			c.obstacles.add(w.firing, refusals)
 		}
 		return fmt.Sprintf("Redis is read-only, with %d open connections", w.redis.mini.Demote(met))
 	})
 }
 
+// asReplica serves a new connection to a former primary that follows its successor.
+func (w view) asReplica(met func(string)) func(*conn, miniserver.Options) {
+	return func(c *conn, o miniserver.Options) {
+		c.obstacles.add(w.firing, refusals)
+		o.Demoted = met
+		w.redis.mini.Serve(serverEnd{c.far, c}, o)
+	}
+}
+
 func (w view) Split(d time.Duration, met func(string)) (string, error) {
 	var failure error
 	proof, err := w.promote(func() string {
-		var n int
-		n, failure = w.redis.mini.Split()
-		w.closeLater(d, met)
+		old, n, err := w.redis.mini.Split()
+		if failure = err; err != nil {
+			return ""
+		}
+		w.keepServing(old, d, met)
+		if redirected := w.redis.mini.Demote(met); redirected > 0 {
+			return fmt.Sprintf("Redis hands its slots over, and redirects %d open connections", redirected)
+		}
 		return fmt.Sprintf("Redis goes on as a second primary, with %d open connections", n)
 	})
 	return proof, cmp.Or(err, failure)
 }
 
-// closeLater resets the present connections after d, as Sentinel does when it demotes their server.
-func (w view) closeLater(d time.Duration, met func(string)) {
-	old := connectionsOf(w.serverPools())
+// keepServing lets the old primary serve its connections and its address for d. A node of a Cluster is a replica at once.
+func (w view) keepServing(old *miniserver.Server, d time.Duration, met func(string)) {
+	inCluster := func(c *conn) bool { return c.address.Kind == topology.Cluster }
+	for _, c := range w.primaryConns() {
+		if inCluster(c) {
+			c.obstacles.add(w.firing, refusals)
+		}
+	}
+	w.closeLater(d, met, slices.DeleteFunc(w.primaryConns(), inCluster)...)
+	end := time.Now().Add(d)
+	w.leaveBehind(func(c *conn, o miniserver.Options) {
+		if inCluster(c) || !time.Now().Before(end) {
+			w.asReplica(met)(c, o)
+			return
+		}
+		w.closeLater(o.Stretch(time.Until(end)), met, c)
+		old.Serve(serverEnd{c.far, c}, o)
+	})
+}
+
+// closeLater resets connections after d, as Sentinel does when it demotes their server.
+func (w view) closeLater(d time.Duration, met func(string), old ...*conn) {
 	for _, c := range old { // their replies say nothing about the new primary
 		c.obstacles.add(w.firing, toClient)
 	}
@@ -95,22 +133,28 @@ func (w view) promote(retire func() string) (string, error) {
 	}
 	r.mini.Replicate(lag)
 	r.watch.Replaced()
+	r.announceFailover()
 	return fmt.Sprintf("%s; its replica, %v behind, has taken its place: %s", retired, lag, loss), nil
 }
 
 // abandon leaves all connections open only at their clients, and returns how many those are.
 func (w view) abandon(met func(string)) (n int) {
 	w.redis.endHalfOpen(func(h *halfOpen) bool { return h.atRedis })
-	for _, p := range w.serverPools() {
-		for _, c := range p.connections() {
-			if c.half.Load() == nil && c.far.Open() {
-				n++
-				c.hung.Store(&met)
-				breakConns(w.firing, c)
-				c.leaveHalfOpen(chaos.Message{Open: chaos.AtClient})
-			}
+	hang := func(c *conn) {
+		c.hung.Store(&met)
+		breakConns(w.firing, c)
+		c.leaveHalfOpen(chaos.Message{Open: chaos.AtClient})
+	}
+	for _, c := range w.primaryConns() {
+		if c.half.Load() == nil && c.far.Open() {
+			n++
+			hang(c)
 		}
 	}
+	w.leaveBehind(func(c *conn, o miniserver.Options) { // its kernel still accepts connections
+		hang(c)
+		w.redis.mini.Serve(serverEnd{c.far, c}, o)
+	})
 	w.redis.cut() // commands may still be on their way from clients that have closed
 	return n
 }

@@ -142,7 +142,7 @@ func (w view) KillConnections(client string) (string, error) {
 
 func (w view) HoldCommands() (func(), string, error) {
 	w.redis.hold.Stop()
-	remove := w.redis.obstacles.add(w.firing, toServer, connectionsOf(w.serverPools())...)
+	remove := w.redis.obstacles.add(w.firing, toServer, w.primaryConns()...)
 	return endAndRemove(w.redis.hold.Open, remove), w.serverName() + " takes commands and applies none", nil
 }
 
@@ -225,11 +225,11 @@ func (w view) Restart(keepData bool) (start func(), proof string, err error) {
 // hangUp closes all connections at Redis's end and returns how many were open. Replies in flight
 // still arrive.
 func (w view) hangUp() int {
-	breakConns(w.firing, connectionsOf(w.serverPools())...)
+	breakConns(w.firing, w.primaryConns()...)
 	n := w.redis.cut()
 	w.redis.endHalfOpen(anyHalf)
 	for _, p := range w.serverPools() {
-		for _, c := range p.takeConns() {
+		for _, c := range p.takePrimaryConns() {
 			_ = c.far.Close()
 		}
 	}

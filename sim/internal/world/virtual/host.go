@@ -83,7 +83,7 @@ func (h processHost) Abandon(reason string) {
 // checkServerName ends the run as unknown if the lock's key is behind two host names. Both reach one simulated
 // server, but nothing says whether they are one in production.
 func (c *conn) checkServerName() {
-	if c.serverName == "" {
+	if c.serverName == "" || c.address.IsNode() {
 		return
 	}
 	c.srv.firstName.CompareAndSwap(nil, &c.serverName)

@@ -54,13 +54,19 @@ func (w *world) kept() []string {
 // connectTwin connects a neighbour in another database. Neither the history, nor the key's observers,
 // nor the faults of the network see that connection.
 func (l *pool) connectTwin(id string, up, down int64) net.Conn {
-	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Stopped: l.client.Stop.IsStopped, Expired: l.wakesLate(id)}
-	far := memnet.End{Send: l.latency(id + " down"), Slot: down}
-	c := &conn{srv: l.server, process: l.client, id: id, slot: up}
-	c.near, c.far = memnet.Pipe(near, far)
+	c, near := l.unwatchedConn(id, up, down)
 	l.mu.Lock()
 	l.conns = append(l.conns, c)
 	l.mu.Unlock()
 	l.server.mini.Serve(c.far, miniserver.Options{Exempt: true, Stretch: func(d time.Duration) time.Duration { return memnet.Stretch(d, up) }})
-	return skipsPings{afterContext{c.near}, near.Stopped}
+	return near
+}
+
+// unwatchedConn returns a connection without toxics and events, and its client's end.
+func (l *pool) unwatchedConn(id string, up, down int64) (*conn, net.Conn) {
+	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Stopped: l.client.Stop.IsStopped, Expired: l.wakesLate(id)}
+	far := memnet.End{Send: l.latency(id + " down"), Slot: down}
+	c := &conn{srv: l.server, process: l.client, id: id, slot: up}
+	c.near, c.far = memnet.Pipe(near, far)
+	return c, skipsPings{afterContext{c.near}, near.Stopped}
 }

@@ -73,6 +73,9 @@ func (w pausedWrites) Write(b []byte) (int, error) {
 
 // obstructions returns the firings that obstruct a leg of the connection's requests.
 func (c *conn) obstructions(l leg) []int {
+	if c.atReplica() {
+		return slices.Concat(c.obstacles.on(l), c.process.obstacles.on(l))
+	}
 	return slices.Concat(c.obstacles.on(l), c.process.obstacles.on(l), c.srv.obstacles.on(l))
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -14,6 +15,8 @@ import (
 	"github.com/redis/go-redis/v9/maintnotifications"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/base/topology"
+	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
@@ -22,7 +25,7 @@ import (
 // unreachable is the Redis address that clients get. TCP never connects to a broadcast address
 // (RFC 1122, 4.2.3.10), so a library that bypasses the client's dialer fails at once and never
 // reaches a real server. A host name would cause a DNS lookup.
-const unreachable = "255.255.255.255:6379"
+const unreachable = topology.Host + ":6379"
 
 // readBuffer replaces go-redis's 32 KiB, because replies are short. The write buffer keeps its
 // size, because it decides which commands share a message.
@@ -40,8 +43,9 @@ type pool struct {
 	dialed atomic.Int64 // connections so far
 	closed atomic.Bool  // the process has closed rdb
 
-	mu    sync.Mutex
-	conns []*conn
+	mu        sync.Mutex
+	conns     []*conn
+	sentinels []*conn
 }
 
 func newPool(p *process, r *redisServer, database int) *pool {
@@ -69,7 +73,7 @@ func newPool(p *process, r *redisServer, database int) *pool {
 		ReadBufferSize:           readBuffer,
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 		Limiter:                  &l.dead,
-		Dialer:                   func(ctx context.Context, _, _ string) (net.Conn, error) { return l.dial(ctx) },
+		Dialer:                   l.dialAddress,
 	})
 	l.rdb.AddHook(orderHook{l})
 	return l
@@ -84,7 +88,7 @@ func (l *pool) mayHaveWaited() bool {
 
 // dial opens a connection to the server. In each direction the latency comes before the
 // toxics: they may split or join messages, which must not change the number of draws.
-func (l *pool) dial(ctx context.Context) (net.Conn, error) {
+func (l *pool) dial(ctx context.Context, a topology.Address) (net.Conn, error) {
 	l.awaitOrder(ctx, dials)
 	if err := l.mayDial(ctx); err != nil {
 		return nil, err
@@ -93,14 +97,17 @@ func (l *pool) dial(ctx context.Context) (net.Conn, error) {
 	id := fmt.Sprintf("%s#%d", l.name, n)
 	up, down := l.slots(n)
 	failed := l.recordDial(id)
-	if firings, err := l.handshake(ctx, l.latency(id+" handshake"), up, down); err != nil {
+	if firings, err := l.handshake(ctx, a, l.latency(id+" handshake"), up, down); err != nil {
 		failed(err, firings)
 		return nil, err
+	}
+	if a.Kind == topology.Sentinel {
+		return l.connectSentinel(miniserver.Options{Address: a, Group: topology.Group(ctx)}, id, up, down)
 	}
 	if l.rdb.Options().DB != 0 {
 		return l.connectTwin(id, up, down), nil
 	}
-	c := &conn{srv: l.server, process: l.client, dial: int(n), client: l.client.Name, id: id, slot: up, serverName: host.ServerName(ctx)}
+	c := &conn{srv: l.server, process: l.client, dial: int(n), client: l.client.Name, id: id, slot: up, address: a, serverName: host.ServerName(ctx)}
 	near := memnet.End{Send: l.latency(id + " up"), Slot: up, Ready: l.pass, Expired: l.wakesLate(id)}
 	near.Stopped, near.OnWrite, near.OnRead, near.OnError = l.client.Stop.IsStopped, c.sends, c.receives, c.fails
 	far := memnet.End{Send: l.latency(id + " down"), Slot: down, OnWrite: c.replied}
@@ -175,19 +182,21 @@ func (l *pool) mayDial(ctx context.Context) error {
 }
 
 // handshake takes one round trip, as in TCP, whether the server accepts or refuses. A refusal comes with its faults.
-func (l *pool) handshake(ctx context.Context, latency memnet.Latency, up, down int64) (firings []int, err error) {
-	refused, faults := false, l.server.obstacles.on(toServer)
+func (l *pool) handshake(ctx context.Context, a topology.Address, latency memnet.Latency, up, down int64) (firings []int, err error) {
+	refused := false
+	_, faults := l.server.refuses(a)
 	for _, slot := range [...]int64{up, down} {
 		if within(memnet.Stretch(latency(), slot), ctx.Done(), nil) {
 			break
 		}
-		refused = refused || l.server.down.Load()
+		isDown, _ := l.server.refuses(a)
+		refused = refused || isDown
 	}
 	if err := l.mayDial(ctx); err != nil {
 		return nil, err
 	}
-	if refused || l.server.down.Load() {
-		return append(faults, l.server.obstacles.on(toServer)...), fmt.Errorf("dial: %w", syscall.ECONNREFUSED)
+	if isDown, later := l.server.refuses(a); refused || isDown {
+		return append(faults, later...), fmt.Errorf("dial: %w", syscall.ECONNREFUSED)
 	}
 	return nil, nil
 }
@@ -237,6 +246,15 @@ func (l *pool) takeConns() []*conn {
 	return conns
 }
 
+// takePrimaryConns is like takeConns, but leaves the connections to the replica.
+func (l *pool) takePrimaryConns() (taken []*conn) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	taken = slices.DeleteFunc(slices.Clone(l.conns), (*conn).atReplica)
+	l.conns = slices.DeleteFunc(slices.Clone(l.conns), func(c *conn) bool { return !c.atReplica() })
+	return taken
+}
+
 // reset cuts all connections and returns how many were open.
 func (l *pool) reset() (open int) {
 	for _, c := range l.takeConns() {
@@ -249,7 +267,10 @@ func (l *pool) reset() (open int) {
 
 // close closes the sockets of a dead process, as the kernel would.
 func (l *pool) close() {
-	for _, c := range l.connections() {
+	l.mu.Lock()
+	conns := slices.Concat(l.conns, l.sentinels)
+	l.mu.Unlock()
+	for _, c := range conns {
 		c.near.Die()
 	}
 }

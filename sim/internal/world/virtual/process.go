@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -30,8 +31,9 @@ type process struct {
 	pools     []*pool   // one for each server, in their order, then for the replica; then those of a twin
 	drivers   []*driver // one for each thread, and then for each neighbour
 
-	interpreted bool // a shim runs its lock
-	began       time.Time
+	interpreted   bool // a shim runs its lock
+	began         time.Time
+	sentinelPorts []int // see [strategy.Strategy]
 
 	running context.Context // ends with a crash, or when the world is taken down
 	end     context.CancelFunc
@@ -49,7 +51,7 @@ func (p *process) crash() {
 // addProcess adds a process whose threads have no locks yet.
 func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
 	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, clock: new(wallClock), began: time.Now()}
-	p.interpreted = w.Strategy.HasShim()
+	p.interpreted, p.sentinelPorts = w.Strategy.HasShim(), w.Strategy.SentinelPorts
 	p.running, p.end = context.WithCancel(context.Background())
 	var clients []*redis.Client
 	servers := w.reachable()
@@ -81,6 +83,9 @@ func (w *world) addDriver(p *process, clients []*redis.Client) *driver {
 
 // makeLocks gives each thread of the processes its lock.
 func (w *world) makeLocks(processes []*process) error {
+	if err := topology.CheckSentinelPorts(w.Strategy.SentinelPorts); err != nil {
+		return fmt.Errorf("in SentinelPorts, %w", err)
+	}
 	s, c := w.Scenario, w.Scenario.Client
 	for _, p := range processes {
 		plan := engine.LockPlan{
@@ -90,6 +95,7 @@ func (w *world) makeLocks(processes []*process) error {
 			Jitter: func(_ int, suffix string) *rand.Rand { return engine.Generator(w.Seed, "lock "+p.ID()+suffix) },
 		}
 		plan.Env.Now, plan.Env.Host = w.nowOf(p), processHost{w, p}
+		plan.Env.SentinelAddr = topology.Address{Kind: topology.Sentinel}.String()
 		w.offerApplication(p, &plan.Env)
 		if w.Strategy.Serve != nil {
 			plan.Env.Dial = p.pools[0].rdb.Options().Dialer

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
@@ -51,6 +52,9 @@ type redisServer struct {
 	down      atomic.Bool  // refuses connections
 	hold      *engine.Gate // stopped while the server applies no commands
 
+	discovers bool     // Sentinel and Cluster name this server
+	former    sync.Map // a *formerPrimary by the number of its node
+
 	crossSlot atomic.Pointer[[]string] // in a survey; see noteSlots
 
 	entered atomic.Uint64 // engine.Entered at the last command
@@ -77,6 +81,7 @@ type conn struct {
 	process    *process
 	client     string
 	id         string
+	address    topology.Address
 	serverName string // see [host.ServerName]
 	obstacles  obstacles
 	heldBy     []int            // see [pausedWrites]; only the goroutine that writes uses it
@@ -144,7 +149,13 @@ func (s *redisServer) accept(c *conn) {
 		return
 	}
 	stretch := func(d time.Duration) time.Duration { return memnet.Stretch(d, c.slot) }
-	s.mini.Serve(serverEnd{c.far, c}, miniserver.Options{Name: c.client, Stretch: stretch, Handle: c.handle, Publish: c.publish, OnClose: c.forget})
+	o := miniserver.Options{Name: c.client, Stretch: stretch, Handle: c.handle, Publish: c.publish, OnClose: c.forget}
+	o.Address, o.Discovers = c.address, s.discovers || c.address.IsNode()
+	if former := s.formerAt(c.address); former != nil {
+		former.serve(c, o)
+		return
+	}
+	s.mini.Serve(serverEnd{c.far, c}, o)
 }
 
 func (c *conn) forget() {
@@ -225,8 +236,8 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 		c.srv.watch.Hear(c.sender(), name, args)
 	}
 	c.record(name, args)
-	if !watched && ofLock && !history.Housekeeping(name) {
-		c.srv.emit(history.Event{Kind: history.AtOldPrimary, Client: c.sender(), Detail: name})
+	if ofLock && !history.Housekeeping(name) {
+		c.noteNode(name)
 	}
 	if c.srv.serving.Store(c.current); !c.arrives(to, name, args) {
 		return
@@ -236,6 +247,16 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 		if calls := to.Calls(); len(calls) > 0 {
 			c.srv.emit(history.Event{Kind: history.Scripted, Client: c.client, Value: int64(len(calls)), Detail: strings.Join(calls, " ")})
 		}
+	}
+}
+
+// noteNode follows the event of a request that has reached another node than the primary.
+func (c *conn) noteNode(command string) {
+	switch {
+	case c.served.AtOldPrimary():
+		c.srv.emit(history.Event{Kind: history.AtOldPrimary, Client: c.sender(), Detail: command})
+	case c.atReplica() && c.srv.discovers: // a lagging replica is a server of its own, which has only such notes
+		c.srv.emit(history.Event{Kind: history.AtReplica, Client: c.sender(), Detail: command})
 	}
 }
 
@@ -278,7 +299,7 @@ func (c *conn) admit() bool {
 		s.mini.SetHarm(check.Flood, said)
 		return false
 	}
-	if s.hold.IsStopped() {
+	if s.hold.IsStopped() && !c.atReplica() {
 		s.hold.PassIn(s.place)
 		memnet.Sleep(0, c.slot)
 	}
@@ -377,12 +398,15 @@ func (c *conn) applying() (done func()) {
 	return c.srv.recorder.Applying(c.current)
 }
 
-// cut hangs up all open connections, and returns their number.
-func (s *redisServer) cut() int {
+// cut hangs up all open connections to the primary, and returns their number.
+func (s *redisServer) cut() (n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.open {
-		c.hangUp()
+		if !c.atReplica() {
+			c.hangUp()
+			n++
+		}
 	}
-	return len(s.open)
+	return n
 }

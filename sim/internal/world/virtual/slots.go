@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/lockchaos/simrun/internal/base/topology"
 )
 
 // noteSlots keeps the first two keys of a command, script or transaction that Redis Cluster would refuse together.
@@ -15,18 +17,9 @@ func (s *redisServer) noteSlots(keys []string) {
 	if s.crossSlot.Load() != nil || !slices.ContainsFunc(keys, ofLock) {
 		return
 	}
-	if i := slices.IndexFunc(keys, func(key string) bool { return hashed(key) != hashed(keys[0]) }); i > 0 {
+	if i := slices.IndexFunc(keys, func(key string) bool { return topology.Hashed(key) != topology.Hashed(keys[0]) }); i > 0 {
 		s.crossSlot.Store(&[]string{withoutToken(keys[0]), withoutToken(keys[i])})
 	}
-}
-
-// hashed returns the part of a key that decides its slot. Different parts share a slot only by chance.
-func hashed(key string) string {
-	_, rest, _ := strings.Cut(key, "{")
-	if tag, _, closed := strings.Cut(rest, "}"); closed && tag != "" {
-		return tag
-	}
-	return key
 }
 
 var longWord = regexp.MustCompile(`[\w+/=-]{16,}`)

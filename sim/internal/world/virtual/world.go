@@ -122,6 +122,7 @@ func (w *world) openServers(threads []string) error {
 			return err
 		}
 		r.survey, r.recorder, r.number = w.Survey, w.Recorder, w.ServerNumber(place)
+		r.discovers = place == 0 && w.Strategy.Serve == nil
 		if w.Survey {
 			r.mini.OnAtomic = r.noteSlots
 		}
@@ -148,7 +149,7 @@ func (w *world) openServersApart() error {
 		if err != nil {
 			return err
 		}
-		r.most = watched.most
+		r.most, r.discovers = watched.most, watched.discovers
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
 		w.apart = append(w.apart, r)
 	}
