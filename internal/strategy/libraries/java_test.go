@@ -26,3 +26,12 @@ func TestOnlyARedissonThatResendsIsToldToUpgrade(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnOldRedissonIsToldToAskThePrimary(t *testing.T) {
+	for version, asksReplica := range map[string]bool{"2.2.12": true, "3.27.2": false, "4.8.0": false} {
+		at := stack.Library{Package: "redisson", Version: version, Line: "RedissonLock.java:1", Func: "tryLock"}
+		if got := adviceOn("loss-not-reported", "no-notice", at, true).String(); strings.Contains(got, "ReadMode.MASTER") != asksReplica {
+			t.Errorf("%s: %q", version, got)
+		}
+	}
+}

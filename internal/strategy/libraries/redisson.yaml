@@ -31,12 +31,25 @@ changes:
     steps:
       - only a ping finds a dead connection in the pool, and the default is 30 s
     condition: a ping that takes over 1 s can close its connection, so choose a longer interval if your Redis is ever that slow
+  - defects: [stale-read]
+    summary: call setReadMode(ReadMode.MASTER) on the Config of the Sentinel or Cluster servers
+    steps:
+      - by default isLocked() asks a replica, and in old versions so does isHeldByCurrentThread()
+    condition: all reads of that client then go to the primary
 flaws:
   - defect: loss-not-reported
     in: &acquire [tryLock, lock, lockInterruptibly]
     rules: [no-notice]
+    since: "3.27"
     flaw: nothing notifies a holder that has lost the lock
     helps: ask isHeldByCurrentThread() before each write, and let the database check a version or a constraint
+    scenario: gc-pause
+  - defect: loss-not-reported
+    in: *acquire
+    rules: [no-notice]
+    before: "3.27"
+    flaw: nothing notifies a holder that has lost the lock
+    helps: ask isHeldByCurrentThread() before each write, with ReadMode.MASTER under Sentinel or Cluster, and let the database check a version or a constraint
     scenario: gc-pause
   - defect: no-deadline
     in: [isHeldByCurrentThread, tryLock, lock, lockInterruptibly]
@@ -59,14 +72,14 @@ flaws:
     in: *acquire
     rules: [copy-counted, late-try-counted]
     since: "3.37"
-    flaw: an acquire that arrives twice counts as two entries, although Redisson itself resends none to a single server
+    flaw: an acquire that arrives twice counts as two entries; Redisson itself resends one under Sentinel or Cluster, but not to a single server
     scenario: resent-acquire
   - defect: acquire-not-idempotent
     in: *acquire
     rules: [copy-counted, late-try-counted]
     before: "3.37"
     flaw: an acquire is resent after a lost reply, and then counts as two entries
-    helps: upgrade to Redisson 3.37 or later, which resends no acquire to a single server
+    helps: with a single server, upgrade to Redisson 3.37 or later; under Sentinel or Cluster those resend too, and the wait ends with the lease
     scenario: resent-acquire
   - defect: release-not-retried
     in: [unlock]

@@ -281,6 +281,16 @@
     - ["lock.unlock();", "if (lock.isHeldByCurrentThread()) lock.unlock();"]
 
 - library: Redisson
+  name: asks a replica before it releases
+  defect: stale-read
+  scenario: lagging-replica
+  edits:
+    - ["useSingleServer().setAddress(", "setCheckLockSyncedSlaves(false).setSlavesSyncTimeout(10).useSentinelServers().setMasterName(\"locks\").addSentinelAddress("]
+    - ["env.port()", "env.sentinelPort()"]
+    - [".setConnectionMinimumIdleSize(1).setConnectionPoolSize(4)", ".setMasterConnectionMinimumIdleSize(1).setSlaveConnectionMinimumIdleSize(1)"]
+    - ["lock.unlock();", "if (lock.isLocked()) lock.unlock();"]
+
+- library: Redisson
   name: ignores the result of tryLock
   defect: enters-without-grant
   scenario: failed-work
