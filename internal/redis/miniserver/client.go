@@ -188,14 +188,18 @@ func (c *Client) answer(name string, args []string) {
 
 // forward lets miniredis answer a command that concerns the connection itself.
 func (c *Client) forward(name string, args []string) {
-	if name == "hello" && len(args) >= 4 && strings.EqualFold(args[1], "auth") { // any password will do
-		args = slices.Concat(args[:1], args[4:])
-	}
-	c.home.Dispatch(c.peer, append([]string{name}, args...))
-	c.peer.Flush()
+	c.forwardAs(c.peer, name, args)
 	if c.peer.Closed() {
 		c.closed.Store(true)
 	}
+}
+
+func (c *Client) forwardAs(peer *mini.Peer, name string, args []string) {
+	if name == "hello" && len(args) >= 4 && strings.EqualFold(args[1], "auth") { // any password will do
+		args = slices.Concat(args[:1], args[4:])
+	}
+	c.home.Dispatch(peer, append([]string{name}, args...))
+	peer.Flush()
 }
 
 // Resp3 reports whether the client has chosen RESP3.

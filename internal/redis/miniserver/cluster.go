@@ -18,6 +18,9 @@ func (s *Server) cluster(c *Client, q call) reply {
 	if !c.Discovers {
 		return s.pass(c, q)
 	}
+	if c.Address.Kind == topology.Monitored && strings.HasPrefix(q.Name, "cluster|") {
+		return failure("ERR This instance has cluster support disabled")
+	}
 	primary, replica := s.node(topology.Cluster, 0), s.node(topology.Cluster, 1)
 	self := primary
 	if c.inCluster() {
@@ -30,13 +33,13 @@ func (s *Server) cluster(c *Client, q call) reply {
 	case "cluster|shards":
 		return list(c.mapOf(bulk("slots"), list(first, last), bulk("nodes"), list(c.shardNode(primary, "master"), c.shardNode(replica, "replica"))))
 	case "cluster|nodes":
-		return bulk(s.clusterNodes(primary, replica, self))
+		return c.verbatim(s.clusterNodes(primary, replica, self))
 	case "cluster|myid":
 		return bulk(nodeID(self))
 	case "cluster|keyslot":
 		return integer(int64(topology.Slot(q.args[1])))
 	case "cluster|info":
-		return bulk(fmt.Sprintf("cluster_state:ok\r\ncluster_slots_assigned:%d\r\ncluster_slots_ok:%[1]d\r\ncluster_slots_pfail:0\r\n"+
+		return c.verbatim(fmt.Sprintf("cluster_state:ok\r\ncluster_slots_assigned:%d\r\ncluster_slots_ok:%[1]d\r\ncluster_slots_pfail:0\r\n"+
 			"cluster_slots_fail:0\r\ncluster_known_nodes:2\r\ncluster_size:1\r\ncluster_current_epoch:%d\r\n", topology.Slots, s.epoch()+1))
 	case "pubsub|shardnumsub": // Redisson looks for sharded channels so, and does without them
 		return failure("ERR unknown subcommand '%s'. Try PUBSUB HELP.", q.args[0])

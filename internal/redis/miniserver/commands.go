@@ -1,6 +1,7 @@
 package miniserver
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -44,11 +45,9 @@ func (s *Server) identify(c *Client, q call) reply {
 func (s *Server) info(c *Client, q call) reply {
 	clients := fmt.Sprintf("# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n", len(s.clients), len(s.waiters))
 	stats := fmt.Sprintf("# Stats\r\ntotal_connections_received:%d\r\ntotal_commands_processed:%d\r\n", s.lastID, s.store.server.TotalCommands())
-	mode, clustered := "standalone", 0
+	mode, clustered := cmp.Or(c.mode(), "standalone"), 0
 	if c.inCluster() {
-		mode, clustered = "cluster", 1
-	} else if s.monitored != nil {
-		mode = "sentinel"
+		clustered = 1
 	}
 	server := fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:%s\r\nuptime_in_seconds:%d\r\n",
 		s.dialect.Release, mode, int(s.now.Sub(s.started).Seconds()))
@@ -60,7 +59,7 @@ func (s *Server) info(c *Client, q call) reply {
 		sections[""], sections["default"], sections["all"], sections["everything"] = all, all, all, all
 	}
 	if section, known := sections[strings.ToLower(strings.Join(q.args, " "))]; known {
-		return bulk(section)
+		return c.verbatim(section)
 	}
 	return s.pass(c, q)
 }

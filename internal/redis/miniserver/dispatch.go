@@ -42,6 +42,8 @@ func (s *Server) process(c *Client, name string, args []string) (r reply, w *wai
 		return "+QUEUED\r\n", nil
 	case q.Name == "auth": // any password will do, so that a project's settings need no change
 		return "+OK\r\n", nil
+	case q.Name == "hello" && c.mode() != "":
+		return s.hello(c, q), nil
 	case ofConnection(q.Name):
 		if slices.ContainsFunc(args, func(a string) bool { return strings.HasPrefix(a, "__key") }) {
 			s.Lack("keyspace notifications")

@@ -1,9 +1,13 @@
 package miniserver
 
 import (
+	"bufio"
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
+
+	mini "github.com/alicebob/miniredis/v2/server"
 
 	"github.com/lockchaos/simrun/internal/base/topology"
 )
@@ -55,6 +59,46 @@ func (s *Server) role(c *Client, _ call) reply {
 		replicas = append(replicas, array([]string{topology.Host, strconv.Itoa(replica.Port()), strconv.Itoa(offset)}, bulk))
 	}
 	return list(bulk("master"), integer(offset), list(replicas...))
+}
+
+var modes = map[topology.Kind]string{topology.Sentinel: "sentinel", topology.Monitored: "standalone", topology.Cluster: "cluster"}
+
+// mode is empty at the plain address.
+func (c *Client) mode() string { return modes[c.Address.Kind] }
+
+// hello lets miniredis apply HELLO, and answers with the node's own mode and role.
+func (s *Server) hello(c *Client, q call) reply {
+	var answer strings.Builder
+	peer := mini.NewPeer(bufio.NewWriter(&answer))
+	peer.Resp3, peer.ClientName = c.resp3, c.peer.ClientName
+	c.forwardAs(peer, q.Name, q.args)
+	if r := reply(answer.String()); r.failed() {
+		return r
+	}
+	c.resp3, c.peer.Resp3, c.peer.ClientName = peer.Resp3, peer.Resp3, peer.ClientName
+	protocol, role := integer(2), "master"
+	if c.resp3 {
+		protocol = integer(3)
+	}
+	if c.follows() {
+		role = "replica"
+	}
+	fields := []reply{
+		bulk("server"), bulk(strings.ToLower(s.dialect.Product)), bulk("version"), bulk(s.dialect.Release + ".0"),
+		bulk("proto"), protocol, bulk("id"), integer(int64(c.id)), bulk("mode"), bulk(c.mode()),
+	}
+	if s.monitored == nil {
+		fields = append(fields, bulk("role"), bulk(role))
+	}
+	return c.mapOf(append(fields, bulk("modules"), list())...)
+}
+
+// verbatim encodes a text for people as a node does.
+func (c *Client) verbatim(text string) reply {
+	if c.resp3 && c.Address.IsNode() {
+		return "=" + bulk("txt:" + text)[1:]
+	}
+	return bulk(text)
 }
 
 // replication returns that section of INFO. Only a client that has discovered its node learns further addresses.

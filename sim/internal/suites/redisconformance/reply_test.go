@@ -17,7 +17,7 @@ const maxReply = 1 << 20
 
 // readReply reads one reply of either protocol and returns it as text that
 // distinguishes all kinds: +OK, -ERR text, 1, "bulk", nil (RESP2's $-1), nil array
-// (*-1), null (RESP3's _), [array], {map}, >[push].
+// (*-1), null (RESP3's _), [array], {map}, >[push], ="verbatim".
 func readReply(r *bufio.Reader) (string, error) { return readNested(r, 0) }
 
 func readNested(r *bufio.Reader, depth int) (string, error) {
@@ -40,7 +40,7 @@ func readNested(r *bufio.Reader, depth int) (string, error) {
 		return rest, nil
 	case '_':
 		return "null", nil
-	case '$', '*', '%', '~', '>':
+	case '$', '=', '*', '%', '~', '>':
 	default:
 		return "", fmt.Errorf("%q starts no reply", line)
 	}
@@ -55,6 +55,9 @@ func readNested(r *bufio.Reader, depth int) (string, error) {
 		return "nil array", nil
 	case kind == '$':
 		return readBulk(r, n)
+	case kind == '=':
+		text, err := readBulk(r, n)
+		return "=" + text, err
 	case kind == '%':
 		return readMap(r, n, depth)
 	}

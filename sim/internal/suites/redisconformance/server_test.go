@@ -63,6 +63,12 @@ const guard = `"$@" >/dev/null 2>&1 & read -r _; kill -9 $!; wait $!; rm -rf "$0
 
 func startRedis(t *testing.T, d *dialect.Dialect, options ...string) *realServer {
 	t.Helper()
+	return startConfigured(t, d, "", options...)
+}
+
+// startConfigured is like [startRedis] with the text of a configuration file, which a Sentinel needs.
+func startConfigured(t *testing.T, d *dialect.Dialect, config string, options ...string) *realServer {
+	t.Helper()
 	path := findRedis(t, d)
 	// The path of t.TempDir may be too long for a socket.
 	dir, err := os.MkdirTemp("", "simrun-differ")
@@ -70,7 +76,11 @@ func startRedis(t *testing.T, d *dialect.Dialect, options ...string) *realServer
 		t.Fatal(err)
 	}
 	s := &realServer{socket: filepath.Join(dir, "s")}
-	cmd := exec.Command("sh", "-c", guard, dir, path, "--port", "0", "--unixsocket", s.socket,
+	file := filepath.Join(dir, "redis.conf")
+	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("sh", "-c", guard, dir, path, file, "--port", "0", "--unixsocket", s.socket,
 		"--dir", dir, "--save", "", "--appendonly", "no", "--hz", "500")
 	cmd.Args = append(cmd.Args, options...)
 	input, err := cmd.StdinPipe()
@@ -159,10 +169,12 @@ func (s *fakeServer) close() {
 	s.Mini.Close()
 }
 
-func (s *fakeServer) dial() (net.Conn, error) {
+func (s *fakeServer) dial() (net.Conn, error) { return s.dialWith(miniserver.Options{}), nil }
+
+func (s *fakeServer) dialWith(o miniserver.Options) net.Conn {
 	near, far := net.Pipe()
 	c := buffered{far, make(chan []byte, 64)}
-	s.Serve(c, miniserver.Options{})
+	s.Serve(c, o)
 	go func() {
 		for {
 			select {
@@ -173,7 +185,7 @@ func (s *fakeServer) dial() (net.Conn, error) {
 			}
 		}
 	}()
-	return near, nil
+	return near
 }
 
 // buffered is the server's end of a pipe. Like a socket, it takes replies that nobody reads yet.
