@@ -1,9 +1,7 @@
 package stack
 
 import (
-	"cmp"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -32,10 +30,11 @@ func Excerpt(source string) (first int, lines []string) {
 		return 0, nil
 	}
 	f, err := text.Open(file)
+	if err != nil && versioned.MatchString(file) {
+		f, err = text.Open(filepath.Join(moduleCache(), file))
+	}
 	if err != nil {
-		if f, err = text.Open(filepath.Join(moduleCache(), file)); err != nil {
-			return 0, nil
-		}
+		return 0, nil
 	}
 	defer f.Close()
 	content, err := io.ReadAll(io.LimitReader(f, largest))
@@ -48,10 +47,4 @@ func Excerpt(source string) (first int, lines []string) {
 		lines = append(lines, limits.Cut(strings.TrimRight(l, "\r\n"), limits.Line))
 	}
 	return first, lines
-}
-
-func moduleCache() string {
-	home, _ := os.UserHomeDir()
-	gopath, _, _ := strings.Cut(os.Getenv("GOPATH"), string(filepath.ListSeparator))
-	return cmp.Or(os.Getenv("GOMODCACHE"), filepath.Join(cmp.Or(gopath, filepath.Join(home, "go")), "pkg", "mod"))
 }

@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -24,7 +25,7 @@ var layouts = []*regexp.Regexp{
 	regexp.MustCompile(`^(.*/(?:site|dist)-packages/)([^/.]+)()/?(.*)$`),
 	regexp.MustCompile(`^((?:.*/)?node_modules/)((?:@[^/]+/)?[^/]+)()/(.*)$`),
 	regexp.MustCompile(`^(.*/)?([^/]+?)(?:-(\d[^/]*))?\.jar/(?:.*/)?(.*)$`),
-	regexp.MustCompile(`^(.*/pkg/mod/)?([^@]+)@v([^/]+)/(.*)$`),
+	regexp.MustCompile(`^()([^@]+)@v([^/]+)/(.*)$`),
 	regexp.MustCompile(`^((?:.*/)?vendor/)(.*)()/([^/]*)$`),
 }
 
@@ -45,8 +46,9 @@ func (f Frame) findLibrary() Library {
 	if f.within(module+"/lock") || !f.inLibrary() {
 		return Library{}
 	}
+	place := cmp.Or(f.inModuleCache(), filepath.ToSlash(f.fullPlace()))
 	for _, layout := range layouts {
-		if m := layout.FindStringSubmatch(filepath.ToSlash(f.fullPlace())); m != nil {
+		if m := layout.FindStringSubmatch(place); m != nil {
 			l := Library{Package: m[2], Version: m[3], Line: m[4], Func: f.Func[strings.LastIndexByte(f.Func, '.')+1:]}
 			if strings.HasPrefix(l.Line, ".") { // a Python package of one file
 				l.Line = l.Package + l.Line

@@ -47,9 +47,12 @@ func (s *Site) OwnLine() string {
 }
 
 func ownLine(frames []Frame) string {
-	i := slices.IndexFunc(frames, func(f Frame) bool { return f.InLock() && !f.inLibrary() })
+	i := slices.IndexFunc(frames, Frame.IsUsers)
 	if i < 0 {
 		return ""
 	}
 	return frames[i].shortPlace()
 }
+
+// IsUsers reports whether the user can edit the frame's code.
+func (f Frame) IsUsers() bool { return f.InLock() && !f.inLibrary() }

@@ -279,7 +279,7 @@ func PlaceIn(dump string) Place {
 func (f Frame) shortPlace() string {
 	full := f.fullPlace()
 	place := filepath.ToSlash(full)
-	if _, inCache, found := strings.Cut(place, "/pkg/mod/"); found {
+	if inCache := f.inModuleCache(); inCache != "" {
 		return inCache
 	}
 	if pkg, own := strings.CutPrefix(f.Package(), module+"/"); own && f.within(module+"/lock") {

@@ -218,12 +218,6 @@ func (f Frame) within(path string) bool {
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// standard reports whether a package belongs to the standard library. A lock's module path may
-// lack a dot too, so the file must also lie in GOROOT.
-func (f Frame) standard(path string) bool {
-	return !strings.Contains(path, ".") && (strings.Contains(f.Place, "/src/"+path) || strings.HasPrefix(f.Place, path))
-}
-
 // All returns a dump of all goroutines, starting with the caller.
 func All() string {
 	for size := 1 << 16; ; size *= 2 {
