@@ -124,7 +124,11 @@ func (t *trial) build(first bool) (*locker, error) {
 	}
 	l, err := newLocker(p, e, t.d.Options)
 	if errors.Is(err, errEnded) {
-		return nil, explained(networkError{}, "it built no lock within a minute; look for a wait that never ends", p)
+		advice := "look for a wait that never ends"
+		if p.isGo() {
+			advice += `, also in init and TestMain, and skip it if runtime.GOOS == "wasip1"`
+		}
+		return nil, explained(networkError{}, "it built no lock within a minute; "+advice, p)
 	}
 	if err != nil {
 		return nil, explained(err, err.Error(), p)

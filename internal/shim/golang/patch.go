@@ -26,6 +26,7 @@ var redirections = []struct{ original, replacement string }{
 	{"os.(*SyscallError).Error", "syscallError"},
 	{"os/signal.Notify", "notify"},
 	{"runtime.bootstrapRand", "bootstrapRand"},
+	{"syscall.Exit", "exit"},
 	{"syscall.Getpid", "getpid"},
 	{"syscall.Mkdir", "mkdir"},
 	{"syscall.Open", "openFile"},

@@ -18,12 +18,15 @@ type Sources struct{ native, wasip1 []listed }
 type listed struct {
 	ImportPath, Name, Dir string
 	GoFiles, CgoFiles     []string
+	Imports               []string
+	Error                 *struct{} // it cannot be loaded, as when wasip1 selects none of its files
 	Standard, DepOnly     bool
 	Module                *listedModule
 }
 
 type listedModule struct {
 	Path, Version string
+	Dir, GoMod    string
 	Main          bool
 	Replace       *listedModule
 }
@@ -56,13 +59,17 @@ func (p listed) files() (paths []string) {
 func (b builder) sources(ctx context.Context) (s Sources, err error) {
 	race := fmt.Sprint("-race=", b.flags.last("-race") == "true")
 	if s.native, err = b.list(ctx, []string{"CGO_ENABLED=" + b.flags.last("CGO_ENABLED")}, append(b.flags.with(), race)); err == nil {
-		s.wasip1, err = b.list(ctx, forWasip1, append(b.flags.with(b.tags...), "-race=false"))
+		s.wasip1, err = b.listForWasip1(ctx)
 	}
 	return s, err
 }
 
+func (b builder) listForWasip1(ctx context.Context) ([]listed, error) {
+	return b.list(ctx, forWasip1, append(b.flags.with(b.tags...), "-race=false"))
+}
+
 func (b builder) list(ctx context.Context, env, flags []string) (all []listed, err error) {
-	const fields = "-json=ImportPath,Name,Dir,GoFiles,CgoFiles,Standard,DepOnly,Module"
+	const fields = "-json=ImportPath,Name,Dir,GoFiles,CgoFiles,Imports,Error,Standard,DepOnly,Module"
 	cmd := b.command(ctx, env, append([]string{"list", "-e", "-deps", "-test", fields}, flags...))
 	var complaint bytes.Buffer
 	cmd.Stderr = &complaint

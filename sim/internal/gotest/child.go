@@ -55,7 +55,10 @@ func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)
 		os.Unsetenv(callEnv)
 		serve(*s)
 	}
-	return at, wanted != "" || pool.IsChild()
+	if child = wanted != "" || pool.IsChild(); !child {
+		noteStartUpGoroutine()
+	}
+	return at, child
 }
 
 // fatalIf ends the test after an error of the harness.

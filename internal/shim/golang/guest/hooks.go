@@ -20,7 +20,7 @@ import (
 // the parameters of its original, with the receiver first.
 func replacements() []any {
 	return []any{
-		bootstrapRand, dialContext, getpid, interfaceAddrTable, interfaceTable, lookupHost, lookupIPAddr,
+		bootstrapRand, dialContext, exit, getpid, interfaceAddrTable, interfaceTable, lookupHost, lookupIPAddr,
 		mkdir, newClient, notify, openFile, seconds, syscallError, sysctl, write,
 	}
 }

@@ -5,6 +5,7 @@ package guest
 import (
 	"os"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"syscall"
@@ -25,6 +26,12 @@ func variable(name string) string {
 func getpid() int {
 	pid, _ := strconv.Atoi(variable(wire.PIDVariable))
 	return pid
+}
+
+// exit shows the host who ends the process. This package may not be initialized yet.
+func exit(code int) {
+	sentBy(0, string(debug.Stack()))
+	syscall.Exit(code)
 }
 
 func sysctl(key string) (string, error) {

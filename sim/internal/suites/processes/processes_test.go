@@ -274,8 +274,29 @@ func TestALoopThatYieldsIsUnknown(t *testing.T) {
 
 func TestAFailedBuildAdvisesLiveMode(t *testing.T) {
 	o := run(t, "address", tiny, byGoTest, "-overlay=testdata/overlay.json")
-	if o.Verdict != results.Unknown || !strings.Contains(o.printed, "syscall.Flock") || !strings.Contains(o.printed, "livetest.Test") {
+	advises := strings.Contains(o.printed, "//go:build !wasip1") && strings.Contains(o.printed, "livetest.Test")
+	if o.Verdict != results.Unknown || !strings.Contains(o.printed, "syscall.Flock") || !advises {
 		t.Error(o.printed)
+	}
+}
+
+func TestStartUpCodeThatIsInTheWayIsNamed(t *testing.T) {
+	const inInit, inMain = "the init of package", "TestMain ends"
+	for _, c := range testneeds.Sample(t, 3, []struct{ startUp, want string }{
+		{"TestMain exits", inMain}, {"init panics", inInit}, {"TestMain returns", inMain}, {"init exits", inInit}, {"TestMain panics", inMain},
+	}) {
+		if o := run(t, "address", tiny, inProcesses, startUpEnv+"="+c.startUp); o.passed || !strings.Contains(o.printed, c.want) {
+			t.Errorf("%s: want %q:\n%s", c.startUp, c.want, o.printed)
+		}
+	}
+}
+
+func TestAGoroutineOfStartUpCodeGetsANote(t *testing.T) {
+	for _, startUp := range []string{"goroutine", ""} {
+		o := run(t, "no-ttl", tiny, inBubble, oneSeed, startUpEnv+"="+startUp)
+		if strings.Contains(o.printed, "note: main_test.go:") != (startUp != "") {
+			t.Errorf("with %q:\n%s", startUp, o.printed)
+		}
 	}
 }
 
