@@ -1153,3 +1153,10 @@
   new: 'v := Pass'
   tests:
     - ./reports/results TestALimitThatFallsFailsTheBaseline
+
+- name: "start-up: a client gets no time to connect"
+  file: sim/internal/world/virtual/startup.go
+  old: "const messages = 40"
+  new: "const messages = 0"
+  tests:
+    - ./sim/internal/suites/languages TestAClientConnectsBeforeTheFirstFault

@@ -5,6 +5,7 @@ package testneeds
 var Exceptions = map[string]string{
 	"sim/internal/cli TestLiveWithAClientThatRetries":                          "repeats a live run ever more slowly, for minutes",
 	"sim/livetest TestLiveFindingsHaveTheirLines":                              "a leak counts after two minutes of real time, in each of two runs",
+	"sim/internal/suites/fresh TestEachGoLayoutGivesTheSameFindings":           "compiles all dependencies again for each layout",
 	"sim/internal/suites/fresh TestFindingsOfARepository":                      "fetches Go modules and redis-py anew",
 	"sim/internal/suites/fresh TestNewestReleasesOfTheClients":                 "installs the newest Redis clients",
 	"sim/internal/suites/fresh TestStarters":                                   "installs each starter's packages",

@@ -41,7 +41,7 @@ func (s *Server) Harmed() <-chan struct{} { return s.harmed }
 func (s *Server) Lack(what string) {
 	s = cmp.Or(s.primary, s.successor, s)
 	if first := s.lack.Load(); first == nil || first.class != check.Lacking {
-		s.lack.CompareAndSwap(first, &harm{check.Lacking, "miniredis has no " + what + "; see what this lock does with -mode live -redis redis-server"})
+		s.lack.CompareAndSwap(first, &harm{check.Lacking, "miniredis has no " + what})
 	}
 }
 

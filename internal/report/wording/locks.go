@@ -69,7 +69,7 @@ func (t Tally) Guarantee() results.Guarantee {
 }
 
 // Worker names the lock of a worker that runs without -strategy.
-const Worker = "worker"
+const Worker = lockinfo.Worker
 
 // LockName returns the name that reports give a lock. Results list a user's worker under the
 // name of the reference lock whose defects it accepts.

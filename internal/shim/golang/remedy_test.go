@@ -48,7 +48,8 @@ func shopWithDriver(t *testing.T, older, newer string) builder {
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)
 	}
-	for name, value := range map[string]string{"GOPROXY": "file://" + dir + "/proxy", "GONOPROXY": "none", "GOSUMDB": "off", "GOMODCACHE": dir + "/cache", "GOFLAGS": "-modcacherw"} {
+	proxy := "file://" + strings.NewReplacer(",", "%2C", "|", "%7C").Replace(dir) + "/proxy" // those would begin a second proxy
+	for name, value := range map[string]string{"GOPROXY": proxy, "GONOPROXY": "none", "GOSUMDB": "off", "GOMODCACHE": dir + "/cache", "GOFLAGS": "-modcacherw"} {
 		t.Setenv(name, value)
 	}
 	return builder{dir: filepath.Join(dir, "shop"), flags: buildFlags{}}
@@ -67,10 +68,10 @@ func TestAFailedBuildNamesItsImportsAndAnUpgradeThatWorks(t *testing.T) {
 	testneeds.InCI(t) // it needs the standard library for wasip1
 	const chain, get = "shop imports shop/store, which imports example.com/driver\n", "go get example.com/driver@v1.1.0"
 	for name, c := range map[string]struct{ older, newer, prepare, want string }{
-		"fixed":             {mapsFile, portable, "true", get},
-		"no file, vendored": {unixOnly, portable, "go mod vendor", get},
-		"never fixed":       {mapsFile, mapsFile, "true", "does not help"},
-		"offline":           {mapsFile, portable, "rm ../proxy/*/*/@v/v1.1.0.zip", "could not try"},
+		"fixed":                   {mapsFile, portable, "true", get},
+		"vendored without a file": {unixOnly, portable, "go mod vendor", get},
+		"never fixed":             {mapsFile, mapsFile, "true", "does not help"},
+		"offline":                 {mapsFile, portable, "rm ../proxy/*/*/@v/v1.1.0.zip", "could not try"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b, scratch := shopWithDriver(t, c.older, c.newer), t.TempDir()

@@ -41,6 +41,9 @@ type Lock struct {
 	Thresholds       Thresholds `json:"-"`
 }
 
+// Worker is the name of a worker's lock, unless the user gives another.
+const Worker = "worker"
+
 // Ladder names the reference locks, the simplest first.
 func Ladder() []string { return []string{"naive", "token", "watchdog", "capped", "guarded", "fenced"} }
 

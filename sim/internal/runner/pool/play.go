@@ -58,6 +58,10 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		j.Listen = p.listen
 	}
 	out := p.simulating(Simulate, j)
+	if out.CutStartUp {
+		j.ConnectsFirst, again.ConnectsFirst, p.tape = true, true, nil
+		out = p.simulating(Simulate, j)
+	}
 	if out.Overslept {
 		j.PollsThroughLockOut, again.PollsThroughLockOut, p.tape = true, true, nil
 		out = p.simulating(Simulate, j)

@@ -50,6 +50,8 @@ type Job struct {
 	AsksOnce bool
 	// FreePoolAtAcquire lets the scenario's busy pool delay only the releases.
 	FreePoolAtAcquire bool
+	// ConnectsFirst gives the clients time to connect before their sections and the faults begin.
+	ConnectsFirst bool
 	// Scope stands in for that of the traits in a probe run.
 	Scope *history.Scope
 	// RestTrial is zero outside the probe.
@@ -73,6 +75,8 @@ type Outcome struct {
 	SkippedPolls int
 	// Overslept means that a run with TruePolls needs PollsThroughLockOut.
 	Overslept bool
+	// CutStartUp means that a fault may have ended a client while it was connecting, so the run needs ConnectsFirst.
+	CutStartUp bool
 	// Starts counts the processes of clients; in virtual time only.
 	Starts int
 	// PollLine is the result of [Recorder.PollLine], if Job.Survey.

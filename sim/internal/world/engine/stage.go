@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
@@ -102,6 +103,9 @@ func (s *Stage[P]) ServerNumber(server int) int {
 
 // Finding records a finding about the whole run, unless class is empty.
 func (s *Stage[P]) Finding(class, text string) {
+	if class == check.Lacking {
+		text += "; " + adviceOnLack(s.Strategy.Info())
+	}
 	if class != "" {
 		s.Emit(history.Event{Kind: history.Finding, Detail: class, Text: text})
 	}

@@ -56,7 +56,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 	}
 	var rec *engine.Recorder
 	var survey engine.Survey
-	starts := 0
+	starts, cutStartUp := 0, false
 	err := h.Run(func() {
 		w, err := newWorld(j, header, viaToxics)
 		if err != nil {
@@ -72,7 +72,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		}
 		rec = w.Recorder
 		w.run()
-		survey, starts = w.survey, len(w.Processes())
+		survey, starts, cutStartUp = w.survey, len(w.Processes()), w.startUp.Load().wasCut()
 		survey.Uncancelled = lockers.Uncancelled(w.drivers()[0].Lock)
 		survey.HasClose = w.drivers()[0].HasClose()
 		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
@@ -95,7 +95,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		return j.Unplayed("sim")
 	}
 	out := j.OutcomeOf(rec)
-	out.Survey, out.Starts = survey, starts
+	out.Survey, out.Starts, out.CutStartUp = survey, starts, cutStartUp
 	if err != nil && !rec.Explained() {
 		out.Report.Findings = append(out.Report.Findings, check.Finding{Class: "leak", Detail: err.Error()})
 	}
@@ -115,7 +115,7 @@ func (w *world) hasOwnClient() bool {
 
 func newWorld(j engine.Job, h history.Header, viaToxics bool) (*world, error) {
 	w := &world{Stage: engine.NewStage[*process](context.Background(), j, h, 1)}
-	w.Recorder.Listen = j.Listen
+	w.Recorder.Listen = w.listen
 	w.AllowRests()
 	w.WhenIdle(w.locateWaiters)
 	// Toxiproxy's toxics and many locks draw from the global generator.
@@ -136,6 +136,7 @@ func newWorld(j engine.Job, h history.Header, viaToxics bool) (*world, error) {
 		return nil, fmt.Errorf("strategy %s: %w", j.Strategy.Name, err)
 	}
 	w.Interpreter = lockers.InterpreterOf(w.drivers()[0].Lock)
+	w.awaitStartUp()
 	w.Arm(func(server, firing int) chaos.FullWorld { return view{w, w.servers[server], firing} })
 	return w, nil
 }

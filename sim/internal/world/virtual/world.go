@@ -21,7 +21,8 @@ type world struct {
 
 	records      records
 	recordsApart records
-	granted      atomic.Bool // an Acquire has succeeded
+	startUp      atomic.Pointer[startUp] // may be nil
+	granted      atomic.Bool             // an Acquire has succeeded
 	survey       engine.Survey
 	surveyMu     sync.Mutex // acquires can succeed at one instant
 }
