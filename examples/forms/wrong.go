@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -21,6 +22,7 @@ type broken struct {
 	claimed   string // a token
 	scripts   sync.Map
 	failure   error
+	primary   atomic.Pointer[redis.Client]
 }
 
 // Break replaces a part of a new lock with the wrong form of a defect. The lock needs the option that
@@ -44,6 +46,7 @@ var wrongForms = map[string]func(*broken){
 	"check-then-extend":             func(l *broken) { l.extend = l.checkThenExtend },
 	"claim-released":                func(l *broken) { l.release = l.deleteClaim },
 	"close-frees-key":               func(l *broken) { l.close = l.closeAndRelease },
+	"cross-slot":                    func(l *broken) { l.free = l.deleteAcrossSlots },
 	"crossed-grant":                 func(l *broken) { l.channel, l.wait = l.channelOfAllDatabases, l.listenForGrant },
 	"data-in-key":                   func(l *broken) { l.release = l.saveAndRelease },
 	"dead-reader-blocks":            func(l *broken) { l.take = l.setIfNoEntry },
@@ -66,6 +69,7 @@ var wrongForms = map[string]func(*broken){
 	"long-backoff":                  func(l *broken) { l.pause = l.doubleForEver },
 	"long-lease":                    func(l *broken) { l.take = l.setMillisAsSeconds },
 	"loss-not-reported":             func(l *broken) { l.lost = l.noChannel },
+	"missed-failover":               func(l *broken) { l.eval = l.runAtFirstPrimary },
 	"missed-wakeup":                 func(l *broken) { l.wait = l.listenOnly },
 	"nested-acquire":                func(l *broken) { l.do = l.lockTwice },
 	"no-deadline":                   func(l *broken) { l.begin = l.beginWithoutTimer },

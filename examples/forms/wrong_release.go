@@ -21,6 +21,18 @@ func (l *broken) checkThenDelete(ctx context.Context, token string) (bool, error
 	return n == 1, err
 }
 
+// deleteAcrossSlots has the defect cross-slot. It replaces deleteIfOwner; see also receipt.
+func (l *broken) deleteAcrossSlots(ctx context.Context, token string) (bool, error) {
+	const script = `
+		if redis.call('GET', KEYS[1]) == ARGV[1] then
+			redis.call('DEL', KEYS[1])
+			redis.call('SET', KEYS[2], 1, 'PX', ARGV[2])
+		end
+		return redis.call('EXISTS', KEYS[2])`
+	receipt := l.key + ":released:" + token // without a hash tag
+	return l.eval(ctx, script, []string{l.key, receipt}, token, l.lease.Milliseconds()).Bool()
+}
+
 // deleteIfReplicaAgrees has the defect stale-read. It replaces deleteIfOwner.
 func (l *broken) deleteIfReplicaAgrees(ctx context.Context, token string) (bool, error) {
 	if owner, err := l.replica.Get(ctx, l.key).Result(); owner != token { // it may not have the key yet

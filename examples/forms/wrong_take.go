@@ -114,6 +114,21 @@ func (l *broken) tokenOfObject() string {
 	return l.id // random, but drawn once for all acquires
 }
 
+// runAtFirstPrimary has the defect missed-failover. It replaces runScript.
+func (l *broken) runAtFirstPrimary(ctx context.Context, script string, keys []string, args ...any) *redis.Cmd {
+	if l.primary.Load() == nil { // only once, but a failover changes the answer
+		slots, err := l.rdb.ClusterSlots(ctx).Result()
+		if err != nil {
+			return redis.NewCmdResult(nil, err)
+		}
+		options := *l.rdb.(*redis.Client).Options()
+		options.Addr = slots[0].Nodes[0].Addr
+		l.primary.Store(redis.NewClient(&options))
+		context.AfterFunc(l.open, func() { _ = l.primary.Load().Close() })
+	}
+	return redis.NewScript(script).Run(ctx, l.primary.Load(), keys, args...)
+}
+
 // runByDigest has the defect script-not-reloaded. It replaces runScript.
 func (l *broken) runByDigest(ctx context.Context, script string, keys []string, args ...any) *redis.Cmd {
 	s := redis.NewScript(script)

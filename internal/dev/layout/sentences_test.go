@@ -25,7 +25,8 @@ const wrappedMarker = "it finds a marker in an error that the lock may have wrap
 
 // sentenceReaders may match on a sentence. Each is a file, or a file and a function.
 var sentenceReaders = map[string]string{
-	"internal/history/attempt/rediserror.go":            "it reads Redis's errors",
+	"internal/history/attempt/rediserror.go":              "it reads Redis's errors",
+	"sim/internal/world/virtual/slots.go locateSlotError": "it reads the errors of Redis clients",
 	"lock/failure.go":                                   "it reads the errors of Redis and go-redis",
 	"internal/base/yamlfile/syntax.go":                  "it reads the YAML parser's errors",
 	"internal/base/stack/ancestor.go":                   "it reads Go's stack traces",

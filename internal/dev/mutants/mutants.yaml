@@ -1160,3 +1160,10 @@
   new: "const messages = 0"
   tests:
     - ./sim/internal/suites/languages TestAClientConnectsBeforeTheFirstFault
+
+- name: 'topology: an old address reaches the new primary'
+  file: sim/internal/world/virtual/nodes.go
+  old: 'a.IsNode() && a == s.mini.Primary(a.Kind)'
+  new: 'a.IsNode() && !s.mini.IsReplica(a)'
+  tests:
+    - ./sim/internal/world/virtual TestWhatEachAddressReachesAfterAFault

@@ -1,6 +1,7 @@
 package attempt
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -30,6 +31,14 @@ var NotAnInteger = Where("not an integer", func(e *Event) bool {
 
 // QuotesGenericError selects the failed acquires that quote an error with the code ERR, which has no class of its own.
 var QuotesGenericError = Where("quotes ERR", func(e *Event) bool { return strings.Contains(e.Text, "ERR ") }, history.Refused)
+
+// SlotError matches a Cluster's refusal of keys in different slots, and that of a client which checks them itself.
+var SlotError = regexp.MustCompile(`\bsame (key |hash ?)?slot\b`)
+
+// MixesSlots selects those errors, and the failed calls and exceptions that quote one.
+var MixesSlots = Where("mixes slots", func(e *Event) bool {
+	return strings.Contains(e.Text, "slot") && SlotError.MatchString(e.Text)
+}, history.Errored, history.Refused, history.Released, history.Raised)
 
 // HasWrongType selects the errors by which Redis itself said that a key holds another kind of value.
 var HasWrongType = Where("wrong type", func(e *Event) bool {

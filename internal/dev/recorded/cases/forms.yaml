@@ -74,6 +74,12 @@
   limits: early-close
   needs: early-close/abort
 
+- name: cross-slot
+  violations: orphan
+  defects: cross-slot?release-not-retried
+
+- name: cross-slot fixed
+
 - name: crossed-grant
   violations: lost-update no-lease overlap stale-write
   defects: crossed-grant
@@ -264,6 +270,12 @@
 - name: loss-not-reported fixed
   violations: aborted
   limits: cut-off
+
+- name: missed-failover
+  violations: false-refusal stuck
+  defects: missed-failover?sticky-error
+
+- name: missed-failover fixed
 
 - name: missed-wakeup
   violations: stuck

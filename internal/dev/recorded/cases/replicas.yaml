@@ -67,3 +67,26 @@
   scenario: lagging-replica
   violations: orphan
   defects: release-leaves-key
+
+- name: a holder renews and releases at a dead primary
+  lock: forms/plain/missed-failover
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 40s
+    faults: [failover: {lag: 1ms, on: entered, after: 1s}]
+  violations: aborted orphan
+  defects: missed-failover?release-not-retried missed-failover?renewal-stops
+
+- name: a restart is no missed failover
+  lock: forms/plain/missed-failover
+  scenario: |
+    clients: 1
+    sections: 2
+    work: 1s
+    think: 2s
+    faults: [redis-restart: {data: kept, for: 20s, on: released, after: 1s}]
+
+- name: one server takes keys of two slots
+  lock: forms/plain/cross-slot
+  scenario: sweep-tiny

@@ -10,7 +10,7 @@ import (
 
 // Origin returns the question about such a mistake if one lies behind q, or else nil.
 func Origin(q Question) Question {
-	for _, find := range []func(Question) Question{mixedKey, selfWait, abandonedAcquire, blockedConnection, deadTask, emptyHold, staleRead} {
+	for _, find := range []func(Question) Question{mixedKey, selfWait, abandonedAcquire, blockedConnection, deadTask, emptyHold, staleRead, mixedSlots, missedFailover} {
 		if origin := find(q); origin != nil {
 			return origin
 		}

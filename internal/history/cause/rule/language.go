@@ -14,6 +14,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 		"{background}", "the background, under a new context", "{signal}", "channel", "{a signal}", "a channel", "{throw}", "return",
 		"{raise}", "close it once (sync.OnceFunc)", "{let lost read it}", "return it from Methods.Lost, or cancel the work's context instead",
 		"{script}", "go-redis's Script.Run", "{refusals}", " (such as LOADING)", "{reconnect}", "",
+		"{reload}", ", as with go-redis's ClusterStateReloadInterval",
 		"{time is up}", "the context ends", "{finally}", "for example with defer", "{duration}", "; a Go Duration counts nanoseconds",
 		"{catch}", "fix the line at the top of the stack: check each error before you use its result, and close a channel only once, for example with sync.OnceFunc",
 		"{close}", "the lock's Close", "{keeps}", "Keeps",
@@ -21,17 +22,20 @@ var languageWords = map[history.Language]*strings.Replacer{
 	history.Python: foreignWords(
 		"{background}", "a background thread or task", "{signal}", "Event", "{a signal}", "an Event", "{raise}", "set it", "{throw}", "raise",
 		"{timeout}", "socket_timeout and socket_connect_timeout", "{script}", "a script from register_script",
+		"{reload}", "",
 		"{refusals}", " (ResponseError, BusyLoadingError or AuthenticationError in redis-py)",
 		"{catch}", "raise an exception that the caller can handle, or set an Event that stops the work",
 	),
 	history.Node: foreignWords(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{a signal}", "an AbortSignal", "{raise}", "abort it", "{throw}", "throw",
 		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis, a timer that destroys the client in node-redis", "{script}", "a command from ioredis's defineCommand",
+		"{reload}", "",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss`,
 	),
 	history.Java: foreignWords(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",
 		"{timeout}", "the command timeout in Lettuce, the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisTemplate",
+		"{reload}", ", as with Lettuce's enablePeriodicRefresh",
 		"{fatal}", "the lock's code",
 		"{reconnect}", "Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",
 		"{catch}", "instead of System.exit, throw an exception that the caller can handle, or set a volatile flag that stops the work",
@@ -39,6 +43,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 	history.Other: foreignWords(
 		"{background}", "the background", "{signal}", "flag", "{a signal}", "a flag", "{raise}", "set it", "{throw}", "report",
 		"{timeout}", "for connecting and for the reply", "{script}", "the script helper of most Redis clients",
+		"{reload}", "",
 		"{catch}", "pass the error to the caller, or set a flag that stops the work",
 	),
 }

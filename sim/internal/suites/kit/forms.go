@@ -6,7 +6,10 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/lockchaos/simrun/examples/forms"
+	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/simtest"
@@ -32,8 +35,10 @@ func FormOptions(name string) forms.Config { return formOptions[strings.Split(na
 // formLocks has the example lock with each of its options, as "forms/OPTIONS/right" and "forms/OPTIONS/DEFECT".
 func formLocks() map[string]simtest.Strategy {
 	all := map[string]simtest.Strategy{
-		"forms/with-receipt":    panicsAtLoss(""),
-		"forms/without-receipt": panicsAtLoss("unchecked-release"),
+		"forms/with-receipt":       panicsAtLoss(""),
+		"forms/without-receipt":    panicsAtLoss("unchecked-release"),
+		"forms/cluster/right":      atClusterNode(form(forms.Config{}, "")),
+		"forms/cluster/cross-slot": atClusterNode(form(forms.Config{}, "cross-slot")),
 	}
 	for _, defect := range []string{"", "error-skips-release", "release-without-grant", "repeated-work", "nested-acquire"} {
 		all["forms/callback/"+cmp.Or(defect, "right")] = callbackForm(defect)
@@ -80,6 +85,18 @@ func form(o forms.Config, defect string) simtest.Strategy {
 			return m, cmp.Or(forms.Break(sides[o.Side], defect, e.Now), l.Start(context.Background()))
 		},
 	}
+}
+
+// atClusterNode gives a lock a client for the first primary of the Cluster, with the options of Env.Redis.
+func atClusterNode(s simtest.Strategy) simtest.Strategy {
+	build := s.New
+	s.New = func(e simtest.Env) (lock.Locker, error) {
+		o := *e.Redis.Options()
+		o.Addr = topology.Address{Kind: topology.Cluster}.String()
+		e.Redis = redis.NewClient(&o)
+		return build(e)
+	}
+	return s
 }
 
 // callbackForm is like [form] for the lock's Do.

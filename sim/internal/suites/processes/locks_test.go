@@ -51,7 +51,7 @@ func init() {
 // handler is a sound lock for short work. Its fields take changes.
 type handler struct {
 	e      simtest.Env
-	rdb    func() *redis.Client
+	rdb    func() redis.UniversalClient
 	token  func() string
 	set    func(ctx context.Context, token string) (bool, error)
 	remove func(ctx context.Context, token string)
@@ -62,7 +62,7 @@ type handler struct {
 const removeScript = `return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])`
 
 func newHandler(e simtest.Env) *handler {
-	h := &handler{e: e, rdb: func() *redis.Client { return e.Redis }, token: rand.Text, before: func() error { return nil }}
+	h := &handler{e: e, rdb: func() redis.UniversalClient { return e.Redis }, token: rand.Text, before: func() error { return nil }}
 	h.set = func(ctx context.Context, token string) (bool, error) {
 		return h.rdb().SetNX(ctx, e.Key, token, e.Lease).Result()
 	}
@@ -84,7 +84,9 @@ func (h *handler) do(ctx context.Context, work func(context.Context) error) erro
 	return work(ctx)
 }
 
-func (h *handler) useGlobal() { h.rdb = func() *redis.Client { return global } }
+func (h *handler) useGlobal() { h.rdb = func() redis.UniversalClient { return global } }
+
+func (h *handler) use(rdb redis.UniversalClient) { h.rdb = func() redis.UniversalClient { return rdb } }
 
 // always runs f before each try.
 func always(f func()) func(*handler) {
@@ -105,7 +107,7 @@ var changes = map[string]func(*handler){
 	// The forms that the bubble cannot run.
 	"address": func(h *handler) {
 		rdb := redis.NewClient(&redis.Options{Addr: h.e.Redis.Options().Addr})
-		h.rdb = func() *redis.Client { return rdb }
+		h.rdb = func() redis.UniversalClient { return rdb }
 	},
 	"package-client": func(h *handler) { global = h.e.Redis; h.useGlobal() },
 	"init-dials":     func(h *handler) { h.useGlobal(); h.before = func() error { return initErr } },
@@ -129,6 +131,20 @@ var changes = map[string]func(*handler){
 	"instance-token": func(h *handler) { h.token = func() string { return instanceID } },
 	"machine-token": func(h *handler) {
 		h.token = func() string { return "token-of-" + os.Expand(os.Getenv(tokenEnv), fact) }
+	},
+
+	// Clients that discover their servers. With the dialer, they begin in the bubble.
+	"sentinel": func(h *handler) {
+		h.use(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "orders", SentinelAddrs: []string{"sentinel.invalid:26379"}, Password: "a"}))
+	},
+	"sentinel-with-dialer": func(h *handler) {
+		h.use(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "orders", SentinelAddrs: []string{h.e.SentinelAddr}, Dialer: h.e.Redis.Options().Dialer}))
+	},
+	"cluster": func(h *handler) {
+		h.use(redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{nowhere}, Password: "a", ClusterStateReloadInterval: time.Second}))
+	},
+	"cluster-with-dialer": func(h *handler) {
+		h.use(redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{nowhere}, Dialer: h.e.Redis.Options().Dialer}))
 	},
 
 	// Mistakes. A comment names the defect at its line.
@@ -185,7 +201,7 @@ var changes = map[string]func(*handler){
 	"rule": func(h *handler) { always(func() { simtest.Shared(h.e, "order", func(*int) {}) })(h) },
 	"two-hosts": func(h *handler) {
 		rdb := redis.NewClient(&redis.Options{Addr: fact("HOST") + ".invalid:6379"})
-		h.rdb = func() *redis.Client { return rdb }
+		h.rdb = func() redis.UniversalClient { return rdb }
 	},
 	"guard-file": func(h *handler) {
 		guard := os.Getenv(tokenEnv)

@@ -25,7 +25,7 @@ func init() {
 	}
 	changes["fixed-address"] = func(h *handler) {
 		rdb := redis.NewClient(&redis.Options{Addr: address})
-		h.rdb = func() *redis.Client { return rdb }
+		h.rdb = func() redis.UniversalClient { return rdb }
 	}
 	changes["second-client"] = always(func() { push(redis.Options{}) })
 	changes["tls-client"] = always(func() { push(redis.Options{TLSConfig: new(tls.Config)}) })

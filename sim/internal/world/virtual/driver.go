@@ -55,6 +55,9 @@ func (d *driver) afterCall(call string, err error) {
 			d.world.Escaped(d.actor.Name, err, d.world.Traits)
 		}
 	}
+	if call == "Release" && err != nil {
+		d.locateSlotError(err)
+	}
 	// An interpreter reaches the simulated Redis at that address, so its ordinary errors quote it.
 	if err != nil && strings.Contains(err.Error(), unreachable) && !lockers.IsForeign(d.Lock) {
 		d.bypassed.Store(true)

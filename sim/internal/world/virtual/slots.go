@@ -1,11 +1,14 @@
 package virtual
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/topology"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 )
 
 // noteSlots keeps the first two keys of a command, script or transaction that Redis Cluster would refuse together.
@@ -19,6 +22,14 @@ func (s *redisServer) noteSlots(keys []string) {
 	}
 	if i := slices.IndexFunc(keys, func(key string) bool { return topology.Hashed(key) != topology.Hashed(keys[0]) }); i > 0 {
 		s.crossSlot.Store(&[]string{withoutToken(keys[0]), withoutToken(keys[i])})
+	}
+}
+
+// locateSlotError gives a release the line of the exception with which its client has refused the keys. No request has it.
+func (d *driver) locateSlotError(err error) {
+	var raised interface{ Stack() string }
+	if errors.As(err, &raised) && attempt.SlotError.MatchString(err.Error()) {
+		d.world.LocateRelease(d.actor.Name, stack.ParseSite(raised.Stack()))
 	}
 }
 
