@@ -36,10 +36,8 @@ func TestEachGoLayoutGivesTheSameFindings(t *testing.T) {
 		"trimpath": "go test -C src/shop -trimpath",
 		"cache":    `ln -s "$(go env GOMODCACHE)" gomod && GOMODCACHE=$PWD/gomod go test -C src/shop`,
 	} {
-		t.Run(name, func(t *testing.T) {
-			if got := findings(command); !slices.Equal(got, want) {
-				t.Errorf("got %q, want %q", got, want)
-			}
-		})
+		if got := findings(command); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
 	}
 }
