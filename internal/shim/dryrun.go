@@ -93,6 +93,9 @@ var errorReply = regexp.MustCompile(`(?m)^-[A-Z]+`)
 func (c *trialConn) Write(reply []byte) (int, error) {
 	if code := errorReply.Find(reply); code != nil && string(code) != "-NOSCRIPT" && c.answersLock.Load() {
 		c.trial.unserved.Store(true)
+		if string(code) == "-CROSSSLOT" { // the runs find the line of that request
+			c.trial.written.Store(true)
+		}
 	}
 	return c.Conn.Write(reply)
 }

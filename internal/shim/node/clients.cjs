@@ -9,7 +9,7 @@ const { state, origin } = require("./process.cjs");
 
 /** The methods through which all commands of a client pass, and what replaces each. */
 const ENTRANCES = [
-  { file: /(ioredis|iovalkey)[/\\]built[/\\](Redis|redis[/\\]index)\.js$/, method: "sendCommand", wrap: sending((command) => [command.name, ...command.args]) },
+  { file: /(ioredis|iovalkey)[/\\]built[/\\](Redis|(redis|cluster)[/\\]index)\.js$/, method: "sendCommand", wrap: sending((command) => [command.name, ...command.args]) },
   { file: /(ioredis|iovalkey)[/\\]built[/\\][Pp]ipeline\.js$/, method: "sendCommand", wrap: batching },
   { file: /client[/\\]dist[/\\]lib[/\\]client[/\\]commands-queue\.js$/, method: "addCommand", wrap: sending((args) => args) },
 ];

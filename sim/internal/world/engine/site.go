@@ -139,6 +139,9 @@ func (r *Recorder) NoteException(process, text string, at *stack.Site, uncaught 
 func (r *Recorder) LocateRelease(thread string, at *stack.Site) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if t := r.attempts[thread]; t != nil && t.releasing != nil { // a simulated run may keep no events
+		t.releasing.Site = cmp.Or(t.releasing.Site, at)
+	}
 	for _, e := range slices.Backward(r.events) {
 		if e.Kind == history.Releasing && e.Client == thread {
 			e.Site = cmp.Or(e.Site, at)
