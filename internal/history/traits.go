@@ -85,6 +85,7 @@ type Traits struct {
 	HostToken bool `json:"host_token,omitempty"` // workers on one host have equal tokens, although other clients do not
 
 	OwnClient bool `json:"own_client,omitempty"` // it is a Go lock that sends no command through Env.Redis
+	Sentinel  bool `json:"sentinel,omitempty"`   // its client asks a Sentinel
 
 	Residents map[string]int `json:"residents,omitempty"` // by function: the goroutines that a lock without Close starts once, and keeps
 
@@ -135,7 +136,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
-	kept.Residents = nil
+	kept.Residents, kept.Sentinel = nil, false
 	kept.AcquireTime, kept.KeyPerTick = 0, false
 	return &kept
 }

@@ -27,6 +27,9 @@ func (s *Server) Sentinel() (*Server, error) {
 	return s.sentinel.Load(), nil
 }
 
+// HasSentinel reports whether a client has used Sentinel.
+func (s *Server) HasSentinel() bool { return s.sentinel.Load() != nil }
+
 // asSentinel answers a command at a Sentinel. It returns "" if the answer is that of any Redis.
 func (s *Server) asSentinel(c *Client, name string, args []string) reply {
 	switch {

@@ -39,6 +39,13 @@ func beyondBubble(judged []results.Scenario) string {
 	return ""
 }
 
+// usesSentinel is a reason for processes, because go-redis holds a mutex while it dials a Sentinel. That would stop
+// the bubble only in the sweep, when it is too late to switch.
+func usesSentinel(sc results.Scenario) bool {
+	probed := sc.Strategies[0].Probed
+	return probed != nil && probed.Sentinel
+}
+
 func mayFallBack(s strategy.Strategy) bool {
 	return !s.Processes && !isGiven(processesFlag[1:]) && suitsProcesses(s)
 }
@@ -55,6 +62,9 @@ func (s *session) fallBack(ctx context.Context, t *testing.T, r results.Results)
 		return false
 	}
 	why := beyondBubble(r.Scenarios)
+	if why == "" && slices.ContainsFunc(r.Scenarios, usesSentinel) {
+		why = "has a client for Sentinel"
+	}
 	if why == "" && s.blamesTokenOfProcess(ctx, t, r) {
 		why = "takes its token from the host or the process"
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func TestClientsOfSentinelAndCluster(t *testing.T) {
 	clients := []struct {
 		lock  string
 		stays time.Duration // on the old primary; with a real Sentinel, until its announcement
-	}{{"sentinel", time.Second}, {"cluster-with-dialer", 0}, {"sentinel-with-dialer", time.Second}, {"cluster", 0}}
+	}{{"sentinel-with-dialer", time.Second}, {"cluster-with-dialer", 0}, {"sentinel", time.Second}, {"cluster", 0}}
 	for _, c := range testneeds.Size(clients[:1], clients) {
 		t.Run(c.lock, func(t *testing.T) {
 			recorded := soundHistory(t, c.lock)
@@ -35,7 +36,10 @@ func TestClientsOfSentinelAndCluster(t *testing.T) {
 			if stayed.Round(time.Second) != c.stays {
 				t.Errorf("the client stays on the old primary for %v, want %v", stayed, c.stays)
 			}
-			run(t, c.lock+"+plain-delete", "testdata/paused.yaml", oneSeed).want(t, "unchecked-release")
+			d := run(t, c.lock+"+plain-delete", "testdata/paused.yaml", oneSeed).want(t, "unchecked-release")
+			if strings.HasPrefix(c.lock, "sentinel") && !strings.HasSuffix(d.Proof.Replay, inProcesses) {
+				t.Errorf("the lock has stayed in the bubble: %s", d.Proof.Replay)
+			}
 		})
 	}
 }

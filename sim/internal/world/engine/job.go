@@ -111,6 +111,7 @@ type Survey struct {
 	Uncancelled []string // see [history.Traits]
 	WrapsWork   bool     // see [lockers.WrapsWork]
 	CostlySites bool     // see [history.Traits]
+	Sentinel    bool     // see [history.Traits]
 	OwnClient   bool     // see [history.Traits]
 	HasClose    bool     // the lock has a Close
 	HasLost     bool     // a holder can call Go code that reports a loss

@@ -139,6 +139,7 @@ func (f *findings) readCalmRun() {
 	f.Tries, f.Overdue = patience(calm.run.Events, probeWait+f.acquireTime)
 	f.AsksOnce = calm.run.Survey.HasLost && !lockinfo.IsBuiltin(f.strategy.Name) // until a step shows that a second call is safe
 	f.CostlySites, f.OwnClient = calm.run.Survey.CostlySites, calm.run.Survey.OwnClient
+	f.Sentinel = calm.run.Survey.Sentinel
 	if step := 100 * time.Millisecond; calm.entered > step && !calm.live {
 		f.AcquireTime = int64(calm.entered.Truncate(step) + step)
 	}

@@ -80,6 +80,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey.Requests = w.Requests()
 		survey.CostlySites = w.CostlySites.Load()
 		survey.OwnClient = j.Strategy.Serve == nil && w.hasOwnClient()
+		survey.Sentinel = w.servers[0].mini.HasSentinel()
 		survey.SentTime = w.servers[0].sawTime.Load()
 		if keys := w.servers[0].crossSlot.Load(); keys != nil {
 			survey.CrossSlot = *keys
