@@ -54,11 +54,10 @@ func (s *Server) role(c *Client, _ call) reply {
 	if c.follows() {
 		return list(bulk("slave"), bulk(topology.Host), integer(int64(primary.Port())), bulk("connected"), integer(offset))
 	}
-	var replicas []reply
-	if s.replica.Load() != nil {
-		replicas = append(replicas, array([]string{topology.Host, strconv.Itoa(replica.Port()), strconv.Itoa(offset)}, bulk))
+	if s.replica.Load() == nil {
+		return list(bulk("master"), integer(0), list())
 	}
-	return list(bulk("master"), integer(offset), list(replicas...))
+	return list(bulk("master"), integer(offset), list(array([]string{topology.Host, strconv.Itoa(replica.Port()), strconv.Itoa(offset)}, bulk)))
 }
 
 var modes = map[topology.Kind]string{topology.Sentinel: "sentinel", topology.Monitored: "standalone", topology.Cluster: "cluster"}

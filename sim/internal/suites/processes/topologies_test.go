@@ -44,6 +44,13 @@ func TestClientsOfSentinelAndCluster(t *testing.T) {
 	}
 }
 
+// Each thread has a client, which subscribes to Sentinel at its first command.
+func TestASubscriptionToSentinelIsNoLeak(t *testing.T) {
+	if o := run(t, "sentinel", "sweep-threads", oneSeed, inProcesses); !o.passed {
+		t.Errorf("the sound lock does not pass:\n%s", o.printed)
+	}
+}
+
 // By default, go-redis reloads the slots once a minute. The lock "cluster" has the fix.
 func TestAClusterClientThatMissesAFailover(t *testing.T) {
 	run(t, "cluster-with-dialer", "failover", oneSeed).want(t, "missed-failover")

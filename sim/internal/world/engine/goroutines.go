@@ -3,6 +3,7 @@ package engine
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
@@ -16,7 +17,25 @@ func IsOfLock(g stack.Goroutine) bool {
 }
 
 // IsOfPool reports whether a goroutine lives as long as its Redis client does.
-func IsOfPool(g stack.Goroutine) bool { return poolPackage.MatchString(g.Origin().Package()) }
+func IsOfPool(g stack.Goroutine) bool {
+	return poolPackage.MatchString(g.Origin().Package()) || listensToSentinel(g)
+}
+
+func listensToSentinel(g stack.Goroutine) bool {
+	return g.Creator().InRedisClient() && strings.Contains(g.Creator().Func, ".(*sentinelFailover).")
+}
+
+// WithoutSentinelChannels removes from one process's goroutines those of go-redis's subscription to Sentinel. Only
+// their parent tells them from those of a lock's subscription, and it stays to count the clients.
+func WithoutSentinelChannels(all []stack.Goroutine) []stack.Goroutine {
+	listeners := map[string]bool{}
+	for _, g := range all {
+		if listensToSentinel(g) {
+			listeners[g.ID()] = true
+		}
+	}
+	return slices.DeleteFunc(all, func(g stack.Goroutine) bool { return listeners[g.ParentID()] })
+}
 
 var poolPackage = regexp.MustCompile(`^github\.com/(go-redis/redis(/v\d)?/internal/pool|redis/go-redis/v9/maintnotifications|redis/rueidis)$`)
 

@@ -187,7 +187,7 @@ func (w *world) lockGoroutines() (left []stack.Goroutine) {
 	}
 	for _, p := range w.Processes() {
 		if own := lockers.ProcessOf(p.drivers[0].Lock); own != nil {
-			left = append(left, stack.Parse(own.Leftovers())...)
+			left = append(left, engine.WithoutSentinelChannels(stack.Parse(own.Leftovers()))...)
 		}
 	}
 	return scrubbed(left, engine.IsOfLock)
@@ -232,7 +232,7 @@ const leakGrace = 10 * time.Second
 // bubbleGoroutines returns the wanted goroutines of the caller's bubble, sorted by their stacks.
 func bubbleGoroutines(wanted func(stack.Goroutine) bool) []stack.Goroutine {
 	all := stack.Parse(stack.All())
-	return scrubbed(all[1:], func(g stack.Goroutine) bool {
+	return scrubbed(engine.WithoutSentinelChannels(all[1:]), func(g stack.Goroutine) bool {
 		// The goroutine that opened the bubble is listed in it, but belongs to the caller of Run.
 		return g.Bubble != "" && g.Bubble == all[0].Bubble && !g.Calls(bubble.Host.Run) && wanted(g)
 	})
