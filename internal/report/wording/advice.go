@@ -80,13 +80,19 @@ func (v Review) completeTest() string {
 	case history.LanguageOf(v.Lock) != "" && len(v.items) > 0 && v.items[0].Cell.Runs == 1:
 		flags += " -seeds 3"
 	}
+	if gaveUpWorkload(*v.Sweep) {
+		return "the sweep gave up some workloads, and -v says why; for the complete test, resolve that and add " + flags
+	}
 	return "each kind of message got each fault once; for the complete test, add " + flags
 }
 
 // isCutShort reports whether a sweep has left out more than repeated messages.
 func isCutShort(s results.Sweep) bool {
-	gaveUp := slices.ContainsFunc(s.Workloads, func(w results.SweptWorkload) bool { return w.GivenUp != "" })
-	return gaveUp || s.Pairs != nil || s.Singles()[results.SweptUnknown] > 0
+	return gaveUpWorkload(s) || s.Pairs != nil || s.Singles()[results.SweptUnknown] > 0
+}
+
+func gaveUpWorkload(s results.Sweep) bool {
+	return slices.ContainsFunc(s.Workloads, func(w results.SweptWorkload) bool { return w.GivenUp != "" })
 }
 
 // untested says what the scenarios could not do or check.
