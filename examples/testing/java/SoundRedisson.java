@@ -30,7 +30,7 @@ class SoundRedisson extends SoundLock {
         return new OnRedisson(Redisson.create(config).getScript(StringCodec.INSTANCE));
     }
 
-    private record OnRedisson(RScript scripts) implements Redis {
+    record OnRedisson(RScript scripts) implements Redis {
         @Override
         public long eval(String script, List<String> keys, List<String> arguments) {
             return scripts.<Long>eval(RScript.Mode.READ_WRITE, script, RScript.ReturnType.VALUE, List.copyOf(keys), arguments.toArray());

@@ -14,6 +14,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/languages TestNestJSRunsUnedited":                     "installs NestJS",
 	"sim/internal/suites/languages TestPreviousJavaClientsPassAndRepeat":       "installs Redisson 3, Jedis 7, Lettuce 6 and Spring Data Redis 3",
 	"sim/internal/suites/languages TestPythonProjectsRunUnedited":              "installs Django, Celery and FastAPI",
+	"sim/internal/suites/languages TestRedisson2RunsThroughItsSentinels":       "installs Redisson 2.2.12",
 	"sim/internal/suites/languages TestRightUsesPassTheDefaultTest":            "the default test of a library takes minutes",
 	"sim/internal/suites/languages TestSoundLocks":                             "the default test of a Python, Node or Java lock takes minutes",
 	"sim/internal/suites/languages TestTheNamedCompilerWorksBesideTypeScript7": "installs two versions of TypeScript",

@@ -36,6 +36,13 @@ changes:
     steps:
       - by default isLocked() asks a replica, and in old versions so does isHeldByCurrentThread()
     condition: all reads of that client then go to the primary
+  - defects: [reused-token]
+    rules: [earlier-acquire]
+    in: [unlock]
+    summary: call setRetryAttempts(0) on the server's Config, so that no unlock() is sent twice
+    steps:
+      - Redisson resends it under Sentinel or Cluster, and before 3.37 also to a single server
+    condition: no command of that client is then retried, and after a failed unlock() others wait until the lease ends
 flaws:
   - defect: loss-not-reported
     in: &acquire [tryLock, lock, lockInterruptibly]

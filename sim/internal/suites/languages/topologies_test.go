@@ -99,20 +99,27 @@ func TestOnlyAClusterRefusesMixedSlots(t *testing.T) {
 	})
 }
 
+// handOver runs a planned failover, and returns for how long the client went on using the old primary.
+func handOver(t *testing.T, adapter string) (got outcome, stayed time.Duration) {
+	t.Helper()
+	got = simrun(t, adapter, []string{"../processes/testdata/handover.yaml"}, "-seed", "1")
+	const promotion = 2 * time.Second
+	for line := range bytes.Lines(got.history(t, 0)) {
+		if e := (history.Event{}); json.Unmarshal(line, &e) == nil && e.Kind == history.AtOldPrimary {
+			stayed = time.Duration(e.At) - promotion
+		}
+	}
+	return got, stayed
+}
+
 // On real servers, both clients write to the old primary until Sentinel closes their connections. A Cluster redirects them.
 func TestWhoStaysOnAnOldPrimary(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	names := []string{"sentinel.py", "sentinel.cjs", "cluster.py", "cluster.cjs"}
 	forEach(t, testneeds.Size(names[:2], names), func(t *testing.T, name string) {
-		got := simrun(t, discovering(t, name), []string{"../processes/testdata/handover.yaml"}, "-seed", "1")
-		const promotion = 2 * time.Second
-		stayed, want := time.Duration(0), 10*time.Second
-		for line := range bytes.Lines(got.history(t, 0)) {
-			if e := (history.Event{}); json.Unmarshal(line, &e) == nil && e.Kind == history.AtOldPrimary {
-				stayed = time.Duration(e.At) - promotion
-			}
-		}
+		got, stayed := handOver(t, discovering(t, name))
+		want := 10 * time.Second
 		if strings.HasPrefix(name, "cluster") {
 			want = 0
 		}

@@ -291,6 +291,15 @@
     - ["lock.unlock();", "if (lock.isLocked()) lock.unlock();"]
 
 - library: Redisson
+  name: resends a release to a Cluster
+  defect: reused-token
+  scenario: late-release
+  edits:
+    - ["useSingleServer().setAddress(", "useClusterServers().addNodeAddress("]
+    - [".setDatabase(env.db())", ""]
+    - [".setConnectionMinimumIdleSize(1).setConnectionPoolSize(4)", ".setMasterConnectionMinimumIdleSize(1).setSlaveConnectionMinimumIdleSize(1)"]
+
+- library: Redisson
   name: ignores the result of tryLock
   defect: enters-without-grant
   scenario: failed-work
