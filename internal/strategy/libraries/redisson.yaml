@@ -42,6 +42,7 @@ changes:
     summary: call setRetryAttempts(0) on the server's Config, so that no unlock() is sent twice
     steps:
       - Redisson resends it under Sentinel or Cluster, and before 3.37 also to a single server
+      - call unlock() only after tryLock has returned true, because any other can arrive during a later hold too
     condition: no command of that client is then retried, and after a failed unlock() others wait until the lease ends
 flaws:
   - defect: loss-not-reported

@@ -43,6 +43,7 @@ final class Topologies {
     static Redis lettuceCluster(Env env) {
         var uri = RedisURI.Builder.redis(env.host(), env.port()).withTimeout(Redis.TIMEOUT).build();
         var client = io.lettuce.core.cluster.RedisClusterClient.create(uri);
+        // By default, a client that has not used the primary yet keeps dialling it after its death.
         var refresh = ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Redis.TIMEOUT).build();
         client.setOptions(ClusterClientOptions.builder().topologyRefreshOptions(refresh).build());
         return new OnLettuce(client.connect().sync());
