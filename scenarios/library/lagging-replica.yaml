@@ -4,7 +4,7 @@
 # that asks there takes a held lock for free: overlap. A lock that reads only the primary notices nothing.
 name: lagging-replica
 summary: The replica is further behind than a hold lasts.
-source: "the Redis documentation, Redis replication; redisson#1498"
+source: "the Redis documentation, Redis replication"
 story: >-
   Nothing fails, but the replica is a second behind. A client that reads it does not see the key that it has just written.
 fit: to-lock
