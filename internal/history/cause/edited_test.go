@@ -50,6 +50,8 @@ var editedNearMisses = []editedCase{
 	{"no-expiry/expiry-too-late", "coverage/no-expiry_expiry-too-late", readsNoTTL, "waiter-renews-key"},
 	{"release-hides-loss/silent-release", "forms/release-hides-loss", releaseHasNoResult, "no-fencing paused-holder"},
 	{"renews-after-release/renewed", "background/renews-long-before", renewsForeignKey, "unexplained?unchecked-renewal"},
+	{"cross-slot/refused", "forms/cross-slot", errorsNameNoSlot, "release-not-retried"},
+	{"missed-failover/dials", "forms/missed-failover", dialsMeetNoFault, "sticky-error"},
 	{"stale-read/lacks-grant", "forms/stale-read", replicaKeepsUp, "release-leaves-key"},
 	{"sticky-error/dead-task", "defects/sticky-error", taskLogsError, "sticky-error"},
 	{"subscription-leak/after-fault", "coverage/subscription-leak_after-fault", leavesSomethingUnknown, "unexplained"},

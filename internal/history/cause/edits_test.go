@@ -164,6 +164,19 @@ func replicaKeepsUp(r *editedRun) {
 	}
 }
 
+func errorsNameNoSlot(r *editedRun) {
+	errorsHaveOtherReason(r)
+	for _, e := range r.each(history.Released) {
+		e.Text = ""
+	}
+}
+
+func dialsMeetNoFault(r *editedRun) {
+	for _, e := range r.each(history.Undelivered) {
+		e.Faults = ""
+	}
+}
+
 func errorsHaveOtherReason(r *editedRun) {
 	for _, e := range r.each(history.Errored) {
 		e.Text = "ERR syntax error"

@@ -138,7 +138,11 @@ func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow
 // endsWithLease reports whether a fault does harm only once it has used up the lease, as a jump of the clock does.
 func (c thresholdCheck) endsWithLease(row results.GuaranteeRow) bool {
 	jump, _ := c.g.Limit(guarantee.ClockJump)
-	return jump.BreaksMS > 0 && row.LimitMS >= 0.9*jump.SafeMS
+	least := 0.9 * jump.SafeMS
+	if row.Fault == results.Outage && c.traits.HasRenewals() {
+		least /= retryMargin
+	}
+	return jump.BreaksMS > 0 && row.LimitMS >= least
 }
 
 // replayOfDefect returns the run that proves the worst of these accepted defects, or "".

@@ -15,6 +15,9 @@ import (
 // leaseMargin covers the precision of a search.
 const leaseMargin = 1.02
 
+// retryMargin covers the pause before a renewal's last try in an outage, which does not scale with the lease.
+const retryMargin = 1.25
+
 // leaseRange has the leases that meet the thresholds.
 type leaseRange struct {
 	least, most float64
@@ -93,6 +96,8 @@ func (c thresholdCheck) leaseForFault(needed float64, l results.Limit) float64 {
 		return added
 	case endsBeforeRenewal:
 		return max(added, target+c.g.WorkMS)
+	case l.Kind == guarantee.Partition, l.Kind == guarantee.Reset:
+		return scaled * retryMargin
 	}
 	return scaled
 }
