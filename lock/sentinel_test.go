@@ -12,9 +12,13 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
+
+// go-redis would look up the name of each Sentinel client.
+func init() { egress.LeaveDNS() }
 
 const (
 	sentinelMaster   = "locks"

@@ -1,10 +1,8 @@
 package pool
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"sync"
 
@@ -17,21 +15,11 @@ import (
 
 // guardNetwork watches the writes of this child from now on.
 func (s *server) guardNetwork(replies *os.File) {
-	leaveDNS()
+	egress.LeaveDNS()
 	err := egress.Watch(replies, s.beforeWrite)
 	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		s.warn(fmt.Sprintf("this system cannot keep the test from a real Redis (%v); give each client e.Redis, or set Processes: true", err))
 	}
-}
-
-// leaveDNS resolves names by the hosts file alone. go-redis looks up the host of each new client, and for a
-// Sentinel client even the word FailoverClient.
-func leaveDNS() {
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
-		return nil, errors.New("a simulated run has no DNS; use an IP address or a name of the hosts file")
-	}}
-	// The first lookup makes channels for all later ones, so it must not happen in a bubble.
-	_, _ = net.DefaultResolver.LookupIPAddr(context.Background(), "simrun.invalid")
 }
 
 // beforeWrite ends the process if the write is for a real Redis.

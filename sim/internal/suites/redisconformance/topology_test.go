@@ -103,7 +103,7 @@ var ofOneDeployment = []struct {
 }{
 	{regexp.MustCompile(`[0-9a-f]{40}`), "ID"},
 	{regexp.MustCompile(`("modules"[,:] )\[.*\](.)$`), "$1[]$2"},
-	{regexp.MustCompile(`(lag=\d+)[^\\]*`), "$1"},
+	{regexp.MustCompile(`lag=-?\d+[^\\]*`), "lag=0"},
 	{regexp.MustCompile(` Please also note .*`), ""},
 	{regexp.MustCompile(`((?:offset|epoch|lag|uptime_in_seconds|version|"id)[":=, ]+)[\d.]+`), "${1}0"},
 	{regexp.MustCompile(`(\["master", |"connected", |"second", ")\d+`), "${1}0"}, // the offsets of ROLE
