@@ -22,9 +22,9 @@ func toyGuarantee(lock string) results.LockGuarantee {
 	}
 	return results.LockGuarantee{
 		Strategy: lock, Headline: "passes, with a lease of 30 s", LeaseMS: 30_000,
-		Lines: []results.GuaranteeLine{{Label: "one holder", Text: "unless <b> pauses"}, {Label: "measured", Text: "in 9 runs; -v prints more"}},
+		Lines:   []results.GuaranteeLine{{Label: "one holder", Text: "unless <b> pauses"}, {Label: "measured", Text: "in 9 runs; -v prints more"}},
 		Columns: []string{"two holders", "others wait"},
-		Rows: []results.GuaranteeRow{{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 27_000, Through: []string{"<i>"}}},
+		Rows:    []results.GuaranteeRow{{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 27_000, Through: []string{"<i>"}}},
 		Limits: []results.Limit{
 			{Kind: guarantee.Work, SafeMS: 29_000},
 			{Kind: guarantee.Pause, SafeMS: 27_000, Replay: "simrun -scenario the-pause"},
