@@ -3,13 +3,20 @@ package stack
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 )
 
+// hasFiles is false in the playground, where opening a file inside a bubble panics.
+const hasFiles = runtime.GOOS != "js"
+
 // enclosing returns the working directory and its parents, the innermost first.
 func enclosing() (dirs []string) {
+	if !hasFiles {
+		return nil
+	}
 	dir, err := os.Getwd()
 	for err == nil && !slices.Contains(dirs, dir) {
 		dirs, dir = append(dirs, dir), filepath.Dir(dir)

@@ -75,7 +75,7 @@ func (f Frame) inModuleCache() string {
 		root := strings.TrimSuffix(folder, path)
 		hasPackage := strings.HasPrefix(pkg+"/", strings.ReplaceAll(path, "!", "")+"/") // the cache writes A as !a
 		// A fork, and a closure that is inlined, do not lie under the path of their package.
-		if hasPackage || root != "" && isModuleCache(root) {
+		if hasPackage || hasFiles && root != "" && isModuleCache(root) {
 			return place[len(root):]
 		}
 	}

@@ -67,7 +67,9 @@ func TestHistoriesAreEqualEverywhere(t *testing.T) {
 	node := exec.CommandContext(p.ctx, testneeds.Program(t, "node"), script)
 	node.Dir, node.Stdin, node.Stderr = dir, strings.NewReader(literal(requests)), os.Stderr
 	inNode, err := node.Output()
-	must(t, err)
+	if err != nil {
+		t.Fatalf("%v:\n%s", err, inNode) // Go's runtime writes its crash there
+	}
 	p.until("window.hashes")
 
 	for place, list := range map[string]string{"Node": string(inNode), "Chromium": p.eval("JSON.stringify(hashes)")} {
