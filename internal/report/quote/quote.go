@@ -14,7 +14,7 @@ import (
 // Forms is the source text of a defect's forms.
 type Forms struct {
 	Wrong string
-	Right string // the functions that Wrong replaces, those that belong with them, and all that these call
+	Right string // the functions that Wrong replaces, those that belong with them, and their nearest helpers
 
 	// Replaces maps the name of each function in Wrong to the name of its right form.
 	Replaces map[string]string
@@ -82,23 +82,40 @@ func index(declarations [][]string) code {
 	return c
 }
 
-// withHelpers returns the named declarations, followed by all that they use.
+// withHelpers returns the named declarations, followed by what they use. It goes no deeper than
+// mostDeclarations allows, because a function at the top of the lock uses nearly all of it.
 func (c code) withHelpers(names []string) (text string) {
-	names, fields := slices.Clone(names), map[string]string{}
-	for i := 0; i < len(names); i++ {
-		for _, name := range mention.FindAllString(c.texts[names[i]], -1) {
-			if method, isPart := c.parts[name]; isPart {
-				fields[method], name = "// "+name+" calls this method.\n", method
-			}
-			if c.texts[name] != "" && !slices.Contains(names, name) {
-				names = append(names, name)
-			}
+	fields := map[string]string{}
+	for {
+		wider := c.withCallees(names, fields)
+		if len(wider) == len(names) || len(wider) > mostDeclarations {
+			break
 		}
+		names = wider
 	}
 	for _, name := range names {
 		text = join(text, fields[name]+c.texts[name])
 	}
 	return text
+}
+
+// mostDeclarations keeps a right form within about two screens.
+const mostDeclarations = 6
+
+// withCallees adds what the declarations use directly. It notes in fields how a method is called.
+func (c code) withCallees(names []string, fields map[string]string) []string {
+	wider := slices.Clone(names)
+	for _, caller := range names {
+		for _, name := range mention.FindAllString(c.texts[caller], -1) {
+			if method, isPart := c.parts[name]; isPart {
+				fields[method], name = "// "+name+" calls this method.\n", method
+			}
+			if c.texts[name] != "" && !slices.Contains(wider, name) {
+				wider = append(wider, name)
+			}
+		}
+	}
+	return wider
 }
 
 // source returns all files of the package as one text.
