@@ -138,7 +138,7 @@ func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow
 // endsWithLease reports whether a fault does harm only once it has used up the lease, as a jump of the clock does.
 func (c thresholdCheck) endsWithLease(row results.GuaranteeRow) bool {
 	jump, _ := c.g.Limit(guarantee.ClockJump)
-	least := 0.9 * jump.SafeMS
+	least := inherentShare * jump.SafeMS
 	if row.Fault == results.Outage && c.traits.HasRenewals() {
 		least /= retryMargin
 	}

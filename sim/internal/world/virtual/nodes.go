@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/topology"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
@@ -99,4 +100,27 @@ func (s *redisServer) announceFailover() {
 	if announce := s.mini.Announcement(); announce != nil {
 		time.AfterFunc(memnet.Stretch(announceAfter, askSlot), announce)
 	}
+}
+
+// noteNode follows the event of a request that has reached another node than the primary.
+func (c *conn) noteNode(command string) {
+	switch {
+	case c.served.AtOldPrimary():
+		c.srv.emit(history.Event{Kind: history.AtOldPrimary, Client: c.sender(), Detail: command})
+	case c.atReplica() && c.srv.discovers: // a lagging replica is a server of its own, which has only such notes
+		c.srv.emit(history.Event{Kind: history.AtReplica, Client: c.sender(), Detail: command})
+	}
+}
+
+// cut hangs up all open connections to the primary, and returns their number.
+func (s *redisServer) cut() (n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.open {
+		if !c.atReplica() {
+			c.hangUp()
+			n++
+		}
+	}
+	return n
 }

@@ -250,16 +250,6 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	}
 }
 
-// noteNode follows the event of a request that has reached another node than the primary.
-func (c *conn) noteNode(command string) {
-	switch {
-	case c.served.AtOldPrimary():
-		c.srv.emit(history.Event{Kind: history.AtOldPrimary, Client: c.sender(), Detail: command})
-	case c.atReplica() && c.srv.discovers: // a lagging replica is a server of its own, which has only such notes
-		c.srv.emit(history.Event{Kind: history.AtReplica, Client: c.sender(), Detail: command})
-	}
-}
-
 // tries tells a key's observer of a command that may create the key, or end it by its TTL. For another key, it notes
 // the writer, and watches the key if it is a queue.
 func (s *redisServer) tries(name string, args []string) {
@@ -396,17 +386,4 @@ func (c *conn) applying() (done func()) {
 		return func() {}
 	}
 	return c.srv.recorder.Applying(c.current)
-}
-
-// cut hangs up all open connections to the primary, and returns their number.
-func (s *redisServer) cut() (n int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for c := range s.open {
-		if !c.atReplica() {
-			c.hangUp()
-			n++
-		}
-	}
-	return n
 }
