@@ -69,6 +69,14 @@ public record Origin(int call, String stack, String inTask) {
         }
     }
 
+    /** Is like {@link #enter}, but keeps the running call, because many calls may subscribe to one publisher. */
+    public static void enterLines(Object origin) {
+        Task t = Scheduler.me();
+        if (t != null) {
+            enter(origin instanceof Origin built && !built.stack.isEmpty() ? new Origin(t.origin.call, built.stack, built.inTask) : capture());
+        }
+    }
+
     /** Undoes {@link #enter}. */
     public static void leave() {
         Task t = Scheduler.me();

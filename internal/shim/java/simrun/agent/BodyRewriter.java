@@ -170,6 +170,9 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
                 if (of.name.startsWith("java/util/concurrent/CompletableFuture$") && name.equals("tryFire")) {
                     withOrigin("enter");
                     last = new Hook("Origin", "leave", "()V");
+                } else if (ClassRewriter.PUBLISHERS.contains(of.name) && name.equals("subscribe")) {
+                    withOrigin("enterLines");
+                    last = new Hook("Origin", "leave", "()V");
                 }
             }
         }
@@ -199,7 +202,7 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
         if (last != null) {
             last.call(mv);
         }
-        if (method.startsWith("<init>") && ClassRewriter.TASKS.contains(of.name)) {
+        if (method.startsWith("<init>") && of.hasOrigin()) {
             load(0);
             call("Origin", "capture", "()" + OBJECT);
             mv.visitFieldInsn(PUTFIELD, of.name, ClassRewriter.ORIGIN, OBJECT);

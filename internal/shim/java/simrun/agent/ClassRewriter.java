@@ -21,6 +21,9 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
     static final List<String> TASKS = List.of(
         "java/util/concurrent/ForkJoinTask", "java/util/concurrent/FutureTask", "java/util/TimerTask",
         "io/netty/util/concurrent/PromiseTask", "io/netty/util/HashedWheelTimer$HashedWheelTimeout");
+    /** These send the reactive requests of Spring and Lettuce, when the line that built them has left the stack. */
+    static final List<String> PUBLISHERS = List.of(
+        "reactor/core/publisher/FluxUsingWhen", "reactor/core/publisher/MonoUsingWhen", "io/lettuce/core/RedisPublisher");
 
     /** Each client has all static fields of these shared classes for itself, because they own threads or generators. */
     private static final List<String> SINGLETONS = List.of(
@@ -82,6 +85,10 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
         super.visit(isOlder ? V1_5 : version, access & ~staleFlags, type, signature, parent, interfaces);
     }
 
+    boolean hasOrigin() {
+        return TASKS.contains(name) || PUBLISHERS.contains(name);
+    }
+
     /** The JDK holds its own monitors only for moments, except in a timer. */
     boolean keepsMonitors() {
         return kind == Kind.JDK && !name.startsWith("java/util/Timer");
@@ -106,7 +113,7 @@ final class ClassRewriter extends ClassVisitor implements Opcodes {
 
     @Override
     public void visitEnd() {
-        if (TASKS.contains(name)) {
+        if (hasOrigin()) {
             super.visitField(ACC_PUBLIC | ACC_TRANSIENT | ACC_SYNTHETIC, ORIGIN, "Ljava/lang/Object;", null, null).visitEnd();
         }
         if (!ownFields.isEmpty()) {
