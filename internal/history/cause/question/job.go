@@ -1,6 +1,8 @@
 package question
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 )
@@ -56,9 +58,10 @@ func (q *Rerun) Lateness() attempt.Faults {
 
 // aboutMissedRun asks why a key stood in the way of a period's last healthy client.
 func (b *Breach) aboutMissedRun() []Question {
-	key := KeyAt(b.Run, b.ProofLog.Events[0].At)
-	if key == nil {
-		key = KeyAt(b.Run, b.At)
+	asked := b.ProofLog.Events[0].At
+	key := cmp.Or(KeyAt(b.Run, asked), KeyAt(b.Run, b.At))
+	if taken := b.Latest(b.At, attempt.Is(history.Locked)); key == nil && taken != nil && taken.At >= asked {
+		key = KeyAt(b.Run, taken.At) // the acquire has outlasted it
 	}
 	switch {
 	case key == nil:
