@@ -3,6 +3,7 @@ package pool
 import (
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/scenarios"
@@ -13,9 +14,11 @@ import (
 //
 // Such a fault may wait for a later grant or write, but a sound lock need only show the first: a queue can pass the
 // lock on without a request, and a timeout that includes the wait can stop each later holder before its write.
+// A leader needs one grant for all its sections, so at a later grant no rival may be left.
 // A run with a defect stays, because it is the proof.
 func withEarlierFaults(j engine.Job, out engine.Outcome) *scenarios.Scenario {
-	if out.Report.Unknown == "" || !j.Scenario.IsBuiltin() || showsDefect(out.Report) {
+	lacksEvents := out.Report.Story.Missing != ""
+	if out.Report.Unknown == "" && !lacksEvents || !j.Scenario.IsBuiltin() || showsDefect(out.Report) {
 		return nil
 	}
 	if !slices.Contains(scenarios.Names(), j.Scenario.Name) { // the name of a sweep's run says where its fault hits
@@ -24,7 +27,9 @@ func withEarlierFaults(j engine.Job, out engine.Outcome) *scenarios.Scenario {
 	s, moved := *j.Scenario, false
 	s.Faults = slices.Clone(s.Faults)
 	for i := range s.Faults {
-		if f := &s.Faults[i]; max(f.Nth, f.Every) > 1 && slices.Contains(out.Unfired, f.ID) {
+		f := &s.Faults[i]
+		mayLackRival := lacksEvents && f.On == string(history.Locked) && f.Until == string(history.Entered)
+		if max(f.Nth, f.Every) > 1 && (mayLackRival || slices.Contains(out.Unfired, f.ID)) {
 			f.Nth, f.Every, moved = 1, 0, true
 		}
 	}

@@ -40,8 +40,22 @@ func (j Job) scaled(lease time.Duration) Job {
 	if s.Work.Min < 2*time.Second { // the lock may sleep through so short a timeout
 		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })
 	}
+	if slices.Contains(s.Happens, "timed-out") {
+		s.Work = j.beyondOwnTimeout(s.Work)
+	}
 	j.Scenario, j.stretch = &s, t.ratio
 	return j
+}
+
+// beyondOwnTimeout lengthens the work, so that an acquire that begins in its first third can fail by a short timeout
+// of the lock's own. With a longer one, the lock follows its caller, or the probe has found it overdue.
+func (j Job) beyondOwnTimeout(work chaos.Range) chaos.Range {
+	const longestUnnoticed, jitter = 4 * time.Second, time.Second
+	if j.Traits == nil || j.Traits.GivesUp == 0 || j.Traits.Overdue > 0 {
+		return work
+	}
+	needed := work.Min/3 + min(time.Duration(j.Traits.GivesUp), longestUnnoticed) + jitter
+	return chaos.Range{Min: max(work.Min, needed), Max: max(work.Max, needed)}
 }
 
 // timing converts the times of a scenario.
