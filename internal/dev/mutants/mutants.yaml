@@ -767,8 +767,15 @@
 
 - name: 'a lock that ignores its key gets neighbours'
   file: sim/internal/world/engine/neighbours.go
-  old: "inside == s.Clients*(1+places)"
+  old: "inside == s.Clients*(1+places) && !j.tookClientsPlace(trial)"
   new: "inside > 0"
+  tests:
+    - ./sim/internal/suites/matrix TestNeighbours
+
+- name: 'a lock that ignores its key and admits all gets neighbours'
+  file: sim/internal/world/engine/neighbours.go
+  old: "!j.tookClientsPlace(trial)"
+  new: "true"
   tests:
     - ./sim/internal/suites/matrix TestNeighbours
 

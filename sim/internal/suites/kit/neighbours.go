@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -80,6 +81,17 @@ func panicking(moment string) func(simtest.Env) (lock.Locker, error) {
 	}
 }
 
+// admitting is a broken lock that lets rivals in together. If key is not "", it takes the place of Env.Key.
+func admitting(key string) func(simtest.Env) (lock.Locker, error) {
+	return func(e simtest.Env) (lock.Locker, error) {
+		key := cmp.Or(key, e.Key)
+		return &simtest.Methods{
+			Lock:   func(ctx context.Context) error { return e.Redis.SetNX(ctx, key, e.Owner, e.Lease).Err() },
+			Unlock: func(ctx context.Context) error { return e.Redis.Del(ctx, key).Err() },
+		}, nil
+	}
+}
+
 func neighbourLocks() map[string]simtest.Strategy {
 	apart := handingOver(func(e simtest.Env) string { return fmt.Sprint(e.Redis.Options().DB, ":", e.Key) })
 	return map[string]simtest.Strategy{
@@ -93,6 +105,9 @@ func neighbourLocks() map[string]simtest.Strategy {
 		"fixed-database":                {New: withoutDatabase(apart)},
 		"fixed-database-release-panics": {New: withoutDatabase(panicking("release after a refusal"))},
 		"fixed-database-refusal-panics": {New: withoutDatabase(panicking("refusal"))},
+		"admits-all":                    {New: admitting("")},
+		"fixed-key-admits-all":          {New: admitting("jobs")},
+		"fixed-database-admits-all":     {New: withoutDatabase(admitting(""))},
 		"refusal-panics":                {New: panicking("refusal")},
 		"grant-panics":                  {New: panicking("grant")},
 	}

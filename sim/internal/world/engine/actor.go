@@ -79,13 +79,14 @@ type Actor struct {
 
 	noteDeadline func(thread string, deadline time.Duration) // nil for a neighbour
 
-	firings           func() int // counts the faults that have fired
-	retryGrowth       float64    // see [Job.retryGrowth]
-	freePoolAtAcquire bool       // see [Job]
-	exit              func()     // ends the process
-	untilExit         bool       // that takes the place of the release
-	reads             bool       // it takes the lock for reading, and writes nothing
-	neighbourhood     string     // where it locks, if it is a neighbour
+	firings           func() int    // counts the faults that have fired
+	retryGrowth       float64       // see [Job.retryGrowth]
+	freePoolAtAcquire bool          // see [Job]
+	exit              func()        // ends the process
+	untilExit         bool          // that takes the place of the release
+	startDelay        time.Duration // before its first section
+	reads             bool          // it takes the lock for reading, and writes nothing
+	neighbourhood     string        // where it locks, if it is a neighbour
 
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
@@ -141,7 +142,7 @@ func (a *Actor) Run() {
 }
 
 func (a *Actor) runSections() {
-	a.driver.Spend(time.Duration(a.rng.Int64N(int64(time.Millisecond))))
+	a.driver.Spend(a.startDelay + time.Duration(a.rng.Int64N(int64(time.Millisecond))))
 	for more := true; more && a.Section() < a.last && a.running() && !a.life.Closed.Load(); {
 		a.driver.Spend(Draw(a.rng, a.scenario.Think))
 		a.awaitTick()

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
@@ -50,6 +51,8 @@ type Job struct {
 	AsksOnce bool
 	// FreePoolAtAcquire lets the scenario's busy pool delay only the releases.
 	FreePoolAtAcquire bool
+	// neighboursLead is for how long the clients let their neighbours go first.
+	neighboursLead time.Duration
 	// ConnectsFirst gives the clients time to connect before their sections and the faults begin.
 	ConnectsFirst bool
 	// Scope stands in for that of the traits in a probe run.

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -71,7 +73,8 @@ func (a *Actor) asNeighbour(e history.Event) (_ history.Event, kept bool) {
 }
 
 // Dependence returns why the job's neighbours would take the clients' own lock, or "". It plays one
-// short run, in which all ask at once. A lock that ignores Env.Key or the database lets only some in.
+// short run, in which the neighbours ask first. A lock that ignores Env.Key or the database lets only some in.
+// A broken one may let all in, so the place of the first key counts too.
 func (j Job) Dependence(play func(Job) Outcome) string {
 	s, places := *j.Scenario, len(Neighbourhoods(j.Scenario.Client, ""))
 	if places == 0 || j.Strategy.Permits > lockinfo.MaxThreads { // no run can fill such a semaphore
@@ -84,9 +87,11 @@ func (j Job) Dependence(play func(Job) Outcome) string {
 	}
 	s.Think, s.Work = chaos.Range{}, chaos.Range{Min: lease / 2, Max: lease / 2}
 	s.Client = scenarios.Client{Threads: 1, Depth: 1, Keys: 1, Attempts: 1, Neighbours: s.Client.Neighbours}
-	inside, panics := j.firstRound(s, play)
+	const timeToAcquire = 100 * time.Millisecond
+	trial := play(Job{Scenario: &s, Strategy: j.Strategy, Seed: 1, Record: true, Survey: true, neighboursLead: min(lease/8, timeToAcquire)})
+	inside, panics := firstRound(trial)
 	switch {
-	case inside == s.Clients*(1+places):
+	case inside == s.Clients*(1+places) && !j.tookClientsPlace(trial):
 		return ""
 	case panics && !j.panicsAtRival(s, play): // it says nothing about the neighbours, and the run reports it
 		return ""
@@ -96,12 +101,24 @@ func (j Job) Dependence(play func(Job) Outcome) string {
 	return "the lock does not use " + j.Terms().Database
 }
 
-// firstRound runs a scenario, and counts who enters before the first release or panic.
-func (j Job) firstRound(s scenarios.Scenario, play func(Job) Outcome) (inside int, panics bool) {
+// tookClientsPlace reports whether a neighbour got the first grant, and used the clients' key or database for it.
+func (j Job) tookClientsPlace(trial Outcome) bool {
+	first := slices.IndexFunc(trial.Events, func(e history.Event) bool { return e.Kind == history.Neighbour || e.Kind == history.Waiting })
+	if first < 0 || trial.Events[first].Kind != history.Neighbour {
+		return false
+	}
+	if used := trial.Survey.Databases; j.Scenario.Client.Neighbours == scenarios.OtherDatabase {
+		return len(used) > 0 && !slices.Contains(used, TwinDatabase)
+	}
+	return j.Traits != nil && slices.Contains(trial.Survey.Keys, cmp.Or(j.Traits.Key, VirtualKey))
+}
+
+// firstRound counts who has entered before the first release or panic.
+func firstRound(trial Outcome) (inside int, panics bool) {
 	did := func(e history.Event, kind history.Kind) bool {
 		return e.Kind == kind || (e.Kind == history.Neighbour && e.Detail == string(kind))
 	}
-	for _, e := range play(Job{Scenario: &s, Strategy: j.Strategy, Seed: 1, Record: true}).Events {
+	for _, e := range trial.Events {
 		switch {
 		case did(e, history.Entered):
 			inside++
@@ -118,10 +135,11 @@ func (j Job) firstRound(s scenarios.Scenario, play func(Job) Outcome) (inside in
 // A panic beside neighbours then shows that they are rivals.
 func (j Job) panicsAtRival(s scenarios.Scenario, play func(Job) Outcome) bool {
 	s.Client.Neighbours = ""
-	if _, panics := j.firstRound(s, play); panics {
+	trial := Job{Scenario: &s, Strategy: j.Strategy, Seed: 1, Record: true}
+	if _, panics := firstRound(play(trial)); panics {
 		return false
 	}
 	s.Clients++
-	_, panics := j.firstRound(s, play)
+	_, panics := firstRound(play(trial))
 	return panics
 }

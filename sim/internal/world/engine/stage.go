@@ -185,7 +185,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 		freePoolAtAcquire: s.FreePoolAtAcquire, noteDeadline: s.noteDeadline,
 		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name), firings: s.countFirings,
 	}
-	a.untilExit = s.Strategy.UntilExit
+	a.untilExit, a.startDelay = s.Strategy.UntilExit, s.neighboursLead
 	a.exit = func() {
 		l.exited.Store(a.untilExit)
 		_, _ = s.world.Crash(l.Name) // it fails only if a fault was faster
