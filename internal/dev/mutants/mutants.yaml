@@ -1056,6 +1056,20 @@
   tests:
     - ./internal/history/cause TestRecorded/senders
 
+- name: 'senders: an unawaited read belongs to the next acquire'
+  file: internal/history/attempt/estimate_sender.go
+  old: '&& !asksItself'
+  new: '&& (asksItself || true)'
+  tests:
+    - ./internal/history/cause TestRecorded/senders
+
+- name: 'senders: an unawaited delete belongs to the next hold'
+  file: internal/history/attempt/estimate_sender.go
+  old: 'afterRelease && t.continuesRelease(command)'
+  new: 'false'
+  tests:
+    - ./internal/history/cause TestRecorded/senders
+
 - name: 'senders: a second release belongs to the next hold'
   file: internal/history/attempt/estimate_sender.go
   old: 'afterRelease && t.followsWithToken(command, t.Released.At)'

@@ -102,9 +102,14 @@ func (t *Attempt) serves(other *Attempt, command *history.Event) bool {
 	if command.Call != history.InCleanUp && !afterRelease {
 		return false
 	}
+	if afterRelease && t.continuesRelease(command) {
+		return false
+	}
 	switch other.stepAt(command.Sent).Kind {
 	case history.Waiting:
-		return !other.clues.sentInAcquire
+		// A release that nobody awaits may arrive before the next acquire's first request.
+		asksItself := afterRelease && t.Requests().UpTo(t.Acquired).Newest().SentIn(history.InAcquire)
+		return !other.clues.sentInAcquire && !asksItself
 	case history.Releasing:
 		return !other.clues.sentInRelease
 	case history.Acquired, history.Left:
@@ -114,6 +119,12 @@ func (t *Attempt) serves(other *Attempt, command *history.Event) bool {
 		return command.Call != history.InCleanUp || command.Detail == "expire" || command.Detail == "pexpire" // no clean-up extends a key
 	}
 	return false
+}
+
+// continuesRelease reports whether a delete was sent right after the answer to a read of the attempt's release.
+func (t *Attempt) continuesRelease(command *history.Event) bool {
+	e := &Event{Event: command}
+	return IsDelete.Match(e) && e.followsAtOnce(t.Requests().After(t.Releasing).Until(command.Sent).Last(isRead))
 }
 
 // followsWithToken reports whether a command has the attempt's token, and was sent right after a time.

@@ -256,3 +256,30 @@
   seed: 1
   violations: foreign-release no-lease overlap
   defects: shared-token
+
+- name: an unawaited release overtakes the next acquire
+  lock: plain/check-then-delete+releases-unawaited+silent-release
+  scenario: |
+    clients: 2
+    sections: 3
+    think: 0s
+    client: {reply-timeout: 2m}
+    work: 10ms
+    faults: [message: {do: delay, by: 61s, on: command, command: DEL, nth: 2, until: entered, plus: 2ms}]
+  seed: 8
+  violations: foreign-release orphan
+  defects: check-then-delete?unchecked-release
+  limits: cut-off
+
+- name: an unawaited release ends in the next hold
+  lock: plain/check-then-delete+releases-unawaited+silent-release
+  scenario: |
+    clients: 1
+    sections: 2
+    think: 0s
+    work: 4s
+    lease: 6s
+    faults: [message: {do: delay, by: 3s, part: reply, on: command, command: GET}]
+  violations: late-notice orphan
+  defects: check-then-delete?unchecked-release
+  limits: cut-off
