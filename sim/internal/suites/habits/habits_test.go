@@ -23,6 +23,7 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 	// A small draw has no lock whose key shows no holder.
 	all = append(all, combination{lock: "permits/none", habit: "pending-set"}, combination{lock: "tick/none", habit: "pending-set"},
 		combination{lock: "leader/none", habit: "flush-counter"}, combination{lock: "permits/constant-token+as-handler", habit: "inner-lock"})
+	all = append(all, combination{lock: "plain/none", habit: "stored-session"}) // its data looks most like a lock
 	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
 		for _, d := range differences {
 			if excuse(exceptions, c, d) == "" {

@@ -27,6 +27,7 @@ var resourceHabits = map[string]resourceHabit{
 	"inner-lock":      {"delete_status_in_progress:%s", takesInnerLock},
 	"presence":        {"_presence_%s_mutex", announcesPresence},
 	"task-set":        {"%s", tracksSubtasks},
+	"stored-session":  {"%s.lock", refreshesSession},
 }
 
 func init() {
@@ -194,4 +195,18 @@ func tracksSubtasks(m *mutex, resource string) {
 	addsTask := func(ctx context.Context) error { return m.Redis.SAdd(ctx, tasks, rand.Text()).Err() }
 	m.beforeWork(inOrder(m.sends("del", tasks), m.sends("set", marker, "started", "ex", week), m.sends("sadd", "active_fences", marker)))
 	m.duringWork(2*time.Second, inOrder(addsTask, m.sends("expire", tasks, week)))
+}
+
+// refreshesSession keeps its data under the resource's bare name. As a lock's key would, that has a TTL and a random
+// value, and each request asks for it.
+func refreshesSession(m *mutex, resource string) {
+	save := func(ctx context.Context) error { return m.Redis.Set(ctx, resource, rand.Text(), 24*time.Hour).Err() }
+	m.beforeAcquire(func(ctx context.Context) error {
+		if err := m.Redis.Get(ctx, resource).Err(); !errors.Is(err, redis.Nil) {
+			return err
+		}
+		return save(ctx)
+	})
+	m.beforeWork(m.sends("get", resource))
+	m.afterWork(save)
 }

@@ -50,7 +50,7 @@ func (p prober) keyBesideData(calm engine.Survey, contested []string) string {
 	}
 	// A lock's own key stands at the entry, and rivals ask for it.
 	mayBeOwn := len(others) < len(contested)
-	if mayBeOwn && (!slices.Contains(calm.Endless, calm.Requests.Given) || showsHolder(p.run(takingTurns))) {
+	if mayBeOwn && p.mayLockGivenKey(calm) {
 		return ""
 	}
 	key, _ := p.chooseKey(others)
@@ -61,6 +61,21 @@ func (p prober) keyBesideData(calm engine.Survey, contested []string) string {
 		return suspects[0]
 	}
 	return ""
+}
+
+// mayLockGivenKey reports whether Env.Key behaves like the key of a lock, even of a broken one. A TTL alone does not
+// show that, because a session or a cache has one too.
+func (p prober) mayLockGivenKey(calm engine.Survey) bool {
+	turns := p.run(takingTurns)
+	if slices.Contains(calm.Endless, calm.Requests.Given) {
+		return showsHolder(turns)
+	}
+	return p.isLockKey(turns)
+}
+
+// isLockKey reports whether the watched key decides who enters. turns is a run of [takingTurns].
+func (p prober) isLockKey(turns engine.Outcome) bool {
+	return showsHolder(turns) || blocksUntilExpiry(turns) || p.ignoresRefusal(turns) || p.blocksForLong(turns) || p.showsHolderWithoutRace(turns)
 }
 
 // maxCandidates bounds the keys that get runs of their own.
@@ -108,7 +123,7 @@ func (p prober) chooseKey(candidates []string) (only string, found []string) {
 	for _, key := range candidates {
 		p.strategy = p.strategy.Watching(key)
 		out := p.run(takingTurns)
-		if !showsHolder(out) && !blocksUntilExpiry(out) && !p.ignoresRefusal(out) && !p.blocksForLong(out) && !p.showsHolderWithoutRace(out) {
+		if !p.isLockKey(out) {
 			continue
 		}
 		found = append(found, key)
