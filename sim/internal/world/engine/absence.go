@@ -63,12 +63,14 @@ func (r *Rests) untilTurn(client string, longest time.Duration) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	began, turned, pause := r.clock.Now(), r.turned, max(r.pause, RetryPause)
+	rng := r.waiters[client].rng
+	lead := pausesAwake*pause + time.Duration(rng.Int64N(int64(pause))) // or all waiters would wake in one instant
 	for r.turned == turned && !Closed(r.over) {
-		left := min(began+longest, r.nextMoment(nil, pause)-pausesAwake*pause) - r.clock.Now()
+		left := min(began+longest, r.nextMoment(nil, pause)-lead) - r.clock.Now()
 		if left <= pause {
 			break
 		}
-		r.sleep(left, r.over, r.waiters[client].rng)
+		r.sleep(left, r.over, rng)
 	}
 	return r.clock.Now() - began
 }

@@ -238,6 +238,22 @@ func TestALongLeaseCostsAtMostTwiceTheCommands(t *testing.T) {
 	}
 }
 
+// The scheduler would decide their order, and a seed would not repeat.
+func TestNoTwoRestsEndInOneInstant(t *testing.T) {
+	for _, lease := range []time.Duration{30 * time.Second, 15 * time.Minute} {
+		s := poller{tries: 1}.strategy()
+		s.Lease = lease
+		job := engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 2, Record: true}
+		for _, scenario := range []string{"crash", "partition", "redis-restart-kept"} {
+			rests := slices.DeleteFunc(playIn(t, job, scenario).Events, func(e history.Event) bool { return !isRest(e) })
+			instants := len(slices.CompactFunc(rests, func(a, b history.Event) bool { return a.At == b.At }))
+			if instants == 0 || instants < len(rests) {
+				t.Errorf("in %s with a lease of %v, %d rests end in %d instants", scenario, lease, len(rests), instants)
+			}
+		}
+	}
+}
+
 func TestAClientThatAsksSeldomNeedsNoRepeat(t *testing.T) {
 	out := playIn(t, probedJob(t, poller{tries: 1}), "overrun")
 	if !slices.ContainsFunc(out.Events, isRest) || len(out.Report.Violations) == 0 || out.SkippedPolls > 0 {
