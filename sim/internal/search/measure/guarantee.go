@@ -194,7 +194,7 @@ func afterEntry(kind guarantee.Kind, w weakness) guarantee.Case {
 func (m *measurer) limitOfHang(w weakness, work results.Limit) results.Limit {
 	c := afterEntry(guarantee.Hang, w)
 	c.Work = guarantee.ShortestWork
-	longest := max(fromMS(work.SafeMS), fromMS(work.BreaksMS)+polledLeases*w.lease).Round(time.Millisecond)
+	longest := max(fromMS(work.SafeMS), fromMS(work.BreaksMS).Round(w.lease)+polledLeases*w.lease).Round(time.Millisecond)
 	s := series{at: varying(c), seed: w.seed, tries: append(around(w.lease), longest)}
 	if hold := m.play(with(c, longest), w.seed).hold; hold != nil && hold.Exposed > c.At {
 		s.tries = append(around(hold.Exposed-c.At), longest)
