@@ -47,7 +47,10 @@ var acquireLeavesKey = rule.Entry{
 		}).OfCaller(rule.Fix{
 			Summary: "release the lock on every path after the acquire has succeeded",
 			Steps:   []string{"begin the try block right after the acquire, before any check that can return or fail, and release in its finally block"},
-			GoSteps: []string{"defer the release right after the acquire, before any check that can return"},
+			GoSteps: []string{
+				"defer the release right after the acquire, before any check that can return",
+				"release under context.WithoutCancel(ctx), because an ended context sends nothing",
+			},
 		}),
 		rule.On("unseen-grant", func(o *question.Orphan) *rule.Clue {
 			if o.AfterRelease() {
