@@ -219,6 +219,7 @@ func (s statement) notTested() []string {
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "failing work (let the adapter wrap it)")
 	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")
+	add(s.lock.Claim && !s.traits.KeyPerTick, "the limits in a leader's later ticks, where a fault may only need to outlast the rest of the lease")
 	add(s.traits.OwnClock, "clients whose clocks differ")
 	add(len(s.traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")
 	add(s.Sweep == nil, "a fault at each message")
