@@ -12,8 +12,8 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
-// Each version of the format has its own folder. A new version adds one, and the old histories stay,
-// because users keep theirs too.
+// Each version of the format has its own folder. Users keep old histories, so a version that is no longer
+// usable keeps a sample, and each history that gets another diagnosis or alone covers a relation.
 const extension = ".jsonl.gz"
 
 // usableVersions are the versions in which a case needs no new history, the newest first.
