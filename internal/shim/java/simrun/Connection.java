@@ -27,7 +27,6 @@ import java.util.Map;
 /** A connection whose other end is simrun. It serves a Socket, as Jedis uses it, or a {@link StreamChannel}. */
 final class Connection extends SocketImpl {
     static final int FIRST_LOCAL_PORT = 40_000;
-    private static final int BUFFER_SIZE = 1 << 16;
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final int MOST_UNANSWERED = 16;
 
@@ -44,7 +43,7 @@ final class Connection extends SocketImpl {
     private final List<Request> unanswered = new ArrayList<>();
     private Origin dialer = Origin.NONE;
     private int id; // 0 until it dials
-    private int timeout;
+    private final SocketSettings settings = new SocketSettings();
     private boolean isOpen;
     private boolean isClosed;
     private boolean hasWritten;
@@ -165,7 +164,7 @@ final class Connection extends SocketImpl {
     }
 
     void awaitReadable() throws IOException {
-        if (!isReadable() && !Scheduler.await(user(), this::isReadable, Threads.timeout(timeout))) {
+        if (!isReadable() && !Scheduler.await(user(), this::isReadable, Threads.timeout(settings.timeout()))) {
             throw new SocketTimeoutException("Read timed out");
         }
     }
@@ -243,9 +242,7 @@ final class Connection extends SocketImpl {
 
     @Override
     public void setOption(int option, Object value) {
-        if (option == SO_TIMEOUT) {
-            timeout = (Integer) value;
-        }
+        settings.setOption(option, value);
     }
 
     @Override
@@ -253,14 +250,7 @@ final class Connection extends SocketImpl {
 
     @Override
     public Object getOption(int option) {
-        return switch (option) {
-            case SO_TIMEOUT -> timeout;
-            case SO_SNDBUF, SO_RCVBUF -> BUFFER_SIZE;
-            case SO_LINGER -> -1;
-            case IP_TOS -> 0;
-            case SO_BINDADDR -> InetAddress.getLoopbackAddress();
-            default -> false;
-        };
+        return option == SO_BINDADDR ? InetAddress.getLoopbackAddress() : settings.getOption(option);
     }
 
     @Override

@@ -12,8 +12,7 @@ import java.net.UnknownHostException;
 
 /** A socket whose datagrams are lost. Libraries send metrics that way, or look for the host's address. */
 final class LossySocket extends DatagramSocketImpl {
-    private static final int BUFFER_SIZE = 1 << 16;
-    private int timeout;
+    private final SocketSettings settings = new SocketSettings();
 
     /** Returns a socket that counts as bound. */
     static DatagramSocket open() {
@@ -27,7 +26,7 @@ final class LossySocket extends DatagramSocketImpl {
 
     @Override
     protected void receive(DatagramPacket packet) throws SocketTimeoutException {
-        Scheduler.await(Scheduler.me(), () -> false, Threads.timeout(timeout));
+        Scheduler.await(Scheduler.me(), () -> false, Threads.timeout(settings.timeout()));
         throw new SocketTimeoutException("Receive timed out");
     }
 
@@ -44,9 +43,7 @@ final class LossySocket extends DatagramSocketImpl {
 
     @Override
     public void setOption(int option, Object value) {
-        if (option == SO_TIMEOUT) {
-            timeout = (Integer) value;
-        }
+        settings.setOption(option, value);
     }
 
     @Override
@@ -55,12 +52,7 @@ final class LossySocket extends DatagramSocketImpl {
     @Override
     public Object getOption(int option) {
         try {
-            return switch (option) {
-                case SO_TIMEOUT -> timeout;
-                case SO_SNDBUF, SO_RCVBUF -> BUFFER_SIZE;
-                case SO_BINDADDR -> Identity.localHost();
-                default -> false;
-            };
+            return option == SO_BINDADDR ? Identity.localHost() : settings.getOption(option);
         } catch (UnknownHostException e) {
             throw new IllegalStateException(e);
         }
