@@ -59,21 +59,40 @@ func soundCells() []*cell {
 	return slices.DeleteFunc(allCells(), func(c *cell) bool { return !c.sound() })
 }
 
-func wantRightVerdicts(t *testing.T, on trial, cells []*cell) {
+// wantRightVerdicts returns the number of right verdicts.
+func wantRightVerdicts(t *testing.T, on trial, cells []*cell) (right int) {
 	t.Helper()
-	err := on.judge(t.Context(), cells, func(c *cell) {
-		if !c.right() {
+	if err := on.judge(t.Context(), cells, func(*cell) {}); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range cells {
+		if c.right() {
+			right++
+		} else {
 			t.Error(c)
 		}
-	})
+	}
+	return right
+}
+
+func wantInManual(t *testing.T, format string, figures ...any) {
+	t.Helper()
+	const page = "docs/detection.md"
+	text, err := os.ReadFile("../../../../" + page)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if want := fmt.Sprintf(format, figures...); !strings.Contains(string(text), want) {
+		t.Errorf("%s should say %q", page, want)
 	}
 }
 
 func TestBrokenLocksAreCaught(t *testing.T) {
 	testneeds.InCI(t)
-	wantRightVerdicts(t, trial{scenarios: played(), seeds: gotest.FewSeeds}, testneeds.Sample(t, 29, brokenCells()))
+	cells := brokenCells()
+	caught := wantRightVerdicts(t, trial{scenarios: played(), seeds: gotest.FewSeeds}, cells)
+	wantInManual(t, "| broken locks that are caught | %d of %d |", caught, len(cells))
+	wantInManual(t, "each of %d well-known", len(kit.Mistakes)-1)
 }
 
 // Short work excuses a lock for having no renewals, and for nothing else.
@@ -87,25 +106,8 @@ func TestShortWorkHidesNoMistake(t *testing.T) {
 func TestSoundStylesPass(t *testing.T) {
 	testneeds.InCI(t)
 	on := trial{scenarios: played(), firstSeed: testneeds.FirstSeed(), seeds: testneeds.Size(1, gotest.FewSeeds), soundSeeds: testneeds.Size(1, gotest.ManySeeds)}
-	wantRightVerdicts(t, on, testneeds.Sample(t, 7, soundCells()))
-}
-
-// The two tests above demand the right verdict for each lock.
-func TestTheManualCountsTheMatrix(t *testing.T) {
-	for _, want := range []struct{ page, figure string }{
-		{"README.md", fmt.Sprintf("catches all %d locks", len(brokenCells()))},
-		{"docs/detection.md", fmt.Sprintf("| broken locks that are caught | %d of %[1]d |", len(brokenCells()))},
-		{"docs/detection.md", fmt.Sprintf("| sound locks that pass | %d of %[1]d |", len(soundCells()))},
-		{"docs/detection.md", fmt.Sprintf("each of %d well-known", len(kit.Mistakes)-1)},
-	} {
-		page, err := os.ReadFile("../../../../" + want.page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !strings.Contains(string(page), want.figure) {
-			t.Errorf("%s should say %q", want.page, want.figure)
-		}
-	}
+	cells := soundCells()
+	wantInManual(t, "| sound locks that pass | %d of %d |", wantRightVerdicts(t, on, cells), len(cells))
 }
 
 func TestEachMistakeIsRecorded(t *testing.T) {

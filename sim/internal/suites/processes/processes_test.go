@@ -141,12 +141,14 @@ func TestTheEarlierScenariosRunAgainAfterASwitch(t *testing.T) {
 
 func TestBothWaysAgree(t *testing.T) {
 	var locks []string
+	planted := map[string][]string{} // the defects that may name a lock's mistake
 	for _, s := range kit.Styles {
 		locks = append(locks, s.Name+"/none")
 	}
 	for i, m := range kit.Mistakes {
 		if styles := slices.DeleteFunc(slices.Clone(kit.Styles), func(s kit.Style) bool { return !m.CanOccurIn(s) }); m.Name != kit.None.Name {
-			locks = append(locks, styles[i%len(styles)].Name+"/"+m.Name)
+			lock := styles[i%len(styles)].Name + "/" + m.Name
+			locks, planted[lock] = append(locks, lock), strings.Fields(m.Defects)
 		}
 	}
 	getsSweep := testneeds.Rotation(t, 4, locks)
@@ -159,6 +161,13 @@ func TestBothWaysAgree(t *testing.T) {
 			bubble, processes := run(t, lock, "", inBubble, oneSeed, sweep), run(t, lock, "", inProcesses, oneSeed, sweep)
 			if bubble.cell(t); bubble.Verdict != processes.Verdict || !slices.Equal(bubble.failing(), processes.failing()) {
 				t.Errorf("%v in the bubble, but %v in processes:\n%s", bubble.failing(), processes.failing(), processes.printed)
+			}
+			isPlanted := func(defect string) bool { return slices.Contains(planted[lock], defect) }
+			switch _, isBroken := planted[lock]; {
+			case isBroken && !slices.ContainsFunc(processes.failing(), isPlanted):
+				t.Errorf("want one of %v:\n%s", planted[lock], processes.printed)
+			case !isBroken && processes.Verdict != results.Pass:
+				t.Errorf("the sound lock does not pass:\n%s", processes.printed)
 			}
 		})
 	}
