@@ -135,3 +135,6 @@ func (c Case) Summary() string {
 	}
 	return said
 }
+
+// FromMS converts a time of the results, which is in milliseconds. It rounds away the error of the float.
+func FromMS(ms float64) time.Duration { return time.Duration(ms * 1e6).Round(time.Microsecond) }

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -91,7 +91,7 @@ func waitBound(row results.GuaranteeRow) string {
 	return "up to " + durationText(row.WaitMS)
 }
 
-func durationText(ms float64) string { return text.Duration(time.Duration(ms * 1e6)) }
+func durationText(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }
 
 // sentence formats the change. quote formats a text that is the user's.
 func (c guaranteeChange) sentence(quote func(string) string) string {

@@ -27,7 +27,7 @@ type comparedCase struct {
 func comparedCases(c results.LockComparison) []comparedCase {
 	return Map(c.Cases, func(sc results.Scenario) comparedCase {
 		parsed, _ := guarantee.Parse(sc.Name)
-		return comparedCase{parsed, sc, parsed.Work > fromMS(c.WorkMS)}
+		return comparedCase{parsed, sc, parsed.Work > guarantee.FromMS(c.WorkMS)}
 	})
 }
 

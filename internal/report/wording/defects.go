@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -70,7 +71,7 @@ func ReviewOf(r results.Results, lock string) Review {
 	for _, item := range v.items {
 		scenario := item.Scenario
 		v.Probed = cmp.Or(v.Probed, item.Cell.Probed)
-		v.maxWork = max(v.maxWork, fromMS(item.Cell.MaxWorkMS))
+		v.maxWork = max(v.maxWork, guarantee.FromMS(item.Cell.MaxWorkMS))
 		for _, name := range v.add(scenario, item) {
 			needed = append(needed, name, name+":"+scenario, name+":"+sweep.Family(scenario))
 		}

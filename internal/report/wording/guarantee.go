@@ -2,7 +2,6 @@ package wording
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -95,7 +94,7 @@ func (s statement) headline() string {
 		if work.Harm == check.TwoInside {
 			ends = "; the work goes on without it after "
 		}
-		said += ends + text.Measured(fromMS(work.BreaksMS)) + ", a cap that nobody declared"
+		said += ends + text.Measured(guarantee.FromMS(work.BreaksMS)) + ", a cap that nobody declared"
 	}
 	return said
 }
@@ -179,10 +178,10 @@ func (s statement) callers() string {
 		return ""
 	}
 	var fails []string
-	if crash, _ := s.g.Row(results.Crash); crash.OthersWait == results.Unbounded || fromMS(crash.WaitMS) > patience {
+	if crash, _ := s.g.Row(results.Crash); crash.OthersWait == results.Unbounded || guarantee.FromMS(crash.WaitMS) > patience {
 		fails = append(fails, "after a crash")
 	}
-	if work := fromMS(s.g.MaxWorkMS); work > 0 {
+	if work := guarantee.FromMS(s.g.MaxWorkMS); work > 0 {
 		fails = append(fails, "behind "+text.Count(int(patience/work+1)*max(s.lock.Permits, 1), "other request"))
 	}
 	return "give up after " + s.traits.OwnTimeout() + prefixed(", so a request can fail ", anyOf(fails))
@@ -283,6 +282,4 @@ func prefixed(prefix, said string) string {
 	return prefix + said
 }
 
-func fromMS(ms float64) time.Duration { return time.Duration(math.Round(ms * 1e6)) }
-
-func durationOf(ms float64) string { return text.Duration(fromMS(ms)) }
+func durationOf(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // ThresholdName names a threshold with its time: "pause 10 s".
 func ThresholdName(t results.Threshold) string {
-	return t.Name + " " + text.Duration(fromMS(t.NeededMS))
+	return t.Name + " " + text.Duration(guarantee.FromMS(t.NeededMS))
 }
 
 // ThresholdText says why a threshold is not met.
@@ -88,10 +89,10 @@ func HeadlineWithThresholds(g results.LockGuarantee, all []results.Threshold) st
 		said = "is inconclusive: " + text.Count(len(withStatus(all, results.ThresholdUnknown)), "threshold") + " could not be checked"
 	}
 	if g.LeaseMS > 0 {
-		said += "; lease " + text.Duration(fromMS(g.LeaseMS))
+		said += "; lease " + text.Duration(guarantee.FromMS(g.LeaseMS))
 	}
 	if g.MaxWorkMS > 0 {
-		said += ", work " + text.Duration(fromMS(g.MaxWorkMS))
+		said += ", work " + text.Duration(guarantee.FromMS(g.MaxWorkMS))
 	}
 	return said
 }

@@ -70,7 +70,7 @@ func (g Guarantee) Compare(ctx context.Context, r *results.Results) error {
 func isComparable(l lockinfo.Lock, t *history.Traits, g results.LockGuarantee) bool {
 	isMutex := l.Releases() && l.Permits <= 1 && !l.Quorum && !l.OwnServer
 	lease := calmCase(l, t).Lease
-	return isMutex && wording.IsOwn(l.Name) && !t.Endless && (fromMS(g.LeaseMS)-lease).Abs() <= lease/50
+	return isMutex && wording.IsOwn(l.Name) && !t.Endless && (guarantee.FromMS(g.LeaseMS)-lease).Abs() <= lease/50
 }
 
 // comparedWork returns the declared work, or else the longest that the guarantee allows. Both are bounded, because
@@ -80,7 +80,7 @@ func comparedWork(l lockinfo.Lock, lease time.Duration, g results.LockGuarantee)
 		return min(testedWork(l, lease), unaskedLeases*lease)
 	}
 	longest, _ := g.Limit(guarantee.Work)
-	return max(min(fromMS(longest.SafeMS), polledLeases*lease), guarantee.ShortestWork)
+	return max(min(guarantee.FromMS(longest.SafeMS), polledLeases*lease), guarantee.ShortestWork)
 }
 
 // comparedPause returns a pause that watchdog only just survives at any moment. It comes when it does most harm to
@@ -94,7 +94,7 @@ func (g Guarantee) comparedPause(ctx context.Context, t *history.Traits, calm gu
 	if c.Work > c.Lease { // a lock without renewals fails anyway
 		weakest = firstRenewal
 	}
-	if limit, _ := stated.Limit(guarantee.Pause); t.HasRenewals() && limit.BreaksMS > 0 && fromMS(limit.BreaksMS) <= c.Length {
+	if limit, _ := stated.Limit(guarantee.Pause); t.HasRenewals() && limit.BreaksMS > 0 && guarantee.FromMS(limit.BreaksMS) <= c.Length {
 		g.Options.Progress = nil
 		m := measurer{Guarantee: g, ctx: ctx} // an error recurs in the runs of the comparison
 		if hold := m.play(calm, 1).hold; hold != nil {

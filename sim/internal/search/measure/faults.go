@@ -137,7 +137,7 @@ func (m *measurer) lengthsAt(at start, s series, delays []time.Duration, known r
 
 func longestWithin(known results.Limit, delays []time.Duration) time.Duration {
 	if known.BreaksMS > 0 {
-		return fromMS(known.SafeMS)
+		return guarantee.FromMS(known.SafeMS)
 	}
 	return slices.Max(delays).Round(time.Millisecond)
 }

@@ -171,7 +171,7 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 	l := m.find(c.Kind, series{at: varying(c), seed: 1, tries: tries, most: most})
 	declaresCap := m.traits.Cap.Meant || m.Lock.MaxHold > 0 || m.Lock.Spec // a spec has no other cap than max-renewals
 	l.Meant = l.BreaksMS > 0 && (declaresCap || first.hold != nil && first.hold.ReportsCap)
-	safe, breaks := fromMS(l.SafeMS), fromMS(l.BreaksMS)
+	safe, breaks := guarantee.FromMS(l.SafeMS), guarantee.FromMS(l.BreaksMS)
 	switch {
 	case m.Lock.MaxWork > 0 && (breaks == 0 || declared < breaks):
 		return l, declared
@@ -194,7 +194,7 @@ func afterEntry(kind guarantee.Kind, w weakness) guarantee.Case {
 func (m *measurer) limitOfHang(w weakness, work results.Limit) results.Limit {
 	c := afterEntry(guarantee.Hang, w)
 	c.Work = guarantee.ShortestWork
-	longest := max(fromMS(work.SafeMS), fromMS(work.BreaksMS).Round(w.lease)+polledLeases*w.lease).Round(time.Millisecond)
+	longest := max(guarantee.FromMS(work.SafeMS), guarantee.FromMS(work.BreaksMS).Round(w.lease)+polledLeases*w.lease).Round(time.Millisecond)
 	s := series{at: varying(c), seed: w.seed, tries: append(around(w.lease), longest)}
 	if hold := m.play(with(c, longest), w.seed).hold; hold != nil && hold.Exposed > c.At {
 		s.tries = append(around(hold.Exposed-c.At), longest)
@@ -229,5 +229,3 @@ func (m *measurer) limitOfStop() results.Limit {
 }
 
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }
-
-func fromMS(ms float64) time.Duration { return time.Duration(ms * 1e6).Round(time.Microsecond) }

@@ -113,7 +113,7 @@ func waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, fl
 	case hang.BreaksMS == 0: // the renewals go on
 		return results.FromEnd, crash.SafeMS
 	case hang.SafeMS > g.LeaseMS: // they do until their cap
-		return results.FromStart, ms(roundUp(fromMS(crash.SafeMS + hang.BreaksMS - g.LeaseMS)))
+		return results.FromStart, ms(roundUp(guarantee.FromMS(crash.SafeMS + hang.BreaksMS - g.LeaseMS)))
 	}
 	return results.FromStart, crash.SafeMS
 }

@@ -167,4 +167,4 @@ func fixDefects(causes []string) string {
 	return "fix " + text.List(names) + "; the test says how if you do not accept that"
 }
 
-func timeText(ms float64) string { return text.Duration(fromMS(ms)) }
+func timeText(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }

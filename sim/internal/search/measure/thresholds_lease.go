@@ -77,7 +77,7 @@ func (c thresholdCheck) leaseForWork() (lease float64) {
 
 // leaseForFault returns a lease whose guarantee covers a fault of the needed length.
 func (c thresholdCheck) leaseForFault(needed float64, l results.Limit) float64 {
-	stated := fromMS(2 * needed) // a guarantee states only round times
+	stated := guarantee.FromMS(2 * needed) // a guarantee states only round times
 	for ms(roundBelow(stated)) >= needed {
 		stated = roundBelow(stated)
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -35,10 +36,8 @@ type subject struct {
 func (s subject) permits() int { return max(s.lock.Permits, 1) }
 
 func (s subject) lease() time.Duration {
-	return cmp.Or(s.lock.Lease, fromMS(s.guarantee.LeaseMS), 30*time.Second)
+	return cmp.Or(s.lock.Lease, guarantee.FromMS(s.guarantee.LeaseMS), 30*time.Second)
 }
-
-func fromMS(ms float64) time.Duration { return time.Duration(ms * 1e6).Round(time.Microsecond) }
 
 // subjectOf tests a lock, writes its results.json, and reads the guarantee from there.
 func (t trial) subjectOf(ctx context.Context, lock string) (subject, error) {

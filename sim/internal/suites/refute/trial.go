@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -127,9 +128,9 @@ func (w workload) judge(f fault, seen observed) (all []refutation) {
 		all = append(all, refutation{lock: w.lock.Name, row: string(w.row.Fault), claim: c, evidence: evidence})
 	}
 	if f.withinLimit && seen.holders > w.permits() {
-		add(exclusion, fmt.Sprintf("stated %s %v, seen %d holders", w.row.TwoHolders, fromMS(w.row.LimitMS), seen.holders))
+		add(exclusion, fmt.Sprintf("stated %s %v, seen %d holders", w.row.TwoHolders, guarantee.FromMS(w.row.LimitMS), seen.holders))
 	}
-	allowed := fromMS(w.row.WaitMS)
+	allowed := guarantee.FromMS(w.row.WaitMS)
 	stated := allowed.String()
 	if w.row.OthersWait == results.FromEnd {
 		stated, allowed = fmt.Sprintf("%v + %v", f.length, allowed), f.length+allowed
@@ -160,7 +161,7 @@ func (t trial) looseLimits(ctx context.Context, s subject) (all []refutation, er
 		if holders := observe(h, events, 0).holders; holders <= s.permits() || l.BreaksMS > 1.1*l.SafeMS {
 			all = append(all, refutation{
 				lock: s.lock.Name, row: string(l.Kind), claim: tightness, replay: "go run ./sim/internal/suites/habits " + l.Replay,
-				evidence: fmt.Sprintf("stated %v, seen %d inside at %v", fromMS(l.SafeMS), holders, fromMS(l.BreaksMS)),
+				evidence: fmt.Sprintf("stated %v, seen %d inside at %v", guarantee.FromMS(l.SafeMS), holders, guarantee.FromMS(l.BreaksMS)),
 			})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -96,20 +97,20 @@ func (s subject) drawWorkload(d dice, row results.GuaranteeRow) workload {
 
 // divideLimit draws the work and the rollback, and leaves the rest of the limit to the fault.
 func (w *workload) divideLimit(d dice) {
-	w.room = fromMS(w.row.LimitMS)
+	w.room = guarantee.FromMS(w.row.LimitMS)
 	if w.row.TwoHolders != results.Beyond && !d.oneIn(20) {
 		w.room = min(w.room, usualLeases*w.lease())
 	}
 	stop, _ := w.guarantee.Limit("stop")
 	mayStopSlowly := slices.Contains([]results.FaultClass{results.LongWork, results.Outage, results.LateReply}, w.row.Fault)
 	if mayStopSlowly && stop.SafeMS > 0 && d.oneIn(2) {
-		w.rollback = d.towards(fromMS(stop.SafeMS))
+		w.rollback = d.towards(guarantee.FromMS(stop.SafeMS))
 		if w.row.TwoHolders == results.Beyond {
 			w.rollback = min(w.rollback, w.room/2)
 			w.room -= w.rollback
 		}
 	}
-	longest := fromMS(w.guarantee.WorkMS)
+	longest := guarantee.FromMS(w.guarantee.WorkMS)
 	switch {
 	case w.room > 0 && w.row.Fault == results.LongWork:
 		w.work = d.towards(w.room)
@@ -117,7 +118,7 @@ func (w *workload) divideLimit(d dice) {
 	case w.room > 0 && w.row.WithWork:
 		most := w.room
 		if row, _ := w.guarantee.Row(results.LongWork); row.LimitMS > 0 {
-			most = min(most, fromMS(row.LimitMS))
+			most = min(most, guarantee.FromMS(row.LimitMS))
 		}
 		w.work = pick(d, d.uniform(most), d.uniform(most), d.short(most))
 		w.room -= w.work
@@ -144,7 +145,7 @@ func (w workload) yaml(f fault) []byte {
 	clients := len(w.arrivals) + 1
 	turns := time.Duration(clients*w.sections + 2)
 	// No wait that exceeds the stated one may be cut short.
-	limit := turns*(w.work+w.think+w.rollback+w.lease()) + w.room + f.length + 2*fromMS(w.row.WaitMS) + time.Minute
+	limit := turns*(w.work+w.think+w.rollback+w.lease()) + w.room + f.length + 2*guarantee.FromMS(w.row.WaitMS) + time.Minute
 	lines := []string{
 		"name: refute", "summary: One fault tries to refute a guarantee.", "network: 20us..100us", "require: {sections: 1}",
 		fmt.Sprintf("clients: %d\nservers: %d\nsections: %d", clients, w.servers, w.sections),
