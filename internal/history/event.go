@@ -242,6 +242,8 @@ type Event struct {
 	Outcome string `json:"outcome,omitempty"` // such as [TimedOut]
 	// Deadline is when the time is up that the caller gives the acquire of a [Waiting].
 	Deadline int64 `json:"deadline,omitempty"`
+	// Code distinguishes the [Finding] events of one class.
+	Code string `json:"code,omitempty"`
 
 	// SentAfter is always 0.
 	//

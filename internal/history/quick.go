@@ -26,7 +26,7 @@ func quick(line []byte, e *Event) bool {
 		&e.Call, &e.Thread, &of, &e.Sent, &e.Answered, &e.Age,
 		&dial, &token, &e.Reply, &firing, (*string)(&e.Faults), (*string)(&e.ReplyFaults), &e.Try,
 		&e.Keys, &e.Result,
-		&e.Ended, &e.Outcome, &e.Deadline,
+		&e.Ended, &e.Outcome, &e.Deadline, &e.Code,
 	} {
 		value, found := bytes.CutPrefix(line, quickKeys[i])
 		if !found && i < 3 {

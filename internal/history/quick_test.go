@@ -9,6 +9,7 @@ import (
 var quickLines = []string{
 	`{"n":1,"t":0,"k":"waiting"}`,
 	`{"n":4,"t":9,"k":"undelivered","sent":2,"ended":7,"outcome":"timed-out","deadline":8}`,
+	`{"n":5,"t":9,"k":"finding","detail":"unfit","code":"starts-early"}`,
 	`{"n":7,"t":1500,"k":"read","c":"A","s":2,"value":97,"version":3}`,
 	`{"n":9,"t":1,"k":"fired","c":"A","dur":40,"fault":"1:pause","detail":"process stopped: takes, and sends {nothing}"}`,
 	`{"n":2,"t":3,"k":"wrote","c":"A","s":1,"owner":"B","fence":4,"value":5,"version":6,"dur":7,"fault":"f","detail":"d","text":"t"}`,

@@ -40,7 +40,9 @@ const (
 	MutexHeld FindingCode = "mutex-held" // [StuckTime]: a mutex is held across I/O
 	Yields    FindingCode = "yields"     // [StuckTime]: a loop yields until another goroutine is done
 
-	OutsideBubble FindingCode = "outside-bubble" // the lock uses something that its run has not made: a panic, or [Unfit] for a real Redis
+	OutsideBubble  FindingCode = "outside-bubble"  // the lock uses something that its run has not made: a panic, or [Unfit] for a real Redis
+	OwnConnections FindingCode = "own-connections" // [Unfit]: the lock dials by itself, which only a process may do
+	StartsEarly    FindingCode = "starts-early"    // [Unfit]: the lock is taken before its client asks
 )
 
 // The classes of findings about the surroundings. They make a run unknown, and never blame the lock.

@@ -20,7 +20,7 @@ const sharedClient = "all clients use the connections of one, as with a Redis cl
 // run counts then. With a key that does not show the holder, violations and their causes are guesses.
 func (j *Judge) unfit(r Report) (Finding, bool) {
 	if i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Class == Unfit }); i >= 0 {
-		return Finding{Class: Unfit, Detail: r.Findings[i].Detail}, true
+		return Finding{Class: Unfit, Detail: r.Findings[i].Detail, Code: r.Findings[i].Code}, true
 	}
 	if t := j.st.Header.Traits; t != nil && t.PassesKey && len(r.Violations) > 0 {
 		detail := "clients overwrite the key, and yet keep each other out; set " + j.st.Header.Terms().BySections + " (in a lock spec: by-sections: true)"

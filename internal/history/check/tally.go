@@ -103,7 +103,7 @@ func (t *tally) event(e *attempt.Event) {
 // finding takes the first line of the event's Text as the detail.
 func (t *tally) finding(e *attempt.Event) {
 	detail, _, _ := strings.Cut(e.Text, "\n")
-	if f := (Finding{Class: e.Detail, Detail: detail, Stack: e.Text, Call: e.Call}); f.Class == Lacking || f.Class == Elsewhere {
+	if f := (Finding{Class: e.Detail, Detail: detail, Stack: e.Text, Call: e.Call, Code: FindingCode(e.Code)}); f.Class == Lacking || f.Class == Elsewhere {
 		t.lacking = &f
 	} else {
 		t.Findings = append(t.Findings, f)

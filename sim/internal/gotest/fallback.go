@@ -11,8 +11,6 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
-	"github.com/lockchaos/simrun/sim/internal/world/probe"
-	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
 // This file moves a lock that cannot run in the bubble to processes.
@@ -23,9 +21,9 @@ func beyondBubble(judged []results.Scenario) string {
 		cell := sc.Strategies[0]
 		for _, f := range cell.Findings {
 			switch {
-			case cell.Verdict == results.Pass, f.Detail == probe.StartsInNew, f.Code == check.Yields:
+			case cell.Verdict == results.Pass, f.Code == check.StartsEarly, f.Code == check.Yields:
 			case f.Class == check.Unfit && f.Code == check.OutsideBubble: // a real Redis, which processes refuse and live mode reaches
-			case f.Detail == virtual.OwnConnections, f.Code == check.OutsideBubble:
+			case f.Code == check.OwnConnections, f.Code == check.OutsideBubble:
 				return "makes its own connections"
 			case f.Class == check.Unfit:
 				return "keeps state in package variables"

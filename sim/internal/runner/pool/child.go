@@ -187,13 +187,13 @@ func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
 		got.Traits = probe.RunInSteps(st, play, soFar)
 		// Java's clients share the large libraries. This JVM must do, because a new one takes seconds.
 		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && probe.SharesState(st, got.Traits, play) {
-			got.Unfit = probe.SharedLibrary
+			got.Unfit = &engine.Unfit{Reason: probe.SharedLibrary}
 		}
 	} else if st.Serve == nil && !st.Processes && probe.SharesState(st, o.Traits, play) {
-		got.Unfit = probe.SharedState
+		got.Unfit = &engine.Unfit{Reason: probe.SharedState}
 	}
 	isAdapter := history.LanguageOf(o.Strategy) != "" && got.Traits != nil
-	if got.Unfit == "" && (isAdapter || o.Sharing && st.Serve == nil) {
+	if got.Unfit == nil && (isAdapter || o.Sharing && st.Serve == nil) {
 		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), play)
 	}
 	return got

@@ -41,7 +41,7 @@ func (s *server) warn(warning string) { _ = s.send(reply{Warning: warning}) } //
 
 func realRedis(w egress.Write) check.Finding {
 	if w.HasRedisPort() { // in processes, that address reaches the simulated Redis
-		return check.Finding{Class: check.Unfit, Detail: virtual.OwnConnections}
+		return check.Finding{Class: check.Unfit, Code: check.OwnConnections, Detail: virtual.OwnConnections}
 	}
 	writers, place := egress.Writers(), ""
 	if len(writers) == 1 && lineOf(writers[0]) != "" {

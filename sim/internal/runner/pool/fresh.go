@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // lockState is what a pool has learned of one lock.
@@ -22,7 +23,7 @@ type lockState struct {
 	mu        sync.Mutex
 	probed    bool
 	traits    *history.Traits
-	unfit     string               // why virtual time cannot judge it, or ""
+	unfit     *engine.Unfit        // nil if virtual time can judge it
 	confirmed map[[2]string]uint64 // by scenario and failure: the smallest seed that a new process has shown it with
 }
 
@@ -53,7 +54,7 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 			}
 			p.count(got.Cost)
 		}
-		if l.unfit = got.Unfit; l.unfit != "" {
+		if l.unfit = got.Unfit; l.unfit != nil {
 			l.traits = nil
 		}
 		l.probed = !got.Outside || try > 0
@@ -92,7 +93,7 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 // isReusable reports whether the child of an adapter's probe may play its runs, which saves the start of an interpreter.
 // Its clients have ended, as after any run. Java's also share libraries, which a complete probe has checked for state.
 func isReusable(o Order, probe *Outcome) bool {
-	isClean := probe.Traits != nil && probe.Unfit == "" && !probe.Tainted
+	isClean := probe.Traits != nil && probe.Unfit == nil && !probe.Tainted
 	return o.Probe && history.LanguageOf(o.Strategy) != "" && isClean && !TestHooks.EndAfterProbe
 }
 

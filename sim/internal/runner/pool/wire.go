@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // The parent first sends a random signature, then orders. The child answers with replies. Each
@@ -35,7 +36,7 @@ type Order struct {
 	Messages bool            // with its messages
 	Optional []string        // ids of faults that need not fire
 	Traits   *history.Traits // [Pool.Do] sets them
-	Unfit    string          // [Pool.Do] sets it; see [engine.Job]
+	Unfit    *engine.Unfit   // [Pool.Do] sets it; see [engine.Job]
 	MaxWork  time.Duration   // [Pool.Do] sets it; see [Options]
 	Hold     bool            // report the first hold of each run
 	Probe    bool            // probe the strategy instead of playing a scenario
@@ -77,7 +78,7 @@ type Outcome struct {
 	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
 	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
 	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
-	Unfit      string          `json:",omitempty"` // for Order.Sharing
+	Unfit      *engine.Unfit   `json:",omitempty"` // for Order.Sharing
 	Token      []byte          `json:",omitempty"` // for Order.Token
 	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
 	Cost       Cost            `json:",omitzero"`

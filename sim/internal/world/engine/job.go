@@ -39,8 +39,8 @@ type Job struct {
 	TruePolls bool
 	// PollsThroughLockOut keeps those polls even after they have proven a lock-out.
 	PollsThroughLockOut bool
-	// Unfit, if not empty, says why no run in virtual time can judge the lock.
-	Unfit string
+	// Unfit is nil if a run in virtual time can judge the lock.
+	Unfit *Unfit
 	// Apart gives each client but the first its own servers and records.
 	Apart bool
 	// OneHost makes the clients of an adapter the workers of one host.

@@ -71,12 +71,24 @@ func (j Job) needsRenewals() string {
 	return ""
 }
 
+// Unfit says why no run in virtual time can judge a lock.
+type Unfit struct {
+	Reason string
+	Code   check.FindingCode // may be empty
+}
+
+// Event returns the finding for a history.
+func (u Unfit) Event() history.Event {
+	return history.Event{Kind: history.Finding, Detail: check.Unfit, Code: string(u.Code), Text: u.Reason}
+}
+
 // Unplayed returns the outcome of a job that does not run: its scenario does not apply, or its lock is [Job.Unfit].
 func (j Job) Unplayed(mode string) Outcome {
 	h := j.Header(mode)
 	var events []history.Event
-	if j.Unfit != "" && h.NotApplicable == "" {
-		events = append(events, history.Event{Seq: 1, Kind: history.Finding, Detail: check.Unfit, Text: j.Unfit})
+	if j.Unfit != nil && h.NotApplicable == "" {
+		events = append(events, j.Unfit.Event())
+		events[0].Seq = 1
 	}
 	events = append(events, history.Event{Seq: len(events) + 1, Kind: history.End, Value: j.Scenario.Stock})
 	out := Outcome{Header: h, Report: cause.Of(h, events)}

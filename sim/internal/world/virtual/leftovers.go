@@ -119,7 +119,7 @@ func (w *world) reportBypass() {
 		w.Finding("broken", "the lock let a client in without connecting to Redis")
 	case lockers.IsForeign(w.drivers()[0].Lock): // it cannot bypass its shim
 	case bypassed, absent && !w.granted.Load():
-		w.Finding(check.Unfit, didNotDial+use)
+		w.Emit(engine.Unfit{Reason: didNotDial + use, Code: check.OwnConnections}.Event())
 	case absent: // it let a client in without the server
 		w.Finding("broken", didNotDial+use)
 	}

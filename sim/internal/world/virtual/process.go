@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
+	"regexp"
 	"strings"
 	"time"
 
@@ -141,7 +143,7 @@ func unmade(err error) history.Event {
 		e.Detail, e.Call, e.Text = m.class, history.InNew, stack.Scrub(m.text)
 	}
 	if dialsItself(err) && !errors.Is(err, host.ErrForeign) {
-		e.Detail, e.Text = check.Unfit, OwnConnections
+		e.Detail, e.Code, e.Text = check.Unfit, string(check.OwnConnections), OwnConnections
 	}
 	if abandoned, ok := errors.AsType[host.AbandonedError](err); ok {
 		e.Detail, e.Text = check.Unfit, abandoned.Reason
@@ -149,9 +151,15 @@ func unmade(err error) history.Event {
 	return e
 }
 
+// socketAddress matches an IP address with a port. Each failed dial quotes one, if only that of the name server.
+var socketAddress = regexp.MustCompile(`(\d+(\.\d+){3}|\[[0-9a-f:]+\]| ):\d+: `)
+
 // dialsItself reports whether an error comes from a real dial. It may have lost its type on the way.
 func dialsItself(err error) bool {
-	return strings.Contains(err.Error(), unreachable) || strings.Contains(err.Error(), "dial tcp")
+	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" && failed.Net != "unix" {
+		return true
+	}
+	return strings.Contains(err.Error(), unreachable) || socketAddress.MatchString(err.Error())
 }
 
 // newTimeout bounds the time of all constructors of a run.

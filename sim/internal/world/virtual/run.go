@@ -33,7 +33,7 @@ var waited atomic.Bool
 // lock's goroutines or in simrun ends the process, so package pool calls Run in a child.
 func Run(h bubble.Host, j engine.Job) engine.Outcome {
 	j.Scenario = j.Strategy.Info().OnItsServers(j.Scenario)
-	if j.Unfit != "" {
+	if j.Unfit != nil {
 		return j.Unplayed("sim")
 	}
 	j.Unplayable = j.Dependence(func(j engine.Job) engine.Outcome { return runVia(h, j, false) })
