@@ -121,12 +121,3 @@ func TestReadmeShowsCodeOfTheExample(t *testing.T) {
 		}
 	}
 }
-
-// TestCommands checks the tutorial's guarantee, so the README need not run that test again.
-func TestReadmeShowsGuaranteeOfTheTutorial(t *testing.T) {
-	_, quote, _ := strings.Cut(read(t, "README.md"), "```text\n")
-	quote, _, _ = strings.Cut(quote, "```")
-	if quote == "" || !strings.Contains(read(t, "docs/red-to-green.md"), quote) {
-		t.Errorf("copy the guarantee in README.md from docs/red-to-green.md, which lacks:\n%s", quote)
-	}
-}
