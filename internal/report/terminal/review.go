@@ -17,8 +17,11 @@ func Review(v wording.Review, o Options) string {
 	t := printer{o: o}
 	t.line("the lock ", v.Headline())
 	t.gap()
-	t.review(v)
+	mayAccept := t.assessment(v)
 	t.advice(v, "")
+	if t.gap(); mayAccept {
+		t.accept(v)
+	}
 	return strings.TrimRight(t.out.String(), "\n")
 }
 
@@ -39,21 +42,28 @@ func Findings(runs []results.Scenario, o Options) string {
 
 // review writes the defects of a lock and how to accept them, or else the risks that remain.
 func (t *printer) review(v wording.Review) {
+	if t.assessment(v) {
+		t.accept(v)
+	}
+}
+
+// assessment writes the guarantee, the obstacle, or the defects and risks. It reports whether it got to the last.
+func (t *printer) assessment(v wording.Review) (mayAccept bool) {
 	t.guarantee(v)
 	if t.thresholds(v); v.Guarantee != nil && !t.o.Details {
-		return
+		return false
 	}
 	t.obstacle(v)
 	t.defects(v, t.o.Details || v.OneScenario())
 	if v.Obstacle() != "" && !t.o.Details {
-		return // the rest only follows from it
+		return false // the rest only follows from it
 	}
 	for _, g := range v.Groups() {
 		if g.Fails || t.o.Details || v.Passes() && !g.Detail {
 			t.group(g)
 		}
 	}
-	t.accept(v)
+	return true
 }
 
 func (t *printer) obstacle(v wording.Review) {

@@ -71,16 +71,6 @@ func (v Review) failTogether(a, b string) bool {
 	return slices.ContainsFunc(v.items, func(i Item) bool { return slices.ContainsFunc(i.Cell.Explained, both) })
 }
 
-// alreadyAccepted is the note on the entries of Accept that the runs needed, or "". A defect that
-// only a scenario expects is not among them.
-func (v Review) alreadyAccepted() string {
-	needed := slices.DeleteFunc(v.accepts(), func(entry string) bool { return slices.Contains(v.Gone, entry) })
-	if len(needed) == 0 {
-		return ""
-	}
-	return "already accepted: " + strings.Join(needed, ", ")
-}
-
 // onlyDisturbed reports whether a cell is unknown only because of the machine or the scale. A better
 // run settles that, but an entry in Accept would exempt the scenario for good.
 func onlyDisturbed(cell results.Strategy) bool {

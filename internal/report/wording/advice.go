@@ -33,19 +33,22 @@ func (v Review) Advice(details bool) (notes []Note) {
 	case v.Passes() && !v.OneScenario():
 		add("tested", v.extent())
 	}
-	if v.Sweep != nil && !v.alone && (details || v.sweepUnknown || len(v.Open) == 0 && isCutShort(*v.Sweep)) {
+	// What a test has left out matters once it passes. Until then, a remark must change the next step.
+	showsCoverage := details || v.Passes()
+	if v.Sweep != nil && !v.alone && (details || v.sweepUnknown || showsCoverage && isCutShort(*v.Sweep)) {
 		add("swept", SweepText(*v.Sweep))
 	}
-	if !v.OneScenario() && (details || len(v.Open) == 0) {
-		add("gap", v.untested()...)
-	}
-	if !v.Passes() && !details {
-		add("note", v.alreadyAccepted())
-	}
-	add("note", v.unseenKey(), v.longLease(), v.GoneText(), v.crossSlot(), v.lateRelease(), v.unownedKeys())
+	add("note", v.unseenKey(), v.longLease(), v.crossSlot(), v.lateRelease())
 	add("note", v.Remarks...)
 	add("note", v.requestNotes()...)
-	add("note", UncheckedThresholds(v.Thresholds))
+	if !showsCoverage {
+		add("note", v.needsContext())
+		return notes
+	}
+	add("note", v.GoneText(), v.unownedKeys(), UncheckedThresholds(v.Thresholds))
+	if !v.OneScenario() {
+		add("gap", v.untested()...)
+	}
 	add("more", v.completeTest())
 	if IsOwn(v.Lock) {
 		add("seen", v.Seen())
@@ -130,6 +133,14 @@ func (v Review) longLease() string {
 		return ""
 	}
 	return "the lock's lease is too long for " + text.Count(len(missed), "scenario") + ", so mistakes may be hidden; pass " + v.form().lease + " to the lock"
+}
+
+// needsContext says that the renewals end with the acquire, which may be the adapter's mistake, or returns "".
+func (v Review) needsContext() string {
+	if v.Probed == nil || !v.Probed.NeedsContext || !IsOwn(v.Lock) {
+		return ""
+	}
+	return "it renews only while " + v.form().acquireLives
 }
 
 // lateRelease warns of a pause between the work and the release, or returns "".
@@ -238,7 +249,7 @@ func (v Review) Seen() string {
 	add(t.KeyPerTick, "it takes another key in each period, so only periodic scenarios apply")
 	add(t.Renews, "it renews")
 	add(t.Cap.Hold > 0, "it stops each holder after "+text.Duration(time.Duration(t.Cap.Hold)))
-	add(t.NeedsContext, "it renews only while "+form.acquireLives)
+	add(t.NeedsContext, v.needsContext())
 	if !t.Renews && !t.NeedsContext && !t.ZeroLease {
 		tried := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Probed != nil && i.Cell.Probed.TriesRenewal })
 		add(tried, "no renewal kept its key alive through a long hold")

@@ -45,14 +45,3 @@ func TestAnOfferNamesWhatMustBeAcceptedWithIt(t *testing.T) {
 		}
 	}
 }
-
-func TestAnExpectedDefectIsNotCalledAccepted(t *testing.T) {
-	expected := results.Explanation{Property: "overlap", Causes: []results.Cause{{Name: "no-renewal", Kind: "defect"}}}
-	for _, accept := range [][]string{nil, {"no-renewal"}} {
-		cell := results.Strategy{Name: "mine", Accept: accept, Explained: []results.Explanation{expected}}
-		v := ReviewOf(results.Results{Scenarios: []results.Scenario{{Name: "expiry", Strategies: []results.Strategy{cell}}}}, "mine")
-		if note := v.alreadyAccepted(); (note != "") != (accept != nil) {
-			t.Errorf("with Accept %q: %q", accept, note)
-		}
-	}
-}
