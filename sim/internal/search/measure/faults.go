@@ -45,6 +45,9 @@ func (m *measurer) weakestHold(c guarantee.Case) (w weakness) {
 func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 	// A lock may guard against long faults alone, so shorter ones are tried as well.
 	delays := append(around(w.hold.Slack+w.lead), w.lease-w.lease/50, 2*w.lease, m.longestFault(kind, w.lease))
+	if toEntry := w.hold.Entered - w.hold.Locked; toEntry > w.lead { // B has its own steps between the grant and the work
+		delays = append(delays, around(w.hold.Slack+w.lead+toEntry)...)
+	}
 	if kind == guarantee.LateGrant { // A then enters just after B, however short their work is
 		delays = append(delays, w.lease+guarantee.ShortestWork/2)
 	}

@@ -33,7 +33,7 @@ func TestThreadsGiveNoWrongName(t *testing.T) {
 				in = played()
 			}
 			got := review(t, children, kit.Lock(c.name()), 1, withThreads(t, in)...)
-			if i := slices.IndexFunc(got, func(name string) bool { return !explains(c.mistake, name) }); i >= 0 {
+			if i := slices.IndexFunc(got, func(name string) bool { return !c.explainedBy(name) }); i >= 0 {
 				t.Errorf("%s is no part of the mistake: %v", got[i], got)
 			}
 			if broken++; len(got) > 0 {

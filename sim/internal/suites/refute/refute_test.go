@@ -75,6 +75,18 @@ func TestALooseLimitIsRefuted(t *testing.T) {
 	}
 }
 
+// The lock refuses a grant near the end of its lease, so only a window of delays does harm. The step moves that window.
+func TestALateReplyCountsWithAStepBeforeTheWork(t *testing.T) {
+	testneeds.InCI(t)
+	s, err := newTrial(t, 1, 0).subjectOf(t.Context(), "plain/"+service+"+slow-step+lease=5s+max-work=2s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if row, _ := s.guarantee.Row(results.LateReply); row.TwoHolders != results.Beyond || row.LimitMS > 3000 {
+		t.Errorf("the row is %+v, want two holders beyond at most 3 s", row)
+	}
+}
+
 func TestAWaitCountsWhileNobodyWorksAndTheWaiterIsHealthy(t *testing.T) {
 	for _, c := range []struct {
 		fault, victim string
