@@ -70,6 +70,7 @@ type Case struct {
 	Declared bool // the work is the user's, and the case counts for the verdict
 	Polled   bool // no key shows when the lease ends, so B asks all the time; otherwise it arrives just then
 	Quorum   bool
+	Again    bool // A is alone, and asks once more while its first lease lasts
 
 	Rollback time.Duration // how long cancelled work takes to stop; 0 for the usual
 	Patient  bool          // Env.Redis has no timeout for replies
@@ -113,7 +114,7 @@ func (c Case) fault() (fault, bool) {
 // Summary says what happens.
 func (c Case) Summary() string {
 	said := "A holder with a lease of %s works for %s, while another client waits."
-	if c.Timed {
+	if c.Timed || c.Again {
 		said = "A client with a lease of %s has work of %s."
 	}
 	said = fmt.Sprintf(said, text.Duration(c.Lease), text.Duration(c.Work))
@@ -123,6 +124,9 @@ func (c Case) Summary() string {
 		said += " The reply that grants it the lock is " + text.Duration(c.Length) + " late."
 	case hasFault:
 		said += " After " + text.Duration(c.At) + ", " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
+	}
+	if c.Again {
+		said += " It asks again before that lease ends."
 	}
 	if c.Server > 0 {
 		said += fmt.Sprintf(" That concerns only server %d.", c.Server)

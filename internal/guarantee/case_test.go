@@ -11,6 +11,7 @@ import (
 func TestEachCaseLoadsByItsName(t *testing.T) {
 	kinds := []guarantee.Kind{guarantee.Pause, guarantee.LateGrant, guarantee.ClockJump, guarantee.Partition, guarantee.Reset, guarantee.Crash, guarantee.Hang, guarantee.Eviction}
 	cases := []guarantee.Case{{Kind: guarantee.Work, Work: guarantee.LongestTime, Lease: 24 * time.Hour, Declared: true}}
+	cases = append(cases, guarantee.Case{Kind: guarantee.Work, Work: time.Second, Lease: time.Minute, Polled: true, Again: true})
 	for i, kind := range kinds {
 		c := guarantee.Case{Kind: kind, Length: 28500 * time.Millisecond, At: 1500 * time.Microsecond, Work: 2 * time.Second, Lease: time.Minute}
 		c.Polled, c.Quorum = i%2 == 0, i%3 == 0

@@ -23,6 +23,8 @@ type Hold struct {
 	Pause      time.Duration // the longest between two requests of B during that wait
 	Grace      time.Duration // what was left of the lease when the lock stopped A
 
+	Second SecondHold
+
 	Timeline
 }
 
@@ -32,7 +34,7 @@ func Observe(header history.Header, events []history.Event) *Hold {
 	if entry < 0 {
 		return nil
 	}
-	h := &Hold{Timeline: timelineOf(header, events), Pause: longestPause(events)}
+	h := &Hold{Timeline: timelineOf(header, events), Pause: longestPause(events), Second: secondHold(header, events)}
 	h.followLease(header, events, entry)
 	inside, crashed := true, int64(0)
 	for _, e := range events[entry:] {

@@ -22,6 +22,7 @@ func (c Case) Name() string {
 	add(true, "work"+word(c.Work)+"-lease"+word(c.Lease))
 	add(c.Polled, "polled")
 	add(c.Quorum, "quorum")
+	add(c.Again, "again")
 	add(c.Rollback > 0, "stop"+word(c.Rollback))
 	add(c.Patient, "patient")
 	add(c.Timed, "timed")
@@ -45,7 +46,7 @@ func word(d time.Duration) string {
 
 var namePattern = regexp.MustCompile(strings.ReplaceAll(
 	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-at(?P<at>TIME))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
-		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?:-stop(?P<stop>TIME))?(?P<patient>-patient)?`+
+		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?P<again>-again)?(?:-stop(?P<stop>TIME))?(?P<patient>-patient)?`+
 		`(?P<timed>-timed(?:-(?P<company>waiting|followed))?(?:-rivals(?P<rivals>[0-9]{1,2})at(?P<arrival>TIME))?`+
 		`(?:-server(?P<server>[1-3]))?(?:-(?P<failure>refused|dropped|delayed|held))?)?$`,
 	"TIME", `[0-9]{1,13}[mu]?s`))
@@ -60,7 +61,7 @@ func Parse(name string) (Case, bool) {
 	has := func(group string) bool { return part(group) != "" }
 	c := Case{
 		Kind: Work, Declared: has("declared"), Polled: has("polled"), Quorum: has("quorum"), Patient: has("patient"),
-		Timed: has("timed"), Company: Company(part("company")), Failure: Failure(part("failure")),
+		Again: has("again"), Timed: has("timed"), Company: Company(part("company")), Failure: Failure(part("failure")),
 	}
 	// A number that is absent reads as 0.
 	c.Rivals, _ = strconv.Atoi(part("rivals"))

@@ -17,10 +17,15 @@ func (c Case) YAML() []byte {
 	if c.Timed {
 		cast, long = c.timedCast(), long+c.Work
 	}
+	turns, wait := "sections: 1\nthink: 0s", long
+	if c.Again { // a client that is refused need not poll through its lease
+		cast.clients, cast.delays, cast.keys = 1, nil, []string{"client: {attempts: 1}"}
+		turns, wait = fmt.Sprint("sections: 2\nthink: ", (c.Lease/10).Round(time.Microsecond)), 30*time.Second
+	}
 	lines := []string{
 		"name: " + c.Name(), fmt.Sprintf("summary: %q", c.Summary()),
-		fmt.Sprint("clients: ", cast.clients), "sections: 1", "think: 0s", "network: 50us..100us", "require: {sections: 1}",
-		fmt.Sprintf("lease: %v\nwork: %v\nwait: %[3]v\nlimit: %[3]v\nbounds: {starved: %[3]v}", c.Lease, c.Work, long),
+		fmt.Sprint("clients: ", cast.clients), turns, "network: 50us..100us", "require: {sections: 1}",
+		fmt.Sprintf("lease: %v\nwork: %v\nwait: %v\nlimit: %[4]v\nbounds: {starved: %[4]v}", c.Lease, c.Work, wait, long),
 	}
 	if c.Quorum {
 		lines = append(lines, "servers: 3")

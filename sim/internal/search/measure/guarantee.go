@@ -125,6 +125,7 @@ func (m *measurer) measure() results.LockGuarantee {
 	if m.calm.Polled {
 		g.LeaseMS = ms(m.traits.ShorterLease(time.Duration(m.traits.Declared)))
 	}
+	m.markUnknownOnOlderKey(g.Limits)
 	g.Runs = len(m.played)
 	return g
 }

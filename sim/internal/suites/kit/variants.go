@@ -85,6 +85,8 @@ var variants = map[string]func(*mutex){
 	// Releasing.
 	"deletes-through-one-goroutine": deletesThroughOneGoroutine,
 	"deletes-under-context":         func(m *mutex) { m.release = m.del },
+	"only-checks-key":               func(m *mutex) { m.extend = m.owns },
+	"keeps-key":                     keepKey,
 	"keeps-claim":                   keepsClaim,
 	"keeps-claim-for-ever":          claimsForEver,
 	"release-only-looks":            func(m *mutex) { m.free = m.absent },
