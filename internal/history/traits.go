@@ -91,6 +91,10 @@ type Traits struct {
 
 	AcquireTime int64 `json:"acquire_time,omitempty"` // from the call to the work while the lock is free; 0 if that takes only a few requests
 
+	// NextHold is the time from a release that is held up until its client holds the lock again with the same token.
+	// It is 0 if that was not seen, or the lock uses Env.Redis.
+	NextHold int64 `json:"next_hold,omitempty"`
+
 	Scope *Scope `json:"scope,omitempty"` // nil if all requests count as the lock's
 }
 
@@ -137,7 +141,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
 	kept.Residents, kept.Sentinel = nil, false
-	kept.AcquireTime, kept.KeyPerTick = 0, false
+	kept.AcquireTime, kept.KeyPerTick, kept.NextHold = 0, false, 0
 	return &kept
 }
 

@@ -286,6 +286,7 @@ var described = map[string]string{
 	"Scope.left":               "those of them that a call has left without an expiry",
 	"Scope.transacts":          "the lock sends MULTI",
 	"Traits.key_per_tick":      "it is a claim that takes another key in each period",
+	"Traits.next_hold":         "nanoseconds from a release that is held up until its client holds the lock again with the same token",
 	"Traits.acquire_time":      "nanoseconds from the call to the work while the lock is free; absent if that takes only a few requests",
 	"Defect.observed":          "what happened, if the cause is unexplained",
 	"Cause.observed":           "what happened, if the cause is unexplained",

@@ -60,3 +60,9 @@ flaws:
     flaw: a grant counts even if it arrives after its key has expired
     helps: let the database check a version or a constraint
     scenario: late-grant
+  - defect: reused-token
+    in: [unlock, executeLocked]
+    rules: [earlier-acquire]
+    flaw: all holds of a registry have one token, so an unlock() that times out and arrives late frees its next hold
+    helps: let the database check a version or a constraint
+    scenario: late-release

@@ -20,7 +20,8 @@ var (
 	keysOfJobs   = map[string]string{"setup/job-for-an-hour": "nightly", "setup/job-for-a-day": "nightly", "setup/job-named-after-day": ""}
 	leasesOfKeys = map[string]time.Duration{"setup/two-keys": 5 * time.Second, "setup/three-keys": 5 * time.Second, "setup/unequal-keys": 0}
 
-	setups = slices.Concat(slices.Sorted(maps.Keys(startsEarly)), slices.Sorted(maps.Keys(keysOfJobs)), slices.Sorted(maps.Keys(leasesOfKeys)))
+	setups = slices.Concat(slices.Sorted(maps.Keys(startsEarly)), slices.Sorted(maps.Keys(keysOfJobs)), slices.Sorted(maps.Keys(leasesOfKeys)),
+		slices.Sorted(maps.Keys(kit.OwnTimeouts())))
 )
 
 func TestOnlyAnEarlyStartIsAnObstacle(t *testing.T) {
@@ -58,5 +59,17 @@ func TestALockWithSeveralKeysIsAskedToNameThem(t *testing.T) {
 	notes := wording.ReviewOf(r, lock).Advice(false)
 	if r.Verdict != results.Fail || !slices.ContainsFunc(notes, func(n wording.Note) bool { return strings.Contains(n.Text, "Watches") }) {
 		t.Errorf("%s, with the advice %v", r.Verdict, notes)
+	}
+}
+
+func TestALateReleaseFollowsTheClientsOwnTimeout(t *testing.T) {
+	children := newPool(t)
+	for lock := range kit.OwnTimeouts() {
+		r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "late-release").Scenario)
+		if !strings.HasSuffix(lock, "owner-as-token") {
+			wantPass(t, lock, r)
+		} else if got := failing(r); !slices.Equal(got, []string{"reused-token"}) {
+			t.Errorf("%s has the defects %q, want reused-token", lock, got)
+		}
 	}
 }

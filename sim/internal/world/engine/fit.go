@@ -27,7 +27,7 @@ func (j Job) Fitted() Job {
 	if own := OwnLease(j.Strategy, j.Traits); own > 0 && own != j.Scenario.Lease && j.Scenario.FitToLock {
 		j = j.scaled(own)
 	}
-	j = j.withinCap().withTimeToAcquire()
+	j = j.withinCap().withTimeToAcquire().withReleaseInNextHold()
 	if j.rests = j.planRests(); j.rests.length > 0 { // such a waiter may oversleep the release
 		j = j.withLongerWaits(j.rests.length)
 	}
@@ -52,11 +52,15 @@ func (j Job) Fitted() Job {
 }
 
 // withLongerWaits lets nobody be inside for that much longer, before the clients count as stuck.
-func (j Job) withLongerWaits(extra time.Duration) Job {
+func (j Job) withLongerWaits(extra time.Duration) Job { return j.withLongerBounds(extra, "stuck") }
+
+func (j Job) withLongerBounds(extra time.Duration, properties ...string) Job {
 	s := *j.Scenario
 	s.Bounds = map[string]time.Duration{}
 	maps.Copy(s.Bounds, j.Scenario.Bounds)
-	s.Bounds["stuck"] = time.Duration(check.Bound(j.Header(""), "stuck")) + extra
+	for _, property := range properties {
+		s.Bounds[property] = time.Duration(check.Bound(j.Header(""), property)) + extra
+	}
 	j.Scenario = &s
 	return j
 }
