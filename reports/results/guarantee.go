@@ -113,6 +113,9 @@ type Limit struct {
 	Replay   string     `json:"replay,omitempty"`    // of the run at BreaksMS, or else of the one at SafeMS
 	Start    string     `json:"start,omitempty"`     // where the fault of BreaksMS began, unless when least of the lease was left
 	Varies   bool       `json:"varies,omitempty"`    // runs differ, as with jitter, so SafeMS leaves a margin
+
+	// OnOlderKey says that the limit is unknown because a client enters again on its earlier key, as a leader does.
+	OnOlderKey bool `json:"on_older_key,omitempty"`
 }
 
 // Limit returns the limit of one kind, and whether the lock has it.

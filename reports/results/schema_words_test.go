@@ -74,6 +74,7 @@ var described = map[string]string{
 	"GuaranteeLine.text":         "when that happens",
 	"Limit.kind":                 "work, pause, late-grant, clock-jump, partition, reset, crash, hang, eviction or stop",
 	"Limit.start":                "the request at which the fault of breaks_ms began; absent if it began when least of the lease was left",
+	"Limit.on_older_key":         "the limit is unknown because a client enters again on its earlier key, as a leader does",
 	"Limit.varies":               "runs differ, as with jitter, so safe_ms leaves a margin",
 	"LockGuarantee.columns":      "the lock's words for two holders and locked out",
 	"LockGuarantee.rows":         "what one fault of each class can do; absent before version 9",

@@ -218,7 +218,7 @@ func (s statement) notTested() []string {
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "failing work (let the adapter wrap it)")
 	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")
-	entersOnOlderKey := slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.Unknown == guarantee.OlderKey })
+	entersOnOlderKey := slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.OnOlderKey })
 	add(entersOnOlderKey, "the limits in later ticks ("+guarantee.OlderKey+")")
 	add(s.traits.OwnClock, "clients whose clocks differ")
 	add(len(s.traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")

@@ -28,7 +28,7 @@ func (m *measurer) markUnknownOnOlderKey(limits []results.Limit) {
 	}
 	for i, l := range limits {
 		if l.SafeMS > 0 && slices.Contains(kinds, l.Kind) {
-			limits[i].Unknown = reason
+			limits[i].Unknown, limits[i].OnOlderKey = reason, run.hold != nil
 		}
 	}
 }

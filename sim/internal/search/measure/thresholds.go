@@ -83,7 +83,7 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 	}
 	t.GuaranteedMS = limit.SafeMS
 	switch isCovered := t.NeededMS <= limit.SafeMS; {
-	case limit.Unknown == guarantee.OlderKey:
+	case limit.OnOlderKey:
 		t.GuaranteedMS, t.Reason, t.Fix = 0, limit.Unknown, "remove the threshold"
 	case limit.Unknown != "":
 		t.Reason = limit.Unknown
