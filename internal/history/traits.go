@@ -92,7 +92,7 @@ type Traits struct {
 	AcquireTime int64 `json:"acquire_time,omitempty"` // from the call to the work while the lock is free; 0 if that takes only a few requests
 
 	// NextHold is the time from a release that is held up until its client holds the lock again with the same token.
-	// It is 0 if that was not seen, or the lock uses Env.Redis.
+	// It is 0 if that was not seen, or the lock uses Env.Redis and the lease of the scenario.
 	NextHold int64 `json:"next_hold,omitempty"`
 
 	Scope *Scope `json:"scope,omitempty"` // nil if all requests count as the lock's

@@ -8,8 +8,8 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 )
 
-// withReleaseInNextHold fits the scenario late-release, which assumes the timeout of Env.Redis, to the lock's own
-// client. If the late copy would miss that client's next hold, it comes in the middle of it, and the rival moves with it.
+// withReleaseInNextHold fits the scenario late-release to the lock's lease and its client's timeout.
+// If the late copy would miss that client's next hold, it comes in the middle of it.
 func (j Job) withReleaseInNextHold() Job {
 	s := *j.Scenario
 	i := slices.IndexFunc(s.Faults, func(f chaos.Plan) bool { return f.On == chaos.Unlocking })
@@ -27,12 +27,14 @@ func (j Job) withReleaseInNextHold() Job {
 	release := &s.Faults[i]
 	release.Fault, release.Args.Durations = late, maps.Clone(release.Args.Durations)
 	release.Args.Durations["by"] = late.By
+	// The rival comes just after the copy, because the rest of a short hold can fall between two of its polls.
+	rivalShift := shift + (s.Work.Min * 3 / 8).Round(time.Millisecond)
 	for k := range s.Faults {
-		if f := &s.Faults[k]; f.For.Min > max(-shift, 0) {
-			f.For = chaos.Range{Min: f.For.Min + shift, Max: f.For.Max + shift}
+		if f := &s.Faults[k]; f.For.Min > max(-rivalShift, 0) {
+			f.For = chaos.Range{Min: f.For.Min + rivalShift, Max: f.For.Max + rivalShift}
 		}
 	}
-	extra := max(shift, 0)
+	extra := max(rivalShift, 0)
 	s.Limit += extra
 	j.Scenario = &s
 	return j.withLongerBounds(extra, "stuck", "starved", "orphan")

@@ -11,9 +11,11 @@ import (
 
 // This file finds out when a late release can meet the next hold of its client.
 
-// releasesThroughOwnClient reports whether the release has a timeout that simrun does not know.
-func (f *findings) releasesThroughOwnClient() bool {
-	return (f.OwnClient || f.strategy.HasShim()) && engine.KeyDecides(f.strategy, f.Traits)
+// hasOwnReleaseTiming reports whether the timeout or the lease may differ from what late-release assumes.
+func (f *findings) hasOwnReleaseTiming() bool {
+	ownTimeout := f.OwnClient || f.strategy.HasShim()
+	ownLease := engine.OwnLease(f.strategy, f.Traits) > 0
+	return (ownTimeout || ownLease) && engine.KeyDecides(f.strategy, f.Traits)
 }
 
 // measureNextHold holds up a release, and waits until the client enters again. That takes its timeout and, unless it

@@ -80,7 +80,7 @@ var steps = []step{
 		do:     func(f *findings) { f.HostToken = f.onOneHost().sharesToken() && !f.sharesToken() },
 		mayDie: true,
 	},
-	{when: (*findings).releasesThroughOwnClient, do: (*findings).measureNextHold, mayDie: true},
+	{when: (*findings).hasOwnReleaseTiming, do: (*findings).measureNextHold, mayDie: true},
 }
 
 // findings is what the steps have found so far.
