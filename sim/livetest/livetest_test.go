@@ -154,13 +154,13 @@ func TestAcceptMakesItGreen(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	only := testneeds.Size("-scenarios=testdata/outlives.yaml", "-test.run=^TestSubject$/^(still-held|shared-eviction|foreign-delete|check-then-delete)$")
-	out := expect(t, command(t, "careless", only), false, "unchecked-release: ", "no-renewal: ", `its key "app:lock:item"`)
+	out := expect(t, command(t, "careless", only), false, "unchecked-release: ", "no-renewal: ")
 	line := regexp.MustCompile(`Accept: \[\]string\{(.*)\}`).FindStringSubmatch(out)
 	if line == nil {
 		t.Fatalf("no line to accept in\n%s", out)
 	}
 	entries := strings.NewReplacer(`"`, "", ",", "").Replace(line[1])
-	expect(t, command(t, "careless", only, "-accept="+entries), true)
+	expect(t, command(t, "careless", only, "-accept="+entries), true, `its key "app:lock:item"`)
 }
 
 func TestLiveFindingsHaveTheirLines(t *testing.T) {

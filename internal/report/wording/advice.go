@@ -43,6 +43,9 @@ func (v Review) Advice(details bool) (notes []Note) {
 	add("note", v.requestNotes()...)
 	if !showsCoverage {
 		add("note", v.needsContext())
+		if v.noScenarioApplies() {
+			add("gap", v.untested()...)
+		}
 		return notes
 	}
 	add("note", v.GoneText(), v.unownedKeys(), UncheckedThresholds(v.Thresholds))
@@ -54,6 +57,10 @@ func (v Review) Advice(details bool) (notes []Note) {
 		add("seen", v.Seen())
 	}
 	return notes
+}
+
+func (v Review) noScenarioApplies() bool {
+	return !slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Guarantee != results.NotApplicable })
 }
 
 // extent says in short what has been tried.
