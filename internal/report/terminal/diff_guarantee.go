@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -72,13 +71,13 @@ func limitBound(l results.Limit) string {
 	case l.BreaksMS == 0 && l.SafeMS == 0:
 		return "no harm seen"
 	case l.BreaksMS == 0:
-		return "no harm seen up to " + durationText(l.SafeMS)
+		return "no harm seen up to " + wording.ExactMillis(l.SafeMS)
 	case l.Unknown != "":
-		return "harm at " + durationText(l.BreaksMS)
+		return "harm at " + wording.ExactMillis(l.BreaksMS)
 	case l.SafeMS == 0:
 		return "harm at any time"
 	}
-	return "limit " + durationText(l.SafeMS)
+	return "limit " + wording.ExactMillis(l.SafeMS)
 }
 
 func waitBound(row results.GuaranteeRow) string {
@@ -86,12 +85,10 @@ func waitBound(row results.GuaranteeRow) string {
 	case results.Unbounded:
 		return "without a bound"
 	case results.FromEnd:
-		return "up to " + durationText(row.WaitMS) + " after its end"
+		return "up to " + wording.ExactMillis(row.WaitMS) + " after its end"
 	}
-	return "up to " + durationText(row.WaitMS)
+	return "up to " + wording.ExactMillis(row.WaitMS)
 }
-
-func durationText(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }
 
 // sentence formats the change. quote formats a text that is the user's.
 func (c guaranteeChange) sentence(quote func(string) string) string {

@@ -109,7 +109,7 @@ func (q renewalQuestion) needsRenewals(c comparedCase) bool {
 	return q.favoursWatchdog(c) && c.hasTwoHolders(naive)
 }
 
-func (q renewalQuestion) work() string { return "work of " + durationOf(q.Comparison.WorkMS) }
+func (q renewalQuestion) work() string { return "work of " + ExactMillis(q.Comparison.WorkMS) }
 
 // gainOfRenewals says what watchdog does better than a lock with a fixed lease.
 func (q renewalQuestion) gainOfRenewals() string {
@@ -120,7 +120,7 @@ func (q renewalQuestion) gainOfRenewals() string {
 		return fmt.Sprintf("Renewals would help: without any fault, %s %s, while watchdog finishes it with one holder.", c.event(), c.harm(q.Strategy))
 	case helps && c.Kind == guarantee.Pause && c.hasTwoHolders(q.Strategy) && pause.BreaksMS > 0 && q.WorkMS == q.Comparison.WorkMS:
 		return fmt.Sprintf("Renewals would help with %s: watchdog keeps one holder through %s, and %s only through %s.",
-			q.work(), c.event(), q.Strategy, durationOf(pause.SafeMS))
+			q.work(), c.event(), q.Strategy, ExactMillis(pause.SafeMS))
 	case helps:
 		return fmt.Sprintf("Renewals would help with %s: %s %s, while watchdog finishes with one holder.", q.work(), c.event(), c.harm(q.Strategy))
 	}
@@ -178,7 +178,7 @@ func (q renewalQuestion) gainOfOwnRenewals() string {
 		return fmt.Sprintf("%s, which helps with %s: it keeps one holder through %s, and naive does not.", said, q.work(), c.event())
 	}
 	if c, helps = q.find(func(c comparedCase) bool { return c.overruns && saves(c) }); helps {
-		return fmt.Sprintf("%s, which helped only when the work took %s instead of %s.", said, text.Duration(c.Work), durationOf(q.Comparison.WorkMS))
+		return fmt.Sprintf("%s, which helped only when the work took %s instead of %s.", said, text.Duration(c.Work), ExactMillis(q.Comparison.WorkMS))
 	}
 	return fmt.Sprintf("%s, but that did not save its %s in any of these runs.", said, q.work())
 }
@@ -201,20 +201,20 @@ func (q renewalQuestion) limitOfOwnRenewals() string {
 // ComparisonTitle names the locks of a comparison, their lease and their work.
 func ComparisonTitle(g results.LockGuarantee) string {
 	return fmt.Sprintf("%s beside %s, with a lease of %s and work of %s",
-		g.Strategy, text.List(References()), durationOf(g.LeaseMS), durationOf(g.Comparison.WorkMS))
+		g.Strategy, text.List(References()), ExactMillis(g.LeaseMS), ExactMillis(g.Comparison.WorkMS))
 }
 
 // ComparedWork says why a comparison has other work than the user declared, or returns "".
 func ComparedWork(g results.LockGuarantee) string {
-	work := durationOf(g.Comparison.WorkMS)
+	work := ExactMillis(g.Comparison.WorkMS)
 	longest, _ := g.Limit(guarantee.Work)
 	switch {
 	case g.MaxWorkMS == 0 && longest.SafeMS == g.Comparison.WorkMS:
 		return "You declared no work, so these runs use " + work + ", the longest that the guarantee allows. Shorter work may get another answer."
 	case g.MaxWorkMS == 0:
 		return "You declared no work, so these runs use " + work + ". Other work may get another answer."
-	case durationOf(g.MaxWorkMS) != work:
-		return "These runs use work of " + work + " in place of the declared " + durationOf(g.MaxWorkMS) + "."
+	case ExactMillis(g.MaxWorkMS) != work:
+		return "These runs use work of " + work + " in place of the declared " + ExactMillis(g.MaxWorkMS) + "."
 	}
 	return ""
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/required"
@@ -66,7 +66,7 @@ func (v Review) acceptedRows() (all []Row) {
 	add := func(name, what string, worst results.AcceptedHarm, scenarios []string) {
 		worst = worst.With(swept[name])
 		if what += wrongDataRemark(worst.Harm); worst.LockOutMS > 0 && worst.Harm != check.OtherFlaw {
-			what += "; clients were locked out for up to " + text.Measured(time.Duration(worst.LockOutMS*1e6))
+			what += "; clients were locked out for up to " + text.Measured(guarantee.FromMS(worst.LockOutMS))
 		}
 		all = append(all, Row{Harm: worst.Harm, Name: name, Text: what, Scenarios: scenarios})
 	}

@@ -72,21 +72,21 @@ func (s statement) headline() string {
 		if s.traits.Renews {
 			lease = "a renewed lease of "
 		}
-		terms = append(terms, lease+durationOf(s.g.LeaseMS))
+		terms = append(terms, lease+ExactMillis(s.g.LeaseMS))
 	}
 	work, _ := s.g.Limit(guarantee.Work)
 	switch {
 	case s.g.CoversDeclaredWork():
-		terms = append(terms, "work of up to "+durationOf(s.g.WorkMS)+" (as declared)")
+		terms = append(terms, "work of up to "+ExactMillis(s.g.WorkMS)+" (as declared)")
 	case work.Unknown != "":
 	case work.BreaksMS > 0:
-		terms = append(terms, "work of up to "+durationOf(work.SafeMS))
+		terms = append(terms, "work of up to "+ExactMillis(work.SafeMS))
 	case !s.lock.UntilExit && !s.traits.HasNoLease():
-		terms = append(terms, "work of up to "+durationOf(work.SafeMS)+" (as tried)")
+		terms = append(terms, "work of up to "+ExactMillis(work.SafeMS)+" (as tried)")
 	}
 	said := strings.TrimSuffix("passes, with "+strings.Join(terms, " and "), ", with ")
 	if s.g.MaxWorkMS > 0 && !s.g.CoversDeclaredWork() && work.BreaksMS > 0 {
-		said += ", but you declared " + durationOf(s.g.MaxWorkMS)
+		said += ", but you declared " + ExactMillis(s.g.MaxWorkMS)
 	}
 	endsBeforeLease := work.BreaksMS < s.g.LeaseMS/2
 	if isCap := work.BreaksMS > 0 && (s.traits.HasRenewals() || endsBeforeLease); isCap && !work.Meant {
@@ -107,7 +107,7 @@ func (s statement) slowStop() []string {
 	case stop.SafeMS == 0:
 		return []string{"cancelled work does not stop at once"}
 	}
-	return []string{"the work takes over " + durationOf(stop.SafeMS) + " to stop once the lock cancels it"}
+	return []string{"the work takes over " + ExactMillis(stop.SafeMS) + " to stop once the lock cancels it"}
 }
 
 // risks says what else leads to a harm.
@@ -213,7 +213,7 @@ func (s statement) notTested() []string {
 		}
 	}
 	isAdapter := history.LanguageOf(s.Lock) != ""
-	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+durationOf(s.g.WorkMS))
+	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+ExactMillis(s.g.WorkMS))
 	add(len(unknown) > 0, Few(unknown)+" (you accept an unknown result)")
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")
 	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "failing work (let the adapter wrap it)")
@@ -238,22 +238,22 @@ func (s statement) margin() string {
 func LimitNotes(g results.LockGuarantee) []FixNote {
 	var notes []FixNote
 	for _, l := range g.Limits {
-		said := "one holder at " + durationOf(l.SafeMS)
+		said := "one holder at " + ExactMillis(l.SafeMS)
 		switch {
 		case l.Unknown != "" && l.Harm == "":
 			said = "unknown: " + l.Unknown
 		case l.Harm == check.LockedOut:
 			said = "the next client never got the lock"
 		case l.Kind == guarantee.Crash:
-			said = "the next client waits for up to " + durationOf(l.SafeMS) + ", with its pause between tries"
+			said = "the next client waits for up to " + ExactMillis(l.SafeMS) + ", with its pause between tries"
 		case l.Kind == guarantee.Eviction && l.Harm == "":
 			said = "one holder"
 		case l.Kind == guarantee.Eviction:
 			said = "two holders"
 		case l.Harm == check.TwoInside:
-			said += ", two at " + durationOf(l.BreaksMS) + prefixed(", from ", l.Start) + prefixed("; elsewhere unknown: ", l.Unknown)
+			said += ", two at " + ExactMillis(l.BreaksMS) + prefixed(", from ", l.Start) + prefixed("; elsewhere unknown: ", l.Unknown)
 		case l.Harm != "":
-			said += ", and the lock stops it before " + durationOf(l.BreaksMS)
+			said += ", and the lock stops it before " + ExactMillis(l.BreaksMS)
 		}
 		notes = append(notes, FixNote{Label: string(l.Kind), Text: said})
 		if l.Replay != "" {
@@ -282,5 +282,3 @@ func prefixed(prefix, said string) string {
 	}
 	return prefix + said
 }
-
-func durationOf(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }

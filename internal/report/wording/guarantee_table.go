@@ -37,7 +37,7 @@ func GuaranteeTable(g results.LockGuarantee) [][]string {
 }
 
 func twoHolders(row results.GuaranteeRow) string {
-	said, limit := "unknown", durationOf(row.LimitMS)
+	said, limit := "unknown", ExactMillis(row.LimitMS)
 	if row.WithWork {
 		limit += " with the work"
 	}
@@ -62,7 +62,7 @@ func twoHolders(row results.GuaranteeRow) string {
 }
 
 func othersWait(row results.GuaranteeRow) string {
-	said := "up to " + durationOf(row.WaitMS)
+	said := "up to " + ExactMillis(row.WaitMS)
 	switch {
 	case row.OthersWait == "":
 		return ""

@@ -8,9 +8,9 @@ import (
 	"iter"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -18,9 +18,7 @@ import (
 func Millis(v float64) string { return text.MeasuredSeconds(v / 1000) }
 
 // ExactMillis formats a configured duration given in milliseconds.
-func ExactMillis(v float64) string {
-	return text.Duration(time.Duration(v * float64(time.Millisecond)))
-}
+func ExactMillis(v float64) string { return text.Duration(guarantee.FromMS(v)) }
 
 // OutOf formats a part of a whole: "23 of 30".
 func OutOf(n, runs int) string { return fmt.Sprintf("%s of %s", text.Number(n), text.Number(runs)) }
