@@ -46,7 +46,7 @@ var reusedToken = rule.Entry{
 			return rule.When(bySibling && matches, "%s renewed the key of %s, which had the same token", n.Thread, n.Effect.Owner).See(n.Effect).Refines()
 		}),
 		rule.On("entered-on-sibling", func(a *question.Admission) *rule.Clue {
-			key := question.KeyAt(a.Run, a.Acquired.At)
+			key := a.KeyMet()
 			if key == nil || !attempt.SameProcess(key.Locked.Client, a.Thread) || a.LastTryFaults().Any() {
 				return nil
 			}

@@ -125,6 +125,17 @@ func (a *Admission) LastTry() *attempt.Event {
 	return cmp.Or(sent.Last(hasAttempt), sent.Newest())
 }
 
+// KeyMet returns the key that stood when the acquire returned, or nil. If Redis has accepted the last try on another
+// client's key, it is that key, which may be gone by the end of the caller's steps.
+func (a *Admission) KeyMet() *StandingKey {
+	if try := a.LastTry(); try != nil && try.Reply == history.Held {
+		if key := KeyAt(a.Run, try.At); key != nil && key.Locked.Client != a.Thread {
+			return key
+		}
+	}
+	return KeyAt(a.Run, a.Acquired.At)
+}
+
 // VacancyCheck returns the read that found no key, if Redis then accepted the acquire's SET over another's key.
 func (a *Admission) VacancyCheck() *attempt.Event {
 	set := a.LastTry()

@@ -24,11 +24,26 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 	all = append(all, combination{lock: "permits/none", habit: "pending-set"}, combination{lock: "tick/none", habit: "pending-set"},
 		combination{lock: "leader/none", habit: "flush-counter"}, combination{lock: "permits/constant-token+as-handler", habit: "inner-lock"})
 	all = append(all, combination{lock: "plain/none", habit: "stored-session"}) // its data looks most like a lock
+	all = append(all, combination{lock: "leader/no-expiry", habit: "presence"}) // its key looks most like data
 	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
 		for _, d := range differences {
 			if excuse(exceptions, c, d) == "" {
 				t.Error(on.describe(c, d))
 			}
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// With this seed, the holder releases while a thread with the same token is still in its step.
+func TestASlowStepDoesNotHideTheKeyOnWhichAThreadEntered(t *testing.T) {
+	on := trial{seed: 2082000001, scenarios: []string{"refused-tries"}}
+	all := []combination{{lock: "plain/clock-token", habit: "slow-step"}}
+	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
+		for _, d := range differences {
+			t.Error(on.describe(c, d))
 		}
 	})
 	if err != nil {

@@ -185,13 +185,27 @@ func (f *findings) measureKeys() {
 }
 
 // failsOn reports whether a lock fails in a short run, in a way that the key for which its clients contend can
-// explain. They enter together although one has the key, or a holder overwrites it and then cannot release it.
+// explain. They enter together although one has the key, or a holder overwrites it and then cannot release it, or
+// the key never ends.
 func (p prober) failsOn(key string) bool {
 	p.strategy = p.strategy.Watching(key)
 	out := p.run("clients: 3\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s")
-	isTaken := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
+	hasExpiry := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 0 })
 	blocksOthers := out.Report.Sections == 1 && eachHolderTookKey(out)
-	return isTaken && (overlaps(out) || blocksOthers && writesData(out))
+	if !hasExpiry {
+		return blocksOthers && p.blocksUntilDeleted()
+	}
+	return overlaps(out) || blocksOthers && writesData(out)
+}
+
+// blocksUntilDeleted reports whether a second client enters if, and only if, the watched key is deleted after the first hold.
+func (p prober) blocksUntilDeleted() bool {
+	const keys = "clients: 2\nsections: 1\nwork: 100ms\nwait: 1s\nlimit: 5s\nfaults: [hang: {client: B, for: 2s, at: 0s}%s]"
+	if p.run(fmt.Sprintf(keys, "")).Report.Sections != 1 {
+		return false
+	}
+	deleted := p.run(fmt.Sprintf(keys, ", delete: {keys: lock, at: 1s}"))
+	return deleted.Report.Sections == 2 && eachHolderTookKey(deleted)
 }
 
 // blocksUntilExpiry reports whether the watched key is the lock's although releases leave it. Each holder has
