@@ -12,7 +12,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -51,6 +53,9 @@ public class SoundLock {
     protected final long lease;
     private final Redis redis;
     private volatile Hold held;
+
+    /** Runs one clean-up at a time, so that the failed tries of an outage do not each keep reconnecting. */
+    private final ExecutorService cleanUps = new ThreadPoolExecutor(0, 1, 1, SECONDS, new LinkedBlockingQueue<>(), SoundLock::daemon);
 
     /** Makes a lock that is not held. */
     public SoundLock(Redis redis, String key, Duration lease) {
@@ -133,10 +138,10 @@ public class SoundLock {
 
     /** Removes the key of a failed try. A refusal ends that, or the load on Redis would grow with each failed try. */
     protected void cleanUp(String token) {
-        long end = System.nanoTime() + lease;
-        inBackground(() -> {
-            NANOSECONDS.sleep(FIRST_PAUSE); // the try may still be on its way
-            while (!hasPassed(end)) {
+        long failed = System.nanoTime();
+        cleanUps.submit(() -> {
+            NANOSECONDS.sleep(failed + FIRST_PAUSE - System.nanoTime()); // the try may still be on its way
+            while (!hasPassed(failed + lease)) {
                 try {
                     return free(token);
                 } catch (RuntimeException e) {
