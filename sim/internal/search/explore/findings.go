@@ -144,7 +144,11 @@ func (f *findings) addDefects(x results.Explanation, p proof) {
 			f.prove(entry, p)
 		} else if ruling == verdict.Accepted {
 			f.accept(cmp.Or(why.Suspected, entry))
-			f.addHarm(cmp.Or(why.Suspected, entry), results.AcceptedHarm{Harm: x.Harm(), LockOutMS: x.LockOutMS})
+			if why.Kind == string(cause.Unexplained) { // a proven defect keeps its harm, whatever else it resembles
+				entry = cmp.Or(why.Suspected, entry)
+			}
+			f.accept(entry)
+			f.addHarm(entry, results.AcceptedHarm{Harm: x.Harm(), LockOutMS: x.LockOutMS})
 		}
 	}
 }

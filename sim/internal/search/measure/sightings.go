@@ -14,11 +14,20 @@ import (
 // sighting is a harm that a known risk or an accepted defect did in a run of the test. A guarantee names them all,
 // so that it is never kinder than a run.
 type sighting struct {
-	cause.Entry
-	trigger   results.FaultClass // "" if no row has its fault
-	harm      check.Harm
-	lockOutMS float64
-	longWork  bool // the scenario has longer work than the lock declares
+	cause.Entry                    // may be a defect that the run only suggests
+	proven      bool               // some run has shown that entry itself
+	trigger     results.FaultClass // "" if no row has its fault
+	harm        check.Harm
+	lockOutMS   float64
+	longWork    bool // the scenario has longer work than the lock declares
+}
+
+// label returns the name that a guarantee prints.
+func (s sighting) label() string {
+	if s.Kind == cause.Defect && !s.proven {
+		return string(cause.Unexplained)
+	}
+	return s.Name
 }
 
 // triggers has the faults of each row. A scenario may order its clients with the last ones, so the first match counts.
@@ -57,13 +66,21 @@ func sightingsOf(r results.Results, swept *results.Sweep, lock string) (all []si
 			}
 		}
 	}
-	if swept == nil {
-		return all
+	if swept != nil {
+		all = append(all, sweptSightings(*swept)...)
 	}
+	for i, s := range all {
+		all[i].proven = slices.ContainsFunc(all, func(other sighting) bool { return other.proven && other.Name == s.Name })
+	}
+	return all
+}
+
+func sweptSightings(swept results.Sweep) (all []sighting) {
 	for _, accepted := range swept.Accepted {
 		name, _, _ := strings.Cut(accepted, ":")
 		entry, _ := cause.Lookup(name)
-		all = append(all, sighting{entry, sweptTrigger(*swept, name), swept.Harms[accepted].Harm, swept.Harms[accepted].LockOutMS, false})
+		trigger, proven := sweptTrigger(swept, name)
+		all = append(all, sighting{entry, proven, trigger, swept.Harms[accepted].Harm, swept.Harms[accepted].LockOutMS, false})
 	}
 	return all
 }
@@ -79,23 +96,23 @@ func sightingsIn(cell results.Strategy) (all []sighting) {
 			if name == "clock-skew" && slices.Contains(x.Faults, wrongClock.Name) {
 				entry = wrongClock
 			}
-			all = append(all, sighting{entry, triggerOf(x.Faults...), x.Harm(), x.LockOutMS, cell.WorkMS > cell.MaxWorkMS})
+			all = append(all, sighting{entry, name == why.Name, triggerOf(x.Faults...), x.Harm(), x.LockOutMS, cell.WorkMS > cell.MaxWorkMS})
 		}
 	}
 	return all
 }
 
-// sweptTrigger returns the row of the first fault after which a sweep has seen a cause.
-func sweptTrigger(s results.Sweep, name string) results.FaultClass {
+// sweptTrigger returns the row of the first fault after which a sweep has seen a cause, and whether it has.
+func sweptTrigger(s results.Sweep, name string) (results.FaultClass, bool) {
 	for _, workload := range s.Workloads {
 		for _, message := range workload.Messages {
 			for _, run := range message.Runs {
 				i := slices.IndexFunc(sweep.Faults, func(f sweep.Fault) bool { return f.Name == run.Fault })
 				if i >= 0 && slices.Contains(run.Causes, name) {
-					return triggerOf(sweep.Faults[i].Kind)
+					return triggerOf(sweep.Faults[i].Kind), true
 				}
 			}
 		}
 	}
-	return ""
+	return "", false
 }

@@ -126,13 +126,13 @@ func (m *measurer) addSighting(g *results.LockGuarantee, s sighting) {
 	i := slices.IndexFunc(g.Rows, func(row results.GuaranteeRow) bool { return row.Fault == s.trigger })
 	switch hasRow := i >= 0 && s.harm != check.WrongData; {
 	case hasRow && s.harm == check.LockedOut && g.Rows[i].OthersWait != "":
-		g.Rows[i].Longer = appendNew(g.Rows[i].Longer, s.Name)
+		g.Rows[i].Longer = appendNew(g.Rows[i].Longer, s.label())
 	case hasRow && s.harm == check.TwoInside && s.Kind != cause.Limit:
 		if row := &g.Rows[i]; row.TwoHolders != results.AtAnyTime {
-			row.Also = appendNew(row.Also, s.Name)
+			row.Also = appendNew(row.Also, s.label())
 		}
 	default:
-		g.Risks = appendNew(g.Risks, results.GuaranteeRisk{Harm: s.harm, Cause: s.Name, When: s.When})
+		g.Risks = appendNew(g.Risks, results.GuaranteeRisk{Harm: s.harm, Cause: s.label(), When: s.When})
 	}
 }
 

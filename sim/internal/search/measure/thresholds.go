@@ -88,22 +88,22 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 	case limit.Unknown != "":
 		t.Reason = limit.Unknown
 		if usual := 2 * c.lease(); t.NeededMS > usual {
-			t.Fix = "a run with so long a fault may be too large; try a threshold of " + timeText(usual)
+			t.Fix = "a run with so long a fault may be too large; try a threshold of " + wording.ExactMillis(usual)
 		}
 	case row.WithWork && c.lock.MaxWork > 0:
 		work, _ := c.g.Limit(guarantee.Work)
-		t.Status, t.Reason = results.ThresholdMissed, "the declared work alone exceeds the limit of "+timeText(work.SafeMS)
+		t.Status, t.Reason = results.ThresholdMissed, "the declared work alone exceeds the limit of "+wording.ExactMillis(work.SafeMS)
 		t.GuaranteedMS, t.Replay = 0, work.Replay
 	case isCovered && len(row.Also) > 0:
 		t.Reason = text.List(row.Also) + " led to " + harm + " in another run, and the shortest such " + t.Name + " is not known"
 		t.GuaranteedMS, t.Replay, t.Fix = 0, c.replayOfDefect(row.Also), fixDefects(row.Also)
 	case isCovered && row.WithWork:
-		t.Reason = "the limit of " + timeText(limit.SafeMS) + " is for the work and the " + t.Name + " together"
+		t.Reason = "the limit of " + wording.ExactMillis(limit.SafeMS) + " is for the work and the " + t.Name + " together"
 		t.Fix = c.review.AskForWork()
 	case isCovered:
 		t.Status = results.ThresholdMet
 	case row.TwoHolders == results.NotSeen:
-		t.Reason = "no " + t.Name + " longer than " + timeText(limit.SafeMS) + " could be tried"
+		t.Reason = "no " + t.Name + " longer than " + wording.ExactMillis(limit.SafeMS) + " could be tried"
 	case row.TwoHolders == results.AtAnyTime:
 		t.Status, t.Reason = results.ThresholdMissed, "any "+t.Name+" can lead to "+harm+", however short"
 		t.Replay = cmp.Or(limit.Replay, c.replayOfDefect(row.Through))
@@ -112,7 +112,7 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 		if t.Status, t.Replay = results.ThresholdMissed, limit.Replay; !c.endsWithLease(row) {
 			t.Fix = fixDefects(row.Through)
 		}
-		t.Reason = "the guarantee covers only " + timeText(limit.SafeMS) + ", and a run with " + timeText(limit.BreaksMS) + " had " + harm
+		t.Reason = "the guarantee covers only " + wording.ExactMillis(limit.SafeMS) + ", and a run with " + wording.ExactMillis(limit.BreaksMS) + " had " + harm
 	}
 }
 
@@ -125,12 +125,12 @@ func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow
 	case row.OthersWait == results.Unbounded:
 		t.Status, t.Reason = results.ThresholdMissed, "after a crash, no other client got the lock"
 		t.Replay = cmp.Or(c.replayOfDefect(row.Longer), limit.Replay)
-		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+timeText(t.NeededMS))
+		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+wording.ExactMillis(t.NeededMS))
 	case row.WaitMS > t.NeededMS:
-		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+timeText(row.WaitMS)
+		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+wording.ExactMillis(row.WaitMS)
 		t.GuaranteedMS, t.Replay = row.WaitMS, limit.Replay
 	case len(row.Longer) > 0:
-		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + timeText(row.WaitMS) + ", and no bound is known"
+		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + wording.ExactMillis(row.WaitMS) + ", and no bound is known"
 		t.Replay, t.Fix = c.replayOfDefect(row.Longer), fixDefects(row.Longer)
 	default:
 		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
@@ -168,5 +168,3 @@ func fixDefects(causes []string) string {
 	}
 	return "fix " + text.List(names) + "; the test says how if you do not accept that"
 }
-
-func timeText(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }

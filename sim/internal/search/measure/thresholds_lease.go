@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -113,14 +114,14 @@ func (c thresholdCheck) leaseFix(r leaseRange) (fix string, lease float64) {
 	case r.most < 100:
 		return "no lease is short enough for that wait; let waiters try more often, or raise the threshold", 0
 	case !found:
-		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + timeText(math.Ceil(r.least/100)*100) +
-			", but the wait allows only about " + timeText(math.Floor(r.most/100)*100) + "; relax one of them", 0
+		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + wording.ExactMillis(math.Ceil(r.least/100)*100) +
+			", but the wait allows only about " + wording.ExactMillis(math.Floor(r.most/100)*100) + "; relax one of them", 0
 	case pause.WithWork && c.lock.MaxWork == 0 && lease > c.lease():
-		return "set the lease to " + timeText(lease) + " plus your longest work, and " + c.review.AskForWork(), 0
+		return "set the lease to " + wording.ExactMillis(lease) + " plus your longest work, and " + c.review.AskForWork(), 0
 	case c.traits.HasRenewals():
-		return "set the lease to " + timeText(lease) + ", and renew after the same share of it as now", lease
+		return "set the lease to " + wording.ExactMillis(lease) + ", and renew after the same share of it as now", lease
 	}
-	return "set the lease to " + timeText(lease), lease
+	return "set the lease to " + wording.ExactMillis(lease), lease
 }
 
 // nearest returns the multiple of step in r that is nearest to a lease, and whether there is one.
