@@ -55,6 +55,32 @@ func (h *Hold) tookLaterKeyForOwn() bool {
 	return denied != nil && sinceLoss.After(denied).First(By(h.Thread, history.SameToken)) != nil
 }
 
+// waitedAgain reports whether the acquire went back to polling after its key had ended. It then did not enter by that
+// grant. A poll is like the acquire's first request, and cannot be a renewal.
+func (h *Hold) waitedAgain() bool {
+	if At(h.Lost) > h.Acquired.At || h.Partial() || !h.Locked.Request.Linked() {
+		return false
+	}
+	sent := h.Requests().Until(h.GrantedAt())
+	first, polled, slept := sent.Oldest(), false, false
+	wasRead := func(e *Event) bool { return e.Answered > 0 }
+	sawGrant := slices.ContainsFunc(sent.From(h.Locked.Command()).UpTo(h.Lost).Events, wasRead)
+	var previous *Event
+	for _, e := range sent.After(h.Lost).Events {
+		if polled && wasRead(previous) && e.Sent-previous.Answered > h.Header.Prompt() {
+			slept = slept || !h.FaultsBetween(previous.Answered, e.Sent, Hindrances...).Any()
+		}
+		mayRenew := sawGrant && e.Token != 0 && e.Token == h.Locked.Request.Token
+		if e.Detail == first.Detail && e.Keys == first.Keys && !mayRenew {
+			if polled = true; slept {
+				return true
+			}
+		}
+		previous = e
+	}
+	return false
+}
+
 func (h *Hold) followKey(ends []*Event) {
 	h.Locked = h.Log().UpTo(h.Acquired).Last(By(h.Thread, history.Locked))
 	for h.isOfAbandonedTry(h.Locked) {
@@ -63,7 +89,7 @@ func (h *Hold) followKey(ends []*Event) {
 	h.Lost = h.Log().After(h.Locked).First(EndsKeyOf(h.Thread))
 	earlier := h.Lost != nil && h.Lost.Seq < h.Asked.Seq
 	undone := h.Lost != nil && h.Lost.Seq < h.Acquired.Seq && h.Lost.Client == h.Thread && !h.LostToEarlierAttempt()
-	if h.Locked == nil || earlier || undone || h.tookLaterKeyForOwn() {
+	if h.Locked == nil || earlier || undone || h.tookLaterKeyForOwn() || h.waitedAgain() {
 		h.Locked, h.Lost = nil, nil
 		return
 	}
@@ -105,7 +131,7 @@ func (h *Hold) Estimate(gone int64) {
 	}
 }
 
-// Keyless reports whether the client entered although Redis never had the key for it.
+// Keyless reports whether the client entered without a grant on which its acquire can have relied.
 func (h *Hold) Keyless() bool { return h.Locked == nil }
 
 // EndedEarly reports whether the key was gone before the end of its life.

@@ -54,6 +54,24 @@ func releasesAgainLater(m *mutex) {
 	}
 }
 
+// entersAfterFiveTries falls out of its loop. It does discard a grant that comes too late.
+func entersAfterFiveTries(m *mutex) {
+	m.wait = func(ctx context.Context, try attempt) error {
+		for tries := 1; ; tries++ {
+			if won, err := try(); won || err != nil {
+				return err
+			}
+			if tries == 5 {
+				m.enter(m.newToken(), time.Now())
+				return nil
+			}
+			if err := sleep(ctx, retryPause); err != nil {
+				return err
+			}
+		}
+	}
+}
+
 // entersOnSignal treats the message of a release as a grant. It needs a style that subscribes.
 func entersOnSignal(m *mutex) {
 	signalled := false

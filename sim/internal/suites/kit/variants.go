@@ -120,6 +120,7 @@ var variants = map[string]func(*mutex){
 	// For the searches; see searched.go.
 	"counts-each-take":           countsEachTake,
 	"deletes-expired-key":        deletesExpiredKey,
+	"enters-after-five-tries":    entersAfterFiveTries,
 	"enters-on-refusal":          entersOnRefusal,
 	"enters-on-signal":           entersOnSignal,
 	"floods-after-error":         floodsAfterError,

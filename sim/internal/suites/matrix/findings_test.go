@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 // findingCases has the findings of locks, in their order. A plus joins the names of one finding.
@@ -62,6 +63,34 @@ func TestOneMistakeGivesOneFinding(t *testing.T) {
 				t.Errorf("got %q, and passes is %v; want %q", got, v.Passes(), c.want)
 			}
 		})
+	}
+}
+
+// discardedGrant pauses A beyond the lease of its grant. B then has the key, and both A and C are refused.
+const discardedGrant = `name: case
+summary: A case.
+clients: 3
+sections: 1
+think: 0s
+work: 5s
+faults:
+  - pause: {client: A, for: 71s, on: locked}
+  - hang: {client: B, for: 70s, at: 0s}
+  - hang: {client: C, for: 72s, at: 0s}
+`
+
+// An acquire that enters without a grant has made the same mistake if it has discarded a grant before.
+func TestADiscardedGrantAddsNoDefect(t *testing.T) {
+	sc, err := scenarios.Parse("case.yaml", []byte(discardedGrant))
+	if err != nil {
+		t.Fatal(err)
+	}
+	children := newPool(t)
+	for _, style := range testneeds.AllInCI(t, 4, kit.Styles) {
+		got := failingDefects(playSeeds(t, children, kit.Lock(style.Name+"/enters-after-five-tries"), 1, sc))
+		if !slices.Equal(got, []string{"enters-without-grant"}) {
+			t.Errorf("%s has %q", style.Name, got)
+		}
 	}
 }
 

@@ -36,6 +36,9 @@ func TestMain(m *testing.M) {
 	for _, c := range findingCases {
 		kit.Register(c.lock)
 	}
+	for _, style := range kit.Styles {
+		kit.Register(style.Name + "/enters-after-five-tries")
+	}
 	for _, c := range cureCases {
 		kit.Register(c.lock, c.fixedLock())
 	}
