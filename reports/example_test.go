@@ -37,8 +37,8 @@ func ExampleRead() {
 	// Output:
 	// naive pass 310
 	// watchdog pass 0
+	// 1 of 2 locks is broken; the test passes
 	// expiry: The work outlives the lease.
-	// 1 of 2 locks is broken
 	// lease 30 s
 	//                                                 two     lost  sections  rolled     extra
 	//                                             holders  updates  finished    back  lock-out

@@ -99,7 +99,7 @@ func HTML(w io.Writer, dir string, r Results) error { return report.HTML(w, dir,
 // JUnit writes results as JUnit XML: a suite for each scenario, a case for each strategy, and
 // a failure for each unmet expectation. Findings such as a panic, unknown results and cases
 // that did not run are errors, so they cannot be mistaken for a pass. Suites count cases.
-// The suite "sweep" has a case with the bound of each sweep.
+// With a baseline, a case fails only if it got worse. The suite "sweep" has a case with the bound of each sweep.
 func JUnit(w io.Writer, r Results) error { return junit.Write(w, "", r, nil) }
 
 // SpaceTime writes a violation of a recorded run as a space-time diagram, an SVG that

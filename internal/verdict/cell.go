@@ -259,7 +259,7 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	case r.MissedRuns < c.Runs:
 	case c.NotApplicable.Runs > 0:
 		r.NotApplicable, r.MissedCode = c.NotApplicable.Reason, c.NotApplicable.Code
-	case c.Missing.Code == required.NoWork && c.Scenario.Expect[c.Strategy.Name]["aborted"] == scenarios.Every:
+	case c.Missing.Code == required.NoWork && c.expected()["aborted"] == scenarios.Every:
 		r.NotApplicable = "the lock aborts all work of this length, as the scenario expects"
 	default:
 		r.Missing, r.MissedCode = c.Missing.Reason, c.Missing.Code
@@ -337,6 +337,14 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 		r := c.Judge()
 		s.Strategies, s.Verdict = append(s.Strategies, r), s.Verdict.Worse(r.Verdict)
 		locks = append(locks, c.lock())
+	}
+	if sc.File != "" {
+		s.FaultsMayMiss = len(sc.Faults) > 0 && len(sc.Happens) == 0
+		for _, name := range sc.Strategies() {
+			if !slices.ContainsFunc(s.Strategies, func(r results.Strategy) bool { return lockinfo.Same(r.Name, name) || r.HeldTo == name }) {
+				s.NotChosen = append(s.NotChosen, name)
+			}
+		}
 	}
 	usesRedis := slices.ContainsFunc(locks, func(l lockinfo.Lock) bool { return !l.OwnServer })
 	for _, f := range sc.Faults {

@@ -3,6 +3,7 @@
 //
 // [NewRun] summarizes one run, a [Sum] adds runs in any order, [Rule] judges one violation,
 // [Cell.Judge] decides the verdict on one lock in one scenario, and [Defects] lists what to fix.
+// [Decide] gives the verdict of a whole test, which all outputs show.
 // Memory does not grow with the number of runs.
 package verdict
 

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -15,8 +16,8 @@ import (
 // evidence, it returns the reason.
 func (c *Cell) judgeTerms(r *results.Strategy) (unsure string) {
 	r.Expected = map[string]string{}
-	expected := maps.Clone(c.Scenario.Expect[c.Strategy.Name])
-	if !c.named() {
+	expected := maps.Clone(c.expected())
+	if r.Named = c.named(); !r.Named {
 		expected, r.HeldTo = c.inherited()
 	}
 	maps.DeleteFunc(expected, func(name string, _ scenarios.Expectation) bool { return slices.Contains(r.NotJudged, name) })
@@ -24,8 +25,8 @@ func (c *Cell) judgeTerms(r *results.Strategy) (unsure string) {
 	case c.isOld():
 		c.explain(r, nothingFails)
 		return c.judgeOld(r, expected)
-	case c.named():
-		unsure = c.judgeExpectations(r, expected)
+	case r.Named:
+		unsure = cmp.Or(c.whyNotChecked(r), c.judgeExpectations(r, expected))
 		c.explain(r, Terms{Forbidden: append(forbiddenBy(expected), c.misbehaviour(r)...), OnlyForbidden: true})
 		return unsure
 	}
@@ -36,6 +37,33 @@ func (c *Cell) judgeTerms(r *results.Strategy) (unsure string) {
 		c.judgeInherited(r, terms.Forbidden)
 	}
 	return ""
+}
+
+// expected returns the lock's entry in the scenario's expect, or nil.
+func (c *Cell) expected() map[string]scenarios.Expectation {
+	expected, _ := lockinfo.Expected(c.Scenario, c.Strategy.Name)
+	return expected
+}
+
+// whyNotChecked says why the runs cannot check an expectation that the user wrote, or returns "".
+func (c *Cell) whyNotChecked(r *results.Strategy) string {
+	expected := c.expected()
+	if c.Scenario.File == "" || len(expected) == 0 {
+		return ""
+	}
+	expectsSkip := expected[check.Unsupported] == scenarios.Every || expected[check.Unsupported] == scenarios.Some
+	if c.NotApplicable.Runs > 0 && r.NotApplicable != "" && !expectsSkip {
+		return "expect names the lock, but the scenario does not apply to it: " + r.NotApplicable + "; change the scenario, or remove the lock from expect"
+	}
+	unjudged := slices.DeleteFunc(slices.Sorted(maps.Keys(expected)), func(name string) bool { return !slices.Contains(r.NotJudged, name) })
+	if len(unjudged) == 0 {
+		return ""
+	}
+	why := "without a key that shows the lock's holder; expect another property, such as overlap"
+	if !r.KeyUnused && c.Live && !slices.Contains(c.lock().NotJudged(c.Scenario, false), unjudged[0]) {
+		why = "in live mode; run the scenario in virtual time, or remove that from expect"
+	}
+	return "expect names " + text.List(unjudged) + ", which cannot be judged " + why
 }
 
 var nothingFails = Terms{OnlyForbidden: true}
@@ -70,7 +98,7 @@ func (c *Cell) machineMayCause(property string) bool {
 // named reports whether the scenario states what it expects of this very lock. A worker runs under
 // the name of a reference lock, so a scenario that compares all reference locks does not mean it.
 func (c *Cell) named() bool {
-	absent := func(name string) bool { _, named := c.Scenario.Expect[name]; return !named }
+	absent := func(name string) bool { _, named := lockinfo.Expected(c.Scenario, name); return !named }
 	compares := !slices.ContainsFunc(lockinfo.Ladder(), absent)
 	return !absent(c.Strategy.Name) && !(c.Worker && compares)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/sweep"
 )
@@ -41,22 +42,24 @@ type CellDiff struct {
 	Shifts             []Shift   // the counts that changed
 	ScenarioChanged    bool      // its settings or faults differ
 
-	digest  string
-	builtIn bool
+	digest   string
+	builtIn  bool // and no flag has changed it
+	fromFile bool
 }
 
-// Compare compares two results: their guarantees, and each cell.
+// Compare compares two results: their guarantees, and each cell. Spellings of one path name the same lock.
 func Compare(older, newer Results) Diff {
+	older = older.withNamesOf(newer)
 	d := Diff{Old: older, New: newer, Guarantees: compareGuarantees(older, newer)}
 	before := older.cells()
 	for _, c := range newer.cells() {
 		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key() == c.key() }); i >= 0 {
-			c.Was = before[i].Is
+			c.Was, c.builtIn = before[i].Is, c.builtIn && before[i].builtIn
 			c.ScenarioChanged = c.digest != "" && before[i].digest != "" && c.digest != before[i].digest
 			c.Shifts = c.shifts(older.unchecked())
 			before = slices.Delete(before, i, i+1)
 		}
-		if c.Was == nil && older.knowsSweptDefects(c) {
+		if c.Was == nil && older.knowsProvenDefects(c) {
 			continue
 		}
 		c.Change = c.change()
@@ -74,10 +77,12 @@ func Compare(older, newer Results) Diff {
 	return d
 }
 
-// knowsSweptDefects reports whether a cell is a sweep's proof of defects that r has too. After a
+// knowsProvenDefects reports whether a cell is a sweep's or a guarantee's proof of defects that r has too. After a
 // harmless edit of the lock, another run proves the same defect.
-func (r Results) knowsSweptDefects(c CellDiff) bool {
-	if _, swept := sweep.Parse(c.Scenario); !swept || c.Is.Verdict != Fail {
+func (r Results) knowsProvenDefects(c CellDiff) bool {
+	_, ofSweep := sweep.Parse(c.Scenario)
+	run, ofGuarantee := guarantee.Parse(c.Scenario)
+	if isProof := ofSweep || ofGuarantee && !run.Declared; !isProof || c.Is.Verdict != Fail {
 		return false
 	}
 	for _, x := range c.Is.Explained {
@@ -98,7 +103,7 @@ func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), builtIn: sc.File == "" && sc.ChangedBy == ""})
+			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), builtIn: sc.File == "" && sc.ChangedBy == "", fromFile: sc.File != ""})
 		}
 	}
 	return all
@@ -118,9 +123,9 @@ func (c CellDiff) change() Change {
 	meetsExpectation := was.Expectation == Changed && is.Expectation == AsExpected
 	gainedEvidence := was.Guarantee == Unclear && is.Guarantee == Holds
 	switch {
-	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation:
+	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation, c.missesOwnExpectation(), c.gainsDefect():
 		return Worse
-	case len(c.Shifts) == 0 && is.Guarantee == was.Guarantee && is.Expectation == was.Expectation:
+	case len(c.Shifts) == 0 && is.Guarantee == was.Guarantee && !missesExpectation && !meetsExpectation:
 		return Unchanged
 	case is.Guarantee == NotApplicable, was.Guarantee == NotApplicable,
 		is.Guarantee == Unclear, is.UnknownRuns > 0, is.Runs < was.Runs:
@@ -130,6 +135,26 @@ func (c CellDiff) change() Change {
 	default:
 		return Otherwise
 	}
+}
+
+// missesOwnExpectation reports whether the lock misses an expectation of the user's that it did not miss before.
+// An invariant has no margin for chance.
+func (c CellDiff) missesOwnExpectation() bool {
+	return c.fromFile && slices.ContainsFunc(c.Is.Mismatches, func(m Mismatch) bool {
+		same := func(old Mismatch) bool { return old.Property == m.Property && old.Want == m.Want }
+		return c.Is.Expected[m.Property] != "" && !slices.ContainsFunc(c.Was.Mismatches, same)
+	})
+}
+
+// gainsDefect reports whether a seed that had no open defect has one. The counts may be the same, if a known risk
+// caused them before.
+func (c CellDiff) gainsDefect() bool {
+	if c.Was.Verdict != Pass || c.Was.IsNamed() || c.shifted(Otherwise) {
+		return false
+	}
+	return slices.ContainsFunc(c.Is.Explained, func(x Explanation) bool {
+		return x.Seed <= uint64(c.Was.Runs) && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
+	})
 }
 
 func (c CellDiff) shifted(to Change) bool {
@@ -172,27 +197,31 @@ func (d Diff) Count(c Change) int {
 // Comparable reports whether any cell is in both results.
 func (d Diff) Comparable() bool { return d.Count(Added)+d.Count(Removed) < len(d.Cells) }
 
-// Verdict judges only the change: fail if a cell got worse, unknown if evidence is missing.
-// An added cell counts with its own verdict, and a removed cell does not count. A cell whose
-// scenario was replaced fails only if its own verdict has turned to fail. [Diff.GuaranteeVerdict] counts too.
+// Verdict judges only the change: fail if a cell or a guarantee got worse, and unknown if evidence is missing or
+// the results have nothing in common.
 func (d Diff) Verdict() Verdict {
 	v := d.GuaranteeVerdict()
-	if v == Fail {
-		return Fail
-	}
 	for _, c := range d.Cells {
-		switch {
-		case c.Change == Worse, c.Change == Added && c.Is.Verdict == Fail:
-			return Fail
-		case c.Change == Replaced && c.Is.Verdict == Fail && c.Was.Verdict != Fail:
-			return Fail
-		case d.AcceptUnknown && c.StaysUnknown():
-		case c.Is.unknown():
-			v = Unknown
-		}
+		v = v.Worse(d.CellVerdict(c))
 	}
-	if d.New.Interrupted || len(d.New.Scenarios) == 0 {
-		return Unknown
+	if d.New.Interrupted || !d.Comparable() {
+		return v.Worse(Unknown)
 	}
 	return v
+}
+
+// CellVerdict is the part of [Diff.Verdict] that comes from one cell. An added cell counts with its own verdict,
+// and a removed cell passes. A cell whose scenario was replaced fails only if its own verdict has turned to fail.
+func (d Diff) CellVerdict(c CellDiff) Verdict {
+	switch {
+	case c.Change == Added:
+		return c.Is.Verdict
+	case c.Change == Worse, c.Change == Replaced && c.Is.Verdict == Fail && c.Was.Verdict != Fail:
+		return Fail
+	case d.AcceptUnknown && c.StaysUnknown():
+		return Pass
+	case c.Is.unknown():
+		return Unknown
+	}
+	return Pass
 }

@@ -53,13 +53,19 @@ func (d Diff) GuaranteeVerdict() Verdict {
 		v = v.Worse(g.Verdict())
 	}
 	for _, t := range d.New.Thresholds {
-		wasUnknown := func(old Threshold) bool { return old.Name == t.Name && old.Status == ThresholdUnknown }
-		staysUnknown := t.Status == ThresholdUnknown && slices.ContainsFunc(d.Old.ThresholdsOf(t.Strategy), wasUnknown)
-		if !d.AcceptUnknown || !staysUnknown {
-			v = v.Worse(t.Verdict())
-		}
+		v = v.Worse(d.ThresholdVerdict(t))
 	}
 	return v
+}
+
+// ThresholdVerdict is the part of [Diff.Verdict] that comes from one threshold of New.
+func (d Diff) ThresholdVerdict(t Threshold) Verdict {
+	wasUnknown := func(old Threshold) bool { return old.Name == t.Name && old.Status == ThresholdUnknown }
+	staysUnknown := t.Status == ThresholdUnknown && slices.ContainsFunc(d.Old.ThresholdsOf(t.Strategy), wasUnknown)
+	if d.AcceptUnknown && staysUnknown {
+		return Pass
+	}
+	return t.Verdict()
 }
 
 func compareGuarantees(older, newer Results) (all []GuaranteeDiff) {

@@ -88,7 +88,7 @@ func TestChange(t *testing.T) {
 func TestCellsThatComeAndGo(t *testing.T) {
 	fails := with(breaching("overlap"), func(s *Strategy) { s.Verdict = Fail })
 	d := Compare(of(fails), of())
-	if d.Count(Removed) != 1 || d.Count(Better) != 0 || d.Verdict() != Pass {
+	if d.Count(Removed) != 1 || d.Count(Better) != 0 || d.CellVerdict(d.Cells[0]) != Pass || d.Verdict() != Unknown {
 		t.Errorf("a cell that vanished: %+v, verdict %s; want it removed, and no gain", d.Cells, d.Verdict())
 	}
 	if d := Compare(of(), of(fails)); d.Count(Added) != 1 || d.Count(Worse) != 0 || d.Verdict() != Fail {

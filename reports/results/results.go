@@ -14,7 +14,7 @@ import (
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,
 // so older files stay readable.
-const SchemaVersion = 9
+const SchemaVersion = 10
 
 // FewScenarios is the most scenarios for which a report gives each lock a line in each.
 const FewScenarios = 8
@@ -26,6 +26,9 @@ type Results struct {
 	Mode           string          `json:"mode"`            // "sim" or "live"
 	Setup          *Setup          `json:"setup,omitempty"` // of live runs
 	Verdict        Verdict         `json:"verdict"`
+	Checks         []Check         `json:"checks,omitempty"`   // they decide Verdict; absent before version 10
+	LeftOut        []string        `json:"left_out,omitempty"` // a sentence for each expectation or result of the baseline that the user did not choose
+	Baseline       *Baseline       `json:"baseline,omitempty"`
 	Interrupted    bool            `json:"interrupted,omitempty"`  // stopped early; the results are valid but incomplete
 	NotRun         []NotRun        `json:"not_run,omitempty"`      // the cells that lack runs, also in omitted scenarios
 	Determinism    *Determinism    `json:"determinism,omitempty"`  // absent in live results and older files
@@ -91,7 +94,7 @@ type Scenario struct {
 	Client     string     `json:"client,omitempty"` // how the clients differ from the default
 	LeaseMS    float64    `json:"lease_ms"`
 	Faults     []string   `json:"faults,omitempty"`     // a sentence each
-	ChangedBy  string     `json:"changed_by,omitempty"` // the flags that changed the scenario and dropped its expectations
+	ChangedBy  string     `json:"changed_by,omitempty"` // the flags that changed the scenario
 	LeftOut    []string   `json:"left_out,omitempty"`   // the locks that -strategy all did not run
 	Strategies []Strategy `json:"strategies"`
 
@@ -102,6 +105,10 @@ type Scenario struct {
 	Cap            int     `json:"cap,omitempty"`      // the most renewals of a lock that caps them
 
 	SeveralKeys bool `json:"several_keys,omitempty"` // each section takes more than one key; absent before version 8
+
+	// These are set only for a scenario file.
+	NotChosen     []string `json:"not_chosen,omitempty"`      // the locks that its expect names, but that did not run
+	FaultsMayMiss bool     `json:"faults_may_miss,omitempty"` // it has faults, and requires no event
 }
 
 // Strategy is one cell: one scenario under one lock, over all its seeds.
@@ -157,6 +164,8 @@ type Strategy struct {
 	MaxWorkMS float64    `json:"max_work_ms,omitempty"` // the longest work, if it was declared
 	WorkMS    float64    `json:"work_ms,omitempty"`     // with MaxWorkMS: the longest work of the scenario, as fitted to the lock
 	Spec      bool       `json:"spec,omitempty"`        // the lock is a lock spec or a preset; absent in older files
+
+	Named bool `json:"named,omitempty"` // absent before version 10; see [Strategy.IsNamed]
 
 	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good
 
@@ -311,3 +320,6 @@ type FirstViolation struct {
 
 // Missed returns the kind of reason for which the cell's story did not happen.
 func (s Strategy) Missed() required.Kind { return s.MissedCode }
+
+// IsNamed reports whether the scenario's expect names the lock, and so decides its verdict.
+func (s Strategy) IsNamed() bool { return s.Named || s.HeldTo == "" && len(s.Expected) > 0 }

@@ -15,10 +15,11 @@ const (
 
 // Threshold compares one time that a lock's owner needs with the lock's guarantee.
 type Threshold struct {
-	Strategy string          `json:"strategy"`
-	Name     string          `json:"name"` // "pause", "outage" or "wait"
-	NeededMS float64         `json:"needed_ms"`
-	Status   ThresholdStatus `json:"status"`
+	Strategy  string          `json:"strategy"`
+	Name      string          `json:"name"` // "pause", "outage" or "wait"
+	NeededMS  float64         `json:"needed_ms"`
+	Status    ThresholdStatus `json:"status"`
+	Requested bool            `json:"requested,omitempty"` // a flag asked for it in a partial test, which therefore cannot pass
 
 	GuaranteedMS float64 `json:"guaranteed_ms,omitempty"` // absent if the guarantee has no such time
 	Reason       string  `json:"reason,omitempty"`        // why it is not met
@@ -29,10 +30,10 @@ type Threshold struct {
 
 // Verdict returns what the threshold adds to the verdict of its test.
 func (t Threshold) Verdict() Verdict {
-	switch t.Status {
-	case ThresholdMet, ThresholdNotChecked:
+	switch {
+	case t.Status == ThresholdMet, t.Status == ThresholdNotChecked && !t.Requested:
 		return Pass
-	case ThresholdMissed:
+	case t.Status == ThresholdMissed:
 		return Fail
 	}
 	return Unknown

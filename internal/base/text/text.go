@@ -2,6 +2,7 @@
 package text
 
 import (
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -96,4 +97,13 @@ func Wrap(line string, width, indent int) string {
 		}
 	}
 	return out
+}
+
+// Some joins the first hundred names with commas, and counts the rest.
+func Some(names []string) string {
+	const most = 100
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }

@@ -79,6 +79,7 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 		}
 		all.Suites = append(all.Suites, suite)
 	}
+	compared := comparedCells(r)
 	incomplete := map[store.Cell]string{}
 	for _, n := range r.NotRun {
 		incomplete[store.Cell{Scenario: n.Scenario, Strategy: n.Strategy}] = "only " + wording.OutOf(n.Runs, n.PlannedRuns) + " runs were done\n"
@@ -93,6 +94,9 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 				s.Worker = r.Setup.Worker
 			}
 			c := cellCase(r.Made, sc, s, run)
+			if check, isCompared := compared[store.Cell{Scenario: sc.Name, Strategy: s.Name}]; isCompared {
+				c.follow(check)
+			}
 			if lock != s.Name { // the case keeps its name, by which CI tracks it
 				c.Out = lock + ": " + r.Setup.Worker + "\n" + c.Out
 			}
@@ -111,7 +115,10 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 		add(sweepSuite, 0, wording.Map(r.Sweeps, func(s results.Sweep) testCase { return sweepCase(r, s) }))
 	}
 	if len(r.Thresholds) > 0 {
-		add(thresholdSuite, 0, wording.Map(r.Thresholds, thresholdCase))
+		add(thresholdSuite, 0, wording.Map(r.Thresholds, func(t results.Threshold) testCase { return thresholdCase(r, t) }))
+	}
+	if cases := otherChecks(r); len(cases) > 0 {
+		add(checkSuite, 0, cases)
 	}
 	b, err := xml.MarshalIndent(all, "", "  ")
 	if err != nil {
@@ -176,7 +183,7 @@ func cellCase(made *results.Made, sc results.Scenario, s results.Strategy, e *ev
 	if s.Verdict == results.Unknown {
 		c.Errors = append(c.Errors, problem{Message: wording.UnknownText(s), Type: "unknown"})
 	}
-	if s.Verdict == results.Fail && len(c.Failures)+len(c.Errors) == 0 {
+	if s.Verdict == results.Fail && len(c.Failures) == 0 {
 		c.Failures = append(c.Failures, problem{
 			Message: cmp.Or(wording.Wrongs(s), "the lock is broken"), Type: "guarantee", Text: wording.RemedyText(s) + steps,
 		})

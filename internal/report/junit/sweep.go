@@ -12,6 +12,7 @@ const sweepSuite = "sweep"
 func sweepCase(r results.Results, s results.Sweep) testCase {
 	c := testCase{Name: s.Strategy, Class: sweepSuite, Time: wallTime(0), Out: wording.SweepText(s) + "\n"}
 	switch g, _ := wording.SweepHeadline(r, s); {
+	case g == results.Broken && r.Baseline != nil: // the cases of the proofs say whether they are new
 	case g == results.Broken:
 		c.Failures = []problem{{Message: wording.SweepBound(s), Type: "defect"}}
 	case g == results.Unclear && r.Verdict == results.Pass:

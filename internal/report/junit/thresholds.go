@@ -8,7 +8,7 @@ import (
 // thresholdSuite names the suite that has a case for each threshold of each lock.
 const thresholdSuite = "thresholds"
 
-func thresholdCase(t results.Threshold) testCase {
+func thresholdCase(r results.Results, t results.Threshold) testCase {
 	c := testCase{Name: t.Strategy, Class: thresholdSuite + "." + t.Name, Time: wallTime(0)}
 	switch t.Status {
 	case results.ThresholdMet:
@@ -19,6 +19,11 @@ func thresholdCase(t results.Threshold) testCase {
 		c.Failures = []problem{{Message: wording.ThresholdText(t), Type: "threshold", Text: wording.ThresholdLines(t) + "\n"}}
 	default:
 		c.Errors = []problem{{Message: wording.ThresholdText(t), Type: "unknown", Text: wording.ThresholdLines(t) + "\n"}}
+	}
+	for _, check := range r.Checks {
+		if check.Kind == results.CheckThreshold && check.Strategy == t.Strategy && check.Name == t.Name {
+			c.follow(check)
+		}
 	}
 	return c
 }

@@ -35,6 +35,8 @@ var templates = sync.OnceValue(func() *template.Template {
 		"advice":         picture.Advice,
 		"anchor":         anchor,
 		"capital":        text.Capital,
+		"checkLabel":     wording.CheckLabel,
+		"checkSubject":   wording.CheckSubject,
 		"clock":          timeline.Clock,
 		"countsText":     wording.CountsText,
 		"idle":           wording.Idle,
@@ -51,7 +53,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"harm":           wording.HarmOf,
 		"harmClass":      func(h check.Harm) string { return "h-" + anchor(string(h)) },
 		"join":           strings.Join,
-		"caveats":        wording.Caveats,
+		"caveats":        func(r results.Results) []string { return append(wording.GateCaveats(r), wording.Caveats(r)...) },
 		"limit":          wording.LimitText,
 		"lost":           wording.LostText,
 		"mistake":        wording.Mistake,
@@ -89,6 +91,7 @@ func date(s string) string {
 type reportView struct {
 	results.Results
 	Title, Headline, Outcome, Next, Note string
+	Changes                              []results.Check // since the baseline
 	ThresholdViews                       []thresholdsView
 	Guarantee, Mark                      results.Guarantee
 	Facts, Lacks                         []string
@@ -156,12 +159,19 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 	v := reportView{
 		Results: r, Title: "simrun", Outcome: wording.CapitalOutcome(r), Next: wording.NextStep(r), Lacks: wording.NotRunTexts(r),
 		Facts:     append([]string{wording.ScopeText(r), wording.PaceText(r), "mode " + r.Mode}, wording.SetupFacts(r.Setup)...),
-		Agreement: files.agreement(), Many: len(r.Scenarios) > 1, Counts: picture.Counts(r),
+		Agreement: files.agreement(),
 	}
-	v.Guarantee, v.Headline = wording.Headline(r)
+	v.Guarantee, _ = wording.Headline(r)
+	v.Mark, v.Headline = wording.VerdictLine(r)
+	v.Many = len(r.Scenarios) > 1
+	drawn := evidence.Drawn(r)
+	if r.Baseline != nil {
+		v.Changes = wording.Changes(r)
+		r = wording.Only(r, v.Changes)
+	}
+	v.Results, v.Counts = r, picture.Counts(r)
 	v.Guarantees = guaranteeViews(r, v.Headline)
 	v.ThresholdViews = thresholdsViews(r)
-	v.Mark = wording.Mark(v.Guarantee, r.Verdict)
 	if v.SweepAlone = wording.SweepAlone(r) != nil; v.SweepAlone {
 		v.Counts, v.Facts = nil, v.Facts[1:] // both count scenarios
 	}
@@ -172,7 +182,6 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		v.Note = strings.TrimSpace(v.Note + " " + text.Capital(said) + ".")
 	}
 	v.Links = files.in(".", ".json", ".xml", ".sarif")
-	drawn := evidence.Drawn(r)
 	if len(r.Scenarios) > evidence.MaxDrawn {
 		v.Facts = append(v.Facts, "pictures of "+text.Count(len(drawn), "scenario")+" only")
 	}
@@ -190,20 +199,27 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 		}
 		v.Scenarios = append(v.Scenarios, view)
 	}
-	for _, lock := range wording.Subjects(r) {
-		review := wording.ReviewOf(r, lock)
-		hasNews := !v.SweepAlone || len(review.Groups())+len(review.Gone) > 0
-		if v.Many && hasNews || len(review.Open) > 0 {
-			where, line := review.AcceptLine()
-			v.Reviews = append(v.Reviews, reviewView{review, where, line})
-		}
-	}
+	v.addReviews()
 	if v.Many {
 		v.Links = files.in(".", ".json", ".xml", ".sarif", ".png")
 		v.addOverview()
 	}
 	v.addSweeps(files)
 	return templates().ExecuteTemplate(w, "report.tmpl", v)
+}
+
+func (v *reportView) addReviews() {
+	for _, lock := range wording.Subjects(v.Results) {
+		review := wording.ReviewOf(v.Results, lock)
+		hasNews := !v.SweepAlone || len(review.Groups())+len(review.Gone) > 0
+		if v.Baseline != nil {
+			review, hasNews = wording.NewDefects(v.Results, lock), false
+		}
+		if v.Many && hasNews || len(review.Open) > 0 {
+			where, line := review.AcceptLine()
+			v.Reviews = append(v.Reviews, reviewView{review, where, line})
+		}
+	}
 }
 
 func (v *reportView) addOverview() {

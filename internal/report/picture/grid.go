@@ -3,6 +3,7 @@ package picture
 import (
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -79,7 +80,7 @@ func (g *grid) omit(dull func(results.Scenario, results.Strategy) bool, what str
 		return true
 	})
 	if len(names) > 0 {
-		g.notes = append(g.notes, "Left out, because they show "+what+", or do not apply: "+wording.Some(names)+".")
+		g.notes = append(g.notes, "Left out, because they show "+what+", or do not apply: "+text.Some(names)+".")
 	}
 }
 

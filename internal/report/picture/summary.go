@@ -102,7 +102,7 @@ func (t table) draw(c *canvas.Canvas, width float64) (y float64) {
 			sound = row.Scenarios
 			continue
 		}
-		high := c.Paragraph(0, y+4, left-12, wording.Some(row.Scenarios), labelStyle) + 4 - y
+		high := c.Paragraph(0, y+4, left-12, text.Some(row.Scenarios), labelStyle) + 4 - y
 		c.Line(0, y-1.5, left-8, y-1.5, 1, canvas.Soft)
 		for i, h := range row.Harms {
 			mark := ""
@@ -115,7 +115,7 @@ func (t table) draw(c *canvas.Canvas, width float64) (y float64) {
 	}
 	y = c.Paragraph(width, y, width, note, noteStyle.Right())
 	if len(sound) > 0 {
-		y = c.Paragraph(0, y+8, width, fmt.Sprintf("These locks are all ok in %d more: %s.", len(sound), wording.Some(sound)), labelStyle) - 6
+		y = c.Paragraph(0, y+8, width, fmt.Sprintf("These locks are all ok in %d more: %s.", len(sound), text.Some(sound)), labelStyle) - 6
 	}
 	return y
 }
@@ -173,7 +173,7 @@ func drawReview(c *canvas.Canvas, width float64, v wording.Review) (y float64) {
 	for _, g := range v.Groups() {
 		heading(g.Heading)
 		for _, r := range g.Rows {
-			row(r.Harm, r.Statement(), cmp.Or(r.Help, wording.Some(r.Scenarios)))
+			row(r.Harm, r.Statement(), cmp.Or(r.Help, text.Some(r.Scenarios)))
 		}
 		y += 14
 	}

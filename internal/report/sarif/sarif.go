@@ -53,9 +53,12 @@ type result struct {
 	Level     string     `json:"level"`
 	Message   message    `json:"message"`
 	Locations []location `json:"locations"`
+
+	BaselineState string `json:"baselineState,omitempty"`
 }
 
-// Write writes one result for each finding that fails a lock. A minor one or a library's flaw is a warning.
+// Write writes one result for each finding that fails a lock. A minor one or a library's flaw is a warning,
+// and one that the baseline has too is a note. Some result is an error exactly if the test fails.
 func Write(w io.Writer, r results.Results) error {
 	out := run{Results: []result{}}
 	out.Tool.Driver = driver{Name: "simrun", Rules: []rule{}}
@@ -64,14 +67,16 @@ func Write(w io.Writer, r results.Results) error {
 	}
 	in := projectOf(r)
 	out.Automation.ID = in.category()
+	hasError := map[string]bool{} // by lock
 	for _, lock := range wording.StrategyNames(r) {
 		v := wording.ReviewOf(r, lock)
 		for _, d := range slices.Concat(v.Serious(), v.Minor(), v.Flaws()) {
 			out.addRule(d)
-			out.Results = append(out.Results, resultOf(in, v, d))
+			one := resultOf(in, v, d)
+			out.Results, hasError[lock] = append(out.Results, one), hasError[lock] || one.Level == "error"
 		}
 	}
-	out.addThresholds(in)
+	out.addChecks(in, hasError)
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	enc.SetEscapeHTML(false)
@@ -108,7 +113,13 @@ func resultOf(in project, v wording.Review, d results.Defect) result {
 	}
 	lines := append([]string{text.OneLine(title + ".")}, v.DefectLines(d)...)
 	out := result{RuleID: d.Name, Level: "error", Message: message{plain.Replace(strings.Join(lines, "\n"))}, Locations: []location{at}}
-	if d.Minor || d.FlawOf != "" {
+	failsCheck := slices.ContainsFunc(in.Checks, func(c results.Check) bool {
+		return c.Status == results.Failed && c.Strategy == d.Strategy && slices.Contains(d.Scenarios, c.Scenario)
+	})
+	switch out.BaselineState = in.newState(); {
+	case wording.IsKnown(in.Results, d):
+		out.Level, out.BaselineState = "note", "unchanged"
+	case d.Minor, d.FlawOf != "", in.Baseline != nil && !failsCheck:
 		out.Level = "warning"
 	}
 	return out

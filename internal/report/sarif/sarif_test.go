@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,7 +42,7 @@ func TestFindingsStandAtTheirLinesInTheRepository(t *testing.T) {
 	if err := json.Unmarshal(file.Bytes(), &got); err != nil {
 		t.Fatal(err)
 	}
-	all := got.Runs[0].Results
+	all := slices.DeleteFunc(got.Runs[0].Results, func(r result) bool { return r.RuleID == "failed-expectation" }) // of another lock
 	if len(all) != 2 || all[0].RuleID != "unchecked-release" || all[0].Level != "error" || all[1].Level != "warning" {
 		t.Fatalf("want an error, then a warning, and no result for the consequence:\n%s", &file)
 	}

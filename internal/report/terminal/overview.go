@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -12,7 +13,6 @@ import (
 // defects of each lock that the run is about.
 func (t *printer) overview(r results.Results) {
 	subjects, locks := wording.Subjects(r), wording.LeadNames(r)
-	t.verdict(r)
 	t.gap()
 	if t.showsCounts(r) {
 		t.counts(r)
@@ -27,7 +27,7 @@ func (t *printer) overview(r results.Results) {
 	for _, lock := range subjects {
 		if len(locks) > 1 {
 			g, sentence := wording.LockHeadline(r, lock)
-			t.headline(wording.Mark(g, wording.VerdictOf(r, lock)), sentence)
+			t.headline(wording.Mark(g, verdict.OfLock(r, lock)), sentence)
 			t.gap()
 		}
 		t.review(wording.ReviewOf(r, lock))
@@ -41,7 +41,7 @@ func (t *printer) overview(r results.Results) {
 	}
 	t.gap()
 	worst, found := wording.Worst(r)
-	proved := slices.Contains(subjects, worst.Cell.Name) && len(worst.Cell.Explained) > 0 && !wording.Named(worst.Cell)
+	proved := slices.Contains(subjects, worst.Cell.Name) && len(worst.Cell.Explained) > 0 && !worst.Cell.IsNamed()
 	if found && !proved && !t.o.Steps {
 		t.outline(worst.Scenario+", "+worst.Cell.Name, worst.Cell)
 		t.command(t.label("replay"), worst.Cell.FirstViolation.Replay)

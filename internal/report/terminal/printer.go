@@ -45,6 +45,8 @@ var harmTones = map[check.Harm]tone{
 	check.OK: good, wording.Unknown: strong, wording.NotApplicable: dim,
 }
 
+var verdictTones = map[results.Verdict]tone{results.Fail: harm, results.Unknown: warn}
+
 // printer collects the lines of a report.
 type printer struct {
 	o   Options
@@ -81,7 +83,7 @@ func (t *printer) command(lead, command string) {
 
 // list writes names after a lead.
 func (t *printer) list(lead string, names []string) {
-	line := lead + text.OneLine(wording.Some(names))
+	line := lead + text.OneLine(text.Some(names))
 	t.out.WriteString(text.Wrap(line, cmp.Or(t.o.Width, listWidth), text.Width(lead)) + "\n")
 }
 
@@ -103,10 +105,16 @@ func pad(s string, width int) string { return s + strings.Repeat(" ", max(width-
 // harm returns the word for a harm in its colour.
 func (t *printer) harm(h check.Harm) string { return t.paint(harmTones[h], h.String()) }
 
-// verdict writes the headline of the results, with the mark of their verdict.
+// verdict writes the first line. Curves have no verdict on a lock.
 func (t *printer) verdict(r results.Results) {
-	g, sentence := wording.Headline(r)
-	t.headline(wording.Mark(g, r.Verdict), sentence)
+	if r.Curves != nil {
+		return
+	}
+	mark, sentence := wording.VerdictLine(r)
+	if s := wording.SweepAlone(r); s != nil && r.Baseline == nil {
+		sentence = s.Strategy + ": " + wording.SweepBound(*s)
+	}
+	t.headline(mark, sentence)
 }
 
 func (t *printer) headline(g results.Guarantee, sentence string) {

@@ -198,7 +198,7 @@ func (t *printer) group(g wording.Group) {
 		said := cmp.Or(row.Text, row.Harm.String()) // as for "ok, 0 done"
 		switch {
 		case row.Harm == wording.Unknown:
-			said += " (" + wording.Some(row.Scenarios) + ")"
+			said += " (" + text.Some(row.Scenarios) + ")"
 		case g.Fails || g.Detail || t.o.Details:
 			said += " (" + wording.Few(row.Scenarios) + ")"
 		}

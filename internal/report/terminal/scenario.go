@@ -21,7 +21,6 @@ import (
 func (t *printer) scenario(r results.Results) {
 	sc := r.Scenarios[0]
 	t.line(t.strong(sc.Name+":"), " ", text.OneLine(sc.Summary))
-	t.verdict(r)
 	t.line(t.dim(wording.Settings(sc)))
 	t.locks(sc)
 	listed := func(s results.Strategy) bool {

@@ -11,10 +11,8 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// sweep writes results that are a sweep alone: its bound, its defects and its gaps.
+// sweep writes results that are a sweep alone: its defects and its gaps.
 func (t *printer) sweep(r results.Results, s results.Sweep) {
-	g, _ := wording.SweepHeadline(r, s)
-	t.headline(g, s.Strategy+": "+wording.SweepBound(s))
 	t.gap()
 	t.review(wording.ReviewOf(r, s.Strategy))
 	if counts := wording.SweptCounts(wording.SweptRuns(s)); counts != "" && t.o.Details {

@@ -20,11 +20,29 @@ import (
 func Results(w io.Writer, r results.Results, o Options) error {
 	r = wording.NameWorkers(r)
 	t := printer{o: o}
+	t.verdict(r)
+	if r.Baseline != nil {
+		t.changes(r)
+	}
+	if r.Baseline != nil && !o.Details && !o.Steps {
+		t.newFindings(r)
+	} else {
+		t.results(r)
+		t.remarks(r)
+	}
+	t.footer(r)
+	return t.flush(w)
+}
+
+// results writes what each lock did.
+func (t *printer) results(r results.Results) {
 	for _, sc := range r.Scenarios {
-		if o.Details {
+		if t.o.Details {
+			t.gap()
 			t.details(sc)
 		}
-		if o.Details || o.Steps {
+		if t.o.Details || t.o.Steps {
+			t.gap()
 			t.allSteps(sc)
 		}
 	}
@@ -38,12 +56,10 @@ func Results(w io.Writer, r results.Results, o Options) error {
 	case len(r.Scenarios) > 1:
 		t.overview(r)
 	}
-	t.footer(r)
-	return t.flush(w)
 }
 
-// footer says what is missing, where the report is, and what the verdict means.
-func (t *printer) footer(r results.Results) {
+// remarks says how the results were made, and how to read them.
+func (t *printer) remarks(r results.Results) {
 	if facts := wording.SetupFacts(r.Setup); len(facts) > 0 {
 		t.hang(t.label("live"), text.OneLine(strings.Join(facts, ", ")))
 	}
@@ -57,6 +73,11 @@ func (t *printer) footer(r results.Results) {
 			t.hang(t.label("note"), text.OneLine(caveat))
 		}
 	}
+}
+
+// footer says what is missing, where the report is, and what the verdict means.
+func (t *printer) footer(r results.Results) {
+	t.leftOut(r)
 	for _, what := range wording.NotRunTexts(r) {
 		t.hang(t.label("missing"), t.paint(warn, text.OneLine(what)))
 	}
@@ -115,8 +136,7 @@ func (t *printer) outcome(v results.Verdict, reason string) {
 	if t.o.Exit {
 		label = map[results.Verdict]string{results.Pass: "exit 0", results.Fail: "exit 1", results.Unknown: "exit 2"}[v]
 	}
-	tones := map[results.Verdict]tone{results.Fail: harm, results.Unknown: warn}
-	t.hang(t.label(label), t.paint(tones[v], text.OneLine(reason)))
+	t.hang(t.label(label), t.paint(verdictTones[v], text.OneLine(reason)))
 }
 
 // repeats reports the runs that were done twice, if they differed or the user asked for them.

@@ -87,7 +87,7 @@ func onlyDisturbed(cell results.Strategy) bool {
 // accepting changes nothing, or if the lock is not the user's.
 func (v Review) AcceptLine() (where, line string) {
 	// A scenario that names the lock decides by its expectations alone.
-	acceptable := func(i Item) bool { return !Named(i.Cell) && i.Cell.Verdict != results.Pass }
+	acceptable := func(i Item) bool { return !i.Cell.IsNamed() && i.Cell.Verdict != results.Pass }
 	missing := v.ToAccept()
 	if !IsOwn(v.Lock) || len(missing) == 0 || !slices.ContainsFunc(v.items, acceptable) {
 		return "", ""

@@ -5,17 +5,24 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // Caveats says what a reader could wrongly conclude from the results: that a scenario is the
 // original, that its fault caused a failure, or that every lock ran.
-func Caveats(r results.Results) (all []string) {
+func Caveats(r results.Results) []string { return byScenario(r, caveatsOf) }
+
+// GateCaveats says where a scenario file checks less than its author may think.
+func GateCaveats(r results.Results) []string { return byScenario(r, gateCaveatsOf) }
+
+// byScenario returns each sentence once, with the scenarios that it is about.
+func byScenario(r results.Results, sentencesOf func(results.Scenario) []string) (all []string) {
 	const mostScenarios = 15
 	var sentences []string
 	where := map[string][]string{}
 	for _, sc := range r.Scenarios {
-		for _, s := range caveatsOf(sc) {
+		for _, s := range sentencesOf(sc) {
 			if !slices.Contains(sentences, s) {
 				sentences = append(sentences, s)
 			}
@@ -35,8 +42,20 @@ func Caveats(r results.Results) (all []string) {
 	return all
 }
 
+func gateCaveatsOf(sc results.Scenario) (all []string) {
+	if sc.FaultsMayMiss && !slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.Guarantee != results.Holds }) {
+		all = append(all, "a fault that misses the lock also passes; to require a hit, add a line such as `happens: [holder-hit]`")
+	}
+	if sc.File != "" {
+		for _, remark := range Remarks(sc, unjudgedDefects) {
+			all = append(all, "expect judges only the properties that it names, so "+Subject(remark.Names, "passes", "pass")+" despite "+remark.Text)
+		}
+	}
+	return all
+}
+
 func caveatsOf(sc results.Scenario) (all []string) {
-	if sc.ChangedBy != "" {
+	if sc.File == "" && sc.ChangedBy != "" {
 		all = append(all, "the scenario's expectations do not apply with "+sc.ChangedBy+", and were dropped; the counts are still valid")
 	}
 	for _, remark := range Remarks(sc, controlText) {
@@ -54,7 +73,7 @@ func caveatsOf(sc results.Scenario) (all []string) {
 func controlText(s results.Strategy) string {
 	c := s.WithoutFaults
 	switch {
-	case c == nil, IsOwn(s.Name) && !Named(s) && (len(DefectsOf("", s)) > 0 || s.MaxWorkMS > 0): // its defects name the cause, or the work is not the user's
+	case c == nil, IsOwn(s.Name) && !s.IsNamed() && (len(DefectsOf("", s)) > 0 || s.MaxWorkMS > 0): // its defects name the cause, or the work is not the user's
 		return ""
 	case len(c.Properties) == 0:
 		return "rolled back every section"
@@ -63,4 +82,23 @@ func controlText(s results.Strategy) string {
 		return "had " + harm.String()
 	}
 	return "violated " + c.Properties[0]
+}
+
+// unjudgedDefects names the defects that pass only because the lock's expectations do not cover them.
+func unjudgedDefects(s results.Strategy) string {
+	if !s.IsNamed() || s.Verdict != results.Pass {
+		return ""
+	}
+	var expected, names []string
+	for _, x := range s.Explained {
+		if s.Expected[x.Property] != "" {
+			expected = append(expected, verdict.CauseNames(x)...)
+		}
+	}
+	for _, d := range DefectsOf("", s) {
+		if !slices.Contains(slices.Concat(expected, s.Accept, names), d.Name) {
+			names = append(names, d.Name)
+		}
+	}
+	return text.List(names)
 }

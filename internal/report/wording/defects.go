@@ -39,10 +39,11 @@ type Review struct {
 	InGoTest    bool
 	Remarks     []string // that only the caller knows
 
-	sweepUnknown bool          // the sweep has too little evidence
-	live, worker bool          // worker: the lock runs in the user's worker
-	alone        bool          // the results are that sweep alone, so its scenarios are only samples of its runs
-	maxWork      time.Duration // as declared, or 0
+	verdict      results.Verdict // regardless of a baseline
+	sweepUnknown bool            // the sweep has too little evidence
+	live, worker bool            // worker: the lock runs in the user's worker
+	alone        bool            // the results are that sweep alone, so its scenarios are only samples of its runs
+	maxWork      time.Duration   // as declared, or 0
 	items        []Item
 	stacks       map[string]string // by the command that replays them
 }
@@ -53,6 +54,7 @@ func ReviewOf(r results.Results, lock string) Review {
 	v.Partial, v.worker = r.Interrupted || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
 	v.live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
 	v.Guarantee, v.Thresholds, v.Interrupted = r.GuaranteeOf(lock), r.ThresholdsOf(lock), r.Interrupted
+	v.verdict = verdict.OfLock(r, lock)
 	if v.Sweep != nil {
 		g, _ := SweepHeadline(r, *v.Sweep)
 		v.sweepUnknown = g == results.Unclear && r.Verdict != results.Pass
@@ -143,23 +145,11 @@ func (v Review) HasCauses() bool {
 	return len(v.Open) > 0 || !slices.ContainsFunc(v.items, lacksCauses)
 }
 
-// Named reports whether the scenario's expect names the lock, and so decides its verdict.
-func Named(cell results.Strategy) bool { return cell.HeldTo == "" && len(cell.Expected) > 0 }
-
 // FailsByDefects reports whether the list of defects says all about a cell's failure.
-func FailsByDefects(cell results.Strategy) bool { return !Named(cell) && len(Blamed(cell)) > 0 }
+func FailsByDefects(cell results.Strategy) bool { return !cell.IsNamed() && len(Blamed(cell)) > 0 }
 
 // Blamed names the causes that fail a cell.
-func Blamed(cell results.Strategy) (names []string) {
-	for _, x := range cell.Explained {
-		for _, c := range x.Causes {
-			if c.Fails && !slices.Contains(names, c.Name) {
-				names = append(names, c.Name)
-			}
-		}
-	}
-	return names
-}
+func Blamed(cell results.Strategy) []string { return verdict.FailingCauses(cell) }
 
 // Passes reports whether the lock passes.
 func (v Review) Passes() bool { return v.sign() == results.Holds }

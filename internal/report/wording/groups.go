@@ -36,7 +36,7 @@ func (v Review) Groups() []Group {
 		v.Risks, v.Holds = nil, nil
 	}
 	accepted := "Accepted defects"
-	if slices.ContainsFunc(v.items, func(i Item) bool { return Named(i.Cell) }) {
+	if slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.IsNamed() }) {
 		accepted = "Expected or accepted defects"
 	}
 	among := func(scenarios []string) []Item {

@@ -3,12 +3,15 @@ package wording
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // Headline says whether the locks are safe. If the user brought one lock, it says whether that lock
@@ -19,7 +22,7 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 	}
 	if subjects := Subjects(r); len(subjects) == 1 {
 		g, sentence = LockHeadline(r, subjects[0])
-		failing := slices.DeleteFunc(StrategyNames(r), func(lock string) bool { return VerdictOf(r, lock) != results.Fail })
+		failing := slices.DeleteFunc(StrategyNames(r), func(lock string) bool { return verdict.OfLock(r, lock) != results.Fail })
 		if len(failing) > 0 && !slices.Contains(failing, subjects[0]) { // the sign is that of the whole test
 			sentence = "The test fails for " + text.List(failing) + ", but " + sentence
 		}
@@ -90,7 +93,7 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 	case results.NotApplicable:
 		return g, "No scenario applies to " + lock
 	case results.Holds:
-		if VerdictOf(r, lock) == results.Fail {
+		if verdict.OfLock(r, lock) == results.Fail {
 			return g, lock + " has no violation, but does not do what the scenario expects"
 		}
 		if sentence = lock + " passes" + in(t.Harms[check.OK]); t.Harms[NotApplicable] > 0 {
@@ -107,21 +110,12 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 
 var verdictVerbs = map[results.Guarantee]string{results.Broken: "fails", results.Unclear: "is inconclusive", results.Holds: "passes"}
 
-// VerdictOf returns the worst verdict of one lock.
-func VerdictOf(r results.Results, lock string) results.Verdict {
-	verdict := verdictOfThresholds(r.ThresholdsOf(lock))
-	for _, item := range itemsOf(r, lock) {
-		verdict = verdict.Worse(item.Cell.Verdict)
-	}
-	return verdict
-}
-
 // sign returns the guarantee whose sign stands before [Review.Headline].
 func (v Review) sign() results.Guarantee {
-	switch thresholds := verdictOfThresholds(v.Thresholds); {
-	case len(v.Open)+len(v.Others) > 0, thresholds == results.Fail:
+	switch {
+	case v.verdict == results.Fail:
 		return results.Broken
-	case len(v.Unknown) > 0 || v.sweepUnknown, thresholds == results.Unknown && v.Guarantee != nil:
+	case v.verdict == results.Unknown, v.sweepUnknown:
 		return results.Unclear
 	}
 	return results.Holds
@@ -183,14 +177,16 @@ func NextStep(r results.Results) string {
 		case s.Verdict != results.Unknown:
 		case slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return f.Class == check.Standstill }):
 			return "the machine was too busy for live runs; repeat them with a lower -scale, or on a quieter one"
-		case len(s.Findings) > 0, s.Missing != "", s.Guarantee == results.NotApplicable:
+		case len(s.Findings) > 0, s.Missing != "", s.NotApplicable != "":
 		case s.UnknownRuns == 0:
-			advice = "try more -seeds"
+			if s.Runs < verdict.EnoughForNever && slices.Contains(slices.Collect(maps.Values(s.Expected)), string(scenarios.Some)) {
+				advice = "try more -seeds"
+			}
 		case sc.File != "":
 			advice = `check the scenario's "limit", its "require" and the triggers of its faults`
 		}
 	}
-	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && SweepAlone(r) == nil {
+	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && SweepAlone(r) == nil && r.Baseline == nil {
 		return "one scenario proves little; try -scenario all"
 	}
 	return advice
@@ -218,7 +214,7 @@ func NotRunTexts(r results.Results) (texts []string) {
 		}
 	}
 	if len(idle) > 0 {
-		texts = append(texts, "Not started: "+Some(idle))
+		texts = append(texts, "Not started: "+text.Some(idle))
 	}
 	if len(short) > 0 {
 		texts = append(texts, "Incomplete: "+strings.Join(short, "; "))

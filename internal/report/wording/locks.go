@@ -97,6 +97,12 @@ func NameWorkers(r results.Results) results.Results {
 	for i, sc := range r.Scenarios {
 		r.Scenarios[i].Strategies = Map(sc.Strategies, rename)
 	}
+	r.Checks = Map(r.Checks, func(c results.Check) results.Check {
+		if c.Strategy != "" {
+			c.Strategy = LockName(r, c.Strategy)
+		}
+		return c
+	})
 	for i, n := range r.NotRun {
 		r.NotRun[i].Strategy = LockName(r, n.Strategy)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -20,7 +21,11 @@ func outcome(r results.Results) (said string, beginsWithLock bool) {
 	case r.Verdict == results.Unknown && r.Interrupted:
 		return "interrupted: these results are correct but incomplete", false
 	case r.Verdict == results.Unknown:
-		return "unknown: too little evidence", false
+		return "unknown: " + whyUnknown(r), false
+	case r.Baseline != nil && r.Verdict == results.Pass:
+		return "nothing got worse than the baseline; with a baseline, only that decides", false
+	case r.Baseline != nil:
+		return text.Count(len(verdict.ChecksWith(r, results.Failed)), "check") + " failed in the comparison with the baseline", false
 	case r.Curves != nil:
 		return "the curves are complete; they only compare locks, so no lock fails", false
 	case r.Verdict == results.Fail && r.Interrupted:
@@ -30,6 +35,16 @@ func outcome(r results.Results) (said string, beginsWithLock bool) {
 		return whyRunFails(r)
 	}
 	return whyRunPasses(r), false
+}
+
+func whyUnknown(r results.Results) string {
+	if all := verdict.ChecksWith(r, results.NotChecked); len(all) > 0 && r.Baseline == nil && all[0].Kind == results.CheckThreshold {
+		return CheckSubject(all[0]) + " was not checked: " + all[0].Reason
+	}
+	if r.Baseline != nil {
+		return "a check could not be made"
+	}
+	return "too little evidence"
 }
 
 // CapitalOutcome is [Outcome] at the start of a sentence. A lock's name keeps its spelling.
@@ -99,7 +114,7 @@ func whyRunPasses(r results.Results) string {
 	for _, s := range Cells(r) {
 		broken := s.Guarantee == results.Broken
 		tested = tested || s.Guarantee != results.NotApplicable
-		if Named(s) || lacksCauses(Item{Cell: s}) {
+		if s.IsNamed() || lacksCauses(Item{Cell: s}) {
 			named, expected = true, expected || broken
 			continue
 		}
@@ -118,7 +133,7 @@ func whyRunPasses(r results.Results) string {
 	case expected && isComparison(r):
 		return "a comparison: each lock behaved as expected, safe or not"
 	case expected:
-		return checksOf(r) + " pass: each violation is one that a scenario expects"
+		return checksOf(r) + " pass: no violation breaks an expectation"
 	case !tested:
 		said = "nothing was tested: no scenario applies, as expected"
 	case named:

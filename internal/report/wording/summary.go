@@ -81,6 +81,8 @@ func (v Review) defectsText() string {
 	switch {
 	case len(v.Open) > 0:
 		return v.DefectCount()
+	case v.Passes() && !slices.ContainsFunc(v.items, func(i Item) bool { return !i.Cell.IsNamed() }):
+		return "it does what is expected"
 	case len(v.acceptedRows()) > 0:
 		return "no new defect"
 	}

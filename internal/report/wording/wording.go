@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
@@ -23,15 +22,6 @@ func ExactMillis(v float64) string { return text.Duration(guarantee.FromMS(v)) }
 // OutOf formats a part of a whole: "23 of 30".
 func OutOf(n, runs int) string { return fmt.Sprintf("%s of %s", text.Number(n), text.Number(runs)) }
 
-// Some joins the first hundred names with commas, and counts the rest.
-func Some(names []string) string {
-	const most = 100
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
-
 // Cells iterates over each lock of each scenario.
 func Cells(r results.Results) iter.Seq2[results.Scenario, results.Strategy] {
 	return func(yield func(results.Scenario, results.Strategy) bool) {
@@ -46,14 +36,7 @@ func Cells(r results.Results) iter.Seq2[results.Scenario, results.Strategy] {
 }
 
 // StrategyNames lists the locks of all scenarios in order of appearance.
-func StrategyNames(r results.Results) (names []string) {
-	for _, s := range Cells(r) {
-		if !slices.Contains(names, s.Name) {
-			names = append(names, s.Name)
-		}
-	}
-	return names
-}
+func StrategyNames(r results.Results) []string { return r.Locks() }
 
 // HasScenario reports whether there are results of the named scenario.
 func HasScenario(r results.Results, name string) bool {

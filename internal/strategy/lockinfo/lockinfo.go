@@ -5,11 +5,13 @@
 package lockinfo
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/scenarios"
@@ -102,4 +104,32 @@ func (l Lock) NotJudged(sc *scenarios.Scenario, live bool) []string {
 	}
 	l.Describe(&h)
 	return check.NotJudged(h)
+}
+
+// Same reports whether two names mean one lock. A path has many spellings.
+func Same(a, b string) bool { return a == b || IsPath(a) && text.SamePath(a, b) }
+
+// Expected returns what a scenario expects of a lock, and whether it names that lock.
+func Expected(sc *scenarios.Scenario, lock string) (map[string]scenarios.Expectation, bool) {
+	for name, expected := range sc.Expect {
+		if Same(lock, name) {
+			return expected, true
+		}
+	}
+	return nil, false
+}
+
+// CheckExpect fails if a scenario's expect names a lock that is not known, or one lock twice.
+func CheckExpect(sc *scenarios.Scenario, known []string) error {
+	named := sc.Strategies()
+	for i, name := range named {
+		isSame := func(other string) bool { return Same(name, other) }
+		if first := slices.IndexFunc(named, isSame); first < i {
+			return fmt.Errorf("%s: in expect, %s and %s are the same lock; join their entries", sc.File, named[first], name)
+		}
+		if !slices.Contains(known, name) && slices.ContainsFunc(known, isSame) {
+			known = append(slices.Clip(known), name)
+		}
+	}
+	return sc.CheckStrategies(known)
 }

@@ -63,13 +63,12 @@ func durations(into *chaos.Range) func(string) error {
 
 // noteLeftOut records the locks that a list with "all" did not run, because a scenario does not name them.
 func noteLeftOut(r *results.Results, p runner.Plan, list string) {
-	chosen, err := chooseStrategies(list)
-	if err != nil || !slices.Contains(splitList(list), strategy.Every) {
+	if !slices.Contains(splitList(list), strategy.Every) {
 		return
 	}
 	ran := map[string][]string{}
 	for _, in := range p.Scenarios {
-		ran[in.Scenario.Name] = chosen(in.Scenario)
+		ran[in.Scenario.Name] = p.Strategies(in.Scenario)
 	}
 	for i, sc := range r.Scenarios {
 		r.Scenarios[i].LeftOut = slices.DeleteFunc(strategyNames(), func(name string) bool { return slices.Contains(ran[sc.Name], name) })

@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/quote"
+	"github.com/lockchaos/simrun/internal/report/sarif"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/libraries"
@@ -29,7 +30,7 @@ type entry struct{ name, text string }
 
 // glossary describes each name that simrun prints, except for those of scenarios, and each term of the manual.
 func glossary() []entry {
-	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), faultEntries(), sweepEntries(), termEntries(), exampleEntries())
+	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), checkEntries(), faultEntries(), sweepEntries(), termEntries(), exampleEntries())
 }
 
 // define makes an entry with a paragraph for the meaning, and one for each note that is not empty.
@@ -47,6 +48,14 @@ func paragraph(s string) string { return text.Wrap(s, columns, 2) }
 
 func indented(lines string) string {
 	return "  " + strings.NewReplacer("\n\n", "\n\n  ", "\n", "\n  ").Replace(strings.TrimRight(lines, "\n"))
+}
+
+func checkEntries() (all []entry) {
+	for _, id := range slices.Sorted(maps.Keys(sarif.CheckRules)) {
+		r := sarif.CheckRules[id]
+		all = append(all, define("Rule", id, r.Short+". "+text.Capital(r.Full), text.Capital(r.Help)+". The manual has more in docs/ci.md."))
+	}
+	return all
 }
 
 func causeEntries() (all []entry) {

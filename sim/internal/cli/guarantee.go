@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -23,9 +24,12 @@ func testedWhole(f *flags, p runner.Plan) []string {
 // completeTests adds what follows the scenarios in virtual time: the declared work, the sweeps and the guarantees.
 func completeTests(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
 	for _, name := range locksOf(p) {
-		isReference := len(p.Whole) > 0 && !wording.IsOwn(name) // it runs only for comparison
-		if !isReference && (o.Live != nil || !slices.Contains(p.Whole, name)) {
-			r.Thresholds = append(r.Thresholds, measure.Unchecked(p.Lock(name, o))...)
+		switch {
+		case lockinfo.IsBuiltin(name): // it gets no guarantee
+		case !slices.Contains(p.Whole, name):
+			r.Thresholds = append(r.Thresholds, measure.Unchecked(p.Lock(name, o), o.Thresholds)...)
+		case o.Live != nil: // the other half of -mode both checks them
+			r.Thresholds = append(r.Thresholds, measure.Unchecked(p.Lock(name, o), lockinfo.Thresholds{})...)
 		}
 	}
 	if o.Live != nil {

@@ -69,9 +69,6 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 	if !slices.ContainsFunc(locks, mayHaveCap) && !e.flags.given("worker") {
 		e.warnIgnored("on "+text.List(locks)+"; of the reference locks, only capped has a cap", "cap")
 	}
-	if !slices.ContainsFunc(locks, func(name string) bool { return !lockinfo.IsBuiltin(name) }) {
-		e.warnIgnored("on the reference locks, which get no guarantee", "thresholds")
-	}
 	for _, name := range locks {
 		lock, _ := strategy.Lookup(name)
 		for _, w := range lockinfo.AcceptWarnings(lock.Accept, inRun) {

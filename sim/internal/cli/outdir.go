@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -168,14 +169,14 @@ func readResults(path string) (results.Results, error) {
 	return r, fmt.Errorf("%s is not a result folder: it has no %s", path, reports.ResultsFile)
 }
 
-// readBaseline reads the results to compare with, if there are any.
-func readBaseline(f *flags) (results.Results, error) {
-	if !f.given("baseline") {
-		return results.Results{}, nil
+// readBaseline returns nil without -baseline.
+func readBaseline(f *flags) (baseline *verdict.Baseline, _ error) {
+	if f.given("baseline") {
+		r, err := readResults(f.baseline)
+		if err != nil {
+			return nil, usagef("-baseline: %w", err)
+		}
+		baseline = &verdict.Baseline{Path: f.baseline, Results: r, AcceptUnknown: f.acceptUnknown}
 	}
-	r, err := readResults(f.baseline)
-	if err != nil {
-		err = usagef("-baseline: %w", err)
-	}
-	return r, err
+	return baseline, nil
 }

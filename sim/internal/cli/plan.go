@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports"
@@ -71,7 +72,7 @@ func splitList(list string) []string {
 // the file may change or be a pipe.
 func readScenario(e *env, name string) (in runner.Input, err error) {
 	if in.Scenario, in.Source, err = scenarios.Read(name); err == nil {
-		err = in.Scenario.CheckStrategies(strategyNames())
+		err = lockinfo.CheckExpect(in.Scenario, strategyNames())
 	} else if advice := scenarioAdvice(name); advice != nil {
 		return in, advice
 	}
@@ -110,14 +111,15 @@ func checkAccepted(accept []string) error {
 
 // chooseStrategies returns a function that lists the strategies to run in a scenario.
 // In the list, "all" means the strategies that the scenario names, and the user's own.
-// An empty list means the same, without the strategies that run only on request.
+// An empty list means the same, without the strategies that run only on request. A scenario file requests those
+// that it names.
 func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 	var named []string
 	all := false
 	for _, name := range splitPaths(list) {
 		if name == strategy.Every {
 			all = true
-		} else if !slices.Contains(named, name) {
+		} else if !slices.ContainsFunc(named, func(other string) bool { return lockinfo.Same(name, other) }) {
 			named = append(named, name)
 		}
 	}
@@ -142,7 +144,7 @@ func chooseStrategies(list string) (func(*scenarios.Scenario) []string, error) {
 			_, expected := s.Expect[st.Name]
 			onRequest := st.OnRequest || st.Quorum && st.Info().OnItsServers(s).Servers == 1 // a majority of one
 			runs := (all || !onRequest) && (expected || len(s.Expect) == 0 || !known[st.Name])
-			if runs || slices.Contains(named, st.Name) {
+			if requested := slices.Contains(named, st.Name) || expected && s.File != ""; runs || requested {
 				out = append(out, st.Name)
 			}
 		}
@@ -184,6 +186,10 @@ func newPlan(e *env) (p runner.Plan, err error) {
 	}
 	if err == nil {
 		locks := locksOf(p)
+		if f.given("thresholds") && !slices.ContainsFunc(locks, wording.IsOwn) {
+			return p, usagef("-thresholds needs your own lock, because reference locks get no guarantee; to test one at a fault's length, use a scenario with expect")
+		}
+		fixLocks(&p)
 		e.warnIgnoredByLocks(locks, mapped(p.Scenarios, func(in runner.Input) string { return in.Scenario.Name }))
 		leaveOutUnsuited(f, &p)
 		chooseSeeds(f, &p)
@@ -210,6 +216,21 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		p.Repeat = max(f.repeat, 100/float64(max(runs, 1)))
 	}
 	return p, err
+}
+
+// fixLocks keeps the present locks of each scenario, so that a flag which changes the scenario adds none.
+func fixLocks(p *runner.Plan) {
+	chosen := map[string][]string{}
+	for _, in := range p.Scenarios {
+		chosen[in.Scenario.Name] = p.Strategies(in.Scenario)
+	}
+	choose := p.Strategies
+	p.Strategies = func(sc *scenarios.Scenario) []string {
+		if locks, isPlanned := chosen[sc.Name]; isPlanned {
+			return locks
+		}
+		return choose(sc) // shrink gives its result another name
+	}
 }
 
 // locksOf lists the locks that run in any scenario of a plan.

@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/raster"
-	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -32,7 +32,7 @@ func runSeeds(e *env) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	before, err := readBaseline(e.flags)
+	baseline, err := readBaseline(e.flags)
 	if err != nil {
 		return 0, err
 	}
@@ -65,30 +65,17 @@ func runSeeds(e *env) (int, error) {
 	if session != nil {
 		planLive(e.flags, &p, &o, session)
 	}
-	r, err := runInto(e, p, o, dir)
+	r, err := runInto(e, p, o, dir, baseline)
 	if err != nil {
 		return 0, err
 	}
-	return conclude(e, dir, before, r)
-}
-
-// conclude returns the exit code of new results. With a baseline, the code says only
-// whether something got worse.
-func conclude(e *env, dir string, before, r results.Results) (int, error) {
 	linkLatest(e, dir)
-	if e.flags.given("baseline") {
-		d := results.Compare(before, r)
-		d.AcceptUnknown = e.flags.acceptUnknown
-		t := e.terminal()
-		t.Exit = true
-		return codeOf(d.Verdict()), reports.TerminalDiff(e.out, e.flags.baseline, d, t)
-	}
 	return codeOf(r.Verdict), nil
 }
 
 // runInto runs a plan, writes its reports into a folder and prints them. After an error
 // it still reports the runs that finished.
-func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Results, error) {
+func runInto(e *env, p runner.Plan, o runner.Options, dir string, baseline *verdict.Baseline) (results.Results, error) {
 	o.Dir, o.Pool = dir, pool.New(o.Options) // the sweep keeps the probe and the warm interpreters
 	defer o.Pool.Close()
 	if isLog := !e.onTerminal() && !e.flags.quiet; isLog && len(p.Scenarios) > 1 { // the report of a single one follows at once
@@ -102,8 +89,8 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string) (results.Resul
 	if broken == nil {
 		broken = completeTests(e, &r, p, o)
 	}
-	r.RequireTested(wording.OwnLocks(r)...)
 	r.Made = e.made(verbRun)
+	verdict.Decide(&r, baseline)
 	return r, writeAndShow(e, dir, r, broken)
 }
 
@@ -118,7 +105,7 @@ func writeAndShow(e *env, dir string, r results.Results, broken error) error {
 	if broken != nil && err != nil {
 		err = fmt.Errorf("%w; %w", broken, err)
 	}
-	exit := err == nil && broken == nil && !e.flags.given("baseline") && e.flags.mode != modeBoth
+	exit := err == nil && broken == nil && e.flags.mode != modeBoth
 	return cmp.Or(show(e, dir, r, files, exit), err, broken)
 }
 
@@ -137,18 +124,14 @@ func show(e *env, dir string, r results.Results, files []string, exit bool) erro
 // unseeded run is little evidence.
 const againSeeds = 9
 
-// enoughAgree is the share of cells that must agree: if the two worlds differ more
-// than that, neither is evidence.
-const enoughAgree = 0.95
-
 // runBoth runs the plan in virtual time and one seed of it live, and reports where they agree. The
 // worst verdict counts. If too many cells disagree, the verdict is at best unknown.
 func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir string) (int, error) {
-	verdict := results.Pass
+	worst := results.Pass
 	var sides []results.Side
 	run := func(folder string, p runner.Plan) error {
-		r, err := runInto(e, p, o, filepath.Join(dir, folder))
-		sides, verdict = append(sides, results.Side{Folder: folder, Results: r}), verdict.Worse(r.Verdict)
+		r, err := runInto(e, p, o, filepath.Join(dir, folder), nil)
+		sides, worst = append(sides, results.Side{Folder: folder, Results: r}), worst.Worse(r.Verdict)
 		return err
 	}
 	if err := removeOld(dir); err != nil {
@@ -160,7 +143,7 @@ func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir
 	}
 	if e.interrupted() { // the finished runs are saved, but there is nothing to compare
 		linkLatest(e, dir)
-		return codeOf(verdict), nil
+		return codeOf(worst), nil
 	}
 	planLive(e.flags, &p, &o, session)
 	fmt.Fprint(e.out, "\nLive:\n\n")
@@ -182,10 +165,7 @@ func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir
 	if err := concludeBoth(e, dir, a, folders); err != nil {
 		return 0, err
 	}
-	if a.Share() < enoughAgree {
-		verdict = verdict.Worse(results.Unknown)
-	}
-	return codeOf(verdict), nil
+	return codeOf(worst.Worse(verdict.OfAgreement(a))), nil
 }
 
 // removeOld removes the conclusions of an earlier run from the folder. They could be mistaken for this

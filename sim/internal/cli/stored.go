@@ -11,7 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -29,13 +29,8 @@ func diffResults(e *env) (int, error) {
 	if err := cmp.Or(errOlder, errNewer); err != nil {
 		return 0, usagef("diff: %w", err)
 	}
-	d, code := results.Compare(older, newer), ExitPass
-	if d.Verdict() == results.Fail {
-		code = ExitFail
-	} else if d.New.Interrupted || !d.Comparable() || d.GuaranteeVerdict() == results.Unknown {
-		code = ExitUnknown
-	}
-	return code, reports.DiffMarkdown(e.out, d)
+	d := results.Compare(older, newer)
+	return codeOf(verdict.OfDiff(d)), reports.DiffMarkdown(e.out, d)
 }
 
 // drawAgain redraws the reports of a result folder from its results and histories. After -mode both,
@@ -112,7 +107,7 @@ func mergeShards(e *env) (int, error) {
 	if err != nil {
 		return 0, usagef("merge: %s: %w", parts[0], err)
 	}
-	before, err := readBaseline(e.flags)
+	baseline, err := readBaseline(e.flags)
 	if err != nil {
 		return 0, err
 	}
@@ -142,11 +137,12 @@ func mergeShards(e *env) (int, error) {
 	if err == nil {
 		err = completeTests(e, &r, s.Plan, o)
 	}
-	r.RequireTested(wording.OwnLocks(r)...)
+	verdict.Decide(&r, baseline)
 	if err := writeAndShow(e, o.Dir, r, err); err != nil {
 		return 0, err
 	}
-	return conclude(e, o.Dir, before, r)
+	linkLatest(e, o.Dir)
+	return codeOf(r.Verdict), nil
 }
 
 // shardFiles lists the named files, and the shard files below the named folders.

@@ -126,9 +126,7 @@ func runSweep(e *env, s explore.Sweep) (int, error) {
 	if len(r.Sweeps) == 0 {
 		return 0, usageIf(err, "", shard.ErrForeign, shard.ErrUnfinished)
 	}
-	if len(r.Scenarios) == 0 {
-		r.Verdict = results.Unknown
-	}
+	verdict.Decide(&r, nil)
 	r.Made = e.made(verbExplore)
 	if err := writeAndShow(e, dir, r, err); err != nil {
 		return 0, err

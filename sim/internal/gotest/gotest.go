@@ -92,10 +92,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	if isWhole {
 		all.measure(ctx, kept)
 	}
-	if kept && (len(all.judged) > 0 || all.swept != nil) {
-		all.report(write, began)
-	}
-	all.conclude(context.Cause(ctx))
+	all.finish(ctx, write, kept, began)
 }
 
 // inputsFor reads the scenarios of a test, and logs their warnings.
@@ -154,7 +151,7 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 		}
 		sc, source, err := scenarios.Read(name)
 		if err == nil {
-			err = sc.CheckStrategies(known)
+			err = lockinfo.CheckExpect(sc, known)
 		}
 		if err != nil {
 			return nil, err
@@ -182,7 +179,7 @@ type session struct {
 	done     []results.Results
 	judged   []results.Scenario      // the scenarios that got a verdict
 	swept    *results.Results        // nil without a sweep
-	measured *results.Results        // only the guarantee and the thresholds; nil in a partial test
+	measured *results.Results        // the guarantee or its proofs of defects, and the thresholds; nil in a partial test
 	reported []string                // the defects and doubts that have failed a subtest
 	obstacle string                  // why no scenario can judge the lock
 	futile   bool                    // further scenarios can show nothing new

@@ -28,6 +28,7 @@ func (s *session) declaredWork(ctx context.Context) {
 func (s *session) measure(ctx context.Context, kept bool) {
 	s.t.Helper()
 	all := s.results()
+	before := len(all.Scenarios)
 	g := measure.Guarantee{Lock: s.strategy.Info(), Options: s.caseOptions()}
 	if !s.t.Failed() && len(s.judged) == len(s.done) { // conclude fails a test with skipped scenarios
 		s.at.fatalIf(s.t, g.AddTo(ctx, &all))
@@ -40,20 +41,8 @@ func (s *session) measure(ctx context.Context, kept bool) {
 	}
 	measure.Conclude(&all, g.Lock)
 	s.measured = &results.Results{
-		Verdict: all.Verdict, Interrupted: all.Interrupted, Guarantees: all.Guarantees, NoGuarantee: all.NoGuarantee, Thresholds: all.Thresholds,
+		Scenarios: all.Scenarios[before:], Interrupted: all.Interrupted, Guarantees: all.Guarantees, NoGuarantee: all.NoGuarantee, Thresholds: all.Thresholds,
 	}
-	if slices.ContainsFunc(all.Thresholds, func(t results.Threshold) bool { return t.Verdict() != results.Pass }) {
-		s.t.Fail() // conclude says why
-	}
-}
-
-// addMeasured adds the guarantee and the thresholds to r.
-func (s *session) addMeasured(r *results.Results) {
-	if s.measured == nil {
-		r.Thresholds = measure.Unchecked(s.strategy.Info())
-		return
-	}
-	r.Add(*s.measured)
 }
 
 // results returns the scenarios that have been judged, and the sweep.

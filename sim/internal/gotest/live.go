@@ -83,10 +83,7 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, live: player}
 	all.announce(ctx, inputs)
 	all.sideBySide(ctx, inputs, began)
-	if kept && len(all.judged) > 0 {
-		all.report(withoutPNG, began)
-	}
-	all.conclude(context.Cause(ctx))
+	all.finish(ctx, withoutPNG, kept, began)
 }
 
 // withSeveralServers leaves out the scenarios that get several servers only in virtual time, and says so.

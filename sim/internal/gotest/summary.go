@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -17,13 +18,43 @@ import (
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
+	"github.com/lockchaos/simrun/sim/internal/search/measure"
 )
 
-// conclude counts the results, and fails the test if scenarios were skipped for this cause.
-func (s *session) conclude(cause error) {
+// finish gives the test its verdict, writes the results if they are kept, and prints the summary.
+func (s *session) finish(ctx context.Context, write WriteFunc, kept bool, began time.Time) {
+	s.t.Helper()
+	parts := slices.Clone(s.done)
+	if s.swept != nil {
+		parts = append(parts, *s.swept)
+	}
+	if len(parts) == 0 { // -run has selected no subtest
+		return
+	}
+	r := parts[0]
+	for _, part := range parts[1:] {
+		r.Add(part)
+	}
+	if s.measured != nil {
+		r.Add(*s.measured)
+	} else {
+		r.Thresholds = measure.Unchecked(s.strategy.Info(), lockinfo.Thresholds{})
+	}
+	if verdict.Decide(&r, nil); r.Verdict != results.Pass {
+		s.t.Fail()
+	}
+	if kept && len(r.Scenarios)+len(r.Sweeps) > 0 {
+		s.report(r, write, began)
+	}
+	s.conclude(r, context.Cause(ctx))
+}
+
+// conclude explains the verdict. cause says why scenarios were skipped, if any were.
+func (s *session) conclude(all results.Results, cause error) {
 	s.t.Helper()
 	if s.obstacle != "" {
 		s.t.Error(text.Lines(s.obstacle + "\n" + s.wayIn()))
@@ -39,15 +70,17 @@ func (s *session) conclude(cause error) {
 	if slices.ContainsFunc(s.judged, func(sc results.Scenario) bool { return slices.ContainsFunc(sc.Strategies[0].Findings, varies) }) {
 		announce(s.t, "runs of one seed differ, so a replay may differ too; "+results.Repeatable)
 	}
-	all := s.results()
-	s.addMeasured(&all)
-	if len(all.Scenarios) == 0 {
+	// The message above stands for all skipped scenarios.
+	all.Scenarios = slices.DeleteFunc(slices.Clone(all.Scenarios), func(sc results.Scenario) bool {
+		isIncomplete := slices.ContainsFunc(all.NotRun, func(n results.NotRun) bool { return n.Scenario == sc.Name })
+		return isIncomplete && !wording.HasScenario(results.Results{Scenarios: s.judged}, sc.Name)
+	})
+	if all.NotRun = nil; len(all.Scenarios) == 0 {
 		return
 	}
-	if wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
-		s.t.Errorf("unknown: %s (%s)", results.NoneApplies, all.Scenarios[0].Strategies[0].NotApplicable)
+	if all.Verdict == results.Unknown && wording.TallyOf(all, s.strategy.Name).Guarantee() == results.NotApplicable {
+		s.t.Logf("unknown: %s (%s)", results.NoneApplies, all.Scenarios[0].Strategies[0].NotApplicable)
 	}
-	all.RequireTested()
 	announce(s.t, s.summary(all))
 }
 
@@ -78,6 +111,7 @@ func (s *session) summary(r results.Results) string {
 	if s.live != nil {
 		v.Probed, v.Remarks = s.live.Traits(), s.live.Notes()
 	}
+	v.Remarks = slices.Concat(v.Remarks, r.LeftOut, wording.GateCaveats(r))
 	said := terminal.Review(v, terminal.Options{Width: terminal.DefaultWidth - logIndent, Details: testing.Verbose()})
 	return strings.TrimSpace(said + "\n" + s.wayIn())
 }
@@ -87,20 +121,10 @@ func (s *session) summary(r results.Results) string {
 type WriteFunc func(dir string, r results.Results) ([]string, error)
 
 // report writes the results of all subtests, and the pages drawn from them.
-func (s *session) report(write WriteFunc, began time.Time) {
+func (s *session) report(r results.Results, write WriteFunc, began time.Time) {
 	s.t.Helper()
-	parts := s.done
-	if s.swept != nil {
-		parts = append(parts, *s.swept)
-	}
-	r := parts[0]
-	for _, part := range parts[1:] {
-		r.Add(part)
-	}
-	s.addMeasured(&r)
 	r.WallSeconds = time.Since(began).Seconds()
 	r.Defects = verdict.DefectsWithCode(r)
-	r.RequireTested()
 	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
 	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
 	_, r.Made.Folder = stack.Repository()

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -25,8 +26,8 @@ type Changes struct {
 	FixedLeases []string // a clause for each lock that ignores Lease: "the lease of a.yaml stays 10 s"
 }
 
-// Apply returns the changed scenario. It drops the story and the expectations, because they follow
-// from the original numbers. A scenario that already has these numbers stays as it is.
+// Apply returns the changed scenario. It drops the story and built-in expectations, because they follow
+// from the original numbers. The user's own expectations stay. A scenario that already has these numbers stays as it is.
 func (c Changes) Apply(in Input) (Input, error) {
 	old := in.Scenario
 	c.Lease, c.Work = cmp.Or(c.Lease, old.Lease), cmp.Or(c.Work, old.Work)
@@ -41,7 +42,10 @@ func (c Changes) Apply(in Input) (Input, error) {
 	}
 	s, err := scenarios.Changed(old, func(s *scenarios.Scenario) {
 		s.Summary = "Changed to " + changed + ". Originally: " + s.Summary
-		s.Story, s.Expect = "", nil
+		s.Story = ""
+		if old.File == "" {
+			s.Expect = nil
+		}
 		if c.NoFaults {
 			s.Faults, s.Happens = nil, nil
 			keepsNumbers := c.Lease == old.Lease && c.Work == old.Work && !c.changesCap(old)
@@ -49,6 +53,9 @@ func (c Changes) Apply(in Input) (Input, error) {
 		}
 		if c.Lease != s.Lease || c.Work != s.Work {
 			c.retime(s)
+		}
+		if old.File != "" && len(old.Expect) > 0 {
+			maps.Copy(s.Bounds, old.Bounds) // they are part of what is expected
 		}
 		if c.changesCap(old) {
 			// That no work finishes under the user's cap is an answer.

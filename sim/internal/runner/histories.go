@@ -78,8 +78,7 @@ func (q *queue) checkReplays() {
 
 // addsNothing reports whether a cell of a user's lock has defects, and other cells have the proofs of all of them.
 func addsNothing(cell results.Strategy, defects []results.Defect) bool {
-	isNamed := cell.HeldTo == "" && len(cell.Expected) > 0
-	if isNamed || lockinfo.IsBuiltin(cell.Name) {
+	if cell.IsNamed() || lockinfo.IsBuiltin(cell.Name) {
 		return false
 	}
 	hasDefects := false

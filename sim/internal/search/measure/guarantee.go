@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -40,7 +41,7 @@ type Guarantee struct {
 // it marks the results as incomplete instead.
 func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
 	v := wording.ReviewOf(*r, g.Lock.Name)
-	if r.Interrupted || !v.Passes() || wording.VerdictOf(*r, g.Lock.Name) != results.Pass || v.Probed == nil {
+	if r.Interrupted || verdict.OfLock(*r, g.Lock.Name) != results.Pass || v.Probed == nil {
 		return nil
 	}
 	m := &measurer{Guarantee: g, ctx: ctx, traits: *v.Probed, calm: calmCase(g.Lock, v.Probed), through: map[guarantee.Kind][]string{}}

@@ -31,9 +31,17 @@ func thresholdsOf(l lockinfo.Lock, status results.ThresholdStatus, reason string
 	return all
 }
 
-// Unchecked returns the thresholds of a lock for the results of a partial test.
-func Unchecked(l lockinfo.Lock) []results.Threshold {
-	return thresholdsOf(l, results.ThresholdNotChecked, "that takes the whole test of your lock, in virtual time")
+// Unchecked returns the thresholds of a lock for the results of a partial test. requested has those of a flag.
+func Unchecked(l lockinfo.Lock, requested lockinfo.Thresholds) []results.Threshold {
+	all := thresholdsOf(l, results.ThresholdNotChecked, "that takes the whole test of your lock, in virtual time")
+	byFlag := thresholdsOf(lockinfo.Lock{Thresholds: requested}, "", "")
+	for i, t := range all {
+		all[i].Requested = slices.ContainsFunc(byFlag, func(other results.Threshold) bool { return other.Name == t.Name })
+		if len(byFlag) > 0 {
+			all[i].Reason += "; run -scenario all without flags that change a scenario, or leave out -thresholds"
+		}
+	}
+	return all
 }
 
 // Conclude ends the whole test of a lock, after [Guarantee.AddTo]. It judges the lock's thresholds, and records if
