@@ -1,0 +1,178 @@
+package gates
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+)
+
+const (
+	three = " -strategy naive,watchdog,capped"
+	whole = "all -sweep 0 -strategy "
+)
+
+// testCase is a command and its verdict. The fields after code are optional.
+type testCase struct {
+	name     string
+	baseline string // the arguments of the test that records it, if any
+	args     string
+	code     int
+
+	kind      string // of a check that causes the exit code
+	blames    string // the only lock with failed checks
+	leftOut   string // a name in left_out
+	mentions  string // a pattern for a word of the output
+	oneLock   bool   // no other lock runs
+	unchanged bool   // SARIF has an unchanged finding
+	report    bool   // also run the command report
+}
+
+var expectCases = []testCase{
+	{name: "invariant holds", args: "invariant.yaml", code: exitPass, kind: "expectation"},
+	{name: "invariant breaks", args: "short-lease.yaml -strategy watchdog", code: exitFail, kind: "expectation"},
+	{name: "flag with the file's value", args: "short-lease.yaml -strategy watchdog -lease 10s", code: exitFail, kind: "expectation"},
+	{name: "flag breaks the invariant", args: "invariant.yaml -strategy watchdog -lease 10s", code: exitFail, kind: "expectation"},
+	{name: "flag without effect", args: "short-lease.yaml -strategy watchdog -cap 6", code: exitFail, kind: "expectation"},
+	{name: "flag causes rollbacks", args: "must-finish.yaml -strategy capped -cap 2", code: exitFail, kind: "expectation"},
+	{name: "flag adds no lock", args: "invariant.yaml -lease 10s", code: exitFail, blames: "watchdog", oneLock: true},
+	{name: "one of two locks fails", args: "outage.yaml", code: exitFail, blames: "watchdog"},
+	{name: "each named lock runs", args: "left-out.yaml", code: exitFail, blames: "redlock"},
+	{name: "no named lock is chosen", args: "short-lease.yaml -strategy renewed.yaml", code: exitPass, leftOut: "watchdog"},
+	{name: "misspelt lock", args: "misspelt.yaml -strategy watchdog", code: exitUsage, mentions: `"watchdog"`},
+	{name: "path in expect", args: "own-lock.yaml -strategy ./renewed.yaml", code: exitFail, kind: "expectation"},
+	{name: "property is not judged", args: "no-owner.yaml -strategy opaque.yaml", code: exitUnknown, kind: "expectation", report: true},
+	{name: "scenario does not apply", args: "reentry.yaml invariant.yaml -strategy renewed.yaml", code: exitUnknown, kind: "expectation"},
+	{name: "expect lets defects pass", args: "unrelated.yaml -strategy plain.yaml", code: exitPass, mentions: `\bexpect\b`},
+	{name: "empty entry lets defects pass", args: "empty-entry.yaml -strategy plain.yaml", code: exitPass, mentions: `\bexpect\b`},
+	{name: "fault misses the holder", args: "late-pause.yaml", code: exitPass, mentions: "happens"},
+}
+
+var thresholdCases = []testCase{
+	{name: "missed threshold", args: whole + "needs-pause.yaml", code: exitFail, kind: "threshold"},
+	{name: "threshold in a partial test", args: "gc-pause -strategy renewed.yaml -thresholds pause=60s", code: exitUnknown, kind: "threshold"},
+	{name: "threshold in a partial test with declared work", args: "gc-pause -strategy declared.yaml -thresholds pause=40s", code: exitUnknown, kind: "threshold"},
+	{name: "declared threshold in a partial test", args: "two.yaml -strategy needs-pause.yaml", code: exitPass},
+	{name: "threshold for a reference lock", args: "gc-pause -strategy watchdog -thresholds pause=5m", code: exitUsage},
+}
+
+var baselineCases = []testCase{
+	{
+		name: "regression", baseline: "invariant.yaml -strategy renewed.yaml",
+		args: "invariant.yaml -strategy renewed.yaml -lease 10s", code: exitFail, kind: "baseline", report: true,
+	},
+	{
+		name: "regression with another spelling", baseline: "invariant.yaml -strategy renewed.yaml",
+		args: "invariant.yaml -strategy ./renewed.yaml -lease 10s", code: exitFail, kind: "baseline",
+	},
+	{
+		name: "weaker guarantee with another spelling", baseline: whole + "declared.yaml",
+		args: whole + "./declared.yaml -max-work 26s", code: exitFail, kind: "baseline",
+	},
+	{
+		name: "moved lock", baseline: "two.yaml -strategy known.yaml",
+		args: "two.yaml -strategy sub/known.yaml -lease 5s", code: exitUnknown, kind: "baseline",
+	},
+	{
+		name: "moved lock beside a matched one", baseline: "two.yaml -strategy known.yaml,renewed.yaml",
+		args: "two.yaml -strategy sub/known.yaml,renewed.yaml", code: exitUnknown, kind: "baseline",
+	},
+	{
+		name: "nothing in common", baseline: "expiry -strategy watchdog",
+		args: "clock-jump -strategy watchdog", code: exitUnknown, kind: "baseline",
+	},
+	{
+		name: "fewer scenarios", baseline: "expiry gc-pause" + three,
+		args: "expiry" + three, code: exitPass, leftOut: "gc-pause",
+	},
+	{
+		name: "new invariant fails", baseline: "sub/short-lease.yaml -strategy watchdog",
+		args: "short-lease.yaml", code: exitFail, blames: "watchdog",
+	},
+	{
+		name: "invariant failed before", baseline: "short-lease.yaml",
+		args: "short-lease.yaml", code: exitPass,
+	},
+	{
+		name: "back to the default lease", baseline: "gc-pause -strategy watchdog -lease 60s",
+		args: "gc-pause -strategy watchdog", code: exitFail, kind: "baseline",
+	},
+	{
+		name: "only one lock got worse", baseline: "expiry gc-pause" + three,
+		args: "expiry gc-pause -cap 1" + three, code: exitFail, blames: "capped",
+	},
+	{
+		name: "unchanged defect", baseline: "long-work.yaml -strategy plain.yaml",
+		args: "long-work.yaml -strategy plain.yaml", code: exitPass, unchanged: true, report: true,
+	},
+}
+
+func TestCases(t *testing.T) {
+	t.Parallel()
+	for _, c := range testneeds.AllInCI(t, 4, slices.Concat(expectCases, thresholdCases, baselineCases)) {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			sh := newShell(t, newFolder(t))
+			got := c.run(sh)
+			printed := got.stdout + got.stderr
+			if got.code != c.code {
+				t.Fatalf("exit code: %d, want %d\n%s", got.code, c.code, printed)
+			}
+			if !regexp.MustCompile(c.mentions).MatchString(printed) {
+				t.Errorf("output: lacks %s\n%s", c.mentions, printed)
+			}
+			if c.code == exitUsage {
+				return
+			}
+			sh.wantAgreement(got.code, got.stdout)
+			c.checkFiles(sh)
+			if c.report {
+				sh.wantSameReport(got.code)
+			}
+		})
+	}
+}
+
+func (c testCase) run(sh *shell) outcome {
+	flags := " -q -no-png -seeds 3"
+	if strings.HasPrefix(c.args, whole) {
+		testneeds.InCI(sh.t)
+		flags = " -q -no-png -seeds 1"
+	}
+	if c.baseline != "" {
+		sh.run(strings.Fields(c.baseline + flags + " -out old")...)
+		flags += " -baseline old"
+	}
+	return sh.run(strings.Fields(c.args + flags + " -out " + out)...)
+}
+
+func (c testCase) checkFiles(sh *shell) {
+	t, r := sh.t, sh.results()
+	status := map[int]string{exitPass: passed, exitFail: failed, exitUnknown: notChecked}[c.code]
+	if c.kind != "" && !r.has(c.kind, status) {
+		t.Errorf("checks: none of the kind %s is %s: %+v", c.kind, status, r.Checks)
+	}
+	blamesAnother := func(got check) bool { return got.Status == failed && got.Strategy != c.blames }
+	if c.blames != "" && slices.ContainsFunc(r.Checks, blamesAnother) {
+		t.Errorf("checks: only %s should fail: %+v", c.blames, r.Checks)
+	}
+	if !strings.Contains(strings.Join(r.LeftOut, "\n"), c.leftOut) {
+		t.Errorf("left_out: %q does not name %s", r.LeftOut, c.leftOut)
+	}
+	if c.oneLock && len(r.Scenarios[0].Strategies) != 1 {
+		t.Errorf("results.json: %d locks ran, want 1", len(r.Scenarios[0].Strategies))
+	}
+	isUnchanged := func(f finding) bool { return f.BaselineState == "unchanged" }
+	if c.unchanged && !slices.ContainsFunc(sh.findings(), isUnchanged) {
+		t.Errorf("findings.sarif: no finding is unchanged: %+v", sh.findings())
+	}
+}
+
+func TestThresholdRulesAreExplained(t *testing.T) {
+	sh := newShell(t, t.TempDir())
+	for _, rule := range []string{"threshold-pause", "threshold-outage", "threshold-wait"} {
+		sh.mustPass("explain", rule)
+	}
+}
