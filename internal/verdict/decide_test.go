@@ -29,6 +29,7 @@ func TestBaselineDecides(t *testing.T) {
 		"a new expectation":                 {passing, unexpected, "", results.Fail},
 		"another working directory":         {passing, moved, "ci", results.Pass},
 		"another lock":                      {passing, renamed, "", results.Unknown},
+		"an unknown result":                 {passing, results.Strategy{Name: passing.Name}, "", results.Unknown},
 	} {
 		r := oneResult(tt.folder, tt.is)
 		Decide(&r, &Baseline{Results: oneResult("", tt.was)})

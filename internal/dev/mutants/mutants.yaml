@@ -1188,3 +1188,17 @@
   new: 'a.IsNode() && !s.mini.IsReplica(a)'
   tests:
     - ./sim/internal/world/virtual TestWhatEachAddressReachesAfterAFault
+
+- name: 'verdict: a check that was not made passes'
+  file: internal/verdict/decide.go
+  old: 'results.Unknown: results.NotChecked}'
+  new: 'results.Unknown: results.Passed}'
+  tests:
+    - ./internal/verdict TestBaselineDecides
+
+- name: 'baseline: it excuses a new expectation'
+  file: reports/results/diff.go
+  old: ' c.missesOwnExpectation(),'
+  new: ''
+  tests:
+    - ./internal/verdict TestBaselineDecides
