@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -25,7 +24,7 @@ func TestFindingsStandAtTheirLinesInTheRepository(t *testing.T) {
 	if err := os.WriteFile("lock.go", nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cell := results.Strategy{Name: "mine"}
+	cell := results.Strategy{Name: "mine", Verdict: results.Fail}
 	for _, why := range []results.Cause{
 		{Name: "release-not-retried", Source: "lock.go:50"},
 		{Name: "unchecked-release", Source: "lock.go:34", Evidence: "[click](https://example.com) {0} \x1b[2J"},
@@ -42,7 +41,7 @@ func TestFindingsStandAtTheirLinesInTheRepository(t *testing.T) {
 	if err := json.Unmarshal(file.Bytes(), &got); err != nil {
 		t.Fatal(err)
 	}
-	all := slices.DeleteFunc(got.Runs[0].Results, func(r result) bool { return r.RuleID == "failed-expectation" }) // of another lock
+	all := got.Runs[0].Results
 	if len(all) != 2 || all[0].RuleID != "unchecked-release" || all[0].Level != "error" || all[1].Level != "warning" {
 		t.Fatalf("want an error, then a warning, and no result for the consequence:\n%s", &file)
 	}
