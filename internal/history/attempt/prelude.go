@@ -2,6 +2,7 @@ package attempt
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
 )
@@ -32,11 +33,30 @@ func (t *Attempt) Prelude() (from, until int64) {
 		}
 		sent, until = sent.Before(release), release.Sent
 	}
+	if step := t.stepBesideRenewal(grant, end); step != nil {
+		sent = sent.Before(step)
+	}
 	last := sent.Newest()
 	if last == nil || !last.Request.WasReadBy(until) || last.Reply == history.Error {
 		return Never, Never
 	}
 	return last.Answered, until
+}
+
+// stepBesideRenewal returns the first request of the service during which the lock sent one too, or nil. From then
+// on, the lock's requests come from the background, and are no part of its acquire.
+func (t *Attempt) stepBesideRenewal(grant, end *Event) *Event {
+	if grant.Command() == nil {
+		return nil
+	}
+	between := t.Log().After(grant).UpTo(end)
+	for _, step := range between.All(Is(history.OtherCommand)).Events {
+		isBeside := func(e *Event) bool { return e.Of == step.Of && step.Sent < e.Sent && e.Sent < step.Answered }
+		if step.Of == grant.Command().Of && slices.ContainsFunc(between.All(Is(history.Command)).Events, isBeside) {
+			return step
+		}
+	}
+	return nil
 }
 
 // GrantedAt returns when the lock's own part of a successful acquire ended.

@@ -27,13 +27,17 @@ var cutOff = rule.Entry{
 			return rule.When(a.Hindrances.Any() && !needless, "%s could not reach %s to renew", a.Thread, a.ServerName()).See(a.Hindrances.Fired())
 		}),
 		rule.On("stay", func(s *question.Stay) *rule.Clue {
+			if delays := delaysBeforeStoppedWork(s); delays.Any() {
+				return rule.When(true, "%s lost its lease in its steps before the work, and was stopped as that began", s.Thread).See(delays.Fired())
+			}
 			blocked := s.FaultsAt(s.Due, attempt.Hindrances...)
 			return rule.When(s.Traits().Times && s.NoticedInCall() && blocked.Any(), "%s waited for %s when its lease ended", s.Thread, s.ServerName()).See(blocked.Fired())
 		}),
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
 			blocked := o.FaultsBetween(o.From, o.Until, attempt.Hindrances...).Where(func(f *attempt.Fault) bool { return !f.Has(chaos.Repeats) })
-			// Redis has answered an acquire that keeps repeating its request.
-			answered := o.Log().During(blocked.End(), o.Until).All(attempt.AskedAgain).Len() >= attempt.Pattern
+			// Redis has answered an acquire that keeps repeating its request. One clean-up may also take several.
+			repeats := o.Log().During(blocked.End(), o.Until).All(attempt.AskedAgain).Len() >= attempt.Pattern
+			answered := repeats && o.Until-blocked.End() > o.Grace
 			prompt := blocked.Spare(o.From, o.Until) <= cleanUpAllowance(o, blocked) && !answered
 			return rule.When(blocked.Any() && prompt, "%s could not reach %s sooner", o.Thread, o.ServerName()).See(blocked.Fired())
 		}),
@@ -70,6 +74,17 @@ var cutOff = rule.Entry{
 			return rule.When(blocked.Any(), "%s waited for an answer that never came", w.Thread).See(blocked.Fired(), ended)
 		}),
 	},
+}
+
+// delaysBeforeStoppedWork returns the faults that made the service's own steps before the work outlast the lease, if
+// the lock's timer had reported the loss by their end. No lock can stop work before it begins.
+func delaysBeforeStoppedWork(s *question.Stay) (delays attempt.Faults) {
+	from, until := s.Prelude()
+	endsInPrelude := from < s.Due && s.Due <= until
+	if !endsInPrelude || !s.Traits().Times || attempt.At(s.Notified())-until > s.Header.Exchange() {
+		return delays
+	}
+	return s.FaultsBetween(s.Asked.At, s.Due, attempt.Hindrances...)
 }
 
 // blockingGrace is how long go-redis waits for the answer to a blocking command, beyond that command's timeout.

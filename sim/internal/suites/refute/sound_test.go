@@ -1,0 +1,39 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+)
+
+// The runs of a guarantee count for the verdict, and go to the very end of the lease.
+func TestASoundLockPassesARunAtItsLimit(t *testing.T) {
+	on := newTrial(t, 1, 0)
+	for _, c := range []struct{ name, lock, scenario string }{
+		{"a clean-up of several requests", "plain-watch/lease=10s+max-work=2s", "limit-late-grant9800ms-at0s-work2s-lease10s"},
+		{
+			"a step before the work outlasts the lease", "third/" + service + "+job-record+lease=10s+max-work=15s",
+			"limit-partition20s-at1093us-work15s-lease10s-patient-timed-rivals1at20002ms",
+		},
+		{"a renewal beside that step", "half/as-handler+stock+lease=10s+max-work=15s", "limit-late-grant10010ms-at855us-work15s-lease10s-patient-timed-rivals1at10012ms-held"},
+	} {
+		sc, err := scenarios.Load(c.scenario)
+		if err != nil {
+			t.Fatal(err)
+		}
+		kit.Register(c.lock)
+		plan := gotest.PlanFor(kit.Lock(c.lock), runner.Input{Scenario: sc})
+		plan.First, plan.Count, plan.Replay = 1, 1, true
+		r, err := runner.Run(t.Context(), plan, runner.Options{Pool: on.children})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if harms := r.Scenarios[0].Strategies[0].Explained; r.Verdict != results.Pass || len(harms) == 0 {
+			t.Errorf("%s: got the verdict %s with %+v, want harm that is no defect", c.name, r.Verdict, harms)
+		}
+	}
+}
