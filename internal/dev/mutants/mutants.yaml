@@ -1202,3 +1202,10 @@
   new: ''
   tests:
     - ./internal/verdict TestBaselineDecides
+
+- name: 'guarantee: a proven defect is dropped'
+  file: sim/internal/search/measure/guarantee.go
+  old: 'case len(proofs.Scenarios) > 0:'
+  new: 'case false:'
+  tests:
+    - ./sim/internal/search/measure TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted

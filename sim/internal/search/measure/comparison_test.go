@@ -37,8 +37,8 @@ func registerSpec() error {
 	return err
 }
 
-// guaranteed returns results with the guarantee of a lock spec. One calm case stands for the lock's whole test.
-func guaranteed(t *testing.T, spec string) (Guarantee, results.Results) {
+// passedSpec returns the results of one fault-free case, which stand in for the whole test of a lock spec.
+func passedSpec(t *testing.T, spec string) (Guarantee, results.Results) {
 	t.Helper()
 	t.Setenv(specEnv, spec)
 	if err := registerSpec(); err != nil {
@@ -59,7 +59,13 @@ func guaranteed(t *testing.T, spec string) (Guarantee, results.Results) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := Guarantee{Lock: p.Lock(specName, o), Options: o}
+	return Guarantee{Lock: p.Lock(specName, o), Options: o}, r
+}
+
+// guaranteed returns results with the guarantee of a lock spec.
+func guaranteed(t *testing.T, spec string) (Guarantee, results.Results) {
+	t.Helper()
+	g, r := passedSpec(t, spec+"\naccept: [minor, no-renewal, loss-not-reported, no-deadline, renewal-stops]")
 	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
 		t.Fatalf("%d guarantees: %v", len(r.Guarantees), err)
 	}

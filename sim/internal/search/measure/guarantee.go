@@ -37,8 +37,9 @@ type Guarantee struct {
 	Options runner.Options // with a Pool
 }
 
-// AddTo adds the guarantee to the results of the lock's whole test, if the lock has passed it. After an interrupt,
-// it marks the results as incomplete instead.
+// AddTo adds the guarantee to the results of the lock's whole test, if the lock has passed it. If a run of the
+// guarantee proves a defect that is not accepted, it adds that run as a failed scenario instead. After an interrupt,
+// it marks the results as incomplete.
 func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
 	v := wording.ReviewOf(*r, g.Lock.Name)
 	if r.Interrupted || verdict.OfLock(*r, g.Lock.Name) != results.Pass || v.Probed == nil {
@@ -46,12 +47,16 @@ func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
 	}
 	m := &measurer{Guarantee: g, ctx: ctx, traits: *v.Probed, calm: calmCase(g.Lock, v.Probed), through: map[guarantee.Kind][]string{}}
 	measured := m.measure()
+	proofs := m.prove()
 	m.report(true)
 	switch {
 	case ctx.Err() != nil:
 		r.Interrupted, r.Verdict = true, r.Verdict.Worse(results.Unknown)
 	case m.err != nil:
 		return m.err
+	case len(proofs.Scenarios) > 0:
+		r.Add(proofs)
+		r.Defects = verdict.DefectsWithCode(*r)
 	default:
 		seen := sightingsOf(*r, v.Sweep, g.Lock.Name)
 		m.tabulate(&measured, seen)

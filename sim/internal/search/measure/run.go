@@ -26,6 +26,7 @@ type measurer struct {
 	acquireTime time.Duration               // from a client's arrival until it takes a free lock
 	hurried     caseRun                     // of the runs in which the lock had to stop its holder, the one with least time for that
 	through     map[guarantee.Kind][]string // the defects behind each limit
+	suspects    []suspect                   // in the order of their runs
 }
 
 type trial struct {
@@ -54,6 +55,7 @@ func (m *measurer) play(c guarantee.Case, seed uint64) caseRun {
 		m.err = m.Options.Pool.Do(m.ctx, order, func(got *pool.Outcome) bool {
 			run.unknown, run.hold = got.Trial().Unknown, got.Hold
 			run.harm, run.defects = harmOf(c, got)
+			m.noteDefects(run.trial, &got.Run)
 			return true
 		})
 	}

@@ -46,7 +46,6 @@ var locks = []string{
 	"third/polls-slowly+lease=5s+max-work=2s",
 	"patient/renews-with-jitter+max-work=1m",
 	"patient/renews-with-jitter+as-handler+lease=10s",
-	"patient-plain/reserves-first+" + service + "+max-work=22s",
 	"callers/declared-timeout",
 	"callers/timeout-from-try",
 	"callers/reports-cap",
@@ -58,6 +57,8 @@ var locks = []string{
 	"patient/error-ends-renewals+max-work=1m+accept=renewal-stops+accept=no-deadline",
 	"patient/error-aborts+lease=10s+accept=gives-up-early",
 	"patient/never-tells+lease=10s+max-work=20s+accept=loss-not-reported",
+	// A late copy of its first request cuts the lease to a third.
+	"patient-plain/reserves-first+" + service + "+max-work=22s+accept=no-renewal+accept=loss-not-reported",
 	"patient/no-margin+accept=no-margin",
 	"patient/no-undo+lease=10s+max-work=2s+accept=minor",
 }

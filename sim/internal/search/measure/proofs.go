@@ -1,0 +1,75 @@
+package measure
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// This file finds the runs of a guarantee that prove a defect which the lock does not accept.
+
+// suspect is a run that shows such defects. Its waiters may have skipped polls, so only its replay proves them.
+type suspect struct {
+	in      runner.Input
+	seed    uint64
+	defects []string
+}
+
+// noteDefects keeps a run if a named defect fails the lock in it.
+func (m *measurer) noteDefects(t trial, run *verdict.Run) {
+	if len(run.Explained)+len(run.Findings) == 0 {
+		return
+	}
+	in, err := inputOf(t.Case)
+	if err != nil { // such a case cannot have run
+		return
+	}
+	if defects := openDefects(verdict.Failing(in.Scenario, m.Lock, run)); len(defects) > 0 {
+		m.suspects = append(m.suspects, suspect{in, t.seed, defects})
+	}
+}
+
+// openDefects returns the names of those that fail the lock. Harm without a name proves nothing here, because the
+// search for a limit provokes harm on purpose.
+func openDefects(all []results.Defect) (names []string) {
+	for _, d := range all {
+		if d.Fails && cause.KindOf(d.Name) == cause.Defect {
+			names = append(names, d.Name)
+		}
+	}
+	return names
+}
+
+// prove replays the suspects, and returns the first failing scenario of each defect.
+func (m *measurer) prove() results.Results {
+	proofs := results.Results{Verdict: results.Pass}
+	var proven []string
+	isNew := func(defect string) bool { return !slices.Contains(proven, defect) }
+	for _, s := range m.suspects {
+		isListed := slices.ContainsFunc(proofs.Scenarios, func(sc results.Scenario) bool { return sc.Name == s.in.Scenario.Name })
+		if m.err != nil || isListed || !slices.ContainsFunc(s.defects, isNew) {
+			continue
+		}
+		var replayed results.Results
+		replayed, m.err = m.runAsReplay(s)
+		if defects := openDefects(replayed.Defects); slices.ContainsFunc(defects, isNew) {
+			proven = append(proven, defects...)
+			proofs.Add(replayed)
+		}
+	}
+	return proofs
+}
+
+func (m *measurer) runAsReplay(s suspect) (results.Results, error) {
+	o := m.Options
+	o.Progress, o.Found = nil, nil
+	return runner.Run(m.ctx, runner.Plan{
+		Scenarios: []runner.Input{s.in}, Strategies: func(*scenarios.Scenario) []string { return []string{m.Lock.Name} },
+		Own: []lockinfo.Lock{m.Lock}, First: s.seed, Count: 1, Replay: true, MayVary: true,
+	}, o)
+}
