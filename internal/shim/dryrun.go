@@ -373,6 +373,7 @@ func (*dryHost) ClockOffset() (time.Duration, bool)                { return 0, f
 func (*dryHost) Caller() host.Call                                 { return nil }
 func (*dryHost) As(_ host.Call, _ *stack.Site, f func())           { f() }
 func (*dryHost) Raised(string, *stack.Site, bool)                  {}
+func (*dryHost) AssertionFailed(host.Call, string, *stack.Site)    {}
 func (*dryHost) ContextEnded(context.Context, time.Time, []string) {}
 func (*dryHost) Die(host.Call, string)                             {}
 func (*dryHost) Abandon(string)                                    {}

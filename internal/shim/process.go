@@ -230,6 +230,7 @@ func (p *process) apply(out wire.Output) (wakesOthers bool) {
 			return false
 		}
 	}
+	p.reportAssertion(out)
 	switch out.Do {
 	case wire.OutDial:
 		p.dial(out)
@@ -279,6 +280,17 @@ func (p *process) apply(out wire.Output) (wakesOthers bool) {
 		p.abandon(placed(limits.Cut(out.Error, limits.Message), out.Stack))
 	}
 	return false
+}
+
+// reportAssertion passes on a failed assertion that no code has handled.
+func (p *process) reportAssertion(out wire.Output) {
+	switch r := p.request(out.Call); {
+	case !out.Assertion:
+	case out.Uncaught:
+		p.host.AssertionFailed(nil, out.Error, stack.ParseSite(out.Stack))
+	case out.Do == wire.OutReturn && r != nil:
+		p.host.AssertionFailed(r.caller, out.Error, stack.ParseSite(out.Stack))
+	}
 }
 
 func (p *process) nextLoss(lock int) *loss {

@@ -40,6 +40,8 @@ type Process interface {
 	// Raised notes an exception that has ended a thread, or that the code has logged. uncaught means that no
 	// code has received it.
 	Raised(text string, at *stack.Site, uncaught bool)
+	// AssertionFailed notes an assertion that has ended a call, or a background thread if the call is nil.
+	AssertionFailed(in Call, text string, at *stack.Site)
 	// Die ends the process because of an error that its code did not catch. A stack may follow the
 	// reason after a blank line. The call may be nil.
 	Die(in Call, reason string)

@@ -26,8 +26,15 @@ function isNetworkError(error, depth = 0) {
   return (!isReply && frames.CLIENT.test(thrower)) || "syscall" in error || isNetworkError(error.cause, depth + 1);
 }
 
+/**
+ * Reports whether an error is a failed assertion, or was caused by one.
+ * @param {any} error
+ * @returns {boolean}
+ */
+const isAssertion = (error, depth = 0) => Boolean(error) && depth <= 8 && (error.name === "AssertionError" || isAssertion(error.cause, depth + 1));
+
 /** @param {unknown} error */
-const failure = (error) => ({ error: describe(error), network: isNetworkError(error), stack: frames.thrownAt(error) });
+const failure = (error) => ({ error: describe(error), network: isNetworkError(error), assertion: isAssertion(error), stack: frames.thrownAt(error) });
 
 /**
  * Reports whether a result is false, or the 0 of a script.

@@ -11,7 +11,7 @@ import inspect
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any
 
-from . import clock, frames, identity, link, network, scheduler, templates
+from . import clock, exceptions, frames, identity, link, network, scheduler, templates
 from .link import Message
 
 # The adapter's names, by those of the protocol.
@@ -28,7 +28,8 @@ def failure(error: BaseException) -> Message:
     for _ in range(8):  # a chain may have a cycle
         is_network = is_network or any(kind.__name__ in ("ConnectionError", "TimeoutError") for kind in type(cause).__mro__)
         cause = cause and cause.__cause__
-    return {"error": f"{type(error).__name__}: {text}".removesuffix(": "), "network": is_network, "stack": frames.raised_at(error)}
+    text = f"{type(error).__name__}: {text}".removesuffix(": ")
+    return {"error": text, "network": is_network, "assertion": exceptions.is_assertion(error), "stack": frames.raised_at(error)}
 
 
 def is_refusal(result: object) -> bool:

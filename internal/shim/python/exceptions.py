@@ -8,9 +8,17 @@ from typing import Any
 from . import frames, link, scheduler
 
 
+def is_assertion(error: BaseException | None, depth: int = 0) -> bool:
+    """Reports whether an exception is a failed assertion, or wraps one."""
+    if error is None or depth > 8:  # a chain may have a cycle
+        return False
+    grouped = getattr(error, "exceptions", ()) if type(error).__name__.endswith("ExceptionGroup") else ()
+    return isinstance(error, AssertionError) or any(is_assertion(inner, depth + 1) for inner in (error.__cause__, *grouped))
+
+
 def report(error: BaseException | None, uncaught: bool = False) -> None:
     if isinstance(error, Exception) and link.running and scheduler.current and (stack := frames.raised_at(error)):
-        link.emit("raised", error=f"{type(error).__name__}: {error}".removesuffix(": "), stack=stack, uncaught=uncaught)
+        link.emit("raised", error=f"{type(error).__name__}: {error}".removesuffix(": "), stack=stack, uncaught=uncaught, assertion=is_assertion(error))
 
 
 def report_task(task: "asyncio.Task[Any]") -> None:

@@ -133,7 +133,8 @@ type Output struct {
 	Fence   int64  `json:",omitempty"`
 	Caller  string `json:",omitempty"` // the stack of the code that has called failed work
 
-	Uncaught bool `json:",omitempty"` // Error has ended a thread, or a task that nobody awaits
+	Assertion bool `json:",omitempty"` // Error is a failed assertion, or was caused by one
+	Uncaught  bool `json:",omitempty"` // Error has ended a thread, or a task that nobody awaits
 
 	Methods []string                   `json:",omitempty"` // of a new lock
 	Cancels bool                       `json:",omitempty"` // its acquire can be cancelled

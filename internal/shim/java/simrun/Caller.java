@@ -175,7 +175,7 @@ final class Caller {
         if (stack.isEmpty() && lastCall != null) { // a library has made the exception on a thread of its own
             stack = lastCall.stack();
         }
-        answer(call, "error", describe(raised), "network", isNetwork, "stack", stack);
+        answer(call, "error", describe(raised), "network", isNetwork, "assertion", Exceptions.isAssertion(raised), "stack", stack);
     }
 
     /** Frameworks wrap an exception several times, and only the innermost says what went wrong. */

@@ -31,7 +31,7 @@ public final class ClassPath {
         "net.bytebuddy.", "jodd.", "org.joda.", "org.jboss.", "io.github.resilience4j.");
     private static final List<String> SOURCE_ROOTS = List.of("src/main/java", "src/main/kotlin", "src/main/groovy");
 
-    private record ClassFile(byte[] bytes, ProtectionDomain domain, String sourceFolder) { }
+    private record ClassFile(byte[] bytes, ProtectionDomain domain, String sourceFolder, boolean isOfAdapter) { }
 
     private static final Map<String, Optional<ClassFile>> FILES = new ConcurrentHashMap<>(); // of the classes that are not shared
     private static final Map<String, Optional<String>> LOCK_FOLDERS = new ConcurrentHashMap<>();
@@ -52,6 +52,9 @@ public final class ClassPath {
                 return loaded;
             }
             ClassFile file = name.startsWith("java.") ? null : FILES.computeIfAbsent(name, ClassPath::read).orElse(null);
+            if (file != null && file.isOfAdapter) { // the project's assert statements stay off, as in production
+                setClassAssertionStatus(name, true);
+            }
             return file == null ? shared.loadClass(name) : defineClass(name, file.bytes, 0, file.bytes.length, file.domain);
         }
     }
@@ -131,7 +134,7 @@ public final class ClassPath {
             Path entry = entryOf(url, name);
             String folder = isInJar ? entry.getFileName() + "/" + packagePath : findSources(entry, packagePath);
             CodeSource source = new CodeSource(entry.toUri().toURL(), (Certificate[]) null);
-            return Optional.of(new ClassFile(in.readAllBytes(), new ProtectionDomain(source, null), folder));
+            return Optional.of(new ClassFile(in.readAllBytes(), new ProtectionDomain(source, null), folder, !isInJar && entry.equals(adapterClasses)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (URISyntaxException e) {

@@ -25,6 +25,7 @@ type attempt struct {
 	raised       string         // the latest exception of its hold, since its last renewal
 	polled       bool           // its acquire has sent a request
 	granted      bool           // a request of it has created the key, and the key stands
+	hadKey       bool           // granted has been true
 	ended        bool           // its acquire has failed, or its release has returned
 	failed       bool           // it has ended with an error
 
@@ -173,6 +174,7 @@ func (l *links) link(e *history.Event) {
 	if e.Kind == history.Locked || e.Kind == history.Unlocked || e.Kind == history.Expired {
 		for _, t := range l.attempts {
 			t.granted = e.Kind == history.Locked && l.applied != nil && l.applied.Of == t.asked.Seq
+			t.hadKey = t.hadKey || t.granted
 		}
 	}
 }

@@ -61,6 +61,7 @@ type Recorder struct {
 	seq       int
 	firings   int // so far
 	releases  strayReleases
+	sole      soleHolder
 	closed    bool
 	explained bool     // see Explained
 	unfired   []string // the ids of the faults that must fire, and have not yet
@@ -104,6 +105,7 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 	}
 	r.link(&e)
 	r.followShutdown(&e)
+	r.followSoleHolder(&e)
 	r.idle.event(&e)
 	r.Rests.event(&e)
 	r.store(&e)

@@ -64,6 +64,10 @@ func (h processHost) Raised(text string, at *stack.Site, uncaught bool) {
 	h.w.NoteException(h.p.Name, text, at, uncaught)
 }
 
+func (h processHost) AssertionFailed(in host.Call, text string, at *stack.Site) {
+	h.w.NoteAssertion(h.p.Name, in, text, at)
+}
+
 func (h processHost) ContextEnded(ctx context.Context, began time.Time, words []string) {
 	h.w.ContextEnded(ctx, began, words)
 }
