@@ -46,6 +46,9 @@ func (s *Scenario) readExpect(r *reader, e entry) {
 		s.Expect[name] = map[string]Expectation{}
 		for _, kv := range r.mapping("what is expected of "+shown(name), strategy.value, "{overlap: some}") {
 			property := r.property(kv.key)
+			if s.Expect[name][property] != "" {
+				r.fail(kv.key.place, ErrValue, property+" is named twice", "remove "+shown(kv.key.text))
+			}
 			s.Expect[name][property] = Expectation(r.word("expectation", kv.value, []string{string(Some), string(None), string(Every)}))
 		}
 	}
@@ -117,8 +120,14 @@ func (s *Scenario) readAllow(r *reader, e entry) {
 	}
 }
 
+// headings has the property behind each column of a report.
+var headings = map[string]string{"two-holders": "overlap", "lost-updates": "lost-update", "rolled-back": check.Aborted}
+
 // property reads the name of a property. There are too many to list in an error.
 func (r *reader) property(n *node) string {
+	if name, isHeading := headings[strings.ReplaceAll(n.text, " ", "-")]; isHeading {
+		return name
+	}
 	if all := Properties(); n.kind == scalarNode && !slices.Contains(all, n.text) && text.Nearest(n.text, all) == "" {
 		r.fail(n.place, ErrUnknown, "unknown property "+shown(n.text), "use a name such as overlap or stuck; docs/reports.md lists them all")
 	}

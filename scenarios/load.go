@@ -121,3 +121,8 @@ func Text(name string) []byte {
 	src, _ := library.ReadFile("library/" + name + ".yaml") // nil after an error
 	return src
 }
+
+// Core names the scenarios that show what a fixed lease, a watchdog and a cap each gain and cost.
+func Core() []string {
+	return []string{"expiry", "gc-pause", "partition", "clock-jump", "overrun", "hung-holder"}
+}

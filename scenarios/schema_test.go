@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io/fs"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -92,7 +93,7 @@ func scenarioSchema() object {
 	for _, name := range boundedProperties() {
 		bounds[name] = durationSchema()
 	}
-	for _, name := range Properties() {
+	for _, name := range slices.AppendSeq(Properties(), maps.Keys(headings)) {
 		expected[name] = object{"enum": []Expectation{Some, None, Every}}
 	}
 	acquireContext := closed(object{})

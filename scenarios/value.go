@@ -117,15 +117,15 @@ func (r *reader) atLeast(low time.Duration, e entry, d time.Duration) time.Durat
 	return d
 }
 
-func (r *reader) parseDuration(e entry, text string) time.Duration {
-	d, err := time.ParseDuration(text)
+func (r *reader) parseDuration(e entry, written string) time.Duration {
+	d, err := text.ParseDuration(written)
 	if err == nil && d <= maxDuration && d >= -maxDuration {
 		return d
 	}
-	if err == nil || tooLong.MatchString(text) {
-		r.fail(e.value.place, ErrValue, fmt.Sprintf("%s: %s is too long", e.key.text, shown(text)), "use at most 8760h")
+	if err == nil || tooLong.MatchString(written) {
+		r.fail(e.value.place, ErrValue, fmt.Sprintf("%s: %s is too long", e.key.text, shown(written)), "use at most 8760h")
 	}
-	r.fail(e.value.place, ErrValue, fmt.Sprintf("%s: %s is not a duration", e.key.text, shown(text)), durationHint(text))
+	r.fail(e.value.place, ErrValue, fmt.Sprintf("%s: %s is not a duration", e.key.text, shown(written)), durationHint(written))
 	return 0
 }
 

@@ -21,7 +21,7 @@ func readTime(name string, given json.RawMessage, unit time.Duration) (d time.Du
 	if json.Unmarshal(given, &number) == nil {
 		d = time.Duration(min(number, math.MaxInt32) * float64(unit))
 	} else if err = json.Unmarshal(given, &written); err == nil {
-		d, err = time.ParseDuration(written)
+		d, err = text.ParseDuration(written)
 	}
 	isInRange := d >= time.Millisecond && d <= 24*time.Hour
 	doubt := func(meant, read string) string {

@@ -25,6 +25,7 @@ type Cell struct {
 	Rested   func(seed uint64) bool             // reports whether a seed's run is unconfirmed; may be nil
 
 	Live     bool
+	Compared bool            // see [results.Strategy]
 	Worker   bool            // the user's program stands in for Strategy
 	Declared *lockinfo.Lock  // Strategy as the live workers declared it, if they did
 	Probed   *history.Traits // nil if the lock was not probed
@@ -175,7 +176,7 @@ func (c *Cell) losesRequests() bool {
 func (c *Cell) figures() results.Strategy {
 	r := results.Strategy{
 		Name: c.Strategy.Name, Summary: c.Strategy.Summary, OwnServer: c.Strategy.OwnServer, Accept: c.Strategy.Accept,
-		Spec: c.Strategy.Spec && !c.Worker, Probed: c.Probed, MaxWorkMS: ms(int64(c.lock().MaxWork)),
+		Compared: c.Compared, Spec: c.Strategy.Spec && !c.Worker, Probed: c.Probed, MaxWorkMS: ms(int64(c.lock().MaxWork)),
 		Runs: c.Runs, UnknownRuns: c.Unknown, BrokenRuns: c.Broken,
 		Sections: c.Sections, Aborted: c.Aborted, RejectedWrites: c.Rejected, ObservedRuns: c.ObservedRuns,
 		Commands: c.Commands, VirtualSeconds: float64(c.Virtual) / 1e9, WallSeconds: c.Wall.Seconds(),
@@ -257,6 +258,7 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	r.MissedRuns = c.Missing.Runs + c.NotApplicable.Runs
 	switch {
 	case r.MissedRuns < c.Runs:
+	case c.numbersExplainMiss():
 	case c.NotApplicable.Runs > 0:
 		r.NotApplicable, r.MissedCode = c.NotApplicable.Reason, c.NotApplicable.Code
 	case c.Missing.Code == required.NoWork && c.expected()["aborted"] == scenarios.Every:
@@ -264,6 +266,17 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	default:
 		r.Missing, r.MissedCode = c.Missing.Reason, c.Missing.Code
 	}
+}
+
+// numbersExplainMiss reports whether a required event is missing only because of the numbers that the user gave to a
+// built-in scenario. That is an answer: the cap stops all work, or the work is too short for clients to meet.
+func (c *Cell) numbersExplainMiss() bool {
+	sc := c.Scenario
+	if sc.File != "" || len(sc.Expect) > 0 || c.Worker {
+		return false
+	}
+	stopsAtCap := c.Strategy.Name == "capped" && int(sc.Work.Max/sc.Renew) > sc.Cap && c.Aborted > 0 && c.Finished == 0
+	return stopsAtCap || c.Compared && len(sc.Faults) == 0 && c.NotApplicable.Runs == 0 && c.Finished > 0
 }
 
 func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) results.Mismatch {

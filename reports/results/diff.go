@@ -149,7 +149,7 @@ func (c CellDiff) missesOwnExpectation() bool {
 // gainsDefect reports whether a seed that had no open defect has one. The counts may be the same, if a known risk
 // caused them before.
 func (c CellDiff) gainsDefect() bool {
-	if c.Was.Verdict != Pass || c.Was.IsNamed() || c.shifted(Otherwise) {
+	if c.Was.Verdict != Pass || c.Was.IsNamed() || c.Was.Compared != c.Is.Compared || c.shifted(Otherwise) {
 		return false
 	}
 	return slices.ContainsFunc(c.Is.Explained, func(x Explanation) bool {

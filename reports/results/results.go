@@ -166,6 +166,8 @@ type Strategy struct {
 	Spec      bool       `json:"spec,omitempty"`        // the lock is a lock spec or a preset; absent in older files
 
 	Named bool `json:"named,omitempty"` // absent before version 10; see [Strategy.IsNamed]
+	// Compared means that built-in locks were compared at other numbers, so the defects of this one's design fail nothing.
+	Compared bool `json:"compared,omitempty"`
 
 	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good
 

@@ -25,6 +25,7 @@ var described = map[string]string{
 	"Baseline.known_defects":   "for each lock, the names of the open defects that the baseline has too",
 	"Scenario.not_chosen":      "the locks that the expect of a scenario file names, but that did not run",
 	"Scenario.faults_may_miss": "the scenario file has faults, and no happens",
+	"Strategy.compared":        "built-in locks were compared in a built-in scenario with other numbers, so the defects of this one's design fail nothing",
 	"Strategy.named":           "the scenario's expect names this lock, and so decides its verdict; absent before version 10",
 	"Threshold.requested":      "a flag asked for it in a partial test, which therefore cannot pass",
 	"Results.interrupted":      "the run ended early: what is here is sound, but not complete",

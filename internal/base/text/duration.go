@@ -3,6 +3,7 @@ package text
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -21,6 +22,14 @@ func Duration(d time.Duration) string {
 		return long(r)
 	}
 	return short(d)
+}
+
+// spaceAtUnit matches a space before or after a unit, but not between two digits.
+var spaceAtUnit = regexp.MustCompile(` ?([a-zµ]+) ?`)
+
+// ParseDuration is [time.ParseDuration], but it also reads what [Duration] writes, such as "10 s" and "1 h 5 min".
+func ParseDuration(s string) (time.Duration, error) {
+	return time.ParseDuration(strings.NewReplacer("min", "m", "−", "-").Replace(spaceAtUnit.ReplaceAllString(s, "$1")))
 }
 
 // short formats a duration in one unit. It rounds before it chooses the unit:

@@ -55,7 +55,8 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 }
 
 func caveatsOf(sc results.Scenario) (all []string) {
-	if sc.File == "" && sc.ChangedBy != "" {
+	isGate := slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return !s.Compared })
+	if sc.File == "" && sc.ChangedBy != "" && isGate {
 		all = append(all, "the scenario's expectations do not apply with "+sc.ChangedBy+", and were dropped; the counts are still valid")
 	}
 	for _, remark := range Remarks(sc, controlText) {

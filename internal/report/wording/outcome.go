@@ -34,6 +34,11 @@ func outcome(r results.Results) (said string, beginsWithLock bool) {
 	case r.Verdict == results.Fail:
 		return whyRunFails(r)
 	}
+	for sc, s := range Cells(r) {
+		if s.Compared && isComparison(r) {
+			return "a comparison fails no lock for its known defects; for a gate, run `" + Program(r.Made) + " new " + sc.Name + "` and add expect, or use -baseline", false
+		}
+	}
 	return whyRunPasses(r), false
 }
 

@@ -43,6 +43,15 @@ var (
 	like = map[string][]string{"naive": likeNaive, "token": likeToken, "watchdog": likeWatchdog, "capped": likeWatchdog}
 )
 
+// published lists the further defects of the locks that keep an article's mistakes.
+var published = map[string][]string{}
+
+// InComparison returns a built-in lock that accepts the defects which belong to its design.
+func (l Lock) InComparison() Lock {
+	l.Inherited = slices.Concat(like[l.Name], published[l.Name])
+	return l
+}
+
 // DefectsLike lists the defects that a lock accepts if it is like the named built-in lock.
 func DefectsLike(name string) []string { return like[name] }
 

@@ -21,7 +21,7 @@ func (t *Thresholds) Set(name, value string) error {
 	if !known {
 		return fmt.Errorf("unknown threshold %.40q; %s", name, text.Suggest(name, []string{"pause", "outage", "wait"}))
 	}
-	d, _ := time.ParseDuration(value) // 0 after an error
+	d, _ := text.ParseDuration(value) // 0 after an error
 	if d < time.Millisecond || d > LongestThreshold {
 		return fmt.Errorf(`threshold %s is %.40q; write a time from 1 ms to 24 h with its unit, such as "10s"`, name, value)
 	}

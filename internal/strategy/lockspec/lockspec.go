@@ -239,7 +239,7 @@ func readField(n ast.Node, field any) (err error) {
 		*field, _ = strconv.Atoi(v.text)
 		valid, want = *field > 0, "a number above 0"
 	case *time.Duration:
-		*field, _ = time.ParseDuration(v.text) // 0 after an error
+		*field, _ = text.ParseDuration(v.text) // 0 after an error
 		valid, want = *field >= time.Millisecond && *field <= 24*time.Hour, "a time from 1ms to 24h with its unit, such as 2s"
 	case *period:
 		*field, valid = parsePeriod(v.text)
@@ -301,11 +301,11 @@ type period struct {
 
 func parsePeriod(s string) (p period, valid bool) {
 	if first, second, isRange := strings.Cut(s, ".."); isRange {
-		low, _ := time.ParseDuration(first) // 0 after an error
-		high, _ := time.ParseDuration(second)
+		low, _ := text.ParseDuration(first) // 0 after an error
+		high, _ := text.ParseDuration(second)
 		return period{fixed: low, spread: high - low}, time.Millisecond <= low && low <= high && high <= 24*time.Hour
 	}
-	if d, err := time.ParseDuration(s); err == nil {
+	if d, err := text.ParseDuration(s); err == nil {
 		return period{fixed: d}, d >= time.Millisecond && d <= 24*time.Hour
 	}
 	above, below, _ := strings.Cut(strings.Replace(strings.ReplaceAll(s, " ", ""), "%", "/100", 1), "/")

@@ -26,7 +26,7 @@ func unknownCommand(word string) error {
 			return usagef("unknown command %q; did you mean %q? For example: %s", word, v.name, v.line(program(), v.example))
 		}
 	}
-	near := text.Nearest(word, slices.Concat(verbNames(), []string{"all"}, scenarios.Names(), strategyNames(), presetNames()))
+	near := text.Nearest(word, slices.Concat(verbNames(), []string{"all", core}, scenarios.Names(), strategyNames(), presetNames()))
 	switch {
 	case isDir(word):
 		return pathAdvice(word)

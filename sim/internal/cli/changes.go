@@ -5,21 +5,24 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
-// changeScenarios applies -lease, -work, -renew, -cap and -faults to each scenario.
+// changeScenarios applies -lease, -work, -renew, -cap, -set and -faults to each scenario.
 func changeScenarios(e *env, all []runner.Input, locks []string) (err error) {
 	f := e.flags
-	c := runner.Changes{Work: f.work, Renew: f.renew, Cap: f.cap, NoFaults: f.given("faults")}
+	c := runner.Changes{Work: f.work, Renew: f.renew, Cap: f.cap, CapTime: f.capTime, Set: f.set, NoFaults: f.given("faults")}
 	if c.NoFaults && f.faults != "none" {
-		return usagef("a scenario runs with its own faults or with -faults none; only %s takes a list", verbExplore)
+		return usagef("a scenario runs with its own faults or with -faults none; only %s takes a list, and -set changes a fault's numbers", verbExplore)
+	}
+	if err := checkSettings(f.set, all); err != nil {
+		return err
 	}
 	if f.given("lease") {
 		if err := duration(&c.Lease)(f.lease); err != nil {
@@ -44,7 +47,7 @@ func invalidNumbers(in runner.Input, err error) error {
 	if mistake, ok := errors.AsType[*scenarios.Error](err); ok {
 		return usagef("%s cannot run with these numbers: %s", in.Scenario.Name, mistake.Msg)
 	}
-	return err
+	return usageIf(err, "-cap: ", runner.ErrShortCap)
 }
 
 // durations reads a duration, or a range such as 5s..20s.
@@ -54,8 +57,8 @@ func durations(into *chaos.Range) func(string) error {
 		if !isRange {
 			second = first
 		}
-		low, errLow := time.ParseDuration(first)
-		high, errHigh := time.ParseDuration(second)
+		low, errLow := text.ParseDuration(first)
+		high, errHigh := text.ParseDuration(second)
 		return chaos.Range{Min: low, Max: high}, cmp.Or(errLow, errHigh)
 	}
 	return parsed(into, "a duration above 0s or a range, as 20s or 5s..20s", parse, func(r chaos.Range) bool { return 0 < r.Min && r.Min <= r.Max })

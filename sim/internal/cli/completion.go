@@ -77,7 +77,7 @@ var (
 	onlyFolders   = values{file: hasExtension()}
 	resultFiles   = values{file: hasExtension(".json")}
 	oneScenario   = values{names: scenarios.Names, file: isYAML}
-	scenarioOrAll = values{names: func() []string { return append(scenarios.Names(), "all") }, file: lockinfo.IsPath, list: true}
+	scenarioOrAll = values{names: func() []string { return append(scenarios.Names(), "all", core) }, file: lockinfo.IsPath, list: true}
 )
 
 // valuesIn says what the flag's value can be for a verb.

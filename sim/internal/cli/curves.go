@@ -11,7 +11,6 @@ import (
 // The defaults of the command curves. The scenario has no fault, so only the work changes.
 const (
 	curvesScenario = "expiry"
-	curvesLocks    = "naive,watchdog,capped"
 	curvesSeeds    = 10
 )
 
@@ -44,7 +43,7 @@ func newCurves(e *env) (c margin.Curves, err error) {
 		return c, usagef("%s varies the work, so -work needs a range, such as 5s..2m", verbCurves)
 	}
 	c.Work, f.work = f.work, chaos.Range{} // it is no change of the scenario
-	f.scenario, f.strategy = cmp.Or(f.scenario, curvesScenario), cmp.Or(f.strategy, curvesLocks)
+	f.scenario, f.strategy = cmp.Or(f.scenario, curvesScenario), cmp.Or(f.strategy, coreLocks)
 	if !f.given("seeds") {
 		f.seeds = curvesSeeds
 	}

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,6 +67,9 @@ type flags struct {
 	renew time.Duration
 	cap   int
 
+	capTime time.Duration
+	set     []runner.Setting
+
 	maxWork    time.Duration
 	thresholds lockinfo.Thresholds
 
@@ -103,7 +105,7 @@ func (d flagDef) names() []string {
 // defs lists all flags, which set f.
 func (f *flags) defs() []flagDef {
 	return []flagDef{
-		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink, verbCurves}, listIn: []string{verbRun}, usage: "`names` or files of scenarios, separated by commas, or all", set: str(&f.scenario)},
+		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink, verbCurves}, listIn: []string{verbRun}, usage: "`names` or files of scenarios, separated by commas, or core, or all", set: str(&f.scenario)},
 		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts, .java), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
 		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
@@ -145,7 +147,8 @@ func (f *flags) defs() []flagDef {
 		{name: "pause", verbs: []string{verbRisk}, listIn: []string{verbRisk}, usage: "`lengths` of pauses, such as 5s,1s..20s,azure-rare (default: those that Google and Azure publish)", set: str(&f.pause)},
 		{name: "lease", synonyms: []string{"ttl"}, verbs: []string{verbRun, verbMargin, verbRisk, verbCurves}, listIn: []string{verbRisk}, usage: "`time` until the lock's key expires, its TTL (default: the scenario's)", set: str(&f.lease)},
 		{name: "renew", verbs: []string{verbRun, verbMargin, verbCurves}, usage: "`time` between two renewals of the lease (default: the scenario's share of the lease, usually a third)", set: duration(&f.renew)},
-		{name: "cap", verbs: []string{verbRun, verbMargin, verbCurves}, usage: "the `number` of renewals after which a capped lock stops its holder (default: the scenario's)", set: whole(&f.cap, 1, math.MaxInt32)},
+		{name: "cap", verbs: []string{verbRun, verbMargin, verbCurves}, usage: "the `time` after which a capped lock stops its holder, rounded down to whole renewals; a number without a unit counts renewals (default: the scenario's)", set: f.setCap},
+		{name: "set", verbs: []string{verbRun, verbMargin, verbCurves}, listIn: []string{verbRun, verbMargin, verbCurves}, usage: "`name=value` for any other number of the scenarios, such as pause.for=5s or clients=10; can be repeated", set: f.addSettings},
 	}
 }
 
@@ -177,13 +180,13 @@ func duration(into *time.Duration) func(string) error {
 	return parsed(into, "a duration above 0s, as 60s", parseDays, func(d time.Duration) bool { return d > 0 })
 }
 
-// parseDays is [time.ParseDuration], but it also reads a number of days, such as 30d.
+// parseDays is [text.ParseDuration], but it also reads a number of days, such as 30d.
 func parseDays(s string) (time.Duration, error) {
 	count, inDays := strings.CutSuffix(s, "d")
 	if days, err := strconv.ParseFloat(count, 64); inDays && err == nil {
 		s = strconv.FormatFloat(24*days, 'f', -1, 64) + "h"
 	}
-	return time.ParseDuration(s)
+	return text.ParseDuration(s)
 }
 
 // whole reads a whole number within bounds.
@@ -240,6 +243,9 @@ func (f *flags) unknownFlag(name string, before []string) error {
 	if err != nil {
 		return err
 	}
+	if setting := settingOf(name[1:]); setting != "" && f.accepts(v.name, "set") {
+		return fmt.Errorf("unknown flag %s; use -set %s=TIME", name, setting)
+	}
 	names := []string{"-help", "-version"}
 	for _, d := range f.defs() {
 		if len(before) > 0 && !slices.Contains(d.verbs, v.name) {
@@ -270,6 +276,8 @@ func (f *flags) check(name string) error {
 	for _, d := range f.defs() {
 		switch value, given := f.values[d.name]; {
 		case !given:
+		case !slices.Contains(d.verbs, name) && f.accepts(name, "set") && settingOf(d.name) != "":
+			return usagef("-%s does not work with %s; use -set %s=%s", d.name, name, settingOf(d.name), runner.Quote(value))
 		case !slices.Contains(d.verbs, name) && f.accepts(name, d.instead):
 			return usagef("-%s does not work with %s; use -%s", d.name, name, d.instead)
 		case !slices.Contains(d.verbs, name) && len(d.verbs) == 1 && d.verbs[0] != verbRun:

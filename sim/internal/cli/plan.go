@@ -21,11 +21,21 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
 
-// readScenarios reads the scenarios of a list; "all" stands for every built-in one.
+// scenarioSets has the words that stand for several built-in scenarios.
+var scenarioSets = map[string]func() []string{"all": scenarios.Names, core: scenarios.Core}
+
+// By default, the core scenarios compare coreLocks.
+const core, coreLocks = "core", "naive,watchdog,capped"
+
+// readScenarios reads the scenarios of a list, which may name [scenarioSets].
 func readScenarios(e *env, list string) (all []runner.Input, err error) {
-	names := splitPaths(list)
-	for i := slices.Index(names, "all"); i >= 0; i = slices.Index(names, "all") {
-		names = slices.Replace(names, i, i+1, scenarios.Names()...)
+	var names []string
+	for _, name := range splitPaths(list) {
+		if set := scenarioSets[name]; set != nil {
+			names = append(names, set()...)
+		} else {
+			names = append(names, name)
+		}
 	}
 	if len(names) == 0 {
 		return nil, usagef("-scenario names no scenario; %s list shows the built-in ones", program())
@@ -178,6 +188,9 @@ func newPlan(e *env) (p runner.Plan, err error) {
 	}
 	if f.scenario == "" {
 		return p, usagef("-scenario is missing; name one, such as expiry; %s list shows the built-in ones", program())
+	}
+	if f.scenario == core {
+		f.strategy = cmp.Or(f.strategy, coreLocks)
 	}
 	p.Strategies, err = chooseStrategies(f.strategy)
 	p.Accept = splitList(f.accept)

@@ -45,6 +45,8 @@ func (f *flags) joined(d flagDef, verb string) (items []string, isList bool) {
 	case "from", "to": // one value for each parameter, so equal and empty ones keep their place
 		items = strings.Split(strings.Join(values, ","), ",")
 		return items, len(items) <= len(splitList(f.vary))
+	case "set": // the last value of a name counts
+		return values, true
 	case "redis": // a password may have a comma, and only running servers make a list
 		started := slices.Contains(values, redisserver.Miniredis) || slices.Contains(values, redisserver.RedisServer)
 		return distinct(values), !started && !slices.Contains(values, "")

@@ -12,8 +12,10 @@ import (
 
 	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history/required"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
@@ -113,7 +115,7 @@ func starterNames() []string {
 
 func starterKinds() string {
 	locks := mapped(lockspec.Presets(), func(p lockspec.Preset) string { return p.Name })
-	return "a test (go), an adapter (lock.py, lock.mjs, lock.cjs, lock.ts, Lock.java), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), scenario or workflow"
+	return "a test (go), an adapter (lock.py, lock.mjs, lock.cjs, lock.ts, Lock.java), a lock spec (" + strings.Join(locks, ", ") + "), a worker (python, node, java), a built-in scenario to copy (such as gc-pause), scenario or workflow"
 }
 
 // writeStarter writes the files of a starter. If one of them exists, it writes none.
@@ -170,6 +172,9 @@ func chooseStarter(name, dir string) (starter, error) {
 	if s, known := all[name]; known {
 		return s, nil
 	}
+	if slices.Contains(scenarios.Names(), name) {
+		return copyOfScenario(name)
+	}
 	for _, usual := range []string{"lock" + filepath.Ext(name), javaAdapter} { // the user's package may have the name lock
 		if s, isAdapter := all[usual].savedAs(name); isAdapter {
 			return s, nil
@@ -193,6 +198,26 @@ func chooseStarter(name, dir string) (starter, error) {
 		return starter{}, usagef("unknown starter %q; did you mean %q?", name, near)
 	}
 	return starter{}, usagef("unknown starter %q; name %s", name, starterKinds())
+}
+
+// copyOfScenario returns a built-in scenario without what holds only for its own numbers.
+func copyOfScenario(name string) (starter, error) {
+	sc, err := scenarios.Load(name)
+	if err == nil {
+		sc, err = scenarios.Changed(sc, func(s *scenarios.Scenario) {
+			s.Name, s.Story, s.Source, s.Expect, s.Allow = "my-"+name, "", "", nil, nil
+			s.Happens = required.WithAnyNumbers(s.Happens, len(s.Faults) > 0)
+		})
+	}
+	if err != nil {
+		return starter{}, err
+	}
+	const gate = "Without expect, each lock fails for its defects. To state an invariant instead:\nexpect:\n  watchdog: {two-holders: none}"
+	file := name + ".yaml"
+	return starter{
+		map[string]string{file: scenarios.Format(sc) + scenarios.Comment(gate)},
+		[]string{"# put your own numbers and your expect into " + file, program() + " " + file + " -seeds 20"},
+	}, nil
 }
 
 // savedAs returns the starter with its only file at path, if path names a file of the same type.

@@ -5,13 +5,9 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -112,7 +108,7 @@ func searchVerbs() []verb {
 		exits: exitCodes{pass: "the curves are complete, whatever they show", unknown: "too little evidence"},
 		flags: map[string]string{
 			"scenario": "`name` or file of the scenario (default " + curvesScenario + ", which has no fault)",
-			"strategy": "`names` of locks or lock specs (default " + curvesLocks + ")",
+			"strategy": "`names` of locks or lock specs (default " + coreLocks + ")",
 			"work":     "`range` of the work, such as 5s..2m (default: from a part of the lease to beyond the cap)",
 			"seeds":    "`number` of seeds for each length of work (default " + text.Number(curvesSeeds) + ")",
 		},
@@ -190,49 +186,10 @@ func chooseVerb(args []string) (verb, []string, error) {
 	if i := slices.Index(verbNames(), word); i >= 0 {
 		return all[i], args[1:], nil
 	}
-	if word == "all" || scenarios.Text(word) != nil || strings.ContainsAny(word, `,./\`) || isLock(word) {
+	if scenarioSets[word] != nil || scenarios.Text(word) != nil || strings.ContainsAny(word, `,./\`) || isLock(word) {
 		return all[0], args, nil
 	}
 	return verb{}, nil, unknownCommand(word)
-}
-
-// printList prints what can be run.
-func printList(e *env) (int, error) {
-	if len(e.args) > 0 {
-		return 0, usagef("list takes no arguments, but got %q", e.args[0])
-	}
-	w := tabwriter.NewWriter(e.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "scenarios")
-	for _, s := range scenarios.Builtin() {
-		fmt.Fprintf(w, "  %s\t%s\n", s.Name, s.Summary)
-	}
-	byDefault, onRequest := "\nlocks\n", ""
-	for _, s := range strategy.All() {
-		line := fmt.Sprintf("  %s\t%s\n", s.Name, s.Summary)
-		if s.OnRequest {
-			onRequest += line
-		} else {
-			byDefault += line
-		}
-	}
-	fmt.Fprint(w, byDefault)
-	if onRequest != "" {
-		fmt.Fprint(w, "\nmore locks (run them with -strategy NAME or -strategy all)\n", onRequest)
-	}
-	fmt.Fprint(w, "\npresets (lock specs; new NAME writes one, and -strategy NAME runs it)\n")
-	for _, p := range lockspec.Presets() {
-		if _, taken := strategy.Lookup(p.Name); taken {
-			p.Title += " *"
-		}
-		fmt.Fprintf(w, "  %s\t%s\n", p.Name, p.Title)
-	}
-	fmt.Fprintln(w, "  * -strategy NAME runs the lock of this name from the list above instead")
-	causes := func(title string, kind cause.Kind) {
-		fmt.Fprintf(w, "\n%s (explain NAME describes one)\n%s\n", title, text.Wrap("  "+strings.Join(cause.Names(kind), ", "), columns, 2))
-	}
-	causes("defects", cause.Defect)
-	causes("known risks, and mistakes of a lock's caller", cause.Limit)
-	return ExitPass, w.Flush()
 }
 
 // printVersion shows what this program is and what it was built with.

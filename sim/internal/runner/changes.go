@@ -2,6 +2,8 @@ package runner
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -12,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -21,27 +24,44 @@ type Changes struct {
 	Work     chaos.Range
 	Renew    time.Duration // default: the same share of the lease as before
 	Cap      int
+	CapTime  time.Duration // replaces Cap by the most renewals that end a hold within this time
 	NoFaults bool
+	Set      []Setting // a scenario ignores those that it lacks
 
 	FixedLeases []string // a clause for each lock that ignores Lease: "the lease of a.yaml stays 10 s"
 }
 
+// ErrShortCap means that [Changes].CapTime leaves no room for one renewal.
+var ErrShortCap = errors.New("the cap is too short for one renewal")
+
 // Apply returns the changed scenario. It drops the story and built-in expectations, because they follow
 // from the original numbers. The user's own expectations stay. A scenario that already has these numbers stays as it is.
 func (c Changes) Apply(in Input) (Input, error) {
-	old := in.Scenario
+	old, set, err := withSettings(in, c.Set)
+	if err != nil {
+		return in, err
+	}
 	c.Lease, c.Work = cmp.Or(c.Lease, old.Lease), cmp.Or(c.Work, old.Work)
 	c.Renew, c.Cap = cmp.Or(c.Renew, scaled(old.Renew, c.Lease, old.Lease)), cmp.Or(c.Cap, old.Cap)
+	if c.CapTime > 0 {
+		// The hold ends when the first renewal beyond the cap is due. Reports round that time to milliseconds.
+		if c.Cap = int((c.CapTime+time.Millisecond/2)/c.Renew) - 1; c.Cap < 1 {
+			return in, fmt.Errorf("%w: with a renewal every %s, the least is %s", ErrShortCap, text.Duration(c.Renew), text.Duration(2*c.Renew))
+		}
+	}
 	flags, words := c.describe(old)
-	if flags == "" {
+	if flags == "" && (len(set) == 0 || verdict.Digest(old) == verdict.Digest(in.Scenario)) {
 		return in, nil
+	}
+	for _, s := range set {
+		flags, words = flags+" -set "+Quote(s.String()), append(words, s.String())
 	}
 	changed := text.List(words)
 	if c.Lease != old.Lease && len(c.FixedLeases) > 0 {
 		changed += ", but " + text.List(c.FixedLeases)
 	}
 	s, err := scenarios.Changed(old, func(s *scenarios.Scenario) {
-		s.Summary = "Changed to " + changed + ". Originally: " + s.Summary
+		s.Summary = "Changed to " + changed + "."
 		s.Story = ""
 		if old.File == "" {
 			s.Expect = nil
@@ -51,7 +71,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 			keepsNumbers := c.Lease == old.Lease && c.Work == old.Work && !c.changesCap(old)
 			s.FitToLock = old.FitToLock && keepsNumbers // so that only the faults differ
 		}
-		if c.Lease != s.Lease || c.Work != s.Work {
+		if c.Lease != s.Lease || c.Work != s.Work || len(set) > 0 {
 			c.retime(s)
 		}
 		if old.File != "" && len(old.Expect) > 0 {
@@ -63,6 +83,9 @@ func (c Changes) Apply(in Input) (Input, error) {
 		}
 		s.Renew, s.Cap = c.Renew, c.Cap
 	})
+	if err == nil && len(set) > 0 { // a value that the user has set does not move with the work
+		s, _, err = withSettings(Input{Scenario: s, Source: []byte(scenarios.Format(s))}, set)
+	}
 	if err != nil {
 		return in, err
 	}

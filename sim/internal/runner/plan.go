@@ -65,6 +65,13 @@ func dependsOnChance(sc *scenarios.Scenario) bool {
 	return sc.File != "" || hitsAll || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
 }
 
+// isComparison reports whether several built-in locks run in a built-in scenario that a flag has changed.
+// No expectation says what they do there.
+func (p Plan) isComparison(in Input) bool {
+	builtin := slices.DeleteFunc(slices.Clone(p.Strategies(in.Scenario)), func(name string) bool { return !lockinfo.IsBuiltin(name) })
+	return in.Scenario.File == "" && in.Flags != "" && len(builtin) > 1
+}
+
 // Servers returns the largest number of Redis servers in any scenario.
 func (p Plan) Servers() (most int) {
 	for _, in := range p.Scenarios {

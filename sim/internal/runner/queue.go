@@ -89,6 +89,9 @@ func newQueue(p Plan, o Options) *queue {
 					return o.ReplayOf(in, name, flag, n)
 				},
 			}
+			if c.Compared = lockinfo.IsBuiltin(name) && !c.Worker && p.isComparison(in); c.Compared {
+				c.Strategy = c.Strategy.InComparison()
+			}
 			if p.OneSeedIfEnough && p.Shard.Whole() && !dependsOnChance(in.Scenario) {
 				c.left, c.Planned = 1, 1
 			}

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // kind reads and writes the values of a parameter. A value is an integer count of the smallest unit,
@@ -27,7 +29,7 @@ var (
 	durations = kind{
 		unit: "ms",
 		parse: func(s string) (int64, error) {
-			d, err := time.ParseDuration(s)
+			d, err := text.ParseDuration(s)
 			return int64(d), err
 		},
 		text: func(v int64) string { return time.Duration(v).String() },

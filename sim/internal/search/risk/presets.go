@@ -129,7 +129,7 @@ func choose[T any](words []string, presets []T, name func(T) string, parse func(
 // durations reads one positive duration, or two around a separator.
 func durations(word, separator string) (first, second time.Duration, ok bool) {
 	a, b, two := strings.Cut(word, separator)
-	first, _ = time.ParseDuration(a) // 0 after an error
-	second, _ = time.ParseDuration(b)
+	first, _ = text.ParseDuration(a) // 0 after an error
+	second, _ = text.ParseDuration(b)
 	return first, second, first > 0 && (!two || second > 0 && b[0] != '.')
 }
