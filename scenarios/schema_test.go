@@ -27,7 +27,7 @@ const schemaFile = "schema.json"
 type object = map[string]any
 
 // oneDuration is what time.ParseDuration reads.
-const oneDuration = `([+-]?([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+|0)`
+const oneDuration = `([+-]?([0-9]+(\.[0-9]+)? ?(ns|us|µs|ms|s|m|min|h) ?)+|0)`
 
 func described(doc string, schema object) object {
 	schema["description"] = doc

@@ -275,8 +275,12 @@ func (c *Cell) numbersExplainMiss() bool {
 	if sc.File != "" || len(sc.Expect) > 0 || c.Worker {
 		return false
 	}
-	stopsAtCap := c.Strategy.Name == "capped" && int(sc.Work.Max/sc.Renew) > sc.Cap && c.Aborted > 0 && c.Finished == 0
-	return stopsAtCap || c.Compared && len(sc.Faults) == 0 && c.NotApplicable.Runs == 0 && c.Finished > 0
+	if c.Finished > 0 {
+		return c.Compared && len(sc.Faults) == 0 && c.NotApplicable.Runs == 0
+	}
+	exceedsCap := c.Strategy.Name == "capped" && int(sc.Work.Max/sc.Renew) > sc.Cap
+	exceedsFixedCap := c.Strategy.Name == "published/capped" && c.Compared && c.Missing.Code == required.NoWork
+	return c.Aborted > 0 && (exceedsCap || exceedsFixedCap)
 }
 
 func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) results.Mismatch {

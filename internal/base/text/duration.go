@@ -24,12 +24,15 @@ func Duration(d time.Duration) string {
 	return short(d)
 }
 
-// spaceAtUnit matches a space before or after a unit, but not between two digits.
-var spaceAtUnit = regexp.MustCompile(` ?([a-zµ]+) ?`)
+// amount matches a number and its unit, with the spaces that [Duration] writes.
+var amount = regexp.MustCompile(` ?([0-9.]+) ?(?:(m)in\b|([a-zµ]+))`)
 
 // ParseDuration is [time.ParseDuration], but it also reads what [Duration] writes, such as "10 s" and "1 h 5 min".
 func ParseDuration(s string) (time.Duration, error) {
-	return time.ParseDuration(strings.NewReplacer("min", "m", "−", "-").Replace(spaceAtUnit.ReplaceAllString(s, "$1")))
+	if amount.ReplaceAllString(strings.TrimLeft(s, "+-−"), "") == "" {
+		s = amount.ReplaceAllString(s, "$1$2$3")
+	}
+	return time.ParseDuration(strings.Replace(s, "−", "-", 1))
 }
 
 // short formats a duration in one unit. It rounds before it chooses the unit:

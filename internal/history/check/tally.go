@@ -167,7 +167,7 @@ func (t *tally) falseAlarm(e *attempt.Event) {
 	if t.closing[history.Process(e.Client)] { // a closed lock cannot keep its lease, so it must stop its holder
 		return
 	}
-	if e.Attempt.ReachedCap(st.Header.Cap) {
+	if e.ReportsCap() || e.Attempt.ReachedCap(st.Header.Cap) {
 		return
 	}
 	early := e.At-c.Locked.At < st.Header.Lease/2 && (st.Expires == 0 || st.Expires-e.At > st.Header.Lease/2)

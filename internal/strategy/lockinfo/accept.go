@@ -43,8 +43,18 @@ var (
 	like = map[string][]string{"naive": likeNaive, "token": likeToken, "watchdog": likeWatchdog, "capped": likeWatchdog}
 )
 
-// published lists the further defects of the locks that keep an article's mistakes.
-var published = map[string][]string{}
+// published lists the defects of the locks that keep an article's mistakes.
+var published = map[string][]string{
+	"published/capped": slices.Concat(likeWatchdog, []string{
+		"acquire-not-idempotent", "early-release", "release-hides-loss", "release-leaves-key", "release-not-retried",
+		"renewal-result-ignored", "unchecked-release", "unchecked-renewal",
+	}),
+	"published/queue": {"check-then-delete", "key-leak", "no-expiry", "release-leaves-key", "release-not-retried", "reused-token"},
+	"published/redisson-2.2.12": slices.Concat(likeWatchdog, []string{
+		"acquire-not-idempotent", "loss-not-reported", "release-hides-loss", "release-leaves-key", "release-not-retried",
+		"renewal-stops", "renews-after-release", "reused-token", "unchecked-renewal",
+	}),
+}
 
 // InComparison returns a built-in lock that accepts the defects which belong to its design.
 func (l Lock) InComparison() Lock {
