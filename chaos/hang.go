@@ -10,7 +10,7 @@ var hangSpec = Spec{
 	Target:  true,
 	Lasts:   true,
 	New:     func(Args) (Fault, error) { return hang{}, nil },
-	Text:    func(Args) string { return "hangs the section of {client}, deaf to everything," },
+	Text:    func(Args) string { return "hangs the work of {client}, but not its renewals," },
 }
 
 type hang struct{}

@@ -20,10 +20,7 @@ func Describe(p Plan, a Args) string {
 func (p *Plan) DescribeFor(server string) string {
 	whom, who := names(*p)
 	var b strings.Builder
-	b.WriteString(fill(p.Spec.Text(p.Args), whom, server))
-	if p.Spec.Lasts {
-		b.WriteString(" for " + p.For.String())
-	}
+	b.WriteString(p.action(whom, server))
 	if p.Until != "" {
 		b.WriteString(" at most (until " + untilText(*p, server) + ")")
 	}
@@ -40,6 +37,30 @@ func (p *Plan) DescribeFor(server string) string {
 		b.WriteString(", " + p.After.String() + " after " + when)
 	}
 	return b.String() + ", " + often(*p)
+}
+
+// Action says what the fault does and for how long, but not when: "stops the whole process of a client for 40 s".
+func (p *Plan) Action(server string) string {
+	whom, _ := names(*p)
+	if p.Client == "any" {
+		whom = "a client"
+	}
+	said := p.action(whom, server)
+	if p.Until != "" {
+		said += " at most"
+	}
+	if servers := p.Server.String(); servers != "" {
+		said += ", at " + servers
+	}
+	return said
+}
+
+func (p *Plan) action(whom, server string) string {
+	said := fill(p.Spec.Text(p.Args), whom, server)
+	if p.Spec.Lasts {
+		said += " for " + p.For.String()
+	}
+	return said
 }
 
 func fill(template, client, server string) string {

@@ -45,7 +45,7 @@ func TestDescribe(t *testing.T) {
 		{"pause", chaos.Plan{Client: "all", For: seconds(40, 40), On: "entered"}, chaos.Args{},
 			"stops the whole process of every client for 40 s, as soon as a client entered, the first time"},
 		{"hang", chaos.Plan{Client: "A", For: seconds(600, 600), On: "entered", Nth: 2}, chaos.Args{},
-			"hangs the section of client A, deaf to everything, for 10 min, as soon as it entered, the 2nd time"},
+			"hangs the work of client A, but not its renewals, for 10 min, as soon as it entered, the 2nd time"},
 		{"crash", chaos.Plan{Client: "any", At: at(0)}, chaos.Args{},
 			"kills the process of a client drawn from the seed, 0 s into the run"},
 		{"partition", chaos.Plan{Client: "any", For: seconds(30, 40), On: "renewed", Every: 1}, words("direction", "downstream", "mode", "drop"),

@@ -37,7 +37,7 @@ func ExampleRead() {
 	// Output:
 	// naive pass 310
 	// watchdog pass 0
-	// 1 of 2 locks is broken; the test passes
+	// Comparison: two holders with naive, no violation with watchdog
 	// expiry: The work outlives the lease.
 	// lease 30 s
 	//                                                 two     lost  sections  rolled     extra

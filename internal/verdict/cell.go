@@ -366,6 +366,7 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	usesRedis := slices.ContainsFunc(locks, func(l lockinfo.Lock) bool { return !l.OwnServer })
 	for _, f := range sc.Faults {
 		s.Faults = append(s.Faults, f.DescribeFor(history.ServerName(!usesRedis)))
+		s.FaultActions = append(s.FaultActions, f.Action(history.ServerName(!usesRedis)))
 	}
 	return s
 }

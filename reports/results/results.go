@@ -106,6 +106,8 @@ type Scenario struct {
 
 	SeveralKeys bool `json:"several_keys,omitempty"` // each section takes more than one key; absent before version 8
 
+	FaultActions []string `json:"fault_actions,omitempty"` // Faults without their triggers; absent before version 10
+
 	// These are set only for a scenario file.
 	NotChosen     []string `json:"not_chosen,omitempty"`      // the locks that its expect names, but that did not run
 	FaultsMayMiss bool     `json:"faults_may_miss,omitempty"` // it has faults, and requires no event

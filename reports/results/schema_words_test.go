@@ -24,6 +24,7 @@ var described = map[string]string{
 	"Baseline.notes":           "other differences, which may explain the changes",
 	"Baseline.known_defects":   "for each lock, the names of the open defects that the baseline has too",
 	"Scenario.not_chosen":      "the locks that the expect of a scenario file names, but that did not run",
+	"Scenario.fault_actions":   "what each fault does and for how long, without its trigger",
 	"Scenario.faults_may_miss": "the scenario file has faults, and no happens",
 	"Strategy.compared":        "built-in locks were compared in a built-in scenario with other numbers, so the defects of this one's design fail nothing",
 	"Strategy.named":           "the scenario's expect names this lock, and so decides its verdict; absent before version 10",

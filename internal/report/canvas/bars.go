@@ -2,7 +2,6 @@ package canvas
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 )
 
@@ -21,7 +20,6 @@ type Bars struct {
 type Bar struct {
 	Y     float64 // its middle, from the top of the plotting area
 	Value float64 // from 0 to Max
-	Pale  float64 // the part of Value, from 0, that is drawn in the paint [Rule]
 	Fill  Paint   // zero for the chart's
 	Label string
 	Style Style
@@ -43,21 +41,13 @@ func (b Bars) Label(bar Bar) Text {
 	return Text{b.X + b.W*bar.Value/b.Max + 5, b.Y + bar.Y + 0.35*bar.Style.Size, bar.Label, bar.Style}
 }
 
-// Part is a bar of one colour that begins at 0.
-type Part struct {
-	Value float64
-	Fill  Paint
-}
-
-// Parts returns what to draw for a bar. A later part covers an earlier one.
-func (b Bars) Parts(bar Bar) []Part {
-	return slices.DeleteFunc([]Part{{bar.Value, cmp.Or(bar.Fill, b.Fill)}, {bar.Pale, Rule}}, func(p Part) bool { return p.Value <= 0 })
-}
+// FillOf returns the paint of a bar.
+func (b Bars) FillOf(bar Bar) Paint { return cmp.Or(bar.Fill, b.Fill) }
 
 func (b Bars) svg(out *strings.Builder) {
 	for _, bar := range b.Bars {
-		for _, part := range b.Parts(bar) {
-			Rect{b.X, b.Y + bar.Y - b.Thickness/2, b.W * part.Value / b.Max, b.Thickness, part.Fill}.svg(out)
+		if bar.Value > 0 {
+			Rect{b.X, b.Y + bar.Y - b.Thickness/2, b.W * bar.Value / b.Max, b.Thickness, b.FillOf(bar)}.svg(out)
 		}
 		b.Label(bar).svg(out)
 	}

@@ -71,6 +71,8 @@ var templates = sync.OnceValue(func() *template.Template {
 		"quantity":       quantity,
 		"lead":           wording.LeadSign,
 		"thousands":      text.Number,
+		"scenarioText":   wording.ScenarioText,
+		"tradeOffs":      wording.TradeOffsOf,
 		"trimDot":        func(s string) string { return strings.TrimSuffix(s, ".") },
 		"unjudged":       wording.UnjudgedText,
 		"unknownText":    wording.UnknownText,

@@ -13,16 +13,15 @@ import (
 
 // countNotes explains the marks that the rows of a few scenarios have.
 func countNotes(r results.Results) (notes []string) {
-	var faultFree, lucky bool
-	for sc, s := range wording.Cells(r) {
-		lucky = lucky || wording.SavedByTiming(s)
-		faultFree = faultFree || slices.ContainsFunc(measures, func(m measure) bool { return m.bar(sc, s, 0, 0, false).Pale > 0 })
+	faultFree := false
+	for _, s := range wording.Cells(r) {
+		faultFree = faultFree || slices.ContainsFunc(measures, func(m measure) bool { _, found := m.faultFree(s); return found })
 	}
 	if faultFree {
-		notes = append(notes, "Light grey bar and number in brackets: the count in the same runs without the fault. The fault added only the rest.")
+		notes = append(notes, "In brackets: the count in the same runs without the fault. If it is as high or higher, the fault added none.")
 	}
-	if lucky {
-		notes = append(notes, byTiming+": "+wording.TimingNote+". Other lengths of work or pause can lose updates.")
+	for _, by := range wording.Safeguards(r.Scenarios) {
+		notes = append(notes, savedLabel(by)+": "+by.Note()+".")
 	}
 	return notes
 }
@@ -50,6 +49,7 @@ func Counts(r results.Results) *Picture {
 	p.Notes = []string{scaleNote(chart.scenarios)}
 	if len(r.Scenarios) <= results.FewScenarios {
 		p.Notes = append(p.Notes, countNotes(r)...)
+		p.Notes = slices.Concat(wording.Map(wording.WorkNotes(r), func(note string) string { return sentence(text.Capital(note)) }), p.Notes)
 	}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
 		p.Subtitle = sentence(text.Capital(wording.Settings(sc))) + " " + p.Subtitle
@@ -65,10 +65,16 @@ func Violations(r results.Results) *Picture {
 	if p == nil {
 		return nil
 	}
-	p.Notes = slices.Insert(p.Notes, 0, "Counts are sums over all runs. A client that joins two holders counts twice.")
+	p.Notes = append(p.Notes, "Counts are sums over all runs. Each overlapping pair of holders counts once.")
 	parts := []func(*canvas.Canvas, float64) float64{lockLegend(wording.Totals(r).Strategies).draw, p.draw}
+	if all := wording.TradeOffsOf(r); all != nil {
+		parts = slices.Insert(parts, 1, tradeOffs(*all).draw)
+	}
+	if tie := wording.TieText(r); tie != "" {
+		p.Notes = slices.Insert(p.Notes, 0, sentence(text.Capital(tie)))
+	}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
-		p.Subtitle = strings.TrimSpace(sentence(sc.Summary) + " " + p.Subtitle)
+		p.Subtitle = strings.TrimSpace(sentence(wording.ScenarioText(sc)) + " " + p.Subtitle)
 		p.Notes = append(p.Notes, untestedNotes(sc)...)
 	}
 	if len(r.Scenarios) > results.FewScenarios {
@@ -141,6 +147,23 @@ func (l lockLegend) draw(c *canvas.Canvas, width float64) (y float64) {
 	return y
 }
 
+// tradeOffs says what each lock gains and costs.
+type tradeOffs wording.TradeOffs
+
+func (t tradeOffs) draw(c *canvas.Canvas, width float64) float64 {
+	c.Line(0, -6, width, -6, 1, canvas.Rule)
+	y := c.Paragraph(0, 2, width, t.Title, canvas.Bold(16, canvas.Ink))
+	left := 12 + slices.Max(wording.Map(t.Locks, func(lock wording.TradeOff) float64 { return nameStyle.Width(lock.Lock) }))
+	for _, lock := range t.Locks {
+		c.Paragraph(0, y+4, left, lock.Lock, nameStyle)
+		y = c.Paragraph(left, y+4, width-left, lock.Gain, canvas.Sans(14, canvas.Ink))
+		y = c.Paragraph(left, y, width-left, lock.Cost, canvas.Sans(14, canvas.Ink))
+	}
+	y = c.Paragraph(0, y+6, width, t.Choice, nameStyle) + 10
+	c.Line(0, y, width, y, 1, canvas.Rule)
+	return y
+}
+
 // comparison has a group of rows for each scenario, a row for each lock, and a panel for each measure.
 type comparison struct {
 	scenarios []results.Scenario
@@ -154,12 +177,9 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 	if narrow {
 		rowHeight, size = 23, 11
 	} else if v.explained {
-		names = 0.28 * width
+		names = 0.29 * width
 	}
-	left := names
-	for _, s := range wording.Cells(results.Results{Scenarios: v.scenarios}) {
-		left = max(left, names+min(labelStyle.Width(s.Name), width/5)+12)
-	}
+	left := names + v.nameColumn(width, size, narrow)
 	step := (width - left) / float64(len(measures))
 	headingWidth := step - 16
 	if narrow { // or "unfinished" breaks beside a long name
@@ -179,8 +199,12 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 			y, beside = v.describe(c, sc, y, names, width)
 		}
 		for _, s := range sc.Strategies {
+			if left == names {
+				y = c.Paragraph(names, y+2, width-names, s.Name, labelStyle)
+			} else {
+				c.Text(names, y+rowHeight/2, s.Name, labelStyle)
+			}
 			middle := y + rowHeight/2
-			c.Text(names, middle, labelStyle.Fit(s.Name, left-names-10), labelStyle)
 			if narrow {
 				middle += 8
 			}
@@ -205,6 +229,23 @@ func (v comparison) draw(c *canvas.Canvas, width float64) (y float64) {
 	return y + 2
 }
 
+// nameColumn returns the width of the column of the locks' names. It returns 0 if that column
+// would leave too little room for the labels, so that each name stands above its bars.
+func (v comparison) nameColumn(width, size float64, narrow bool) float64 {
+	var column, label float64
+	for sc, s := range wording.Cells(results.Results{Scenarios: v.scenarios}) {
+		column = max(column, labelStyle.Width(s.Name)+12)
+		for _, m := range measures {
+			b := m.bar(sc, s, 0, size, narrow)
+			label = max(label, b.Style.Width(b.Label)+4)
+		}
+	}
+	if column > width/5+12 || column+label*float64(len(measures)) > width {
+		return 0
+	}
+	return column
+}
+
 // heading writes the title of a panel and returns its lower edge.
 func (m measure) heading(c *canvas.Canvas, x, width, size float64) float64 {
 	y := c.Paragraph(x, 0, width, m.title, canvas.Bold(size+1, canvas.Ink))
@@ -217,7 +258,8 @@ func (v comparison) describe(c *canvas.Canvas, sc results.Scenario, y, left, wid
 	room := cmp.Or(left, width) - 18
 	end = c.Paragraph(0, y, room, sc.Name, nameStyle)
 	end = c.Paragraph(0, end+1, room, sc.Summary, noteStyle)
-	end = c.Paragraph(0, end+2, room, wording.Settings(sc), canvas.Sans(12, canvas.Ink))
+	end = c.Paragraph(0, end+2, room, wording.FaultText(sc), canvas.Sans(12, canvas.Ink))
+	end = c.Paragraph(0, end, room, wording.Settings(sc), canvas.Sans(12, canvas.Ink))
 	if left == 0 {
 		y = end
 	}

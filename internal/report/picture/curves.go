@@ -49,10 +49,8 @@ func (v curves) draw(c *canvas.Canvas, width float64) (y float64) {
 	for _, l := range v.Locks {
 		c.Line(0, y+8, width, y+8, 1, canvas.Rule)
 		top, beside := v.explain(c, l, y+14, left, width, narrow)
-		top += 2 * labelHeight // for the marks
-		if narrow {
-			top += labelHeight
-		}
+		_, marks := v.marks(l.Name, scale{0, v.longest, 0, step - panelGap})
+		top += float64(len(marks.ends))*labelHeight + 9
 		counts := scale{0, v.most, top + height, top}
 		for _, t := range ticks(0, v.most, 3) {
 			c.Text(left-7, counts.at(t.value), t.label, noteStyle.Right())
@@ -87,7 +85,7 @@ func (v curves) explain(c *canvas.Canvas, l results.Curve, y, left, width float6
 		y = end
 	}
 	lesson := sentence(text.Capital(wording.CurveLesson(l)))
-	return c.Paragraph(left, y, width-left, lesson, canvas.Bold(13, canvas.Ink)) - 8, end
+	return c.Paragraph(left, y, width-left, lesson, canvas.Bold(13, canvas.Ink)), end
 }
 
 // panel draws one curve with its axis, and marks the lease and a capped lock's cap. It returns its lower edge.
@@ -97,10 +95,21 @@ func (v curves) panel(c *canvas.Canvas, lock string, curve canvas.Curve, counts 
 		c.Line(work.left, counts.at(t.value), work.right, counts.at(t.value), 1, canvas.Rule)
 	}
 	bottom := work.axis(c, curve.Y+curve.H, unit{1000, " s"})
-	labels := labelRows{left: work.left, right: work.right}
+	places, labels := v.marks(lock, work)
+	for _, x := range places {
+		c.Line(x, curve.Y-2, x, curve.Y+curve.H, 1, canvas.Fault)
+	}
+	c.Curve(curve)
+	labels.draw(c, curve.Y-float64(len(labels.ends))*labelHeight-3)
+	return bottom
+}
+
+// marks places the lease and a capped lock's cap on the axis of the work.
+func (v curves) marks(lock string, work scale) (places []float64, labels labelRows) {
+	labels = labelRows{left: work.left, right: work.right}
 	mark := func(ms float64, label string) {
 		if ms <= v.longest {
-			c.Line(work.at(ms), curve.Y-2, work.at(ms), curve.Y+curve.H, 1, canvas.Fault)
+			places = append(places, work.at(ms))
 			labels.add(work.at(ms), label, canvas.Sans(12, canvas.Fault))
 		}
 	}
@@ -108,7 +117,5 @@ func (v curves) panel(c *canvas.Canvas, lock string, curve canvas.Curve, counts 
 	if lock == wording.Capped {
 		mark(wording.CapMillis(v.Cap, v.RenewMS), "cap")
 	}
-	c.Curve(curve)
-	labels.draw(c, curve.Y-float64(len(labels.ends))*labelHeight-3)
-	return bottom
+	return places, labels
 }

@@ -29,7 +29,7 @@ func Damage(sc results.Scenario, s results.Strategy, e *evidence.Run) *Picture {
 	}
 	return &Picture{
 		Title:    damageTitle(e),
-		Subtitle: "Scenario " + sc.Name + ", lock " + s.Name + ". " + sc.Summary,
+		Subtitle: "Scenario " + sc.Name + ", lock " + s.Name + ". " + wording.ScenarioText(sc),
 		Notes:    []string{lock, "Damage: " + sentence(e.Damage.Text), Advice(s)},
 		Command:  e.Replay,
 		draw:     w.draw,

@@ -2,6 +2,7 @@ package picture
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -14,8 +15,8 @@ type measure struct {
 	fill           canvas.Paint
 	of             func(results.Strategy) wording.Figure
 	kind           quantity
-	byTiming       func(results.Strategy) bool         // reports whether a count of 0 is luck; may be nil
-	paint          func(results.Strategy) canvas.Paint // replaces fill; may be nil
+	savedBy        func(results.Strategy) wording.Safeguard // explains a count of 0; may be nil
+	paint          func(results.Strategy) canvas.Paint      // replaces fill; may be nil
 }
 
 // quantity decides what a full bar stands for. The largest value alone never does, because it
@@ -31,13 +32,13 @@ const (
 // measures are the harm that a lock allows, then its cost.
 var measures = []measure{
 	{title: "Two holders", meaning: "violations of mutual exclusion", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
-	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, byTiming: wording.SavedByTiming},
+	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, savedBy: wording.SavedBy},
 	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
 	{title: "Cost: locked out", meaning: "longest time without a new holder, minus normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
 }
 
-// byTiming labels a count of lost updates that may mislead; see [wording.SavedByTiming].
-const byTiming = "0, by timing"
+// savedLabel labels a count of 0 lost updates that may mislead.
+func savedLabel(by wording.Safeguard) string { return "0, by " + string(by) }
 
 // figure returns a lock's figure. A scenario that did not run has none.
 func (m measure) figure(s results.Strategy) wording.Figure {
@@ -73,7 +74,7 @@ func fullLockOut(scenarios []results.Scenario) float64 {
 }
 
 func isBriefLockOut(sc results.Scenario, s results.Strategy) bool {
-	return wording.LockOut(s).Value <= sc.LeaseMS/10
+	return wording.IsBrief(sc, wording.LockOut(s).Value)
 }
 
 // scaleNote says what the lengths of the bars mean.
@@ -95,15 +96,23 @@ func (m measure) plainBar(sc results.Scenario, s results.Strategy, y, size float
 	return b
 }
 
-// bar returns a lock's bar, with the part of it that the faults did not cause. A lock-out has no
-// such part, because it leaves out normal work itself.
+// faultFree returns a lock's figure in the same runs without the faults. A lock-out has none,
+// because it leaves out normal work itself.
+func (m measure) faultFree(s results.Strategy) (wording.Figure, bool) {
+	f, found := wording.FaultFreeCount(s, m.of)
+	return f, found && m.kind != duration
+}
+
+// bar is [measure.plainBar] with a label that explains the figure. Harm keeps its colour even if
+// the faults did not cause it, or the lock that needs no fault to break would look harmless.
 func (m measure) bar(sc results.Scenario, s results.Strategy, y, size float64, short bool) canvas.Bar {
 	b := m.plainBar(sc, s, y, size, short)
-	if calm, found := wording.FaultFreeCount(s, m.of); found && m.kind != duration {
-		b.Pale, b.Label = min(m.length(s, calm.Value), b.Value), b.Label+" ("+figureLabel(calm, short)+")"
+	if calm, found := m.faultFree(s); found {
+		part, _, _ := strings.Cut(figureLabel(calm, short), " of ") // a second total would reach the next panel
+		b.Label += " (" + part + ")"
 	}
-	if m.byTiming != nil && m.byTiming(s) {
-		b.Label, b.Style.Fill = byTiming, canvas.Harm
+	if m.savedBy != nil && m.savedBy(s) != "" {
+		b.Label, b.Style.Fill = savedLabel(m.savedBy(s)), canvas.Ink
 	}
 	return b
 }

@@ -18,12 +18,12 @@ func (p painter) bars(b canvas.Bars) error {
 	for _, bar := range b.Bars {
 		p.text(b.Label(bar))
 		// A plotter spaces its bars evenly, but groups of rows have gaps between them.
-		for _, part := range b.Parts(bar) {
-			one, err := plotter.NewBarChart(plotter.Values{part.Value}, vg.Length(b.Thickness))
+		if bar.Value > 0 {
+			one, err := plotter.NewBarChart(plotter.Values{bar.Value}, vg.Length(b.Thickness))
 			if err != nil {
 				return err
 			}
-			one.Horizontal, one.XMin, one.Color, one.LineStyle.Width = true, -bar.Y, rgba(part.Fill), 0
+			one.Horizontal, one.XMin, one.Color, one.LineStyle.Width = true, -bar.Y, rgba(b.FillOf(bar)), 0
 			chart.Add(one)
 		}
 	}

@@ -31,32 +31,29 @@ func (t *printer) countsRow(indent string, s results.Strategy, result string) []
 		}
 		return t.paint(harmTones[h], f.Text)
 	}
-	lost := count(wording.LostUpdates, check.WrongData)
-	if wording.SavedByTiming(s) {
-		lost = byTiming
-	}
+	lost := safeguardMarks[wording.SavedBy(s)] + count(wording.LostUpdates, check.WrongData)
 	return []string{
 		indent + text.OneLine(s.Name), result, count(wording.Overlaps, check.TwoInside), lost,
 		wording.Finished(s).Text, wording.RolledBack(s).Text, wording.LockOut(s).Text,
 	}
 }
 
-// byTiming stands for a count of lost updates that may mislead; see [wording.SavedByTiming].
-const byTiming = "*0"
+// safeguardMarks stand before a count of 0 lost updates that may mislead.
+var safeguardMarks = map[wording.Safeguard]string{wording.Rollback: "*", wording.Timing: "**"}
 
 // countsLegend explains the marks in the rows of [printer.countsRow].
 func (t *printer) countsLegend(scenarios ...results.Scenario) {
-	var faultFree, lucky bool
+	var faultFree bool
 	for _, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
 		_, overlaps := wording.FaultFreeCount(s, wording.Overlaps)
 		_, lost := wording.FaultFreeCount(s, wording.LostUpdates)
-		faultFree, lucky = faultFree || overlaps || lost, lucky || wording.SavedByTiming(s)
+		faultFree = faultFree || overlaps || lost
 	}
 	if faultFree {
 		t.line(t.dim("(N): the count in the same runs without the fault"))
 	}
-	if lucky {
-		t.line(t.dim(byTiming + ": " + wording.TimingNote))
+	for _, by := range wording.Safeguards(scenarios) {
+		t.line(t.dim(safeguardMarks[by] + "0: " + by.Note()))
 	}
 }
 
@@ -81,8 +78,10 @@ func (t *printer) locks(sc results.Scenario) {
 	}
 	t.table(grid)
 	t.countsLegend(sc)
+	t.workNotes(sc)
 	t.jobCounts(sc)
-	for _, remark := range wording.Remarks(sc, staleOnly) {
+	lockOut := func(s results.Strategy) string { return wording.LockOutText(sc, s) }
+	for _, remark := range slices.Concat(wording.Remarks(sc, staleOnly), wording.Remarks(sc, lockOut)) {
 		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
 	}
 	for _, remark := range wording.Remarks(sc, func(s results.Strategy) string { return s.NotApplicable }) {
@@ -112,13 +111,16 @@ func staleOnly(s results.Strategy) string {
 func (t *printer) counts(r results.Results) {
 	grid := t.countsTable()
 	grid.spans = map[int]string{}
-	title := func(name, settings string) {
-		grid.spans[len(grid.rows)] = strings.TrimSpace(t.strong(name) + gap + t.dim(settings))
+	title := func(line string) {
+		grid.spans[len(grid.rows)] = line
 		grid.rows = append(grid.rows, make([]string, len(grid.rows[0])))
 	}
 	if len(r.Scenarios) <= results.FewScenarios {
 		for _, sc := range r.Scenarios {
-			title(sc.Name, wording.Settings(sc))
+			title(strings.TrimSpace(t.strong(sc.Name) + gap + t.dim(wording.Settings(sc))))
+			if fault := wording.FaultText(sc); fault != "" {
+				title(gap + t.dim(fault))
+			}
 			for _, s := range sc.Strategies {
 				result := t.result(s)
 				if wording.Idle(s) {
@@ -128,7 +130,7 @@ func (t *printer) counts(r results.Results) {
 			}
 		}
 	}
-	title("total", "")
+	title(t.strong("total"))
 	for _, s := range wording.Totals(r).Strategies {
 		grid.rows = append(grid.rows, t.countsRow(gap, s, ""))
 	}
@@ -136,8 +138,33 @@ func (t *printer) counts(r results.Results) {
 	t.jobCounts(wording.Totals(r))
 	if len(r.Scenarios) <= results.FewScenarios {
 		t.countsLegend(r.Scenarios...)
+		t.workNotes(r.Scenarios...)
 		t.gap()
 	}
+}
+
+func (t *printer) workNotes(scenarios ...results.Scenario) {
+	for _, note := range wording.WorkNotes(results.Results{Scenarios: scenarios}) {
+		t.line(text.OneLine(text.Capital(note)), ".")
+	}
+}
+
+// tradeOffs writes what each lock of a comparison gains and costs.
+func (t *printer) tradeOffs(r results.Results) {
+	all := wording.TradeOffsOf(r)
+	if all == nil {
+		return
+	}
+	t.line(t.strong(all.Title))
+	width := slices.Max(wording.Map(wording.StrategyNames(r), text.Width))
+	for _, lock := range all.Locks {
+		t.hang(gap+pad(t.strong(lock.Lock), width)+gap, text.OneLine(lock.Gain))
+		t.hang(gap+pad("", width)+gap, text.OneLine(lock.Cost))
+	}
+	if all.Choice != "" {
+		t.line(all.Choice)
+	}
+	t.gap()
 }
 
 // idle follows the "ok" of a lock that finished no section.

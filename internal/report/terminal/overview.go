@@ -16,6 +16,7 @@ func (t *printer) overview(r results.Results) {
 	t.gap()
 	if t.showsCounts(r) {
 		t.counts(r)
+		t.tradeOffs(r)
 	}
 	many := len(r.Scenarios) > results.FewScenarios
 	if many && len(locks) > 1 {

@@ -21,6 +21,9 @@ import (
 func (t *printer) scenario(r results.Results) {
 	sc := r.Scenarios[0]
 	t.line(t.strong(sc.Name+":"), " ", text.OneLine(sc.Summary))
+	if fault := wording.FaultText(sc); fault != "" {
+		t.line(fault)
+	}
 	t.line(t.dim(wording.Settings(sc)))
 	t.locks(sc)
 	listed := func(s results.Strategy) bool {

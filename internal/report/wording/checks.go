@@ -25,6 +25,8 @@ func VerdictLine(r results.Results) (mark results.Guarantee, sentence string) {
 		return results.Unclear, sentence
 	case r.Baseline != nil:
 		return results.Holds, "Nothing got worse than the baseline"
+	case comparesBuiltins(r) && (g == results.Holds || g == results.Broken):
+		return Mark(g, r.Verdict), comparisonLine(r)
 	case g == results.Broken:
 		return Tolerated, sentence + "; the test passes"
 	}

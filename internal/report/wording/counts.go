@@ -83,18 +83,6 @@ func RolledBack(s results.Strategy) Figure {
 	return measured(s, countFigure(s.Aborted))
 }
 
-// LockOut is the longest time in which clients waited and none entered, less the longest normal
-// work. Its value is in milliseconds. Older results have only the whole time, which is an upper bound.
-func LockOut(s results.Strategy) Figure {
-	switch {
-	case s.Price == nil:
-		return measured(s, noFigure)
-	case s.Price.ExcessLockOutMS == nil:
-		return Figure{Value: s.Price.LockOutMS, Text: "≤ " + Millis(s.Price.LockOutMS)}
-	}
-	return Figure{Value: *s.Price.ExcessLockOutMS, Text: Millis(*s.Price.ExcessLockOutMS)}
-}
-
 // HarmedRuns is the share of the runs that showed the lock's worst harm. Older results give a lower bound.
 func HarmedRuns(s results.Strategy) Figure {
 	harm := HarmOf(s)
@@ -126,15 +114,6 @@ func FaultFreeCount(s results.Strategy, count func(results.Strategy) Figure) (Fi
 	}
 	return count(calm), true
 }
-
-// SavedByTiming reports whether a lock lost no update although nothing prevented that: two clients
-// were inside, and the store would have accepted the writes of both.
-func SavedByTiming(s results.Strategy) bool {
-	return s.NoFencing && HarmOf(s) == check.TwoInside && LostUpdates(s) == countFigure(0)
-}
-
-// TimingNote explains [SavedByTiming].
-const TimingNote = "there were two holders, and only the timing of these runs saved the data"
 
 // Idle reports whether a lock holds but let no section finish.
 func Idle(s results.Strategy) bool {
@@ -201,7 +180,7 @@ func total(r results.Results, lock string) results.Strategy {
 			sum.Price.Finished += s.Price.Finished
 			sum.Price.LockOutMS = max(sum.Price.LockOutMS, s.Price.LockOutMS)
 			if excess := s.Price.ExcessLockOutMS; excess != nil {
-				sum.Price.ExcessLockOutMS = new(max(*excess, *cmp.Or(sum.Price.ExcessLockOutMS, excess)))
+				sum.Price.ExcessLockOutMS = new(max(LockOut(s).Value, *cmp.Or(sum.Price.ExcessLockOutMS, excess)))
 			}
 		}
 	}
@@ -352,8 +331,8 @@ func Lesson(sc results.Scenario) string {
 	}
 	if all := allOverlap(sc); all != "" {
 		parts = []string{all}
-		if lucky := locksThat(sc, SavedByTiming); len(lucky) > 0 {
-			parts = append(parts, "only timing saves the data with "+text.List(lucky))
+		for _, by := range Remarks(sc, func(s results.Strategy) string { return string(SavedBy(s)) }) {
+			parts = append(parts, by.Text+" saves the data with "+text.List(by.Names))
 		}
 	} else {
 		say(locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.WrongData }), "corrupts data", "corrupt data")

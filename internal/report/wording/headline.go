@@ -49,6 +49,36 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 	return results.Holds, fmt.Sprintf("All %d locks pass", locks)
 }
 
+// comparisonLine says that the results compare locks, and what each lock let happen.
+func comparisonLine(r results.Results) string {
+	said := "Comparison: " + harmsByLock(r)
+	if slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool { return sc.File != "" }) { // its expect can make it a gate
+		said += "; the test passes"
+	}
+	return said
+}
+
+func harmsByLock(r results.Results) string {
+	if said := contrast(r); said != "" {
+		return strings.ToLower(said[:1]) + said[1:]
+	}
+	worst := func(lock string) check.Harm {
+		harms := Map(itemsOf(r, lock), func(i Item) check.Harm { return shownHarm(i.Cell) })
+		return slices.MinFunc(harms, func(a, b check.Harm) int { return Rank(a) - Rank(b) })
+	}
+	words := map[check.Harm]string{
+		check.LockedOut: "a lock-out", check.OtherFlaw: "a flaw", check.OK: "no violation",
+		NothingDone: "no finished work", Unknown: "too little evidence", NotApplicable: "nothing tested",
+	}
+	return strings.Join(Map(GroupBy(LeadNames(r), worst), func(locks []string) string {
+		harm, names := worst(locks[0]), text.List(locks)
+		if len(locks) >= mostInHeadline {
+			names = text.Count(len(locks), "lock")
+		}
+		return cmp.Or(words[harm], harm.String()) + " with " + names
+	}), ", ")
+}
+
 // guarantees counts the locks by their guarantee over all scenarios.
 func guarantees(r results.Results) (count map[results.Guarantee]int, locks int) {
 	count = map[results.Guarantee]int{}
@@ -98,6 +128,8 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		}
 		if sentence = lock + " passes" + in(t.Harms[check.OK]); t.Harms[NotApplicable] > 0 {
 			sentence += "; the rest do not apply"
+		} else if Idle(total(r, lock)) {
+			sentence += ", but finishes nothing"
 		}
 		return g, sentence
 	}
@@ -185,6 +217,9 @@ func NextStep(r results.Results) string {
 		case sc.File != "":
 			advice = `check the scenario's "limit", its "require" and the triggers of its faults`
 		}
+	}
+	if tie := TieText(r); tie != "" && r.Verdict == results.Pass {
+		return tie
 	}
 	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && SweepAlone(r) == nil && r.Baseline == nil {
 		return "one scenario proves little; try -scenario all"

@@ -2,10 +2,12 @@ package wording
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // Capped is the built-in lock whose results depend on the cap.
@@ -25,13 +27,70 @@ func Settings(sc results.Scenario) string {
 	if sc.LongestWorkMS > sc.ShortestWorkMS {
 		said += " to " + ExactMillis(sc.LongestWorkMS)
 	}
-	if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.Scaled }) {
+	if isScaled(sc) {
 		said += ", before scaling"
 	}
 	if FindStrategy(sc, Capped) != nil {
 		said += ", " + capText(sc.Cap, sc.RenewMS)
 	}
 	return said
+}
+
+func isScaled(sc results.Scenario) bool {
+	return slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.Scaled })
+}
+
+// FaultText states a scenario's faults with their numbers in one sentence, or returns "".
+func FaultText(sc results.Scenario) string {
+	const mostFaults = 3
+	actions := Map(GroupBy(sc.FaultActions, text.OneLine), func(same []string) string { return text.OneLine(same[0]) })
+	if len(actions) == 0 {
+		return ""
+	}
+	said := "a fault " + strings.Join(actions[:min(len(actions), mostFaults)], "; another ")
+	if more := len(actions) - mostFaults; more > 0 {
+		said += "; and " + text.Number(more) + " more"
+	}
+	if isScaled(sc) {
+		said = "before scaling, " + said
+	}
+	return text.Capital(said) + "."
+}
+
+// ScenarioText is a scenario's summary and its [FaultText].
+func ScenarioText(sc results.Scenario) string {
+	fault := FaultText(sc)
+	if fault == "" || sc.Summary == "" {
+		return sc.Summary + fault
+	}
+	return strings.TrimSuffix(sc.Summary, ".") + ". " + fault
+}
+
+// WorkNotes returns the notes of [workNotesOf], each with its scenarios.
+func WorkNotes(r results.Results) []string { return byScenario(r, workNotesOf) }
+
+// workNotesOf explains the results that follow from the length of the work alone.
+func workNotesOf(sc results.Scenario) (notes []string) {
+	if s := FindStrategy(sc, Capped); s != nil && sc.RenewMS > 0 && Unfinished(*s).Value == 1 {
+		switch limit := CapMillis(sc.Cap, sc.RenewMS); {
+		case limit < sc.LongestWorkMS:
+			notes = append(notes, "the cap is shorter than the work, so capped finishes nothing")
+		case limit == sc.LongestWorkMS:
+			notes = append(notes, "the cap is no longer than the work, so capped finishes nothing")
+		}
+	}
+	isChangedBuiltin := sc.File == "" && sc.ChangedBy != ""
+	workFits := sc.LongestWorkMS > 0 && sc.LongestWorkMS <= sc.LeaseMS
+	if isChangedBuiltin && workFits && hasLongWork(sc.Name) {
+		notes = append(notes, "the work no longer outlasts the lease")
+	}
+	return notes
+}
+
+// hasLongWork reports whether a built-in scenario's own work outlasts its own lease.
+func hasLongWork(name string) bool {
+	sc, err := scenarios.Parse(name+".yaml", scenarios.Text(name))
+	return err == nil && sc.Work.Max > sc.Lease
 }
 
 // CapMillis returns the time after which the lock capped stops its holder. That is when the first

@@ -98,7 +98,7 @@ func storedLabels(r reports.Results) (panels [4][]string) {
 			}
 		}
 		if s.NoFencing && s.Harm == "overlap" {
-			labels[1] = "0, by timing"
+			labels[1] = "0, by rollback"
 		}
 		for i, label := range labels {
 			panels[i] = append(panels[i], label)
@@ -115,7 +115,7 @@ func checkRows(t *testing.T, terminal string, r reports.Results) {
 		t.Fatalf("the terminal has %d rows, results.json %d", len(rows), len(want[0]))
 	}
 	for i, row := range rows {
-		columns := regexp.MustCompile(`  +`).Split(strings.Replace(strings.TrimSpace(row), "*0", "0, by timing", 1), -1)
+		columns := regexp.MustCompile(`  +`).Split(strings.Replace(strings.TrimSpace(row), "*0", "0, by rollback", 1), -1)
 		if got := [3]string{columns[2], columns[3], columns[6]}; got != [3]string{want[0][i], want[1][i], want[3][i]} {
 			t.Errorf("the terminal has %q, results.json %q, %q and %q", got, want[0][i], want[1][i], want[3][i])
 		}
@@ -205,7 +205,7 @@ func checkLengths(t *testing.T, img image.Image, zoom float64, b canvas.Bars) {
 				pixels++
 			}
 		}
-		if want := zoom * b.W * (bar.Value - bar.Pale) / b.Max; math.Abs(pixels-want) > 2 {
+		if want := zoom * b.W * bar.Value / b.Max; math.Abs(pixels-want) > 2 {
 			t.Errorf("the bar of %s is %.0f pixels long, want %.0f", bar.Label, pixels, want)
 		}
 	}

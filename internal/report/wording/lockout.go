@@ -1,0 +1,44 @@
+package wording
+
+import (
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// LockOut is the longest time in which clients waited and none entered, without normal work.
+// Its value is in milliseconds. Older results have only the whole time, which is an upper bound.
+func LockOut(s results.Strategy) Figure {
+	switch {
+	case s.Price == nil:
+		return measured(s, noFigure)
+	case s.Price.ExcessLockOutMS == nil:
+		return Figure{Value: s.Price.LockOutMS, Text: "≤ " + Millis(s.Price.LockOutMS)}
+	}
+	// The excess subtracts the longest work, which is too much if the holder left early.
+	ms := max(*s.Price.ExcessLockOutMS, provenLockOut(s, "orphan"), provenLockOut(s, "stuck"))
+	return Figure{Value: ms, Text: Millis(ms)}
+}
+
+// provenLockOut returns the milliseconds for which a violation of the property kept clients waiting.
+func provenLockOut(s results.Strategy, property string) float64 {
+	if b := s.Violations[property]; s.Price != nil && b.Harm(property) == check.LockedOut {
+		return min(b.WorstMS, s.Price.LockOutMS)
+	}
+	return 0
+}
+
+// IsBrief reports whether a lock-out of so many milliseconds is negligible in a scenario.
+func IsBrief(sc results.Scenario, ms float64) bool { return ms <= sc.LeaseMS/10 }
+
+// LockOutText explains a lock-out that the lock's result does not, or returns "".
+func LockOutText(sc results.Scenario, s results.Strategy) string {
+	switch harm := HarmOf(s); {
+	case harm == check.LockedOut && provenLockOut(s, "orphan") > 0:
+		return "a leftover key locked the others out; the table has the longest lock-out of all runs"
+	case harm == check.LockedOut && provenLockOut(s, "starved") > 0:
+		return "a client starved; the table leaves the normal work of others out of its wait"
+	case harm == check.OK && !IsBrief(sc, LockOut(s).Value):
+		return "this lock-out is a cost, but violates no property"
+	}
+	return ""
+}
