@@ -271,6 +271,9 @@ func (l *ledger) lockedOut(d *Damage) bool {
 	}
 	d.involve(longest.Thread)
 	d.Harm, d.During = check.LockedOut, "locked out for "+span(d.Until-d.From)
+	if l.v.Property == "starved" { // its wait includes the work of others, which a lock-out does not
+		d.During = "kept waiting for " + span(d.Until-d.From)
+	}
 	if d.Until-d.From <= l.h.Prompt() { // it only tries
 		d.During = "turned away"
 	}
