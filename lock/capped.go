@@ -11,9 +11,9 @@ import (
 // Capped is a [Watchdog] that renews a lease only a number of times, so that a bug
 // or a hang cannot keep the lock for ever; see [WithMaxRenewals].
 //
-// When the next renewal is due it first cancels the holder: Lost is closed, with
-// [ErrRenewalCapped]. The holder should roll back and release. If it has not
-// done so shortly before its last lease ends, the lock deletes the key.
+// When the next renewal is due it first cancels the holder, even if an earlier renewal is still
+// waiting for Redis: Lost is closed, with [ErrRenewalCapped]. The holder should roll back and
+// release. If it has not done so shortly before its last lease ends, the lock deletes the key.
 // [Extend] postpones the cap until the extension is over.
 type Capped struct{ *base }
 
@@ -30,7 +30,7 @@ func (l *Capped) TryAcquire(ctx context.Context) (Lease, error) { return take(ct
 
 func (c *config) isCapped() bool { return c.capped && c.renews() }
 
-// capLocked returns the time from which the watchdog calls capOut instead of renewing. It counts the
+// capLocked returns the time at which the renewals end and the holder is cancelled. It counts the
 // renewals that are due, so failures and retries do not move the cap. Only Extend does.
 func (hd *hold) capLocked() time.Time {
 	every := hd.cfg.renewEvery
@@ -42,11 +42,34 @@ func (hd *hold) capLocked() time.Time {
 	return end
 }
 
+// startCapTimerLocked starts the timer that ends a capped lease, whatever its renewal is doing.
+// The cap comes after the first renewal, so a shorter section needs no timer.
+func (hd *hold) startCapTimerLocked() {
+	if hd.cfg.isCapped() && hd.capTimer == nil {
+		hd.capTimer = time.AfterFunc(time.Until(hd.capLocked()), hd.capOutIfDue)
+	}
+}
+
+// capOutIfDue ends the hold, or sets the timer again if Extend has postponed the cap.
+func (hd *hold) capOutIfDue() {
+	hd.mu.Lock()
+	left := time.Until(hd.capLocked())
+	if left > 0 && !hd.over {
+		hd.capTimer.Reset(left)
+	}
+	hd.mu.Unlock()
+	if left <= 0 {
+		hd.capOut()
+	}
+}
+
 // capOut cancels the holder, so that it rolls back, and only then frees the key:
 // when the holder has released, or shortly before the key would expire. In the
 // other order a successor would enter while the holder does not know yet.
 func (hd *hold) capOut() {
-	hd.lose(ErrRenewalCapped)
+	if !hd.lose(ErrRenewalCapped) {
+		return // the cap's timer and a renewal can be due at once
+	}
 	hd.mu.Lock()
 	defer hd.mu.Unlock()
 	if hd.entries > 0 {

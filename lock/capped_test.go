@@ -94,8 +94,8 @@ func TestCapEndsAHoldWhoseRenewalsFail(t *testing.T) {
 		l := w.acquire(a)
 		link.setCut(true)
 		w.lostBy(l, 3*time.Minute)
-		if at := w.now(); at > 90*time.Second {
-			t.Errorf("cancelled after %v", at)
+		if at := w.now(); at < 60*time.Second || at > 61*time.Second {
+			t.Errorf("cancelled after %v, want 60s", at)
 		}
 		w.wantErr(cause(l), lock.ErrRenewalCapped)
 	})

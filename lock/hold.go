@@ -30,6 +30,7 @@ type hold struct {
 	extended  time.Time     // the end of the longest Extend; the cap does not come before it
 	next      *time.Timer
 	guard     *time.Timer     // nil until the first renewal, and unless the lease is timed
+	capTimer  *time.Timer     // nil until the first renewal, and unless the lease is capped
 	life      context.Context // nil until lifetime makes it
 	endLife   context.CancelFunc
 	endWork   context.CancelCauseFunc // see onLoss
@@ -104,18 +105,19 @@ func (hd *hold) expectLocked(sent time.Time, d time.Duration) {
 	}
 }
 
-// lose ends the hold, and informs its holder, unless it had ended before.
-func (hd *hold) lose(cause error) {
+// lose ends the hold, and informs its holder. It reports false if the hold had ended before.
+func (hd *hold) lose(cause error) bool {
 	hd.mu.Lock()
 	lost, endWork := hd.endLocked(cause), hd.endWork
 	hd.mu.Unlock()
 	if !lost {
-		return
+		return false
 	}
 	if endWork != nil {
 		endWork(cause) // without the mutex: this calls the parent context, which may ask a lease for its loss
 	}
 	hd.cfg.emit(Lost, hd.id, hd.start, cause)
+	return true
 }
 
 // endLocked ends the hold: released if cause is nil, otherwise lost. It reports
@@ -128,7 +130,7 @@ func (hd *hold) endLocked(cause error) bool {
 	if hd.life != nil {
 		hd.endLife()
 	}
-	for _, t := range []*time.Timer{hd.next, hd.guard} {
+	for _, t := range []*time.Timer{hd.next, hd.guard, hd.capTimer} {
 		if t != nil {
 			t.Stop()
 		}

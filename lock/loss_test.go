@@ -162,7 +162,7 @@ func TestExtendPostponesTheCap(t *testing.T) {
 		w.wantErr(lock.Extend(w.t.Context(), l, 10*time.Minute), nil)
 		time.Sleep(10*time.Minute - time.Second)
 		w.wantErr(cause(l), nil)
-		w.lostBy(l, w.now()+11*time.Second)
+		w.lostBy(l, w.now()+2*time.Second)
 		w.wantErr(cause(l), lock.ErrRenewalCapped)
 		w.release(l)
 	})

@@ -56,6 +56,7 @@ func (hd *hold) renewal() {
 	}
 	hd.expectLocked(sent, hd.cfg.lease)
 	hd.guardLocked()
+	hd.startCapTimerLocked()
 	hd.mu.Unlock()
 	life := hd.lifetime()
 	held, err := hd.renew(life, life, hd.id, hd.cfg.lease)

@@ -33,11 +33,18 @@
 
 - name: 'capped: releases before it cancels'
   file: lock/capped.go
-  old: "\thd.lose(ErrRenewalCapped)"
-  new: "\thd.forfeit(); hd.lose(ErrRenewalCapped)"
+  old: 'if !hd.lose(ErrRenewalCapped)'
+  new: 'if hd.forfeit(); !hd.lose(ErrRenewalCapped)'
   tests:
     - ./lock TestCap
     - ./sim/internal/suites/library TestLibraryHolds/capped/overrun
+
+- name: 'capped: a blocked renewal delays the cap'
+  file: lock/watchdog.go
+  old: 'hd.startCapTimerLocked()'
+  new: '_ = hd'
+  tests:
+    - ./sim/internal/suites/model TestLocksAgree
 
 - name: 'capped: does not wait for the rollback'
   file: lock/capped.go

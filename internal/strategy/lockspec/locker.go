@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strconv"
 	"sync"
@@ -110,21 +111,40 @@ func (h *lease) start(asked time.Time) {
 func (h *lease) keep(ctx context.Context, asked time.Time) {
 	l := h.of
 	every := cmp.Or(l.renewEvery.in(l.env), l.env.Renew)
-	for n := 0; sleep(ctx, every-time.Since(asked)); n++ {
+	capAt, stopCapTimer := h.startCapTimer(asked, every)
+	defer stopCapTimer()
+	for sleep(ctx, every-time.Since(asked)) {
 		asked = time.Now()
 		err := lock.ErrLeaseLost
-		if l.maxRenewals == 0 || n < l.maxRenewals {
+		if reachedCap := !capAt.IsZero() && !asked.Before(capAt); !reachedCap {
 			_, err = h.run(ctx, l.renew, lock.ErrLeaseLost)
 		}
 		switch {
 		case errors.Is(err, lock.ErrLeaseLost):
-			if l.stopOnLoss {
-				h.lose()
-			}
+			h.refused()
 			return
 		case err == nil && h.deadline != nil && h.deadline.Stop():
 			h.deadline.Reset(l.validFor.in(l.env) - time.Since(asked))
 		}
+	}
+}
+
+// startCapTimer returns when the renewal after the last one is due, or the zero time without a cap. A timer
+// stops the holder then, so that a renewal that waits for Redis cannot delay the cap.
+func (h *lease) startCapTimer(asked time.Time, every time.Duration) (capAt time.Time, stop func()) {
+	if h.of.maxRenewals == 0 {
+		return time.Time{}, func() {}
+	}
+	renewals := min(time.Duration(h.of.maxRenewals), math.MaxInt64/max(every, 1)-1) // no overflow
+	left := max(every-time.Since(asked), 0) + renewals*every
+	timer := time.AfterFunc(left, h.refused)
+	return time.Now().Add(left), func() { timer.Stop() }
+}
+
+// refused stops the holder of a lease that is no longer renewed, if the spec asks for that.
+func (h *lease) refused() {
+	if h.of.stopOnLoss {
+		h.lose()
 	}
 }
 
