@@ -45,6 +45,6 @@ func ExampleRead() {
 	// naive     · two holders in 100 of 100 runs      310        0         –       0         –
 	// watchdog  ✓ ok in 100 runs                        0        0         –       0         –
 	//
-	// fix     it is not known whether another lock avoids this
+	// fix     naive: it is not known whether another lock avoids this
 	// verdict a comparison: each lock behaved as expected, safe or not
 }

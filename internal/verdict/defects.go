@@ -112,6 +112,9 @@ func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy,
 		*proofWork = work
 		d.Cause, d.Proof, d.Minor = why, x, lockinfo.IsMinor(why.Name) && !why.Severe
 		d.Advice = adviceOn(why, cell)
+		if advice := NumbersAgainst(x, cell); advice != "" && !isDefect(why) {
+			d.Advice = results.Advice{Summary: advice}
+		}
 		d.Repair = d.Advice.String()
 	}
 	if harm := x.Harm(); d.Harm == "" || harm.Compare(check.Harm(d.Harm)) < 0 {
@@ -151,8 +154,9 @@ func FormOf(cell results.Strategy) rule.Form {
 	return form
 }
 
-// recommend says which reference lock avoids the harm of a cell, or why none does.
+// recommend says which reference lock avoids the harm of a cell, or why none does, and which numbers help.
 func (c *Cell) recommend(r *results.Strategy) {
+	r.Tuning = c.tune(r)
 	var causes []string
 	var defective, failing, twoInside bool
 	for _, x := range r.Explained {

@@ -171,6 +171,8 @@ type Strategy struct {
 	// Compared means that built-in locks were compared at other numbers, so the defects of this one's design fail nothing.
 	Compared bool `json:"compared,omitempty"`
 
+	Tuning []Tuning `json:"tuning,omitempty"` // the numbers that help a reference lock; absent before version 10
+
 	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good
 
 	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable

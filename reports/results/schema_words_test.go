@@ -226,8 +226,15 @@ var described = map[string]string{
 	"Strategy.history":          "path of a recorded run in the result folder, with slashes: the first violating run, else the first run",
 	"Strategy.history_seed":     "seed of that run, a number without a unit",
 
-	"Strategy.harm_runs":     "number of runs that showed each harm: wrong data, two inside, locked out, other flaw; absent in old files",
-	"Strategy.price":         "what the lock's safety cost, without unknown runs; absent in old files",
+	"Strategy.harm_runs": "number of runs that showed each harm: wrong data, two inside, locked out, other flaw; absent in old files",
+	"Strategy.price":     "what the lock's safety cost, without unknown runs; absent in old files",
+	"Strategy.tuning":    "the numbers that help a reference lock against its harms in this scenario; absent before version 10",
+	"Tuning.against":     "the harm: two-holders, lock-out or unfinished-work",
+	"Tuning.lease_ms":    "the advised lease, in milliseconds; absent if it stays",
+	"Tuning.renew_ms":    "the advised time between renewals, in milliseconds; absent if it stays",
+	"Tuning.cap":         "the advised cap, in renewals; absent if it stays",
+	"Tuning.text":        "the advice with its flags and its reason, or why no number helps",
+
 	"Price.finished":         "number of sections whose write was accepted, or that had nothing to write",
 	"Price.finished_squares": "sum of the squares of each run's number of finished sections, for the variance",
 	"Price.lock_out_ms":      "longest time in which clients waited and none entered, in milliseconds of scenario time",

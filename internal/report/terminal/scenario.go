@@ -63,10 +63,10 @@ func (t *printer) scenario(r results.Results) {
 	if found {
 		t.outline(shown.Name, shown)
 	}
-	fixes, label := wording.Remarks(sc, wording.BriefRemedyText), "fix"
-	afterAnother := found || slices.ContainsFunc(r.Scenarios[0].Strategies, listed)
+	fixes, label := wording.Remedies(sc), "fix"
+	amongOthers := len(r.Scenarios[0].Strategies) > 1
 	for _, fix := range fixes {
-		if len(fixes) > 1 || (afterAnother && !slices.Contains(fix.Names, shown.Name)) {
+		if len(fixes) > 1 || (amongOthers && !slices.Contains(fix.Names, shown.Name)) {
 			fix.Text = strings.Join(fix.Names, ", ") + ": " + fix.Text
 		}
 		t.hang(t.label(label), text.OneLine(fix.Text))

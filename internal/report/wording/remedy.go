@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -31,14 +32,31 @@ func recommend(s results.Strategy, lock string) string {
 }
 
 // RemedyText says how to avoid a broken lock's harm, or why there is no such advice.
-// It returns "" for a lock without a violation.
-func RemedyText(s results.Strategy) string {
-	if d, found := leadingDefect(s); found {
-		return d.Name + ": " + cmp.Or(d.Repair, CauseText(d))
+// It returns "" for a lock without a violation, unless its cap is too short for the work.
+func RemedyText(s results.Strategy) string { return withCapAdvice(violationRemedy(s), s) }
+
+// withCapAdvice adds the cap that the work needs. A rollback is no violation, so no other remedy names it.
+func withCapAdvice(remedy string, s results.Strategy) string {
+	switch advice := verdict.NumbersAgainst(results.Explanation{Property: check.Aborted}, s); {
+	case advice == "" || strings.Contains(remedy, advice):
+		return remedy
+	case remedy == "":
+		return advice
+	default:
+		return remedy + "; also, " + advice
 	}
-	if len(s.Explained) > 0 && len(s.Explained[0].Causes) > 0 && len(s.Violations) > 0 {
-		causes := s.Explained[0].Causes
-		return causes[0].Name + " is " + LimitKind(causes[0].Name) + ": " + limitAdvice(s, causes)
+}
+
+func violationRemedy(s results.Strategy) string {
+	d, found := leadingDefect(s)
+	switch {
+	case found && d.Kind == string(cause.Limit): // an expectation forbids it
+		return d.Proof.Causes[0].Name + ": " + riskAdvice(s, d.Proof)
+	case found:
+		return d.Name + ": " + cmp.Or(d.Repair, CauseText(d))
+	case len(s.Explained) > 0 && len(s.Explained[0].Causes) > 0 && len(s.Violations) > 0:
+		name := s.Explained[0].Causes[0].Name
+		return name + " is " + LimitKind(name) + ": " + riskAdvice(s, s.Explained[0])
 	}
 	// Older results do not name causes.
 	if s.AvoidableBy != "" {
@@ -57,13 +75,43 @@ func RemedyText(s results.Strategy) string {
 }
 
 // BriefRemedyText is [RemedyText] in one line, for a comparison. Nobody edits a built-in lock, so the
-// complete fix of its defect gives way to the lock that avoids it.
+// complete fix of its defect gives way to the lock or the numbers that avoid it.
 func BriefRemedyText(s results.Strategy) string {
 	d, found := leadingDefect(s)
-	if !found || d.Kind != string(cause.Defect) || IsOwn(s.Name) || s.OwnServer || s.AvoidableBy == "" {
+	if !found || d.Kind != string(cause.Defect) || IsOwn(s.Name) || s.OwnServer {
 		return RemedyText(s)
 	}
-	return d.Name + ": " + s.AvoidableBy + " avoids this; simrun explain " + d.Name + " shows how"
+	var ways []string
+	if s.AvoidableBy != "" {
+		ways = append(ways, s.AvoidableBy+" avoids this; simrun explain "+d.Name+" shows how")
+	}
+	if numbers := verdict.NumbersAgainst(s.Explained[0], s); numbers != "" {
+		ways = append(ways, numbers)
+	}
+	if len(ways) == 0 {
+		return RemedyText(s)
+	}
+	return withCapAdvice(d.Name+": "+strings.Join(ways, "; with this lock, "), s)
+}
+
+// Remedies returns the brief remedies of a scenario's locks. Those of the locks that fail come first.
+func Remedies(sc results.Scenario) []Remark {
+	passes := func(s results.Strategy) bool { return !Fails(s) }
+	sc.Strategies = append(slices.DeleteFunc(slices.Clone(sc.Strategies), passes), slices.DeleteFunc(slices.Clone(sc.Strategies), Fails)...)
+	return Remarks(sc, BriefRemedyText)
+}
+
+// riskAdvice is [limitAdvice] with the run's numbers, where they are known.
+func riskAdvice(s results.Strategy, x results.Explanation) string {
+	numbers := verdict.NumbersAgainst(x, s)
+	if numbers == "" {
+		return limitAdvice(s, x.Causes)
+	}
+	// A longer fault defeats any number. The advice on a cap mentions fencing already.
+	if relief := reliefOf(s); relief != "" && x.Causes[0].Name != "cap" {
+		return numbers + "; " + relief
+	}
+	return numbers
 }
 
 // leadingDefect returns the first defect behind a cell's worst violation. It prefers one that fails the lock.
@@ -84,6 +132,8 @@ func leadingDefect(s results.Strategy) (results.Defect, bool) {
 func limitAdvice(s results.Strategy, causes []results.Cause) string {
 	first, last := causes[0].Name, causes[len(causes)-1].Name
 	switch {
+	case first == "cap" && slices.ContainsFunc(causes, func(why results.Cause) bool { return why.Name == "paused-holder" }):
+		return "the cap frees a hung holder's lock; fence the writes"
 	case first == "cap": // the lock gave the key up by its own setting
 	case s.InherentCode == results.FencingHelped:
 		return reliefOf(s)

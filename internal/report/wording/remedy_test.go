@@ -16,10 +16,10 @@ func TestLimitAdviceFitsTheLock(t *testing.T) {
 		lock         results.Strategy
 		causes, want string
 	}{
-		{plain, "cap paused-holder", "set the cap above your longest work"},
-		{protected, "cap paused-holder", "set the cap above your longest work"},
-		{plain, "paused-holder", "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write"},
-		{fenced, "paused-holder", "choose a lease that outlasts your longest pause"},
+		{plain, "cap paused-holder", "the cap frees a hung holder's lock; fence the writes"},
+		{protected, "cap paused-holder", "the cap frees a hung holder's lock; fence the writes"},
+		{plain, "paused-holder", "use fencing tokens, or a lease that outlasts your longest pause plus the time between renewals; compare the clock before each write"},
+		{fenced, "paused-holder", "choose a lease that outlasts your longest pause plus the time between renewals"},
 		{protected, "paused-holder", "its fencing token protects the data"},
 		{fenced, "lost-key lost-counter", "get the tokens from the store that checks them"},
 	} {
@@ -35,5 +35,17 @@ func TestLimitAdviceFitsTheLock(t *testing.T) {
 		if advice := RepairText(fenced, name); strings.Contains(advice, "use fencing tokens") {
 			t.Errorf("%s tells a lock with fencing tokens: %s", name, advice)
 		}
+	}
+}
+
+func TestRemediesBeginWithTheFailingLock(t *testing.T) {
+	got := Remedies(results.Scenario{Strategies: []results.Strategy{
+		{Name: "naive", Verdict: results.Pass, AvoidableBy: "token"},
+		{Name: "capped", Verdict: results.Pass, Tuning: []results.Tuning{{Against: results.AgainstUnfinishedWork, Text: "-cap 4"}}},
+		{Name: "watchdog", Verdict: results.Fail, AvoidableBy: "guarded"},
+	}})
+	const want = "guarded avoids this, token avoids this, -cap 4"
+	if texts := strings.Join(Map(got, func(r Remark) string { return r.Text }), ", "); texts != want {
+		t.Errorf("got %q, want %q", texts, want)
 	}
 }

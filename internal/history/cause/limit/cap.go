@@ -11,7 +11,7 @@ var renewalCap = rule.Entry{
 	When:     "a holder hangs until its cap",
 	Measured: true,
 	Evidence: "the lock ended the hold on purpose, and notified its holder",
-	Fix:      rule.Fix{Summary: "set the cap above your longest work"},
+	Fix:      rule.Fix{Summary: "keep the cap above your longest work; it frees a hung holder's lock, so fence the writes"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			stoppedInTime := x.ReachedCap(x.Header.Cap) && x.Notified().At <= x.Due && !x.Prevented()

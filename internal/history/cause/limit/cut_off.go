@@ -16,7 +16,7 @@ var cutOff = rule.Entry{
 	When:      "Redis is out of reach",
 	Measured:  true,
 	Evidence:  "a fault affected this client or Redis during that time",
-	Fix:       rule.Fix{Summary: "choose a lease that outlasts the usual outage"},
+	Fix:       rule.Fix{Summary: "a longer lease lets the holder survive a longer outage, and a shorter one ends a lock-out sooner"},
 	Overrides: []string{"fixed-lease", "slow-network", "cap"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {

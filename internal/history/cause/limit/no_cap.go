@@ -11,7 +11,7 @@ var noCap = rule.Entry{
 	When:       "a holder hangs",
 	MeasuredBy: "hang",
 	Evidence:   "the holder was still working, and kept its key",
-	Fix:        rule.Fix{Summary: "limit the number of renewals, if two holders do less harm than a blocked lock"},
+	Fix:        rule.Fix{Summary: "cap the renewals, or lower the cap, if two holders do less harm than a blocked lock"},
 	Rules: []rule.Rule{
 		rule.On("starved", func(b *question.Breach) *rule.Clue {
 			return rule.When(b.Property == "starved", "the holder kept its key for as long as it worked")

@@ -14,8 +14,8 @@ var pausedHolder = rule.Entry{
 	When:       "a holder is paused",
 	Evidence:   "the holder was paused when its lease ended, and stopped as soon as it could",
 	Fix: rule.Fix{
-		Summary:       "use fencing tokens, or a lease that outlasts your longest pause; compare the clock before each write",
-		FencedSummary: "choose a lease that outlasts your longest pause",
+		Summary:       "use fencing tokens, or a lease that outlasts your longest pause plus the time between renewals; compare the clock before each write",
+		FencedSummary: "choose a lease that outlasts your longest pause plus the time between renewals",
 	},
 	Overrides: []string{"cut-off", "fixed-lease", "late-write"},
 	Rules: []rule.Rule{

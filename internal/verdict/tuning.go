@@ -1,0 +1,74 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict/tuning"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// tune returns the numbers that help against the harms of a cell.
+func (c *Cell) tune(r *results.Strategy) (all []results.Tuning) {
+	n, known := c.numbers()
+	if !known {
+		return nil
+	}
+	has := func(property string) bool { return r.Violations[property].Count > 0 }
+	switch {
+	case has(results.Overlap):
+		all = n.AgainstTwoHolders()
+	case has("starved"), has("orphan"):
+		all = n.AgainstLockOut()
+	}
+	if r.Aborted > 0 {
+		all = append(all, n.AgainstUnfinishedWork()...)
+	}
+	return all
+}
+
+// numbers reports false if the arithmetic does not cover the cell. It covers a reference lock with ordinary
+// clients, whose holder meets at most one fault of a known length.
+func (c *Cell) numbers() (tuning.Numbers, bool) {
+	sc, name := c.Scenario, c.Strategy.Name
+	isReference := !c.Worker && (slices.Contains(lockinfo.Ladder(), name) || name == "fair" || name == "redlock")
+	if !isReference || len(sc.Faults) > 1 || sc.Client.String() != "" {
+		return tuning.Numbers{}, false
+	}
+	const trips = 10 // to acquire, read, write and release, with a script to load
+	n := tuning.Numbers{Lease: sc.Lease, Work: sc.Work.Max, Travel: trips * sc.Network.Max, LockOut: time.Duration(c.LockOut)}
+	n.DeletesAnyKey = name == "naive"
+	if name != "naive" && name != "token" {
+		n.Renew = sc.Renew
+	}
+	if name == "capped" {
+		n.Cap = sc.Cap
+	}
+	if len(sc.Faults) == 0 {
+		return n, true
+	}
+	f := sc.Faults[0]
+	n.Fault, n.Length = tuning.Fault(f.Spec.Name), max(f.For.Max, f.Args.Durations["by"])
+	onceInAHold := f.Every == 0 || f.On == string(history.Entered)
+	return n, n.Fault.IsKnown() && n.Length > 0 && f.Until == "" && onceInAHold
+}
+
+// NumbersAgainst returns the cell's advice on the numbers that help against a violation, or "".
+func NumbersAgainst(x results.Explanation, cell results.Strategy) string {
+	harm := results.AgainstTwoHolders
+	switch {
+	case x.Property == check.Aborted:
+		harm = results.AgainstUnfinishedWork
+	case x.Harm() == check.LockedOut:
+		harm = results.AgainstLockOut
+	}
+	for _, t := range cell.Tuning {
+		if t.Against == harm {
+			return t.Text
+		}
+	}
+	return ""
+}
