@@ -82,7 +82,7 @@ func TestBaselineTellsWorseFromHarmless(t *testing.T) {
 			out, code := run(t, scenarios, strings.Replace(baselineLock, tt.old, tt.edit, 1), args)
 			want, printed := ExitPass, `\bold\b`
 			if tt.worse != "" {
-				want, printed = ExitFail, ` `+tt.worse+` \d+ → \d+`
+				want, printed = ExitFail, `[ (]`+tt.worse+`\)? \d+ → \d+`
 			}
 			if code != want || !regexp.MustCompile(printed).MatchString(out) {
 				t.Errorf("exit code %d, want %d and %s:\n%s", code, want, printed, out)
