@@ -63,14 +63,14 @@ func Changed(s *Scenario, change func(*Scenario)) (*Scenario, error) {
 		return nil, err
 	}
 	own.unsetDerived()
-	own.FitToLock = false // the caller means its own numbers
+	own.FitToLock, own.Library = false, Library{} // the caller means its own numbers
 	change(own)
 	return own.Draft().Scenario()
 }
 
 // Settings lists the optional keys that differ from their defaults, such as think or client.depth.
 func Settings(s *Scenario) (all []string) {
-	for _, key := range s.settings().Keys() {
+	for _, key := range s.settings().Without("library").Keys() {
 		if key != "client" {
 			all = append(all, key)
 			continue
@@ -178,7 +178,7 @@ func (r *reader) parameter(src []byte, name string) (root *node, found []*node) 
 	}
 	for _, e := range r.mapping("a scenario", root, "name: my-scenario") {
 		switch e.key.text {
-		case "name", "summary", "source", "story", "expect":
+		case "name", "summary", "source", "story", "library", "expect":
 		case "faults":
 			for i, item := range e.value.items {
 				fault, body := r.named(item)

@@ -75,7 +75,7 @@ func checkRoundTrip(t *testing.T, s *Scenario) {
 	}
 	a, b := *s, *again
 	a.strategyPlaces, b.strategyPlaces = nil, nil
-	a.builtin, b.builtin = false, false
+	a.Origin, a.unchanged = FromFile, false
 	if !reflect.DeepEqual(a, b) {
 		t.Errorf("%+v\nbecame\n%+v\nby\n%s", a, b, written)
 	}

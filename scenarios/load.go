@@ -65,9 +65,10 @@ func Builtin() []*Scenario {
 }
 
 func parseBuiltin(name string) (*Scenario, error) {
-	s, err := Parse(name+".yaml", Text(name))
+	src, origin := lookup(name)
+	s, err := Parse(name+".yaml", src)
 	if err == nil {
-		s.builtin = true
+		s.Origin, s.unchanged = origin, true
 	}
 	return s, err
 }
@@ -112,14 +113,19 @@ func Read(pathOrName string) (*Scenario, []byte, error) {
 // Text returns the text of a built-in scenario, or nil if there is none of that name. The runs
 // of a sweep or a guarantee, such as sweep-tiny-a-set1-drop, are built in too, but [Names] does not list them.
 func Text(name string) []byte {
+	src, _ := lookup(name)
+	return src
+}
+
+func lookup(name string) ([]byte, Origin) {
 	if c, ok := sweep.Parse(name); ok {
-		return c.YAML()
+		return c.YAML(), FromSweep
 	}
 	if c, ok := guarantee.Parse(name); ok {
-		return c.YAML()
+		return c.YAML(), FromGuarantee
 	}
 	src, _ := library.ReadFile("library/" + name + ".yaml") // nil after an error
-	return src
+	return src, FromLibrary
 }
 
 // Core names the scenarios that show what a fixed lease, a watchdog and a cap each gain and cost.

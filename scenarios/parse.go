@@ -53,6 +53,7 @@ func (s *Scenario) keys() []key {
 		{"story", none, sentence(&s.Story, folded), "what happens, at length"},
 		{"fit", byDefault("none"), toggle(&s.FitToLock, "none", "to-lock"),
 			"`to-lock` scales the times to a lock's fixed lease, and lets simrun skip retries that cannot succeed; the built-in scenarios have it"},
+		{"library", none, custom(s.Library.read, s.Library.draft), "how a lock's test uses a built-in scenario; your own file does not need it"},
 		{"clients", stated("3"), integer(&s.Clients, 1, maxClients).labelled("how many clients want the lock"),
 			"how many clients want the lock; named A, B, …"},
 		{"servers", byDefault("1"), integer(&s.Servers, 1, maxServers).checked(s.checkServers).labelled("independent Redis servers"),

@@ -60,12 +60,15 @@ type Scenario struct {
 	// and shorten it in a live test. The built-in scenarios have it; [Changed] and [Vary] turn it off.
 	FitToLock bool
 
+	Origin  Origin
+	Library Library // [Changed] clears it
+
 	strategyPlaces map[string]place // of each strategy under expect
-	builtin        bool
+	unchanged      bool             // it is a built-in scenario as [Load] returns it
 }
 
 // IsBuiltin reports whether the scenario comes from the library, and not from a file or a change.
-func (s *Scenario) IsBuiltin() bool { return s.builtin }
+func (s *Scenario) IsBuiltin() bool { return s.unchanged }
 
 // ClientNames lists the clients of a run: A to Z, then A1, B1 and so on.
 func (s *Scenario) ClientNames() []string {

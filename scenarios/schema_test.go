@@ -105,6 +105,7 @@ func scenarioSchema() object {
 		"name":    {"type": "string", "pattern": validName.String()},
 		"redis":   {"enum": []any{7.2, 8, "7.2", "8", "valkey"}},
 		"client":  mappingSchema(new(Client).keys(), map[string]object{"acquire-context": acquireContext}),
+		"library": mappingSchema(new(Library).keys(), nil),
 		"require": closed(object{"sections": atLeast(1)}),
 		"bounds":  closed(bounds),
 		"faults":  {"type": "array", "maxItems": maxFaults, "items": faultsSchema()},

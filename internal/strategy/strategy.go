@@ -203,7 +203,7 @@ func Lacks(l lock.Locker, t *history.Traits, c scenarios.Client) string {
 	case c.FailingWork == scenarios.Panic && !isGo:
 		return "only work in Go can panic"
 	case c.HasFailingWork() && !lockers.WrapsWork(l):
-		return "the adapter does not wrap the work in your code"
+		return lockinfo.WorkNotWrapped
 	case needsEnvRedis && t != nil && t.OwnClient:
 		return "the scenario occupies or closes Env.Redis, but the lock has its own client"
 	case !isGo && c.PoolBusy.Max > 0:

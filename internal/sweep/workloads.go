@@ -20,7 +20,8 @@ type Workload struct {
 	keys  string         // of its scenario file
 	fault string         // that all its runs have, or ""
 
-	firstServerOnly bool // the messages of the other servers get no faults
+	firstServerOnly   bool // the messages of the other servers get no faults
+	faultFreeOnQuorum bool // its copy on three servers gets no faults
 }
 
 // Hits lists the faults that the workload tries at a message.
@@ -55,6 +56,8 @@ var Workloads = withQuorumCopies([]Workload{{
 }, {
 	Name: "pool", Summary: "Two threads of each client have a lock object each, and share two connections.",
 	keys: "clients: 2\nsections: 1\nclient: {threads: 2, lock-objects: own, pool: 2}\nthink: 0s\nwork: 3ms",
+	// A fault can leave the servers split among the threads of one client, for which the judge would blame the lock.
+	faultFreeOnQuorum: true,
 }, {
 	Name: "hasty", Like: "long", Summary: "Waiters give up after 3 s, and ask again.",
 	keys: "clients: 2\nsections: 1\nthink: 0s\nwait: 3s\nwork: 8s",
@@ -101,8 +104,7 @@ func withQuorumCopies(all []Workload, names ...string) []Workload {
 		w.Summary += " There are three servers."
 		w.keys += "\nservers: 3"
 		w.Quorum, w.firstServerOnly = true, true
-		// A fault can leave the servers split among the threads of one client, for which the judge would blame the lock.
-		w.Calm = w.Calm || w.Name == "poolquorum"
+		w.Calm = w.Calm || w.faultFreeOnQuorum
 		all = append(all, w)
 	}
 	return all

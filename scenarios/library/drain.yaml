@@ -14,6 +14,7 @@ story: >-
   A new version is rolled out. The old process takes no more jobs, and its Close waits for the one that is running. If
   Close has ended the renewals first, the lease runs out, and the job is rolled back or runs beside the new process.
 fit: to-lock
+library: {order: 4, full-polling: long}
 clients: 2
 sections: 2
 client: {shutdown: inside}

@@ -8,6 +8,7 @@ story: >-
   The second client does not get the lock: first Redis answers with an error, then its time is up. It must stay outside,
   and must leave the holder's key alone when it cleans up.
 fit: to-lock
+library: {order: -9}
 clients: 2
 sections: 1
 lease: 30s

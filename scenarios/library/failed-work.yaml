@@ -10,6 +10,7 @@ story: >-
   A query fails while its request holds the lock. The handler passes the error on, and never reaches its release.
   The lock stays taken for the rest of its lease, or for as long as its watchdog runs.
 fit: to-lock
+library: {order: -4}
 clients: 2
 sections: 4
 client: {failing-work: errors}

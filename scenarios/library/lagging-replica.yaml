@@ -8,6 +8,7 @@ source: "the Redis documentation, Redis replication"
 story: >-
   Nothing fails, but the replica is a second behind. A client that reads it does not see the key that it has just written.
 fit: to-lock
+library: {quorum: skip}
 clients: 2
 sections: 2
 lease: 30s

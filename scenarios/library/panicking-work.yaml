@@ -9,6 +9,7 @@ story: >-
   A request hits a nil pointer while it holds the lock. The server logs the panic and goes on, but the handler never
   reaches its release. Its watchdog keeps the lock taken until the next deployment.
 fit: to-lock
+library: {order: -3}
 clients: 2
 sections: 3
 client: {failing-work: panic}

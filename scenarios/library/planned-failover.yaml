@@ -12,6 +12,7 @@ story: >-
   old primary until Sentinel closes it. Until then both servers grant the lock, and the old one answers each renewal
   with "still yours".
 fit: to-lock
+library: {quorum: skip}
 clients: 2
 sections: 2
 lease: 9s

@@ -9,6 +9,7 @@ source: "the Redis documentation, WAIT: consistency and WAIT"
 story: >-
   Redis works, but for 15 seconds none of its writes reach its replica. A client that asks for a confirmation gets none.
 fit: to-lock
+library: {quorum: skip}
 clients: 3
 sections: 2
 lease: 30s

@@ -11,6 +11,7 @@ story: >-
   Redis evicts the first client's key. The next client enters, writes and leaves. The first client's renewal finds the
   lock free. If it silently takes the lock again, the first client writes from an old read.
 fit: to-lock
+library: {quorum: skip}
 clients: 2
 sections: 1
 lease: 30s

@@ -674,8 +674,8 @@
 
 - name: "scaling: a user's file is scaled"
   file: sim/internal/world/engine/fit.go
-  old: "own != j.Scenario.Lease && j.Scenario.FitToLock"
-  new: "own != j.Scenario.Lease"
+  old: "apply: scaledToLease, optional: true"
+  new: "apply: scaledToLease"
   tests:
     - ./sim/internal/world/engine TestScaling
 
@@ -903,7 +903,7 @@
     - ./sim/internal/suites/matrix TestRestsChangeNoNameOfAWaiter
 
 - name: 'rests: no long wait keeps its true polls'
-  file: sim/internal/world/engine/fit.go
+  file: sim/internal/world/engine/polling.go
   old: 'return inLongWork'
   new: 'return 0 * inLongWork'
   tests:

@@ -92,7 +92,10 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 		if e := l.event; e.Kind == history.Changed && e.Client != "" && !n.involves(e) {
 			l.weight = min(l.weight, minor)
 		}
-		if !n.repeats(l) {
+		if earlier := n.sameStep(l); earlier != nil {
+			earlier.times++
+			earlier.until = l.At
+		} else {
 			n.add(l)
 		}
 	}
@@ -154,18 +157,16 @@ func (n *narrator) involves(e *history.Event) bool {
 	return admitted(e.Client) || admitted(e.Owner)
 }
 
-// repeats merges an error or a note with an earlier step that says the same, unless a client
+// sameStep returns the earlier step that says the same as an error or a note. There is none if a client
 // has entered or left since, or the key has ended.
-func (n *narrator) repeats(l line) bool {
+func (n *narrator) sameStep(l line) *line {
 	if is := l.event; l.Key || !is.Kind.Note() && (is.Kind != history.Refused || is.Text == "") {
-		return false
+		return nil
 	}
-	i, said := n.said[l.Text]
-	if said {
-		n.lines[i].times++
-		n.lines[i].until = l.At
+	if i, said := n.said[l.Text]; said {
+		return &n.lines[i]
 	}
-	return said
+	return nil
 }
 
 // add appends a line, or merges it with the client's line before it if both are

@@ -204,7 +204,7 @@ func (s statement) notTested() []string {
 			unknown = append(unknown, item.Scenario)
 		}
 		reenters = reenters && !slices.ContainsFunc(item.Cell.Cannot, history.IsCannotReenter)
-		wrapsWork = wrapsWork && (item.Scenario != "failed-work" || item.Cell.Guarantee != results.NotApplicable)
+		wrapsWork = wrapsWork && item.Cell.NotApplicable != lockinfo.WorkNotWrapped
 		judgesKey = judgesKey && !item.Cell.KeyUnused
 	}
 	add := func(so bool, what string) {

@@ -19,6 +19,9 @@ func (l Lock) Reaches(fault *chaos.Spec) bool {
 	return !l.OwnServer || slices.Contains(anyServer, fault.Name)
 }
 
+// WorkNotWrapped is why a scenario with failing work does not apply to some locks.
+const WorkNotWrapped = "the adapter does not wrap the work in your code"
+
 // NotApplicable says why the scenario cannot be run with the lock, or returns "".
 func (l Lock) NotApplicable(sc *scenarios.Scenario) string {
 	if l.Claim && needsRelease(sc) {

@@ -63,6 +63,7 @@ func shrinkScenario(e *env) (int, error) {
 	}
 	// Half as many broken runs are enough, because a small scenario matters more.
 	smallest := shrink.Minimize(ctx, whole, func(ctx context.Context, s *scenarios.Scenario) bool {
+		s.Origin = whole.Origin // so that it is fitted to the lock in the same way
 		return m.run(ctx, s).Violations[m.property].Runs >= (broken+1)/2
 	})
 	interrupted := e.interrupted()

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"cmp"
-	_ "embed" // for go:embed
+	_ "embed"
 	"fmt"
 	"maps"
 	"os"
@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 //go:embed starters/scenario.yaml
@@ -207,6 +208,7 @@ func copyOfScenario(name string) (starter, error) {
 		sc, err = scenarios.Changed(sc, func(s *scenarios.Scenario) {
 			s.Name, s.Story, s.Source, s.Expect, s.Allow = "my-"+name, "", "", nil, nil
 			s.Happens = required.WithAnyNumbers(s.Happens, len(s.Faults) > 0)
+			s.FitToLock = engine.NeedsFit(sc)
 		})
 	}
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // This file moves a lock that cannot run in the bubble to processes.
@@ -105,7 +106,11 @@ func (s *session) blamesTokenOfProcess(ctx context.Context, t *testing.T, r resu
 
 // open makes the pool of children.
 func (s *session) open(ctx context.Context) {
-	s.children = pool.New(s.at.poolOptions())
+	o := s.at.poolOptions()
+	if startsOver := s.children != nil; startsOver {
+		o.Reason = engine.ForProcesses
+	}
+	s.children = pool.New(o)
 	s.mayRunAhead, s.stopAhead = context.WithCancel(ctx)
 }
 

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
@@ -38,15 +37,10 @@ func seeds(s strategy.Strategy, sc *scenarios.Scenario) (first uint64, count int
 		return testflags.Seed, 1, true
 	case testflags.Seeds > 0:
 		return 1, int(testflags.Seeds), false
-	case sc.FitToLock, isCase(sc), testing.Short(), limits.Race: // the race detector makes runs many times slower
+	case sc.FitToLock, sc.Origin == scenarios.FromGuarantee, testing.Short(), limits.Race: // the race detector makes runs many times slower
 		return 1, max(FewSeeds, least), false
 	}
 	return 1, max(ManySeeds, least), false
-}
-
-func isCase(sc *scenarios.Scenario) bool {
-	_, is := guarantee.Parse(sc.Name)
-	return is
 }
 
 // repeatPercent returns the share of a scenario's runs that run twice, to see whether the lock repeats

@@ -104,7 +104,7 @@ func (s Setup) source() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	sc.Story, sc.Source, sc.Expect = "", "", nil // they describe the original numbers
+	sc.Story, sc.Source, sc.Expect, sc.Library = "", "", nil, scenarios.Library{} // they describe the original numbers
 	sc.Happens = required.WithAnyNumbers(sc.Happens, len(sc.Faults) > 0)
 	// This bound counts in leases. With a short lease, it would blame a lock for the work's length.
 	if p, _ := check.Lookup("starved"); sc.Lease < original.Lease && sc.Bounds[p.Name] == 0 {

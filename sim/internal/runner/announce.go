@@ -9,9 +9,13 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // This file names each defect while the test is running. The report at the end has its proof and its fix.
+
+// shortPlan is the most scenarios for whose end the name of a defect can wait.
+const shortPlan = 17
 
 // Announcer returns an [Options].Found that passes a line to say for each new defect of a lock.
 func Announcer(say func(line string)) func(results.Defect) {
@@ -52,9 +56,9 @@ func (q *queue) announce(c *cell, run *verdict.Run) {
 			q.opt.Found(d)
 		}
 	}
-	if isConfirmable && hasNews && len(q.plan.Scenarios) > len(early) {
+	if isConfirmable && hasNews && len(q.plan.Scenarios) > shortPlan {
 		t := q.newTask(c, run.Seed, 1)
-		t.suggestion = run
+		t.suggestion, t.Reason = run, engine.ForPreview
 		q.reruns = append(q.reruns, t)
 	}
 }

@@ -63,7 +63,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 	s, err := scenarios.Changed(old, func(s *scenarios.Scenario) {
 		s.Summary = "Changed to " + changed + "."
 		s.Story = ""
-		if old.File == "" {
+		if old.Origin != scenarios.FromFile {
 			s.Expect = nil
 		}
 		if c.NoFaults {
@@ -74,7 +74,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 		if c.Lease != s.Lease || c.Work != s.Work || len(set) > 0 {
 			c.retime(s)
 		}
-		if old.File != "" && len(old.Expect) > 0 {
+		if old.Origin == scenarios.FromFile && len(old.Expect) > 0 {
 			maps.Copy(s.Bounds, old.Bounds) // they are part of what is expected
 		}
 		if c.changesCap(old) {
@@ -89,7 +89,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 	if err != nil {
 		return in, err
 	}
-	s.File = old.File
+	s.File, s.Origin, s.Library = old.File, old.Origin, old.Library
 	return Input{Scenario: s, Source: []byte(scenarios.Format(s)), Flags: in.Flags + flags}, nil
 }
 

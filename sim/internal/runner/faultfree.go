@@ -2,36 +2,97 @@ package runner
 
 import (
 	"context"
+	"maps"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // maxFaultFreeSeeds bounds the seeds of a plan that runs again without its faults. A larger plan is
 // a search for rare failures, which would take twice as long for no gain.
 const maxFaultFreeSeeds = 1000
 
-// countFaultFree repeats a comparison of locks without the faults, so that a report can show how much
-// of each count the faults caused. Reports have no row for each of many scenarios.
-func (q *queue) countFaultFree(ctx context.Context, r *results.Results) error {
-	if len(r.Scenarios) > results.FewScenarios || q.plan.Count > maxFaultFreeSeeds {
+// faultFree is a scenario without its faults, and the results that locks have with them.
+type faultFree struct {
+	Input
+	locks        []*results.Strategy
+	isComparison bool // several locks ran
+}
+
+// repeatFaultFree adds to the results what also goes wrong without the faults.
+func (q *queue) repeatFaultFree(ctx context.Context, r *results.Results) error {
+	all := q.withoutFaults(r)
+	for _, sc := range all {
+		for _, s := range sc.locks {
+			if addsNothing(*s, r.Defects) {
+				continue
+			}
+			if err := q.repeatFailedSeed(ctx, sc.Input, s); err != nil && ctx.Err() == nil {
+				return err
+			}
+		}
+	}
+	reportHasCounts := len(r.Scenarios) <= results.FewScenarios
+	if !reportHasCounts || q.plan.Count > maxFaultFreeSeeds {
 		return nil
 	}
-	p := Plan{Own: q.plan.Own, First: q.plan.First, Count: q.plan.Count, MayVary: true}
-	cells, locks := map[string][]results.Strategy{}, map[string][]string{} // by scenario
+	return q.repeatComparisons(ctx, all)
+}
+
+// withoutFaults returns the scenarios and the locks that can run again without faults.
+func (q *queue) withoutFaults(r *results.Results) (all []faultFree) {
 	for i, sc := range r.Scenarios {
-		if len(sc.Faults) == 0 || len(sc.Strategies) < 2 {
+		in, err := Changes{NoFaults: true}.Apply(q.plan.Scenarios[i])
+		if len(sc.Faults) == 0 || err != nil { // a scenario may not be valid without its faults
 			continue
 		}
-		calm, err := Changes{NoFaults: true}.Apply(q.plan.Scenarios[i])
-		if err != nil {
-			continue // the scenario is not valid without its faults
+		one := faultFree{Input: in, isComparison: len(sc.Strategies) > 1}
+		for k, s := range sc.Strategies {
+			if !mayStall(s) {
+				one.locks = append(one.locks, &sc.Strategies[k])
+			}
 		}
-		p.Scenarios, cells[sc.Name] = append(p.Scenarios, calm), sc.Strategies
-		for _, s := range sc.Strategies {
-			if hasCounts(s) && !mayStall(s) {
-				locks[sc.Name] = append(locks[sc.Name], s.Name)
+		all = append(all, one)
+	}
+	return all
+}
+
+// repeatFailedSeed runs one seed of a lock that failed, and notes the failures for which the faults are not to blame.
+func (q *queue) repeatFailedSeed(ctx context.Context, in Input, s *results.Strategy) error {
+	failed := s.FirstViolation != nil || rolledBackAll(s.Sections, s.Aborted)
+	if !failed || ctx.Err() != nil {
+		return nil
+	}
+	seed := q.plan.First
+	if s.FirstViolation != nil {
+		seed = s.FirstViolation.Seed
+	}
+	request := pool.Order{Scenario: in.definition(), Strategy: s.Name, First: seed, Count: 1, KeepRests: true, Reason: engine.ForFaultFreeSeed}
+	return q.opt.Pool.Do(ctx, request, func(got *pool.Outcome) bool {
+		if c := sharedFailures(s, &got.Run); c.RolledBack || len(c.Properties) > 0 {
+			c.Replay = q.opt.replayOfRun(in, s.Name, seed, len(got.Unconfirmed) > 0)
+			s.WithoutFaults = &c
+		}
+		return true
+	})
+}
+
+// repeatComparisons runs all seeds, so that a report can show how much of each count the faults caused.
+func (q *queue) repeatComparisons(ctx context.Context, all []faultFree) error {
+	p := Plan{Own: q.plan.Own, First: q.plan.First, Count: q.plan.Count, MayVary: true, reason: engine.ForFaultFreeCounts}
+	locks := map[string][]string{}                  // by scenario
+	withFaults := map[[2]string]*results.Strategy{} // by scenario and lock
+	for _, sc := range all {
+		p.Scenarios = append(p.Scenarios, sc.Input)
+		for _, s := range sc.locks {
+			if name := sc.Scenario.Name; sc.isComparison && hasCounts(*s) {
+				locks[name] = append(locks[name], s.Name)
+				withFaults[[2]string{name, s.Name}] = s
 			}
 		}
 	}
@@ -44,19 +105,36 @@ func (q *queue) countFaultFree(ctx context.Context, r *results.Results) error {
 		q.opt.Progress(p)
 	}})
 	for _, sc := range again.Scenarios {
-		for _, calm := range sc.Strategies {
-			if calm.Runs < p.Count || calm.UnknownRuns > 0 || calm.Price == nil {
+		for _, s := range sc.Strategies {
+			if s.Runs < p.Count || s.UnknownRuns > 0 || s.Price == nil {
 				continue
 			}
-			i := slices.IndexFunc(cells[sc.Name], func(s results.Strategy) bool { return s.Name == calm.Name })
-			cells[sc.Name][i].FaultFree = &results.FaultFree{
-				Overlaps: calm.Violations[results.Overlap].Count, LostUpdates: calm.Violations[results.LostUpdate].Count,
-				Sections: calm.Sections, Price: *calm.Price,
+			withFaults[[2]string{sc.Name, s.Name}].FaultFree = &results.FaultFree{
+				Overlaps: s.Violations[results.Overlap].Count, LostUpdates: s.Violations[results.LostUpdate].Count,
+				Sections: s.Sections, Price: *s.Price,
 			}
 		}
 	}
 	return err
 }
+
+// mayStall reports whether a lock has misbehaved as a program, so that further runs may take long.
+func mayStall(s results.Strategy) bool {
+	return slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return s.Violations[f.Class].Count == 0 })
+}
+
+// sharedFailures returns what went wrong both with the faults and in a run without them.
+func sharedFailures(s *results.Strategy, without *verdict.Run) (c results.Control) {
+	c.RolledBack = rolledBackAll(s.Sections, s.Aborted) && rolledBackAll(without.Sections, without.Aborted)
+	for _, property := range slices.SortedFunc(maps.Keys(without.Breaches), check.Compare) {
+		if s.Violations[property].Count > 0 {
+			c.Properties = append(c.Properties, property)
+		}
+	}
+	return c
+}
+
+func rolledBackAll(sections, aborted int) bool { return sections > 0 && aborted == sections }
 
 // hasCounts reports whether a lock has violations or unfinished work, which the faults may have caused.
 func hasCounts(s results.Strategy) bool {

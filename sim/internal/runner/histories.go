@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // ErrNoHistory means that a history could not be written. The results lack only its path.
@@ -44,7 +45,7 @@ func (q *queue) closeCell(c *cell) {
 	case c.Live:
 		q.keepLive(c, seed)
 	case i < 0:
-		again := q.rerunOf(c, seed)
+		again := q.rerunOf(c, seed, engine.ForHistory)
 		again.Record, err = filepath.Abs(c.file) // the lock may change the child's directory
 		q.reruns = append(q.reruns, again)
 	default:
@@ -57,9 +58,9 @@ func (q *queue) closeCell(c *cell) {
 }
 
 // rerunOf returns the task that does what the replay of a seed does.
-func (q *queue) rerunOf(c *cell, seed uint64) task {
+func (q *queue) rerunOf(c *cell, seed uint64, reason engine.Reason) task {
 	t := q.newTask(c, seed, 1)
-	t.rerun, t.KeepRests = true, c.isUnconfirmed(seed)
+	t.rerun, t.Reason, t.KeepRests = true, reason, c.isUnconfirmed(seed)
 	return t
 }
 
@@ -71,7 +72,7 @@ func (q *queue) checkReplays() {
 	defects := verdict.Defects(results.Results{Scenarios: q.judged()})
 	for _, c := range q.cells {
 		if c.recordedFirst && c.HistorySeed != 0 && !addsNothing(c.Judge(), defects) {
-			q.reruns = append(q.reruns, q.rerunOf(c, c.HistorySeed))
+			q.reruns = append(q.reruns, q.rerunOf(c, c.HistorySeed, engine.ForReplayCheck))
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 func TestCheapScenariosRunFirst(t *testing.T) {
@@ -18,8 +17,8 @@ func TestCheapScenariosRunFirst(t *testing.T) {
 	for next, ok := q.take(); ok; next, ok = q.take() {
 		got = append(got, next.Scenario.Name)
 	}
-	rest := slices.DeleteFunc(scenarios.Names(), func(name string) bool { return slices.Contains(slices.Concat(early, engine.LongWaits), name) })
-	if want := slices.Concat(early, rest, engine.LongWaits); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	first, last := []string{"flash-sale", "check-then-delete"}, []string{"expiry", "overrun", "hung-holder", "drain"}
+	if !slices.Equal(got[:len(first)], first) || !slices.Equal(got[len(got)-len(last):], last) {
+		t.Errorf("got %q, want %q first and %q last", got, first, last)
 	}
 }

@@ -32,7 +32,11 @@ type Input struct {
 }
 
 func (in Input) definition() pool.Definition {
-	return pool.Definition{Name: in.Scenario.Name, File: in.Scenario.File, Source: in.Source}
+	d := pool.Definition{Name: in.Scenario.Name, File: in.Scenario.File}
+	if in.Source != nil {
+		d.Source, d.Origin = in.Source, in.Scenario.Origin
+	}
+	return d
 }
 
 // Plan says what to run: each scenario under each of its strategies, with the
@@ -55,21 +59,26 @@ type Plan struct {
 	KeepRests       bool // repeat no run with true polls
 	SweepByKind     bool // see [results.Sweep]
 	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
+
+	reason engine.Reason // why it repeats the seeds of another plan
 }
+
+// CompareOrder orders scenarios so that a test shows most broken locks at once.
+func CompareOrder(a, b *scenarios.Scenario) int { return a.Library.Order - b.Library.Order }
 
 // dependsOnChance reports whether a scenario may show something else with each seed. A built-in one times its faults
 // to hit in each run. Without faults, its short sections are a race. A fault on all clients meets each waiter
 // at a random point of its cycle.
 func dependsOnChance(sc *scenarios.Scenario) bool {
 	hitsAll := slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return f.Client == "all" })
-	return sc.File != "" || hitsAll || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
+	return sc.Origin == scenarios.FromFile || hitsAll || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
 }
 
 // isComparison reports whether several built-in locks run in a built-in scenario that a flag has changed.
 // No expectation says what they do there.
 func (p Plan) isComparison(in Input) bool {
 	builtin := slices.DeleteFunc(slices.Clone(p.Strategies(in.Scenario)), func(name string) bool { return !lockinfo.IsBuiltin(name) })
-	return in.Scenario.File == "" && in.Flags != "" && len(builtin) > 1
+	return in.Scenario.Origin != scenarios.FromFile && in.Flags != "" && len(builtin) > 1
 }
 
 // Servers returns the largest number of Redis servers in any scenario.

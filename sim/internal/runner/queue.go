@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // queue hands out seeds in small batches, and collects their outcomes.
@@ -44,6 +45,7 @@ type cell struct {
 	done    seedSet
 	held    []*pool.Outcome // candidates for the history; see [pool.Proofs]
 	closed  bool
+	reason  engine.Reason // of the seeds that are left
 
 	unconfirmed   *unconfirmed // nil until a run fails with rests
 	replaced      []uint64     // the unconfirmed seeds that were repeated
@@ -77,7 +79,7 @@ func newQueue(p Plan, o Options) *queue {
 	histories := p.Histories()
 	for i, in := range p.Scenarios {
 		for _, name := range p.Strategies(in.Scenario) {
-			c := &cell{index: len(q.cells), input: i, next: first, left: count, repeatsAtOnce: p.Replay && !p.KeepRests}
+			c := &cell{index: len(q.cells), input: i, next: first, left: count, reason: p.reason, repeatsAtOnce: p.Replay && !p.KeepRests}
 			c.Cell = verdict.Cell{
 				Scenario: in.Scenario, Strategy: p.Lock(name, o), Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
 				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
@@ -136,7 +138,7 @@ func (q *queue) take() (t task, ok bool) {
 // seedTask returns the task for seeds whose runs count.
 func (q *queue) seedTask(c *cell, first uint64, count int) task {
 	t := q.newTask(c, first, count)
-	t.KeepRests = !c.repeatsAtOnce
+	t.KeepRests, t.Reason = !c.repeatsAtOnce, c.reason
 	for seed := first; seed != first+uint64(count); seed++ {
 		if repeated(c.index*c.Planned+int(seed-q.plan.First), q.plan.Repeat) {
 			t.Twice = append(t.Twice, seed)
@@ -187,7 +189,7 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	c.done.add(got.Seed)
 	c.addRun(&got.Run)
 	if more := q.plan.Count - c.Planned; more > 0 && got.Story.Missing != "" {
-		c.Planned, c.left, q.spent = q.plan.Count, more, 0 // another seed may have the required events
+		c.Planned, c.left, c.reason, q.spent = q.plan.Count, more, engine.ForMoreSeeds, 0
 		q.progress.Runs += more
 	}
 	if got.History != nil {

@@ -45,7 +45,7 @@ func (q *queue) run(ctx context.Context) (results.Results, error) {
 	}
 	r := q.assemble(ctx.Err() != nil || err != nil)
 	if q.plan.Control && q.opt.Live == nil && !r.Interrupted {
-		err = cmp.Or(q.control(ctx, &r), q.countFaultFree(ctx, &r))
+		err = q.repeatFaultFree(ctx, &r)
 	}
 	r.WallSeconds = time.Since(began).Seconds()
 	return r, cmp.Or(err, q.historyErr)

@@ -22,8 +22,8 @@ func (in Input) text() []byte {
 	if in.Source != nil {
 		return in.Source
 	}
-	if src := scenarios.Text(in.Scenario.Name); src != nil {
-		return src
+	if in.Scenario.IsBuiltin() {
+		return scenarios.Text(in.Scenario.Name)
 	}
 	return []byte(scenarios.Format(in.Scenario))
 }
@@ -44,6 +44,6 @@ func withSettings(in Input, all []Setting) (_ *scenarios.Scenario, set []Setting
 	if err != nil {
 		return nil, nil, err
 	}
-	sc.File = in.Scenario.File
+	sc.File, sc.Origin = in.Scenario.File, in.Scenario.Origin
 	return sc, set, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/confirm"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // unconfirmed keeps the runs of a cell that a repeat may replace, because no run can be taken out of a sum.
@@ -161,7 +162,7 @@ func (c *cell) replace(candidates []*confirm.Candidate) {
 // startOver forgets the runs of a cell. Each that fails with rests will be repeated at once.
 func (q *queue) startOver(c *cell) {
 	c.Sum, c.unconfirmed, c.replaced, c.held, c.done = verdict.NewSum(), nil, nil, nil, nil
-	c.next, c.left, c.repeatsAtOnce = q.plan.First, c.Planned, true
+	c.next, c.left, c.repeatsAtOnce, c.reason = q.plan.First, c.Planned, true, engine.ForStartingOver
 	q.progress.Runs += c.left
 	q.spent = 0
 }

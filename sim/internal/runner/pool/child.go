@@ -1,7 +1,6 @@
 package pool
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -102,7 +101,7 @@ func (s *server) sendOutcome(got *Outcome) error {
 	return s.send(reply{Seed: got.Seed, Outcome: got})
 }
 
-// serve runs orders until one fails. It reads ahead, so that the process exits as soon as the
+// serve answers requests until one fails. It reads ahead, so that the process exits as soon as the
 // parent is gone, even in the middle of a run.
 func (s *server) serve(in io.Reader) error {
 	dec := json.NewDecoder(in)
@@ -112,50 +111,60 @@ func (s *server) serve(in io.Reader) error {
 	if err := s.send(reply{Hello: wireVersion}); err != nil {
 		return err
 	}
-	orders := make(chan Order)
+	requests := make(chan request)
 	var readErr error
 	go func() {
 		for {
-			var o Order
-			if readErr = dec.Decode(&o); errors.Is(readErr, io.EOF) {
+			var r request
+			if readErr = dec.Decode(&r); errors.Is(readErr, io.EOF) {
 				os.Exit(0)
 			} else if readErr != nil {
-				close(orders)
+				close(requests)
 				return
 			}
-			orders <- o
+			requests <- r
 		}
 	}()
-	for o := range orders {
-		if err := s.run(o); err != nil {
+	for r := range requests {
+		if err := s.answer(r); err != nil {
 			return err
 		}
 	}
-	return fmt.Errorf("reading an order: %w", readErr)
+	return fmt.Errorf("reading a request: %w", readErr)
 }
 
-func (s *server) run(o Order) (err error) {
-	if !o.Probe && (s.scenario == nil || !reflect.DeepEqual(s.definition, o.Scenario)) {
-		s.definition = o.Scenario
-		if s.scenario, err = o.Scenario.Read(); err != nil {
-			return fmt.Errorf("scenario %s: %w", o.Scenario.Name, err)
-		}
+func (s *server) answer(r request) error {
+	if r.Probe != nil {
+		return s.probe(*r.Probe)
 	}
+	return s.runSeeds(*r.Seeds)
+}
+
+// loadLock finds a lock, and keeps a user's Go code from the real network.
+func (s *server) loadLock(name string) (strategy.Strategy, error) {
 	if TestHooks.Register != nil {
-		TestHooks.Register(o.Strategy)
+		TestHooks.Register(name)
 	}
-	st, ok := strategy.Lookup(o.Strategy, s.own...)
+	st, ok := strategy.Lookup(name, s.own...)
 	if !ok {
-		return fmt.Errorf("strategy %q is not registered in the child", o.Strategy)
+		return st, fmt.Errorf("strategy %q is not registered in the child", name)
 	}
 	if isOwnGo(st.Name) && !st.Processes && !st.Info().Spec {
 		s.guard()
 	}
-	if o.Probe {
-		s.monitor.begin(o.First)
-		got := s.probe(st, o)
-		s.monitor.end()
-		return s.sendOutcome(got)
+	return st, nil
+}
+
+func (s *server) runSeeds(o Order) error {
+	st, err := s.loadLock(o.Strategy)
+	if err != nil {
+		return err
+	}
+	if s.scenario == nil || !reflect.DeepEqual(s.definition, o.Scenario) {
+		s.definition = o.Scenario
+		if s.scenario, err = o.Scenario.Read(); err != nil {
+			return fmt.Errorf("scenario %s: %w", o.Scenario.Name, err)
+		}
 	}
 	for i := range o.Count {
 		seed := o.First + uint64(i)
@@ -171,30 +180,52 @@ func (s *server) run(o Order) (err error) {
 	return nil
 }
 
-func (s *server) probe(st strategy.Strategy, o Order) *Outcome {
-	got := &Outcome{Run: verdict.Run{Seed: o.First}}
-	play := func(j engine.Job) engine.Outcome {
+func (s *server) probe(r probeRequest) error {
+	st, err := s.loadLock(r.Strategy)
+	if err != nil {
+		return err
+	}
+	got := &Outcome{Run: verdict.Run{Seed: probeSeed}}
+	run := func(j engine.Job) engine.Outcome {
 		out := s.probeRun(j)
 		got.Tainted = got.Tainted || mayLeaveState(j, out.Report)
 		return out
 	}
-	if o.Token {
-		got.Token = []byte(probe.SharedToken(st, o.Traits, play))
-		return got
-	}
-	if !o.Sharing {
+	s.monitor.begin(probeSeed)
+	switch r.Question {
+	case askTraits:
 		soFar := func(t history.Traits) { _ = s.send(reply{Traits: &t}) } // the last reply reports a broken pipe
-		got.Traits = probe.RunInSteps(st, play, soFar)
-		// Java's clients share the large libraries. This JVM must do, because a new one takes seconds.
-		if history.LanguageOf(o.Strategy) == history.Java && got.Traits != nil && probe.SharesState(st, got.Traits, play) {
-			got.Unfit = &engine.Unfit{Reason: probe.SharedLibrary}
-		}
-	} else if st.Serve == nil && !st.Processes && probe.SharesState(st, o.Traits, play) {
-		got.Unfit = &engine.Unfit{Reason: probe.SharedState}
+		got.Traits = probe.RunInSteps(st, run, soFar)
+		got.Unfit = unsupportedAdapter(st, got.Traits, run)
+	case askSharing:
+		got.Unfit = unsupportedGoLock(st, r.Traits, run)
+	case askToken:
+		got.Token = []byte(probe.SharedToken(st, r.Traits, run))
 	}
-	isAdapter := history.LanguageOf(o.Strategy) != "" && got.Traits != nil
-	if got.Unfit == nil && (isAdapter || o.Sharing && st.Serve == nil) {
-		got.Unfit = probe.EarlyStart(st, cmp.Or(got.Traits, o.Traits), play)
+	s.monitor.end()
+	return s.sendOutcome(got)
+}
+
+// unsupportedAdapter returns why virtual time cannot judge a lock in another language, or nil.
+func unsupportedAdapter(st strategy.Strategy, t *history.Traits, run func(engine.Job) engine.Outcome) *engine.Unfit {
+	language := history.LanguageOf(st.Name)
+	if language == "" || t == nil {
+		return nil
 	}
-	return got
+	// Java's clients share the large libraries. This JVM must do, because a new one takes seconds.
+	if language == history.Java && probe.SharesState(st, t, run) {
+		return &engine.Unfit{Reason: probe.SharedLibrary}
+	}
+	return probe.EarlyStart(st, t, run)
+}
+
+// unsupportedGoLock returns why virtual time cannot judge a Go lock, or nil.
+func unsupportedGoLock(st strategy.Strategy, t *history.Traits, run func(engine.Job) engine.Outcome) *engine.Unfit {
+	if st.Serve != nil {
+		return nil
+	}
+	if !st.Processes && probe.SharesState(st, t, run) {
+		return &engine.Unfit{Reason: probe.SharedState}
+	}
+	return probe.EarlyStart(st, t, run)
 }

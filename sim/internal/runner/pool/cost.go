@@ -2,31 +2,59 @@ package pool
 
 import (
 	"fmt"
+	"maps"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// Cost counts work in units that repeat exactly. It leaves out the runs that check a failure in a new
-// process, because their number depends on which child has run which seed.
+// Cost counts work. Its totals repeat exactly, so they leave out the runs that check a failure in a new
+// process, whose number depends on which child has run which seed.
 type Cost struct {
-	Runs     int // with those of the probe, and all repeats
+	Runs     int // with those of the probe and all repeats, but without [engine.Outcome].ExtraRuns
 	Commands int
-	Starts   int // of clients
+	Starts   int                   // of clients
+	Extra    map[engine.Reason]int `json:",omitempty"` // all extra runs, also those that Runs leaves out
 }
 
 // CostEnv names a file to which each pool appends its [Cost] when it is closed, for benchmarks.
 const CostEnv = "SIMRUN_COST_FILE"
 
-func costOf(out engine.Outcome) Cost {
-	if out.Starts == 0 {
-		return Cost{}
+// extraRun is the cost of a run that counts only under its reason.
+func extraRun(reason engine.Reason) Cost { return Cost{Extra: map[engine.Reason]int{reason: 1}} }
+
+func (c *Cost) addRun(out engine.Outcome, reason engine.Reason) {
+	for _, inner := range out.ExtraRuns {
+		c.add(extraRun(inner))
 	}
-	return Cost{Runs: 1, Commands: out.Report.Commands, Starts: out.Starts}
+	if out.Starts == 0 { // the scenario does not apply
+		return
+	}
+	c.add(Cost{Runs: 1, Commands: out.Report.Commands, Starts: out.Starts})
+	if reason != "" {
+		c.add(extraRun(reason))
+	}
 }
 
 func (c *Cost) add(more Cost) {
 	c.Runs, c.Commands, c.Starts = c.Runs+more.Runs, c.Commands+more.Commands, c.Starts+more.Starts
+	if c.Extra == nil {
+		c.Extra = map[engine.Reason]int{}
+	}
+	for reason, n := range more.Extra {
+		c.Extra[reason] += n
+	}
+}
+
+// line returns the totals and the extra runs, as in "40 900 85 leak=1 probe=23".
+func (c *Cost) line() string {
+	fields := []string{fmt.Sprint(c.Runs, c.Commands, c.Starts)}
+	for _, reason := range slices.Sorted(maps.Keys(c.Extra)) {
+		fields = append(fields, fmt.Sprintf("%s=%d", reason, c.Extra[reason]))
+	}
+	return strings.Join(fields, " ")
 }
 
 func (p *Pool) count(more Cost) {
@@ -46,5 +74,5 @@ func (c *Cost) log() {
 		return
 	}
 	defer f.Close()
-	fmt.Fprintln(f, c.Runs, c.Commands, c.Starts)
+	fmt.Fprintln(f, c.line())
 }

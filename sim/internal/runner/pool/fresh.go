@@ -43,13 +43,13 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for try := 0; !l.probed; try++ {
-		got, err := p.once(ctx, Order{Strategy: name, Probe: true, First: 1})
+		got, err := p.probe(ctx, probeRequest{Strategy: name, Question: askTraits})
 		if err != nil {
 			return nil, err
 		}
 		p.count(got.Cost)
 		if l.traits = got.Traits; mayShareState(name, got) {
-			if got, err = p.once(ctx, Order{Strategy: name, Probe: true, Sharing: true, Traits: l.traits, First: 1}); err != nil {
+			if got, err = p.probe(ctx, probeRequest{Strategy: name, Question: askSharing, Traits: l.traits}); err != nil {
 				return nil, err
 			}
 			p.count(got.Cost)
@@ -69,18 +69,28 @@ func mayShareState(lock string, probe *Outcome) bool {
 	return isOwnGo(lock) && !probe.Dead && (probe.Traits == nil || !probe.Traits.SharedClient)
 }
 
-// once runs the first seed of an order. A lock that may keep state gets a new process for it.
-func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
+func (p *Pool) probe(ctx context.Context, r probeRequest) (*Outcome, error) {
+	return p.once(ctx, request{Probe: &r}, Order{Strategy: r.Strategy, First: probeSeed})
+}
+
+// runInFreshChild runs the seed o.First again.
+func (p *Pool) runInFreshChild(ctx context.Context, o Order) (*Outcome, error) {
+	o.Count = 1
+	p.count(extraRun(engine.ForFreshChild))
+	return p.once(ctx, request{Seeds: &o}, o)
+}
+
+// once sends a request that has one outcome, for the lock and the seed of o. A lock that may keep state gets a new process.
+func (p *Pool) once(ctx context.Context, r request, o Order) (*Outcome, error) {
 	stateless := p.opt.Isolated || lockinfo.IsBuiltin(o.Strategy)
 	c, err := p.take(ctx, !stateless)
 	if err != nil {
 		return nil, err
 	}
-	o.Count = 1
 	p.pin(c, o)
-	c.send(o)
+	c.send(r)
 	got, err := c.outcome(ctx, o)
-	if err != nil || got.Dead || !stateless && !isReusable(o, got) {
+	if err != nil || got.Dead || !stateless && !isReusable(r, got) {
 		c.kill()
 		return got, err
 	}
@@ -92,9 +102,9 @@ func (p *Pool) once(ctx context.Context, o Order) (*Outcome, error) {
 
 // isReusable reports whether the child of an adapter's probe may play its runs, which saves the start of an interpreter.
 // Its clients have ended, as after any run. Java's also share libraries, which a complete probe has checked for state.
-func isReusable(o Order, probe *Outcome) bool {
+func isReusable(r request, probe *Outcome) bool {
 	isClean := probe.Traits != nil && probe.Unfit == nil && !probe.Tainted
-	return o.Probe && history.LanguageOf(o.Strategy) != "" && isClean && !TestHooks.EndAfterProbe
+	return r.Probe != nil && history.LanguageOf(r.Probe.Strategy) != "" && isClean && !TestHooks.EndAfterProbe
 }
 
 // confirm makes sure that a failure also shows in a new process, as it must for the user who
@@ -107,13 +117,13 @@ func (p *Pool) confirm(ctx context.Context, o Order, got *Outcome, used bool) (*
 		return got, nil
 	}
 	if used {
-		fresh, err := p.once(ctx, o)
+		fresh, err := p.runInFreshChild(ctx, o)
 		if err != nil {
 			return nil, err
 		}
 		if !slices.Equal(fresh.failures(), failures) {
 			// A lock that draws unseeded numbers differs in any process. Its failure is real.
-			again, err := p.once(ctx, o)
+			again, err := p.runInFreshChild(ctx, o)
 			if err != nil {
 				return nil, err
 			}

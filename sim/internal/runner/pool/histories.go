@@ -41,7 +41,7 @@ func (p *Proofs) Add(run *verdict.Run) (isNew bool) {
 // attachHistory records a history in the child, or attaches it to the outcome. The lock may have
 // left the child unable to write files. The history then goes to the parent too, if it fits.
 func (o Order) attachHistory(got *Outcome, out engine.Outcome) {
-	send := o.Proofs != nil && len(out.Events) > 0 && len(out.Events) <= maxTape && o.Proofs.Add(&got.Run)
+	send := o.Proofs != nil && len(out.Events) > 0 && len(out.Events) <= maxEvents && o.Proofs.Add(&got.Run)
 	if o.Record != "" {
 		if err := Record(o.Record, out); err != nil {
 			got.Unrecorded, send = err.Error(), true

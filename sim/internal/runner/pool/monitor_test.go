@@ -71,7 +71,7 @@ func TestAStallBetweenSimulationsIsInternal(t *testing.T) {
 			t.Errorf("in a simulation: %+v", f)
 		}
 		return engine.Outcome{}
-	}, engine.Job{})
+	}, engine.Job{}, "")
 }
 
 // A process that gets little CPU time is slow, and not stalled.

@@ -17,11 +17,11 @@ import (
 var simulations atomic.Int32
 
 // simulating runs a job, and lets the monitor know.
-func (p *Player) simulating(run func(bubble.Host, engine.Job) engine.Outcome, j engine.Job) engine.Outcome {
+func (p *Player) simulating(run func(bubble.Host, engine.Job) engine.Outcome, j engine.Job, reason engine.Reason) engine.Outcome {
 	simulations.Add(1)
 	defer simulations.Add(-1)
 	out := run(p.Host, j)
-	p.cost.add(costOf(out))
+	p.cost.addRun(out, reason)
 	return out
 }
 

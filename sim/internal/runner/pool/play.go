@@ -22,75 +22,67 @@ import (
 // Simulate runs one job in virtual time. Tests replace it.
 var Simulate = virtual.Run
 
-// Player plays one seed at a time in this process.
+// Player runs one seed at a time in this process.
 type Player struct {
 	Host bubble.Host
-	tape []*history.Event // the events of the current run
-	cost Cost             // since the last outcome was sent
+	cost Cost // since the last outcome was sent
 }
 
-// maxTape bounds the events of a history that a child sends: about 9 MB of its memory.
-const maxTape = 50_000
+// maxEvents bounds the events of a history that a child sends: about 9 MB of its memory.
+const maxEvents = 50_000
 
-// listen keeps one event more than maxTape, which marks the run as too long.
-func (p *Player) listen(e *history.Event) {
-	if len(p.tape) <= maxTape {
-		p.tape = append(p.tape, e)
-	}
-}
-
-// Play runs a job with the settings of an order. It returns the summary and the whole run.
+// Play runs a job with the settings of a request. It returns the summary and the whole run.
 func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
-	seed, twice := j.Seed, slices.Contains(o.Twice, j.Seed)
-	j.Optional, j.Traits, j.Unfit = o.Optional, o.Traits, o.Unfit
-	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
-	if j.TruePolls = o.Repeat > 0; o.Repeat > 1 {
-		j.Seed = engine.Generator(seed, fmt.Sprint("repeat ", o.Repeat)).Uint64()
-	}
-	// A sweep numbers its messages in a run with all polls. The verdict must come from the run that a replay gives.
-	numbersApart := o.Messages && j.MayRest()
-	j.Survey = j.Survey || o.Messages && !numbersApart
-	j.Record = j.Record || twice || o.Watch || o.Hold || o.Record != ""
-	again := j
-	again.Record = true
-	p.tape = nil // a reused array would keep the longest run alive, and each collection would scan it
+	seed, run := j.Seed, p.run
 	if o.Proofs != nil || o.Sweep {
-		j.Listen = p.listen
+		run = p.runBuffered
 	}
-	out := p.simulating(Simulate, j)
-	if out.CutStartUp {
-		j.ConnectsFirst, again.ConnectsFirst, p.tape = true, true, nil
-		out = p.simulating(Simulate, j)
-	}
-	if out.Overslept {
-		j.PollsThroughLockOut, again.PollsThroughLockOut, p.tape = true, true, nil
-		out = p.simulating(Simulate, j)
-	}
-	if earlier := withEarlierFaults(j, out); earlier != nil {
-		j.Scenario, again.Scenario, p.tape = earlier, earlier, nil
-		out = p.simulating(Simulate, j)
-	}
-	if keptOutByPool(j, out) {
-		j, again, p.tape = withFreePoolAtAcquire(j), withFreePoolAtAcquire(again), nil
-		out = p.simulating(Simulate, j)
-	}
-	if out.Events == nil && out.Header.NotApplicable == "" { // a constructor may have sent commands all the same
-		out.Events = history.Values(p.tape)
-	}
+	j, out := runWithRepeats(o.configure(j), o.Reason, run)
+	out.Header.Seed = seed // the same seed leads to the same repeats
 	tainted := mayLeaveState(j, out.Report)
 	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
-		examineLeak(&out, p.simulating(Simulate, again).Events)
+		examineLeak(&out, p.record(j, engine.ForLeak))
 	}
-	out.Header.Seed = seed // the same seed leads to the same repeats
-	got := &Outcome{Run: *verdict.NewRun(seed, out.Report), Tainted: tainted}
+	got := o.summarize(j, out)
+	got.Tainted = tainted
+	if slices.Contains(o.Twice, seed) && !tainted {
+		got.Repeated, got.Differs = true, firstDifference(out.Events, p.record(j, engine.ForDeterminism))
+	}
+	lacksMessages := o.Sweep && o.Messages && !j.Survey
+	sweepEndsHere := len(j.Scenario.Faults) == 0 && got.EndsLockedOut()
+	if lacksMessages && !sweepEndsHere {
+		j.Survey, j.Seed, j.TruePolls = true, seed, false
+		numbered := sweep.Observe(out.Header, p.record(j, engine.ForMessages), true)
+		got.Trace.Messages, got.Trace.Thinned = numbered.Messages, numbered.Thinned
+	}
+	return got, out
+}
+
+// configure returns the job with the settings of the request.
+func (o Order) configure(j engine.Job) engine.Job {
+	j.Optional, j.Traits, j.Unfit = o.Optional, o.Traits, o.Unfit
+	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
+	needsEvents := o.Watch || o.Hold || o.Record != ""
+	j.Record = j.Record || needsEvents || slices.Contains(o.Twice, j.Seed)
+	j.TruePolls = o.Repeat > 0
+	if o.Repeat > 1 {
+		j.Seed = engine.Generator(j.Seed, fmt.Sprint("repeat ", o.Repeat)).Uint64()
+	}
+	// Numbering the messages changes which polls are skipped, but the verdict must come from the run that a replay gives.
+	if o.Messages && !j.MayRest() {
+		j.Survey = true
+	}
+	return j
+}
+
+// summarize returns what the request asks about a run.
+func (o Order) summarize(j engine.Job, out engine.Outcome) *Outcome {
+	got := &Outcome{Run: *verdict.NewRun(out.Header.Seed, out.Report)}
 	if j.MayRest() {
 		got.Blamed = verdict.Blamed(j.Scenario, j.Strategy.Info(), j.Traits, &got.Run)
 	}
 	if got.Skipped = out.SkippedPolls; got.Skipped > 0 && !j.TruePolls {
 		got.Unconfirmed = got.Blamed
-	}
-	if twice && !tainted {
-		got.Repeated, got.Differs = true, firstDifference(out.Events, p.simulating(Simulate, again).Events)
 	}
 	if o.Watch {
 		got.Behaviour = behaviour(out.Events)
@@ -99,21 +91,43 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 		got.Hold = guarantee.Observe(out.Header, out.Events)
 	}
 	if o.Sweep {
-		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages && !numbersApart)
+		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages && j.Survey)
 	}
-	getsNoFaults := len(j.Scenario.Faults) == 0 && got.EndsLockedOut()
-	if numbersApart && o.Sweep && !getsNoFaults {
-		again.Survey, again.Seed, again.TruePolls = true, seed, false
-		surveyed := sweep.Observe(out.Header, p.simulating(Simulate, again).Events, true)
-		got.Trace.Messages, got.Trace.Thinned = surveyed.Messages, surveyed.Thinned
-	}
-	return got, out
+	return got
 }
 
-// Probe plays the probe runs of a lock.
+func (p *Player) run(j engine.Job, reason engine.Reason) engine.Outcome {
+	return p.simulating(Simulate, j, reason)
+}
+
+// record runs a job for its events.
+func (p *Player) record(j engine.Job, reason engine.Reason) []history.Event {
+	j.Record = true
+	return p.run(j, reason).Events
+}
+
+// runBuffered runs a job, and keeps its first events. One more than maxEvents marks the run as too long.
+func (p *Player) runBuffered(j engine.Job, reason engine.Reason) engine.Outcome {
+	var buffer []*history.Event
+	j.Listen = func(e *history.Event) {
+		if len(buffer) <= maxEvents {
+			buffer = append(buffer, e)
+		}
+	}
+	out := p.run(j, reason)
+	if out.Events == nil && out.Header.NotApplicable == "" { // a constructor may have sent commands all the same
+		out.Events = history.Values(buffer)
+	}
+	buffer = nil // a goroutine that the lock leaves would keep it alive
+	return out
+}
+
+// Probe finds the traits of a lock.
 func (p *Player) Probe(s strategy.Strategy) *history.Traits { return probe.Run(s, p.probeRun) }
 
-func (p *Player) probeRun(j engine.Job) engine.Outcome { return p.simulating(virtual.Run, j) }
+func (p *Player) probeRun(j engine.Job) engine.Outcome {
+	return p.simulating(virtual.Run, j, engine.ForProbe)
+}
 
 // mayLeaveState reports whether a run may have left something in this process that a later run could see.
 func mayLeaveState(j engine.Job, r check.Report) bool {

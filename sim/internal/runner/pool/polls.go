@@ -27,6 +27,9 @@ func CanRepeat(run *verdict.Run) bool {
 
 // withTruePolls returns the outcome that takes the place of an unconfirmed run.
 func withTruePolls(o Order, first *verdict.Run, play func(Order) (*Outcome, error)) (*Outcome, error) {
+	if o.Reason != engine.ForPreview {
+		o.Reason = engine.ForFullPolling
+	}
 	repeat := func(n int) (*Outcome, error) {
 		o.First, o.Count, o.Repeat = first.Seed, 1, n
 		if o.Proofs != nil {

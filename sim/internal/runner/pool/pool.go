@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // Options configure the children. The zero value of each field selects its default.
@@ -34,6 +35,8 @@ type Options struct {
 	Isolated bool
 	// ExtraMemory raises the memory limit of each child, in bytes.
 	ExtraMemory int64
+	// Reason, if set, is that of each run that has no other.
+	Reason engine.Reason
 	// Warn, if set, gets each warning about real servers once.
 	Warn func(string)
 }
@@ -114,6 +117,7 @@ func (p *Pool) begin(ctx context.Context, o *Order) (done func(), err error) {
 		return nil, err
 	}
 	o.Unfit, o.MaxWork = p.lock(o.Strategy).unfit, p.opt.MaxWork
+	o.Reason = cmp.Or(o.Reason, p.opt.Reason)
 	return done, nil
 }
 
@@ -127,7 +131,7 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 				return err
 			}
 			p.pin(c, o)
-			c.send(o)
+			c.send(request{Seeds: &o})
 		}
 		used := c.seeds > 0
 		got, err := c.outcome(ctx, o)
@@ -144,6 +148,7 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 		}
 		if got.Outside && !retried {
 			retried = true
+			p.count(extraRun(engine.ForKilledChild))
 			continue
 		}
 		o.acceptHistory(got)

@@ -125,7 +125,7 @@ func TestAChildEndsWithItsParentWhateverItDoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(p.child.End)
-	p.send(seeds(99, 2))
+	p.send(request{Seeds: new(seeds(99, 2))})
 	if r, err := p.receive(); err != nil || r.Outcome == nil || r.Outcome.Seed != 99 {
 		t.Fatalf("%+v, %v", r, err)
 	}
@@ -135,6 +135,8 @@ func TestAChildEndsWithItsParentWhateverItDoes(t *testing.T) {
 }
 
 func TestAChildSendsOnlyNewAndWholeHistories(t *testing.T) {
+	original := Simulate
+	t.Cleanup(func() { Simulate = original })
 	o := Order{Proofs: &Proofs{}}
 	overlap := map[string]results.Breach{"overlap": {}}
 	for i, tt := range []struct {
@@ -145,16 +147,18 @@ func TestAChildSendsOnlyNewAndWholeHistories(t *testing.T) {
 		{verdict.Run{Unknown: "too few sections"}, 1, true},
 		{verdict.Run{}, 1, true},
 		{verdict.Run{}, 1, false},
-		{verdict.Run{Explained: overlap}, maxTape + 5, false},
+		{verdict.Run{Explained: overlap}, maxEvents + 5, false},
 		{verdict.Run{Explained: overlap}, 1, true},
 		{verdict.Run{Explained: overlap}, 1, false},
 	} {
-		var p Player
-		for range tt.events {
-			p.listen(&history.Event{})
+		Simulate = func(_ bubble.Host, j engine.Job) engine.Outcome {
+			for range tt.events {
+				j.Listen(&history.Event{})
+			}
+			return engine.Outcome{}
 		}
 		got := &Outcome{Run: tt.run}
-		o.attachHistory(got, engine.Outcome{Events: history.Values(p.tape)})
+		o.attachHistory(got, new(Player).runBuffered(engine.Job{}, ""))
 		if sent := got.History != nil; sent != tt.sent {
 			t.Errorf("run %d: sent %v, want %v", i, sent, tt.sent)
 		}

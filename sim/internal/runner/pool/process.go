@@ -158,7 +158,7 @@ func (p *process) receive() (reply, error) {
 	return reply{}, errSilent
 }
 
-// send sends the signature or an order. If the child has died, receive reports it.
+// send sends the signature or a request. If the child has died, receive reports it.
 func (p *process) send(v any) {
 	p.began = time.Now()
 	_ = json.NewEncoder(p.child.In).Encode(v)

@@ -16,7 +16,7 @@ func (p *Pool) HasTokenOfProcess(ctx context.Context, name string) (bool, error)
 	}
 	var tokens [2][]byte
 	for i := range tokens {
-		got, err := p.once(ctx, Order{Strategy: name, Probe: true, Token: true, Traits: traits, First: 1})
+		got, err := p.probe(ctx, probeRequest{Strategy: name, Question: askToken, Traits: traits})
 		if err != nil || len(got.Token) == 0 {
 			return false, err
 		}

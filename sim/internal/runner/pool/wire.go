@@ -12,15 +12,39 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// The parent first sends a random signature, then orders. The child answers with replies. Each
+// The parent first sends a random signature, then requests. The child answers with replies. Each
 // is one line of JSON. A reply begins with replyMark, which sets it apart from the lock's
 // output, and with the signature, which the lock does not know.
 const (
 	replyMark   = "simrun-reply "
-	wireVersion = 4                // guards against a parent and a child of different builds
+	wireVersion = 5                // guards against a parent and a child of different builds
 	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
 	childArg    = "__simrun-child" // identifies a child in a list of processes
 )
+
+// request is one line from the parent. One field is set.
+type request struct {
+	Seeds *Order        `json:",omitempty"`
+	Probe *probeRequest `json:",omitempty"`
+}
+
+// probeRequest asks one question about a lock.
+type probeRequest struct {
+	Strategy string
+	Question probeQuestion
+	Traits   *history.Traits // the answer to askTraits, for the other questions
+}
+
+type probeQuestion int
+
+const (
+	askTraits  probeQuestion = iota
+	askSharing               // whether the clients of a Go lock can run in one process
+	askToken                 // see [probe.SharedToken]
+)
+
+// probeSeed is the seed in the replies to a probeRequest.
+const probeSeed = 1
 
 // Order asks for the seeds First to First+Count-1 of one scenario under one strategy.
 type Order struct {
@@ -39,9 +63,7 @@ type Order struct {
 	Unfit    *engine.Unfit   // [Pool.Do] sets it; see [engine.Job]
 	MaxWork  time.Duration   // [Pool.Do] sets it; see [Options]
 	Hold     bool            // report the first hold of each run
-	Probe    bool            // probe the strategy instead of playing a scenario
-	Sharing  bool            // with Probe and Traits: only ask whether its clients share state
-	Token    bool            // with Probe and Traits: only ask for [probe.SharedToken]
+	Reason   engine.Reason   // empty for the first run of planned seeds
 	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
 	// KeepRests returns a run that fails with rests as it is, unless it ends its process; see [Pool.Repeat].
 	KeepRests bool
@@ -54,9 +76,10 @@ type Order struct {
 
 // Definition is a scenario in the form that children and shards read.
 type Definition struct {
-	Name   string `json:"name"`
-	File   string `json:"file,omitempty"`
-	Source []byte `json:"source,omitempty"` // nil for a built-in scenario
+	Name   string           `json:"name"`
+	File   string           `json:"file,omitempty"`
+	Source []byte           `json:"source,omitempty"` // nil for a built-in scenario
+	Origin scenarios.Origin `json:"origin,omitempty"` // of Source
 }
 
 // Read parses the scenario.
@@ -66,7 +89,7 @@ func (d Definition) Read() (*scenarios.Scenario, error) {
 	}
 	s, err := scenarios.Parse(d.File, d.Source)
 	if err == nil {
-		s.File = d.File
+		s.File, s.Origin = d.File, d.Origin
 	}
 	return s, err
 }
@@ -77,9 +100,9 @@ type Outcome struct {
 	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
 	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
 	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
-	Traits     *history.Traits `json:",omitempty"` // for Order.Probe
-	Unfit      *engine.Unfit   `json:",omitempty"` // for Order.Sharing
-	Token      []byte          `json:",omitempty"` // for Order.Token
+	Traits     *history.Traits `json:",omitempty"` // for askTraits
+	Unfit      *engine.Unfit   `json:",omitempty"` // for askTraits and askSharing
+	Token      []byte          `json:",omitempty"` // for askToken
 	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
 	Cost       Cost            `json:",omitzero"`
 	History    []byte          `json:",omitempty"` // for Order.Proofs

@@ -50,7 +50,7 @@ func TestMain(m *testing.M) {
 	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease, brokenForMinutes})...)
 	kit.Register(slices.Sorted(maps.Keys(outlastsLease))...)
 	kit.Register(reachedLocks()...)
-	kit.Register("quorum/sound", "quorum/returns-early", "quorum/releases-under-request", "quorum/plain-delete")
+	kit.Register(reusesToken, "quorum/sound", "quorum/returns-early", "quorum/releases-under-request", "quorum/plain-delete")
 	registerSpecs()
 	register()
 	os.Exit(m.Run())

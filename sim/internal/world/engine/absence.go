@@ -24,6 +24,9 @@ func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
 	if r == nil {
 		return
 	}
+	r.mu.Lock()
+	r.noteSkippedLockOut()
+	r.mu.Unlock()
 	var d time.Duration
 	restsInNextAcquire := r.length == 0 && r.inAcquire && r.polls.AreFast() && took > RetryPause
 	isFutile, isBlocked := r.outlook(a.Name)
@@ -73,6 +76,18 @@ func (r *Rests) untilTurn(client string, longest time.Duration) time.Duration {
 		r.sleep(left, r.over, rng)
 	}
 	return r.clock.Now() - began
+}
+
+// beforeAcquire notes an acquire that [Rests.limitWait] or [Rests.timeout] may shorten in a lock-out.
+func (r *Rests) beforeAcquire(waits bool) {
+	if r == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.length > 0 || waits && r.shortensTimeout() {
+		r.noteSkippedLockOut()
+	}
 }
 
 // limitWait returns the limit of the next acquire, for a client that has waited so long already.

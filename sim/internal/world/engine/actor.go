@@ -212,6 +212,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			a.occupy()
 		}
 		try := a.try()
+		a.rests.beforeAcquire(!try.Once)
 		try.Wait = a.rests.limitWait(try.Wait, a.clock.Now()-began)
 		asked := a.clock.Now()
 		deadline := asked + cmp.Or(try.Ends, try.Wait)

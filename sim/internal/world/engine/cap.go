@@ -7,34 +7,31 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // cap returns the time after which the lock ends a hold on purpose, or 0. A declaration counts as it is if the
 // probe has seen no hold end that late.
-func (j Job) cap() time.Duration {
-	declared := max(j.Strategy.MaxHold, 0)
-	if j.Traits == nil {
-		return declared
-	}
-	return cmp.Or(j.Traits.Cap.For(j.Scenario.Lease), declared)
+func (l testedLock) cap(lease time.Duration) time.Duration {
+	return cmp.Or(l.traits.Cap.For(lease), max(l.MaxHold, 0))
 }
 
 // withinCap fits a scenario to a cap below its lease, so that the faults hit a holder.
 //
 // Work that fits into a lease shrinks. Longer work stays, because a cap that counts renewals never comes while they
 // fail. Its clients get another section instead, for the faults that wait for a later renewal.
-func (j Job) withinCap() Job {
-	s, limit := *j.Scenario, j.cap()
+func withinCap(s scenarios.Scenario, l testedLock) scenarios.Scenario {
+	limit, shortestWork := l.cap(s.Lease), s.Work.Min
 	longest := limit * 5 / 6
-	if limit == 0 || limit > s.Lease || s.Work.Max <= longest || !s.FitToLock {
-		return j
+	if limit == 0 || limit > s.Lease || s.Work.Max <= longest {
+		return s
 	}
 	ratio := float64(longest) / float64(min(s.Work.Max, s.Lease))
 	waitsForLaterRenewal := func(f chaos.Plan) bool { return f.On == chaos.Renewing && f.Nth > 1 }
 	switch c := &s.Client; {
 	case s.Work.Max <= s.Lease:
 		s.Work, c.Extend, c.Restart = rangeTimes(s.Work, ratio), times(c.Extend, ratio), rangeTimes(c.Restart, ratio)
-		if s.Wait < j.Scenario.Work.Min { // waiters must still give up during a hold
+		if s.Wait < shortestWork { // waiters must still give up during a hold
 			s.Wait = times(s.Wait, ratio)
 		}
 	case slices.ContainsFunc(s.Faults, waitsForLaterRenewal):
@@ -46,6 +43,5 @@ func (j Job) withinCap() Job {
 			f.After = rangeTimes(f.After, ratio)
 		}
 	}
-	j.Scenario = &s
-	return j
+	return s
 }

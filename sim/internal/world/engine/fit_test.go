@@ -14,11 +14,11 @@ func TestCostlySitesGetASmallCrowd(t *testing.T) {
 	herd := all[slices.IndexFunc(all, func(s *scenarios.Scenario) bool { return s.Name == "thundering-herd" })]
 	for _, tt := range []struct {
 		costly bool
-		file   string
+		origin scenarios.Origin
 		want   int
-	}{{true, "", 8}, {false, "", herd.Clients}, {true, "herd.yaml", herd.Clients}} {
+	}{{true, scenarios.FromLibrary, 8}, {false, scenarios.FromLibrary, herd.Clients}, {true, scenarios.FromFile, herd.Clients}} {
 		s := *herd
-		s.File = tt.file
+		s.Origin = tt.origin
 		job := Job{Scenario: &s, Strategy: strategy.Strategy{Name: "mine"}, Traits: &history.Traits{CostlySites: tt.costly}}
 		if got := job.Fitted().Scenario; got.Clients != tt.want || got.MinSections > got.Clients*got.Sections {
 			t.Errorf("%+v: %d clients must finish %d sections", tt, got.Clients, got.MinSections)

@@ -60,7 +60,7 @@ type Job struct {
 	// RestTrial is zero outside the probe.
 	RestTrial RestTrial
 
-	stretch float64  // the ratio of the lock's lease to the scenario's; 0 unless [Job.scaled]
+	stretch float64  // the ratio of the lock's lease to the scenario's; 0 unless it is scaled
 	rests   restPlan // see [Job.Fitted]
 }
 
@@ -76,12 +76,14 @@ type Outcome struct {
 	Unfired []string
 	// SkippedPolls estimates how many polls the run's rests have saved. It is 0 if they cannot have misled.
 	SkippedPolls int
-	// Overslept means that a run with TruePolls needs PollsThroughLockOut.
+	// Overslept means that polls were skipped in a lock-out that they might have ended sooner.
 	Overslept bool
 	// CutStartUp means that a fault may have ended a client while it was connecting, so the run needs ConnectsFirst.
 	CutStartUp bool
 	// Starts counts the processes of clients; in virtual time only.
 	Starts int
+	// ExtraRuns has the reason of each further run that this outcome needed.
+	ExtraRuns []Reason
 	// PollLine is the result of [Recorder.PollLine], if Job.Survey.
 	PollLine string
 	// Scale is the speed-up of a live run's last attempt, which may be less than was asked for; 0 in virtual time.
@@ -159,7 +161,7 @@ func (j Job) Header(mode string) history.Header {
 		Lease:       int64(s.Lease),
 		Stock:       s.Stock,
 		Bounds:      map[string]int64{},
-		Cap:         int64(j.cap()),
+		Cap:         int64(j.testedLock().cap(s.Lease)),
 		MaxWork:     int64(j.maxWork()),
 		Latency:     int64(s.Network.Max),
 		Effects:     map[string][]chaos.Effect{},

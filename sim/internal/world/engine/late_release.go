@@ -6,21 +6,34 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
-// withReleaseInNextHold fits the scenario late-release to the lock's lease and its client's timeout.
-// If the late copy would miss that client's next hold, it comes in the middle of it.
-func (j Job) withReleaseInNextHold() Job {
-	s := *j.Scenario
-	i := slices.IndexFunc(s.Faults, func(f chaos.Plan) bool { return f.On == chaos.Unlocking })
-	isLateRelease := s.Name == "late-release" && s.FitToLock && i >= 0
-	if !isLateRelease || j.Traits == nil || j.Traits.NextHold == 0 {
-		return j
+// NeedsFit reports whether a scenario's fault hits only if it is timed for each lock.
+func NeedsFit(s *scenarios.Scenario) bool { return slices.ContainsFunc(s.Faults, isLateRelease(s)) }
+
+// isLateRelease matches a fault that aims a release at its client's next hold. A delay that outlasts the lease, or
+// waits for an event, aims at another holder.
+func isLateRelease(s *scenarios.Scenario) func(chaos.Plan) bool {
+	return func(f chaos.Plan) bool {
+		m, _ := f.Fault.(chaos.Message)
+		delaysRelease := f.On == chaos.Unlocking && m.Do == chaos.Delay && !m.Reply
+		endsWithinLease := f.Until == "" && m.By < s.Lease
+		return delaysRelease && endsWithinLease && s.Sections > 1
 	}
-	late, isMessage := s.Faults[i].Fault.(chaos.Message)
-	shift := (time.Duration(j.Traits.NextHold) + s.Work.Min/2 - late.By).Round(time.Millisecond)
-	if !isMessage || late.Do != chaos.Delay || shift.Abs() < s.Work.Min*9/20 {
-		return j
+}
+
+// withReleaseInNextHold times a late release by the lock's lease and its client's timeout.
+// If the late copy would miss that client's next hold, it comes in the middle of it.
+func withReleaseInNextHold(s scenarios.Scenario, l testedLock) scenarios.Scenario {
+	i := slices.IndexFunc(s.Faults, isLateRelease(&s))
+	if i < 0 || l.traits.NextHold == 0 {
+		return s
+	}
+	late, _ := s.Faults[i].Fault.(chaos.Message)
+	shift := (time.Duration(l.traits.NextHold) + s.Work.Min/2 - late.By).Round(time.Millisecond)
+	if hitsAlready := shift.Abs() < s.Work.Min*9/20; hitsAlready {
+		return s
 	}
 	late.By += shift
 	s.Faults = slices.Clone(s.Faults)
@@ -36,6 +49,5 @@ func (j Job) withReleaseInNextHold() Job {
 	}
 	extra := max(rivalShift, 0)
 	s.Limit += extra
-	j.Scenario = &s
-	return j.withLongerBounds(extra, "stuck", "starved", "orphan")
+	return withLongerBounds(s, extra, "stuck", "starved", "orphan")
 }

@@ -13,10 +13,13 @@ import (
 
 // This file converts the times of a scenario for another lease.
 
-// scaled returns the job with a scenario that tells the same story for another lease.
-func (j Job) scaled(lease time.Duration) Job {
-	old := j.Scenario
-	s, t := *old, timingOf(old, lease)
+// scaledToLease converts the times of a scenario, so that the same events happen with the lock's fixed lease.
+func scaledToLease(old scenarios.Scenario, l testedLock) scenarios.Scenario {
+	lease := l.ownLease
+	if lease <= 0 || lease == old.Lease {
+		return old
+	}
+	s, t := old, timingOf(&old, lease)
 	s.Lease, s.Renew = lease, times(old.Renew, t.ratio)
 	s.Work, s.Think = t.work(old.Work), t.ofRange(old.Think)
 	s.Limit = times(old.Limit, max(t.ratio, 1))
@@ -29,32 +32,28 @@ func (j Job) scaled(lease time.Duration) Job {
 	c.AcquireEnds, c.RequestDeadline, c.PoolBusy = t.ofRange(c.AcquireEnds), t.ofRange(c.RequestDeadline), t.ofRange(c.PoolBusy)
 	c.TimerDelay = t.ofRange(c.TimerDelay)
 	c.ReplyTimeout = times(c.ReplyTimeout, max(t.ratio, 1))
-	s.Bounds = t.bounds(old)
+	s.Bounds = t.bounds(&old)
 	s.Faults = slices.Clone(old.Faults)
 	for i := range s.Faults {
-		f := &s.Faults[i]
-		if t.fault(f); f.At != nil && t.inner < 1 { // it may now fall between two of the lock's polls
-			j.Optional = append(slices.Clip(j.Optional), f.ID)
-		}
+		t.fault(&s.Faults[i])
 	}
 	if s.Work.Min < 2*time.Second { // the lock may sleep through so short a timeout
 		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })
 	}
 	if slices.Contains(s.Happens, "timed-out") {
-		s.Work = j.beyondOwnTimeout(s.Work)
+		s.Work = l.beyondOwnTimeout(s.Work)
 	}
-	j.Scenario, j.stretch = &s, t.ratio
-	return j
+	return s
 }
 
 // beyondOwnTimeout lengthens the work, so that an acquire that begins in its first third can fail by a short timeout
 // of the lock's own. With a longer one, the lock follows its caller, or the probe has found it overdue.
-func (j Job) beyondOwnTimeout(work chaos.Range) chaos.Range {
+func (l testedLock) beyondOwnTimeout(work chaos.Range) chaos.Range {
 	const longestUnnoticed, jitter = 4 * time.Second, time.Second
-	if j.Traits == nil || j.Traits.GivesUp == 0 || j.Traits.Overdue > 0 {
+	if l.traits.GivesUp == 0 || l.traits.Overdue > 0 {
 		return work
 	}
-	needed := work.Min/3 + min(time.Duration(j.Traits.GivesUp), longestUnnoticed) + jitter
+	needed := work.Min/3 + min(time.Duration(l.traits.GivesUp), longestUnnoticed) + jitter
 	return chaos.Range{Min: max(work.Min, needed), Max: max(work.Max, needed)}
 }
 
@@ -142,6 +141,16 @@ func (t timing) bounds(s *scenarios.Scenario) map[string]time.Duration {
 		}
 	}
 	return bounds
+}
+
+// faultsThatMayMiss returns the ids of the faults that shrink, and may then fall between two of the lock's polls.
+func (t timing) faultsThatMayMiss(s *scenarios.Scenario) (ids []string) {
+	for _, f := range s.Faults {
+		if f.At != nil && t.inner < 1 {
+			ids = append(ids, f.ID)
+		}
+	}
+	return ids
 }
 
 // fault converts a plan. It changes nothing that the plan shares with its original.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -32,10 +33,10 @@ func TestScaling(t *testing.T) {
 			if copied := (Job{Scenario: file, Traits: fixed}).Fitted().Scenario; scenarios.Format(copied) != scenarios.Format(got) {
 				t.Errorf("%s: its copy is scaled in another way", s.Name)
 			}
-			if (Job{Scenario: changed, Traits: fixed}).Fitted().Scenario != changed {
+			if !reflect.DeepEqual(Job{Scenario: changed, Traits: fixed}.Fitted().Scenario, changed) {
 				t.Errorf("%s: a changed scenario is scaled", s.Name)
 			}
-			if (Job{Scenario: s, Traits: &history.Traits{Lease: int64(lease)}}).Fitted().Scenario != s {
+			if !reflect.DeepEqual(Job{Scenario: s, Traits: &history.Traits{Lease: int64(lease)}}.Fitted().Scenario, s) {
 				t.Errorf("%s is scaled to a lease that depends on Env.Lease", s.Name)
 			}
 		}

@@ -46,10 +46,15 @@ func (r *Rests) lockedOutFor() time.Duration {
 	return proven
 }
 
-// truePollsDue returns how many polls the waiters must still send before any of them rests.
+// skipsLockOut reports whether a run with full polling may skip polls now, because a lock-out is proven.
+func (r *Rests) skipsLockOut() bool { return r.confirms && r.lockedOutFor() > 0 }
+
+// noteSkippedLockOut must run before a waiter acts on [Rests.truePollsDue]. The mutex is held.
+func (r *Rests) noteSkippedLockOut() { r.lockOut.skipped = r.lockOut.skipped || r.skipsLockOut() }
+
+// truePollsDue returns how many polls the waiters must still send before any is skipped.
 func (r *Rests) truePollsDue() int {
-	if r.confirms && r.lockedOutFor() > 0 {
-		r.lockOut.skipped = true
+	if r.skipsLockOut() {
 		return 0
 	}
 	return r.truePolls - r.polled

@@ -266,11 +266,13 @@ func (r *Rests) InAcquire(client string, early <-chan struct{}) {
 // timeout returns the timeout that the lock gets for an acquire. A lock that turns it into tries would have
 // thousands left at its deadline, because rests use up none.
 func (r *Rests) timeout(wait time.Duration) time.Duration {
-	if r == nil || !r.inAcquire || !r.oneKey || !r.polls.Counted {
+	if r == nil || !r.shortensTimeout() {
 		return wait
 	}
 	return min(wait, max(r.truePollsLeft(), countedTimeout))
 }
+
+func (r *Rests) shortensTimeout() bool { return r.inAcquire && r.oneKey && r.polls.Counted }
 
 // truePollsLeft returns how long a waiter takes for its share of the remaining true polls.
 func (r *Rests) truePollsLeft() time.Duration {

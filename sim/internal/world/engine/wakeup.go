@@ -15,6 +15,7 @@ import (
 func (r *Rests) untilChange(client string, inAcquire bool, cycle time.Duration, early <-chan struct{}) ([]*waiter, time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.noteSkippedLockOut()
 	waiters := r.mayRest(client, inAcquire)
 	if len(waiters) == 0 {
 		return nil, 0

@@ -57,10 +57,13 @@ func (w *world) clockError(p *process) time.Duration {
 
 func skewsClient(p chaos.Plan) bool { return p.Spec.Name == "client-clock" }
 
-// runWithClockControl runs a job with wrong clocks. A reading does not show whether the time is for a lease or
+// runWithClockControl runs a job. The reading of a wrong clock does not show whether the time is for a lease or
 // for a log line, so a run with a violation is repeated with right clocks. If no event changes, the readings
 // are [history.Harmless].
 func runWithClockControl(j engine.Job, run func(engine.Job) engine.Outcome) engine.Outcome {
+	if !slices.ContainsFunc(j.Scenario.Faults, skewsClient) {
+		return run(j)
+	}
 	var events, readings []*history.Event
 	skewed := j
 	skewed.Listen = func(e *history.Event) {
@@ -79,6 +82,7 @@ func runWithClockControl(j engine.Job, run func(engine.Job) engine.Outcome) engi
 	right.RightClocks, right.Record, right.Listen = true, true, nil
 	control := run(right)
 	out.Starts += control.Starts
+	out.ExtraRuns = append(out.ExtraRuns, engine.ForRightClocks)
 	if !slices.EqualFunc(history.Values(events), control.Events, sameButForMark) {
 		return out
 	}

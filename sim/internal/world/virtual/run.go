@@ -32,16 +32,19 @@ var waited atomic.Bool
 // Run runs one seed. A lock that panics, blocks or leaks gets a finding. A panic in one of the
 // lock's goroutines or in simrun ends the process, so package pool calls Run in a child.
 func Run(h bubble.Host, j engine.Job) engine.Outcome {
-	j.Scenario = j.Strategy.Info().OnItsServers(j.Scenario)
+	j.Scenario = j.OnItsServers()
 	if j.Unfit != nil {
 		return j.Unplayed("sim")
 	}
-	j.Unplayable = j.Dependence(func(j engine.Job) engine.Outcome { return runVia(h, j, false) })
+	var extra []engine.Reason
+	j.Unplayable = j.Dependence(func(j engine.Job) engine.Outcome {
+		extra = append(extra, engine.ForNeighbours)
+		return runVia(h, j, false)
+	})
 	viaToxics := slices.ContainsFunc(j.Scenario.Faults, func(p chaos.Plan) bool { return p.Spec.NeedsToxics })
-	if slices.ContainsFunc(j.Scenario.Faults, skewsClient) {
-		return runWithClockControl(j, func(j engine.Job) engine.Outcome { return runVia(h, j, viaToxics) })
-	}
-	return runVia(h, j, viaToxics)
+	out := runWithClockControl(j, func(j engine.Job) engine.Outcome { return runVia(h, j, viaToxics) })
+	out.ExtraRuns = append(out.ExtraRuns, extra...)
+	return out
 }
 
 // runVia runs one seed. The clients' connections go through Toxiproxy's links if
