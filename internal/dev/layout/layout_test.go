@@ -35,6 +35,7 @@ var groups = []string{
 	"sim/internal/world",
 	"sim/internal/runner",
 	"sim/internal/search",
+	"sim/internal/pipeline",
 	"sim/internal/playground",
 	"sim/internal/gotest",
 	"sim/internal/cli",

@@ -74,7 +74,7 @@ func TestDamage(t *testing.T) {
 		{"orphan", orphaned + "1s B waiting\n2s B refused\n2s B gave-up\n6s B waiting\n7s B refused\n7s B gave-up\n10s - expired owner=A",
 			check.LockedOut, "B is locked out for 6.00 s and gives up"},
 		{"stuck", "1s B waiting\n20s - end", check.LockedOut, "B is locked out for 19.0 s and still waits at the end"},
-		{"starved", alone + "1s B waiting\n200s A left\n201s B acquired", check.LockedOut, "B is locked out for 199 s"},
+		{"starved", alone + "1s B waiting\n200s A left\n201s B acquired", check.LockedOut, "B is kept waiting for 199 s"},
 		{"leak", "1s - residue detail=goroutine", check.OtherFlaw, "none in this run, but leftovers add up in a long-running service"},
 	} {
 		t.Run(tt.property, func(t *testing.T) {

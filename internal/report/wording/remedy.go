@@ -81,17 +81,16 @@ func BriefRemedyText(s results.Strategy) string {
 	if !found || d.Kind != string(cause.Defect) || IsOwn(s.Name) || s.OwnServer {
 		return RemedyText(s)
 	}
-	var ways []string
-	if s.AvoidableBy != "" {
-		ways = append(ways, s.AvoidableBy+" avoids this; simrun explain "+d.Name+" shows how")
-	}
-	if numbers := verdict.NumbersAgainst(s.Explained[0], s); numbers != "" {
-		ways = append(ways, numbers)
-	}
-	if len(ways) == 0 {
+	said := verdict.NumbersAgainst(s.Explained[0], s)
+	switch {
+	case s.AvoidableBy != "" && said != "":
+		said = s.AvoidableBy + " avoids this; with this lock, " + said
+	case s.AvoidableBy != "":
+		said = s.AvoidableBy + " avoids this; simrun explain " + d.Name + " shows how"
+	case said == "":
 		return RemedyText(s)
 	}
-	return withCapAdvice(d.Name+": "+strings.Join(ways, "; with this lock, "), s)
+	return withCapAdvice(d.Name+": "+said, s)
 }
 
 // Remedies returns the brief remedies of a scenario's locks. Those of the locks that fail come first.

@@ -74,6 +74,8 @@ func noteLeftOut(r *results.Results, p runner.Plan, list string) {
 		ran[in.Scenario.Name] = p.Strategies(in.Scenario)
 	}
 	for i, sc := range r.Scenarios {
-		r.Scenarios[i].LeftOut = slices.DeleteFunc(strategyNames(), func(name string) bool { return slices.Contains(ran[sc.Name], name) })
+		if ran[sc.Name] != nil { // and not a scenario that a later phase has added
+			r.Scenarios[i].LeftOut = slices.DeleteFunc(strategyNames(), func(name string) bool { return slices.Contains(ran[sc.Name], name) })
+		}
 	}
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -19,7 +20,7 @@ const (
 )
 
 func chooseSeeds(f *flags, p *runner.Plan) {
-	locks := locksOf(*p)
+	locks := p.Locks()
 	allAre := func(so func(string) bool) bool {
 		return !slices.ContainsFunc(locks, func(lock string) bool { return !so(lock) })
 	}
@@ -35,7 +36,7 @@ func chooseSeeds(f *flags, p *runner.Plan) {
 
 // leaveOutUnsuited takes the scenarios that suit none of the locks out of "all", if only the user's locks run.
 func leaveOutUnsuited(f *flags, p *runner.Plan) {
-	locks := locksOf(*p)
+	locks := p.Locks()
 	if !slices.Contains(splitPaths(f.scenario), "all") || slices.ContainsFunc(locks, lockinfo.IsBuiltin) {
 		return
 	}
@@ -45,4 +46,13 @@ func leaveOutUnsuited(f *flags, p *runner.Plan) {
 			return lock.Suits(in.Scenario)
 		})
 	})
+}
+
+// testedWhole lists the user's own locks, if the plan has all scenarios as they are.
+func testedWhole(f *flags, p runner.Plan) []string {
+	changed := slices.ContainsFunc(p.Scenarios, func(in runner.Input) bool { return in.Flags != "" })
+	if !slices.Contains(splitPaths(f.scenario), "all") || changed || p.Replay || f.mode == modeLive {
+		return nil
+	}
+	return slices.DeleteFunc(p.Locks(), func(name string) bool { return !wording.IsOwn(name) })
 }

@@ -198,7 +198,7 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		p.Scenarios, err = readScenarios(e, f.scenario)
 	}
 	if err == nil {
-		locks := locksOf(p)
+		locks := p.Locks()
 		if f.given("thresholds") && !slices.ContainsFunc(locks, wording.IsOwn) {
 			return p, usagef("-thresholds needs your own lock, because reference locks get no guarantee; to test one at a fault's length, use a scenario with expect")
 		}
@@ -244,25 +244,6 @@ func fixLocks(p *runner.Plan) {
 		}
 		return choose(sc) // shrink gives its result another name
 	}
-}
-
-// locksOf lists the locks that run in any scenario of a plan.
-func locksOf(p runner.Plan) (names []string) {
-	for _, in := range p.Scenarios {
-		names = append(names, p.Strategies(in.Scenario)...)
-	}
-	return distinct(names)
-}
-
-// newProgress shows progress on standard error, on one line if that is a terminal.
-func newProgress(e *env) func(runner.Progress) {
-	switch {
-	case e.flags.quiet:
-		return func(runner.Progress) {}
-	case e.onTerminal():
-		return runner.Status(e.err, cmp.Or(reports.TerminalFor(e.err).Width, columns))
-	}
-	return runner.Lines(e.err)
 }
 
 // base holds the options that no flag sets.

@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
@@ -73,25 +74,27 @@ func runSeeds(e *env) (int, error) {
 	return codeOf(r.Verdict), nil
 }
 
-// runInto runs a plan, writes its reports into a folder and prints them. After an error
-// it still reports the runs that finished.
+// runInto runs a plan, and writes its reports into a folder.
 func runInto(e *env, p runner.Plan, o runner.Options, dir string, baseline *verdict.Baseline) (results.Results, error) {
-	o.Dir, o.Pool = dir, pool.New(o.Options) // the sweep keeps the probe and the warm interpreters
-	defer o.Pool.Close()
 	if isLog := !e.onTerminal() && !e.flags.quiet; isLog && len(p.Scenarios) > 1 { // the report of a single one follows at once
 		o.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
 	}
-	r, broken := runner.Run(e.interruptible(), p, o)
-	if broken != nil && len(r.Scenarios) == 0 {
-		return r, broken
+	o.Dir = dir
+	return runTest(e, &pipeline.Test{Plan: p, Options: o, Baseline: baseline, Made: e.made(verbRun)}, e.flags.strategy)
+}
+
+// runTest runs a test, writes its reports and prints them. After an error it still reports the runs that finished.
+// lockList is the value of -strategy.
+func runTest(e *env, t *pipeline.Test, lockList string) (results.Results, error) {
+	t.Sizes, t.Display = pipeline.Sizes{Guarantee: true, Comparison: true}, progressLine{e, t.Options.Found}
+	t.Options.Pool = pool.New(t.Options.Options)
+	defer t.Options.Pool.Close()
+	r, err := t.Run(e.interruptible())
+	if err != nil && len(r.Scenarios) == 0 {
+		return r, err
 	}
-	noteLeftOut(&r, p, e.flags.strategy)
-	if broken == nil {
-		broken = completeTests(e, &r, p, o)
-	}
-	r.Made = e.made(verbRun)
-	verdict.Decide(&r, baseline)
-	return r, writeAndShow(e, dir, r, broken)
+	noteLeftOut(&r, t.Plan, lockList)
+	return r, writeAndShow(e, t.Options.Dir, r, err)
 }
 
 // writeAndShow writes the reports of new results into a folder and prints them. It prints them even

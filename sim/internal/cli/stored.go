@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -14,8 +13,8 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 )
 
@@ -114,32 +113,21 @@ func mergeShards(e *env) (int, error) {
 	first := parts[0].Header
 	s.OtherVersion, s.Plan.Control = otherVersion, !otherVersion
 	s.Plan.MayVary = first.Flags["check-determinism"] == "" || s.Plan.Repeat == 0
-	ctx := e.interruptible()
 	o := e.runOptions()
 	o.MaxWork, _ = parseDays(first.Flags["max-work"])   // 0 without that flag
 	_ = o.Thresholds.SetList(first.Flags["thresholds"]) // likewise
 	if o.Dir, err = openDir(e, first.Flags["scenario"], written(s.Plan, modeSim)...); err != nil {
 		return 0, err
 	}
-	o.Pool = pool.New(o.Options)
-	defer o.Pool.Close()
-	r, err := s.Merge(ctx, o)
-	if err != nil && !errors.Is(err, runner.ErrNoHistory) {
-		return 0, usageIf(err, "merge: ", shard.ErrUnfinished)
-	}
 	whole := &flags{values: maps.Clone(first.Flags)} // the flags for a single machine
 	if e.flags.given("out") {
 		whole.values["out"] = e.flags.out
 	}
-	r.Made = &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
-	_, r.Made.Folder = stack.Repository()
-	noteLeftOut(&r, s.Plan, first.Flags["strategy"])
-	if err == nil {
-		err = completeTests(e, &r, s.Plan, o)
-	}
-	verdict.Decide(&r, baseline)
-	if err := writeAndShow(e, o.Dir, r, err); err != nil {
-		return 0, err
+	made := &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
+	_, made.Folder = stack.Repository()
+	r, err := runTest(e, &pipeline.Test{Plan: s.Plan, Shards: &s, Options: o, Baseline: baseline, Made: made}, first.Flags["strategy"])
+	if err != nil {
+		return 0, usageIf(err, "merge: ", shard.ErrUnfinished)
 	}
 	linkLatest(e, o.Dir)
 	return codeOf(r.Verdict), nil

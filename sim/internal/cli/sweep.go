@@ -9,7 +9,6 @@ import (
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
@@ -29,30 +28,11 @@ func toSweep(f *flags, p runner.Plan) (locks []string, err error) {
 	case f.sweep > 0 && f.mode == modeLive:
 		return nil, usagef("-sweep needs virtual time")
 	case f.sweep > 0:
-		return locksOf(p), nil
+		return p.Locks(), nil
 	case f.given("sweep"):
 		return nil, nil
 	}
 	return p.Whole, nil
-}
-
-// addSweeps sweeps the locks that the plan names, and adds that to the results of its scenarios.
-func addSweeps(e *env, r *results.Results, p runner.Plan, o runner.Options) error {
-	for _, name := range p.Sweep {
-		if r.Interrupted {
-			break
-		}
-		o.Progress = phaseProgress(e, "sweep of "+name)
-		lock := p.Lock(name, o)
-		byKind := p.SweepByKind && explore.ByKindByDefault(lock)
-		swept, err := explore.Sweep{Strategy: lock, ByKind: byKind, Beside: *r, Options: o}.Run(e.interruptible())
-		if err != nil {
-			return err
-		}
-		r.Add(swept)
-		r.Defects = verdict.DefectsWithCode(*r)
-	}
-	return nil
 }
 
 // sweepAlone is explore with -sweep.

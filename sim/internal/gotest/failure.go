@@ -106,7 +106,7 @@ func (s *session) steps(cell results.Strategy) string {
 	if cell.History == "" || cell.FirstViolation == nil {
 		return ""
 	}
-	run, err := evidence.Read(s.dir, cell)
+	run, err := evidence.Read(s.test.Options.Dir, cell)
 	if err != nil {
 		return "\n" + err.Error()
 	}

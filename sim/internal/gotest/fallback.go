@@ -9,7 +9,9 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -55,8 +57,9 @@ func announceFallback(t *testing.T, why string) {
 
 // fallBack reports whether it has switched to processes because of a subtest's results. It has then judged all
 // earlier scenarios again. They count for t, because a subtest cannot run twice under its name.
-func (s *session) fallBack(ctx context.Context, t *testing.T, r results.Results) bool {
+func (s *session) fallBack(t *testing.T, step pipeline.Step, r results.Results) bool {
 	t.Helper()
+	ctx := s.ctx
 	if s.noProcesses != nil || !mayFallBack(s.strategy) || ctx.Err() != nil {
 		return false
 	}
@@ -71,23 +74,23 @@ func (s *session) fallBack(ctx context.Context, t *testing.T, r results.Results)
 		return false
 	}
 	announceFallback(s.t, why)
-	s.close()
+	s.test.StopJobs()
+	s.test.Options.Pool.Close()
 	s.at, s.noProcesses = s.at.withProcesses(ctx, s.t, s.strategy)
-	s.strategy.Processes = s.noProcesses == nil
-	s.open(ctx)
+	o := s.at.poolOptions()
+	o.Reason = engine.ForProcesses
+	s.test.Options.Pool = pool.New(o)
 	if s.noProcesses != nil {
-		s.forget(min(len(s.done)+1, len(s.started))) // the later ones were interrupted
 		return false
 	}
-	earlier := slices.Clone(s.started[:len(s.done)])
-	s.forget(0)
-	s.done, s.judged, s.reported = nil, nil, nil
-	for _, j := range earlier {
-		s.run(ctx, j, j.subtest)
-		if sc := s.judge(ctx, t, j); sc.Strategies[0].Verdict != results.Pass {
+	s.strategy.Processes = true
+	s.test.Plan.Own = []lockinfo.Lock{s.strategy.Info()}
+	s.shown, s.judged, s.reported = 0, nil, nil
+	s.test.StartOver(ctx, step, func(r results.Results, err error) {
+		if sc := s.judge(t, r, err); sc.Strategies[0].Verdict != results.Pass {
 			t.Errorf("%s: %s", sc.Name, reason(sc.Strategies[0]))
 		}
-	}
+	})
 	return true
 }
 
@@ -99,27 +102,9 @@ func (s *session) blamesTokenOfProcess(ctx context.Context, t *testing.T, r resu
 	if slices.Contains(s.reported, defect) || !slices.ContainsFunc(r.Scenarios, isBlamed) {
 		return false
 	}
-	isOfProcess, err := s.children.HasTokenOfProcess(ctx, s.strategy.Name)
+	isOfProcess, err := s.test.Options.Pool.HasTokenOfProcess(ctx, s.strategy.Name)
 	s.at.fatalIf(t, err)
 	return isOfProcess
-}
-
-// open makes the pool of children.
-func (s *session) open(ctx context.Context) {
-	o := s.at.poolOptions()
-	if startsOver := s.children != nil; startsOver {
-		o.Reason = engine.ForProcesses
-	}
-	s.children = pool.New(o)
-	s.mayRunAhead, s.stopAhead = context.WithCancel(ctx)
-}
-
-// forget lets the jobs run again, except the first few.
-func (s *session) forget(few int) {
-	for _, j := range s.started[few:] {
-		*j = job{Input: j.Input, next: j.next, subtest: j.subtest}
-	}
-	s.started = s.started[:few]
 }
 
 const useLiveMode = "To test this lock live, with a real address in e.Redis.Options().Addr,\n" +

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -9,6 +10,19 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
+
+// giveUpIfHopeless skips the remaining scenarios if they would only use up the timeout of go test.
+func (s *session) giveUpIfHopeless() {
+	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once
+		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))
+	}
+	if churns(s.judged) {
+		s.giveUp(errors.New("the lock floods Redis or livelocks; gave up"))
+	}
+	if s.strategy.Processes && isAbandoned(s.judged) {
+		s.giveUp(errors.New("the lock does what its processes cannot simulate; gave up"))
+	}
+}
 
 // alwaysStalls reports whether further scenarios would only cost time: each stall takes seconds.
 func alwaysStalls(judged []results.Scenario) bool {

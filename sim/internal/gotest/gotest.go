@@ -10,19 +10,17 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
@@ -53,46 +51,42 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	dir, kept := resultFolder(t, at)
 	ctx, stop := beforeTimeout(t)
 	defer stop()
-	ctx, giveUp := context.WithCancelCause(ctx)
-	defer giveUp(nil)
 	at = at.asWanted(ctx, t, &s)
-	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp}
-	isWhole := len(names) == 0 && testflags.Seed == 0 && !filtersSubtests(t)
-	if isWhole { // without -v, go test holds back the log until the test ends
+	all := newSession(ctx, t, at, s, inputs, dir)
+	defer all.giveUp(nil)
+	all.chooseSizes(names, kept)
+	if all.test.Sizes.Guarantee { // without -v, go test holds back the log until the test ends
 		all.found = runner.Announcer(func(line string) { fmt.Printf("%s: %s\n", t.Name(), line) })
 	}
-	all.open(ctx)
-	defer all.close()
-	jobs := make([]job, len(inputs))
-	for i, in := range inputs {
-		jobs[i].Input = in
-		// A scenario can start before its subtest only if that is sure to run, under the scenario's name.
-		if i > 0 && len(names) == 0 && at.nth == 1 && !filtersSubtests(t) {
-			jobs[i-1].next = &jobs[i]
-		}
+	all.test.Options.Pool = pool.New(at.poolOptions())
+	defer func() { all.test.Options.Pool.Close() }() // the switch to processes replaces it
+	all.run(write, kept, began)
+}
+
+// chooseSizes says how much runs in virtual time. names are the scenarios that the test has asked for.
+func (s *session) chooseSizes(names []string, keepsResults bool) {
+	plan, lock := &s.test.Plan, []string{s.strategy.Name}
+	if len(names) == 0 {
+		plan.Whole = lock
 	}
-	for i, in := range inputs {
-		t.Run(in.Scenario.Name, func(t *testing.T) {
-			t.Helper()
-			all.subtest(ctx, t, &jobs[i])
-		})
-		if all.futile {
-			break
-		}
+	if sweeps(names) {
+		plan.Sweep, plan.SweepByKind = lock, !isGiven("simrun.sweep")
 	}
-	if len(names) == 0 && !all.futile {
-		all.declaredWork(ctx)
+	runsAllSubtests := len(names) == 0 && !filtersSubtests(s.t)
+	s.test.Sizes = pipeline.Sizes{
+		Schedule: pipeline.OneByOne,
+		SetSeeds: func(p *runner.Plan) {
+			p.First, p.Count, p.Replay = seeds(s.strategy, p.Scenarios[0].Scenario)
+			p.Repeat, p.KeepRests = repeatPercent(p.Count), p.Replay && testflags.KeepRests
+		},
+		SweepSeed: testflags.Seed, SweepPairs: testflags.Sweep > 1,
+		Guarantee:  runsAllSubtests && testflags.Seed == 0,
+		Comparison: keepsResults, // only the page shows it
 	}
-	if sweeps(names) && !all.futile {
-		t.Run(sweepName, func(t *testing.T) {
-			t.Helper()
-			all.sweep(ctx, t)
-		})
+	// A scenario can start before its subtest only if that is sure to run, under the scenario's name.
+	if runsAllSubtests && s.at.nth == 1 {
+		s.test.Sizes.Schedule = pipeline.Overlapping
 	}
-	if isWhole {
-		all.measure(ctx, kept)
-	}
-	all.finish(ctx, write, kept, began)
 }
 
 // inputsFor reads the scenarios of a test, and logs their warnings.
@@ -134,17 +128,15 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 	if err := lockinfo.CheckAccept(s.Accept); err != nil {
 		return nil, fmt.Errorf("in Accept, %w", err)
 	}
-	builtin := scenarios.Builtin()
-	slices.SortStableFunc(builtin, runner.CompareOrder)
-	var inputs []runner.Input
-	for _, sc := range builtin {
+	for _, sc := range scenarios.Builtin() {
 		if _, taken := sc.Expect[s.Name]; taken {
 			return nil, fmt.Errorf("%q is the name of a reference lock, with expectations of its own; give the strategy another Name", s.Name)
 		}
-		if len(names) == 0 && About(s, sc) {
-			inputs = append(inputs, runner.Input{Scenario: sc})
-		}
 	}
+	if len(names) == 0 {
+		return pipeline.BuiltinScenarios(s.Info()), nil
+	}
+	var inputs []runner.Input
 	for _, name := range names {
 		if name == sweepName {
 			continue
@@ -167,131 +159,10 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 // About reports whether a built-in scenario is part of a lock's test.
 func About(s strategy.Strategy, sc *scenarios.Scenario) bool { return s.Info().Suits(sc) }
 
-// session is one call of [Test].
-type session struct {
-	t        *testing.T
-	at       call
-	strategy strategy.Strategy
-	dir      string // of the results
-	children *pool.Pool
-	ahead    sync.WaitGroup // jobs that started before their subtests
-	started  []*job         // in their order; a job is added before it starts the next
-	done     []results.Results
-	judged   []results.Scenario      // the scenarios that got a verdict
-	swept    *results.Results        // nil without a sweep
-	measured *results.Results        // the guarantee or its proofs of defects, and the thresholds; nil in a partial test
-	reported []string                // the defects and doubts that have failed a subtest
-	obstacle string                  // why no scenario can judge the lock
-	futile   bool                    // further scenarios can show nothing new
-	giveUp   context.CancelCauseFunc // skips the remaining scenarios
-	live     Player                  // nil in virtual time
-	found    func(results.Defect)    // may be nil
-
-	mayRunAhead context.Context
-	stopAhead   context.CancelFunc
-	noProcesses error // why the switch to processes has failed, or nil
-}
-
-func (s *session) close() {
-	s.stopAhead()
-	s.ahead.Wait()
-	s.children.Close()
-}
-
-// job is the runs of one scenario.
-type job struct {
-	runner.Input
-	next *job // if not nil, it starts as soon as this job leaves a core idle
-
-	subtest string
-	once    sync.Once
-	running sync.WaitGroup
-	results results.Results
-	err     error
-}
-
-// run runs a job for the named subtest, or waits for it if it has started.
-func (s *session) run(ctx context.Context, j *job, subtest string) {
-	unstarted := j.next
-	progress := func(p runner.Progress) {
-		if next := unstarted; next != nil && p.Ran > 0 && p.Runs-p.Ran < s.children.Procs() {
-			unstarted = nil
-			s.ahead.Go(func() { s.run(s.mayRunAhead, next, s.at.test+"/"+next.Scenario.Name) })
-		}
-	}
-	j.once.Do(func() {
-		j.running.Add(1)
-		defer j.running.Done()
-		earlier := s.started
-		s.started, j.subtest = append(s.started, j), subtest
-		plan := PlanFor(s.strategy, j.Input)
-		plan.First, plan.Count, plan.Replay = seeds(s.strategy, j.Scenario)
-		plan.Repeat, plan.KeepRests = repeatPercent(plan.Count), plan.Replay && testflags.KeepRests
-		j.results, j.err = runner.Run(ctx, plan, runner.Options{
-			Dir: s.dir, Pool: s.children, Replay: s.at.replayer(subtest), KeepRestsFlag: keepRestsFlag, Progress: progress,
-			Earlier: func() []results.Scenario { return awaitResults(earlier) },
-		})
-	})
-}
-
-func awaitResults(jobs []*job) (all []results.Scenario) {
-	for _, j := range jobs {
-		j.running.Wait()
-		all = append(all, j.results.Scenarios...)
-	}
-	return all
-}
-
-func (s *session) subtest(ctx context.Context, t *testing.T, j *job) {
-	t.Helper()
-	s.run(ctx, j, t.Name())
-	if s.fallBack(ctx, t, j.results) {
-		s.run(ctx, j, t.Name())
-	}
-	s.tell(t, s.judge(ctx, t, j))
-}
-
-// judge adds the results of a job to the session. It ends the subtest if they give no verdict.
-func (s *session) judge(ctx context.Context, t *testing.T, j *job) results.Scenario {
-	t.Helper()
-	s.at.fatalIf(t, j.err)
-	r := j.results
-	s.done = append(s.done, r)
-	if r.Interrupted && len(r.NotRun) > 0 && r.Verdict != results.Fail {
-		t.Skipf("not judged: %v", context.Cause(ctx)) // conclude fails the test
-	}
-	sc := r.Scenarios[0]
-	s.judged = append(s.judged, sc)
-	cell := sc.Strategies[0]
-	s.obstacle = wording.ReviewOf(r, cell.Name).Obstacle()
-	s.futile = s.obstacle != "" || wording.BarredByDefect(cell)
-	if s.obstacle != "" {
-		if slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == "panic" }) {
-			s.obstacle += findings(cell) // with the stack
-		}
-		t.FailNow() // conclude says why
-	}
-	if s.found != nil && cell.Verdict == results.Fail {
-		for _, d := range verdict.Defects(results.Results{Scenarios: s.judged}) { // together they show what is a consequence
-			s.found(d)
-		}
-	}
-	if alwaysStalls(s.judged) && !slices.ContainsFunc(s.judged, holdsMutex) { // such a stall is found at once
-		s.giveUp(errors.New("the lock stops virtual time in every scenario; gave up"))
-	}
-	if churns(s.judged) {
-		s.giveUp(errors.New("the lock floods Redis or livelocks; gave up"))
-	}
-	if s.strategy.Processes && isAbandoned(s.judged) {
-		s.giveUp(errors.New("the lock does what its processes cannot simulate; gave up"))
-	}
-	return sc
-}
-
-// PlanFor says how [Test] runs a scenario. The caller sets the seeds.
-func PlanFor(s strategy.Strategy, in runner.Input) runner.Plan {
+// PlanFor says how [Test] runs scenarios. The caller sets the seeds.
+func PlanFor(s strategy.Strategy, inputs ...runner.Input) runner.Plan {
 	return runner.Plan{
-		Scenarios:  []runner.Input{in},
+		Scenarios:  inputs,
 		Strategies: func(*scenarios.Scenario) []string { return []string{s.Name} },
 		Own:        []lockinfo.Lock{s.Info()},
 		MayVary:    true, // a service's lock may draw from a generator that has no seed

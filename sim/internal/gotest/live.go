@@ -19,6 +19,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/probe"
@@ -65,11 +66,11 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	dir, kept := resultFolder(t, at)
 	ctx, stop := beforeTimeout(t)
 	defer stop()
-	ctx, giveUp := context.WithCancelCause(ctx)
-	defer giveUp(nil)
+	all := newSession(ctx, t, at, s, inputs, dir)
+	defer all.giveUp(nil)
 	client, err := at.start()
 	at.fatalIf(t, err)
-	player, err := mode.Open(ctx, s, client, func(line string) {
+	player, err := mode.Open(all.ctx, s, client, func(line string) {
 		if testing.Verbose() {
 			fmt.Printf("%s: live for %v: %s\n", t.Name(), time.Since(began).Round(time.Second), line)
 		}
@@ -80,10 +81,19 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 			t.Errorf("simrun: %v", err)
 		}
 	}()
-	all := session{t: t, at: at, strategy: s, dir: dir, giveUp: giveUp, live: player}
-	all.announce(ctx, inputs)
-	all.sideBySide(ctx, inputs, began)
-	all.finish(ctx, withoutPNG, kept, began)
+	all.live, all.test.Sizes = player, pipeline.Sizes{Schedule: pipeline.AllAtOnce, SetSeeds: setLiveSeeds}
+	o := &all.test.Options
+	o.Live, o.Setup, o.Probed = probe.ByName{Play: player.Run, Own: []strategy.Strategy{s}}, player.Setup(), true
+	all.announce(all.ctx, inputs)
+	defer all.running.show(t.Name(), began)()
+	all.run(withoutPNG, kept, began)
+}
+
+func setLiveSeeds(p *runner.Plan) {
+	p.First, p.Count, p.Replay = 1, int(max(testflags.Seeds, 1)), true
+	if testflags.Seed > 0 {
+		p.First, p.Count = testflags.Seed, 1
+	}
 }
 
 // withSeveralServers leaves out the scenarios that get several servers only in virtual time, and says so.
@@ -116,60 +126,7 @@ func (s *session) announce(ctx context.Context, inputs []runner.Input) {
 	fmt.Printf("%s: live; this takes about %s, and a few more to confirm a failure\n", s.t.Name(), text.Count(max(minutes, 1), "minute"))
 }
 
-// sideBySide starts all subtests at once; t.Parallel would admit only one for each core. They end
-// in order, so the same subtest fails for a defect each time.
-func (s *session) sideBySide(ctx context.Context, inputs []runner.Input, began time.Time) {
-	s.t.Helper()
-	var progress roster
-	defer progress.show(s.t.Name(), began)()
-	var all sync.WaitGroup
-	previous := make(chan struct{})
-	close(previous)
-	for _, in := range inputs {
-		turn, ended := previous, make(chan struct{})
-		previous = ended
-		all.Go(func() {
-			defer func() { <-turn; close(ended) }()
-			s.t.Run(in.Scenario.Name, func(t *testing.T) {
-				t.Helper()
-				done := progress.add(in.Scenario.Name)
-				r, err := s.runLive(ctx, in, t.Name())
-				done()
-				<-turn
-				s.judgeLive(ctx, t, r, err)
-			})
-		})
-	}
-	all.Wait()
-}
-
-func (s *session) runLive(ctx context.Context, in runner.Input, subtest string) (results.Results, error) {
-	plan := PlanFor(s.strategy, in)
-	plan.First, plan.Count, plan.Replay = 1, int(max(testflags.Seeds, 1)), true
-	if testflags.Seed > 0 {
-		plan.First, plan.Count = testflags.Seed, 1
-	}
-	live := probe.ByName{Play: s.live.Run, Own: []strategy.Strategy{s.strategy}}
-	o := runner.Options{Dir: s.dir, Replay: s.at.replayer(subtest), Live: live, Setup: s.live.Setup(), Probed: true}
-	o.Procs = plan.Count
-	return runner.Run(ctx, plan, o)
-}
-
 var errFailFast = errors.New("stopped at the first failure")
-
-func (s *session) judgeLive(ctx context.Context, t *testing.T, r results.Results, err error) {
-	t.Helper()
-	s.at.fatalIf(t, err)
-	s.done = append(s.done, r)
-	if r.Interrupted && len(r.NotRun) > 0 && r.Verdict != results.Fail {
-		t.Skipf("not judged: %v", context.Cause(ctx)) // conclude fails the test
-	}
-	s.judged = append(s.judged, r.Scenarios[0])
-	if r.Verdict != results.Pass && testFlag("failfast") == "true" {
-		s.giveUp(errFailFast)
-	}
-	s.tell(t, r.Scenarios[0])
-}
 
 // withSolidProof returns the defect with a proof from the scenario that has shown it in real time.
 // In another scenario, the scale or a stall may have imitated it.

@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -18,40 +17,9 @@ import (
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
-	"github.com/lockchaos/simrun/sim/internal/search/measure"
 )
-
-// finish gives the test its verdict, writes the results if they are kept, and prints the summary.
-func (s *session) finish(ctx context.Context, write WriteFunc, kept bool, began time.Time) {
-	s.t.Helper()
-	parts := slices.Clone(s.done)
-	if s.swept != nil {
-		parts = append(parts, *s.swept)
-	}
-	if len(parts) == 0 { // -run has selected no subtest
-		return
-	}
-	r := parts[0]
-	for _, part := range parts[1:] {
-		r.Add(part)
-	}
-	if s.measured != nil {
-		r.Add(*s.measured)
-	} else {
-		r.Thresholds = measure.Unchecked(s.strategy.Info(), lockinfo.Thresholds{})
-	}
-	if verdict.Decide(&r, nil); r.Verdict != results.Pass {
-		s.t.Fail()
-	}
-	if kept && len(r.Scenarios)+len(r.Sweeps) > 0 {
-		s.report(r, write, began)
-	}
-	s.conclude(r, context.Cause(ctx))
-}
 
 // conclude explains the verdict. cause says why scenarios were skipped, if any were.
 func (s *session) conclude(all results.Results, cause error) {
@@ -60,12 +28,12 @@ func (s *session) conclude(all results.Results, cause error) {
 		s.t.Error(text.Lines(s.obstacle + "\n" + s.wayIn()))
 		return
 	}
-	if len(s.judged) < len(s.done) {
+	if len(s.judged) < s.shown {
 		advice := "choose other scenarios with -run"
 		if errors.Is(cause, errNoTime) {
 			advice = "raise -timeout, or lower -simrun.seeds"
 		}
-		s.t.Errorf("%v after %d of %s; %s", cause, len(s.judged), text.Count(len(s.done), "scenario"), advice)
+		s.t.Errorf("%v after %d of %s; %s", cause, len(s.judged), text.Count(s.shown, "scenario"), advice)
 	}
 	if slices.ContainsFunc(s.judged, func(sc results.Scenario) bool { return slices.ContainsFunc(sc.Strategies[0].Findings, varies) }) {
 		announce(s.t, "runs of one seed differ, so a replay may differ too; "+results.Repeatable)
@@ -124,15 +92,15 @@ type WriteFunc func(dir string, r results.Results) ([]string, error)
 func (s *session) report(r results.Results, write WriteFunc, began time.Time) {
 	s.t.Helper()
 	r.WallSeconds = time.Since(began).Seconds()
-	r.Defects = verdict.DefectsWithCode(r)
 	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
 	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
 	_, r.Made.Folder = stack.Repository()
-	if err := os.MkdirAll(s.dir, 0o777); err != nil {
+	dir := s.test.Options.Dir
+	if err := os.MkdirAll(dir, 0o777); err != nil {
 		s.t.Fatal(err)
 	}
-	if _, err := write(s.dir, r); err != nil {
+	if _, err := write(dir, r); err != nil {
 		s.t.Fatal(err)
 	}
-	s.t.Logf("report: %s", filepath.Join(s.dir, store.ReportFile))
+	s.t.Logf("report: %s", filepath.Join(dir, store.ReportFile))
 }

@@ -5,15 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
-	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/search/explore"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 )
 
 // sweepName names the subtest of the sweep, and asks for it in a list of scenarios.
@@ -40,31 +38,17 @@ func selectedCase(t *testing.T, names []string) string {
 	return ""
 }
 
-// sweep is the subtest that tries each fault at each message.
-func (s *session) sweep(ctx context.Context, t *testing.T) {
+// showSweep is the subtest that tries each fault at each message.
+func (s *session) showSweep(t *testing.T, step pipeline.Step, run pipeline.RunFunc) {
 	t.Helper()
-	if ctx.Err() != nil && len(s.judged) < len(s.done) {
-		t.Skipf("not swept: %v", context.Cause(ctx)) // conclude fails the test
+	r, err := run(s.View(step))
+	if err == nil && s.fallBack(t, step, r) {
+		r, err = run(s.View(step))
 	}
-	o := explore.Sweep{
-		Strategy: s.strategy.Info(), First: testflags.Seed, Pairs: testflags.Sweep > 1, Beside: results.Results{Scenarios: s.judged},
-		ByKind:  !isGiven("simrun.sweep") && explore.ByKindByDefault(s.strategy.Info()),
-		Options: s.caseOptions(),
-	}
-	o.Options.Found = s.found
-	if end, bounded := ctx.Deadline(); bounded {
-		o.For = max(time.Until(end)/2, 1) // other tests need time too
-	}
-	r, err := o.Run(ctx)
 	s.at.fatalIf(t, err)
-	if s.fallBack(ctx, t, r) {
-		s.sweep(ctx, t)
-		return
-	}
-	s.swept = &r
 	switch {
 	case r.Interrupted:
-		t.Errorf("%v during the sweep; raise -timeout, or pass -simrun.sweep=0", context.Cause(ctx))
+		t.Errorf("%v during the sweep; raise -timeout, or pass -simrun.sweep=0", context.Cause(s.ctx))
 	case r.Verdict != results.Pass:
 		t.Fail() // conclude lists the defects
 	case len(r.Sweeps[0].Defects) > 0:
@@ -72,12 +56,4 @@ func (s *session) sweep(ctx context.Context, t *testing.T) {
 	default:
 		t.Log(wording.SweepBound(r.Sweeps[0]))
 	}
-}
-
-// caseOptions says how to run the cases of a sweep or a guarantee. Each is replayed as a subtest of its own.
-func (s *session) caseOptions() runner.Options {
-	replay := func(in runner.Input, lock, flag string, n uint64) string {
-		return s.at.replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
-	}
-	return runner.Options{Dir: s.dir, Pool: s.children, Replay: replay, KeepRestsFlag: keepRestsFlag}
 }

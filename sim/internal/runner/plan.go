@@ -81,6 +81,21 @@ func (p Plan) isComparison(in Input) bool {
 	return in.Scenario.Origin != scenarios.FromFile && in.Flags != "" && len(builtin) > 1
 }
 
+// Locks lists the locks of the plan, each once.
+func (p Plan) Locks() (names []string) {
+	for _, own := range p.Own {
+		names = append(names, own.Name)
+	}
+	for _, in := range p.Scenarios {
+		for _, name := range p.Strategies(in.Scenario) {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 // Servers returns the largest number of Redis servers in any scenario.
 func (p Plan) Servers() (most int) {
 	for _, in := range p.Scenarios {

@@ -70,7 +70,8 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	}
 	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Whole: p.Whole, Sweep: p.Sweep, ByKind: p.SweepByKind}
 	for _, in := range p.Scenarios {
-		saved.Scenarios = append(saved.Scenarios, savedScenario{in.definition(), p.Strategies(in.Scenario), in.Flags})
+		d := pool.Definition{Name: in.Scenario.Name, File: in.Scenario.File, Source: in.Source}
+		saved.Scenarios = append(saved.Scenarios, savedScenario{d, p.Strategies(in.Scenario), in.Flags})
 	}
 	if h.Plan, err = json.Marshal(saved); err != nil {
 		return Progress{}, err
@@ -177,6 +178,11 @@ func Planned(parts []shard.Part) (Shards, error) {
 	strategies := map[string][]string{}
 	p.Strategies = func(sc *scenarios.Scenario) []string { return strategies[sc.Name] }
 	for _, d := range saved.Scenarios {
+		if isChangedBuiltin := d.File == "" && d.Flags != ""; isChangedBuiltin { // shards do not store the origin
+			if original, err := scenarios.Load(d.Name); err == nil {
+				d.Origin = original.Origin
+			}
+		}
 		sc, err := d.Read()
 		if err != nil {
 			return Shards{}, err

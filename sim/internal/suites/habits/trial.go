@@ -8,14 +8,12 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/sweep"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
-	"github.com/lockchaos/simrun/sim/internal/search/explore"
-	"github.com/lockchaos/simrun/sim/internal/search/measure"
 	"github.com/lockchaos/simrun/sim/internal/suites/habits/compare"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
@@ -66,9 +64,9 @@ func (t trial) describe(c combination, d compare.Difference) string {
 
 func (t trial) test(ctx context.Context, lock string, withSweep bool) (compare.Side, error) {
 	kit.Register(lock)
-	names, err := t.scenariosOf(ctx, lock)
-	if err != nil {
-		return compare.Side{}, err
+	names := slices.Clone(t.scenarios)
+	if len(names) == 0 {
+		names = []string{allScenarios}
 	}
 	if withSweep {
 		names = append(names, wholeSweep)
@@ -79,54 +77,35 @@ func (t trial) test(ctx context.Context, lock string, withSweep bool) (compare.S
 	return compare.Side{Results: r, Again: compare.Cached(again)}, err
 }
 
-func (t trial) scenariosOf(ctx context.Context, lock string) (names []string, err error) {
-	if len(t.scenarios) > 0 {
-		return slices.Clone(t.scenarios), nil
-	}
-	info := kit.Lock(lock).Info()
-	for _, sc := range slices.SortedStableFunc(slices.Values(scenarios.Builtin()), runner.CompareOrder) {
-		if info.Suits(sc) {
-			names = append(names, sc.Name)
-		}
-	}
-	traits, err := t.children.Traits(ctx, lock)
-	for _, in := range measure.DeclaredWork(info, traits) {
-		names = append(names, in.Scenario.Name)
-	}
-	return names, err
-}
+// These words in a list of scenarios ask for all that suit the lock, and for all workloads of the sweep.
+const allScenarios, wholeSweep = "all", "sweep"
 
-// wholeSweep asks for all workloads in a list of scenarios.
-const wholeSweep = "sweep"
-
-func (t trial) run(ctx context.Context, lock string, names []string, seeds int) (r results.Results, err error) {
-	options := runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children}
+func (t trial) run(ctx context.Context, lock string, names []string, seeds int) (results.Results, error) {
+	test := pipeline.Test{
+		Plan:    gotest.PlanFor(kit.Lock(lock)),
+		Sizes:   pipeline.Sizes{SweepSeed: t.seed, SweepSeeds: min(seeds, moreSweepSeeds)},
+		Options: runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children},
+	}
 	if t.dir != "" {
-		options.Dir = filepath.Join(t.dir, lock)
+		test.Options.Dir = filepath.Join(t.dir, lock)
 	}
-	plan := gotest.PlanFor(kit.Lock(lock), runner.Input{})
-	plan.Scenarios, plan.First, plan.Count = nil, t.seed, seeds
-	faults := explore.Sweep{Strategy: plan.Own[0], First: t.seed, Seeds: min(seeds, moreSweepSeeds), Options: options}
+	plan := &test.Plan
+	plan.First, plan.Count = t.seed, seeds
 	for _, name := range names {
-		if c, ofSweep := sweep.Parse(name); ofSweep {
-			faults.Workloads = append(faults.Workloads, c.Workload.Name)
-		} else if name != wholeSweep {
+		switch c, ofSweep := sweep.Parse(name); {
+		case name == allScenarios:
+			plan.Scenarios, plan.Whole = pipeline.BuiltinScenarios(plan.Own[0]), []string{lock}
+		case name == wholeSweep:
+			plan.Sweep = []string{lock}
+		case ofSweep:
+			plan.Sweep, test.Sizes.SweepWorkloads = []string{lock}, append(test.Sizes.SweepWorkloads, c.Workload.Name)
+		default:
 			sc, source, err := scenarios.Read(name)
 			if err != nil {
-				return r, err
+				return results.Results{}, err
 			}
 			plan.Scenarios = append(plan.Scenarios, runner.Input{Scenario: sc, Source: source})
 		}
 	}
-	if len(plan.Scenarios) == 0 {
-		return faults.Run(ctx)
-	}
-	if r, err = runner.Run(ctx, plan, options); err != nil || len(plan.Scenarios) == len(names) {
-		return r, err
-	}
-	faults.Beside = r
-	swept, err := faults.Run(ctx)
-	r.Add(swept)
-	r.Defects = verdict.Defects(r)
-	return r, err
+	return test.Run(ctx)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
@@ -22,7 +23,8 @@ func (t *trial) review(ctx context.Context, lock string, accept ...string) (word
 	for _, s := range t.scenarios {
 		plan.Scenarios = append(plan.Scenarios, runner.Input{Scenario: s})
 	}
-	got, err := runner.Run(ctx, plan, runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children})
+	test := pipeline.Test{Plan: plan, Options: runner.Options{Options: pool.Options{Procs: t.procs}, Pool: t.children}}
+	got, err := test.Run(ctx)
 	return wording.ReviewOf(got, lock), cmp.Or(err, ctx.Err())
 }
 

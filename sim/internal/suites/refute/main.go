@@ -49,7 +49,7 @@ func run() (err error) {
 	procs := flag.Int("procs", 0, "child processes at once; 0: one for each core")
 	flag.Uint64Var(&t.seed, "seed", 1, "of the draws")
 	flag.BoolVar(&t.sweep, "sweep", false, "include the sweep in the test of each lock")
-	flag.StringVar(&t.dir, "out", "", "folder for the results; a later call reuses those of the scenarios, and measures the guarantees again")
+	flag.StringVar(&t.dir, "out", "", "folder for the results")
 	flag.Parse()
 	if *n < 1 || *runs < 1 || *draw < 0 || *procs < 0 || flag.NArg() > 0 {
 		return errors.New("-locks and -runs must be at least 1, -draw and -procs at least 0, and there are no other arguments")

@@ -3,25 +3,19 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/search/explore"
-	"github.com/lockchaos/simrun/sim/internal/search/measure"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
@@ -46,11 +40,8 @@ func (t trial) subjectOf(ctx context.Context, lock string) (subject, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return subject{}, err
 	}
-	r, err := t.cachedTest(ctx, info)
+	r, err := t.test(ctx, info)
 	if err != nil {
-		return subject{}, err
-	}
-	if err := (measure.Guarantee{Lock: info, Options: runner.Options{Pool: t.children}}).AddTo(ctx, &r); err != nil {
 		return subject{}, err
 	}
 	file := filepath.Join(dir, store.ResultsFile)
@@ -71,43 +62,14 @@ func (t trial) subjectOf(ctx context.Context, lock string) (subject, error) {
 	return subject{lock: info, guarantee: *g}, nil
 }
 
-// cachedTest returns the results of a lock's test without a guarantee.
-func (t trial) cachedTest(ctx context.Context, lock lockinfo.Lock) (results.Results, error) {
-	file := filepath.Join(t.dir, lock.Name, "scenarios.json")
-	if t.sweep {
-		file = filepath.Join(t.dir, lock.Name, "scenarios-and-sweep.json")
-	}
-	r, err := store.ReadFile(file)
-	if !errors.Is(err, fs.ErrNotExist) {
-		return r, err
-	}
-	if r, err = t.test(ctx, lock); err != nil || ctx.Err() != nil {
-		return r, cmp.Or(err, ctx.Err())
-	}
-	return r, store.WriteJSON(file, r)
-}
-
-// test does what simtest.Test does with one seed.
+// test runs the whole test of a lock with one seed.
 func (t trial) test(ctx context.Context, lock lockinfo.Lock) (results.Results, error) {
-	traits, err := t.children.Traits(ctx, lock.Name)
-	if err != nil {
-		return results.Results{}, err
+	plan := gotest.PlanFor(kit.Lock(lock.Name), pipeline.BuiltinScenarios(lock)...)
+	plan.First, plan.Count, plan.Whole = 1, 1, []string{lock.Name}
+	if t.sweep {
+		plan.Sweep = plan.Whole
 	}
-	options, plan := runner.Options{Pool: t.children}, gotest.PlanFor(kit.Lock(lock.Name), runner.Input{})
-	plan.Scenarios, plan.First, plan.Count = nil, 1, 1
-	for _, sc := range slices.SortedStableFunc(slices.Values(scenarios.Builtin()), runner.CompareOrder) {
-		if lock.Suits(sc) {
-			plan.Scenarios = append(plan.Scenarios, runner.Input{Scenario: sc})
-		}
-	}
-	plan.Scenarios = append(plan.Scenarios, measure.DeclaredWork(lock, traits)...)
-	r, err := runner.Run(ctx, plan, options)
-	if err != nil || !t.sweep {
-		return r, err
-	}
-	faults := explore.Sweep{Strategy: lock, First: 1, Seeds: 1, Options: options, Beside: r}
-	swept, err := faults.Run(ctx)
-	r.Add(swept)
-	r.Defects = verdict.Defects(r)
-	return r, err
+	test := pipeline.Test{Plan: plan, Sizes: pipeline.Sizes{Guarantee: true}, Options: runner.Options{Pool: t.children}}
+	r, err := test.Run(ctx)
+	return r, cmp.Or(err, ctx.Err())
 }

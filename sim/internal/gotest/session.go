@@ -1,0 +1,180 @@
+package gotest
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// session is one call of [Test]. It is the [pipeline.Display] that shows each scenario and the sweep as a subtest.
+type session struct {
+	t        *testing.T
+	at       call
+	strategy strategy.Strategy
+	test     *pipeline.Test
+	ctx      context.Context
+	giveUp   context.CancelCauseFunc // ends ctx, which skips the remaining scenarios
+	found    func(results.Defect)    // may be nil
+	subtests chan func()             // see runPipeline
+
+	shown    int                // the scenarios that got a subtest
+	judged   []results.Scenario // those that got a verdict
+	reported []string           // the defects and doubts that have failed a subtest
+	obstacle string             // why no scenario can judge the lock
+	futile   bool               // further steps can show nothing new
+
+	noProcesses error // why the switch to processes has failed, or nil
+
+	live    Player // nil in virtual time
+	running roster // the live scenarios that have not ended
+}
+
+// newSession returns a session that writes histories into dir. The caller sets the sizes of its test.
+func newSession(ctx context.Context, t *testing.T, at call, lock strategy.Strategy, inputs []runner.Input, dir string) *session {
+	s := &session{t: t, at: at, strategy: lock}
+	s.ctx, s.giveUp = context.WithCancelCause(ctx)
+	s.test = &pipeline.Test{Plan: PlanFor(lock, inputs...), Display: s, Options: runner.Options{Dir: dir, KeepRestsFlag: keepRestsFlag}}
+	return s
+}
+
+// run runs the test, and fails it unless its verdict is a pass. It writes the results if they are kept.
+func (s *session) run(write WriteFunc, kept bool, began time.Time) {
+	s.t.Helper()
+	r, err := s.runPipeline()
+	s.at.fatalIf(s.t, err)
+	if s.shown == 0 && len(r.Sweeps) == 0 { // -run has selected no subtest
+		return
+	}
+	if r.Verdict != results.Pass {
+		s.t.Fail()
+	}
+	if kept && len(r.Scenarios)+len(r.Sweeps) > 0 {
+		s.report(r, write, began)
+	}
+	s.conclude(r, context.Cause(s.ctx))
+}
+
+// runPipeline runs the test in another goroutine, and its subtests in this one. go test then prints their messages
+// at the user's line, because all frames in between are helpers.
+func (s *session) runPipeline() (r results.Results, err error) {
+	s.t.Helper()
+	s.subtests = make(chan func())
+	go func() {
+		defer close(s.subtests)
+		r, err = s.test.Run(s.ctx)
+	}()
+	for run := range s.subtests {
+		if s.live != nil {
+			go run() // t.Parallel would admit only one for each core
+		} else {
+			run()
+		}
+	}
+	return r, err
+}
+
+// subtest shows a step in a subtest, and waits for its end.
+func (s *session) subtest(name string, show func(*testing.T, pipeline.Step, pipeline.RunFunc), step pipeline.Step, run pipeline.RunFunc) {
+	ended := make(chan struct{})
+	s.subtests <- func() {
+		s.t.Helper()
+		s.t.Run(name, func(t *testing.T) {
+			t.Helper()
+			show(t, step, run)
+		})
+		close(ended)
+	}
+	<-ended
+}
+
+// View lets each run be replayed as the subtest with its scenario's name.
+func (s *session) View(step pipeline.Step) (v pipeline.View) {
+	v.Replay = func(in runner.Input, lock, flag string, n uint64) string {
+		return s.at.replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
+	}
+	if step.Phase == pipeline.Sweep {
+		v.Found = s.found
+	}
+	return v
+}
+
+// Show runs a scenario or the sweep in a subtest, and any other step in the test itself.
+func (s *session) Show(step pipeline.Step, run pipeline.RunFunc) error {
+	switch {
+	case s.futile:
+		return nil
+	case step.Scenario != "":
+		s.subtest(step.Scenario, s.showScenario, step, run)
+		return nil
+	case step.Phase == pipeline.Sweep:
+		s.subtest(sweepName, s.showSweep, step, run)
+		return nil
+	case step.Phase == pipeline.Probe && filtersSubtests(s.t): // perhaps no subtest runs; the first that does probes the lock
+		return nil
+	}
+	r, err := run(s.View(step))
+	if r.Interrupted {
+		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(s.ctx))
+	}
+	return err
+}
+
+func (s *session) showScenario(t *testing.T, step pipeline.Step, run pipeline.RunFunc) {
+	t.Helper()
+	view := pipeline.View{Replay: s.at.replayer(t.Name())} // go test numbers a name that an earlier call has taken
+	if s.live != nil {
+		ended := s.running.add(step.Scenario)
+		view.Progress = func(p runner.Progress) {
+			if p.Done {
+				ended()
+			}
+		}
+	}
+	r, err := run(view)
+	if s.live == nil && s.fallBack(t, step, r) {
+		r, err = run(view)
+	}
+	s.tell(t, s.judge(t, r, err))
+}
+
+// judge adds the results of a scenario to the session. It ends the subtest if they give no verdict.
+func (s *session) judge(t *testing.T, r results.Results, err error) results.Scenario {
+	t.Helper()
+	s.at.fatalIf(t, err)
+	s.shown++
+	if r.Interrupted && len(r.NotRun) > 0 && r.Verdict != results.Fail {
+		t.Skipf("not judged: %v", context.Cause(s.ctx)) // conclude fails the test
+	}
+	sc := r.Scenarios[0]
+	s.judged = append(s.judged, sc)
+	if s.live != nil {
+		if r.Verdict != results.Pass && testFlag("failfast") == "true" {
+			s.giveUp(errFailFast)
+		}
+		return sc
+	}
+	cell := sc.Strategies[0]
+	s.obstacle = wording.ReviewOf(r, cell.Name).Obstacle()
+	s.futile = s.obstacle != "" || wording.BarredByDefect(cell)
+	if s.obstacle != "" {
+		if slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == "panic" }) {
+			s.obstacle += findings(cell) // with the stack
+		}
+		t.FailNow() // conclude says why
+	}
+	if s.found != nil && cell.Verdict == results.Fail {
+		for _, d := range verdict.Defects(results.Results{Scenarios: s.judged}) { // together they show what is a consequence
+			s.found(d)
+		}
+	}
+	s.giveUpIfHopeless()
+	return sc
+}
