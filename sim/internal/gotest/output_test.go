@@ -29,7 +29,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 			"--- FAIL: TestSubject ", "--- PASS: TestSubject/calm ", "--- FAIL: TestSubject/calm#01 ", "--- PASS: TestSubject/a/b_(c)/calm ",
 		}},
 		{subject: "panics", want: []string{"--- FAIL: TestSubject/calm ", "gotest_test.go:", "panic: ", "the lock is broken"}},
-		{subject: "fails at the second start", want: []string{"--- FAIL: TestSubject/calm ", "no port is free"}},
+		{subject: "fails at the second start", want: []string{"--- FAIL: TestSubject ", "no port is free"}},
 		{subject: "is explored", varies: true, want: []string{"non-atomic-acquire: ", "clients: 2\n", "1 run"}},
 		{subject: "is explored too late"},
 		{subject: "runs out of time", flags: "-simrun.out=" + t.TempDir(), varies: true, inCI: true, want: []string{errNoTime.Error(), "1 of 3"}},
