@@ -1,5 +1,5 @@
-# Only dist, dist-local, generate, nightly, lint-shims, bench-locks, test-playground and bench-playground need more than Go.
-.PHONY: all build dist dist-local archive-files test generate nightly race lint lint-shims bench bench-locks report mutants fuzz playground test-playground bench-playground
+# Only dist, dist-local, generate, compare, nightly, lint-shims, bench-locks, test-playground and bench-playground need more than Go.
+.PHONY: all build dist dist-local archive-files test generate compare nightly race lint lint-shims bench bench-locks report mutants fuzz playground test-playground bench-playground
 
 all: build lint test
 
@@ -30,6 +30,11 @@ test:
 # Rewrites all generated files. ARGS='output tables' rewrites only these; the script lists its steps.
 generate:
 	internal/dev/generate.sh $(ARGS)
+
+# Tests about 40 locks with this checkout and with AGAINST, a commit or a folder, and prints each difference.
+# ARGS='-run fit-' runs only some.
+compare:
+	SIMRUN_PYTHON=$${SIMRUN_PYTHON:-$$(.ci/packages)} go run ./internal/dev/compare $(ARGS) $(AGAINST)
 
 race:
 	go test -race ./...
