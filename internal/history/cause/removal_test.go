@@ -63,6 +63,9 @@ var misleading = []renaming{
 	{"trusts-client-clock", "non-atomic-acquire"},
 }
 
+// maxFalseNames bounds the answers that get such a name, so that neither the list nor the reach of an entry grows.
+const maxFalseNames = 22
+
 // Without its entry, a recorded defect is a mistake that simrun does not know. It must then get no false name.
 func TestAnUnknownMistakeGetsNoFalseName(t *testing.T) {
 	answers, renamed := removeEachDefect(t)
@@ -78,6 +81,12 @@ func TestAnUnknownMistakeGetsNoFalseName(t *testing.T) {
 		}
 	}
 	t.Logf("of %d answers, %d get a false name, and %d a coarser one that is still true", answers, wrong, stillTrue)
+	if wrong > maxFalseNames {
+		t.Errorf("%d answers get a false name, want at most %d; let the rules test what they claim", wrong, maxFalseNames)
+	}
+	if testneeds.IsCI() && wrong < maxFalseNames {
+		t.Errorf("only %d answers get a false name; lower maxFalseNames to that", wrong)
+	}
 	for _, r := range slices.AppendSeq(slices.Clone(misleading), maps.Keys(coarser)) {
 		if testneeds.IsCI() && renamed[r] == nil {
 			t.Errorf("%s no longer becomes %s; remove that from its list", r.removed, r.named)

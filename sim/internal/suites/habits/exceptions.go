@@ -2,38 +2,58 @@ package main
 
 import (
 	"regexp"
+	"slices"
 
 	"github.com/lockchaos/simrun/sim/internal/suites/habits/compare"
 )
 
 // exception is a difference on which simrun is right, because the habit really changes what happens.
 type exception struct {
-	lock, habit, difference string // regular expressions; "" matches all
-	reason                  string
+	lock, scenario string // regular expressions; "" matches all
+	habits         []string
+	gains, loses   []string // names of defects or outcomes
+	reason         string
+
+	// A test requires that this lock shows each name with each habit in this scenario.
+	exampleLock, exampleScenario string
 }
 
 var exceptions = []exception{
 	{
-		habit: "^slow-step$", difference: "^gains does-not-apply in odd-lease$",
-		reason: "the step and the scenario's work together outlast a fixed lease, so the lock rightly stops each holder",
+		habits: []string{"slow-step"}, gains: []string{"does-not-apply"}, scenario: "^odd-lease$",
+		reason:      "the step and the scenario's work together outlast a fixed lease, so the lock rightly stops each holder",
+		exampleLock: "plain/none", exampleScenario: "odd-lease",
 	},
 	{
-		habit: "^consumer$", difference: " in sweep-pool-",
-		reason: "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
+		habits: []string{"consumer"}, gains: []string{"long-backoff", "acquire-leaves-key"}, scenario: "^sweep-pool-",
+		reason:      "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
+		exampleLock: "plain/none", exampleScenario: "sweep-pool",
 	},
 	{
-		lock: "fails-open", habit: "^(feature-flag|ping-first|rate-limit|request-id|worker-registry|next-stage|presence)$", difference: "^loses ",
-		reason: "in an outage, the request fails before it reaches its lock; only the sweep hits the lock's own command",
+		lock: "fails-open", loses: []string{"fails-open"},
+		habits:      []string{"feature-flag", "ping-first", "rate-limit", "request-id", "worker-registry", "next-stage", "presence"},
+		reason:      "in an outage, the request fails before it reaches its lock; only the sweep hits the lock's own command",
+		exampleLock: "plain/fails-open", exampleScenario: "failed-acquire",
 	},
 }
 
 // excuse returns the reason for which a difference is right, or "".
 func excuse(listed []exception, c combination, d compare.Difference) string {
-	matches := func(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
 	for _, e := range listed {
-		if matches(e.lock, c.lock) && matches(e.habit, c.habit) && matches(e.difference, d.String()) {
+		if e.covers(c, d) {
 			return e.reason
 		}
 	}
 	return ""
+}
+
+func (e exception) covers(c combination, d compare.Difference) bool {
+	matches := func(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
+	if !matches(e.lock, c.lock) || !matches(e.scenario, d.Scenario) || !slices.Contains(e.habits, c.habit) {
+		return false
+	}
+	if d.Gained {
+		return slices.Contains(e.gains, d.Name)
+	}
+	return !c.sweep && slices.Contains(e.loses, d.Name) // no habit may hide a defect from the whole test
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/sim/internal/suites/habits/compare"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
@@ -40,15 +41,24 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 // With this seed, the holder releases while a thread with the same token is still in its step.
 func TestASlowStepDoesNotHideTheKeyOnWhichAThreadEntered(t *testing.T) {
 	on := trial{seed: 2082000001, scenarios: []string{"refused-tries"}}
-	all := []combination{{lock: "plain/clock-token", habit: "slow-step"}}
-	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
-		for _, d := range differences {
-			t.Error(on.describe(c, d))
-		}
-	})
+	c := combination{lock: "plain/clock-token", habit: "slow-step"}
+	for _, d := range differencesOf(t, on, c) {
+		t.Error(on.describe(c, d))
+	}
+	// Two sides that both miss the defect would be equal too.
+	got := differencesOf(t, on, combination{lock: "plain/slow-step", habit: "clock-token"})
+	if !slices.Contains(got, compare.Difference{Gained: true, Name: "reused-token", Scenario: "refused-tries"}) {
+		t.Errorf("the differences from a sound lock are %v, want reused-token", got)
+	}
+}
+
+func differencesOf(t *testing.T, on trial, c combination) (got []compare.Difference) {
+	t.Helper()
+	err := on.compareAll(t.Context(), []combination{c}, func(_ combination, differences []compare.Difference) { got = differences })
 	if err != nil {
 		t.Fatal(err)
 	}
+	return got
 }
 
 func TestAMistakeInPlaceOfAHabitIsADifference(t *testing.T) {
@@ -62,16 +72,46 @@ func TestAMistakeInPlaceOfAHabitIsADifference(t *testing.T) {
 	}
 }
 
-func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
-	listed := []exception{{lock: "^plain/", habit: "slow-step", difference: "gains no-margin", reason: "slow"}}
-	c, d := combination{lock: "plain/none", habit: "slow-step"}, compare.Difference{Gained: true, Name: "no-margin"}
-	got := []string{
-		excuse(listed, c, d),
-		excuse(listed, c, compare.Difference{Name: d.Name}),
-		excuse(listed, combination{lock: "third/none", habit: c.habit}, d),
-		excuse(listed, combination{lock: c.lock, habit: "counter"}, d),
+// A draw seldom meets an exception, so each brings its example.
+func TestEachExceptionIsNeeded(t *testing.T) {
+	testneeds.InCI(t)
+	sweepsLeft := testneeds.Size(0, len(exceptions)) // each takes half a minute
+	for _, e := range exceptions {
+		if _, ofSweep := sweep.Parse(e.exampleScenario); ofSweep {
+			if sweepsLeft--; sweepsLeft < 0 {
+				continue
+			}
+		}
+		for _, habit := range e.habits {
+			c := combination{lock: e.exampleLock, habit: habit}
+			got := differencesOf(t, trial{seed: 1, scenarios: []string{e.exampleScenario}}, c)
+			for _, name := range slices.Concat(e.gains, e.loses) {
+				if !slices.ContainsFunc(got, func(d compare.Difference) bool { return d.Name == name && e.covers(c, d) }) {
+					t.Errorf("%s+%s needs no exception for %s; remove it (the differences are %v)", c.lock, habit, name, got)
+				}
+			}
+		}
 	}
-	if want := []string{"slow", "", "", ""}; !slices.Equal(got, want) {
+}
+
+func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
+	listed := []exception{{
+		lock: "^plain/", scenario: "^crash$", habits: []string{"slow-step"}, gains: []string{"no-margin"}, loses: []string{"no-expiry"}, reason: "slow",
+	}}
+	c := combination{lock: "plain/none", habit: "slow-step"}
+	gained := compare.Difference{Gained: true, Name: "no-margin", Scenario: "crash"}
+	lost := compare.Difference{Name: "no-expiry", Scenario: "crash"}
+	got := []string{
+		excuse(listed, c, gained),
+		excuse(listed, c, lost),
+		excuse(listed, c, compare.Difference{Name: gained.Name, Scenario: "crash"}),
+		excuse(listed, c, compare.Difference{Gained: true, Name: lost.Name, Scenario: "crash"}),
+		excuse(listed, c, compare.Difference{Name: lost.Name, Scenario: "expiry"}),
+		excuse(listed, combination{lock: "third/none", habit: c.habit}, gained),
+		excuse(listed, combination{lock: c.lock, habit: "counter"}, gained),
+		excuse(listed, combination{lock: c.lock, habit: c.habit, sweep: true}, lost),
+	}
+	if want := []string{"slow", "slow", "", "", "", "", "", ""}; !slices.Equal(got, want) {
 		t.Errorf("the reasons are %q, want %q", got, want)
 	}
 }

@@ -229,7 +229,11 @@ func TestALongLeaseCostsAtMostTwiceTheCommands(t *testing.T) {
 			s.Lease = lease
 			job := engine.Job{Strategy: s, Traits: traitsOf(t, s), Seed: 2}
 			for _, scenario := range []string{"expiry", "crash", "gc-pause", "partition", "redis-restart"} {
-				commands += playIn(t, job, scenario).Report.Commands
+				report := playIn(t, job, scenario).Report
+				commands += report.Commands
+				if report.Finished == 0 { // a run that does nothing is cheap too
+					t.Errorf("a lock that asks %s finishes no section in %s with a lease of %v", name, scenario, lease)
+				}
 			}
 			if usual = cmp.Or(usual, commands); commands > 2*usual {
 				t.Errorf("a lock that asks %s sends %d commands with a lease of %v, and %d with 30 s", name, commands, lease, usual)
