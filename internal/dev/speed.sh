@@ -42,7 +42,7 @@ play() { # CASE CHECKOUT
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
   spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
   redisson) timeout "${PATIENCE:-10m}" ./simrun all -strategy "$work/redisson/PlainRedisson.java" ;;
-  expiry) ./simrun -scenario expiry ;;
+  expiry | core) ./simrun -scenario "$1" ;;
   esac
 }
 

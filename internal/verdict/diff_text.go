@@ -104,7 +104,7 @@ func DiffNotes(d results.Diff, name func(string) string) (notes []string) {
 	differ("version of simrun", version(d.Old), version(d.New))
 	differ("mode", d.Old.Mode, d.New.Mode)
 	var changed []string
-	for _, c := range ChangedCells(d) {
+	for _, c := range d.Cells {
 		if c.ScenarioChanged && !slices.Contains(changed, name(c.Scenario)) {
 			changed = append(changed, name(c.Scenario))
 		}

@@ -121,11 +121,12 @@ func (c CellDiff) change() Change {
 	lostEvidence := is.Guarantee == Unclear && was.Guarantee != Unclear && was.Guarantee != Broken
 	missesExpectation := was.Expectation == AsExpected && is.Expectation == Changed
 	meetsExpectation := was.Expectation == Changed && is.Expectation == AsExpected
+	sameResult := is.Guarantee == was.Guarantee && is.unknown() == was.unknown()
 	gainedEvidence := was.Guarantee == Unclear && is.Guarantee == Holds
 	switch {
 	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation, c.missesOwnExpectation(), c.gainsDefect():
 		return Worse
-	case len(c.Shifts) == 0 && is.Guarantee == was.Guarantee && !missesExpectation && !meetsExpectation:
+	case len(c.Shifts) == 0 && sameResult && !missesExpectation && !meetsExpectation:
 		return Unchanged
 	case is.Guarantee == NotApplicable, was.Guarantee == NotApplicable,
 		is.Guarantee == Unclear, is.UnknownRuns > 0, is.Runs < was.Runs:

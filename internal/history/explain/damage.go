@@ -270,10 +270,8 @@ func (l *ledger) lockedOut(d *Damage) bool {
 		return false
 	}
 	d.involve(longest.Thread)
-	d.Harm, d.During = check.LockedOut, "locked out for "+span(d.Until-d.From)
-	if l.v.Property == "starved" { // its wait includes the work of others, which a lock-out does not
-		d.During = "kept waiting for " + span(d.Until-d.From)
-	}
+	// This is one client's wait during one violation. Reports keep the word lock-out for the figure of a whole result.
+	d.Harm, d.During = check.LockedOut, "kept waiting for "+span(d.Until-d.From)
 	if d.Until-d.From <= l.h.Prompt() { // it only tries
 		d.During = "turned away"
 	}

@@ -79,17 +79,21 @@ func (n Numbers) AgainstUnfinishedWork() []results.Tuning {
 	if n.Cap == 0 || least <= n.Cap {
 		return nil
 	}
-	return advise(results.AgainstUnfinishedWork, change{renewals: least}, "allows %s; the cap of %s is too short for work of %s",
-		text.Duration(n.capTime(least)), text.Duration(n.capTime(n.Cap)), text.Duration(n.Work))
+	cost := ""
+	if n.Fault != "" {
+		cost = "; but a holder that has lost its key to the fault can then work on, and write"
+	}
+	return advise(results.AgainstUnfinishedWork, change{renewals: least}, "allows %s; the cap of %s is too short for work of %s%s",
+		text.Duration(n.capTime(least)), text.Duration(n.capTime(n.Cap)), text.Duration(n.Work), cost)
 }
 
 // AgainstLockOut returns a lower cap or a shorter lease that still fits the work, or says that there is none.
 func (n Numbers) AgainstLockOut() []results.Tuning {
 	const harm = results.AgainstLockOut
 	switch {
-	case n.Fault == partition:
+	case n.Fault == partition, n.Fault == hang && n.Renew == 0:
 		return n.shorterLease()
-	case n.Fault != hang || n.Renew == 0:
+	case n.Fault != hang:
 		return nil
 	case n.Cap == 0:
 		return advise(harm, change{}, "no lease helps, because a hung holder keeps renewing; capped frees the lock, at the cost of two holders")

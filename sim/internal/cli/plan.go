@@ -82,7 +82,7 @@ func splitList(list string) []string {
 // the file may change or be a pipe.
 func readScenario(e *env, name string) (in runner.Input, err error) {
 	if in.Scenario, in.Source, err = scenarios.Read(name); err == nil {
-		err = lockinfo.CheckExpect(in.Scenario, strategyNames())
+		err = checkExpect(e.flags, in.Scenario)
 	} else if advice := scenarioAdvice(name); advice != nil {
 		return in, advice
 	}
@@ -97,6 +97,23 @@ func readScenario(e *env, name string) (in runner.Input, err error) {
 		e.warnf("%v", w)
 	}
 	return in, nil
+}
+
+// checkExpect checks the locks that a scenario's expect names. A user who chooses the locks may leave out a file.
+func checkExpect(f *flags, sc *scenarios.Scenario) error {
+	known := strategyNames()
+	choosesLocks := f.strategy != "" && !slices.Contains(splitPaths(f.strategy), strategy.Every)
+	for _, name := range sc.Strategies() {
+		isLoaded := slices.ContainsFunc(known, func(lock string) bool { return lockinfo.Same(name, lock) })
+		if isLoaded || !lockinfo.IsPath(name) || !isFile(name) {
+			continue
+		}
+		if !choosesLocks {
+			return fmt.Errorf("%s: expect names %s; to test it, add -strategy %s", sc.File, name, runner.Quote(strategy.Every+","+name))
+		}
+		known = append(known, name)
+	}
+	return lockinfo.CheckExpect(sc, known)
 }
 
 func strategyNames() []string {

@@ -121,7 +121,7 @@ func (s *session) Show(step pipeline.Step, run pipeline.RunFunc) error {
 		return nil
 	}
 	r, err := run(s.View(step))
-	if r.Interrupted {
+	if step.Phase == pipeline.Guarantee && r.Interrupted {
 		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(s.ctx))
 	}
 	return err

@@ -52,11 +52,18 @@ func (t *Test) declaredWork(ctx context.Context) error {
 func (t *Test) sweep(ctx context.Context) error {
 	return t.forEach(Sweep, t.Plan.Sweep, func(lock lockinfo.Lock, o runner.Options) (results.Results, error) {
 		s := explore.Sweep{
-			Strategy: lock, Beside: t.results, Options: o, ByKind: t.Plan.SweepByKind && explore.ByKindByDefault(lock),
-			First: t.Sizes.SweepSeed, Seeds: t.Sizes.SweepSeeds, Workloads: t.Sizes.SweepWorkloads, Pairs: t.Sizes.SweepPairs,
+			Strategy:  lock,
+			Options:   o,
+			Beside:    t.results, // a defect that these prove needs no second proof
+			ByKind:    t.Plan.SweepByKind && explore.ByKindByDefault(lock),
+			First:     t.Sizes.SweepSeed,
+			Seeds:     t.Sizes.SweepSeeds,
+			Workloads: t.Sizes.SweepWorkloads,
+			Pairs:     t.Sizes.SweepPairs,
 		}
+		// Pairs of faults get half of the remaining time, because other tests need some too. Zero would mean no bound.
 		if deadline, isBounded := ctx.Deadline(); isBounded {
-			s.For = max(time.Until(deadline)/2, 1) // pairs must leave time for other tests
+			s.For = max(time.Until(deadline)/2, time.Nanosecond)
 		}
 		swept, err := s.Run(ctx)
 		if err == nil {

@@ -147,7 +147,8 @@ func (t *Test) startWhenIdle(next *job) func(runner.Progress) {
 		t.jobs.early.Go(func() { t.runJob(t.jobs.earlyCtx, next, t.Display.View(next.step)) })
 	})
 	return func(p runner.Progress) {
-		if p.Ran > 0 && p.Runs-p.Ran < t.Options.Pool.Procs() {
+		hasBegun, runsLeft := p.Ran > 0, p.Runs-p.Ran
+		if hasBegun && runsLeft < t.Options.Pool.Procs() {
 			start()
 		}
 	}

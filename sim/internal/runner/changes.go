@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -45,7 +44,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 	c.Renew, c.Cap = cmp.Or(c.Renew, scaled(old.Renew, c.Lease, old.Lease)), cmp.Or(c.Cap, old.Cap)
 	if c.CapTime > 0 {
 		// The hold ends when the first renewal beyond the cap is due. Reports round that time to milliseconds.
-		if c.Cap = int((c.CapTime+time.Millisecond/2)/c.Renew) - 1; c.Cap < 1 {
+		if c.Cap = int((c.CapTime+time.Millisecond/2)/max(c.Renew, 1)) - 1; c.Cap < 1 {
 			return in, fmt.Errorf("%w: with a renewal every %s, the least is %s", ErrShortCap, text.Duration(c.Renew), text.Duration(2*c.Renew))
 		}
 	}
@@ -62,26 +61,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 	}
 	s, err := scenarios.Changed(old, func(s *scenarios.Scenario) {
 		s.Summary = "Changed to " + changed + "."
-		s.Story = ""
-		if old.Origin != scenarios.FromFile {
-			s.Expect = nil
-		}
-		if c.NoFaults {
-			s.Faults, s.Happens = nil, nil
-			keepsNumbers := c.Lease == old.Lease && c.Work == old.Work && !c.changesCap(old)
-			s.FitToLock = old.FitToLock && keepsNumbers // so that only the faults differ
-		}
-		if c.Lease != s.Lease || c.Work != s.Work || len(set) > 0 {
-			c.retime(s)
-		}
-		if old.Origin == scenarios.FromFile && len(old.Expect) > 0 {
-			maps.Copy(s.Bounds, old.Bounds) // they are part of what is expected
-		}
-		if c.changesCap(old) {
-			// That no work finishes under the user's cap is an answer.
-			s.Happens = slices.DeleteFunc(required.WithAnyNumbers(s.Happens, len(s.Faults) > 0), func(fact string) bool { return fact == "finished" })
-		}
-		s.Renew, s.Cap = c.Renew, c.Cap
+		c.edit(s, old, len(set) > 0)
 	})
 	if err == nil && len(set) > 0 { // a value that the user has set does not move with the work
 		s, _, err = withSettings(Input{Scenario: s, Source: []byte(scenarios.Format(s))}, set)
@@ -91,6 +71,33 @@ func (c Changes) Apply(in Input) (Input, error) {
 	}
 	s.File, s.Origin, s.Library = old.File, old.Origin, old.Library
 	return Input{Scenario: s, Source: []byte(scenarios.Format(s)), Flags: in.Flags + flags}, nil
+}
+
+// edit makes the changes in s, a copy of old. hasSettings says that -set has changed old.
+func (c Changes) edit(s, old *scenarios.Scenario, hasSettings bool) {
+	s.Story = ""
+	if old.Origin != scenarios.FromFile {
+		s.Expect = nil
+	}
+	if c.NoFaults {
+		s.Faults, s.Happens = nil, nil
+		keepsNumbers := c.Lease == old.Lease && c.Work == old.Work && !c.changesCap(old)
+		s.FitToLock = old.FitToLock && keepsNumbers // so that only the faults differ
+	}
+	if c.Lease != s.Lease || c.Work != s.Work || hasSettings {
+		c.retime(s)
+	}
+	if c.changesCap(old) {
+		// That no work finishes under the user's cap is an answer.
+		s.Happens = slices.DeleteFunc(required.WithAnyNumbers(s.Happens, len(s.Faults) > 0), func(fact string) bool { return fact == "finished" })
+	}
+	s.Renew, s.Cap = c.Renew, c.Cap
+	if isGate := len(s.Expect) > 0; isGate { // no flag may loosen what it asks for
+		s.Bounds = old.Bounds
+		if !c.NoFaults {
+			s.Happens = old.Happens
+		}
+	}
 }
 
 // changesCap reports whether the user has set the number of renewals, or the time between them.

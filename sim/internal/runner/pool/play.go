@@ -64,12 +64,18 @@ func (o Order) configure(j engine.Job) engine.Job {
 	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
 	needsEvents := o.Watch || o.Hold || o.Record != ""
 	j.Record = j.Record || needsEvents || slices.Contains(o.Twice, j.Seed)
-	j.TruePolls = o.Repeat > 0
-	if o.Repeat > 1 {
+
+	// A request that confirms a failure skips no poll. The failure may depend on when the polls fall,
+	// so each try after the first draws other random numbers.
+	confirms, isLaterTry := o.Repeat > 0, o.Repeat > 1
+	j.TruePolls = confirms
+	if isLaterTry {
 		j.Seed = engine.Generator(j.Seed, fmt.Sprint("repeat ", o.Repeat)).Uint64()
 	}
-	// Numbering the messages changes which polls are skipped, but the verdict must come from the run that a replay gives.
-	if o.Messages && !j.MayRest() {
+
+	// A sweep needs the run's messages numbered. That would change which polls are skipped, so a run that
+	// may skip some leaves it to a second run; see Play.
+	if maySkipPolls := j.MayRest(); o.Messages && !maySkipPolls {
 		j.Survey = true
 	}
 	return j
@@ -78,10 +84,11 @@ func (o Order) configure(j engine.Job) engine.Job {
 // summarize returns what the request asks about a run.
 func (o Order) summarize(j engine.Job, out engine.Outcome) *Outcome {
 	got := &Outcome{Run: *verdict.NewRun(out.Header.Seed, out.Report)}
-	if j.MayRest() {
+	got.Skipped = out.SkippedPolls
+	if maySkipPolls := j.MayRest(); maySkipPolls { // the parent compares the failures with and without skipped polls
 		got.Blamed = verdict.Blamed(j.Scenario, j.Strategy.Info(), j.Traits, &got.Run)
 	}
-	if got.Skipped = out.SkippedPolls; got.Skipped > 0 && !j.TruePolls {
+	if needsFullPolling := got.Skipped > 0 && !j.TruePolls; needsFullPolling {
 		got.Unconfirmed = got.Blamed
 	}
 	if o.Watch {

@@ -90,12 +90,13 @@ const longestWork = 24 * time.Hour
 // input returns the scenario with another length of work. Its name includes that length.
 func (c Curves) input(length int64) (runner.Input, error) {
 	work := time.Duration(length)
+	c.Input.Scenario = new(*c.Input.Scenario)
+	c.Input.Scenario.Expect = nil // curves only compare
 	in, err := runner.Changes{Work: chaos.Range{Min: work, Max: work}}.Apply(c.Input)
 	if err != nil {
 		return in, err
 	}
 	s, err := scenarios.Changed(in.Scenario, func(s *scenarios.Scenario) {
-		s.Expect = nil
 		// Nobody may give up waiting, so that each length of work has the same number of sections.
 		s.Wait += time.Duration(len(s.ThreadNames())*s.Sections) * work
 	})
