@@ -102,13 +102,12 @@ func readScenario(e *env, name string) (in runner.Input, err error) {
 // checkExpect checks the locks that a scenario's expect names. A user who chooses the locks may leave out a file.
 func checkExpect(f *flags, sc *scenarios.Scenario) error {
 	known := strategyNames()
-	choosesLocks := f.strategy != "" && !slices.Contains(splitPaths(f.strategy), strategy.Every)
 	for _, name := range sc.Strategies() {
 		isLoaded := slices.ContainsFunc(known, func(lock string) bool { return lockinfo.Same(name, lock) })
 		if isLoaded || !lockinfo.IsPath(name) || !isFile(name) {
 			continue
 		}
-		if !choosesLocks {
+		if choosesLocks := f.strategy != "" && !slices.Contains(splitPaths(f.strategy), strategy.Every); !choosesLocks {
 			return fmt.Errorf("%s: expect names %s; to test it, add -strategy %s", sc.File, name, runner.Quote(strategy.Every+","+name))
 		}
 		known = append(known, name)

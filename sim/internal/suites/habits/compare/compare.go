@@ -147,7 +147,7 @@ func outcomeOf(r results.Results, scenario string) string {
 		return passes
 	}
 	switch cell := r.Scenarios[i].Strategies[0]; {
-	case cell.Verdict == results.Unknown:
+	case cell.Verdict == results.Unknown && cell.UnknownReason != results.NoneApplies: // a trial may run only this scenario
 		return "unknown"
 	case cell.Verdict == results.Fail && !slices.ContainsFunc(cell.Explained, verdict.Fails):
 		return "failure"
