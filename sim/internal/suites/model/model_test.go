@@ -35,7 +35,7 @@ func exactly(t float64) span { return span{t, t} }
 
 func earlier(a, b span) span { return span{min(a.from, b.from), min(a.to, b.to)} }
 
-// hold is what becomes of the first holder.
+// hold is the outcome for the first holder.
 type hold struct {
 	leaves   span
 	takeover span // when the waiter would enter without a release
