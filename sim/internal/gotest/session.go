@@ -129,7 +129,10 @@ func (s *session) Show(step pipeline.Step, run pipeline.RunFunc) error {
 
 func (s *session) showScenario(t *testing.T, step pipeline.Step, run pipeline.RunFunc) {
 	t.Helper()
-	view := pipeline.View{Replay: s.at.replayer(t.Name())} // go test numbers a name that an earlier call has taken
+	// go test numbers a name that an earlier call has taken. s.at is read late, because the switch to processes changes it.
+	view := pipeline.View{Replay: func(in runner.Input, lock, flag string, n uint64) string {
+		return s.at.replayer(t.Name())(in, lock, flag, n)
+	}}
 	if s.live != nil {
 		ended := s.running.add(step.Scenario)
 		view.Progress = func(p runner.Progress) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -77,6 +78,7 @@ func withPauseThreshold(t *testing.T, on trial, lock string, pause time.Duration
 	kit.Register(lock)
 	g := measure.Guarantee{Lock: kit.Lock(lock).Info(), Options: runner.Options{Pool: on.children}}
 	g.Lock.Thresholds.Pause = pause
+	g.Lock.Accept = append(g.Lock.Accept, "own-token-trusted") // the runs of the guarantee prove it for only-checks-key
 	traits, err := on.children.Traits(t.Context(), lock)
 	if err != nil {
 		t.Fatal(err)
@@ -88,7 +90,7 @@ func withPauseThreshold(t *testing.T, on trial, lock string, pause time.Duration
 		err = g.AddTo(t.Context(), &r)
 	}
 	if err != nil || len(r.Guarantees) != 1 {
-		t.Fatalf("no guarantee: the verdict is %s (%v)", r.Verdict, err)
+		t.Fatalf("no guarantee: the verdict is %s, with %v (%v)", r.Verdict, wording.Map(r.Defects, wording.DefectTitle), err)
 	}
 	measure.Conclude(&r, g.Lock)
 	return r
