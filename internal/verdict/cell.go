@@ -276,7 +276,8 @@ func (c *Cell) numbersExplainMiss() bool {
 		return false
 	}
 	if c.Finished > 0 {
-		return c.Compared && len(sc.Faults) == 0 && c.NotApplicable.Runs == 0
+		nobodyWaited := slices.Contains(sc.Happens, "contended") && c.Waits.Max < int64(sc.Work.Min)
+		return c.Compared && c.NotApplicable.Runs == 0 && (len(sc.Faults) == 0 || nobodyWaited)
 	}
 	exceedsCap := c.Strategy.Name == "capped" && int(sc.Work.Max/sc.Renew) > sc.Cap
 	exceedsFixedCap := c.Strategy.Name == "published/capped" && c.Compared && c.Missing.Code == required.NoWork
