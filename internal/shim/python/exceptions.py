@@ -18,7 +18,8 @@ def is_assertion(error: BaseException | None, depth: int = 0) -> bool:
 
 def report(error: BaseException | None, uncaught: bool = False) -> None:
     if isinstance(error, Exception) and link.running and scheduler.current and (stack := frames.raised_at(error)):
-        link.emit("raised", error=f"{type(error).__name__}: {error}".removesuffix(": "), stack=stack, uncaught=uncaught, assertion=is_assertion(error))
+        text = f"{type(error).__name__}: {error}".removesuffix(": ")
+        link.emit("raised", error=text, stack=stack, uncaught=uncaught, assertion=is_assertion(error))
 
 
 def report_task(task: "asyncio.Task[Any]") -> None:
