@@ -101,6 +101,11 @@ flaws:
     before: "3.37"
     flaw: unlock() is retried at most retryAttempts times
     scenario: refused-release
+  - defect: renews-after-release
+    in: *acquire
+    rules: [renewed]
+    flaw: the watchdog stops only when unlock() ends, so a renewal that waits for a connection can follow an unlock() that has failed
+    scenario: limit-partition19s-at10069454us-work10068ms-lease30s-timed-followed-delayed
   - defect: subscription-leak
     in: *acquire
     rules: [after-fault]

@@ -33,8 +33,7 @@ var acquireNotIdempotent = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("late-try-counted", func(o *question.Orphan) *rule.Clue {
 			late := o.LateEntry()
-			frees := o.Latest(attempt.Never, attempt.FreesKey) != nil
-			return rule.When(late != nil && frees, "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late).Refines()
+			return rule.When(late != nil && o.ReleaseWorks(), "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late).Refines()
 		}),
 		rule.On("copy-counted", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || neverTriedRelease(o) {
@@ -55,7 +54,7 @@ var acquireNotIdempotent = rule.Entry{
 			}
 			frees := o.Latest(attempt.Never, attempt.Where("own release", func(e *attempt.Event) bool { return e.Client == e.Owner }, history.Unlocked)) != nil
 			succeeded := o.Released != nil && o.Released.Succeeded()
-			clue := rule.When(lost.Any() && succeeded && frees && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).
+			clue := rule.When(lost.Any() && succeeded && (frees || o.ReleaseWorks()) && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).
 				See(lost.Fired(), resent).Blame(resent).ProvenIf(o.Run, resent != nil)
 			if late && resent != nil {
 				return clue.Refines()

@@ -127,7 +127,7 @@ func isKeyOfOneGrant(o *question.Orphan) bool {
 	}
 	asking := o.Requests().UpTo(o.Acquired)
 	repeated := cmp.Or(asking.First(resentAcquire), asking.First(grantedAgain), o.AcquireFaults().With(chaos.Repeats).Fired(), o.LateEntry())
-	return repeated == nil || o.Latest(attempt.Never, attempt.FreesKey) == nil
+	return repeated == nil || !o.ReleaseWorks()
 }
 
 // leftEntry returns a release that met no fault, changed nothing, and whose entry still stood well into the

@@ -98,6 +98,15 @@ func (o *Orphan) LateEntry() *attempt.Event {
 	}, history.Renewed))
 }
 
+// ReleaseWorks reports whether the run shows that the lock's release finds its key: a release has freed one, or this
+// one has set the key's TTL anew, as it does if entries remain.
+func (o *Orphan) ReleaseWorks() bool {
+	countedDown := o.AfterRelease() && o.Log().After(o.Releasing).UpTo(o.Released).First(renewedByRelease) != nil
+	return countedDown || o.Latest(attempt.Never, attempt.FreesKey) != nil
+}
+
+var renewedByRelease = attempt.Where("by a release", func(e *attempt.Event) bool { return e.SentIn(history.InRelease) }, history.Renewed)
+
 // RecognizedAtOnce reports whether the acquire's next request after the one that took the key got it the lock.
 func (o *Orphan) RecognizedAtOnce() bool {
 	if !o.AfterAcquire() || o.Acquired == nil {
