@@ -18,9 +18,12 @@ type Library struct {
 	SkipsQuorum bool // the test of a quorum lock leaves it out
 }
 
+// InFirstStage reports whether the scenario is one of the short ones with which a test in stages begins.
+func (l *Library) InFirstStage() bool { return l.Order < 0 }
+
 func (l *Library) keys() []key {
 	return []key{
-		{"order", byDefault("0"), integer(&l.Order, -99, 99), "lower numbers run first"},
+		{"order", byDefault("0"), integer(&l.Order, -99, 99), "lower numbers run first, and negative ones are the first stage of a test"},
 		{"full-polling", byDefault("short"), toggle(&l.LongPolling, "short", "long"), "for how long every fifth seed skips no polls"},
 		{"quorum", byDefault("run"), toggle(&l.SkipsQuorum, "run", "skip"), "whether the test of a quorum lock has the scenario"},
 	}

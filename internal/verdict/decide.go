@@ -149,3 +149,15 @@ func leftOutExpectations(r results.Results) (all []string) {
 	}
 	return all
 }
+
+// HasSeriousFailure reports whether the results so far fail for more than minor defects. A test in stages then ends.
+func HasSeriousFailure(r results.Results) bool {
+	failsWithoutCause := func(cell results.Strategy) bool { return cell.Verdict == results.Fail && len(FailingCauses(cell)) == 0 }
+	for _, sc := range r.Scenarios {
+		if slices.ContainsFunc(sc.Strategies, failsWithoutCause) {
+			return true
+		}
+	}
+	isSerious := func(d results.Defect) bool { return d.Fails && !d.Minor && d.ConsequenceOf == "" }
+	return r.Verdict == results.Fail && slices.ContainsFunc(Defects(r), isSerious)
+}

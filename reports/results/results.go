@@ -29,6 +29,7 @@ type Results struct {
 	Checks         []Check         `json:"checks,omitempty"`   // they decide Verdict; absent before version 10
 	LeftOut        []string        `json:"left_out,omitempty"` // a sentence for each expectation or result of the baseline that the user did not choose
 	Baseline       *Baseline       `json:"baseline,omitempty"`
+	Stopped        *Stop           `json:"stopped,omitempty"`
 	Interrupted    bool            `json:"interrupted,omitempty"`  // stopped early; the results are valid but incomplete
 	NotRun         []NotRun        `json:"not_run,omitempty"`      // the cells that lack runs, also in omitted scenarios
 	Determinism    *Determinism    `json:"determinism,omitempty"`  // absent in live results and older files
@@ -41,6 +42,13 @@ type Results struct {
 	Sweeps         []Sweep         `json:"sweeps,omitempty"`       // one for each lock that was swept
 	Curves         *Curves         `json:"curves,omitempty"`       // only of simrun curves
 	Scenarios      []Scenario      `json:"scenarios"`              // those with at least one run
+}
+
+// Stop says that a test has ended before its last stage, because it could no longer pass.
+type Stop struct {
+	After   string   `json:"after"`             // what ran last, as in "the first scenarios"
+	NotRun  []string `json:"not_run"`           // as in "the sweep"
+	Command string   `json:"command,omitempty"` // that runs everything
 }
 
 // Determinism counts the seeds that ran twice to compare their histories.

@@ -12,7 +12,6 @@ story: >-
   A holder asks Redis whether the key is still its own, and Redis says yes. The command that extends the key is held up
   until the lease is over and the next client is inside. It then extends the next client's key.
 fit: to-lock
-library: {order: -8}
 clients: 2
 sections: 1
 lease: 30s

@@ -15,7 +15,6 @@ story: >-
   Redis grants the lock, but the answer is slow or the client is paused. The key expires and the next client enters.
   Then the first client reads that it has the lock. It must check how long ago it asked, or both are inside.
 fit: to-lock
-library: {order: -7}
 clients: 3
 sections: 2
 lease: 4s

@@ -26,7 +26,7 @@ jobs:
           go-version: "1.26" # with its latest fixes
           cache-dependency-path: .simrun/go.sum
       - run: GOWORK=off go build -C .simrun -o ../simrun ./cmd/simrun
-      - run: ./simrun all -strategy lock.yaml -seeds 20 -out simrun-report
+      - run: ./simrun test lock.yaml -out simrun-report
       - uses: actions/upload-artifact@v6
         if: always()
         with:

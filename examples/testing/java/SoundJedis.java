@@ -7,7 +7,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisDataException;
 import simrun.Env;
 
-/** The sound lock on Jedis. It inherits the adapter's methods. Test it with: simrun all -strategy SoundJedis.java */
+/** The sound lock on Jedis. It inherits the adapter's methods. Test it with: simrun test SoundJedis.java */
 class SoundJedis extends SoundLock {
     static Map<String, Object> options = Map.of("keeps", List.of("KEY:{KEY}:fence"));
 

@@ -12,7 +12,7 @@ import org.redisson.config.Config;
 import org.redisson.config.ConstantDelay;
 import simrun.Env;
 
-/** The sound lock on Redisson's scripts. It inherits the adapter's methods. Test it with: simrun all -strategy SoundRedisson.java */
+/** The sound lock on Redisson's scripts. It inherits the adapter's methods. Test it with: simrun test SoundRedisson.java */
 class SoundRedisson extends SoundLock {
     static Map<String, Object> options = Map.of("keeps", List.of("KEY:{KEY}:fence"));
 

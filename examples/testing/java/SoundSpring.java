@@ -13,7 +13,7 @@ import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.script.RedisScript;
 import simrun.Env;
 
-/** The sound lock on Spring and Lettuce. It inherits the adapter's methods. Test it with: simrun all -strategy SoundSpring.java */
+/** The sound lock on Spring and Lettuce. It inherits the adapter's methods. Test it with: simrun test SoundSpring.java */
 class SoundSpring extends SoundLock {
     static Map<String, Object> options = Map.of("keeps", List.of("KEY:{KEY}:fence"));
 

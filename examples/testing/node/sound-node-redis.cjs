@@ -1,5 +1,5 @@
 // Gives the lock of sound.mjs a client of node-redis, in a CommonJS adapter.
-// Test it with: simrun all -strategy sound-node-redis.cjs
+// Test it with: simrun test sound-node-redis.cjs
 const { createClient } = require("redis");
 
 exports.options = { keeps: ["KEY:{KEY}:fence"] };

@@ -1,4 +1,4 @@
-// A sound Redis lock, with its adapter. Test it with: simrun all -strategy sound.mjs
+// A sound Redis lock, with its adapter. Test it with: simrun test sound.mjs
 // Times are in milliseconds. The lease is the key's TTL; make it at least a second, and 100 times the latency.
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";

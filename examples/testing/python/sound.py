@@ -1,4 +1,4 @@
-"""A sound Redis lock for threads, with its adapter. Test it with: simrun all -strategy sound.py
+"""A sound Redis lock for threads, with its adapter. Test it with: simrun test sound.py
 
 Times are in seconds. The lease is the key's TTL; make it at least a second, and 100 times the latency.
 """

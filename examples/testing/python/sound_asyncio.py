@@ -1,4 +1,4 @@
-"""A sound Redis lock for asyncio, with its adapter. Test it with: simrun all -strategy sound_asyncio.py
+"""A sound Redis lock for asyncio, with its adapter. Test it with: simrun test sound_asyncio.py
 
 Times are in seconds. The lease is the key's TTL; make it at least a second, and 100 times the latency.
 """

@@ -10,7 +10,7 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import shop.StockLock;
 import simrun.Env;
 
-/** Loads only the lock's beans, because a test starts thousands of clients. Run: simrun all -strategy Lock.java */
+/** Loads only the lock's beans, because a test starts thousands of clients. Run: simrun test Lock.java */
 class Lock {
     private final StockLock lock;
 

@@ -34,6 +34,7 @@ var templates = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"advice":         picture.Advice,
 		"anchor":         anchor,
+		"stopText":       wording.StopText,
 		"capital":        text.Capital,
 		"checkLabel":     wording.CheckLabel,
 		"checkSubject":   wording.CheckSubject,

@@ -19,6 +19,7 @@ func Review(v wording.Review, o Options) string {
 	t.gap()
 	mayAccept := t.assessment(v)
 	t.advice(v, "")
+	t.stop(v.Stopped)
 	if t.gap(); mayAccept {
 		t.accept(v)
 	}
@@ -80,36 +81,55 @@ func (t *printer) advice(v wording.Review, lead string) {
 	}
 }
 
-// provedDefects is how many proofs fit on a screen beside the other defects.
-const provedDefects = 2
-
-// defects writes one line that begins with its place for each defect. Serious ones get their fix, and the
-// first of them their proof. With all, each gets both.
+// defects writes the leading findings in full, and one line for each other. With all, it writes each in full.
 func (t *printer) defects(v wording.Review, all bool) {
-	explained, listed := v.Serious(), v.Minor()
-	if all || len(explained) == 0 {
-		explained, listed = append(explained, listed...), nil
+	leading, others := wording.Leading(v.Serious())
+	minor := v.Minor()
+	if all {
+		leading, others, minor = append(v.Serious(), minor...), nil, nil
+	} else if len(leading) == 0 {
+		leading, minor = wording.Leading(minor)
 	}
-	if slices.ContainsFunc(explained, func(d results.Defect) bool { return len(d.Proof.Outline) > 0 }) {
+	if slices.ContainsFunc(leading, func(d results.Defect) bool { return len(d.Proof.Outline) > 0 }) {
 		t.hang("", t.dim(v.ProofKey()))
 		t.gap()
 	}
-	for i, d := range explained {
-		t.defect(v, d, all || i < provedDefects)
+	for _, d := range leading {
+		t.defect(v, d)
 		t.gap()
 	}
-	if len(listed) > 0 {
-		t.line(t.strong(wording.MinorHeading))
-	}
-	for _, d := range listed {
-		t.line(text.OneLine(wording.DefectLine(d)))
-		t.cured(v, d)
-	}
-	if len(listed) > 0 || !all && len(explained) > provedDefects {
+	t.defectLines(v, wording.OthersHeading, others)
+	t.defectLines(v, wording.MinorHeading, minor)
+	if len(others)+len(minor) > 0 {
 		t.line(t.dim(wording.MoreProofs))
 	}
 	t.gap()
 	t.flaws(v)
+}
+
+func (t *printer) defectLines(v wording.Review, heading string, defects []results.Defect) {
+	if len(defects) > 0 {
+		t.gap()
+		t.line(t.strong(heading))
+	}
+	for _, d := range defects {
+		t.line(text.OneLine(wording.DefectLine(d)))
+		t.cured(v, d)
+	}
+}
+
+// stop says what a stopped test has left out. s may be nil.
+func (t *printer) stop(s *results.Stop) {
+	if s == nil {
+		return
+	}
+	said := text.OneLine(wording.StopText(*s))
+	if s.Command == "" {
+		t.hang(t.label("skipped"), said)
+		return
+	}
+	t.hang(t.label("skipped"), said+". To run everything:")
+	t.command(t.label(""), s.Command)
 }
 
 // flaws writes one line for each flaw of a library. A replay, which has one scenario, shows their proofs.
@@ -119,7 +139,7 @@ func (t *printer) flaws(v wording.Review) {
 			t.line(t.strong(text.OneLine(v.FlawsHeading()) + ":"))
 		}
 		if t.o.Details || v.OneScenario() {
-			t.defect(v, d, true)
+			t.defect(v, d)
 			t.gap()
 		} else {
 			t.line(text.OneLine(wording.FlawLine(d)))
@@ -128,7 +148,7 @@ func (t *printer) flaws(v wording.Review) {
 	t.gap()
 }
 
-func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
+func (t *printer) defect(v wording.Review, d results.Defect) {
 	title := wording.DefectLine(d)
 	switch isLimit := d.Kind == string(cause.Limit); {
 	case isLimit && t.single:
@@ -138,16 +158,14 @@ func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
 	}
 	t.line(t.paint(harmTones[check.Harm(d.Harm)], text.OneLine(title)))
 	label := func(name string) string { return gap + t.label(name+":") }
-	if withProof {
-		for _, step := range v.Proof(d) {
-			if step.IsFrame {
-				t.command(gap+step.Time, step.Text)
-			} else {
-				t.hang(gap+t.dim(step.Time), step.Text)
-			}
+	for _, step := range v.Proof(d) {
+		if step.IsFrame {
+			t.command(gap+step.Time, step.Text)
+		} else {
+			t.hang(gap+t.dim(step.Time), step.Text)
 		}
-		t.hang(label("cause"), wording.CauseText(d))
 	}
+	t.hang(label("cause"), wording.CauseText(d))
 	for _, note := range v.Fixes(d) {
 		if note.IsCommand {
 			t.command(label(note.Label), note.Text)
@@ -158,9 +176,7 @@ func (t *printer) defect(v wording.Review, d results.Defect, withProof bool) {
 			t.hang(gap+t.label("")+"- ", step)
 		}
 	}
-	if withProof {
-		t.command(label("replay"), d.Proof.Replay)
-	}
+	t.command(label("replay"), d.Proof.Replay)
 	t.cured(v, d)
 }
 

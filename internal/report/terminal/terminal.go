@@ -78,6 +78,7 @@ func (t *printer) remarks(r results.Results) {
 // footer says what is missing, where the report is, and what the verdict means.
 func (t *printer) footer(r results.Results) {
 	t.leftOut(r)
+	t.stop(r.Stopped)
 	for _, what := range wording.NotRunTexts(r) {
 		t.hang(t.label("missing"), t.paint(warn, text.OneLine(what)))
 	}

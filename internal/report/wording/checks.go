@@ -166,3 +166,8 @@ func NewDefects(r results.Results, lock string) Review {
 	}
 	return v
 }
+
+// StopText says where a test has stopped, and what has not run.
+func StopText(s results.Stop) string {
+	return "the test stopped after " + s.After + ", so " + text.List(s.NotRun) + " did not run"
+}

@@ -35,6 +35,7 @@ type Review struct {
 	Probed *history.Traits // nil if the lock was not probed
 	// Partial means that the runs are only some of a test's, so an accepted defect need not show.
 	Partial     bool
+	Stopped     *results.Stop // nil if the test ran to its end
 	Interrupted bool
 	InGoTest    bool
 	Remarks     []string // that only the caller knows
@@ -51,7 +52,8 @@ type Review struct {
 // ReviewOf sums up the results of one lock.
 func ReviewOf(r results.Results, lock string) Review {
 	v := Review{Lock: lock, items: itemsOf(r, lock), stacks: map[string]string{}, Sweep: SweepOf(r, lock), alone: SweepAlone(r) != nil}
-	v.Partial, v.worker = r.Interrupted || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
+	v.Stopped = r.Stopped
+	v.Partial, v.worker = r.Interrupted || r.Stopped != nil || len(r.Scenarios) == 1 && !v.alone, r.Setup != nil && r.Setup.Worker != ""
 	v.live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
 	v.Guarantee, v.Thresholds, v.Interrupted = r.GuaranteeOf(lock), r.ThresholdsOf(lock), r.Interrupted
 	v.verdict = verdict.OfLock(r, lock)

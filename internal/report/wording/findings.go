@@ -26,6 +26,22 @@ func (v Review) Minor() []results.Defect {
 	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return !d.Minor || d.ConsequenceOf != "" })
 }
 
+// fullFindings is how many findings a terminal prints with their proofs.
+const fullFindings = 3
+
+// Leading divides findings into those that a terminal prints in full, and the others. A later finding that only one
+// scenario shows is among the others, because it often only follows from the first.
+func Leading(findings []results.Defect) (leading, others []results.Defect) {
+	for i, d := range findings {
+		if isSupported := i == 0 || len(d.Scenarios) > 1; isSupported && len(leading) < fullFindings {
+			leading = append(leading, d)
+		} else {
+			others = append(others, d)
+		}
+	}
+	return leading, others
+}
+
 // CuredWith lists the other defects of the finding of d, without mere consequences.
 func (v Review) CuredWith(d results.Defect) []results.Defect {
 	return slices.DeleteFunc(slices.Clone(v.Open), func(other results.Defect) bool { return other.ConsequenceOf != d.Name || other.IsConsequence() })
@@ -87,8 +103,9 @@ func provedByStock(d results.Defect) bool {
 
 // These lines stand around the defects in a terminal.
 const (
-	MinorHeading = "Minor defects, which need a rare fault or do little harm:"
-	MoreProofs   = "-v prints the steps, the fix and the replay of every defect."
+	OthersHeading = "These fail the test too, but may follow from the above. Test again after the fix:"
+	MinorHeading  = "Minor defects, which need a rare fault or do little harm:"
+	MoreProofs    = "-v prints the steps, the fix and the replay of every defect."
 )
 
 // Mistake says what the code behind a defect does wrong.

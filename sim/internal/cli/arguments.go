@@ -20,8 +20,12 @@ func (f *flags) takeLocks(verb string, args []string) (rest []string) {
 	if !f.accepts(verb, "strategy") || verb == verbWorkerCheck { // its argument is a command
 		return args
 	}
+	isOther := func(name string) bool { return !isLock(name) }
+	if verb == verbTest { // it takes nothing else, so a misspelt name gets the advice for a lock
+		isOther = isScenario
+	}
 	for _, arg := range args {
-		if names := splitPaths(arg); len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return !isLock(name) }) {
+		if names := splitPaths(arg); len(names) == 0 || slices.ContainsFunc(names, isOther) {
 			rest = append(rest, arg)
 			continue
 		}

@@ -17,6 +17,8 @@ const (
 	referenceSeeds = 25
 	// adapterSeeds is the most for an adapter, whose runs cost ten times as much.
 	adapterSeeds = 3
+	// testSeeds is for any other lock in the command test, as in a Go test.
+	testSeeds = 5
 )
 
 func chooseSeeds(f *flags, p *runner.Plan) {

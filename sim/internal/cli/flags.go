@@ -46,7 +46,7 @@ type flags struct {
 	seeds, procs            int
 	seed                    uint64
 	verbose, quiet          bool
-	noPNG, keepRests        bool
+	png, noPNG, keepRests   bool
 	help, version           bool
 
 	search    time.Duration // explore
@@ -106,25 +106,26 @@ func (d flagDef) names() []string {
 func (f *flags) defs() []flagDef {
 	return []flagDef{
 		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink, verbCurves}, listIn: []string{verbRun}, usage: "`names` or files of scenarios, separated by commas, or core, or all", set: str(&f.scenario)},
-		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts, .java), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
-		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
-		{name: "baseline", verbs: []string{verbRun, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
-		{name: "accept", verbs: []string{verbRun, verbExplore}, listIn: []string{verbRun, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
-		{name: "max-work", verbs: []string{verbRun}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h with its unit, such as 2s",
+		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbTest, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbTest, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts, .java), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
+		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
+		{name: "baseline", verbs: []string{verbRun, verbTest, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse", set: str(&f.baseline)},
+		{name: "accept", verbs: []string{verbRun, verbTest, verbExplore}, listIn: []string{verbRun, verbTest, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
+		{name: "max-work", verbs: []string{verbRun, verbTest}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h with its unit, such as 2s",
 			parseDays, func(d time.Duration) bool { return d >= time.Millisecond && d <= 24*time.Hour })},
-		{name: "thresholds", verbs: []string{verbRun}, listIn: []string{verbRun}, usage: "the `times` that your lock must guarantee, such as pause=10s,outage=10s,wait=60s (default: what the lock declares)", set: f.thresholds.SetList},
-		{name: "accept-unknown", verbs: []string{verbRun, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
-		{name: "seeds", verbs: []string{verbRun, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
+		{name: "thresholds", verbs: []string{verbRun, verbTest}, listIn: []string{verbRun, verbTest}, usage: "the `times` that your lock must guarantee, such as pause=10s,outage=10s,wait=60s (default: what the lock declares)", set: f.thresholds.SetList},
+		{name: "accept-unknown", verbs: []string{verbRun, verbTest, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
+		{name: "seeds", verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
 			func(s string) (uint64, error) { return strconv.ParseUint(s, 10, 64) }, func(n uint64) bool { return n > 0 })},
 		{name: "keep-rests", verbs: []string{verbRun}, usage: "with -seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them", set: boolean(&f.keepRests), toggle: true},
 		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",
 			shard.Parse, nil)},
-		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
-		{name: "v", synonyms: []string{"verbose"}, verbs: []string{verbRun, verbCheck, verbMerge}, usage: "also print every property, the waiting times and all steps", set: boolean(&f.verbose), toggle: true},
-		{name: "q", synonyms: []string{"quiet"}, verbs: []string{verbRun, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
-		{name: "no-png", verbs: []string{verbRun, verbExplore, verbMerge, verbCurves}, usage: "write no PNG files, which saves time; the page has its own pictures, and the command report adds the files", set: boolean(&f.noPNG), toggle: true},
-		{name: "check-determinism", verbs: []string{verbRun}, usage: fmt.Sprintf("`percent` of the runs to repeat, to check that a seed gives the same history; 0 for none (default %d)", defaultRepeat), set: number(&f.repeat, 0, 100)},
+		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
+		{name: "v", synonyms: []string{"verbose"}, verbs: []string{verbRun, verbTest, verbCheck, verbMerge}, usage: "also print every property, the waiting times and all steps", set: boolean(&f.verbose), toggle: true},
+		{name: "q", synonyms: []string{"quiet"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
+		{name: "no-png", verbs: []string{verbRun, verbTest, verbExplore, verbMerge, verbCurves}, usage: "write no PNG files, which saves time; the page has its own pictures, and the command report adds the files", set: boolean(&f.noPNG), toggle: true},
+		{name: "png", verbs: []string{verbTest}, usage: "also write PNG files; the page has its own pictures", set: boolean(&f.png), toggle: true},
+		{name: "check-determinism", verbs: []string{verbRun, verbTest}, usage: fmt.Sprintf("`percent` of the runs to repeat, to check that a seed gives the same history; 0 for none (default %d)", defaultRepeat), set: number(&f.repeat, 0, 100)},
 		{name: "vary", verbs: []string{verbMargin}, listIn: []string{verbMargin}, usage: "`parameter` to vary, such as pause.for or lease; name two, separated by a comma, to get a map", set: str(&f.vary)},
 		{name: "from", verbs: []string{verbMargin}, listIn: []string{verbMargin}, usage: "lowest `value` of each parameter (default 0)", set: str(&f.from)},
 		{name: "to", verbs: []string{verbMargin}, listIn: []string{verbMargin}, usage: "highest `value` of each parameter (default: twice the scenario's)", set: str(&f.to)},
@@ -136,7 +137,7 @@ func (f *flags) defs() []flagDef {
 		{name: "redis-shared", verbs: []string{verbRun, verbWorkerCheck}, live: true, usage: "use the server even if it holds keys that are not simrun's", set: boolean(&f.shared), toggle: true},
 		{name: "toxiproxy", verbs: []string{verbRun}, live: true, usage: "`host:port` of the API of a Toxiproxy on this machine (default: an embedded one)", set: str(&f.toxiproxy)},
 		{name: "worker", verbs: []string{verbRun}, live: true, usage: "`command` of a worker in any language, see docs/worker-protocol.md (default: simrun itself)", set: str(&f.worker)},
-		{name: "sweep", verbs: []string{verbRun, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: for your own locks if all scenarios run, and except for Go code only once at each kind of message)", set: whole(&f.sweep, 0, 2)},
+		{name: "sweep", verbs: []string{verbRun, verbTest, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: for your own locks if all scenarios run, and except for Go code only once at each kind of message)", set: whole(&f.sweep, 0, 2)},
 		{name: "workloads", verbs: []string{verbExplore}, listIn: []string{verbExplore}, usage: "`names` of the workloads to sweep, separated by commas (default: all that suit the lock)", set: str(&f.workloads)},
 		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
 		{name: "runs", instead: "seeds", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
@@ -329,6 +330,7 @@ func (f *flags) arguments(onlyLive bool) (line string) {
 // The verbs that have flags.
 const (
 	verbRun         = "run"
+	verbTest        = "test"
 	verbCheck       = "check"
 	verbCurves      = "curves"
 	verbMargin      = "margin"

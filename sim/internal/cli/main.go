@@ -10,11 +10,13 @@ package cli
 import (
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 )
@@ -86,8 +88,21 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	e.warnIgnoredInAnyVerb(v.name)
 	e.unregister = func() {}
 	defer func() { e.unregister() }()
-	if err := locks.read(f.strategy, stderr); err != nil {
+	if err := e.readLocks(v.name); err != nil {
 		return 0, err
 	}
 	return v.run(e)
+}
+
+// readLocks reads the files of -strategy. A test's progress begins here, because an adapter may need a build.
+func (e *env) readLocks(verb string) (err error) {
+	if verb != verbTest {
+		return e.locks.read(e.flags.strategy, e.err)
+	}
+	var warnings strings.Builder
+	show := newProgress(e)
+	showWhile(show, "build", func() { err = e.locks.read(e.flags.strategy, &warnings) })
+	show(runner.Progress{Done: true})
+	fmt.Fprint(e.err, warnings.String())
+	return err
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
@@ -169,10 +170,20 @@ func readResults(path string) (results.Results, error) {
 	return r, fmt.Errorf("%s is not a result folder: it has no %s", path, reports.ResultsFile)
 }
 
+// readWholeResults is [readResults] for a comparison, in which the stages that did not run would guard nothing.
+func readWholeResults(path string) (results.Results, error) {
+	r, err := readResults(path)
+	if err == nil && r.Stopped != nil {
+		whole := cmp.Or(r.Stopped.Command, "a test that ran to its end")
+		err = fmt.Errorf("%s is incomplete: %s; use the results of %s", path, wording.StopText(*r.Stopped), whole)
+	}
+	return r, err
+}
+
 // readBaseline returns nil without -baseline.
 func readBaseline(f *flags) (baseline *verdict.Baseline, _ error) {
 	if f.given("baseline") {
-		r, err := readResults(f.baseline)
+		r, err := readWholeResults(f.baseline)
 		if err != nil {
 			return nil, usagef("-baseline: %w", err)
 		}

@@ -76,9 +76,6 @@ func runSeeds(e *env) (int, error) {
 
 // runInto runs a plan, and writes its reports into a folder.
 func runInto(e *env, p runner.Plan, o runner.Options, dir string, baseline *verdict.Baseline) (results.Results, error) {
-	if isLog := !e.onTerminal() && !e.flags.quiet; isLog && len(p.Scenarios) > 1 { // the report of a single one follows at once
-		o.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
-	}
 	o.Dir = dir
 	return runTest(e, &pipeline.Test{Plan: p, Options: o, Baseline: baseline, Made: e.made(verbRun)}, e.flags.strategy)
 }
@@ -86,10 +83,16 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string, baseline *verd
 // runTest runs a test, writes its reports and prints them. After an error it still reports the runs that finished.
 // lockList is the value of -strategy.
 func runTest(e *env, t *pipeline.Test, lockList string) (results.Results, error) {
-	t.Sizes, t.Display = pipeline.Sizes{Guarantee: true, Comparison: true}, progressLine{e, t.Options.Found}
+	isLog := !e.onTerminal() && !e.flags.quiet
+	if takesLong := len(t.Plan.Scenarios) > 1 && t.Shards == nil; isLog && takesLong {
+		t.Options.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
+	}
+	line := newProgressLine(e, t)
+	t.Sizes.Guarantee, t.Sizes.Comparison, t.Display = true, true, line
 	t.Options.Pool = pool.New(t.Options.Options)
 	defer t.Options.Pool.Close()
 	r, err := t.Run(e.interruptible())
+	line.show(runner.Progress{Done: true})
 	if err != nil && len(r.Scenarios) == 0 {
 		return r, err
 	}

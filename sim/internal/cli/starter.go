@@ -81,7 +81,7 @@ func starters() map[string]starter {
 		},
 		javaAdapter: {
 			map[string]string{javaAdapter: example("testing/java/" + javaAdapter)},
-			[]string{editStep(javaAdapter) + "; only the sample lock in it needs Jedis", program() + " all -strategy " + javaAdapter},
+			[]string{editStep(javaAdapter) + "; only the sample lock in it needs Jedis", program() + " test " + javaAdapter},
 		},
 		"scenario": {
 			map[string]string{"scenario.yaml": starterScenario},
@@ -98,13 +98,13 @@ func starters() map[string]starter {
 	} {
 		all[a.file] = starter{
 			map[string]string{a.file: example("testing/" + a.folder + "/" + a.file)},
-			[]string{editStep(a.file), "# skip the next line if your project has its packages", a.install, program() + " all -strategy " + a.file},
+			[]string{editStep(a.file), "# skip the next line if your project has its packages", a.install, program() + " test " + a.file},
 		}
 	}
 	for _, p := range lockspec.Presets() {
 		all[p.Name] = starter{
 			map[string]string{"lock.yaml": specHead + p.Text},
-			[]string{editStep("lock.yaml"), program() + " all -strategy lock.yaml -seeds 20"},
+			[]string{editStep("lock.yaml"), program() + " test lock.yaml"},
 		}
 	}
 	return all

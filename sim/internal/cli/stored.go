@@ -23,8 +23,8 @@ func diffResults(e *env) (int, error) {
 	if len(e.args) != 2 {
 		return 0, usagef("diff needs two result folders, the older first, such as %s diff main-report results/latest", program())
 	}
-	older, errOlder := readResults(e.args[0])
-	newer, errNewer := readResults(e.args[1])
+	older, errOlder := readWholeResults(e.args[0])
+	newer, errNewer := readWholeResults(e.args[1])
 	if err := cmp.Or(errOlder, errNewer); err != nil {
 		return 0, usagef("diff: %w", err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -52,11 +53,23 @@ func verbs() []verb { return slices.Concat(testVerbs(), searchVerbs(), resultVer
 func testVerbs() []verb {
 	return []verb{{
 		name: verbRun, group: groupTest, run: runSeeds, summary: "run scenarios and report how each lock does (the default)",
-		synonyms: []string{"test", "verify", "simulate", "replay"},
+		synonyms: []string{"simulate", "replay"},
 		about: "A SCENARIO is the name of a built-in scenario, a YAML file, or all. A LOCK is what -strategy takes; " +
 			"if you name only locks, all scenarios run. You can leave out the word run.",
 		usage: "[SCENARIO...] [LOCK...] [flags]", example: "expiry -strategy naive -seed 1", exits: runExits, values: scenarioOrAll,
 		flags: map[string]string{"faults": "`none` runs the scenarios without their faults"},
+	}, {
+		name: verbTest, group: groupTest, run: testLock, summary: "test your lock in stages, and stop after the first that fails",
+		synonyms: []string{"verify"},
+		about: "A LOCK is a lock spec, an adapter or a preset. The stages are a few short scenarios with the declared work, the other scenarios, " +
+			"the sweep and the guarantee. A minor defect stops nothing, and neither does a test with a baseline.",
+		usage: "LOCK [flags]", example: "lock.py", exits: runExits,
+		flags: map[string]string{
+			"strategy": "`name` or file of the lock",
+			"seeds":    "`number` of seeds for each scenario (default " + text.Number(testSeeds) + "; 1 to " + text.Number(adapterSeeds) + " for Python, Node and Java)",
+			"no-png":   "write no PNG files (the default)",
+			"sweep":    "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: except for Go code, only once at each kind of message)",
+		},
 	}, {
 		name: verbNew, group: groupTest, run: writeStarter, summary: "write a first test, adapter, lock spec, worker, scenario or workflow",
 		synonyms: []string{"init", "create", "generate"},
@@ -183,7 +196,9 @@ func chooseVerb(args []string) (verb, []string, error) {
 		return all[0], nil, nil
 	}
 	word := args[0]
-	if i := slices.Index(verbNames(), word); i >= 0 {
+	_, isRegistered := strategy.Lookup(word)
+	namesOwnLock := word == verbTest && isRegistered // a likely name for a program's lock
+	if i := slices.Index(verbNames(), word); i >= 0 && !namesOwnLock {
 		return all[i], args[1:], nil
 	}
 	if scenarioSets[word] != nil || scenarios.Text(word) != nil || strings.ContainsAny(word, `,./\`) || isLock(word) {

@@ -60,18 +60,33 @@ func filtersSubtests(t *testing.T) bool {
 	return strings.Count(testFlag("run")+testFlag("skip"), "/") > strings.Count(t.Name(), "/")
 }
 
-// replayer returns a function that writes a subtest's replay command. The command keeps the
-// user's flags, because they may select the lock.
+// givenFlags repeats those of the named flags that the user has set.
+func givenFlags(names ...string) (words []string) {
+	for _, name := range names {
+		if isGiven(name) {
+			words = append(words, "-"+name+"="+flag.Lookup(name).Value.String())
+		}
+	}
+	return words
+}
+
+// replayer returns a function that writes a subtest's replay command.
 func (c call) replayer(subtest string) func(runner.Input, string, string, uint64) string {
 	return func(_ runner.Input, _, name string, n uint64) string {
-		words := []string{"go", "test"}
-		pkg, tags := tested()
-		if tags != "" {
-			words = append(words, "-tags="+tags)
-		}
-		words = append(words, "-run", only(subtest), pkg, fmt.Sprintf("-simrun.%s=%d", name, n))
-		return commandLine(slices.Concat(words, c.choice(), testsOwn(startArgs[1:], flag.CommandLine)))
+		return c.command(subtest, fmt.Sprintf("-simrun.%s=%d", name, n))
 	}
+}
+
+// command returns the command that runs one test with some of simrun's flags. It keeps the user's own flags,
+// because they may select the lock.
+func (c call) command(test string, flags ...string) string {
+	words := []string{"go", "test"}
+	pkg, tags := tested()
+	if tags != "" {
+		words = append(words, "-tags="+tags)
+	}
+	words = append(words, "-run", only(test), pkg)
+	return commandLine(slices.Concat(words, flags, c.choice(), testsOwn(startArgs[1:], flag.CommandLine)))
 }
 
 // choice returns the flag with which a replay keeps the choice between the bubble and processes, if it needs one.

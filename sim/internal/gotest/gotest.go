@@ -73,7 +73,9 @@ func (s *session) chooseSizes(names []string, keepsResults bool) {
 		plan.Sweep, plan.SweepByKind = lock, !isGiven("simrun.sweep")
 	}
 	runsAllSubtests := len(names) == 0 && !filtersSubtests(s.t)
+	s.test.WholeCommand = s.at.command(s.t.Name(), append(givenFlags("simrun.seed", "simrun.seeds", "simrun.sweep"), "-simrun.all")...)
 	s.test.Sizes = pipeline.Sizes{
+		InStages: runsAllSubtests && !keepsResults && !testflags.All,
 		Schedule: pipeline.OneByOne,
 		SetSeeds: func(p *runner.Plan) {
 			p.First, p.Count, p.Replay = seeds(s.strategy, p.Scenarios[0].Scenario)

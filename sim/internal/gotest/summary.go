@@ -74,7 +74,7 @@ func (s *session) summary(r results.Results) string {
 		r.Mode = "live"
 	}
 	v := wording.ReviewOf(r, s.strategy.Name)
-	v.InGoTest, v.Partial = true, s.live != nil || testflags.Seed > 0 || filtersSubtests(s.t)
+	v.InGoTest, v.Partial = true, r.Stopped != nil || s.live != nil || testflags.Seed > 0 || filtersSubtests(s.t)
 	v.Open = wording.Map(v.Open, s.withSolidProof)
 	if s.live != nil {
 		v.Probed, v.Remarks = s.live.Traits(), s.live.Notes()

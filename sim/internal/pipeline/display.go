@@ -28,12 +28,13 @@ type Phase string
 
 // The phases.
 const (
-	Probe        Phase = "probe"
-	Scenarios    Phase = "scenarios"
-	DeclaredWork Phase = "declared work"
-	Sweep        Phase = "sweep"
-	Guarantee    Phase = "limits"
-	Comparison   Phase = "comparison"
+	Probe          Phase = "probe"
+	FirstScenarios Phase = "first scenarios"
+	Scenarios      Phase = "scenarios"
+	DeclaredWork   Phase = "declared work"
+	Sweep          Phase = "sweep"
+	Guarantee      Phase = "guarantee"
+	Comparison     Phase = "comparison"
 )
 
 // View has the fields of [runner.Options] that differ from step to step. Each may be nil.

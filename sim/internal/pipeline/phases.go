@@ -29,10 +29,6 @@ func (t *Test) probe(ctx context.Context) error {
 	})
 }
 
-func (t *Test) scenarios(ctx context.Context) error {
-	return t.runPlan(ctx, Step{Phase: Scenarios}, t.Plan)
-}
-
 func (t *Test) declaredWork(ctx context.Context) error {
 	for _, name := range t.Plan.Whole {
 		if !t.canContinue() {
@@ -50,6 +46,9 @@ func (t *Test) declaredWork(ctx context.Context) error {
 }
 
 func (t *Test) sweep(ctx context.Context) error {
+	if len(t.Plan.Sweep) > 0 {
+		t.stopIfFailed("the scenarios")
+	}
 	return t.forEach(Sweep, t.Plan.Sweep, func(lock lockinfo.Lock, o runner.Options) (results.Results, error) {
 		s := explore.Sweep{
 			Strategy:  lock,
@@ -120,8 +119,10 @@ func (t *Test) forEach(phase Phase, locks []string, run func(lockinfo.Lock, runn
 	return nil
 }
 
-// canContinue is false after an interrupt, and in live mode, which runs only the scenarios.
-func (t *Test) canContinue() bool { return !t.results.Interrupted && t.Options.Live == nil }
+// canContinue is false after an interrupt or a stop, and in live mode, which runs only the scenarios.
+func (t *Test) canContinue() bool {
+	return !t.results.Interrupted && t.results.Stopped == nil && t.Options.Live == nil
+}
 
 func (t *Test) lock(name string) lockinfo.Lock { return t.Plan.Lock(name, t.Options) }
 

@@ -15,13 +15,14 @@ import (
 
 // Test is one test. It runs once.
 type Test struct {
-	Plan     runner.Plan // the locks, their scenarios and the seeds
-	Sizes    Sizes
-	Display  Display           // nil shows nothing
-	Options  runner.Options    // in virtual time with a Pool, which all phases share
-	Shards   *runner.Shards    // if not nil, they have run the seeds of the scenarios already
-	Baseline *verdict.Baseline // may be nil
-	Made     *results.Made     // may be nil
+	Plan         runner.Plan // the locks, their scenarios and the seeds
+	Sizes        Sizes
+	Display      Display           // nil shows nothing
+	Options      runner.Options    // in virtual time with a Pool, which all phases share
+	Shards       *runner.Shards    // if not nil, they have run the seeds of the scenarios already
+	Baseline     *verdict.Baseline // may be nil
+	Made         *results.Made     // may be nil
+	WholeCommand string            // runs the same test without stages
 
 	results results.Results // so far
 	jobs    jobs
@@ -31,12 +32,13 @@ type Test struct {
 // have what was done.
 func (t *Test) Run(ctx context.Context) (_ results.Results, err error) {
 	phases := []func(context.Context) error{
-		t.probe,        // find out what kind of lock it is, so that the scenarios can be fitted to it
-		t.scenarios,    // run the seeds of each scenario
-		t.declaredWork, // run two more scenarios, with the lock's own lease and work
-		t.sweep,        // try each fault at each message
-		t.guarantee,    // measure the limits of a lock that has passed, and compare them with its thresholds
-		t.comparison,   // run the reference locks at the same numbers, for the report only
+		t.probe,          // find out what kind of lock it is, so that the scenarios can be fitted to it
+		t.firstScenarios, // run the seeds of a few short scenarios, or of all if the test has no stages
+		t.declaredWork,   // run two more scenarios, with the lock's own lease and work
+		t.otherScenarios, // run the rest, unless the test stops here
+		t.sweep,          // try each fault at each message, unless the test stops here
+		t.guarantee,      // measure the limits of a lock that has passed, and compare them with its thresholds
+		t.comparison,     // run the reference locks at the same numbers, for the report only
 	}
 	defer t.StopJobs()
 	for _, phase := range phases {
@@ -52,6 +54,9 @@ func (t *Test) Run(ctx context.Context) (_ results.Results, err error) {
 // Sizes says how much a test runs, beyond what its plan says. Only the locks of Plan.Sweep get the sweep. Only
 // those of Plan.Whole get the declared work, the guarantee and the comparison.
 type Sizes struct {
+	// InStages ends the test of one lock after the first stage that shows more than a minor defect.
+	InStages bool
+
 	Schedule Schedule
 	// SetSeeds sets the seeds in the plan of one scenario. Each schedule but [Together] needs it.
 	SetSeeds func(*runner.Plan)

@@ -64,10 +64,17 @@ func (t *Test) runPlan(ctx context.Context, step Step, plan runner.Plan) error {
 
 func (t *Test) runTogether(ctx context.Context, step Step, plan runner.Plan) error {
 	return t.show(step, func(v View) (r results.Results, err error) {
+		o := t.optionsFor(v)
+		if step.Phase == Scenarios {
+			o.Earlier = func() []results.Scenario { return slices.Clone(t.results.Scenarios) }
+		}
 		if t.Shards != nil && step.Phase == Scenarios {
-			r, err = t.Shards.Merge(ctx, t.optionsFor(v))
+			r, err = t.Shards.Merge(ctx, o)
 		} else {
-			r, err = runner.Run(ctx, plan, t.optionsFor(v))
+			r, err = runner.Run(ctx, plan, o)
+		}
+		if sum := t.results.Determinism; sum != nil && r.Determinism != nil {
+			sum.Runs, sum.Differ = sum.Runs+r.Determinism.Runs, sum.Differ+r.Determinism.Differ
 		}
 		t.add(r)
 		return r, err
@@ -77,8 +84,8 @@ func (t *Test) runTogether(ctx context.Context, step Step, plan runner.Plan) err
 // split returns a job for each scenario of a plan.
 func (t *Test) split(step Step, plan runner.Plan) (all []*job) {
 	for i, in := range plan.Scenarios {
-		j := &job{step: step, plan: plan}
-		j.step.Scenario, j.plan.Scenarios = in.Scenario.Name, []runner.Input{in}
+		j := &job{step: step, plan: plan.With(in)}
+		j.step.Scenario = in.Scenario.Name
 		t.Sizes.SetSeeds(&j.plan)
 		if i > 0 && t.Sizes.Schedule == Overlapping {
 			all[i-1].next = j

@@ -24,6 +24,13 @@ type faultFree struct {
 	isComparison bool // several locks ran
 }
 
+// RepeatFaultFree completes the results of all parts of a plan, which must be in the plan's order.
+func RepeatFaultFree(ctx context.Context, p Plan, o Options, judged []results.Scenario) error {
+	r := results.Results{Scenarios: judged}
+	r.Defects = verdict.Defects(r)
+	return newQueue(p, o).repeatFaultFree(ctx, &r)
+}
+
 // repeatFaultFree adds to the results what also goes wrong without the faults.
 func (q *queue) repeatFaultFree(ctx context.Context, r *results.Results) error {
 	all := q.withoutFaults(r)

@@ -60,7 +60,29 @@ type Plan struct {
 	SweepByKind     bool // see [results.Sweep]
 	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
 
-	reason engine.Reason // why it repeats the seeds of another plan
+	reason       engine.Reason  // why it repeats the seeds of another plan
+	cellsLeftOut map[string]int // in a [Plan.Part]: before each scenario
+}
+
+// With returns the plan for one scenario alone.
+func (p Plan) With(in Input) Plan {
+	p.Scenarios, p.cellsLeftOut = []Input{in}, nil
+	return p
+}
+
+// Part returns the plan with some of its scenarios. It repeats the same seeds as the whole plan does. The runs
+// without faults depend on all parts, so they are left to [RepeatFaultFree].
+func (p Plan) Part(has func(*scenarios.Scenario) bool) Plan {
+	all, leftOut := p.Scenarios, 0
+	p.Scenarios, p.Control, p.cellsLeftOut = nil, false, map[string]int{}
+	for _, in := range all {
+		if has(in.Scenario) {
+			p.Scenarios, p.cellsLeftOut[in.Scenario.Name] = append(p.Scenarios, in), leftOut
+		} else {
+			leftOut += len(p.Strategies(in.Scenario))
+		}
+	}
+	return p
 }
 
 // CompareOrder orders scenarios so that a test shows most broken locks at once.
@@ -94,6 +116,22 @@ func (p Plan) Locks() (names []string) {
 		}
 	}
 	return names
+}
+
+// Runs returns the number of runs with which the plan begins.
+func (p Plan) Runs() (n int) {
+	for _, in := range p.Scenarios {
+		seeds := p.Count
+		if p.beginsWithOneSeed(in.Scenario) {
+			seeds = 1
+		}
+		n += seeds * len(p.Strategies(in.Scenario))
+	}
+	return n
+}
+
+func (p Plan) beginsWithOneSeed(sc *scenarios.Scenario) bool {
+	return p.OneSeedIfEnough && p.Shard.Whole() && !dependsOnChance(sc)
 }
 
 // Servers returns the largest number of Redis servers in any scenario.

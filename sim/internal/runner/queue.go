@@ -94,7 +94,7 @@ func newQueue(p Plan, o Options) *queue {
 			if c.Compared = lockinfo.IsBuiltin(name) && !c.Worker && p.isComparison(in); c.Compared {
 				c.Strategy = c.Strategy.InComparison()
 			}
-			if p.OneSeedIfEnough && p.Shard.Whole() && !dependsOnChance(in.Scenario) {
+			if p.beginsWithOneSeed(in.Scenario) {
 				c.left, c.Planned = 1, 1
 			}
 			q.progress.Runs += c.left
@@ -140,7 +140,7 @@ func (q *queue) seedTask(c *cell, first uint64, count int) task {
 	t := q.newTask(c, first, count)
 	t.KeepRests, t.Reason = !c.repeatsAtOnce, c.reason
 	for seed := first; seed != first+uint64(count); seed++ {
-		if repeated(c.index*c.Planned+int(seed-q.plan.First), q.plan.Repeat) {
+		if repeated((c.index+q.plan.cellsLeftOut[c.Scenario.Name])*c.Planned+int(seed-q.plan.First), q.plan.Repeat) {
 			t.Twice = append(t.Twice, seed)
 		}
 	}

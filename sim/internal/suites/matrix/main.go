@@ -66,6 +66,7 @@ func run() error {
 	scenario := flag.String("scenario", "", "only these built-in scenarios")
 	verbose := flag.Bool("v", false, "also print the cells on which simrun is right")
 	findings := flag.Bool("findings", false, "run each broken lock in all scenarios, and count its findings")
+	stages := flag.Bool("stages", false, "test each broken lock in stages, and count where the tests stop")
 	flag.IntVar(&t.seeds, "seeds", gotest.FewSeeds, "seeds of each scenario")
 	flag.IntVar(&t.procs, "procs", 0, "child processes at once; 0: one for each core")
 	flag.DurationVar(&t.maxWork, "max-work", 0, "the longest work that each lock declares")
@@ -81,6 +82,9 @@ func run() error {
 	}
 	if t.seeds < 1 || t.procs < 0 {
 		return errors.New("-seeds must be at least 1, and -procs at least 0")
+	}
+	if *stages {
+		return t.countStops(context.Background(), cells, *verbose)
 	}
 	if *findings {
 		return t.countFindings(context.Background(), cells, *verbose)

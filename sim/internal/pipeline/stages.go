@@ -1,0 +1,74 @@
+package pipeline
+
+import (
+	"context"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// This file divides the scenarios into two stages, and ends a test between stages. No stop follows the sweep,
+// because no test measures the guarantee of a lock that has failed.
+
+// Stages returns the plans of the first scenarios and of the others. A test without stages has only the latter.
+func (t *Test) Stages() (first, others runner.Plan) {
+	if !t.Sizes.InStages {
+		return first, t.Plan
+	}
+	first = t.Plan.Part(func(sc *scenarios.Scenario) bool { return sc.Library.InFirstStage() })
+	others = t.Plan.Part(func(sc *scenarios.Scenario) bool { return !sc.Library.InFirstStage() })
+	return first, others
+}
+
+func (t *Test) firstScenarios(ctx context.Context) error {
+	if !t.Sizes.InStages {
+		return t.runPlan(ctx, Step{Phase: Scenarios}, t.Plan)
+	}
+	first, _ := t.Stages()
+	return t.runPlan(ctx, Step{Phase: FirstScenarios}, first)
+}
+
+// otherScenarios leaves the results as a test without stages has them.
+func (t *Test) otherScenarios(ctx context.Context) error {
+	_, others := t.Stages()
+	t.stopIfFailed("the first scenarios", text.Count(len(others.Scenarios), "other scenario"))
+	if !t.Sizes.InStages || t.results.Stopped != nil {
+		return nil
+	}
+	// After an interrupt, this only lists the scenarios as not run.
+	if err := t.runPlan(ctx, Step{Phase: Scenarios}, others); err != nil {
+		return err
+	}
+	t.sortByPlan()
+	if !t.Plan.Control || !t.canContinue() {
+		return nil
+	}
+	return runner.RepeatFaultFree(ctx, t.Plan, t.optionsFor(View{}), t.results.Scenarios[:len(t.Plan.Scenarios)])
+}
+
+// sortByPlan puts the results into the plan's order, with the declared work at the end.
+func (t *Test) sortByPlan() {
+	place := map[string]int{}
+	for i, in := range t.Plan.Scenarios {
+		place[in.Scenario.Name] = i - len(t.Plan.Scenarios)
+	}
+	slices.SortStableFunc(t.results.Scenarios, func(a, b results.Scenario) int { return place[a.Name] - place[b.Name] })
+}
+
+// stopIfFailed ends a test in stages that has failed. notRun names the scenarios that this leaves out.
+func (t *Test) stopIfFailed(after string, notRun ...string) {
+	if !t.Sizes.InStages || !t.canContinue() || !verdict.HasSeriousFailure(t.results) {
+		return
+	}
+	if len(t.Plan.Sweep) > 0 {
+		notRun = append(notRun, "the sweep")
+	}
+	if t.Sizes.Guarantee {
+		notRun = append(notRun, "the guarantee")
+	}
+	t.results.Stopped = &results.Stop{After: after, NotRun: notRun, Command: t.WholeCommand}
+}
