@@ -29,11 +29,29 @@ build() {
   go test -C "$checkout" -vet=off -c -o "$bin/locks" -overlay "$work/overlay.json" "./$locks"
 }
 
+# Older checkouts have no test in stages.
+test_lock() { # LOCK FLAG...
+  if ./simrun test -h 2>/dev/null | grep -q stages; then ./simrun test "$@"; else ./simrun all -strategy "$@"; fi
+}
+
+starter() { # FILE FLAG...
+  local folder=$work/starter-$1
+  if [ ! -d "$folder" ]; then
+    "$work/0/simrun" new "$1" -out "$folder/"
+    ln -s "$here/examples/testing/node/node_modules" "$folder"
+    cp -n "$here/examples/testing/java/pom.xml" "$folder" || true
+  fi
+  test_lock "$folder/$1" "${@:2}"
+}
+
 play() { # CASE CHECKOUT
   export BENCH_LEASE=0
   [[ $1 != *@* ]] || BENCH_LEASE=${1#*@}
   case ${1%@*} in
   TestLock) ./gotest -test.run '^TestLock$' ;;
+  broken-go) ./gotest -test.run '^TestHasty$' -broken ;;
+  broken-*) starter "${1#*-}" -max-work 1m ;; # the starters do not renew
+  lock.py | Lock.java) starter "$1" ;;
   poller) ./locks -test.run TestPoller ;;
   processes) (cd "$2/$locks" && "$OLDPWD/locks" -test.run TestPoller -simrun.processes) ;;
   short-wait) ./simrun all -strategy "$here/$locks/../short_wait.py" ;;
@@ -53,7 +71,7 @@ clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{printf "%.2f %s\n", ($2+$3+$4+$
 counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands %5d client starts", r, c, s}' "$SIMRUN_COST_FILE"; }
 
 for i in "${!checkouts[@]}"; do build "${checkouts[i]}" "$work/$i"; done
-cases=(TestLock lock-out redis-py redlock spring expiry {poller,short-wait,redisson}@{30,300,43200} processes@300)
+cases=(broken-{go,lock.py,lock.mjs,Lock.java} lock.py Lock.java TestLock lock-out redis-py redlock spring expiry {poller,short-wait,redisson}@{30,300,43200} processes@300)
 for name in ${CASES:-${cases[*]}}; do
   for i in "${!checkouts[@]}"; do
     : >"$SIMRUN_COST_FILE"

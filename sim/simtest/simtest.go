@@ -42,12 +42,16 @@ type Thresholds = adapter.Thresholds
 // unknown result. Known risks pass. The test lists each defect once, with its steps, its
 // repair and the command that replays it.
 //
+// The test ends after the first stage that shows more than a minor defect: a few short scenarios,
+// the other scenarios, the sweep or the guarantee. It runs everything if you name scenarios or keep its results.
+//
 // Test runs the calling test again in child processes, so a lock that panics or hangs
 // fails one subtest only. Keep the code before the call short: each child repeats it,
 // and also TestMain and init.
 //
 // A test binary that imports this package has more flags:
 //
+//	-simrun.all      run all stages, also after one has failed
 //	-simrun.seed N   run only this seed
 //	-simrun.seeds N  run N seeds of each scenario (default 5; 20 of your own, but 5 with -short or -race)
 //	-simrun.sweep N  sweep N faults at a time: 0 for no sweep, 2 for pairs (default 1)

@@ -105,7 +105,7 @@ func TestSubject(t *testing.T) {
 		Test(t, strategy.Strategy{New: token}, "late-subscription")
 	case "has a long lease":
 		Test(t, long, calm, "check-then-delete", "bare-extend", "last-moment", "late-grant")
-	case "fails in a scenario that started early":
+	case "fails in a scenario that started early", "is broken":
 		naive, _ := strategy.Lookup("naive")
 		Test(t, strategy.Strategy{New: naive.New})
 	case "is swept", "replays a run of the sweep":

@@ -46,6 +46,9 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		{subject: "fails in a scenario that started early", flags: "-test.failfast", inCI: true, want: []string{
 			"--- FAIL: TestSubject/check-then-delete ", "unchecked-release: ", "-run '^TestSubject$/^check-then-delete$'",
 		}},
+		{subject: "is broken", flags: "-test.v", varies: true, want: []string{"stopped after the first", "-simrun.seeds=2 -simrun.all"}, never: "/gc-pause"},
+		{subject: "is broken", flags: "-test.v -simrun.all -simrun.seeds=1 -simrun.sweep=0", varies: true, want: []string{"/gc-pause"}, never: "stopped after"},
+		{subject: "is broken", flags: "-test.v -simrun.seeds=1 -simrun.sweep=0 -simrun.out=" + t.TempDir(), varies: true, want: []string{"/gc-pause"}},
 		{subject: "is swept", inCI: true, want: []string{"--- FAIL: TestSubject/sweep ", "lock/naive.go:", "acquire-not-idempotent: "}},
 		{subject: "replays a run of the sweep", flags: "-test.run=^TestSubject$/^sweep-tiny-a-set1-drop-reply$ -simrun.seed=1", want: []string{
 			"--- FAIL: TestSubject/sweep-tiny-a-set1-drop-reply ", "-run '^TestSubject$/^sweep-tiny-a-set1-drop-reply$'",

@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+func TestAPassInStagesMakesTheRunsOfAWholeTest(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	run := func(command string) (results.Results, string) {
+		dir := t.TempDir()
+		costFile := filepath.Join(dir, "cost")
+		cmd := exec.Command("simrun", command, "../../../examples/testing/lock.yaml", "-seeds", "2", "-q", "-no-png", "-out", dir)
+		cmd.Env = append(os.Environ(), pool.CostEnv+"="+costFile)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", command, err, out)
+		}
+		r, err := reports.Read(dir)
+		must(t, err)
+		cost, err := os.ReadFile(costFile)
+		must(t, err)
+		return r, string(cost)
+	}
+	whole, wholeCost := run("all")
+	staged, stagedCost := run("test")
+	if wholeCost != stagedCost {
+		t.Errorf("runs, commands and extra runs:\nwhole:     %sin stages: %s", wholeCost, stagedCost)
+	}
+	isRealTime := func(p cmp.Path) bool { return p.Last().String() == ".WallSeconds" || p.Last().String() == ".Made" }
+	if diff := cmp.Diff(whole, staged, cmp.FilterPath(isRealTime, cmp.Ignore()), cmpopts.EquateApprox(1e-12, 0)); diff != "" {
+		t.Errorf("the results differ (-whole +in stages):\n%s", diff)
+	}
+}
