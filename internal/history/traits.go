@@ -68,6 +68,9 @@ type Traits struct {
 
 	KeyPerTick bool `json:"key_per_tick,omitempty"` // it is a claim that takes another key in each period
 
+	Unwatched  *UnwatchedKeys `json:"unwatched,omitempty"`   // nil unless it has several keys, and none can be watched
+	OtherLocks []string       `json:"other_locks,omitempty"` // the patterns of the keys that it takes as locks, beside the watched ones
+
 	CrossSlot []string `json:"cross_slot,omitempty"` // two keys of one script or transaction that are in different slots of a Cluster
 
 	Polls Polls `json:"polls,omitzero"` // zero unless the probe has watched a waiter
@@ -142,6 +145,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
 	kept.Residents, kept.Sentinel = nil, false
 	kept.AcquireTime, kept.KeyPerTick, kept.NextHold = 0, false, 0
+	kept.Unwatched, kept.OtherLocks = nil, nil
 	return &kept
 }
 

@@ -179,6 +179,9 @@ type Strategy struct {
 	// Compared means that built-in locks were compared at other numbers, so the defects of this one's design fail nothing.
 	Compared bool `json:"compared,omitempty"`
 
+	// Withheld means that the violations which depend on a key's owner are left out; Probed.Unwatched has the keys.
+	Withheld bool `json:"withheld,omitempty"`
+
 	Tuning []Tuning `json:"tuning,omitempty"` // the numbers that help a reference lock; absent before version 10
 
 	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good

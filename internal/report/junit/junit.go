@@ -181,7 +181,7 @@ func cellCase(made *results.Made, sc results.Scenario, s results.Strategy, e *ev
 		})
 	}
 	if s.Verdict == results.Unknown {
-		c.Errors = append(c.Errors, problem{Message: wording.UnknownText(s), Type: "unknown"})
+		c.Errors = append(c.Errors, problem{Message: wording.UnknownText(s), Type: "unknown", Text: wording.WithheldText(s)})
 	}
 	if s.Verdict == results.Fail && len(c.Failures) == 0 {
 		c.Failures = append(c.Failures, problem{

@@ -69,7 +69,11 @@ func (t *printer) assessment(v wording.Review) (mayAccept bool) {
 
 func (t *printer) obstacle(v wording.Review) {
 	for line := range strings.Lines(v.Obstacle()) {
-		t.line(t.paint(warn, text.OneLine(strings.TrimSpace(line))))
+		if said := text.OneLine(strings.TrimSpace(line)); strings.HasPrefix(line, wording.CodeIndent) {
+			t.command(gap, said)
+		} else {
+			t.line(t.paint(warn, said))
+		}
 	}
 	t.gap()
 }

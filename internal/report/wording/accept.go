@@ -40,7 +40,7 @@ func (v Review) ToAccept() (entries []string) {
 func acceptUnknown(items []Item) []string {
 	items = slices.DeleteFunc(slices.Clone(items), func(i Item) bool {
 		interrupted := i.Cell.UnknownRuns == 0 && i.Cell.Missing == "" // more runs may settle that
-		return interrupted || onlyDisturbed(i.Cell)
+		return interrupted || i.Cell.Withheld || onlyDisturbed(i.Cell)
 	})
 	return slices.Compact(Map(ScenariosOf(items), func(scenario string) string { return lockinfo.Unknown + ":" + sweep.Family(scenario) }))
 }

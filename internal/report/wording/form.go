@@ -11,6 +11,7 @@ type lockForm struct {
 	place                         string // where its settings stand
 	permits, claim, silentRelease string // settings, as they are written there
 	key, lease                    string // what simrun gives to the lock
+	watches                       string // the setting that names its keys, with %s for their list
 	roundUp                       string // the lease in whole seconds
 	checkAcquire                  string // what to look at if nobody gets the lock
 	acquireLives                  string // completes "it renews only while"
@@ -22,6 +23,7 @@ var (
 	goStrategy = lockForm{
 		place: "Strategy", permits: "Permits: N", claim: "Claim: true", silentRelease: "SilentRelease: true",
 		key: "Env.Key", lease: "Env.Lease", roundUp: "int(math.Ceil(e.Lease.Seconds()))", takesCap: true,
+		watches:      "Watches: func(key string) []string { return []string{%s} }",
 		checkAcquire: "Check Methods.Lock or TryLock: it must return nil once it holds the lock. Do must call work.",
 		acquireLives: "the context of Lock lives (if that is meant, set Methods.KeepContext)",
 		testClock:    " (pass it Env.Now to test that)",
@@ -29,18 +31,21 @@ var (
 	pythonAdapter = lockForm{
 		place: "options", permits: `"permits": N`, claim: `"claim": True`, silentRelease: `"silent_release": True`,
 		key: "env.key", lease: "env.lease", roundUp: "math.ceil(env.lease)", takesCap: true,
+		watches:      `"watches": [%s]`,
 		checkAcquire: "Check the adapter's acquire: it must report success once it holds the lock.",
 		acquireLives: "its acquire is not cancelled",
 	}
 	nodeAdapter = lockForm{
 		place: "options", permits: "permits: N", claim: "claim: true", silentRelease: "silentRelease: true",
 		key: "env.key", lease: "env.lease", roundUp: "Math.ceil(env.lease / 1000)", takesCap: true,
+		watches:      "watches: [%s]",
 		checkAcquire: pythonAdapter.checkAcquire,
 		acquireLives: pythonAdapter.acquireLives,
 	}
 	javaAdapter = lockForm{
 		place: "options", permits: `"permits", N`, claim: `"claim", true`, silentRelease: `"silentRelease", true`,
 		key: "env.key()", lease: "env.lease()", roundUp: "(env.lease().toMillis() + 999) / 1000", takesCap: true,
+		watches:      `"watches", java.util.List.of(%s)`,
 		checkAcquire: pythonAdapter.checkAcquire,
 		acquireLives: pythonAdapter.acquireLives,
 	}

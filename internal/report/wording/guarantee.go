@@ -189,7 +189,7 @@ func (s statement) callers() string {
 
 // notTested lists what a reader could take for tested.
 func (s statement) notTested() []string {
-	all := []string{"your other call sites, and the choice of key"}
+	all := []string{"your other call sites, and the choice of key", "reads before the lock, and commits after it"}
 	var unknown, givenUp []string
 	if s.Sweep != nil {
 		for _, w := range s.Sweep.Workloads {
@@ -213,6 +213,7 @@ func (s statement) notTested() []string {
 		}
 	}
 	isAdapter := history.LanguageOf(s.Lock) != ""
+	add(len(s.traits.OtherLocks) > 0, "who holds "+text.List(s.traits.OtherLocks)+", which your code also locks")
 	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+ExactMillis(s.g.WorkMS))
 	add(len(unknown) > 0, Few(unknown)+" (you accept an unknown result)")
 	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")

@@ -12,6 +12,9 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
+// CodeIndent begins a line of an obstacle that people copy, and that must not be wrapped.
+const CodeIndent = "  "
+
 // Obstacle returns what must change before any scenario can judge the user's lock, or "". It may have
 // several lines.
 func (v Review) Obstacle() string {
@@ -38,6 +41,9 @@ func (form lockForm) obstacle(cell results.Strategy) string {
 			return "the lock panics before any client has entered; check how it is made, and its acquire: " + f.Detail
 		}
 	}
+	if cell.Withheld {
+		return WithheldText(cell)
+	}
 	if isBarred(cell) && !BarredByDefect(cell) {
 		return form.whyBarred(probed)
 	}
@@ -59,6 +65,9 @@ func (form lockForm) obstacle(cell results.Strategy) string {
 func (v Review) unseenKey() string {
 	if v.Probed != nil && v.Probed.KeyPerTick { // nobody can name such keys
 		return ""
+	}
+	if len(v.Open) > 0 && v.Probed != nil && v.Probed.Unwatched != nil {
+		return v.form().keyNote(*v.Probed.Unwatched)
 	}
 	if len(v.Open) == 0 || !slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.KeyUnused }) {
 		return ""

@@ -128,11 +128,13 @@ func (t *Test) lock(name string) lockinfo.Lock { return t.Plan.Lock(name, t.Opti
 
 func (t *Test) ownLocks() []string { return slices.DeleteFunc(t.Plan.Locks(), lockinfo.IsBuiltin) }
 
-// add adds the results of one step. The first step also gives the version and the mode.
-func (t *Test) add(r results.Results) {
-	if t.results.Version == 0 {
-		t.results = r
+func (t *Test) add(r results.Results) { addTo(&t.results, r) }
+
+// addTo adds the results of one step. The first step also gives the version and the mode.
+func addTo(all *results.Results, r results.Results) {
+	if all.Version == 0 {
+		*all = r
 	} else {
-		t.results.Add(r)
+		all.Add(r)
 	}
 }

@@ -58,6 +58,9 @@ func (t *Test) runPlan(ctx context.Context, step Step, plan runner.Plan) error {
 		if err := t.show(j.step, func(v View) (results.Results, error) { return t.finishJob(ctx, j, v) }); err != nil {
 			return err
 		}
+		if t.stopIfWithheld(); t.results.Stopped != nil {
+			break
+		}
 	}
 	return nil
 }
@@ -71,14 +74,21 @@ func (t *Test) runTogether(ctx context.Context, step Step, plan runner.Plan) err
 		if t.Shards != nil && step.Phase == Scenarios {
 			r, err = t.Shards.Merge(ctx, o)
 		} else {
-			r, err = runner.Run(ctx, plan, o)
+			r, err = t.runUntilWithheld(ctx, plan, o)
 		}
-		if sum := t.results.Determinism; sum != nil && r.Determinism != nil {
-			sum.Runs, sum.Differ = sum.Runs+r.Determinism.Runs, sum.Differ+r.Determinism.Differ
-		}
-		t.add(r)
+		t.withhold(&r)
+		addPart(&t.results, r)
+		t.stopIfWithheld()
 		return r, err
 	})
+}
+
+// addPart adds the results of a part of a plan, with its count of repeated seeds.
+func addPart(all *results.Results, r results.Results) {
+	if sum := all.Determinism; sum != nil && r.Determinism != nil {
+		sum.Runs, sum.Differ = sum.Runs+r.Determinism.Runs, sum.Differ+r.Determinism.Differ
+	}
+	addTo(all, r)
 }
 
 // split returns a job for each scenario of a plan.
@@ -145,6 +155,7 @@ func (t *Test) runJob(ctx context.Context, j *job, v View) {
 		}
 		j.plan.Own = t.Plan.Own // the display may have changed the lock
 		j.results, j.err = runner.Run(ctx, j.plan, o)
+		t.withhold(&j.results)
 	})
 }
 

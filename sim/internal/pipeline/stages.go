@@ -64,11 +64,16 @@ func (t *Test) stopIfFailed(after string, notRun ...string) {
 	if !t.Sizes.InStages || !t.canContinue() || !verdict.HasSeriousFailure(t.results) {
 		return
 	}
+	t.results.Stopped = &results.Stop{After: after, NotRun: append(notRun, t.laterStages()...), Command: t.WholeCommand}
+}
+
+// laterStages names what follows the scenarios.
+func (t *Test) laterStages() (notRun []string) {
 	if len(t.Plan.Sweep) > 0 {
 		notRun = append(notRun, "the sweep")
 	}
-	if t.Sizes.Guarantee {
+	if t.Sizes.Guarantee && len(t.Plan.Whole) > 0 {
 		notRun = append(notRun, "the guarantee")
 	}
-	t.results.Stopped = &results.Stop{After: after, NotRun: notRun, Command: t.WholeCommand}
+	return notRun
 }

@@ -73,11 +73,11 @@ func (p Plan) With(in Input) Plan {
 // Part returns the plan with some of its scenarios. It repeats the same seeds as the whole plan does. The runs
 // without faults depend on all parts, so they are left to [RepeatFaultFree].
 func (p Plan) Part(has func(*scenarios.Scenario) bool) Plan {
-	all, leftOut := p.Scenarios, 0
+	all, leftOutBefore, leftOut := p.Scenarios, p.cellsLeftOut, 0
 	p.Scenarios, p.Control, p.cellsLeftOut = nil, false, map[string]int{}
 	for _, in := range all {
 		if has(in.Scenario) {
-			p.Scenarios, p.cellsLeftOut[in.Scenario.Name] = append(p.Scenarios, in), leftOut
+			p.Scenarios, p.cellsLeftOut[in.Scenario.Name] = append(p.Scenarios, in), leftOutBefore[in.Scenario.Name]+leftOut
 		} else {
 			leftOut += len(p.Strategies(in.Scenario))
 		}

@@ -21,7 +21,7 @@ var (
 	leasesOfKeys = map[string]time.Duration{"setup/two-keys": 5 * time.Second, "setup/three-keys": 5 * time.Second, "setup/unequal-keys": 0}
 
 	setups = slices.Concat(slices.Sorted(maps.Keys(startsEarly)), slices.Sorted(maps.Keys(keysOfJobs)), slices.Sorted(maps.Keys(leasesOfKeys)),
-		slices.Sorted(maps.Keys(kit.OwnTimeouts())))
+		slices.Sorted(maps.Keys(kit.OwnTimeouts())), slices.Sorted(maps.Keys(kit.HandlersWithKeys())))
 )
 
 func TestOnlyAnEarlyStartIsAnObstacle(t *testing.T) {

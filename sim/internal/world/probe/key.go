@@ -18,8 +18,7 @@ import (
 // would blame a sound lock, so the result is "" unless exactly one key qualifies.
 // found lists all keys that come and go with a hold.
 func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
-	s := p.strategy
-	if declared := s.Watches != nil || s.Holders != nil || !s.Keyed(); declared {
+	if p.declaresKeys() {
 		return "", nil
 	}
 	isContested := calm.Survey.Requests.IsContested
@@ -40,6 +39,12 @@ func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 		return suspects[0], suspects
 	}
 	return only, found
+}
+
+// declaresKeys reports whether the strategy says what shows its holder.
+func (p prober) declaresKeys() bool {
+	s := p.strategy
+	return s.Watches != nil || s.Holders != nil || !s.Keyed()
 }
 
 // keyBesideData returns the lock's key if Env.Key has only the service's data, or else "".

@@ -113,7 +113,11 @@ func (f *findings) locateKey() {
 	if f.KeyPerTick {
 		return
 	}
-	if f.Key, f.heldKeys = f.findKey(f.calm.run); f.Key != "" {
+	f.Key, f.heldKeys = f.findKey(f.calm.run)
+	if f.Unwatched = f.findUnwatched(); f.Unwatched != nil {
+		f.Key = "" // at most the first request takes it
+	}
+	if f.Key != "" {
 		f.strategy = f.strategy.Watching(f.Key)
 		f.calm = f.watchRivals()
 	}
@@ -126,6 +130,9 @@ func (f *findings) findScope() {
 		run.Header.BySections = false
 	}
 	f.Scope = scope.Find(run)
+	if f.calm.keyed && !run.IsSpec {
+		f.OtherLocks = run.OtherLocks()
+	}
 	if f.scope = f.Scope; f.Scope != nil && len(f.Scope.Service) > 0 {
 		f.calm = f.watchRivals()
 	}

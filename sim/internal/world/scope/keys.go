@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/errclass"
 )
 
@@ -16,7 +17,7 @@ type Keys struct {
 	Kept    []string // the strategy declares that they stay
 }
 
-const givenMark = "<key>"
+const givenMark = history.GivenKey
 
 var (
 	furtherKey = regexp.MustCompile(`\{*` + givenMark + `(?::\d+)?\}*`) // of a neighbour, or of a client with several

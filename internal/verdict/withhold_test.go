@@ -1,0 +1,36 @@
+package verdict
+
+import (
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/cause/limit"
+	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+func TestOnlyFindingsThatNeedNoKeyRemain(t *testing.T) {
+	for _, c := range []struct {
+		property, rule string
+		faults         []string
+		want           results.Verdict
+	}{
+		{"overlap", "", nil, results.Unknown},
+		{check.BrokenRule, "", nil, results.Fail},
+		{check.BrokenRule, "", []string{"pause"}, results.Unknown},
+		{"panic", "", []string{"pause"}, results.Fail},
+		{"stuck", "", nil, results.Unknown},
+		{"stuck", limit.OwnOrder, nil, results.Fail},
+	} {
+		cell := results.Strategy{
+			Name: "mine", Verdict: results.Fail, Accept: []string{"unknown"},
+			Probed:    &history.Traits{Unwatched: &history.UnwatchedKeys{Keys: []string{"a", "b"}}},
+			Explained: []results.Explanation{{Property: c.property, Causes: []results.Cause{{Name: "unexplained", RuleName: c.rule, Fails: true}}}},
+		}
+		r := results.Results{Scenarios: []results.Scenario{{Faults: c.faults, Strategies: []results.Strategy{cell}}}}
+		WithholdFindings(&r)
+		if Decide(&r, nil); r.Verdict != c.want || (len(r.Defects) > 0) != (c.want == results.Fail) {
+			t.Errorf("%+v: %s with %d defects", c, r.Verdict, len(r.Defects))
+		}
+	}
+}
