@@ -168,7 +168,7 @@ func (c *Cell) recommend(r *results.Strategy) {
 		}
 	}
 	has := func(name string) bool { return slices.Contains(causes, name) }
-	forced := twoInside && (has("paused-holder") || has("lost-key") || has("clock-skew")) && !has("late-grant-trusted")
+	forced := twoInside && slices.ContainsFunc(causes, cause.ForcesTwoHolders) && !has("late-grant-trusted")
 	losesTokens := slices.ContainsFunc(c.Scenario.Faults, func(f chaos.Plan) bool { return slices.Contains(f.Effects(), chaos.LosesData) })
 	switch {
 	case len(causes) == 0 || has(string(cause.Unexplained)):

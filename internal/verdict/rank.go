@@ -66,7 +66,8 @@ func compareProofs(a, b results.Explanation) int {
 		return len(x.Causes) - len(slices.DeleteFunc(slices.Clone(x.Causes), isDefect))
 	}
 	return cmp.Or(
-		first(!a.Rested)-first(!b.Rested), urgency(a)-urgency(b), a.Harm().Compare(b.Harm()), defects(a)-defects(b),
+		first(!a.Rested)-first(!b.Rested), urgency(a)-urgency(b), a.Harm().Compare(b.Harm()),
+		first(neverRecovers(a))-first(neverRecovers(b)), defects(a)-defects(b),
 		check.Compare(a.Property, b.Property), len(a.Causes)-len(b.Causes), len(a.Steps)-len(b.Steps),
 	)
 }

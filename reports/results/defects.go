@@ -24,7 +24,7 @@ type Explanation struct {
 
 	LockOutMS float64 `json:"lock_out_ms,omitempty"` // the longest, if the harm is a lock-out
 
-	NoDamage     bool `json:"no_damage,omitempty"`     // the run of Seed got away with it
+	NoDamage     bool `json:"no_damage,omitempty"`     // the proof shows no wrong data, second holder or wait that the fix removes
 	NobodyWaited bool `json:"nobody_waited,omitempty"` // a key was in the way, but locked nobody out in any run
 	Rested       bool `json:"rested,omitempty"`        // the run of Seed failed while simrun skipped retries, and was not repeated with all of them
 }

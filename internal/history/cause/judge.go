@@ -83,7 +83,7 @@ func (j *Judge) take(e *attempt.Event) {
 	}
 	if j.run.Full() {
 		for v := range j.checker.Fresh() {
-			j.explain(v)
+			j.addProof(j.attribute(v), nil)
 		}
 		j.examineAborts()
 		if j.run.Forget(); j.byKey != nil {
@@ -98,10 +98,14 @@ func (j *Judge) Report() check.Report {
 		j.byKey.Flush()
 	}
 	r := j.checker.Report()
+	var fresh []attributed
 	for i := range r.Violations {
 		if v := &r.Violations[i]; v.Causes == nil {
-			j.explain(v)
+			fresh = append(fresh, j.attribute(v))
 		}
+	}
+	for _, a := range fresh {
+		j.addProof(a, r.Violations)
 	}
 	j.examineAborts()
 	if j.rested {
@@ -232,7 +236,14 @@ func (j *Judge) explainByKey(v *check.Violation) (causes []check.Attribution, cu
 	return causes, culprits
 }
 
-func (j *Judge) explain(v *check.Violation) {
+// attributed is a violation that has its causes, and a culprit for each.
+type attributed struct {
+	v        *check.Violation
+	run      *attempt.Run
+	culprits []*attempt.Event
+}
+
+func (j *Judge) attribute(v *check.Violation) attributed {
 	run := j.run
 	var culprits []*attempt.Event
 	v.Causes, culprits = causesOf(run, v)
@@ -241,9 +252,15 @@ func (j *Judge) explain(v *check.Violation) {
 	}
 	j.markLibrary(run, v, culprits)
 	markSevere(run, v)
+	return attributed{v, run, culprits}
+}
+
+// addProof gives the first violation of each signature its steps and lines. all has the violations of an ended run.
+func (j *Judge) addProof(a attributed, all []check.Violation) {
+	v, run, culprits := a.v, a.run, a.culprits
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Outline, v.NoDamage = j.outline(run, v)
+		v.Outline, v.NoDamage = j.outline(run, v, remainingHarms(v, all))
 		v.Faults, v.Endless = faultsOf(run, v), v.Property == "stuck" && v.Size > run.LongestLockOut()
 		for i, e := range culprits {
 			place := run.PlaceOf(e)
@@ -285,7 +302,7 @@ func (j *Judge) examineAborts() {
 			Events: numbers([]*attempt.Event{h.Entered, e}),
 			Text:   fmt.Sprintf("%s gave up its work after %s", e.Client, rule.Span(e.At-h.Entered.At)),
 		}
-		j.explain(&v)
+		j.addProof(j.attribute(&v), nil)
 		j.aborts = append(j.aborts, v)
 	}
 	j.notices = nil

@@ -14,11 +14,12 @@ import (
 
 // outline returns the steps that prove a violation. They begin at its cause. If the lock is to blame, they end with
 // the damage.
-func (j *Judge) outline(r *attempt.Run, v *check.Violation) (_ []check.Step, noDamage bool) {
+func (j *Judge) outline(r *attempt.Run, v *check.Violation, remaining []check.Harm) (_ []check.Step, noDamage bool) {
 	shown := *v
 	shown.Events = slices.Concat(v.Events, lossesBefore(r, v), deadOwners(r, v))
 	shown.Events = append(shown.Events, fatesOfKeys(r, &shown)...)
-	damage, known := j.damageOf(r, v)
+	shown.Events = append(shown.Events, unshownFaults(r, &shown)...)
+	damage, known := j.damageOf(r, v, remaining)
 	if !known {
 		return brief(r, excerpt(r, &shown)), false
 	}
@@ -94,7 +95,7 @@ func fatesOfKeys(r *attempt.Run, v *check.Violation) (seqs []int) {
 
 // damageOf follows a defect's violation to the end of the run. The damage is not known in a run that is so long that
 // the judge has forgotten events.
-func (j *Judge) damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, known bool) {
+func (j *Judge) damageOf(r *attempt.Run, v *check.Violation, remaining []check.Harm) (d explain.Damage, known bool) {
 	byDefect := slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return KindOf(why.Name) != Limit || IsOwnOrder(why) })
 	if !byDefect || r.HasForgotten() || r.Latest(attempt.Never, attempt.Is(history.End)) == nil {
 		return d, false
@@ -109,7 +110,7 @@ func (j *Judge) damageOf(r *attempt.Run, v *check.Violation) (d explain.Damage, 
 			j.ended.events[i] = *e.Event
 		}
 	}
-	return explain.DamageOf(r.Header, j.ended.events, *v), true
+	return explain.DamageApartFrom(r.Header, j.ended.events, *v, remaining), true
 }
 
 // endedRun has a run's events without its commands. The damage of each kind of violation needs them.
@@ -125,12 +126,62 @@ func faultsOf(r *attempt.Run, v *check.Violation) (names []string) {
 		names = append(names, chaos.Cancel)
 	}
 	for _, f := range faultsBehind(r, v) {
-		onlyArrivesLate := history.FaultName(f.Fired.Fault) == "hang" && f.Fired.At <= r.Slack // before its client has begun
-		if name := history.FaultName(f.Fired.Fault); name != "" && !onlyArrivesLate && !slices.Contains(names, name) {
+		if name := history.FaultName(f.Fired.Fault); name != "" && !onlyArrivesLate(r, f) && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// onlyArrivesLate reports whether a fault hangs a client before it has begun.
+func onlyArrivesLate(r *attempt.Run, f *attempt.Fault) bool {
+	return history.FaultName(f.Fired.Fault) == "hang" && f.Fired.At <= r.Slack
+}
+
+// unshownFaults returns the latest faults before a violation whose proof has none. They may have left state
+// in the lock, which no event links to the violation.
+func unshownFaults(r *attempt.Run, v *check.Violation) (seqs []int) {
+	const most = 2
+	if slices.ContainsFunc(excerpt(r, v), attempt.Is(history.Fired, history.Crashed).Match) {
+		return nil
+	}
+	var shown []string
+	for _, f := range slices.Backward(faultsBehind(r, v)) {
+		hasEffect := history.FaultName(f.Fired.Fault) != "noop" && !onlyArrivesLate(r, f)
+		if hasEffect && len(shown) < most && !slices.Contains(shown, f.Fired.Fault) {
+			shown, seqs = append(shown, f.Fired.Fault), append(seqs, f.Fired.Seq)
+		}
+	}
+	return seqs
+}
+
+// remainingHarms says whether a run still has two holders or wrong data when the defects behind v are fixed.
+func remainingHarms(v *check.Violation, all []check.Violation) (harms []check.Harm) {
+	isFixed := func(other check.Attribution) bool {
+		return slices.ContainsFunc(v.Causes, func(why check.Attribution) bool {
+			return KindOf(why.Name) != Limit && (why.Name == other.Name || why.Name == other.Follows)
+		})
+	}
+	isDefect := func(why check.Attribution) bool { return KindOf(why.Name) != Limit }
+	forcesTwoHolders := func(why check.Attribution) bool { return ForcesTwoHolders(why.Name) }
+	for _, other := range all {
+		harm := check.HarmOf(other.Property)
+		if harm != check.TwoInside && harm != check.WrongData || slices.Contains(harms, harm) {
+			continue
+		}
+		// If each of two defects does this harm by itself, each proof may show its own case.
+		isParallel := harm == check.HarmOf(v.Property) && slices.ContainsFunc(other.Causes, isDefect)
+		isForced := harm == check.TwoInside && slices.ContainsFunc(other.Causes, forcesTwoHolders)
+		if isForced || !isParallel && !slices.ContainsFunc(other.Causes, isFixed) {
+			harms = append(harms, harm)
+		}
+	}
+	return harms
+}
+
+// ForcesTwoHolders reports whether a known risk lets a second client in before any holder can notice it.
+func ForcesTwoHolders(name string) bool {
+	return name == "paused-holder" || name == "lost-key" || name == "clock-skew"
 }
 
 // excerpt returns the events that prove a violation and its causes, in order.

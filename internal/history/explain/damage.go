@@ -38,22 +38,56 @@ func (d Damage) Line() string {
 // DamageOf follows the history beyond a violation and reports the worst thing that
 // happened to the sections involved. It claims only what the events show.
 func DamageOf(h history.Header, events []history.Event, v check.Violation) Damage {
+	return DamageApartFrom(h, events, v, nil)
+}
+
+// DamageApartFrom is [DamageOf] for the proof of a defect. It leaves out the harms that remain in this run when
+// the defect is fixed.
+func DamageApartFrom(h history.Header, events []history.Event, v check.Violation, remaining []check.Harm) Damage {
 	d := Damage{Harm: check.OtherFlaw, At: v.At, Clients: slices.Clone(v.Clients)}
 	if len(events) == 0 {
 		d.Title, d.Text = "Damage not known", "not known: the history is empty"
 		return d
 	}
 	l := newLedger(h, events, v)
-	worstFirst := []func(*Damage) bool{l.lostSale, l.staleRead, l.wrongStock, l.twoInside, l.refusedWrite, l.prolonged, l.unprotected}
-	if check.HarmOf(v.Property) == check.LockedOut {
-		worstFirst = []func(*Damage) bool{l.lockedOut}
-	}
-	if !slices.ContainsFunc(worstFirst, func(find func(*Damage) bool) bool { return find(&d) }) {
+	if !slices.ContainsFunc(l.worstFirst(remaining), func(find func(*Damage) bool) bool { return find(&d) }) {
 		l.nothing(&d)
 	}
 	slices.Sort(d.Events)
 	d.Events = slices.Compact(d.Events)
 	return d
+}
+
+// worstFirst returns the functions that look for each kind of damage.
+func (l *ledger) worstFirst(remaining []check.Harm) (finders []func(*Damage) bool) {
+	if check.HarmOf(l.v.Property) == check.LockedOut {
+		return append(finders, l.lockedOut)
+	}
+	if !slices.Contains(remaining, check.WrongData) {
+		finders = append(finders, l.lostSale, l.staleRead, l.wrongStock)
+	}
+	if !slices.Contains(remaining, check.TwoInside) {
+		finders = append(finders, l.twoInside)
+	}
+	if len(remaining) > 0 { // the other sentences deny that the run has such harm
+		return append(finders, l.prolonged, l.directHarm)
+	}
+	return append(finders, l.refusedWrite, l.prolonged, l.unprotected)
+}
+
+// directHarm says what a defect did in a run that has worse damage for another reason.
+func (l *ledger) directHarm(d *Damage) bool {
+	proof := l.v.Proof()
+	lostToClient := func(p *pass) bool {
+		return p.Entered != nil && p.lost != nil && p.lost.Client != "" && slices.Contains(proof, p.lost.Seq)
+	}
+	d.Text = l.v.Text
+	if i := slices.IndexFunc(l.passes, lostToClient); i >= 0 {
+		l.markUnprotected(d, l.passes[i])
+	} else if p := l.firstUnprotected(); p != nil && check.HarmOf(l.v.Property) != check.OtherFlaw {
+		l.markUnprotected(d, p)
+	}
+	return true
 }
 
 func (d *Damage) involve(client string) {
@@ -224,18 +258,26 @@ func (l *ledger) prolonged(d *Damage) bool {
 
 // unprotected finds a client that was inside after it had lost its key.
 func (l *ledger) unprotected(d *Damage) bool {
-	for _, p := range l.sections {
-		if p.lost == nil || l.h.BySections {
-			continue
-		}
-		d.From, d.Until = max(p.lost.At, p.Entered.At), cmp.Or(p.Left, l.last).At
-		d.During = "at work for " + span(d.Until-d.From) + " after losing the lock"
-		d.At, d.Title = max(d.At, d.Until), text.Capital(d.During)
-		d.Text = p.Thread + " stays " + d.During + "; no other client enters this time"
-		d.show(p)
-		return true
+	p := l.firstUnprotected()
+	if p != nil {
+		l.markUnprotected(d, p)
+		d.Text += "; no other client enters this time"
 	}
-	return false
+	return p != nil
+}
+
+func (l *ledger) firstUnprotected() *pass {
+	if i := slices.IndexFunc(l.sections, func(p *pass) bool { return p.lost != nil }); i >= 0 && !l.h.BySections {
+		return l.sections[i]
+	}
+	return nil
+}
+
+func (l *ledger) markUnprotected(d *Damage, p *pass) {
+	d.From, d.Until = max(p.lost.At, p.Entered.At), cmp.Or(p.Left, l.last).At
+	d.During = "at work for " + span(d.Until-d.From) + " after losing the lock"
+	d.At, d.Title, d.Text = max(d.At, d.Until), text.Capital(d.During), p.Thread+" stays "+d.During
+	d.show(p)
 }
 
 // lockedOut finds the clients that waited while the violation lasted.
