@@ -334,7 +334,7 @@ func (c *conn) replied(b []byte) ([]byte, error) {
 		c.reads(c.pending)
 		c.pending = c.pending[:0]
 	}
-	for _, e := range c.srv.queues.changes(c.sender(), func(key string) []string { return c.srv.mini.Key(key).Entries }) {
+	for _, e := range c.srv.queues.changes(c.sender(), c.srv.mini) {
 		c.srv.emit(e)
 	}
 	answer := b
