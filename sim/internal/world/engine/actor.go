@@ -271,7 +271,7 @@ func (a *Actor) backoff(refusals int) time.Duration {
 	const few, many = 20, 1200
 	pause := 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond)))
 	switch {
-	case refusals > many:
+	case refusals > many, refusals > few && a.isDeepInFault():
 		return mostRetryGrowth * pause
 	case refusals > few && a.retryGrowth > 1:
 		return time.Duration(float64(pause) * a.retryGrowth)

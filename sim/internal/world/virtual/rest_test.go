@@ -301,3 +301,19 @@ func TestTheCasesOfAGuaranteeDoNotPollThroughALongLease(t *testing.T) {
 		}
 	}
 }
+
+func TestClientTriesSeldomInALongFaultButOftenAtItsEnd(t *testing.T) {
+	job := probedJob(t, poller{})
+	for job.Seed = 1; job.Seed <= 5; job.Seed++ {
+		events := playIn(t, job, "limit-reset60s-at1s-work2s-lease30s-timed-waiting-refused").Events
+		over := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Over && e.At > int64(time.Minute) })
+		asks := func(e history.Event) bool { return e.Kind == history.Waiting }
+		next := events[over:][slices.IndexFunc(events[over:], asks)]
+		if late := time.Duration(next.At - events[over].At); late > engine.RetryPause {
+			t.Errorf("seed %d: the next try came %v after the fault", job.Seed, late)
+		}
+		if tries := len(slices.DeleteFunc(events, func(e history.Event) bool { return !asks(e) })); tries > 200 {
+			t.Errorf("seed %d: %d tries", job.Seed, tries)
+		}
+	}
+}
