@@ -17,6 +17,8 @@ final class ChannelSelector extends AbstractSelector {
     // Netty spins if a timer is less than 5 microseconds away, but time stands still meanwhile.
     private static final int MOST_SPINS = 50;
     private static final long SPIN_TIME = 5000;
+    // Its older versions spin for half a millisecond, which would take a hundred steps for each timer.
+    private static final long LONG_SPIN_TIME = 500_000;
 
     private final class Key extends AbstractSelectionKey {
         private final SelectableChannel channel;
@@ -63,6 +65,7 @@ final class ChannelSelector extends AbstractSelector {
     private Task waiter; // the thread that has selected last
     private boolean isWoken;
     private int spins;
+    private long spinTime = SPIN_TIME;
 
     ChannelSelector(SelectorProvider provider) {
         super(provider);
@@ -80,7 +83,7 @@ final class ChannelSelector extends AbstractSelector {
     private int poll(long timeout) {
         Task t = Scheduler.me();
         waiter = t;
-        long nanos = timeout == 0 && ++spins > MOST_SPINS ? SPIN_TIME : timeout;
+        long nanos = timeout == 0 && ++spins > MOST_SPINS ? spinTime : timeout;
         if (nanos != 0 && !isWoken && !isAnyDue()) {
             Scheduler.await(t, () -> isWoken || t.isInterrupted || isAnyDue(), nanos);
         }
@@ -96,6 +99,9 @@ final class ChannelSelector extends AbstractSelector {
             }
         }
         cancelledKeys().clear();
+        if (nanos != 0) {
+            spinTime = timeout == 0 ? LONG_SPIN_TIME : SPIN_TIME;
+        }
         if (nanos != 0 || !selected.isEmpty()) {
             spins = 0;
         }
