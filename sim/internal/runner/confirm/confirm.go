@@ -104,7 +104,7 @@ func (c *Confirmer) choose(all []*Candidate) []*Candidate {
 	slices.SortStableFunc(proofs, func(a, b proof) int {
 		const cheap = 2000 // commands; among such runs the first is the simplest
 		cost := func(p proof) int { return max(p.Run.Commands+p.Run.Skipped, cheap) }
-		return cmp.Or(a.rank-b.rank, cmp.Compare(a.Run.Seed, b.Run.Seed), len(a.failures)-len(b.failures), cost(a)-cost(b))
+		return cmp.Or(a.rank-b.rank, cmp.Compare(a.Run.Seed, b.Run.Seed), cost(a)-cost(b), len(a.failures)-len(b.failures))
 	})
 	expected := maps.Clone(c.confirmed)
 	var chosen []*Candidate
