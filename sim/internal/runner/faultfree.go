@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -34,9 +35,10 @@ func RepeatFaultFree(ctx context.Context, p Plan, o Options, judged []results.Sc
 // repeatFaultFree adds to the results what also goes wrong without the faults.
 func (q *queue) repeatFaultFree(ctx context.Context, r *results.Results) error {
 	all := q.withoutFaults(r)
+	reportHasCounts := len(r.Scenarios) <= results.FewScenarios
 	for _, sc := range all {
 		for _, s := range sc.locks {
-			if addsNothing(*s, r.Defects) {
+			if addsNothing(*s, r.Defects) || declaresWork(*s) && !reportHasCounts {
 				continue
 			}
 			if err := q.repeatFailedSeed(ctx, sc.Input, s); err != nil && ctx.Err() == nil {
@@ -44,7 +46,6 @@ func (q *queue) repeatFaultFree(ctx context.Context, r *results.Results) error {
 			}
 		}
 	}
-	reportHasCounts := len(r.Scenarios) <= results.FewScenarios
 	if !reportHasCounts || q.plan.Count > maxFaultFreeSeeds {
 		return nil
 	}
@@ -146,4 +147,10 @@ func rolledBackAll(sections, aborted int) bool { return sections > 0 && aborted 
 // hasCounts reports whether a lock has violations or unfinished work, which the faults may have caused.
 func hasCounts(s results.Strategy) bool {
 	return len(s.Violations) > 0 || s.Price != nil && s.Price.Finished < s.Sections
+}
+
+// declaresWork reports whether a user's lock has declared its work. A report then does not say what a scenario's
+// own work does without faults.
+func declaresWork(s results.Strategy) bool {
+	return s.MaxWorkMS > 0 && !s.IsNamed() && !lockinfo.IsBuiltin(s.Name)
 }
