@@ -3,7 +3,6 @@
 package history
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -257,6 +256,9 @@ type Event struct {
 	// Compared and Stored are two forms of one token, in which <token> stands for their common part. A release
 	// has sent the first in this [Command], and its acquire has stored the second. They are not stored either.
 	Compared, Stored string `json:"-"`
+	// KeyName is the first of Keys, with its random parts masked. ErrorText is the error reply to an [OtherCommand].
+	// Neither is stored, so they may word a proof, but never decide a cause.
+	KeyName, ErrorText string `json:"-"`
 }
 
 // LeaseStart returns when the lease began that the event grants or renews.
@@ -378,22 +380,3 @@ const (
 	EntryAdded     = "added"       // it has Value entries now
 	EntryDropped   = "dropped"     // Owner had added the entry; Value entries are left
 )
-
-// Same reports whether two runs of one seed agree in this event. The wording of an error
-// does not count, as it may quote a random token that looks like a word.
-func (e Event) Same(other Event) bool {
-	if e.Kind != Finding && e.Kind != Residue {
-		e.Text, other.Text = "", ""
-	}
-	return e == other
-}
-
-// Values returns copies of the events without their sites, or nil if there are none.
-func Values(events []*Event) (all []Event) {
-	all = slices.Grow(all, len(events))
-	for _, e := range events {
-		all = append(all, *e)
-		all[len(all)-1].Site = nil
-	}
-	return all
-}

@@ -44,7 +44,7 @@ func (c *Cell) Complete() bool { return c.Runs == c.Planned }
 func (c *Cell) Churns() bool {
 	for _, b := range c.Explained {
 		for _, why := range Rule(b.First, c.lockTerms()).Causes {
-			if why.Name == cause.Livelock {
+			if why.Name == cause.Livelock || why.Suspected == cause.Livelock {
 				return why.Fails && !c.named()
 			}
 		}

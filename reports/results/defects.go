@@ -49,6 +49,7 @@ type Cause struct {
 	Fails    bool   `json:"fails,omitempty"`    // it fails the lock in this scenario
 
 	// Observed says what happened if the cause is unexplained, and Invariant which rule a lock must keep there.
+	// For a defect, Invariant replaces the usual fix if that does not fit the run.
 	Observed  string `json:"observed,omitempty"`
 	Invariant string `json:"invariant,omitempty"`
 

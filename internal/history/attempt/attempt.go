@@ -23,10 +23,11 @@ type Attempt struct {
 	Closed  *Event // its process closed the lock, or began to
 	Crashed *Event
 
-	sent       journal  // see [Attempt.Requests]
-	otherSends []*Event // its latest housekeeping, and sends that never arrived
-	stage      int      // how far it has got; see [stages]
-	clues      senderClues
+	sent         journal  // see [Attempt.Requests]
+	otherSends   []*Event // its latest housekeeping, and sends that never arrived
+	serviceSends []*Event // see [Attempt.ServiceSends]
+	stage        int      // how far it has got; see [stages]
+	clues        senderClues
 }
 
 // Acquire is the call that asks for the lock.

@@ -122,8 +122,10 @@ func (r *Run) addOther(raw *history.Event) *Event {
 		}
 	case history.Noticed:
 		r.seen.Signals = r.seen.Signals || e.Dur == 0
-	case history.Undelivered:
-		if !e.IsOfService() {
+	case history.Undelivered, history.OtherCommand:
+		if e.Kind == history.OtherCommand || e.IsOfService() {
+			r.addServiceSend(e)
+		} else {
 			r.addOtherSend(e)
 		}
 	case history.Voted:

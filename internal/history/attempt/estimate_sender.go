@@ -176,7 +176,8 @@ func (e *Event) SentAtStart() bool {
 		}
 		began = last.At
 	}
-	return q.Attempt.clues.sentInAcquire && q.Token == 0 && q.Sent-began < startUp
+	hasReleased := log.During(began, Never).First(FreesKey) != nil // as an acquire of several keys may have
+	return q.Attempt.clues.sentInAcquire && !hasReleased && q.Token == 0 && q.Sent-began < startUp
 }
 
 // stepBehind returns the latest step of an effect's thread when it sent the request, or nil.

@@ -34,7 +34,7 @@ func (r *Run) PlaceOfAcquire() stack.Place {
 }
 
 func (r *Run) sender(e *Event) stack.Place {
-	if e != nil && e.Kind != history.Command && e.Of > 0 {
+	if e != nil && !e.IsAnyCommand() && e.Kind != history.Undelivered && e.Of > 0 {
 		e = r.Find(e.Of)
 	}
 	if e == nil {
@@ -82,7 +82,7 @@ func (r *Run) StepLine(e *Event) string {
 	if e.Kind == history.Raised {
 		return cmp.Or(e.Site.OwnLine(), r.sender(e).Line)
 	}
-	if e.Kind != history.Command && e.Of == 0 || e.Kind == history.Residue { // it has sent nothing
+	if !e.IsAnyCommand() && e.Of == 0 || e.Kind == history.Residue { // it has sent nothing
 		return ""
 	}
 	place := r.sender(e)

@@ -57,8 +57,8 @@ func (e *Event) Delays() Faults {
 // Hits returns the faults that hit the request behind an event, or its reply.
 func (e *Event) Hits() Faults {
 	r := e.Attempt.Run
-	if e.Kind == history.Undelivered {
-		return r.firings(e.Faults)
+	if e.Kind == history.Undelivered || e.Kind == history.OtherCommand {
+		return r.firings(e.firings())
 	}
 	if q := e.Request; q.recorded() {
 		return r.firings(q.firings())

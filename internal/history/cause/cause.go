@@ -27,8 +27,8 @@ type match struct {
 }
 
 func matchOf(entry *Entry, n int, found *rule.Clue, q question.Question) match {
-	why := check.Attribution{Name: entry.Name, Rule: n, RuleName: entry.Rules[n].Name, Evidence: found.Text, Events: numbers(found.Events)}
-	return match{why, cmp.Or(found.Culprit, q.Culprit()), found.Refuted}
+	why := check.Attribution{Name: entry.Name, Rule: n, RuleName: entry.Rules[n].Name, Evidence: found.Text, Invariant: found.Fix, Events: numbers(found.Events)}
+	return match{why, cmp.Or(found.Culprit, q.Culprit()), found.Refuted || entry.Kind == Defect && question.IsAboutOtherKey(q)}
 }
 
 // answer returns the cause that answers a question, and the event whose line is to blame. That event may be nil.
@@ -38,7 +38,7 @@ func answer(catalogue []*Entry, q question.Question) (check.Attribution, *attemp
 	if !best.refuted {
 		return best.why, best.culprit
 	}
-	if other, found := provenDefect(catalogue, q); found {
+	if other, found := provenDefect(catalogue, q); found && !other.refuted {
 		if other.why.Name != best.why.Name {
 			other.why.Suspected = best.why.Name
 		}
@@ -88,7 +88,7 @@ func bestMatch(catalogue []*Entry, q question.Question) match {
 	if broken, isRule := q.(*question.BrokenRule); isRule { // no limit excuses it
 		found := defect.Blame(broken)
 		why := check.Attribution{Name: defect.RuleName(broken.Report.Detail), Evidence: found.Text, Events: numbers(found.Events)}
-		why.NoRepair = broken.Unguarded() == nil
+		why.NoRepair = broken.Unguarded() == nil && broken.OutdatedRead() == nil
 		return match{why: why, culprit: found.Culprit}
 	}
 	return match{why: fallback, culprit: q.Culprit()}

@@ -38,7 +38,7 @@ func answerAtOrigin(q question.Question) (check.Attribution, *attempt.Event) {
 // markConsequence sets the Follows of an answer whose step would have been right without an earlier defect.
 //
 // Only what a lock failed to do, or did at the wrong time, can be one. An entry without a grant, or a change of
-// another's key, is wrong in itself.
+// another's key within its TTL, is wrong in itself.
 func markConsequence(why *check.Attribution, q question.Question) {
 	if KindOf(why.Name) == Limit {
 		return
@@ -61,24 +61,40 @@ func earlierDefect(q question.Question) string {
 	case *question.EarlyEnd:
 		return wrongEntry(q.Hold)
 	case *question.Orphan:
-		return cmp.Or(wrongEntry(q.Hold()), skippedRelease(q.Attempt), futileRelease(q))
+		releaseWaits := q.AfterRelease() && attempt.At(q.Released) > q.Until && !q.ReleaseFaults(q.Until).Any()
+		return cmp.Or(wrongEntry(q.Hold()), skippedRelease(q.Attempt), futileRelease(q), futileRenewal(q.Attempt, releaseWaits))
+	case *question.Removal: // a key without a TTL has its lease elsewhere, and a script may take it when that is over
+		return futileRenewal(q.Attempt, q.Traits().TakesOver && q.Overwrites && q.TestsAndSets())
 	case *question.Renewal:
 		if !q.Foreign() {
 			return skippedRelease(q.Attempt)
 		}
 	case *question.Breach:
 		if last := q.Latest(q.At, attempt.IsRequest); last != nil && q.Left == history.LeftGoroutine {
-			return skippedRelease(last.Attempt)
+			return skippedRelease(cmp.Or(q.Latest(q.At, skipsRelease), last).Attempt)
 		}
 	}
 	return ""
 }
 
-// skippedRelease names the defect of a handler that returned the error of stopped work without a release.
+var skipsRelease = attempt.Where("skips its release", func(e *attempt.Event) bool { return e.Attempt.SkippedAfter() != nil }, history.Released)
+
+// skippedRelease names the defect of a handler that returned the error of stopped work, or of its clean-up, without a release.
 func skippedRelease(t *attempt.Attempt) string {
+	if t.SkippedAfter() != nil {
+		return "release-leaves-key"
+	}
 	hasFailed := t.Aborted != nil && t.Aborted.HasEndedContext()
 	if hasFailed && t.Releasing != nil && t.Released != nil && t.Released.At-t.Releasing.At <= t.Slack && t.ReleaseRequests().Len() == 0 {
 		return "error-skips-release"
+	}
+	return ""
+}
+
+// futileRenewal names the defect of a lock whose renewals never work, for a step that depends on them.
+func futileRenewal(t *attempt.Attempt, depends bool) string {
+	if depends && t.Traits().FailsToRenew {
+		return "no-renewal"
 	}
 	return ""
 }

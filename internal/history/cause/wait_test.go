@@ -76,7 +76,7 @@ func whyKeyStayed(j *Judge) string {
 	j.builder.Flush()
 	locked := j.run.AllEvents(attempt.Is(history.Locked))[0]
 	v := check.Violation{Property: "orphan", At: lease, Events: []int{locked.Seq}}
-	j.explain(&v)
+	j.attribute(&v)
 	return v.Causes[0].Name
 }
 

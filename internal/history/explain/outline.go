@@ -69,7 +69,7 @@ func outline(h history.Header, events []history.Event, shown func(*scene, *histo
 		}
 		joint := "; " + clause
 		first, rest, _ := strings.Cut(clause, " ")
-		sameSubject := first == subject && first == e.Client
+		sameSubject := first == subject && first == e.Client && before != nil && !before.IsAnyCommand() // "and" would seem to continue the reply
 		if sameSubject {
 			joint = " and " + rest
 		}
@@ -119,7 +119,7 @@ func (st *scene) clause(e *history.Event) string {
 	case e.Kind == history.Expired && e.Dur == 0:
 		return e.Owner + "'s key expires"
 	case e.Kind == history.Command && e.IsResent():
-		return e.Client + " sends " + strings.ToUpper(e.Detail) + " again"
+		return e.Client + " sends " + e.RequestText() + " again" + e.ReplyText()
 	case e.Kind == history.Fired:
 		older := "the " + history.FaultName(e.Fault) + " fault hits" + optional(" %s", e.Client)
 		return cmp.Or(e.Text, older) + faultLength(e)

@@ -71,7 +71,7 @@ func Build(h history.Header, events []history.Event, keep ...int) Timeline {
 		e := &events[i]
 		text := b.follower.Event(e)
 		b.follow(e)
-		message := e.Kind == history.Command || e.Kind == history.Errored || e.Kind == history.Published
+		message := e.IsAnyCommand() || e.Kind == history.Errored || e.Kind == history.Published
 		if !message || e.Client != "" && slices.Contains(keep, e.Seq) {
 			marks := b.event(e)
 			*marks = append(*marks, Mark{Seq: e.Seq, At: e.At, Kind: e.Kind, Text: text})

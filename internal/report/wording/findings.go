@@ -193,8 +193,11 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 		return []FixNote{{Label: "helps", Text: d.Repair}}
 	}
 	fix := FixNote{Label: "fix", Text: text.OneLine(d.Advice.Summary), Steps: Map(d.Advice.Steps, text.OneLine)}
-	if d.Invariant != "" {
+	if d.Observed != "" {
 		fix.Label = "rule"
+	}
+	if d.Invariant != "" { // the other notes belong to the usual fix
+		return []FixNote{fix}
 	}
 	entry, _ := cause.Lookup(d.Name)
 	notes := []FixNote{{Label: "first", Text: v.setupAdvice(d, entry.Fix.First)}, fix, {Label: "caveat", Text: text.OneLine(d.Advice.Condition)}}

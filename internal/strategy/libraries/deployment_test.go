@@ -41,6 +41,7 @@ func TestAFixSaysHowToDeployItBesideOldCode(t *testing.T) {
 
 		`new random token|time the lease`: rule.StopOldCode,
 		`(client|Factory) of its own`:     "same database",
+		`new random token`:                "append the token",
 		`ioredis client`:                  "keyPrefix",
 		`config\.setLock|registry\.set`:   "all locks",
 		`KeepAliveLockProvider`:           "each job",

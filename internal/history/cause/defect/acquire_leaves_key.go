@@ -43,7 +43,9 @@ var acquireLeavesKey = rule.Entry{
 				return nil
 			}
 			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.Locked.Request.WasReadBy(o.Refused.At)
-			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread).Unless(o.Locked.HandedOverBy() != nil)
+			step := o.ServiceSends(o.Locked.At, o.Refused.At).Newest()
+			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread).See(step.WithFault()...).
+				Advise(step != nil && o.Requests().After(o.Locked).Len() == 0, "release the lock on every path after the grant, also on an early return").Unless(o.Locked.HandedOverBy() != nil)
 		}).OfCaller(rule.Fix{
 			Summary: "release the lock on every path after the acquire has succeeded",
 			Steps:   []string{"begin the try block right after the acquire, before any check that can return or fail, and release in its finally block"},

@@ -43,14 +43,21 @@ func IsRuleName(name string) bool {
 // Blame returns the evidence against the application: how each user of the record came by the lock.
 func Blame(q *question.BrokenRule) *rule.Clue {
 	c := rule.When(true, "%s", q.Report.Text).Blame(q.Report)
-	if use := q.Unguarded(); use != nil {
-		c.Text += "; " + use.Client + " used the record without the lock"
+	if unguarded := q.Unguarded(); unguarded != nil {
+		c.Text += "; " + unguarded.Client + " used the record without the lock"
+	} else if read := q.OutdatedRead(); read != nil {
+		c.Text += "; " + read.Client + " sent " + read.RequestText() + " before it had the lock, and another client then wrote that key"
+		c.See(read, q.LastWrite(read, q.Report.Attempt.Acquired))
 	}
 	for _, u := range q.Uses {
 		if u.Thread == q.Report.Client { // its line calls the application's database or service
 			c.Blame(u.Access)
 		}
-		for _, step := range []*attempt.Event{u.Asked, u.Released} {
+		steps := []*attempt.Event{u.Asked, u.Released}
+		if h := u.Hold(); h != nil && q.Keyed() && !h.Keyless() { // a handler's call also spans its steps outside the lock
+			steps = []*attempt.Event{h.Locked, h.Lost}
+		}
+		for _, step := range steps {
 			if step != nil && step.Seq < q.Report.Seq {
 				c.See(step)
 			}

@@ -1,6 +1,7 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -24,8 +25,11 @@ var earlyRelease = rule.Entry{
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("own-removal", func(m *question.Removal) *rule.Clue {
+			atStart := m.Entered != nil && m.Effect.Sent == m.Entered.At && m.HasOwnersToken() && m.Requests().UpTo(m.Entered).First(attempt.HasMishap) == nil
+			isNested := m.Log().After(m.Entered).UpTo(m.Left).First(attempt.Is(history.Reentered)) != nil
 			return rule.When(m.Own() && m.Phase == attempt.Holding, "%s removed its key while it was working", m.Thread).
-				See(m.Effect).Unless(m.Effect.SetsZeroTTL() || m.OutsideAttempts())
+				See(m.Effect).Advise(atStart && !isNested, "wait for the end of the work before you release; the release was sent as soon as the work began").
+				Unless(m.Effect.SetsZeroTTL() || m.OutsideAttempts())
 		}),
 		rule.On("before-work", func(h *question.EmptyHold) *rule.Clue {
 			return rule.When(true, "%s got the key, and released it before its work began", h.Grant.Client).See(h.Grant, h.Removal)

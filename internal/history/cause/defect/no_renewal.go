@@ -2,7 +2,7 @@ package defect
 
 import (
 	"cmp"
-	"strings"
+	"fmt"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -43,8 +43,13 @@ var noRenewal = rule.Entry{
 				return nil
 			}
 			hasRenewer := traits.NeedsContext || traits.ZeroLease
-			if tried := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).First(attempt.Acts); tried != nil {
-				return rule.When(true, "%s sent %s while it was working, but that did not extend its key", x.Thread, strings.ToUpper(tried.Detail)).See(tried).Unless(hasRenewer)
+			tries := x.Requests().After(x.Entered).During(x.Entered.At+x.Grace, x.Due).All(attempt.Acts)
+			if last := tries.Newest(); last != nil && last.Request.Errored != nil && !x.Hindrances.Any() {
+				return rule.When(true, "%s refused the renewal of %s with %q", x.ServerName(), x.Thread, last.Request.Errored.Text).See(last).
+					Advise(true, fmt.Sprintf("correct the renewal's command or arguments, which get the error %q; stop the work if no renewal succeeds within 90 %% of the lease", last.Request.Errored.Text)).Unless(hasRenewer)
+			}
+			if tried := tries.Oldest(); tried != nil {
+				return rule.When(true, "%s sent %s while it was working, but that did not extend its key", x.Thread, tried.RequestText()).See(tried).Unless(hasRenewer)
 			}
 			return rule.When(true, "%s did not renew its key within the lease", x.Thread).Unless(hasRenewer)
 		}),
@@ -59,15 +64,12 @@ func askForWork(s rule.Setup) string {
 }
 
 func insteadOfRenewals(s rule.Setup) string {
+	hold := s.MaxWork + time.Duration(s.Traits.AcquireTime)
 	switch {
+	case s.MaxWork > 0 && !history.FitsLease(int64(hold), cmp.Or(s.Traits.Lease, s.Traits.Declared)):
+		return "take a lease of at least " + text.Duration((hold*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
 	case s.Traits.HasRenewals():
 		return s.Accept + " if the work is always much shorter than the lease"
-	case s.MaxWork > 0:
-		hold := s.MaxWork + time.Duration(s.Traits.AcquireTime)
-		if history.FitsLease(int64(hold), cmp.Or(s.Traits.Lease, s.Traits.Declared)) { // something else has used the lease up
-			return ""
-		}
-		return "take a lease of at least " + text.Duration((hold*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
 	}
 	return ""
 }

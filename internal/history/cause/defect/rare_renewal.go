@@ -1,6 +1,7 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
@@ -40,6 +41,11 @@ func onlyTry(h *attempt.Hold, hindrances attempt.Faults) *rule.Clue {
 	}
 	tries := h.Requests().After(h.Entered).After(h.Set).Until(h.Due)
 	first := tries.Oldest()
+	missedDigest := attempt.IsCommand("evalsha").Match(first) && first.Reply == history.Error && !first.Hits().Any()
+	if missedDigest && tries.After(first).Until(first.At+h.Header.Exchange()).Len() > 0 { // the same try then sends the script
+		tries = tries.After(first)
+		first = tries.Oldest()
+	}
 	if first == nil || first.Sent == 0 || !first.Hits().Any() {
 		return nil
 	}

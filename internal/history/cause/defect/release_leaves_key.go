@@ -62,6 +62,10 @@ var releaseLeavesKey = rule.Entry{
 			}
 			sentNothing := o.Releasing.Sent == 0 && o.Log().After(o.Releasing).UpTo(o.Released).First(attempt.IsRequest) == nil
 			knewNoKey := o.Retaken() || o.EnteredAfterRefusal()
+			if failed := o.SkippedAfter(); failed != nil {
+				return rule.When(true, "%s sent no release after its %s had failed", o.Thread, failed.RequestText()).See(o.Locked).See(failed.WithFault()...).Blame(failed).
+					Advise(true, "stop any renewals and release the lock even if an earlier step of the clean-up fails").Unless(knewNoKey || wasCancelled(o))
+			}
 			return rule.When(sentNothing, "%s's release sent no request", o.Thread).See(o.Locked, o.Released).Unless(knewNoKey || wasCancelled(o))
 		}).OfCaller(rule.Fix{
 			Summary: "release each hold, also after a loss or a failed renewal",
@@ -74,8 +78,14 @@ var releaseLeavesKey = rule.Entry{
 			if sent := o.ReleaseRequests().Oldest(); sent != nil && sent.Compared != "" {
 				return rule.When(true, "%s's release looked for %q, but its acquire had stored %q", o.Thread, sent.Compared, sent.Stored).See(o.Locked, o.Released)
 			}
-			return rule.When(true, "%s's release left its key, although no fault hit it", o.Thread).
-				See(o.Locked, o.Released).Unless(!ranUndisturbed(o) || !isKeyOfOneGrant(o))
+			last := o.ReleaseRequests().Until(o.Until).Newest()
+			clue := rule.When(true, "%s's release left its key", o.Thread)
+			changed := o.Log().After(o.Entered).UpTo(last).Last(attempt.By(o.Thread, history.Rewritten))
+			if changed != nil && last != nil && o.ReleaseWorks() && !o.Traits().WritesData {
+				clue = rule.When(true, "%s's release left its key, whose value had changed since the acquire", o.Thread).See(changed).
+					Advise(true, "keep one token in the key for the whole hold, also in each renewal, and let the release compare only that")
+			}
+			return clue.See(o.Locked, last, o.Released).Unless(!ranUndisturbed(o) || !isKeyOfOneGrant(o))
 		}),
 		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {
 			return rule.When(leftFirstKey(o), "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked).Refines()

@@ -22,6 +22,9 @@ const (
 	readersInSlot = "in a cluster, name the readers' key <key>:{<key>}:readers; an old writer sees no reader in a new key or format, so then " + rule.StopOldCode
 )
 
+// appendToken is the condition of each fix that asks for a random token.
+const appendToken = "if other code reads the key's value, append the token to that value, and let that code cut it off"
+
 // readsValue is the condition of each fix that changes the key's value.
 const readsValue = "if the old code reads a time from the key's value, it may take a new value for expired; then " + rule.StopOldCode
 

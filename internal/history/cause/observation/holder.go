@@ -98,6 +98,11 @@ func abort(a *question.Abort) Observation {
 }
 
 func admission(a *question.Admission) Observation {
+	if other := a.OtherGrant(); other != nil {
+		usual, before := a.LatestGrant().Command(), a.ServiceSends(0, other.Sent-1).Newest()
+		return seen("a client took another key than the others, and entered", "take the same key on every path, and fail the request if its name is not known").
+			with("%s sent %s, but other acquires send %s", a.Thread, other.RequestText(), usual.RequestText()).see(other).see(before.WithFault()...)
+	}
 	sent := a.Requests().UpTo(a.Acquired)
 	o := seen("a client entered without a key of its own", "enter only while the key has this try's token")
 	return o.with("the requests of %s's acquire: %s", a.Thread, exchange(sent)).see(sent.Newest())

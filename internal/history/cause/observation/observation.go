@@ -118,26 +118,15 @@ func senderOf(effect *attempt.Event) string {
 	return part + " " + commandOf(effect)
 }
 
-var results = map[string]string{
-	history.NilResult: "nil", history.EmptyResult: "empty", history.StatusResult: "OK", history.ZeroResult: "0",
-	history.PositiveResult: "above 0", history.NegativeResult: "below 0", history.TokenResult: "its token", history.ValueResult: "a value",
-}
-
 // exchange lists the last requests of a log with their replies, as in "GET → nil, DEL → 0".
 func exchange(sent attempt.Log) string {
 	const most = 4
 	var steps []string
 	for _, e := range sent.Events[max(0, sent.Len()-most):] {
-		reply := results[e.Result]
-		switch {
-		case e.Request.Linked() && e.Answered == 0:
-			reply = "no reply"
-		case e.Reply == history.Error && e.Detail == "evalsha" && e != sent.Newest(): // clients try the digest first
-			continue
-		case e.Reply == history.Error:
-			reply = "an error"
+		triesDigest := e.Reply == history.Error && e.Detail == "evalsha" && e != sent.Newest()
+		if !triesDigest {
+			steps = append(steps, commandOf(e)+e.ReplyText())
 		}
-		steps = append(steps, strings.TrimSuffix(commandOf(e)+" → "+reply, " → "))
 	}
 	if len(steps) == 0 {
 		return "none arrived"

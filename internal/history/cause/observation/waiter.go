@@ -31,12 +31,16 @@ func wait(w *question.Wait) Observation {
 	if died := w.DeathUnderSharedTTL(); died != nil {
 		return seen("a dead holder's permit outlived its lease", "store the end of each permit, and let each acquire remove those that are over").see(died)
 	}
+	if request, _ := w.ServiceRefusal(); request != nil {
+		return seen("acquires kept giving up after a request on another key", "give each key that can refuse a client a TTL of at most the lease, in the command that sets it").
+			with("%s gave up after %s%s, although nobody held the lock", w.Thread, request.RequestText(), request.ReplyText()).see(request)
+	}
 	const invariant = "try again within a few seconds, and let a try succeed whenever nobody holds the lock"
 	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))
 	var o Observation
 	switch {
 	case sent.Len() == 0 && refused != nil && refused.Attempt.Requests().Len() == 0:
-		o = seen("an acquire failed, and no request of it reached the server", invariant)
+		o = seen("an acquire failed, and no request for the key reached the server", invariant).see(refused.Attempt.ServiceSends(0, refused.At).Newest().WithFault()...)
 	case w.Asleep():
 		o = seen("a waiter was silent for long while nobody held the lock", invariant)
 	case w.IgnoredFreeKey() != nil:

@@ -56,7 +56,7 @@ func (c *Crowd) Culprit() *attempt.Event { return c.Locked }
 
 // Culprit is the acquire's last request. If none has arrived, another acquire shows the line.
 func (a *Admission) Culprit() *attempt.Event {
-	return cmp.Or(a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.Acts), a.LatestGrant(), a.LastRequest(a.Acquired))
+	return cmp.Or(a.OtherGrant(), a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.Acts), a.LatestGrant(), a.LastRequest(a.Acquired))
 }
 
 // Culprit is the last request of the check.
@@ -76,8 +76,11 @@ func (o *Orphan) Culprit() *attempt.Event {
 	return o.Locked
 }
 
-// Culprit is where a sleeping waiter was blocked, or else its last request.
+// Culprit is the service's request that has refused the waiter, the place where it slept, or else its last request.
 func (w *Wait) Culprit() *attempt.Event {
+	if request, _ := w.ServiceRefusal(); request != nil {
+		return request
+	}
 	l := w.LogOf(w.Thread).Until(w.At - 1)
 	request := cmp.Or(l.Last(attempt.Acts), l.Last(attempt.IsRequest))
 	blocked := l.Last(attempt.Where("blocked acquire", func(e *attempt.Event) bool { return e.Site != nil }, history.Waiting))

@@ -15,6 +15,10 @@ func Mishaps(q Question) []*attempt.Event {
 		return renewalMishaps(q.Hold, q.GaveUp.At)
 	case *Admission:
 		return q.Culprit().Mishaps()
+	case *Wait:
+		if _, write := q.ServiceRefusal(); write != nil {
+			return []*attempt.Event{write, interruption(write)}
+		}
 	case *Orphan:
 		if q.AfterRelease() {
 			return q.FailedRelease().Mishaps()

@@ -81,15 +81,31 @@ func (q *BrokenRule) Interruption() (*attempt.Event, recordUse) {
 	return nil, recordUse{}
 }
 
-// Unguarded returns the first use of the record by a client that did not have the lock, or nil. If the history
+// Unguarded returns a use of the record without the lock, the reporter's if it has one, or nil. If the history
 // does not show the key, only a use before the acquire's first request is known to be one.
-func (q *BrokenRule) Unguarded() *attempt.Event {
+func (q *BrokenRule) Unguarded() (use *attempt.Event) {
 	for _, u := range q.Uses {
 		if q.Keyed() && !u.HadKeyAt(u.Access) || u.LastRequest(u.Access) == nil {
-			return u.Access
+			if use = u.Access; u.Attempt == q.Report.Attempt {
+				break
+			}
 		}
 	}
-	return nil
+	return use
+}
+
+// OutdatedRead returns the reporter's last request of the service before its work, if that read a key which another
+// client wrote before the grant. Otherwise it returns nil.
+func (q *BrokenRule) OutdatedRead() *attempt.Event {
+	t := q.Report.Attempt
+	read := t.ServiceSends(0, attempt.At(t.Acquired)).Newest()
+	if read == nil || t.Acquired == nil || !history.OnlyReads(read.Detail) || read.At > t.GrantedAt() {
+		return nil
+	}
+	if write := q.LastWrite(read, t.Acquired); write == nil || write.Seq < read.Seq {
+		return nil
+	}
+	return read
 }
 
 // DataLoss returns the last fault that may have taken the application's own keys since the record's

@@ -13,6 +13,7 @@ type Clue struct {
 	Text    string
 	Events  []*attempt.Event
 	Culprit *attempt.Event // see [Clue.Blame]
+	Fix     string         // see [Clue.Advise]
 	Doubt   doubt
 	Refined bool // see [Clue.Refines]
 	Refuted bool // see [Clue.Unless]
@@ -48,6 +49,15 @@ func (c *Clue) See(events ...*attempt.Event) *Clue {
 func (c *Clue) Blame(e *attempt.Event) *Clue {
 	if c != nil {
 		c.Culprit = e
+	}
+	return c
+}
+
+// Advise replaces the entry's fix with one sentence, if the run shows that the usual steps would miss the mistake.
+// The clue may be nil.
+func (c *Clue) Advise(seen bool, fix string) *Clue {
+	if c != nil && seen {
+		c.Fix = fix
 	}
 	return c
 }

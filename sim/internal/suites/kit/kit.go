@@ -25,7 +25,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 	for _, some := range []map[string]simtest.Strategy{
 		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), startingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
 		setupLocks(), pollers(), LongWaiters(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(), lookalikes(),
-		requestLocks(), queueLocks(), originLocks(), quorumLocks(), designLocks(), strainedLocks(), OwnTimeouts(), HandlersWithKeys(),
+		DecidingSteps(), requestLocks(), queueLocks(), originLocks(), quorumLocks(), designLocks(), strainedLocks(), OwnTimeouts(), HandlersWithKeys(),
 	} {
 		maps.Copy(all, some)
 	}

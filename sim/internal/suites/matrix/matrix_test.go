@@ -49,6 +49,7 @@ func TestMain(m *testing.M) {
 	kit.Register(slices.Sorted(maps.Keys(kit.LongWaiters()))...)
 	kit.Register(slices.Concat(slices.Collect(maps.Keys(kit.Pollers)), sharingState, randomDelays, setups, []string{longLease, brokenForMinutes})...)
 	kit.Register(slices.Sorted(maps.Keys(outlastsLease))...)
+	kit.Register(slices.Sorted(maps.Keys(kit.DecidingSteps()))...)
 	kit.Register(reachedLocks()...)
 	kit.Register(reusesToken, "quorum/sound", "quorum/returns-early", "quorum/releases-under-request", "quorum/plain-delete")
 	registerSpecs()

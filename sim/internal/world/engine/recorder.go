@@ -163,7 +163,7 @@ func (r *Recorder) Outcome() Outcome {
 	out := Outcome{Header: r.header, Report: r.judge.Report(), Events: history.Values(r.events), Unfired: r.unfired}
 	if r.header.Mode == history.Live { // such a run is judged again when its probe has ended
 		for i, e := range r.events {
-			out.Events[i].Site = e.Site
+			out.Events[i] = *e
 		}
 	}
 	return out

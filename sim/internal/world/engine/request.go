@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
 )
 
 // This file records what happens to each request. The recorder's mutex guards all of it.
@@ -292,6 +293,9 @@ func (r *Recorder) Replied(q *Request, answer []byte, holds func(token string) b
 	}
 	if q.args = nil; q.event != nil && !r.closed {
 		q.event.Reply, q.event.Result = reply, resultOf(answer, token)
+		if reply == history.Error && q.ofService { // an error of the lock has an event of its own
+			q.event.ErrorText = errclass.Scrub(string(answer[1:]))
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
@@ -16,7 +17,8 @@ import (
 // names is a recorder's knowledge of keys and channels. Its mutex guards it.
 type names struct {
 	numbers scope.Numbers
-	probed  *scope.Run // nil unless the run is to find the scope
+	masked  map[string]string // by name, because masking is too slow for each request
+	probed  *scope.Run        // nil unless the run is to find the scope
 }
 
 // scope returns which names are the lock's, or nil if all are.
@@ -42,11 +44,28 @@ func (s *Stage[P]) useKeys(keys scope.Keys) {
 
 // note gives the event of a command its keys.
 func (n *names) note(e *history.Event, args []string) {
-	if n.numbers != nil {
-		e.Keys = n.numbers.Of(scope.Names(e.Detail, args))
-	}
+	n.setKeys(e, args)
 	if n.probed != nil {
 		n.probed.Sent[e.Seq] = &scope.Sent{Args: slices.Clone(args)}
+	}
+}
+
+// setKeys numbers the keys of a send, and names the first.
+func (n *names) setKeys(e *history.Event, args []string) {
+	if n.numbers == nil {
+		return
+	}
+	keys := scope.Names(e.Detail, args)
+	if e.Keys = n.numbers.Of(keys); len(keys) == 0 {
+		return
+	}
+	const mostNames = 1024
+	if n.masked == nil || len(n.masked) > mostNames {
+		n.masked = map[string]string{}
+	}
+	if e.KeyName = n.masked[keys[0]]; e.KeyName == "" {
+		e.KeyName = errclass.Scrub(keys[0])
+		n.masked[keys[0]] = e.KeyName
 	}
 }
 

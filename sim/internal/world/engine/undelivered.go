@@ -121,9 +121,7 @@ func (r *Recorder) recordUndelivered(q *Request, words []string) {
 	e.Kind, e.Detail, e.Value = history.Undelivered, history.Dialing, 0
 	if len(words) > 0 {
 		e.Detail = limits.Cut(strings.ToLower(words[0]), limits.Line)
-	}
-	if len(words) > 0 && r.names.numbers != nil {
-		e.Keys = r.names.numbers.Of(scope.Names(e.Detail, words[1:]))
+		r.names.setKeys(e, words[1:])
 	}
 	if q.ofService {
 		e.Value = history.OfService
