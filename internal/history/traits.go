@@ -64,6 +64,8 @@ type Traits struct {
 	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
 	TriesRenewal    bool `json:"tries_renewal,omitempty"`     // in some run, although Renews is false
 
+	KeyEscaped bool `json:"key_escaped,omitempty"` // Key has the escapes of [KeyText]
+
 	OneKey bool `json:"one_key,omitempty"` // it uses Key, whatever key it is given
 
 	KeyPerTick bool `json:"key_per_tick,omitempty"` // it is a claim that takes another key in each period
@@ -145,7 +147,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
 	kept.Residents, kept.Sentinel = nil, false
 	kept.AcquireTime, kept.KeyPerTick, kept.NextHold = 0, false, 0
-	kept.Unwatched, kept.OtherLocks = nil, nil
+	kept.Unwatched, kept.OtherLocks, kept.KeyEscaped = nil, nil, false
 	return &kept
 }
 

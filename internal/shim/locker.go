@@ -43,6 +43,14 @@ func (e networkError) Unwrap() error { return e.foreignError }
 func (networkError) Timeout() bool   { return false }
 func (networkError) Temporary() bool { return false }
 
+// timeoutError is a timeout that no Redis client has raised.
+type timeoutError struct{ networkError }
+
+func (e timeoutError) Unwrap() error { return e.networkError }
+
+// AsRefusal implements [lockers.AmbiguousTimeout].
+func (e timeoutError) AsRefusal() error { return e.foreignError }
+
 // locker is the lock of one thread. The shim gives it a thread or a task of its own.
 type locker struct {
 	process   *process
@@ -112,6 +120,8 @@ func errorOf(out wire.Output) error {
 	switch raised := (foreignError{out.Error, out.Stack, out.Wraps}); {
 	case out.Error == "":
 		return nil
+	case out.Network && out.Timeout:
+		return timeoutError{networkError{raised}}
 	case out.Network:
 		return networkError{raised}
 	default:

@@ -300,6 +300,7 @@ var described = map[string]string{
 	"Traits.answers":            "its holder asks it before each write",
 	"Traits.signals":            "it can interrupt a holder that has lost the lock",
 	"Traits.times":              "it interrupts that holder by the end of the lease, without an answer from Redis",
+	"Traits.key_escaped":        "the key is not text, so key has the escapes of a Go string",
 	"Traits.key":                "the key that shows its holder, if the probe had to find it",
 	"Traits.database":           "number of the database of its keys",
 	"Traits.fixed":              "the life of its key is the same whatever lease it is given",

@@ -118,9 +118,21 @@ func (t *Attempt) ReachedCap(length int64) bool {
 		return false
 	}
 	tolerance := history.CapTolerance(length) + t.Slack
-	held := stopped.At - t.lastTryStart()
+	held := stopped.At - min(t.lastTryStart(), t.tickBeforeHold())
 	beyond := stopped.At - t.Asked.At - length
 	return held >= length-tolerance || max(beyond, -beyond) <= tolerance
+}
+
+// tickBeforeHold returns the time one interval before the first renewal, or never. A cap that counts the ticks of a
+// timer for the whole process counts from then.
+func (t *Attempt) tickBeforeHold() int64 {
+	renewals := t.Log().After(t.Acquired).UpTo(t.Notified()).All(By(t.Thread, history.Renewed)).Events
+	if len(renewals) < Pattern {
+		return Never
+	}
+	interval := min(renewals[1].At-renewals[0].At, renewals[2].At-renewals[1].At) // a fault may have lengthened one
+	failed := t.Requests().After(t.Acquired).First(HasMishap)                     // its tick counts too
+	return min(renewals[0].At, At(failed)) - interval
 }
 
 // lastTryStart returns when the try that got the lock may have begun. The history has only the time of its last

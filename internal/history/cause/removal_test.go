@@ -64,7 +64,7 @@ var misleading = []renaming{
 }
 
 // maxFalseNames bounds the answers that get such a name, so that neither the list nor the reach of an entry grows.
-const maxFalseNames = 22
+const maxFalseNames = 21
 
 // Without its entry, a recorded defect is a mistake that simrun does not know. It must then get no false name.
 func TestAnUnknownMistakeGetsNoFalseName(t *testing.T) {

@@ -33,6 +33,8 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 		if held := min(attempt.At(h.Notified()), h.Due) - h.Entered.At; held < work {
 			return revised(cappedEarly(renews), "the lock ended the hold of %s after %s, but the declared work takes up to %s", h.Thread, rule.Span(held), rule.Span(work))
 		}
+	case renews && name == "loss-not-reported" && history.FitsLease(work+prelude, shortestLife(h)):
+		return revised("outlasted-lease", "nothing notified %s of its loss, but the declared work of %s needs no renewal", h.Thread, rule.Span(work))
 	case renews:
 	case fits && onlyOutlasts(name, h):
 		return revised("outlasted-lease", "%s stayed for longer than its lease, which the declared work of %s fits into", h.Thread, rule.Span(work))
@@ -47,6 +49,17 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 		return revised("no-renewal", "%s", said)
 	}
 	return why
+}
+
+// shortestLife returns the shortest TTL that the holder has given its key.
+func shortestLife(h *attempt.Hold) int64 {
+	life := h.Life
+	for _, e := range append([]*attempt.Event{h.Locked}, h.Renewals.All(attempt.ByProcessOf(h.Thread)).Events...) {
+		if e != nil && e.Kind.IsEffect() && e.Dur > 0 {
+			life = min(life, e.FullLife())
+		}
+	}
+	return life
 }
 
 // usualPrelude returns how long the service's own steps take before the work. It is 0 if a fault may have added to

@@ -101,8 +101,9 @@ func (v Value) Held() State {
 // Makes reports whether the command creates its key if there is none.
 func Makes(command string) bool {
 	switch command {
-	case "set", "setnx", "setex", "psetex", "getset", "append", "incr", "incrby",
-		"hset", "hsetnx", "hmset", "hincrby", "lpush", "rpush", "sadd", "zadd":
+	case "set", "setnx", "setex", "psetex", "getset", "append", "incr", "incrby", "incrbyfloat", "decr", "decrby",
+		"mset", "msetnx", "setbit", "setrange", "pfadd", "geoadd", "xadd",
+		"hset", "hsetnx", "hmset", "hincrby", "hincrbyfloat", "lpush", "rpush", "sadd", "zadd", "zincrby":
 		return true
 	}
 	return false

@@ -155,7 +155,7 @@ func (v Review) lateRelease() string {
 	if v.Probed == nil || !v.Probed.LateRelease {
 		return ""
 	}
-	return "the key stays for seconds after the work, because the code waits before it releases; release first"
+	return "the key stays for seconds after the work, because the code waits before it releases; if that wait is unintended, release first"
 }
 
 // unownedKeys names the leftover keys that nothing ties to the lock, or returns "".
@@ -238,7 +238,7 @@ func (v Review) Seen() string {
 	}
 	key, lease := "its key", "the lease that it is given"
 	if t.Key != "" {
-		key = fmt.Sprintf("its key %.80q", t.Key)
+		key = fmt.Sprintf("its key %.80q", t.RawKey())
 	}
 	if t.Fixed {
 		lease = text.Duration(time.Duration(t.Lease)) + ", whatever lease it is given"

@@ -21,15 +21,18 @@ CLOCK_POLLS = 100  # for each lease, if lost() depends on the time
 
 
 def failure(error: BaseException) -> Message:
-    text, is_network = str(error), False
+    text = str(error)
+    of_network: list[type] = []
     if text and network.last_error_reply.endswith(text):
         text = network.last_error_reply
     cause: BaseException | None = error
     for _ in range(8):  # a chain may have a cycle
-        is_network = is_network or any(kind.__name__ in ("ConnectionError", "TimeoutError") for kind in type(cause).__mro__)
+        of_network += [kind for kind in type(cause).__mro__ if kind.__name__ in ("ConnectionError", "TimeoutError")]
         cause = cause and cause.__cause__
     text = f"{type(error).__name__}: {text}".removesuffix(": ")
-    return {"error": text, "network": is_network, "assertion": exceptions.is_assertion(error), "stack": frames.raised_at(error)}
+    is_timeout = all(kind.__name__ == "TimeoutError" and not kind.__module__.startswith(("redis.", "valkey.")) for kind in of_network)
+    kinds = {"network": bool(of_network), "timeout": is_timeout}
+    return {"error": text, **kinds, "assertion": exceptions.is_assertion(error), "stack": frames.raised_at(error)}
 
 
 def is_refusal(result: object) -> bool:

@@ -127,6 +127,7 @@ type Output struct {
 
 	Error   string `json:",omitempty"`
 	Network bool   `json:",omitempty"` // Error is about a connection
+	Timeout bool   `json:",omitempty"` // with Network: only a general timeout suggests that, which a lock may also raise if it is taken
 	No      bool   `json:",omitempty"` // the method returned false
 	Null    bool   `json:",omitempty"` // it returned no value, which counts as false
 	Skipped bool   `json:",omitempty"` // a Go handler has returned nil without running its work

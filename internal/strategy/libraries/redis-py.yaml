@@ -38,8 +38,8 @@ changes:
   - defects: [ignores-context]
     summary: limit the wait, and each request
     steps:
-      - pass blocking_timeout to acquire(), and skip the work if that returns False
-      - give the lock a client of its own on the same database, with a socket_timeout and a socket_connect_timeout
+      - pass the time that the caller has left as blocking_timeout, and skip the work if acquire() returns False
+      - if the client lacks a socket_timeout or a socket_connect_timeout, give the lock a client of its own on the same database, with both
 flaws:
   - defect: release-not-retried
     in: &release [release, __enter__, __exit__, __aenter__, __aexit__]

@@ -59,6 +59,12 @@ func WrapsWork(l lock.Locker) bool {
 // ErrWorkSkipped is the refusal of a handler that has returned without an error and without running its work.
 var ErrWorkSkipped = fmt.Errorf("%w", lock.ErrNotAcquired)
 
+// AmbiguousTimeout is a network error, unless Redis has refused the acquire that fails with it.
+type AmbiguousTimeout interface {
+	error
+	AsRefusal() error
+}
+
 // ErrWorkFailed is the error of work that fails. An exception has its text.
 var ErrWorkFailed = errors.New("simrun let the work fail")
 

@@ -69,8 +69,8 @@
     faults: [message: {do: error, on: renewing}]
   seed: 1
   violations: late-notice lost-update overlap stale-write
-  defects: loss-not-reported renewal-stops?rare-renewal
-  limits: no-fencing
+  defects: renewal-stops?rare-renewal
+  limits: no-fencing outlasted-lease
 
 - name: a yes for a missing key
   lock: yes-on-error

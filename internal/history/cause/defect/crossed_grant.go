@@ -51,6 +51,8 @@ func crossed(t *attempt.Attempt) *rule.Clue {
 		return nil
 	}
 	since := t.Log().After(release).UpTo(t.Acquired)
-	told := since.First(attempt.Is(history.Published)) != nil || since.First(attempt.IsRequest) == nil
-	return rule.When(told, "%s took a release at %s for its own grant", t.Thread, release.Text).See(release)
+	gotMessage := since.First(attempt.Is(history.Published)) != nil
+	neverWaited := attempt.At(t.Asked) >= max(release.At, t.Acquired.At-t.Slack)
+	return rule.When(gotMessage || since.First(attempt.IsRequest) == nil, "%s took a release at %s for its own grant", t.Thread, release.Text).
+		See(release).Unless(neverWaited && !gotMessage)
 }

@@ -1,6 +1,7 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 )
@@ -19,7 +20,11 @@ var failsOpen = rule.Entry{
 	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("failed-try", func(a *question.Admission) *rule.Clue {
-			return rule.When(a.LastTryFaults().Any(), "%s entered after its request had failed", a.Thread).See(a.LastTryFaults().Fired())
+			clue := rule.When(a.LastTryFaults().Any(), "%s entered after its request had failed", a.Thread).See(a.LastTryFaults().Fired())
+			if failed := a.LastAcquireSend(); failed != nil && failed.Call == history.InAcquire && failed.Site != nil {
+				clue.Blame(failed)
+			}
+			return clue.Unless(a.SkippedRedis())
 		}),
 	},
 }

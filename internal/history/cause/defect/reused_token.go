@@ -29,13 +29,17 @@ var reusedToken = rule.Entry{
 				"the clean-up of an earlier try of %s removed the key of a later try, which had the same token", m.Thread).See(m.Effect)
 		}),
 		rule.On("earlier-acquire", func(m *question.Removal) *rule.Clue {
-			if m.Bare() || m.Overwrites || !removedLaterKey(m) {
+			if m.Bare() && !m.SawOwnToken() || m.Overwrites || !removedLaterKey(m) {
 				return nil
 			}
 			checkedOlderKey := m.OutdatedOwnerRead() != nil && !m.ByScript()
 			sawNoToken := attempt.IgnoresOwner.Match(m.OwnerCheck())
-			return rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
+			clue := rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
 				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || sawNoToken || m.OutsideAttempts())
+			if m.Bare() {
+				return clue.Refines()
+			}
+			return clue
 		}),
 		rule.On("renewed-sibling", func(n *question.Renewal) *rule.Clue {
 			sent, key := n.Effect.Command(), question.KeyAt(n.Run, n.Effect.At-1)

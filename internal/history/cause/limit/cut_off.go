@@ -97,9 +97,13 @@ func cleanUpAllowance(o *question.Orphan, blocked attempt.Faults) int64 {
 	afterReturn := o.Log().During(returned, o.Until)
 	sentNothing := afterReturn.First(attempt.Is(history.Command)) == nil
 	endedWithoutCleanUp := attempt.At(afterReturn.Last(attempt.Is(history.Expired, history.Acquired))) == o.Until
+	last := o.LastReleaseSend()
+	wasRejected := o.AfterRelease() && last != nil && last.Reply == history.Error && last.At <= returned
 	switch {
 	case returned < o.Until && sentNothing:
 		return max(o.Grace, min(blocked.Length(), history.ReplyTimeout))
+	case returned < o.Until && endedWithoutCleanUp && wasRejected: // its connection works, so it has nothing to recover
+		return o.Grace
 	case returned < o.Until && endedWithoutCleanUp:
 		return o.Grace + blocked.With(chaos.Blocks, chaos.Stops).Recovery()
 	}

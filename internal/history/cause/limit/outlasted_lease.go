@@ -6,7 +6,7 @@ import "github.com/lockchaos/simrun/internal/history/cause/rule"
 var outlastedLease = rule.Entry{
 	Name:          "outlasted-lease",
 	Harm:          "two holders if the work takes longer than declared, or a delay adds the rest of the lease to it",
-	Evidence:      "the lock never renews, and the declared work takes at most 90 % of its lease",
+	Evidence:      "the declared work takes at most 90 % of the shortest TTL that the lock sets",
 	Fix:           rule.Fix{Summary: "give the work a timeout, and choose a lease that also outlasts your longest pause"},
 	Measured:      true,
 	AlwaysAllowed: true,

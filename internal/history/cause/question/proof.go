@@ -95,6 +95,12 @@ func (m *Removal) OutdatedOwnerRead() *attempt.Event {
 	return read
 }
 
+// SawOwnToken reports whether the release had read its own token in the key before it deleted that.
+func (m *Removal) SawOwnToken() bool {
+	read := m.ReleaseRequests().UpTo(m.Effect).Last(readsOwner)
+	return m.Releasing != nil && read != nil && read.Result == history.TokenResult
+}
+
 // IsOutdated reports whether a read met the client's own key, before the removed key was made. The read may be nil.
 func (m *Removal) IsOutdated(read *attempt.Event) bool {
 	return m.HadKeyAt(read) && read.At < attempt.At(m.Victim)
@@ -226,3 +232,13 @@ func (s *Stay) AskedAgain() *attempt.Event {
 
 // HasBlockedCall reports whether a call never returned. It may still need what seems to be left behind.
 func (b *Breach) HasBlockedCall() bool { return b.Latest(b.At, attempt.IsBlockedCall) != nil }
+
+// SkippedRedis reports whether the acquire returned at once and without a send, while its client still counted on
+// its connection. A client that knows of an outage may fail a request without sending it.
+func (a *Admission) SkippedRedis() bool {
+	if a.Header.Version < 8 || a.Asked.Sent > 0 || a.Acquired.At-a.Asked.At > a.Slack {
+		return false
+	}
+	last := a.Log().Until(a.Acquired.At + a.Header.Trip()).Last(attempt.Is(history.Command, history.Undelivered))
+	return last != nil && last.Keys != "" && max(last.Answered, last.Ended) > a.Acquired.At
+}

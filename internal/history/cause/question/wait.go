@@ -55,6 +55,10 @@ func (b *Breach) orphanOf(locked *attempt.Event) *Orphan {
 	o := &Orphan{Attempt: locked.Attempt, Locked: locked, From: locked.At, Until: b.At, Bound: check.Bound(b.Header, "orphan")}
 	middle := b.At - b.Size/2
 	releases := o.Log().After(locked).Until(middle).All(attempt.Is(history.Releasing)).Events
+	releases = slices.DeleteFunc(slices.Clone(releases), func(e *attempt.Event) bool { // these never asked for the key
+		t := e.Attempt
+		return t.Asked != nil && t.Asked.Faults != "" && t.Requests().Len() == 0
+	})
 	if len(releases) == 0 {
 		return o
 	}

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 final class Caller {
     private static final int CLOCK_POLLS = 100; // for each lease, if lost() depends on the time
     private static final Pattern NETWORK_ERROR = Pattern.compile(".*(Timeout|Connection).*");
+    private static final Pattern CLIENT_ERROR = Pattern.compile(".*Connection.*|(Redis(Command|Response)?|Query)Timeout.*");
     /** Matches what differs between two runs in the text of an exception: addresses, IDs and the names of threads. */
     private static final Pattern ACCIDENTAL = Pattern.compile("(?<=@|0x|thread-|Thread-|Loop-)[0-9a-f-]+");
 
@@ -169,13 +170,18 @@ final class Caller {
         if (client.isDead) {
             throw new Scheduler.Killed();
         }
-        boolean isNetwork = Frames.causes(raised).anyMatch(e -> e instanceof IOException || NETWORK_ERROR.matcher(e.getClass().getSimpleName()).matches());
+        boolean isNetwork = isIoErrorOr(NETWORK_ERROR, raised);
+        boolean isTimeout = !isIoErrorOr(CLIENT_ERROR, raised);
         String stack = Frames.raisedAt(raised);
         Origin lastCall = Scheduler.me().captured;
         if (stack.isEmpty() && lastCall != null) { // a library has made the exception on a thread of its own
             stack = lastCall.stack();
         }
-        answer(call, "error", describe(raised), "network", isNetwork, "assertion", Exceptions.isAssertion(raised), "stack", stack);
+        answer(call, "error", describe(raised), "network", isNetwork, "timeout", isTimeout, "assertion", Exceptions.isAssertion(raised), "stack", stack);
+    }
+
+    private static boolean isIoErrorOr(Pattern name, Throwable raised) {
+        return Frames.causes(raised).anyMatch(e -> e instanceof IOException || name.matcher(e.getClass().getSimpleName()).matches());
     }
 
     /** Frameworks wrap an exception several times, and only the innermost says what went wrong. */

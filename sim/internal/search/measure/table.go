@@ -120,6 +120,10 @@ func waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, fl
 
 // addSighting names a defect in the row of its trigger, and anything else among the risks, unless a number covers it.
 func (m *measurer) addSighting(g *results.LockGuarantee, s sighting) {
+	if s.Name == "outlasted-lease" && m.traits.HasRenewals() { // the numbers would suggest that longer work is safe
+		s.Measured, s.When = false, "longer work than declared loses its lease, which the lock does not report"
+		s.harm = check.TwoInside
+	}
 	if m.isCovered(*g, s) {
 		return
 	}

@@ -15,7 +15,8 @@ import (
 // Habits names the ordinary code that services have around their locks. None changes what the lock does.
 func Habits() []string { return slices.Sorted(maps.Keys(habits)) }
 
-const keyPrefix = "app:"
+// keyPrefixes are by habit. The default serializer of Spring's RedisTemplate writes the binary one.
+var keyPrefixes = map[string]string{"prefix": "app:", "binary-key": "\xac\xed\x00\x05t\x00\x09"}
 
 var habits = map[string]func(*mutex){
 	// Before the acquire.
@@ -50,7 +51,8 @@ var habits = map[string]func(*mutex){
 	"consumer":      consumesQueue,
 	"subscription":  listensForSettings,
 	"second-client": cachesByOwnClient,
-	"prefix":        func(m *mutex) { m.Key = keyPrefix + m.Key },
+	"prefix":        func(m *mutex) { m.Key = keyPrefixes["prefix"] + m.Key },
+	"binary-key":    func(m *mutex) { m.Key = keyPrefixes["binary-key"] + m.Key },
 
 	// For logs and metrics.
 	"log-time":   logsTime,

@@ -47,9 +47,8 @@ func keyAfter(changes []string, key string) string {
 	for _, change := range changes {
 		if habit, ok := resourceHabits[change]; ok {
 			key = habit.key(key)
-		} else if change == "prefix" {
-			key = keyPrefix + key
 		}
+		key = keyPrefixes[change] + key
 	}
 	return key
 }

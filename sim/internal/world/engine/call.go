@@ -19,6 +19,7 @@ type attempt struct {
 	releasing    *history.Event // nil until its release begins
 	shutdown     *history.Event // its event Closed, if another goroutine closes the lock
 	lastTry      *Request       // the latest of its acquire that has arrived
+	lastReply    *history.Event // the latest request of its acquire whose reply it has read
 	replacedSite *stack.Site    // by the latest [Recorder.Issue]
 	closer       string         // the ID of that goroutine, while it is in Close
 	token        string         // that the key has had after one of its requests

@@ -85,7 +85,7 @@ func (j Job) Fitted() Job {
 		j.Strategy.BySections = true
 	}
 	if traits.Key != "" {
-		j.Strategy = j.Strategy.Watching(traits.Key)
+		j.Strategy = j.Strategy.Watching(traits.RawKey())
 	}
 	return j
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -51,6 +52,8 @@ type Holder struct {
 	Began func(call string) (end func())
 	// Issued is [Recorder.Issue], or nil.
 	Issued func()
+	// WasRefused is [Recorder.WasRefused] for this thread, or nil.
+	WasRefused func() bool
 
 	Lock       lock.Locker  // set by [LockPlan.Make]
 	Shared     bool         // Lock belongs to the first thread
@@ -231,6 +234,9 @@ func (h *Holder) Acquire(t Try) (fence int64, class string) {
 		ask = func(ctx context.Context) (lock.Lease, error) { return lockers.TryAcquire(ctx, h.Lock) }
 	}
 	got, err := ask(ctx)
+	if timeout, is := errors.AsType[lockers.AmbiguousTimeout](err); is && h.WasRefused != nil && h.WasRefused() {
+		err = errors.Join(timeout.AsRefusal(), ctx.Err())
+	}
 	if class = h.end(err); err != nil {
 		return 0, class
 	}

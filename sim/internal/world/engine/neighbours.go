@@ -110,7 +110,7 @@ func (j Job) tookClientsPlace(trial Outcome) bool {
 	if used := trial.Survey.Databases; j.Scenario.Client.Neighbours == scenarios.OtherDatabase {
 		return len(used) > 0 && !slices.Contains(used, TwinDatabase)
 	}
-	return j.Traits != nil && slices.Contains(trial.Survey.Keys, cmp.Or(j.Traits.Key, VirtualKey))
+	return j.Traits != nil && slices.Contains(trial.Survey.Keys, cmp.Or(j.Traits.RawKey(), VirtualKey))
 }
 
 // firstRound counts who has entered before the first release or panic.

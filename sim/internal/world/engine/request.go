@@ -313,6 +313,9 @@ func (r *Recorder) Answer(q *Request) {
 	if q.answered = true; q.event != nil && !r.closed {
 		q.event.Answered = int64(r.clock.Now())
 		q.event.Ended, q.event.Outcome = 0, "" // a client may read again after a timeout
+		if q.attempt != nil && q.step == q.attempt.asked && !q.ofService && !history.Housekeeping(q.event.Detail) {
+			q.attempt.lastReply = q.event
+		}
 	}
 }
 

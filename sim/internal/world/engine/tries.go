@@ -57,3 +57,15 @@ func (w winningTry) resembles(q *Request, command string) bool {
 		return a == b || a == w.request.token || len(a) > longestWord || strings.ContainsAny(a, "0123456789")
 	})
 }
+
+// WasRefused reports whether Redis has answered a thread's present acquire without a grant, and no fault can have
+// held up a later send.
+func (r *Recorder) WasRefused(thread string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	t := r.attempts[thread]
+	if t == nil || t.granted || t.lastReply == nil || t.lastReply.Reply == history.Error {
+		return false
+	}
+	return t.lastReply.Sent == t.asked.Sent || t.asked.Faults == ""
+}

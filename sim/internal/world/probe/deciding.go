@@ -85,7 +85,7 @@ func (f *findings) findPermitKey() {
 	if len(deciding) != 1 || deciding[0] == run.Given || hasSiblings(run, deciding[0]) {
 		return
 	}
-	f.Key, f.strategy = deciding[0], f.strategy.Watching(deciding[0])
+	f.watchKey(deciding[0])
 	f.calm = f.watchRivals()
 }
 

@@ -41,6 +41,12 @@ func (p prober) findKey(calm engine.Outcome) (only string, found []string) {
 	return only, found
 }
 
+// watchKey makes a key the one that shows the holder.
+func (f *findings) watchKey(key string) {
+	f.SetKey(key)
+	f.strategy = f.strategy.Watching(key)
+}
+
 // declaresKeys reports whether the strategy says what shows its holder.
 func (p prober) declaresKeys() bool {
 	s := p.strategy

@@ -23,7 +23,7 @@ var steps = []step{
 	{when: (*findings).mayHavePermitKey, do: (*findings).findPermitKey},
 	{when: func(f *findings) bool { return f.calm.run.Survey.Requests != nil }, do: (*findings).findScope, alsoLive: true},
 	{do: (*findings).readCalmRun, alsoLive: true},
-	{do: func(f *findings) { f.OneKey = f.hasOneKey(f.Key, f.calm.run) }},
+	{do: func(f *findings) { f.OneKey = f.hasOneKey(f.RawKey(), f.calm.run) }},
 	{
 		when: func(f *findings) bool { return !f.Keyed || overlaps(f.calm.run) },
 		do:   func(f *findings) { f.AdmitsAll = f.admitsAll() },
@@ -113,12 +113,14 @@ func (f *findings) locateKey() {
 	if f.KeyPerTick {
 		return
 	}
-	f.Key, f.heldKeys = f.findKey(f.calm.run)
+	key, held := f.findKey(f.calm.run)
+	f.SetKey(key)
+	f.heldKeys = held
 	if f.Unwatched = f.findUnwatched(); f.Unwatched != nil {
-		f.Key = "" // at most the first request takes it
+		f.SetKey("") // at most the first request takes it
 	}
 	if f.Key != "" {
-		f.strategy = f.strategy.Watching(f.Key)
+		f.strategy = f.strategy.Watching(key)
 		f.calm = f.watchRivals()
 	}
 }

@@ -38,7 +38,7 @@ func (f *findings) findKeyPerTick() {
 	// The key of the calm run's period shows which requests are the lock's.
 	ofCalmRun := keysWith(f.calm.run.Survey.Keys, func(key string) bool { return run.Pattern(key) == run.Pattern(second[0]) })
 	if len(ofCalmRun) == 1 {
-		f.Key, f.strategy = ofCalmRun[0], f.strategy.Watching(ofCalmRun[0])
+		f.watchKey(ofCalmRun[0])
 	}
 	f.calm = f.watchRivals()
 }

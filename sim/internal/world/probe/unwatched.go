@@ -31,7 +31,7 @@ func (f *findings) keysOfRequests() []string {
 	calm := f.calm.run.Survey
 	candidates := keysWith(calm.Keys, calm.Requests.IsContested)
 	if f.Key != "" {
-		candidates = []string{f.Key}
+		candidates = []string{f.RawKey()}
 	}
 	if len(candidates) == 0 {
 		return nil
@@ -51,7 +51,7 @@ func (f *findings) keysOfRequests() []string {
 
 func markGiven(keys []string) (marked []string) {
 	for _, key := range keys {
-		marked = append(marked, strings.ReplaceAll(key, engine.VirtualKey, history.GivenKey))
+		marked = append(marked, strings.ReplaceAll(history.KeyText(key), engine.VirtualKey, history.GivenKey))
 	}
 	return marked
 }

@@ -202,17 +202,19 @@ func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 	m := s.mini.Mini
 	for _, c := range slices.Sorted(slices.Values(m.PubSubChannels("*"))) {
 		if !has(&s.loaded.channels, c) && s.classifier().IsLockName(c) {
-			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
+			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+history.KeyText(c)+" is still there"))
 		}
 	}
 	if n := m.PubSubNumPat(); n > 0 && isEmpty(&s.loaded.patterns) {
 		left = append(left, history.NewResidue(history.LeftSubscription, fmt.Sprintf("%d pattern subscriptions are still there", n)))
 	}
 	for _, k := range m.Keys() {
-		if m.TTL(k) != 0 || slices.Contains(keeps, k) || has(&s.loaded.keys, k) || !s.recorder.IsLeakedKey(k) {
+		name := history.KeyText(k)
+		isKept := slices.Contains(keeps, k) || slices.Contains(keeps, name) // an adapter's options are text
+		if m.TTL(k) != 0 || isKept || has(&s.loaded.keys, k) || !s.recorder.IsLeakedKey(k) {
 			continue
 		}
-		e := history.NewResidue(history.LeftKey, "key "+k+" is left without expiry")
+		e := history.NewResidue(history.LeftKey, "key "+name+" is left without expiry")
 		if writer, known := s.writers.Load(k); known {
 			e.Of, _ = writer.(int)
 		}

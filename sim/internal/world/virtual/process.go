@@ -79,6 +79,7 @@ func (w *world) addDriver(p *process, clients []*redis.Client) *driver {
 	d := &driver{p: p, thread: len(p.drivers), stop: w.Over.Done(), world: w}
 	d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Began: d.beforeCall, Returned: d.afterCall}
 	d.Issued = w.Issue
+	d.WasRefused = func() bool { return w.WasRefused(d.actor.Name) }
 	p.drivers = append(p.drivers, d)
 	return d
 }

@@ -235,7 +235,9 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	if watched && ofLock && !c.greets {
 		c.srv.watch.Hear(c.sender(), name, args)
 	}
-	c.record(name, args)
+	if c.record(name, args); watched {
+		c.srv.noteWriter(name, args)
+	}
 	if ofLock && !history.Housekeeping(name) {
 		c.noteNode(name)
 	}
@@ -250,8 +252,8 @@ func (c *conn) handle(to *miniserver.Client, name string, args []string) {
 	}
 }
 
-// tries tells a key's observer of a command that may create the key, or end it by its TTL. For another key, it notes
-// the writer, and watches the key if it is a queue.
+// tries tells a key's observer of a command that may create the key, or end it by its TTL. For another key, it
+// watches the key if it is a queue.
 func (s *redisServer) tries(name string, args []string) {
 	if keyobserver.Zeroes(name, args) && slices.Contains(s.keys, args[0]) {
 		s.watch[slices.Index(s.keys, args[0])].Zero()
@@ -267,9 +269,7 @@ func (s *redisServer) tries(name string, args []string) {
 		if name == "rpush" || name == "lpush" || name == "zadd" {
 			s.queues.watch(args[0])
 		}
-		if s.loaded.keepKey(args[0]); s.links() {
-			s.writers.LoadOrStore(args[0], s.recorder.LatestCommand())
-		}
+		s.loaded.keepKey(args[0])
 	}
 }
 

@@ -1,8 +1,10 @@
 package virtual
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
@@ -15,6 +17,17 @@ func (s *redisServer) inScript(name string, args []string) {
 		s.recorder.InScript(s.serving.Load(), name, args)
 	}
 	s.tries(name, args)
+	s.noteWriter(name, args)
+}
+
+// noteWriter remembers the first command that writes a further key of the lock. That command must be recorded already.
+func (s *redisServer) noteWriter(name string, args []string) {
+	if !s.links() || !keyobserver.Makes(name) || len(args) == 0 {
+		return
+	}
+	if key := args[0]; !slices.Contains(s.keys, key) && s.classifier().IsLockName(key) {
+		s.writers.LoadOrStore(key, s.recorder.LatestCommand())
+	}
 }
 
 // classifier is nil, and so gives all names to the lock, if the server links no requests.

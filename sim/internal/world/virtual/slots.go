@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/topology"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/attempt"
 )
 
@@ -21,7 +22,7 @@ func (s *redisServer) noteSlots(keys []string) {
 		return
 	}
 	if i := slices.IndexFunc(keys, func(key string) bool { return topology.Hashed(key) != topology.Hashed(keys[0]) }); i > 0 {
-		s.crossSlot.Store(&[]string{withoutToken(keys[0]), withoutToken(keys[i])})
+		s.crossSlot.Store(&[]string{history.KeyText(withoutToken(keys[0])), history.KeyText(withoutToken(keys[i]))})
 	}
 }
 

@@ -1,0 +1,45 @@
+package languages
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// Each of these locks looks as if it had a defect that it does not have.
+func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
+	t.Parallel()
+	cases := []struct{ file, scenario, defects, line string }{
+		{"binary_key.py", "failover", "unchecked-release", ":10: unchecked-release"},
+		{"cached_grant.cjs", "sweep-keys", "enters-without-grant", ""},
+		{"cached_grant.cjs", "sweep-brisk-set4-failover", "enters-without-grant", ""},
+		{"counts_between.py", "late-release", "key-leak reused-token", ":21: key-leak"},
+		{"ping_first.py", "refused-release", "fails-open", ":12: fails-open"},
+		{"resumes_own_key.cjs", "refused-release", "", ""},
+		{"ticking_cap.py", "clients: 1\nsections: 2\nthink: 2s\nwork: 20s", "", ""},
+		{"timeout_error.py", "clients: 2\nsections: 1\nwork: 8s", "", ""},
+	}
+	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+		t.Run(c.file, func(t *testing.T) {
+			t.Parallel()
+			need(t, c.file)
+			source, err := os.ReadFile(filepath.Join(testdata, "lookalikes", c.file))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.Contains(c.scenario, "\n") {
+				c.scenario = writeFile(t, "case.yaml", "name: case\nsummary: A case.\n"+c.scenario)
+			}
+			o := simrun(t, writeFile(t, c.file, string(source)), []string{c.scenario}, "-seed", "1")
+			isRight := slices.Equal(o.failing(), strings.Fields(c.defects)) && (o.Verdict == results.Pass) == (c.defects == "")
+			if !isRight || !strings.Contains(strings.Join(strings.Fields(o.printed), " "), c.line) {
+				t.Errorf("the defects are %v, want %q and %q:\n%s", o.failing(), c.defects, c.line, o.printed)
+			}
+		})
+	}
+}
