@@ -87,7 +87,8 @@ func (all Failures) addDefects(scenario, file string, cell results.Strategy) {
 			if hasName := why.Kind == string(cause.Defect) || why.Suspected != ""; !hasName || file != "" {
 				f.Scenario = sweep.Family(scenario)
 			}
-			all.Add(f, urgency(x)*len(check.Harms)+slices.Index(check.Harms, x.Harm()))
+			byHarm := urgency(x)*len(check.Harms) + slices.Index(check.Harms, x.Harm())
+			all.Add(f, 2*byHarm+first(neverRecovers(x))) // the order of compareProofs
 		}
 	}
 }

@@ -155,7 +155,8 @@ func unshownFaults(r *attempt.Run, v *check.Violation) (seqs []int) {
 	return seqs
 }
 
-// remainingHarms says whether a run still has two holders or wrong data when the defects behind v are fixed.
+// remainingHarms says whether a run may still have two holders or wrong data when the defects behind v are fixed.
+// That includes a harm without a violation, because the scenario may not judge it.
 func remainingHarms(v *check.Violation, all []check.Violation) (harms []check.Harm) {
 	isFixed := func(other check.Attribution) bool {
 		return slices.ContainsFunc(v.Causes, func(why check.Attribution) bool {
@@ -164,15 +165,19 @@ func remainingHarms(v *check.Violation, all []check.Violation) (harms []check.Ha
 	}
 	isDefect := func(why check.Attribution) bool { return KindOf(why.Name) != Limit }
 	forcesTwoHolders := func(why check.Attribution) bool { return ForcesTwoHolders(why.Name) }
-	for _, other := range all {
-		harm := check.HarmOf(other.Property)
-		if harm != check.TwoInside && harm != check.WrongData || slices.Contains(harms, harm) {
-			continue
+	for _, harm := range []check.Harm{check.WrongData, check.TwoInside} {
+		goes, stays := false, false
+		for _, other := range all {
+			if check.HarmOf(other.Property) != harm {
+				continue
+			}
+			// If each of two defects does this harm by itself, each proof may show its own case.
+			isParallel := harm == check.HarmOf(v.Property) && slices.ContainsFunc(other.Causes, isDefect)
+			isOwn := isParallel || slices.ContainsFunc(other.Causes, isFixed)
+			isForced := harm == check.TwoInside && slices.ContainsFunc(other.Causes, forcesTwoHolders)
+			goes, stays = goes || isOwn, stays || !isOwn || isForced
 		}
-		// If each of two defects does this harm by itself, each proof may show its own case.
-		isParallel := harm == check.HarmOf(v.Property) && slices.ContainsFunc(other.Causes, isDefect)
-		isForced := harm == check.TwoInside && slices.ContainsFunc(other.Causes, forcesTwoHolders)
-		if isForced || !isParallel && !slices.ContainsFunc(other.Causes, isFixed) {
+		if stays || !goes {
 			harms = append(harms, harm)
 		}
 	}

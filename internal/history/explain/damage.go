@@ -38,12 +38,19 @@ func (d Damage) Line() string {
 // DamageOf follows the history beyond a violation and reports the worst thing that
 // happened to the sections involved. It claims only what the events show.
 func DamageOf(h history.Header, events []history.Event, v check.Violation) Damage {
-	return DamageApartFrom(h, events, v, nil)
+	return damageOf(h, events, v, nil)
 }
 
-// DamageApartFrom is [DamageOf] for the proof of a defect. It leaves out the harms that remain in this run when
+// DamageApartFrom is [DamageOf] for the proof of a defect. It leaves out the harms that may remain in this run when
 // the defect is fixed.
 func DamageApartFrom(h history.Header, events []history.Event, v check.Violation, remaining []check.Harm) Damage {
+	if d := DamageOf(h, events, v); !slices.Contains(remaining, d.Harm) {
+		return d
+	}
+	return damageOf(h, events, v, remaining)
+}
+
+func damageOf(h history.Header, events []history.Event, v check.Violation, remaining []check.Harm) Damage {
 	d := Damage{Harm: check.OtherFlaw, At: v.At, Clients: slices.Clone(v.Clients)}
 	if len(events) == 0 {
 		d.Title, d.Text = "Damage not known", "not known: the history is empty"

@@ -120,22 +120,37 @@ var (
 
 func (p proof) checkDamage(t *testing.T, sound string) {
 	t.Helper()
-	var shown []string
-	switch {
-	case showsWrongData.MatchString(p.steps()):
-		shown = []string{results.LostUpdate, "stale-write"}
-	case showsTwoHolders.MatchString(p.steps()):
-		shown = []string{results.Overlap}
-	default:
+	wrongData, twoHolders := showsWrongData.MatchString(p.steps()), showsTwoHolders.MatchString(p.steps())
+	if !wrongData && !twoHolders {
 		return
 	}
-	twin := p.replay(t, sound, p.in, "")
-	for _, x := range twin.Explained {
-		if slices.Contains(shown, x.Property) {
-			t.Errorf("%s %v in %s: the sound lock has %s too, by %v:\n%s", p.Name, verdict.CauseNames(p.Proof), p.in.Scenario.Name, x.Property, verdict.CauseNames(x), p.steps())
+	// The events decide, because a scenario may not judge these properties.
+	inside, sales := map[string]bool{}, int64(0)
+	for _, e := range p.events(t, sound) {
+		losesSale := e.Kind == history.Wrote && e.Version < sales
+		joinsHolder := e.Kind == history.Entered && len(inside) > 0
+		if wrongData && losesSale || twoHolders && joinsHolder {
+			t.Errorf("%s %v in %s: the sound lock has this damage too:\n%s", p.Name, verdict.CauseNames(p.Proof), p.in.Scenario.Name, p.steps())
 			return
 		}
+		switch e.Kind {
+		case history.Wrote:
+			sales++
+		case history.Entered:
+			inside[e.Client] = true
+		case history.Left, history.Crashed:
+			delete(inside, e.Client)
+		}
 	}
+}
+
+// events returns the history of the proof's run with a lock.
+func (p proof) events(t *testing.T, lock string) []history.Event {
+	t.Helper()
+	dir := t.TempDir()
+	run, err := evidence.Read(dir, p.replay(t, lock, p.in, dir))
+	must(t, err)
+	return run.Events
 }
 
 func (p proof) checkFault(t *testing.T) {
@@ -143,10 +158,7 @@ func (p proof) checkFault(t *testing.T) {
 	if len(p.in.Scenario.Faults) == 0 {
 		return
 	}
-	dir := t.TempDir()
-	run, err := evidence.Read(dir, p.replay(t, p.Strategy, p.in, dir))
-	must(t, err)
-	faults := slices.DeleteFunc(run.Events, func(e history.Event) bool { return e.Kind != history.Fired || isException(e) })
+	faults := slices.DeleteFunc(p.events(t, p.Strategy), func(e history.Event) bool { return e.Kind != history.Fired || isException(e) })
 	if len(faults) == 0 || slices.ContainsFunc(faults, p.shows) {
 		return
 	}
