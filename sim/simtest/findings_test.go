@@ -281,7 +281,7 @@ var findings = map[string]shape{
 	},
 	"leak-beside-ignored-context": {
 		build:     func(p *plain) *simtest.Methods { return leaks(deaf(p)) },
-		scenarios: "crash failed-acquire", once: []string{"plain_test.go:31: ignores-context: ", "goroutine-leak: ", "end each goroutine"}, never: "first)",
+		scenarios: "crash failed-acquire", once: []string{"plain_test.go:31: ignores-context: ", "goroutine-leak: ", "2 findings"}, never: "first)",
 	},
 	"retries-under-ended-context": {
 		build: func(p *plain) *simtest.Methods {

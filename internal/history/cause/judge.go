@@ -260,7 +260,7 @@ func (j *Judge) addProof(a attributed, all []check.Violation) {
 	v, run, culprits := a.v, a.run, a.culprits
 	if signature := v.Signature(); !j.told[signature] {
 		j.told[signature] = true
-		v.Outline, v.NoDamage = j.outline(run, v, remainingHarms(v, all))
+		v.Outline, v.NoDamage = j.outline(run, v, remainingHarms(run, v, all))
 		v.Faults, v.Endless = faultsOf(run, v), v.Property == "stuck" && v.Size > run.LongestLockOut()
 		for i, e := range culprits {
 			place := run.PlaceOf(e)

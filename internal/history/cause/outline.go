@@ -157,7 +157,7 @@ func unshownFaults(r *attempt.Run, v *check.Violation) (seqs []int) {
 
 // remainingHarms says whether a run may still have two holders or wrong data when the defects behind v are fixed.
 // That includes a harm without a violation, because the scenario may not judge it.
-func remainingHarms(v *check.Violation, all []check.Violation) (harms []check.Harm) {
+func remainingHarms(r *attempt.Run, v *check.Violation, all []check.Violation) (harms []check.Harm) {
 	isFixed := func(other check.Attribution) bool {
 		return slices.ContainsFunc(v.Causes, func(why check.Attribution) bool {
 			return KindOf(why.Name) != Limit && (why.Name == other.Name || why.Name == other.Follows)
@@ -165,8 +165,10 @@ func remainingHarms(v *check.Violation, all []check.Violation) (harms []check.Ha
 	}
 	isDefect := func(why check.Attribution) bool { return KindOf(why.Name) != Limit }
 	forcesTwoHolders := func(why check.Attribution) bool { return ForcesTwoHolders(why.Name) }
+	// A defect that lets clients in anyway hides what the loss of a key does to any lock.
+	hidesLostKey := r.AllFaults.With(chaos.LosesKey).Any() && !slices.ContainsFunc(v.Causes, forcesTwoHolders)
 	for _, harm := range []check.Harm{check.WrongData, check.TwoInside} {
-		goes, stays := false, false
+		goes, stays := false, hidesLostKey
 		for _, other := range all {
 			if check.HarmOf(other.Property) != harm {
 				continue
