@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"flag"
 	"os"
 	"testing"
 	"time"
@@ -77,3 +78,6 @@ func TestLockOut(t *testing.T) {
 		return &simtest.Methods{Lock: p.lock, Unlock: unlock}, nil
 	}})
 }
+
+// The locks have defects, but their whole test is measured. An older simrun has no such flag, and always runs that.
+func init() { _ = flag.Set("simrun.all", "true") }
