@@ -15,11 +15,11 @@ import (
 func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
 	t.Parallel()
 	cases := []struct{ file, scenario, defects, line string }{
-		{"binary_key.py", "failover", "unchecked-release", ":10: unchecked-release"},
+		{"binary_key.py", "failover", "unchecked-release", ":11: unchecked-release"},
 		{"cached_grant.cjs", "sweep-keys", "enters-without-grant", ""},
 		{"cached_grant.cjs", "sweep-brisk-set4-failover", "enters-without-grant", ""},
-		{"counts_between.py", "late-release", "key-leak reused-token", ":21: key-leak"},
-		{"ping_first.py", "refused-release", "fails-open", ":12: fails-open"},
+		{"counts_between.py", "late-release", "key-leak reused-token", ":22: key-leak"},
+		{"ping_first.py", "refused-release", "fails-open", ":13: fails-open"},
 		{"resumes_own_key.cjs", "refused-release", "", ""},
 		{"ticking_cap.py", "clients: 1\nsections: 2\nthink: 2s\nwork: 20s", "", ""},
 		{"timeout_error.py", "clients: 2\nsections: 1\nwork: 8s", "", ""},

@@ -1,4 +1,5 @@
 """The key begins with bytes that are not UTF-8, as with the default serializer of Spring's RedisTemplate. The release is a plain DEL."""
+
 import redis
 
 options = {"lease": "30s", "max_work": "2s", "accept": ["minor"]}

@@ -1,4 +1,5 @@
 """Keeps one token. Its release has a further command between the comparison and the DEL."""
+
 import uuid
 
 import redis

@@ -1,4 +1,5 @@
 """One timer renews each hold of the process, and stops it at its sixth tick: after 15 to 18 s."""
+
 import threading
 import time
 import uuid
