@@ -34,7 +34,7 @@ func generalHelp(program string) string {
 		twoColumns([][2]string{
 			{program + " expiry", "compare the built-in locks in one scenario"},
 			{program + " new redis-py", "write lock.yaml, a lock spec to edit"},
-			{program + " lock.yaml", "test that lock in all scenarios"},
+			{program + " test lock.yaml", "test that lock"},
 		}, 0) + "\n"
 	group := ""
 	for _, v := range verbs() {

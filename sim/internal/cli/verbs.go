@@ -71,7 +71,7 @@ func testVerbs() []verb {
 			"sweep":    "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: except for Go code, only once at each kind of message)",
 		},
 	}, {
-		name: verbNew, group: groupTest, run: writeStarter, summary: "write a first test, adapter, lock spec, worker, scenario or workflow",
+		name: verbNew, group: groupTest, run: writeStarter, summary: "write a test, adapter, lock spec, worker, scenario or workflow",
 		synonyms: []string{"init", "create", "generate"},
 		about: "NAME is go for a Go test; lock.py, lock.mjs, lock.cjs, lock.ts or Lock.java for an adapter; a preset for a lock spec; python, node or java for a worker; " +
 			"scenario for a scenario; or workflow for GitHub Actions. To see the presets, run simrun list. No file is overwritten.",
