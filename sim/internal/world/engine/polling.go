@@ -7,7 +7,6 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
@@ -120,15 +119,17 @@ func (j Job) retryGrowth() float64 {
 	return min(j.stretch, mostRetryGrowth)
 }
 
-// isDeepInFault reports whether a guarantee's case fails all requests of the client, until after even a grown pause.
-// Such a fault lasts for leases, and each failed try may leave a clean-up with retries of its own. The tries of rivals
-// and those around the fault's end decide a limit, so they keep their usual pauses.
+// isDeepInFault reports whether a guarantee's fault blocks the client's requests until after even a grown pause.
+// Such a fault lasts for leases, and each failed try may leave a clean-up with retries of its own. The tries
+// around the fault's end decide a limit, so they keep their usual pauses.
 func (a *Actor) isDeepInFault() bool {
-	if a.scenario.Origin != scenarios.FromGuarantee {
-		return false
-	}
-	c, _ := guarantee.Parse(a.scenario.Name)
-	isCutOff := a.Name == "A" && c.Timed && c.Kind == guarantee.Reset && c.Server == 0
-	now := a.clock.Now()
-	return isCutOff && c.At < now && now+(mostRetryGrowth+pausesAwake)*RetryPause < c.At+c.Length
+	from := a.clock.Now()
+	to := from + (mostRetryGrowth+pausesAwake)*RetryPause
+	return a.scenario.Origin == scenarios.FromGuarantee && slices.ContainsFunc(a.scenario.Faults, func(f chaos.Plan) bool {
+		hitsAllServers := f.Server.Word == "" && len(f.Server.Numbers) == 0
+		hitsClient := f.Client == a.Name || !f.Spec.Target
+		blocksClient := hitsClient && hitsAllServers && slices.Contains(f.Effects(), chaos.Blocks)
+		hasFixedTimes := f.At != nil && f.Until == ""
+		return blocksClient && hasFixedTimes && f.At.Max < from && to < f.At.Min+f.For.Min
+	})
 }
