@@ -43,20 +43,21 @@ func (t *Test) otherScenarios(ctx context.Context) error {
 	if err := t.runPlan(ctx, Step{Phase: Scenarios}, others); err != nil {
 		return err
 	}
-	t.sortByPlan()
-	if !t.Plan.Control || !t.canContinue() {
-		return nil
-	}
-	return runner.RepeatFaultFree(ctx, t.Plan, t.optionsFor(View{}), t.results.Scenarios[:len(t.Plan.Scenarios)])
+	return t.joinParts(ctx, t.Plan, &t.results)
 }
 
-// sortByPlan puts the results into the plan's order, with the declared work at the end.
-func (t *Test) sortByPlan() {
+// joinParts completes the results of a plan that has run in parts, as if it had run at once. Scenarios outside
+// the plan, such as the declared work, come last.
+func (t *Test) joinParts(ctx context.Context, plan runner.Plan, r *results.Results) error {
 	place := map[string]int{}
-	for i, in := range t.Plan.Scenarios {
-		place[in.Scenario.Name] = i - len(t.Plan.Scenarios)
+	for i, in := range plan.Scenarios {
+		place[in.Scenario.Name] = i - len(plan.Scenarios)
 	}
-	slices.SortStableFunc(t.results.Scenarios, func(a, b results.Scenario) int { return place[a.Name] - place[b.Name] })
+	slices.SortStableFunc(r.Scenarios, func(a, b results.Scenario) int { return place[a.Name] - place[b.Name] })
+	if !plan.Control || r.Interrupted || !t.canContinue() {
+		return nil
+	}
+	return runner.RepeatFaultFree(ctx, plan, t.optionsFor(View{}), r.Scenarios[:len(plan.Scenarios)])
 }
 
 // stopIfFailed ends a test in stages that has failed. notRun names the scenarios that this leaves out.

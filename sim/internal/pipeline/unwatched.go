@@ -49,7 +49,8 @@ func (t *Test) runUntilWithheld(ctx context.Context, plan runner.Plan, o runner.
 			return all, err
 		}
 	}
-	return all, nil
+	err := t.joinParts(ctx, plan, &all)
+	return all, err
 }
 
 // stopIfWithheld ends the test of a single lock at the first scenario whose findings are withheld.

@@ -48,6 +48,22 @@ func TestATestStopsIfItCanWatchNoneOfSeveralKeys(t *testing.T) {
 	}
 }
 
+func TestAPassWithUnwatchedKeysKeepsThePlansOrder(t *testing.T) {
+	plan := gotest.PlanFor(kit.Lock("keys/transfer"), builtin(t, "failed-work"), builtin(t, "flash-sale"))
+	plan.First, plan.Count = 1, 1
+	for range 2 {
+		slices.Reverse(plan.Scenarios)
+		test := pipeline.Test{Plan: plan, Options: runner.Options{Pool: newPool(t)}}
+		r, err := test.Run(t.Context())
+		if err != nil || r.Verdict != results.Pass {
+			t.Fatalf("got %s (%v), want a pass", r.Verdict, err)
+		}
+		if got, want := r.Scenarios[0].Name, plan.Scenarios[0].Scenario.Name; got != want {
+			t.Errorf("the results begin with %s, want %s", got, want)
+		}
+	}
+}
+
 func TestTheGuaranteeNamesASecondLock(t *testing.T) {
 	children := newPool(t)
 	for lock, want := range map[string][]string{"keys/second-lock": {"wallet"}, "keys/marks-each-order": nil, "keys/transfer-watched": nil} {
