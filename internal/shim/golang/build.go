@@ -45,7 +45,7 @@ func Build(ctx context.Context, dir string) (*Built, error) {
 		output, err = b.compile(ctx, file)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the test does not compile for wasip1 (%w)%s%s", err, firstLines(output), b.remedy(ctx, output, scratch))
+		return nil, fmt.Errorf("the test does not compile for wasip1 (%w)%s%s", err, firstLines(output), b.remedy(ctx, output))
 	}
 	var built Built
 	if built.Binary, err = os.ReadFile(file); err != nil {

@@ -25,7 +25,7 @@ const (
 func fileWith(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text)} }
 
 // shopWithDriver returns a module that uses the older of a driver's two versions. Their proxy is a folder.
-func shopWithDriver(t *testing.T, older, newer string) builder {
+func shopWithDriver(t *testing.T, older string) builder {
 	t.Helper()
 	const versions = "proxy/example.com/driver/@v/"
 	dir, files := t.TempDir(), fstest.MapFS{
@@ -34,7 +34,7 @@ func shopWithDriver(t *testing.T, older, newer string) builder {
 		"shop/lock_test.go":   fileWith("package shop\nimport _ \"shop/store\""),
 		"shop/store/store.go": fileWith("package store\nimport _ \"example.com/driver\""),
 	}
-	for version, code := range map[string]string{"v1.0.0": older, "v1.1.0": newer} {
+	for version, code := range map[string]string{"v1.0.0": older, "v1.1.0": portable} {
 		var packed bytes.Buffer
 		archive := zip.NewWriter(&packed)
 		file, _ := archive.Create("example.com/driver@" + version + "/driver.go")
@@ -64,24 +64,24 @@ func shell(t *testing.T, dir, command string) {
 	}
 }
 
-func TestAFailedBuildNamesItsImportsAndAnUpgradeThatWorks(t *testing.T) {
+func TestAFailedBuildNamesItsImportsAndAnUpgradeButDownloadsNothing(t *testing.T) {
 	testneeds.InCI(t) // it needs the standard library for wasip1
-	const chain, get = "shop imports shop/store, which imports example.com/driver\n", "go get example.com/driver@v1.1.0"
-	for name, c := range map[string]struct{ older, newer, prepare, want string }{
-		"fixed":                   {mapsFile, portable, "true", get},
-		"vendored without a file": {unixOnly, portable, "go mod vendor", get},
-		"never fixed":             {mapsFile, mapsFile, "true", "does not help"},
-		"offline":                 {mapsFile, portable, "rm ../proxy/*/*/@v/v1.1.0.zip", "could not try"},
+	const chain, get = "shop imports shop/store, which imports example.com/driver\n", "go get example.com/driver@upgrade"
+	for name, c := range map[string]struct{ older, prepare, want string }{
+		"plain":                   {mapsFile, "true", get},
+		"vendored without a file": {unixOnly, "go mod vendor", get},
+		"workspace":               {mapsFile, "go work init .", get},
+		"replaced":                {mapsFile, "go mod edit -replace example.com/driver=example.com/driver@v1.0.0", "replace directive"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b, scratch := shopWithDriver(t, c.older, c.newer), t.TempDir()
-			shell(t, b.dir, "go mod tidy && cat go.mod go.sum >before && "+c.prepare)
+			b, scratch := shopWithDriver(t, c.older), t.TempDir()
+			shell(t, b.dir, "go mod tidy && "+c.prepare+" && cat go.mod go.sum >before")
 			output, _ := b.compile(t.Context(), filepath.Join(scratch, "test.wasm"))
-			advice := b.remedy(t.Context(), output, scratch)
+			advice := b.remedy(t.Context(), output)
 			if !strings.Contains(advice, chain) || !strings.Contains(advice, c.want) {
 				t.Fatalf("want the imports and %q:\n%s%s", c.want, output, advice)
 			}
-			shell(t, b.dir, "cat go.mod go.sum | cmp - before")
+			shell(t, b.dir, "cat go.mod go.sum | cmp - before && ! find ../cache | grep -F v1.1.0")
 			if c.want == get {
 				shell(t, b.dir, advice[strings.Index(advice, get):])
 				if output, err := b.compile(t.Context(), filepath.Join(scratch, "test.wasm")); err != nil {
