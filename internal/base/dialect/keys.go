@@ -16,11 +16,14 @@ func (c *Command) Keys(args []string) (keys []string) {
 		return counted(args[1:])
 	case "lmpop", "zmpop", "sintercard", "zdiff", "zinter", "zintercard", "zunion":
 		return counted(args)
-	case "del", "unlink", "exists", "touch", "mget", "watch":
+	case "zdiffstore", "zinterstore", "zunionstore":
+		return slices.Concat(args[:1], counted(args[1:]))
+	case "del", "unlink", "exists", "touch", "mget", "watch", "pfcount", "pfmerge",
+		"sdiff", "sdiffstore", "sinter", "sinterstore", "sunion", "sunionstore":
 		return args
 	case "blpop", "brpop", "bzpopmin", "bzpopmax":
 		return args[:len(args)-1]
-	case "brpoplpush", "blmove", "rename", "renamenx", "copy", "rpoplpush", "lmove", "smove":
+	case "brpoplpush", "blmove", "rename", "renamenx", "copy", "rpoplpush", "lmove", "smove", "zrangestore", "geosearchstore", "lcs":
 		return args[:2]
 	case "mset", "msetnx":
 		for pair := range slices.Chunk(args, 2) {
@@ -30,7 +33,9 @@ func (c *Command) Keys(args []string) (keys []string) {
 	case "xread", "xreadgroup":
 		streams := args[1+slices.IndexFunc(args, func(arg string) bool { return strings.EqualFold(arg, "streams") }):]
 		return streams[:len(streams)/2] // their positions follow
-	case "bitop", "msetex":
+	case "bitop":
+		return args[1:]
+	case "msetex":
 		return args[1:2]
 	case "migrate":
 		return args[2:3]

@@ -64,6 +64,7 @@ type Client struct {
 	watches  []*watch
 	channels map[string]bool // "subscribe NAME" or "psubscribe PATTERN"; nil before the first
 	wrote    time.Time       // when the last command ended that sent something to the replica
+	replicas int64           // how many the one replica stands for in the latest WAIT
 	inScript bool
 	demoted  *refusal // nil unless the connection has stayed with a former primary
 	inbox    []reply  // published messages that are not sent yet

@@ -18,7 +18,8 @@ func (s *Server) cluster(c *Client, q call) reply {
 	if !c.Discovers {
 		return s.pass(c, q)
 	}
-	if c.Address.Kind == topology.Monitored && strings.HasPrefix(q.Name, "cluster|") {
+	worksAnywhere := q.Word == "PUBSUB" || s.dialect == dialect.Valkey && strings.HasPrefix(q.Name, "read")
+	if c.Address.Kind == topology.Monitored && !worksAnywhere {
 		return failure("ERR This instance has cluster support disabled")
 	}
 	primary, replica := s.node(topology.Cluster, 0), s.node(topology.Cluster, 1)
@@ -34,6 +35,8 @@ func (s *Server) cluster(c *Client, q call) reply {
 		return list(c.mapOf(bulk("slots"), list(first, last), bulk("nodes"), list(c.shardNode(primary, "master"), c.shardNode(replica, "replica"))))
 	case "cluster|nodes":
 		return c.verbatim(s.clusterNodes(primary, replica, self))
+	case "asking": // no slot migrates
+		return okay
 	case "cluster|myid":
 		return bulk(nodeID(self))
 	case "cluster|keyslot":

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 )
@@ -46,15 +47,19 @@ func (s *Server) info(c *Client, q call) reply {
 	clients := fmt.Sprintf("# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n", len(s.clients), len(s.waiters))
 	stats := fmt.Sprintf("# Stats\r\ntotal_connections_received:%d\r\ntotal_commands_processed:%d\r\n", s.lastID, s.store.server.TotalCommands())
 	mode, clustered := cmp.Or(c.mode(), "standalone"), 0
-	if c.inCluster() {
+	isSeed := c.Discovers && c.mode() == "" // a client may check this before it asks for the slots
+	if c.inCluster() || isSeed {
 		clustered = 1
 	}
 	server := fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:%s\r\nuptime_in_seconds:%d\r\n",
 		s.dialect.Release, mode, int(s.now.Sub(s.started).Seconds()))
 	sections := map[string]string{"": clients + stats, "clients": clients, "stats": stats, "replication": s.replication(c), "server": server}
+	sections["cluster"] = fmt.Sprintf("# Cluster\r\ncluster_enabled:%d\r\n", clustered)
+	if isSeed {
+		sections[""] += sections["cluster"]
+	}
 	if c.Address.IsNode() { // its client may check the role, or count the replicas
 		sections["persistence"] = "# Persistence\r\nloading:0\r\naof_enabled:0\r\n"
-		sections["cluster"] = fmt.Sprintf("# Cluster\r\ncluster_enabled:%d\r\n", clustered)
 		all := strings.Join([]string{server, clients, sections["persistence"], stats, sections["replication"], sections["cluster"]}, "\r\n")
 		sections[""], sections["default"], sections["all"], sections["everything"] = all, all, all, all
 	}
@@ -62,6 +67,19 @@ func (s *Server) info(c *Client, q call) reply {
 		return c.verbatim(section)
 	}
 	return s.pass(c, q)
+}
+
+// getKeys answers COMMAND GETKEYS, by which a Cluster client routes a command whose keys have no fixed place.
+func (s *Server) getKeys(_ *Client, q call) reply {
+	args := q.args[2:]
+	command := s.dialect.Lookup(q.args[1], args)
+	if command == nil || !command.Takes(len(args)) {
+		return failure("ERR Invalid command specified")
+	}
+	if !command.Has(dialect.Keyed) {
+		return failure("ERR The command has no key arguments")
+	}
+	return array(command.Keys(args), bulk)
 }
 
 // move keeps the TTL of a rotated list. Miniredis loses it if the list has only one element.

@@ -197,7 +197,9 @@ func init() {
 		"zinterstore zunionstore sinterstore sunionstore sdiffstore": (*Server).storeResult,
 
 		"cluster|slots cluster|shards cluster|nodes cluster|myid cluster|keyslot cluster|info": (*Server).cluster,
-		"readonly readwrite pubsub|shardnumsub":                                                (*Server).cluster,
+		"asking readonly readwrite pubsub|shardnumsub":                                         (*Server).cluster,
+
+		"command|getkeys": (*Server).getKeys,
 
 		"role":    (*Server).role,
 		"waitaof": (*Server).waitAOF,

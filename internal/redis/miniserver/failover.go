@@ -1,6 +1,7 @@
 package miniserver
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -18,17 +19,21 @@ func (s *Server) wait(c *Client, q call) reply {
 		return answer
 	}
 	r := s.replica.Load()
-	switch wanted, _ := parseInt(q.args[0]); {
-	case wanted == 1 && s.successor != nil: // its replica has become the primary
-	case wanted == 1 && r == nil && s.AssumesReplica:
-		return integer(1)
-	case wanted > 1 || wanted == 1 && r == nil:
+	wanted, _ := parseInt(q.args[0])
+	if c.replicas = 1; cmp.Or(s.successor, s).AssumesReplica {
+		c.replicas = max(wanted, 1)
+	}
+	switch wantsAll := wanted == c.replicas; {
+	case wantsAll && s.successor != nil: // its replica has become the primary
+	case wantsAll && r == nil && s.AssumesReplica:
+		return integer(c.replicas)
+	case wanted > c.replicas || wantsAll && r == nil:
 		s.Lack("replicas for WAIT " + q.args[0] + " in this scenario")
 	}
 	switch {
 	case r == nil:
 	case c.inScript && !s.dialect.ScriptWaitsForCaller:
-		return integer(1) // confirms nothing, so the replica gets nothing
+		return integer(c.replicas) // confirms nothing, so the replica gets nothing
 	case r.acknowledged(c.wrote, time.Now()):
 		return s.confirm(c)
 	}
@@ -44,7 +49,7 @@ func (s *Server) confirm(c *Client) reply {
 	if c.wrote.After(r.confirmed) {
 		r.confirmed = c.wrote
 	}
-	return integer(1)
+	return integer(c.replicas)
 }
 
 // acknowledgement returns how long a WAIT blocks, and its answer after that.
@@ -63,7 +68,7 @@ func (s *Server) acknowledgement(c *Client, q call, now reply) (timeout time.Dur
 	switch {
 	case 0 < timeout && timeout < left:
 		return timeout, now, true
-	case wanted > 1:
+	case wanted > c.replicas:
 		return timeout, s.confirm(c), true
 	}
 	return left, s.confirm(c), left > 0

@@ -124,6 +124,24 @@ func TestWhatWaitConfirmsSurvivesAFailover(t *testing.T) {
 	})
 }
 
+func TestTheReplicaStandsForAllThatWaitAsksFor(t *testing.T) {
+	served(t, func(t *testing.T, s *Server, expect func(string, ...string)) {
+		s.AssumesReplica = true
+		expect(proto.Int(2), "WAIT", "2", "0")
+		s.Replicate(time.Minute)
+		expect(string(okay), "SET", "k", "A")
+		expect(proto.Int(3), "WAIT", "3", "0")
+		time.AfterFunc(5*time.Second, s.Stall())
+		time.Sleep(time.Second)
+		expect(string(okay), "SET", "k", "B")
+		expect(proto.Int(0), "WAIT", "2", "100")
+		expect(proto.Int(2), "WAIT", "2", "0")
+		if _, lack := s.Harm(); lack != "" {
+			t.Error(lack)
+		}
+	})
+}
+
 func TestWaitAsksAHealthyReplica(t *testing.T) {
 	served(t, func(_ *testing.T, s *Server, expect func(string, ...string)) {
 		s.Replicate(time.Minute)
@@ -170,6 +188,21 @@ func TestAFalseConfirmationSavesNoWrite(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestTheSeedOfTheClusterSaysSoInINFO(t *testing.T) {
+	served(t, func(t *testing.T, s *Server, _ func(string, ...string)) {
+		for _, isSeed := range []bool{true, false} {
+			near, far := net.Pipe()
+			s.Serve(far, Options{Discovers: isSeed})
+			c := proto.NewClient(near)
+			for _, command := range []string{"INFO", "INFO cluster"} {
+				if got, _ := c.Do(strings.Fields(command)...); strings.Contains(got, "cluster_enabled:1") != isSeed {
+					t.Errorf("%s answers %q; is a seed: %t", command, got, isSeed)
+				}
+			}
+		}
+	})
 }
 
 func TestPatterns(t *testing.T) {

@@ -33,6 +33,7 @@ type Server struct {
 	// OnAtomic is like InScript, and gets the keys of each command, script and transaction.
 	OnAtomic func(keys []string)
 	// AssumesReplica lets WAIT count one healthy replica where none is simulated, because no fault needs it.
+	// It also lets the replica stand for as many as a WAIT asks for.
 	AssumesReplica bool
 
 	mu           sync.Mutex // held for a whole command; taken before miniredis's lock

@@ -19,7 +19,7 @@ const (
 sentinel: SENTINEL; SENTINEL MYID; SENTINEL MASTERS; SENTINEL MASTER locks; SENTINEL MASTER
 sentinel: SENTINEL GET-MASTER-ADDR-BY-NAME locks; SENTINEL REPLICAS locks; SENTINEL SLAVES locks; SENTINEL SENTINELS locks
 sentinel listener: SUBSCRIBE +switch-master; PING
-first: ROLE; HELLO; INFO replication; INFO cluster; SET k v; WAIT 1 0; MGET a b; CLUSTER SLOTS
+first: ROLE; HELLO; INFO replication; INFO cluster; SET k v; WAIT 1 0; MGET a b; CLUSTER SLOTS; READONLY; READWRITE; ASKING
 second: ROLE; HELLO; INFO replication; GET k; DEL k; WAIT 1 1
 second: EVAL return(redis.call('GET',KEYS[1])) 1 k; EVAL return(redis.call('DEL',KEYS[1])) 1 k
 failover
@@ -32,6 +32,8 @@ first: CLUSTER SLOTS; CLUSTER SHARDS; CLUSTER NODES; CLUSTER INFO; CLUSTER MYID
 first: CLUSTER KEYSLOT k; CLUSTER KEYSLOT a{k}{b}; CLUSTER KEYSLOT {}{k}; CLUSTER KEYSLOT {{k}}; CLUSTER KEYSLOT
 first: SET k v; WAIT 1 0; MGET k {k}a; MGET a b; DEL a b; WATCH a b; BLPOP a b 1; PUBLISH a b
 first: EVAL return(1) 2 a b; EVAL return(1) 2 k {k}a; EVAL return(redis.call('GET','a')) 1 k; EVAL return(redis.call('INFO','cluster')) 0
+first: ZINTERSTORE a 2 a b; ZUNIONSTORE a 1 b; SUNION a b; SDIFF a b; SINTERSTORE a b; PFMERGE a b; BITOP NOT a b; ASKING
+first: COMMAND GETKEYS GET a; COMMAND GETKEYS ZUNIONSTORE a 1 b WEIGHTS 2; COMMAND GETKEYS EVAL x 0; COMMAND GETKEYS ECHO a; COMMAND GETKEYS NONE a
 first: MULTI; SET a 1; SET b 1; EXEC; GET a
 first: MULTI; DEL a b; EXEC
 second: ROLE; HELLO; INFO replication; CLUSTER NODES; GET k; MGET a b; READONLY; GET k; DEL k

@@ -123,7 +123,6 @@ func TestWhatTheServerLacksIsNotBlamedOnTheLock(t *testing.T) {
 		`command "XGROUP SETID"`:   {"XGROUP", "SETID", "s", "g", 0},
 		`command "SPUBLISH"`:       {"EVAL", "return redis.call('spublish', 'c', 1)", 0},
 		"library cmsgpack":         {"EVAL", "return cmsgpack.pack(1)", 0},
-		"replicas for WAIT 2":      {"WAIT", 2, 10},
 		"":                         {"SET", "k", "v", "NX", "XX"}, // the lock's own mistake
 	} {
 		st := one(func(e strategy.Env) lock.Locker {
