@@ -18,7 +18,10 @@ import (
 )
 
 // go-redis would look up the name of each Sentinel client.
-func init() { egress.LeaveDNS() }
+func init() {
+	net.DefaultResolver.PreferGo = true
+	egress.RefuseInventedNames(net.DefaultResolver)
+}
 
 const (
 	sentinelMaster   = "locks"

@@ -28,6 +28,7 @@ type Results struct {
 	Verdict        Verdict         `json:"verdict"`
 	Checks         []Check         `json:"checks,omitempty"`   // they decide Verdict; absent before version 10
 	LeftOut        []string        `json:"left_out,omitempty"` // a sentence for each expectation or result of the baseline that the user did not choose
+	Warnings       []string        `json:"warnings,omitempty"` // about real servers that the runs have used or could reach
 	Baseline       *Baseline       `json:"baseline,omitempty"`
 	Stopped        *Stop           `json:"stopped,omitempty"`
 	Interrupted    bool            `json:"interrupted,omitempty"`  // stopped early; the results are valid but incomplete
@@ -70,7 +71,7 @@ type NotRun struct {
 	PlannedRuns int    `json:"planned_runs"`
 }
 
-// Made says where a file comes from. Two runs of the same seeds differ only here and in wall_seconds.
+// Made says where a file comes from. Two runs of the same seeds differ only here, in warnings and in wall_seconds.
 type Made struct {
 	Simrun  string `json:"simrun"`  // version of simrun, or of the program that ran the locks
 	Command string `json:"command"` // as it was typed, without passwords

@@ -1,16 +1,30 @@
 package egress
 
 import (
+	"bytes"
+	"context"
 	"net"
-	"strings"
 	"testing"
 )
 
-func TestOnlyTheHostsFileResolvesNames(t *testing.T) {
-	usual := net.DefaultResolver
-	t.Cleanup(func() { net.DefaultResolver = usual })
-	LeaveDNS()
-	if _, err := net.DefaultResolver.LookupHost(t.Context(), "redis.invalid"); err == nil || !strings.Contains(err.Error(), "has no DNS") {
-		t.Errorf("got %v, want a refusal", err)
+func TestOnlyRealNamesReachTheNameServer(t *testing.T) {
+	server, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	r := &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		return net.Dial("udp", server.LocalAddr().String())
+	}}
+	RefuseInventedNames(r)
+	go func() {
+		defer server.Close()
+		for _, name := range []string{"FailoverClient", "redis.invalid", "shop.test"} {
+			_, _ = r.LookupHost(t.Context(), name)
+		}
+	}()
+	query := make([]byte, 512)
+	if n, _, err := server.ReadFrom(query); !bytes.Contains(query, []byte("shop")) {
+		t.Errorf("the first query is %q, %v", query[:n], err)
 	}
 }

@@ -7,8 +7,9 @@ package egress
 import (
 	"regexp"
 	"slices"
-	"syscall"
+	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/topology"
 )
@@ -18,8 +19,12 @@ type Write struct {
 	Address     string // HOST:PORT, or the path of a Unix socket
 	IsOwnServer bool   // this process listens at the address
 
-	port int
-	head []byte // the first bytes
+	// Writer is set only if the write may be for a Redis, because it takes a dump of all goroutines.
+	Writer stack.Goroutine
+
+	port    int
+	head    []byte // the first bytes
+	isWhole bool   // head has all bytes
 }
 
 // HasRedisPort reports whether the address has the usual port of Redis or of Sentinel.
@@ -28,20 +33,38 @@ func (w Write) HasRedisPort() bool {
 }
 
 var (
-	command   = regexp.MustCompile(`^\*\d+\r\n(\$|$)`) // a client may write each line on its own
-	tlsRecord = regexp.MustCompile(`^[\x16\x17]\x03`)
+	command     = regexp.MustCompile(`^\*\d+\r\n(\$|$)`) // a client may write each line on its own
+	commandName = regexp.MustCompile(`(?m)^\*\d+\r\n(?:\$\d+\r\n(\w+)\r\n)?`)
+	tlsRecord   = regexp.MustCompile(`^[\x16\x17]\x03`)
 )
 
-// IsForRedis reports whether the write goes to a Redis. Call it while the write is held back.
+// IsForRedis reports whether the write goes to a Redis.
 func (w Write) IsForRedis() bool {
 	if w.HasRedisPort() || command.Match(w.head) {
 		return true
 	}
-	inRedisClient := func(g stack.Goroutine) bool { return slices.ContainsFunc(g.Frames, stack.Frame.InRedisClient) }
-	return tlsRecord.Match(w.head) && slices.ContainsFunc(Writers(), inRedisClient)
+	return tlsRecord.Match(w.head) && slices.ContainsFunc(w.Writer.Frames, stack.Frame.InRedisClient)
 }
 
-// Writers returns the goroutines that are in a write.
-func Writers() []stack.Goroutine {
-	return slices.DeleteFunc(stack.Parse(stack.All()), func(g stack.Goroutine) bool { return !g.Calls(syscall.Write) })
+// IsOfBackgroundClient reports whether a goroutine outside of any run, as one of TestMain, writes to another
+// process's Redis.
+func (w Write) IsOfBackgroundClient() bool {
+	isOutsideRun := len(w.Writer.Frames) > 0 && w.Writer.Bubble == ""
+	return isOutsideRun && !w.IsOwnServer && w.IsForRedis()
+}
+
+// keylessReads are the commands by which a client connects, listens and looks around.
+var keylessReads = strings.Fields("auth client cluster command dbsize echo hello info keys ping psubscribe readonly role scan select sentinel subscribe time")
+
+// OnlyReads reports whether the write is known to change no data of a Redis.
+func (w Write) OnlyReads() bool {
+	for _, match := range commandName.FindAllStringSubmatch(strings.ToLower(string(w.head)), -1) {
+		c := dialect.Default.Lookup(match[1], nil)
+		mayChange := c == nil || c.Has(dialect.Write|dialect.NoScript) || c.Name == "spublish" // EVAL has only the second flag
+		readsKey := !mayChange && c.Has(dialect.Keyed)
+		if !readsKey && !slices.Contains(keylessReads, match[1]) {
+			return false
+		}
+	}
+	return w.isWhole && command.Match(w.head)
 }

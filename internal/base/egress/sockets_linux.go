@@ -54,12 +54,27 @@ func isStream(fd int) bool {
 
 // listeners returns where this process listens.
 func listeners() (all []endpoint) {
-	entries, _ := os.ReadDir("/proc/self/fd") // without it, no server counts as this process's
-	for _, entry := range entries {
-		fd, _ := strconv.Atoi(entry.Name())
+	for _, fd := range descriptors() {
 		if listens, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_ACCEPTCONN); err == nil && listens == 1 {
 			all = append(all, endpointOf(unix.Getsockname(fd)))
 		}
+	}
+	return all
+}
+
+// writableFiles returns the descriptors that are open for writing and are no connections, such as that of a log.
+func writableFiles() []int {
+	return slices.DeleteFunc(descriptors(), func(fd int) bool {
+		flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0)
+		return err != nil || fd <= unix.Stderr || flags&unix.O_ACCMODE == unix.O_RDONLY || isStream(fd)
+	})
+}
+
+func descriptors() (all []int) {
+	entries, _ := os.ReadDir("/proc/self/fd") // without it, no server or file is exempt
+	for _, entry := range entries {
+		fd, _ := strconv.Atoi(entry.Name())
+		all = append(all, fd)
 	}
 	return all
 }

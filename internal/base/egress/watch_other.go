@@ -8,4 +8,4 @@ import (
 )
 
 // Watch needs Linux on amd64 or arm64.
-func Watch(*os.File, func(Write)) error { return errors.ErrUnsupported }
+func Watch(*os.File, func(Write)) error { return errors.New("that needs Linux on amd64 or arm64") }

@@ -1112,6 +1112,13 @@
   tests:
     - ./sim/internal/world/virtual TestTruePollsEndOnceALockOutIsProven
 
+- name: 'egress: a background client may write'
+  file: internal/base/egress/watch_linux.go
+  old: 'return write.OnlyReads()'
+  new: 'return true'
+  tests:
+    - ./internal/base/egress TestWatch
+
 - name: 'egress: only its port shows a real Redis'
   file: internal/base/egress/egress.go
   old: 'w.HasRedisPort() || command.Match(w.head)'

@@ -21,6 +21,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
@@ -96,6 +97,7 @@ type env struct {
 	flags    *flags
 	began    time.Time
 	args     []string // the arguments other than the verb and the flags
+	warnings pool.Warnings
 
 	ctx        context.Context // see [env.interruptible]
 	unregister func()

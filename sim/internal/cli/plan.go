@@ -183,7 +183,7 @@ func (e *env) runOptions() runner.Options {
 	o := base
 	o.Procs, o.Program, o.Progress = e.flags.procs, program(), newProgress(e)
 	o.MaxWork, o.Thresholds = e.flags.maxWork, e.flags.thresholds
-	o.Warn = func(warning string) { e.warnf("%s", warning) }
+	o.Warn = e.warnings.Collect(func(warning string) { e.warnf("%s", warning) })
 	if e.onTerminal() && !e.flags.quiet {
 		width := cmp.Or(reports.TerminalFor(e.err).Width, columns)
 		o.Found = runner.Announcer(func(line string) { fmt.Fprintf(e.err, "\r%-*s\n", width-1, line) }) // over the status line

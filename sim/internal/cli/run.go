@@ -104,6 +104,7 @@ func runTest(e *env, t *pipeline.Test, lockList string) (results.Results, error)
 // if they cannot be written, as on a full disk: they may have taken hours. It joins its error with
 // broken, an earlier error.
 func writeAndShow(e *env, dir string, r results.Results, broken error) error {
+	r.Warnings = e.warnings.All()
 	files, err := writeReports(e.interruptible(), e, dir, r)
 	if err != nil {
 		err = fmt.Errorf("not everything could be written: %w", err)

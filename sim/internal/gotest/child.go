@@ -23,8 +23,9 @@ const callEnv = wire.CallVariable
 
 // call identifies the nth call of [Test] or [Explore] in a test.
 type call struct {
-	test string
-	nth  int64
+	test     string
+	nth      int64
+	warnings *pool.Warnings
 
 	processes          string // its [processPlan]; empty for the bubble
 	overridesProcesses bool   // the strategy asks for them, but a flag decides
@@ -48,7 +49,7 @@ func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)
 	}
 	count, _ := calls.LoadOrStore(t, new(atomic.Int64))
 	t.Cleanup(func() { calls.Delete(t) })
-	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1)}
+	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1), warnings: new(pool.Warnings)}
 	s.Name = cmp.Or(s.Name, t.Name())
 	wanted := os.Getenv(callEnv)
 	if wanted == at.String() {

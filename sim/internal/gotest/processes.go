@@ -141,7 +141,8 @@ func starterOf(p *golang.Program) shim.Program { return func() shim.Instance { r
 // poolOptions says how to start the children of the call.
 func (c call) poolOptions() pool.Options {
 	if c.processes == "" {
-		return pool.Options{Start: c.start, Warn: func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) }}
+		show := func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) }
+		return pool.Options{Start: c.start, Warn: c.warnings.Collect(show)}
 	}
 	const loading = 3 * time.Minute // of a large program, under the race detector
 	return pool.Options{Start: c.start, Stateless: true, Isolated: true, Silence: loading, ExtraMemory: golang.Memory}

@@ -91,7 +91,7 @@ type WriteFunc func(dir string, r results.Results) ([]string, error)
 // report writes the results of all subtests, and the pages drawn from them.
 func (s *session) report(r results.Results, write WriteFunc, began time.Time) {
 	s.t.Helper()
-	r.WallSeconds = time.Since(began).Seconds()
+	r.WallSeconds, r.Warnings = time.Since(began).Seconds(), s.at.warnings.All()
 	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
 	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
 	_, r.Made.Folder = stack.Repository()

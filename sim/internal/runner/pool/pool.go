@@ -37,7 +37,7 @@ type Options struct {
 	ExtraMemory int64
 	// Reason, if set, is that of each run that has no other.
 	Reason engine.Reason
-	// Warn, if set, gets each warning about real servers once.
+	// Warn, if set, gets each child's warnings about real servers; see [Warnings].
 	Warn func(string)
 }
 
@@ -61,7 +61,9 @@ func New(o Options) *Pool {
 	if o.Start == nil {
 		o.Start = thisProgram
 	}
-	o.Warn = onceEach(o.Warn)
+	if o.Warn == nil {
+		o.Warn = func(string) {}
+	}
 	p := &Pool{opt: o, cores: make(chan int, o.Procs), locks: map[string]*lockState{}}
 	for n := range o.Procs {
 		p.cores <- n

@@ -11,10 +11,10 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// serverEnv has the address of a server that the outer test has started.
-const serverEnv = "SUBJECT_SERVER"
+// These variables have the addresses of servers that the outer test has started.
+const serverEnv, nameServerEnv = "SUBJECT_SERVER", "SUBJECT_NAME_SERVER"
 
-// These changes use that server.
+// These changes use those servers.
 func init() {
 	address := os.Getenv(serverEnv)
 	push := func(o redis.Options) {
@@ -42,6 +42,22 @@ func init() {
 	if os.Getenv(lockEnv) == "early-connection" {
 		conn, _ := net.Dial("tcp", address)
 		changes["early-connection"] = always(func() { _, _ = (&net.Buffers{[]byte("*1\r\n"), []byte("$8\r\nFLUSHALL\r\n")}).WriteTo(conn) })
+	}
+	if os.Getenv(lockEnv) == "background-client" {
+		asked, answered := make(chan struct{}), make(chan struct{})
+		go func() {
+			rdb := redis.NewClient(&redis.Options{Addr: address})
+			for range asked { // so that it reads during a run, however fast the machine is
+				rdb.Get(context.Background(), "settings")
+				answered <- struct{}{}
+			}
+		}()
+		changes["background-client"] = func(*handler) { asked <- struct{}{}; <-answered }
+	}
+	if nameServer := os.Getenv(nameServerEnv); nameServer != "" {
+		net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+			return net.Dial("udp", nameServer)
+		}}
 	}
 	changes["web-service"] = func(h *handler) {
 		client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}

@@ -13,7 +13,8 @@ func TestAFailedDialIsKnownWithoutItsType(t *testing.T) {
 		{Addr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 6380}, Err: syscall.ECONNREFUSED},
 		{Addr: &net.TCPAddr{IP: net.IPv6loopback, Port: 6379}, Err: syscall.ECONNREFUSED},
 		{Addr: &net.TCPAddr{Port: 6379}, Err: syscall.ECONNREFUSED},
-		{Err: &net.DNSError{Name: "redis", Server: "192.0.2.1:53", Err: "no DNS"}},
+		{Err: &net.DNSError{Name: "redis", Server: "192.0.2.1:53", Err: "no such host"}},
+		{Err: &net.DNSError{Name: "redis", Err: "no such host"}}, // of the system's resolver
 	} {
 		failed.Op, failed.Net = "dial", "tcp"
 		if !dialsItself(fmt.Errorf("connect: %w", failed)) || !dialsItself(errors.New(failed.Error())) {

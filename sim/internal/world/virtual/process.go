@@ -152,15 +152,15 @@ func unmade(err error) history.Event {
 	return e
 }
 
-// socketAddress matches an IP address with a port. Each failed dial quotes one, if only that of the name server.
-var socketAddress = regexp.MustCompile(`(\d+(\.\d+){3}|\[[0-9a-f:]+\]| ):\d+: `)
+// failedDial matches what each failed dial quotes: an IP address with a port, or the lookup of a name.
+var failedDial = regexp.MustCompile(`(\d+(\.\d+){3}|\[[0-9a-f:]+\]| ):\d+: |dial tcp[46]?: lookup `)
 
 // dialsItself reports whether an error comes from a real dial. It may have lost its type on the way.
 func dialsItself(err error) bool {
 	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" && failed.Net != "unix" {
 		return true
 	}
-	return strings.Contains(err.Error(), unreachable) || socketAddress.MatchString(err.Error())
+	return strings.Contains(err.Error(), unreachable) || failedDial.MatchString(err.Error())
 }
 
 // newTimeout bounds the time of all constructors of a run.
