@@ -51,12 +51,14 @@ const (
 	Refused Failure = "refused" // a client library repeats a command after a reset, but not after this
 	Dropped Failure = "dropped" // unlike a reset, this loses a reply that is on its way
 	Delayed Failure = "delayed" // one request is held up, so that its repeat can overtake it
+	Down    Failure = "down"    // nobody can connect, so a client library waits ever longer before it tries again
 	Held    Failure = "held"    // all replies are late, because no fault can choose one to a request of the service
 )
 
 var failures = map[Failure]fault{
 	Refused: {"refuse: {error: BUSY, for: %[1]v, %[2]s}", "Redis refuses all commands for %[1]s"},
 	Delayed: {"message: {do: delay, by: %[1]v, %[2]s, %[3]s}", "a request of it is %[1]s late"},
+	Down:    {"redis-restart: {data: kept, for: %[1]v, %[2]s}", "Redis is down for %[1]s"},
 	Held:    {"partition: {direction: downstream, for: %[1]v, %[2]s, %[3]s}", "replies to it are held up for %[1]s"},
 	Dropped: {"partition: {mode: drop, for: %[1]v, %[2]s, %[3]s}", "its messages are lost for %[1]s"},
 }

@@ -48,7 +48,7 @@ var namePattern = regexp.MustCompile(strings.ReplaceAll(
 	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-at(?P<at>TIME))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
 		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?P<again>-again)?(?:-stop(?P<stop>TIME))?(?P<patient>-patient)?`+
 		`(?P<timed>-timed(?:-(?P<company>waiting|followed))?(?:-rivals(?P<rivals>[0-9]{1,2})at(?P<arrival>TIME))?`+
-		`(?:-server(?P<server>[1-3]))?(?:-(?P<failure>refused|dropped|delayed|held))?)?$`,
+		`(?:-server(?P<server>[1-3]))?(?:-(?P<failure>refused|dropped|delayed|down|held))?)?$`,
 	"TIME", `[0-9]{1,13}[mu]?s`))
 
 // Parse returns the case that has this name.

@@ -18,6 +18,7 @@ type Timeline struct {
 	Left, LastLeft  time.Duration // A did, and the last client
 	Exposed         time.Duration // a client was first inside without the key; 0 if none was, or no key shows it
 	Failed          time.Duration // a request of A first ended without a reply; 0 if none did
+	Reconnected     time.Duration // Redis first got a request of A after a fault was over; 0 if it got none
 }
 
 // Request is a request of the lock, or of its service.
@@ -41,7 +42,7 @@ func startOf(events []history.Event) int64 {
 func timelineOf(header history.Header, events []history.Event) (t Timeline) {
 	start := startOf(events)
 	first := func(moment *time.Duration, at int64) { *moment = cmp.Or(*moment, time.Duration(at-start)) }
-	owner, inside, isCalm := "", "", true
+	owner, inside, isCalm, isOver := "", "", true, false
 	for _, e := range events {
 		isA := e.Client == "A"
 		switch e.Kind {
@@ -61,6 +62,12 @@ func timelineOf(header history.Header, events []history.Event) (t Timeline) {
 			}
 		case history.Fired:
 			isCalm = isCalm && e.At == start // that only delays a client's arrival
+		case history.Over:
+			isOver = e.At > start
+		case history.Command, history.OtherCommand:
+			if isA && isOver {
+				first(&t.Reconnected, e.At)
+			}
 		}
 		if isA && e.Outcome != "" {
 			first(&t.Failed, e.Ended)

@@ -230,7 +230,7 @@ func (s statement) notTested() []string {
 
 func (s statement) margin() string {
 	if slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.Varies && l.SafeMS > 0 }) {
-		return "with a margin, because runs differ, as with jitter"
+		return "as estimates with a margin, because runs differ, as with jitter"
 	}
 	return ""
 }

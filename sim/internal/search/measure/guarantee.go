@@ -145,6 +145,7 @@ func (m *measurer) limitsOfFaults(w weakness, work results.Limit) (all []results
 		all = append(all, m.limitOfFault(kind, w))
 	}
 	all = append(all, m.waitAfterCrash(w), m.limitOfHang(w, work), m.limitOfEviction(w))
+	m.reconnect = m.waitBeforeReconnect(w.seed)
 	if stop := m.limitOfStop(); stop.BreaksMS > 0 {
 		all = append(all, stop)
 	}

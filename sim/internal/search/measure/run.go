@@ -24,6 +24,7 @@ type measurer struct {
 	err    error // the first; each later run is unknown
 
 	acquireTime time.Duration               // from a client's arrival until it takes a free lock
+	reconnect   time.Duration               // see [measurer.waitBeforeReconnect]
 	hurried     caseRun                     // of the runs in which the lock had to stop its holder, the one with least time for that
 	through     map[guarantee.Kind][]string // the defects behind each limit
 	suspects    []suspect                   // in the order of their runs

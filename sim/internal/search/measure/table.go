@@ -26,7 +26,7 @@ func (m *measurer) tabulate(g *results.LockGuarantee, seen []sighting) {
 		m.row(*g, results.LostKey, guarantee.Eviction),
 	}
 	for i := range g.Rows {
-		g.Rows[i].OthersWait, g.Rows[i].WaitMS = waitOf(*g, g.Rows[i].Fault)
+		g.Rows[i].OthersWait, g.Rows[i].WaitMS = m.waitOf(*g, g.Rows[i].Fault)
 	}
 	for _, s := range seen {
 		alsoOverlaps := slices.ContainsFunc(seen, func(o sighting) bool { return o.Name == s.Name && o.harm == check.TwoInside })
@@ -98,7 +98,7 @@ func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds 
 func (m *measurer) isByDesign(e cause.Entry) bool { return e.Omission && !m.traits.HasRenewals() }
 
 // waitOf returns how long a class of faults keeps others out. Each can leave a key behind, as a crash does.
-func waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, float64) {
+func (m *measurer) waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, float64) {
 	crash, _ := g.Limit(guarantee.Crash)
 	hang, _ := g.Limit(guarantee.Hang)
 	switch {
@@ -106,7 +106,11 @@ func waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, fl
 		return "", 0
 	case crash.Harm == check.LockedOut:
 		return results.Unbounded, 0
-	case class == results.Outage, class == results.LateReply, class == results.ClockJump:
+	case class == results.Outage && m.reconnect == 0:
+		return "", 0
+	case class == results.Outage: // a client may send an abandoned acquire once it has reconnected
+		return results.FromEnd, ms(roundUp(guarantee.FromMS(crash.SafeMS) + m.reconnect))
+	case class == results.LateReply, class == results.ClockJump:
 		return results.FromEnd, crash.SafeMS
 	case class != results.LongWork:
 		return results.FromStart, crash.SafeMS

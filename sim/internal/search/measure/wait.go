@@ -15,9 +15,10 @@ func (m *measurer) waitAfterCrash(w weakness) results.Limit {
 	c.Kind, c.At = guarantee.Crash, (w.hold.Strongest + guarantee.ShortestWork/2).Truncate(time.Millisecond)
 	c.Work = c.At + guarantee.ShortestWork
 	var longest caseRun
-	var pause time.Duration
+	var pause, lastFreed time.Duration
 	freed := guarantee.LongestTime
-	for seed := uint64(1); seed <= Seeds; seed++ {
+	varies := func() bool { return w.margin > 0 || lastFreed-freed > guarantee.ShortestWork }
+	for seed := uint64(1); seed <= Seeds || varies() && seed <= jitterSeeds; seed++ {
 		run := m.play(c, seed)
 		switch {
 		case run.hold == nil || run.hold.Waited == 0 && run.unknown != "" && !m.traits.HasNoLease():
@@ -28,17 +29,23 @@ func (m *measurer) waitAfterCrash(w weakness) results.Limit {
 			longest = run
 		}
 		pause, freed = max(pause, run.hold.Pause), min(freed, cmp.Or(run.hold.Freed, run.hold.Waited))
+		lastFreed = max(lastFreed, run.hold.Freed)
+	}
+	isEstimate := varies()
+	if isEstimate { // if TTLs are spread evenly, this covers the longest for all but one lock in a hundred
+		lastFreed = cmp.Or(lastFreed, longest.hold.Waited)
+		freed = lastFreed + (lastFreed-freed)/4
 	}
 	// A waiter may ask just before the key expires, and then pause. But one that sleeps until the expiry is never late.
 	isPrompt := func() bool { return longest.hold.Waited-freed < pause/8 }
-	if isPrompt() && pause > w.lease/50 && m.Lock.Permits <= 1 {
+	if !isEstimate && isPrompt() && pause > w.lease/50 && m.Lock.Permits <= 1 {
 		if longest = m.withLaterWaiters(longest, freed); isPrompt() {
 			pause = 2 * (longest.hold.Waited - freed)
 		}
 	}
 	// The crash may come a little earlier, and a pause with jitter may be longer than any that these runs have.
 	wait := max(longest.hold.Waited, freed+pause+pause/8) + guarantee.ShortestWork + w.hold.Entered
-	return results.Limit{Kind: c.Kind, SafeMS: ms(roundUp(wait)), Replay: m.replay(longest.trial)}
+	return results.Limit{Kind: c.Kind, SafeMS: ms(roundUp(wait)), Varies: isEstimate, Replay: m.replay(longest.trial)}
 }
 
 // withLaterWaiters repeats a crash with waiters that arrive at odd phases of the lease, and returns the longest wait.
@@ -52,6 +59,26 @@ func (m *measurer) withLaterWaiters(longest caseRun, freed time.Duration) caseRu
 		}
 	}
 	return longest
+}
+
+// waitBeforeReconnect measures for how long a client can stay away after an outage. Each outage but the first ends
+// just after the try that reconnected in the run before, so the client waits for a whole pause. It returns 0 if the
+// client never comes back.
+func (m *measurer) waitBeforeReconnect(seed uint64) time.Duration {
+	const outages = 3
+	c := m.calm
+	c.Kind, c.Failure, c.Timed, c.Work = guarantee.Reset, guarantee.Down, true, guarantee.ShortestWork
+	c.Length = time.Minute // the pauses of common clients have stopped growing by then
+	var longest time.Duration
+	for range outages {
+		hold := m.play(c, seed).hold
+		if hold == nil || hold.Reconnected == 0 {
+			return 0
+		}
+		longest = max(longest, hold.Reconnected-c.Length)
+		c = with(c, hold.Reconnected.Truncate(time.Millisecond)+time.Millisecond)
+	}
+	return longest + longest/8 // for jitter
 }
 
 // roundUp returns the next time that has three digits.

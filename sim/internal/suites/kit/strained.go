@@ -21,6 +21,14 @@ func renewsWithJitter(m *mutex) {
 	m.grantedAt, m.renewedAt = redraw, redraw
 }
 
+// takesWithJitter gives each key a TTL of two thirds of the lease or more.
+func takesWithJitter(m *mutex) {
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		ttl := m.Lease - time.Duration(m.Jitter()*float64(m.Lease/3))
+		return m.Redis.SetNX(ctx, m.Key, token, ttl).Result()
+	}
+}
+
 func pollsEvery(pause time.Duration) func(*mutex) {
 	return func(m *mutex) {
 		m.napsBy(func(ctx context.Context) error { return sleep(ctx, pause) })

@@ -139,6 +139,7 @@ var variants = map[string]func(*mutex){
 	// For guarantees; see strained.go.
 	"polls-every-3s":     pollsEvery(3 * time.Second),
 	"renews-with-jitter": renewsWithJitter,
+	"ttl-with-jitter":    takesWithJitter,
 	"reserves-first":     reservesFirst,
 
 	// For single rules of the judge; see rare.go.

@@ -3,6 +3,11 @@ package main
 // service is what most handlers are like: one try, one release, and no timer for a fixed lease.
 const service = "simple+as-handler+accept=minor"
 
+const (
+	jitteredTTL = "plain/" + service + "+ttl-with-jitter+lease=10s+max-work=2s"
+	resender    = "resends.cjs" // in testdata
+)
+
 // locks all pass their test.
 var locks = []string{
 	// The sound styles.
@@ -49,6 +54,8 @@ var locks = []string{
 	"callers/declared-timeout",
 	"callers/timeout-from-try",
 	"callers/reports-cap",
+	jitteredTTL,
+	resender,
 
 	// Accepted defects.
 	"plain/fails-open+" + service + "+max-work=2s+accept=fails-open+accept=release-leaves-key+accept=unknown:failed-acquire",

@@ -20,7 +20,6 @@ import (
 	"sync"
 
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
-	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 func main() {
@@ -34,7 +33,7 @@ func main() {
 // serveIfChild never returns in a child.
 func serveIfChild() {
 	if pool.IsChild() {
-		pool.TestHooks.Register = func(lock string) { kit.Register(lock) }
+		pool.TestHooks.Register = func(lock string) { register(lock) }
 		pool.Child()
 	}
 }
@@ -88,7 +87,9 @@ func drawLocks(seed uint64, n int) (some []string) {
 
 // checkAll checks one lock for each child at a time. It never calls done concurrently.
 func (t trial) checkAll(ctx context.Context, locks []string, done func(lock string, sum tally, err error)) {
-	kit.Register(locks...)
+	for _, lock := range locks {
+		register(lock)
+	}
 	var all sync.WaitGroup
 	var mu sync.Mutex
 	busy := make(chan struct{}, t.children.Procs())

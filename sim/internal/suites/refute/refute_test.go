@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -123,4 +124,37 @@ func TestNoFaultRefutesAGuarantee(t *testing.T) {
 			t.Errorf("%s: the fault took effect in only %d of %d runs", lock, sum.fired, sum.runs)
 		}
 	})
+}
+
+// Random draws seldom meet the longest TTL or the longest pause before a reconnect.
+func TestWaitsCoverJitterAndReconnects(t *testing.T) {
+	testneeds.InCI(t)
+	const scenario = "name: refute\nsummary: One fault.\nclients: 2\nsections: 1\nthink: 0s\nlease: 10s\nwork: 2s\nfaults:\n  - "
+	for _, c := range []struct {
+		lock  string
+		class results.FaultClass
+		fault fault
+		runs  uint64
+	}{
+		{jitteredTTL, results.Crash, fault{yaml: "crash: {on: entered}"}, 100},
+		{resender, results.Outage, fault{yaml: "redis-restart: {for: 18s, data: kept, at: 0s}", length: 18 * time.Second}, 5},
+	} {
+		on := newTrial(t, 1, 0)
+		s, err := on.subjectOf(t.Context(), c.lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var longest time.Duration
+		for seed := range c.runs {
+			h, events, err := on.run(t.Context(), c.lock, pool.Definition{Name: "refute", Source: []byte(scenario + c.fault.yaml)}, 100+seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			longest = max(longest, observe(h, events, c.fault.length).wait-c.fault.length)
+		}
+		row, _ := s.guarantee.Row(c.class)
+		if stated := guarantee.FromMS(row.WaitMS); stated < longest || stated > longest+longest/5 {
+			t.Errorf("%s: the stated wait is %v, and the longest of the runs %v", c.lock, stated, longest)
+		}
+	}
 }

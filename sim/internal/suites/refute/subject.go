@@ -16,7 +16,6 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 // This file has simrun state a guarantee. No other file may use the packages that measure it.
@@ -35,8 +34,7 @@ func (s subject) lease() time.Duration {
 
 // subjectOf tests a lock, writes its results.json, and reads the guarantee from there.
 func (t trial) subjectOf(ctx context.Context, lock string) (subject, error) {
-	kit.Register(lock)
-	info, dir := kit.Lock(lock).Info(), filepath.Join(t.dir, lock)
+	info, dir := register(lock).Info(), filepath.Join(t.dir, lock)
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return subject{}, err
 	}
@@ -64,7 +62,7 @@ func (t trial) subjectOf(ctx context.Context, lock string) (subject, error) {
 
 // test runs the whole test of a lock with one seed.
 func (t trial) test(ctx context.Context, lock lockinfo.Lock) (results.Results, error) {
-	plan := gotest.PlanFor(kit.Lock(lock.Name), pipeline.BuiltinScenarios(lock)...)
+	plan := gotest.PlanFor(register(lock.Name), pipeline.BuiltinScenarios(lock)...)
 	plan.First, plan.Count, plan.Whole = 1, 1, []string{lock.Name}
 	if t.sweep {
 		plan.Sweep = plan.Whole
