@@ -44,7 +44,7 @@ func Excerpt(source string) (first int, lines []string) {
 	}
 	first = max(1, line-around)
 	for _, l := range all[first-1 : min(len(all), line+around)] {
-		lines = append(lines, limits.Cut(strings.TrimRight(l, "\r\n"), limits.Line))
+		lines = append(lines, limits.Cut(text.MaskPasswords(strings.TrimRight(l, "\r\n")), limits.Line))
 	}
 	return first, lines
 }

@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/lock"
 )
@@ -128,12 +129,13 @@ var (
 	hex  = regexp.MustCompile(`^(?i:[a-f]{6,})$`)
 )
 
-// Scrub makes one short line of an error's text. It masks numbers, addresses and random
+// Scrub makes one short line of an error's text. It masks passwords, and the numbers, addresses and random
 // tokens, which may differ between two runs of one seed. The line number of a script stays.
-func Scrub(text string) string {
-	text = strings.ToValidUTF8(strings.TrimSpace(text[:min(len(text), maxRaw)]), "")
-	words := strings.FieldsFunc(strings.ReplaceAll(text, "\n", "; "), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
-	text = token.ReplaceAllStringFunc(strings.Join(words, " "), func(t string) string {
+func Scrub(message string) string {
+	message = text.MaskPasswords(message)
+	message = strings.ToValidUTF8(strings.TrimSpace(message[:min(len(message), maxRaw)]), "")
+	words := strings.FieldsFunc(strings.ReplaceAll(message, "\n", "; "), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+	message = token.ReplaceAllStringFunc(strings.Join(words, " "), func(t string) string {
 		if strings.HasPrefix(t, "user_script:") {
 			return t
 		}
@@ -144,5 +146,5 @@ func Scrub(text string) string {
 			return mask
 		})
 	})
-	return limits.Shorten(masks.ReplaceAllString(text, mask), maxText)
+	return limits.Shorten(masks.ReplaceAllString(message, mask), maxText)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/stack"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
@@ -99,7 +100,7 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 		script, e.Text = e.Text, ""
 		r.names.note(&e, args)
 	}
-	e.Text = limits.Cut(e.Text, limits.Text)
+	e.Text = limits.Cut(text.MaskPasswords(e.Text), limits.Text)
 	if arrival != nil {
 		r.arrive(arrival, &e)
 	}
