@@ -56,12 +56,21 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 
 	holder, err := t.build(true)
 	if err == nil {
+		t.notePackages(holder) // the process may not survive its use
 		err = t.use(holder)
 	}
 	if _, lack := t.server.Harm(); lack == miniserver.NoSentinel && !t.written.Load() {
 		return "", errors.New(lack)
 	}
 	return t.warning, err
+}
+
+// notePackages warns of the unsupported packages that a lock has loaded. Only Python and Node list theirs.
+func (t *trial) notePackages(l *locker) {
+	if language := t.in.language.name; language == history.Python || language == history.Node {
+		got, _ := call(l, wire.Input{Method: "packages"}, time.Second) // the next call meets the same failure
+		t.d.Options.warnings = append(t.d.Options.warnings, unsupportedWarnings(language, got.Packages)...)
+	}
 }
 
 // handle passes a command to the server.

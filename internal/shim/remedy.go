@@ -13,6 +13,7 @@ const saveAsUTF8 = "save the source file as UTF-8, without a byte order mark"
 var remedies = []struct{ symptom, remedy string }{
 	{`No master found for`, "name that group in the option sentinel_group"}, // only redis-py does not tell Sentinel the name
 	{attempt.SlotError.String(), "a Cluster needs all keys of a request in one slot, so name each further key <key>:{<key>}:NAME"},
+	{`a wait in native code`, "if gevent, eventlet or a native client waits there, let the adapter run the lock without it, " + useWorker},
 	{`class file has wrong version|UnsupportedClassVersionError`, "the project needs a newer JDK, so set SIMRUN_JAVA to the program java of the one that builds it"},
 	{`unmappable character|illegal character: '\\u(feff|0000)|Non-UTF-8|'utf-8' codec can't decode|contain null bytes`, saveAsUTF8},
 }

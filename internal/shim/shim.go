@@ -66,7 +66,7 @@ func Describe(path string, w io.Writer) (string, error) {
 	}
 	if err := d.complete(in, w); err != nil {
 		end()
-		message := withRemedy(text.OneLine(err.Error()))
+		message := withRemedy(text.OneLine(text.MaskPasswords(err.Error())))
 		if !strings.HasPrefix(message, filepath.Clean(path)+":") { // it may have the line already
 			message = path + ": " + message
 		}
@@ -84,13 +84,13 @@ func (d *description) complete(in *interpreter, w io.Writer) error {
 	}
 	d.Prepared = in.prepared
 	warning, err := dryRun(in, d)
-	if err != nil {
-		return err
-	}
 	for _, warning := range append(d.Options.warnings, warning) {
 		if warning != "" {
 			fmt.Fprintf(w, "simrun: warning: %s\n", warning)
 		}
+	}
+	if err != nil {
+		return err
 	}
 	if !in.language.forks {
 		in.close()

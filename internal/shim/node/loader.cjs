@@ -10,9 +10,11 @@ const Module = require("node:module");
 const path = require("node:path");
 const { fileURLToPath, pathToFileURL } = require("node:url");
 const vm = require("node:vm");
+const bindings = require("./bindings.cjs");
 const { CLIENT } = require("./frames.cjs");
 const globals = require("./globals.cjs");
 const loading = require("./loading.cjs");
+const packages = require("./packages.cjs");
 const { state, outside, unsupported } = require("./process.cjs");
 const project = require("./project.cjs");
 const { cached, textOf, isInstalled, nearest, thrownIn, transpiled } = require("./sources.cjs");
@@ -99,6 +101,7 @@ const compiled = cached((file) => {
 });
 
 const formatOf = loadedOnce((file) => {
+  packages.note(file);
   const extension = path.extname(file);
   if (isBuiltin(file) || CLIENT.test(file) || STATELESS.test(file) || extension === ".node") return "shared";
   if (extension === ".json") return "json";
@@ -170,6 +173,7 @@ function exportsOf(file, parent = "") {
     throw error;
   }
   own.loaded = true;
+  bindings.update(own.exports);
   return own.exports;
 }
 
@@ -283,16 +287,20 @@ function namesOf(file, exports) {
 function synthetic(file) {
   const exports = exportsOf(file);
   const names = namesOf(file, Object(exports)).filter((name) => name !== "default");
-  const hasOwnDefault = transpiled.has(file) && exports?.__esModule && "default" in exports;
+  const wasModule = transpiled.has(file) && exports?.__esModule;
   return new vm.SyntheticModule(["default", ...names], function () {
-    this.setExport("default", hasOwnDefault ? exports.default : exports);
-    for (const name of names) {
-      try {
-        this.setExport(name, exports[name]);
-      } catch {
-        // As in Node, a getter that throws leaves its export undefined.
+    const copy = () => {
+      for (const name of ["default", ...names]) {
+        const isWholeModule = name === "default" && !(wasModule && "default" in exports);
+        try {
+          this.setExport(name, isWholeModule ? exports : exports[name]);
+        } catch {
+          // As in Node, a getter that throws leaves its export undefined.
+        }
       }
-    }
+    };
+    copy();
+    if (wasModule) bindings.follow(exports, copy);
   });
 }
 

@@ -9,6 +9,7 @@ const guards = require("./guards.cjs");
 const identity = require("./identity.cjs");
 const loader = require("./loader.cjs");
 const loading = require("./loading.cjs");
+const packages = require("./packages.cjs");
 const { Process, state, misused } = require("./process.cjs");
 
 /** @typedef {import("./process.cjs").Message} Message */
@@ -49,6 +50,7 @@ function send(line) {
  */
 async function perform(adapter, message) {
   if (message.method === "load" || message.method === "new") return loading.until(() => build(adapter, message));
+  if (message.method === "packages") return { packages: packages.versions() };
   state.current.hasUsedLock = true;
   return (await state.current.callers.get(message.id)?.perform(message)) ?? {};
 }

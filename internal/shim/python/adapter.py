@@ -155,11 +155,19 @@ def rehearse(path: str) -> None:
     (EventLoop().run_until_complete if inspect.iscoroutinefunction(make_lock) else complete)(acquire())
 
 
+def _packages() -> dict[str, str]:
+    """Returns the version of each loaded package. It leaves out lazy modules, which a look would load."""
+    modules = {name: module for name, module in sys.modules.items() if "." not in name and type(module) is types.ModuleType}
+    return {name: str(vars(module).get("__version__", "")) for name, module in modules.items()}
+
+
 def _call(message: link.Message) -> None:
     if message["method"] == "load" or (message["method"] == "new" and message["id"] == 1):
         _first_calls.append(message)
     elif message["method"] == "new":
         scheduler.spawn(lambda: _build(message["id"], lambda: message, Env(lambda: message["env"], message["env"]["db"])))
+    elif message["method"] == "packages":
+        link.emit("return", call=message["call"], packages=_packages())
     else:
         _callers[message["id"]].submit(message)
 

@@ -142,6 +142,8 @@ type Output struct {
 	Repeats string                     `json:",omitempty"` // the stack after which each process loads for itself; empty if all of it does
 	Options map[string]json.RawMessage `json:",omitempty"` // of the adapter, for the method "load"
 
+	Packages map[string]string `json:",omitempty"` // for the method "packages": the version of each loaded one, which may be ""
+
 	// Only for Go.
 	Wraps    []string       `json:",omitempty"` // the classes of the sentinels that Error wraps
 	Words    []string       `json:",omitempty"` // for OutEnded: the command's name and arguments

@@ -199,3 +199,20 @@ func call(t *testing.T, dir string, args ...string) (printed string, code int) {
 	output, _ := cmd.CombinedOutput() // the exit code tells
 	return string(output), cmd.ProcessState.ExitCode()
 }
+
+func TestAnUnsupportedPackageIsNamed(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	lock := func(language string) string { return strings.Replace(around[language], "STATEMENT", "0", 1) }
+	dir := nodeProject(t, map[string]string{
+		"plain.py": lock(".py"), "green.py": "import gevent\n" + lock(".py"), "gevent.py": "__version__ = '25.1'",
+		"plain.cjs": lock(".cjs"), "old/lock.cjs": `require("redis");` + lock(".cjs"),
+		"old/node_modules/redis/index.js": "", "old/node_modules/redis/package.json": `{"version": "3.1.2"}`,
+	})
+	for adapter, want := range map[string]string{"plain.py": "", "plain.cjs": "", "green.py": "gevent 25.1", "old/lock.cjs": "redis 3.1.2"} {
+		printed, code := call(t, dir, "sweep-tiny", "-strategy", adapter, "-seed", "1", "-no-png")
+		if code != 0 || strings.Contains(printed, want+" is loaded") != (want != "") {
+			t.Errorf("%s: exit code %d, want a pass that warns of %q:\n%s", adapter, code, want, printed)
+		}
+	}
+}

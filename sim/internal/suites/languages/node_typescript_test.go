@@ -19,7 +19,7 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 	t.Parallel()
 	const ok, byAlias = `export const ok = true;`, `export { ok } from "@/ok";`
 	dir := nodeProject(t, map[string]string{
-		"lock.cjs": nodeLockAfter(`for (const name of "interop modern awaits configdir references imports workspace roots javascript detected".split(" ")) {
+		"lock.cjs": nodeLockAfter(`for (const name of "interop modern awaits configdir references imports workspace roots javascript detected live".split(" ")) {
     if (!(await (await import("./" + name + "/main.ts")).ok)) throw new TypeError(name);
   }`),
 
@@ -63,6 +63,11 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 		"javascript/mixed.js":      `export const { ok } = require("./decorated");`,
 		"javascript/decorated.js":  `const mark = (c) => { c.ok = require("./view").ok; }; @mark class C {} exports.ok = C.ok;`,
 		"javascript/view.jsx":      ok,
+
+		"live/tsconfig.json": `{"compilerOptions": {"allowJs": true, "module": "commonjs"}}`,
+		"live/main.ts":       `export const ok = !process.features.require_module || require("./cycle").isLive();`,
+		"live/cycle.js":      `import add, { count } from "./counter"; export const isLive = () => count === 0 && add() && count === 1;`,
+		"live/counter.ts":    `import "./cycle"; export let count = 0; export default () => ++count;`,
 
 		"detected/tsconfig.json":       `{"compilerOptions": {"allowJs": true}}`,
 		"detected/main.ts":             `export { ok } from "./mixed";`,
