@@ -21,6 +21,8 @@ type hold struct {
 	end  atomic.Pointer[time.Time]
 }
 
+func (h *hold) setEnd(end time.Time) { h.end.Store(&end) }
+
 // Err compares the clock, because the work may run before the timer after a pause.
 func (h *hold) Err() error {
 	if time.Now().After(*h.end.Load()) {
@@ -34,7 +36,7 @@ func keep(ctx context.Context, began time.Time, lease time.Duration, extend, wor
 	h := new(hold)
 	h.Context, h.stop = context.WithCancel(ctx)
 	defer h.stop()
-	if h.end.Store(new(began.Add(lease * 9 / 10))); h.Err() != nil {
+	if h.setEnd(began.Add(lease * 9 / 10)); h.Err() != nil {
 		return ErrLost
 	}
 	timer := time.AfterFunc(time.Until(*h.end.Load()), h.stop)
@@ -51,7 +53,7 @@ func keep(ctx context.Context, began time.Time, lease time.Duration, extend, wor
 				h.stop()
 			} else if err == nil {
 				due = sent.Add(lease / 3)
-				h.end.Store(new(sent.Add(lease * 9 / 10)))
+				h.setEnd(sent.Add(lease * 9 / 10))
 				timer.Reset(time.Until(*h.end.Load()))
 			}
 		}
