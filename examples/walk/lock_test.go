@@ -40,7 +40,7 @@ func TestFixed(t *testing.T) {
 
 // service returns a strategy with the numbers of the tutorial's service.
 func service(newLock func(simtest.Env) (lock.Locker, error)) simtest.Strategy {
-	thresholds := simtest.Thresholds{Pause: 10 * time.Second, Outage: 10 * time.Second, Wait: time.Minute}
+	thresholds := simtest.Thresholds{Pause: 5 * time.Second, Outage: 5 * time.Second, Wait: 90 * time.Second}
 	return simtest.Strategy{Lease: 30 * time.Second, MaxWork: 2 * time.Second, Thresholds: thresholds, Accept: []string{"minor"}, New: newLock}
 }
 

@@ -1,5 +1,4 @@
-# Tests lock.yaml on each change, and keeps the report. The job fails for each defect
-# that the lock spec does not accept. It builds simrun from source, and needs no Redis.
+# Tests the lock on each change, and keeps the report. It builds simrun from source, and needs no Redis.
 name: simrun
 on: [push, pull_request]
 permissions:
@@ -10,7 +9,7 @@ permissions:
 jobs:
   lock:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     env:
       # Set both: the address from which you cloned simrun, and the commit to build.
       SIMRUN_REPOSITORY: ""
@@ -25,8 +24,9 @@ jobs:
         with:
           go-version: "1.26" # with its latest fixes
           cache-dependency-path: .simrun/go.sum
-      - run: GOWORK=off go build -C .simrun -o ../simrun ./cmd/simrun
-      - run: ./simrun test lock.yaml -out simrun-report
+      - run: GOWORK=off go install -C .simrun ./cmd/simrun
+      - run: simrun test lock.yaml -out "$GITHUB_WORKSPACE/simrun-report"
+      # The report has lines of your source, the names of your keys and the texts of errors.
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -36,9 +36,4 @@ jobs:
       - uses: github/codeql-action/upload-sarif@v4
         if: always()
         with:
-          sarif_file: simrun-report/findings.sarif
-      # To fail only if something got worse, commit the results.json of a good run as
-      # simrun-baseline.json, add -baseline simrun-baseline.json to the run above, and
-      # say in the job's summary what changed:
-      # - if: always()
-      #   run: ./simrun diff simrun-baseline.json simrun-report >> "$GITHUB_STEP_SUMMARY"
+          sarif_file: simrun-report

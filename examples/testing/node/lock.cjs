@@ -6,7 +6,7 @@ const { Redis } = require("ioredis");
 const LEASE = 30_000; // the TTL of the lock's key
 const MAX_WORK = 2_000; // the longest time for which you work under the lock
 // What you need: one holder through such a pause or outage, and no longer wait after a crash.
-const THRESHOLDS = { pause: "10s", outage: "10s", wait: "60s" };
+const THRESHOLDS = { pause: "5s", outage: "5s", wait: "90s" };
 
 // "minor" accepts defects that do little harm, and "library" the known flaws of lock libraries. A failing test prints what else you can accept.
 exports.options = { lease: LEASE, maxWork: MAX_WORK, thresholds: THRESHOLDS, accept: ["minor", "library"] };

@@ -58,6 +58,7 @@ func goStarter(parent string) (starter, error) {
 		next = append(next, "go mod edit -replace "+simrunModule+"=/path/to/simrun  # a checkout, or the archive's folder source")
 	}
 	next = append(next, m.differences(filepath.Dir(cmp.Or(work, fileAbove(parent, "go.mod"))))...)
+	next = append(next, "# go test ./... in your module leaves this one out; for CI, see "+commandLine(verbNew, workflowStarterName))
 	m.SortBlocks()
 	m.Cleanup()
 	return starter{
@@ -201,13 +202,7 @@ func (m *testModule) copyReplacements(all []*modfile.Replace, from string) error
 }
 
 // pathTo spells a folder as go.mod does. A relative path also works in another clone.
-func (m *testModule) pathTo(dir string) string {
-	relative, err := filepath.Rel(m.dir, dir)
-	if err != nil {
-		return dir
-	}
-	return filepath.ToSlash(relative)
-}
+func (m *testModule) pathTo(dir string) string { return relativePath(m.dir, dir) }
 
 func resolve(from, path string) string {
 	if filepath.IsAbs(path) {

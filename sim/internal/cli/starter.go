@@ -36,7 +36,7 @@ const specHead = `# 1. Put in the numbers of your service.
 lease: 30s   # the TTL of the lock's key
 max-work: 2s # the longest time for which you work under the lock
 # What you need: one holder through such a pause or outage, and no longer wait after a crash.
-thresholds: {pause: 10s, outage: 10s, wait: 60s}
+thresholds: {pause: 5s, outage: 5s, wait: 90s}
 
 # "minor" accepts defects that do little harm. A failing test prints what else you can accept.
 accept: minor
@@ -87,10 +87,6 @@ func starters() map[string]starter {
 			map[string]string{"scenario.yaml": starterScenario},
 			[]string{"# put your own numbers and faults into scenario.yaml", program() + " scenario.yaml -seeds 20"},
 		},
-		"workflow": {
-			map[string]string{".github/workflows/simrun.yml": example("testing/ci/simrun.yml")},
-			[]string{"# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in .github/workflows/simrun.yml", "git add .github/workflows/simrun.yml lock.yaml"},
-		},
 	}
 	const npm = "npm install ioredis@5"
 	for _, a := range []struct{ folder, file, install string }{
@@ -111,7 +107,7 @@ func starters() map[string]starter {
 }
 
 func starterNames() []string {
-	return slices.Sorted(slices.Values(append(slices.Collect(maps.Keys(starters())), goStarterName)))
+	return slices.Sorted(slices.Values(append(slices.Collect(maps.Keys(starters())), goStarterName, workflowStarterName)))
 }
 
 func starterKinds() string {
@@ -121,7 +117,8 @@ func starterKinds() string {
 
 // writeStarter writes the files of a starter. If one of them exists, it writes none.
 func writeStarter(e *env) (int, error) {
-	if len(e.args) != 1 {
+	isWorkflow := len(e.args) > 0 && e.args[0] == workflowStarterName
+	if len(e.args) != 1 && !isWorkflow {
 		return 0, usagef("new needs one name: %s", starterKinds())
 	}
 	name := e.args[0]
@@ -129,7 +126,7 @@ func writeStarter(e *env) (int, error) {
 		name = "one-server-redlock"
 		e.warnf("this is the preset %s; the quorum lock is -strategy redlock, and has no lock spec", name)
 	}
-	s, err := chooseStarter(name, e.flags.out)
+	s, err := e.chooseStarter(name, e.flags.out)
 	if err != nil {
 		return 0, err
 	}
@@ -165,7 +162,10 @@ func writeStarter(e *env) (int, error) {
 
 // chooseStarter finds a starter that will be written into dir. For the name of a reference lock it suggests that lock's preset,
 // whose name may be spelled quite differently.
-func chooseStarter(name, dir string) (starter, error) {
+func (e *env) chooseStarter(name, dir string) (starter, error) {
+	if name == workflowStarterName {
+		return e.workflowStarter(e.args[1:])
+	}
 	if name == goStarterName || filepath.Ext(name) == ".go" {
 		return goStarter(dir)
 	}

@@ -74,7 +74,7 @@ func testVerbs() []verb {
 		name: verbNew, group: groupTest, run: writeStarter, summary: "write a test, adapter, lock spec, worker, scenario or workflow",
 		synonyms: []string{"init", "create", "generate"},
 		about: "NAME is go for a Go test; lock.py, lock.mjs, lock.cjs, lock.ts or Lock.java for an adapter; a preset for a lock spec; python, node or java for a worker; " +
-			"scenario for a scenario; or workflow for GitHub Actions. To see the presets, run simrun list. No file is overwritten.",
+			"scenario for a scenario; or workflow for GitHub Actions, which finds your test or takes its path as a second word. To see the presets, run simrun list. No file is overwritten.",
 		usage: "NAME [flags]", example: "lock.py", values: values{names: starterNames},
 		flags: map[string]string{"out": "`folder` for the files (default: the current one), or the name of the only file, such as my.yaml"},
 	}, {

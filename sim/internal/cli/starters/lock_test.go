@@ -27,7 +27,7 @@ const (
 )
 
 // What you need: one holder through such a pause or outage, and no longer wait after a crash.
-var thresholds = simtest.Thresholds{Pause: 10 * time.Second, Outage: 10 * time.Second, Wait: time.Minute}
+var thresholds = simtest.Thresholds{Pause: 5 * time.Second, Outage: 5 * time.Second, Wait: 90 * time.Second}
 
 func TestLock(t *testing.T) {
 	simtest.Test(t, simtest.Strategy{

@@ -43,9 +43,21 @@ func TestStarters(t *testing.T) {
 			if r.Verdict != results.Pass && r.Verdict != results.Fail {
 				t.Errorf("the verdict is %s:\n%s", r.Verdict, printed)
 			}
-			if isWholeTest := strings.Contains(next, "simrun all "); isWholeTest && (r.Verdict != results.Pass || len(r.Guarantees) != 1) {
+			if isWholeTest := strings.Contains(next, "simrun test "); isWholeTest && (r.Verdict != results.Pass || len(r.Guarantees) != 1) {
 				t.Errorf("the verdict is %s, with %d guarantees; want a pass with one:\n%s", r.Verdict, len(r.Guarantees), printed)
 			}
 		})
+	}
+}
+
+func TestTheStartersThresholdsSuitCommonLeases(t *testing.T) {
+	testneeds.InCI(t)
+	f := newFolder(t, buildProgram(t))
+	f.run("simrun new redis-py", 0)
+	for _, lease := range []string{"10s", "60s"} {
+		f.run("sed 's/^lease: 30s/lease: "+lease+"/' lock.yaml >own.yaml && ! cmp -s lock.yaml own.yaml", 0)
+		if printed := f.run("simrun test own.yaml -seeds 1 -sweep 0", 0); !strings.Contains(printed, "thresholds met") {
+			t.Errorf("lease %s:\n%s", lease, printed)
+		}
 	}
 }
