@@ -156,7 +156,14 @@ func (t *Attempt) DiscardedGrant(grant *Event) bool {
 	if t.Refused == nil || !grant.Request.Linked() || t.Header.Keys > 1 || t.Spread {
 		return false
 	}
-	return grant.Undisturbed() && grant.Request.Answered <= t.Refused.At && !t.AcquireFaults().Any()
+	return grant.Undisturbed() && t.ReadBeforeRefusal(grant.Request) && !t.AcquireFaults().Any()
+}
+
+// ReadBeforeRefusal reports whether a failed acquire had read the reply to a request. It never sees the reply to
+// that of an earlier call, which a Redis client may send again after a reconnect.
+func (t *Attempt) ReadBeforeRefusal(q *Request) bool {
+	isOfEarlierCall := q.Of != 0 && t.Asked != nil && q.Of < t.Asked.Seq
+	return !isOfEarlierCall && q.WasReadBy(t.Refused.At)
 }
 
 // NoticedInCall reports whether the holder came straight from a call into the lock when it noticed its loss.

@@ -42,7 +42,7 @@ var acquireLeavesKey = rule.Entry{
 			if needsOneGrant := o.Header.Keys <= 1 && !o.Spread; !needsOneGrant || !o.Locked.Request.Linked() {
 				return nil
 			}
-			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.Locked.Request.WasReadBy(o.Refused.At)
+			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.ReadBeforeRefusal(o.Locked.Request)
 			step := o.ServiceSends(o.Locked.At, o.Refused.At).Newest()
 			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread).See(step.WithFault()...).
 				Advise(step != nil && o.Requests().After(o.Locked).Len() == 0, "release the lock on every path after the grant, also on an early return").Unless(o.Locked.HandedOverBy() != nil)

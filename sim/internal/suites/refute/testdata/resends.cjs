@@ -1,4 +1,5 @@
 // ioredis keeps an acquire that has timed out, and sends it once it has reconnected. Nobody releases that key.
+// That needs a fault, so it is a minor defect.
 const { randomUUID } = require("node:crypto");
 const { Redis } = require("../../../../../examples/testing/node/node_modules/ioredis");
 
