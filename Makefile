@@ -6,16 +6,19 @@ all: build lint test
 build:
 	go build -o bin/simrun ./cmd/simrun
 
-# Builds the archives for Linux, macOS and Windows in dist, with GoReleaser. It publishes nothing.
+# Builds the archives and the packages for Linux, macOS and Windows in dist, with GoReleaser. It publishes nothing.
 dist:
 	goreleaser release --snapshot --clean
+	go run ./internal/dev/pack dist dist/simrun_*/simrun*
 	rm -rf .archive
 
-# Builds the archive for this system in dist. It needs Git and tar, but not GoReleaser.
+# Builds the archive, the wheel, the npm package and the jar for this system in dist. It needs Git, tar and for the jar a JDK, but not GoReleaser.
 dist-local: archive-files
 	CGO_ENABLED=0 go build -trimpath -tags release -ldflags '-s -w' -o .archive/ ./cmd/simrun
 	mkdir -p dist
 	cd .archive && tar -czf "../dist/simrun_$$(go env GOOS)_$$(go env GOARCH).tar.gz" *
+	rm -f dist/simrun-*
+	go run ./internal/dev/pack dist .archive/simrun*
 	rm -rf .archive
 
 # Prepares both kinds of dist: the playground, which the build tag "release" puts into the program, and the other files.
@@ -44,7 +47,7 @@ LINTER ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 lint:
 	$(LINTER) run
 
-# Lints and type-checks the code in Python, Node and Java: the shims, the example locks and their wrong forms.
+# Lints and type-checks the code in Python, Node and Java: the shims, the packages, the example locks and their wrong forms.
 lint-shims:
 	.ci/lint/run
 

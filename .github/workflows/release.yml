@@ -1,4 +1,4 @@
-# A tag builds the archives as a draft release. It is published once they run on all three systems.
+# A tag builds the archives and the packages as a draft release. It is published once they run on all three systems.
 name: release
 on:
   push:
@@ -18,18 +18,30 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
       - uses: goreleaser/goreleaser-action@v6
         with:
           version: "~> v2"
           args: release --clean
         env:
           GITHUB_TOKEN: ${{ github.token }}
+      - run: |
+          go run ./internal/dev/pack dist dist/simrun_*/simrun*
+          cd dist
+          sha256sum simrun-*.{whl,tgz,jar} >>checksums.txt
+          gh release upload "$GITHUB_REF_NAME" --clobber simrun-* checksums.txt
+        env:
+          GH_TOKEN: ${{ github.token }}
       - uses: actions/upload-artifact@v6
         with:
           name: archives
           path: |
             dist/*.tar.gz
             dist/*.zip
+            dist/simrun-*
   smoke:
     needs: build
     strategy:

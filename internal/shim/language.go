@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -91,12 +92,33 @@ func (l language) program() (string, error) {
 		}
 		return program, nil
 	}
+	if executable, err := os.Executable(); err == nil && l.name == history.Python {
+		if program := pythonBeside(executable); program != "" {
+			return program, nil
+		}
+	}
 	for _, name := range l.programs {
 		if program, err := exec.LookPath(name); err == nil {
 			return program, nil
 		}
 	}
 	return "", fmt.Errorf("%s is not in PATH; install %s, or set %s to its program", l.programs[0], l.name, l.variable)
+}
+
+// pythonBeside returns the interpreter of the project's virtual environment if simrun is installed there, or else "".
+// An environment without a Redis client is not the project's: pipx and uvx make one for simrun alone.
+func pythonBeside(executable string) string {
+	bin := filepath.Dir(executable)
+	environment := os.DirFS(filepath.Dir(bin))
+	has := func(pattern string) bool {
+		found, _ := fs.Glob(environment, pattern) // the patterns are valid
+		return len(found) > 0
+	}
+	const packages = "lib/*/site-packages/"
+	if has("pyvenv.cfg") && (has(packages+"*redis*") || has(packages+"valkey*")) {
+		return filepath.Join(bin, "python")
+	}
+	return ""
 }
 
 // greeting returns the first message for the shim: its own source, the adapter's path, whether the

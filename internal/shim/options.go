@@ -31,15 +31,20 @@ type sentinelOptions struct {
 	Group string
 }
 
-// readOptions reads the adapter's options, whose names and units are those of its language.
-func readOptions(l language, given map[string]json.RawMessage) (o options, err error) {
-	fields := map[string]any{
+// fields returns a pointer to each option, by its name in a language.
+func (o *options) fields(l language) map[string]any {
+	return map[string]any{
 		"accept": &o.Accept, "keeps": &o.Keeps, "watches": &o.Watches, "permits": &o.Permits,
 		"lease": &o.Lease, l.spell("max", "hold"): &o.MaxHold, l.spell("max", "work"): &o.MaxWork,
 		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim, "thresholds": &o.Thresholds,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
 		l.spell("sentinel", "ports"): &o.Sentinel.Ports, l.spell("sentinel", "group"): &o.Sentinel.Group,
 	}
+}
+
+// readOptions reads the adapter's options, whose names and units are those of its language.
+func readOptions(l language, given map[string]json.RawMessage) (o options, err error) {
+	fields := o.fields(l)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		field, known := fields[name]
 		if !known {

@@ -20,6 +20,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/languages TestSoundLocks":                             "the default test of a Python, Node or Java lock takes minutes",
 	"sim/internal/suites/languages TestTheNamedCompilerWorksBesideTypeScript7": "installs two versions of TypeScript",
 	"sim/internal/suites/languages TestTypeScriptRunsOnTsx":                    "installs TypeScript 7 and tsx",
+	"sim/internal/suites/packages TestVitestAndJest":                           "installs Vitest and Jest",
 	"sim/internal/suites/presets TestPresetsAgreeWithTheRealLocks":             "installs redis-py and Redisson, and runs them live for minutes",
 	"sim/internal/suites/presets TestWorkersOfLibrariesFollowTheProtocol":      "installs packages with npm, pip and Maven",
 }

@@ -95,7 +95,7 @@ func (j jdk) compileAdapter(adapter, classes, classPath string) error {
 			return err
 		}
 	}
-	if err := j.compile(classes, "-cp", classPath, "-sourcepath", filepath.Dir(adapter), file); err != nil {
+	if err := j.compile(classes, append(sourceFlags(adapter), "-cp", classPath, file)...); err != nil {
 		return errors.New(strings.Replace(err.Error(), file, adapter, 1))
 	}
 	return nil
@@ -135,11 +135,7 @@ func Prepare(java, adapter, scratch string) (args []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	project, err := classPathOf(adapter, scratch)
-	if err != nil {
-		return nil, err
-	}
-	asm, err := findASM(j, append([]string{filepath.Join(scratch, asmReleases[0].file())}, project...))
+	project, asm, err := dependenciesOf(j, adapter, scratch)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,32 @@ const (
 var wrongJDK = regexp.MustCompile(`Cannot find a Java installation|No matching toolchains|invalid (source|target) release|release version \d+ not|` +
 	`Unsupported class file major|UnsupportedClassVersionError|requires (at least )?JVM|RequireJavaVersion|wrong version`)
 
+// dependenciesOf returns the class path of an adapter, and the jar of ASM. A test that its build has started passes
+// its own class path: a second build would lack the first one's profiles, and rewrite classes that are in use.
+func dependenciesOf(j jdk, adapter, scratch string) (project []string, asm string, err error) {
+	ofTest := strings.Trim(os.Getenv("SIMRUN_CLASSPATH"), string(filepath.ListSeparator))
+	if ofTest != "" {
+		project, err = expandClassPath(ofTest)
+	} else {
+		project, err = classPathOf(adapter, scratch)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	asm, err = findASM(j, append([]string{filepath.Join(scratch, asmReleases[0].file())}, project...))
+	return project, asm, err
+}
+
+// sourceFlags tell javac where the adapter's helpers are. Those among the tests are always compiled from their
+// source, because a replay from the command line has no classes of tests.
+func sourceFlags(adapter string) []string {
+	const tests = "/src/test/java/"
+	if module, _, isTest := strings.Cut(adapter, tests); isTest {
+		return []string{"-Xprefer:source", "-sourcepath", joinPath(module+tests, filepath.Dir(adapter))}
+	}
+	return []string{"-sourcepath", filepath.Dir(adapter)}
+}
+
 // classPathOf builds the project around an adapter, and returns its class path. It asks the build tool each time,
 // because only that knows what the classes depend on. CLASSPATH takes the place of Gradle, or of a missing project.
 func classPathOf(adapter, scratch string) (entries []string, err error) {
@@ -31,7 +57,7 @@ func classPathOf(adapter, scratch string) (entries []string, err error) {
 	case pom != "":
 		entries, err = mavenClassPath(pom, scratch)
 	default:
-		return classPathOfEnvironment()
+		return expandClassPath(os.Getenv("CLASSPATH"))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("building %s: %w", module, err)
@@ -39,9 +65,9 @@ func classPathOf(adapter, scratch string) (entries []string, err error) {
 	return slices.DeleteFunc(entries, func(entry string) bool { return !exists(entry) }), nil
 }
 
-func classPathOfEnvironment() ([]string, error) {
+func expandClassPath(list string) ([]string, error) {
 	var entries []string
-	for _, entry := range filepath.SplitList(os.Getenv("CLASSPATH")) {
+	for _, entry := range filepath.SplitList(list) {
 		entry, err := filepath.Abs(entry)
 		if err != nil {
 			return nil, err

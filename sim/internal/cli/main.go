@@ -57,6 +57,12 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	if len(args) > 0 && args[0] == completeCommand { // before the flags, because the line is unfinished
 		return printCandidates(stdout, args[1:])
 	}
+	if len(args) > 0 && args[0] == launchCommand {
+		var err error
+		if args, err = beginLaunched(args[1:]); err != nil {
+			return 0, err
+		}
+	}
 	f, rest, err := parseFlags(args)
 	if err != nil {
 		return 0, err

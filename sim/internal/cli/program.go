@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,8 +19,21 @@ import (
 var program = sync.OnceValue(func() string {
 	info, _ := debug.ReadBuildInfo()
 	dir, _ := os.Getwd()
-	return command(os.Args[0], info, mainFile(), dir)
+	return cmp.Or(os.Getenv(commandEnv), command(os.Args[0], info, mainFile(), dir))
 })
+
+// commandEnv lets a launcher, such as that of the npm package, name the command.
+const commandEnv = "SIMRUN_COMMAND"
+
+// portableCommand returns a command for another checkout of the user's project: the program's path if it is
+// within the project and not in PATH, as in a virtual environment that is not active, and otherwise its name.
+func portableCommand(executable string) string {
+	name, path := filepath.Base(executable), portablePath(executable)
+	if found, _ := exec.LookPath(name); portablePath(found) == path || !filepath.IsLocal(path) {
+		return runner.Quote(name)
+	}
+	return runner.Quote("./" + filepath.ToSlash(path))
+}
 
 // builtByGoRun matches the paths of go run's executables: a temporary one, or one in the build cache.
 var builtByGoRun = regexp.MustCompile(`/(go-build\d+/b\d+/exe|[0-9a-f]{64}-d)/[^/]+$`)
