@@ -281,10 +281,6 @@ func FaultName(id string) string {
 	return id
 }
 
-// FormatVersion is the version of the history file that this package writes. The events of older
-// files are converted when they are read.
-const FormatVersion = 8
-
 // Live is the Mode of a run with real processes.
 const Live = "live"
 

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -94,6 +96,11 @@ func (g *generator) object(typ reflect.Type) object {
 		key := typ.Name() + "." + name
 		s := g.schema(f.Type)
 		s["description"] = described[key]
+		for version, keys := range firstVersions {
+			if slices.Contains(keys, key) {
+				s["$comment"] = fmt.Sprint("since version ", version)
+			}
+		}
 		if described[key] == "" {
 			g.t.Errorf("describe %q in described (schema_words_test.go), with its unit", key)
 		}

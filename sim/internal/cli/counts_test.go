@@ -23,7 +23,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Comparison is the command of the README's chart, without its seeds.
+// Comparison is the manual's comparison with a fenced lock, without its seeds.
 const Comparison = "expiry,overrun,hung-holder,gc-pause,pause-before-write,partition,failover -strategy naive,watchdog,capped,fenced"
 
 // outputOf runs simrun in a folder, and returns its output and its exit code.

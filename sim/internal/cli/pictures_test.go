@@ -12,7 +12,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/sim/internal/cli"
 )
 
 // Each picture under docs/ is what the command at its foot writes.
@@ -28,7 +27,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	}
 	// A picture has only one size, and these take hundreds or thousands of runs.
 	ofManyRuns := []picture{
-		{"violations", "violations.png", cli.Comparison + " -seeds 20"},
+		{"violations", "violations.png", "-scenario core"},
 		{"curves", "curves.png", "curves"},
 		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50"},
 		{"heatmap", "heatmap.png", "-scenario all -seeds 20"},

@@ -11,7 +11,8 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// FoundVersion is the format of found.json. A file without a version has version 1.
+// FoundVersion is the format of found.json. A file without a version has version 1, which lacks
+// unknown_reasons, and may lack accepted, defect and causes.
 const FoundVersion = 2
 
 // Result is found.json.

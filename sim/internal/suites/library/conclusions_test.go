@@ -17,7 +17,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
-// The tests in this file try the README's conclusions with other numbers than those of its pictures.
+// The tests in this file try the manual's conclusions with other numbers than those of its pictures.
 
 // settings are the numbers of a comparison.
 type settings struct {
@@ -77,7 +77,7 @@ func try(t *testing.T, scenario, lock string, all []settings, agrees func(settin
 		for seed := range testneeds.Size[uint64](1, 10) {
 			r := trial{virtual.Run(bubble.In(t), engine.Job{Scenario: in.Scenario, Strategy: st, Seed: seed + 1}).Report}
 			if r.Unknown != "" || !agrees(s, r) {
-				t.Errorf("simrun %s%s -strategy %s -seed %d contradicts the README: %s", scenario, in.Flags, lock, seed+1, r)
+				t.Errorf("simrun %s%s -strategy %s -seed %d contradicts the manual: %s", scenario, in.Flags, lock, seed+1, r)
 			}
 		}
 	}
