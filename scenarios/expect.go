@@ -128,8 +128,9 @@ func (r *reader) property(n *node) string {
 	if name, isHeading := headings[strings.ReplaceAll(n.text, " ", "-")]; isHeading {
 		return name
 	}
-	if all := Properties(); n.kind == scalarNode && !slices.Contains(all, n.text) && text.Nearest(n.text, all) == "" {
+	all := slices.Concat(Properties(), slices.Sorted(maps.Keys(headings)))
+	if n.kind == scalarNode && !slices.Contains(all, n.text) && text.Nearest(n.text, all) == "" {
 		r.fail(n.place, ErrUnknown, "unknown property "+shown(n.text), "use a name such as overlap or stuck; docs/reports.md lists them all")
 	}
-	return r.word("property", n, Properties())
+	return r.word("property", n, all)
 }

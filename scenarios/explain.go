@@ -35,7 +35,7 @@ func ExplainDetails(s *Scenario) string {
 	return unless(s.Story == "", "What happens\n"+wrap(s.Story, "  ")+"\n\n") +
 		unless(s.Source == "", "Source\n"+wrap(s.Source, "  ")+"\n\n") +
 		"Faults\n" + cmp.Or(faults, "  none\n") +
-		unless(facts == "", "\nEach run must show these events\n"+facts) +
+		unless(facts == "", "\nAt least one run must show these events\n"+facts) +
 		"\nParameters\n" + parameterTable(s) +
 		unless(len(s.Expect) == 0, "\nExpected\n"+expectTable(s)+legend)
 }

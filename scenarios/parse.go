@@ -47,7 +47,7 @@ func (s *Scenario) keys() []key {
 	const ms = time.Millisecond
 	none := otherwise("none")
 	return []key{
-		{"name", mandatory, custom(s.readName, func() string { return inBlock(s.Name) }), "the file's name: a–z, 0–9 and `-`"},
+		{"name", mandatory, custom(s.readName, func() string { return inBlock(s.Name) }), "the scenario's name in reports: a–z, 0–9 and `-`"},
 		{"summary", mandatory, sentence(&s.Summary, inBlock), "one sentence"},
 		{"source", none, sentence(&s.Source, inBlock), "where it happened or was described"},
 		{"story", none, sentence(&s.Story, folded), "what happens, at length"},
@@ -60,7 +60,7 @@ func (s *Scenario) keys() []key {
 			"independent Redis servers; a single-server lock uses the first"},
 		{"redis", otherwise("8, plus Valkey's commands"), word(&s.Redis, "redis", dialect.Names()),
 			"the simulated server: `7.2`, `8` or `valkey`; a real server ignores it"},
-		{"replica-lag", otherwise("`Env.Replica` is the primary"), duration(&s.ReplicaLag, ms).labelled("the lag of a read-only replica"),
+		{"replica-lag", otherwise("no replica; `Env.Replica` connects to the primary"), duration(&s.ReplicaLag, ms).labelled("the lag of a read-only replica"),
 			"the lag of a read-only replica; not with `servers` or `failover`"},
 		{"sections", stated("4"), integer(&s.Sections, 1, maxSections), "how often each client wants the lock"},
 		{"client", otherwise("acquire, work, release"), custom(s.readClient, s.Client.draft), "how each client uses its lock"},
@@ -68,7 +68,7 @@ func (s *Scenario) keys() []key {
 		{"renew", otherwise("a third of the lease"), duration(&s.Renew, ms).checked(s.checkRenew).labelled("time between renewals"),
 			"time between renewals; less than the lease"},
 		{"cap", byDefault("5"), integer(&s.Cap, 0, math.MaxInt32), "how many renewals a capped lock makes"},
-		{"wait", byDefault("2m"), duration(&s.Wait, ms), "how long a client waits for the lock at once"},
+		{"wait", byDefault("2m"), duration(&s.Wait, ms), "how long one acquire may wait"},
 		{"work", mandatory, durations(&s.Work, 1), "how long the work takes"},
 		{"think", byDefault("0s..2s"), durations(&s.Think, 0), "time between two sections of a client"},
 		{"rollback", byDefault("5ms..20ms"), durations(&s.Rollback, 0), "how long an aborted section takes to roll back"},
@@ -79,13 +79,13 @@ func (s *Scenario) keys() []key {
 			"stock of the store; each section sells one"},
 		{"limit", otherwise("enough for all sections"), duration(&s.Limit, time.Second).labelled("how long a run may take"),
 			"how long a run may take; in virtual time"},
-		{"require", otherwise("one for each thread, except those that crash before their first"), custom(s.readRequire, s.writeRequire), "`{sections: N}`: a run with fewer is unknown"},
+		{"require", otherwise("one for each thread, except those that crash before their first"), custom(s.readRequire, s.writeRequire), "the fewest sections that a run needs, as in `{sections: 5}`; with fewer, it is unknown"},
 		{"bounds", otherwise("1s, 5s, ten leases, 1s"), custom(s.readBounds, s.writeBounds),
-			"`{stuck: 5s}`: the time allowed for late-notice, stuck, starved, orphan"},
+			"how long late-notice, stuck, starved and orphan may last before they are violations, as in `{stuck: 5s}`"},
 		{"faults", none, custom(s.readFaults, s.writeFaults), "what goes wrong, and when"},
 		{"happens", none, custom(s.readHappens, func() string { return writeList(s.Happens, inFlow) }), "`[taken-over]`: the events that the scenario requires"},
-		{"allow", none, custom(s.readAllow, func() string { return writeList(s.Allow, inFlow) }), "`[lost-key]`: the known risks that excuse a lock from an inherited `none`"},
-		{"expect", otherwise("a defect fails"), custom(s.readExpect, s.writeExpect), "strategy → property → how many runs show it"},
+		{"allow", none, custom(s.readAllow, func() string { return writeList(s.Allow, inFlow) }), "known risks, such as `[lost-key]`, that are tolerated for the locks that `expect` leaves out"},
+		{"expect", otherwise("a defect fails"), custom(s.readExpect, s.writeExpect), "for each lock and property, how many runs must violate it"},
 	}
 }
 
