@@ -12,7 +12,7 @@
   scenario: "clients: 1\nsections: 2\nwork: 10ms"
   seed: 1
   violations: orphan
-  defects: acquire-leaves-key
+  defects: unexplained?acquire-leaves-key
 
 - name: a release before each work
   lock: origins/releases-first

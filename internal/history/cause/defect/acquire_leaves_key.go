@@ -64,7 +64,8 @@ var acquireLeavesKey = rule.Entry{
 			// An acquire of several keys renews and releases the earlier ones, so a renewal may have left this key.
 			gaveBack := o.Header.Keys > 1 && o.Log().After(o.Asked).UpTo(o.Locked).First(attempt.By(o.Thread, history.Unlocked)) != nil
 			byOwnTry := o.Locked.HandedOverBy() == nil && !o.Retaken()
-			return rule.When(!gaveBack, "%s got the key, and neither entered nor removed it", o.Thread).Unless(!byOwnTry)
+			enteredLate := o.Locked.WasAnswered() && attempt.At(o.Acquired) == o.Until
+			return rule.When(!gaveBack, "%s got the key, and neither entered nor removed it", o.Thread).Unless(!byOwnTry || enteredLate)
 		}),
 	},
 }

@@ -7,7 +7,7 @@ import (
 
 var entersWithoutGrant = rule.Entry{
 	Name:     "enters-without-grant",
-	Mistake:  "the acquire succeeds although Redis did not grant the key",
+	Mistake:  "a client enters although Redis did not grant it the key",
 	Harm:     "two holders when a client runs out of time or tries",
 	Evidence: "the acquire succeeds although Redis never granted the key",
 	Fix: rule.Fix{

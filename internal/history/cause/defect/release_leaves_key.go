@@ -85,6 +85,10 @@ var releaseLeavesKey = rule.Entry{
 				clue = rule.When(true, "%s's release left its key, whose value had changed since the acquire", o.Thread).See(changed).
 					Advise(true, "keep one token in the key for the whole hold, also in each renewal, and let the release compare only that")
 			}
+			if shortened := o.Log().After(o.Releasing).UpTo(o.Released).Last(attempt.By(o.Thread, history.Shortened)); shortened != nil {
+				clue = rule.When(true, "%s's release only shortened the TTL of its key", o.Thread).See(shortened).
+					Advise(true, "delete the key in the release; if it must stay, as for a periodic job, declare the lock a claim instead")
+			}
 			return clue.See(o.Locked, last, o.Released).Unless(!ranUndisturbed(o) || !isKeyOfOneGrant(o))
 		}),
 		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {

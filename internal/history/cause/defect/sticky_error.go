@@ -10,7 +10,7 @@ import (
 
 var stickyError = rule.Entry{
 	Name:     "sticky-error",
-	Mistake:  "acquires keep failing after a fault or an error is over",
+	Mistake:  "a client still cannot acquire after a fault or an error is over",
 	Harm:     "acquires keep failing after Redis has recovered",
 	Evidence: "a healthy client is refused again and again, at once, with an old error or on a dead connection",
 	Fix: rule.Fix{

@@ -18,7 +18,7 @@ func orphan(o *question.Orphan) Observation {
 	if o.Locked == nil {
 		return seen("the lock stayed taken although nobody held it", "free the lock whenever its client does not work")
 	}
-	return seen(senderOf(o.Locked)+" made a key that no holder used", "use each key that you make, or remove it").
+	return seen(senderOf(o.Locked)+" made a key that stood while nobody worked", "begin the work soon after you make a key, or remove the key").
 		with("the requests of %s from then on: %s", o.Thread, exchange(o.Requests().During(o.Locked.At, o.Until))).see(o.Locked)
 }
 

@@ -18,6 +18,7 @@ func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
 		{"binary_key.py", "failover", "unchecked-release", ":11: unchecked-release"},
 		{"cached_grant.cjs", "sweep-keys", "enters-without-grant", ""},
 		{"cached_grant.cjs", "sweep-brisk-set4-failover", "enters-without-grant", ""},
+		{"cool_down.py", "clients: 2\nsections: 1\nwork: 2s", "release-leaves-key", "declare the lock a claim"},
 		{"counts_between.py", "late-release", "key-leak reused-token", ":22: key-leak"},
 		{"ping_first.py", "refused-release", "fails-open", ":13: fails-open"},
 		{"resumes_own_key.cjs", "refused-release", "", ""},
