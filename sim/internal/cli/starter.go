@@ -126,7 +126,7 @@ func writeStarter(e *env) (int, error) {
 		name = "one-server-redlock"
 		e.warnf("this is the preset %s; the quorum lock is -strategy redlock, and has no lock spec", name)
 	}
-	s, err := e.chooseStarter(name, e.flags.out)
+	s, err := e.chooseStarter(name)
 	if err != nil {
 		return 0, err
 	}
@@ -160,14 +160,14 @@ func writeStarter(e *env) (int, error) {
 	return ExitPass, nil
 }
 
-// chooseStarter finds a starter that will be written into dir. For the name of a reference lock it suggests that lock's preset,
+// chooseStarter finds a starter by its name. For the name of a reference lock it suggests that lock's preset,
 // whose name may be spelled quite differently.
-func (e *env) chooseStarter(name, dir string) (starter, error) {
+func (e *env) chooseStarter(name string) (starter, error) {
 	if name == workflowStarterName {
 		return e.workflowStarter(e.args[1:])
 	}
 	if name == goStarterName || filepath.Ext(name) == ".go" {
-		return goStarter(dir)
+		return goStarter(e.flags.out)
 	}
 	all := starters()
 	if s, known := all[name]; known {

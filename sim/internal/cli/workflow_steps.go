@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"go/version"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -72,7 +71,7 @@ func (r repository) workflow(test string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		command, locks = "simrun -scenario "+runner.Quote(relativePath(r.dir, test)), slices.Sorted(maps.Keys(sc.Expect))
+		command, locks = "simrun -scenario "+runner.Quote(relativePath(r.dir, test)), sc.Strategies()
 		if slices.ContainsFunc(locks, lockinfo.IsPath) { // only built-in locks run unasked
 			command += " -strategy " + runner.Quote(strings.Join(locks, ","))
 		}

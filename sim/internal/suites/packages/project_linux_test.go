@@ -141,7 +141,7 @@ func (p *project) await(what string, done func() bool) {
 	p.t.Helper()
 	for deadline := time.Now().Add(patience); !done(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			p.t.Fatalf("waited in vain for %s; these run: %v", what, p.processes())
+			p.t.Fatalf("timed out waiting for %s; running processes: %v", what, p.processes())
 		}
 	}
 }
