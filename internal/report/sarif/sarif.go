@@ -28,7 +28,18 @@ type run struct {
 	Automation struct {
 		ID string `json:"id"`
 	} `json:"automationDetails"`
-	Results []result `json:"results"`
+	Invocations []invocation `json:"invocations"`
+	Results     []result     `json:"results"`
+}
+
+type invocation struct {
+	Successful    bool           `json:"executionSuccessful"`
+	Notifications []notification `json:"toolExecutionNotifications,omitempty"`
+}
+
+type notification struct {
+	Level   string  `json:"level"`
+	Message message `json:"message"`
 }
 
 type driver struct {
@@ -60,7 +71,7 @@ type result struct {
 // Write writes one result for each finding that fails a lock. A minor one or a library's flaw is a warning,
 // and one that the baseline has too is a note. Some result is an error exactly if the test fails.
 func Write(w io.Writer, r results.Results) error {
-	out := run{Results: []result{}}
+	out := run{Invocations: []invocation{invocationOf(r)}, Results: []result{}}
 	out.Tool.Driver = driver{Name: "simrun", Rules: []rule{}}
 	if r.Made != nil {
 		out.Tool.Driver.Version = r.Made.Simrun
@@ -81,6 +92,17 @@ func Write(w io.Writer, r results.Results) error {
 	enc.SetIndent("", "  ")
 	enc.SetEscapeHTML(false)
 	return enc.Encode(log{schema, "2.1.0", []run{out}})
+}
+
+// invocationOf marks an unknown test as an unsuccessful run. A code host would otherwise show it as a pass, and
+// close the alerts that the test did not get to check.
+func invocationOf(r results.Results) invocation {
+	if r.Verdict != results.Unknown {
+		return invocation{Successful: true}
+	}
+	_, reason := wording.VerdictLine(r)
+	said := message{plain.Replace(text.OneLine(reason)) + "."}
+	return invocation{Notifications: []notification{{Level: "error", Message: said}}}
 }
 
 func (r *run) addRule(d results.Defect) {

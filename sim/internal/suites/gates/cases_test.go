@@ -165,8 +165,8 @@ func (c testCase) checkFiles(sh *shell) {
 		t.Errorf("results.json: %d locks ran, want 1", len(r.Scenarios[0].Strategies))
 	}
 	isUnchanged := func(f finding) bool { return f.BaselineState == "unchanged" }
-	if c.unchanged && !slices.ContainsFunc(sh.findings(), isUnchanged) {
-		t.Errorf("findings.sarif: no finding is unchanged: %+v", sh.findings())
+	if c.unchanged && !slices.ContainsFunc(sh.sarifRun().Results, isUnchanged) {
+		t.Errorf("findings.sarif: no finding is unchanged: %+v", sh.sarifRun().Results)
 	}
 }
 

@@ -48,13 +48,26 @@ func (sh *shell) results() (r results) {
 	return r
 }
 
-func (sh *shell) findings() (all []finding) {
-	var sarif struct{ Runs []struct{ Results []finding } }
+type invocation struct{ ExecutionSuccessful bool }
+
+type sarifRun struct {
+	Results     []finding
+	Invocations []invocation
+}
+
+func (sh *shell) sarifRun() sarifRun {
+	var sarif struct{ Runs []sarifRun }
 	must(sh.t, json.Unmarshal(sh.read(out+"/findings.sarif"), &sarif))
-	for _, run := range sarif.Runs {
-		all = append(all, run.Results...)
+	if len(sarif.Runs) != 1 {
+		sh.t.Fatalf("findings.sarif has %d runs, want 1", len(sarif.Runs))
 	}
-	return all
+	return sarif.Runs[0]
+}
+
+func (sh *shell) sarifVerdict() string {
+	run := sh.sarifRun()
+	hasError := slices.ContainsFunc(run.Results, func(f finding) bool { return f.Level == "error" })
+	return verdictOf(hasError, slices.Contains(run.Invocations, invocation{ExecutionSuccessful: false}))
 }
 
 func (sh *shell) junitVerdict() string {
@@ -91,16 +104,13 @@ func (sh *shell) wantAgreement(code int, stdout string) {
 		{"results.json", r.Verdict},
 		{"checks", verdictOf(r.has("", failed), r.has("", notChecked))},
 		{"junit.xml", sh.junitVerdict()},
+		{"findings.sarif", sh.sarifVerdict()},
 		{"report.html", sh.pageVerdict()},
 		{"first line", verdictOf(strings.HasPrefix(stdout, "✗"), strings.HasPrefix(stdout, "?"))},
 	} {
 		if output.verdict != want {
 			sh.t.Errorf("%s: says %s, but the test exited with %d", output.name, output.verdict, code)
 		}
-	}
-	findings := sh.findings()
-	if hasError := slices.ContainsFunc(findings, func(f finding) bool { return f.Level == "error" }); hasError != (want == fail) {
-		sh.t.Errorf("findings.sarif: has %v, but the test exited with %d", findings, code)
 	}
 	for _, c := range r.Checks {
 		if c.Status != passed && c.Reason == "" {
