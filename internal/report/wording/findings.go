@@ -103,7 +103,7 @@ func provedByStock(d results.Defect) bool {
 
 // These lines stand around the defects in a terminal.
 const (
-	OthersHeading = "These fail the test too, but may follow from the above. Test again after the fix:"
+	OthersHeading = "These fail the test too. Test again after each fix, because one fix can remove several:"
 	MinorHeading  = "Minor defects, which need a rare fault or do little harm:"
 	MoreProofs    = "-v prints the steps, the fix and the replay of every defect."
 )
