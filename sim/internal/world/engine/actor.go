@@ -251,8 +251,9 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 			a.Emit(history.Event{Kind: history.GaveUp})
 			return 0, false, true
 		}
-		a.rests.afterRefusal(a, a.clock.Now()-began, a.clock.Now()-asked)
-		a.driver.Spend(a.backoff(refusals))
+		took := a.clock.Now() - asked
+		a.rests.afterRefusal(a, a.clock.Now()-began, took)
+		a.driver.Spend(a.backoff(refusals, took))
 	}
 	return 0, false, false
 }
@@ -267,12 +268,16 @@ func (a *Actor) overdue(deadline time.Duration) int64 {
 
 // backoff draws the pause before the next try. It may grow after a second of refusals. After a minute of them it
 // always does, or a lock that stays taken would cost 100,000 events.
-func (a *Actor) backoff(refusals int) time.Duration {
+// took is the length of the refused try.
+func (a *Actor) backoff(refusals int, took time.Duration) time.Duration {
 	const few, many = 20, 1200
 	pause := 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond)))
 	switch {
 	case refusals > many, refusals > few && a.isDeepInFault():
 		return mostRetryGrowth * pause
+	case refusals > few && a.scenario.Client.Crosswise:
+		// Clients that deadlock give up together. After a short pause they may deadlock again, until the run ends.
+		return pause + time.Duration(a.rng.Float64()*float64(took))
 	case refusals > few && a.retryGrowth > 1:
 		return time.Duration(float64(pause) * a.retryGrowth)
 	}

@@ -7,8 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/world/bubble"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
 const twoKeys = `
@@ -35,7 +39,7 @@ func TestACircleOfTwoKeysIsStuck(t *testing.T) {
 				if e.Owner == other {
 					keys[0], keys[1] = keys[1], keys[0]
 				}
-				return crossing{e, keys, &longest}
+				return crossing{e, keys, 200 * time.Millisecond, &longest}
 			}
 		}
 		if found := breachesOf(t, cross, seed, inOrder("nobody")); len(found) > 0 {
@@ -55,10 +59,40 @@ func TestACircleOfTwoKeysIsStuck(t *testing.T) {
 	}
 }
 
+// If a handler does something slow after each grant, both clients have their first key before either asks for its second.
+// If they also poll slowly, neither sees the key that the other frees at its timeout.
+func TestClientsThatDeadlockAgainAndAgainGetTheirTurn(t *testing.T) {
+	for _, step := range []time.Duration{150 * time.Millisecond, time.Second, 4 * time.Second} {
+		st := strategy.Strategy{Name: "own", New: func(e strategy.Env) (lock.Locker, error) {
+			return slowAfterGrant{crossing{e: e, keys: []string{e.Key}, poll: 3 * time.Second}, step}, nil
+		}}
+		for _, seed := range testneeds.Seeds(2, 70) {
+			r := virtual.Run(bubble.In(t), engine.Job{Scenario: builtin(t, "two-keys"), Strategy: st, Seed: seed}).Report
+			if r.Unknown != "" {
+				t.Errorf("a step of %v, seed %d: %s", step, seed, r.Unknown)
+			}
+		}
+	}
+}
+
+type slowAfterGrant struct {
+	lock.Locker
+	step time.Duration
+}
+
+func (s slowAfterGrant) Acquire(ctx context.Context) (lock.Lease, error) {
+	lease, err := s.Locker.Acquire(ctx)
+	if err == nil {
+		time.Sleep(s.step)
+	}
+	return lease, err
+}
+
 // crossing is a lock of several keys, taken in their order.
 type crossing struct {
 	e       strategy.Env
 	keys    []string
+	poll    time.Duration
 	longest *time.Duration // that a client waited for a key while it had another
 }
 
@@ -75,7 +109,7 @@ func (c crossing) Acquire(ctx context.Context) (lock.Lease, error) {
 				break
 			}
 			select {
-			case <-time.After(200 * time.Millisecond):
+			case <-time.After(c.poll):
 				continue
 			case <-ctx.Done():
 			}
