@@ -87,6 +87,12 @@ func followAdvice(t *testing.T, in runner.Input, lock string, seed uint64) (harm
 		if after.Price == nil || !hasHelped(advice.Against, before, after) {
 			t.Errorf("%s -seed %d: %q did not help: from %+v to %+v", name, seed, advice.Text, before.Price, after.Price)
 		}
+		if advice.Against == results.AgainstLockOut {
+			c.NoFaults = true // the advice says that the lock survives only shorter faults
+			if alone := judge(t, changed(t, in, c), lock, seed); alone.Aborted > 0 {
+				t.Errorf("%s -seed %d: %q leaves the work no room, even without a fault", name, seed, advice.Text)
+			}
+		}
 		harms = append(harms, advice.Against)
 	}
 	return harms
@@ -99,7 +105,7 @@ func hasHelped(harm string, before, after results.Strategy) bool {
 	case results.AgainstLockOut:
 		// The cost also counts the wait of a client that is itself cut off, which no lease shortens.
 		if key := before.Violations["orphan"]; key.Count > 0 {
-			return after.Violations["orphan"].WorstMS < key.WorstMS && after.Aborted == 0
+			return after.Violations["orphan"].WorstMS < key.WorstMS && after.Price.Finished > 0
 		}
 		return after.Price.LockOutMS < before.Price.LockOutMS && after.Price.Finished > 0
 	}
