@@ -12,11 +12,15 @@ type exception struct {
 	lock, scenario string // regular expressions; "" matches all
 	habits         []string
 	gains, loses   []string // names of defects or outcomes
+	moves          []string // names of defects that both sides have, at different lines
 	reason         string
 
 	// A test requires that this lock shows each name with each habit in this scenario.
 	exampleLock, exampleScenario string
 }
+
+// failingFirst are the habits whose failed command ends a request before it reaches its lock.
+var failingFirst = []string{"feature-flag", "ping-first", "rate-limit", "request-id", "worker-registry", "next-stage", "presence"}
 
 var exceptions = []exception{
 	{
@@ -30,10 +34,14 @@ var exceptions = []exception{
 		exampleLock: "plain/none", exampleScenario: "sweep-pool",
 	},
 	{
-		lock: "fails-open", loses: []string{"fails-open"},
-		habits:      []string{"feature-flag", "ping-first", "rate-limit", "request-id", "worker-registry", "next-stage", "presence"},
+		lock: "fails-open|enters-on-timeout", habits: failingFirst, loses: []string{"fails-open"},
 		reason:      "in an outage, the request fails before it reaches its lock; only the sweep hits the lock's own command",
 		exampleLock: "plain/fails-open", exampleScenario: "failed-acquire",
+	},
+	{
+		lock: "enters-on-timeout", habits: failingFirst, moves: []string{"enters-without-grant"}, scenario: "^refused-tries$",
+		reason:      "no try reaches the lock while Redis refuses commands, so no acquire ends with the clean-up of a failed try",
+		exampleLock: "plain/enters-on-timeout", exampleScenario: "refused-tries",
 	},
 }
 
@@ -51,6 +59,9 @@ func (e exception) covers(c combination, d compare.Difference) bool {
 	matches := func(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
 	if !matches(e.lock, c.lock) || !matches(e.scenario, d.Scenario) || !slices.Contains(e.habits, c.habit) {
 		return false
+	}
+	if d.IsOfLine() && slices.Contains(e.moves, d.Name) {
+		return true
 	}
 	if d.Gained {
 		return slices.Contains(e.gains, d.Name)

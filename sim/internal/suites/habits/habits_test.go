@@ -85,7 +85,7 @@ func TestEachExceptionIsNeeded(t *testing.T) {
 		for _, habit := range e.habits {
 			c := combination{lock: e.exampleLock, habit: habit}
 			got := differencesOf(t, trial{seed: 1, scenarios: []string{e.exampleScenario}}, c)
-			for _, name := range slices.Concat(e.gains, e.loses) {
+			for _, name := range slices.Concat(e.gains, e.loses, e.moves) {
 				if !slices.ContainsFunc(got, func(d compare.Difference) bool { return d.Name == name && e.covers(c, d) }) {
 					t.Errorf("%s+%s needs no exception for %s; remove it (the differences are %v)", c.lock, habit, name, got)
 				}
@@ -96,7 +96,8 @@ func TestEachExceptionIsNeeded(t *testing.T) {
 
 func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
 	listed := []exception{{
-		lock: "^plain/", scenario: "^crash$", habits: []string{"slow-step"}, gains: []string{"no-margin"}, loses: []string{"no-expiry"}, reason: "slow",
+		lock: "^plain/", scenario: "^crash$", habits: []string{"slow-step"}, gains: []string{"no-margin"}, loses: []string{"no-expiry"},
+		moves: []string{"fails-open"}, reason: "slow",
 	}}
 	c := combination{lock: "plain/none", habit: "slow-step"}
 	gained := compare.Difference{Gained: true, Name: "no-margin", Scenario: "crash"}
@@ -110,8 +111,10 @@ func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
 		excuse(listed, combination{lock: "third/none", habit: c.habit}, gained),
 		excuse(listed, combination{lock: c.lock, habit: "counter"}, gained),
 		excuse(listed, combination{lock: c.lock, habit: c.habit, sweep: true}, lost),
+		excuse(listed, c, compare.Difference{Name: "fails-open", Detail: "lock.go:7", Scenario: "crash"}),
+		excuse(listed, c, compare.Difference{Name: "fails-open", Scenario: "crash"}),
 	}
-	if want := []string{"slow", "slow", "", "", "", "", "", ""}; !slices.Equal(got, want) {
+	if want := []string{"slow", "slow", "", "", "", "", "", "", "slow", ""}; !slices.Equal(got, want) {
 		t.Errorf("the reasons are %q, want %q", got, want)
 	}
 }

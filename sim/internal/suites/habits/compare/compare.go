@@ -29,6 +29,11 @@ type Difference struct {
 	Scenario string // shows it
 }
 
+const severe = "severe"
+
+// IsOfLine reports whether both sides have the defect, and only its line differs.
+func (d Difference) IsOfLine() bool { return d.Detail != "" && d.Detail != severe }
+
 func (d Difference) String() string {
 	what := "loses " + d.Name
 	if d.Gained {
@@ -92,7 +97,7 @@ func details(c results.Cause) []string {
 		line = path.Base(c.OwnLine())
 	}
 	if c.Severe && lockinfo.IsMinor(c.Name) {
-		return []string{"", "severe", line}
+		return []string{"", severe, line}
 	}
 	return []string{"", line}
 }
