@@ -99,11 +99,11 @@ func TestBrokenLocksAreCaught(t *testing.T) {
 	wantInManual(t, "each of %d well-known", len(kit.Mistakes)-1)
 }
 
-// Short work excuses a lock for having no renewals, and for nothing else.
+// Short work excuses a lock for having no renewals, and for reporting no loss unless it has a cap. It excuses nothing else.
 func TestShortWorkHidesNoMistake(t *testing.T) {
 	testneeds.InCI(t)
 	on := trial{scenarios: played(), seeds: gotest.FewSeeds, maxWork: 100 * time.Millisecond}
-	isExcused := func(c *cell) bool { return c.mistake.Name == "never-tells" && strings.HasPrefix(c.style.Name, "plain") }
+	isExcused := func(c *cell) bool { return c.mistake.Name == "never-tells" && c.style.Renewals == 0 }
 	wantRightVerdicts(t, on, testneeds.Sample(t, 59, slices.DeleteFunc(brokenCells(), isExcused)))
 }
 
