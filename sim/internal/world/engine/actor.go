@@ -142,7 +142,8 @@ func (a *Actor) Run() {
 }
 
 func (a *Actor) runSections() {
-	a.driver.Spend(a.startDelay + time.Duration(a.rng.Int64N(int64(time.Millisecond))))
+	afterFaultsAtZero := staggerOf(len(a.scenario.Faults))
+	a.driver.Spend(a.startDelay + max(time.Duration(a.rng.Int64N(int64(time.Millisecond))), afterFaultsAtZero))
 	for more := true; more && a.Section() < a.last && a.running() && !a.life.Closed.Load(); {
 		a.driver.Spend(Draw(a.rng, a.scenario.Think))
 		a.awaitTick()

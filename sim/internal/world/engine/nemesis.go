@@ -77,11 +77,14 @@ func NewNemesis(c *Clock, view View, h history.Header, plans []chaos.Plan, emit 
 			n.steps = required.NewSteps(h)
 		}
 		n.armed = append(n.armed, &armedFault{
-			plan: p, stagger: time.Duration(2*i+1) * 131 * time.Nanosecond, rng: Generator(h.Seed, "fault "+p.ID),
+			plan: p, stagger: staggerOf(i), rng: Generator(h.Seed, "fault "+p.ID),
 		})
 	}
 	return n
 }
+
+// staggerOf returns by how much a scenario's fault of this index comes after its time.
+func staggerOf(index int) time.Duration { return time.Duration(2*index+1) * 131 * time.Nanosecond }
 
 // Begin prepares the faults and schedules those that fire at a time. Call it before
 // any client begins.
