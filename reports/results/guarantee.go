@@ -64,7 +64,7 @@ type Wait string
 
 // The values of [GuaranteeRow].OthersWait.
 const (
-	FromStart Wait = "from-start" // until at most WaitMS after the fault begins
+	FromStart Wait = "from-start" // for at most WaitMS after the fault begins, or after it leaves a key behind
 	FromEnd   Wait = "from-end"   // for the length of the fault, and at most WaitMS more
 	Unbounded Wait = "unbounded"
 )

@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/errclass"
 )
 
 // observed is what a history shows.
 type observed struct {
 	fired   bool          // the scenario's first fault took effect
 	holders int           // the most that were inside at once
-	wait    time.Duration // the longest for which a healthy client waited while nobody worked
+	wait    time.Duration // the longest for which a healthy client waited while nobody worked; the fault restarts it
 	waiter  string
 	waitEnd time.Duration
 }
@@ -22,8 +23,10 @@ type client struct {
 	stops           int           // the pauses and hangs that it is in
 	idle            time.Duration // for which it has now waited while nobody worked
 	// A client that a network fault has hit is healthy again once Redis answers a request sent after the fault.
+	// So is one whose connection has timed out in its pause.
 	cutOff      bool
 	cutOffUntil int64
+	wasPaused   bool
 }
 
 // observe reads a history whose first fault has a length.
@@ -32,6 +35,7 @@ func observe(h history.Header, events []history.Event, length time.Duration) (o 
 	var now int64
 	for _, e := range events {
 		holders, someoneWorks := 0, false
+		faultBegins := !o.fired && e.Kind == history.Fired && strings.HasPrefix(e.Fault, "1:")
 		for _, c := range clients {
 			someoneWorks = someoneWorks || c.inside && c.stops == 0
 		}
@@ -44,6 +48,9 @@ func observe(h history.Header, events []history.Event, length time.Duration) (o 
 			if c.idle > o.wait {
 				o.wait, o.waiter, o.waitEnd = c.idle, name, time.Duration(e.At)
 			}
+			if faultBegins {
+				c.idle = 0
+			}
 			if e.Client == name {
 				c.follow(e, length)
 			}
@@ -52,7 +59,7 @@ func observe(h history.Header, events []history.Event, length time.Duration) (o 
 			}
 		}
 		now, o.holders = e.At, max(o.holders, holders)
-		o.fired = o.fired || e.Kind == history.Fired && strings.HasPrefix(e.Fault, "1:")
+		o.fired = o.fired || faultBegins
 	}
 	return o
 }
@@ -76,6 +83,11 @@ func (c *client) follow(e history.Event, length time.Duration) {
 	case history.Over:
 		if stopsWork {
 			c.stops--
+		}
+		c.wasPaused = c.wasPaused || fault == "pause"
+	case history.Refused:
+		if c.wasPaused && e.Detail == errclass.Network {
+			c.cutOff, c.cutOffUntil = true, e.At
 		}
 	case history.Command:
 		if e.Sent > c.cutOffUntil && e.Answered > 0 {

@@ -111,6 +111,28 @@ func TestAWaitCountsWhileNobodyWorksAndTheWaiterIsHealthy(t *testing.T) {
 	}
 }
 
+func TestAWaitBeginsAtTheFaultOrOnceAPausedClientHasReconnected(t *testing.T) {
+	paused := func(refusal string) []history.Event {
+		return []history.Event{
+			{At: 1, Kind: history.Fired, Client: "B", Fault: "1:pause"},
+			{At: 4, Kind: history.Over, Client: "B", Fault: "1:pause"},
+			{At: 4, Kind: history.Refused, Client: "B", Detail: refusal},
+			{At: 6, Kind: history.Command, Client: "B", Sent: 5, Answered: 7},
+		}
+	}
+	for want, between := range map[time.Duration][]history.Event{
+		17: {{At: 3, Kind: history.Fired, Client: "A", Fault: "1:crash"}},
+		16: paused("not acquired"),
+		14: paused("network"),
+	} {
+		asks, enters := history.Event{Kind: history.Waiting, Client: "B"}, history.Event{At: 20, Kind: history.Entered, Client: "B"}
+		events := slices.Concat([]history.Event{asks}, between, []history.Event{enters})
+		if got := observe(history.Header{Clients: []string{"A", "B"}}, events, 3); got.wait != want {
+			t.Errorf("the wait is %v, want %v: %+v", got.wait, want, between)
+		}
+	}
+}
+
 func TestNoFaultRefutesAGuarantee(t *testing.T) {
 	testneeds.InCI(t)
 	on := newTrial(t, testneeds.FirstSeed(), testneeds.Size(90, 450))
