@@ -16,6 +16,7 @@ type Orphan struct {
 	Locked      *attempt.Event // nil if the history does not show the key
 	From, Until int64
 	Bound       int64
+	began       int64 // the start of the violation, which may be long after From
 }
 
 func (b *Breach) aboutOrphan() []Question {
@@ -52,7 +53,7 @@ func (b *Breach) aboutOrphan() []Question {
 // A lock that counts its entries carries a surplus entry from attempt to attempt. So if nothing disturbed
 // the last release, the first attempt is to blame.
 func (b *Breach) orphanOf(locked *attempt.Event) *Orphan {
-	o := &Orphan{Attempt: locked.Attempt, Locked: locked, From: locked.At, Until: b.At, Bound: check.Bound(b.Header, "orphan")}
+	o := &Orphan{Attempt: locked.Attempt, Locked: locked, From: locked.At, Until: b.At, Bound: check.Bound(b.Header, "orphan"), began: b.At - b.Size}
 	middle := b.At - b.Size/2
 	releases := o.Log().After(locked).Until(middle).All(attempt.Is(history.Releasing)).Events
 	releases = slices.DeleteFunc(slices.Clone(releases), func(e *attempt.Event) bool { // these never asked for the key
@@ -148,10 +149,12 @@ func (o *Orphan) LostBeforeRetry() attempt.Faults {
 	return sent[lost].Hits().With(chaos.Blocks)
 }
 
-// WaitsForAnotherKey reports whether the owner needs several keys, and its acquire was still running.
+// WaitsForAnotherKey reports whether the owner needs several keys, and its acquire ran until about the end of
+// the violation. A violation that begins when the acquire returns is no such wait, however short it is.
 func (o *Orphan) WaitsForAnotherKey() bool {
 	returned := min(attempt.At(o.Refused), attempt.At(o.Acquired))
-	return o.Header.Keys > 1 && o.AfterAcquire() && returned >= o.Until-check.Bound(o.Header, "stuck")
+	wasRunning := returned > o.began && returned >= o.Until-check.Bound(o.Header, "stuck")
+	return o.Header.Keys > 1 && o.AfterAcquire() && wasRunning
 }
 
 // Wait asks why a client did not get a lock that was free.
