@@ -31,7 +31,7 @@ var mistakes = []mistake{
 	{"check-then-delete", "check-then-delete", "may have changed hands"},
 	{"no-deadline", "last-moment", `eval\(EXTEND`},
 	{"no-expiry", "crash-between-commands", `nx=True|"NX"|nx\(\)`},
-	{"no-renewal", "expiry", `self.client.register_script|client.eval`}, // no line has the mistake, so it is that of the acquire's request
+	{"no-renewal", "expiry", `eval\(TAKE`}, // no line has the mistake, so it is that of the acquire's request
 	{"non-atomic-acquire", "thundering-herd", "may have set it by now"},
 	{"panic", "renewal-fails-once", `client.eval`},
 	{"renewal-stops", "renewal-fails-once", `eval\(EXTEND`},
