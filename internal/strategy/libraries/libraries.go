@@ -66,7 +66,7 @@ type Flaw struct {
 	Flaw     string
 	Helps    string // empty if others only wait for the key to expire
 	Scenario string // in which the right use shows it
-	Optional bool   // it needs a call that the example does without, so only another right use shows it
+	Optional bool   // the example does not show it there, because it needs another call or shorter work
 }
 
 //go:embed *.yaml

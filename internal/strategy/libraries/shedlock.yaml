@@ -41,9 +41,10 @@ flaws:
     scenario: gc-pause
   - defect: rare-renewal
     rules: [only-try]
-    flaw: KeepAliveLockProvider renews only at half of lockAtMostFor, and does not retry
+    flaw: KeepAliveLockProvider renews only at half of lockAtMostFor, and does not retry; a job that goes on well after its lease shows renewal-stops instead
     helps: set lockAtMostFor above the longest job
     scenario: renewal-fails-once
+    optional: true
   - defect: renewal-stops
     rules: [silent]
     flaw: one failed renewal ends all renewals
