@@ -37,13 +37,13 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	if o.Proofs != nil || o.Sweep {
 		run = p.runBuffered
 	}
-	j, out := runWithRepeats(o.configure(j), o.Reason, run)
+	j, out := runWithRepeats(configure(j, o), o.Reason, run)
 	out.Header.Seed = seed // the same seed leads to the same repeats
 	tainted := mayLeaveState(j, out.Report)
 	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
 		examineLeak(&out, p.record(j, engine.ForLeak))
 	}
-	got := o.summarize(j, out)
+	got := summarize(j, o, out)
 	got.Tainted = tainted
 	if slices.Contains(o.Twice, seed) && !tainted {
 		got.Repeated, got.Differs = true, firstDifference(out.Events, p.record(j, engine.ForDeterminism))
@@ -59,7 +59,8 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 }
 
 // configure returns the job with the settings of the request.
-func (o Order) configure(j engine.Job) engine.Job {
+// It is no method of Order, whose users would then reach redis.Client; see "Build time" in docs/design.md.
+func configure(j engine.Job, o Order) engine.Job {
 	j.Optional, j.Traits, j.Unfit = o.Optional, o.Traits, o.Unfit
 	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
 	needsEvents := o.Watch || o.Hold || o.Record != ""
@@ -82,7 +83,7 @@ func (o Order) configure(j engine.Job) engine.Job {
 }
 
 // summarize returns what the request asks about a run.
-func (o Order) summarize(j engine.Job, out engine.Outcome) *Outcome {
+func summarize(j engine.Job, o Order, out engine.Outcome) *Outcome {
 	got := &Outcome{Run: *verdict.NewRun(out.Header.Seed, out.Report)}
 	got.Skipped = out.SkippedPolls
 	if maySkipPolls := j.MayRest(); maySkipPolls { // the parent compares the failures with and without skipped polls
