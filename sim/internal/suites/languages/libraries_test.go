@@ -185,6 +185,20 @@ func TestRightUses(t *testing.T) {
 	}
 }
 
+// No built-in scenario shows this flaw, because it needs work that ends soon after the lease.
+func TestShedLockRenewsTooRarelyForShortWork(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	const scenario = "name: case\nsummary: A case.\nclients: 2\nsections: 1\nthink: 0s\nwork: 30500ms\n" +
+		"faults: [{message: {do: error, on: renewing}}]\n"
+	l := misuse{Library: "ShedLock"}.library()
+	o := useOf(t, l, nil, writeFile(t, "case.yaml", scenario))
+	isFlaw := func(d results.Defect) bool { return d.Name == "rare-renewal" && d.FlawOf == l.Name }
+	if o.Verdict != results.Pass || !slices.ContainsFunc(o.Defects, isFlaw) {
+		t.Errorf("the verdict is %s, want a pass with the flaw rare-renewal:\n%s", o.Verdict, o.printed)
+	}
+}
+
 func TestRightUsesPassTheDefaultTest(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	t.Parallel()
