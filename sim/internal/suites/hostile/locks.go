@@ -36,7 +36,12 @@ var locks = map[string]hostile{
 	"sleeps":        {asks: func(context.Context, *client) error { time.Sleep(1e6 * time.Hour); return nil }},
 	"unlocks-twice": {acquired: func(context.Context, *client) { new(sync.Mutex).Unlock() }}, // a fatal error, not a panic
 	"locks-twice":   {acquired: func(context.Context, *client) { var mu sync.Mutex; mu.Lock(); mu.Lock() }},
-	"eats": {acquired: func(context.Context, *client) {
+	"eats": {acquired: func(ctx context.Context, c *client) {
+		// Only the first holder eats. On a slow machine its lease ends first, and in live mode each
+		// further holder would grow to a limit of its own.
+		if c.Redis.Incr(ctx, "holders").Val() > 1 {
+			return
+		}
 		for {
 			eaten = append(eaten, bytes.Repeat([]byte{1}, 16*megabyte))
 			time.Sleep(time.Millisecond) // or it would count as a spin
