@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
@@ -201,7 +202,7 @@ func (c *Cell) figures() results.Strategy {
 		r.Price = &results.Price{Finished: c.Finished, FinishedSquares: c.FinishedSquares, LockOutMS: ms(c.LockOut)}
 		if c.Work > 0 { // older shards lack it
 			r.Price.ExcessLockOutMS = new(ms(max(c.LockOut-c.Work, 0)))
-			r.Scaled = c.Work != int64(c.Scenario.Work.Max)
+			r.Scaled = c.hasScaledLease() || c.Work != int64(c.Scenario.Work.Max)
 		}
 	}
 	r.NoFencing = c.Sections > 0 && (c.Fenced == 0 || c.Scenario.Client.UnfencedReads)
@@ -337,6 +338,15 @@ func (c *Cell) withDamage(property string) string {
 		return property
 	}
 	return results.LostUpdate
+}
+
+// hasScaledLease reports whether the lock's own lease has replaced the scenario's.
+func (c *Cell) hasScaledLease() bool {
+	if !c.Scenario.FitToLock || c.Probed == nil {
+		return false
+	}
+	lease := c.Probed.TestedLease(time.Duration(c.Probed.Declared))
+	return lease > 0 && lease != c.Scenario.Lease
 }
 
 // Scenario judges the cells of one scenario.

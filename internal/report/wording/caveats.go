@@ -2,6 +2,7 @@ package wording
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
@@ -50,8 +51,24 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 		for _, remark := range Remarks(sc, unjudgedDefects) {
 			all = append(all, "expect judges only the properties that it names, so "+Subject(remark.Names, "passes", "pass")+" despite "+remark.Text)
 		}
+		for _, remark := range Remarks(sc, func(s results.Strategy) string { return untestedLease(sc, s) }) {
+			all = append(all, Subject(remark.Names, "declares", "declare")+" a lease of "+remark.Text+
+				", but the scenario ran with "+ExactMillis(sc.LeaseMS)+"; to test the declared lease, set the scenario's `lease` to it")
+		}
 	}
 	return all
+}
+
+// untestedLease returns the lease that a lock declares, if it has passed with another one.
+func untestedLease(sc results.Scenario, s results.Strategy) string {
+	if s.Verdict != results.Pass || s.Probed == nil || s.Probed.Declared == 0 {
+		return ""
+	}
+	declared := text.Duration(time.Duration(s.Probed.Declared))
+	if ranWithOwnLease := s.Probed.Fixed || s.Scaled || declared == ExactMillis(sc.LeaseMS); ranWithOwnLease {
+		return ""
+	}
+	return declared
 }
 
 func caveatsOf(sc results.Scenario) (all []string) {
@@ -63,7 +80,7 @@ func caveatsOf(sc results.Scenario) (all []string) {
 		all = append(all, text.List(remark.Names)+" "+remark.Text+" even without the fault (-faults none)")
 	}
 	if scaled := locksThat(sc, func(s results.Strategy) bool { return s.Scaled }); len(scaled) > 0 {
-		all = append(all, "the lease and the work are scaled to the own lease of "+text.List(scaled))
+		all = append(all, "the times are scaled to the own lease of "+text.List(scaled))
 	}
 	if len(sc.LeftOut) > 0 {
 		all = append(all, "-strategy all left out "+text.List(sc.LeftOut)+", which the scenario's expect does not name")
