@@ -94,7 +94,7 @@ func TestLiveLeavesTheKeysOfOthersAlone(t *testing.T) {
 
 	var got outcome
 	testneeds.Undisturbed(t, func() string {
-		cmd := simrun(t, "-scenario", "brief.yaml", "-mode", "live", "-scale", "60", "-redis", addr, "-redis-shared", "-out", "r", "-q")
+		cmd := simrun(t, "-scenario", "brief.yaml", "-mode", "live", "-scale", "30", "-redis", addr, "-redis-shared", "-out", "r", "-q")
 		file(t, cmd, "brief.yaml", briefYAML)
 		got = finish(t, cmd)
 		return disturbance(got.stdout)
@@ -160,7 +160,7 @@ func TestLiveUsesAToxiproxyThatRuns(t *testing.T) {
 	addr, asked := toxiproxyServer(t)
 	var got outcome
 	testneeds.Undisturbed(t, func() string {
-		cmd := simrun(t, "-scenario", "cut.yaml", "-mode", "live", "-scale", "60", "-toxiproxy", addr, "-out", "r", "-q")
+		cmd := simrun(t, "-scenario", "cut.yaml", "-mode", "live", "-scale", "30", "-toxiproxy", addr, "-out", "r", "-q")
 		file(t, cmd, "cut.yaml", partitionYAML)
 		got = finish(t, cmd)
 		return disturbance(got.stdout)
