@@ -51,4 +51,5 @@ var firstVersions = map[int][]string{
 		"Scenario.faults_may_miss", "Scenario.not_chosen", "Strategy.compared", "Strategy.named", "Strategy.tuning", "Strategy.withheld",
 		"Threshold.requested", "Traits.key_escaped", "Traits.other_locks", "Traits.unwatched",
 	},
+	11: {},
 }

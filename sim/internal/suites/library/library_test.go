@@ -3,6 +3,7 @@
 package library
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -49,8 +50,10 @@ func TestLibraryHolds(t *testing.T) {
 	})
 }
 
-// fingerprint is the hash of a history without simrun's sentences, so that rewording one changes no row.
+// fingerprint is the hash of a history without simrun's sentences and with a fixed version, so that
+// neither a rewording nor a new version of the format changes a row.
 func fingerprint(h history.Header, events []history.Event) string {
+	const fixedVersion = `{"version":8,`
 	if h.NotApplicable != "" {
 		h.NotApplicable = "yes"
 	}
@@ -63,7 +66,12 @@ func fingerprint(h history.Header, events []history.Event) string {
 			e.Text = ""
 		}
 	}
-	return history.Hash(h, events)[:16]
+	var text strings.Builder
+	if err := history.Write(&text, h, events); err != nil {
+		panic(err)
+	}
+	_, afterVersion, _ := strings.Cut(text.String(), ",")
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(fixedVersion+afterVersion)))[:16]
 }
 
 func TestFingerprintHasFactsButNoSentences(t *testing.T) {
