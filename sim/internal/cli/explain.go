@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/defect"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
@@ -41,6 +42,11 @@ func explain(e *env, entries []entry, name string) (texts []string, err error) {
 		if isName(t.name) {
 			texts = append(texts, t.text)
 		}
+	}
+	if defect.IsRuleName(name) { // the application names its rules, so no list has them
+		c, _ := cause.Lookup(name)
+		c.Harm = c.Mistake + ". The name has the words of that rule; an assertion counts as the rule that no assertion fails"
+		texts = append(texts, describeCause(c))
 	}
 	texts = distinct(texts)
 	scenario := name

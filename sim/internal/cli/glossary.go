@@ -30,7 +30,8 @@ type entry struct{ name, text string }
 
 // glossary describes each name that simrun prints, except for those of scenarios, and each term of the manual.
 func glossary() []entry {
-	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), checkEntries(), faultEntries(), sweepEntries(), termEntries(), exampleEntries())
+	return slices.Concat(causeEntries(), lockEntries(), propertyEntries(), findingEntries(), resultEntries(), checkEntries(), faultEntries(), sweepEntries(),
+		termEntries(), exampleEntries(), setEntries(), commandEntries())
 }
 
 // define makes an entry with a paragraph for the meaning, and one for each note that is not empty.
@@ -54,6 +55,26 @@ func checkEntries() (all []entry) {
 	for _, id := range slices.Sorted(maps.Keys(sarif.CheckRules)) {
 		r := sarif.CheckRules[id]
 		all = append(all, define("Rule", id, r.Short+". "+text.Capital(r.Full), text.Capital(r.Help)+". The manual has more in docs/ci.md."))
+	}
+	return all
+}
+
+func setEntries() (all []entry) {
+	for _, name := range slices.Sorted(maps.Keys(scenarioSets)) {
+		members, pointer := scenarioSets[name](), ""
+		if name == core {
+			pointer = "Each is a scripted example with its own work and fault, and by default runs " + text.List(strings.Split(coreLocks, ",")) +
+				". To compare locks with the same work, and a fault at any moment, run " + commandLine("curves", core)
+		}
+		all = append(all, define("Scenario set", name, text.Count(len(members), "built-in scenario")+", namely "+text.Some(members),
+			pointer, "Run the set with -scenario "+name))
+	}
+	return all
+}
+
+func commandEntries() (all []entry) {
+	for _, v := range verbs() {
+		all = append(all, define("Command", v.name, v.summary, "For its flags, run "+commandLine("help", v.name)))
 	}
 	return all
 }
@@ -183,6 +204,9 @@ func resultEntries() []entry {
 		define(result, string(results.Holds), "no run violated a property", "Reports show this result as ok, or say that the lock passes."),
 		define(result, string(results.Broken), "a run violated a property, or the lock misbehaved as a program", "The cause and the scenario's expect decide whether that fails the lock."),
 		define(result, string(results.NotApplicable), "the events that the scenario requires cannot happen to this lock"),
+		define(result, check.OK.String(), "the events that the scenario requires occurred, and no property was violated"),
+		define(result, wording.NothingDone.String(), "no property was violated, but no client finished a section"),
+		define(result, check.OtherFlaw.String(), "there was no wrong data, second holder or lock-out, but another property was violated, or the lock misbehaved as a program"),
 		define(expectation, string(results.AsExpected), "the lock did what the scenario expects, even if that is to break"),
 		define(expectation, string(results.Changed), "the lock did better or worse than the scenario expects"),
 		define(expectation, string(results.NotAsked), "the scenario expects nothing of the lock, or there is too little evidence"),

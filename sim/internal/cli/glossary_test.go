@@ -2,14 +2,19 @@ package cli
 
 import (
 	"io"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/cause/defect"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/report/sarif"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/scenarios"
@@ -72,5 +77,23 @@ func TestExplainKnowsEveryTermOfTheManual(t *testing.T) {
 	}
 	if terms == 0 {
 		t.Error("the glossary has no table")
+	}
+}
+
+func TestExplainKnowsWhatReportsAndTheHelpName(t *testing.T) {
+	entries := glossary()
+	for kind, names := range map[string][]string{
+		"scenario set": slices.Collect(maps.Keys(scenarioSets)),
+		"command":      verbNames(),
+		"result":       mapped(wording.Harms, check.Harm.String),
+		"SARIF rule": slices.Concat(slices.Collect(maps.Keys(sarif.CheckRules)), cause.Names(cause.Defect),
+			[]string{string(cause.Unexplained), defect.RuleName("no assertion fails"), defect.RuleName("No order is charged twice.")}),
+	} {
+		for _, name := range names {
+			texts, err := explain(&env{err: io.Discard}, entries, name)
+			if err != nil || !strings.Contains(strings.ToLower(strings.Join(texts, "\n")), name) {
+				t.Errorf("the %s %s has no explanation: %v %q", kind, name, err, texts)
+			}
+		}
 	}
 }
