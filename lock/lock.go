@@ -5,7 +5,8 @@
 //
 //   - [NewNaive]: SET NX PX, released by a plain DEL.
 //   - [NewToken]: SET NX PX with a random token, released by compare-and-delete.
-//   - [NewWatchdog]: a reentrant lock in a hash, renewed until it is released, like Redisson's RLock.
+//   - [NewWatchdog]: a reentrant lock in a hash, renewed until it is released. It also stops its holder
+//     when it learns of a loss; Redisson's RLock only renews.
 //   - [NewCapped]: a watchdog that gives up after a number of renewals.
 //   - [NewGuarded]: a watchdog that also tracks its lease on its own clock.
 //   - [NewFenced]: a guarded lock that hands out fencing tokens.

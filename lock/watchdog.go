@@ -13,6 +13,9 @@ import (
 // key's expiry until the holder releases or dies. Like Redisson's RLock, it also announces each
 // release to its waiters, and an [Owner] can enter it again.
 //
+// Unlike RLock, it stops its holder when it learns of a loss: it closes [Lease.Lost], and [Do] cancels
+// the work. That, and not the renewal, is what can save the data after a pause that outlasts the lease.
+//
 // A holder learns of its loss only from a renewal that Redis answers: cut off from
 // Redis, it trusts its lease for ever. A holder that hangs keeps the lock for ever.
 type Watchdog struct{ *base }

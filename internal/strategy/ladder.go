@@ -13,7 +13,10 @@ import (
 var ladder = []Strategy{
 	{Name: "naive", Summary: "SET NX PX, plain DEL", New: reference(lock.NewNaive, common)},
 	{Name: "token", Summary: "SET NX PX of a token, compare and delete", New: reference(lock.NewToken, common)},
-	{Name: "watchdog", Summary: "Redisson's RLock: renewed until released", New: reference(lock.NewWatchdog, renewed)},
+	{
+		Name: "watchdog", Summary: "renews, and stops its holder at a loss; Redisson's RLock only renews",
+		New: reference(lock.NewWatchdog, renewed),
+	},
 	{Name: "capped", Summary: "watchdog that cancels its holder after a fixed number of renewals", New: reference(lock.NewCapped, capped)},
 	{Name: "guarded", Summary: "watchdog that counts its lease on its own clock too", New: reference(lock.NewGuarded, renewed)},
 	{
@@ -53,7 +56,7 @@ var others = []Strategy{
 		New:       newPacedQueue,
 	},
 	{
-		Name: "published/redisson-2.2.12", Summary: "the RLock of Redisson 2.2.12",
+		Name: "published/redisson-2.2.12", Summary: "the RLock of Redisson 2.2.12: renews, but never stops its holder",
 		OnRequest: true, ByThread: true,
 		New: func(e Env) (lock.Locker, error) {
 			return published.NewRedisson(e.Redis, e.Key, e.Owner, e.Lease), nil
