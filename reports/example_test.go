@@ -46,5 +46,6 @@ func ExampleRead() {
 	// watchdog  ✓ ok in 100 runs                        0        0         –       0         –
 	//
 	// fix     naive: it is not known whether another lock avoids this
+	// next    these runs are scripted; `simrun curves core` compares locks under faults at any moment
 	// verdict a comparison: each lock behaved as expected, safe or not
 }

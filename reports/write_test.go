@@ -71,8 +71,8 @@ func TestWrite(t *testing.T) {
 			t.Errorf("%s is %d × %d: %v", path, c.Width, c.Height, err)
 		}
 	}
-	if charts != 19 || traces != 12 {
-		t.Errorf("%d charts and %d traces, want 19 and 12", charts, traces)
+	if charts != 21 || traces != 12 {
+		t.Errorf("%d charts and %d traces, want 21 and 12", charts, traces)
 	}
 	if left, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(left) > 0 {
 		t.Errorf("temporary files are left: %v %v", left, err)

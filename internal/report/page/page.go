@@ -73,7 +73,6 @@ var templates = sync.OnceValue(func() *template.Template {
 		"lead":           wording.LeadSign,
 		"thousands":      text.Number,
 		"scenarioText":   wording.ScenarioText,
-		"tradeOffs":      wording.TradeOffsOf,
 		"trimDot":        func(s string) string { return strings.TrimSuffix(s, ".") },
 		"unjudged":       wording.UnjudgedText,
 		"unknownText":    wording.UnknownText,
@@ -103,7 +102,7 @@ type reportView struct {
 	Scenarios                            []scenarioView
 	Guarantees                           []guaranteeView
 	Reviews                              []reviewView
-	Counts                               *picture.Picture // nil if nothing was counted
+	Counts                               *picture.Picture // nil for many scenarios, or if nothing was counted
 	cells                                map[store.Cell]*cellView
 
 	Swept      []sweepView
@@ -197,6 +196,7 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 			v.Title += ": " + sc.Name
 		}
 		view := newScenarioView(sc, runs, files, v.Many, drawn[sc.Name])
+		view.Timelines = picture.Timelines(r, sc, runs)
 		for _, c := range view.Cells {
 			v.cells[store.Cell{Scenario: sc.Name, Strategy: c.Name}] = c
 		}

@@ -23,7 +23,8 @@ type scenarioView struct {
 	Facts      []string
 	Links      []link // to its pictures
 	Properties []string
-	SoldOut    bool // some lock has an expectation for sold-out
+	SoldOut    bool             // some lock has an expectation for sold-out
+	Timelines  *picture.Picture // nil unless it compares locks
 	Charts     []*picture.Picture
 	Cells      []*cellView
 	First      *cellView // the cell that starts unfolded; nil if all hold

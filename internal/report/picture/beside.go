@@ -16,7 +16,7 @@ func Beside(g results.LockGuarantee) *Picture {
 	p := &Picture{
 		Title:    wording.ComparisonTitle(g),
 		Subtitle: strings.TrimSpace(wording.ComparedWork(g) + " Shorter bars are better. " + Basis(r) + " They do not count for the verdict."),
-		Notes:    append([]string{scaleNote(r.Scenarios)}, countNotes(r)...),
+		Notes:    append([]string{footnote(r)}, safeguardNotes(r.Scenarios)...),
 		draw:     comparison{scenarios: r.Scenarios, explained: true, lesson: wording.ComparedLesson}.draw,
 	}
 	var untimed, unknown, capStopsWork bool

@@ -11,95 +11,98 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// countNotes explains the marks that the rows of a few scenarios have.
-func countNotes(r results.Results) (notes []string) {
-	faultFree := false
+// footnote says how to read the bars of a few scenarios.
+func footnote(r results.Results) string {
+	said := "Counts are sums over a scenario's runs; a full bar is one for each section."
 	for _, s := range wording.Cells(r) {
-		faultFree = faultFree || slices.ContainsFunc(measures, func(m measure) bool { _, found := m.faultFree(s); return found })
+		if slices.ContainsFunc(measures, func(m measure) bool { _, found := m.faultFree(s); return found }) {
+			return said + " In brackets: the count in the same runs without the fault."
+		}
 	}
-	if faultFree {
-		notes = append(notes, "In brackets: the count in the same runs without the fault. If it is as high or higher, the fault added none.")
-	}
-	for _, by := range wording.Safeguards(r.Scenarios) {
-		notes = append(notes, savedLabel(by)+": "+by.Note()+".")
-	}
-	return notes
+	return said
 }
 
-// Counts draws each lock's violations, lost updates and cost: for each of a few scenarios, or
-// for the sum of many. It returns nil if nothing was counted.
-func Counts(r results.Results) *Picture {
-	counted := false
+// safeguardNotes explains the counts of 0 lost updates that may mislead, for a chart whose lessons do not.
+func safeguardNotes(scenarios []results.Scenario) []string {
+	return wording.Map(wording.Safeguards(scenarios), func(by wording.Safeguard) string { return savedLabel(by) + ": " + by.Note() + "." })
+}
+
+// workNotes says which results of a scenario follow from the length of its work alone.
+func workNotes(sc results.Scenario) []string {
+	notes := wording.WorkNotes(results.Results{Scenarios: []results.Scenario{sc}})
+	return wording.Map(notes, func(note string) string { return sentence(text.Capital(note)) })
+}
+
+func hasCounts(r results.Results) bool {
 	for _, s := range wording.Cells(r) {
-		counted = counted || s.Sections > 0 || len(s.Violations) > 0
+		if s.Sections > 0 || len(s.Violations) > 0 {
+			return true
+		}
 	}
-	if !counted {
+	return false
+}
+
+// Counts draws each lock's violations, lost updates and cost in each of a few scenarios. It returns nil
+// if they are many, or if nothing was counted.
+func Counts(r results.Results) *Picture {
+	if !hasCounts(r) || len(r.Scenarios) > results.FewScenarios {
 		return nil
 	}
-	totals := wording.Totals(r)
-	chart := comparison{scenarios: r.Scenarios, explained: len(r.Scenarios) > 1, lesson: wording.Lesson}
-	p := &Picture{Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Command: command(r.Made)}
-	switch {
-	case len(r.Scenarios) > results.FewScenarios:
-		chart = comparison{scenarios: []results.Scenario{totals}}
-		p.Subtitle = "Sums of " + totals.Name + ", and the longest lock-out in any of them. " + p.Subtitle
-	case chart.explained:
-		p.minWidth, p.Subtitle = 1060, strings.TrimSpace(wording.LostUpdatesText(r)+" "+p.Subtitle)
-	}
-	p.Notes = []string{scaleNote(chart.scenarios)}
-	if len(r.Scenarios) <= results.FewScenarios {
-		p.Notes = append(p.Notes, countNotes(r)...)
-		p.Notes = slices.Concat(wording.Map(wording.WorkNotes(r), func(note string) string { return sentence(text.Capital(note)) }), p.Notes)
-	}
+	p := &Picture{Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Notes: []string{footnote(r)}, Command: command(r.Made)}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
 		p.Subtitle = sentence(text.Capital(wording.Settings(sc))) + " " + p.Subtitle
+		p.Notes = slices.Concat(workNotes(sc), p.Notes, safeguardNotes(r.Scenarios))
+		p.draw = comparison{scenarios: r.Scenarios}.draw
+		return p
 	}
-	p.draw = chart.draw
+	described := wording.Map(r.Scenarios, func(sc results.Scenario) results.Scenario {
+		sc.Summary = strings.Join(slices.Insert(workNotes(sc), 0, sc.Summary), " ")
+		return sc
+	})
+	p.minWidth, p.draw = 1060, stacked(lockLegend(wording.Locks(r)).draw, comparison{scenarios: described, explained: true, lesson: wording.Lesson}.draw)
 	return p
 }
 
-// Violations is [Counts] for a file, which must stand alone: it also explains the locks, and has
-// a row for each of many scenarios.
+// Violations is [Counts] for a file, which must stand alone. It has a row for each of many scenarios.
 func Violations(r results.Results) *Picture {
-	p := Counts(r)
-	if p == nil {
+	if !hasCounts(r) {
 		return nil
 	}
-	p.Notes = append(p.Notes, "Counts are sums over all runs. Each overlapping pair of holders counts once.")
-	parts := []func(*canvas.Canvas, float64) float64{lockLegend(wording.Totals(r).Strategies).draw, p.draw}
-	if all := wording.TradeOffsOf(r); all != nil {
-		parts = slices.Insert(parts, 1, tradeOffs(*all).draw)
-	}
-	if tie := wording.TieText(r); tie != "" {
-		p.Notes = slices.Insert(p.Notes, 0, sentence(text.Capital(tie)))
-	}
-	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
-		p.Subtitle = strings.TrimSpace(sentence(wording.ScenarioText(sc)) + " " + p.Subtitle)
-		p.Notes = append(p.Notes, untestedNotes(sc)...)
-	}
-	if len(r.Scenarios) > results.FewScenarios {
+	p, legend := Counts(r), lockLegend(wording.Locks(r))
+	if p == nil {
 		g := newGrid(r, measures...)
 		g.omit(isUneventful, "no two holders, lost update, unfinished work or lock-out of a tenth of the lease")
-		parts, p.minWidth, p.Notes = append(parts, g.draw), g.minWidth(), append(p.Notes, g.notes...)
+		p = &Picture{
+			Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Notes: g.notes, Command: command(r.Made),
+			minWidth: g.minWidth(), draw: stacked(legend.draw, g.draw),
+		}
 	} else {
 		p.Notes = append(p.Notes, unmeasuredCaveats(r)...)
 	}
-	for _, s := range wording.Cells(r) {
-		if slices.ContainsFunc(measures, func(m measure) bool { return m.figure(s).IsMissing() }) {
+	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
+		p.Subtitle = strings.TrimSpace(sentence(wording.ScenarioText(sc)) + " " + p.Subtitle)
+		p.Notes, p.draw = append(p.Notes, untestedNotes(sc)...), stacked(legend.draw, p.draw)
+	} else if pointer := wording.ExperimentPointer(r); pointer != "" {
+		p.Subtitle += " " + sentence(text.Capital(strings.ReplaceAll(pointer, "`", `"`)))
+	}
+	for sc, s := range wording.Cells(r) {
+		if slices.ContainsFunc(measures, func(m measure) bool { return m.figure(sc, s).IsMissing() }) {
 			p.Notes = append(p.Notes, missingNote)
 			break
 		}
 	}
-	p.draw = func(c *canvas.Canvas, width float64) float64 {
-		const gap = 16
-		top := c.Origin.Y
-		defer func() { c.Origin.Y = top }()
-		for _, draw := range parts {
-			c.Origin.Y += draw(c, width) + gap
-		}
-		return c.Origin.Y - top - gap
-	}
 	return p
+}
+
+// stacked draws one part below the other.
+func stacked(upper, lower func(*canvas.Canvas, float64) float64) func(*canvas.Canvas, float64) float64 {
+	return func(c *canvas.Canvas, width float64) float64 {
+		const gap = 16
+		top := upper(c, width) + gap
+		c.Origin.Y += top
+		defer func() { c.Origin.Y -= top }()
+		return top + lower(c, width)
+	}
 }
 
 // untestedNotes says why the scenario does not apply to some locks.
@@ -144,23 +147,6 @@ func (l lockLegend) draw(c *canvas.Canvas, width float64) (y float64) {
 			y = heading(c, wording.Remark{Names: []string{s.Name}, Text: description}, y, width)
 		}
 	}
-	return y
-}
-
-// tradeOffs says what each lock gains and costs.
-type tradeOffs wording.TradeOffs
-
-func (t tradeOffs) draw(c *canvas.Canvas, width float64) float64 {
-	c.Line(0, -6, width, -6, 1, canvas.Rule)
-	y := c.Paragraph(0, 2, width, t.Title, canvas.Bold(16, canvas.Ink))
-	left := 12 + slices.Max(wording.Map(t.Locks, func(lock wording.TradeOff) float64 { return nameStyle.Width(lock.Lock) }))
-	for _, lock := range t.Locks {
-		c.Paragraph(0, y+4, left, lock.Lock, nameStyle)
-		y = c.Paragraph(left, y+4, width-left, lock.Gain, canvas.Sans(14, canvas.Ink))
-		y = c.Paragraph(left, y, width-left, lock.Cost, canvas.Sans(14, canvas.Ink))
-	}
-	y = c.Paragraph(0, y+6, width, t.Choice, nameStyle) + 10
-	c.Line(0, y, width, y, 1, canvas.Rule)
 	return y
 }
 

@@ -24,12 +24,10 @@ func TestLongLabelsAndNamesStayWhole(t *testing.T) {
 				Price: &results.Price{ExcessLockOutMS: new(0.0)}, FaultFree: &results.FaultFree{Overlaps: n, Sections: n},
 			}
 			s.JudgeGuarantee(true)
-			sc := results.Scenario{Name: "pause", FaultActions: []string{"lasts 5 s"}, Strategies: []results.Strategy{s, s}}
+			sc := results.Scenario{Name: "pause", Faults: []string{"lasts 5 s"}, Strategies: []results.Strategy{s, s}}
 			sc.Strategies[1].Name = "capped"
 			r := results.Results{Scenarios: []results.Scenario{sc, sc}}
-			if got := mustSay(t, Violations(r), "|A fault lasts 5 s.|", "|0, by rollback|"); strings.Contains(got, "Gain over") != (name == "watchdog") {
-				t.Errorf("want trade-offs exactly for built-in locks: %s", got)
-			}
+			mustSay(t, Violations(r), "|A fault lasts 5 s.|", "|0, by rollback|")
 			for _, width := range []float64{350, 1000} {
 				if got := textsOf(t, Counts(r).Chart(width)); !strings.Contains(got, "|"+name+"|") {
 					t.Errorf("%s is cut: %s", name, got)

@@ -31,7 +31,7 @@ const (
 
 // measures are the harm that a lock allows, then its cost.
 var measures = []measure{
-	{title: "Two holders", meaning: "violations of mutual exclusion", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
+	{title: "Two holders", meaning: "pairs of clients in the critical section at once", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
 	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, savedBy: wording.SavedBy},
 	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
 	{title: "Cost: locked out", meaning: "longest time without a new holder, minus normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
@@ -41,9 +41,12 @@ var measures = []measure{
 func savedLabel(by wording.Safeguard) string { return "0, by " + string(by) }
 
 // figure returns a lock's figure. A scenario that did not run has none.
-func (m measure) figure(s results.Strategy) wording.Figure {
+func (m measure) figure(sc results.Scenario, s results.Strategy) wording.Figure {
 	if s.Guarantee == results.NotApplicable && s.Sections == 0 {
 		return wording.Figure{Text: wording.Sign(s.Guarantee)}
+	}
+	if m.kind == duration {
+		return wording.ShownLockOut(sc, s)
 	}
 	return m.of(s)
 }
@@ -77,14 +80,9 @@ func isBriefLockOut(sc results.Scenario, s results.Strategy) bool {
 	return wording.IsBrief(sc, wording.LockOut(s).Value)
 }
 
-// scaleNote says what the lengths of the bars mean.
-func scaleNote(scenarios []results.Scenario) string {
-	return "A full bar is one case per critical section, or a lock-out of " + wording.Millis(fullLockOut(scenarios)) + "."
-}
-
 // plainBar returns a lock's bar. With short, a share is labelled in per cent.
 func (m measure) plainBar(sc results.Scenario, s results.Strategy, y, size float64, short bool) canvas.Bar {
-	f := m.figure(s)
+	f := m.figure(sc, s)
 	b := canvas.Bar{Y: y, Value: m.length(s, f.Value), Label: figureLabel(f, short), Style: canvas.Sans(size, canvas.Quiet)}
 	negligible := f.Value == 0 || m.kind == duration && isBriefLockOut(sc, s)
 	if !negligible {

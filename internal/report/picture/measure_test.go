@@ -35,12 +35,16 @@ func withHarm(sc *scenarios.Scenario, part float64) results.Scenario {
 func TestBarsOfEachScenarioAreToScale(t *testing.T) {
 	for _, part := range []float64{0.002, 1} {
 		check := func(r results.Results) {
-			for _, c := range []*canvas.Canvas{Violations(r).File(), Counts(r).Chart(350), Broken(r).File()} {
+			charts := []*canvas.Canvas{Violations(r).File(), Broken(r).File()}
+			if len(r.Scenarios) <= results.FewScenarios {
+				charts = append(charts, Counts(r).Chart(350))
+			}
+			for _, c := range charts {
 				longest := 0.0
 				for _, b := range panels(c) {
 					for _, bar := range b.Bars {
 						longest = max(longest, bar.Value/b.Max)
-						if len(r.Scenarios) == 1 && bar.Value/b.Max < part/2 {
+						if len(r.Scenarios) == 1 && bar.Label != "none" && bar.Value/b.Max < part/2 {
 							t.Errorf("%s: the bar of %s is too short", r.Scenarios[0].Name, bar.Label)
 						}
 					}

@@ -124,7 +124,13 @@ func TestViolationsOfFewAndManyScenarios(t *testing.T) {
 			sc.Strategies[1].Sections, sc.Strategies[1].Price = 15, &results.Price{LockOutMS: 633000, ExcessLockOutMS: new(618000.0)}
 			r.Scenarios = append(r.Scenarios, sc)
 		}
-		mustSay(t, Violations(r), fmt.Sprintf("broke %d times with capped", 7*n), fmt.Sprint("job-", n-1), "|7|", "|?|", "|10.3 min|")
+		got := mustSay(t, Violations(r), fmt.Sprint("job-", n-1), "|7|", "|?|", "|10.3 min|")
+		if sum := 7 * n; n > 1 && (strings.Contains(got, fmt.Sprint("|", sum, "|")) || strings.Contains(got, fmt.Sprint(sum, " times"))) {
+			t.Errorf("the picture adds up %d scenarios: %s", n, got)
+		}
+		if n > results.FewScenarios {
+			continue
+		}
 		if narrow := textsOf(t, Counts(r).Chart(350)); !strings.Contains(narrow, "|100 %|") {
 			t.Errorf("the narrow chart hides that watchdog finished nothing: %s", narrow)
 		}

@@ -20,7 +20,7 @@ func (t *printer) countsTable() table {
 }
 
 // countsRow returns a lock's line: its result, its counts and its cost.
-func (t *printer) countsRow(indent string, s results.Strategy, result string) []string {
+func (t *printer) countsRow(indent string, sc results.Scenario, s results.Strategy, result string) []string {
 	count := func(of func(results.Strategy) wording.Figure, h check.Harm) string {
 		f := of(s)
 		if f.Value == 0 {
@@ -34,7 +34,7 @@ func (t *printer) countsRow(indent string, s results.Strategy, result string) []
 	lost := safeguardMarks[wording.SavedBy(s)] + count(wording.LostUpdates, check.WrongData)
 	return []string{
 		indent + text.OneLine(s.Name), result, count(wording.Overlaps, check.TwoInside), lost,
-		wording.Finished(s).Text, wording.RolledBack(s).Text, wording.LockOut(s).Text,
+		wording.Finished(s).Text, wording.RolledBack(s).Text, wording.ShownLockOut(sc, s).Text,
 	}
 }
 
@@ -74,12 +74,12 @@ func (t *printer) locks(sc results.Scenario) {
 		if s.Expectation == results.Changed && !wording.FailsByDefects(s) {
 			result += ", " + t.paint(harm, "not as expected")
 		}
-		grid.rows = append(grid.rows, t.countsRow("", s, result))
+		grid.rows = append(grid.rows, t.countsRow("", sc, s, result))
 	}
 	t.table(grid)
 	t.countsLegend(sc)
 	t.workNotes(sc)
-	t.jobCounts(sc)
+	t.jobCounts(sc, "")
 	lockOut := func(s results.Strategy) string { return wording.LockOutText(sc, s) }
 	for _, remark := range slices.Concat(wording.Remarks(sc, staleOnly), wording.Remarks(sc, lockOut)) {
 		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
@@ -92,9 +92,9 @@ func (t *printer) locks(sc results.Scenario) {
 }
 
 // jobCounts writes the counts of periodic jobs, which have no column.
-func (t *printer) jobCounts(sc results.Scenario) {
+func (t *printer) jobCounts(sc results.Scenario, lead string) {
 	for _, remark := range wording.Remarks(sc, wording.JobCounts) {
-		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
+		t.note(dim, "· "+lead+strings.Join(remark.Names, ", "), remark.Text, "")
 	}
 }
 
@@ -107,7 +107,7 @@ func staleOnly(s results.Strategy) string {
 	return text.Count(stale, "stale write") + " left a later holder with outdated data"
 }
 
-// counts writes a line for each lock in each of a few scenarios, and each lock's sums.
+// counts writes a line for each lock in each of a few scenarios.
 func (t *printer) counts(r results.Results) {
 	grid := t.countsTable()
 	grid.spans = map[int]string{}
@@ -115,56 +115,32 @@ func (t *printer) counts(r results.Results) {
 		grid.spans[len(grid.rows)] = line
 		grid.rows = append(grid.rows, make([]string, len(grid.rows[0])))
 	}
-	if len(r.Scenarios) <= results.FewScenarios {
-		for _, sc := range r.Scenarios {
-			title(strings.TrimSpace(t.strong(sc.Name) + gap + t.dim(wording.Settings(sc))))
-			if fault := wording.FaultText(sc); fault != "" {
-				title(gap + t.dim(fault))
+	for _, sc := range r.Scenarios {
+		title(strings.TrimSpace(t.strong(sc.Name) + gap + t.dim(wording.Settings(sc))))
+		if fault := wording.FaultText(sc); fault != "" {
+			title(gap + t.dim(fault))
+		}
+		for _, s := range sc.Strategies {
+			result := t.result(s)
+			if wording.Idle(s) {
+				result += t.paint(warn, idle)
 			}
-			for _, s := range sc.Strategies {
-				result := t.result(s)
-				if wording.Idle(s) {
-					result += t.paint(warn, idle)
-				}
-				grid.rows = append(grid.rows, t.countsRow(gap, s, result))
-			}
+			grid.rows = append(grid.rows, t.countsRow(gap, sc, s, result))
 		}
 	}
-	title(t.strong("total"))
-	for _, s := range wording.Totals(r).Strategies {
-		grid.rows = append(grid.rows, t.countsRow(gap, s, ""))
-	}
 	t.table(grid)
-	t.jobCounts(wording.Totals(r))
-	if len(r.Scenarios) <= results.FewScenarios {
-		t.countsLegend(r.Scenarios...)
-		t.workNotes(r.Scenarios...)
-		t.gap()
+	for _, sc := range r.Scenarios {
+		t.jobCounts(sc, sc.Name+", ")
 	}
+	t.countsLegend(r.Scenarios...)
+	t.workNotes(r.Scenarios...)
+	t.gap()
 }
 
 func (t *printer) workNotes(scenarios ...results.Scenario) {
 	for _, note := range wording.WorkNotes(results.Results{Scenarios: scenarios}) {
 		t.line(text.OneLine(text.Capital(note)), ".")
 	}
-}
-
-// tradeOffs writes what each lock of a comparison gains and costs.
-func (t *printer) tradeOffs(r results.Results) {
-	all := wording.TradeOffsOf(r)
-	if all == nil {
-		return
-	}
-	t.line(t.strong(all.Title))
-	width := slices.Max(wording.Map(wording.StrategyNames(r), text.Width))
-	for _, lock := range all.Locks {
-		t.hang(gap+pad(t.strong(lock.Lock), width)+gap, text.OneLine(lock.Gain))
-		t.hang(gap+pad("", width)+gap, text.OneLine(lock.Cost))
-	}
-	if all.Choice != "" {
-		t.line(all.Choice)
-	}
-	t.gap()
 }
 
 // idle follows the "ok" of a lock that finished no section.

@@ -14,11 +14,10 @@ import (
 func (t *printer) overview(r results.Results) {
 	subjects, locks := wording.Subjects(r), wording.LeadNames(r)
 	t.gap()
-	if t.showsCounts(r) {
-		t.counts(r)
-		t.tradeOffs(r)
-	}
 	many := len(r.Scenarios) > results.FewScenarios
+	if !many && t.showsCounts(r) {
+		t.counts(r)
+	}
 	if many && len(locks) > 1 {
 		t.tallies(r, locks)
 	}

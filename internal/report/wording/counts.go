@@ -121,9 +121,9 @@ func Idle(s results.Strategy) bool {
 }
 
 // CountsText gives a lock's counts and its price in one sentence.
-func CountsText(s results.Strategy) string {
+func CountsText(sc results.Scenario, s results.Strategy) string {
 	counts := fmt.Sprintf("Mutual-exclusion violations: %s. Lost updates: %s. Sections finished: %s. Rolled back: %s. Longest lock-out beyond normal work: %s.",
-		Overlaps(s).Text, LostUpdates(s).Text, Finished(s).Text, RolledBack(s).Text, LockOut(s).Text)
+		Overlaps(s).Text, LostUpdates(s).Text, Finished(s).Text, RolledBack(s).Text, ShownLockOut(sc, s).Text)
 	if job := JobCounts(s); job != "" {
 		counts += " A periodic job had " + job + "."
 	}
@@ -139,86 +139,41 @@ func JobCounts(s results.Strategy) string {
 	return text.Count(double, "double run") + " and " + text.Count(missed, "missed run")
 }
 
-// Totals adds up the figures of each lock, as if all scenarios were one. It leaves out the
-// locks that ran in few scenarios, whose small sums would flatter them.
-func Totals(r results.Results) results.Scenario {
-	locks, _ := Columns(r)
-	longestLease := 0.0
-	for _, sc := range r.Scenarios {
-		longestLease = max(longestLease, sc.LeaseMS)
-	}
-	return results.Scenario{
-		LeaseMS:    longestLease,
-		Name:       "all " + text.Count(len(r.Scenarios), "scenario"),
-		Strategies: Map(locks, func(lock string) results.Strategy { return total(r, lock) }),
-	}
-}
-
-func total(r results.Results, lock string) results.Strategy {
-	counted := []string{results.Overlap, results.LostUpdate, "double-run", "missed-run"}
-	sum := results.Strategy{
-		Name: lock, Guarantee: TallyOf(r, lock).Guarantee(),
-		Violations: map[string]results.Breach{}, NotJudged: slices.Clone(counted),
-	}
-	for _, item := range itemsOf(r, lock) {
-		s := item.Cell
-		if s.Guarantee == results.Unclear { // a sum of 0 would promise too much
-			sum.Guarantee = results.Unclear
-		}
-		sum.Summary = cmp.Or(sum.Summary, s.Summary)
-		sum.Runs += s.Runs
-		sum.UnknownRuns += s.UnknownRuns
-		sum.Sections += s.Sections
-		sum.Aborted += s.Aborted
-		sum.RejectedWrites += s.RejectedWrites
-		sum.NotJudged = slices.DeleteFunc(sum.NotJudged, func(p string) bool { return !slices.Contains(s.NotJudged, p) })
-		for _, p := range counted {
-			sum.Violations[p] = results.Breach{Count: sum.Violations[p].Count + s.Violations[p].Count}
-		}
-		if s.Price != nil {
-			sum.Price = cmp.Or(sum.Price, &results.Price{})
-			sum.Price.Finished += s.Price.Finished
-			sum.Price.LockOutMS = max(sum.Price.LockOutMS, s.Price.LockOutMS)
-			if excess := s.Price.ExcessLockOutMS; excess != nil {
-				sum.Price.ExcessLockOutMS = new(max(LockOut(s).Value, *cmp.Or(sum.Price.ExcessLockOutMS, excess)))
-			}
-		}
-	}
-	return sum
-}
-
-// CountsHeadline says how often mutual exclusion broke with each lock. Of many locks it names
-// the user's own, the weakest and the strongest.
+// CountsHeadline is the title of the counts. It gives numbers only for a single scenario: several
+// differ in work and faults, so their sum would depend on which were chosen.
 func CountsHeadline(r results.Results) string {
-	all := Totals(r).Strategies
-	locks := slices.DeleteFunc(slices.Clone(all), func(s results.Strategy) bool {
-		t := TallyOf(r, s.Name) // a lock with missing results must not look like the strongest
-		incomplete := t.Unknown > 0 || t.Cells < len(r.Scenarios) || Overlaps(s) == noFigure || Overlaps(s) == unknownFigure
-		return incomplete || spared(r, s.Name, func(s results.Strategy) bool { return Overlaps(s).Value > 0 })
+	if len(r.Scenarios) > 1 {
+		return "Two holders, lost updates and cost in each of " + text.Count(len(r.Scenarios), "scenario")
+	}
+	locks := slices.DeleteFunc(Locks(r), func(s results.Strategy) bool {
+		return HarmOf(s) == Unknown || Overlaps(s).IsMissing() // it must not look like the strongest
 	})
-	slices.SortStableFunc(locks, func(a, b results.Strategy) int { return cmp.Compare(Overlaps(b).Value, Overlaps(a).Value) })
 	if len(locks) == 0 || r.Interrupted {
 		return "Mutual-exclusion violations, and each lock's cost"
 	}
+	slices.SortStableFunc(locks, func(a, b results.Strategy) int { return cmp.Compare(Overlaps(b).Value, Overlaps(a).Value) })
 	groups := Remarks(results.Scenario{Strategies: locks}, func(s results.Strategy) string { return Overlaps(s).Text })
-	most := locks[0].Violations[results.Overlap].Count
-	subject := "Mutual exclusion"
-	switch {
-	case len(r.Scenarios) == 1:
-		subject = "In the scenario " + r.Scenarios[0].Name + ", mutual exclusion"
-	case Overlaps(locks[len(locks)-1]).Value == 0: // other scenarios may break that lock
-		subject = "In these " + text.Count(len(r.Scenarios), "scenario") + ", mutual exclusion"
-	}
+	subject, most := "In the scenario "+r.Scenarios[0].Name+", mutual exclusion", int(Overlaps(locks[0]).Value)
 	if most == 0 {
 		return subject + " held with " + text.List(groups[0].Names)
 	}
 	parts := []string{subject + " broke " + text.Count(most, "time") + " with " + either(groups[0].Names)}
-	for i, g := range groups[1:] {
+	for i, g := range groups[1:] { // of many locks, only the user's own and the strongest
 		if last := i == len(groups)-2; last || len(groups) <= mostInHeadline || slices.ContainsFunc(g.Names, IsOwn) {
-			parts = append(parts, countWith(g, Overlaps, "never"))
+			parts = append(parts, overlapsWith(g))
 		}
 	}
 	return strings.Join(parts, ", ")
+}
+
+// Locks returns the first cell of each lock, in the order of [LeadNames].
+func Locks(r results.Results) (cells []results.Strategy) {
+	for _, lock := range LeadNames(r) {
+		if items := itemsOf(r, lock); len(items) > 0 {
+			cells = append(cells, items[0].Cell)
+		}
+	}
+	return cells
 }
 
 // spared reports whether a lock shows a harm nowhere, but was not tested by a scenario in which
@@ -231,17 +186,6 @@ func spared(r results.Results, lock string, harmed func(results.Strategy) bool) 
 		s := FindStrategy(sc, lock)
 		return s != nil && s.Guarantee == results.NotApplicable && slices.ContainsFunc(sc.Strategies, harmed)
 	})
-}
-
-// LostUpdatesText gives each lock's sum of lost updates, or "" if none lost any or the locks are many.
-func LostUpdatesText(r results.Results) string {
-	totals := Totals(r)
-	groups := Remarks(totals, func(s results.Strategy) string { return LostUpdates(s).Text })
-	anyLost := slices.ContainsFunc(totals.Strategies, func(s results.Strategy) bool { return LostUpdates(s).Value > 0 })
-	if !anyLost || len(groups) < 2 || len(groups) > mostInHeadline {
-		return ""
-	}
-	return "Lost updates in these scenarios: " + strings.Join(Map(groups, func(g Remark) string { return countWith(g, LostUpdates, "none") }), ", ") + "."
 }
 
 // mostInHeadline is the most counts that a headline gives, if it gives all.
@@ -263,10 +207,10 @@ func others(locks []string) string {
 	return either(locks)
 }
 
-// countWith gives a count and the locks that have it. The word zero replaces a count of 0.
-func countWith(g Remark, count func(results.Strategy) Figure, zero string) string {
-	if count(g.First) == countFigure(0) {
-		return zero + " with " + others(g.Names)
+// overlapsWith gives a count of mutual-exclusion violations, and the locks that have it.
+func overlapsWith(g Remark) string {
+	if Overlaps(g.First).Value == 0 {
+		return "never with " + others(g.Names)
 	}
 	return g.Text + " with " + either(g.Names)
 }
@@ -308,7 +252,8 @@ func allOverlap(sc results.Scenario) string {
 	}
 }
 
-// Lesson says what a scenario shows about the choice between its locks, or returns "".
+// Lesson says what a scenario shows about the choice between its locks, or returns "". One run proves
+// harm, but the absence of harm is known only of the runs that were made.
 func Lesson(sc results.Scenario) string {
 	if len(sc.Strategies) < 2 {
 		return ""
@@ -319,8 +264,8 @@ func Lesson(sc results.Scenario) string {
 			parts = append(parts, Subject(locks, one, many))
 		}
 	}
-	say(locksThat(sc, func(s results.Strategy) bool { return s.Guarantee == results.Holds && !Idle(s) }), "is safe", "are safe")
-	say(locksThat(sc, Idle), "is safe but finishes nothing", "are safe but finish nothing")
+	say(locksThat(sc, func(s results.Strategy) bool { return s.Guarantee == results.Holds && !Idle(s) }), "has no violation in these runs", "have no violation in these runs")
+	say(locksThat(sc, Idle), "finishes nothing", "finish nothing")
 	blocking := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.LockedOut })
 	overlapping := locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.TwoInside })
 	if len(blocking) > 0 {
@@ -332,7 +277,7 @@ func Lesson(sc results.Scenario) string {
 	if all := allOverlap(sc); all != "" {
 		parts = []string{all}
 		for _, by := range Remarks(sc, func(s results.Strategy) string { return string(SavedBy(s)) }) {
-			parts = append(parts, by.Text+" saves the data with "+text.List(by.Names))
+			parts = append(parts, SavedBy(by.First).lesson(by.Names))
 		}
 	} else {
 		say(locksThat(sc, func(s results.Strategy) bool { return HarmOf(s) == check.WrongData }), "corrupts data", "corrupt data")
@@ -358,8 +303,8 @@ func lostItsCounter(s results.Strategy) bool {
 var lockDescriptions = map[string]string{
 	"naive":    "takes the lock for a fixed time (the lease) and never renews it",
 	"token":    "is naive, but deletes the key only if it is still its own",
-	"watchdog": "renews the lease until the holder releases the lock",
-	"capped":   "renews the lease a limited number of times (the cap); when the next renewal is due, it makes the holder roll back",
+	"watchdog": "renews the lease, and stops its holder when it learns of a loss; Redisson's RLock only renews",
+	"capped":   "is a watchdog that renews a limited number of times (the cap), and stops its holder when the next renewal is due",
 	"guarded":  "is a watchdog that stops its holder in time if the renewals fail",
 	"fenced":   "is a watchdog that stops in time if renewals fail, and numbers its holders in Redis; your database refuses an earlier number",
 }

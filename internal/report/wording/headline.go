@@ -49,6 +49,12 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 	return results.Holds, fmt.Sprintf("All %d locks pass", locks)
 }
 
+// comparesBuiltins reports whether the results are a table of several locks, all of them built in.
+func comparesBuiltins(r results.Results) bool {
+	isTable := r.Baseline == nil && r.Curves == nil && SweepAlone(r) == nil
+	return isTable && len(r.Scenarios) > 0 && isComparison(r)
+}
+
 // comparisonLine says that the results compare locks, and what each lock let happen.
 func comparisonLine(r results.Results) string {
 	said := "Comparison: " + harmsByLock(r)
@@ -128,7 +134,7 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		}
 		if sentence = lock + " passes" + in(t.Harms[check.OK]); t.Harms[NotApplicable] > 0 {
 			sentence += "; the rest do not apply"
-		} else if Idle(total(r, lock)) {
+		} else if !slices.ContainsFunc(itemsOf(r, lock), func(i Item) bool { return !Idle(i.Cell) }) {
 			sentence += ", but finishes nothing"
 		}
 		return g, sentence
@@ -218,13 +224,23 @@ func NextStep(r results.Results) string {
 			advice = `check the scenario's "limit", its "require" and the triggers of its faults`
 		}
 	}
-	if tie := TieText(r); tie != "" && r.Verdict == results.Pass {
-		return tie
+	if pointer := ExperimentPointer(r); pointer != "" && r.Verdict == results.Pass {
+		return pointer
 	}
 	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && SweepAlone(r) == nil && r.Baseline == nil {
 		return "one scenario proves little; try -scenario all"
 	}
 	return advice
+}
+
+// ExperimentPointer names the command that compares locks fairly, if built-in locks were compared in a
+// core scenario. Otherwise it returns "".
+func ExperimentPointer(r results.Results) string {
+	isCore := func(sc results.Scenario) bool { return sc.File == "" && slices.Contains(scenarios.Core(), sc.Name) }
+	if !comparesBuiltins(r) || !slices.ContainsFunc(r.Scenarios, isCore) {
+		return ""
+	}
+	return "these runs are scripted; `" + Program(r.Made) + " curves core` compares locks under faults at any moment"
 }
 
 // Program returns the command that started simrun, without its flags.

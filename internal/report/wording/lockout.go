@@ -19,6 +19,17 @@ func LockOut(s results.Strategy) Figure {
 	return Figure{Value: ms, Text: Millis(ms)}
 }
 
+// ShownLockOut is [LockOut] as a table or a chart shows it. The milliseconds in which a lock changes
+// hands are none, unless they are a violation or a real part of a short lease.
+func ShownLockOut(sc results.Scenario, s results.Strategy) Figure {
+	const second = 1000
+	f := LockOut(s)
+	if !f.IsMissing() && f.Value < second && IsBrief(sc, f.Value) && HarmOf(s) != check.LockedOut {
+		return Figure{Text: "none"}
+	}
+	return f
+}
+
 // provenLockOut returns the milliseconds for which a violation of the property kept clients waiting.
 func provenLockOut(s results.Strategy, property string) float64 {
 	if b := s.Violations[property]; s.Price != nil && b.Harm(property) == check.LockedOut {

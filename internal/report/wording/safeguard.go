@@ -3,6 +3,7 @@ package wording
 import (
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -41,7 +42,15 @@ func Safeguards(scenarios []results.Scenario) (all []Safeguard) {
 // Note explains a count of 0 lost updates.
 func (by Safeguard) Note() string {
 	if by == Rollback {
-		return "there were two holders, and a rollback saved the data; in other runs it can come too late"
+		return "there were two holders, but the lock stopped one before its write; that can come too late"
 	}
 	return "there were two holders, and only the timing of these runs saved the data"
+}
+
+// lesson says why some locks lost no update in a scenario.
+func (by Safeguard) lesson(locks []string) string {
+	if by == Rollback {
+		return "in these runs, " + Subject(locks, "stops", "stop") + " holders in time"
+	}
+	return "in these runs, only the timing saves the data with " + text.List(locks)
 }

@@ -40,10 +40,10 @@ func isScaled(sc results.Scenario) bool {
 	return slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.Scaled })
 }
 
-// FaultText states a scenario's faults with their numbers in one sentence, or returns "".
+// FaultText says in one sentence what a scenario's faults do, when they come and how often. It returns "" if there are none.
 func FaultText(sc results.Scenario) string {
 	const mostFaults = 3
-	actions := Map(GroupBy(sc.FaultActions, text.OneLine), func(same []string) string { return text.OneLine(same[0]) })
+	actions := Map(GroupBy(sc.Faults, text.OneLine), func(same []string) string { return text.OneLine(same[0]) })
 	if len(actions) == 0 {
 		return ""
 	}

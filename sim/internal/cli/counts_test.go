@@ -84,11 +84,14 @@ func TestCountsAreShown(t *testing.T) {
 // storedLabels returns what each panel must say of each lock in each scenario.
 func storedLabels(r reports.Results) (panels [4][]string) {
 	overlaps, lost := storedCounts(r, "overlap"), storedCounts(r, "lost-update")
-	for _, s := range wording.Cells(r) {
+	for sc, s := range wording.Cells(r) {
 		row := len(panels[0])
 		labels := [4]string{overlaps[row], lost[row], "?", "?"}
 		if s.Price != nil {
 			labels[2], labels[3] = fmt.Sprint(s.Sections-s.Price.Finished, " of ", s.Sections), wording.Millis(*s.Price.ExcessLockOutMS)
+			if *s.Price.ExcessLockOutMS < min(1000, sc.LeaseMS/10) {
+				labels[3] = "none"
+			}
 		}
 		if f := s.FaultFree; f != nil {
 			for i, count := range []int{f.Overlaps, f.LostUpdates} {

@@ -23,6 +23,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	type picture struct{ name, file, args string }
 	ofOneRun := []picture{
 		{"expiry", "timeline.png", "-scenario expiry -strategy naive -seed 1"},
+		{"locks", "locks.png", "-scenario gc-pause -strategy naive,watchdog,capped -seed 1"},
 		{"redlock", "timeline.png", "examples/studies/redlock/jump.yaml -strategy redlock -seed 1"},
 	}
 	// A picture has only one size, and these take hundreds or thousands of runs.

@@ -32,50 +32,49 @@ func threeLocks() results.Results {
 	}
 	return results.Results{Verdict: results.Pass, Scenarios: []results.Scenario{
 		scenario("expiry", cellWith("naive", 8, 7, 0, 0), cellWith(watchdog, 0, 0, 0, 5), cellWith(Capped, 0, 0, 0, 6)),
-		scenario(hungHolder, cellWith("naive", 1, 1, 0, 15000), cellWith(watchdog, 0, 0, 0, 600000), cellWith(Capped, 1, 0, 2, 65000)),
+		scenario("hung-holder", cellWith("naive", 1, 1, 0, 15000), cellWith(watchdog, 0, 0, 0, 600000), cellWith(Capped, 1, 0, 2, 65000)),
 	}}
 }
 
-func TestTradeOffsFollowTheCounts(t *testing.T) {
-	r := threeLocks()
-	want := []TradeOff{
-		{"naive", "Finishes 20 of 20 sections, with a lock-out of at most 15.0 s.", "Cost: 8 lost updates; 9 mutual-exclusion violations."},
-		{watchdog, "Gain over naive: 0 lost updates instead of 8; 0 mutual-exclusion violations instead of 9.", "Cost: a lock-out of 10.0 min instead of 15.0 s in hung-holder."},
-		{Capped, "Gain over watchdog: a lock-out of 65.0 s instead of 10.0 min in hung-holder.",
-			"Cost: 1 mutual-exclusion violation instead of 0 (due to hung-holder); 2 unfinished sections instead of 0 (due to hung-holder)."},
-	}
-	if got := TradeOffsOf(r).Locks; !slices.Equal(got, want) {
-		t.Errorf("got  %q\nwant %q", got, want)
-	}
-	r.Scenarios[0].Strategies[2].UnknownRuns = 1
-	if got := TradeOffsOf(r); got != nil {
-		t.Errorf("unknown runs were compared: %q", got)
-	}
-}
-
-func TestCappedIsAdvisedOnlyIfItsCapHelps(t *testing.T) {
-	for want, change := range map[string]func(*results.Scenario){
-		"60 s, and waiting for a hung holder is worse than a second holder": func(*results.Scenario) {},
-		"must not block":    func(sc *results.Scenario) { sc.Strategies[2] = cellWith(Capped, 0, 0, 2, 65000) },
-		"saves little":      func(sc *results.Scenario) { sc.Strategies[2] = cellWith(Capped, 0, 0, 2, 599000) },
-		"stops normal work": func(sc *results.Scenario) { sc.LongestWorkMS = 70000 },
+func TestOnlyAComparisonInCoreScenariosPointsToTheExperiment(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*results.Scenario)
+		want   bool
+	}{
+		"core":     {func(*results.Scenario) {}, true},
+		"a file":   {func(sc *results.Scenario) { sc.File = "mine.yaml" }, false},
+		"one lock": {func(sc *results.Scenario) { sc.Strategies = sc.Strategies[:1] }, false},
+		"own lock": {func(sc *results.Scenario) { sc.Strategies[0].Name = "ours" }, false},
 	} {
 		r := threeLocks()
-		change(&r.Scenarios[1])
-		if got := TradeOffsOf(r).Choice; !strings.Contains(got, want) {
-			t.Errorf("%q lacks %q", got, want)
+		for i := range r.Scenarios {
+			tt.change(&r.Scenarios[i])
+		}
+		if got := NextStep(r); strings.Contains(got, "simrun curves core") != tt.want {
+			t.Errorf("%s: the next step is %q", name, got)
 		}
 	}
 }
 
-func TestOnlyATiePointsToOtherScenarios(t *testing.T) {
-	r := threeLocks()
-	if got := NextStep(r); got != "" {
-		t.Errorf("the locks differ, but the next step is %q", got)
+func TestALessonClaimsSafetyOnlyForItsRuns(t *testing.T) {
+	for _, harmless := range []results.Strategy{cellWith(watchdog, 0, 0, 0, 0), cellWith(watchdog, 2, 0, 2, 0), cellWith(watchdog, 2, 0, 0, 0)} {
+		lesson := Lesson(results.Scenario{Strategies: []results.Strategy{cellWith("naive", 2, 2, 0, 0), harmless}})
+		clauses := strings.Split(lesson, "; ")
+		i := slices.IndexFunc(clauses, func(clause string) bool { return strings.Contains(clause, watchdog) })
+		if i < 0 || !strings.Contains(clauses[i], "in these runs") {
+			t.Errorf("%q does not limit its claim for watchdog", lesson)
+		}
 	}
-	r.Scenarios = r.Scenarios[:1]
-	if got := NextStep(r); !strings.Contains(got, "overrun and hung-holder: try -scenario core") {
-		t.Errorf("the locks tie, but the next step is %q", got)
+}
+
+func TestALockOutOfMillisecondsIsNone(t *testing.T) {
+	for _, tt := range []struct {
+		leaseMS, lockOutMS float64
+		want               string
+	}{{30000, 0, "none"}, {30000, 6.02, "none"}, {30000, 178, "none"}, {30000, 2000, "2.00 s"}, {500, 178, "178 ms"}} {
+		if got := ShownLockOut(results.Scenario{LeaseMS: tt.leaseMS}, cellWith(watchdog, 0, 0, 0, tt.lockOutMS)); got.Text != tt.want {
+			t.Errorf("%+v: got %q", tt, got.Text)
+		}
 	}
 }
 
@@ -107,8 +106,8 @@ func TestLockOutIncludesAWaitForALeftoverKey(t *testing.T) {
 		r.Scenarios = r.Scenarios[:1]
 		s := r.Scenarios[0].Strategies[2]
 		s.Violations["orphan"] = results.Breach{Count: 1, WorstMS: 9000, NobodyWaited: nobodyWaited}
-		if got, sum := LockOut(s).Value, LockOut(total(r, Capped)).Value; got != want || sum != want {
-			t.Errorf("got %g and a total of %g, want %g", got, sum, want)
+		if got := LockOut(s).Value; got != want {
+			t.Errorf("got %g, want %g", got, want)
 		}
 	}
 }
@@ -136,13 +135,18 @@ func TestWorkNotes(t *testing.T) {
 	}
 }
 
-func TestHeadingStatesTheFaultThatRan(t *testing.T) {
-	sc, err := scenarios.Parse("gc-pause.yaml", scenarios.Text("gc-pause"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	sc.Faults[0].For.Min /= 8
-	if got := FaultText(verdict.Scenario(sc)); got != "A fault stops the whole process of a client for 5–40 s." {
-		t.Errorf("got %q", got)
+func TestHeadingSaysWhenEachFaultComesAndHowOften(t *testing.T) {
+	for _, name := range scenarios.Core() {
+		sc, err := scenarios.Parse(name+".yaml", scenarios.Text(name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i := range sc.Faults {
+			sc.Faults[i].After.Min /= 8 // as a flag would
+			want := sc.Faults[i].DescribeFor("the server") // no lock of Redis ran
+			if got := FaultText(verdict.Scenario(sc)); !strings.Contains(got, want) {
+				t.Errorf("%s: %q lacks %q", name, got, want)
+			}
+		}
 	}
 }

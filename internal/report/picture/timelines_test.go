@@ -1,0 +1,42 @@
+package picture
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/report/evidence"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+func TestTimelinesShowEachLockWithItsOwnHarm(t *testing.T) {
+	dir := t.TempDir()
+	r := reporttest.Results(t, dir, "expiry", "gc-pause")
+	runs, err := evidence.Load(dir, r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, sc := range r.Scenarios {
+		p := Timelines(r, sc, runs)
+		got := mustSay(t, p, sc.Name)
+		textsOf(t, p.Chart(350))
+		for _, s := range sc.Strategies {
+			want := "|" + s.Name + "|mutual exclusion holds"
+			if s.Violations[results.Overlap].Count > 0 {
+				want = "|" + s.Name + "|two holders"
+			}
+			if !strings.Contains(got, want) {
+				t.Errorf("%s lacks %q: %s", sc.Name, want, got)
+			}
+			x, _ := newExcerpt(s.Name, runs.Of(sc, s))
+			if faults := x.Lanes.Faults; len(faults) > 0 && (faults[0].Client != x.holder || faults[0].From < x.from || faults[0].To > x.from+x.length) {
+				t.Errorf("%s, %s: the part from %d with holder %s misses %+v", sc.Name, s.Name, x.from, x.holder, faults[0])
+			}
+		}
+	}
+	sc, many := r.Scenarios[0], results.Results{Scenarios: slices.Repeat(r.Scenarios, results.FewScenarios)}
+	if Timelines(r, sc, nil) != nil || Timelines(many, sc, runs) != nil {
+		t.Error("there is a picture without runs, or among many scenarios")
+	}
+}
