@@ -321,6 +321,10 @@ type Header struct {
 	Latency int64                     `json:"latency,omitempty"`  // the longest that a message takes without a fault
 	Effects map[string][]chaos.Effect `json:"effects,omitempty"`  // by fault, if its parameters change them
 	Traits  *Traits                   `json:"traits,omitempty"`   // absent if the lock was not probed
+
+	// ExactCap is the time after which the lock must stop a holder, if it takes its cap from the scenario.
+	// It is absent in live mode, where the machine delays timers, and before version 9.
+	ExactCap int64 `json:"exact_cap,omitempty"`
 }
 
 // Threads lists the threads of each process. It is empty if each client has one.

@@ -21,4 +21,5 @@ package history
 //     "waiting", the "value" of "aborted" and "raised", and a command's "try". The finding "called-again".
 //   - 8: "keys", "result", "ended", "outcome", "deadline" and "code". The events "other-command" and "undelivered".
 //     The "value" of "misread", and the "call" of a shutdown.
+//   - 9: In the header, "exact_cap".
 const FormatVersion = 9

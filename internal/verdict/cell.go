@@ -280,7 +280,7 @@ func (c *Cell) numbersExplainMiss() bool {
 		nobodyWaited := slices.Contains(sc.Happens, "contended") && c.Waits.Max < int64(sc.Work.Min)
 		return c.Compared && c.NotApplicable.Runs == 0 && (len(sc.Faults) == 0 || nobodyWaited)
 	}
-	exceedsCap := c.Strategy.Name == "capped" && int(sc.Work.Max/sc.Renew) > sc.Cap
+	exceedsCap := c.Strategy.TakesCap && int(sc.Work.Max/sc.Renew) > sc.Cap
 	exceedsFixedCap := c.Strategy.Name == "published/capped" && c.Compared && c.Missing.Code == required.NoWork
 	return c.Aborted > 0 && (exceedsCap || exceedsFixedCap)
 }

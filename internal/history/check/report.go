@@ -107,7 +107,7 @@ func Doubt(class string) string { return doubtful[class] }
 
 // FindingClasses lists the classes of findings: those about the lock, then those about its surroundings.
 func FindingClasses() []string {
-	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, Undeclared, StrayRelease, CalledAgain, NotDeterministic}
+	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, MissedCap, Undeclared, StrayRelease, CalledAgain, NotDeterministic}
 	return append(ofLock, slices.Sorted(maps.Keys(doubtful))...)
 }
 

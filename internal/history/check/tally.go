@@ -24,7 +24,8 @@ type tally struct {
 	keyed    bool              // a client entered with the key
 	closing  map[string]bool   // the processes that have closed their lock, or begun to
 	retrying map[string]bool   // the threads whose request has been refused, and goes on
-	shut     state.Ref         // since when clients have waited and none has entered
+	cap      capWatch
+	shut     state.Ref // since when clients have waited and none has entered
 }
 
 // advance counts the time up to an event. Call it before the state applies that event.
@@ -56,6 +57,7 @@ func (t *tally) lockOut(e *attempt.Event) {
 func (t *tally) event(e *attempt.Event) {
 	t.lockOut(e)
 	t.countRequest(e)
+	t.Findings = append(t.Findings, t.cap.event(t.st, e)...)
 	switch st, c := t.st, t.st.Who; e.Kind {
 	case history.Acquired:
 		if c != nil && c.Asked.Known() {

@@ -279,6 +279,7 @@ var findingVerbs = map[string]string{
 	"panic":             "panicked",
 	"blocked":           "blocked forever",
 	"undeclared-lease":  "took a long lease without declaring it",
+	"missed-cap":        "did not stop its holder at the cap",
 	"called-again":      "ran its work again",
 	"spin":              "spun without yielding",
 	"stuck-time":        "stopped virtual time",

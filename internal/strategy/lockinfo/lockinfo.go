@@ -28,6 +28,7 @@ type Lock struct {
 	HasHolders bool // the strategy has Holders
 	OwnServer  bool // the strategy has Serve
 	Spec       bool // the lock is a lock spec or a preset
+	TakesCap   bool // the lock stops each holder when the scenario's cap and renew say so
 
 	Permits       int
 	Quorum        bool

@@ -82,7 +82,7 @@ func followAdvice(t *testing.T, in runner.Input, lock string, seed uint64) (harm
 		if c.Lease == 0 && c.Cap == 0 {
 			continue
 		}
-		c.NoFaults = advice.Against == results.AgainstUnfinishedWork // a fault stops work under any cap
+		c.NoFaults = advice.Against == results.AgainstUnfinishedWork // the cap is meant to stop a holder that hangs
 		after := judge(t, changed(t, in, c), lock, seed)
 		if after.Price == nil || !hasHelped(advice.Against, before, after) {
 			t.Errorf("%s -seed %d: %q did not help: from %+v to %+v", name, seed, advice.Text, before.Price, after.Price)
@@ -133,6 +133,11 @@ func changed(t *testing.T, in runner.Input, c runner.Changes) runner.Input {
 func judge(t *testing.T, in runner.Input, name string, seed uint64) results.Strategy {
 	t.Helper()
 	lock, _ := strategy.Lookup(name)
+	return judgeLock(t, in, lock, seed)
+}
+
+func judgeLock(t *testing.T, in runner.Input, lock strategy.Strategy, seed uint64) results.Strategy {
+	t.Helper()
 	cell := verdict.Cell{Scenario: in.Scenario, Strategy: lock.Info(), Planned: 1, Sum: verdict.NewSum(), Replay: func(string, uint64) string { return "" }}
 	cell.Add(verdict.NewRun(seed, virtual.Run(bubble.In(t), engine.Job{Scenario: in.Scenario, Strategy: lock, Seed: seed}).Report))
 	return cell.Judge()

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -14,6 +15,14 @@ import (
 // probe has seen no hold end that late.
 func (l testedLock) cap(lease time.Duration) time.Duration {
 	return cmp.Or(l.traits.Cap.For(lease), max(l.MaxHold, 0))
+}
+
+// exactCap returns when the first renewal beyond the scenario's cap is due, or 0 if no run lasts that long.
+func exactCap(s *scenarios.Scenario) int64 {
+	if s.Renew <= 0 || int64(s.Cap) >= int64(math.MaxInt64/s.Renew) {
+		return 0
+	}
+	return (int64(s.Cap) + 1) * int64(s.Renew)
 }
 
 // withinCap fits a scenario to a cap below its lease, so that the faults hit a holder.

@@ -185,6 +185,9 @@ func (j Job) Header(mode string) history.Header {
 	h.UnfencedReads, h.Period = s.Client.UnfencedReads, int64(s.Client.Period())
 	lock := j.Strategy.Info()
 	lock.Describe(&h)
+	if lock.TakesCap && mode != history.Live {
+		h.ExactCap = exactCap(s)
+	}
 	if h.NotApplicable = cmp.Or(lock.NotApplicable(s), j.needsCancellation(), j.needsSeveralKeys(), j.needsRenewals(), j.needsLastingKey(), j.Unplayable); h.NotApplicable != "" {
 		h.MinSections = 0
 	}
