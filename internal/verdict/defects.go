@@ -167,11 +167,17 @@ func (c *Cell) recommend(r *results.Strategy) {
 			twoInside = twoInside || x.Property == results.Overlap
 		}
 	}
+	var inOthers []string
+	if twoInside {
+		inOthers = c.causesInOtherLocks()
+		causes = append(causes, inOthers...)
+	}
 	has := func(name string) bool { return slices.Contains(causes, name) }
 	forced := twoInside && slices.ContainsFunc(causes, cause.ForcesTwoHolders) && !has("late-grant-trusted")
 	losesTokens := slices.ContainsFunc(c.Scenario.Faults, func(f chaos.Plan) bool { return slices.Contains(f.Effects(), chaos.LosesData) })
 	switch {
 	case len(causes) == 0 || has(string(cause.Unexplained)):
+	case failing && forced && slices.ContainsFunc(inOthers, cause.ForcesTwoHolders): // the numbers help, and no other lock does
 	case failing || (defective && !forced):
 		r.AvoidableBy = c.lock().Without(causes)
 	case has("no-fencing") && !twoInside:

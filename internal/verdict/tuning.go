@@ -23,11 +23,23 @@ func (c *Cell) tune(r *results.Strategy) (all []results.Tuning) {
 		all = n.AgainstTwoHolders()
 	case has("starved"), has("orphan"):
 		all = n.AgainstLockOut()
+	default:
+		n.OnlyRollsBack = true
 	}
 	if r.Aborted > 0 {
 		all = append(all, n.AgainstUnfinishedWork()...)
 	}
 	return all
+}
+
+// causesInOtherLocks names what would give other reference locks two holders in the cell's scenario. A lock without
+// renewals can lose its key before the fault matters, so its own violations need not have these causes.
+func (c *Cell) causesInOtherLocks() []string {
+	n, known := c.numbers()
+	if !known || n.Renew > 0 {
+		return nil
+	}
+	return n.CausesInOtherLocks(c.Scenario.Renew)
 }
 
 // numbers reports false if the arithmetic does not cover the cell. It covers a reference lock with ordinary
@@ -44,7 +56,7 @@ func (c *Cell) numbers() (tuning.Numbers, bool) {
 	if name != "naive" && name != "token" {
 		n.Renew = sc.Renew
 	}
-	if name == "capped" {
+	if c.Strategy.TakesCap {
 		n.Cap = sc.Cap
 	}
 	if len(sc.Faults) == 0 {

@@ -46,6 +46,13 @@
   tests:
     - ./sim/internal/suites/model TestLocksAgree
 
+- name: 'capped: stops one renewal early'
+  file: lock/capped.go
+  old: '(renewals + 1) * every'
+  new: 'renewals * every'
+  tests:
+    - ./sim/internal/suites/model TestAWrongCapFails
+
 - name: 'capped: does not wait for the rollback'
   file: lock/capped.go
   old: 'time.Until(hd.expiry.Add(-hd.cfg.margin()))'
@@ -432,6 +439,48 @@
   new: '	case v == Fail:'
   tests:
     - ./reports/results .
+
+- name: 'missed-cap: an early cap passes'
+  file: internal/history/check/cap.go
+  old: 'if !early && !late {'
+  new: 'if _ = early; !late {'
+  tests:
+    - ./internal/history/check TestMissedCap
+
+- name: 'missed-cap: a late cap passes'
+  file: internal/history/check/cap.go
+  old: 'if !early && !late {'
+  new: 'if _ = late; !early {'
+  tests:
+    - ./internal/history/check TestMissedCap
+
+- name: 'missed-cap: a fault is no excuse'
+  file: internal/history/check/cap.go
+  old: 'w.found || st.Faulty {'
+  new: 'w.found {'
+  tests:
+    - ./internal/history/check TestMissedCap
+
+- name: 'missed-cap: an extension does not postpone the cap'
+  file: internal/history/check/cap.go
+  old: ', w.extended[a])'
+  new: ', 0)'
+  tests:
+    - ./internal/history/check TestMissedCap
+
+- name: 'missed-cap: the header lacks the cap'
+  file: sim/internal/world/engine/job.go
+  old: 'h.ExactCap = exactCap(s)'
+  new: '_ = exactCap(s)'
+  tests:
+    - ./sim/internal/suites/model TestAWrongCapFails
+
+- name: 'advice: a pause does not count against the cap'
+  file: internal/verdict/tuning/tuning.go
+  old: 'return n.Work + n.Length, work + " plus " + n.faultText()'
+  new: 'return n.Work, work'
+  tests:
+    - ./sim/internal/suites/model TestWorkThatAFaultDelays
 
 - name: 'check: a history without its end is enough evidence'
   file: internal/history/check/tally.go

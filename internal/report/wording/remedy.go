@@ -49,14 +49,14 @@ func withCapAdvice(remedy string, s results.Strategy) string {
 
 func violationRemedy(s results.Strategy) string {
 	d, found := leadingDefect(s)
-	switch {
+	switch shown := shownExplanation(s); {
 	case found && d.Kind == string(cause.Limit): // an expectation forbids it
 		return d.Proof.Causes[0].Name + ": " + riskAdvice(s, d.Proof)
 	case found:
 		return d.Name + ": " + cmp.Or(d.Repair, CauseText(d))
-	case len(s.Explained) > 0 && len(s.Explained[0].Causes) > 0 && len(s.Violations) > 0:
-		name := s.Explained[0].Causes[0].Name
-		return name + " is " + LimitKind(name) + ": " + riskAdvice(s, s.Explained[0])
+	case len(shown.Causes) > 0 && len(s.Violations) > 0:
+		name := shown.Causes[0].Name
+		return name + " is " + LimitKind(name) + ": " + riskAdvice(s, shown)
 	}
 	// Older results do not name causes.
 	if s.AvoidableBy != "" {
@@ -81,7 +81,7 @@ func BriefRemedyText(s results.Strategy) string {
 	if !found || d.Kind != string(cause.Defect) || IsOwn(s.Name) || s.OwnServer {
 		return RemedyText(s)
 	}
-	said := verdict.NumbersAgainst(s.Explained[0], s)
+	said := verdict.NumbersAgainst(shownExplanation(s), s)
 	switch {
 	case s.AvoidableBy != "" && said != "":
 		said = s.AvoidableBy + " avoids this; with this lock, " + said
@@ -113,11 +113,27 @@ func riskAdvice(s results.Strategy, x results.Explanation) string {
 	return numbers
 }
 
-// leadingDefect returns the first defect behind a cell's worst violation. It prefers one that fails the lock.
+// shownExplanation returns the explanation of the violation whose steps a report shows. It is zero if there is none.
+func shownExplanation(s results.Strategy) results.Explanation {
+	if len(s.Explained) == 0 {
+		return results.Explanation{}
+	}
+	isShown := func(x results.Explanation) bool {
+		v := s.FirstViolation
+		return v != nil && v.Property == x.Property &&
+			slices.EqualFunc(v.Violation.Causes, x.Causes, func(a check.Attribution, b results.Cause) bool { return a.Name == b.Name })
+	}
+	return s.Explained[max(slices.IndexFunc(s.Explained, isShown), 0)]
+}
+
+// leadingDefect returns the first defect behind the shown violation. The fix of another defect would leave that
+// damage, so it leads only if it fails the lock.
 func leadingDefect(s results.Strategy) (results.Defect, bool) {
-	defects := DefectsOf("", s)
-	// The worst violation comes first, and its first cause comes first in time.
-	for _, x := range s.Explained {
+	defects, violations := DefectsOf("", s), []results.Explanation{shownExplanation(s)}
+	if len(defects) > 0 && defects[0].Fails {
+		violations = append(violations, s.Explained...)
+	}
+	for _, x := range violations { // the first cause comes first in time
 		for _, why := range x.Causes {
 			if i := slices.IndexFunc(defects, func(d results.Defect) bool { return d.Name == why.Name && d.Fails == defects[0].Fails }); i >= 0 {
 				return defects[i], true

@@ -3,6 +3,7 @@
 package tuning
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -22,6 +23,8 @@ const (
 
 var nouns = map[Fault]string{pause: "pause", partition: "partition", clockJump: "clock jump", hang: "hang"}
 
+var limits = map[Fault]string{pause: "paused-holder", partition: "cut-off", clockJump: "clock-skew"}
+
 // IsKnown reports whether the formulas cover the fault.
 func (f Fault) IsKnown() bool { return nouns[f] != "" }
 
@@ -37,27 +40,96 @@ type Numbers struct {
 	LockOut time.Duration // as measured
 
 	DeletesAnyKey bool // a release that a partition delays can free the next holder's lock
+	OnlyRollsBack bool // the runs had neither two holders nor a lock-out
 }
 
 // AgainstTwoHolders returns the least lease that is sure to outlast the fault, or says that no number helps.
 // Like the other methods, it returns nothing if the numbers do not explain the harm.
 func (n Numbers) AgainstTwoHolders() []results.Tuning {
 	const harm = results.AgainstTwoHolders
-	if n.Fault == hang && n.Cap > 0 {
-		return advise(harm, change{}, "the cap of %s frees a hung holder's lock, and a higher one only locks the others out for longer; fence the writes",
-			text.Duration(n.capTime(n.Cap)))
-	}
-	needed, reason := n.longestGap()
-	lease := n.leaseFor(needed)
-	if lease <= n.Lease {
+	switch {
+	case n.Fault == hang && n.Cap > 0:
+		return advise(harm, change{}, "the cap frees a hung holder's lock after %s, and a higher one only locks the others out for longer; fence the writes",
+			text.Duration(n.freedAfter(n.Cap)))
+	case !n.lacksLease():
 		return nil
 	}
-	return advise(harm, change{lease: lease, renew: n.Renew}, "outlasts %s", reason)
+	return n.enough(harm)
+}
+
+// AgainstUnfinishedWork returns the least cap that the work fits into.
+func (n Numbers) AgainstUnfinishedWork() []results.Tuning {
+	if !n.lacksCap() {
+		return nil
+	}
+	return n.enough(results.AgainstUnfinishedWork)
+}
+
+// enough raises both the lease and the cap where they fall short, whenever the fault comes. A longer lease alone
+// would let the holder run into its cap, and a higher cap alone would let it work on without its key.
+func (n Numbers) enough(harm string) []results.Tuning {
+	var c change
+	var said string
+	if gap, what := n.longestGap(); n.lacksLease() {
+		c.lease, c.renew, said = n.leaseFor(gap), n.Renew, "outlasts "+what
+	}
+	if stay, what := n.longestStay(); n.lacksCap() {
+		c.renewals = n.capFor(stay)
+		allows := "allows " + text.Duration(n.capTime(c.renewals))
+		if said != "" {
+			said += ", and " + allows + " for " + what
+		} else {
+			said = allows + "; the cap of " + text.Duration(n.capTime(n.Cap)) + " is too short for " + what
+		}
+	}
+	if n.Fault == hang || n.Fault == partition && c.lease > 0 { // the key of a holder that cannot release stays longer
+		said += "; the cost can be a longer lock-out"
+	}
+	return advise(harm, c, "%s", said)
+}
+
+func (n Numbers) lacksLease() bool {
+	gap, _ := n.longestGap()
+	return gap > 0 && n.leaseFor(gap) > n.Lease
+}
+
+func (n Numbers) lacksCap() bool {
+	stay, _ := n.longestStay()
+	return n.Cap > 0 && n.capFor(stay) > n.Cap
+}
+
+// longestStay returns how long a holder needs under the cap, and describes that. A hang that does more harm
+// than a rollback does not count, because the cap is there to end it.
+func (n Numbers) longestStay() (time.Duration, string) {
+	work := "work of " + text.Duration(n.Work)
+	if n.Fault == pause || n.Fault == hang && n.OnlyRollsBack {
+		return n.Work + n.Length, work + " plus " + n.faultText()
+	}
+	return n.Work, work
+}
+
+func (n Numbers) faultText() string {
+	return "the " + nouns[n.Fault] + " of " + text.Duration(n.Length)
+}
+
+// CausesInOtherLocks names why the lease would be too short for a lock that checks its release, and for one that
+// also renews at the given interval.
+func (n Numbers) CausesInOtherLocks(renew time.Duration) (causes []string) {
+	if n.DeletesAnyKey = false; n.lacksLease() {
+		causes = append(causes, "no-renewal")
+	}
+	if n.Renew = renew; n.Fault == hang { // the renewals go on, so the others wait as long as in a pause
+		n.Fault = pause
+	}
+	if n.lacksLease() {
+		causes = append(causes, limits[n.Fault])
+	}
+	return causes
 }
 
 // longestGap returns how much of the lease can pass without a renewal, and describes that.
 func (n Numbers) longestGap() (time.Duration, string) {
-	work, fault := "the work of "+text.Duration(n.Work), "the "+nouns[n.Fault]+" of "+text.Duration(n.Length)
+	work, fault := "the work of "+text.Duration(n.Work), n.faultText()
 	interval := " plus the " + text.Duration(n.Renew) + " between renewals"
 	onlyWorkCounts := n.Fault == "" || (n.Fault == partition && !n.DeletesAnyKey)
 	switch {
@@ -73,20 +145,6 @@ func (n Numbers) longestGap() (time.Duration, string) {
 	return 0, ""
 }
 
-// AgainstUnfinishedWork returns the least cap that the work fits into.
-func (n Numbers) AgainstUnfinishedWork() []results.Tuning {
-	least := n.leastCap()
-	if n.Cap == 0 || least <= n.Cap {
-		return nil
-	}
-	cost := ""
-	if n.Fault != "" {
-		cost = "; but a holder that has lost its key to the fault can then work on, and write"
-	}
-	return advise(results.AgainstUnfinishedWork, change{renewals: least}, "allows %s; the cap of %s is too short for work of %s%s",
-		text.Duration(n.capTime(least)), text.Duration(n.capTime(n.Cap)), text.Duration(n.Work), cost)
-}
-
 // AgainstLockOut returns a lower cap or a shorter lease that still fits the work, or says that there is none.
 func (n Numbers) AgainstLockOut() []results.Tuning {
 	const harm = results.AgainstLockOut
@@ -98,8 +156,8 @@ func (n Numbers) AgainstLockOut() []results.Tuning {
 	case n.Cap == 0:
 		return advise(harm, change{}, "no lease helps, because a hung holder keeps renewing; capped frees the lock, at the cost of two holders")
 	}
-	least := n.leastCap()
-	if freed := time.Duration(least)*n.Renew + n.Lease; least < n.Cap && freed < n.LockOut {
+	least := n.capFor(n.Work)
+	if freed := n.freedAfter(least); least < n.Cap && freed < n.LockOut {
 		return advise(harm, change{renewals: least}, "lowers the cap, and frees a hung holder's lock within %s, at the cost of two holders", text.Duration(freed))
 	}
 	return n.shorterLease()
@@ -131,7 +189,15 @@ func (n Numbers) shorterLease() []results.Tuning {
 
 func (n Numbers) capTime(renewals int) time.Duration { return time.Duration(renewals+1) * n.Renew }
 
-func (n Numbers) leastCap() int { return max(1, int((n.Work+n.Travel)/max(n.Renew, 1))) }
+// freedAfter returns when the key of a hung holder is gone: a lease after its last renewal.
+func (n Numbers) freedAfter(renewals int) time.Duration {
+	return time.Duration(renewals)*n.Renew + n.Lease
+}
+
+// capFor returns the least cap under which a holder can stay for d, also if -renew is printed in whole milliseconds.
+func (n Numbers) capFor(d time.Duration) int {
+	return max(1, int((d+n.Travel)/cmp.Or(n.Renew.Truncate(time.Millisecond), n.Renew, 1)))
+}
 
 // leaseFor returns the least lease on which a holder can rely for d. Some locks give up its last 1 %.
 func (n Numbers) leaseFor(d time.Duration) time.Duration { return roundUp(times(d+n.Travel, 1/0.99)) }
