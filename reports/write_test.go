@@ -238,7 +238,7 @@ func TestReportSize(t *testing.T) {
 	}{
 		{"expiry", 1, 1500, 1 << 20},
 		{"one with long runs", 1, 6000, 1 << 20},
-		{"all", testneeds.Size(3, 14), 1500, testneeds.Size(3, 14) * (5 << 20) / 14},
+		{"all", testneeds.Size(3, 14), 1500, testneeds.Size(3*(400<<10), 5<<20)}, // only a few scenarios have the locks' timeline
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			if tc.name != "expiry" {

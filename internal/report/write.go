@@ -161,9 +161,7 @@ func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []
 		s, broken := picture.Featured(sc)
 		damage := picture.Damage(sc, s, runs.Of(sc, s))
 		out = append(out, bothFormats(folder+"timeline.svg", folder+"timeline.png", damage, !broken || s.History == "", png)...)
-		if picture.HasTimelines(r, sc) {
-			out = append(out, drawing(folder+"locks.png", picture.Timelines(r, sc, runs), png))
-		}
+		out = append(out, drawing(folder+"locks.png", picture.Timelines(r, sc, runs), png))
 		out = append(out, drawing(folder+"waits.png", picture.Waits(sc, r.Made), png), drawing(folder+"time.png", picture.LostTime(sc, r.Made), png))
 	}
 	linked := namesWritten(out)

@@ -17,22 +17,16 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// HasTimelines reports whether a scenario of r gets the picture [Timelines]. Among many scenarios
-// none does, because each costs time to draw.
-func HasTimelines(r results.Results, sc results.Scenario) bool {
-	return len(sc.Strategies) > 1 && len(r.Scenarios) <= results.FewScenarios
-}
-
 // Timelines draws the recorded runs of a scenario's locks on one time axis. Each begins when the holder
 // enters that the first fault hits, so that the locks meet the same event one below the other.
-// It returns nil if fewer than two runs have a holder.
+// It returns nil if fewer than two runs have a holder, and among many scenarios, where it would cost too much time.
 func Timelines(r results.Results, sc results.Scenario, runs evidence.Runs) *Picture {
-	if !HasTimelines(r, sc) {
+	if len(sc.Strategies) < 2 || len(r.Scenarios) > results.FewScenarios {
 		return nil
 	}
 	var chart timelines
 	for _, s := range sc.Strategies {
-		if x, found := newExcerpt(s.Name, runs.Of(sc, s)); found {
+		if x, found := newExcerpt(s.Name, runs.Of(sc, s)); found && s.Guarantee != results.NotApplicable {
 			chart.excerpts, chart.length = append(chart.excerpts, x), max(chart.length, x.length)
 		}
 	}
@@ -41,7 +35,7 @@ func Timelines(r results.Results, sc results.Scenario, runs evidence.Runs) *Pict
 	}
 	start := "the first holder enters"
 	if len(sc.Faults) > 0 {
-		start = "a holder enters, before the first fault"
+		start = "the first fault comes or, if it hits a holder, when that holder enters"
 	}
 	return &Picture{
 		Title:    "One run of each lock in the scenario " + sc.Name,
@@ -93,18 +87,27 @@ func newExcerpt(lock string, e *evidence.Run) (x excerpt, found bool) {
 	if len(stays) == 0 {
 		return x, false
 	}
-	first, end := 0, int64(0)
+	first, from, end := 0, stays[0].from, int64(0)
 	if len(e.Lanes.Faults) > 0 {
-		fault := e.Lanes.Faults[0]
-		end = fault.To
-		for i, s := range stays {
-			if s.from <= fault.From && (fault.Client == "" || fault.Client == s.client) {
-				first = i
-			}
-		}
+		first, from = startAt(e.Lanes.Faults[0], stays)
+		end = e.Lanes.Faults[0].To
 	}
 	end = max(end, stays[first].to, stays[min(first+1, len(stays)-1)].to)
-	return excerpt{e, lock, stays[first].client, stays[first].from, end - stays[first].from, e.Violations()}, true
+	return excerpt{e, lock, stays[first].client, from, max(end-from, 1), e.Violations()}, true
+}
+
+// startAt returns the stay that a fault hits, and its beginning. If the fault hits none, it returns
+// the stay that ends next, or else the last, and the time of the fault.
+func startAt(fault timeline.Span, stays []stay) (first int, from int64) {
+	for i, s := range slices.Backward(stays) {
+		if s.from <= fault.From && fault.From <= s.to && (fault.Client == "" || fault.Client == s.client) {
+			return i, s.from
+		}
+	}
+	if i := slices.IndexFunc(stays, func(s stay) bool { return s.to >= fault.From }); i >= 0 {
+		return i, fault.From
+	}
+	return len(stays) - 1, fault.From
 }
 
 // timelines has a group of lanes for each lock.
@@ -229,8 +232,8 @@ func (d *excerptChart) drawLane(l timeline.Lane, y, high float64) {
 		k := stateKey(d.Header, s.State)
 		isBrief := d.at(s.To)-d.at(s.From) < markWidth
 		switch {
-		case k.label == "" || !d.shows(s.From, s.To):
-		case s.State == explain.Waiting || s.State == explain.Releasing:
+		case k.label == "" || s.State == explain.Releasing || !d.shows(s.From, s.To):
+		case s.State == explain.Waiting:
 			if !isBrief {
 				d.span(k, s.From, s.To, y+high/2-2, 4)
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/report/evidence"
+	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -38,5 +39,18 @@ func TestTimelinesShowEachLockWithItsOwnHarm(t *testing.T) {
 	sc, many := r.Scenarios[0], results.Results{Scenarios: slices.Repeat(r.Scenarios, results.FewScenarios)}
 	if Timelines(r, sc, nil) != nil || Timelines(many, sc, runs) != nil {
 		t.Error("there is a picture without runs, or among many scenarios")
+	}
+}
+
+func TestAnExcerptBeginsNoLaterThanItsFault(t *testing.T) {
+	stays := []stay{{"A", 10, 50}, {"B", 20, 30}, {"C", 60, 70}}
+	for _, tt := range []struct {
+		client   string
+		at, from int64
+		first    int
+	}{{"A", 40, 10, 0}, {"", 25, 20, 1}, {"A", 5, 5, 0}, {"C", 55, 55, 2}, {"B", 40, 40, 0}, {"", 80, 80, 2}} {
+		if first, from := startAt(timeline.Span{Client: tt.client, From: tt.at}, stays); first != tt.first || from != tt.from {
+			t.Errorf("%+v: got stay %d from %d", tt, first, from)
+		}
 	}
 }

@@ -223,6 +223,7 @@ func ComparedWork(g results.LockGuarantee) string {
 func ComparedScenarios(c results.LockComparison) []results.Scenario {
 	return Map(comparedCases(c), func(c comparedCase) results.Scenario {
 		sc := c.ran
+		sc.Faults = nil                             // some only time the second client; the summary has the one that matters
 		_, sc.Name, _ = strings.Cut(c.event(), " ") // without its article
 		switch {
 		case c.overruns:

@@ -142,7 +142,7 @@ func TestHeadingSaysWhenEachFaultComesAndHowOften(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := range sc.Faults {
-			sc.Faults[i].After.Min /= 8 // as a flag would
+			sc.Faults[i].After.Min /= 8                    // as a flag would
 			want := sc.Faults[i].DescribeFor("the server") // no lock of Redis ran
 			if got := FaultText(verdict.Scenario(sc)); !strings.Contains(got, want) {
 				t.Errorf("%s: %q lacks %q", name, got, want)
