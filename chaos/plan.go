@@ -88,6 +88,8 @@ type Plan struct {
 	// a delay, is then the upper bound.
 	Until string
 	Plus  Range
+	// AnyMoment replaces After if On is "entered". The fault then comes at any moment of that section's work.
+	AnyMoment bool
 }
 
 // HasLength reports whether the fault has a length, which Until can cut short.

@@ -27,16 +27,28 @@ func (p *Plan) DescribeFor(server string) string {
 	if servers := p.Server.String(); servers != "" {
 		b.WriteString(", at " + servers)
 	}
-	if p.At != nil {
-		return b.String() + ", " + p.At.String() + " into the run"
+	return b.String() + ", " + p.when(who, server)
+}
+
+// When says when the fault comes, and how often: "1–10 s after a client entered, every 3rd time".
+func (p *Plan) When(server string) string {
+	who := "a client"
+	if !slices.Contains([]string{"", "any", "all"}, p.Client) {
+		who = "client " + p.Client
 	}
-	when := p.triggerText(who, server)
-	if p.After == (Range{}) {
-		b.WriteString(", as soon as " + when)
-	} else {
-		b.WriteString(", " + p.After.String() + " after " + when)
+	return p.when(who, server)
+}
+
+func (p *Plan) when(who, server string) string {
+	switch {
+	case p.At != nil:
+		return p.At.String() + " into the run"
+	case p.AnyMoment:
+		return "at any moment of the work, in " + often(*p, "section")
+	case p.After == (Range{}):
+		return "as soon as " + p.triggerText(who, server) + ", " + often(*p, "time")
 	}
-	return b.String() + ", " + often(*p)
+	return p.After.String() + " after " + p.triggerText(who, server) + ", " + often(*p, "time")
 }
 
 // Action says what the fault does and for how long, but not when: "stops the whole process of a client for 40 s".
@@ -87,6 +99,8 @@ func names(p Plan) (whom, who string) {
 		return "every client", "a client"
 	case p.Client == "any" && p.At != nil:
 		return "a client drawn from the seed", ""
+	case p.Client == "any" && p.AnyMoment:
+		return "the holder", ""
 	case p.Client == "any":
 		return "the client", "it"
 	case p.Client == "":
@@ -96,16 +110,16 @@ func names(p Plan) (whom, who string) {
 	}
 }
 
-func often(p Plan) string {
+func often(p Plan, event string) string {
 	switch {
 	case p.Every == 1:
-		return "every time"
+		return "every " + event
 	case p.Every > 1:
-		return "every " + ordinal(p.Every) + " time"
+		return "every " + ordinal(p.Every) + " " + event
 	case p.Nth > 1:
-		return "the " + ordinal(p.Nth) + " time"
+		return "the " + ordinal(p.Nth) + " " + event
 	default:
-		return "the first time"
+		return "the first " + event
 	}
 }
 

@@ -30,12 +30,13 @@ func (f faultKeys) keys() (keys []key) {
 		{"server", otherwise("all"), custom(f.readServer, f.writeServer),
 			"which servers: any (one), all, majority, minority, a number from 1 or a list of them"},
 		{"for", fallback{required: f.Spec.Lasts}, durations(&f.For, 1), "how long " + it + " lasts"},
-		{"at", optional, custom(func(r *reader, e entry) { f.At = new(r.durations(e, 0)) }, f.writeAt), "when " + it + " comes"},
+		{"at", optional, custom(func(r *reader, e entry) { f.At = new(r.durations(e, 0)) }, f.writeAt).of(rangeValue), "when " + it + " comes"},
 		{"on", optional, word(&f.On, "event", append(chaos.Triggers(), chaos.Steps()...)), "the event that triggers " + it},
 		{"command", otherwise("any"), custom(f.readCommand, func() string { return writeCommand(f.Command) }), "which command, for on: command"},
 		{"script", optional, custom(f.readScript, func() string { return inFlow(f.Script) }),
 			"which script, for on: command: a part of its text, or of a function's name"},
-		{"after", optional, durations(&f.After, 0), "how long after the event " + it + " comes"},
+		{"after", optional, f.after().labelled("how long after the event " + it + " comes"),
+			"how long after the event " + it + " comes; with on: entered, any means any moment of the work"},
 		{"nth", optional, integer(&f.Nth, 1, math.MaxInt32).labelled("at which event " + it + " comes"),
 			"at which event " + it + " comes; only at that one"},
 		{"every", optional, integer(&f.Every, 1, math.MaxInt32).labelled("at which event " + it + " comes"),
@@ -43,6 +44,23 @@ func (f faultKeys) keys() (keys []key) {
 		{"until", optional, word(&f.Until, "event", chaos.Triggers()), "the event of another client that ends " + it + " early"},
 		{"plus", optional, durations(&f.Plus, 0), "how long after its until event " + it + " ends"},
 	}...)
+}
+
+// takenKeys is [faultKeys.keys] without those that the fault refuses.
+func (f faultKeys) takenKeys() []key {
+	return slices.DeleteFunc(f.keys(), func(k key) bool { return refuses(f.Spec, k.name) != "" })
+}
+
+// anyMoment is the value of after that stands for [chaos.Plan].AnyMoment.
+const anyMoment = "any"
+
+func (f faultKeys) after() value {
+	delay := durations(&f.After, 0)
+	return custom(func(r *reader, e entry) {
+		if f.AnyMoment = e.value.kind == scalarNode && e.value.text == anyMoment; !f.AnyMoment {
+			delay.read(r, e)
+		}
+	}, func() any { return either[any](f.AnyMoment, anyMoment, delay.write()) }).of(rangeValue)
 }
 
 // refuses says why a kind of fault does not take a key, or returns "" if it does.
@@ -65,13 +83,13 @@ func (f faultKeys) argument(p chaos.Param) value {
 		least := either[time.Duration](p.Signed, math.MinInt64, 1)
 		return inMap(f.Args.Durations, p.Name,
 			func(r *reader, e entry) time.Duration { return r.duration(e, least) },
-			func(d time.Duration) any { return either(p.Signed && d > 0, "+", "") + writeDuration(d) })
+			func(d time.Duration) any { return either(p.Signed && d > 0, "+", "") + writeDuration(d) }).of(durationValue)
 	case chaos.KindNumber:
-		return inMap(f.Args.Numbers, p.Name, (*reader).number, func(n float64) any { return n })
+		return inMap(f.Args.Numbers, p.Name, (*reader).number, func(n float64) any { return n }).of(decimalValue)
 	case chaos.KindCount:
 		return inMap(f.Args.Numbers, p.Name,
 			func(r *reader, e entry) float64 { return float64(r.integer(e, 1, math.MaxInt32)) },
-			func(n float64) any { return int(n) })
+			func(n float64) any { return int(n) }).of(integerValue)
 	case chaos.KindWord:
 		return inMap(f.Args.Words, p.Name,
 			func(r *reader, e entry) string { return r.word(p.Name, e.value, p.OneOf) },

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 const exampleFault = "pause: {for: 40s, on: entered}"
@@ -126,6 +127,9 @@ func (f *faultReader) checkTiming() {
 		if e, set := f.set[key]; set && !hasEvent {
 			f.fail(e.value.place, ErrValue, key+" counts from an event", "add on: entered, or remove "+key)
 		}
+	}
+	if f.plan.AnyMoment && f.plan.On != string(history.Entered) {
+		f.fail(f.set["after"].value.place, ErrValue, "after: any means any moment of the work, which begins at the entry", "use on: entered, or give after a time")
 	}
 	for _, key := range []string{"command", "script"} {
 		if e, set := f.set[key]; set && f.plan.On != "command" {

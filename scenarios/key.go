@@ -51,6 +51,12 @@ func (v value) labelled(label string) value {
 	return v
 }
 
+// of gives a custom value the kind of what it reads.
+func (v value) of(kind valueKind) value {
+	v.kind = kind
+	return v
+}
+
 type valueKind uint8
 
 const (
@@ -58,6 +64,7 @@ const (
 	sentenceValue
 	wordValue
 	integerValue // this kind and the following ones are numeric
+	decimalValue
 	durationValue
 	rangeValue
 )

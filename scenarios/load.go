@@ -128,7 +128,7 @@ func lookup(name string) ([]byte, Origin) {
 	return src, FromLibrary
 }
 
-// Core names the scenarios that show what a fixed lease, a watchdog and a cap each gain and cost.
+// Core names six scripted examples of what a fixed lease, a watchdog and a cap do.
 func Core() []string {
 	return []string{"expiry", "gc-pause", "partition", "clock-jump", "overrun", "hung-holder"}
 }

@@ -16,6 +16,7 @@ type Library struct {
 	Order       int  // lower numbers run first
 	LongPolling bool // some seeds skip no polls through a long wait
 	SkipsQuorum bool // the test of a quorum lock leaves it out
+	AnyMoment   bool // at other numbers, its faults come at any moment of the work
 }
 
 // InFirstStage reports whether the scenario is one of the short ones with which a test in stages begins.
@@ -26,6 +27,8 @@ func (l *Library) keys() []key {
 		{"order", byDefault("0"), integer(&l.Order, -99, 99), "lower numbers run first, and negative ones are the first stage of a test"},
 		{"full-polling", byDefault("short"), toggle(&l.LongPolling, "short", "long"), "for how long every fifth seed skips no polls"},
 		{"quorum", byDefault("run"), toggle(&l.SkipsQuorum, "run", "skip"), "whether the test of a quorum lock has the scenario"},
+		{"other-numbers", byDefault("scripted"), toggle(&l.AnyMoment, "scripted", "any-moment"),
+			"when the faults come in margin, in curves, and if a flag changes a number"},
 	}
 }
 

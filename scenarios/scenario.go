@@ -8,6 +8,7 @@ package scenarios
 
 import (
 	_ "embed"
+	"slices"
 	"strconv"
 	"time"
 
@@ -69,6 +70,11 @@ type Scenario struct {
 
 // IsBuiltin reports whether the scenario comes from the library, and not from a file or a change.
 func (s *Scenario) IsBuiltin() bool { return s.unchanged }
+
+// HasAnyMoment reports whether some fault has `after: any`.
+func (s *Scenario) HasAnyMoment() bool {
+	return slices.ContainsFunc(s.Faults, func(f chaos.Plan) bool { return f.AnyMoment })
+}
 
 // ClientNames lists the clients of a run: A to Z, then A1, B1 and so on.
 func (s *Scenario) ClientNames() []string {

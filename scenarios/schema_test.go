@@ -141,7 +141,7 @@ func commandSchema() object { return object{"type": "string", "pattern": "^[A-Za
 func faultSchema(spec *chaos.Spec) object {
 	server := object{"type": "integer", "minimum": 1, "maximum": maxServers}
 	special := map[string]object{
-		"at":      rangeSchema(),
+		"after":   {"anyOf": []object{rangeSchema(), {"const": anyMoment}}},
 		"command": commandSchema(),
 		"script":  {"type": "string", "minLength": 1},
 		"client":  {"type": "string"},

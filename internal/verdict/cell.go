@@ -25,6 +25,8 @@ type Cell struct {
 	MayVary  bool                               // do not fail a lock just because two runs of a seed differ
 	Rested   func(seed uint64) bool             // reports whether a seed's run is unconfirmed; may be nil
 
+	PlannedWorst int // the number of worst moments
+
 	Live     bool
 	Compared bool            // see [results.Strategy]
 	Worker   bool            // the user's program stands in for Strategy
@@ -38,7 +40,7 @@ type Cell struct {
 }
 
 // Complete reports whether all planned seeds have run.
-func (c *Cell) Complete() bool { return c.Runs == c.Planned }
+func (c *Cell) Complete() bool { return c.Runs == c.Planned && len(c.Worst) == c.PlannedWorst }
 
 // Churns reports whether a run has flooded Redis, or failed by a livelock. Such a run takes seconds,
 // and further seeds would not change the verdict.
@@ -65,10 +67,16 @@ func (c *Cell) lock() lockinfo.Lock {
 
 // Judge returns the cell's figures, guarantee and verdict.
 func (c *Cell) Judge() results.Strategy {
+	r := c.withWorstMoments().judge()
+	c.reportWorstMoments(&r)
+	return r
+}
+
+func (c *Cell) judge() results.Strategy {
 	r := c.figures()
 	c.judgeKey(&r)
 	c.judgeStory(&r)
-	r.JudgeGuarantee(c.Complete())
+	r.JudgeGuarantee(c.Complete() && c.unknownWorstMoment() == "")
 	unsure := c.judgeTerms(&r)
 	r.Verdict, r.Expectation, r.UnknownReason = c.verdict(&r, unsure)
 	if why := c.lock().Untested(c.Scenario); why != "" && r.Guarantee == results.Holds {
@@ -93,6 +101,8 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	case c.panicsExplainDoubts(r):
 	case r.UnknownRuns > 0:
 		doubt, r.UnknownAfter = c.UnknownReason, c.UnknownAfter
+	case c.unknownWorstMoment() != "":
+		doubt = c.unknownWorstMoment()
 	case r.Missing != "" && !excused:
 		doubt, r.UnknownAfter = "a required event did not happen: "+r.Missing, c.Missing.After
 	}
@@ -367,7 +377,8 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 		locks = append(locks, c.lock())
 	}
 	if sc.File != "" {
-		s.FaultsMayMiss = len(sc.Faults) > 0 && len(sc.Happens) == 0
+		s.FaultsMayMiss = len(sc.Happens) == 0 && mayMissHolder(sc)
+		s.FixedMoments = hasFixedMoments(sc)
 		for _, name := range sc.Strategies() {
 			if !slices.ContainsFunc(s.Strategies, func(r results.Strategy) bool { return lockinfo.Same(r.Name, name) || r.HeldTo == name }) {
 				s.NotChosen = append(s.NotChosen, name)

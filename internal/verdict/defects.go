@@ -160,7 +160,7 @@ func (c *Cell) recommend(r *results.Strategy) {
 	var causes []string
 	var defective, failing, twoInside bool
 	for _, x := range r.Explained {
-		if r.Violations[x.Property].Count > 0 {
+		if r.Violates(x.Property) {
 			causes = append(causes, CauseNames(x)...)
 			hasDefect := slices.ContainsFunc(x.Causes, isDefect)
 			defective, failing = defective || hasDefect, failing || (hasDefect && Fails(x))

@@ -75,7 +75,12 @@ func ShiftsText(c results.CellDiff, name func(string) string) string {
 	var counts []string
 	for _, s := range c.Shifts {
 		count := fmt.Sprintf("%s %s → %s", name(s.Name), text.Number(s.Was), text.Number(s.Is))
-		if s.Change == results.Otherwise && s.Name != results.FinishedSections {
+		if s.Was == 0 && s.Is == 0 {
+			count = fmt.Sprintf("%s 0 → at a worst moment", name(s.Name))
+			if c.Was.Violates(s.Name) {
+				count = fmt.Sprintf("%s at a worst moment → 0", name(s.Name))
+			}
+		} else if s.Change == results.Otherwise && s.Name != results.FinishedSections {
 			count += " (may be chance)"
 		}
 		counts = append(counts, count)

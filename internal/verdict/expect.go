@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -19,6 +20,8 @@ type evidence struct {
 	first        uint64 // smallest seed
 	firstWith    uint64 // smallest seed that showed it
 	firstWithout uint64 // smallest seed that did not
+
+	moment history.WorstMoment // set if only the run at that moment showed it
 }
 
 // evidenceOf returns the evidence of one run that showed the property n times.
@@ -80,6 +83,9 @@ func ruleOn(want scenarios.Expectation, e evidence, whole bool) ruling {
 
 // got summarizes the evidence: "12 in 5 of 100 runs".
 func (e evidence) got() string {
+	if e.moment != "" {
+		return "with the fault " + string(e.moment)
+	}
 	if e.with == 0 {
 		return "none in " + text.Count(e.runs, "run")
 	}
@@ -89,10 +95,12 @@ func (e evidence) got() string {
 // brokenBy explains a broken expectation, and returns the seed that shows it best.
 func brokenBy(e evidence, property string, want scenarios.Expectation) (seed uint64, sentence string) {
 	runs := text.Count(e.runs, "run")
-	switch want {
-	case scenarios.None:
+	switch {
+	case e.moment != "":
+		return e.firstWith, fmt.Sprintf("%s must not happen, but did when the fault came %s, with seed %d", property, e.moment, e.firstWith)
+	case want == scenarios.None:
 		return e.firstWith, ForbiddenText(property, e.with, e.runs, e.firstWith)
-	case scenarios.Every:
+	case want == scenarios.Every:
 		return e.firstWithout, fmt.Sprintf("%s is expected in every run, but seed %d did not show it (%d of %s showed it)", property, e.firstWithout, e.with, runs)
 	default:
 		return e.first, fmt.Sprintf("%s is expected in some run, but none of %s showed it, from seed %d on", property, runs, e.first)

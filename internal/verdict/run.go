@@ -33,6 +33,8 @@ type Run struct {
 
 	UnknownAfter string `json:"unknown_after,omitempty"` // see [check.Report]
 
+	Worst bool `json:"worst,omitempty"` // it tries a worst moment, beside the planned seeds
+
 	Skipped int `json:"skipped,omitempty"` // the polls that rests have saved
 	// Unconfirmed is the result of [Blamed] if the waiters rested, and so may have caused it.
 	Unconfirmed []string `json:"unconfirmed,omitempty"`

@@ -20,6 +20,7 @@ type Sum struct {
 	Wall     time.Duration     `json:"wall"`
 	Repeated int               `json:"repeated,omitempty"` // seeds that ran twice
 	Unlike   map[uint64]string `json:"unlike,omitempty"`   // how a second run differed, by seed
+	Worst    []*Run            `json:"worst,omitempty"`    // the runs at the worst moments, by seed; no other field counts them
 }
 
 // Totals is the part of a [Sum] that comes from the reports of the runs.
@@ -89,11 +90,24 @@ func (s *Sum) Valid() bool {
 			return false
 		}
 	}
-	return len(s.Proof) > 0 && len(s.Proof) == len(s.Evidence)
+	return !slices.Contains(s.Worst, nil) && len(s.Proof) > 0 && len(s.Proof) == len(s.Evidence)
 }
 
 // Add adds one run. An unknown run still adds its violations, because their events prove them.
 func (s *Sum) Add(r *Run) {
+	if r.Worst {
+		stored := *r
+		stored.Dead, stored.Wall = false, 0 // a shard does not keep these
+		s.addWorst(&stored)
+	} else {
+		s.Merge(sumOf(r))
+	}
+}
+
+// Seeds returns the number of runs, with those at the worst moments.
+func (s *Sum) Seeds() int { return s.Runs + len(s.Worst) }
+
+func sumOf(r *Run) *Sum {
 	one := NewSum()
 	one.Runs, one.Wall, one.Breaches, one.Cannot = 1, r.Wall, r.Breaches, r.Cannot
 	if r.Explained != nil {
@@ -136,12 +150,13 @@ func (s *Sum) Add(r *Run) {
 		one.FinishedSquares = r.Finished * r.Finished
 		one.Waits.add(r.Waits...)
 	}
-	s.Merge(&one)
+	return &one
 }
 
 // Merge adds the sum of other runs.
 func (s *Sum) Merge(o *Sum) {
 	s.Runs += o.Runs
+	s.addWorst(o.Worst...)
 	s.Unknown += o.Unknown
 	s.Broken += o.Broken
 	s.Stalls += o.Stalls
@@ -188,9 +203,9 @@ func addFindings(a, b results.Finding) results.Finding {
 }
 
 // evidenceFor returns the evidence for or against an expectation. Unknown runs count
-// in one case only: their violations refute the expectation "none".
+// in one case only: their violations refute the expectation "none". A worst moment does that too, and confirms "some".
 func (s *Sum) evidenceFor(name string, want scenarios.Expectation) evidence {
-	if proof := s.Proof[name]; want == scenarios.None && proof.with > 0 {
+	if proof := s.Proof[name]; want == scenarios.None && proof.with > 0 || want == scenarios.Some && proof.moment != "" {
 		return proof
 	}
 	return s.Evidence[name]

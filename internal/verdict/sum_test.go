@@ -131,6 +131,7 @@ func TestSumsCombine(t *testing.T) {
 			run.Repeated, run.Differs = true, "another event"
 			run.Dead, run.Findings = true, []check.Finding{{Class: Spin}}
 		}
+		run.Worst = seed%67 == 0
 		whole.Add(run)
 		parts[rng.IntN(len(parts))].Add(run)
 	}

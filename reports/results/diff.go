@@ -154,7 +154,8 @@ func (c CellDiff) gainsDefect() bool {
 		return false
 	}
 	return slices.ContainsFunc(c.Is.Explained, func(x Explanation) bool {
-		return x.Seed <= uint64(c.Was.Runs) && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
+		ranBefore := x.Seed <= uint64(c.Was.Runs) || slices.ContainsFunc(c.Was.WorstMoments, func(m WorstMoment) bool { return m.Seed == x.Seed })
+		return ranBefore && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
 	})
 }
 
@@ -176,8 +177,8 @@ func (c CellDiff) StaysUnknown() bool {
 // the worst first, then the classes of findings that are held against it.
 func (s *Strategy) Wrongs() []string {
 	var names []string
-	for name, b := range s.Violations {
-		if b.Count > 0 {
+	for name := range s.Violations {
+		if s.Violates(name) {
 			names = append(names, name)
 		}
 	}

@@ -78,6 +78,10 @@ func (c CellDiff) shifts(skip []string) (all []Shift) {
 func (c CellDiff) shift(name string) Shift {
 	was, is := c.Was.wrong(name), c.Is.wrong(name)
 	s := Shift{name, was.Count, is.Count, Unchanged}
+	if was.Count == 0 && is.Count == 0 {
+		s.Change = c.changeAtWorstMoments(name)
+		return s
+	}
 	switch z := rise(sample{c.Was.Runs, was.Count, was.Squares}, sample{c.Is.Runs, is.Count, is.Squares}); {
 	case z > beyondChance, was.Count == 0 && !couldMiss(c.Was, c.Is, name):
 		s.Change = Worse
@@ -99,8 +103,27 @@ func couldMiss(without, with *Strategy, name string) bool {
 	}
 	_, isProperty := with.Violations[name]
 	rare := 5*b.Runs <= with.Runs
-	asHarmful := slices.ContainsFunc(without.Wrongs(), func(old string) bool { return check.HarmOf(old).Compare(check.HarmOf(name)) <= 0 })
-	return isProperty && rare && without.Guarantee == Broken && asHarmful
+	return isProperty && rare && without.Guarantee == Broken && without.hasHarmOf(name)
+}
+
+// hasHarmOf reports whether the lock did something that is at least as harmful as the named wrong.
+func (s *Strategy) hasHarmOf(name string) bool {
+	return slices.ContainsFunc(s.Wrongs(), func(own string) bool { return check.HarmOf(own).Compare(check.HarmOf(name)) <= 0 })
+}
+
+// changeAtWorstMoments compares a property that no counted run has violated. The worst moments are no sample, so
+// chance excuses nothing.
+func (c CellDiff) changeAtWorstMoments(name string) Change {
+	had, has := c.Was.Violates(name), c.Is.Violates(name)
+	switch bothTried := len(c.Was.WorstMoments) > 0 && len(c.Is.WorstMoments) > 0; {
+	case had == has:
+		return Unchanged
+	case bothTried && !c.Was.hasHarmOf(name):
+		return Worse
+	case bothTried && !c.Is.hasHarmOf(name):
+		return Better
+	}
+	return Otherwise
 }
 
 // finished compares the work that got done. A safer lock may finish less, but not nothing.

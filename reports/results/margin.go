@@ -14,6 +14,9 @@ type Margin struct {
 	Runs        int               `json:"runs"` // of each lock at each value
 	Parameters  []MarginParameter `json:"parameters"`
 	Locks       []MarginLock      `json:"locks"`
+
+	Moments   []string `json:"moments,omitempty"`    // when each fault comes, unless that is varied; absent before version 11
+	AnyMoment bool     `json:"any_moment,omitempty"` // the scenario has faults, and all have `after: any`
 }
 
 // MarginParameter is a parameter that was varied, and its range.
@@ -65,12 +68,19 @@ type MarginPoint struct {
 	UnknownRuns int       `json:"unknown_runs,omitempty"`
 	Harm        string    `json:"harm,omitempty"` // the worst of the broken runs
 	Seed        uint64    `json:"seed,omitempty"` // a run that broke
+	// WorstMoment is the moment of Seed if no counted run broke; see [WorstMoment].
+	WorstMoment string `json:"worst_moment,omitempty"`
+	// LeavesKey means that a fault at any moment kept a client from releasing its key. That alone breaks no run.
+	LeavesKey bool `json:"leaves_key,omitempty"`
 }
+
+// IsBroken reports whether any run broke.
+func (p MarginPoint) IsBroken() bool { return p.BrokenRuns > 0 || p.WorstMoment != "" }
 
 // Guarantee judges the point, given the planned number of runs.
 func (p MarginPoint) Guarantee(planned int) Guarantee {
 	switch {
-	case p.BrokenRuns > 0:
+	case p.IsBroken():
 		return Broken
 	case p.UnknownRuns > 0 || p.Runs < planned:
 		return Unclear
@@ -90,7 +100,7 @@ func FindBoundary(points []MarginPoint, planned int) (b Boundary) {
 		return b
 	}
 	points = slices.Clone(points)
-	if b.Below = sure[0].BrokenRuns > 0 && sure[len(sure)-1].BrokenRuns == 0; b.Below {
+	if b.Below = sure[0].IsBroken() && !sure[len(sure)-1].IsBroken(); b.Below {
 		slices.Reverse(points)
 	}
 	for i, p := range points {
@@ -101,7 +111,7 @@ func FindBoundary(points []MarginPoint, planned int) (b Boundary) {
 		case Holds:
 			b.Holds = &p.Values[0]
 		case Unclear:
-			if !slices.ContainsFunc(points[i:], func(p MarginPoint) bool { return p.BrokenRuns > 0 }) {
+			if !slices.ContainsFunc(points[i:], MarginPoint.IsBroken) {
 				return b // it holds up to here, and nothing is known beyond
 			}
 		}

@@ -122,6 +122,7 @@ type Scenario struct {
 	// These are set only for a scenario file.
 	NotChosen     []string `json:"not_chosen,omitempty"`      // the locks that its expect names, but that did not run
 	FaultsMayMiss bool     `json:"faults_may_miss,omitempty"` // it has faults, and requires no event
+	FixedMoments  bool     `json:"fixed_moments,omitempty"`   // a fault can hit only a part of the work
 }
 
 // Strategy is one cell: one scenario under one lock, over all its seeds.
@@ -186,6 +187,9 @@ type Strategy struct {
 	Withheld bool `json:"withheld,omitempty"`
 
 	Tuning []Tuning `json:"tuning,omitempty"` // the numbers that help a reference lock; absent before version 10
+
+	// WorstMoments is set if a fault has `after: any`. A violation that only they show has a count of 0.
+	WorstMoments []WorstMoment `json:"worst_moments,omitempty"`
 
 	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good
 

@@ -51,5 +51,9 @@ var firstVersions = map[int][]string{
 		"Scenario.faults_may_miss", "Scenario.not_chosen", "Strategy.compared", "Strategy.named", "Strategy.tuning", "Strategy.withheld",
 		"Threshold.requested", "Traits.key_escaped", "Traits.other_locks", "Traits.unwatched",
 	},
-	11: {},
+	11: {
+		"Curve.finishes", "Curve.one_holder", "CurvePoint.at_worst_moment", "CurvePoint.excess_lock_out_ms", "CurvePoint.fault_ms",
+		"CurvePoint.key_lost", "CurvePoint.lost_update_runs", "CurvePoint.overlap_runs", "CurvePoint.runs", "CurvePoint.unfinished_runs",
+		"Curves.experiment", "Margin.any_moment", "Margin.moments", "MarginPoint.leaves_key", "MarginPoint.worst_moment", "Scenario.fixed_moments", "Strategy.worst_moments",
+	},
 }

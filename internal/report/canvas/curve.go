@@ -5,17 +5,22 @@ import (
 	"strings"
 )
 
-// Curve is a line through measured values, with the area below it filled. Like [Bars], it keeps
-// its values for gonum's plotter.
+// Curve is a line through measured values. Like [Bars], it keeps its values for gonum's plotter.
 type Curve struct {
 	X, Y, W, H float64 // the plotting area
 	Max        Point   // the values at its top right corner; both are positive, and begin at 0
 	Values     []Point // from left to right
 	Stroke     Paint
-	Fill       Paint
+	Width      float64
+	Dash       float64 // the length of its dashes and gaps; 0 for a solid line
+	// Fill fills the area below the line, and puts a dot at each value. Curves that share an area leave it zero.
+	Fill Paint
 }
 
-// The size of a curve's line, and of the dot at each value.
+// IsFilled reports whether the curve has its area and its dots.
+func (v Curve) IsFilled() bool { return v.Fill != Paint{} }
+
+// The size of a filled curve's line, and of the dot at each value.
 const (
 	CurveWidth = 2.0
 	DotRadius  = 2.5
@@ -41,8 +46,17 @@ func (v Curve) svg(out *strings.Builder) {
 		area.Points, line = append(area.Points, v.At(value)), append(line, v.At(value).coordinates())
 	}
 	area.Points = append(area.Points, v.At(Point{X: v.Values[len(v.Values)-1].X}))
+	dashes := ""
+	if v.Dash > 0 {
+		dashes = ` stroke-dasharray="` + num(v.Dash) + `"`
+	}
+	polyline := fmt.Sprintf(`<polyline points="%s" fill="none" stroke="%s" stroke-width="%s" stroke-linejoin="round"%s/>`, strings.Join(line, " "), v.Stroke.Light, num(v.Width), dashes)
+	if !v.IsFilled() {
+		out.WriteString(polyline)
+		return
+	}
 	area.svg(out)
-	fmt.Fprintf(out, `<polyline points="%s" fill="none" stroke="%s" stroke-width="%s"/>`, strings.Join(line, " "), v.Stroke.Light, num(CurveWidth))
+	out.WriteString(polyline)
 	for _, value := range v.Values {
 		at := v.At(value)
 		fmt.Fprintf(out, `<circle cx="%s" cy="%s" r="%s" fill="%s"/>`, num(at.X), num(at.Y), num(DotRadius), v.Stroke.Light)

@@ -167,11 +167,17 @@ var (
 	OK        = Paint{"ok", 0xd3ece8, 0x183230}
 )
 
+// Series has the paints of lines that share a chart. Readers with colour blindness can distinguish them.
+var Series = []Paint{
+	{"series-1", 0xf0a8a0, 0x9c5048}, {"series-2", 0x3b9ad9, 0x4aa3dd}, {"series-3", 0xf2b01e, 0xf2b01e}, {"series-4", 0x22303a, 0xf2f5f6},
+	{"series-5", 0x009e73, 0x1fbf90}, {"series-6", 0x9a4f9f, 0xcc86d1}, {"series-7", 0xd55e00, 0xf07a1f}, {"series-8", 0x7d8b93, 0x8c9aa2},
+}
+
 // Palette lists all paints.
-var Palette = []Paint{
+var Palette = append([]Paint{
 	Paper, Ink, Quiet, Rule, Soft, White, Black, Held, Lost, LostHatch, Rollback, Owner, Fault, FaultSoft, Harm, HarmSoft,
 	WrongData, TwoInside, LockedOut, OtherFlaw, OK,
-}
+}, Series...)
 
 // CSS defines a variable for each paint, and recolours the pictures of a page in dark mode.
 func CSS() string {

@@ -220,6 +220,10 @@ func measurements(s results.Strategy) string {
 		s.Runs, s.Sections, s.Aborted, s.RejectedWrites, s.Commands)
 	for _, p := range wording.Violated(s) {
 		v := s.Violations[p]
+		if v.Count == 0 {
+			fmt.Fprintf(&b, "%s %s, with seed %d\n", p, wording.ViolationCount(s, p), v.FirstSeed)
+			continue
+		}
 		fmt.Fprintf(&b, "%s %d in %d runs, first with seed %d\n", p, v.Count, v.Runs, v.FirstSeed)
 	}
 	return b.String()

@@ -16,14 +16,22 @@ type curvesView struct {
 	Measures []wording.CurveMeasure
 	Rows     [][]string
 	Links    []link
+
+	// These are set for an experiment, in place of Rows.
+	LimitsTitle, AdviceTitle string
+	Limits                   [][][]string
+	Advice                   []wording.LockAdvice
 }
 
 // Curves writes report.html for results that are curves. It links to those of the named files
 // that exist in dir.
 func Curves(w io.Writer, dir string, r results.Results, names []string) error {
-	return templates().ExecuteTemplate(w, "curves.tmpl", curvesView{
-		Results: r, Picture: picture.Curves(r), Outcome: wording.Outcome(r),
-		Measures: wording.CurveMeasures, Rows: wording.CurveRows(*r.Curves),
-		Links: folder{dir, names}.in(".", ".json", ".png"),
-	})
+	v := curvesView{Results: r, Picture: picture.Curves(r), Outcome: wording.Outcome(r), Links: folder{dir, names}.in(".", ".json", ".png")}
+	if c := *r.Curves; c.Experiment != nil {
+		v.LimitsTitle, v.Limits = wording.LimitsTitle, wording.LimitTables(c)
+		v.AdviceTitle, v.Advice = wording.ChoiceTitle, wording.Choices(c)
+	} else {
+		v.Measures, v.Rows = wording.CurveMeasures, wording.CurveRows(c)
+	}
+	return templates().ExecuteTemplate(w, "curves.tmpl", v)
 }

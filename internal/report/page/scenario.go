@@ -195,6 +195,8 @@ func countViolation(s results.Strategy, property string) countView {
 	if b.Count > 0 {
 		c.Expectation = cmp.Or(c.Expectation, noExpectation)
 		c.Notes = append(c.Notes, text.Number(b.Runs)+" of "+text.Count(s.Runs, "run"))
+	} else if s.Violates(property) {
+		c.Notes = append(c.Notes, "but "+wording.ViolationCount(s, property))
 	}
 	switch {
 	case b.WorstMS > 0:

@@ -10,6 +10,9 @@ import (
 // Curves draws each lock's violations, lost updates and unfinished work as the work grows. Each
 // lock has its own row, because lines at 0 would hide each other.
 func Curves(r results.Results) *Picture {
+	if r.Curves.Experiment != nil {
+		return experiment(r)
+	}
 	v := curves{Curves: *r.Curves, longest: 1, most: float64(max(wording.MostSections(*r.Curves), 1))}
 	for _, l := range v.Locks {
 		for _, p := range l.Points {
@@ -58,7 +61,7 @@ func (v curves) draw(c *canvas.Canvas, width float64) (y float64) {
 		for i, m := range wording.CurveMeasures {
 			panel := canvas.Curve{
 				X: left + step*float64(i), Y: top, W: step - panelGap, H: height,
-				Max: canvas.Point{X: v.longest, Y: v.most}, Stroke: measures[i].fill, Fill: canvas.Soft,
+				Max: canvas.Point{X: v.longest, Y: v.most}, Stroke: measures[i].fill, Fill: canvas.Soft, Width: canvas.CurveWidth,
 			}
 			for _, p := range l.Points {
 				if f := m.At(p); f.Value > 0 || !p.Unknown {

@@ -17,7 +17,7 @@ import (
 func Margin(m results.Margin) *Picture {
 	groups := marginGroups(m)
 	p := &Picture{
-		Subtitle: "Scenario " + m.Scenario + ". " + m.Summary,
+		Subtitle: strings.TrimSpace("Scenario " + m.Scenario + ". " + sentence(m.Summary) + " " + wording.MomentsText(m)),
 		Notes:    []string{"At least " + text.Count(m.Runs, "run") + " of each lock at each value, in virtual time. The colour shows the worst harm in any run."},
 		Command:  command(m.Made),
 	}
@@ -29,6 +29,7 @@ func Margin(m results.Margin) *Picture {
 		p.Title = "Where failures were seen, by " + m.Parameters[0].Name + " and " + m.Parameters[1].Name
 		p.draw = func(c *canvas.Canvas, width float64) float64 { return drawMaps(c, width, m, groups) }
 	} else {
+		p.Notes = append(p.Notes, sentence(text.Capital(wording.SafeCaveat(m))))
 		p.Title = barsTitle(m.Parameters[0], groups)
 		p.draw = func(c *canvas.Canvas, width float64) float64 { return drawBars(c, width, m.Parameters[0], groups) }
 	}

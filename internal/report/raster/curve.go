@@ -19,13 +19,22 @@ func (p painter) curve(c canvas.Curve) error {
 	if err != nil {
 		return err
 	}
-	line.Color, line.Width, line.FillColor = rgba(c.Stroke), canvas.CurveWidth, rgba(c.Fill)
+	line.Color, line.Width = rgba(c.Stroke), vg.Length(c.Width)
+	if c.Dash > 0 {
+		line.Dashes = []vg.Length{vg.Length(c.Dash), vg.Length(c.Dash)}
+		defer p.SetLineDash(nil, 0) // the plotter leaves its dashes set
+	}
+	if c.IsFilled() {
+		line.FillColor = rgba(c.Fill)
+	}
 	dots.GlyphStyle = draw.GlyphStyle{Color: rgba(c.Stroke), Radius: canvas.DotRadius, Shape: draw.CircleGlyph{}}
 	scales := plot.New()
 	scales.X.Min, scales.X.Max, scales.Y.Min, scales.Y.Max = 0, c.Max.X, 0, c.Max.Y
 	// Plot.Draw would shrink the area to make room for the dots.
 	area := draw.Canvas{Canvas: p.Canvas, Rectangle: vg.Rectangle{Min: p.at(c.X, c.Y+c.H), Max: p.at(c.X+c.W, c.Y)}}
 	line.Plot(area, scales)
-	dots.Plot(area, scales)
+	if c.IsFilled() {
+		dots.Plot(area, scales)
+	}
 	return nil
 }

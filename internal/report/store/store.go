@@ -30,7 +30,7 @@ const (
 	BrokenFile     = "broken.png"     // the worst harm and its share of the runs, in each of several scenarios
 	ViolationsFile = "violations.png" // each lock's counts and price; each scenario's folder has one too
 	SweepFile      = "sweep.png"      // each fault at each message; sweep-LOCK.png if several locks were swept
-	CurvesFile     = "curves.png"     // the counts as the work grows
+	CurvesFile     = "curves.png"     // the counts as the work or a fault grows
 	AgreementFile  = "agreement.json" // of runs in both modes
 	AgreementPage  = "agreement.html"
 	MarginFile     = "margin.json"
@@ -187,7 +187,7 @@ func validate(r results.Results) error {
 	if r.Mode != "" && r.Mode != "sim" && r.Mode != "live" {
 		return fmt.Errorf("%w: mode %.40q, want sim or live", ErrResults, r.Mode)
 	}
-	if c := r.Curves; c != nil {
+	if c := r.Curves; c != nil && c.Experiment == nil {
 		for _, l := range c.Locks {
 			if len(l.Points) != len(c.Locks[0].Points) {
 				return fmt.Errorf("%w: the curves of %s and %s differ in their number of points", ErrResults, c.Locks[0].Name, l.Name)

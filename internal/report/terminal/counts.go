@@ -191,7 +191,7 @@ func (t *printer) brief(s *results.Strategy) string {
 		return t.dim("not run")
 	}
 	switch h, lost := wording.HarmOf(*s), wording.LostUpdates(*s); {
-	case h == check.TwoInside, lost.Value > 0:
+	case h == check.TwoInside && wording.Overlaps(*s).Value > 0, lost.Value > 0:
 		return t.paint(harmTones[h], wording.Overlaps(*s).Text+"/"+lost.Text)
 	case h == wording.NotApplicable:
 		return t.dim("n/a")

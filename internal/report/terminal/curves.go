@@ -11,6 +11,10 @@ import (
 
 // curves writes each lock's counts at each length of work, and where they begin to rise.
 func (t *printer) curves(c results.Curves) {
+	if c.Experiment != nil {
+		t.experiment(c)
+		return
+	}
 	t.line(t.strong(wording.CurvesTitle))
 	t.line(text.OneLine(wording.CurvesSetup(c)))
 	t.gap()
@@ -34,4 +38,27 @@ func (t *printer) curves(c results.Curves) {
 	if note := wording.CurvesNote(c); note != "" {
 		t.hang(t.label("note"), note)
 	}
+}
+
+// experiment writes the limits of each lock, and when to choose it. The shares are in the picture.
+func (t *printer) experiment(c results.Curves) {
+	t.line(t.strong(wording.ExperimentTitle))
+	t.hang("", text.OneLine(wording.ExperimentSetup(c)))
+	t.gap()
+	t.line(t.strong(wording.LimitsTitle))
+	var rows [][]string
+	for _, limits := range wording.LimitTables(c) {
+		rows = append(rows, append(t.row(dim, limits[0][0]), t.row(strong, limits[0][1:]...)...))
+		for _, row := range limits[1:] {
+			rows = append(rows, append([]string{gap + row[0]}, row[1:]...))
+		}
+	}
+	t.table(table{rows: rows, fixed: 1, right: true})
+	t.line(t.strong(wording.ChoiceTitle))
+	choices := wording.Choices(c)
+	width := widest(choices, func(a wording.LockAdvice) string { return text.OneLine(a.Lock) })
+	for _, a := range choices {
+		t.hang(pad(t.strong(a.Lock), width)+gap, text.OneLine(a.Text))
+	}
+	t.gap()
 }

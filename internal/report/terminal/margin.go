@@ -17,6 +17,9 @@ import (
 func Margin(w io.Writer, m results.Margin, o Options) error {
 	t := printer{o: o}
 	t.line(t.strong(m.Scenario), "  ", text.OneLine(m.Summary))
+	if moments := wording.MomentsText(m); moments != "" {
+		t.line(t.dim(text.OneLine(moments)))
+	}
 	for _, p := range m.Parameters {
 		t.line(t.dim(fmt.Sprintf("%s from %s to %s", wording.ParameterText(p), wording.ValueText(p, p.From), wording.ValueText(p, p.To))))
 	}
@@ -70,6 +73,9 @@ func (t *printer) marginTable(m results.Margin) {
 			anyRollback = true
 			notes = append(notes, l.Name+": "+rollback)
 		}
+		if left := wording.LeftKeyText(p, l); left != "" {
+			notes = append(notes, l.Name+": "+left)
+		}
 		if b.Dip != nil {
 			notes = append(notes, l.Name+": "+wording.DipText(p, *b.Dip))
 		}
@@ -81,7 +87,7 @@ func (t *printer) marginTable(m results.Margin) {
 		notes = append(notes, "a rollback is a failure only if the scenario expects {aborted: none} of the lock")
 	}
 	if anySafe {
-		notes = append(notes, "a value is safe in this scenario only; a fault at another moment can break the lock sooner")
+		notes = append(notes, wording.SafeCaveat(m))
 	}
 	t.table(table{rows: rows, fixed: 5, right: true})
 	t.bullets(append(notes, replays...))

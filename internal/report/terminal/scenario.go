@@ -114,9 +114,9 @@ func (t *printer) details(sc results.Scenario) {
 }
 
 func (t *printer) runsWith(s results.Strategy, property string) string {
-	switch v := s.Violations[property]; {
-	case v.Count > 0:
-		return t.paint(harmTones[check.HarmOf(property)], text.Number(v.Count)+" ("+text.Number(v.Runs)+")")
+	switch {
+	case s.Violates(property):
+		return t.paint(harmTones[check.HarmOf(property)], wording.ViolationCount(s, property))
 	case slices.Contains(s.NotJudged, property):
 		return t.paint(dim, "not judged")
 	case s.Guarantee == results.Unclear || s.Runs == s.UnknownRuns:

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // Caveats says what a reader could wrongly conclude from the results: that a scenario is the
@@ -47,6 +49,9 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 	if sc.FaultsMayMiss && !slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.Guarantee != results.Holds }) {
 		all = append(all, "a fault that misses the lock also passes; to require a hit, add a line such as `happens: [holder-hit]`")
 	}
+	if sc.FixedMoments && sc.Verdict == results.Pass && slices.ContainsFunc(sc.Strategies, passesByAbsence) {
+		all = append(all, "a fault can hit only a part of the work; to try every moment, give it `on: entered, after: any`")
+	}
 	if sc.File != "" {
 		for _, remark := range Remarks(sc, unjudgedDefects) {
 			all = append(all, "expect judges only the properties that it names, so "+Subject(remark.Names, "passes", "pass")+" despite "+remark.Text)
@@ -57,6 +62,11 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 		}
 	}
 	return all
+}
+
+// passesByAbsence reports whether a lock's pass says that something did not happen.
+func passesByAbsence(s results.Strategy) bool {
+	return !s.IsNamed() || slices.Contains(slices.Collect(maps.Values(s.Expected)), string(scenarios.None))
 }
 
 // untestedLease returns the lease that a lock declares, if it has passed with another one.

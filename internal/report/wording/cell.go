@@ -73,7 +73,11 @@ func Extent(s results.Strategy) string {
 		return ""
 	case NotApplicable:
 		return "(" + s.NotApplicable + ")"
-	case check.OtherFlaw:
+	}
+	if onlyAtWorstMoment(s) != nil {
+		return atWorstMoment
+	}
+	if harm == check.OtherFlaw {
 		return fmt.Sprintf("in %s of %s (%s)", text.Number(s.Broke()), all, s.Harm)
 	}
 	if runs := s.HarmRuns[harm]; runs > 0 {
@@ -117,7 +121,7 @@ func Properties(cells ...results.Strategy) []string {
 
 // Violated lists the properties that a cell violates, in the order of [Properties].
 func Violated(s results.Strategy) []string {
-	return slices.DeleteFunc(Properties(s), func(p string) bool { return s.Violations[p].Count == 0 })
+	return slices.DeleteFunc(Properties(s), func(p string) bool { return !s.Violates(p) })
 }
 
 // ExpectationText answers whether a lock did what was expected.

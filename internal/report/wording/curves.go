@@ -12,22 +12,31 @@ import (
 type CurveMeasure struct {
 	Name  string
 	Count func(results.CurvePoint) int
+	Runs  func(results.CurvePoint) int
+	Seen  func(results.CurvePoint) bool // in any run, even one at a worst moment
 }
 
 // CurveMeasures lists the counts of the curves, in the order of the chart of counts.
 var CurveMeasures = []CurveMeasure{
-	{"two holders", func(p results.CurvePoint) int { return p.Overlaps }},
-	{"lost updates", func(p results.CurvePoint) int { return p.LostUpdates }},
-	{"unfinished work", func(p results.CurvePoint) int { return p.Unfinished }},
+	{"two holders", func(p results.CurvePoint) int { return p.Overlaps }, func(p results.CurvePoint) int { return p.OverlapRuns }, results.CurvePoint.HasTwoHolders},
+	{"lost updates", func(p results.CurvePoint) int { return p.LostUpdates }, func(p results.CurvePoint) int { return p.LostUpdateRuns }, results.CurvePoint.HasLostUpdate},
+	{"unfinished work", func(p results.CurvePoint) int { return p.Unfinished }, func(p results.CurvePoint) int { return p.UnfinishedRuns }, results.CurvePoint.HasUnfinishedWork},
 }
 
 // At returns the count at a point. Without enough evidence, none is not 0.
 func (m CurveMeasure) At(p results.CurvePoint) Figure {
-	if m.Count(p) == 0 && p.Unknown {
+	switch {
+	case m.Count(p) > 0:
+	case m.Seen(p):
+		return Figure{Text: "0" + WorstMomentMark}
+	case p.Unknown:
 		return unknownFigure
 	}
 	return countFigure(m.Count(p))
 }
+
+// WorstMomentMark follows a count of 0 if a run at a worst moment had the harm.
+const WorstMomentMark = "*"
 
 // CurvesTitle is the title of the curves.
 const CurvesTitle = "What each lock does as the work grows"
@@ -36,7 +45,7 @@ const CurvesTitle = "What each lock does as the work grows"
 func CurvesSetup(c results.Curves) string {
 	faults := "No faults"
 	if len(c.Faults) > 0 {
-		faults = "With the faults of " + c.Scenario
+		faults = "In " + c.Scenario + ", a fault " + strings.Join(c.Faults, "; another ")
 	}
 	numbers := "lease " + ExactMillis(c.LeaseMS) + ", renewed every " + ExactMillis(c.RenewMS)
 	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return l.Name == Capped }) {
@@ -63,7 +72,7 @@ func MostSections(c results.Curves) (most int) {
 func CurveLesson(l results.Curve) string {
 	var starts, names []string // names[i] is first seen at starts[i]
 	for _, m := range CurveMeasures {
-		if i := slices.IndexFunc(l.Points, func(p results.CurvePoint) bool { return m.Count(p) > 0 }); i >= 0 {
+		if i := slices.IndexFunc(l.Points, m.Seen); i >= 0 {
 			start := "from " + ExactMillis(l.Points[i].WorkMS)
 			if i == 0 {
 				start = "already at " + ExactMillis(l.Points[i].WorkMS)
@@ -79,7 +88,7 @@ func CurveLesson(l results.Curve) string {
 		names[i] += " " + starts[i] + " of work"
 	}
 	harmed := slices.IndexFunc(l.Points, func(p results.CurvePoint) bool { return p.Harm != "" })
-	isUnsafe := slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.Overlaps+p.LostUpdates > 0 })
+	isUnsafe := slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.HasTwoHolders() || p.HasLostUpdate() })
 	isUnknown := len(l.Points) == 0 || slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.Unknown })
 	switch {
 	case isUnsafe:
@@ -95,12 +104,17 @@ func CurveLesson(l results.Curve) string {
 	return strings.Join(names, "; ")
 }
 
-// CurvesNote says what curves without faults cannot show, or returns "".
+// CurvesNote says what the curves do not show, or returns "".
 func CurvesNote(c results.Curves) string {
-	if len(c.Faults) > 0 {
-		return ""
+	if len(c.Faults) == 0 {
+		return "These runs have no faults. To vary each fault too, run simrun curves core."
 	}
-	return "These runs have no faults. For the cost of renewing, and its limits, run the scenarios hung-holder and pause-before-write."
+	for _, row := range CurveRows(c) {
+		if slices.Contains(row, "0"+WorstMomentMark) {
+			return "0" + WorstMomentMark + " means that only a fault at one of the worst moments did this. Those runs are part of no count."
+		}
+	}
+	return ""
 }
 
 // CurveRows returns a row for each length of work: that length, and then each lock's counts.

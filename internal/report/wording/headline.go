@@ -240,7 +240,13 @@ func ExperimentPointer(r results.Results) string {
 	if !comparesBuiltins(r) || !slices.ContainsFunc(r.Scenarios, isCore) {
 		return ""
 	}
-	return "these runs are scripted; `" + Program(r.Made) + " curves core` compares locks under faults at any moment"
+	said := "`" + Program(r.Made) + " curves core` compares locks under "
+	for _, s := range Cells(r) {
+		if len(s.WorstMoments) > 0 {
+			return said + "each kind and length of fault"
+		}
+	}
+	return "these runs are scripted; " + said + "faults at any moment"
 }
 
 // Program returns the command that started simrun, without its flags.

@@ -205,7 +205,7 @@ func Unrepeatable(r results.Results) []string {
 func Worst(r results.Results) (worst Item, found bool) {
 	unless := map[bool]int{false: 1}
 	order := func(s results.Strategy) []int {
-		lost := s.Violations[results.LostUpdate].Count > 0
+		lost := s.Violates(results.LostUpdate)
 		return []int{unless[Fails(s)], unless[IsOwn(s.Name)], Rank(HarmOf(s)), unless[lost], unless[s.AvoidableBy != ""]}
 	}
 	for _, sc := range r.Scenarios {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -22,7 +23,16 @@ func WorstHarm(l results.MarginLock) string {
 
 // RollbackText says where a lock rolls work back although it holds, or returns "".
 func RollbackText(p results.MarginParameter, l results.MarginLock) string {
-	points := slices.DeleteFunc(slices.Clone(l.Points), func(m results.MarginPoint) bool { return m.AbortedRuns == 0 || m.BrokenRuns > 0 })
+	return costText("rolls work back", p, l, func(m results.MarginPoint) bool { return m.AbortedRuns > 0 })
+}
+
+// LeftKeyText says where a fault keeps a lock from releasing its key although it holds, or returns "".
+func LeftKeyText(p results.MarginParameter, l results.MarginLock) string {
+	return costText("a release can fail and leave the key, as with any lock,", p, l, func(m results.MarginPoint) bool { return m.LeavesKey })
+}
+
+func costText(cost string, p results.MarginParameter, l results.MarginLock, has func(results.MarginPoint) bool) string {
+	points := slices.DeleteFunc(slices.Clone(l.Points), func(m results.MarginPoint) bool { return !has(m) || m.IsBroken() })
 	if len(points) == 0 {
 		return ""
 	}
@@ -30,7 +40,26 @@ func RollbackText(p results.MarginParameter, l results.MarginLock) string {
 	if len(points) > 1 {
 		where = "between " + ValueText(p, points[0].Values[0]) + " and " + ValueText(p, points[len(points)-1].Values[0])
 	}
-	return "rolls work back " + where
+	return cost + " " + where
+}
+
+// MomentsText says when the faults of a margin come, or returns "".
+func MomentsText(m results.Margin) string {
+	if len(m.Moments) == 0 {
+		return ""
+	}
+	return "The " + strings.Join(slices.Compact(slices.Clone(m.Moments)), "; the ") + "."
+}
+
+// SafeCaveat says what a safe value does not cover.
+func SafeCaveat(m results.Margin) string {
+	switch {
+	case m.AnyMoment:
+		return "a safe value has also passed the worst moments; another kind of fault can break the lock sooner"
+	case len(m.Moments) > 0:
+		return "a value is safe only at these moments; to try every moment, give the fault `on: entered, after: any`"
+	}
+	return "a value is safe in this scenario only; a further fault can break the lock sooner"
 }
 
 // ParameterText names a parameter and says what it means.

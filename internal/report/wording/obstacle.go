@@ -84,7 +84,7 @@ func panicsAtOnce(f results.Finding) bool {
 // could show nothing else.
 func BarredByDefect(cell results.Strategy) bool {
 	known := func(name string) bool { return cause.KindOf(name) == cause.Defect }
-	breaksRule := cell.Violations[check.BrokenRule].Count > 0 // the application itself says what is wrong
+	breaksRule := cell.Violates(check.BrokenRule) // the application itself says what is wrong
 	return isBarred(cell) && (cell.Probed.Rejected != "" || breaksRule) && slices.ContainsFunc(Blamed(cell), known)
 }
 

@@ -69,7 +69,7 @@ func ScenarioText(sc results.Scenario) string {
 // WorkNotes returns the notes of [workNotesOf], each with its scenarios.
 func WorkNotes(r results.Results) []string { return byScenario(r, workNotesOf) }
 
-// workNotesOf explains the results that follow from the length of the work alone.
+// workNotesOf explains the results that follow from the length of the work alone, or from one moment of it.
 func workNotesOf(sc results.Scenario) (notes []string) {
 	if s := FindStrategy(sc, Capped); s != nil && sc.RenewMS > 0 && Unfinished(*s).Value == 1 {
 		switch limit := CapMillis(sc.Cap, sc.RenewMS); {
@@ -78,6 +78,9 @@ func workNotesOf(sc results.Scenario) (notes []string) {
 		case limit == sc.LongestWorkMS:
 			notes = append(notes, "the cap is no longer than the work, so capped finishes nothing")
 		}
+	}
+	for _, remark := range Remarks(sc, worstMomentText) {
+		notes = append(notes, "with "+text.List(remark.Names)+": "+remark.Text)
 	}
 	isChangedBuiltin := sc.File == "" && sc.ChangedBy != ""
 	workFits := sc.LongestWorkMS > 0 && sc.LongestWorkMS <= sc.LeaseMS

@@ -15,23 +15,10 @@ import (
 )
 
 // changeScenarios applies -lease, -work, -renew, -cap, -set and -faults to each scenario.
-func changeScenarios(e *env, all []runner.Input, locks []string) (err error) {
-	f := e.flags
-	c := runner.Changes{Work: f.work, Renew: f.renew, Cap: f.cap, CapTime: f.capTime, Set: f.set, NoFaults: f.given("faults")}
-	if c.NoFaults && f.faults != "none" {
-		return usagef("a scenario runs with its own faults or with -faults none; only %s takes a list, and -set changes a fault's numbers", verbExplore)
-	}
-	if err := checkSettings(f.set, all); err != nil {
+func changeScenarios(e *env, all []runner.Input, locks []string) error {
+	c, err := readChanges(e, all, locks)
+	if err != nil {
 		return err
-	}
-	if f.given("lease") {
-		if err := duration(&c.Lease)(f.lease); err != nil {
-			return usagef("invalid value %q for flag -lease: %w", f.lease, err)
-		}
-		c.FixedLeases = e.fixedLeases(locks, c.Lease)
-		e.warnFixedLeases(c.FixedLeases)
-	} else if slices.Contains(splitList(f.vary), "lease") {
-		e.warnFixedLeases(e.fixedLeases(locks, 0))
 	}
 	for i, in := range all {
 		if all[i], err = c.Apply(in); err != nil {
@@ -39,6 +26,28 @@ func changeScenarios(e *env, all []runner.Input, locks []string) (err error) {
 		}
 	}
 	return nil
+}
+
+// readChanges reads those flags, and warns of locks that ignore a lease.
+func readChanges(e *env, all []runner.Input, locks []string) (runner.Changes, error) {
+	f := e.flags
+	c := runner.Changes{Work: f.work, Renew: f.renew, Cap: f.cap, CapTime: f.capTime, Set: f.set, NoFaults: f.given("faults")}
+	if c.NoFaults && f.faults != "none" {
+		return c, usagef("a scenario runs with its own faults or with -faults none; only %s takes a list, and -set changes a fault's numbers", verbExplore)
+	}
+	if err := checkSettings(f.set, all); err != nil {
+		return c, err
+	}
+	if f.given("lease") {
+		if err := duration(&c.Lease)(f.lease); err != nil {
+			return c, usagef("invalid value %q for flag -lease: %w", f.lease, err)
+		}
+		c.FixedLeases = e.fixedLeases(locks, c.Lease)
+		e.warnFixedLeases(c.FixedLeases)
+	} else if slices.Contains(splitList(f.vary), "lease") {
+		e.warnFixedLeases(e.fixedLeases(locks, 0))
+	}
+	return c, nil
 }
 
 // invalidNumbers rewords a mistake in a changed scenario, whose place is in a text that the user never

@@ -73,11 +73,12 @@ func hasExtension(extensions ...string) func(string) bool {
 }
 
 var (
-	isYAML        = hasExtension(".yaml", ".yml")
-	onlyFolders   = values{file: hasExtension()}
-	resultFiles   = values{file: hasExtension(".json")}
-	oneScenario   = values{names: scenarios.Names, file: isYAML}
-	scenarioOrAll = values{names: func() []string { return append(scenarios.Names(), "all", core) }, file: lockinfo.IsPath, list: true}
+	isYAML         = hasExtension(".yaml", ".yml")
+	onlyFolders    = values{file: hasExtension()}
+	resultFiles    = values{file: hasExtension(".json")}
+	scenarioOrCore = values{names: func() []string { return append(scenarios.Names(), core) }, file: isYAML}
+	oneScenario    = values{names: scenarios.Names, file: isYAML}
+	scenarioOrAll  = values{names: func() []string { return append(scenarios.Names(), "all", core) }, file: lockinfo.IsPath, list: true}
 )
 
 // valuesIn says what the flag's value can be for a verb.

@@ -2,19 +2,32 @@ package cli
 
 import (
 	"cmp"
+	"context"
+	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/search/margin"
 )
 
-// The defaults of the command curves. The scenario has no fault, so only the work changes.
+// The defaults of the command curves. Its scenario has no fault, so only the work changes.
 const (
 	curvesScenario = "expiry"
 	curvesSeeds    = 10
+
+	// experimentLocks adds a lock that renews, but does not stop its holder. It shows which gain is due to which.
+	experimentLocks = coreLocks + ",redisson"
+	experimentSeeds = 16 // a power of two spreads the moments most evenly
 )
 
-// drawCurves measures locks as the work grows. It is a comparison, so no lock fails it.
+// curves is [margin.Curves] or [margin.Experiment].
+type curves interface {
+	Measure(context.Context, runner.Options) (results.Results, error)
+}
+
+// drawCurves measures locks as the work or a fault grows. It is a comparison, so no lock fails it.
 func drawCurves(e *env) (int, error) {
 	c, err := newCurves(e)
 	if err != nil {
@@ -37,8 +50,12 @@ func drawCurves(e *env) (int, error) {
 }
 
 // newCurves reads the arguments of curves.
-func newCurves(e *env) (c margin.Curves, err error) {
+func newCurves(e *env) (_ curves, err error) {
 	f := e.flags
+	if f.scenario == core {
+		return newExperiment(e)
+	}
+	var c margin.Curves
 	if f.given("work") && f.work.Min == f.work.Max {
 		return c, usagef("%s varies the work, so -work needs a range, such as 5s..2m", verbCurves)
 	}
@@ -52,8 +69,38 @@ func newCurves(e *env) (c margin.Curves, err error) {
 		return c, err
 	}
 	if len(p.Scenarios) != 1 {
-		return c, usagef("%s takes one scenario, not %d", verbCurves, len(p.Scenarios))
+		return c, usagef("%s takes one scenario, not %d; for the experiment with each fault, name only %s", verbCurves, len(p.Scenarios), core)
 	}
 	c.Input, c.Strategies, c.Runs = p.Scenarios[0], p.Strategies(p.Scenarios[0].Scenario), p.Count
 	return c, invalidNumbers(c.Input, c.Check())
+}
+
+// newExperiment reads the arguments of curves core.
+func newExperiment(e *env) (x margin.Experiment, err error) {
+	f, in := e.flags, margin.ExperimentInput()
+	if x.Runs = f.seeds; !f.given("seeds") {
+		x.Runs = experimentSeeds
+	}
+	f.strategy = cmp.Or(f.strategy, experimentLocks)
+	if err := e.locks.read(f.strategy, e.err); err != nil { // the default has a preset
+		return x, err
+	}
+	choose, err := chooseStrategies(f.strategy)
+	if err = cmp.Or(checkAccepted(nil), err); err != nil {
+		return x, err
+	}
+	x.Strategies = choose(in.Scenario)
+	for _, s := range f.set {
+		if fault, _, _ := strings.Cut(s.Name[strings.Index(s.Name, ":")+1:], "."); settingOf(fault) != "" {
+			return x, usagef("-set %s: %s %s varies its faults itself; for one fault with your numbers, run a scenario such as gc-pause", s, verbCurves, core)
+		}
+	}
+	if x.Changes, err = readChanges(e, []runner.Input{in}, x.Strategies); err != nil {
+		return x, err
+	}
+	if !f.given("lease") {
+		x.Changes.FixedLeases = e.fixedLeases(x.Strategies, in.Scenario.Lease)
+		e.warnFixedLeases(x.Changes.FixedLeases)
+	}
+	return x, invalidNumbers(in, x.Check())
 }

@@ -29,7 +29,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	// A picture has only one size, and these take hundreds or thousands of runs.
 	ofManyRuns := []picture{
 		{"violations", "violations.png", "-scenario core"},
-		{"curves", "curves.png", "curves"},
+		{"curves", "curves.png", "curves core"},
 		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50"},
 		{"heatmap", "heatmap.png", "-scenario all -seeds 20"},
 		{"sweep", "sweep.png", "explore -strategy token -sweep 1"},

@@ -14,8 +14,8 @@ import (
 
 // This file reads the flags -set and -cap.
 
-// assignment matches NAME=VALUE. The value goes into YAML, so it can only be a number, a time or a range.
-var assignment = regexp.MustCompile(`^([^= ]+) *= *([-+.0-9][-+.0-9a-zµ% ]*)$`)
+// assignment matches NAME=VALUE. The value goes into YAML, so it can only be a number, a time, a range or any.
+var assignment = regexp.MustCompile(`^([^= ]+) *= *([-+.0-9][-+.0-9a-zµ% ]*|any)$`)
 
 // ownFlags are the parameters with a flag of their own, which also adapts what depends on them.
 var ownFlags = []string{"lease", "work", "renew", "cap"}
@@ -45,6 +45,11 @@ func checkSettings(settings []runner.Setting, all []runner.Input) error {
 	for _, s := range settings {
 		if slices.ContainsFunc(all, func(in runner.Input) bool { return s.Check(in) == nil }) {
 			continue
+		}
+		for _, in := range all {
+			if err := s.Check(in); !errors.Is(err, scenarios.ErrUnknown) {
+				return invalidNumbers(in, err)
+			}
 		}
 		if mistake, ok := errors.AsType[*scenarios.Error](s.Check(all[0])); ok && len(all) == 1 {
 			return usagef("-set: %s has no number %q; %s", all[0].Scenario.Name, s.Name, mistake.Hint)

@@ -51,7 +51,7 @@ func shrinkScenario(e *env) (int, error) {
 	}
 	m.property = cmp.Or(e.flags.property, before.Harm)
 	broken := before.Violations[m.property].Runs
-	if broken == 0 {
+	if !before.Violates(m.property) {
 		if before.UnknownReason != "" {
 			runs += " (" + before.UnknownReason + ")"
 		}
@@ -59,12 +59,13 @@ func shrinkScenario(e *env) (int, error) {
 		return ExitUnknown, nil
 	}
 	if !e.flags.quiet {
-		fmt.Fprintf(e.err, "%s violates %s in %d of %s; looking for the smallest scenario in which it does\n", m.strategy, m.property, broken, runs)
+		fmt.Fprintf(e.err, "%s violates %s %s; looking for the smallest scenario in which it does\n", m.strategy, m.property, m.extent(before))
 	}
 	// Half as many broken runs are enough, because a small scenario matters more.
 	smallest := shrink.Minimize(ctx, whole, func(ctx context.Context, s *scenarios.Scenario) bool {
 		s.Origin = whole.Origin // so that it is fitted to the lock in the same way
-		return m.run(ctx, s).Violations[m.property].Runs >= (broken+1)/2
+		after := m.run(ctx, s)
+		return after.Violates(m.property) && after.Violations[m.property].Runs >= (broken+1)/2
 	})
 	interrupted := e.interrupted()
 	err = m.deliver(context.WithoutCancel(ctx), e, smallest)
@@ -121,6 +122,15 @@ func (m *shrinker) run(ctx context.Context, s *scenarios.Scenario) results.Strat
 	return r.Scenarios[0].Strategies[0]
 }
 
+// extent says in which runs a cell violates the property.
+func (m *shrinker) extent(cell results.Strategy) string {
+	runs := cell.Violations[m.property].Runs
+	if worst := cell.WorstMomentWith(m.property); worst != nil && runs == 0 {
+		return "if the fault comes " + worst.Moment
+	}
+	return fmt.Sprintf("in %d of %s", runs, text.Count(cell.Runs, "run"))
+}
+
 // deliver prints the file of the smallest scenario, or writes it where -out says.
 func (m *shrinker) deliver(ctx context.Context, e *env, s *scenarios.Scenario) error {
 	s, err := scenarios.Changed(s, rename)
@@ -135,7 +145,7 @@ func (m *shrinker) deliver(ctx context.Context, e *env, s *scenarios.Scenario) e
 	if err = cmp.Or(m.err, err); err != nil {
 		return err
 	}
-	comment := fmt.Sprintf("%s violates %s in %d of %s.\n\n", m.strategy, m.property, v.Runs, text.Count(cell.Runs, "run")) +
+	comment := fmt.Sprintf("%s violates %s %s.\n\n", m.strategy, m.property, m.extent(cell)) +
 		terminal.Findings([]results.Scenario{proof}, terminal.Options{Width: terminal.DefaultWidth})
 	file := scenarios.Comment(strings.TrimSpace(comment)+"\n") + scenarios.Format(s)
 	if e.flags.out == "" {

@@ -204,8 +204,12 @@ func (e *env) chooseStarter(name string) (starter, error) {
 // copyOfScenario returns a built-in scenario without what holds only for its own numbers.
 func copyOfScenario(name string) (starter, error) {
 	sc, err := scenarios.Load(name)
+	var in runner.Input
 	if err == nil {
-		sc, err = scenarios.Changed(sc, func(s *scenarios.Scenario) {
+		in, err = runner.Input{Scenario: sc}.AtAnyMoment()
+	}
+	if err == nil {
+		sc, err = scenarios.Changed(in.Scenario, func(s *scenarios.Scenario) {
 			s.Name, s.Story, s.Source, s.Expect, s.Allow = "my-"+name, "", "", nil, nil
 			s.Happens = required.WithAnyNumbers(s.Happens, len(s.Faults) > 0)
 			s.FitToLock = engine.NeedsFit(sc)

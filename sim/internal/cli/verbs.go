@@ -116,14 +116,14 @@ func searchVerbs() []verb {
 			"seeds":    "`number` of seeds for each candidate (default " + text.Number(shrinkSeeds) + ")",
 		},
 	}, {
-		name: verbCurves, group: groupSearch, run: drawCurves, summary: "compare locks as the work grows beyond the lease and the cap",
-		usage: "[SCENARIO] [flags]", example: "-lease 10s -cap 8", values: oneScenario,
+		name: verbCurves, group: groupSearch, run: drawCurves, summary: "compare locks as each fault grows (core), or as the work of a scenario does",
+		usage: "[core | SCENARIO] [flags]", example: "core -lease 10s -cap 60s -work 2s..8s", values: scenarioOrCore,
 		exits: exitCodes{pass: "the curves are complete, whatever they show", unknown: "too little evidence"},
 		flags: map[string]string{
-			"scenario": "`name` or file of the scenario (default " + curvesScenario + ", which has no fault)",
-			"strategy": "`names` of locks or lock specs (default " + coreLocks + ")",
-			"work":     "`range` of the work, such as 5s..2m (default: from a part of the lease to beyond the cap)",
-			"seeds":    "`number` of seeds for each length of work (default " + text.Number(curvesSeeds) + ")",
+			"scenario": "`name` or file of the scenario, or core for the experiment with each fault (default " + curvesScenario + ", which has no fault)",
+			"strategy": "`names` of locks or lock specs (default " + coreLocks + "; core adds redisson)",
+			"work":     "`range` of the work to vary, such as 5s..2m (default: from a part of the lease to beyond the cap); with core, the work under each fault (default: one below the lease, and one above)",
+			"seeds":    "`number` of seeds for each length (default " + text.Number(curvesSeeds) + "; with core " + text.Number(experimentSeeds) + ")",
 		},
 	}, {
 		name: verbMargin, group: groupSearch, run: findMargin, summary: "find the value of a parameter at which each lock breaks",

@@ -49,7 +49,12 @@ func (c Changes) Apply(in Input) (Input, error) {
 		}
 	}
 	flags, words := c.describe(old)
+	choosesMoment := slices.ContainsFunc(set, func(s Setting) bool { return IsMoment(s.Name) })
+	library := old.Library
+	library.AnyMoment = library.AnyMoment && !choosesMoment
 	if flags == "" && (len(set) == 0 || verdict.Digest(old) == verdict.Digest(in.Scenario)) {
+		in.Scenario = new(*in.Scenario)
+		in.Scenario.Library = library
 		return in, nil
 	}
 	for _, s := range set {
@@ -69,8 +74,8 @@ func (c Changes) Apply(in Input) (Input, error) {
 	if err != nil {
 		return in, err
 	}
-	s.File, s.Origin, s.Library = old.File, old.Origin, old.Library
-	return Input{Scenario: s, Source: []byte(scenarios.Format(s)), Flags: in.Flags + flags}, nil
+	s.File, s.Origin, s.Library = old.File, old.Origin, library
+	return Input{Scenario: s, Source: []byte(scenarios.Format(s)), Flags: in.Flags + flags}.AtAnyMoment()
 }
 
 // edit makes the changes in s, a copy of old. hasSettings says that -set has changed old.

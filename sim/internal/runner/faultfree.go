@@ -128,7 +128,7 @@ func (q *queue) repeatComparisons(ctx context.Context, all []faultFree) error {
 
 // mayStall reports whether a lock has misbehaved as a program, so that further runs may take long.
 func mayStall(s results.Strategy) bool {
-	return slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return s.Violations[f.Class].Count == 0 })
+	return slices.ContainsFunc(s.Findings, func(f results.Finding) bool { return !s.Violates(f.Class) })
 }
 
 // sharedFailures returns what went wrong both with the faults and in a run without them.

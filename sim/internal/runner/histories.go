@@ -170,9 +170,11 @@ func troubledSeed(c *cell, r results.Strategy) uint64 {
 
 // keepLive keeps the history and the standard error of one seed, and removes the other histories.
 func (q *queue) keepLive(c *cell, keep uint64) {
-	for seed := q.plan.First; seed != c.next; seed++ {
-		if seed != keep {
-			_ = os.Remove(c.liveFile(seed))
+	for _, seeds := range c.done {
+		for seed := seeds[0]; seed != seeds[1]+1; seed++ {
+			if seed != keep {
+				_ = os.Remove(c.liveFile(seed))
+			}
 		}
 	}
 	err := os.Rename(c.liveFile(keep), c.file)

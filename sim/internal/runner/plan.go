@@ -93,7 +93,7 @@ func CompareOrder(a, b *scenarios.Scenario) int { return a.Library.Order - b.Lib
 // at a random point of its cycle.
 func dependsOnChance(sc *scenarios.Scenario) bool {
 	hitsAll := slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return f.Client == "all" })
-	return sc.Origin == scenarios.FromFile || hitsAll || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
+	return sc.Origin == scenarios.FromFile || sc.HasAnyMoment() || hitsAll || len(sc.Faults) == 0 && sc.Work.Max <= time.Second
 }
 
 // isComparison reports whether several built-in locks run in a built-in scenario that a flag has changed.
@@ -125,7 +125,7 @@ func (p Plan) Runs() (n int) {
 		if p.beginsWithOneSeed(in.Scenario) {
 			seeds = 1
 		}
-		n += seeds * len(p.Strategies(in.Scenario))
+		n += p.seeds(in.Scenario, seeds) * len(p.Strategies(in.Scenario))
 	}
 	return n
 }

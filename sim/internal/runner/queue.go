@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -40,6 +41,7 @@ type cell struct {
 	input   int    // in Plan.Scenarios
 	file    string // for the history; empty if none is recorded
 	next    uint64 // all smaller seeds are done or handed out
+	end     uint64 // of the planned seeds of this shard; those of the worst moments follow
 	left    int    // seeds that are neither
 	pending int    // seeds that are handed out and not done
 	done    seedSet
@@ -54,6 +56,10 @@ type cell struct {
 }
 
 func (c *cell) givenUp() bool { return c.Stalls >= verdict.MaxStalls || c.Churns() }
+
+func (c *cell) isWorst(seed uint64) bool {
+	return c.PlannedWorst > 0 && history.WorstMomentOf(seed) != ""
+}
 
 func (c *cell) hasSeeds() bool { return c.left > 0 && !c.givenUp() }
 
@@ -79,10 +85,11 @@ func newQueue(p Plan, o Options) *queue {
 	histories := p.Histories()
 	for i, in := range p.Scenarios {
 		for _, name := range p.Strategies(in.Scenario) {
-			c := &cell{index: len(q.cells), input: i, next: first, left: count, reason: p.reason, repeatsAtOnce: p.Replay && !p.KeepRests}
+			c := &cell{index: len(q.cells), input: i, next: first, end: first + uint64(count), left: p.seeds(in.Scenario, count), reason: p.reason, repeatsAtOnce: p.Replay && !p.KeepRests}
 			c.Cell = verdict.Cell{
 				Scenario: in.Scenario, Strategy: p.Lock(name, o), Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
-				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
+				PlannedWorst: p.worstSeeds(in.Scenario),
+				Live:         o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
 				Sum: verdict.NewSum(), History: histories[c.index], Rested: c.isUnconfirmed,
 				Replay: func(flag string, n uint64) string {
 					if flag == "seed" {
@@ -128,11 +135,19 @@ func (q *queue) take() (t task, ok bool) {
 	if c == nil {
 		return t, false
 	}
-	first, count := c.done.gap(c.next, min(q.batch, c.left))
+	first, count := c.nextSeeds(min(q.batch, c.left))
 	c.next = first + uint64(count)
 	c.left -= count
 	c.pending += count
 	return q.seedTask(c, first, count), true
+}
+
+// nextSeeds returns up to n consecutive seeds that are left.
+func (c *cell) nextSeeds(n int) (first uint64, count int) {
+	if first, count = c.done.gap(c.next, n); first < c.end {
+		return first, int(min(uint64(count), c.end-first))
+	}
+	return c.done.gap(max(first, history.FirstWorstSeed), 1)
 }
 
 // seedTask returns the task for seeds whose runs count.
@@ -187,6 +202,7 @@ func (q *queue) add(t *task, got *pool.Outcome) (more bool) {
 	}
 	c := t.cell
 	c.done.add(got.Seed)
+	got.Worst = c.isWorst(got.Seed)
 	c.addRun(&got.Run)
 	if more := q.plan.Count - c.Planned; more > 0 && got.Story.Missing != "" {
 		c.Planned, c.left, c.reason, q.spent = q.plan.Count, more, engine.ForMoreSeeds, 0

@@ -180,7 +180,7 @@ func (q *queue) assemble(interrupted bool) results.Results {
 	for _, c := range q.cells {
 		q.closeCell(c)
 		if !c.Complete() {
-			r.NotRun = append(r.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Runs, PlannedRuns: c.Planned})
+			r.NotRun = append(r.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Seeds(), PlannedRuns: c.Planned + c.PlannedWorst})
 		}
 		r.VirtualSeconds += float64(c.Virtual) / 1e9
 		repeats.Runs += c.Repeated

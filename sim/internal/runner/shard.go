@@ -137,7 +137,7 @@ func (q *shardQueue) load(h shard.Header, line json.RawMessage) error {
 	case l.Cell != nil && exists(l.Cell.Index) && l.Cell.Valid() && l.Cell.Done.valid() && l.Cell.Unconfirmed.valid():
 		l.Cell.Upgrade(h.Format) // only a complete shard may be older, and it has no single runs
 		c := q.cells[l.Cell.Index]
-		q.skip(c, l.Cell.Runs-c.Runs)
+		q.skip(c, l.Cell.Seeds()-c.Seeds())
 		c.done, c.Sum, c.unconfirmed = l.Cell.Done, verdict.NewSum(), nil
 		c.addSum(&l.Cell.Sum, l.Cell.Unconfirmed)
 	case l.Run != nil && exists(l.Run.Cell) && l.Run.Tally != nil:

@@ -150,6 +150,7 @@ func (c *cell) replace(candidates []*confirm.Candidate) {
 			c.Add(one.Run)
 			continue
 		}
+		got.Worst = one.Run.Worst
 		c.Add(&got.Run)
 		c.replaced = append(c.replaced, got.Seed)
 		c.held = slices.DeleteFunc(c.held, func(old *pool.Outcome) bool { return old.Seed == got.Seed })
@@ -162,7 +163,7 @@ func (c *cell) replace(candidates []*confirm.Candidate) {
 // startOver forgets the runs of a cell. Each that fails with rests will be repeated at once.
 func (q *queue) startOver(c *cell) {
 	c.Sum, c.unconfirmed, c.replaced, c.held, c.done = verdict.NewSum(), nil, nil, nil, nil
-	c.next, c.left, c.repeatsAtOnce, c.reason = q.plan.First, c.Planned, true, engine.ForStartingOver
+	c.next, c.left, c.repeatsAtOnce, c.reason = q.plan.First, c.Planned+c.PlannedWorst, true, engine.ForStartingOver
 	q.progress.Runs += c.left
 	q.spent = 0
 }

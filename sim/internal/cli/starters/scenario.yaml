@@ -8,12 +8,13 @@ lease: 10s # the TTL of the lock's key
 work: 20s..25s # the seed picks a value from a range
 wait: 5m # how long a client waits for the lock
 
-# docs/faults.md lists all faults. This one hits the first client that gets the lock.
+# docs/faults.md lists all faults. This one hits the first client that gets the lock,
+# at any moment of its work. For a fixed moment, write after: 1s.
 faults:
-  - partition: {on: entered, after: 1s, for: 30s}
+  - partition: {on: entered, after: any, for: 30s}
 
 # Optional: in how many runs a lock has two holders (overlap): none, some or every.
 # These reference locks run by default. To run your own, name its file on the command line.
 expect:
-  watchdog: {overlap: every}
+  watchdog: {overlap: some}
   guarded: {overlap: none}

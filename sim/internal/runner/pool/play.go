@@ -37,7 +37,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	if o.Proofs != nil || o.Sweep {
 		run = p.runBuffered
 	}
-	j, out := runWithRepeats(configure(j, o), o.Reason, run)
+	j, out := runWithRepeats(p.withRenewal(configure(j, o)), o.Reason, run)
 	out.Header.Seed = seed // the same seed leads to the same repeats
 	tainted := mayLeaveState(j, out.Report)
 	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
@@ -71,6 +71,7 @@ func configure(j engine.Job, o Order) engine.Job {
 	confirms, isLaterTry := o.Repeat > 0, o.Repeat > 1
 	j.TruePolls = confirms
 	if isLaterTry {
+		j.MomentSeed = j.Seed
 		j.Seed = engine.Generator(j.Seed, fmt.Sprint("repeat ", o.Repeat)).Uint64()
 	}
 
@@ -78,6 +79,17 @@ func configure(j engine.Job, o Order) engine.Job {
 	// may skip some leaves it to a second run; see Play.
 	if maySkipPolls := j.MayRest(); o.Messages && !maySkipPolls {
 		j.Survey = true
+	}
+	return j
+}
+
+// withRenewal finds the renewal before which the job's faults are to come. A lock need not renew when the scenario
+// says so. Until its first fault, the run with the latest moment has the same steps.
+func (p *Player) withRenewal(j engine.Job) engine.Job {
+	if j.WorstMoment() == history.BeforeRenewal {
+		late := j
+		late.MomentSeed = history.BeforeEnd.Seed()
+		j.Renewal = j.RiskiestRenewal(p.record(late, engine.ForRenewals))
 	}
 	return j
 }

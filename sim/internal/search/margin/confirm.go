@@ -3,6 +3,7 @@ package margin
 import (
 	"context"
 	"maps"
+	"math"
 
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -35,7 +36,7 @@ func (f *Finder) confirm(ctx context.Context, r row, o runner.Options) error {
 	}
 	failure := f.value(*b.Breaks)
 	guarded := a.exact
-	for v := range a.retreat(failure, b.Below) {
+	for v := range a.retreat(failure, f.widestStep(failure), b.Below) {
 		seeds := nearSeeds
 		if guarded {
 			seeds = safeSeeds
@@ -55,6 +56,17 @@ func (f *Finder) confirm(ctx context.Context, r row, o runner.Options) error {
 		}
 	}
 	return nil
+}
+
+// widestStep bounds the steps back from a failure. The worst moments find a boundary exactly, so the two steps to a
+// safe time need only be a small part of the lease.
+func (f *Finder) widestStep(failure int64) int64 {
+	const parts = 25
+	in, err := f.input(pair{failure})
+	if err != nil || !in.Scenario.HasAnyMoment() || f.axes[0].unit != durations.unit {
+		return math.MaxInt64
+	}
+	return int64(in.Scenario.Lease) / parts
 }
 
 // retryBeyond gives more seeds to the values that held although a milder one broke. Most held by luck.
@@ -84,6 +96,6 @@ func (f *Finder) retry(ctx context.Context, r row, value int64, times int, o run
 // forgetLucky drops the values between two failures that held only because they had fewer seeds.
 func (f *Finder) forgetLucky(r row, a, b int64) {
 	maps.DeleteFunc(f.points[r], func(v int64, p results.MarginPoint) bool {
-		return min(a, b) < v && v < max(a, b) && p.BrokenRuns == 0
+		return min(a, b) < v && v < max(a, b) && !p.IsBroken()
 	})
 }

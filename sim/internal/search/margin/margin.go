@@ -22,6 +22,8 @@ import (
 
 	"github.com/google/renameio/v2/maybe"
 
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -63,6 +65,12 @@ type Finder struct {
 // New checks a search and reports its first mistake. It runs nothing.
 func New(s Search) (*Finder, error) {
 	f, steps := &Finder{Search: s, precision: 1000, safe: map[row]int64{}, points: map[row]map[int64]results.MarginPoint{}}, 20
+	if !slices.ContainsFunc(s.Parameters, func(p Range) bool { return runner.IsMoment(p.Name) }) {
+		var err error
+		if f.Input, err = s.Input.AtAnyMoment(); err != nil {
+			return nil, err
+		}
+	}
 	if f.Input.Source == nil {
 		f.Input.Source = scenarios.Text(s.Input.Scenario.Name)
 	}
@@ -226,7 +234,8 @@ func (f *Finder) measure(ctx context.Context, todo map[pair][]string, runs int, 
 
 // add keeps what one cell showed.
 func (f *Finder) add(s results.Strategy, at pair) {
-	p := results.MarginPoint{Runs: s.Runs, BrokenRuns: s.BrokenRuns, AbortedRuns: s.AbortedRuns, UnknownRuns: s.UnknownRuns, Harm: s.Harm}
+	s, leavesKey := withoutInherentOrphans(s)
+	p := results.MarginPoint{Runs: s.Runs, BrokenRuns: s.BrokenRuns, AbortedRuns: s.AbortedRuns, UnknownRuns: s.UnknownRuns, Harm: s.Harm, LeavesKey: leavesKey}
 	if s.NotApplicable != "" && s.VirtualSeconds == 0 { // the scenario was not played
 		p.UnknownRuns = s.Runs
 	}
@@ -239,14 +248,20 @@ func (f *Finder) add(s results.Strategy, at pair) {
 	case i >= 0:
 		p.Seed = s.Findings[i].Seed
 	}
-	if p.BrokenRuns == 0 {
+	if p.BrokenRuns == 0 && s.Harm == "" {
 		countForbidden(&p, s)
+	}
+	if p.BrokenRuns == 0 && p.Harm != "" && len(s.WorstMoments) > 0 {
+		p.WorstMoment = string(history.WorstMomentOf(p.Seed))
+	}
+	if slices.ContainsFunc(s.WorstMoments, func(m results.WorstMoment) bool { return m.Unknown }) || f.interrupted && f.Input.Scenario.HasAnyMoment() && len(s.WorstMoments) < len(history.WorstMoments) {
+		p.UnknownRuns = max(p.UnknownRuns, 1)
 	}
 	r := row{s.Name, at[1]}
 	if f.points[r] == nil {
 		f.points[r] = map[int64]results.MarginPoint{}
 	}
-	if p.Runs >= f.points[r][at[0]].Runs || p.BrokenRuns > 0 { // an interrupt may have cut a second measurement short
+	if p.Runs >= f.points[r][at[0]].Runs || p.IsBroken() { // an interrupt may have cut a second measurement short
 		f.points[r][at[0]] = p
 	}
 }
@@ -271,6 +286,15 @@ func (f *Finder) margin(dir, program string) (m results.Margin, err error) {
 		Version: results.SchemaVersion, Interrupted: f.interrupted,
 		Scenario: sc.Name, File: sc.File, Summary: sc.Summary, Runs: f.Runs,
 	}
+	for _, fault := range sc.Faults {
+		isVaried := func(a axis) bool {
+			return runner.IsMoment(a.name) && (strings.HasPrefix(a.name, fault.ID+".") || strings.HasPrefix(a.name, fault.Spec.Name+"."))
+		}
+		if !slices.ContainsFunc(f.axes, isVaried) {
+			m.Moments = append(m.Moments, fault.Spec.Name+" comes "+fault.When("Redis"))
+		}
+	}
+	m.AnyMoment = len(sc.Faults) > 0 && !slices.ContainsFunc(sc.Faults, func(fault chaos.Plan) bool { return !fault.AnyMoment })
 	for _, a := range f.axes {
 		m.Parameters = append(m.Parameters, results.MarginParameter{Name: a.name, Means: scenarios.Meaning(a.name), Unit: a.unit, From: a.number(a.from), To: a.number(a.to)})
 	}

@@ -103,21 +103,26 @@ func (a axis) grid() (all []int64) {
 
 // between returns a round value near the middle, or false if low and high are neighbours.
 func (a axis) between(low, high, precision int64) (int64, bool) {
-	gap, round := high-low, int64(1)
-	if gap <= max(max(-low, high)/precision, 1) {
+	if high-low <= max(max(-low, high)/precision, 1) {
 		return 0, false
 	}
+	return roundMiddle(low, high), true
+}
+
+// roundMiddle returns a round value near the middle of two that are no neighbours.
+func roundMiddle(low, high int64) int64 {
+	gap, round := high-low, int64(1)
 	for round*10 <= gap/4 { // so rounding cannot reach either end
 		round *= 10
 	}
-	return (low + gap/2) / round * round, true
+	return (low + gap/2) / round * round
 }
 
 // retreat yields round values from a failure to the safe end of the range. They are 2 to 5 % of
-// the failure's value apart.
-func (a axis) retreat(failure int64, upwards bool) iter.Seq[int64] {
+// the failure's value apart, and at most widest.
+func (a axis) retreat(failure, widest int64, upwards bool) iter.Seq[int64] {
 	const mostSteps = 50 // enough to get from any value to 0
-	step := roundDown(max(failure/20, -failure/20, 1))
+	step := roundDown(max(min(max(failure, -failure)/20, widest), 1))
 	v := failure / step * step
 	if !upwards {
 		step = -step

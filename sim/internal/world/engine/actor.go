@@ -78,6 +78,7 @@ type Actor struct {
 	net      *rand.Rand      // draws the latencies to the store
 
 	noteDeadline func(thread string, deadline time.Duration) // nil for a neighbour
+	noteWork     func(length time.Duration)                  // nil for a neighbour
 
 	firings           func() int    // counts the faults that have fired
 	retryGrowth       float64       // see [Job.retryGrowth]

@@ -79,6 +79,9 @@ func (j Job) Fitted() Job {
 		t := timingOf(original, j.Scenario.Lease)
 		j.stretch, j.Optional = t.ratio, slices.Concat(j.Optional, t.faultsThatMayMiss(original))
 	}
+	if j.WorstMoment() != "" {
+		j.Scenario = withLongestTimes(*j.Scenario)
+	}
 	j.rests = j.planRests()
 	j.Strategy = j.Strategy.In(j.Scenario)
 	if traits.KeyPerTick {

@@ -35,6 +35,11 @@ type Job struct {
 	// Listen, if not nil, is the [Recorder.Listen] of a run in virtual time.
 	Listen func(*history.Event)
 
+	// MomentSeed, if not 0, replaces Seed in choosing the moments of faults with `after: any`.
+	MomentSeed uint64
+	// Renewal is the result of [Job.RiskiestRenewal]. If it is 0, the scenario says when the lock renews.
+	Renewal time.Duration
+
 	// TruePolls keeps the waiters from resting, as far as simrun's bounds allow.
 	TruePolls bool
 	// PollsThroughLockOut keeps those polls even after they have proven a lock-out.

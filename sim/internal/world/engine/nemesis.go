@@ -22,6 +22,7 @@ type Nemesis struct {
 	threads map[string][]string // the names of each client's threads
 	emit    func(history.Event)
 	rests   *Rests // may be nil
+	moments moments
 
 	mu     sync.Mutex
 	steps  *required.Steps // nil if no fault waits for a step
@@ -29,6 +30,8 @@ type Nemesis struct {
 	timers []*time.Timer
 	active []*activeFault // in the order of firing
 	ended  bool
+	// atWork has, by thread, the functions that schedule a fault once the length of its work is drawn.
+	atWork map[string][]func(work time.Duration)
 
 	firings atomic.Int64 // injections so far
 }
@@ -65,6 +68,7 @@ type armedFault struct {
 // NewNemesis arms the faults of a scenario.
 func NewNemesis(c *Clock, view View, h history.Header, plans []chaos.Plan, emit func(history.Event)) *Nemesis {
 	n := &Nemesis{clock: c, servers: max(h.Servers, 1), view: view, threads: map[string][]string{"": {""}}, emit: emit}
+	n.atWork = map[string][]func(time.Duration){}
 	for _, t := range h.Clients {
 		client := history.Process(t)
 		if n.threads[client] == nil {
@@ -140,6 +144,13 @@ func (n *Nemesis) Observe(e *history.Event) {
 			continue
 		}
 		inject := n.injection(f, client)
+		if f.plan.AnyMoment {
+			nth := f.seen
+			n.atWork[e.Client] = append(n.atWork[e.Client], func(work time.Duration) {
+				n.after(n.moments.delay(f.plan.ID, nth, work)+f.stagger, inject)
+			})
+			continue
+		}
 		wait := Draw(f.rng, f.plan.After)
 		if wait > 0 || !f.plan.Spec.Target {
 			// A fault of the server comes between two commands, not during the one
@@ -153,6 +164,16 @@ func (n *Nemesis) Observe(e *history.Event) {
 	for _, inject := range now {
 		inject()
 	}
+}
+
+// beginWork schedules the faults that come at any moment of a thread's work.
+func (n *Nemesis) beginWork(thread string, work time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, schedule := range n.atWork[thread] {
+		schedule(work)
+	}
+	delete(n.atWork, thread)
 }
 
 // hit reports whether the event makes the fault fire, and on which client.

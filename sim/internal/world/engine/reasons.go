@@ -16,6 +16,7 @@ const (
 	ForFreePool     Reason = "free-pool"     // each acquire gave up before a connection was free
 
 	// A child learns more about a run; see pool/play.go.
+	ForRenewals    Reason = "renewals"    // a fault is to come just before a renewal, whose time only a run shows
 	ForLeak        Reason = "leak"        // a goroutine stayed, but the lock may start it only once in each process
 	ForDeterminism Reason = "determinism" // a sample of the seeds must give the same history twice
 	ForMessages    Reason = "messages"    // a sweep numbers the messages, including the polls that were skipped

@@ -21,7 +21,11 @@ func (a *Actor) inside(fence int64) (more bool) {
 		a.Emit(history.Event{Kind: history.SoldOut})
 		return false
 	}
-	a.work(Draw(a.rng, a.scenario.Work))
+	work := Draw(a.rng, a.scenario.Work)
+	if !a.IsNeighbour() {
+		a.noteWork(work)
+	}
+	a.work(work)
 	if !a.running() {
 		return false
 	}

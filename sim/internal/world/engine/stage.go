@@ -186,6 +186,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 		rng: Generator(seed, "worker "+name), net: Generator(seed, "resource "+name), firings: s.countFirings,
 	}
 	a.untilExit, a.startDelay = s.Strategy.UntilExit, s.neighboursLead
+	a.noteWork = func(work time.Duration) { s.Nemesis.beginWork(name, work) }
 	a.exit = func() {
 		l.exited.Store(a.untilExit)
 		_, _ = s.world.Crash(l.Name) // it fails only if a fault was faster
@@ -202,7 +203,7 @@ func (s *Stage[P]) Arm(view func(server, firing int) chaos.FullWorld) {
 	world := func(server, firing int) chaos.World { return view(server, firing) }
 	s.world = world(0, 0)
 	s.Nemesis = NewNemesis(s.Clock, world, s.header, s.Faults(), s.Emit)
-	s.Nemesis.rests = s.Rests
+	s.Nemesis.rests, s.Nemesis.moments = s.Rests, s.moments(s.header)
 	s.Recorder.mu.Lock() // a strategy's own server already runs, and may emit
 	defer s.Recorder.mu.Unlock()
 	s.Notify = s.Nemesis.Observe

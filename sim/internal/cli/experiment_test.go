@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"bytes"
+	"html"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/report/canvas"
+	"github.com/lockchaos/simrun/internal/report/picture"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// The terminal, the page and the picture have the experiment of results.json. Package model tests its numbers.
+func TestCurvesOfTheExperimentAreShown(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	dir := t.TempDir()
+	terminal, code := outputOf(t, dir, "curves core -lease 6s -cap 12s -work 9s -seeds 2 -q -out .")
+	r, err := reports.Read(dir)
+	if err != nil || code != ExitPass {
+		t.Fatalf("exit code %d, %v:\n%s", code, err, terminal)
+	}
+	reporttest.Golden(t, "experiment.txt", []byte(terminal))
+	page, err := os.ReadFile(filepath.Join(dir, reports.ReportFile))
+	must(t, err)
+	if !bytes.Contains(page, []byte(picture.Curves(r).Chart(1000).Inline())) {
+		t.Error("the page lacks the chart")
+	}
+	for _, advice := range wording.Choices(*r.Curves) {
+		if !strings.Contains(html.UnescapeString(string(page)), advice.Text) {
+			t.Errorf("the page lacks the advice on %s", advice.Lock)
+		}
+	}
+	file := picture.Curves(r).File()
+	storedChart(t, filepath.Join(dir, reports.CurvesFile), file)
+	checkLines(t, file, *r.Curves)
+	if again, code := outputOf(t, dir, "report ."); code != ExitPass || !strings.HasPrefix(again, terminal[:strings.Index(terminal, "exit 0")]) {
+		t.Errorf("report exits with %d, and prints:\n%s", code, again)
+	}
+}
+
+// checkLines compares the lines of a picture with the shares and the lock-outs of the results.
+func checkLines(t *testing.T, drawn *canvas.Canvas, c results.Curves) {
+	t.Helper()
+	var got, want [][]canvas.Point
+	for _, shape := range drawn.Shapes {
+		if line, ok := shape.(canvas.Curve); ok {
+			got = append(got, line.Values)
+		}
+	}
+	for _, row := range append([]results.FaultCurves{{Locks: c.Locks}}, c.Experiment.Faults...) {
+		for panel := range 4 {
+			for _, l := range row.Locks {
+				want = append(want, wording.Map(l.Points, func(p results.CurvePoint) canvas.Point {
+					share := func(runs int) float64 { return 100 * float64(runs) / float64(c.Runs) }
+					values := []float64{share(p.OverlapRuns), share(p.LostUpdateRuns), share(p.UnfinishedRuns), p.ExcessLockOutMS / 1000}
+					return canvas.Point{X: p.LengthMS(), Y: values[panel]}
+				}))
+			}
+		}
+	}
+	if inPanels := got[len(c.Locks):]; !slices.EqualFunc(inPanels, want, slices.Equal) { // the legend comes first
+		t.Errorf("the picture has the lines %v, want %v", inPanels, want)
+	}
+}
