@@ -151,5 +151,5 @@ func (l lockCurves) otherLostUpdates() string {
 	if len(faults) == 0 {
 		return "No other fault lost an update."
 	}
-	return text.Capital(strings.Join(faults, " or ")) + " can lose updates."
+	return "Updates were lost in " + text.List(faults) + "."
 }
