@@ -1272,3 +1272,17 @@
   new: 'case false:'
   tests:
     - ./sim/internal/search/measure TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted
+
+- name: 'worst moments: what they show fails nothing'
+  file: internal/verdict/cell.go
+  old: 'c.withWorstMoments().judge()'
+  new: 'c.judge()'
+  tests:
+    - ./sim/internal/cli TestScripts/moments
+
+- name: 'worst moments: a pause precedes the renewal of the scenario, and not that of the lock'
+  file: sim/internal/world/engine/moment.go
+  old: 'cmp.Or(j.Renewal, j.Scenario.Renew)'
+  new: 'j.Scenario.Renew'
+  tests:
+    - ./sim/internal/cli TestScripts/moments
