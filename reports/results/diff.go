@@ -43,7 +43,7 @@ type CellDiff struct {
 	ScenarioChanged    bool      // its settings or faults differ
 
 	digest   string
-	builtIn  bool // and no flag has changed it
+	flags    string // that have changed the scenario
 	fromFile bool
 }
 
@@ -53,8 +53,9 @@ func Compare(older, newer Results) Diff {
 	d := Diff{Old: older, New: newer, Guarantees: compareGuarantees(older, newer)}
 	before := older.cells()
 	for _, c := range newer.cells() {
+		isSameRequest := false // for a built-in scenario, so only simrun can have changed it
 		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key() == c.key() }); i >= 0 {
-			c.Was, c.builtIn = before[i].Is, c.builtIn && before[i].builtIn
+			c.Was, isSameRequest = before[i].Is, !c.fromFile && !before[i].fromFile && c.flags == before[i].flags
 			c.ScenarioChanged = c.digest != "" && before[i].digest != "" && c.digest != before[i].digest
 			c.Shifts = c.shifts(older.unchecked())
 			before = slices.Delete(before, i, i+1)
@@ -64,7 +65,7 @@ func Compare(older, newer Results) Diff {
 		}
 		c.Change = c.change()
 		// Users who change a scenario themselves want to know whether the lock still copes.
-		if c.ScenarioChanged && c.builtIn && c.Change != Unchanged {
+		if c.ScenarioChanged && isSameRequest && c.Change != Unchanged {
 			c.Change = Replaced
 		}
 		d.Cells = append(d.Cells, c)
@@ -103,7 +104,7 @@ func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), builtIn: sc.File == "" && sc.ChangedBy == "", fromFile: sc.File != ""})
+			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, fromFile: sc.File != ""})
 		}
 	}
 	return all

@@ -17,15 +17,15 @@ const (
 )
 
 // ExperimentNote is the footnote of the experiment's picture.
-const ExperimentNote = "The limits with one holder include the worst moments: at entry, just before a renewal, and just before the work ends. " +
-	"Those runs count in no share. A ring marks a harm that only they showed, from that length on."
+const ExperimentNote = "Each fault was also tried at its worst moments: at entry, just before a renewal, and just before the work ends. " +
+	"Those runs count for the limits, but in no share. A ring shows where such a run first had a harm that the lock's line lacks."
 
 // ExperimentSetup gives the numbers of an experiment.
 func ExperimentSetup(c results.Curves) string {
 	x := c.Experiment
-	said := "All locks get a lease of " + ExactMillis(c.LeaseMS) + ", renewed every " + ExactMillis(c.RenewMS)
+	said := "All locks get a lease of " + ExactMillis(c.LeaseMS) + ". Renewals come every " + ExactMillis(c.RenewMS)
 	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return l.Name == Capped }) {
-		said += "; " + capText(c.Cap, c.RenewMS)
+		said += "; capped has the " + capText(c.Cap, c.RenewMS)
 	}
 	if len(x.Changes) > 0 {
 		said += "; " + text.List(x.Changes)

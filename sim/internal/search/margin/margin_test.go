@@ -137,7 +137,7 @@ func TestRetreat(t *testing.T) {
 		{1, 9, 3, false, []int64{2, 1}},
 		{5990, 6010, 6000, false, nil},
 	} {
-		if got := slices.Collect(axis{from: tt.from, to: tt.to}.retreat(tt.failure, tt.upwards)); !slices.Equal(got, tt.want) {
+		if got := slices.Collect(axis{from: tt.from, to: tt.to}.retreat(tt.failure, math.MaxInt64, tt.upwards)); !slices.Equal(got, tt.want) {
 			t.Errorf("%+v: got %v", tt, got)
 		}
 	}

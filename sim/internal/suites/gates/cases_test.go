@@ -100,7 +100,7 @@ var baselineCases = []testCase{
 		args: "gc-pause -strategy watchdog", code: exitFail, kind: "baseline",
 	},
 	{
-		name: "only one lock got worse", baseline: "expiry gc-pause" + three,
+		name: "only one lock got worse", baseline: "expiry gc-pause -cap 6" + three,
 		args: "expiry gc-pause -cap 1" + three, code: exitFail, blames: "capped",
 	},
 	{
