@@ -116,7 +116,7 @@ func searchVerbs() []verb {
 			"seeds":    "`number` of seeds for each candidate (default " + text.Number(shrinkSeeds) + ")",
 		},
 	}, {
-		name: verbCurves, group: groupSearch, run: drawCurves, summary: "compare locks as the work grows, and with core as each fault does",
+		name: verbCurves, group: groupSearch, run: drawCurves, summary: "compare locks as the work grows, or with core each fault",
 		usage: "[core | SCENARIO] [flags]", example: "core -lease 10s -cap 60s -work 2s..8s", values: scenarioOrCore,
 		exits: exitCodes{pass: "the curves are complete, whatever they show", unknown: "too little evidence"},
 		flags: map[string]string{

@@ -41,13 +41,15 @@ type cell struct {
 	input   int    // in Plan.Scenarios
 	file    string // for the history; empty if none is recorded
 	next    uint64 // all smaller seeds are done or handed out
-	end     uint64 // of the planned seeds of this shard; those of the worst moments follow
+	end     uint64 // of the planned seeds of this shard
 	left    int    // seeds that are neither
 	pending int    // seeds that are handed out and not done
 	done    seedSet
 	held    []*pool.Outcome // candidates for the history; see [pool.Proofs]
 	closed  bool
 	reason  engine.Reason // of the seeds that are left
+
+	nextWorst uint64 // as next, for the seeds of the worst moments
 
 	unconfirmed   *unconfirmed // nil until a run fails with rests
 	replaced      []uint64     // the unconfirmed seeds that were repeated
@@ -135,19 +137,22 @@ func (q *queue) take() (t task, ok bool) {
 	if c == nil {
 		return t, false
 	}
-	first, count := c.nextSeeds(min(q.batch, c.left))
-	c.next = first + uint64(count)
+	first, count := c.takeSeeds(min(q.batch, c.left))
 	c.left -= count
 	c.pending += count
 	return q.seedTask(c, first, count), true
 }
 
-// nextSeeds returns up to n consecutive seeds that are left.
-func (c *cell) nextSeeds(n int) (first uint64, count int) {
-	if first, count = c.done.gap(c.next, n); first < c.end {
-		return first, int(min(uint64(count), c.end-first))
+// takeSeeds hands out up to n consecutive seeds: the planned ones, and then those of the worst moments.
+func (c *cell) takeSeeds(n int) (first uint64, count int) {
+	if first, count = c.done.gap(c.next, n); first-c.next < c.end-c.next { // end overflows after the highest seed
+		count = int(min(uint64(count), c.end-first))
+		c.next = first + uint64(count)
+		return first, count
 	}
-	return c.done.gap(max(first, history.FirstWorstSeed), 1)
+	first, count = c.done.gap(max(c.nextWorst, history.FirstWorstSeed), 1)
+	c.nextWorst = first + 1
+	return first, count
 }
 
 // seedTask returns the task for seeds whose runs count.

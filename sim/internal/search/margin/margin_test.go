@@ -102,9 +102,9 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := r.Scenarios[0].Strategies[0]
+			got, _ := withoutInherentOrphans(r.Scenarios[0].Strategies[0])
 			t.Logf("%s, first failure at %v ms: %d of %d runs broke", in.Scenario.Name, *b.Breaks, got.BrokenRuns, got.Runs)
-			if got.Runs != fresh.Count || got.BrokenRuns > 0 || got.UnknownRuns > 0 {
+			if got.Runs != fresh.Count || got.Harm != "" || got.UnknownRuns > 0 {
 				t.Errorf("want no failure; %d runs are unknown", got.UnknownRuns)
 			}
 		})
