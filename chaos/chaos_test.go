@@ -55,7 +55,7 @@ var late = chaos.Args{
 	Words: map[string]string{"do": "delay", "part": "reply"}, Durations: map[string]time.Duration{"by": 10 * time.Second},
 }
 
-const hour = "3600000"
+const century = "3153600000000"
 
 // What each fault asks of the world, and what it takes back when it ends.
 func TestInject(t *testing.T) {
@@ -90,7 +90,7 @@ func TestInject(t *testing.T) {
 		{"a client's clock", "client-clock", duration("by", -time.Minute), []string{"step clock of A by -1m0s"}, nil},
 		{
 			"a partition holds both directions", "partition", chaos.Args{},
-			[]string{"upstream latency A 1 [latency=" + hour + "]", "downstream latency A 1 [latency=" + hour + "]"},
+			[]string{"upstream latency A 1 [latency=" + century + "]", "downstream latency A 1 [latency=" + century + "]"},
 			[]string{"undo downstream latency", "undo upstream latency"},
 		},
 		{
@@ -100,7 +100,7 @@ func TestInject(t *testing.T) {
 		},
 		{
 			"a partition of one direction", "partition", words("direction", "upstream", "mode", "hold"),
-			[]string{"upstream latency A 1 [latency=" + hour + "]"}, []string{"undo upstream latency"},
+			[]string{"upstream latency A 1 [latency=" + century + "]"}, []string{"undo upstream latency"},
 		},
 		{
 			"a toxic is downstream and certain unless told otherwise", "toxic", toxic("latency", "", 0, map[string]int64{"latency": 100, "jitter": 10}),
@@ -210,7 +210,7 @@ func TestInjectUnsupported(t *testing.T) {
 		{"clock-rate", "set clock", rate(2), nil},
 		{"redis-restart", "restart", words("data", "kept"), nil},
 		{"failover", "promote", duration("lag", time.Second), nil},
-		{"partition", "downstream", chaos.Args{}, []string{"upstream latency A 1 [latency=" + hour + "]", "undo upstream latency"}},
+		{"partition", "downstream", chaos.Args{}, []string{"upstream latency A 1 [latency=" + century + "]", "undo upstream latency"}},
 		{"toxic", "downstream", toxic("latency", "", 0, nil), nil},
 	}
 	for _, tt := range tests {

@@ -2,9 +2,10 @@ package chaos
 
 import "time"
 
-// holdLatency outlasts any partition. Data sent during the partition arrives in order when the toxic
-// is removed, as on a link that recovers.
-const holdLatency = time.Hour
+// holdLatency is as long as a history can be, so it outlasts any partition. Live mode divides both by the
+// same scale, and it fits Toxiproxy's nanoseconds. Data sent during the partition arrives in order when the
+// toxic is removed, as on a link that recovers.
+const holdLatency = 100 * 365 * 24 * time.Hour
 
 // partitionSpec is sugar over Toxiproxy's latency and timeout toxics.
 var partitionSpec = Spec{
