@@ -37,7 +37,7 @@ var faults = map[Kind]fault{
 	LateGrant: {"message: {do: delay, by: %[1]v, part: reply, client: A, %[2]s}", "a reply to it is %[1]s late"},
 	ClockJump: {"clock-jump: {by: %[1]v, %[2]s}", "Redis's clock jumps ahead by %[1]s"},
 	Partition: {"partition: {for: %[1]v, %[2]s, %[3]s}", "it is cut off from Redis for %[1]s"},
-	Reset:     {"toxic: {type: reset_peer, for: %[1]v, %[2]s, %[3]s}", "its connections to Redis fail for %[1]s"},
+	Reset:     {"toxic: {type: reset_peer, stream: upstream, for: %[1]v, %[2]s, %[3]s}", "its connections to Redis fail for %[1]s"},
 	Crash:     {"crash: {%[2]s, %[3]s}", "it crashes%.0[1]s"},
 	Hang:      {"hang: {client: A, for: %[1]v, %[2]s}", "its work hangs for %[1]s"},
 	Eviction:  {"delete: {keys: all, %[2]s}", "Redis loses its keys%.0[1]s"},

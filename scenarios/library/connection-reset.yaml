@@ -1,5 +1,6 @@
 # From 1 s to 4 s after the first client entered, each of its connections is reset as soon as it
-# carries a reply. The work ends at 6 s, and the lease at 30 s.
+# carries a request. That spares idle connections, so a short partition closes those. The work ends
+# at 6 s, and the lease at 30 s.
 #
 # A lock that depends on a connection, and silently reconnects, lets the waiter in meanwhile:
 # overlap.
@@ -16,7 +17,8 @@ lease: 30s
 work: 6s
 think: 0s..500ms
 faults:
-  - toxic: {type: reset_peer, for: 3s, on: entered, after: 1s}
+  - toxic: {type: reset_peer, stream: upstream, for: 3s, on: entered, after: 1s}
+  - partition: {mode: drop, for: 10ms, on: entered, after: 1010ms}
 happens: [holder-hit, contended]
 expect:
   naive:    {overlap: none, stuck: none}

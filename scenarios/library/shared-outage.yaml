@@ -20,7 +20,7 @@ think: 0s..200ms
 limit: 90s
 require: {sections: 1}
 faults:
-  - toxic: {type: reset_peer, for: 1s, on: entered, after: 500ms}
+  - toxic: {type: reset_peer, stream: upstream, for: 1s, on: entered, after: 500ms}
 happens: [holder-hit, contended]
 expect:
   naive:    {overlap: none, stale-write: none}

@@ -158,6 +158,14 @@ func (c *Conn) Close() error {
 // Die closes this end at once, as the kernel does for a dead process.
 func (c *Conn) Die() { c.hangUp() }
 
+// Abort closes this end at once. Its peer reads the bytes in flight, and then ECONNRESET instead of an end of file.
+func (c *Conn) Abort() {
+	c.out.mu.Lock()
+	c.out.aborted = !c.out.shut || c.out.aborted
+	c.out.mu.Unlock()
+	c.hangUp()
+}
+
 // hangUp closes this end, and returns the time at which the peer learns of it. Until then the
 // peer's writes succeed and are lost.
 func (c *Conn) hangUp() instant {

@@ -32,6 +32,7 @@ type pipe struct {
 	fails    instant     // when the writer learns that nobody reads
 	reset    instant     // when a reset reaches the reader
 	shut     bool        // the writer has closed its end
+	aborted  bool        // its end of file is a reset
 	gone     bool        // the reader has closed its end
 	reader   *End        // set while a read waits
 	timer    *time.Timer // wakes the reader
@@ -161,7 +162,7 @@ func (p *pipe) take(b []byte, end *End, fired bool) (int, error) {
 			p.queue = p.queue[1:]
 		}
 		return n, nil
-	case p.reset <= now, arrived && p.reset != never:
+	case p.reset <= now, arrived && (p.reset != never || p.aborted):
 		return 0, syscall.ECONNRESET
 	case arrived:
 		return 0, io.EOF
