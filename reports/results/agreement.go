@@ -58,6 +58,7 @@ func Agree(virtual Results, live ...Side) Agreement {
 	}
 	byCell := map[[2]string][]Strategy{}
 	for _, side := range live {
+		a.Setup = a.Setup.withScalesOf(side.Setup)
 		for _, c := range side.cells() {
 			s := *c.Is
 			if s.History != "" {

@@ -88,8 +88,28 @@ type Made struct {
 type Setup struct {
 	Redis     string  `json:"redis"`            // product and version
 	Toxiproxy string  `json:"toxiproxy"`        // version, and where it runs
-	Scale     float64 `json:"scale"`            // seconds of the scenario per real second
+	Scale     float64 `json:"scale"`            // seconds of the scenario per real second, as asked for
 	Worker    string  `json:"worker,omitempty"` // the command of the user's own worker
+
+	// JudgedScales lists the scales of the runs that were judged, in ascending order. A short lease or a repeat lowers a run's scale.
+	JudgedScales []float64 `json:"judged_scales,omitempty"`
+}
+
+// WithScales returns a copy with further judged scales, or nil if s is nil.
+func (s *Setup) WithScales(scales ...float64) *Setup {
+	if s == nil {
+		return nil
+	}
+	more := *s
+	more.JudgedScales = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.JudgedScales, scales))))
+	return &more
+}
+
+func (s *Setup) withScalesOf(other *Setup) *Setup {
+	if other == nil {
+		return s
+	}
+	return s.WithScales(other.JudgedScales...)
 }
 
 // Scenario is one scenario's comparison of strategies.

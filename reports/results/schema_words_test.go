@@ -150,10 +150,11 @@ var described = map[string]string{
 	"Made.test":      "the package and the name of the Go test that ran the lock",
 	"Made.test_line": "the file and line at which that test calls simrun",
 
-	"Setup.redis":     "product and version of the Redis server",
-	"Setup.toxiproxy": "version of Toxiproxy, and where it runs",
-	"Setup.scale":     "seconds of the scenario per real second",
-	"Setup.worker":    "command of the user's own worker",
+	"Setup.redis":         "product and version of the Redis server",
+	"Setup.toxiproxy":     "version of Toxiproxy, and where it runs",
+	"Setup.scale":         "seconds of the scenario per real second, as asked for",
+	"Setup.judged_scales": "scales of the runs that were judged, in ascending order; a short lease or a repeat lowers a run's scale",
+	"Setup.worker":        "command of the user's own worker",
 
 	"Determinism.percent":   "part of the runs that were to be done twice, in percent",
 	"Determinism.requested": "the user asked for the check; absent if false, and before version 5",

@@ -125,6 +125,7 @@ func (s Sweep) Singles() map[SweepOutcome]int {
 func (r *Results) Add(other Results) {
 	r.Verdict = r.Verdict.Worse(other.Verdict)
 	r.Interrupted = r.Interrupted || other.Interrupted
+	r.Setup = r.Setup.withScalesOf(other.Setup)
 	r.Checks = append(r.Checks, other.Checks...)
 	r.NotRun = append(r.NotRun, other.NotRun...)
 	r.VirtualSeconds += other.VirtualSeconds

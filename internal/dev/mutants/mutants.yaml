@@ -379,6 +379,20 @@
   tests:
     - ./sim/internal/world/live TestAStallOfOneProcessIsNoFinding
 
+- name: 'live: a restart of the user''s Redis is blamed on the lock'
+  file: internal/redis/redisserver/external.go
+  old: 'case about["run_id"] != s.runID:'
+  new: 'case about["run_id"] == "":'
+  tests:
+    - ./sim/internal/world/live TestARestartOfYourOwnRedisMakesTheRunUnknown
+
+- name: 'live: a fault that holds the clients is no stall'
+  file: sim/internal/world/live/observer.go
+  old: 'o.stalls.note(held)'
+  new: '_ = held'
+  tests:
+    - ./sim/internal/world/live TestAFaultThatHoldsTheClientsIsAStall
+
 - name: 'live: a paused worker is not stopped'
   file: internal/base/proc/signals.go
   old: 'signalGroup(c.Pid(), sigStop)'

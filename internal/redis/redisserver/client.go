@@ -66,7 +66,7 @@ func explain(addr string, err error) error {
 	case begins("DENIED"):
 		return fmt.Errorf("%w: %s: it is in protected mode and needs a password", ErrServerPassword, addr)
 	}
-	remedy := "; is that the port of a Redis?"
+	remedy := "; is that the port of a Redis without TLS?"
 	if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" {
 		text = oneLine(dial.Err)
 		remedy = "; start it, or do without it: -redis " + Miniredis

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -13,12 +14,14 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 // external is a server that simrun did not start. Only the run's own keys may be changed.
 type external struct {
 	realServer
-	opt redis.Options
+	opt   redis.Options
+	runID string // changes when the server restarts; empty if it reports none
 }
 
 func openExternal(ctx context.Context, spec string, o Options) (Server, error) {
@@ -26,13 +29,13 @@ func openExternal(ctx context.Context, spec string, o Options) (Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &external{opt: *opt}
+	s := &external{realServer: realServer{shared: o.Shared}, opt: *opt}
 	if s.prefix = o.Prefix; s.prefix == "" {
 		var random [6]byte
 		rand.Read(random[:]) // never fails
 		s.prefix = fmt.Sprintf("%s%x:", Root, random)
 	}
-	if err := s.examine(ctx, o.Shared); err != nil {
+	if err := s.examine(ctx); err != nil {
 		return nil, err
 	}
 	s.admin = redis.NewClient(s.Options())
@@ -45,8 +48,14 @@ func parse(spec string) (*redis.Options, error) {
 	const want = "not miniredis, redis-server, host:port or redis://:password@host:port"
 	scheme, rest, isURL := strings.Cut(Redacted(spec), "://")
 	if isURL {
-		if scheme != "redis" {
+		switch {
+		case scheme == "rediss":
+			return nil, fmt.Errorf("%w: TLS is not supported; use a port without TLS, or a tunnel such as stunnel: redis://:password@host:port", ErrSpec)
+		case scheme != "redis":
 			return nil, fmt.Errorf("%w: %s://%s: %s", ErrSpec, scheme, rest, want)
+		case needsEscaping(spec):
+			return nil, fmt.Errorf("%w: redis://%s: the password has a character that a URL reserves; percent-encode it: "+
+				"%%23 for #, %%2F for /, %%3F for ?, %%25 for %%", ErrSpec, rest)
 		}
 		opt, err := redis.ParseURL(spec)
 		if err != nil {
@@ -71,6 +80,14 @@ func parse(spec string) (*redis.Options, error) {
 	return quiet(&redis.Options{Addr: net.JoinHostPort(host, port)}), nil
 }
 
+// needsEscaping reports whether the user or the password of a URL would be misread. After a "#", for
+// example, the text before it counts as the host and the port.
+func needsEscaping(spec string) bool {
+	credentials := spec[:strings.LastIndex(spec, "@")+1]
+	u, err := url.Parse(credentials + "host")
+	return credentials != "" && (err != nil || u.Path != "" || u.RawQuery != "" || u.Fragment != "")
+}
+
 // Redacted returns a spec without its user and password.
 func Redacted(spec string) string {
 	at := strings.LastIndex(spec, "@")
@@ -84,9 +101,9 @@ func Redacted(spec string) string {
 	return "…" + spec[at:]
 }
 
-// examine returns an error if the server may not be used, and notes its version.
+// examine returns an error if the server may not be used, and notes its version and run ID.
 // It only reads, except for a final write and delete of one of the run's keys.
-func (s *external) examine(ctx context.Context, shared bool) error {
+func (s *external) examine(ctx context.Context) error {
 	addr := s.opt.Addr
 	if err := checkListening(ctx, addr); err != nil {
 		return explain(addr, err)
@@ -109,11 +126,11 @@ func (s *external) examine(ctx context.Context, shared bool) error {
 	if err := about.checkVersion(addr); err != nil {
 		return err
 	}
-	s.version = about.product()
+	s.version, s.runID = about.product(), about["run_id"]
 	if about["role"] == "slave" {
 		return fmt.Errorf("%w: %s: it accepts no writes; its primary is %s:%s", ErrServerReplica, addr, about["master_host"], about["master_port"])
 	}
-	if !shared {
+	if !s.shared {
 		if err := checkForeign(ctx, rdb, about); err != nil {
 			return err
 		}
@@ -152,6 +169,22 @@ func (s *external) checkWrites(ctx context.Context, rdb *redis.Client) error {
 func (s *external) Addr() string            { return s.opt.Addr }
 func (s *external) Options() *redis.Options { opt := s.opt; return &opt }
 
+// Harm reports a restart. A supervisor can restart a server so fast that no command of simrun fails.
+func (s *external) Harm() (class, what string) {
+	if s.runID == "" {
+		return "", ""
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
+	defer cancel()
+	switch about, err := ask(ctx, s.admin); {
+	case err != nil:
+		return check.Unwatched, fmt.Sprintf("Redis at %s does not answer INFO after the run: %s", s.opt.Addr, oneLine(err))
+	case about["run_id"] != s.runID:
+		return check.Unwatched, fmt.Sprintf("Redis at %s restarted during the run, or another server took its place; run again", s.opt.Addr)
+	}
+	return "", ""
+}
+
 // unsupported is the error for a fault that would hit the server's other users.
 func (s *external) unsupported() error {
 	return fmt.Errorf("%s was not started by simrun: %w", s.opt.Addr, chaos.ErrUnsupported)
@@ -168,9 +201,7 @@ func (s *external) Refuse(context.Context, chaos.Refusal) (func(), string, error
 	return nil, "", s.unsupported()
 }
 
-// Close removes the run's keys.
+// Close removes the run's keys. Only each command has a timeout, because a large database takes long to search.
 func (s *external) Close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
-	defer cancel()
-	return errors.Join(remove(ctx, s.admin, s.prefix), s.admin.Close())
+	return errors.Join(remove(context.Background(), s.admin, s.prefix), s.admin.Close())
 }

@@ -139,7 +139,7 @@ func (s *hosted) Version() string {
 	return "miniredis " + proc.ModuleVersion("github.com/alicebob/miniredis/v2")
 }
 
-func (s *hosted) JumpClock(ctx context.Context, d time.Duration) (proof string, err error) {
+func (s *hosted) JumpClock(ctx context.Context, d time.Duration, _ []string) (proof string, err error) {
 	return request[string](ctx, s, "JumpClock", d)
 }
 

@@ -26,7 +26,7 @@ func TestTheEndOfAnEmbeddedServerIsHarm(t *testing.T) {
 	if class, what := s.Harm(); class != check.Killed || !strings.Contains(what, "killed by signal 9") {
 		t.Errorf("%s: %s", class, what)
 	}
-	if _, err := s.JumpClock(t.Context(), hour); err == nil {
+	if _, err := s.JumpClock(t.Context(), hour, nil); err == nil {
 		t.Error("no error for a server that has ended")
 	}
 }

@@ -32,6 +32,7 @@ type realServer struct {
 	admin   *redis.Client
 	version string
 	prefix  string // of the run's keys
+	shared  bool   // see [Options].Shared
 }
 
 func (s *realServer) Version() string            { return s.version }
@@ -40,21 +41,21 @@ func (s *realServer) Harm() (class, what string) { return "", "" }
 func (s *realServer) Harmed() <-chan struct{}    { return nil }
 
 // JumpClock moves the expiry of the run's keys.
-func (s *realServer) JumpClock(ctx context.Context, d time.Duration) (string, error) {
-	keys, err := under(ctx, s.admin, s.prefix)
-	if err != nil {
-		return "", fmt.Errorf("step the clock: %w", err)
+func (s *realServer) JumpClock(ctx context.Context, d time.Duration, keys []string) (_ string, err error) {
+	if !s.shared { // the search also finds the keys whose names only a script knows
+		if keys, err = KeysOfRun(ctx, s.admin, s.prefix); err != nil {
+			return "", fmt.Errorf("step the clock: %w", err)
+		}
 	}
-	var moved, gone int64
+	var found, moved, gone int64
 	for part := range slices.Chunk(keys, batch) {
 		n, err := shiftScript.Run(ctx, s.admin, part, -d.Milliseconds()).Int64Slice()
-		if err != nil || len(n) != 2 {
+		if err != nil || len(n) != 3 {
 			return "", fmt.Errorf("step the clock: move expiry of %d keys: got %v: %w", len(part), n, err)
 		}
-		moved += n[0]
-		gone += n[1]
+		found, moved, gone = found+n[0], moved+n[1], gone+n[2]
 	}
-	return fmt.Sprintf("clock stepped by %v of real time: the expiry of %d of %d keys was moved, and %d of them expired", d.Round(time.Millisecond), moved, len(keys), gone), nil
+	return fmt.Sprintf("clock stepped by %v of real time: the expiry of %d of %d keys was moved, and %d of them expired", d.Round(time.Millisecond), moved, found, gone), nil
 }
 
 // SetRate is not supported: a real server's clock is the machine's.
@@ -62,9 +63,9 @@ func (s *realServer) SetRate(float64) (func(), string, error) {
 	return nil, "", fmt.Errorf("rate of the clock of %s: %w", s.version, chaos.ErrUnsupported)
 }
 
-// under returns the run's keys, each once: those that contain its random prefix. A library
-// may put braces or a prefix of its own before it.
-func under(ctx context.Context, rdb *redis.Client, prefix string) ([]string, error) {
+// KeysOfRun returns the keys that contain a run's prefix, sorted and each once. A library may put braces
+// or a prefix of its own before it. The search takes as long as the database is large, but does not block it.
+func KeysOfRun(ctx context.Context, rdb *redis.Client, prefix string) ([]string, error) {
 	keys := map[string]bool{}
 	found := rdb.Scan(ctx, 0, "*"+prefix+"*", batch).Iterator()
 	for found.Next(ctx) {
@@ -81,7 +82,7 @@ var ofARun = regexp.MustCompile(`(^|\{)` + Root + `|` + Root + `[0-9a-f]{12}:`)
 
 // remove deletes the keys under prefix.
 func remove(ctx context.Context, rdb *redis.Client, prefix string) error {
-	keys, err := under(ctx, rdb, prefix)
+	keys, err := KeysOfRun(ctx, rdb, prefix)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ const (
 
 // Reasons why a server cannot be used.
 var (
-	ErrSpec              = errors.New("no such redis server")
+	ErrSpec              = errors.New("unusable redis address")
 	ErrList              = errors.New("unusable list of independent redis servers")
 	ErrServerMissing     = errors.New("redis-server is not in $PATH")
 	ErrServerPort        = errors.New("port is taken")
@@ -69,13 +69,15 @@ type Server interface {
 	Prefix() string
 	// Options configure an admin connection, with the password and a dialer that follows Addr.
 	Options() *redis.Options
-	// Harm returns a finding if clients have overwhelmed the server. Only miniredis notices that.
+	// Harm returns a finding if clients have overwhelmed a miniredis, or if a server that simrun did not
+	// start has restarted since Open.
 	Harm() (class, what string)
-	// Harmed is closed once such harm makes the rest of the run pointless.
+	// Harmed is closed once harm by clients makes the rest of the run pointless.
 	Harmed() <-chan struct{}
 	// JumpClock steps the server's clock by d. On a real server it moves the expiry of each key
-	// under Prefix by -d instead. TIME and the expiry of hash fields do not move there.
-	JumpClock(ctx context.Context, d time.Duration) (proof string, err error)
+	// under Prefix by -d instead. TIME and the expiry of hash fields do not move there. A shared server
+	// may be too large to search while clients wait, so only the known keys move on it.
+	JumpClock(ctx context.Context, d time.Duration, known []string) (proof string, err error)
 	// SetRate sets the speed of the clock. A real server returns chaos.ErrUnsupported.
 	SetRate(rate float64) (restore func(), proof string, err error)
 	// Close ends the server, or removes the run's keys if simrun did not start the server.

@@ -127,6 +127,31 @@ func TestASpecThatNamesNoServer(t *testing.T) {
 	}
 }
 
+// No part of a password may be taken for the host or the port, where errors would print it.
+func TestAnAddressNamesItsMistake(t *testing.T) {
+	for spec, says := range map[string]string{
+		"rediss://:hunter2@127.0.0.1:1":          "TLS is not supported",
+		"rediss://127.0.0.1:1?password=hunter2":  "TLS is not supported",
+		"redis://:hunter2#x@127.0.0.1:1":         "%23",
+		"redis://default:x/hunter2@127.0.0.1:1":  "percent-encode",
+		"redis://:x?hunter2@127.0.0.1:1":         "percent-encode",
+		"redis://:hunter2%@127.0.0.1:1":          "percent-encode",
+		"redis://:hunter2 x@127.0.0.1:1":         "percent-encode",
+		"redis://:1#hunter2@127.0.0.1:1":         "percent-encode",
+		"redis://:x@hunter2#hunter2@127.0.0.1:1": "percent-encode",
+	} {
+		t.Run(spec, func(t *testing.T) {
+			_, err := parse(spec)
+			checkRefusal(t, err, ErrSpec, says)
+		})
+	}
+	for written, want := range map[string]string{"a%23b%2F%25": "a#b/%", "a@b:c,d": "a@b:c,d"} {
+		if opt, err := parse("redis://:" + written + "@127.0.0.1:1"); err != nil || opt.Password != want {
+			t.Errorf("%s: options %+v, error %v", written, opt, err)
+		}
+	}
+}
+
 func TestAnAddressWhereNothingAnswers(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -157,7 +182,7 @@ func TestAnAddressWhereSomethingElseAnswers(t *testing.T) {
 		}
 	}()
 	_, err = Open(t.Context(), l.Addr().String(), Options{})
-	checkRefusal(t, err, ErrServerUnreachable, l.Addr().String(), "is that the port of a Redis?")
+	checkRefusal(t, err, ErrServerUnreachable, l.Addr().String(), "is that the port of a Redis without TLS?")
 }
 
 func TestOpeningCanBeCancelled(t *testing.T) {

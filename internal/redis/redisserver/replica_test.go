@@ -146,7 +146,7 @@ func TestAfterAFailover(t *testing.T) {
 				must[string](t)(s.Promote(ctx))
 				must[string](t)(s.Stop(ctx, true))
 				must[string](t)(s.Start(ctx))
-				if _, err := s.JumpClock(ctx, time.Minute); err != nil {
+				if _, err := s.JumpClock(ctx, time.Minute, nil); err != nil {
 					t.Error(err)
 				}
 				if got := keys(t, rdb); len(got) != 1 {

@@ -56,7 +56,7 @@ func TestJumpClock(t *testing.T) {
 				must[bool](t)(rdb.PExpire(ctx, "long", 5*hour).Result())
 				must[string](t)(rdb.Set(ctx, "ever", "x", 0).Result())
 
-				proof, err := s.JumpClock(ctx, tc.jump)
+				proof, err := s.JumpClock(ctx, tc.jump, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -169,7 +169,7 @@ func TestRestart(t *testing.T) {
 					t.Errorf("a script outlived the restart: %v", err)
 				}
 			}
-			if _, err := s.JumpClock(ctx, hour); err != nil {
+			if _, err := s.JumpClock(ctx, hour, nil); err != nil {
 				t.Errorf("jump after a restart: %v", err)
 			}
 			// A blocking command works again: it is not bound to the end of the old server.
@@ -224,8 +224,8 @@ func TestAnExternalServerKeepsOtherKeys(t *testing.T) {
 	must[string](t)(rdb.Set(ctx, "{"+s.Prefix()+"ours}:fence", "7", 0).Result())
 	must[string](t)(rdb.Set(ctx, "channel:{"+s.Prefix()+"ours}", "x", hour).Result())
 	must[string](t)(rdb.Set(ctx, "lock:"+s.Prefix()+"ours", "x", hour).Result())
-	proof, err := s.JumpClock(ctx, -hour)
-	if err != nil || !strings.Contains(proof, "3 of 4 keys") {
+	proof, err := s.JumpClock(ctx, -hour, []string{s.Prefix() + "ours", "{" + s.Prefix() + "ours}:fence", s.Prefix() + "absent"})
+	if err != nil || !strings.Contains(proof, "1 of 2 keys") {
 		t.Errorf("proof %q, error %v", proof, err)
 	}
 	if life := must[time.Duration](t)(rdb.PTTL(ctx, s.Prefix()+"ours").Result()); !aboutHours(life, 2) {

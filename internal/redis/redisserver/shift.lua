@@ -1,11 +1,12 @@
 -- Moves the expiry of each of KEYS by ARGV[1] milliseconds, all at one instant.
--- Answers how many had an expiry, and how many of these are gone by it.
+-- Answers how many exist, how many had an expiry, and how many of these are gone by it.
 local by = tonumber(ARGV[1])
-local moved, gone = 0, 0
+local found, moved, gone = 0, 0, 0
 
 local function whole(n) return string.format('%.0f', n) end
 
 for _, key in ipairs(KEYS) do
+  found = found + redis.call('EXISTS', key)
   local at = redis.pcall('PEXPIRETIME', key)
   local expires = true
   if type(at) == 'number' then
@@ -22,4 +23,4 @@ for _, key in ipairs(KEYS) do
     gone = gone + 1 - redis.call('EXISTS', key)
   end
 end
-return {moved, gone}
+return {found, moved, gone}

@@ -306,7 +306,13 @@ func SetupFacts(s *results.Setup) []string {
 	if s == nil {
 		return nil
 	}
-	facts := []string{s.Redis, "Toxiproxy " + s.Toxiproxy, fmt.Sprintf("%g times faster than the scenario", s.Scale)}
+	scale := fmt.Sprintf("%g", s.Scale)
+	if judged := s.JudgedScales; len(judged) == 1 {
+		scale = fmt.Sprintf("%.4g", judged[0])
+	} else if len(judged) > 1 {
+		scale = fmt.Sprintf("%.4g to %.4g", judged[0], judged[len(judged)-1])
+	}
+	facts := []string{s.Redis, "Toxiproxy " + s.Toxiproxy, scale + " times faster than the scenario"}
 	if s.Worker != "" {
 		facts = append(facts, "workers: "+text.OneLine(s.Worker))
 	}

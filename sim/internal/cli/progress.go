@@ -56,7 +56,7 @@ func (l *progressLine) View(step pipeline.Step) pipeline.View {
 	return pipeline.View{Found: l.found, Progress: func(p runner.Progress) {
 		share := float64(p.Ran) / float64(max(p.Runs, p.Ran, 1))
 		reached = max(reached, int(share*float64(weight))) // a step may add runs to its plan
-		l.show(runner.Progress{Phase: name, Runs: l.total, Ran: l.done + reached, Long: p.Long})
+		l.show(runner.Progress{Phase: name, Runs: l.total, Ran: l.done + reached, Long: p.Long, Notice: p.Notice})
 	}}
 }
 

@@ -88,7 +88,7 @@ func TestLiveRefuses(t *testing.T) {
 		{"no redis-server", []string{"-redis", "redis-server"}, []string{"redis-server is not in $PATH", "install it", "-redis miniredis"}},
 		{"no such server", []string{"-redis", "rediss"}, []string{`"rediss"`, "redis-server, host:port"}},
 		{"unreachable", []string{"-redis", dead}, []string{dead, "refused", "start it", "-redis miniredis"}},
-		{"no Redis", []string{"-redis", web}, []string{web, "is that the port of a Redis?"}},
+		{"no Redis", []string{"-redis", web}, []string{web, "is that the port of a Redis without TLS?"}},
 		{"wrong password", []string{"-redis", "redis://:hunter2@" + locked}, []string{locked, "the password is wrong", "redis://:password@" + locked}},
 		{"no password", []string{"-redis", locked}, []string{locked, "it needs a password", "redis://:password@" + locked}},
 		{"a password too many", []string{"-redis", "redis://:hunter2@" + open}, []string{open, "it has no password", "leave it out"}},

@@ -7,12 +7,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )
@@ -177,5 +179,28 @@ func TestResultsHaveTheProbe(t *testing.T) {
 	live := runPlan(t, planOf(t, 1, nil, "steady"), Options{Live: probe.ByName{Play: play}, Probed: true})
 	if diff := cmp.Diff(want, live.Scenarios[0].Strategies[0].Probed); diff != "" {
 		t.Errorf("live mode (-want +got):\n%s", diff)
+	}
+}
+
+func TestARepeatShowsInTheProgressAndItsScaleInTheResults(t *testing.T) {
+	var log strings.Builder
+	o := Options{Options: procs(1), Progress: Lines(&log), Setup: &results.Setup{Scale: 30}}
+	o.Live = probe.ByName{Play: func(ctx context.Context, j engine.Job) (engine.Outcome, error) {
+		out := liveRun(j)
+		if out.Scale = 30; j.Seed == 3 {
+			out.Scale = 7.5
+			engine.ReportRepeat(ctx, "the machine stalled", out.Scale)
+		}
+		return out, nil
+	}}
+	r, err := Run(t.Context(), planOf(t, 4, nil, "steady"), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := "50 %; repeating expiry steady seed 3 at scale 7.5, because the machine stalled\n"; strings.Count(log.String(), want) != 1 {
+		t.Errorf("the progress %q does not say once: %q", log.String(), want)
+	}
+	if diff := cmp.Diff(&results.Setup{Scale: 30, JudgedScales: []float64{7.5, 30}}, r.Setup); diff != "" {
+		t.Errorf("setup (-want +got):\n%s", diff)
 	}
 }

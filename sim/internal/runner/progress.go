@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -17,6 +18,8 @@ type Progress struct {
 	Ran   int    // done
 	Long  string // the progress of a slow run; empty if there is none
 	Done  bool   // there will be no more progress
+
+	Notice string // is shown at once, and in place of the estimate, which it makes wrong
 }
 
 // timeLeft formats an estimate, no more exactly than it is known.
@@ -53,21 +56,21 @@ func (m *meter) read(p Progress) (line string, due bool) {
 	case m.warmAt.IsZero() && p.Ran > m.resumed:
 		m.warmAt, m.warmRan = now, p.Ran
 	}
-	if now.Before(m.next) {
+	if now.Before(m.next) && p.Notice == "" {
 		return "", false
 	}
 	m.next = now.Add(m.interval)
 	line = fmt.Sprintf("%d %%", 100*int64(p.Ran)/int64(max(p.Runs, 1)))
 	paced, elapsed := p.Ran-m.warmRan, now.Sub(m.warmAt)
 	showsPace := !m.warmAt.IsZero() && paced > 0 && (100*paced >= pacePercent*p.Runs || elapsed >= time.Minute)
-	if showsPace && p.Ran < p.Runs {
+	if showsPace && p.Ran < p.Runs && p.Notice == "" {
 		line += ", " + timeLeft(time.Duration(float64(elapsed)/float64(paced)*float64(p.Runs-p.Ran)))
 	}
 	if p.Phase != "" {
 		line = p.Phase + ": " + line
 	}
-	if p.Long != "" {
-		line += "; " + p.Long
+	if detail := cmp.Or(p.Notice, p.Long); detail != "" {
+		line += "; " + detail
 	}
 	return line, true
 }
@@ -98,7 +101,9 @@ func Lines(w io.Writer) func(Progress) {
 	return func(p Progress) {
 		if line, due := m.read(p); due {
 			fmt.Fprintln(w, line)
-			m.interval = min(2*m.interval, longest)
+			if p.Notice == "" {
+				m.interval = min(2*m.interval, longest)
+			}
 			m.next = time.Now().Add(m.interval)
 		}
 	}

@@ -29,7 +29,8 @@ type queue struct {
 	spent      int                // in that order, the cells before this index have no seeds left
 	reruns     []task             // go before new seeds
 	progress   Progress
-	historyErr error // of the first history that could not be written
+	scales     []float64 // of the live runs that were judged
+	historyErr error     // of the first history that could not be written
 	// onRun, if set, sees each run after it was added. The mutex is held.
 	onRun func(*cell, *verdict.Run)
 }

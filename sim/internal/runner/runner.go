@@ -21,6 +21,7 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
 // Run runs the plan. If ctx ends early, the results are marked as interrupted and the error is
@@ -135,7 +136,8 @@ func (q *queue) playVirtual(ctx context.Context, t task) error {
 func (q *queue) playLive(ctx context.Context, t task) error {
 	c := t.cell
 	began := time.Now()
-	out, err := q.opt.Live.Run(ctx, c.Scenario, c.Strategy.Name, t.First)
+	reporting := engine.OnRepeat(ctx, func(why string, scale float64) { q.reportRepeat(t, why, scale) })
+	out, err := q.opt.Live.Run(reporting, c.Scenario, c.Strategy.Name, t.First)
 	if err != nil {
 		return fmt.Errorf("scenario %s, strategy %s: %w", c.Scenario.Name, c.Strategy.Name, err)
 	}
@@ -153,9 +155,21 @@ func (q *queue) playLive(ctx context.Context, t task) error {
 	}
 	q.mu.Lock()
 	c.Declared, c.Probed = out.Declared, cmp.Or(out.Header.Traits, c.Probed)
+	if out.Scale > 0 { // 0 if the scenario does not apply
+		q.scales = append(q.scales, out.Scale)
+	}
 	q.mu.Unlock()
 	q.add(&t, got)
 	return nil
+}
+
+// reportRepeat says why a live run takes longer than planned.
+func (q *queue) reportRepeat(t task, why string, scale float64) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	p := q.progress
+	p.Notice = fmt.Sprintf("repeating %s %s seed %d at scale %.4g, because %s", t.cell.Scenario.Name, t.cell.Strategy.Name, t.First, scale, why)
+	q.opt.Progress(p)
 }
 
 // liveTraits probes a lock once. Live runs take real time, so that waits until a violation needs it.
@@ -198,7 +212,7 @@ func (q *queue) assemble(interrupted bool) results.Results {
 		r.Verdict = r.Verdict.Worse(results.Unknown)
 	}
 	if q.opt.Live != nil {
-		r.Mode, r.Setup = "live", q.opt.Setup
+		r.Mode, r.Setup = "live", q.opt.Setup.WithScales(q.scales...)
 	} else if repeats.Percent > 0 {
 		r.Determinism = &repeats
 	}

@@ -110,20 +110,20 @@ func (w view) Tamper(name string, m chaos.Message, fired func(string)) error {
 }
 
 func (w view) JumpClock(d time.Duration) (string, error) {
-	return w.observer.intervene(lookTimeout, w.observer.sync, func(ctx context.Context) (string, error) {
-		return w.redis.JumpClock(ctx, w.Clock.Real(d))
+	return w.observer.atOnce(w.observer.sync, func(ctx context.Context) (string, error) {
+		return w.redis.JumpClock(ctx, w.Clock.Real(d), w.known.list())
 	})
 }
 
 func (w view) SetClockRate(rate float64) (func(), string, error) {
 	o := w.observer
 	var restore func()
-	proof, err := o.intervene(lookTimeout, o.sync, func(context.Context) (proof string, err error) {
+	proof, err := o.atOnce(o.sync, func(context.Context) (proof string, err error) {
 		restore, proof, err = w.redis.SetRate(rate)
 		return proof, err
 	})
 	return func() {
-		_, _ = o.intervene(lookTimeout, o.sync, func(context.Context) (string, error) { restore(); return "", nil })
+		_, _ = o.atOnce(o.sync, func(context.Context) (string, error) { restore(); return "", nil })
 	}, proof, err
 }
 
@@ -132,7 +132,7 @@ func (w view) DeleteKeys(all bool) (string, error) {
 	if all && w.redis.Prefix() != "" {
 		return "", fmt.Errorf("flush %s: %w", w.redis.Version(), chaos.ErrUnsupported)
 	}
-	return w.observer.intervene(lookTimeout, w.observer.watch.Deleted, func(ctx context.Context) (string, error) {
+	return w.observer.atOnce(w.observer.watch.Deleted, func(ctx context.Context) (string, error) {
 		if all {
 			return "FLUSHALL by a third party", w.admin.FlushAll(ctx).Err()
 		}
@@ -152,7 +152,7 @@ func (w view) OverwriteKey(expires bool) (string, error) {
 	if expires {
 		life = max(w.Clock.Real(w.Scenario.Lease), time.Millisecond)
 	}
-	return w.observer.intervene(lookTimeout, func() {}, func(ctx context.Context) (_ string, err error) {
+	return w.observer.atOnce(func() {}, func(ctx context.Context) (_ string, err error) {
 		for _, key := range w.observer.keys {
 			err = errors.Join(err, w.admin.Set(ctx, key, history.Outsider, life).Err())
 		}

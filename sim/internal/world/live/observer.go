@@ -26,6 +26,7 @@ type observer struct {
 	emit       func(history.Event)                  // records commands and their errors
 	arrive     func(e history.Event, args []string) // like emit, for a command
 	classifier *scope.Classifier                    // may be nil
+	stalls     *monitor                             // is told how long a fault has held the clients
 	scripts    engine.Scripts
 	replies    engine.Replies
 	resends    resends
@@ -133,6 +134,19 @@ func (o *observer) intervene(timeout time.Duration, see func(), action func(cont
 	o.sync()
 	defer see()
 	return action(ctx)
+}
+
+// atOnce is intervene for a fault that takes no time in the scenario. If it holds the clients for long, that is a stall.
+func (o *observer) atOnce(see func(), action func(context.Context) (string, error)) (proof string, err error) {
+	var from time.Time
+	proof, err = o.intervene(lookTimeout, see, func(ctx context.Context) (string, error) {
+		from = time.Now()
+		return action(ctx)
+	})
+	if held := (failure{from: from, to: time.Now(), process: "the traffic to Redis, held for a fault,"}); held.length() >= maxSchedulerDelay {
+		o.stalls.note(held)
+	}
+	return proof, err
 }
 
 // sync reports changes of the keys without crediting a client.

@@ -1,9 +1,11 @@
 package live
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/alicebob/miniredis/v2"
@@ -133,4 +135,19 @@ func TestScriptThatBuildsItsKeysNameIsSeen(t *testing.T) {
 			t.Fatalf("%s: nothing seen", tt.want)
 		}
 	}
+}
+
+func TestAFaultThatHoldsTheClientsIsAStall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newObserver(nil, nil, time.Second, nil, nobody)
+		o.stalls = newMonitor()
+		defer o.stalls.close()
+		for _, tt := range []struct{ takes, stall time.Duration }{{time.Millisecond, 0}, {time.Second, time.Second}} {
+			begun := time.Now()
+			_, _ = o.atOnce(func() {}, func(context.Context) (string, error) { time.Sleep(tt.takes); return "", nil })
+			if got := o.stalls.longest(begun, time.Now(), 0).length(); got != tt.stall {
+				t.Errorf("a fault of %v counts as a stall of %v, want %v", tt.takes, got, tt.stall)
+			}
+		}
+	})
 }

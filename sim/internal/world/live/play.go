@@ -66,6 +66,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	defer w.close()
 	defer context.AfterFunc(ctx, w.dropCommands)()
 	begun := time.Now()
+	w.surveys = j.Survey
 	w.stalls.add(crowdedDelay, w.detectQueue)
 	w.work(ctx, func() {
 		if peek != nil {
@@ -79,12 +80,13 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 		return Played{}, ctx.Err()
 	}
 	w.closeLocks(ctx)
+	w.awaitUnsubscribed(ctx)
 	w.reportLeftovers(ctx)
 	w.reportGoroutines(ctx)
 	w.stalls.close()
 	w.conclude(begun, failure{})
 	out := w.Outcome()
-	out.Survey = w.survey
+	out.Survey, out.Scale = w.survey, scale
 	out.Survey.Requests = w.Requests()
 	return Played{out, w.stallsSoFar()}, ctx.Err()
 }

@@ -44,7 +44,7 @@ func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error)
 			return engine.Outcome{}, err
 		}
 		missed := w.misses.missed() != ""
-		if !stalled && !missed || attempt == attempts {
+		if !stalled && !missed || w.lostServer || attempt == attempts {
 			out := w.Outcome()
 			out.Declared, out.Scale = new(w.Strategy.Info()), scale
 			return out, nil
@@ -53,6 +53,11 @@ func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error)
 			scale = min(scale, DefaultScale)
 		}
 		scale = max(scale/2, min(scale, 1))
+		why := "the machine stalled"
+		if !stalled {
+			why = "a fault missed"
+		}
+		engine.ReportRepeat(ctx, why, scale)
 	}
 }
 
@@ -85,10 +90,11 @@ func (w *world) run(ctx context.Context) (stalled bool, err error) {
 	if w.Settle(ctx); ctx.Err() != nil {
 		return false, ctx.Err()
 	}
+	w.awaitUnsubscribed(ctx)
+	w.stalls.close() // the search for leftovers can take long, and no stall changes its result
+	stall := w.session.stalls.longest(begun, time.Now(), w.tolerance)
 	w.reportLeftovers(ctx)
 	w.reportProcesses()
-	w.stalls.close()
-	stall := w.session.stalls.longest(begun, time.Now(), w.tolerance)
 	// A harmed server is slow because of the lock, and would be on a faster machine too. So is a server
 	// that handles a huge value.
 	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
@@ -132,16 +138,22 @@ func (w *world) abandon() {
 // not shorten. Package lock keeps one for about 3 s.
 const unsubscribeWait = 4 * time.Second
 
-// reportLeftovers records subscriptions and keys without expiry.
-func (w *world) reportLeftovers(ctx context.Context) {
+// awaitUnsubscribed gives the locks time to end their subscriptions.
+func (w *world) awaitUnsubscribed(ctx context.Context) {
 	subscribed := func(s *server) bool { return len(s.channels(ctx)) > 0 }
 	for end := time.Now().Add(unsubscribeWait); time.Now().Before(end) && slices.ContainsFunc(w.servers, subscribed); {
 		time.Sleep(maxSchedulerDelay)
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookTimeout)
-	defer cancel()
+}
+
+// reportLeftovers records subscriptions and keys without expiry. A search that fails cannot show that there are none.
+func (w *world) reportLeftovers(ctx context.Context) {
 	for i, s := range w.servers {
-		for _, left := range s.leftovers(ctx, w.Recorder, w.Strategy.Kept(w.key, w.Scenario.Client.Keys)) {
+		leftovers, err := s.leftovers(ctx, w.Recorder, w.Strategy.Kept(w.key, w.Scenario.Client.Keys))
+		if err != nil && !engine.Closed(s.redis.Harmed()) { // harm has its own finding
+			s.observer.breaks(err)
+		}
+		for _, left := range leftovers {
 			w.EmitAt(i)(left)
 		}
 	}
@@ -165,7 +177,9 @@ func (w *world) conclude(begun time.Time, stall failure) {
 	var used []*toxiProxy
 	var doubts []error
 	for _, s := range w.servers {
-		w.Finding(s.redis.Harm())
+		class, what := s.redis.Harm()
+		w.Finding(class, what)
+		w.lostServer = w.lostServer || class != "" && s.redis.Prefix() != ""
 		doubts = append(doubts, s.observer.err())
 		for _, r := range s.routes {
 			used = append(used, r.proxy)

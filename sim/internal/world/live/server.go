@@ -20,7 +20,8 @@ type server struct {
 	redis    redisserver.Server
 	admin    *redis.Client
 	observer *observer // watches the lock's keys
-	routes   []route   // one for each client; a restarted client keeps its route
+	known    knownKeys
+	routes   []route // one for each client; a restarted client keeps its route
 
 	replicas  sync.WaitGroup // counts the replicas that are starting
 	replicaMu sync.Mutex
@@ -85,17 +86,13 @@ func (s *server) usedDatabases() (used []int) {
 
 // leftovers describes the lock's remaining subscriptions and keys without expiry. It skips the keys in
 // keeps.
-func (s *server) leftovers(ctx context.Context, r *engine.Recorder, keeps []string) (left []history.Event) {
+func (s *server) leftovers(ctx context.Context, r *engine.Recorder, keeps []string) (left []history.Event, err error) {
 	for _, c := range s.channels(ctx) {
 		if r.Classifier.IsLockName(c) {
 			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
 		}
 	}
-	var keys []string
-	for found := s.admin.Scan(ctx, 0, s.namesOfRun(), 100).Iterator(); found.Next(ctx); {
-		keys = append(keys, found.Val())
-	}
-	slices.Sort(keys)
+	keys, err := redisserver.KeysOfRun(ctx, s.admin, s.redis.Prefix())
 	for _, k := range keys {
 		if life, err := s.admin.PTTL(ctx, k).Result(); err == nil && life == -1 && !slices.Contains(keeps, k) && r.IsLeakedKey(k) {
 			what := "key " + k + " is left without expiry"
@@ -105,7 +102,7 @@ func (s *server) leftovers(ctx context.Context, r *engine.Recorder, keeps []stri
 			left = append(left, history.NewResidue(history.LeftKey, what))
 		}
 	}
-	return left
+	return left, err
 }
 
 // close ends the server, after the replicas that are being made.
@@ -120,10 +117,7 @@ func (s *server) close() {
 	_ = s.redis.Close()
 }
 
-// namesOfRun is the pattern of the run's keys and channels.
-func (s *server) namesOfRun() string { return "*" + s.redis.Prefix() + "*" }
-
 // channels lists the run's channels that have a subscriber.
 func (s *server) channels(ctx context.Context) []string {
-	return slices.Sorted(slices.Values(s.admin.PubSubChannels(ctx, s.namesOfRun()).Val()))
+	return slices.Sorted(slices.Values(s.admin.PubSubChannels(ctx, "*"+s.redis.Prefix()+"*").Val()))
 }

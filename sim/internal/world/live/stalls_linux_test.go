@@ -99,12 +99,14 @@ func TestAStallOfOneProcessIsNoFinding(t *testing.T) {
 			if tt.onEachPush {
 				testneeds.RedisServer(t)
 			}
-			out, err := openSession(t, tt.options).Run(t.Context(), stallingJob(t, "guarded", tt.child))
+			var reported float64
+			ctx := engine.OnRepeat(t.Context(), func(_ string, scale float64) { reported = scale })
+			out, err := openSession(t, tt.options).Run(ctx, stallingJob(t, "guarded", tt.child))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if out.Scale == stallScale {
-				t.Error("the run was not repeated")
+			if out.Scale == stallScale || reported != out.Scale {
+				t.Errorf("the last run had scale %v, and the last repeat was reported with %v", out.Scale, reported)
 			}
 			ofLock := slices.ContainsFunc(out.Report.Findings, func(f check.Finding) bool { return !isStandstill(f) })
 			if r := out.Report; ofLock || len(r.Violations)+len(r.Aborts) > 0 {

@@ -33,6 +33,8 @@ type world struct {
 	network     []io.Closer    // all taps and proxies
 	lastGrant   atomic.Int64   // in the run's time
 	misses      *missWatch
+	lostServer  bool // a user's server has restarted or gone, which a repeat would hide
+	surveys     bool // only [Session.Play] does, because a survey would block a user's server with KEYS
 	surveying   sync.Once
 	survey      engine.Survey
 }
@@ -109,7 +111,7 @@ func (w *world) awaitWorkers() error {
 // noteGrant runs after each Acquire that succeeds.
 func (w *world) noteGrant() {
 	w.lastGrant.Store(int64(w.Clock.Now()))
-	if !w.Survey {
+	if !w.surveys {
 		return
 	}
 	w.surveying.Do(func() {
@@ -160,7 +162,10 @@ func (w *world) connect(threads []string) error {
 	for i, s := range w.servers {
 		s.observer = newObserver(s.admin, keys, w.Clock.Real(w.Scenario.Renew), ballot, w.EmitAt(i))
 		s.observer.holders, s.observer.classifier = w.Strategy.Asked(threads), w.Classifier
+		s.observer.stalls = w.stalls
+		s.known.add(s.redis.Prefix(), keys) // a script may build their names
 		s.observer.arrive = func(e history.Event, args []string) {
+			s.known.add(s.redis.Prefix(), args)
 			e.Server = w.ServerNumber(i)
 			w.Arrive(nil, e, args)
 		}
