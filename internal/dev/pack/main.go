@@ -45,12 +45,12 @@ func pack(dir string, paths []string) error {
 // platform has the names of a system and a processor for pip and Node.
 type platform struct{ wheel, node string }
 
-// platforms lists where adapters run. The program needs no C library, and Go needs macOS 12.
+// platforms lists where adapters run. The program needs no C library, and says itself which macOS it needs.
 var platforms = map[string]platform{
 	"linux/amd64":  {"manylinux_2_17_x86_64.musllinux_1_1_x86_64", "linux-x64"},
 	"linux/arm64":  {"manylinux_2_17_aarch64.musllinux_1_1_aarch64", "linux-arm64"},
-	"darwin/amd64": {"macosx_12_0_x86_64", "darwin-x64"},
-	"darwin/arm64": {"macosx_12_0_arm64", "darwin-arm64"},
+	"darwin/amd64": {"macosx_" + leastMacOS + "_x86_64", "darwin-x64"},
+	"darwin/arm64": {"macosx_" + leastMacOS + "_arm64", "darwin-arm64"},
 }
 
 // typesOnly stands for any other platform, such as Windows. A project's dependencies must install there too.
@@ -78,6 +78,13 @@ func readProgram(path string) (program, error) {
 	p := program{typesOnly, noVersion, content}
 	if known, ok := platforms[settings["GOOS"]+"/"+settings["GOARCH"]]; ok {
 		p.platform = known
+	}
+	if strings.Contains(p.platform.wheel, leastMacOS) {
+		version, err := macOSVersion(content)
+		if err != nil {
+			return program{}, err
+		}
+		p.platform.wheel = strings.Replace(p.platform.wheel, leastMacOS, version, 1)
 	}
 	if version, ok := strings.CutPrefix(semver.Canonical(info.Main.Version), "v"); ok {
 		p.version = version
