@@ -1,6 +1,7 @@
 package shim
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -89,7 +90,7 @@ func (in *interpreter) start() error {
 	in.cmd, in.control, in.hosted = cmd, near, 0
 	greeting, err := in.language.greeting(in.adapter, offline)
 	if err == nil {
-		_, err = near.exchange(greeting, nil)
+		_, err = near.exchange(greeting)
 	}
 	if err != nil {
 		in.stop()
@@ -182,12 +183,11 @@ func (l *link) fork(m wire.Machine) error {
 	if err != nil {
 		return err
 	}
-	err = l.in.control.send(nil, far)
-	_ = far.Close()
 	line, _ := json.Marshal(m) // it has only plain fields
+	err = cmp.Or(near.send(line, nil), l.in.control.pass(far, near))
 	var pid []byte
 	if err == nil {
-		pid, err = near.exchange(line, nil)
+		pid, err = near.receive()
 	}
 	if err == nil {
 		err = json.Unmarshal(pid, &l.pid)
@@ -207,7 +207,7 @@ func (l *link) run(s wire.Step) (a wire.Answer, err error) {
 	s.Process = l.number
 	line, err := json.Marshal(s)
 	if err == nil {
-		line, err = l.socket.exchange(line, nil)
+		line, err = l.socket.exchange(line)
 	}
 	if err == nil {
 		err = json.Unmarshal(line, &a)

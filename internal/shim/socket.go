@@ -35,11 +35,30 @@ func (s *socket) separateAnswers() (far *os.File, err error) {
 	return far, err
 }
 
-// exchange sends a line, with a file if it is not nil, and returns the line that answers it.
-func (s *socket) exchange(line []byte, file *os.File) ([]byte, error) {
-	if err := s.send(line, file); err != nil {
+// exchange sends a line, and returns the line that answers it.
+func (s *socket) exchange(line []byte) ([]byte, error) {
+	if err := s.send(line, nil); err != nil {
 		return nil, err
 	}
+	return s.receive()
+}
+
+// pass hands over the far end of a new connection, and closes it once the receiver has confirmed it on the near end.
+// macOS can shut a socket that only a message holds.
+func (s *socket) pass(far *os.File, near *socket) error {
+	defer far.Close()
+	if err := s.send(nil, far); err != nil {
+		return err
+	}
+	// While far is open, near does not show that the receiver has ended.
+	if err := near.fd.awaitInput(s.fd); err != nil {
+		return err
+	}
+	_, err := near.receive()
+	return err
+}
+
+func (s *socket) receive() ([]byte, error) {
 	line, err := s.lines.ReadBytes('\n')
 	if err != nil && !errors.Is(err, errSilent) {
 		return nil, errGone
@@ -68,6 +87,8 @@ func (s *socket) close() {
 type descriptor interface {
 	io.Reader
 	write(b []byte, file *os.File) error
+	// awaitInput waits until a read would not block. It fails if the peer of other, which sends nothing, ends first.
+	awaitInput(other descriptor) error
 	close()
 	// inheritable returns the number of a copy that all later child processes have.
 	inheritable() (int, error)

@@ -68,6 +68,21 @@ func (s unixSocket) write(b []byte, file *os.File) error {
 	return nil
 }
 
+func (s unixSocket) awaitInput(other descriptor) error {
+	for {
+		fds := []unix.PollFd{{Fd: int32(s), Events: unix.POLLIN}, {Fd: int32(other.(unixSocket)), Events: unix.POLLIN}}
+		switch n, err := unix.Poll(fds, int(patience.Milliseconds())); {
+		case errors.Is(err, syscall.EINTR):
+		case err == nil && n == 0:
+			return errSilent
+		case err != nil || fds[0].Revents == 0:
+			return errGone
+		default:
+			return nil
+		}
+	}
+}
+
 func (s unixSocket) inheritable() (int, error) {
 	const lowest = 900 // above those that the start of a child moves around
 	fd, err := unix.FcntlInt(uintptr(s), unix.F_DUPFD, lowest)

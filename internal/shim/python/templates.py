@@ -50,6 +50,9 @@ on_start: list[Callable[[], None]] = []
 
 _requests: socket.socket
 _is_root = True  # its requests come straight from simrun
+# macOS can shut a socket that only a message holds. So the sender keeps its copy until the receiver confirms it.
+_unconfirmed: dict[socket.socket, list[int]] = {}  # by template
+_RECEIPT = b"\n"
 
 
 def begin(control: int) -> None:
@@ -84,11 +87,30 @@ def _end() -> None:
     _killpg(0, signal.SIGKILL)  # with all forks, and the programs that loading has started
 
 
+def _await_request() -> None:
+    """Meanwhile closes the sockets that templates have confirmed, and those of templates that have ended."""
+    while awaited := [template for template, passed in _unconfirmed.items() if passed]:
+        inputs = _poll()
+        for source in [_requests, *awaited]:
+            inputs.register(source, select.POLLIN)
+        ready = dict(inputs.poll())
+        for template in awaited:
+            if template.fileno() in ready:
+                passed, receipts = _unconfirmed[template], b""
+                with contextlib.suppress(OSError):
+                    receipts = _read(template.fileno(), len(passed))
+                for _ in range(len(receipts) or len(passed)):
+                    os.close(passed.pop(0))
+        if _requests.fileno() in ready:
+            return
+
+
 def _receive() -> Iterator[Request]:
     """Yields the requests. The caller forks for each."""
     _set_timer(signal.ITIMER_REAL, 0)
     _signal(signal.SIGCHLD, signal.SIG_IGN)  # the system removes the forks that have ended
     while True:
+        _await_request()
         try:
             fields, descriptors, *_ = socket.recv_fds(_requests, 1 if _is_root else 4096, 1)
         except OSError:
@@ -96,6 +118,7 @@ def _receive() -> Iterator[Request]:
         if not descriptors:
             _end()
         with contextlib.suppress(OSError, ValueError):  # the run is over already
+            _write(descriptors[0] if _is_root else _requests.fileno(), _RECEIPT)
             line = _read(descriptors[0], 4096) if _is_root else fields
             yield Request(descriptors[0], Identity(**json.loads(line)))
         os.close(descriptors[0])
@@ -126,13 +149,17 @@ def _split() -> None:
                 os.close(request.descriptor)
                 for other in templates.values():
                     other.close()
+                    for passed in _unconfirmed.pop(other, []):
+                        os.close(passed)
                 _adopt(request.identity)
                 _requests, _is_root = far, False
                 watch_simrun()
                 return
             far.close()
+        template = templates[request.identity]
         with contextlib.suppress(OSError):  # the template has died, which simrun notices
-            socket.send_fds(templates[request.identity], [json.dumps(request.identity._asdict()).encode()], [request.descriptor])
+            socket.send_fds(template, [json.dumps(request.identity._asdict()).encode()], [request.descriptor])
+            _unconfirmed.setdefault(template, []).append(os.dup(request.descriptor))
 
 
 def _pause() -> None:
