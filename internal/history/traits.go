@@ -92,6 +92,9 @@ type Traits struct {
 	OwnClient bool `json:"own_client,omitempty"` // it is a Go lock that sends no command through Env.Redis
 	Sentinel  bool `json:"sentinel,omitempty"`   // its client asks a Sentinel
 
+	// ClusterSeed means that it can be acquired only if INFO has cluster_enabled:1 at the plain address. All runs then say so.
+	ClusterSeed bool `json:"cluster_seed,omitempty"`
+
 	Residents map[string]int `json:"residents,omitempty"` // by function: the goroutines that a lock without Close starts once, and keeps
 
 	AcquireTime int64 `json:"acquire_time,omitempty"` // from the call to the work while the lock is free; 0 if that takes only a few requests
@@ -145,7 +148,7 @@ func (t *Traits) InHeader() *Traits {
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
-	kept.Residents, kept.Sentinel = nil, false
+	kept.Residents, kept.Sentinel, kept.ClusterSeed = nil, false, false
 	kept.AcquireTime, kept.KeyPerTick, kept.NextHold = 0, false, 0
 	kept.Unwatched, kept.OtherLocks, kept.KeyEscaped = nil, nil, false
 	return &kept

@@ -16,7 +16,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/base/host"
-	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
@@ -36,6 +35,10 @@ type trial struct {
 	commands atomic.Int64
 	written  atomic.Bool // the lock has sent a command that may change data
 	unserved atomic.Bool // the server has rejected a command, or lacks the replica that one waits for
+
+	seedsCluster bool // see [miniserver.Options]
+	askedInfo    atomic.Bool
+	acquired     bool
 }
 
 // dryRun completes a description. Its warning may be empty.
@@ -44,9 +47,22 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 		return "", err
 	}
 	_ = os.Remove(in.log.Name()) // it stays readable
+	undescribed := *d
 	t := &trial{in: in, d: d}
+	err = t.run()
+	if !t.acquired && t.askedInfo.Load() { // the probe decides in the same way what the runs say
+		atSeed := &trial{in: in, d: &undescribed, seedsCluster: true}
+		if errAtSeed := atSeed.run(); atSeed.acquired {
+			*d = undescribed
+			return atSeed.warning, errAtSeed
+		}
+	}
+	return t.warning, err
+}
+
+func (t *trial) run() (err error) {
 	if t.server, err = miniserver.New(); err != nil {
-		return "", err
+		return err
 	}
 	defer t.server.Disconnect()
 	t.server.OnWrite = func([]string) { t.written.Store(true) }
@@ -60,9 +76,9 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 		err = t.use(holder)
 	}
 	if _, lack := t.server.Harm(); lack == miniserver.NoSentinel && !t.written.Load() {
-		return "", errors.New(lack)
+		return errors.New(lack)
 	}
-	return t.warning, err
+	return err
 }
 
 // notePackages warns of the unsupported packages that a lock has loaded. Only Python and Node list theirs.
@@ -77,6 +93,9 @@ func (t *trial) notePackages(l *locker) {
 func (t *trial) handle(c *miniserver.Client, name string, args []string) {
 	if !history.Housekeeping(name) {
 		t.commands.Add(1)
+	}
+	if name == "info" {
+		t.askedInfo.Store(true)
 	}
 	if name == "waitaof" || name == "wait" && len(args) > 0 && args[0] != "0" {
 		t.unserved.Store(true)
@@ -171,6 +190,7 @@ func (t *trial) use(holder *locker) error {
 	if err != nil || taken.No {
 		return nil
 	}
+	t.acquired = true
 	t.dispense(taken)
 	t.d.OwnClient = slices.Contains(taken.Methods, wire.OwnClient)
 
@@ -327,7 +347,7 @@ func loadingWarning(l language, each time.Duration, repeats string) string {
 
 func (t *trial) dial(ctx context.Context, _, address string) (net.Conn, error) {
 	near, far := net.Pipe()
-	o := miniserver.Options{Discovers: true, Address: topology.Parse(address, nil), Group: topology.Group(ctx)}
+	o := miniserver.Options{Discovers: true, SeedsCluster: t.seedsCluster, Address: topology.Parse(address, nil), Group: topology.Group(ctx)}
 	if o.Address.Kind == topology.Sentinel {
 		sentinel, err := t.server.Sentinel()
 		if err != nil {
@@ -364,25 +384,3 @@ func withOutput(err error, log *os.File) error {
 	}
 	return err
 }
-
-// dryHost is a [host.Process] without faults and without a history.
-type dryHost struct{ ctx context.Context }
-
-func (h *dryHost) Await() bool {
-	time.Sleep(time.Microsecond) // a step takes only the inputs of earlier instants
-	return h.ctx.Err() == nil
-}
-
-func (*dryHost) ID() string                                        { return "A" }
-func (*dryHost) Restarted() bool                                   { return false }
-func (*dryHost) SharesHost() bool                                  { return false }
-func (h *dryHost) Ended() <-chan struct{}                          { return h.ctx.Done() }
-func (*dryHost) Rest(<-chan struct{})                              {}
-func (*dryHost) ClockOffset() (time.Duration, bool)                { return 0, false }
-func (*dryHost) Caller() host.Call                                 { return nil }
-func (*dryHost) As(_ host.Call, _ *stack.Site, f func())           { f() }
-func (*dryHost) Raised(string, *stack.Site, bool)                  {}
-func (*dryHost) AssertionFailed(host.Call, string, *stack.Site)    {}
-func (*dryHost) ContextEnded(context.Context, time.Time, []string) {}
-func (*dryHost) Die(host.Call, string)                             {}
-func (*dryHost) Abandon(string)                                    {}

@@ -56,5 +56,6 @@ var firstVersions = map[int][]string{
 		"CurvePoint.key_lost", "CurvePoint.lost_update_runs", "CurvePoint.overlap_runs", "CurvePoint.runs", "CurvePoint.unfinished_runs",
 		"Curves.experiment", "Margin.any_moment", "Margin.moments", "MarginPoint.leaves_key", "MarginPoint.worst_moment", "Scenario.fixed_moments", "Strategy.worst_moments",
 		"Setup.judged_scales",
+		"Traits.cluster_seed",
 	},
 }

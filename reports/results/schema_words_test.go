@@ -352,6 +352,7 @@ var described = map[string]string{
 	"Traits.goes_on":            "it wraps the work, and sends requests long after a release",
 	"Traits.release_error":      "what a Go handler returns if its release finds another's key",
 	"Traits.late_release":       "its release waits for seconds before it removes the key",
+	"Traits.cluster_seed":       "it can be acquired only if INFO has cluster_enabled:1 at the plain address, so all runs said so",
 	"Traits.sentinel":           "its client asks a Sentinel",
 	"Traits.own_client":         "it is a Go lock that sends no command through Env.Redis",
 	"Traits.host_token":         "workers on one host have equal tokens, although other clients do not",

@@ -21,8 +21,11 @@ type Options struct {
 	Exempt bool   // from refusals and from the finding that it uses another database
 	// Discovers says that the client can reach the addresses of package topology.
 	Discovers bool
-	Address   topology.Address // that the client has dialled
-	Group     string           // the only name in Sentinel's list of primaries
+	// SeedsCluster makes INFO say cluster_enabled:1 at the plain address, for a client that checks that before it asks
+	// for the slots.
+	SeedsCluster bool
+	Address      topology.Address // that the client has dialled
+	Group        string           // the only name in Sentinel's list of primaries
 	// Demoted makes the connection one to a former primary; see [Server.Demote].
 	Demoted func(proof string)
 	// Stretch lengthens a wait, so that no other connection's wait ends at the same instant.

@@ -47,15 +47,15 @@ func (s *Server) info(c *Client, q call) reply {
 	clients := fmt.Sprintf("# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n", len(s.clients), len(s.waiters))
 	stats := fmt.Sprintf("# Stats\r\ntotal_connections_received:%d\r\ntotal_commands_processed:%d\r\n", s.lastID, s.store.server.TotalCommands())
 	mode, clustered := cmp.Or(c.mode(), "standalone"), 0
-	isSeed := c.Discovers && c.mode() == "" // a client may check this before it asks for the slots
-	if c.inCluster() || isSeed {
+	isPlain := c.Discovers && c.mode() == ""
+	if c.inCluster() || isPlain && c.SeedsCluster {
 		clustered = 1
 	}
 	server := fmt.Sprintf("# Server\r\nredis_version:%s.0\r\nredis_mode:%s\r\nuptime_in_seconds:%d\r\n",
 		s.dialect.Release, mode, int(s.now.Sub(s.started).Seconds()))
 	sections := map[string]string{"": clients + stats, "clients": clients, "stats": stats, "replication": s.replication(c), "server": server}
 	sections["cluster"] = fmt.Sprintf("# Cluster\r\ncluster_enabled:%d\r\n", clustered)
-	if isSeed {
+	if isPlain {
 		sections[""] += sections["cluster"]
 	}
 	if c.Address.IsNode() { // its client may check the role, or count the replicas

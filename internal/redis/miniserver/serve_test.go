@@ -194,7 +194,7 @@ func TestTheSeedOfTheClusterSaysSoInINFO(t *testing.T) {
 	served(t, func(t *testing.T, s *Server, _ func(string, ...string)) {
 		for _, isSeed := range []bool{true, false} {
 			near, far := net.Pipe()
-			s.Serve(far, Options{Discovers: isSeed})
+			s.Serve(far, Options{Discovers: true, SeedsCluster: isSeed})
 			c := proto.NewClient(near)
 			for _, command := range []string{"INFO", "INFO cluster"} {
 				if got, _ := c.Do(strings.Fields(command)...); strings.Contains(got, "cluster_enabled:1") != isSeed {

@@ -99,6 +99,26 @@ func TestOnlyAClusterRefusesMixedSlots(t *testing.T) {
 	})
 }
 
+// A factory that reads INFO gets the single server, on which its keys may mix slots. A client that works only with a
+// Cluster gets that.
+func TestINFOShowsAClusterOnlyToALockThatNeedsOne(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	const plain, cluster = `redis.Redis(env.host, env.port)`, `redis.RedisCluster(env.host, env.port)`
+	const asksInfo = cluster + ` if ` + plain + `.info()["cluster_enabled"] else `
+	factory := discovering(t, "cluster.py", "CLIENT", asksInfo+plain, "MARKER", `env.key + ":marker"`)
+	simrun(t, factory, []string{"sweep-tiny"}, "-seeds", "1").wantSound(t)
+	for name, changes := range map[string][]string{
+		"at the start":    {"CLIENT", asksInfo + "None"},
+		"in each acquire": {"CLIENT", cluster, "client.set(env.key,", plain + `.info()["cluster_enabled"] == 1 and client.set(env.key,`},
+	} {
+		got := simrun(t, discovering(t, "cluster.py", changes...), []string{"sweep-tiny"}, "-seed", "1")
+		if got.wantSound(t); !got.Scenarios[0].Strategies[0].Probed.ClusterSeed {
+			t.Errorf("a check %s: the probe has not chosen the Cluster", name)
+		}
+	}
+}
+
 // handOver runs a planned failover, and returns for how long the client went on using the old primary.
 func handOver(t *testing.T, adapter string) (got outcome, stayed time.Duration) {
 	t.Helper()

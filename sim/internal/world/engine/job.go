@@ -62,6 +62,8 @@ type Job struct {
 	ConnectsFirst bool
 	// Scope stands in for that of the traits in a probe run.
 	Scope *history.Scope
+	// TriesClusterSeed stands in for ClusterSeed of the traits in a probe run.
+	TriesClusterSeed bool
 	// RestTrial is zero outside the probe.
 	RestTrial RestTrial
 

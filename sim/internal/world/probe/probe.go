@@ -43,19 +43,19 @@ func RunInSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar
 
 func takeSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar func(history.Traits)) *history.Traits {
 	p := prober{strategy: s, play: play, soFar: soFar, lease: history.ProbeLease}
-	f := &findings{prober: p, Traits: &history.Traits{}, calm: p.watchRivals()}
-	timesOut := func(e history.Event) bool { return e.Kind == history.Refused && e.HasEndedContext() }
-	if f.calm.entered == 0 && !f.calm.live && slices.ContainsFunc(f.calm.run.Events, timesOut) {
-		f.acquireTime = p.watch(longEnough/3, "clients: 1\nwait: 30s\nclient: {attempts: 1}").entered
-	}
-	if f.acquireTime > 0 {
-		f.calm = f.watchRivals()
+	f := p.watchFirstHold()
+	if f.calm.entered == 0 && !f.calm.live { // a client may insist on a Cluster
+		atSeed := p
+		atSeed.clusterSeed = true
+		if other := atSeed.watchFirstHold(); other.calm.entered > 0 {
+			p, f = atSeed, other
+		}
 	}
 	if f.calm.entered == 0 {
 		return p.barred(f.calm)
 	}
 	if p.sharesClient(f.calm.run) {
-		return &history.Traits{SharedClient: true}
+		return &history.Traits{SharedClient: true, ClusterSeed: p.clusterSeed}
 	}
 	for _, step := range steps {
 		if f.calm.live && !step.alsoLive || step.when != nil && !step.when(f) {
@@ -67,4 +67,17 @@ func takeSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar 
 		step.do(f)
 	}
 	return f.Traits
+}
+
+// watchFirstHold makes the run that the steps begin with. It gives a slow acquire more time.
+func (p prober) watchFirstHold() *findings {
+	f := &findings{prober: p, Traits: &history.Traits{ClusterSeed: p.clusterSeed}, calm: p.watchRivals()}
+	timesOut := func(e history.Event) bool { return e.Kind == history.Refused && e.HasEndedContext() }
+	if f.calm.entered == 0 && !f.calm.live && slices.ContainsFunc(f.calm.run.Events, timesOut) {
+		f.acquireTime = p.watch(longEnough/3, "clients: 1\nwait: 30s\nclient: {attempts: 1}").entered
+	}
+	if f.acquireTime > 0 {
+		f.calm = f.watchRivals()
+	}
+	return f
 }

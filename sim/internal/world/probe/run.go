@@ -27,6 +27,7 @@ type prober struct {
 
 	acquireTime time.Duration // 0 unless a free lock takes longer than probeWait
 	pollingTime time.Duration
+	clusterSeed bool // see [history.Traits]
 	asksAgain   bool // holders call Lost at each check
 }
 
@@ -35,6 +36,7 @@ func fittedProber(s strategy.Strategy, t *history.Traits, play func(engine.Job) 
 	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
 	if t != nil {
 		p.traits, p.scope = &history.Traits{Key: t.Key, KeyEscaped: t.KeyEscaped, Database: t.Database}, t.Scope
+		p.clusterSeed = t.ClusterSeed
 	}
 	return p
 }
@@ -72,6 +74,7 @@ func (p prober) runThinking(think, keys string) engine.Outcome {
 	}
 	sc.Wait, sc.Limit = sc.Wait+p.acquireTime, sc.Limit+p.acquireTime*time.Duration(sc.Clients*sc.Sections)
 	job := engine.Job{Scenario: sc, Strategy: p.strategy, Seed: 1, Record: true, Survey: true, Traits: p.traits, Scope: p.scope, AsksOnce: !p.asksAgain}
+	job.TriesClusterSeed = p.clusterSeed
 	if p.traits != nil {
 		job.RestTrial = engine.RestTrial{Length: probedRest, Commands: 2 * probedPolls}
 	}

@@ -52,8 +52,9 @@ type redisServer struct {
 	down      atomic.Bool  // refuses connections
 	hold      *engine.Gate // stopped while the server applies no commands
 
-	discovers bool     // Sentinel and Cluster name this server
-	former    sync.Map // a *formerPrimary by the number of its node
+	discovers    bool     // Sentinel and Cluster name this server
+	seedsCluster bool     // see [miniserver.Options]
+	former       sync.Map // a *formerPrimary by the number of its node
 
 	crossSlot atomic.Pointer[[]string] // in a survey; see noteSlots
 
@@ -151,6 +152,7 @@ func (s *redisServer) accept(c *conn) {
 	stretch := func(d time.Duration) time.Duration { return memnet.Stretch(d, c.slot) }
 	o := miniserver.Options{Name: c.client, Stretch: stretch, Handle: c.handle, Publish: c.publish, OnClose: c.forget}
 	o.Address, o.Discovers = c.address, s.discovers || c.address.IsNode()
+	o.SeedsCluster = s.seedsCluster
 	if former := s.formerAt(c.address); former != nil {
 		former.serve(c, o)
 		return

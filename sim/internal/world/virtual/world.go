@@ -124,6 +124,7 @@ func (w *world) openServers(threads []string) error {
 		}
 		r.survey, r.recorder, r.number = w.Survey, w.Recorder, w.ServerNumber(place)
 		r.discovers = place == 0 && w.Strategy.Serve == nil
+		r.seedsCluster = w.TriesClusterSeed || w.Traits != nil && w.Traits.ClusterSeed
 		if w.Survey {
 			r.mini.OnAtomic = r.noteSlots
 		}
@@ -150,7 +151,7 @@ func (w *world) openServersApart() error {
 		if err != nil {
 			return err
 		}
-		r.most, r.discovers = watched.most, watched.discovers
+		r.most, r.discovers, r.seedsCluster = watched.most, watched.discovers, watched.seedsCluster
 		r.mini.Simulate(dialect.Named(w.Scenario.Redis))
 		w.apart = append(w.apart, r)
 	}
