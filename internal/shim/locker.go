@@ -131,8 +131,10 @@ func errorOf(out wire.Output) error {
 
 func (l *locker) has(method string) bool { return slices.Contains(l.methods, method) }
 
-// longestWait replaces a missing deadline. It fits into a timer of Node.
-const longestWait = 24 * time.Hour
+const (
+	waitWithoutDeadline = 24 * time.Hour
+	longestWait         = 24 * 24 * time.Hour // it fits into a timer of Node
+)
 
 // waits reports whether the lock has another way in than a single try.
 func (l *locker) waits() bool { return l.has("acquire") || l.WrapsWork() }
@@ -144,9 +146,9 @@ func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
 	if !l.waits() {
 		return l.TryAcquire(ctx)
 	}
-	wait := longestWait
+	wait := waitWithoutDeadline
 	if deadline, ok := ctx.Deadline(); ok {
-		wait = min(max(time.Until(deadline), time.Millisecond), wait)
+		wait = min(max(time.Until(deadline), time.Millisecond), longestWait)
 	}
 	return l.acquire(ctx, wire.Input{Method: "acquire", Time: l.inUnit(wait)})
 }

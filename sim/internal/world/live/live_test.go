@@ -97,19 +97,7 @@ func runOnce(t *testing.T, scenario, name string, o live.Options) engine.Outcome
 	if !ok {
 		t.Fatalf("no strategy %s", name)
 	}
-	session, err := live.Open(context.Background(), o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := session.Close(); err != nil {
-			t.Error(err)
-		}
-	}()
-	out, err := session.Run(context.Background(), engine.Job{Scenario: s, Strategy: st, Seed: 1, Record: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := runJob(t, engine.Job{Scenario: s, Strategy: st, Seed: 1, Record: true}, o)
 	if os.Getenv("SIMRUN_DUMP") != "" {
 		for _, e := range out.Events {
 			if e.Kind != history.Command {

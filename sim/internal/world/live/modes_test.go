@@ -173,7 +173,7 @@ func TestBothModesAgreeOnDrawnScenarios(t *testing.T) {
 		want := certainFacts(t, d) // before any live run, which it would disturb
 		t.Run(fmt.Sprint(seed, " ", k), func(t *testing.T) {
 			t.Parallel()
-			out := undisturbed(t, func() engine.Outcome { return runJob(t, d.job(s, seed)) })
+			out := undisturbed(t, func() engine.Outcome { return runJob(t, d.job(s, seed), live.Options{}) })
 			for name, happened := range facts(out) {
 				if inVirtualTime, isCertain := want[name]; isCertain && happened != inVirtualTime {
 					t.Errorf("%s: %t in live mode, %t in each virtual run of %s (%s) in\n%s", name, happened, inVirtualTime, d.lock, out.Report.Unknown, scenarios.Format(s))
@@ -183,9 +183,9 @@ func TestBothModesAgreeOnDrawnScenarios(t *testing.T) {
 	}
 }
 
-func runJob(t *testing.T, j engine.Job) engine.Outcome {
+func runJob(t *testing.T, j engine.Job, o live.Options) engine.Outcome {
 	t.Helper()
-	session, err := live.Open(t.Context(), live.Options{})
+	session, err := live.Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}

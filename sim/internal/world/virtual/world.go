@@ -63,8 +63,7 @@ func (w *world) surveyKeys(r *redisServer) {
 const (
 	// drainTime is the time for the goroutines of closed connections to end.
 	drainTime = 10 * time.Second
-	// maxDrainTime bounds the wait for toxics. Each of several overlapping partitions may
-	// hold data back for an hour.
+	// maxDrainTime bounds the wait for toxics.
 	maxDrainTime = 48 * time.Hour
 )
 
