@@ -141,7 +141,7 @@ func certainFacts(t *testing.T, d drawn) map[string]bool {
 	var certain map[string]bool
 	for i := range 27 {
 		near, shift := d, func(digit int) time.Duration { return time.Duration(digit%3-1) * jitter }
-		near.work, near.after = d.work+shift(i), d.after+shift(i/3)
+		near.work, near.after = d.work+2*shift(i), d.after+shift(i/3) // the entry and the end can both be late
 		if d.length > 0 {
 			near.length += shift(i / 9)
 		}
