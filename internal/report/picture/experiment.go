@@ -30,7 +30,7 @@ var harmColumns = []harmColumn{
 	{"Two holders", "share of the runs", &wording.CurveMeasures[0]},
 	{"A lost update", "share of the runs", &wording.CurveMeasures[1]},
 	{"Unfinished work", "share of the runs", &wording.CurveMeasures[2]},
-	{"Lock-out", "longest wait beyond the work", nil},
+	{"Lock-out", "wait beyond the work", nil},
 }
 
 // value returns what the column plots, in per cent or in seconds. Without enough evidence, none is not 0.

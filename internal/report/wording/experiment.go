@@ -25,7 +25,7 @@ func ExperimentSetup(c results.Curves) string {
 	x := c.Experiment
 	said := "All locks get a lease of " + ExactMillis(c.LeaseMS) + ". Renewals come every " + ExactMillis(c.RenewMS)
 	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return l.Name == Capped }) {
-		said += "; capped has the " + capText(c.Cap, c.RenewMS)
+		said += "; capped has a " + strings.Replace(capText(c.Cap, c.RenewMS), "cap ", "cap of ", 1)
 	}
 	if len(x.Changes) > 0 {
 		said += "; " + text.List(x.Changes)

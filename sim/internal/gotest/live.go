@@ -91,6 +91,7 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 
 func setLiveSeeds(p *runner.Plan) {
 	p.First, p.Count, p.Replay = 1, int(max(testflags.Seeds, 1)), true
+	p.KeepsWorstSeeds = testflags.Seed == 0
 	if testflags.Seed > 0 {
 		p.First, p.Count = testflags.Seed, 1
 	}

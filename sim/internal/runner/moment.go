@@ -31,7 +31,7 @@ func IsMoment(parameter string) bool {
 // worstSeeds returns how many seeds a scenario runs beyond the planned ones, from [history.FirstWorstSeed] on.
 // A replay has only its own seed.
 func (p Plan) worstSeeds(sc *scenarios.Scenario) int {
-	if p.Replay || !sc.HasAnyMoment() {
+	if p.Replay && !p.KeepsWorstSeeds || !sc.HasAnyMoment() {
 		return 0
 	}
 	return len(history.WorstMoments)

@@ -56,6 +56,7 @@ type Plan struct {
 	Replay     bool                               // the seeds are too few to show that something never happens
 	Control    bool                               // in virtual time, find out what also goes wrong without the faults
 
+	KeepsWorstSeeds bool // the worst moments run despite Replay
 	KeepRests       bool // repeat no run with true polls
 	SweepByKind     bool // see [results.Sweep]
 	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
