@@ -101,7 +101,7 @@ func planLive(f *flags, p *runner.Plan, o *runner.Options, session *live.Session
 	if f.mode == modeBoth || !f.given("seeds") && !f.given("seed") {
 		p.Count = 1
 	}
-	p.Replay = p.Count < fewSeeds
+	p.Replay, p.KeepsWorstSeeds = p.Count < fewSeeds, !f.given("seed")
 	if !f.given("procs") {
 		o.Procs = liveProcs
 	}
