@@ -359,40 +359,6 @@ func (c *Cell) hasScaledLease() bool {
 	return lease > 0 && lease != c.Scenario.Lease
 }
 
-// Scenario judges the cells of one scenario.
-func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
-	s := results.Scenario{
-		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Digest: Digest(sc),
-		Clients: sc.Clients, Client: sc.Client.String(), LeaseMS: ms(int64(sc.Lease)), Strategies: []results.Strategy{},
-		ShortestWorkMS: ms(int64(sc.Work.Min)), LongestWorkMS: ms(int64(sc.Work.Max)), RenewMS: ms(int64(sc.Renew)), Cap: sc.Cap,
-		SeveralKeys: sc.Client.Keys > 1,
-	}
-	if len(cells) > 0 {
-		s.Verdict = results.Pass
-	}
-	var locks []lockinfo.Lock
-	for _, c := range cells {
-		r := c.Judge()
-		s.Strategies, s.Verdict = append(s.Strategies, r), s.Verdict.Worse(r.Verdict)
-		locks = append(locks, c.lock())
-	}
-	if sc.File != "" {
-		s.FaultsMayMiss = len(sc.Happens) == 0 && mayMissHolder(sc)
-		s.FixedMoments = hasFixedMoments(sc)
-		for _, name := range sc.Strategies() {
-			if !slices.ContainsFunc(s.Strategies, func(r results.Strategy) bool { return lockinfo.Same(r.Name, name) || r.HeldTo == name }) {
-				s.NotChosen = append(s.NotChosen, name)
-			}
-		}
-	}
-	usesRedis := slices.ContainsFunc(locks, func(l lockinfo.Lock) bool { return !l.OwnServer })
-	for _, f := range sc.Faults {
-		s.Faults = append(s.Faults, f.DescribeFor(history.ServerName(!usesRedis)))
-		s.FaultActions = append(s.FaultActions, f.Action(history.ServerName(!usesRedis)))
-	}
-	return s
-}
-
 // Illustrate says that the cell's history comes from a second run of a seed, which showed v. The
 // events of the first run's violation may not be in that history.
 func (c *Cell) Illustrate(seed uint64, v check.Violation) {

@@ -6,11 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/scenarios"
 )
 
 // This file judges the runs at the worst moments. They prove what can happen, but are no sample of how often it does.
@@ -80,22 +78,4 @@ func (c *Cell) reportWorstMoments(r *results.Strategy) {
 			r.Violations[name] = b
 		}
 	}
-}
-
-func mayMissHolder(sc *scenarios.Scenario) bool {
-	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return !f.AnyMoment })
-}
-
-func hasFixedMoments(sc *scenarios.Scenario) bool {
-	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return hitsPartOfWork(f, sc.Work) })
-}
-
-// hitsPartOfWork reports whether a fault is timed by the clock or by the start of a hold, and leaves out some moments
-// of the work. A fault at another event is meant for that step.
-func hitsPartOfWork(f chaos.Plan, work chaos.Range) bool {
-	if f.At != nil {
-		return f.At.Max-f.At.Min < work.Max
-	}
-	beginsHold := slices.Contains([]history.Kind{history.Locked, history.Acquired, history.Entered, history.Read}, history.Kind(f.On))
-	return beginsHold && !f.AnyMoment && (f.After.Min > 0 || f.After.Max < work.Max)
 }

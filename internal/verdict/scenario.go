@@ -1,0 +1,63 @@
+package verdict
+
+import (
+	"slices"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Scenario judges the cells of one scenario.
+func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
+	s := results.Scenario{
+		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Digest: Digest(sc),
+		Clients: sc.Clients, Client: sc.Client.String(), LeaseMS: ms(int64(sc.Lease)), Strategies: []results.Strategy{},
+		ShortestWorkMS: ms(int64(sc.Work.Min)), LongestWorkMS: ms(int64(sc.Work.Max)), RenewMS: ms(int64(sc.Renew)), Cap: sc.Cap,
+		SeveralKeys: sc.Client.Keys > 1,
+	}
+	if len(cells) > 0 {
+		s.Verdict = results.Pass
+	}
+	var locks []lockinfo.Lock
+	for _, c := range cells {
+		r := c.Judge()
+		s.Strategies, s.Verdict = append(s.Strategies, r), s.Verdict.Worse(r.Verdict)
+		locks = append(locks, c.lock())
+	}
+	if sc.File != "" {
+		s.FaultsMayMiss = len(sc.Happens) == 0 && mayMissHolder(sc)
+		s.FixedMoments = hasFixedMoments(sc)
+		for _, name := range sc.Strategies() {
+			if !slices.ContainsFunc(s.Strategies, func(r results.Strategy) bool { return lockinfo.Same(r.Name, name) || r.HeldTo == name }) {
+				s.NotChosen = append(s.NotChosen, name)
+			}
+		}
+	}
+	usesRedis := slices.ContainsFunc(locks, func(l lockinfo.Lock) bool { return !l.OwnServer })
+	for _, f := range sc.Faults {
+		s.Faults = append(s.Faults, f.DescribeFor(history.ServerName(!usesRedis)))
+		s.FaultActions = append(s.FaultActions, f.Action(history.ServerName(!usesRedis)))
+	}
+	return s
+}
+
+func mayMissHolder(sc *scenarios.Scenario) bool {
+	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return !f.AnyMoment })
+}
+
+func hasFixedMoments(sc *scenarios.Scenario) bool {
+	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return hitsPartOfWork(f, sc.Work) })
+}
+
+// hitsPartOfWork reports whether a fault is timed by the clock or by the start of a hold, and leaves out some moments
+// of the work. A fault at another event is meant for that step.
+func hitsPartOfWork(f chaos.Plan, work chaos.Range) bool {
+	if f.At != nil {
+		return f.At.Max-f.At.Min < work.Max
+	}
+	beginsHold := slices.Contains([]history.Kind{history.Locked, history.Acquired, history.Entered, history.Read}, history.Kind(f.On))
+	return beginsHold && !f.AnyMoment && (f.After.Min > 0 || f.After.Max < work.Max)
+}
