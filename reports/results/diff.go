@@ -79,11 +79,11 @@ func Compare(older, newer Results) Diff {
 }
 
 // knowsProvenDefects reports whether a cell is a sweep's or a guarantee's proof of defects that r has too. After a
-// harmless edit of the lock, another run proves the same defect.
+// harmless edit of the lock, another run proves the same defect. A scenario file is no such proof, whatever its name.
 func (r Results) knowsProvenDefects(c CellDiff) bool {
 	_, ofSweep := sweep.Parse(c.Scenario)
 	run, ofGuarantee := guarantee.Parse(c.Scenario)
-	if isProof := ofSweep || ofGuarantee && !run.Declared; !isProof || c.Is.Verdict != Fail {
+	if isProof := ofSweep || ofGuarantee && !run.Declared; !isProof || c.fromFile || c.Is.Verdict != Fail {
 		return false
 	}
 	for _, x := range c.Is.Explained {

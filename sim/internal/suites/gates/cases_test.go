@@ -92,6 +92,10 @@ var baselineCases = []testCase{
 		args: "short-lease.yaml", code: exitFail, blames: "watchdog",
 	},
 	{
+		name: "new invariant with the name of a sweep's run", baseline: "expiry -strategy token",
+		args: "expiry sweep-job.yaml -strategy token", code: exitFail, blames: "token",
+	},
+	{
 		name: "invariant failed before", baseline: "short-lease.yaml",
 		args: "short-lease.yaml", code: exitPass,
 	},
