@@ -52,13 +52,19 @@ func (b Baseline) apply(r *results.Results) {
 			c.Status = statusOf[d.ThresholdVerdict(r.Thresholds[i])]
 		case isCompared:
 			c = compared(c, cell, d.CellVerdict(cell))
-		default:
+		case slices.ContainsFunc(d.KnownProofs, isCellOf(c)):
 			c.Kind, c.Status, c.Reason, c.Replay = results.CheckBaseline, results.Passed, "another run of the baseline proves the same defects", ""
+		default:
+			c.Kind, c.Status, c.Reason, c.Replay = results.CheckBaseline, results.NotChecked, "it cannot be compared with the baseline", ""
 		}
 		checks = append(checks, c)
 	}
 	r.Checks, r.LeftOut = checks, append(r.LeftOut, leftOutResults(d)...)
 	r.Baseline = &results.Baseline{Path: b.Path, Summary: DiffSummary(withoutRemoved(d)), Notes: DiffNotes(d, text.OneLine), KnownDefects: knownDefects(d, cells)}
+}
+
+func isCellOf(c results.Check) func(results.CellDiff) bool {
+	return func(cell results.CellDiff) bool { return cell.Scenario == c.Scenario && cell.Strategy == c.Strategy }
 }
 
 // compared turns the check of a lock's own result into the check of its change.

@@ -47,3 +47,31 @@ func TestOlderResultsGetChecks(t *testing.T) {
 		t.Errorf("got %+v; want a failed expectation and a missed threshold", Checks(r))
 	}
 }
+
+func TestOnlyAProofOfKnownDefectsPasses(t *testing.T) {
+	failsFor := func(names ...string) results.Strategy {
+		cell := results.Strategy{Name: "lock.yaml", Verdict: results.Fail, Runs: 1}
+		for _, name := range names {
+			cell.Explained = append(cell.Explained, results.Explanation{Causes: []results.Cause{{Name: name, Kind: "defect", Fails: true}}})
+		}
+		return cell
+	}
+	old := oneResult("", failsFor("no-expiry"))
+	old.Defects = Defects(old)
+	for name, tt := range map[string]struct {
+		file string
+		cell results.Strategy
+		want results.Verdict
+	}{
+		"a known defect":            {"", failsFor("no-expiry"), results.Pass},
+		"a new defect beside it":    {"", failsFor("no-expiry", "fails-open"), results.Fail},
+		"a failure without a cause": {"", failsFor(), results.Fail},
+		"a file with that name":     {"sweep-tiny.yaml", failsFor("no-expiry"), results.Fail},
+	} {
+		r := oneResult("", failsFor("no-expiry"))
+		r.Scenarios = append(r.Scenarios, results.Scenario{Name: "sweep-tiny", File: tt.file, Strategies: []results.Strategy{tt.cell}})
+		if Decide(&r, &Baseline{Results: old}); r.Verdict != tt.want {
+			t.Errorf("%s: the verdict is %s, want %s", name, r.Verdict, tt.want)
+		}
+	}
+}

@@ -26,7 +26,11 @@ const (
 // Diff compares one result with a later one.
 type Diff struct {
 	Old, New Results
-	Cells    []CellDiff // all cells, sorted by Change, then as in New
+	Cells    []CellDiff // sorted by Change, then as in New
+
+	// KnownProofs has the cells that only New has, and with which a sweep or a guarantee proves defects that Old has
+	// too. After a harmless edit of the lock, another run proves the same defect. Cells has all other cells.
+	KnownProofs []CellDiff
 
 	Guarantees []GuaranteeDiff // one for each guarantee in Old whose lock is also in New
 
@@ -61,6 +65,7 @@ func Compare(older, newer Results) Diff {
 			before = slices.Delete(before, i, i+1)
 		}
 		if c.Was == nil && older.knowsProvenDefects(c) {
+			d.KnownProofs = append(d.KnownProofs, c)
 			continue
 		}
 		c.Change = c.change()
@@ -78,25 +83,24 @@ func Compare(older, newer Results) Diff {
 	return d
 }
 
-// knowsProvenDefects reports whether a cell is a sweep's or a guarantee's proof of defects that r has too. After a
-// harmless edit of the lock, another run proves the same defect. A scenario file is no such proof, whatever its name.
+// knowsProvenDefects reports whether a cell is a proof of defects, all of which r has too. For example, r has
+// no-expiry from the scenario crash, and the cell is a run of the sweep that fails only for no-expiry.
 func (r Results) knowsProvenDefects(c CellDiff) bool {
 	_, ofSweep := sweep.Parse(c.Scenario)
 	run, ofGuarantee := guarantee.Parse(c.Scenario)
 	if isProof := ofSweep || ofGuarantee && !run.Declared; !isProof || c.fromFile || c.Is.Verdict != Fail {
 		return false
 	}
+	var proven []Cause
 	for _, x := range c.Is.Explained {
-		for _, why := range x.Causes {
-			same := func(d Defect) bool {
-				return d.Strategy == c.Strategy && (d.Name == why.Name || d.Name == why.Suspected)
-			}
-			if why.Fails && !slices.ContainsFunc(r.Defects, same) {
-				return false
-			}
-		}
+		proven = append(proven, slices.DeleteFunc(slices.Clone(x.Causes), func(why Cause) bool { return !why.Fails })...)
 	}
-	return true
+	isNew := func(why Cause) bool {
+		return !slices.ContainsFunc(r.Defects, func(d Defect) bool {
+			return d.Strategy == c.Strategy && (d.Name == why.Name || d.Name == why.Suspected)
+		})
+	}
+	return len(proven) > 0 && !slices.ContainsFunc(proven, isNew)
 }
 
 // cells lists the cells of r, as if each were added.
