@@ -6,10 +6,12 @@
 package guarantee
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 // Kind names what happens to the holder.
@@ -144,3 +146,28 @@ func (c Case) Summary() string {
 
 // FromMS converts a time of the results, which is in milliseconds. It rounds away the error of the float.
 func FromMS(ms float64) time.Duration { return time.Duration(ms * 1e6).Round(time.Microsecond) }
+
+// FormatMS formats such a time exactly.
+func FormatMS(ms float64) string { return text.Duration(FromMS(ms)) }
+
+// FaultFree returns the case of a lock without a fault, and without work.
+func FaultFree(t *history.Traits, quorum bool) Case {
+	lease := cmp.Or(time.Duration(t.Declared), t.FixedLease(), history.UsualLease)
+	return Case{Kind: Work, Lease: lease.Round(time.Microsecond), Polled: !t.Keyed || t.Endless && t.TakesOver, Quorum: quorum}
+}
+
+// RoundBelow returns the next round time below d. Such times are 2 to 5 % apart.
+func RoundBelow(d time.Duration) time.Duration {
+	step := time.Millisecond
+	for unit := step; unit <= d/20; unit *= 10 {
+		for _, digit := range []time.Duration{1, 2, 5} {
+			if digit*unit <= d/20 {
+				step = digit * unit
+			}
+		}
+	}
+	return max(d-1, 0).Truncate(step)
+}
+
+// InherentShare is the part of the limit for a clock jump from which another limit is that of the lease itself.
+const InherentShare = 0.9

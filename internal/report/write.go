@@ -20,6 +20,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/sarif"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -183,7 +184,7 @@ func overviews(r results.Results, png PNG) (out []output) {
 	for i, name := range page.SweepFiles(r) {
 		out = append(out, drawing(name, picture.Sweep(r, r.Sweeps[i]), png))
 	}
-	if wording.SweepAlone(r) != nil {
+	if verdict.SweepAlone(r) != nil {
 		return append(out, drawing(store.HeatMapFile, nil, png), drawing(store.BrokenFile, nil, png), drawing(store.ViolationsFile, nil, png))
 	}
 	if len(r.Scenarios) > 1 && len(wording.StrategyNames(r)) > 0 {

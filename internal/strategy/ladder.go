@@ -25,9 +25,6 @@ var ladder = []Strategy{
 	},
 }
 
-// takeCap names the locks that have the options of [capped]. The public type of a strategy has no field for that.
-var takeCap = []string{"capped"}
-
 // others are the built-in locks beside the ladder.
 var others = []Strategy{
 	{

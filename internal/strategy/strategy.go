@@ -110,7 +110,7 @@ func (s Strategy) Info() lockinfo.Lock {
 	info := lockinfo.Lock{
 		Name: s.Name, Summary: s.Summary, Accept: s.Accept, Like: s.Like,
 		Keys: len(s.Watched("key")), HasHolders: s.Holders != nil, OwnServer: s.Serve != nil,
-		Spec: specs[s.Name] || lockinfo.IsSpecPath(s.Name), TakesCap: slices.Contains(takeCap, s.Name),
+		Spec: specs[s.Name] || lockinfo.IsSpecPath(s.Name), Design: lockinfo.DesignOf(s.Name),
 		Permits: s.Permits, Quorum: s.Quorum, BySections: s.BySections,
 		ShutsDown: s.ShutsDown, SilentRelease: s.SilentRelease, Claim: s.Claim, UntilExit: s.UntilExit,
 		Processes: s.Processes, Lease: max(s.Lease, 0),

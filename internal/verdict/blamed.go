@@ -41,8 +41,7 @@ func Failing(sc *scenarios.Scenario, lock lockinfo.Lock, run *Run) []results.Def
 	if len(run.Explained)+len(run.Findings) == 0 {
 		return nil
 	}
-	judged := results.Scenario{Name: sc.Name, Strategies: []results.Strategy{cellOf(sc, lock, nil, run).Judge()}}
-	all := Defects(results.Results{Scenarios: []results.Scenario{judged}})
+	all := DefectsIn(Named(sc, cellOf(sc, lock, nil, run).Judge()))
 	return slices.DeleteFunc(all, func(d results.Defect) bool { return !d.Fails })
 }
 
@@ -55,7 +54,7 @@ func cellOf(sc *scenarios.Scenario, lock lockinfo.Lock, t *history.Traits, run *
 // Alone judges one run without its scenario's expectations, for a search or a stored history. If properties are
 // forbidden, exactly their violations fail, even at a limit. Otherwise the defects that the lock does not accept fail.
 func Alone(scenario string, lock lockinfo.Lock, t *history.Traits, run *Run, replay string, forbidden ...string) results.Scenario {
-	sc := &scenarios.Scenario{Name: scenario}
+	sc := &scenarios.Scenario{Name: scenario, Origin: scenarios.FromLibrary} // a history does not say that it is from a file
 	if len(forbidden) > 0 {
 		sc.Expect = map[string]map[string]scenarios.Expectation{lock.Name: {}}
 	}

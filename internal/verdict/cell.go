@@ -31,12 +31,16 @@ type Cell struct {
 	Compared bool            // see [results.Strategy]
 	Worker   bool            // the user's program stands in for Strategy
 	Declared *lockinfo.Lock  // Strategy as the live workers declared it, if they did
+	IsProof  bool            // a sweep or a guarantee has added the cell
 	Probed   *history.Traits // nil if the lock was not probed
 
 	Sum
 	History     string            // a path in the result folder
 	HistorySeed uint64            // 0 until History is written
 	Extra       []results.Finding // findings that belong to no run
+
+	WithoutFaults *results.Control // see [results.Strategy]
+	FaultFree     *results.FaultFree
 }
 
 // Complete reports whether all planned seeds have run.
@@ -118,7 +122,7 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 		return results.Unknown, results.NotAsked, "not all seeds ran"
 	}
 	switch doubt = cmp.Or(doubt, unsure); {
-	case doubt != "" && !c.lock().Accepts(lockinfo.Unknown, c.Scenario.Name):
+	case doubt != "" && !c.lock().Accepts(lockinfo.Unknown, c.Scenario.Name, Named(c.Scenario).Family()):
 		return results.Unknown, results.NotAsked, doubt
 	case doubt != "" || !asked:
 		return results.Pass, results.NotAsked, doubt
@@ -192,8 +196,9 @@ func (c *Cell) figures() results.Strategy {
 		Sections: c.Sections, Aborted: c.Aborted, RejectedWrites: c.Rejected, ObservedRuns: c.ObservedRuns,
 		Commands: c.Commands, VirtualSeconds: float64(c.Virtual) / 1e9, WallSeconds: c.Wall.Seconds(),
 		Violations: map[string]results.Breach{}, Findings: c.findings(),
-		NotJudged: append(c.lock().NotJudged(c.Scenario, c.Live), c.unchecked()...),
-		Cannot:    c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
+		NotJudged:     append(c.lock().NotJudged(c.Scenario, c.Live), c.unchecked()...),
+		WithoutFaults: c.WithoutFaults, FaultFree: c.FaultFree,
+		Cannot: c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
 	}
 	if c.Probed != nil && !c.Probed.Renews && c.Renewing > 0 {
 		r.Probed = new(*c.Probed)
@@ -291,7 +296,7 @@ func (c *Cell) numbersExplainMiss() bool {
 		return c.Compared && c.NotApplicable.Runs == 0 && (len(sc.Faults) == 0 || nobodyWaited)
 	}
 	exceedsCap := c.Strategy.TakesCap && int(sc.Work.Max/sc.Renew) > sc.Cap
-	exceedsFixedCap := c.Strategy.Name == "published/capped" && c.Compared && c.Missing.Code == required.NoWork
+	exceedsFixedCap := c.Strategy.HasFixedCap && c.Compared && c.Missing.Code == required.NoWork
 	return c.Aborted > 0 && (exceedsCap || exceedsFixedCap)
 }
 

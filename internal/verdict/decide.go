@@ -1,50 +1,92 @@
 package verdict
 
 import (
-	"cmp"
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict/statement"
+	"github.com/lockchaos/simrun/internal/verdict/thresholds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Decide lists the checks of a finished test, and sets its verdict. The exit code and all reports only show that.
-// baseline may be nil. It changes no lock's own result, so r can be the next baseline.
-func Decide(r *results.Results, baseline *Baseline) {
-	r.RequireTested(slices.DeleteFunc(r.Locks(), lockinfo.IsBuiltin)...)
-	r.Checks, r.LeftOut = ownChecks(*r), leftOutExpectations(*r)
+// Decide judges the facts of a test, and returns its results. The exit code and all reports only show those.
+// A test in progress may ask it about the facts so far. baseline may be nil. It changes no lock's own result, so the
+// results can be the next baseline.
+func Decide(f Facts, baseline *Baseline) results.Results {
+	r := results.Results{
+		Version: results.SchemaVersion, Made: f.Made, Mode: "sim", Setup: f.Setup, Determinism: f.Determinism,
+		Stopped: f.Stopped, Interrupted: f.Interrupted, NotRun: f.NotRun, VirtualSeconds: f.VirtualSeconds, WallSeconds: f.WallSeconds,
+		Scenarios: f.Judged(), Sweeps: f.Sweeps, Curves: f.Curves,
+	}
+	if f.Live {
+		r.Mode = "live"
+	}
+	if MayWithhold(f, baseline) {
+		withholdFindings(f, r.Scenarios)
+	}
+	r.Defects = defectsWithCode(r)
+	for _, l := range f.Limits {
+		r.Guarantees = append(r.Guarantees, stateGuarantee(r, l))
+	}
+	for _, own := range f.Own {
+		judgeThresholds(&r, own)
+	}
+	return conclude(r, baseline, f.Finished)
+}
+
+// AgainstBaseline returns stored results with the verdict that their test would have had with a baseline.
+func AgainstBaseline(r results.Results, baseline Baseline) results.Results {
+	return conclude(r, &baseline, true)
+}
+
+// conclude lists the checks of a test. The worst is its verdict.
+func conclude(r results.Results, baseline *Baseline, isFinished bool) results.Results {
+	if isFinished {
+		r.RequireTested(slices.DeleteFunc(r.Locks(), lockinfo.IsBuiltin)...)
+	}
+	r.Checks, r.LeftOut = ownChecks(r, isFinished), leftOutExpectations(r)
 	if baseline != nil {
-		baseline.apply(r)
+		baseline.apply(&r)
 	}
-	r.Verdict = results.Pass
-	for _, c := range r.Checks {
-		r.Verdict = r.Verdict.Worse(c.Verdict())
-	}
+	r.Verdict = worstOf(r.Checks)
+	return r
 }
 
-// Checks returns the checks of r. It derives those of older results, which have none.
-func Checks(r results.Results) []results.Check {
-	if len(r.Checks) > 0 {
-		return r.Checks
+func worstOf(checks []results.Check) results.Verdict {
+	worst := results.Pass
+	for _, c := range checks {
+		worst = worst.Worse(c.Verdict())
 	}
-	return ownChecks(r)
+	return worst
 }
 
-// ChecksWith returns the checks of r that have a status.
-func ChecksWith(r results.Results, status results.CheckStatus) []results.Check {
-	return slices.DeleteFunc(slices.Clone(Checks(r)), func(c results.Check) bool { return c.Status != status })
+func stateGuarantee(r results.Results, l Limits) results.LockGuarantee {
+	t := statement.Test{Lock: l.Lock, Traits: *TraitsOf(r, l.Lock.Name), Sweep: SweepOf(r, l.Lock.Name)}
+	for _, item := range ItemsOf(r, l.Lock.Name) {
+		t.Scenarios = append(t.Scenarios, results.Scenario{Name: item.Scenario, Strategies: []results.Strategy{item.Cell}})
+	}
+	return t.State(l.Measured)
+}
+
+// judgeThresholds adds the thresholds of a lock, and notes if its whole test has given no guarantee.
+func judgeThresholds(r *results.Results, own OwnLock) {
+	var all []results.Threshold
+	switch g := r.GuaranteeOf(own.Lock.Name); {
+	case !own.Whole:
+		all = thresholds.Unchecked(own.Lock, own.Requested)
+	case g == nil:
+		all, r.NoGuarantee = thresholds.Unmeasured(own.Lock), append(r.NoGuarantee, own.Lock.Name)
+	default:
+		v := ReviewOf(*r, own.Lock.Name)
+		all = thresholds.Check{Lock: own.Lock, Guarantee: *g, Traits: *v.Probed, Accepted: v.Accepted}.Judge()
+		g.Headline = statement.HeadlineWithThresholds(*g, all)
+	}
+	r.Thresholds = append(r.Thresholds, all...)
 }
 
 // OfLock returns the verdict on one lock so far, regardless of a baseline.
 func OfLock(r results.Results, lock string) results.Verdict {
-	v := results.Pass
-	for _, c := range ownChecks(r) {
-		if c.Strategy == lock {
-			v = v.Worse(c.Verdict())
-		}
-	}
-	return v
+	return worstOf(slices.DeleteFunc(ownChecks(r, false), func(c results.Check) bool { return c.Strategy != lock }))
 }
 
 // OfAgreement is unknown if virtual and live runs differ so much that neither is evidence.
@@ -56,100 +98,6 @@ func OfAgreement(a results.Agreement) results.Verdict {
 	return results.Pass
 }
 
-var statusOf = map[results.Verdict]results.CheckStatus{results.Pass: results.Passed, results.Fail: results.Failed, results.Unknown: results.NotChecked}
-
-// ownChecks returns the checks of a test without a baseline.
-func ownChecks(r results.Results) (all []results.Check) {
-	ran := map[string]bool{}
-	for _, sc := range r.Scenarios {
-		ran[sc.Name] = true
-		for _, cell := range sc.Strategies {
-			all = append(all, checkOfCell(sc.Name, cell))
-		}
-	}
-	for _, t := range r.Thresholds {
-		if t.Status != results.ThresholdNotChecked || t.Requested {
-			all = append(all, results.Check{
-				Kind: results.CheckThreshold, Strategy: t.Strategy, Name: t.Name,
-				Status: statusOf[t.Verdict()], Reason: cmp.Or(t.Reason, "the guarantee meets it"), Replay: t.Replay,
-			})
-		}
-	}
-	incomplete := func(scenario, lock, reason string) {
-		all = append(all, results.Check{Kind: results.CheckComplete, Strategy: lock, Scenario: scenario, Status: results.NotChecked, Reason: reason})
-	}
-	if r.Interrupted {
-		incomplete("", "", "the test was interrupted")
-	} else if len(r.Scenarios) == 0 {
-		incomplete("", "", "nothing ran")
-	}
-	for _, n := range r.NotRun {
-		if !ran[n.Scenario] {
-			incomplete(n.Scenario, n.Strategy, "nothing ran")
-		}
-	}
-	return all
-}
-
-func checkOfCell(scenario string, cell results.Strategy) results.Check {
-	c := results.Check{Kind: results.CheckDefects, Strategy: cell.Name, Scenario: scenario, Status: statusOf[cell.Verdict], Reason: "no open defect"}
-	if cell.IsNamed() {
-		c.Kind, c.Reason = results.CheckExpectation, "as expected"
-	}
-	switch {
-	case cell.Verdict == results.Fail:
-		c.Reason, c.Replay = whyFails(cell)
-	case cell.Verdict == results.Unknown:
-		c.Reason = cmp.Or(cell.UnknownReason, "too little evidence")
-	case cell.UnknownReason != "":
-		c.Reason = "accepted as unknown: " + cell.UnknownReason
-	case cell.Guarantee == results.NotApplicable:
-		c.Reason = "does not apply: " + cell.NotApplicable
-	}
-	return c
-}
-
-func whyFails(cell results.Strategy) (reason, replay string) {
-	proof := slices.IndexFunc(cell.Explained, Fails)
-	switch {
-	case len(cell.Mismatches) > 0 && (cell.IsNamed() || proof < 0):
-		m := cell.Mismatches[0]
-		return cmp.Or(m.Reason, m.Text, m.Property+" is not as expected"), m.Replay
-	case proof >= 0:
-		return "it has " + text.List(FailingCauses(cell)), cell.Explained[proof].Replay
-	case len(cell.Findings) > 0:
-		return cell.Findings[0].Class + ": " + cell.Findings[0].Detail, cell.Findings[0].Replay
-	}
-	return "the lock is broken", ""
-}
-
-// FailingCauses names the causes that fail a cell.
-func FailingCauses(cell results.Strategy) (names []string) {
-	for _, x := range cell.Explained {
-		for _, c := range x.Causes {
-			if c.Fails && !slices.Contains(names, c.Name) {
-				names = append(names, c.Name)
-			}
-		}
-	}
-	return names
-}
-
-// leftOutExpectations names the user's expectations whose locks did not run.
-func leftOutExpectations(r results.Results) (all []string) {
-	for _, sc := range r.Scenarios {
-		if len(sc.NotChosen) == 0 {
-			continue
-		}
-		said := "no expectation of " + sc.Name + " was checked"
-		if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return len(s.Expected) > 0 }) {
-			said = "some expectations of " + sc.Name + " were not checked"
-		}
-		all = append(all, said+", because "+text.List(sc.NotChosen)+" did not run")
-	}
-	return all
-}
-
 // HasSeriousFailure reports whether the results so far fail for more than minor defects. A test in stages then ends.
 func HasSeriousFailure(r results.Results) bool {
 	failsWithoutCause := func(cell results.Strategy) bool { return cell.Verdict == results.Fail && len(FailingCauses(cell)) == 0 }
@@ -159,5 +107,5 @@ func HasSeriousFailure(r results.Results) bool {
 		}
 	}
 	isSerious := func(d results.Defect) bool { return d.Fails && !d.Minor && d.ConsequenceOf == "" }
-	return r.Verdict == results.Fail && slices.ContainsFunc(Defects(r), isSerious)
+	return slices.ContainsFunc(r.Defects, isSerious)
 }

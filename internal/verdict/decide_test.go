@@ -31,8 +31,7 @@ func TestBaselineDecides(t *testing.T) {
 		"another lock":                      {passing, renamed, "", results.Unknown},
 		"an unknown result":                 {passing, results.Strategy{Name: passing.Name}, "", results.Unknown},
 	} {
-		r := oneResult(tt.folder, tt.is)
-		Decide(&r, &Baseline{Results: oneResult("", tt.was)})
+		r := AgainstBaseline(oneResult(tt.folder, tt.is), Baseline{Results: oneResult("", tt.was)})
 		if own := r.Scenarios[0].Strategies[0].Verdict; r.Verdict != tt.want || own != tt.is.Verdict {
 			t.Errorf("%s: the verdict is %s, and the lock's own %s; want %s and %s", name, r.Verdict, own, tt.want, tt.is.Verdict)
 		}
@@ -70,7 +69,7 @@ func TestOnlyAProofOfKnownDefectsPasses(t *testing.T) {
 	} {
 		r := oneResult("", failsFor("no-expiry"))
 		r.Scenarios = append(r.Scenarios, results.Scenario{Name: "sweep-tiny", File: tt.file, Strategies: []results.Strategy{tt.cell}})
-		if Decide(&r, &Baseline{Results: old}); r.Verdict != tt.want {
+		if r = AgainstBaseline(r, Baseline{Results: old}); r.Verdict != tt.want {
 			t.Errorf("%s: the verdict is %s, want %s", name, r.Verdict, tt.want)
 		}
 	}

@@ -71,6 +71,11 @@ func Defects(r results.Results) (all []results.Defect) {
 	return group(all, seen)
 }
 
+// DefectsIn is [Defects] for some scenarios.
+func DefectsIn(judged ...results.Scenario) []results.Defect {
+	return Defects(results.Results{Scenarios: judged})
+}
+
 // provenDefects returns the defects that some run proves. A run that only suggests one of them is no second finding:
 // it still fails, and is listed if it remains after the fix.
 func provenDefects(r results.Results) map[defectID]bool {
@@ -89,8 +94,8 @@ func provenDefects(r results.Results) map[defectID]bool {
 	return proven
 }
 
-// DefectsWithCode is [Defects] with an excerpt of each source file that this machine has.
-func DefectsWithCode(r results.Results) []results.Defect {
+// defectsWithCode is [Defects] with an excerpt of each source file that this machine has.
+func defectsWithCode(r results.Results) []results.Defect {
 	all := Defects(r)
 	for i, d := range all {
 		if first, lines := stack.Excerpt(d.OwnLine()); len(lines) > 0 {

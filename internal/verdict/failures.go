@@ -7,7 +7,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
-	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -48,7 +47,7 @@ func (all Failures) Covers(f Failure, rank int) bool {
 func FailuresOf(sc *scenarios.Scenario, lock lockinfo.Lock, run *Run) Failures {
 	cell := cellOf(sc, lock, nil, run)
 	judged, all := cell.Judge(), Failures{}
-	all.addDefects(sc.Name, sc.File, judged)
+	all.addDefects(Named(sc), judged)
 	hasDefects := len(all) > 0
 	others := cell.misbehaviour(&judged)
 	for _, m := range judged.Mismatches {
@@ -60,7 +59,7 @@ func FailuresOf(sc *scenarios.Scenario, lock lockinfo.Lock, run *Run) Failures {
 	for _, name := range others {
 		explains := func(x results.Explanation) bool { return x.Property == propertyOf(name) && Fails(x) }
 		if !slices.ContainsFunc(judged.Explained, explains) {
-			all.Add(Failure{Lock: lock.Name, Name: name, Scenario: sweep.Family(sc.Name)}, 0)
+			all.Add(Failure{Lock: lock.Name, Name: name, Scenario: Named(sc).Family()}, 0)
 		}
 	}
 	return all
@@ -71,21 +70,21 @@ func Confirmed(judged []results.Scenario) Failures {
 	all := Failures{}
 	for _, sc := range judged {
 		for _, cell := range sc.Strategies {
-			all.addDefects(sc.Name, sc.File, cell)
+			all.addDefects(sc, cell)
 		}
 	}
 	return all
 }
 
-func (all Failures) addDefects(scenario, file string, cell results.Strategy) {
+func (all Failures) addDefects(sc results.Scenario, cell results.Strategy) {
 	for _, x := range cell.Explained {
 		for _, why := range x.Causes {
 			if !why.Fails || x.Rested {
 				continue
 			}
 			f := Failure{Lock: cell.Name, Name: strings.TrimSpace(why.Name + " " + why.Suspected), Leniency: why.Leniency()}
-			if hasName := why.Kind == string(cause.Defect) || why.Suspected != ""; !hasName || file != "" {
-				f.Scenario = sweep.Family(scenario)
+			if hasName := why.Kind == string(cause.Defect) || why.Suspected != ""; !hasName || sc.File != "" {
+				f.Scenario = sc.Family()
 			}
 			byHarm := urgency(x)*len(check.Harms) + slices.Index(check.Harms, x.Harm())
 			all.Add(f, 2*byHarm+first(neverRecovers(x))) // the order of compareProofs

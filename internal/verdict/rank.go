@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -85,8 +84,8 @@ const (
 
 func workOf(sc results.Scenario, cell results.Strategy) workKind {
 	hasFixedLease := cell.Probed != nil && !cell.Probed.HasRenewals()
-	switch c, isCase := guarantee.Parse(sc.Name); {
-	case isCase && c.Declared:
+	switch {
+	case sc.From() == results.FromDeclaredWork:
 		return declaredWork
 	case sc.SeveralKeys:
 		return severalKeys

@@ -16,6 +16,7 @@ import (
 type Terms struct {
 	Lock      lockinfo.Lock // for its accept and like
 	Scenario  string        // the name, for entries such as unexplained:SCENARIO
+	Family    string        // see [results.Scenario.Family]
 	Allow     []string      // the scenario's allow
 	Forbidden []string      // the properties whose expectation is none
 	// OnlyForbidden means that nothing else fails, and that neither accept nor allow makes an
@@ -53,23 +54,23 @@ func lockOutMS(property string, size int64) float64 {
 // blames reports whether a cause is a defect that the lock does not accept.
 func (t Terms) blames(why check.Attribution) bool {
 	lock := t.lockFor(why)
-	if libraries.Owner(why) != "" && !lock.Blames(lockinfo.Library, t.Scenario) {
+	if libraries.Owner(why) != "" && !lock.Blames(lockinfo.Library, t.Scenario, t.Family) {
 		return false
 	}
 	if cause.IsOwnOrder(why) {
-		if lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow) {
+		if lock.Accepts(why.Name, t.Scenario, t.Family) || cause.Allowed(why.Name, t.Allow) {
 			return false
 		}
 		why.Name = string(cause.Unexplained) // it fails like the answer that it refines, whose entries accept it too
 	}
-	return lock.Blames(why.Name, t.Scenario) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario)
+	return lock.Blames(why.Name, t.Scenario, t.Family) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario, t.Family)
 }
 
 // lockFor returns the lock with the entries that can accept a violation. The name of a defect also accepts what
 // follows from it.
 func (t Terms) lockFor(why check.Attribution) lockinfo.Lock {
 	lock := t.Lock
-	switch followsAccepted := why.Follows != "" && lock.ByNameOnly().Accepts(why.Follows, t.Scenario); {
+	switch followsAccepted := why.Follows != "" && lock.ByNameOnly().Accepts(why.Follows, t.Scenario, t.Family); {
 	case followsAccepted && !(why.Severe && lockinfo.IsMinor(why.Name)):
 		lock.Accept = append(slices.Clone(lock.Accept), why.Name)
 	case !followsAccepted && why.Severe:
@@ -94,12 +95,12 @@ func (t Terms) forbids(x results.Explanation) bool {
 // exempts reports whether a cause lifts an inherited expectation. Like does not.
 func (t Terms) exempts(why results.Cause) bool {
 	lock := t.lockFor(AttributionOf(why))
-	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario)
-	acceptsFlaw := why.FlawOf != "" && lock.Accepts(lockinfo.Library, t.Scenario)
-	if cause.IsOwnOrder(AttributionOf(why)) && lock.Accepts(string(cause.Unexplained), t.Scenario) {
+	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario, t.Family)
+	acceptsFlaw := why.FlawOf != "" && lock.Accepts(lockinfo.Library, t.Scenario, t.Family)
+	if cause.IsOwnOrder(AttributionOf(why)) && lock.Accepts(string(cause.Unexplained), t.Scenario, t.Family) {
 		return true
 	}
-	return acceptsFlaw || acceptsSuspect || lock.Accepts(why.Name, t.Scenario) || cause.Allowed(why.Name, t.Allow)
+	return acceptsFlaw || acceptsSuspect || lock.Accepts(why.Name, t.Scenario, t.Family) || cause.Allowed(why.Name, t.Allow)
 }
 
 // forbid makes a violation fail by its defects. If it has none, its last limit fails.

@@ -1,10 +1,10 @@
 // Package verdict adds up runs and judges them by the causes of their violations, and by a
 // scenario's expectations.
 //
-// [NewRun] summarizes one run, a [Sum] adds runs in any order, [Rule] judges one violation,
-// [Cell.Judge] decides the verdict on one lock in one scenario, and [Defects] lists what to fix.
-// [Decide] gives the verdict of a whole test, which all outputs show.
-// Memory does not grow with the number of runs.
+// [NewRun] summarizes one run, and a [Sum] adds runs in any order, so memory does not grow with their number.
+// [Facts] has the sums of a whole test. [Decide] turns them into the results that all outputs show: [Rule] judges each
+// violation, [Cell.Judge] each lock in each scenario, and [Defects] lists what to fix. [ReviewOf] selects from the
+// results what the owner of one lock must know.
 package verdict
 
 import (

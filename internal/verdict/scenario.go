@@ -10,23 +10,28 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 )
 
+// Named returns only the name and the origin of a scenario, with some judged cells.
+func Named(sc *scenarios.Scenario, cells ...results.Strategy) results.Scenario {
+	s := results.Scenario{Name: sc.Name, File: sc.File, Origin: results.FromFile, Strategies: cells}
+	if sc.Origin != scenarios.FromFile { // simrun has given it its name
+		s.Origin = results.Scenario{Name: sc.Name}.From()
+	}
+	return s
+}
+
 // Scenario judges the cells of one scenario.
 func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	s := results.Scenario{
-		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Digest: Digest(sc),
+		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Origin: Named(sc).Origin, Digest: Digest(sc),
 		Clients: sc.Clients, Client: sc.Client.String(), LeaseMS: ms(int64(sc.Lease)), Strategies: []results.Strategy{},
 		ShortestWorkMS: ms(int64(sc.Work.Min)), LongestWorkMS: ms(int64(sc.Work.Max)), RenewMS: ms(int64(sc.Renew)), Cap: sc.Cap,
 		SeveralKeys: sc.Client.Keys > 1,
 	}
-	if len(cells) > 0 {
-		s.Verdict = results.Pass
-	}
 	var locks []lockinfo.Lock
 	for _, c := range cells {
-		r := c.Judge()
-		s.Strategies, s.Verdict = append(s.Strategies, r), s.Verdict.Worse(r.Verdict)
-		locks = append(locks, c.lock())
+		s.Strategies, locks = append(s.Strategies, c.Judge()), append(locks, c.lock())
 	}
+	s.Verdict = worstCell(s)
 	if sc.File != "" {
 		s.FaultsMayMiss = len(sc.Happens) == 0 && mayMissHolder(sc)
 		s.FixedMoments = hasFixedMoments(sc)
@@ -42,6 +47,18 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 		s.FaultActions = append(s.FaultActions, f.Action(history.ServerName(!usesRedis)))
 	}
 	return s
+}
+
+// worstCell returns the verdict of a scenario. Without a lock it is unknown.
+func worstCell(sc results.Scenario) results.Verdict {
+	if len(sc.Strategies) == 0 {
+		return results.Unknown
+	}
+	worst := results.Pass
+	for _, cell := range sc.Strategies {
+		worst = worst.Worse(cell.Verdict)
+	}
+	return worst
 }
 
 func mayMissHolder(sc *scenarios.Scenario) bool {

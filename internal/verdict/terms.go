@@ -69,7 +69,9 @@ func (c *Cell) whyNotChecked(r *results.Strategy) string {
 var nothingFails = Terms{OnlyForbidden: true}
 
 // lockTerms returns the terms without the scenario's allow and expect.
-func (c *Cell) lockTerms() Terms { return Terms{Lock: c.lock(), Scenario: c.Scenario.Name} }
+func (c *Cell) lockTerms() Terms {
+	return Terms{Lock: c.lock(), Scenario: c.Scenario.Name, Family: Named(c.Scenario).Family()}
+}
 
 func forbiddenBy(expected map[string]scenarios.Expectation) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(expected)), func(name string) bool { return expected[name] != scenarios.None })

@@ -1,12 +1,10 @@
 package verdict
 
 import (
-	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict/tuning"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -45,18 +43,17 @@ func (c *Cell) causesInOtherLocks() []string {
 // numbers reports false if the arithmetic does not cover the cell. It covers a reference lock with ordinary
 // clients, whose holder meets at most one fault of a known length.
 func (c *Cell) numbers() (tuning.Numbers, bool) {
-	sc, name := c.Scenario, c.Strategy.Name
-	isReference := !c.Worker && (slices.Contains(lockinfo.Ladder(), name) || name == "fair" || name == "redlock")
-	if !isReference || len(sc.Faults) > 1 || sc.Client.String() != "" {
+	sc, design := c.Scenario, c.Strategy.Design
+	if !design.IsReference || c.Worker || len(sc.Faults) > 1 || sc.Client.String() != "" {
 		return tuning.Numbers{}, false
 	}
 	const trips = 10 // to acquire, read, write and release, with a script to load
 	n := tuning.Numbers{Lease: sc.Lease, Work: sc.Work.Max, Travel: trips * sc.Network.Max, LockOut: time.Duration(c.LockOut)}
-	n.DeletesAnyKey = name == "naive"
-	if name != "naive" && name != "token" {
+	n.DeletesAnyKey = design.DeletesAnyKey
+	if design.Renews {
 		n.Renew = sc.Renew
 	}
-	if c.Strategy.TakesCap {
+	if design.TakesCap {
 		n.Cap = sc.Cap
 	}
 	if len(sc.Faults) == 0 {

@@ -9,36 +9,34 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// WithholdFindings changes the results of each lock that has several keys, of which simrun can watch none. Its
-// findings would be guesses, so a scenario that it does not pass is unknown. Nothing can accept that.
-func WithholdFindings(r *results.Results) {
-	if !slices.ContainsFunc(r.Scenarios, NeedsWatchedKey) {
-		return
-	}
-	r.Verdict = results.Pass
-	for i := range r.Scenarios {
-		sc := &r.Scenarios[i]
-		sc.Verdict = results.Pass
-		for j := range sc.Strategies {
-			cell := &sc.Strategies[j]
-			if needsKey(*cell) {
+// MayWithhold reports whether [Decide] withholds the findings of a lock that has several keys, of which simrun can
+// watch none. With a baseline it does not, because a new defect could hide in a scenario that was unknown before.
+func MayWithhold(f Facts, baseline *Baseline) bool { return baseline == nil && !f.Live }
+
+// withholdFindings changes the judged scenarios of f. The findings of such a lock would be guesses, so a scenario that
+// it does not pass is unknown. Nothing can accept that.
+func withholdFindings(f Facts, judged []results.Scenario) {
+	for i := range judged {
+		sc := &judged[i]
+		for j, c := range f.Scenarios[i].Cells {
+			if cell := &sc.Strategies[j]; needsKey(*cell) && !c.IsProof {
 				withhold(cell, len(sc.Faults) == 0)
+				sc.Verdict = worstCell(*sc)
 			}
-			sc.Verdict = sc.Verdict.Worse(cell.Verdict)
 		}
-		r.Verdict = r.Verdict.Worse(sc.Verdict)
 	}
-	r.Defects = DefectsWithCode(*r)
 }
 
-// NeedsWatchedKey reports whether [WithholdFindings] applies to a scenario, or has done so.
-func NeedsWatchedKey(sc results.Scenario) bool { return slices.ContainsFunc(sc.Strategies, needsKey) }
+// HasWithheld reports whether the findings of a lock are withheld in a scenario.
+func HasWithheld(sc results.Scenario) bool {
+	return slices.ContainsFunc(sc.Strategies, func(cell results.Strategy) bool { return cell.Withheld })
+}
 
 func needsKey(cell results.Strategy) bool {
 	if cell.Verdict == results.Pass || cell.Probed == nil || cell.Probed.Unwatched == nil {
 		return false
 	}
-	onlyLacksRuns := cell.Verdict == results.Unknown && cell.UnknownRuns == 0 && cell.Missing == "" && !cell.Withheld
+	onlyLacksRuns := cell.Verdict == results.Unknown && cell.UnknownRuns == 0 && cell.Missing == ""
 	return !onlyLacksRuns
 }
 

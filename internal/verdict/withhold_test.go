@@ -28,9 +28,9 @@ func TestOnlyFindingsThatNeedNoKeyRemain(t *testing.T) {
 			Explained: []results.Explanation{{Property: c.property, Causes: []results.Cause{{Name: "unexplained", RuleName: c.rule, Fails: true}}}},
 		}
 		r := results.Results{Scenarios: []results.Scenario{{Faults: c.faults, Strategies: []results.Strategy{cell}}}}
-		WithholdFindings(&r)
-		if Decide(&r, nil); r.Verdict != c.want || (len(r.Defects) > 0) != (c.want == results.Fail) {
-			t.Errorf("%+v: %s with %d defects", c, r.Verdict, len(r.Defects))
+		withholdFindings(Facts{Scenarios: []ScenarioFacts{{Cells: []*Cell{{}}}}}, r.Scenarios)
+		if r = conclude(r, nil, true); r.Verdict != c.want || (len(Defects(r)) > 0) != (c.want == results.Fail) {
+			t.Errorf("%+v: %s with %d defects", c, r.Verdict, len(Defects(r)))
 		}
 	}
 }

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/sweep"
 )
 
 // Change says how a cell differs between two results.
@@ -46,9 +44,9 @@ type CellDiff struct {
 	Shifts             []Shift   // the counts that changed
 	ScenarioChanged    bool      // its settings or faults differ
 
-	digest   string
-	flags    string // that have changed the scenario
-	fromFile bool
+	digest string
+	flags  string // that have changed the scenario
+	origin Origin
 }
 
 // Compare compares two results: their guarantees, and each cell. Spellings of one path name the same lock.
@@ -59,7 +57,7 @@ func Compare(older, newer Results) Diff {
 	for _, c := range newer.cells() {
 		isSameRequest := false // for a built-in scenario, so only simrun can have changed it
 		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key() == c.key() }); i >= 0 {
-			c.Was, isSameRequest = before[i].Is, !c.fromFile && !before[i].fromFile && c.flags == before[i].flags
+			c.Was, isSameRequest = before[i].Is, c.origin != FromFile && before[i].origin != FromFile && c.flags == before[i].flags
 			c.ScenarioChanged = c.digest != "" && before[i].digest != "" && c.digest != before[i].digest
 			c.Shifts = c.shifts(older.unchecked())
 			before = slices.Delete(before, i, i+1)
@@ -86,9 +84,7 @@ func Compare(older, newer Results) Diff {
 // knowsProvenDefects reports whether a cell is a proof of defects, all of which r has too. For example, r has
 // no-expiry from the scenario crash, and the cell is a run of the sweep that fails only for no-expiry.
 func (r Results) knowsProvenDefects(c CellDiff) bool {
-	_, ofSweep := sweep.Parse(c.Scenario)
-	run, ofGuarantee := guarantee.Parse(c.Scenario)
-	if isProof := ofSweep || ofGuarantee && !run.Declared; !isProof || c.fromFile || c.Is.Verdict != Fail {
+	if isProof := c.origin == FromSweep || c.origin == FromGuarantee; !isProof || c.Is.Verdict != Fail {
 		return false
 	}
 	var proven []Cause
@@ -108,7 +104,7 @@ func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, fromFile: sc.File != ""})
+			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, origin: sc.From()})
 		}
 	}
 	return all
@@ -146,7 +142,7 @@ func (c CellDiff) change() Change {
 // missesOwnExpectation reports whether the lock misses an expectation of the user's that it did not miss before.
 // An invariant has no margin for chance.
 func (c CellDiff) missesOwnExpectation() bool {
-	return c.fromFile && slices.ContainsFunc(c.Is.Mismatches, func(m Mismatch) bool {
+	return c.origin == FromFile && slices.ContainsFunc(c.Is.Mismatches, func(m Mismatch) bool {
 		same := func(old Mismatch) bool { return old.Property == m.Property && old.Want == m.Want }
 		return c.Is.Expected[m.Property] != "" && !slices.ContainsFunc(c.Was.Mismatches, same)
 	})

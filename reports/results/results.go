@@ -119,6 +119,7 @@ type Scenario struct {
 	Story      string     `json:"story,omitempty"`  // what happens, in words
 	Source     string     `json:"source,omitempty"` // where this really happened
 	File       string     `json:"file,omitempty"`   // path of a scenario that is not built in
+	Origin     Origin     `json:"origin,omitempty"` // absent before version 11; see [Scenario.From]
 	Digest     string     `json:"digest,omitempty"` // identifies the settings and faults; absent in older files
 	Verdict    Verdict    `json:"verdict"`
 	Clients    int        `json:"clients"`
@@ -367,3 +368,21 @@ func (s Strategy) Missed() required.Kind { return s.MissedCode }
 
 // IsNamed reports whether the scenario's expect names the lock, and so decides its verdict.
 func (s Strategy) IsNamed() bool { return s.Named || s.HeldTo == "" && len(s.Expected) > 0 }
+
+// ExcessLockOutMS returns the longest time in which clients waited and none entered, without normal work.
+// It reports false if the results lack that time.
+func (s Strategy) ExcessLockOutMS() (ms float64, isKnown bool) {
+	if s.Price == nil || s.Price.ExcessLockOutMS == nil {
+		return 0, false
+	}
+	// The price subtracts the longest work, which is too much if the holder left early.
+	return max(*s.Price.ExcessLockOutMS, s.LockOutByMS("orphan"), s.LockOutByMS("stuck")), true
+}
+
+// LockOutByMS returns for how long a violation of the property kept clients waiting.
+func (s Strategy) LockOutByMS(property string) float64 {
+	if b := s.Violations[property]; s.Price != nil && b.Harm(property) == check.LockedOut {
+		return min(b.WorstMS, s.Price.LockOutMS)
+	}
+	return 0
+}

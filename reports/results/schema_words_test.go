@@ -405,6 +405,7 @@ var described = map[string]string{
 	"Defect.harm":               "the worst harm that was seen",
 	"Defect.kind":               "defect, limit or unexplained",
 	"Defect.name":               "name of the defect or limit, or unexplained",
+	"Scenario.origin":           "where it comes from: library, file, sweep, guarantee or declared-work",
 	"Defect.proof":              "its most serious proof, under the mildest conditions",
 	"Defect.repair":             "what to change in the lock",
 	"Defect.scenarios":          "the scenarios that show it",

@@ -121,7 +121,7 @@ func (s Sweep) Singles() map[SweepOutcome]int {
 	return counts
 }
 
-// Add adds the scenarios and sweeps of other results. The caller lists the defects anew.
+// Add adds the scenarios and sweeps of other results, for a program that joins result files. It leaves Defects as they are.
 func (r *Results) Add(other Results) {
 	r.Verdict = r.Verdict.Worse(other.Verdict)
 	r.Interrupted = r.Interrupted || other.Interrupted

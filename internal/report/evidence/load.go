@@ -7,7 +7,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -21,8 +20,7 @@ func Drawn(r results.Results) map[string]bool {
 	violated := func(s results.Strategy) bool { return s.FirstViolation != nil }
 	var failed, broken, others []string
 	for _, sc := range r.Scenarios {
-		_, isCase := sweep.Parse(sc.Name)
-		swept := isCase && len(r.Sweeps) > 0
+		swept := sc.From() == results.FromSweep && len(r.Sweeps) > 0
 		switch {
 		case sc.Verdict == results.Fail:
 			failed = append(failed, sc.Name)

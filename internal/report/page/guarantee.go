@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -20,7 +21,7 @@ type guaranteeView struct {
 }
 
 func guaranteeViews(r results.Results, headline string) []guaranteeView {
-	references := wording.Map(wording.References(), func(lock string) wording.Remark {
+	references := wording.Map(statement.References(), func(lock string) wording.Remark {
 		return wording.Remark{Names: []string{lock}, Text: wording.Describe(results.Strategy{Name: lock})}
 	})
 	return wording.Map(r.Guarantees, func(g results.LockGuarantee) guaranteeView {

@@ -23,6 +23,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/timeline"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -174,7 +175,7 @@ func Report(w io.Writer, dir string, r results.Results, runs evidence.Runs, name
 	v.Results, v.Counts = r, picture.Counts(r)
 	v.Guarantees = guaranteeViews(r, v.Headline)
 	v.ThresholdViews = thresholdsViews(r)
-	if v.SweepAlone = wording.SweepAlone(r) != nil; v.SweepAlone {
+	if v.SweepAlone = verdict.SweepAlone(r) != nil; v.SweepAlone {
 		v.Counts, v.Facts = nil, v.Facts[1:] // both count scenarios
 	}
 	if locks := wording.Unrepeatable(r); len(locks) > 0 {

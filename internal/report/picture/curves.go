@@ -117,7 +117,7 @@ func (v curves) marks(lock string, work scale) (places []float64, labels labelRo
 		}
 	}
 	mark(v.LeaseMS, "lease")
-	if lock == wording.Capped {
+	if wording.TakesCap(lock) {
 		mark(wording.CapMillis(v.Cap, v.RenewMS), "cap")
 	}
 	return places, labels

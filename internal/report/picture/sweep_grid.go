@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -90,7 +91,7 @@ var sweptMarks = map[results.SweepOutcome]string{
 // Mark returns the sign that tells the outcome of a run without colour. A defect has its number.
 func (g SweepGrid) Mark(run results.SweptRun) string {
 	for _, name := range run.Causes {
-		if n := wording.DefectNumber(g.Sweep, name); n > 0 && run.Outcome == results.SweptDefect {
+		if n := verdict.DefectNumber(g.Sweep, name); n > 0 && run.Outcome == results.SweptDefect {
 			return strconv.Itoa(n)
 		}
 	}
@@ -108,7 +109,7 @@ type SweptKey struct {
 func (g SweepGrid) DefectKeys() (keys []SweptKey) {
 	for i, entry := range g.Defects {
 		// What is unexplained has an entry for each workload, and one number.
-		if name, _, _ := strings.Cut(entry, ":"); wording.DefectNumber(g.Sweep, name) == i+1 {
+		if name, _, _ := strings.Cut(entry, ":"); verdict.DefectNumber(g.Sweep, name) == i+1 {
 			known, _ := cause.Lookup(name)
 			keys = append(keys, SweptKey{results.SweptDefect, strconv.Itoa(i + 1), name, known.Harm})
 		}

@@ -42,8 +42,7 @@ func DiffMarkdown(w io.Writer, d results.Diff) error {
 
 // Diff implements reports.TerminalDiff.
 func Diff(w io.Writer, baseline string, d results.Diff, o Options) error {
-	t, r := printer{o: o}, d.New
-	verdict.Decide(&r, &verdict.Baseline{Path: baseline, Results: d.Old, AcceptUnknown: d.AcceptUnknown})
+	t, r := printer{o: o}, verdict.AgainstBaseline(d.New, verdict.Baseline{Path: baseline, Results: d.Old, AcceptUnknown: d.AcceptUnknown})
 	t.line()
 	t.changes(r)
 	t.leftOut(r)

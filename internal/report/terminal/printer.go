@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -111,7 +112,7 @@ func (t *printer) verdict(r results.Results) {
 		return
 	}
 	mark, sentence := wording.VerdictLine(r)
-	if s := wording.SweepAlone(r); s != nil && r.Baseline == nil {
+	if s := verdict.SweepAlone(r); s != nil && r.Baseline == nil {
 		sentence = s.Strategy + ": " + wording.SweepBound(*s)
 	}
 	t.headline(mark, sentence)

@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -56,7 +57,7 @@ func (t *printer) assessment(v wording.Review) (mayAccept bool) {
 	}
 	t.obstacle(v)
 	t.defects(v, t.o.Details || v.OneScenario())
-	if v.Obstacle() != "" && !t.o.Details {
+	if v.Obstacle().Kind != verdict.NoObstacle && !t.o.Details {
 		return false // the rest only follows from it
 	}
 	for _, g := range v.Groups() {
@@ -68,7 +69,7 @@ func (t *printer) assessment(v wording.Review) (mayAccept bool) {
 }
 
 func (t *printer) obstacle(v wording.Review) {
-	for line := range strings.Lines(v.Obstacle()) {
+	for line := range strings.Lines(v.ObstacleText()) {
 		if said := text.OneLine(strings.TrimSpace(line)); strings.HasPrefix(line, wording.CodeIndent) {
 			t.command(gap, said)
 		} else {
@@ -220,7 +221,7 @@ func (t *printer) group(g wording.Group) {
 		case row.Harm == wording.Unknown:
 			said += " (" + text.Some(row.Scenarios) + ")"
 		case g.Fails || g.Detail || t.o.Details:
-			said += " (" + wording.Few(row.Scenarios) + ")"
+			said += " (" + text.FewScenarios(row.Scenarios) + ")"
 		}
 		if row.Name == "" {
 			t.hang(gap, text.OneLine(strings.TrimSpace(said)))

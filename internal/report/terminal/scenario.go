@@ -200,7 +200,7 @@ func (t *printer) problems(s results.Strategy, head, footerReplay string, stacks
 		t.note(warn, "? "+head, why, "")
 	}
 	t.findings(s, head, stacks)
-	if blamed := wording.Blamed(s); len(blamed) > 0 && s.Expectation == results.NotAsked {
+	if blamed := verdict.FailingCauses(s); len(blamed) > 0 && s.Expectation == results.NotAsked {
 		t.note(harm, "! "+head, "fails for "+text.List(blamed), "")
 	}
 	for _, m := range joinMismatches(s) {

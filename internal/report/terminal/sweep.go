@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/page"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -27,7 +28,7 @@ func (t *printer) sweep(r results.Results, s results.Sweep) {
 
 // charts names the main pictures. An interrupt leaves them out.
 func (t *printer) charts(r results.Results) {
-	if !t.showsCounts(r) && wording.SweepAlone(r) == nil {
+	if !t.showsCounts(r) && verdict.SweepAlone(r) == nil {
 		return // the page has them
 	}
 	label := "chart"

@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -46,7 +47,7 @@ func (t *printer) results(r results.Results) {
 			t.allSteps(sc)
 		}
 	}
-	switch s := wording.SweepAlone(r); {
+	switch s := verdict.SweepAlone(r); {
 	case r.Curves != nil:
 		t.curves(*r.Curves)
 	case s != nil:
@@ -100,7 +101,7 @@ func (t *printer) footer(r results.Results) {
 func (t *printer) reviewAdvice(r results.Results) {
 	locks := wording.StrategyNames(r)
 	for _, lock := range locks {
-		if r.Curves != nil || !slices.Contains(wording.Subjects(r), lock) && wording.SweepOf(r, lock) == nil {
+		if r.Curves != nil || !slices.Contains(wording.Subjects(r), lock) && verdict.SweepOf(r, lock) == nil {
 			continue
 		}
 		lead := ""

@@ -11,6 +11,8 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
 	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -27,7 +29,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 		return nil // it says all that a short report needs
 	}
 	switch {
-	case v.alone: // its headline says what it has tried
+	case v.Alone: // its headline says what it has tried
 	case details:
 		add("tested", v.ScenarioCounts())
 	case v.Passes() && !v.OneScenario():
@@ -35,7 +37,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	}
 	// What a test has left out matters once it passes. Until then, a remark must change the next step.
 	showsCoverage := details || v.Passes()
-	if v.Sweep != nil && !v.alone && (details || v.sweepUnknown || showsCoverage && isCutShort(*v.Sweep)) {
+	if v.Sweep != nil && !v.Alone && (details || v.SweepUnknown || showsCoverage && isCutShort(*v.Sweep)) {
 		add("swept", SweepText(*v.Sweep))
 	}
 	add("note", v.unseenKey(), v.longLease(), v.crossSlot(), v.lateRelease())
@@ -60,13 +62,13 @@ func (v Review) Advice(details bool) (notes []Note) {
 }
 
 func (v Review) noScenarioApplies() bool {
-	return !slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Guarantee != results.NotApplicable })
+	return !slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return i.Cell.Guarantee != results.NotApplicable })
 }
 
 // extent says in short what has been tried.
 func (v Review) extent() string {
-	scenarios := slices.DeleteFunc(ScenariosOf(v.items), func(name string) bool {
-		return v.isProofOfSweep(name) || slices.Contains(v.Skipped, name)
+	scenarios := slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool {
+		return v.IsProofOfSweep(i) || slices.Contains(v.Skipped, i.Scenario)
 	})
 	said := text.Count(len(scenarios), "scenario")
 	if v.Sweep != nil {
@@ -87,7 +89,7 @@ func (v Review) completeTest() string {
 	switch {
 	case v.InGoTest:
 		flags = "-simrun.sweep=1"
-	case history.LanguageOf(v.Lock) != "" && len(v.items) > 0 && v.items[0].Cell.Runs == 1:
+	case history.LanguageOf(v.Lock) != "" && len(v.Items) > 0 && v.Items[0].Cell.Runs == 1:
 		flags += " -seeds 3"
 	}
 	if gaveUpWorkload(*v.Sweep) {
@@ -107,17 +109,17 @@ func gaveUpWorkload(s results.Sweep) bool {
 
 // untested says what the scenarios could not do or check.
 func (v Review) untested() (remarks []string) {
-	tested := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool {
+	tested := slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool {
 		mayLackOption := history.LanguageOf(v.Lock) != "" && slices.ContainsFunc(i.Cell.Cannot, history.IsCannotReenter)
 		return i.Cell.Guarantee == results.NotApplicable && !mayLackOption
 	})
-	if slices.ContainsFunc(tested, func(i Item) bool { return releasesEarly(i.Cell) }) {
+	if slices.ContainsFunc(tested, func(i verdict.Item) bool { return releasesEarly(i.Cell) }) {
 		for i := range tested {
 			tested[i].Cell.KeyUnused = false
 		}
 	}
 	for _, about := range []func(results.Strategy) string{LimitText, UnjudgedText} {
-		for _, items := range GroupBy(tested, func(i Item) string { return about(i.Cell) }) {
+		for _, items := range GroupBy(tested, func(i verdict.Item) string { return about(i.Cell) }) {
 			if remark := about(items[0].Cell); remark != "" {
 				remarks = append(remarks, remark+" ("+inScenarios(ScenariosOf(items))+")")
 			}
@@ -130,12 +132,12 @@ func inScenarios(names []string) string {
 	if len(names) == 1 {
 		return "scenario " + names[0]
 	}
-	return Few(names)
+	return text.FewScenarios(names)
 }
 
 // longLease warns that the lock's long lease kept scenarios from testing it, or returns "".
 func (v Review) longLease() string {
-	missed := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return i.Cell.Missed() != required.LongLease })
+	missed := slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool { return i.Cell.Missed() != required.LongLease })
 	if len(missed) == 0 || v.hasLongLease() {
 		return ""
 	}
@@ -192,7 +194,7 @@ func (v Review) setupAdvice(d results.Defect, say func(rule.Setup) string) strin
 	form := v.form()
 	s := rule.Setup{
 		NeedsNoFault: len(d.Proof.Faults) == 0,
-		Live:         v.live, MaxWork: v.maxWork, Accept: v.offer(d.Name), RoundUp: form.roundUp, LockOut: time.Duration(d.LockOutMS) * time.Millisecond,
+		Live:         v.Live, MaxWork: v.MaxWork, Accept: "accept " + text.List(v.ToAcceptFor(d.Name)), RoundUp: form.roundUp, LockOut: time.Duration(d.LockOutMS) * time.Millisecond,
 		SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim), Work: v.declareWork,
 	}
 	if v.Probed != nil {
@@ -212,13 +214,10 @@ func (v Review) setupAdvice(d results.Defect, say func(rule.Setup) string) strin
 
 // declareWork says how to declare the longest work.
 func (v Review) declareWork(d time.Duration) string {
-	switch form := v.form(); form {
-	case lockSpec:
-		return form.add("max-work: " + d.String())
-	case workerProgram:
-		return form.add(fmt.Sprintf(`"max_work_ms": %d`, d.Milliseconds()))
+	if v.Worker {
+		return workerProgram.add(fmt.Sprintf(`"max_work_ms": %d`, d.Milliseconds()))
 	}
-	return history.LanguageOf(v.Lock).Declare("MaxWork", "max_work", d)
+	return lockinfo.HowToDeclareWork(v.Lock, d)
 }
 
 // Seen says in one line what the probe has shown of the lock, so that its author can notice a surprise.
@@ -245,7 +244,7 @@ func (v Review) Seen() string {
 	} else if t.Lease > 0 {
 		lease = text.Duration(time.Duration(t.Lease)) + " when it is given a lease of " + text.Duration(history.ProbeLease)
 	}
-	scaled := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Scaled })
+	scaled := slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return i.Cell.Scaled })
 	add(t.Database > 0, fmt.Sprintf("it uses database %d", t.Database))
 	add(t.Keyed && !t.Endless, key+" lives for "+lease)
 	tested := cmp.Or(t.TestedLease(time.Duration(t.Declared)), time.Duration(t.Lease))
@@ -258,7 +257,7 @@ func (v Review) Seen() string {
 	add(t.Cap.Hold > 0, "it stops each holder after "+text.Duration(time.Duration(t.Cap.Hold)))
 	add(t.NeedsContext, v.needsContext())
 	if !t.Renews && !t.NeedsContext && !t.ZeroLease {
-		tried := slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.Probed != nil && i.Cell.Probed.TriesRenewal })
+		tried := slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return i.Cell.Probed != nil && i.Cell.Probed.TriesRenewal })
 		add(tried, "no renewal kept its key alive through a long hold")
 		add(!tried, "it never renewed")
 	}

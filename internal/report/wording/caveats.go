@@ -103,7 +103,7 @@ func controlText(s results.Strategy) string {
 	switch {
 	case c == nil, IsOwn(s.Name) && !s.IsNamed() && (len(DefectsOf("", s)) > 0 || s.MaxWorkMS > 0): // its defects name the cause, or the work is not the user's
 		return ""
-	case len(c.Properties) == 0 && s.Name == Capped: // another note says that its cap is too short
+	case len(c.Properties) == 0 && TakesCap(s.Name): // another note says that its cap is too short
 		return ""
 	case len(c.Properties) == 0:
 		return "rolled back every section"

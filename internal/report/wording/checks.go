@@ -56,7 +56,7 @@ func failureOfLock(failed []results.Check) string {
 			where = append(where, other.Scenario)
 		}
 	}
-	inScenarios := Few(where)
+	inScenarios := text.FewScenarios(where)
 	if len(where) == 1 {
 		inScenarios = "the scenario " + inScenarios
 	}

@@ -4,15 +4,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 func TestUnknownRunsGiveNoAnswerAboutRenewals(t *testing.T) {
 	calm := results.Scenario{Name: "limit-work2s-lease30s", RenewMS: 10_000, Strategies: []results.Strategy{
-		{Name: "lock.py", Runs: 2, UnknownRuns: 1, Guarantee: results.Unclear}, {Name: naive, Runs: 2}, {Name: watchdog, Runs: 2},
+		{Name: "lock.py", Runs: 2, UnknownRuns: 1, Guarantee: results.Unclear}, {Name: "naive", Runs: 2}, {Name: "watchdog", Runs: 2},
 	}}
 	g := results.LockGuarantee{Strategy: "lock.py", Comparison: &results.LockComparison{WorkMS: 2000, Cases: []results.Scenario{calm}}}
-	if got := WouldRenewalsHelp(g); !strings.Contains(got, "too little evidence") {
+	if got := (statement.Test{}).State(g).Comparison.Answer; !strings.Contains(got, "too little evidence") {
 		t.Errorf("the answer is %q", got)
 	}
 	if got, want := ComparedLesson(calm), "naive and watchdog keep one holder"; got != want {

@@ -169,7 +169,7 @@ func CountsHeadline(r results.Results) string {
 // Locks returns the first cell of each lock, in the order of [LeadNames].
 func Locks(r results.Results) (cells []results.Strategy) {
 	for _, lock := range LeadNames(r) {
-		if items := itemsOf(r, lock); len(items) > 0 {
+		if items := verdict.ItemsOf(r, lock); len(items) > 0 {
 			cells = append(cells, items[0].Cell)
 		}
 	}
@@ -179,7 +179,7 @@ func Locks(r results.Results) (cells []results.Strategy) {
 // spared reports whether a lock shows a harm nowhere, but was not tested by a scenario in which
 // another lock shows it. Its count of 0 must not be compared with the other's.
 func spared(r results.Results, lock string, harmed func(results.Strategy) bool) bool {
-	if slices.ContainsFunc(itemsOf(r, lock), func(i Item) bool { return harmed(i.Cell) }) {
+	if slices.ContainsFunc(verdict.ItemsOf(r, lock), func(i verdict.Item) bool { return harmed(i.Cell) }) {
 		return false
 	}
 	return slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool {

@@ -31,8 +31,8 @@ func threeLocks() results.Results {
 		return results.Scenario{Name: name, LeaseMS: 30000, RenewMS: 10000, Cap: 5, LongestWorkMS: 15000, Faults: []string{"a fault"}, Strategies: cells}
 	}
 	return results.Results{Verdict: results.Pass, Scenarios: []results.Scenario{
-		scenario("expiry", cellWith("naive", 8, 7, 0, 0), cellWith(watchdog, 0, 0, 0, 5), cellWith(Capped, 0, 0, 0, 6)),
-		scenario("hung-holder", cellWith("naive", 1, 1, 0, 15000), cellWith(watchdog, 0, 0, 0, 600000), cellWith(Capped, 1, 0, 2, 65000)),
+		scenario("expiry", cellWith("naive", 8, 7, 0, 0), cellWith("watchdog", 0, 0, 0, 5), cellWith("capped", 0, 0, 0, 6)),
+		scenario("hung-holder", cellWith("naive", 1, 1, 0, 15000), cellWith("watchdog", 0, 0, 0, 600000), cellWith("capped", 1, 0, 2, 65000)),
 	}}
 }
 
@@ -57,10 +57,10 @@ func TestOnlyAComparisonInCoreScenariosPointsToTheExperiment(t *testing.T) {
 }
 
 func TestALessonClaimsSafetyOnlyForItsRuns(t *testing.T) {
-	for _, harmless := range []results.Strategy{cellWith(watchdog, 0, 0, 0, 0), cellWith(watchdog, 2, 0, 2, 0), cellWith(watchdog, 2, 0, 0, 0)} {
+	for _, harmless := range []results.Strategy{cellWith("watchdog", 0, 0, 0, 0), cellWith("watchdog", 2, 0, 2, 0), cellWith("watchdog", 2, 0, 0, 0)} {
 		lesson := Lesson(results.Scenario{Strategies: []results.Strategy{cellWith("naive", 2, 2, 0, 0), harmless}})
 		clauses := strings.Split(lesson, "; ")
-		i := slices.IndexFunc(clauses, func(clause string) bool { return strings.Contains(clause, watchdog) })
+		i := slices.IndexFunc(clauses, func(clause string) bool { return strings.Contains(clause, "watchdog") })
 		if i < 0 || !strings.Contains(clauses[i], "in these runs") {
 			t.Errorf("%q does not limit its claim for watchdog", lesson)
 		}
@@ -72,7 +72,7 @@ func TestALockOutOfMillisecondsIsNone(t *testing.T) {
 		leaseMS, lockOutMS float64
 		want               string
 	}{{30000, 0, "none"}, {30000, 6.02, "none"}, {30000, 178, "none"}, {30000, 2000, "2.00 s"}, {500, 178, "178 ms"}} {
-		if got := ShownLockOut(results.Scenario{LeaseMS: tt.leaseMS}, cellWith(watchdog, 0, 0, 0, tt.lockOutMS)); got.Text != tt.want {
+		if got := ShownLockOut(results.Scenario{LeaseMS: tt.leaseMS}, cellWith("watchdog", 0, 0, 0, tt.lockOutMS)); got.Text != tt.want {
 			t.Errorf("%+v: got %q", tt, got.Text)
 		}
 	}
@@ -93,7 +93,7 @@ func TestFirstLineOfAComparison(t *testing.T) {
 }
 
 func TestRollbackIsCreditedIfItSavedTheData(t *testing.T) {
-	for want, s := range map[Safeguard]results.Strategy{Rollback: cellWith(Capped, 2, 0, 2, 0), Timing: cellWith(Capped, 2, 0, 0, 0), "": cellWith(Capped, 2, 1, 1, 0)} {
+	for want, s := range map[Safeguard]results.Strategy{Rollback: cellWith("capped", 2, 0, 2, 0), Timing: cellWith("capped", 2, 0, 0, 0), "": cellWith("capped", 2, 1, 1, 0)} {
 		if got := SavedBy(s); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -128,7 +128,7 @@ func TestWorkNotes(t *testing.T) {
 	} {
 		sc := threeLocks().Scenarios[0]
 		sc.Name, sc.ChangedBy, sc.LongestWorkMS = tt.scenario, "-work", tt.workMS
-		sc.Strategies = []results.Strategy{cellWith(Capped, 0, 0, tt.rolledBack, 0)}
+		sc.Strategies = []results.Strategy{cellWith("capped", 0, 0, tt.rolledBack, 0)}
 		if got := strings.Join(workNotesOf(sc), "; "); got != tt.want {
 			t.Errorf("%+v: got %q", tt, got)
 		}

@@ -48,7 +48,7 @@ func CurvesSetup(c results.Curves) string {
 		faults = "In " + c.Scenario + ", a fault " + strings.Join(c.Faults, "; another ")
 	}
 	numbers := "lease " + ExactMillis(c.LeaseMS) + ", renewed every " + ExactMillis(c.RenewMS)
-	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return l.Name == Capped }) {
+	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return TakesCap(l.Name) }) {
 		numbers += ", " + capText(c.Cap, c.RenewMS)
 	}
 	runs := text.Count(c.Runs, "run")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -21,7 +22,7 @@ func TestADisturbedRunIsNotOfferedForAcceptance(t *testing.T) {
 		{"a stall, and another unknown run", results.Strategy{Runs: 2, UnknownRuns: 2, Findings: once(check.Standstill)}, true},
 		{"a stall, and no story without it", results.Strategy{Runs: 2, UnknownRuns: 1, Findings: once(check.Standstill), Missing: "no wait"}, true},
 	} {
-		v := Review{Unknown: []Item{{Scenario: "expiry", Cell: tt.cell}}}
+		v := verdict.Review{Unknown: []verdict.Item{{Scenario: "expiry", Cell: tt.cell}}}
 		if got := v.ToAccept(); (len(got) > 0) != tt.offered {
 			t.Errorf("%s: offers %q", tt.name, got)
 		}

@@ -24,7 +24,7 @@ const ExperimentNote = "Each fault was also tried at its worst moments: at entry
 func ExperimentSetup(c results.Curves) string {
 	x := c.Experiment
 	said := "All locks get a lease of " + ExactMillis(c.LeaseMS) + ". Renewals come every " + ExactMillis(c.RenewMS)
-	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return l.Name == Capped }) {
+	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return TakesCap(l.Name) }) {
 		said += "; capped has a " + strings.Replace(capText(c.Cap, c.RenewMS), "cap ", "cap of ", 1)
 	}
 	if len(x.Changes) > 0 {

@@ -16,16 +16,6 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Serious lists the open defects that get their proof, the worst first. Each stands for one finding.
-func (v Review) Serious() []results.Defect {
-	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return d.Minor || d.ConsequenceOf != "" })
-}
-
-// Minor lists the open defects that get a line each.
-func (v Review) Minor() []results.Defect {
-	return slices.DeleteFunc(v.fixable(), func(d results.Defect) bool { return !d.Minor || d.ConsequenceOf != "" })
-}
-
 // fullFindings is how many findings a terminal prints with their proofs.
 const fullFindings = 3
 
@@ -40,11 +30,6 @@ func Leading(findings []results.Defect) (leading, others []results.Defect) {
 		}
 	}
 	return leading, others
-}
-
-// CuredWith lists the other defects of the finding of d, without mere consequences.
-func (v Review) CuredWith(d results.Defect) []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(other results.Defect) bool { return other.ConsequenceOf != d.Name || other.IsConsequence() })
 }
 
 // CuredText names such a defect. It has a line only if that is not the one of its finding.
@@ -154,7 +139,7 @@ func (s ProofStep) String() string { return s.Time + s.Text }
 
 // Proof returns the steps of a defect, or the lock's calls if it has a stack.
 func (v Review) Proof(d results.Defect) []ProofStep {
-	if frames := StackFrames(v.stacks[d.Proof.Property+d.Proof.Replay]); len(frames) > 0 {
+	if frames := StackFrames(v.Stacks[d.Proof.Property+d.Proof.Replay]); len(frames) > 0 {
 		return Map(frames, func(f frame) ProofStep { return ProofStep{"  ", text.OneLine(f.Call + "  " + f.Place), true} })
 	}
 	if len(d.Proof.Outline) == 0 { // older results have only lines

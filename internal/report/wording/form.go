@@ -69,9 +69,11 @@ func (f lockForm) add(setting string) string {
 	return "add to " + f.place + ": " + setting
 }
 
-func (v Review) form() lockForm {
-	switch language := history.LanguageOf(v.Lock); {
-	case v.worker:
+func (v Review) form() lockForm { return formOf(v.Lock, v.Worker) }
+
+func formOf(lock string, isWorker bool) lockForm {
+	switch language := history.LanguageOf(lock); {
+	case isWorker:
 		return workerProgram
 	case language == history.Python:
 		return pythonAdapter
@@ -79,7 +81,7 @@ func (v Review) form() lockForm {
 		return nodeAdapter
 	case language == history.Java:
 		return javaAdapter
-	case lockinfo.IsSpecPath(v.Lock):
+	case lockinfo.IsSpecPath(lock):
 		return lockSpec
 	}
 	return goStrategy

@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -32,15 +33,15 @@ type Row struct {
 
 // Groups returns what follows the open defects in a report. It leaves out empty groups.
 func (v Review) Groups() []Group {
-	if v.alone {
+	if v.Alone {
 		v.Risks, v.Holds = nil, nil
 	}
 	accepted := "Accepted defects"
-	if slices.ContainsFunc(v.items, func(i Item) bool { return i.Cell.IsNamed() }) {
+	if slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return i.Cell.IsNamed() }) {
 		accepted = "Expected or accepted defects"
 	}
-	among := func(scenarios []string) []Item {
-		return slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return !slices.Contains(scenarios, i.Scenario) })
+	among := func(scenarios []string) []verdict.Item {
+		return slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool { return !slices.Contains(scenarios, i.Scenario) })
 	}
 	unknown := func(s results.Strategy) check.Harm { return Unknown }
 	unknowns := rows(v.Unknown, unknown, v.whyUnknown)
@@ -77,7 +78,7 @@ func (v Review) acceptedRows() (all []Row) {
 		}
 		add(d.Name, cmp.Or(d.Observed, entry.Harm), results.AcceptedHarm{Harm: check.Harm(d.Harm), LockOutMS: d.LockOutMS}, d.Scenarios)
 	}
-	for _, accepted := range v.acceptedInSweep() {
+	for _, accepted := range v.AcceptedInSweep() {
 		name, _, _ := strings.Cut(accepted, ":")
 		entry, _ := cause.Lookup(name)
 		add(accepted, entry.Harm, results.AcceptedHarm{Harm: check.OtherFlaw}, []string{"sweep"})
@@ -117,26 +118,18 @@ func (v Review) findingOf(defect string) string {
 
 // whyFailed explains a failure that no defect explains.
 func whyFailed(s results.Strategy) string {
-	if len(s.Mismatches) > 0 && !lacksCauses(Item{Cell: s}) {
+	if len(s.Mismatches) > 0 && !(verdict.Item{Cell: s}).LacksCauses() {
 		return MismatchText(s.Mismatches[0])
 	}
 	return cmp.Or(RemedyText(s), Wrongs(s))
 }
 
 // rows joins the items that have the same harm and text, the worst first.
-func rows(items []Item, harm func(results.Strategy) check.Harm, about func(results.Strategy) string) []Row {
-	alike := GroupBy(items, func(i Item) string { return string(harm(i.Cell)) + ": " + about(i.Cell) })
-	all := Map(alike, func(items []Item) Row {
+func rows(items []verdict.Item, harm func(results.Strategy) check.Harm, about func(results.Strategy) string) []Row {
+	alike := GroupBy(items, func(i verdict.Item) string { return string(harm(i.Cell)) + ": " + about(i.Cell) })
+	all := Map(alike, func(items []verdict.Item) Row {
 		return Row{Harm: harm(items[0].Cell), Text: about(items[0].Cell), Scenarios: ScenariosOf(items)}
 	})
 	slices.SortStableFunc(all, func(a, b Row) int { return Rank(a.Harm) - Rank(b.Harm) })
 	return all
-}
-
-// Few names up to three scenarios, and counts more.
-func Few(scenarios []string) string {
-	if len(scenarios) > 3 {
-		return text.Count(len(scenarios), "scenario")
-	}
-	return text.List(scenarios)
 }

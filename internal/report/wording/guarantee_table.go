@@ -2,10 +2,10 @@ package wording
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -49,16 +49,16 @@ func twoHolders(row results.GuaranteeRow) string {
 	case row.TwoHolders == results.AtAnyTime:
 		said = "however short"
 	case row.TwoHolders == results.NotSeen && len(row.Also) > 0:
-		return "through " + causeList(row.Also)
+		return "through " + text.FewCauses(row.Also)
 	case row.TwoHolders == results.NotSeen && row.LimitMS > 0:
 		said = "not seen up to " + limit
 	case row.TwoHolders == results.NotSeen:
 		said = "not seen"
 	}
 	if len(row.Through) > 0 {
-		said += " (" + causeList(row.Through) + ")"
+		said += " (" + text.FewCauses(row.Through) + ")"
 	}
-	return said + prefixed(", or through ", causeList(row.Also))
+	return said + text.Prefixed(", or through ", text.FewCauses(row.Also))
 }
 
 func othersWait(row results.GuaranteeRow) string {
@@ -73,13 +73,34 @@ func othersWait(row results.GuaranteeRow) string {
 	case row.OthersWait == results.FromEnd:
 		said = rowWords[row.Fault].length + " plus " + said
 	}
-	return said + prefixed("; longer through ", causeList(row.Longer))
+	return said + text.Prefixed("; longer through ", text.FewCauses(row.Longer))
 }
 
-// causeList keeps a guarantee short. The details name all causes.
-func causeList(names []string) string {
-	if len(names) > 2 {
-		return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
+// LimitNotes returns a line for each limit of the guarantee, and the command that replays it.
+func LimitNotes(g results.LockGuarantee) []FixNote {
+	var notes []FixNote
+	for _, l := range g.Limits {
+		said := "one holder at " + ExactMillis(l.SafeMS)
+		switch {
+		case l.Unknown != "" && l.Harm == "":
+			said = "unknown: " + l.Unknown
+		case l.Harm == check.LockedOut:
+			said = "the next client never got the lock"
+		case l.Kind == guarantee.Crash:
+			said = "the next client waits for up to " + ExactMillis(l.SafeMS) + ", with its pause between tries"
+		case l.Kind == guarantee.Eviction && l.Harm == "":
+			said = "one holder"
+		case l.Kind == guarantee.Eviction:
+			said = "two holders"
+		case l.Harm == check.TwoInside:
+			said += ", two at " + ExactMillis(l.BreaksMS) + text.Prefixed(", from ", l.Start) + text.Prefixed("; elsewhere unknown: ", l.Unknown)
+		case l.Harm != "":
+			said += ", and the lock stops it before " + ExactMillis(l.BreaksMS)
+		}
+		notes = append(notes, FixNote{Label: string(l.Kind), Text: said})
+		if l.Replay != "" {
+			notes = append(notes, FixNote{Text: l.Replay, IsCommand: true})
+		}
 	}
-	return text.List(names)
+	return notes
 }

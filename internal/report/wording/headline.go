@@ -17,7 +17,7 @@ import (
 // Headline says whether the locks are safe. If the user brought one lock, it says whether that lock
 // passes. The sign before the headline is the [Mark] of g.
 func Headline(r results.Results) (g results.Guarantee, sentence string) {
-	if s := SweepAlone(r); s != nil {
+	if s := verdict.SweepAlone(r); s != nil {
 		return SweepHeadline(r, *s)
 	}
 	if subjects := Subjects(r); len(subjects) == 1 {
@@ -51,7 +51,7 @@ func Headline(r results.Results) (g results.Guarantee, sentence string) {
 
 // comparesBuiltins reports whether the results are a table of several locks, all of them built in.
 func comparesBuiltins(r results.Results) bool {
-	isTable := r.Baseline == nil && r.Curves == nil && SweepAlone(r) == nil
+	isTable := r.Baseline == nil && r.Curves == nil && verdict.SweepAlone(r) == nil
 	return isTable && len(r.Scenarios) > 0 && isComparison(r)
 }
 
@@ -69,7 +69,7 @@ func harmsByLock(r results.Results) string {
 		return strings.ToLower(said[:1]) + said[1:]
 	}
 	worst := func(lock string) check.Harm {
-		harms := Map(itemsOf(r, lock), func(i Item) check.Harm { return shownHarm(i.Cell) })
+		harms := Map(verdict.ItemsOf(r, lock), func(i verdict.Item) check.Harm { return shownHarm(i.Cell) })
 		return slices.MinFunc(harms, func(a, b check.Harm) int { return Rank(a) - Rank(b) })
 	}
 	words := map[check.Harm]string{
@@ -116,7 +116,7 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 	}
 	if v := ReviewOf(r, lock); v.Guarantee != nil || IsOwn(lock) && v.HasCauses() && t.Broken+len(v.Open) > 0 {
 		if t.Cells == 1 {
-			return v.sign(), lock + " " + verdictVerbs[v.sign()] + ": " + v.defectsText() + "; " + Result(v.items[0].Cell)
+			return v.sign(), lock + " " + verdictVerbs[v.sign()] + ": " + v.defectsText() + "; " + Result(v.Items[0].Cell)
 		}
 		if v.Interrupted && v.Passes() {
 			return results.Unclear, lock + " " + v.Headline()
@@ -134,14 +134,14 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		}
 		if sentence = lock + " passes" + in(t.Harms[check.OK]); t.Harms[NotApplicable] > 0 {
 			sentence += "; the rest do not apply"
-		} else if !slices.ContainsFunc(itemsOf(r, lock), func(i Item) bool { return !Idle(i.Cell) }) {
+		} else if !slices.ContainsFunc(verdict.ItemsOf(r, lock), func(i verdict.Item) bool { return !Idle(i.Cell) }) {
 			sentence += ", but finishes nothing"
 		}
 		return g, sentence
 	}
 	sentence = lock + " is broken" + in(t.Broken)
 	if t.Cells == 1 {
-		sentence += ": " + HarmOf(itemsOf(r, lock)[0].Cell).String()
+		sentence += ": " + HarmOf(verdict.ItemsOf(r, lock)[0].Cell).String()
 	}
 	return g, sentence
 }
@@ -151,9 +151,9 @@ var verdictVerbs = map[results.Guarantee]string{results.Broken: "fails", results
 // sign returns the guarantee whose sign stands before [Review.Headline].
 func (v Review) sign() results.Guarantee {
 	switch {
-	case v.verdict == results.Fail:
+	case v.Verdict == results.Fail:
 		return results.Broken
-	case v.verdict == results.Unknown, v.sweepUnknown:
+	case v.Verdict == results.Unknown:
 		return results.Unclear
 	}
 	return results.Holds
@@ -206,7 +206,7 @@ func contrast(r results.Results) string {
 // NextStep says how to get the evidence that the results lack. It returns "" if they
 // lack none, or if each unknown result already gives its remedy.
 func NextStep(r results.Results) string {
-	if r.Interrupted && SweepAlone(r) == nil {
+	if r.Interrupted && verdict.SweepAlone(r) == nil {
 		return "for a shorter run, use fewer scenarios or fewer -seeds"
 	}
 	advice := ""
@@ -227,7 +227,7 @@ func NextStep(r results.Results) string {
 	if pointer := ExperimentPointer(r); pointer != "" && r.Verdict == results.Pass {
 		return pointer
 	}
-	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && SweepAlone(r) == nil && r.Baseline == nil {
+	if g, _ := Headline(r); g == results.Holds && len(r.Scenarios) == 1 && r.Verdict == results.Pass && verdict.SweepAlone(r) == nil && r.Baseline == nil {
 		return "one scenario proves little; try -scenario all"
 	}
 	return advice

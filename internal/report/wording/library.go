@@ -1,23 +1,11 @@
 package wording
 
 import (
-	"slices"
-
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy/libraries"
 	"github.com/lockchaos/simrun/reports/results"
 )
-
-// fixable lists the open defects that are the user's.
-func (v Review) fixable() []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.FlawOf != "" })
-}
-
-// Flaws lists the open defects that are a library's.
-func (v Review) Flaws() []results.Defect {
-	return slices.DeleteFunc(slices.Clone(v.Open), func(d results.Defect) bool { return d.FlawOf == "" || d.IsConsequence() })
-}
 
 // FlawsHeading stands above [Review.Flaws], which must not be empty.
 func (v Review) FlawsHeading() string {

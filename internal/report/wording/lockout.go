@@ -14,8 +14,7 @@ func LockOut(s results.Strategy) Figure {
 	case s.Price.ExcessLockOutMS == nil:
 		return Figure{Value: s.Price.LockOutMS, Text: "≤ " + Millis(s.Price.LockOutMS)}
 	}
-	// The excess subtracts the longest work, which is too much if the holder left early.
-	ms := max(*s.Price.ExcessLockOutMS, provenLockOut(s, "orphan"), provenLockOut(s, "stuck"))
+	ms, _ := s.ExcessLockOutMS()
 	return Figure{Value: ms, Text: Millis(ms)}
 }
 
@@ -30,23 +29,15 @@ func ShownLockOut(sc results.Scenario, s results.Strategy) Figure {
 	return f
 }
 
-// provenLockOut returns the milliseconds for which a violation of the property kept clients waiting.
-func provenLockOut(s results.Strategy, property string) float64 {
-	if b := s.Violations[property]; s.Price != nil && b.Harm(property) == check.LockedOut {
-		return min(b.WorstMS, s.Price.LockOutMS)
-	}
-	return 0
-}
-
 // IsBrief reports whether a lock-out of so many milliseconds is negligible in a scenario.
 func IsBrief(sc results.Scenario, ms float64) bool { return ms <= sc.LeaseMS/10 }
 
 // LockOutText explains a lock-out that the lock's result does not, or returns "".
 func LockOutText(sc results.Scenario, s results.Strategy) string {
 	switch harm := HarmOf(s); {
-	case harm == check.LockedOut && provenLockOut(s, "orphan") > 0:
+	case harm == check.LockedOut && s.LockOutByMS("orphan") > 0:
 		return "a leftover key locked the others out; the table has the longest lock-out of all runs"
-	case harm == check.LockedOut && provenLockOut(s, "starved") > 0:
+	case harm == check.LockedOut && s.LockOutByMS("starved") > 0:
 		return "a client starved; the table leaves the normal work of others out of its wait"
 	case harm == check.OK && !IsBrief(sc, LockOut(s).Value):
 		return "this lock-out is a cost, but violates no property"

@@ -6,33 +6,13 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Item is the result of one lock in one scenario.
-type Item struct {
-	Scenario string
-	Cell     results.Strategy
-}
-
 // ScenariosOf returns the scenario of each item.
-func ScenariosOf(items []Item) []string { return Map(items, func(i Item) string { return i.Scenario }) }
-
-// itemsOf lists the results of a lock, with an unknown one for each scenario that did not start.
-func itemsOf(r results.Results, lock string) (items []Item) {
-	ran := map[string]bool{}
-	for _, sc := range r.Scenarios {
-		if s := FindStrategy(sc, lock); s != nil {
-			ran[sc.Name] = true
-			items = append(items, Item{sc.Name, *s})
-		}
-	}
-	for _, n := range r.NotRun {
-		if n.Strategy == lock && !ran[n.Scenario] {
-			items = append(items, Item{n.Scenario, results.Strategy{Name: lock, Guarantee: results.Unclear, UnknownReason: "nothing ran"}})
-		}
-	}
-	return items
+func ScenariosOf(items []verdict.Item) []string {
+	return Map(items, func(i verdict.Item) string { return i.Scenario })
 }
 
 // Tally counts the results of one lock over all scenarios that were planned for it.
@@ -44,7 +24,7 @@ type Tally struct {
 // TallyOf counts the results of the named lock. A scenario that did not start is unknown.
 func TallyOf(r results.Results, lock string) Tally {
 	t := Tally{Harms: map[check.Harm]int{}}
-	for _, item := range itemsOf(r, lock) {
+	for _, item := range verdict.ItemsOf(r, lock) {
 		t.Cells++
 		t.Harms[HarmOf(item.Cell)]++
 		if item.Cell.Guarantee == results.Broken {
@@ -194,15 +174,15 @@ func Patterns(r results.Results, locks []string) (all []Pattern) {
 
 // Unrepeatable lists the locks for which one seed gave two different runs.
 func Unrepeatable(r results.Results) []string {
-	varies := func(i Item) bool {
+	varies := func(i verdict.Item) bool {
 		return slices.ContainsFunc(i.Cell.Findings, func(f results.Finding) bool { return f.Class == check.NotDeterministic })
 	}
-	return slices.DeleteFunc(LeadNames(r), func(lock string) bool { return !slices.ContainsFunc(itemsOf(r, lock), varies) })
+	return slices.DeleteFunc(LeadNames(r), func(lock string) bool { return !slices.ContainsFunc(verdict.ItemsOf(r, lock), varies) })
 }
 
 // Worst picks the violation that a report shows first. It prefers a cell that fails, then
 // the user's own lock, then the worst harm, then a lost update, then a harm that another lock avoids.
-func Worst(r results.Results) (worst Item, found bool) {
+func Worst(r results.Results) (worst verdict.Item, found bool) {
 	unless := map[bool]int{false: 1}
 	order := func(s results.Strategy) []int {
 		lost := s.Violates(results.LostUpdate)
@@ -213,7 +193,7 @@ func Worst(r results.Results) (worst Item, found bool) {
 		for _, lock := range slices.Backward(LeadNames(results.Results{Scenarios: []results.Scenario{sc}})) {
 			s := *FindStrategy(sc, lock)
 			if s.FirstViolation != nil && (!found || slices.Compare(order(s), order(worst.Cell)) < 0) {
-				worst, found = Item{sc.Name, s}, true
+				worst, found = verdict.ItemOf(sc, s), true
 			}
 		}
 	}

@@ -119,7 +119,7 @@ func whyRunPasses(r results.Results) string {
 	for _, s := range Cells(r) {
 		broken := s.Guarantee == results.Broken
 		tested = tested || s.Guarantee != results.NotApplicable
-		if s.IsNamed() || lacksCauses(Item{Cell: s}) {
+		if s.IsNamed() || (verdict.Item{Cell: s}).LacksCauses() {
 			named, expected = true, expected || broken
 			continue
 		}

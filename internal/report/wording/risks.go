@@ -5,37 +5,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/internal/verdict"
 )
-
-// Risk is a limit that the runs of a lock have shown: no fix of the lock removes it.
-type Risk struct {
-	Name       string
-	Harm       check.Harm // the worst
-	Scenarios  []string
-	Help       string // as it applies to this lock
-	BreaksRule bool   // a rule of the application broke
-}
-
-// addRisks notes the limits behind a violation that passes.
-func (v *Review) addRisks(item Item, x results.Explanation) {
-	harm := x.Harm()
-	for _, why := range x.Causes {
-		if why.Kind != string(cause.Limit) {
-			continue
-		}
-		i := slices.IndexFunc(v.Risks, func(r Risk) bool { return r.Name == why.Name })
-		if i < 0 {
-			i, v.Risks = len(v.Risks), append(v.Risks, Risk{Name: why.Name, Harm: harm, Help: RepairText(item.Cell, why.Name)})
-		}
-		r := &v.Risks[i]
-		if harm.Compare(r.Harm) < 0 {
-			r.Harm = harm
-		}
-		r.Scenarios = slices.Compact(append(r.Scenarios, item.Scenario))
-		r.BreaksRule = r.BreaksRule || x.Property == check.BrokenRule
-	}
-}
 
 // riskGroups sorts the risks by who can avoid them, and by whether they have harmed the data.
 func (v Review) riskGroups() []Group {
@@ -44,7 +15,7 @@ func (v Review) riskGroups() []Group {
 	callers := Group{Heading: "Mistakes of a caller, which simrun made on purpose; check that your callers avoid them"}
 	for _, r := range v.Risks {
 		entry, _ := cause.Lookup(r.Name)
-		row := Row{Harm: r.Harm, Name: r.Name, Text: entry.Harm, Help: r.Help, Scenarios: r.Scenarios}
+		row := Row{Harm: r.Harm, Name: r.Name, Text: entry.Harm, Help: RepairText(r.First, r.Name), Scenarios: r.Scenarios}
 		if r.BreaksRule {
 			row.Text += "; this broke your rule"
 		}
@@ -75,7 +46,7 @@ func (v Review) remains() string {
 		accepted = slices.MinFunc([]check.Harm{accepted, row.Harm}, check.Harm.Compare)
 	}
 	harm := map[check.Harm]string{check.WrongData: "wrong data", check.TwoInside: "two holders", check.LockedOut: "a lock-out"}[accepted]
-	risksHarmData := slices.ContainsFunc(v.Risks, func(r Risk) bool { return r.Harm == check.WrongData })
+	risksHarmData := slices.ContainsFunc(v.Risks, func(r verdict.Risk) bool { return r.Harm == check.WrongData })
 	switch {
 	case harm != "" && risksHarmData && accepted != check.WrongData:
 		return ", but accepted ones led to " + harm + ", and known risks to wrong data"

@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
-// Capped is the built-in lock whose results depend on the cap.
-const Capped = "capped"
+// TakesCap reports whether the results of a lock depend on the scenario's cap.
+func TakesCap(lock string) bool { return lockinfo.DesignOf(lock).TakesCap }
 
-// Settings gives a scenario's lease and work, and its cap if the lock capped ran. Older results
+// Settings gives a scenario's lease and work, and its cap if a lock takes it. Older results
 // have only the lease.
 func Settings(sc results.Scenario) string {
 	if sc.LeaseMS == 0 {
@@ -30,7 +31,7 @@ func Settings(sc results.Scenario) string {
 	if isScaled(sc) {
 		said += ", before scaling"
 	}
-	if FindStrategy(sc, Capped) != nil {
+	if slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return TakesCap(s.Name) }) {
 		said += ", " + capText(sc.Cap, sc.RenewMS)
 	}
 	return said
@@ -71,12 +72,12 @@ func WorkNotes(r results.Results) []string { return byScenario(r, workNotesOf) }
 
 // workNotesOf explains the results that follow from the length of the work alone, or from one moment of it.
 func workNotesOf(sc results.Scenario) (notes []string) {
-	if s := FindStrategy(sc, Capped); s != nil && sc.RenewMS > 0 && Unfinished(*s).Value == 1 {
+	for _, lock := range locksThat(sc, func(s results.Strategy) bool { return TakesCap(s.Name) && sc.RenewMS > 0 && Unfinished(s).Value == 1 }) {
 		switch limit := CapMillis(sc.Cap, sc.RenewMS); {
 		case limit < sc.LongestWorkMS:
-			notes = append(notes, "the cap is shorter than the work, so capped finishes nothing")
+			notes = append(notes, "the cap is shorter than the work, so "+lock+" finishes nothing")
 		case limit == sc.LongestWorkMS:
-			notes = append(notes, "the cap is no longer than the work, so capped finishes nothing")
+			notes = append(notes, "the cap is no longer than the work, so "+lock+" finishes nothing")
 		}
 	}
 	for _, remark := range Remarks(sc, worstMomentText) {

@@ -5,28 +5,30 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // ending is a way in which a scenario can end for a lock. Its words follow a number.
 type ending struct {
 	one, many string
-	matches   func(Item) bool
+	matches   func(verdict.Item) bool
 }
 
 // endings sorts each scenario into the first one that matches. The last matches all.
 func (v Review) endings() []ending {
-	among := func(scenarios []string) func(Item) bool {
-		return func(i Item) bool { return slices.Contains(scenarios, i.Scenario) }
+	among := func(scenarios []string) func(verdict.Item) bool {
+		return func(i verdict.Item) bool { return slices.Contains(scenarios, i.Scenario) }
 	}
 	return []ending{
-		{"fails", "fail", func(i Item) bool { return i.Cell.Verdict == results.Fail }},
-		{"is unknown", "are unknown", func(i Item) bool { return i.Cell.Verdict == results.Unknown || i.Cell.Guarantee == results.Unclear }},
+		{"fails", "fail", func(i verdict.Item) bool { return i.Cell.Verdict == results.Fail }},
+		{"is unknown", "are unknown", func(i verdict.Item) bool {
+			return i.Cell.Verdict == results.Unknown || i.Cell.Guarantee == results.Unclear
+		}},
 		{"passes", "pass", among(v.Holds)},
 		{"shows only known risks or a caller's mistakes", "show only known risks or a caller's mistakes", among(v.Limited)},
 		{"does not apply", "do not apply", among(v.Skipped)},
-		{"shows accepted defects", "show accepted defects", func(Item) bool { return true }},
+		{"shows accepted defects", "show accepted defects", func(verdict.Item) bool { return true }},
 	}
 }
 
@@ -49,7 +51,7 @@ func (v Review) Headline() string {
 // ScenarioCounts accounts for each scenario: "40 scenarios: 9 fail, 31 pass". The runs of a sweep that
 // prove a defect are no scenarios. It returns "" if there is no other.
 func (v Review) ScenarioCounts() string {
-	left := slices.DeleteFunc(slices.Clone(v.items), func(i Item) bool { return v.isProofOfSweep(i.Scenario) })
+	left := slices.DeleteFunc(slices.Clone(v.Items), v.IsProofOfSweep)
 	all := len(left)
 	var parts []string
 	for _, e := range v.endings() {
@@ -71,17 +73,11 @@ func (v Review) ScenarioCounts() string {
 	return text.Count(all, "scenario") + ": " + strings.Join(parts, ", ")
 }
 
-// isProofOfSweep reports whether a sweep has added the scenario. Without a sweep, the user has asked for it by name.
-func (v Review) isProofOfSweep(scenario string) bool {
-	_, swept := sweep.Parse(scenario)
-	return swept && v.Sweep != nil
-}
-
 func (v Review) defectsText() string {
 	switch {
 	case len(v.Open) > 0:
 		return v.DefectCount()
-	case v.Passes() && !slices.ContainsFunc(v.items, func(i Item) bool { return !i.Cell.IsNamed() }):
+	case v.Passes() && !slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return !i.Cell.IsNamed() }):
 		return "it does what is expected"
 	case len(v.acceptedRows()) > 0:
 		return "no new defect"

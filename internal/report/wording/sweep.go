@@ -8,22 +8,15 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/sweep"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
-
-// SweepOf returns the sweep of a lock, or nil.
-func SweepOf(r results.Results, lock string) *results.Sweep {
-	if i := slices.IndexFunc(r.Sweeps, func(s results.Sweep) bool { return s.Strategy == lock }); i >= 0 {
-		return &r.Sweeps[i]
-	}
-	return nil
-}
 
 // SweepBound says what a sweep has tried, and what it found: "all 1,214 single faults at 71 messages
 // of 5 workloads: no defect".
 func SweepBound(s results.Sweep) string {
 	const few = 3 // a report lists all defects elsewhere
-	messages, calm := extentOf(s)
+	messages, calm := verdict.SweepExtent(s)
 	var workloads []string
 	for _, w := range s.Workloads {
 		if len(w.Messages) > 0 && !slices.Contains(workloads, w.Scenario) {
@@ -52,16 +45,6 @@ func SweepBound(s results.Sweep) string {
 }
 
 const nothingTried = "no fault was tried"
-
-// extentOf counts the messages that got faults, and the runs of the workloads that get none.
-func extentOf(s results.Sweep) (messages, calm int) {
-	for _, w := range s.Workloads {
-		if messages += len(w.Messages); len(w.Messages) == 0 && w.GivenUp == "" {
-			calm++
-		}
-	}
-	return messages, calm
-}
 
 func sweepFound(s results.Sweep) string {
 	switch {
@@ -143,32 +126,9 @@ func SweepText(s results.Sweep) string {
 	return strings.Join(append([]string{SweepBound(s)}, SweepGaps(s)...), "; ")
 }
 
-// SweepAlone returns the sweep if the results are nothing else, or nil. Their scenarios are then only
-// its workloads and proofs, so a count of them says nothing.
-func SweepAlone(r results.Results) *results.Sweep {
-	if len(r.Sweeps) != 1 || len(r.NotRun) > 0 {
-		return nil
-	}
-	s := &r.Sweeps[0]
-	for sc, cell := range Cells(r) {
-		_, isCase := sweep.Parse(sc.Name)
-		blamed := Blamed(cell)
-		failsBeyondSweep := Fails(cell) && len(blamed) == 0 || slices.ContainsFunc(blamed, func(name string) bool { return DefectNumber(*s, name) == 0 })
-		if !isCase || cell.Name != s.Strategy || cell.Runs > 1 || failsBeyondSweep {
-			return nil
-		}
-	}
-	return s
-}
-
-// DefectNumber returns the place of a cause among the defects of a sweep, from 1, or 0.
-func DefectNumber(s results.Sweep, cause string) int {
-	return 1 + slices.IndexFunc(s.Defects, func(entry string) bool { return entry == cause || strings.HasPrefix(entry, cause+":") })
-}
-
 // SweepHeadline says in short what a sweep has found: "token: 2 defects after all 1,214 single faults at 71 messages".
 func SweepHeadline(r results.Results, s results.Sweep) (g results.Guarantee, sentence string) {
-	messages, calm := extentOf(s)
+	messages, calm := verdict.SweepExtent(s)
 	sentence = s.Strategy + ": " + sweepFound(s) + " after "
 	switch {
 	case messages > 0:
@@ -183,14 +143,7 @@ func SweepHeadline(r results.Results, s results.Sweep) (g results.Guarantee, sen
 	if p := s.Pairs; p != nil {
 		sentence += ", and " + judgedOf(p.Outcomes, "pair", p.Done == p.Firsts)
 	}
-	gaveUp := slices.ContainsFunc(s.Workloads, func(w results.SweptWorkload) bool { return w.GivenUp != "" })
-	switch {
-	case len(s.Defects) > 0:
-		return results.Broken, sentence
-	case r.Verdict != results.Pass && (r.Interrupted || gaveUp || SweepAlone(r) != nil):
-		return results.Unclear, sentence
-	}
-	return results.Holds, sentence
+	return verdict.OfSweep(r, s), sentence
 }
 
 // SweptPartly is how reports show a run that found nothing in a workload that switches properties
@@ -287,10 +240,7 @@ func WorkloadName(scenario string) string {
 // SweepGapsIn is [SweepGaps] with what the sweep's scenarios in r could not check or do.
 func SweepGapsIn(r results.Results, s results.Sweep) []string {
 	gaps := SweepGaps(s)
-	cases := slices.DeleteFunc(itemsOf(r, s.Strategy), func(i Item) bool {
-		_, isCase := sweep.Parse(i.Scenario)
-		return !isCase
-	})
+	cases := slices.DeleteFunc(verdict.ItemsOf(r, s.Strategy), func(i verdict.Item) bool { return i.Origin != results.FromSweep })
 	unjudged := func(cell results.Strategy) string {
 		if n := len(cell.NotJudged); n > 3 && !cell.KeyUnused {
 			return fmt.Sprintf("%s and %d more properties are not judged", cell.NotJudged[0], n-1)
@@ -298,7 +248,7 @@ func SweepGapsIn(r results.Results, s results.Sweep) []string {
 		return UnjudgedText(cell)
 	}
 	for _, about := range []func(results.Strategy) string{LimitText, unjudged} {
-		for _, items := range GroupBy(cases, func(i Item) string { return about(i.Cell) }) {
+		for _, items := range GroupBy(cases, func(i verdict.Item) string { return about(i.Cell) }) {
 			if remark := about(items[0].Cell); remark != "" {
 				names := Map(ScenariosOf(items), WorkloadName)
 				slices.Sort(names)

@@ -3,7 +3,6 @@ package wording
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
@@ -62,39 +61,6 @@ func UncheckedThresholds(all []results.Threshold) string {
 		return "no threshold was checked: " + unchecked[0].Reason
 	}
 	return ""
-}
-
-// AskForWork says how to declare the longest work.
-func (v Review) AskForWork() string {
-	return "declare your longest work; for 2 s, " + v.declareWork(2*time.Second)
-}
-
-func verdictOfThresholds(all []results.Threshold) results.Verdict {
-	verdict := results.Pass
-	for _, t := range all {
-		verdict = verdict.Worse(t.Verdict())
-	}
-	return verdict
-}
-
-// HeadlineWithThresholds replaces the verdict in the headline of a guarantee that does not meet its thresholds.
-func HeadlineWithThresholds(g results.LockGuarantee, all []results.Threshold) string {
-	var said string
-	switch verdictOfThresholds(all) {
-	case results.Pass:
-		return g.Headline
-	case results.Fail:
-		said = "fails: it misses " + text.Count(len(withStatus(all, results.ThresholdMissed)), "threshold")
-	case results.Unknown:
-		said = "is inconclusive: " + text.Count(len(withStatus(all, results.ThresholdUnknown)), "threshold") + " could not be checked"
-	}
-	if g.LeaseMS > 0 {
-		said += "; lease " + text.Duration(guarantee.FromMS(g.LeaseMS))
-	}
-	if g.MaxWorkMS > 0 {
-		said += ", work " + text.Duration(guarantee.FromMS(g.MaxWorkMS))
-	}
-	return said
 }
 
 // missedThresholds has a clause for each lock that misses a threshold.

@@ -18,8 +18,8 @@ func WithheldText(cell results.Strategy) string {
 		return ""
 	}
 	keys := *cell.Probed.Unwatched
-	change, code := Review{Lock: cell.Name}.form().keyChange(keys)
-	return "unknown, which does not pass: " + keys.Reason() + ".\n" + text.Capital(change) + cmp.Or(prefixed(":\n"+CodeIndent, code), ".")
+	change, code := formOf(cell.Name, false).keyChange(keys)
+	return "unknown, which does not pass: " + keys.Reason() + ".\n" + text.Capital(change) + cmp.Or(text.Prefixed(":\n"+CodeIndent, code), ".")
 }
 
 // keyNote says the same beside findings.

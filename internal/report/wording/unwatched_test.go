@@ -9,7 +9,7 @@ func TestWatchesIsInTheLanguageOfTheLock(t *testing.T) {
 		"lock.mjs":  `watches: ["{KEY}:a", "b"]`,
 		"Lock.java": `"watches", java.util.List.of("{KEY}:a", "b")`,
 	} {
-		if got := (Review{Lock: lock}).form().watchesSetting([]string{"{<key>}:a", "b"}); got != want {
+		if got := formOf(lock, false).watchesSetting([]string{"{<key>}:a", "b"}); got != want {
 			t.Errorf("%s: got %s, want %s", lock, got, want)
 		}
 	}

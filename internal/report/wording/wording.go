@@ -17,7 +17,7 @@ import (
 func Millis(v float64) string { return text.MeasuredSeconds(v / 1000) }
 
 // ExactMillis formats a configured duration given in milliseconds.
-func ExactMillis(v float64) string { return text.Duration(guarantee.FromMS(v)) }
+func ExactMillis(v float64) string { return guarantee.FormatMS(v) }
 
 // OutOf formats a part of a whole: "23 of 30".
 func OutOf(n, runs int) string { return fmt.Sprintf("%s of %s", text.Number(n), text.Number(runs)) }

@@ -27,50 +27,13 @@ func IsMinor(name string) bool {
 	return entry.Minor
 }
 
-// The defects that [Lock].Like accepts: those of the reference lock, and those that cannot
-// make a lock worse than it.
-var (
-	likeWatchdog = []string{"no-deadline", "no-margin", "lease-counted-from-reply", "late-grant-trusted", "own-token-trusted"}
-	likeToken    = slices.Concat(likeWatchdog, []string{
-		"no-renewal", "renewal-stops", "renewal-under-acquire-context", "gives-up-early",
-		"loss-not-reported", "renewal-result-ignored", "renewal-retakes-key",
-		"release-not-retried", "acquire-not-idempotent", "lease-rounded-down",
+// Accepts reports whether Accept has the cause, for all scenarios or for one of these.
+func (l Lock) Accepts(name string, scenarios ...string) bool {
+	listed := slices.ContainsFunc(l.Accept, func(entry string) bool {
+		accepted, scenario, isForOne := strings.Cut(entry, ":")
+		return accepted == name && (!isForOne || scenario != "" && slices.Contains(scenarios, scenario))
 	})
-	likeNaive = slices.Concat(likeToken, []string{
-		"unchecked-release", "check-then-delete", "shared-token", "reused-token", "unchecked-held",
-		"release-hides-loss", "release-under-ended-context", "acquire-leaves-key",
-	})
-	like = map[string][]string{"naive": likeNaive, "token": likeToken, "watchdog": likeWatchdog, "capped": likeWatchdog}
-)
-
-// published lists the defects of the locks that keep an article's mistakes.
-var published = map[string][]string{
-	"published/capped": slices.Concat(likeWatchdog, []string{
-		"acquire-not-idempotent", "early-release", "release-hides-loss", "release-leaves-key", "release-not-retried",
-		"renewal-result-ignored", "unchecked-release", "unchecked-renewal",
-	}),
-	"published/queue": {"check-then-delete", "key-leak", "no-expiry", "release-leaves-key", "release-not-retried", "reused-token"},
-	"published/redisson-2.2.12": slices.Concat(likeWatchdog, []string{
-		"acquire-not-idempotent", "loss-not-reported", "release-hides-loss", "release-leaves-key", "release-not-retried",
-		"renewal-stops", "renews-after-release", "reused-token", "unchecked-renewal",
-	}),
-}
-
-// InComparison returns a built-in lock that accepts the defects which belong to its design.
-func (l Lock) InComparison() Lock {
-	l.Inherited = slices.Concat(like[l.Name], published[l.Name])
-	return l
-}
-
-// DefectsLike lists the defects that a lock accepts if it is like the named built-in lock.
-func DefectsLike(name string) []string { return like[name] }
-
-// Accepts reports whether Accept has the cause, for all scenarios or for this one. The workload of a
-// sweep stands for each of its runs.
-func (l Lock) Accepts(name, scenario string) bool {
-	entries := []string{name, name + ":" + scenario, name + ":" + sweep.Family(scenario)}
-	listed := slices.ContainsFunc(l.Accept, func(entry string) bool { return slices.Contains(entries, entry) })
-	return listed || IsMinor(name) && l.Accepts(Minor, scenario)
+	return listed || IsMinor(name) && l.Accepts(Minor, scenarios...)
 }
 
 // ByNameOnly returns the lock as if it did not accept [Minor].
@@ -82,9 +45,9 @@ func (l Lock) ByNameOnly() Lock {
 }
 
 // Blames reports whether a cause fails the lock: it is no limit, and the lock does not accept it.
-func (l Lock) Blames(name, scenario string) bool {
-	acceptedByLike := slices.Contains(like[l.Like], name) || slices.Contains(l.Inherited, name) || IsMinor(name) && slices.Contains(l.Inherited, Minor)
-	return cause.KindOf(name) != cause.Limit && !l.Accepts(name, scenario) && !acceptedByLike
+func (l Lock) Blames(name string, scenarios ...string) bool {
+	acceptedByLike := slices.Contains(DefectsLike(l.Like), name) || slices.Contains(l.Inherited, name) || IsMinor(name) && slices.Contains(l.Inherited, Minor)
+	return cause.KindOf(name) != cause.Limit && !l.Accepts(name, scenarios...) && !acceptedByLike
 }
 
 // CheckAccept returns an error for the first entry that is not valid in [Lock].Accept.
@@ -168,7 +131,7 @@ func (l Lock) Without(causes []string) string {
 		candidates = []string{"guarded"}
 	}
 	for _, name := range candidates {
-		if name != l.Name && !has(like[name]...) {
+		if name != l.Name && !has(DefectsLike(name)...) {
 			return name
 		}
 	}

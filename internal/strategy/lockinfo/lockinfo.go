@@ -28,7 +28,8 @@ type Lock struct {
 	HasHolders bool // the strategy has Holders
 	OwnServer  bool // the strategy has Serve
 	Spec       bool // the lock is a lock spec or a preset
-	TakesCap   bool // the lock stops each holder when the scenario's cap and renew say so
+
+	Design // known only of a built-in lock
 
 	Permits       int
 	Quorum        bool
@@ -46,17 +47,6 @@ type Lock struct {
 
 // Worker is the name of a worker's lock, unless the user gives another.
 const Worker = "worker"
-
-// Ladder names the reference locks, the simplest first.
-func Ladder() []string { return []string{"naive", "token", "watchdog", "capped", "guarded", "fenced"} }
-
-// besideLadder names the other locks that come with simrun.
-var besideLadder = []string{"fair", "redlock", "published/capped", "published/queue", "published/redisson-2.2.12"}
-
-// IsBuiltin reports whether the lock comes with simrun.
-func IsBuiltin(name string) bool {
-	return slices.Contains(Ladder(), name) || slices.Contains(besideLadder, name)
-}
 
 // IsPath reports whether a lock's name is the path of a file: a lock spec, or an adapter in Python, Node or Java.
 func IsPath(name string) bool { return IsSpecPath(name) || history.LanguageOf(name) != "" }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 // Thresholds is what the owner of a lock needs of its guarantee. A time of 0 is not checked.
@@ -46,4 +47,12 @@ func (t *Thresholds) SetList(list string) error {
 // Or takes the thresholds that t lacks from other.
 func (t Thresholds) Or(other Thresholds) Thresholds {
 	return Thresholds{cmp.Or(t.Pause, other.Pause), cmp.Or(t.Outage, other.Outage), cmp.Or(t.Wait, other.Wait)}
+}
+
+// HowToDeclareWork says what to write so that the named lock declares its longest work.
+func HowToDeclareWork(lock string, work time.Duration) string {
+	if IsSpecPath(lock) {
+		return "add to the lock spec: max-work: " + work.String()
+	}
+	return history.LanguageOf(lock).Declare("MaxWork", "max_work", work)
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/search/margin"
 )
@@ -24,7 +24,7 @@ const (
 
 // curves is [margin.Curves] or [margin.Experiment].
 type curves interface {
-	Measure(context.Context, runner.Options) (results.Results, error)
+	Measure(context.Context, runner.Options) (verdict.Facts, error)
 }
 
 // drawCurves measures locks as the work or a fault grows. It is a comparison, so no lock fails it.
@@ -37,11 +37,12 @@ func drawCurves(e *env) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	r, err := c.Measure(e.interruptible(), e.runOptions())
+	facts, err := c.Measure(e.interruptible(), e.runOptions())
 	if err != nil {
 		return 0, err
 	}
-	r.Made = e.made(verbCurves)
+	facts.Made, facts.Finished = e.made(verbCurves), true
+	r := verdict.Decide(facts, nil)
 	if err := writeAndShow(e, dir, r, nil); err != nil {
 		return 0, err
 	}

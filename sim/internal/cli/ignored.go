@@ -9,7 +9,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
@@ -65,7 +64,7 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 	for _, w := range lockinfo.AcceptWarnings(splitList(e.flags.accept), inRun) {
 		e.warnf("in -accept, %s", w)
 	}
-	mayHaveCap := func(name string) bool { return !lockinfo.IsBuiltin(name) || name == wording.Capped }
+	mayHaveCap := func(name string) bool { return !lockinfo.IsBuiltin(name) || lockinfo.DesignOf(name).TakesCap }
 	if !slices.ContainsFunc(locks, mayHaveCap) && !e.flags.given("worker") {
 		e.warnIgnored("on "+text.List(locks)+"; of the reference locks, only capped has a cap", "cap")
 	}

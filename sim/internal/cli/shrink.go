@@ -119,7 +119,7 @@ func (m *shrinker) run(ctx context.Context, s *scenarios.Scenario) results.Strat
 	if err != nil || len(r.Scenarios) == 0 {
 		return results.Strategy{}
 	}
-	return r.Scenarios[0].Strategies[0]
+	return r.Judged()[0].Strategies[0]
 }
 
 // extent says in which runs a cell violates the property.

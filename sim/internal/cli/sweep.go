@@ -102,12 +102,12 @@ func runSweep(e *env, s explore.Sweep) (int, error) {
 			return 0, err
 		}
 	}
-	r, err := s.Run(e.interruptible())
-	if len(r.Sweeps) == 0 {
+	facts, err := s.Run(e.interruptible())
+	if len(facts.Sweeps) == 0 {
 		return 0, usageIf(err, "", shard.ErrForeign, shard.ErrUnfinished)
 	}
-	verdict.Decide(&r, nil)
-	r.Made = e.made(verbExplore)
+	facts.Made, facts.Finished = e.made(verbExplore), true
+	r := verdict.Decide(facts, nil)
 	if err := writeAndShow(e, dir, r, err); err != nil {
 		return 0, err
 	}

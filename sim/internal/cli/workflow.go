@@ -13,7 +13,6 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/store"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -91,7 +90,7 @@ func (e *env) chooseTest(repo repository, paths []string) (string, error) {
 	}
 	found := "no Go test, adapter, lock spec or scenario"
 	if len(tests) > 1 {
-		found = "several tests (" + wording.Few(mapped(tests, func(path string) string { return relativePath(repo.dir, path) })) + ")"
+		found = "several tests (" + text.FewScenarios(mapped(tests, func(path string) string { return relativePath(repo.dir, path) })) + ")"
 	}
 	if len(paths) == 1 {
 		return "", usagef("new: %s has %s; name the file of one test", paths[0], found)

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -26,7 +26,8 @@ func (s *session) tell(t *testing.T, sc results.Scenario) {
 	if cell.Verdict == results.Pass && cell.Guarantee == results.NotApplicable {
 		t.Skip(passed(cell))
 	}
-	if _, isCase := guarantee.Parse(sc.Name); cell.Verdict == results.Pass && isCase && testflags.Seed > 0 {
+	isCase := sc.From() == results.FromGuarantee || sc.From() == results.FromDeclaredWork
+	if cell.Verdict == results.Pass && isCase && testflags.Seed > 0 {
 		announce(t, sc.Summary+"\n"+passed(cell)+s.steps(cell)) // it replays a limit, whose harm fails no test
 		return
 	}
@@ -34,7 +35,7 @@ func (s *session) tell(t *testing.T, sc results.Scenario) {
 		t.Log(passed(cell))
 		return
 	}
-	reasons := wording.Blamed(cell)
+	reasons := verdict.FailingCauses(cell)
 	if len(reasons) == 0 && holdsMutex(sc) { // its reason names a function, which varies
 		reasons = []string{pool.MutexHeld}
 	} else if len(reasons) == 0 {
@@ -45,7 +46,7 @@ func (s *session) tell(t *testing.T, sc results.Scenario) {
 	}
 	s.reported = append(s.reported, reasons...)
 	switch {
-	case len(wording.Blamed(cell)) == 0:
+	case len(verdict.FailingCauses(cell)) == 0:
 		t.Error(text.Lines(reason(cell) + details(cell)))
 	case testflags.Seed > 0:
 		t.Error(text.Lines(sc.Summary + s.steps(cell) + findings(cell)))

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -98,7 +98,9 @@ func (s *session) fallBack(t *testing.T, step pipeline.Step, r results.Results) 
 func (s *session) blamesTokenOfProcess(ctx context.Context, t *testing.T, r results.Results) bool {
 	t.Helper()
 	const defect = "shared-token"
-	isBlamed := func(sc results.Scenario) bool { return slices.Contains(wording.Blamed(sc.Strategies[0]), defect) }
+	isBlamed := func(sc results.Scenario) bool {
+		return slices.Contains(verdict.FailingCauses(sc.Strategies[0]), defect)
+	}
 	if slices.Contains(s.reported, defect) || !slices.ContainsFunc(r.Scenarios, isBlamed) {
 		return false
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -39,7 +38,7 @@ func churns(judged []results.Scenario) bool {
 	for _, sc := range judged {
 		cell := sc.Strategies[0]
 		floods := slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == check.Flood })
-		if (floods && cell.Verdict != results.Pass) || slices.Contains(wording.Blamed(cell), cause.Livelock) {
+		if (floods && cell.Verdict != results.Pass) || slices.Contains(verdict.FailingCauses(cell), cause.Livelock) {
 			n++
 		}
 	}

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"context"
-	"slices"
 	"testing"
 	"time"
 
@@ -28,7 +27,7 @@ type session struct {
 	shown    int                // the scenarios that got a subtest
 	judged   []results.Scenario // those that got a verdict
 	reported []string           // the defects and doubts that have failed a subtest
-	obstacle string             // why no scenario can judge the lock
+	blocked  *wording.Review    // of the scenario that has met an obstacle, or nil
 	futile   bool               // further steps can show nothing new
 
 	noProcesses error // why the switch to processes has failed, or nil
@@ -165,16 +164,13 @@ func (s *session) judge(t *testing.T, r results.Results, err error) results.Scen
 		return sc
 	}
 	cell := sc.Strategies[0]
-	s.obstacle = wording.ReviewOf(r, cell.Name).Obstacle()
-	s.futile = s.obstacle != "" || wording.BarredByDefect(cell)
-	if s.obstacle != "" {
-		if slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == "panic" }) {
-			s.obstacle += findings(cell) // with the stack
-		}
+	s.futile = verdict.BarredByDefect(cell)
+	if v := wording.ReviewOf(r, cell.Name); v.Obstacle().Kind != verdict.NoObstacle {
+		s.blocked, s.futile = &v, true
 		t.FailNow() // conclude says why
 	}
 	if s.found != nil && cell.Verdict == results.Fail {
-		for _, d := range verdict.Defects(results.Results{Scenarios: s.judged}) { // together they show what is a consequence
+		for _, d := range verdict.DefectsIn(s.judged...) { // together they show what is a consequence
 			s.found(d)
 		}
 	}

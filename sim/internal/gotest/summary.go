@@ -24,8 +24,12 @@ import (
 // conclude explains the verdict. cause says why scenarios were skipped, if any were.
 func (s *session) conclude(all results.Results, cause error) {
 	s.t.Helper()
-	if s.obstacle != "" {
-		s.t.Error(text.Lines(s.obstacle + "\n" + s.wayIn()))
+	if s.blocked != nil {
+		said, cell := s.blocked.ObstacleText(), s.blocked.Obstacle().Cell
+		if slices.ContainsFunc(cell.Findings, func(f results.Finding) bool { return f.Class == "panic" }) {
+			said += findings(cell) // with the stack
+		}
+		s.t.Error(text.Lines(said + "\n" + s.wayIn()))
 		return
 	}
 	if len(s.judged) < s.shown {

@@ -2,11 +2,12 @@ package pipeline
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -35,7 +36,12 @@ func (t *Test) declaredWork(ctx context.Context) error {
 			break
 		}
 		plan := t.Plan
-		plan.Scenarios = measure.DeclaredWork(t.lock(name), wording.ReviewOf(t.results, name).Probed)
+		plan.Scenarios = measure.DeclaredWork(t.lock(name), verdict.TraitsOf(t.soFar(), name))
+		for _, in := range plan.Scenarios {
+			if err := t.reserve(in.Scenario); err != nil {
+				return err
+			}
+		}
 		plan.Strategies = func(*scenarios.Scenario) []string { return []string{name} }
 		plan.Count, plan.Control = min(plan.Count, measure.Seeds), false
 		if err := t.runPlan(ctx, Step{Phase: DeclaredWork, Lock: name}, plan); err != nil {
@@ -53,7 +59,7 @@ func (t *Test) sweep(ctx context.Context) error {
 		s := explore.Sweep{
 			Strategy:  lock,
 			Options:   o,
-			Beside:    t.results, // a defect that these prove needs no second proof
+			Beside:    t.soFar(), // a defect that these prove needs no second proof
 			ByKind:    t.Plan.SweepByKind && explore.ByKindByDefault(lock),
 			First:     t.Sizes.SweepSeed,
 			Seeds:     t.Sizes.SweepSeeds,
@@ -66,9 +72,9 @@ func (t *Test) sweep(ctx context.Context) error {
 		}
 		swept, err := s.Run(ctx)
 		if err == nil {
-			t.add(swept)
+			err = t.addProofs(swept)
 		}
-		return swept, err
+		return t.decide(swept), err
 	})
 }
 
@@ -78,18 +84,18 @@ func (t *Test) guarantee(ctx context.Context) error {
 		measured = t.Plan.Whole
 	}
 	err := t.forEach(Guarantee, measured, func(lock lockinfo.Lock, o runner.Options) (results.Results, error) {
-		err := measure.Guarantee{Lock: lock, Options: o}.AddTo(ctx, &t.results)
-		return t.results, err
+		f, err := measure.Guarantee{Lock: lock, Options: o}.Measure(ctx, t.soFar())
+		if err == nil {
+			err = t.addProofs(f)
+		}
+		return t.soFar(), err
 	})
 	for _, name := range t.ownLocks() {
-		switch r := &t.results; {
-		case slices.Contains(measured, name):
-			measure.Conclude(r, t.lock(name))
-		case slices.Contains(t.Plan.Whole, name): // with -mode both, the virtual half checks what -thresholds asks for
-			r.Thresholds = append(r.Thresholds, measure.Unchecked(t.lock(name), lockinfo.Thresholds{})...)
-		default:
-			r.Thresholds = append(r.Thresholds, measure.Unchecked(t.lock(name), t.Options.Thresholds)...)
+		own := verdict.OwnLock{Lock: t.lock(name), Whole: slices.Contains(measured, name)}
+		if !slices.Contains(t.Plan.Whole, name) { // with -mode both, the virtual half checks what -thresholds asks for
+			own.Requested = t.Options.Thresholds
 		}
+		t.facts.Own = append(t.facts.Own, own)
 	}
 	return err
 }
@@ -100,8 +106,13 @@ func (t *Test) comparison(ctx context.Context) error {
 		return nil
 	}
 	return t.forEach(Comparison, t.Plan.Whole, func(lock lockinfo.Lock, o runner.Options) (results.Results, error) {
-		err := measure.Guarantee{Lock: lock, Options: o}.Compare(ctx, &t.results)
-		return t.results, err
+		compared, err := measure.Guarantee{Lock: lock, Options: o}.Compare(ctx, t.soFar())
+		for i, l := range t.facts.Limits {
+			if l.Lock.Name == lock.Name {
+				t.facts.Limits[i].Measured.Comparison = compared
+			}
+		}
+		return results.Results{}, err
 	})
 }
 
@@ -119,22 +130,34 @@ func (t *Test) forEach(phase Phase, locks []string, run func(lockinfo.Lock, runn
 	return nil
 }
 
+// reserve fails if one of the user's files has the name of a scenario that a phase adds. Results and their folders
+// could not keep the two apart.
+func (t *Test) reserve(added *scenarios.Scenario) error {
+	for _, in := range t.Plan.Scenarios {
+		if sc := in.Scenario; sc.Origin == scenarios.FromFile && sc.Name == added.Name {
+			t.facts.Interrupted = true
+			return fmt.Errorf("%s: the test adds a scenario of its own with the name %s; give yours another name", sc.File, sc.Name)
+		}
+	}
+	return nil
+}
+
+// addProofs adds the facts of a search.
+func (t *Test) addProofs(f verdict.Facts) error {
+	for _, sc := range f.Scenarios {
+		if err := t.reserve(sc.Scenario); err != nil {
+			return err
+		}
+	}
+	t.facts.Add(f)
+	return nil
+}
+
 // canContinue is false after an interrupt or a stop, and in live mode, which runs only the scenarios.
 func (t *Test) canContinue() bool {
-	return !t.results.Interrupted && t.results.Stopped == nil && t.Options.Live == nil
+	return !t.facts.Interrupted && t.facts.Stopped == nil && t.Options.Live == nil
 }
 
 func (t *Test) lock(name string) lockinfo.Lock { return t.Plan.Lock(name, t.Options) }
 
 func (t *Test) ownLocks() []string { return slices.DeleteFunc(t.Plan.Locks(), lockinfo.IsBuiltin) }
-
-func (t *Test) add(r results.Results) { addTo(&t.results, r) }
-
-// addTo adds the results of one step. The first step also gives the version and the mode.
-func addTo(all *results.Results, r results.Results) {
-	if all.Version == 0 {
-		*all = r
-	} else {
-		all.Add(r)
-	}
-}

@@ -24,8 +24,9 @@ type Test struct {
 	Made         *results.Made     // may be nil
 	WholeCommand string            // runs the same test without stages
 
-	results results.Results // so far
-	jobs    jobs
+	facts      verdict.Facts // so far
+	withheldIn string        // the first scenario whose findings are withheld
+	jobs       jobs
 }
 
 // Run runs all phases, and returns the results with their verdict. After an error or the end of ctx, the results
@@ -40,15 +41,34 @@ func (t *Test) Run(ctx context.Context) (_ results.Results, err error) {
 		t.guarantee,      // measure the limits of a lock that has passed, and compare them with its thresholds
 		t.comparison,     // run the reference locks at the same numbers, for the report only
 	}
+	t.forgetFacts()
 	defer t.StopJobs()
 	for _, phase := range phases {
 		if err = phase(ctx); err != nil {
 			break
 		}
 	}
-	t.results.Made, t.results.Defects = t.Made, verdict.DefectsWithCode(t.results)
-	verdict.Decide(&t.results, t.Baseline)
-	return t.results, err
+	t.facts.Finished = true
+	return t.soFar(), err
+}
+
+// soFar judges all facts so far.
+func (t *Test) soFar() results.Results { return t.decide(t.facts) }
+
+func (t *Test) decide(f verdict.Facts) results.Results { return verdict.Decide(f, t.Baseline) }
+
+// add adds the facts of a step, and returns the results of that step alone.
+func (t *Test) add(f verdict.Facts) results.Results {
+	t.facts.Add(f)
+	r := t.decide(f)
+	if i := slices.IndexFunc(r.Scenarios, verdict.HasWithheld); i >= 0 && t.withheldIn == "" {
+		t.withheldIn = r.Scenarios[i].Name
+	}
+	return r
+}
+
+func (t *Test) forgetFacts() {
+	t.facts, t.withheldIn = verdict.Facts{Made: t.Made, Live: t.Options.Live != nil}, ""
 }
 
 // Sizes says how much a test runs, beyond what its plan says. Only the locks of Plan.Sweep get the sweep. Only

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 )
@@ -30,7 +31,7 @@ type job struct {
 
 	once    sync.Once
 	running sync.WaitGroup
-	results results.Results
+	facts   verdict.Facts
 	err     error
 }
 
@@ -58,7 +59,7 @@ func (t *Test) runPlan(ctx context.Context, step Step, plan runner.Plan) error {
 		if err := t.show(j.step, func(v View) (results.Results, error) { return t.finishJob(ctx, j, v) }); err != nil {
 			return err
 		}
-		if t.stopIfWithheld(); t.results.Stopped != nil {
+		if t.stopIfWithheld(); t.facts.Stopped != nil {
 			break
 		}
 	}
@@ -66,29 +67,21 @@ func (t *Test) runPlan(ctx context.Context, step Step, plan runner.Plan) error {
 }
 
 func (t *Test) runTogether(ctx context.Context, step Step, plan runner.Plan) error {
-	return t.show(step, func(v View) (r results.Results, err error) {
+	return t.show(step, func(v View) (_ results.Results, err error) {
+		var f verdict.Facts
 		o := t.optionsFor(v)
 		if step.Phase == Scenarios {
-			o.Earlier = func() []results.Scenario { return slices.Clone(t.results.Scenarios) }
+			o.Earlier = func() []results.Scenario { return t.soFar().Scenarios }
 		}
 		if t.Shards != nil && step.Phase == Scenarios {
-			r, err = t.Shards.Merge(ctx, o)
+			f, err = t.Shards.Merge(ctx, o)
 		} else {
-			r, err = t.runUntilWithheld(ctx, plan, o)
+			f, err = t.runUntilWithheld(ctx, plan, o)
 		}
-		t.withhold(&r)
-		addPart(&t.results, r)
+		r := t.add(f)
 		t.stopIfWithheld()
 		return r, err
 	})
-}
-
-// addPart adds the results of a part of a plan, with its count of repeated seeds.
-func addPart(all *results.Results, r results.Results) {
-	if sum := all.Determinism; sum != nil && r.Determinism != nil {
-		sum.Runs, sum.Differ = sum.Runs+r.Determinism.Runs, sum.Differ+r.Determinism.Differ
-	}
-	addTo(all, r)
 }
 
 // split returns a job for each scenario of a plan.
@@ -118,10 +111,9 @@ func (t *Test) runAllAtOnce(ctx context.Context, all []*job) error {
 			errs[i] = t.show(j.step, func(v View) (results.Results, error) {
 				o := t.optionsFor(v)
 				o.Procs = j.plan.Count
-				r, err := runner.Run(ctx, j.plan, o)
+				f, err := runner.Run(ctx, j.plan, o)
 				<-turn
-				t.add(r)
-				return r, err
+				return t.add(f), err
 			})
 		}()
 	}
@@ -129,15 +121,14 @@ func (t *Test) runAllAtOnce(ctx context.Context, all []*job) error {
 	return errors.Join(errs...)
 }
 
-// finishJob runs a job to its end, and adds its results to the test.
+// finishJob runs a job to its end, and adds its facts to the test.
 func (t *Test) finishJob(ctx context.Context, j *job, v View) (results.Results, error) {
 	if t.jobs.stopEarly == nil {
 		t.jobs.earlyCtx, t.jobs.stopEarly = context.WithCancel(ctx)
 	}
 	t.runJob(ctx, j, v)
 	t.jobs.shown++
-	t.add(j.results)
-	return j.results, j.err
+	return t.add(j.facts), j.err
 }
 
 // runJob runs a job, or waits for it if it has started.
@@ -149,13 +140,12 @@ func (t *Test) runJob(ctx context.Context, j *job, v View) {
 		t.jobs.started, j.view = append(t.jobs.started, j), v
 
 		o := t.optionsFor(v)
-		o.Earlier = func() []results.Scenario { return awaitScenarios(earlier) }
+		o.Earlier = func() []results.Scenario { return t.decide(awaitFacts(earlier)).Scenarios }
 		if j.next != nil {
 			o.Progress = t.startWhenIdle(j.next)
 		}
 		j.plan.Own = t.Plan.Own // the display may have changed the lock
-		j.results, j.err = runner.Run(ctx, j.plan, o)
-		t.withhold(&j.results)
+		j.facts, j.err = runner.Run(ctx, j.plan, o)
 	})
 }
 
@@ -172,12 +162,12 @@ func (t *Test) startWhenIdle(next *job) func(runner.Progress) {
 	}
 }
 
-func awaitScenarios(all []*job) (judged []results.Scenario) {
+func awaitFacts(all []*job) (f verdict.Facts) {
 	for _, j := range all {
 		j.running.Wait()
-		judged = append(judged, j.results.Scenarios...)
+		f.Add(j.facts)
 	}
-	return judged
+	return f
 }
 
 // StopJobs cancels the scenarios that have started before their step. They start anew when their step comes.
@@ -191,7 +181,7 @@ func (t *Test) StopJobs() {
 	t.jobs.keepOnly(t.jobs.shown)
 }
 
-// StartOver forgets all results, so that a verdict never mixes two ways of running the lock. It runs the scenarios
+// StartOver forgets all facts, so that a verdict never mixes two ways of running the lock. It runs the scenarios
 // before the current step again, and passes each outcome to show. The display then runs the current step again.
 func (t *Test) StartOver(ctx context.Context, current Step, show func(results.Results, error)) {
 	earlier := slices.DeleteFunc(slices.Clone(t.jobs.started), func(j *job) bool { return j.step == current })
@@ -200,7 +190,7 @@ func (t *Test) StartOver(ctx context.Context, current Step, show func(results.Re
 		views = append(views, j.view)
 	}
 	t.jobs.keepOnly(0)
-	t.results = results.Results{}
+	t.forgetFacts()
 	for i, j := range earlier {
 		show(t.finishJob(ctx, j, views[i]))
 	}

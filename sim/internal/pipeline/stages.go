@@ -32,40 +32,40 @@ func (t *Test) firstScenarios(ctx context.Context) error {
 	return t.runPlan(ctx, Step{Phase: FirstScenarios}, first)
 }
 
-// otherScenarios leaves the results as a test without stages has them.
+// otherScenarios leaves the facts as a test without stages has them.
 func (t *Test) otherScenarios(ctx context.Context) error {
 	_, others := t.Stages()
 	t.stopIfFailed("the first scenarios", text.Count(len(others.Scenarios), "other scenario"))
-	if !t.Sizes.InStages || t.results.Stopped != nil {
+	if !t.Sizes.InStages || t.facts.Stopped != nil {
 		return nil
 	}
 	// After an interrupt, this only lists the scenarios as not run.
 	if err := t.runPlan(ctx, Step{Phase: Scenarios}, others); err != nil {
 		return err
 	}
-	return t.joinParts(ctx, t.Plan, &t.results)
+	return t.joinParts(ctx, t.Plan, t.facts)
 }
 
-// joinParts completes the results of a plan that has run in parts, as if it had run at once. Scenarios outside
+// joinParts completes the facts of a plan that has run in parts, as if it had run at once. Scenarios outside
 // the plan, such as the declared work, come last.
-func (t *Test) joinParts(ctx context.Context, plan runner.Plan, r *results.Results) error {
+func (t *Test) joinParts(ctx context.Context, plan runner.Plan, f verdict.Facts) error {
 	place := map[string]int{}
 	for i, in := range plan.Scenarios {
 		place[in.Scenario.Name] = i - len(plan.Scenarios)
 	}
-	slices.SortStableFunc(r.Scenarios, func(a, b results.Scenario) int { return place[a.Name] - place[b.Name] })
-	if !plan.Control || r.Interrupted || !t.canContinue() {
+	slices.SortStableFunc(f.Scenarios, func(a, b verdict.ScenarioFacts) int { return place[a.Name] - place[b.Name] })
+	if !plan.Control || f.Interrupted || !t.canContinue() {
 		return nil
 	}
-	return runner.RepeatFaultFree(ctx, plan, t.optionsFor(View{}), r.Scenarios[:len(plan.Scenarios)])
+	return runner.RepeatFaultFree(ctx, plan, t.optionsFor(View{}), verdict.Facts{Scenarios: f.Scenarios[:len(plan.Scenarios)]})
 }
 
 // stopIfFailed ends a test in stages that has failed. notRun names the scenarios that this leaves out.
 func (t *Test) stopIfFailed(after string, notRun ...string) {
-	if !t.Sizes.InStages || !t.canContinue() || !verdict.HasSeriousFailure(t.results) {
+	if !t.Sizes.InStages || !t.canContinue() || !verdict.HasSeriousFailure(t.soFar()) {
 		return
 	}
-	t.results.Stopped = &results.Stop{After: after, NotRun: append(notRun, t.laterStages()...), Command: t.WholeCommand}
+	t.facts.Stopped = &results.Stop{After: after, NotRun: append(notRun, t.laterStages()...), Command: t.WholeCommand}
 }
 
 // laterStages names what follows the scenarios.

@@ -13,18 +13,9 @@ import (
 
 // This file ends the test of a lock with several keys, of which simrun can watch none.
 
-// mayWithhold is false with a baseline, where a new defect could hide in a scenario that was unknown before.
-func (t *Test) mayWithhold() bool { return t.Baseline == nil && t.Options.Live == nil }
-
-func (t *Test) withhold(r *results.Results) {
-	if t.mayWithhold() {
-		verdict.WithholdFindings(r)
-	}
-}
-
 // isUnwatched reports whether the test withholds the findings of a lock that has been probed.
 func (t *Test) isUnwatched(ctx context.Context, lock string) bool {
-	if !t.mayWithhold() {
+	if !verdict.MayWithhold(t.facts, t.Baseline) {
 		return false
 	}
 	traits, _ := t.Options.Pool.Traits(ctx, lock) // the probe has reported its error
@@ -33,7 +24,7 @@ func (t *Test) isUnwatched(ctx context.Context, lock string) bool {
 
 // runUntilWithheld is [runner.Run]. If the test may have to stop, it runs one scenario after the other, so that the
 // number of cores does not decide where.
-func (t *Test) runUntilWithheld(ctx context.Context, plan runner.Plan, o runner.Options) (all results.Results, _ error) {
+func (t *Test) runUntilWithheld(ctx context.Context, plan runner.Plan, o runner.Options) (all verdict.Facts, _ error) {
 	if !slices.ContainsFunc(t.ownLocks(), func(lock string) bool { return t.isUnwatched(ctx, lock) }) {
 		return runner.Run(ctx, plan, o)
 	}
@@ -43,31 +34,26 @@ func (t *Test) runUntilWithheld(ctx context.Context, plan runner.Plan, o runner.
 	}
 	byOrder := func(a, b runner.Input) int { return runner.CompareOrder(a.Scenario, b.Scenario) }
 	for _, in := range slices.SortedStableFunc(slices.Values(plan.Scenarios), byOrder) {
-		r, err := runner.Run(ctx, plan.Part(func(sc *scenarios.Scenario) bool { return sc == in.Scenario }), o)
-		addPart(&all, r)
-		if err != nil || slices.ContainsFunc(r.Scenarios, verdict.NeedsWatchedKey) {
+		f, err := runner.Run(ctx, plan.Part(func(sc *scenarios.Scenario) bool { return sc == in.Scenario }), o)
+		all.Add(f)
+		if err != nil || slices.ContainsFunc(t.decide(f).Scenarios, verdict.HasWithheld) {
 			return all, err
 		}
 	}
-	err := t.joinParts(ctx, plan, &all)
-	return all, err
+	return all, t.joinParts(ctx, plan, all)
 }
 
 // stopIfWithheld ends the test of a single lock at the first scenario whose findings are withheld.
 func (t *Test) stopIfWithheld() {
-	ran := t.results.Scenarios
-	i := slices.IndexFunc(ran, verdict.NeedsWatchedKey)
-	if i < 0 || !t.mayWithhold() || !t.canContinue() || len(t.Plan.Locks()) > 1 {
+	if t.withheldIn == "" || !t.canContinue() || len(t.Plan.Locks()) > 1 {
 		return
 	}
-	left := slices.DeleteFunc(slices.Clone(t.Plan.Scenarios), func(in runner.Input) bool {
-		return slices.ContainsFunc(ran, func(sc results.Scenario) bool { return sc.Name == in.Scenario.Name })
-	})
+	left := slices.DeleteFunc(slices.Clone(t.Plan.Scenarios), func(in runner.Input) bool { return t.facts.Has(in.Scenario.Name) })
 	notRun := t.laterStages()
 	if len(left) > 0 {
 		notRun = slices.Insert(notRun, 0, text.Count(len(left), "other scenario"))
 	}
 	if len(notRun) > 0 {
-		t.results.Stopped = &results.Stop{After: ran[i].Name, NotRun: notRun}
+		t.facts.Stopped = &results.Stop{After: t.withheldIn, NotRun: notRun}
 	}
 }

@@ -18,27 +18,31 @@ import (
 // a search for rare failures, which would take twice as long for no gain.
 const maxFaultFreeSeeds = 1000
 
-// faultFree is a scenario without its faults, and the results that locks have with them.
+// faultFree is a scenario without its faults, and the cells that locks have with them.
 type faultFree struct {
 	Input
-	locks        []*results.Strategy
+	locks        []judgedCell
 	isComparison bool // several locks ran
 }
 
-// RepeatFaultFree completes the results of all parts of a plan, which must be in the plan's order.
-func RepeatFaultFree(ctx context.Context, p Plan, o Options, judged []results.Scenario) error {
-	r := results.Results{Scenarios: judged}
-	r.Defects = verdict.Defects(r)
-	return newQueue(p, o).repeatFaultFree(ctx, &r)
+type judgedCell struct {
+	results.Strategy
+	facts *verdict.Cell
 }
 
-// repeatFaultFree adds to the results what also goes wrong without the faults.
-func (q *queue) repeatFaultFree(ctx context.Context, r *results.Results) error {
-	all := q.withoutFaults(r)
-	reportHasCounts := len(r.Scenarios) <= results.FewScenarios
+// RepeatFaultFree completes the cells of all parts of a plan. f has only their scenarios, in the plan's order.
+func RepeatFaultFree(ctx context.Context, p Plan, o Options, f verdict.Facts) error {
+	return newQueue(p, o).repeatFaultFree(ctx, f)
+}
+
+// repeatFaultFree adds to the cells what also goes wrong without the faults.
+func (q *queue) repeatFaultFree(ctx context.Context, f verdict.Facts) error {
+	judged := f.Judged()
+	all, defects := q.withoutFaults(f, judged), verdict.DefectsIn(judged...)
+	reportHasCounts := len(judged) <= results.FewScenarios
 	for _, sc := range all {
 		for _, s := range sc.locks {
-			if addsNothing(*s, r.Defects) || declaresWork(*s) && !reportHasCounts {
+			if addsNothing(s.Strategy, defects) || declaresWork(s.Strategy) && !reportHasCounts {
 				continue
 			}
 			if err := q.repeatFailedSeed(ctx, sc.Input, s); err != nil && ctx.Err() == nil {
@@ -53,8 +57,8 @@ func (q *queue) repeatFaultFree(ctx context.Context, r *results.Results) error {
 }
 
 // withoutFaults returns the scenarios and the locks that can run again without faults.
-func (q *queue) withoutFaults(r *results.Results) (all []faultFree) {
-	for i, sc := range r.Scenarios {
+func (q *queue) withoutFaults(f verdict.Facts, judged []results.Scenario) (all []faultFree) {
+	for i, sc := range judged {
 		in, err := Changes{NoFaults: true}.Apply(q.plan.Scenarios[i])
 		if len(sc.Faults) == 0 || err != nil { // a scenario may not be valid without its faults
 			continue
@@ -62,7 +66,7 @@ func (q *queue) withoutFaults(r *results.Results) (all []faultFree) {
 		one := faultFree{Input: in, isComparison: len(sc.Strategies) > 1}
 		for k, s := range sc.Strategies {
 			if !mayStall(s) {
-				one.locks = append(one.locks, &sc.Strategies[k])
+				one.locks = append(one.locks, judgedCell{s, f.Scenarios[i].Cells[k]})
 			}
 		}
 		all = append(all, one)
@@ -71,7 +75,7 @@ func (q *queue) withoutFaults(r *results.Results) (all []faultFree) {
 }
 
 // repeatFailedSeed runs one seed of a lock that failed, and notes the failures for which the faults are not to blame.
-func (q *queue) repeatFailedSeed(ctx context.Context, in Input, s *results.Strategy) error {
+func (q *queue) repeatFailedSeed(ctx context.Context, in Input, s judgedCell) error {
 	failed := s.FirstViolation != nil || rolledBackAll(s.Sections, s.Aborted)
 	if !failed || ctx.Err() != nil {
 		return nil
@@ -82,9 +86,9 @@ func (q *queue) repeatFailedSeed(ctx context.Context, in Input, s *results.Strat
 	}
 	request := pool.Order{Scenario: in.definition(), Strategy: s.Name, First: seed, Count: 1, KeepRests: true, Reason: engine.ForFaultFreeSeed}
 	return q.opt.Pool.Do(ctx, request, func(got *pool.Outcome) bool {
-		if c := sharedFailures(s, &got.Run); c.RolledBack || len(c.Properties) > 0 {
+		if c := sharedFailures(&s.Strategy, &got.Run); c.RolledBack || len(c.Properties) > 0 {
 			c.Replay = q.opt.replayOfRun(in, s.Name, seed, len(got.Unconfirmed) > 0)
-			s.WithoutFaults = &c
+			s.facts.WithoutFaults = &c
 		}
 		return true
 	})
@@ -93,14 +97,14 @@ func (q *queue) repeatFailedSeed(ctx context.Context, in Input, s *results.Strat
 // repeatComparisons runs all seeds, so that a report can show how much of each count the faults caused.
 func (q *queue) repeatComparisons(ctx context.Context, all []faultFree) error {
 	p := Plan{Own: q.plan.Own, First: q.plan.First, Count: q.plan.Count, MayVary: true, reason: engine.ForFaultFreeCounts}
-	locks := map[string][]string{}                  // by scenario
-	withFaults := map[[2]string]*results.Strategy{} // by scenario and lock
+	locks := map[string][]string{}              // by scenario
+	withFaults := map[[2]string]*verdict.Cell{} // by scenario and lock
 	for _, sc := range all {
 		p.Scenarios = append(p.Scenarios, sc.Input)
 		for _, s := range sc.locks {
-			if name := sc.Scenario.Name; sc.isComparison && hasCounts(*s) {
+			if name := sc.Scenario.Name; sc.isComparison && hasCounts(s.Strategy) {
 				locks[name] = append(locks[name], s.Name)
-				withFaults[[2]string{name, s.Name}] = s
+				withFaults[[2]string{name, s.Name}] = s.facts
 			}
 		}
 	}
@@ -112,7 +116,7 @@ func (q *queue) repeatComparisons(ctx context.Context, all []faultFree) error {
 		p.Long = "again without the faults"
 		q.opt.Progress(p)
 	}})
-	for _, sc := range again.Scenarios {
+	for _, sc := range again.Judged() {
 		for _, s := range sc.Strategies {
 			if s.Runs < p.Count || s.UnknownRuns > 0 || s.Price == nil {
 				continue

@@ -69,7 +69,7 @@ func (q *queue) checkReplays() {
 	if !slices.ContainsFunc(q.cells, func(c *cell) bool { return c.recordedFirst }) {
 		return
 	}
-	defects := verdict.Defects(results.Results{Scenarios: q.judged()})
+	defects := verdict.DefectsIn(q.judged()...)
 	for _, c := range q.cells {
 		if c.recordedFirst && c.HistorySeed != 0 && !addsNothing(c.Judge(), defects) {
 			q.reruns = append(q.reruns, q.rerunOf(c, c.HistorySeed, engine.ForReplayCheck))

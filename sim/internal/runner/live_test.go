@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -64,13 +65,13 @@ func TestALiveCellKeepsTheHistoryOfTheReport(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			dir := t.TempDir()
-			r, err := Run(ctx, planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(ctx context.Context, j engine.Job) (engine.Outcome, error) {
+			r, err := verdicttest.Decide(Run(ctx, planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(ctx context.Context, j engine.Job) (engine.Outcome, error) {
 				if j.Seed == tt.ends {
 					interrupt()
 					return engine.Outcome{}, ctx.Err()
 				}
 				return liveRun(j), nil
-			}}})
+			}}}))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -111,12 +112,12 @@ func TestAFaultOfTheHarnessEndsAllLiveRuns(t *testing.T) {
 func TestLiveRunsThatAreDoneSurviveAFaultOfTheHarness(t *testing.T) {
 	gone := errors.New("redis is gone")
 	dir := t.TempDir()
-	r, err := Run(t.Context(), planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
+	r, err := verdicttest.Decide(Run(t.Context(), planOf(t, 5, nil, "steady"), Options{Options: procs(1), Dir: dir, Live: probe.ByName{Play: func(_ context.Context, j engine.Job) (engine.Outcome, error) {
 		if j.Seed == 4 {
 			return engine.Outcome{}, gone
 		}
 		return liveRun(j), nil
-	}}})
+	}}}))
 	if !errors.Is(err, gone) {
 		t.Errorf("error %v, want %v", err, gone)
 	}
@@ -193,7 +194,7 @@ func TestARepeatShowsInTheProgressAndItsScaleInTheResults(t *testing.T) {
 		}
 		return out, nil
 	}}
-	r, err := Run(t.Context(), planOf(t, 4, nil, "steady"), o)
+	r, err := verdicttest.Decide(Run(t.Context(), planOf(t, 4, nil, "steady"), o))
 	if err != nil {
 		t.Fatal(err)
 	}

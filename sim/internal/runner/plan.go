@@ -58,6 +58,7 @@ type Plan struct {
 
 	KeepsWorstSeeds bool // the worst moments run despite Replay
 	KeepRests       bool // repeat no run with true polls
+	IsProof         bool // see [verdict.Cell]
 	SweepByKind     bool // see [results.Sweep]
 	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
 

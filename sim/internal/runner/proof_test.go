@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -16,7 +17,7 @@ import (
 func TestViolationAndHistoryAreOfOneRun(t *testing.T) {
 	p := planOf(t, 9, map[string]expectations{"fickle": {"overlap": scenarios.None}}, "fickle")
 	for name, run := range map[string]func(Options) (results.Results, error){
-		"whole": func(o Options) (results.Results, error) { return Run(t.Context(), p, o) },
+		"whole": func(o Options) (results.Results, error) { return verdicttest.Decide(Run(t.Context(), p, o)) },
 		"interrupted": func(o Options) (results.Results, error) {
 			ctx, stop := context.WithCancel(t.Context())
 			defer stop()
@@ -25,7 +26,7 @@ func TestViolationAndHistoryAreOfOneRun(t *testing.T) {
 					stop()
 				}
 			}
-			return Run(ctx, p, o)
+			return verdicttest.Decide(Run(ctx, p, o))
 		},
 		"merged": func(o Options) (results.Results, error) {
 			part := shard.Part{Path: filepath.Join(o.Dir, "shard"), Header: shard.Header{Began: "2026-01-02T03:04:05Z", Shard: shard.Shard{Number: 1, Of: 1}}}
@@ -34,7 +35,7 @@ func TestViolationAndHistoryAreOfOneRun(t *testing.T) {
 			if _, err := RunShard(t.Context(), p, o, part.Path, part.Header); err != nil {
 				return results.Results{}, err
 			}
-			return Shards{Plan: p, Parts: []shard.Part{part}}.Merge(t.Context(), o)
+			return verdicttest.Decide(Shards{Plan: p, Parts: []shard.Part{part}}.Merge(t.Context(), o))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,7 +1,7 @@
 // Package runner runs a plan: many seeds of many scenarios under many strategies, on all
-// cores. Package pool runs the seeds, and package verdict judges them.
+// cores. Package pool runs the seeds. The sums of the runs are facts, which package verdict judges.
 //
-// The results do not depend on the number of cores, on the order in which seeds finish, or on
+// The facts do not depend on the number of cores, on the order in which seeds finish, or on
 // the wall clock. An interrupt keeps the runs that are done.
 package runner
 
@@ -24,32 +24,32 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// Run runs the plan. If ctx ends early, the results are marked as interrupted and the error is
+// Run runs the plan. If ctx ends early, the facts are marked as interrupted and the error is
 // nil. A cell is given up after [verdict.MaxStalls] stalls.
 //
-// An error is a fault of the harness or of the live environment, never of a lock. The results
+// An error is a fault of the harness or of the live environment, never of a lock. The facts
 // still hold the live runs that were done. With [ErrNoHistory] they are complete.
-func Run(ctx context.Context, p Plan, o Options) (results.Results, error) {
+func Run(ctx context.Context, p Plan, o Options) (verdict.Facts, error) {
 	return newQueue(p, o).run(ctx)
 }
 
-// run does the remaining tasks and judges the cells.
-func (q *queue) run(ctx context.Context) (results.Results, error) {
+// run does the remaining tasks.
+func (q *queue) run(ctx context.Context) (verdict.Facts, error) {
 	began := time.Now()
 	defer q.usePool()()
 	err := q.work(ctx, q.confirm, q.closeCells)
 	if err != nil && q.opt.Live == nil {
-		return results.Results{}, err
+		return verdict.Facts{}, err
 	}
 	if q.opt.Live == nil {
 		q.addTraits(ctx)
 	}
-	r := q.assemble(ctx.Err() != nil || err != nil)
-	if q.plan.Control && q.opt.Live == nil && !r.Interrupted {
-		err = q.repeatFaultFree(ctx, &r)
+	f := q.facts(ctx.Err() != nil || err != nil)
+	if q.plan.Control && q.opt.Live == nil && !f.Interrupted {
+		err = q.repeatFaultFree(ctx, f)
 	}
-	r.WallSeconds = time.Since(began).Seconds()
-	return r, cmp.Or(err, q.historyErr)
+	f.WallSeconds = time.Since(began).Seconds()
+	return f, cmp.Or(err, q.historyErr)
 }
 
 // addTraits gives each cell the result of its lock's probe. The pool has it already, unless other
@@ -185,39 +185,33 @@ func (q *queue) liveTraits(ctx context.Context, c *cell) *history.Traits {
 	return probe.(func() *history.Traits)()
 }
 
-// assemble judges the cells after all work has ended. If an interrupt came before a scenario's
-// first run, only NotRun names that scenario.
-func (q *queue) assemble(interrupted bool) results.Results {
-	r := results.Results{Version: results.SchemaVersion, Mode: "sim", Verdict: results.Pass, Interrupted: interrupted, Scenarios: []results.Scenario{}}
+// facts returns the cells after all work has ended. If an interrupt came before a scenario's first run,
+// only NotRun names that scenario.
+func (q *queue) facts(interrupted bool) verdict.Facts {
+	f := verdict.Facts{Live: q.opt.Live != nil, Interrupted: interrupted}
 	repeats := results.Determinism{Percent: q.plan.Repeat, Requested: !q.plan.MayVary}
 	byScenario := make([][]*verdict.Cell, len(q.plan.Scenarios))
 	for _, c := range q.cells {
 		q.closeCell(c)
 		if !c.Complete() {
-			r.NotRun = append(r.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Seeds(), PlannedRuns: c.Planned + c.PlannedWorst})
+			f.NotRun = append(f.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Seeds(), PlannedRuns: c.Planned + c.PlannedWorst})
 		}
-		r.VirtualSeconds += float64(c.Virtual) / 1e9
+		f.VirtualSeconds += float64(c.Virtual) / 1e9
 		repeats.Runs += c.Repeated
 		repeats.Differ += len(c.Unlike)
 		byScenario[c.input] = append(byScenario[c.input], &c.Cell)
 	}
-	for i, cells := range byScenario {
-		if !interrupted || slices.ContainsFunc(cells, func(c *verdict.Cell) bool { return c.Runs > 0 }) {
-			s := verdict.Scenario(q.plan.Scenarios[i].Scenario, cells...)
-			s.ChangedBy = strings.TrimSpace(q.plan.Scenarios[i].Flags)
-			r.Scenarios, r.Verdict = append(r.Scenarios, s), r.Verdict.Worse(s.Verdict)
+	for i, in := range q.plan.Scenarios {
+		if cells := byScenario[i]; !interrupted || slices.ContainsFunc(cells, func(c *verdict.Cell) bool { return c.Runs > 0 }) {
+			f.Scenarios = append(f.Scenarios, verdict.ScenarioFacts{Scenario: in.Scenario, ChangedBy: strings.TrimSpace(in.Flags), Cells: cells})
 		}
 	}
-	if len(r.Scenarios) == 0 || interrupted {
-		r.Verdict = r.Verdict.Worse(results.Unknown)
-	}
-	if q.opt.Live != nil {
-		r.Mode, r.Setup = "live", q.opt.Setup.WithScales(q.scales...)
+	if f.Live {
+		f.Setup = q.opt.Setup.WithScales(q.scales...)
 	} else if repeats.Percent > 0 {
-		r.Determinism = &repeats
+		f.Determinism = &repeats
 	}
-	r.Defects = verdict.DefectsWithCode(r) // after Setup, whose worker decides the language of the fixes
-	return r
+	return f
 }
 
 // pace reports the progress of a single run that takes long.

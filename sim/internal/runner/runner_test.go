@@ -14,6 +14,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -41,7 +42,7 @@ func planOf(t *testing.T, count int, expect map[string]expectations, names ...st
 
 func runPlan(t *testing.T, p Plan, o Options) results.Results {
 	t.Helper()
-	r, err := Run(t.Context(), p, o)
+	r, err := verdicttest.Decide(Run(t.Context(), p, o))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -277,11 +278,11 @@ func TestHistoryOfTheFirstViolation(t *testing.T) {
 func TestAnInterruptKeepsTheRunsThatAreDone(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	expect := map[string]expectations{"steady": {"overlap": scenarios.None}}
-	r, err := Run(ctx, planOf(t, 100_000, expect, "steady"), Options{Options: procs(2), Progress: func(p Progress) {
+	r, err := verdicttest.Decide(Run(ctx, planOf(t, 100_000, expect, "steady"), Options{Options: procs(2), Progress: func(p Progress) {
 		if p.Ran >= 50 {
 			cancel()
 		}
-	}})
+	}}))
 	if err != nil {
 		t.Fatal(err)
 	}

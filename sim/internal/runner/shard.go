@@ -12,7 +12,6 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
@@ -200,18 +199,18 @@ func Planned(parts []shard.Part) (Shards, error) {
 
 // Merge returns what [Run] would return for the whole plan, except for the real time.
 // It fails with [shard.ErrUnfinished] if a shard lacks runs.
-func (s Shards) Merge(ctx context.Context, o Options) (results.Results, error) {
+func (s Shards) Merge(ctx context.Context, o Options) (verdict.Facts, error) {
 	q := newQueue(s.Plan, o)
 	q.otherVersion = s.OtherVersion
 	var starts, ends []time.Time
 	for _, p := range s.Parts {
 		began, err := time.Parse(time.RFC3339, p.Header.Began)
 		if err != nil {
-			return results.Results{}, fmt.Errorf("%s: %w", p, err)
+			return verdict.Facts{}, fmt.Errorf("%s: %w", p, err)
 		}
 		part, err := readFinished(s.Plan, p)
 		if err != nil {
-			return results.Results{}, fmt.Errorf("%w: %w", shard.ErrUnfinished, err)
+			return verdict.Facts{}, fmt.Errorf("%w: %w", shard.ErrUnfinished, err)
 		}
 		for i, c := range q.cells {
 			c.addSum(&part.cells[i].Sum, part.cells[i].unconfirmed)
@@ -221,9 +220,9 @@ func (s Shards) Merge(ctx context.Context, o Options) (results.Results, error) {
 	for _, c := range q.cells {
 		q.skip(c, c.left)
 	}
-	r, err := q.run(ctx)
-	r.WallSeconds = slices.MaxFunc(ends, time.Time.Compare).Sub(slices.MinFunc(starts, time.Time.Compare)).Seconds()
-	return r, err
+	f, err := q.run(ctx)
+	f.WallSeconds = slices.MaxFunc(ends, time.Time.Compare).Sub(slices.MinFunc(starts, time.Time.Compare)).Seconds()
+	return f, err
 }
 
 // readFinished reads a shard, and fails unless it has all its runs.

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/history/required"
@@ -85,7 +86,7 @@ func TestShardsGiveWhatOneRunGives(t *testing.T) {
 	p.Scenarios[0].Scenario, _ = scenarios.Load("expiry") // as the merge reads it
 	o := Options{Options: pool.Options{Procs: 2, Stall: time.Second}}
 	o.Dir = t.TempDir()
-	whole, err := Run(context.Background(), p, o)
+	whole, err := verdicttest.Decide(Run(context.Background(), p, o))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +119,7 @@ func TestShardsGiveWhatOneRunGives(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.Dir = t.TempDir()
-	merged, err := s.Merge(context.Background(), o)
+	merged, err := verdicttest.Decide(s.Merge(context.Background(), o))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -135,7 +135,7 @@ func (q *queue) judged() (all []results.Scenario) {
 		all = q.opt.Earlier()
 	}
 	for _, c := range q.cells {
-		all = append(all, results.Scenario{Name: c.Scenario.Name, File: c.Scenario.File, Strategies: []results.Strategy{c.Judge()}})
+		all = append(all, verdict.Named(c.Scenario, c.Judge()))
 	}
 	return all
 }

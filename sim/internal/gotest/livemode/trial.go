@@ -234,13 +234,13 @@ func (t *trial) judge(run live.Played, scale float64) attempt {
 	}
 	cell.Add(verdict.NewRun(t.seed, run.Report))
 	judged := cell.Judge()
-	for _, blamed := range wording.Blamed(judged) {
+	for _, blamed := range verdict.FailingCauses(judged) {
 		a.failures = append(a.failures, failureOf(blamed, name))
 	}
 	if judged.Verdict == results.Fail && len(a.failures) == 0 {
 		a.failures = []failure{{"a failure", name}}
 	}
-	if !t.job.Strategy.Info().Accepts(lockinfo.Unknown, name) {
+	if !t.job.Strategy.Info().Accepts(lockinfo.Unknown, name, verdict.Named(t.job.Scenario).Family()) {
 		a.unknown = judged.UnknownReason
 	}
 	return a

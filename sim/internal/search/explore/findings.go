@@ -70,10 +70,9 @@ func (f *findings) defects() []string {
 
 // proofsNotIn returns the proofs of the defects that other results do not have for the lock.
 func (f *findings) proofsNotIn(lock string, other results.Results) (all []proof) {
-	known := verdict.Defects(other)
 	for _, entry := range sortedKeys(f.Proofs) {
 		rested := len(f.Proofs[entry].Run.Unconfirmed) > 0
-		if !slices.ContainsFunc(known, func(d results.Defect) bool {
+		if !slices.ContainsFunc(other.Defects, func(d results.Defect) bool {
 			isAsGood := (!d.Proof.Rested || rested) && d.Leniency() <= f.Proofs[entry].Leniency
 			return d.Strategy == lock && d.Name == entry && d.Fails && isAsGood
 		}) {
@@ -90,13 +89,14 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 		r.Outcome = ""
 		return r
 	}
+	workload := sweep.Case{Workload: t.Workload}.Name()
 	trace := cmp.Or(t.got.Trace, &sweep.Trace{Fired: t.Faults()}) // the lock has ended its process
 	if trace.Fired == t.Faults() {
 		r.Outcome = results.SweptHolds
 		for _, v := range t.got.Violations() {
-			x := verdict.Rule(v, verdict.Terms{Lock: s.Strategy, Scenario: r.Scenario})
+			x := verdict.Rule(v, verdict.Terms{Lock: s.Strategy, Scenario: r.Scenario, Family: workload})
 			x.NobodyWaited = v.NobodyWaited
-			into.addDefects(x, proofOf(t, v))
+			into.addDefects(x, proofOf(t, v), workload)
 			s.announce(x, r.Scenario)
 			if outcome := outcomeOf(x); outcome.Compare(r.Outcome) < 0 {
 				r.Outcome, r.Text, r.Steps, r.Causes = outcome, x.Text, x.Steps, verdict.CauseNames(x)
@@ -112,8 +112,8 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 	}
 	// Other unknown runs only narrow the sweep, but a flood would swamp a real Redis too, and a failure must not
 	// pass because it is costly to confirm.
-	if entry := lockinfo.Unknown + ":" + sweep.Family(r.Scenario); flooded(t.got) || t.tooCostly {
-		if s.Strategy.Accepts(lockinfo.Unknown, r.Scenario) {
+	if entry := lockinfo.Unknown + ":" + workload; flooded(t.got) || t.tooCostly {
+		if s.Strategy.Accepts(lockinfo.Unknown, r.Scenario, workload) {
 			into.accept(entry)
 		} else {
 			into.prove(entry, proofOf(t, check.Violation{}))
@@ -133,11 +133,11 @@ func (s *sweeper) announce(x results.Explanation, scenario string) {
 }
 
 // addDefects records the defects behind a violation. p is the run that showed it.
-func (f *findings) addDefects(x results.Explanation, p proof) {
+func (f *findings) addDefects(x results.Explanation, p proof, workload string) {
 	for _, why := range x.Causes {
 		entry := why.Name
 		if why.Kind == string(cause.Unexplained) {
-			entry += ":" + sweep.Family(p.Scenario)
+			entry += ":" + workload
 		}
 		if ruling := verdict.RulingOf(x, why); ruling == verdict.Defect {
 			p.Leniency = why.Leniency()

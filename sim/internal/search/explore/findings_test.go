@@ -15,7 +15,7 @@ func TestAnAcceptedHarmStaysWithItsProvenDefect(t *testing.T) {
 		suspected:       {Name: "unexplained", Kind: "unexplained", Suspected: suspected},
 	} {
 		var f findings
-		f.addDefects(results.Explanation{Property: results.Overlap, Causes: []results.Cause{why}}, proof{})
+		f.addDefects(results.Explanation{Property: results.Overlap, Causes: []results.Cause{why}}, proof{}, "sweep-tiny")
 		if len(f.Harms) != 1 || f.Harms[want].Harm != check.TwoInside {
 			t.Errorf("%s: got %v, want the harm under %s", why.Name, f.Harms, want)
 		}

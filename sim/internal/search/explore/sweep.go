@@ -53,9 +53,9 @@ const (
 	maxCommands = 300_000 // of one workload; a lock that polls every 20 ms stays below it
 )
 
-// Run returns the results of the sweep, with a scenario for each defect. After an interrupt, they
+// Run returns the facts of the sweep, with a scenario for each defect. After an interrupt, they
 // have what was done.
-func (o Sweep) Run(ctx context.Context) (results.Results, error) {
+func (o Sweep) Run(ctx context.Context) (verdict.Facts, error) {
 	began := time.Now()
 	s := &sweeper{Sweep: o, found: newFindings()}
 	if s.Options.Pool == nil {
@@ -73,11 +73,11 @@ func (o Sweep) Run(ctx context.Context) (results.Results, error) {
 	s.status.Done = true
 	s.progress(0)
 	if err != nil && ctx.Err() == nil {
-		return results.Results{}, err
+		return verdict.Facts{}, err
 	}
-	r, err := s.results(ctx)
-	r.WallSeconds = time.Since(began).Seconds()
-	return r, err
+	f, err := s.facts(ctx)
+	f.WallSeconds = time.Since(began).Seconds()
+	return f, err
 }
 
 // sweeper is the state of one sweep.
@@ -328,11 +328,10 @@ func (s *sweeper) playAll(ctx context.Context, trials []*trial, into *findings, 
 	return why, cmp.Or(err, ctx.Err())
 }
 
-// results returns the sweep, and the scenarios that prove its defects.
-func (s *sweeper) results(ctx context.Context) (results.Results, error) {
+// facts returns the sweep, and the scenarios that prove its defects.
+func (s *sweeper) facts(ctx context.Context) (verdict.Facts, error) {
 	s.result.Defects, s.result.Accepted, s.result.Harms = s.found.defects(), s.found.Accepted, s.found.Harms
-	r := results.Results{Version: results.SchemaVersion, Mode: "sim", Verdict: results.Pass, Scenarios: []results.Scenario{}}
-	r.Sweeps, r.VirtualSeconds = []results.Sweep{s.result}, s.virtual.Seconds()
+	f := verdict.Facts{Sweeps: []results.Sweep{s.result}, VirtualSeconds: s.virtual.Seconds()}
 	proofs := s.found.proofsNotIn(s.Strategy.Name, s.Beside)
 	if len(s.Beside.Scenarios) == 0 {
 		proofs = append(proofs, s.calm...)
@@ -341,21 +340,18 @@ func (s *sweeper) results(ctx context.Context) (results.Results, error) {
 	o.Progress, o.Found = nil, nil
 	var errs []error
 	for _, p := range proofs {
-		if slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool { return sc.Name == p.Scenario }) {
+		if f.Has(p.Scenario) {
 			continue
 		}
 		sc, err := scenarios.Load(p.Scenario)
 		if err != nil {
-			return r, err
+			return f, err
 		}
 		// A history takes a moment, and even an interrupted sweep must show its proofs.
-		one, err := runner.Judge(context.WithoutCancel(ctx), runner.Input{Scenario: sc}, s.Strategy, runsOf(p.Scenario, proofs), o)
+		one, err := runner.Proof(context.WithoutCancel(ctx), runner.Input{Scenario: sc}, s.Strategy, runsOf(p.Scenario, proofs), o)
 		errs = append(errs, err)
-		r.Add(one)
+		f.Add(one)
 	}
-	if r.Interrupted = ctx.Err() != nil; r.Interrupted {
-		r.Verdict = r.Verdict.Worse(results.Unknown)
-	}
-	r.Defects = verdict.DefectsWithCode(r)
-	return r, errors.Join(errs...)
+	f.Interrupted = ctx.Err() != nil
+	return f, errors.Join(errs...)
 }

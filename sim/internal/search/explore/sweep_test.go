@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -32,7 +33,7 @@ func tinySweep(t *testing.T, lock string, accept ...string) Sweep {
 
 func swept(t *testing.T, s Sweep) (results.Results, results.Sweep) {
 	t.Helper()
-	r, err := s.Run(t.Context())
+	r, err := verdicttest.Decide(s.Run(t.Context()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +169,7 @@ func TestAnInterruptedSweepKeepsWhatIsDone(t *testing.T) {
 			interrupt()
 		}
 	}
-	r, err := s.Run(ctx)
+	r, err := verdicttest.Decide(s.Run(ctx))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ func (s *sweeper) confirm(ctx context.Context, played []*trial) error {
 	var trials []*trial
 	for _, t := range played {
 		counts := t.got.Trace == nil || t.got.Trace.Fired == t.Faults()
-		sc := &scenarios.Scenario{Name: t.Name()}
+		sc := &scenarios.Scenario{Name: t.Name(), Origin: scenarios.FromSweep}
 		if len(t.got.Unconfirmed) > 0 {
 			candidates = append(candidates, &confirm.Candidate{Scenario: sc, Lock: s.Strategy, Order: s.order(t), Run: &t.got.Run})
 			trials = append(trials, t)

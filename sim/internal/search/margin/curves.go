@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -28,18 +29,18 @@ const (
 // Check returns an error if the scenario is not valid at either end of the range.
 func (c Curves) Check() error { return c.series().check() }
 
-// Measure runs the locks. If ctx ends early, the results hold what is known and are marked as
+// Measure runs the locks. If ctx ends early, the facts hold what is known and are marked as
 // interrupted.
-func (c Curves) Measure(ctx context.Context, o runner.Options) (results.Results, error) {
+func (c Curves) Measure(ctx context.Context, o runner.Options) (verdict.Facts, error) {
 	in, err := c.Input.AtAnyMoment()
 	if err != nil {
-		return results.Results{}, err
+		return verdict.Facts{}, err
 	}
 	c.Input = in
 	s := c.series()
-	r, err := measureAll(ctx, []*series{s}, c.Runs, c.Runs, o)
-	r.Curves = curvesOf(in.Scenario, c.Runs, s.curves(c.Runs))
-	return r, err
+	facts, err := measureAll(ctx, []*series{s}, c.Runs, c.Runs, o)
+	facts.Curves = curvesOf(in.Scenario, c.Runs, s.curves(c.Runs))
+	return facts, err
 }
 
 func (c Curves) series() *series {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -72,20 +73,20 @@ func (e Experiment) Check() error {
 	return err
 }
 
-// Measure runs the locks. If ctx ends early, the results hold what is known and are marked as interrupted.
-func (e Experiment) Measure(ctx context.Context, o runner.Options) (results.Results, error) {
+// Measure runs the locks. If ctx ends early, the facts hold what is known and are marked as interrupted.
+func (e Experiment) Measure(ctx context.Context, o runner.Options) (verdict.Facts, error) {
 	base, rows, err := e.rows()
 	if err != nil {
-		return results.Results{}, err
+		return verdict.Facts{}, err
 	}
 	var all []*series
 	for _, row := range rows {
 		all = append(all, row.locks...)
 	}
 	const searchSeeds = 1 // the worst moments lead the bisection
-	r, err := measureAll(ctx, all, searchSeeds, e.Runs, o)
+	facts, err := measureAll(ctx, all, searchSeeds, e.Runs, o)
 	if err != nil {
-		return r, err
+		return facts, err
 	}
 	x := &results.Experiment{Clients: base.Clients, Changes: slices.Clone(e.Changes.FixedLeases)}
 	for _, s := range e.Changes.Set {
@@ -96,9 +97,9 @@ func (e Experiment) Measure(ctx context.Context, o runner.Options) (results.Resu
 			Fault: row.fault, ShortestWorkMS: millis(int64(row.work.Min)), LongestWorkMS: millis(int64(row.work.Max)), Locks: row.curves(base, e.Runs),
 		})
 	}
-	r.Curves = curvesOf(base, e.Runs, rows[0].curves(base, e.Runs))
-	r.Curves.Experiment = x
-	return r, nil
+	facts.Curves = curvesOf(base, e.Runs, rows[0].curves(base, e.Runs))
+	facts.Curves.Experiment = x
+	return facts, nil
 }
 
 // rows returns the common scenario, the row without a fault, and then those of each work.

@@ -222,7 +222,7 @@ func (f *Finder) measure(ctx context.Context, todo map[pair][]string, runs int, 
 		return err
 	}
 	f.interrupted = r.Interrupted
-	for _, sc := range r.Scenarios {
+	for _, sc := range r.Judged() {
 		for _, s := range sc.Strategies {
 			if s.Runs > 0 {
 				f.add(s, at[sc.Name])

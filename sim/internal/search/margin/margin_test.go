@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -98,7 +99,7 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 			seeds := testneeds.Seeds(10, 1000)
 			fresh := runner.Plan{Scenarios: []runner.Input{in}, First: 1_000_000 + seeds[0], Count: len(seeds)}
 			fresh.Strategies = func(*scenarios.Scenario) []string { return f.Strategies }
-			r, err := runner.Run(t.Context(), fresh, runner.Options{})
+			r, err := verdicttest.Decide(runner.Run(t.Context(), fresh, runner.Options{}))
 			if err != nil {
 				t.Fatal(err)
 			}

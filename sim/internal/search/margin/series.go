@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -42,8 +43,8 @@ type step struct {
 }
 
 // measureAll fills in all series. The bisection has searchSeeds, and each length that stays in a curve has seeds.
-// If ctx ends early, the results are marked as interrupted.
-func measureAll(ctx context.Context, all []*series, searchSeeds, seeds int, o runner.Options) (results.Results, error) {
+// If ctx ends early, the facts are marked as interrupted.
+func measureAll(ctx context.Context, all []*series, searchSeeds, seeds int, o runner.Options) (verdict.Facts, error) {
 	began := time.Now()
 	o.Dir = "" // no histories
 	if o.Pool == nil {
@@ -53,8 +54,8 @@ func measureAll(ctx context.Context, all []*series, searchSeeds, seeds int, o ru
 	for _, s := range all {
 		s.measured = map[int64]measurement{}
 	}
-	r := results.Results{Version: results.SchemaVersion, Mode: "sim", Verdict: results.Pass, Scenarios: []results.Scenario{}}
-	for !r.Interrupted {
+	var f verdict.Facts
+	for !f.Interrupted {
 		todo, count := stepsOf(all, (*series).refine), searchSeeds
 		if len(todo) == 0 {
 			todo, count = stepsOf(all, func(s *series) []int64 { return s.lacking(seeds) }), seeds
@@ -64,20 +65,12 @@ func measureAll(ctx context.Context, all []*series, searchSeeds, seeds int, o ru
 		}
 		round, err := runSteps(ctx, todo, count, o)
 		if err != nil {
-			return results.Results{}, err
+			return verdict.Facts{}, err
 		}
-		r.Interrupted, r.VirtualSeconds = round.Interrupted, r.VirtualSeconds+round.VirtualSeconds
+		f.Interrupted, f.VirtualSeconds = round.Interrupted, f.VirtualSeconds+round.VirtualSeconds
 	}
-	isUnknown := func(p results.CurvePoint) bool { return p.Unknown }
-	for _, s := range all {
-		for _, l := range s.curves(seeds) {
-			if r.Interrupted || slices.ContainsFunc(l.Points, isUnknown) {
-				r.Verdict = results.Unknown
-			}
-		}
-	}
-	r.WallSeconds = time.Since(began).Seconds()
-	return r, nil
+	f.WallSeconds = time.Since(began).Seconds()
+	return f, nil
 }
 
 func stepsOf(all []*series, lengths func(*series) []int64) (steps []step) {
@@ -90,13 +83,13 @@ func stepsOf(all []*series, lengths func(*series) []int64) (steps []step) {
 }
 
 // runSteps measures some steps in one plan, which keeps all cores busy.
-func runSteps(ctx context.Context, steps []step, seeds int, o runner.Options) (results.Results, error) {
+func runSteps(ctx context.Context, steps []step, seeds int, o runner.Options) (verdict.Facts, error) {
 	byName, locks := map[string][]step{}, map[string][]string{}
 	p := runner.Plan{First: 1, Count: seeds, MayVary: true, Strategies: func(s *scenarios.Scenario) []string { return locks[s.Name] }}
 	for _, s := range steps {
 		in, err := s.input(s.length)
 		if err != nil {
-			return results.Results{}, err
+			return verdict.Facts{}, err
 		}
 		name := in.Scenario.Name
 		if byName[name] == nil {
@@ -104,8 +97,8 @@ func runSteps(ctx context.Context, steps []step, seeds int, o runner.Options) (r
 		}
 		byName[name], locks[name] = append(byName[name], s), append(locks[name], s.locks...)
 	}
-	r, err := runner.Run(ctx, p, o)
-	for _, sc := range r.Scenarios {
+	ran, err := runner.Run(ctx, p, o)
+	for _, sc := range ran.Judged() {
 		m := measurement{seeds: seeds, workMS: sc.LongestWorkMS, cells: map[string]results.Strategy{}}
 		for _, cell := range sc.Strategies {
 			m.cells[cell.Name] = cell
@@ -114,7 +107,7 @@ func runSteps(ctx context.Context, steps []step, seeds int, o runner.Options) (r
 			s.measured[s.length] = m
 		}
 	}
-	return r, err
+	return ran, err
 }
 
 // check returns an error if the scenario is not valid at either end of the grid.

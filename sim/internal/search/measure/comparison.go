@@ -7,8 +7,9 @@ import (
 
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -25,25 +26,25 @@ const faultyLeases = 10
 // longestOutage bounds the cost of a comparison: the reference locks retry their renewals throughout an outage.
 const longestOutage = 5 * time.Minute
 
-// Compare adds the comparison to the lock's guarantee, if it has one and the reference locks could replace it.
-// It changes nothing else in r. After an interrupt, the comparison has the cases that are complete.
-func (g Guarantee) Compare(ctx context.Context, r *results.Results) error {
-	stated, t := r.GuaranteeOf(g.Lock.Name), wording.ReviewOf(*r, g.Lock.Name).Probed
+// Compare returns the comparison for the lock's guarantee in soFar. It returns nil if there is none, or if the
+// reference locks could not replace the lock. After an interrupt, the comparison has the cases that are complete.
+func (g Guarantee) Compare(ctx context.Context, soFar results.Results) (*results.LockComparison, error) {
+	stated, t := soFar.GuaranteeOf(g.Lock.Name), verdict.TraitsOf(soFar, g.Lock.Name)
 	if stated == nil || t == nil || !isComparable(g.Lock, t, *stated) {
-		return nil
+		return nil, nil
 	}
-	locks := append([]string{g.Lock.Name}, wording.References()...)
+	locks := append([]string{g.Lock.Name}, statement.References()...)
 	plan := runner.Plan{
 		Strategies: func(*scenarios.Scenario) []string { return locks },
 		Own:        []lockinfo.Lock{g.Lock}, First: 1, Count: comparedSeeds, KeepRests: true, MayVary: true,
 	}
-	calm := calmCase(g.Lock, t)
+	calm := guarantee.FaultFree(t, g.Lock.Quorum)
 	calm.Work = comparedWork(g.Lock, calm.Lease, *stated)
 	cases := comparedCases(calm, g.comparedPause(ctx, t, calm, *stated))
 	for _, c := range cases {
 		in, err := inputOf(c)
 		if err != nil {
-			return nil // some leases leave no valid time for a fault, and the guarantee stands without a comparison
+			return nil, nil // some leases leave no valid time for a fault, and the guarantee stands without a comparison
 		}
 		plan.Scenarios = append(plan.Scenarios, in)
 	}
@@ -51,26 +52,25 @@ func (g Guarantee) Compare(ctx context.Context, r *results.Results) error {
 	o.Dir, o.Found = "", nil // the runs leave no histories, and report no defects
 	ran, err := runner.Run(ctx, plan, o)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	compared := results.LockComparison{WorkMS: ms(calm.Work), Renews: t.HasRenewals(), Interrupted: len(ran.NotRun) > 0}
-	for _, sc := range ran.Scenarios {
+	for _, sc := range ran.Judged() {
 		if !slices.ContainsFunc(ran.NotRun, func(n results.NotRun) bool { return n.Scenario == sc.Name }) {
 			compared.Cases = append(compared.Cases, onlyCounts(sc))
 		}
 	}
-	if len(compared.Cases) > 0 {
-		stated.Comparison = &compared
-		compared.Answer = wording.WouldRenewalsHelp(*stated)
+	if len(compared.Cases) == 0 {
+		return nil, nil
 	}
-	return nil
+	return &compared, nil
 }
 
 // isComparable reports whether the reference locks do the lock's job, and get the same TTL from its cases.
 func isComparable(l lockinfo.Lock, t *history.Traits, g results.LockGuarantee) bool {
 	isMutex := l.Releases() && l.Permits <= 1 && !l.Quorum && !l.OwnServer
-	lease := calmCase(l, t).Lease
-	return isMutex && wording.IsOwn(l.Name) && !t.Endless && (guarantee.FromMS(g.LeaseMS)-lease).Abs() <= lease/50
+	lease := guarantee.FaultFree(t, l.Quorum).Lease
+	return isMutex && !lockinfo.IsBuiltin(l.Name) && !t.Endless && (guarantee.FromMS(g.LeaseMS)-lease).Abs() <= lease/50
 }
 
 // comparedWork returns the declared work, or else the longest that the guarantee allows. Both are bounded, because
@@ -141,19 +141,19 @@ func twoDigits(d time.Duration) time.Duration {
 func onlyCounts(sc results.Scenario) results.Scenario {
 	c, _ := guarantee.Parse(sc.Name)
 	sc.Verdict = results.Pass
-	sc.Strategies = wording.Map(sc.Strategies, func(s results.Strategy) results.Strategy {
+	for i, s := range sc.Strategies {
 		if !c.Waits() { // a lock-out of 0 would flatter every lock
 			s.Price = nil
 		}
 		if s.Guarantee == results.NotApplicable && s.Sections > 0 { // the lock stopped its holder, which is a result here
 			s.Guarantee = results.Holds
 		}
-		return results.Strategy{
+		sc.Strategies[i] = results.Strategy{
 			Name: s.Name, Verdict: results.Pass, Expectation: results.NotAsked, Guarantee: s.Guarantee, Harm: s.Harm,
 			Runs: s.Runs, UnknownRuns: s.UnknownRuns, UnknownReason: s.UnknownReason, NotJudged: s.NotJudged,
 			Sections: s.Sections, Aborted: s.Aborted, RejectedWrites: s.RejectedWrites,
 			Violations: s.Violations, Price: s.Price, NoFencing: s.NoFencing,
 		}
-	})
+	}
 	return sc
 }

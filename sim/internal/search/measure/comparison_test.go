@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -38,7 +39,7 @@ func registerSpec() error {
 }
 
 // passedSpec returns the results of one fault-free case, which stand in for the whole test of a lock spec.
-func passedSpec(t *testing.T, spec string) (Guarantee, results.Results) {
+func passedSpec(t *testing.T, spec string) (Guarantee, verdict.Facts) {
 	t.Helper()
 	t.Setenv(specEnv, spec)
 	if err := registerSpec(); err != nil {
@@ -55,21 +56,28 @@ func passedSpec(t *testing.T, spec string) (Guarantee, results.Results) {
 		Scenarios: []runner.Input{{Scenario: calm}}, First: 1, Count: 1,
 		Strategies: func(*scenarios.Scenario) []string { return []string{specName} },
 	}
-	r, err := runner.Run(t.Context(), p, o)
+	f, err := runner.Run(t.Context(), p, o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Guarantee{Lock: p.Lock(specName, o), Options: o}, r
+	return Guarantee{Lock: p.Lock(specName, o), Options: o}, f
 }
 
-// guaranteed returns results with the guarantee of a lock spec.
-func guaranteed(t *testing.T, spec string) (Guarantee, results.Results) {
+// guaranteed returns facts with the guarantee of a lock spec.
+func guaranteed(t *testing.T, spec string) (Guarantee, verdict.Facts) {
 	t.Helper()
-	g, r := passedSpec(t, spec+"\naccept: [minor, no-renewal, loss-not-reported, no-deadline, renewal-stops]")
-	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
-		t.Fatalf("%d guarantees: %v", len(r.Guarantees), err)
+	g, f := passedSpec(t, spec+"\naccept: [minor, no-renewal, loss-not-reported, no-deadline, renewal-stops]")
+	more, err := g.Measure(t.Context(), verdict.Decide(f, nil))
+	if err != nil || len(more.Limits) != 1 {
+		t.Fatalf("%d guarantees: %v", len(more.Limits), err)
 	}
-	return g, r
+	f.Add(more)
+	return g, f
+}
+
+func withComparison(ctx context.Context, g Guarantee, f verdict.Facts) (_ results.Results, err error) {
+	f.Limits[0].Measured.Comparison, err = g.Compare(ctx, verdict.Decide(f, nil))
+	return verdict.Decide(f, nil), err
 }
 
 func TestTheAnswerFollowsFromLeaseAndWork(t *testing.T) {
@@ -107,9 +115,10 @@ func TestTheAnswerFollowsFromLeaseAndWork(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			g, r := guaranteed(t, tt.spec)
-			before, _ := json.Marshal(r)
-			if err := g.Compare(t.Context(), &r); err != nil || r.Guarantees[0].Comparison == nil {
+			g, f := guaranteed(t, tt.spec)
+			before, _ := json.Marshal(verdict.Decide(f, nil))
+			r, err := withComparison(t.Context(), g, f)
+			if err != nil || r.Guarantees[0].Comparison == nil {
 				t.Fatal("no comparison:", err)
 			}
 			if got := r.Guarantees[0].Comparison.Answer; got != tt.want {
@@ -124,7 +133,7 @@ func TestTheAnswerFollowsFromLeaseAndWork(t *testing.T) {
 }
 
 func TestAnInterruptKeepsTheGuaranteeAndTheCompleteCases(t *testing.T) {
-	g, r := guaranteed(t, fixedSpec+"lease: 30s\nmax-work: 2s")
+	g, f := guaranteed(t, fixedSpec+"lease: 30s\nmax-work: 2s")
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	const runsOfCase = 4 * comparedSeeds
@@ -133,7 +142,8 @@ func TestAnInterruptKeepsTheGuaranteeAndTheCompleteCases(t *testing.T) {
 			interrupt()
 		}
 	}
-	if err := g.Compare(ctx, &r); err != nil || r.Interrupted || r.Verdict != results.Pass {
+	r, err := withComparison(ctx, g, f)
+	if err != nil || r.Interrupted || r.Verdict != results.Pass {
 		t.Fatalf("verdict %s, interrupted %t: %v", r.Verdict, r.Interrupted, err)
 	}
 	if c := r.Guarantees[0].Comparison; c == nil || !c.Interrupted || len(c.Cases) != 2 || !strings.Contains(c.Answer, "interrupted") {

@@ -1,4 +1,4 @@
-// Package measure computes what a lock guarantees. Package guarantee defines its cases, and package wording its words.
+// Package measure computes what a lock guarantees. Package guarantee defines its cases.
 package measure
 
 import (
@@ -8,7 +8,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -37,32 +36,28 @@ type Guarantee struct {
 	Options runner.Options // with a Pool
 }
 
-// AddTo adds the guarantee to the results of the lock's whole test, if the lock has passed it. If a run of the
-// guarantee proves a defect that is not accepted, it adds that run as a failed scenario instead. After an interrupt,
-// it marks the results as incomplete.
-func (g Guarantee) AddTo(ctx context.Context, r *results.Results) error {
-	v := wording.ReviewOf(*r, g.Lock.Name)
-	if r.Interrupted || verdict.OfLock(*r, g.Lock.Name) != results.Pass || v.Probed == nil {
-		return nil
+// Measure returns the limits of a lock, if it has passed the whole test whose results are soFar. If a run proves a
+// defect that is not accepted, it returns that run as a scenario instead.
+func (g Guarantee) Measure(ctx context.Context, soFar results.Results) (verdict.Facts, error) {
+	name := g.Lock.Name
+	traits := verdict.TraitsOf(soFar, name)
+	if soFar.Interrupted || verdict.OfLock(soFar, name) != results.Pass || traits == nil {
+		return verdict.Facts{}, nil
 	}
-	m := &measurer{Guarantee: g, ctx: ctx, traits: *v.Probed, calm: calmCase(g.Lock, v.Probed), through: map[guarantee.Kind][]string{}}
+	m := &measurer{Guarantee: g, ctx: ctx, traits: *traits, calm: guarantee.FaultFree(traits, g.Lock.Quorum), through: map[guarantee.Kind][]string{}}
 	measured := m.measure()
 	proofs := m.prove()
 	m.report(true)
 	switch {
 	case ctx.Err() != nil:
-		r.Interrupted, r.Verdict = true, r.Verdict.Worse(results.Unknown)
+		return verdict.Facts{Interrupted: true}, nil
 	case m.err != nil:
-		return m.err
+		return verdict.Facts{}, m.err
 	case len(proofs.Scenarios) > 0:
-		r.Add(proofs)
-		r.Defects = verdict.DefectsWithCode(*r)
-	default:
-		seen := sightingsOf(*r, v.Sweep, g.Lock.Name)
-		m.tabulate(&measured, seen)
-		r.Guarantees = append(r.Guarantees, v.State(measured, g.Lock))
+		return proofs, nil
 	}
-	return nil
+	m.tabulate(&measured, sightingsOf(soFar, verdict.SweepOf(soFar, name), name))
+	return verdict.Facts{Limits: []verdict.Limits{{Lock: g.Lock, Measured: measured}}}, nil
 }
 
 // DeclaredWork returns the scenarios that run a lock with its own lease and its declared work, with and without
@@ -71,7 +66,7 @@ func DeclaredWork(l lockinfo.Lock, t *history.Traits) []runner.Input {
 	if l.MaxWork == 0 || t == nil || t.Barred != "" || t.SharedClient {
 		return nil
 	}
-	c := calmCase(l, t)
+	c := guarantee.FaultFree(t, l.Quorum)
 	c.Declared, c.Work = true, testedWork(l, c.Lease)
 	crash := c
 	crash.Kind, crash.At = guarantee.Crash, (min(c.Work, c.Lease) / 2).Round(time.Microsecond)
@@ -87,15 +82,6 @@ func DeclaredWork(l lockinfo.Lock, t *history.Traits) []runner.Input {
 		return []runner.Input{in, crashed}
 	}
 	return []runner.Input{in}
-}
-
-// calmCase returns the case of a lock without a fault, and without work.
-func calmCase(l lockinfo.Lock, t *history.Traits) guarantee.Case {
-	lease := cmp.Or(time.Duration(t.Declared), t.FixedLease(), history.UsualLease)
-	return guarantee.Case{
-		Kind: guarantee.Work, Lease: lease.Round(time.Microsecond),
-		Polled: !t.Keyed || t.Endless && t.TakesOver, Quorum: l.Quorum,
-	}
 }
 
 // testedWork returns the declared work, within the bounds of a case.

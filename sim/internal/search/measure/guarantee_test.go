@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -77,7 +78,7 @@ func TestMain(m *testing.M) {
 }
 
 // passed returns the results of a lock's declared work, which stand in for its whole test.
-func passed(t *testing.T, name string) (Guarantee, results.Results) {
+func passed(t *testing.T, name string) (Guarantee, verdict.Facts) {
 	t.Helper()
 	g := Guarantee{Options: runner.Options{Pool: pool.New(pool.Options{Stateless: true})}}
 	t.Cleanup(g.Options.Pool.Close)
@@ -87,11 +88,19 @@ func passed(t *testing.T, name string) (Guarantee, results.Results) {
 		t.Fatal(err)
 	}
 	plan := runner.Plan{Scenarios: DeclaredWork(g.Lock, traits), Strategies: func(*scenarios.Scenario) []string { return []string{name} }, First: 1, Count: 1}
-	r, err := runner.Run(t.Context(), plan, g.Options)
-	if err != nil || r.Verdict != results.Pass {
+	f, err := runner.Run(t.Context(), plan, g.Options)
+	if r := verdict.Decide(f, nil); err != nil || r.Verdict != results.Pass {
 		t.Fatalf("the declared work has the verdict %q: %v", r.Verdict, err)
 	}
-	return g, r
+	return g, f
+}
+
+// withGuarantee ends a whole test that has these facts.
+func withGuarantee(ctx context.Context, g Guarantee, f verdict.Facts) (results.Results, error) {
+	more, err := g.Measure(ctx, verdict.Decide(f, nil))
+	f.Add(more)
+	f.Own = []verdict.OwnLock{{Lock: g.Lock, Whole: true}}
+	return verdict.Decide(f, nil), err
 }
 
 func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
@@ -101,8 +110,9 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 				continue
 			}
 			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {
-				g, r := passed(t, declaredName(a.lock, a.work, lease))
-				if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+				g, f := passed(t, declaredName(a.lock, a.work, lease))
+				r, err := withGuarantee(t.Context(), g, f)
+				if err != nil || len(r.Guarantees) != 1 {
 					t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
 				}
 				for kind, share := range a.limits {
@@ -120,8 +130,9 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 
 // Each constructor that waits for Redis delays the start of a run.
 func TestFaultsHitTheirRequestsAfterSlowConstructors(t *testing.T) {
-	g, r := passed(t, "connects-first")
-	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+	g, f := passed(t, "connects-first")
+	r, err := withGuarantee(t.Context(), g, f)
+	if err != nil || len(r.Guarantees) != 1 {
 		t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
 	}
 	got, _ := r.Guarantees[0].Limit(guarantee.Partition)
@@ -142,23 +153,25 @@ func wantLimit(t *testing.T, got results.Limit, wantMS float64) {
 }
 
 func TestOnlyACompletePassGetsAGuarantee(t *testing.T) {
-	g, r := passed(t, declaredName("token", 0.2, leases[0]))
+	g, f := passed(t, declaredName("token", 0.2, leases[0]))
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := g.AddTo(ended, &r); err != nil || len(r.Guarantees) > 0 || !r.Interrupted || r.Verdict != results.Unknown {
+	r, err := withGuarantee(ended, g, f)
+	if err != nil || len(r.Guarantees) > 0 || !r.Interrupted || r.Verdict != results.Unknown {
 		t.Errorf("an interrupt left the verdict %s and %d guarantees: %v", r.Verdict, len(r.Guarantees), err)
 	}
 	r.Interrupted, r.Scenarios[0].Strategies[0].Verdict = false, results.Fail
-	if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) > 0 {
-		t.Errorf("a lock that fails got %d guarantees: %v", len(r.Guarantees), err)
+	if more, err := g.Measure(t.Context(), r); err != nil || len(more.Limits) > 0 {
+		t.Errorf("a lock that fails got %d guarantees: %v", len(more.Limits), err)
 	}
 }
 
 func TestATokenOfTheHostIsACondition(t *testing.T) {
-	g, r := passed(t, declaredName("token", 0.2, leases[0]))
+	g, f := passed(t, declaredName("token", 0.2, leases[0]))
 	for _, isOfHost := range []bool{false, true} {
-		r.Guarantees, r.Scenarios[0].Strategies[0].Probed.HostToken = nil, isOfHost
-		if err := g.AddTo(t.Context(), &r); err != nil || len(r.Guarantees) != 1 {
+		f.Scenarios[0].Cells[0].Probed.HostToken = isOfHost
+		r, err := withGuarantee(t.Context(), g, f)
+		if err != nil || len(r.Guarantees) != 1 {
 			t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
 		}
 		if lines := r.Guarantees[0].Lines; strings.Contains(fmt.Sprint(lines), "workers") != isOfHost {

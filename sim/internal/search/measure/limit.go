@@ -92,7 +92,7 @@ func (s *search) survives(value time.Duration, seed uint64) bool {
 func (s *search) confirmed() time.Duration {
 	seeds, bound := uint64(Seeds), min(s.breaks, cmp.Or(s.most, s.breaks))
 	s.limit.Varies = bound < s.breaks-s.breaks/25
-	for value := roundBelow(bound); value >= max(s.least, time.Millisecond); value = roundBelow(value) {
+	for value := guarantee.RoundBelow(bound); value >= max(s.least, time.Millisecond); value = guarantee.RoundBelow(value) {
 		if value > s.holds-s.lead {
 			continue
 		}
@@ -104,7 +104,7 @@ func (s *search) confirmed() time.Duration {
 		}
 		switch {
 		case held && seeds > Seeds:
-			return roundBelow(value - value/20)
+			return guarantee.RoundBelow(value - value/20)
 		case held:
 			return value
 		case s.limit.Unknown != "":
@@ -117,17 +117,4 @@ func (s *search) confirmed() time.Duration {
 // around returns a time just below an estimate, and one just above it.
 func around(estimate time.Duration) []time.Duration {
 	return []time.Duration{estimate - estimate/200, estimate + estimate/200 + guarantee.ShortestWork/4}
-}
-
-// roundBelow returns the next round time below d. Such times are 2 to 5 % apart.
-func roundBelow(d time.Duration) time.Duration {
-	step := time.Millisecond
-	for unit := step; unit <= d/20; unit *= 10 {
-		for _, digit := range []time.Duration{1, 2, 5} {
-			if digit*unit <= d/20 {
-				step = digit * unit
-			}
-		}
-	}
-	return max(d-1, 0).Truncate(step)
 }

@@ -46,18 +46,16 @@ func openDefects(all []results.Defect) (names []string) {
 }
 
 // prove replays the suspects, and returns the first failing scenario of each defect.
-func (m *measurer) prove() results.Results {
-	proofs := results.Results{Verdict: results.Pass}
+func (m *measurer) prove() (proofs verdict.Facts) {
 	var proven []string
 	isNew := func(defect string) bool { return !slices.Contains(proven, defect) }
 	for _, s := range m.suspects {
-		isListed := slices.ContainsFunc(proofs.Scenarios, func(sc results.Scenario) bool { return sc.Name == s.in.Scenario.Name })
-		if m.err != nil || isListed || !slices.ContainsFunc(s.defects, isNew) {
+		if m.err != nil || proofs.Has(s.in.Scenario.Name) || !slices.ContainsFunc(s.defects, isNew) {
 			continue
 		}
-		var replayed results.Results
+		var replayed verdict.Facts
 		replayed, m.err = m.runAsReplay(s)
-		if defects := openDefects(replayed.Defects); slices.ContainsFunc(defects, isNew) {
+		if defects := openDefects(verdict.DefectsIn(replayed.Judged()...)); slices.ContainsFunc(defects, isNew) {
 			proven = append(proven, defects...)
 			proofs.Add(replayed)
 		}
@@ -65,11 +63,11 @@ func (m *measurer) prove() results.Results {
 	return proofs
 }
 
-func (m *measurer) runAsReplay(s suspect) (results.Results, error) {
+func (m *measurer) runAsReplay(s suspect) (verdict.Facts, error) {
 	o := m.Options
 	o.Progress, o.Found = nil, nil
 	return runner.Run(m.ctx, runner.Plan{
 		Scenarios: []runner.Input{s.in}, Strategies: func(*scenarios.Scenario) []string { return []string{m.Lock.Name} },
-		Own: []lockinfo.Lock{m.Lock}, First: s.seed, Count: 1, Replay: true, MayVary: true,
+		Own: []lockinfo.Lock{m.Lock}, First: s.seed, Count: 1, Replay: true, MayVary: true, IsProof: true,
 	}, o)
 }

@@ -10,9 +10,9 @@ import (
 
 // No run before the guarantee has an outage, so only the guarantee shows that nothing stops this holder.
 func TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted(t *testing.T) {
-	g, r := passedSpec(t, renewingSpec+"lease: 30s\nmax-work: 100s\n")
-	accepting := r
-	if err := g.AddTo(t.Context(), &r); err != nil || r.Verdict != results.Fail || len(r.Guarantees) > 0 {
+	g, f := passedSpec(t, renewingSpec+"lease: 30s\nmax-work: 100s\n")
+	r, err := withGuarantee(t.Context(), g, f)
+	if err != nil || r.Verdict != results.Fail || len(r.Guarantees) > 0 {
 		t.Fatalf("got the verdict %s and %d guarantees, want a failure and none: %v", r.Verdict, len(r.Guarantees), err)
 	}
 	open, proofs := openDefects(r.Defects), r.Scenarios[1:]
@@ -25,7 +25,8 @@ func TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted(t *testing.T) {
 		}
 	}
 	g.Lock.Accept = open
-	if err := g.AddTo(t.Context(), &accepting); err != nil || accepting.Verdict != results.Pass || len(accepting.Guarantees) != 1 {
+	accepting, err := withGuarantee(t.Context(), g, f)
+	if err != nil || accepting.Verdict != results.Pass || len(accepting.Guarantees) != 1 {
 		t.Errorf("with %v accepted, got the verdict %s and %d guarantees: %v", open, accepting.Verdict, len(accepting.Guarantees), err)
 	}
 }

@@ -54,9 +54,6 @@ func (m *measurer) sendsWait() bool {
 	return false
 }
 
-// inherentShare is the part of the limit for a clock jump from which another limit is that of the lease itself.
-const inherentShare = 0.9
-
 // row states the lowest of some limits. If one of them is unknown, it promises nothing.
 func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds ...guarantee.Kind) results.GuaranteeRow {
 	row := results.GuaranteeRow{Fault: class, TwoHolders: results.NotSeen, Kind: kinds[0]}
@@ -83,7 +80,7 @@ func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds 
 	row.WithWork = hasLength && !g.CoversDeclaredWork() && !m.traits.HasRenewals()
 	// Any lease ends with a jump of the clock. Only an outage gives the lock a chance to stop its holder before that.
 	jump, _ := g.Limit(guarantee.ClockJump)
-	if isInherent := class != results.Outage && row.LimitMS >= inherentShare*jump.SafeMS; isInherent {
+	if isInherent := class != results.Outage && row.LimitMS >= guarantee.InherentShare*jump.SafeMS; isInherent {
 		return row
 	}
 	for _, name := range m.through[row.Kind] {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -49,11 +48,11 @@ func registerMisses() {
 
 func concluded(t *testing.T, name string) results.Results {
 	t.Helper()
-	g, r := passed(t, name)
-	if err := g.AddTo(t.Context(), &r); err != nil {
+	g, f := passed(t, name)
+	r, err := withGuarantee(t.Context(), g, f)
+	if err != nil {
 		t.Fatal(err)
 	}
-	Conclude(&r, g.Lock)
 	return r
 }
 
@@ -73,52 +72,6 @@ func TestTheAdvisedLeaseMeetsAllThresholds(t *testing.T) {
 				t.Errorf("a lease of %d s gives %s with %+v", advised, r.Verdict, r.Thresholds)
 			}
 		})
-	}
-}
-
-func TestOnlyWhatARowPromisesMeetsAThreshold(t *testing.T) {
-	type row = results.GuaranteeRow
-	for _, c := range []struct {
-		row  row
-		want results.ThresholdStatus
-	}{
-		{row{TwoHolders: results.Beyond, LimitMS: 10_000}, results.ThresholdMet},
-		{row{TwoHolders: results.Beyond, LimitMS: 9800}, results.ThresholdMissed},
-		{row{TwoHolders: results.Beyond, LimitMS: 29_000, WithWork: true}, results.ThresholdUnknown},
-		{row{TwoHolders: results.Beyond, LimitMS: 9800, WithWork: true}, results.ThresholdMissed},
-		{row{TwoHolders: results.Beyond, LimitMS: 27_000, Also: []string{"unchecked-release"}}, results.ThresholdUnknown},
-		{row{TwoHolders: results.AtAnyTime}, results.ThresholdMissed},
-		{row{TwoHolders: results.NotSeen, LimitMS: 10_000}, results.ThresholdMet},
-		{row{TwoHolders: results.NotSeen, LimitMS: 6000}, results.ThresholdUnknown},
-		{row{TwoHolders: results.NotMeasured}, results.ThresholdUnknown},
-		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 10_000}, results.ThresholdMet},
-		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 10_100}, results.ThresholdMissed},
-		{row{Fault: results.Crash, OthersWait: results.Unbounded}, results.ThresholdMissed},
-		{row{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 5000, Longer: []string{"no-expiry"}}, results.ThresholdUnknown},
-		{row{Fault: results.Crash}, results.ThresholdUnknown},
-	} {
-		lock := lockinfo.Lock{Thresholds: seconds(0, 0, 10)}
-		if c.row.Fault == "" {
-			c.row.Fault, lock.Thresholds = results.Pause, seconds(10, 0, 0)
-		}
-		if got := (thresholdCheck{lock: lock, g: results.LockGuarantee{Rows: []row{c.row}}}).judge()[0]; got.Status != c.want {
-			t.Errorf("%+v: got %+v, want %s", c.row, got, c.want)
-		}
-	}
-}
-
-func TestConflictingThresholdsGetNoLease(t *testing.T) {
-	g := results.LockGuarantee{LeaseMS: 30_000, MaxWorkMS: 2000, WorkMS: 2000, Rows: []results.GuaranteeRow{
-		{Fault: results.Pause, TwoHolders: results.Beyond, LimitMS: 27_000},
-		{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 30_100},
-	}}
-	for needs, conflict := range map[lockinfo.Thresholds]bool{
-		seconds(20, 0, 20): true, seconds(0, 0, 2): true, seconds(20, 0, 25): false,
-	} {
-		all := thresholdCheck{lock: lockinfo.Lock{Thresholds: needs}, g: g, traits: history.Traits{Keyed: true}}.judge()
-		if wait := all[len(all)-1]; wait.Fix == "" || (wait.FixLeaseMS == 0) != conflict {
-			t.Errorf("%v: got %+v, want a conflict: %v", needs, wait, conflict)
-		}
 	}
 }
 

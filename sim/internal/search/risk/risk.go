@@ -96,7 +96,7 @@ func Estimate(ctx context.Context, q Question, dir string, o runner.Options) (re
 		return results.Risk{}, err
 	}
 	byName := map[string]results.Strategy{}
-	for _, s := range ran.Scenarios {
+	for _, s := range ran.Judged() {
 		byName[s.Name] = s.Strategies[0]
 	}
 	r := results.Risk{Work: q.Work, Runs: q.Runs}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/scenarios"
@@ -155,11 +156,11 @@ func oneRun(t *testing.T, h bubble.Host, lock string, clients, sections int, fau
 // run runs seeds in child processes, as simrun does.
 func run(t *testing.T, s *scenarios.Scenario, seeds int, dir string) reports.Results {
 	t.Helper()
-	r, err := runner.Run(context.Background(), runner.Plan{
+	r, err := verdicttest.Decide(runner.Run(context.Background(), runner.Plan{
 		Scenarios:  []runner.Input{{Scenario: s, Source: []byte(scenarios.Format(s))}},
 		Strategies: func(*scenarios.Scenario) []string { return []string{"naive"} },
 		First:      1, Count: seeds,
-	}, runner.Options{Options: pool.Options{Procs: 1}, Dir: dir})
+	}, runner.Options{Options: pool.Options{Procs: 1}, Dir: dir}))
 	if err != nil {
 		t.Fatal(err)
 	}

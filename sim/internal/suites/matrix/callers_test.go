@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
@@ -33,7 +34,7 @@ func TestAShortCapIsAKnownRisk(t *testing.T) {
 	faults := []string{"gc-pause", "crash", "partition", "check-then-extend", "hung-holder", "drift", "odd-lease"}
 	for _, lock := range testneeds.AllInCI(t, 3, []string{"callers/reports-cap", "callers/declared-timeout", "callers/fixed-timeout"}) {
 		v := reviewOf(t, lock, nil, append(faults, "expiry")...)
-		if !v.Passes() || !slices.ContainsFunc(v.Risks, func(r wording.Risk) bool { return r.Name == "cap" }) {
+		if !v.Passes() || !slices.ContainsFunc(v.Risks, func(r verdict.Risk) bool { return r.Name == "cap" }) {
 			t.Errorf("%s: defects %v, unknown %v, risks %v", lock, v.Open, wording.ScenariosOf(v.Unknown), v.Risks)
 		}
 		if !slices.Equal(v.Skipped, []string{"expiry"}) {

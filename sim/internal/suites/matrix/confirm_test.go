@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -30,7 +31,7 @@ func planOf(t *testing.T, lock string, seeds int, names ...string) runner.Plan {
 
 func runPlan(t *testing.T, children *pool.Pool, plan runner.Plan) results.Results {
 	t.Helper()
-	r, err := runner.Run(t.Context(), plan, runner.Options{Pool: children})
+	r, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: children}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,7 +135,7 @@ func TestAMergeConfirmsAsOneMachineDoes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	merged, err := runner.Shards{Plan: plan, Parts: parts}.Merge(t.Context(), runner.Options{Pool: children})
+	merged, err := verdicttest.Decide(runner.Shards{Plan: plan, Parts: parts}.Merge(t.Context(), runner.Options{Pool: children}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -37,7 +38,7 @@ func TestTheDefaultTestFindsWhatTheCompleteOneDoes(t *testing.T) {
 			beside := playSeeds(t, children, kit.Lock(lock), gotest.FewSeeds, testneeds.Size(played()[:1], played())...)
 			withSweep := func(byKind bool) results.Results {
 				s := explore.Sweep{Strategy: kit.Lock(lock).Info(), ByKind: byKind, Workloads: workloads(), Beside: beside, Options: runner.Options{Pool: children}}
-				r, err := s.Run(t.Context())
+				r, err := verdicttest.Decide(s.Run(t.Context()))
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -31,7 +33,7 @@ func playSeeds(t *testing.T, children *pool.Pool, s strategy.Strategy, seeds int
 	for _, sc := range in {
 		plan.Scenarios = append(plan.Scenarios, runner.Input{Scenario: sc, Source: sourceOf(sc)})
 	}
-	got, err := runner.Run(t.Context(), plan, runner.Options{Pool: children})
+	got, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: children}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +126,7 @@ func checkAcceptLine(t *testing.T, children *pool.Pool, s strategy.Strategy, see
 	again := playSeeds(t, children, s, seeds, notPassed...)
 	for _, sc := range again.Scenarios {
 		if cell := sc.Strategies[0]; cell.Verdict != results.Pass {
-			t.Errorf("with %q accepted, %s gives %s: %v %v %s", entries, sc.Name, cell.Verdict, wording.Blamed(cell), cell.Mismatches, cell.UnknownReason)
+			t.Errorf("with %q accepted, %s gives %s: %v %v %s", entries, sc.Name, cell.Verdict, verdict.FailingCauses(cell), cell.Mismatches, cell.UnknownReason)
 		}
 	}
 	for _, entry := range wording.ReviewOf(again, s.Name).Gone {

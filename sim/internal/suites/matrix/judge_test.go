@@ -5,8 +5,9 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -19,7 +20,7 @@ func judge(t *testing.T, children *pool.Pool, name string, seeds int, in runner.
 	s, _ := strategy.Lookup(name)
 	plan := gotest.PlanFor(s, in)
 	plan.First, plan.Count = 1, seeds
-	got, err := runner.Run(t.Context(), plan, runner.Options{Pool: children})
+	got, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: children}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +65,7 @@ func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 				original.Verdict = results.Unknown
 			}
 			describe := func(r results.Strategy) string {
-				return fmt.Sprint(r.Verdict, r.Guarantee, wording.Blamed(r), r.Violations, r.AvoidableBy, r.Inherent)
+				return fmt.Sprint(r.Verdict, r.Guarantee, verdict.FailingCauses(r), r.Violations, r.AvoidableBy, r.Inherent)
 			}
 			if want, got := describe(original), describe(ofCopy); got != want {
 				t.Errorf("%s, %s: the copy gives\n%s, and the original\n%s", sc.Name, name, got, want)

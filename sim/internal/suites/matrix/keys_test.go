@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"
@@ -41,7 +42,7 @@ func TestATestStopsIfItCanWatchNoneOfSeveralKeys(t *testing.T) {
 			if len(r.Scenarios) != c.scenarios || (r.Stopped == nil) != (c.verdict == results.Pass) {
 				t.Errorf("%s, schedule %d: %d scenarios ran, and the stop is %+v", c.lock, i, len(r.Scenarios), r.Stopped)
 			}
-			if advice := wording.ReviewOf(r, c.lock).Obstacle(); !strings.Contains(advice, c.advice) || c.advice == "" && advice != "" {
+			if advice := wording.ReviewOf(r, c.lock).ObstacleText(); !strings.Contains(advice, c.advice) || c.advice == "" && advice != "" {
 				t.Errorf("%s, schedule %d: the advice is %q", c.lock, i, advice)
 			}
 		}
@@ -71,7 +72,7 @@ func TestTheGuaranteeNamesASecondLock(t *testing.T) {
 		if err != nil || traits.Unwatched != nil || !slices.Equal(traits.OtherLocks, want) {
 			t.Fatalf("%s: got %+v (%v), want the other locks %q", lock, traits, err, want)
 		}
-		lines := wording.Review{Probed: traits}.State(results.LockGuarantee{}, kit.Lock(lock).Info()).Lines
+		lines := statement.Test{Lock: kit.Lock(lock).Info(), Traits: *traits}.State(results.LockGuarantee{}).Lines
 		namesKey := slices.ContainsFunc(lines, func(l results.GuaranteeLine) bool { return strings.Contains(l.Text, "wallet") })
 		if namesKey != (want != nil) {
 			t.Errorf("%s: the guarantee says %v", lock, lines)

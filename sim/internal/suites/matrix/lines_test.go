@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -29,7 +30,7 @@ func TestADefectStandsAtItsLine(t *testing.T) {
 			}
 			plan := gotest.PlanFor(kit.Lock(tt.lock), runner.Input{Scenario: sc})
 			plan.First, plan.Count = 1, 1
-			got, err := runner.Run(t.Context(), plan, runner.Options{Pool: children})
+			got, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: children}))
 			if err != nil || len(got.Defects) == 0 {
 				t.Fatalf("got %v, %v; want a defect", got.Defects, err)
 			}

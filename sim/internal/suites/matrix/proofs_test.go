@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -46,7 +47,7 @@ func TestAnAcceptedPanicIsNotAlsoUnknown(t *testing.T) {
 	if lock.Accept = []string{"panic"}; run.Unknown == "" {
 		t.Fatal("the panic has not cut the run short")
 	}
-	r, err := runner.Judge(t.Context(), runner.Input{Scenario: sc, Source: c.Source()}, lock, []*verdict.Run{run}, runner.Options{Pool: children})
+	r, err := verdicttest.Decide(runner.Proof(t.Context(), runner.Input{Scenario: sc, Source: c.Source()}, lock, []*verdict.Run{run}, runner.Options{Pool: children}))
 	if err != nil || r.Verdict != results.Pass {
 		t.Errorf("the verdict is %s (%v), want a pass", r.Verdict, err)
 	}

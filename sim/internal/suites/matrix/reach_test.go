@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
@@ -46,7 +47,7 @@ func TestASweepByKindReachesLaterTriesAndHolds(t *testing.T) {
 	o := runner.Options{Pool: newPool(t)}
 	for _, lock := range testneeds.AllInCI(t, 3, slices.Sorted(maps.Keys(staleLocks))) {
 		t.Run(lock, func(t *testing.T) {
-			r, err := explore.Sweep{Strategy: kit.Lock(lock).Info(), ByKind: true, Workloads: []string{"brisk", "hasty"}, Options: o}.Run(t.Context())
+			r, err := verdicttest.Decide(explore.Sweep{Strategy: kit.Lock(lock).Info(), ByKind: true, Workloads: []string{"brisk", "hasty"}, Options: o}.Run(t.Context()))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
 	"github.com/lockchaos/simrun/internal/strategy"
@@ -173,7 +174,7 @@ func resultsOf(t *testing.T, children *pool.Pool, c recorded.Case, run *verdict.
 		t.Fatal(err)
 	}
 	lock, _ := strategy.LookupInfo(c.Lock)
-	r, err := runner.Judge(t.Context(), runner.Input{Scenario: sc, Source: c.Source()}, lock, []*verdict.Run{run}, runner.Options{Pool: children})
+	r, err := verdicttest.Decide(runner.Proof(t.Context(), runner.Input{Scenario: sc, Source: c.Source()}, lock, []*verdict.Run{run}, runner.Options{Pool: children}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ func TestOnlyAnEarlyStartIsAnObstacle(t *testing.T) {
 	children := newPool(t)
 	for lock, early := range startsEarly {
 		r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "crash").Scenario)
-		advice := wording.ReviewOf(r, lock).Obstacle()
+		advice := wording.ReviewOf(r, lock).ObstacleText()
 		stopped := r.Verdict == results.Unknown && len(r.Defects) == 0 && strings.Contains(advice, "not in New")
 		if stopped != early || !early && advice != "" {
 			t.Errorf("%s: %s, with the defects %q and the advice %q", lock, r.Verdict, failing(r), advice)

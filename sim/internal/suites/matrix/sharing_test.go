@@ -24,7 +24,7 @@ func TestSharedStateMakesATestUnknown(t *testing.T) {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "flash-sale").Scenario)
-			if advice := wording.ReviewOf(r, lock).Obstacle(); r.Verdict != results.Unknown || len(r.Defects) > 0 || !strings.Contains(advice, "live mode") {
+			if advice := wording.ReviewOf(r, lock).ObstacleText(); r.Verdict != results.Unknown || len(r.Defects) > 0 || !strings.Contains(advice, "live mode") {
 				t.Errorf("%s, with the defects %q and the advice %q", r.Verdict, failing(r), advice)
 			}
 		})

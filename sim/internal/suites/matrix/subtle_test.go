@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -54,7 +55,7 @@ func play(t *testing.T, o runner.Options, s strategy.Strategy, first uint64, see
 	t.Helper()
 	plan := gotest.PlanFor(s, runner.Input{Scenario: sc})
 	plan.First, plan.Count, plan.Repeat = first, seeds, 0
-	r, err := runner.Run(t.Context(), plan, o)
+	r, err := verdicttest.Decide(runner.Run(t.Context(), plan, o))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +76,7 @@ func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string, 
 			return r
 		}
 	}
-	swept, err := explore.Sweep{Strategy: s.Info(), Workloads: workloads, Beside: r, Options: o}.Run(t.Context())
+	swept, err := verdicttest.Decide(explore.Sweep{Strategy: s.Info(), Workloads: workloads, Beside: r, Options: o}.Run(t.Context()))
 	if err != nil {
 		t.Fatal(err)
 	}

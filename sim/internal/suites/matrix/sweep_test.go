@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
@@ -23,7 +24,7 @@ func TestSweepBlamesNoSoundStyle(t *testing.T) {
 	for _, style := range testneeds.Sample(t, len(kit.Styles), kit.Styles) {
 		s := explore.Sweep{First: testneeds.FirstSeed(), Workloads: workloads(), Options: runner.Options{Options: pool.Options{Stateless: true}}}
 		s.Strategy, _ = strategy.LookupInfo(style.Name + "/none")
-		r, err := s.Run(t.Context())
+		r, err := verdicttest.Decide(s.Run(t.Context()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,7 +39,7 @@ func TestSweepBlamesNoSoundStyle(t *testing.T) {
 func TestSweepBlamesALockThatAdmitsAllOnlyForThat(t *testing.T) {
 	s := explore.Sweep{Options: runner.Options{Options: pool.Options{Stateless: true}}}
 	s.Strategy, _ = strategy.LookupInfo("plain/constant-token")
-	r, err := s.Run(t.Context())
+	r, err := verdicttest.Decide(s.Run(t.Context()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +54,7 @@ func TestSweepLeavesOutAWorkloadThatFailsWithoutAFault(t *testing.T) {
 		s := explore.Sweep{Workloads: []string{"tiny"}, Options: runner.Options{Options: pool.Options{Stateless: true}}}
 		s.Strategy, _ = strategy.LookupInfo("third/release-only-looks")
 		s.Strategy.Accept = accept
-		r, err := s.Run(t.Context())
+		r, err := verdicttest.Decide(s.Run(t.Context()))
 		if err != nil {
 			t.Fatal(err)
 		}

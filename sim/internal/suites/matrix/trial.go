@@ -101,7 +101,7 @@ func (t *trial) play(ctx context.Context, r round, cells []*cell) error {
 		return err
 	}
 	for i, c := range open {
-		result := got.Scenarios[0].Strategies[i]
+		result := got.Scenarios[0].Cells[i].Judge()
 		if result.Verdict == results.Unknown && r.seeds < t.seeds {
 			continue // more seeds may decide it
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -178,7 +179,7 @@ func checkSafeLease(t *testing.T, q question, o runner.Options) {
 
 func checkExperiment(t *testing.T, q question, o runner.Options) {
 	t.Helper()
-	r, err := margin.Experiment{Changes: q.changes(), Strategies: []string{q.lock}, Runs: 16, Faults: []string{q.fault}}.Measure(t.Context(), o)
+	r, err := verdicttest.Decide(margin.Experiment{Changes: q.changes(), Strategies: []string{q.lock}, Runs: 16, Faults: []string{q.fault}}.Measure(t.Context(), o))
 	if err != nil || r.Verdict != results.Pass {
 		t.Fatalf("the experiment is %v: %v", r.Verdict, err)
 	}

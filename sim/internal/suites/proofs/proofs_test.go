@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -105,7 +106,7 @@ func (p proof) replay(t *testing.T, lock string, in runner.Input, dir string) re
 	t.Helper()
 	plan := gotest.PlanFor(kit.Lock(lock), in)
 	plan.First, plan.Count, plan.Replay, plan.KeepRests = p.Proof.Seed, 1, true, p.Proof.Rested
-	r, err := runner.Run(t.Context(), plan, runner.Options{Pool: p.children, Dir: dir})
+	r, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: p.children, Dir: dir}))
 	must(t, err)
 	return r.Scenarios[0].Strategies[0]
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -85,13 +86,16 @@ func withPauseThreshold(t *testing.T, on trial, lock string, pause time.Duration
 	}
 	plan := gotest.PlanFor(kit.Lock(lock), runner.Input{})
 	plan.Scenarios, plan.First, plan.Count = measure.DeclaredWork(g.Lock, traits), 1, 1
-	r, err := runner.Run(t.Context(), plan, g.Options)
-	if err == nil {
-		err = g.AddTo(t.Context(), &r)
+	f, err := runner.Run(t.Context(), plan, g.Options)
+	if err != nil {
+		t.Fatal(err)
 	}
+	limits, err := g.Measure(t.Context(), verdict.Decide(f, nil))
+	f.Add(limits)
+	f.Own = []verdict.OwnLock{{Lock: g.Lock, Whole: true}}
+	r := verdict.Decide(f, nil)
 	if err != nil || len(r.Guarantees) != 1 {
 		t.Fatalf("no guarantee: the verdict is %s, with %v (%v)", r.Verdict, wording.Map(r.Defects, wording.DefectTitle), err)
 	}
-	measure.Conclude(&r, g.Lock)
 	return r
 }

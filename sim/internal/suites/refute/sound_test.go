@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
@@ -28,7 +29,7 @@ func TestASoundLockPassesARunAtItsLimit(t *testing.T) {
 		kit.Register(c.lock)
 		plan := gotest.PlanFor(kit.Lock(c.lock), runner.Input{Scenario: sc})
 		plan.First, plan.Count, plan.Replay = 1, 1, true
-		r, err := runner.Run(t.Context(), plan, runner.Options{Pool: on.children})
+		r, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: on.children}))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package measure
+package thresholds
 
 import (
 	"cmp"
@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -32,7 +31,7 @@ func (r *leaseRange) needs(lease float64, what string) {
 }
 
 // adviseLease gives one fix to all missed thresholds that have none.
-func (c thresholdCheck) adviseLease(all []results.Threshold) {
+func (c Check) adviseLease(all []results.Threshold) {
 	fix, lease := c.leaseFix(c.leasesThatMeet(all))
 	for i, t := range all {
 		if t.Status == results.ThresholdMissed && t.Fix == "" {
@@ -42,61 +41,61 @@ func (c thresholdCheck) adviseLease(all []results.Threshold) {
 }
 
 // lease returns the lease with which the limits were measured.
-func (c thresholdCheck) lease() float64 {
-	return cmp.Or(c.g.LeaseMS, ms(calmCase(c.lock, &c.traits).Lease))
+func (c Check) lease() float64 {
+	return cmp.Or(c.Guarantee.LeaseMS, ms(guarantee.FaultFree(&c.Traits, c.Lock.Quorum).Lease))
 }
 
-func (c thresholdCheck) leasesThatMeet(all []results.Threshold) leaseRange {
+func (c Check) leasesThatMeet(all []results.Threshold) leaseRange {
 	const shortestLease = 200 // a shorter one looks like a wrong unit
 	r := leaseRange{least: shortestLease, leastFor: "any lock", most: math.Inf(1)}
 	r.needs(c.leaseForWork(), "the work")
 	for _, t := range all {
-		switch row, _ := c.g.Row(rowOfThreshold[t.Name]); {
+		switch row, _ := c.Guarantee.Row(rowOfThreshold[t.Name]); {
 		case row.Fault == results.Crash && row.WaitMS > 0: // what the wait adds to the lease may be fixed, or grow with it
 			wait := t.NeededMS / leaseMargin
 			r.most = min(wait-(row.WaitMS-c.lease()), wait*c.lease()/row.WaitMS)
 		case row.TwoHolders != results.Beyond, t.Status == results.ThresholdMissed && t.Fix != "": // no lease decides it
 		case row.WithWork:
-			r.needs(c.leaseForFault(t.NeededMS, c.g.LimitOf(row))+c.g.MaxWorkMS, "the "+t.Name)
+			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row))+c.Guarantee.MaxWorkMS, "the "+t.Name)
 		default:
-			r.needs(c.leaseForFault(t.NeededMS, c.g.LimitOf(row)), "the "+t.Name)
+			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row)), "the "+t.Name)
 		}
 	}
 	return r
 }
 
 // leaseForWork returns the least lease with which the declared work passes.
-func (c thresholdCheck) leaseForWork() (lease float64) {
-	if work, _ := c.g.Limit(guarantee.Work); work.BreaksMS > 0 && work.SafeMS > 0 && c.lock.MaxHold == 0 {
-		lease = c.g.MaxWorkMS * c.lease() / work.SafeMS // a cap counts renewals
+func (c Check) leaseForWork() (lease float64) {
+	if work, _ := c.Guarantee.Limit(guarantee.Work); work.BreaksMS > 0 && work.SafeMS > 0 && c.Lock.MaxHold == 0 {
+		lease = c.Guarantee.MaxWorkMS * c.lease() / work.SafeMS // a cap counts renewals
 	}
-	if !c.traits.HasRenewals() {
-		lease = max(lease, (c.g.MaxWorkMS+ms(time.Duration(c.traits.AcquireTime)))*10/9)
+	if !c.Traits.HasRenewals() {
+		lease = max(lease, (c.Guarantee.MaxWorkMS+ms(time.Duration(c.Traits.AcquireTime)))*10/9)
 	}
 	return lease
 }
 
 // leaseForFault returns a lease whose guarantee covers a fault of the needed length.
-func (c thresholdCheck) leaseForFault(needed float64, l results.Limit) float64 {
+func (c Check) leaseForFault(needed float64, l results.Limit) float64 {
 	stated := guarantee.FromMS(2 * needed) // a guarantee states only round times
-	for ms(roundBelow(stated)) >= needed {
-		stated = roundBelow(stated)
+	for ms(guarantee.RoundBelow(stated)) >= needed {
+		stated = guarantee.RoundBelow(stated)
 	}
 	target, holds := ms(stated)*leaseMargin, max(l.SafeMS, l.BreaksMS/leaseMargin)
-	isPolled := calmCase(c.lock, &c.traits).Polled
+	isPolled := guarantee.FaultFree(&c.Traits, c.Lock.Quorum).Polled
 	if l.Varies || isPolled { // chance or a poll has decided BreaksMS
 		holds = l.SafeMS
 	}
 	used := max(c.lease()-holds, 0) // of the lease, when the fault begins
 	added, scaled := target+used, target*c.lease()/holds
-	endsBeforeRenewal := math.Abs(used-c.g.WorkMS) <= c.lease()*(leaseMargin-1)
+	endsBeforeRenewal := math.Abs(used-c.Guarantee.WorkMS) <= c.lease()*(leaseMargin-1)
 	switch {
 	case l.Varies && !isPolled:
 		return max(added, scaled) * l.BreaksMS / l.SafeMS
-	case !c.traits.HasRenewals():
+	case !c.Traits.HasRenewals():
 		return added
 	case endsBeforeRenewal:
-		return max(added, target+c.g.WorkMS)
+		return max(added, target+c.Guarantee.WorkMS)
 	case l.Kind == guarantee.Partition, l.Kind == guarantee.Reset:
 		return scaled * retryMargin
 	}
@@ -104,24 +103,24 @@ func (c thresholdCheck) leaseForFault(needed float64, l results.Limit) float64 {
 }
 
 // leaseFix advises the round lease in r that is nearest to the lock's own. If there is none, it says why.
-func (c thresholdCheck) leaseFix(r leaseRange) (fix string, lease float64) {
+func (c Check) leaseFix(r leaseRange) (fix string, lease float64) {
 	lease, found := r.nearest(c.lease(), 1000)
-	if !found && !c.traits.RoundsDown {
+	if !found && !c.Traits.RoundsDown {
 		lease, found = r.nearest(c.lease(), 100)
 	}
-	pause, _ := c.g.Row(results.Pause)
+	pause, _ := c.Guarantee.Row(results.Pause)
 	switch {
 	case r.most < 100:
 		return "no lease is short enough for that wait; let waiters try more often, or raise the threshold", 0
 	case !found:
-		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + wording.ExactMillis(math.Ceil(r.least/100)*100) +
-			", but the wait allows only about " + wording.ExactMillis(math.Floor(r.most/100)*100) + "; relax one of them", 0
-	case pause.WithWork && c.lock.MaxWork == 0 && lease > c.lease():
-		return "set the lease to " + wording.ExactMillis(lease) + " plus your longest work, and " + c.review.AskForWork(), 0
-	case c.traits.HasRenewals():
-		return "set the lease to " + wording.ExactMillis(lease) + ", and renew after the same share of it as now", lease
+		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + guarantee.FormatMS(math.Ceil(r.least/100)*100) +
+			", but the wait allows only about " + guarantee.FormatMS(math.Floor(r.most/100)*100) + "; relax one of them", 0
+	case pause.WithWork && c.Lock.MaxWork == 0 && lease > c.lease():
+		return "set the lease to " + guarantee.FormatMS(lease) + " plus your longest work, and " + c.askForWork(), 0
+	case c.Traits.HasRenewals():
+		return "set the lease to " + guarantee.FormatMS(lease) + ", and renew after the same share of it as now", lease
 	}
-	return "set the lease to " + wording.ExactMillis(lease), lease
+	return "set the lease to " + guarantee.FormatMS(lease), lease
 }
 
 // nearest returns the multiple of step in r that is nearest to a lease, and whether there is one.

@@ -1,19 +1,18 @@
-package measure
+// Package thresholds compares a guarantee with the times that a lock's owner needs, and advises a lease that meets them.
+package thresholds
 
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
-
-// This file compares a guarantee with the thresholds of its lock.
 
 // rowOfThreshold has the row of the guarantee that decides each threshold.
 var rowOfThreshold = map[string]results.FaultClass{"pause": results.Pause, "outage": results.Outage, "wait": results.Crash}
@@ -44,33 +43,24 @@ func Unchecked(l lockinfo.Lock, requested lockinfo.Thresholds) []results.Thresho
 	return all
 }
 
-// Conclude ends the whole test of a lock, after [Guarantee.AddTo]. It judges the lock's thresholds, and records if
-// the lock has got no guarantee.
-func Conclude(r *results.Results, l lockinfo.Lock) {
-	all := thresholdsOf(l, results.ThresholdUnknown, "only a lock that passes its whole test gets a guarantee")
-	if v := wording.ReviewOf(*r, l.Name); v.Guarantee == nil {
-		r.NoGuarantee = append(r.NoGuarantee, l.Name)
-	} else {
-		all = thresholdCheck{lock: l, g: *v.Guarantee, traits: *v.Probed, review: v}.judge()
-		v.Guarantee.Headline = wording.HeadlineWithThresholds(*v.Guarantee, all)
-	}
-	for _, t := range all {
-		r.Thresholds, r.Verdict = append(r.Thresholds, t), r.Verdict.Worse(t.Verdict())
-	}
+// Unmeasured returns the thresholds of a lock whose whole test has given no guarantee.
+func Unmeasured(l lockinfo.Lock) []results.Threshold {
+	return thresholdsOf(l, results.ThresholdUnknown, "only a lock that passes its whole test gets a guarantee")
 }
 
-// thresholdCheck has all that decides the thresholds of one lock.
-type thresholdCheck struct {
-	lock   lockinfo.Lock
-	g      results.LockGuarantee
-	traits history.Traits
-	review wording.Review
+// Check has all that decides the thresholds of one lock.
+type Check struct {
+	Lock      lockinfo.Lock
+	Guarantee results.LockGuarantee
+	Traits    history.Traits
+	Accepted  []results.Defect // their proofs replay some misses
 }
 
-func (c thresholdCheck) judge() []results.Threshold {
-	all := thresholdsOf(c.lock, results.ThresholdUnknown, "")
+// Judge returns the result of each threshold.
+func (c Check) Judge() []results.Threshold {
+	all := thresholdsOf(c.Lock, results.ThresholdUnknown, "")
 	for i := range all {
-		switch row, exists := c.g.Row(rowOfThreshold[all[i].Name]); {
+		switch row, exists := c.Guarantee.Row(rowOfThreshold[all[i].Name]); {
 		case !exists:
 			all[i].Reason, all[i].Fix = "this kind of lock has no such limit", "remove the threshold"
 		case row.Fault == results.Crash:
@@ -84,9 +74,9 @@ func (c thresholdCheck) judge() []results.Threshold {
 }
 
 // judgeFault decides whether the lock keeps one holder through a fault. It leaves Fix empty if another lease would help.
-func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
-	limit, harm := c.g.LimitOf(row), "two holders"
-	if c.lock.Permits > 1 {
+func (c Check) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
+	limit, harm := c.Guarantee.LimitOf(row), "two holders"
+	if c.Lock.Permits > 1 {
 		harm = "too many holders"
 	}
 	t.GuaranteedMS = limit.SafeMS
@@ -96,22 +86,22 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 	case limit.Unknown != "":
 		t.Reason = limit.Unknown
 		if usual := 2 * c.lease(); t.NeededMS > usual {
-			t.Fix = "a run with so long a fault may be too large; try a threshold of " + wording.ExactMillis(usual)
+			t.Fix = "a run with so long a fault may be too large; try a threshold of " + guarantee.FormatMS(usual)
 		}
-	case row.WithWork && c.lock.MaxWork > 0:
-		work, _ := c.g.Limit(guarantee.Work)
-		t.Status, t.Reason = results.ThresholdMissed, "the declared work alone exceeds the limit of "+wording.ExactMillis(work.SafeMS)
+	case row.WithWork && c.Lock.MaxWork > 0:
+		work, _ := c.Guarantee.Limit(guarantee.Work)
+		t.Status, t.Reason = results.ThresholdMissed, "the declared work alone exceeds the limit of "+guarantee.FormatMS(work.SafeMS)
 		t.GuaranteedMS, t.Replay = 0, work.Replay
 	case isCovered && len(row.Also) > 0:
 		t.Reason = text.List(row.Also) + " led to " + harm + " in another run, and the shortest such " + t.Name + " is not known"
 		t.GuaranteedMS, t.Replay, t.Fix = 0, c.replayOfDefect(row.Also), fixDefects(row.Also)
 	case isCovered && row.WithWork:
-		t.Reason = "the limit of " + wording.ExactMillis(limit.SafeMS) + " is for the work and the " + t.Name + " together"
-		t.Fix = c.review.AskForWork()
+		t.Reason = "the limit of " + guarantee.FormatMS(limit.SafeMS) + " is for the work and the " + t.Name + " together"
+		t.Fix = c.askForWork()
 	case isCovered:
 		t.Status = results.ThresholdMet
 	case row.TwoHolders == results.NotSeen:
-		t.Reason = "no " + t.Name + " longer than " + wording.ExactMillis(limit.SafeMS) + " could be tried"
+		t.Reason = "no " + t.Name + " longer than " + guarantee.FormatMS(limit.SafeMS) + " could be tried"
 	case row.TwoHolders == results.AtAnyTime:
 		t.Status, t.Reason = results.ThresholdMissed, "any "+t.Name+" can lead to "+harm+", however short"
 		t.Replay = cmp.Or(limit.Replay, c.replayOfDefect(row.Through))
@@ -120,25 +110,25 @@ func (c thresholdCheck) judgeFault(t *results.Threshold, row results.GuaranteeRo
 		if t.Status, t.Replay = results.ThresholdMissed, limit.Replay; !c.endsWithLease(row) {
 			t.Fix = fixDefects(row.Through)
 		}
-		t.Reason = "the guarantee covers only " + wording.ExactMillis(limit.SafeMS) + ", and a run with " + wording.ExactMillis(limit.BreaksMS) + " had " + harm
+		t.Reason = "the guarantee covers only " + guarantee.FormatMS(limit.SafeMS) + ", and a run with " + guarantee.FormatMS(limit.BreaksMS) + " had " + harm
 	}
 }
 
 // judgeWait decides whether the next client gets in soon enough after a crash.
-func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow) {
-	limit, _ := c.g.Limit(guarantee.Crash)
+func (c Check) judgeWait(t *results.Threshold, row results.GuaranteeRow) {
+	limit, _ := c.Guarantee.Limit(guarantee.Crash)
 	switch {
 	case row.OthersWait == "":
 		t.Reason = cmp.Or(limit.Unknown, "the wait after a crash could not be measured")
 	case row.OthersWait == results.Unbounded:
 		t.Status, t.Reason = results.ThresholdMissed, "after a crash, no other client got the lock"
 		t.Replay = cmp.Or(c.replayOfDefect(row.Longer), limit.Replay)
-		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+wording.ExactMillis(t.NeededMS))
+		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+guarantee.FormatMS(t.NeededMS))
 	case row.WaitMS > t.NeededMS:
-		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+wording.ExactMillis(row.WaitMS)
+		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+guarantee.FormatMS(row.WaitMS)
 		t.GuaranteedMS, t.Replay = row.WaitMS, limit.Replay
 	case len(row.Longer) > 0:
-		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + wording.ExactMillis(row.WaitMS) + ", and no bound is known"
+		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + guarantee.FormatMS(row.WaitMS) + ", and no bound is known"
 		t.Replay, t.Fix = c.replayOfDefect(row.Longer), fixDefects(row.Longer)
 	default:
 		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
@@ -146,18 +136,18 @@ func (c thresholdCheck) judgeWait(t *results.Threshold, row results.GuaranteeRow
 }
 
 // endsWithLease reports whether a fault does harm only once it has used up the lease, as a jump of the clock does.
-func (c thresholdCheck) endsWithLease(row results.GuaranteeRow) bool {
-	jump, _ := c.g.Limit(guarantee.ClockJump)
-	least := inherentShare * jump.SafeMS
-	if row.Fault == results.Outage && c.traits.HasRenewals() {
+func (c Check) endsWithLease(row results.GuaranteeRow) bool {
+	jump, _ := c.Guarantee.Limit(guarantee.ClockJump)
+	least := guarantee.InherentShare * jump.SafeMS
+	if row.Fault == results.Outage && c.Traits.HasRenewals() {
 		least /= retryMargin
 	}
 	return jump.BreaksMS > 0 && row.LimitMS >= least
 }
 
 // replayOfDefect returns the run that proves the worst of these accepted defects, or "".
-func (c thresholdCheck) replayOfDefect(names []string) string {
-	for _, d := range c.review.Accepted {
+func (c Check) replayOfDefect(names []string) string {
+	for _, d := range c.Accepted {
 		if slices.Contains(names, d.Name) {
 			return d.Proof.Replay
 		}
@@ -176,3 +166,9 @@ func fixDefects(causes []string) string {
 	}
 	return "fix " + text.List(names) + "; the test says how if you do not accept that"
 }
+
+func (c Check) askForWork() string {
+	return "declare your longest work; for 2 s, " + lockinfo.HowToDeclareWork(c.Lock.Name, 2*time.Second)
+}
+
+func ms(d time.Duration) float64 { return float64(d) / 1e6 }

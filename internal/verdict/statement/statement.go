@@ -1,4 +1,5 @@
-package wording
+// Package statement puts a measured guarantee into the sentences that results.json stores.
+package statement
 
 import (
 	"fmt"
@@ -14,19 +15,28 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// statement puts a measured guarantee into words.
-type statement struct {
-	Review
-	g      results.LockGuarantee
-	lock   lockinfo.Lock
-	traits history.Traits
+// Test is the whole test that a lock has passed.
+type Test struct {
+	Lock      lockinfo.Lock
+	Traits    history.Traits
+	Scenarios []results.Scenario // each has only this lock
+	Sweep     *results.Sweep     // nil if the lock was not swept
 }
 
-// State returns a measured guarantee with its headline, the heads of its columns and its lines. The lock must have
-// been probed.
-func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockGuarantee {
-	s := statement{Review: v, g: g, lock: lock, traits: *v.Probed}
-	if s.traits.KeyPerTick {
+type statement struct {
+	Test
+	g results.LockGuarantee
+}
+
+// State returns a measured guarantee with its headline, the heads of its columns, its lines, and the answer of its
+// comparison.
+func (t Test) State(g results.LockGuarantee) results.LockGuarantee {
+	if g.Comparison != nil {
+		g.Comparison = new(*g.Comparison)
+		g.Comparison.Answer = wouldRenewalsHelp(g)
+	}
+	s, lock := statement{t, g}, t.Lock
+	if s.Traits.KeyPerTick {
 		return s.ofKeyPerTick()
 	}
 	two, waits := "two holders", "locked out"
@@ -40,7 +50,7 @@ func (v Review) State(g results.LockGuarantee, lock lockinfo.Lock) results.LockG
 	}
 	g.Headline, g.Columns = s.headline(), []string{two, waits}
 	g.Lines = slices.DeleteFunc([]results.GuaranteeLine{
-		{Label: two, Text: prefixed("also ", s.risks(check.TwoInside, s.slowStop()...))},
+		{Label: two, Text: text.Prefixed("also ", s.risks(check.TwoInside, s.slowStop()...))},
 		{Label: "wrong data", Text: s.wrongData(two)},
 		{Label: "runs again", Text: s.runsAgain()},
 		{Label: waits, Text: s.furtherWaits()},
@@ -65,31 +75,31 @@ func (s statement) ofKeyPerTick() results.LockGuarantee {
 
 func (s statement) headline() string {
 	var terms []string
-	if s.traits.HasNoLease() {
+	if s.Traits.HasNoLease() {
 		terms = append(terms, "a key that never expires")
 	} else if s.g.LeaseMS > 0 {
 		lease := "a lease of "
-		if s.traits.Renews {
+		if s.Traits.Renews {
 			lease = "a renewed lease of "
 		}
-		terms = append(terms, lease+ExactMillis(s.g.LeaseMS))
+		terms = append(terms, lease+guarantee.FormatMS(s.g.LeaseMS))
 	}
 	work, _ := s.g.Limit(guarantee.Work)
 	switch {
 	case s.g.CoversDeclaredWork():
-		terms = append(terms, "work of up to "+ExactMillis(s.g.WorkMS)+" (as declared)")
+		terms = append(terms, "work of up to "+guarantee.FormatMS(s.g.WorkMS)+" (as declared)")
 	case work.Unknown != "":
 	case work.BreaksMS > 0:
-		terms = append(terms, "work of up to "+ExactMillis(work.SafeMS))
-	case !s.lock.UntilExit && !s.traits.HasNoLease():
-		terms = append(terms, "work of up to "+ExactMillis(work.SafeMS)+" (as tried)")
+		terms = append(terms, "work of up to "+guarantee.FormatMS(work.SafeMS))
+	case !s.Lock.UntilExit && !s.Traits.HasNoLease():
+		terms = append(terms, "work of up to "+guarantee.FormatMS(work.SafeMS)+" (as tried)")
 	}
 	said := strings.TrimSuffix("passes, with "+strings.Join(terms, " and "), ", with ")
 	if s.g.MaxWorkMS > 0 && !s.g.CoversDeclaredWork() && work.BreaksMS > 0 {
-		said += ", but you declared " + ExactMillis(s.g.MaxWorkMS)
+		said += ", but you declared " + guarantee.FormatMS(s.g.MaxWorkMS)
 	}
 	endsBeforeLease := work.BreaksMS < s.g.LeaseMS/2
-	if isCap := work.BreaksMS > 0 && (s.traits.HasRenewals() || endsBeforeLease); isCap && !work.Meant {
+	if isCap := work.BreaksMS > 0 && (s.Traits.HasRenewals() || endsBeforeLease); isCap && !work.Meant {
 		ends := "; it stops the work after "
 		if work.Harm == check.TwoInside {
 			ends = "; the work goes on without it after "
@@ -107,7 +117,7 @@ func (s statement) slowStop() []string {
 	case stop.SafeMS == 0:
 		return []string{"cancelled work does not stop at once"}
 	}
-	return []string{"the work takes over " + ExactMillis(stop.SafeMS) + " to stop once the lock cancels it"}
+	return []string{"the work takes over " + guarantee.FormatMS(stop.SafeMS) + " to stop once the lock cancels it"}
 }
 
 // risks says what else leads to a harm.
@@ -122,24 +132,28 @@ func (s statement) risks(harm check.Harm, conditions ...string) string {
 			defects = append(defects, risk.Cause)
 		}
 	}
-	return joinSome(", or ", prefixed("if ", anyOf(conditions)), prefixed("through ", causeList(defects)))
+	return text.JoinSome(", or ", text.Prefixed("if ", text.AnyOf(conditions)), text.Prefixed("through ", text.FewCauses(defects)))
 }
 
 func (s statement) wrongData(two string) string {
-	hasTokens := slices.ContainsFunc(s.items, func(i Item) bool { return i.Cell.Sections > 0 && !i.Cell.NoFencing })
-	isFenced := hasTokens && !slices.ContainsFunc(s.items, func(i Item) bool { return slices.ContainsFunc(i.Cell.Explained, lacksFencing) })
+	hasTokens := s.anyCell(func(cell results.Strategy) bool { return cell.Sections > 0 && !cell.NoFencing })
+	isFenced := hasTokens && !s.anyCell(func(cell results.Strategy) bool { return slices.ContainsFunc(cell.Explained, lacksFencing) })
 	said := s.risks(check.WrongData)
 	switch {
 	case isFenced && said == "":
 		return "not seen even with " + two + ", because the database checks the fencing token"
 	case isFenced:
 		return said + "; otherwise the fencing token prevented it, even with " + two
-	case s.lock.Permits <= 1:
-		said = joinSome(", or ", "with "+two, said)
+	case s.Lock.Permits <= 1:
+		said = text.JoinSome(", or ", "with "+two, said)
 	case said == "":
 		return ""
 	}
 	return said + "; keep a DB constraint"
+}
+
+func (t Test) anyCell(has func(results.Strategy) bool) bool {
+	return slices.ContainsFunc(t.Scenarios, func(sc results.Scenario) bool { return has(sc.Strategies[0]) })
 }
 
 func lacksFencing(x results.Explanation) bool {
@@ -147,7 +161,7 @@ func lacksFencing(x results.Explanation) bool {
 }
 
 func (s statement) runsAgain() string {
-	if !s.lock.Claim {
+	if !s.Lock.Claim {
 		return ""
 	}
 	return "if a server asks after the key has expired or was lost"
@@ -156,23 +170,23 @@ func (s statement) runsAgain() string {
 func (s statement) furtherWaits() string {
 	var always string
 	switch {
-	case s.traits.HasNoLease():
+	case s.Traits.HasNoLease():
 		always = "until somebody deletes the key"
-	case s.lock.Claim:
+	case s.Lock.Claim:
 		always = "as after a crash, also if the job ends or fails"
-	case s.lock.UntilExit:
+	case s.Lock.UntilExit:
 		always = "as after a crash, also after an exit"
 	}
-	return joinSome("; ", always, prefixed("longer ", s.risks(check.LockedOut)))
+	return text.JoinSome("; ", always, text.Prefixed("longer ", s.risks(check.LockedOut)))
 }
 
 // callers says when a request fails because its acquire gives up. Those of claims and leaders are meant to.
 func (s statement) callers() string {
-	patience := time.Duration(s.traits.GivesUp)
+	patience := time.Duration(s.Traits.GivesUp)
 	switch {
-	case !s.lock.Releases():
+	case !s.Lock.Releases():
 		return ""
-	case patience == 0 && s.traits.Tries:
+	case patience == 0 && s.Traits.Tries:
 		return "do not wait, so a request fails whenever the lock is taken"
 	case patience == 0:
 		return ""
@@ -182,9 +196,9 @@ func (s statement) callers() string {
 		fails = append(fails, "after a crash")
 	}
 	if work := guarantee.FromMS(s.g.MaxWorkMS); work > 0 {
-		fails = append(fails, "behind "+text.Count(int(patience/work+1)*max(s.lock.Permits, 1), "other request"))
+		fails = append(fails, "behind "+text.Count(int(patience/work+1)*max(s.Lock.Permits, 1), "other request"))
 	}
-	return "give up after " + s.traits.OwnTimeout() + prefixed(", so a request can fail ", anyOf(fails))
+	return "give up after " + s.Traits.OwnTimeout() + text.Prefixed(", so a request can fail ", text.AnyOf(fails))
 }
 
 // notTested lists what a reader could take for tested.
@@ -199,33 +213,34 @@ func (s statement) notTested() []string {
 		}
 	}
 	reenters, wrapsWork, judgesKey := true, true, true
-	for _, item := range s.items {
-		if item.Cell.UnknownReason != "" {
-			unknown = append(unknown, item.Scenario)
+	for _, sc := range s.Scenarios {
+		cell := sc.Strategies[0]
+		if cell.UnknownReason != "" {
+			unknown = append(unknown, sc.Name)
 		}
-		reenters = reenters && !slices.ContainsFunc(item.Cell.Cannot, history.IsCannotReenter)
-		wrapsWork = wrapsWork && item.Cell.NotApplicable != lockinfo.WorkNotWrapped
-		judgesKey = judgesKey && !item.Cell.KeyUnused
+		reenters = reenters && !slices.ContainsFunc(cell.Cannot, history.IsCannotReenter)
+		wrapsWork = wrapsWork && cell.NotApplicable != lockinfo.WorkNotWrapped
+		judgesKey = judgesKey && !cell.KeyUnused
 	}
 	add := func(so bool, what string) {
 		if so {
 			all = append(all, what)
 		}
 	}
-	isAdapter := history.LanguageOf(s.Lock) != ""
-	add(len(s.traits.OtherLocks) > 0, "who holds "+text.List(s.traits.OtherLocks)+", which your code also locks")
-	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+ExactMillis(s.g.WorkMS))
-	add(len(unknown) > 0, Few(unknown)+" (you accept an unknown result)")
-	add(!reenters && isAdapter && s.lock.Releases(), "reentry (if any, set the option reentrant)")
-	add(!wrapsWork && s.lock.Releases() && !s.lock.Spec, "failing work (let the adapter wrap it)")
-	add(!judgesKey || !s.lock.Keyed() && s.lock.Permits <= 1, "who owns the key")
+	isAdapter := history.LanguageOf(s.Lock.Name) != ""
+	add(len(s.Traits.OtherLocks) > 0, "who holds "+text.List(s.Traits.OtherLocks)+", which your code also locks")
+	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+guarantee.FormatMS(s.g.WorkMS))
+	add(len(unknown) > 0, text.FewScenarios(unknown)+" (you accept an unknown result)")
+	add(!reenters && isAdapter && s.Lock.Releases(), "reentry (if any, set the option reentrant)")
+	add(!wrapsWork && s.Lock.Releases() && !s.Lock.Spec, "failing work (let the adapter wrap it)")
+	add(!judgesKey || !s.Lock.Keyed() && s.Lock.Permits <= 1, "who owns the key")
 	entersOnOlderKey := slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.OnOlderKey })
 	add(entersOnOlderKey, "the limits in later ticks ("+guarantee.OlderKey+")")
-	add(s.traits.OwnClock, "clients whose clocks differ")
-	add(len(s.traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")
+	add(s.Traits.OwnClock, "clients whose clocks differ")
+	add(len(s.Traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")
 	add(s.Sweep == nil, "a fault at each message")
-	add(len(givenUp) > 0, "some faults in "+Few(givenUp))
-	return append(all, s.lock.FaultsLeftOut()...)
+	add(len(givenUp) > 0, "some faults in "+text.FewScenarios(givenUp))
+	return append(all, s.Lock.FaultsLeftOut()...)
 }
 
 func (s statement) margin() string {
@@ -235,51 +250,26 @@ func (s statement) margin() string {
 	return ""
 }
 
-// LimitNotes returns a line for each limit of the guarantee, and the command that replays it.
-func LimitNotes(g results.LockGuarantee) []FixNote {
-	var notes []FixNote
-	for _, l := range g.Limits {
-		said := "one holder at " + ExactMillis(l.SafeMS)
-		switch {
-		case l.Unknown != "" && l.Harm == "":
-			said = "unknown: " + l.Unknown
-		case l.Harm == check.LockedOut:
-			said = "the next client never got the lock"
-		case l.Kind == guarantee.Crash:
-			said = "the next client waits for up to " + ExactMillis(l.SafeMS) + ", with its pause between tries"
-		case l.Kind == guarantee.Eviction && l.Harm == "":
-			said = "one holder"
-		case l.Kind == guarantee.Eviction:
-			said = "two holders"
-		case l.Harm == check.TwoInside:
-			said += ", two at " + ExactMillis(l.BreaksMS) + prefixed(", from ", l.Start) + prefixed("; elsewhere unknown: ", l.Unknown)
-		case l.Harm != "":
-			said += ", and the lock stops it before " + ExactMillis(l.BreaksMS)
-		}
-		notes = append(notes, FixNote{Label: string(l.Kind), Text: said})
-		if l.Replay != "" {
-			notes = append(notes, FixNote{Text: l.Replay, IsCommand: true})
-		}
+// HeadlineWithThresholds replaces the verdict in the headline of a guarantee that does not meet its thresholds.
+func HeadlineWithThresholds(g results.LockGuarantee, all []results.Threshold) string {
+	count := map[results.ThresholdStatus]int{}
+	for _, t := range all {
+		count[t.Status]++
 	}
-	return notes
-}
-
-func anyOf(words []string) string {
-	if last := len(words) - 1; last > 0 {
-		return strings.Join(words[:last], ", ") + " or " + words[last]
+	var said string
+	switch missed, unknown := count[results.ThresholdMissed], count[results.ThresholdUnknown]; {
+	case missed > 0:
+		said = "fails: it misses " + text.Count(missed, "threshold")
+	case unknown > 0:
+		said = "is inconclusive: " + text.Count(unknown, "threshold") + " could not be checked"
+	default:
+		return g.Headline
 	}
-	return strings.Join(words, "")
-}
-
-// joinSome joins the parts that are not empty.
-func joinSome(separator string, parts ...string) string {
-	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)
-}
-
-// prefixed returns "" if said is empty.
-func prefixed(prefix, said string) string {
-	if said == "" {
-		return ""
+	if g.LeaseMS > 0 {
+		said += "; lease " + guarantee.FormatMS(g.LeaseMS)
 	}
-	return prefix + said
+	if g.MaxWorkMS > 0 {
+		said += ", work " + guarantee.FormatMS(g.MaxWorkMS)
+	}
+	return said
 }

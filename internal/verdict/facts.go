@@ -1,0 +1,96 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// Facts is what the runs of a test have shown. The runner and the searches return facts, and [Decide] judges them.
+// A field without a comment is that of [results.Results].
+type Facts struct {
+	Scenarios []ScenarioFacts // those with at least one run
+	Sweeps    []results.Sweep
+	Limits    []Limits // of each lock that has got a guarantee
+	Curves    *results.Curves
+
+	Own []OwnLock // set when their thresholds are due
+
+	Live        bool // the runs were in real time
+	Setup       *results.Setup
+	Made        *results.Made
+	Determinism *results.Determinism
+
+	Finished    bool // no further run follows, so a test that has checked nothing is unknown
+	Interrupted bool
+	Stopped     *results.Stop
+	NotRun      []results.NotRun
+
+	VirtualSeconds, WallSeconds float64
+}
+
+// ScenarioFacts is a scenario, with the sums of each lock's runs.
+type ScenarioFacts struct {
+	*scenarios.Scenario
+	ChangedBy string // the flags that changed it
+	Cells     []*Cell
+}
+
+// Limits is what has been measured of a lock's guarantee. It has no sentences yet.
+type Limits struct {
+	Lock     lockinfo.Lock
+	Measured results.LockGuarantee
+}
+
+// OwnLock is one of the user's locks.
+type OwnLock struct {
+	Lock      lockinfo.Lock
+	Whole     bool                // it has had its whole test, which ends with a guarantee
+	Requested lockinfo.Thresholds // by a flag, although the test is not whole
+}
+
+// Add adds the facts of further runs. The cells of one scenario stay together.
+func (f *Facts) Add(more Facts) {
+	f.Interrupted = f.Interrupted || more.Interrupted
+	f.VirtualSeconds, f.WallSeconds = f.VirtualSeconds+more.VirtualSeconds, f.WallSeconds+more.WallSeconds
+	f.NotRun = append(f.NotRun, more.NotRun...)
+	f.Sweeps = append(f.Sweeps, more.Sweeps...)
+	f.Limits = append(f.Limits, more.Limits...)
+	if more.Setup != nil {
+		f.Setup = cmp.Or(f.Setup, more.Setup).WithScales(more.Setup.JudgedScales...)
+	}
+	if more.Determinism != nil {
+		sum := *more.Determinism
+		if d := f.Determinism; d != nil {
+			sum.Runs, sum.Differ = sum.Runs+d.Runs, sum.Differ+d.Differ
+		}
+		f.Determinism = &sum
+	}
+	for _, sc := range more.Scenarios {
+		if i := f.index(sc.Name); i >= 0 {
+			f.Scenarios[i].Cells = slices.Concat(f.Scenarios[i].Cells, sc.Cells)
+		} else {
+			f.Scenarios = append(f.Scenarios, sc)
+		}
+	}
+}
+
+// Has reports whether the named scenario has run.
+func (f Facts) Has(scenario string) bool { return f.index(scenario) >= 0 }
+
+func (f Facts) index(scenario string) int {
+	return slices.IndexFunc(f.Scenarios, func(sc ScenarioFacts) bool { return sc.Name == scenario })
+}
+
+// Judged judges each cell by itself. That is enough for a search, which reads only counts and causes.
+func (f Facts) Judged() []results.Scenario {
+	all := make([]results.Scenario, len(f.Scenarios))
+	for i, sc := range f.Scenarios {
+		all[i] = Scenario(sc.Scenario, sc.Cells...)
+		all[i].ChangedBy = sc.ChangedBy
+	}
+	return all
+}
