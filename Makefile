@@ -34,7 +34,7 @@ test:
 generate:
 	internal/dev/generate.sh $(ARGS)
 
-# Tests about 40 locks with this checkout and with AGAINST, a commit or a folder, and prints each difference.
+# Runs about 80 cases with this checkout and with AGAINST, a commit or a folder, and prints each difference.
 # ARGS='-run fit-' runs only some.
 compare:
 	SIMRUN_PYTHON=$${SIMRUN_PYTHON:-$$(.ci/packages)} go run ./internal/dev/compare $(ARGS) $(AGAINST)

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
+	"slices"
 )
 
 // testCase is one test of a lock. It has only the scenarios that it needs for what its name says.
@@ -22,7 +23,12 @@ const longPlan = "flash-sale check-then-delete crash-between-commands bare-exten
 	"cancelled-acquire failed-acquire check-then-extend late-grant renewal-fails-once slow-replies failed-work panicking-work " +
 	"try-lock reentrant still-held"
 
-var cases = []testCase{
+// specs has the lock specs. The cases use no preset's file, because a version may keep those in another folder.
+const specs = subjectDir + "/specs/"
+
+var cases = slices.Concat(lockCases, stageCases, baselineCases, thresholdCases, commandCases)
+
+var lockCases = []testCase{
 	// The slowest come first, so that the cores finish together.
 	switchToProcesses("gotest-processes", "flash-sale crash"),
 	goTest("gotest-whole", "plain/lease=10s+max-work=2s", "", "-simrun.seeds=1"),
@@ -31,7 +37,7 @@ var cases = []testCase{
 	cli("python", "", "flash-sale crash late-release thundering-herd -strategy examples/testing/python/lock.py"),
 	cli("python-library", "", "expiry reply-lost -strategy examples/testing/python/libraries/redis_py.py"),
 	cli("node", "", "crash check-then-delete -strategy examples/testing/node/lock.mjs"),
-	cli("spec", "", "check-then-delete crash -seeds 2 -strategy internal/strategy/lockspec/presets/get-del.yaml"),
+	cli("spec", "", "check-then-delete crash -seeds 2 -strategy "+specs+"get-del.yaml"),
 	cli("reference-locks", "", "gc-pause -seeds 2"),
 	cli("default-seeds", "plain/none", "check-then-delete"),
 	cli("replay", "plain/plain-delete", "eviction -seed 2"),
@@ -43,7 +49,7 @@ var cases = []testCase{
 	goTest("gotest-filter", "third/none", "", "-test.run=TestLock/^crash$"),
 	goTest("gotest-file", "half/none", "unmet.yaml", ""),
 	goTest("gotest-token", "plain/constant-token", "eviction late-release", "-simrun.seeds=2"),
-	goTest("gotest-spec", "../../../../internal/strategy/lockspec/presets/watchdog.yaml", "check-then-delete", ""),
+	goTest("gotest-spec", "specs/watchdog.yaml", "check-then-delete", ""),
 
 	cli("fit-servers", "quorum/plain-delete", "foreign-delete redlock-split-vote crash -seeds 2"),
 	cli("fit-lease-and-waits", "plain/simple+lease=12h", "crash gc-pause -seeds 2"),
@@ -76,6 +82,19 @@ func cli(name, lock, args string) testCase {
 		args += " -strategy " + lock
 	}
 	return testCase{name: name, lock: lock, results: "results/results.json", commands: []string{"simrun " + args + " -no-png -out $OUT/results"}}
+}
+
+// script is a command that writes no results.json. results is another file of its output.
+func script(name, results, args string) testCase {
+	return testCase{name: name, results: results}.then(args)
+}
+
+// then adds commands of the command line.
+func (c testCase) then(args ...string) testCase {
+	for _, a := range args {
+		c.commands = append(c.commands, "simrun "+a)
+	}
+	return c
 }
 
 func sharded(name, lock, args string) testCase {

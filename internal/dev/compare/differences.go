@@ -11,13 +11,21 @@ import (
 	"strings"
 )
 
-// masks match what differs between two runs, or after code has only moved. The first group stays.
+// masks match what differs between two runs. The first group stays.
 var masks = []*regexp.Regexp{
 	regexp.MustCompile(`("(?:wall_seconds|date)": ?)[^,}\n]+`),
 	regexp.MustCompile(`(?m)^( *--- \w+: \S+) \(\d+\.\d+s\)$`),
 	regexp.MustCompile(`(?m)^\w+: building the processes for .*\n`),
-	regexp.MustCompile(`(internal/(?:world|runner|gotest|cli|search|shim)/)[\w/]+\.go:\d+`),
+	regexp.MustCompile(`(<time) datetime="[^"]*">[^<]*`),
+	regexp.MustCompile(`( of virtual time in )[\d.]+ \pL+(?: \([^()]+ times real time\))?`),
+	regexp.MustCompile(`(<test(?:suites?|case) [^>]*\btime=")[\d.]+`),
 }
+
+// internalPath matches an internal package or a line of its source, as in a stack trace. Both change when code only moves.
+var internalPath = regexp.MustCompile(`(?:sim/)?internal/[\w/]+(?:\.\w+:\d+)?`)
+
+// locksDir has the kit and the subject. A place in a lock is part of a diagnosis, so it has no mask.
+const locksDir = "sim/internal/suites/"
 
 var subtestLine = regexp.MustCompile(`--- (?:PASS|FAIL|SKIP): \S+`)
 
@@ -60,16 +68,16 @@ func (c testCase) differences(beforeDir, afterDir fs.FS) (found []string, err er
 	return found, nil
 }
 
-// readOutput returns the text that must be equal, by file. Pages and pictures need only exist: they follow from the rest.
+// readOutput returns the text that must be equal, by file. A PNG file need only exist, because it follows from the rest.
+// So does a shard, which names its program and is judged by what merge makes of it.
 func readOutput(dir fs.FS) (map[string]string, error) {
 	files := map[string]string{}
-	compared := []string{exitCodesFile, outputFile, costFile, "results.json", "history.jsonl"}
 	err := fs.WalkDir(dir, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
 		var data []byte
-		if slices.Contains(compared, path.Base(name)) {
+		if path.Ext(name) != ".png" && !strings.HasPrefix(path.Base(name), "shard-") {
 			data, err = fs.ReadFile(dir, name)
 		}
 		files[name] = string(data)
@@ -84,7 +92,12 @@ func masked(text string) string {
 	for _, mask := range masks {
 		text = mask.ReplaceAllString(text, "$1")
 	}
-	return text
+	return internalPath.ReplaceAllStringFunc(text, func(found string) string {
+		if strings.HasPrefix(found, locksDir) {
+			return found
+		}
+		return "internal/…"
+	})
 }
 
 // totalCost adds up the lines "RUNS COMMANDS STARTS REASON=RUNS...", of which each pool writes one.

@@ -1,12 +1,15 @@
-// Command compare shows whether a change keeps simrun's behaviour. It builds this checkout and another version, tests
-// the locks of cases.go with both, and prints each difference in exit codes, subtests, output, results, histories and cost.
+// Command compare shows whether a change keeps simrun's behaviour. It builds this checkout and another version, runs
+// the cases of cases.go and commands.go with both, and prints each difference in exit codes, subtests, output, warnings,
+// cost and the written files: results, histories, pages, JUnit and SARIF. Real times and the paths of simrun's internal
+// source do not count.
 //
 //	make compare AGAINST=main
 //	make compare AGAINST=../other ARGS='-run ^gotest-'
 //	make compare AGAINST=. ARGS=-fresh    two runs of one version must be equal
 //
 // It needs Git, a JDK, Maven, and the packages of .ci/packages. The output of each version stays in the folder
-// simrun-compare of the user's cache. Remove that folder after you upgrade Python, Node or Java.
+// simrun-compare of the user's cache. It is reused while the version's source, the subject, the case and Go's version
+// stay the same. Remove that folder after you upgrade Python, Node or Java.
 //
 // The exit code is 1 for a difference, and 2 if the comparison has failed.
 package main
@@ -48,7 +51,7 @@ func run(args []string, pattern string, fresh bool) error {
 	}
 	chosen := slices.DeleteFunc(slices.Clone(cases), func(c testCase) bool { return !wanted.MatchString(c.name) })
 	if len(chosen) == 0 {
-		return fmt.Errorf("-run: no name in cases.go matches %q", pattern)
+		return fmt.Errorf("-run: no name in cases.go or commands.go matches %q", pattern)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

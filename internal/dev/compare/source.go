@@ -19,6 +19,7 @@ import (
 )
 
 // subject has the programs that run the cases. Both versions get this copy, so it uses only the public API and the kit.
+// Each version has its own kit, which may import packages that the other keeps elsewhere.
 //
 //go:embed testdata/subject
 var subject embed.FS

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -24,8 +25,12 @@ type workspace string
 const (
 	exitCodesFile = "exit-codes"
 	outputFile    = "output"
+	warningsFile  = "warnings"
 	costFile      = "cost"
 )
+
+// warningLine matches a warning or an error. The rest of stderr is progress, which depends on the machine's speed.
+var warningLine = regexp.MustCompile(`(?m)^simrun: .*\n`)
 
 func openWorkspace() (workspace, error) {
 	cache, err := os.UserCacheDir()
@@ -137,7 +142,8 @@ func (w workspace) runCase(ctx context.Context, c testCase, dir string) error {
 		return fmt.Errorf("it has left no results:\n%s%s", &stdout, &stderr)
 	}
 	fmt.Fprintf(os.Stderr, "  %-28s %5.1f s of CPU\n", c.name, cpu.Seconds())
-	for name, data := range map[string][]byte{exitCodesFile: exitCodes.Bytes(), outputFile: stdout.Bytes()} {
+	warnings := bytes.Join(warningLine.FindAll(stderr.Bytes(), -1), nil)
+	for name, data := range map[string][]byte{exitCodesFile: exitCodes.Bytes(), outputFile: stdout.Bytes(), warningsFile: warnings} {
 		if err := os.WriteFile(filepath.Join(out, name), data, 0o666); err != nil {
 			return err
 		}
