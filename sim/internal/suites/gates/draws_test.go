@@ -35,7 +35,11 @@ func TestDrawnGates(t *testing.T) {
 			if seed%wholeEvery == 0 {
 				gates = wholeGates
 			}
-			d.gate = gates[d.random.IntN(len(gates))]
+			d.gate = pick(d.random, gates)
+			d.name = neutralName
+			if !d.gate.isWhole() && d.oneIn(2) {
+				d.name = pick(d.random, nameKinds).draw(d.random)
+			}
 			d.test()
 		})
 	}
@@ -55,11 +59,14 @@ func seeds() []uint64 {
 type draw struct {
 	*shell
 	gate      gate
+	name      string // of the gate's scenario
 	random    *rand.Rand
 	baselines map[string][]string // the commands that recorded each baseline
 }
 
 func (d draw) oneIn(n int) bool { return d.random.IntN(n) == 0 }
+
+func pick[T any](random *rand.Rand, all []T) T { return all[random.IntN(len(all))] }
 
 func (d draw) test() {
 	v, wantCode, wantStatus := d.gate.failing, exitFail, failed
@@ -91,7 +98,7 @@ func (d draw) runVariant(v variant) outcome {
 	if d.oneIn(3) {
 		last = append(last, "-baseline "+d.baseline())
 	}
-	v.writeFiles(d.shell, d.spell(d.gate.lock))
+	d.gate.writeFiles(d.shell, v, d.name, d.spell(d.gate.lock))
 	groups := slices.Concat(d.scenarios(), d.locks(), d.some(idleFlags), d.some(d.gate.idleFlags), d.gate.sizeFlags(), []string{v.flag})
 	if !d.oneIn(4) {
 		return d.run(arguments(d.shuffled(append(groups, last...)))...)
@@ -106,13 +113,13 @@ func (d draw) runVariant(v variant) outcome {
 // baseline returns a result folder in which the gate passed, with its own spelling of the paths.
 func (d draw) baseline() string {
 	g, style := d.gate, d.random.IntN(len(d.prefixes()))
-	folder := fmt.Sprintf("old-%s-%d", g.name, style)
+	folder := fmt.Sprintf("old-%s-%s-%d", g.name, d.name, style)
 	if commands, isRecorded := d.baselines[folder]; isRecorded {
 		d.commands = append(d.commands, commands...)
 		return folder
 	}
 	lock := d.spellAs(style, g.lock)
-	g.passing.writeFiles(d.shell, lock)
+	g.writeFiles(d.shell, g.passing, d.name, lock)
 	d.mustPass(arguments(append(g.sizeFlags(), d.spellAs(style, g.scenario), "-strategy "+lock, g.passing.flag, "-out "+folder))...)
 	d.baselines[folder] = slices.Clone(d.commands)
 	return folder

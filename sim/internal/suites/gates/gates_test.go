@@ -1,6 +1,9 @@
 package gates
 
-import "fmt"
+import (
+	"fmt"
+	"regexp"
+)
 
 const (
 	lockFile     = "lock.yaml"
@@ -35,14 +38,24 @@ faults: [pause: {for: 15s, on: entered}]
 expect: {%q: {overlap: none}}
 `
 
-// writeFiles writes the variant's files. key is the lock's name in expect.
-func (v variant) writeFiles(sh *shell, key string) {
+// writeFiles writes the files of a variant. name is that of the scenario, and key is the lock's name in expect.
+func (g gate) writeFiles(sh *shell, v variant, name, key string) {
 	if v.spec != "" {
 		sh.write(lockFile, string(sh.read(v.spec))+v.specEnd)
 	}
 	if v.lease != "" {
 		sh.write(scenarioFile, fmt.Sprintf(pauseScenario, v.lease, key))
 	}
+	if !g.isWhole() {
+		sh.rename(g.scenario, name)
+	}
+}
+
+var nameLine = regexp.MustCompile(`(?m)^name: .*`)
+
+// rename changes the name of the scenario in a file.
+func (sh *shell) rename(file, name string) {
+	sh.write(file, nameLine.ReplaceAllLiteralString(string(sh.read(file)), "name: "+name))
 }
 
 var quickGates = []gate{
