@@ -1,6 +1,7 @@
 package gates
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -123,6 +124,43 @@ func (g gate) judgements(sh *shell, name string) []judgement {
 		all = append(all, sh.judge(name, args(g.failing, baseline)))
 	}
 	return all
+}
+
+// TestAFileMayHaveTheNameOfAnAddedScenario draws the name from the scenarios that the same test adds to its results.
+func TestAFileMayHaveTheNameOfAnAddedScenario(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	for kind, command := range map[string]string{
+		"sweep":    "two.yaml -strategy minor.yaml -sweep 1",
+		"declared": "all two.yaml -strategy declared.yaml -sweep 0 -max-work 40s",
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			sh, args := newShell(t, newFolder(t)), strings.Fields(command+" -seeds 1 -q -no-png")
+			sh.rename("two.yaml", neutralName)
+			want, added := sh.judge(neutralName, args), sh.addedScenarios()
+			if len(added) == 0 {
+				t.Fatal("the test has added no scenario")
+			}
+			name := pick(rand.New(rand.NewPCG(testneeds.FirstSeed(), 0)), added)
+			sh.rename("two.yaml", name)
+			sh.judge(name, args).wantSame(t, want)
+		})
+	}
+}
+
+// addedScenarios lists the failing scenarios of the results that come from neither a file nor the library.
+func (sh *shell) addedScenarios() (names []string) {
+	var r struct {
+		Scenarios []struct{ Name, File, Verdict string }
+	}
+	must(sh.t, json.Unmarshal(sh.read(out+"/results.json"), &r))
+	for _, sc := range r.Scenarios {
+		if sc.File == "" && sc.Verdict == fail && !slices.Contains(scenarios.Names(), sc.Name) {
+			names = append(names, sc.Name)
+		}
+	}
+	return names
 }
 
 // judgement is what the name of a scenario must not change.
