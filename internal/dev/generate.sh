@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 # Later steps read what earlier ones write. Those from known on take minutes each.
-steps=(schemas histories output tables known hashes pictures manual redis)
+steps=(schemas histories causes output tables known hashes pictures manual redis)
 
 update() { go test -vet=off -count=1 -timeout=60m "$@" -update; }
 export SIMRUN_CI=1
@@ -15,6 +15,9 @@ schemas() { update ./scenarios ./reports/results ./internal/history/check; }
 
 # The histories of new recorded cases. To record a case again, remove its history first.
 histories() { update ./sim/internal/suites/matrix -run TestRecordAgain; }
+
+# The hits and near misses beside each defect and limit.
+causes() { update ./internal/history/cause -run 'TestRecorded$'; }
 
 hashes() { SIMRUN_NIGHTLY='' update ./sim/internal/suites/library -run TestLibraryHolds; }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 )
 
@@ -21,6 +22,11 @@ type Diagnosis struct {
 
 // Judge returns the diagnosis of one of the case's histories. It may change the events.
 func (c Case) Judge(h history.Header, events []history.Event) Diagnosis {
+	return c.JudgeBy(cause.Of, h, events)
+}
+
+// JudgeBy is [Case.Judge] with a function in the place of [cause.Of], for a test that needs more than the diagnosis.
+func (c Case) JudgeBy(judge func(history.Header, []history.Event) check.Report, h history.Header, events []history.Event) Diagnosis {
 	if c.WithoutLinks {
 		for i := range events {
 			e := &events[i]
@@ -32,7 +38,7 @@ func (c Case) Judge(h history.Header, events []history.Event) Diagnosis {
 			}
 		}
 	}
-	return Diagnose(verdict.NewRun(h.Seed, cause.Of(h, events)))
+	return Diagnose(verdict.NewRun(h.Seed, judge(h, events)))
 }
 
 // Diagnose returns the diagnosis of a run that has been judged.

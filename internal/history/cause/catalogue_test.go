@@ -12,7 +12,7 @@ import (
 
 // TestRecorded judges each stored history. For each of its questions, it also checks that the entries which
 // match have declared their relations, and that a shuffled catalogue gives the same answer. On a push, it
-// checks that the histories test each rule and each relation.
+// checks that the histories test each rule and each relation, and that the examples beside the entries are current.
 func TestRecorded(t *testing.T) {
 	catalogue := cause.Catalogue
 	var shuffled [][]*cause.Entry
@@ -46,13 +46,18 @@ func TestRecorded(t *testing.T) {
 			}
 		}
 	})
-	judgeEdited(t, covered)
-	judged := judgeAll(t)
+	found := &examples{covered: covered}
+	judgeEdited(t, covered, found)
+	judged := judgeAll(t, found)
 	t.Cleanup(func() { // after the parallel subtests
 		if int(judged.Load()) == len(cases()) {
 			covered.checkRules(t)
 			covered.checkRelations(t)
+			found.checkFiles(t)
+		} else if *update {
+			t.Error("-update needs all cases, so it has written nothing")
 		}
+		checkNamesOfFiles(t, catalogue)
 	})
 }
 

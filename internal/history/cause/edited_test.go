@@ -1,6 +1,8 @@
 package cause_test
 
 import (
+	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -59,13 +61,15 @@ var editedNearMisses = []editedCase{
 }
 
 // judgeEdited judges the cases that have no history of their own.
-func judgeEdited(t *testing.T, covered *coverage) {
+func judgeEdited(t *testing.T, covered *coverage, found *examples) {
 	for _, c := range editedCases {
-		t.Run("edited/"+c.name, func(t *testing.T) { c.check(t) })
+		t.Run("edited/"+c.name, func(t *testing.T) { c.check(t, found.judge(c.source())) })
 	}
 	for _, c := range editedNearMisses {
 		t.Run("near miss/"+c.name, func(t *testing.T) {
-			if answeringRules(c.check(t))[c.name] {
+			from := c.source()
+			from.misses = c.name
+			if answeringRules(c.check(t, found.judge(from)))[c.name] {
 				t.Error("the rule answers without its proof")
 			}
 			covered.addNearMiss(c.name)
@@ -73,14 +77,23 @@ func judgeEdited(t *testing.T, covered *coverage) {
 	}
 	// No recorded history has these findings.
 	for class, want := range map[string]string{"spin": "busy-loop", "rubbish": "unexplained"} {
-		if got, _ := cause.OfFinding(check.Finding{Class: class}); got.Name != want {
+		asked := cause.AskAbout(check.Finding{Class: class})
+		if got := asked.Causes[0]; got.Name != want {
 			t.Errorf("the finding %s has the cause %s, want %s", class, got.Name, want)
 		}
+		found.add(source{}, asked)
 	}
 }
 
+// source names the edit by its function.
+func (c editedCase) source() source {
+	base, _ := caseWhere(func(other recorded.Case) bool { return other.Name == c.base })
+	function := runtime.FuncForPC(reflect.ValueOf(c.edit).Pointer()).Name()
+	return source{Case: base, edit: function[strings.LastIndex(function, ".")+1:]}
+}
+
 // check compares the causes of the edited run, and returns that run.
-func (c editedCase) check(t *testing.T) *editedRun {
+func (c editedCase) check(t *testing.T, of judgeFunc) *editedRun {
 	t.Helper()
 	base := recorded.Case{Name: c.base}
 	h, events, err := recorded.Read(base.File())
@@ -89,7 +102,7 @@ func (c editedCase) check(t *testing.T) *editedRun {
 	}
 	r := &editedRun{h, events}
 	c.edit(r)
-	if got := strings.Join(base.Judge(r.Header, r.events).Causes(), " "); got != c.causes {
+	if got := strings.Join(base.JudgeBy(of, r.Header, r.events).Causes(), " "); got != c.causes {
 		t.Errorf("got the causes %q, want %q", got, c.causes)
 	}
 	return r

@@ -8,8 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/history/attempt"
 	"github.com/lockchaos/simrun/internal/history/cause/question"
 	"github.com/lockchaos/simrun/internal/history/cause/rule"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 // LimitRule is one rule of a limit, which a test may replace until it ends.
@@ -70,6 +73,12 @@ func Winner(catalogue []*Entry, q question.Question) string {
 	return why.Name + "/" + why.RuleName
 }
 
+// Attribute returns the whole answer to a question.
+func Attribute(catalogue []*Entry, q question.Question) check.Attribution {
+	why, _ := answer(catalogue, q)
+	return why
+}
+
 // OnQuestion calls f with each question that any judge asks until the test ends.
 func OnQuestion(t *testing.T, f func(q question.Question)) {
 	original := Catalogue
@@ -79,4 +88,77 @@ func OnQuestion(t *testing.T, f func(q question.Question)) {
 	}}}}
 	Catalogue = append([]*Entry{spy}, original...)
 	t.Cleanup(func() { Catalogue = original })
+}
+
+// Asked is a violation with its steps, and the questions that it has raised.
+type Asked struct {
+	check.Violation
+	Questions []question.Question
+	Replaced  []question.Question // asked first, if [Judge.explainByKey] has then found better causes
+}
+
+// OfWithQuestions is [Of]. It also returns the first violation of each signature and set of rules, and the findings
+// that have a defect.
+func OfWithQuestions(h history.Header, events []history.Event) (r check.Report, all []Asked) {
+	j := NewJudge(h)
+	for i := range events {
+		j.Event(&events[i])
+	}
+	r = j.Report()
+	seen := map[string]bool{}
+	for _, v := range slices.Concat(r.Violations, r.Aborts) {
+		kind := v.Signature()
+		for _, why := range v.Causes {
+			kind += " " + why.RuleName
+		}
+		if seen[kind] {
+			continue
+		}
+		seen[kind] = true
+		if !j.run.HasForgotten() {
+			all = append(all, j.askAgain(v, r.Violations))
+		} else if v.Outline != nil {
+			all = append(all, Asked{Violation: v})
+		}
+	}
+	for _, f := range r.Findings {
+		if a := AskAbout(f); KindOf(a.Causes[0].Name) == Defect {
+			all = append(all, a)
+		}
+	}
+	return r, all
+}
+
+func (j *Judge) askAgain(v check.Violation, all []check.Violation) Asked {
+	run := j.run
+	// Only the first violation of a signature has steps, and a lock that declares BySections has two records.
+	if v.Outline == nil || j.byKey != nil {
+		again := v
+		found := j.attribute(&again)
+		clear(j.told)
+		j.addProof(found, all)
+		run, v.Outline = found.run, again.Outline
+	}
+	a := Asked{Violation: v, Questions: questionsOf(run, &v)}
+	if run != j.run {
+		a.Replaced = questionsOf(j.run, &v)
+	}
+	return a
+}
+
+func questionsOf(r *attempt.Run, v *check.Violation) (all []question.Question) {
+	for _, q := range question.Of(r, v) {
+		all = append(all, q)
+		if origin := question.Origin(q); origin != nil {
+			all = append(all, origin)
+		}
+	}
+	return all
+}
+
+// AskAbout returns a finding as a violation, which has no steps.
+func AskAbout(f check.Finding) Asked {
+	why, _ := OfFinding(f)
+	v := check.Violation{Property: f.Class, Text: f.Detail, Causes: []check.Attribution{why}}
+	return Asked{Violation: v, Questions: []question.Question{&question.Misbehaviour{Finding: &f}}}
 }

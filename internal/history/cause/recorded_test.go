@@ -12,7 +12,9 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/history/check"
 )
 
 var cases = sync.OnceValue(recorded.Cases)
@@ -20,26 +22,42 @@ var cases = sync.OnceValue(recorded.Cases)
 // judge returns the diagnosis of a stored history, and the one that it must get.
 func judge(t *testing.T, c recorded.Case, file string) (got, want recorded.Diagnosis) {
 	t.Helper()
+	return judgeBy(t, cause.Of, c, file)
+}
+
+type judgeFunc = func(history.Header, []history.Event) check.Report
+
+func judgeBy(t *testing.T, of judgeFunc, c recorded.Case, file string) (got, want recorded.Diagnosis) {
+	t.Helper()
 	h, events, err := recorded.Read(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c.Judge(h, events), c.Want(h.Version)
+	return c.JudgeBy(of, h, events), c.Want(h.Version)
 }
 
 // judgeAll checks the diagnosis of each stored history, or of a sample in a plain go test.
-// It counts the cases that are done.
-func judgeAll(t *testing.T) *atomic.Int64 {
+// It counts the cases that are done, and adds the violations of their newest histories to the examples.
+func judgeAll(t *testing.T, found *examples) *atomic.Int64 {
 	var done atomic.Int64
-	for _, c := range testneeds.AllInCI(t, 4, cases()) {
+	some := testneeds.AllInCI(t, 4, cases())
+	if *update {
+		some = cases()
+	}
+	for _, c := range some {
 		if c.Dies {
 			done.Add(1)
 			continue
 		}
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
-			for _, file := range slices.Compact(append(c.Files(), c.File())) {
-				got, want := judge(t, c, file)
+			newest := c.File()
+			for _, file := range slices.Compact(append(c.Files(), newest)) {
+				of := cause.Of
+				if file == newest {
+					of = found.judge(source{Case: c})
+				}
+				got, want := judgeBy(t, of, c, file)
 				if diff := cmp.Diff(want, got); diff != "" {
 					t.Errorf("%s (-want +got):\n%s", file, diff)
 				}
