@@ -61,7 +61,7 @@ nightly:
 bench: export SIMRUN_CI=1
 bench:
 	go test -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
-	go test -run '^$$' -bench . -benchtime 3x ./internal/history/check
+	go test -run '^$$' -bench . -benchtime 3x ./internal/judge/check
 	go test -run '^$$' -bench Judge -benchtime 3x -cpu 1 ./sim/internal/suites/bench
 	go test -run TestGrowth -v ./sim/internal/suites/bench -growth
 	internal/dev/speed.sh $(AGAINST)

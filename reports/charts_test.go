@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/raster"
 	"github.com/lockchaos/simrun/reports/results"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

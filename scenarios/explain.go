@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/judge/required"
 )
 
 // Explain describes a scenario for people: what happens, where it happened in

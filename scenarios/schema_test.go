@@ -16,8 +16,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/judge/cause"
+	"github.com/lockchaos/simrun/internal/judge/required"
 )
 
 // schemaFile is the JSON Schema of a scenario file, which editors use to complete

@@ -19,12 +19,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/cli"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/simtest"
 )
 

@@ -14,7 +14,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>9.11.1</version> <!-- as in internal/shim/java/asm.go -->
+      <version>9.11.1</version> <!-- as in sim/internal/shim/java/asm.go -->
     </dependency>
   </dependencies>
 </project>

@@ -11,13 +11,13 @@ steps=(schemas histories causes output tables known hashes pictures manual redis
 update() { go test -vet=off -count=1 -timeout=60m "$@" -update; }
 export SIMRUN_CI=1
 
-schemas() { update ./scenarios ./reports/results ./internal/history/check; }
+schemas() { update ./scenarios ./reports/results ./internal/judge/check; }
 
 # The histories of new recorded cases. To record a case again, remove its history first.
 histories() { update ./sim/internal/suites/matrix -run TestRecordAgain; }
 
 # The hits and near misses beside each defect and limit.
-causes() { update ./internal/history/cause -run 'TestRecorded$'; }
+causes() { update ./internal/judge/cause -run 'TestRecorded$'; }
 
 hashes() { SIMRUN_NIGHTLY='' update ./sim/internal/suites/library -run TestLibraryHolds; }
 

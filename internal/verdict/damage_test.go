@@ -3,7 +3,7 @@ package verdict
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 func TestWrongDataIsShownByALostUpdate(t *testing.T) {

@@ -3,7 +3,7 @@ package verdict
 import (
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/internal/verdict/thresholds"
 	"github.com/lockchaos/simrun/reports/results"

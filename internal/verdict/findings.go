@@ -3,7 +3,7 @@ package verdict
 import (
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
 func TestRulings(t *testing.T) {

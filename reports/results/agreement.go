@@ -5,7 +5,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // Agreement compares virtual and live runs of the same scenarios.

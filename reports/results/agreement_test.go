@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 func TestAgreement(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/history/cause/rule"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/cause/rule"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // Explanation sums the violations of one property that have the same causes.

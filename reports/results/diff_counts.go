@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // FinishedSections is the name of the [Shift] that counts finished sections.

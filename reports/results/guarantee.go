@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // LockGuarantee says what a lock guarantees, for its lease and its work.

@@ -3,7 +3,7 @@ package results
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 func TestGuarantee(t *testing.T) {

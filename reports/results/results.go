@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/judge/required"
 )
 
 // SchemaVersion is the version of results.json. Each version only adds optional fields and words,

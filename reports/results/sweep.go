@@ -3,7 +3,7 @@ package results
 import (
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // Sweep says what happened to one lock with each fault at each message of some small workloads.

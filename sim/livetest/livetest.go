@@ -17,10 +17,10 @@ package livetest
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/gotest/livemode"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func init() {

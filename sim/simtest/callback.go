@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // callback is the state of one call of [Methods].Do.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/shim/golang/guest"
 	_ "github.com/lockchaos/simrun/sim/internal/gotest/testflags" // for TestMain
+	"github.com/lockchaos/simrun/sim/internal/shim/golang/guest"
 )
 
 // A test for wasip1 is one simulated client. It leaves out the simulation and the reports.

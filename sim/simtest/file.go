@@ -5,8 +5,8 @@ package simtest
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // File reads a lock that is written as Redis commands and Lua scripts in a YAML file. A mistake in

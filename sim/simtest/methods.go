@@ -6,8 +6,8 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // Methods adapts a lock that does not implement [lock.Locker]. [Strategy].New returns one

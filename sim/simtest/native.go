@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func test(t *testing.T, s Strategy, scenarios []string) {

@@ -120,7 +120,7 @@ func (g Goroutine) OnlySimrun() bool {
 	own := false
 	for _, f := range g.Frames {
 		owner := f.Owner()
-		if owner == Lock || owner == Redis || f.within(module+"/internal/strategy") || f.within(module+"/sim/adapter") {
+		if owner == Lock || owner == Redis || f.within(module+"/sim/internal/strategy") || f.within(module+"/sim/adapter") {
 			return false
 		}
 		own = own || owner != Standard

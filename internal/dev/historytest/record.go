@@ -2,7 +2,7 @@ package historytest
 
 import (
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
 
 // Record builds the record of a history, and passes each of its events to take.

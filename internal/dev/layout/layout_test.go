@@ -1,5 +1,5 @@
 // Package layout tests the structure of the module: in which direction imports run, and that
-// the architecture page names every group of packages.
+// the maps name every group of packages.
 package layout
 
 import (
@@ -24,14 +24,16 @@ var groups = []string{
 	"internal/redis",
 	"internal/sweep",
 	"internal/guarantee",
+	"internal/judge",
 	"scenarios",
-	"sim/adapter",
+	"internal/lockinfo",
 	"reports/results",
-	"internal/strategy",
-	"internal/shim",
 	"internal/verdict",
 	"internal/report",
 	"reports",
+	"sim/adapter",
+	"sim/internal/strategy",
+	"sim/internal/shim",
 	"sim/internal/world",
 	"sim/internal/runner",
 	"sim/internal/search",
@@ -86,7 +88,7 @@ func TestImportsRunOneWay(t *testing.T) {
 	for dir, imports := range packages(t) {
 		at := groupOf(dir)
 		if at < 0 {
-			t.Errorf("package %s is in no group: move it into one, or add a group here and in CONTRIBUTING.md", dir)
+			t.Errorf("package %s is in no group: move it into one, or add a group here and in the README of its tree", dir)
 			continue
 		}
 		for _, imported := range imports {
@@ -97,17 +99,48 @@ func TestImportsRunOneWay(t *testing.T) {
 	}
 }
 
-func TestArchitecturePageNamesEveryGroup(t *testing.T) {
-	const page = "CONTRIBUTING.md"
-	text, err := os.ReadFile("../../../" + page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, group := range groups {
-		if !strings.Contains(string(text), path.Base(group)+"/") {
-			t.Errorf("%s does not name %s", page, group)
+func TestTheMapsNameEveryGroup(t *testing.T) {
+	for tree, page := range map[string]string{"internal/": "internal/README.md", "sim/": "sim/README.md"} {
+		text, err := os.ReadFile("../../../" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, group := range groups {
+			if strings.HasPrefix(group, tree) && !strings.Contains(string(text), path.Base(group)) {
+				t.Errorf("%s does not name %s", page, group)
+			}
 		}
 	}
+}
+
+// The order of the groups would allow these imports, even through other packages.
+func TestEachStepKnowsOnlyItsOwnJob(t *testing.T) {
+	all := packages(t)
+	for dir := range all {
+		if path.Dir(dir) == "internal/history" {
+			t.Errorf("%s lies in package history, which is only the format", dir)
+		}
+	}
+	for _, rule := range []struct{ groups, unwanted, why string }{
+		{"sim/internal/runner sim/internal/search sim/internal/pipeline", "internal/report/wording", "no sentence may steer a test"},
+		{"sim/internal/strategy sim/internal/shim sim/internal/world", "internal/verdict", "it only makes histories"},
+	} {
+		for dir := range all {
+			if at := groupOf(dir); at >= 0 && slices.Contains(strings.Fields(rule.groups), groups[at]) && reaches(all, dir, rule.unwanted) {
+				t.Errorf("%s depends on %s, but %s", dir, rule.unwanted, rule.why)
+			}
+		}
+	}
+}
+
+func reaches(imports map[string][]string, from, to string) bool {
+	seen, todo := map[string]bool{}, []string{from}
+	for ; len(todo) > 0; todo = todo[1:] {
+		if !seen[todo[0]] {
+			seen[todo[0]], todo = true, append(todo, imports[todo[0]]...)
+		}
+	}
+	return seen[to]
 }
 
 // Every user's test compiles what simtest imports.
@@ -128,7 +161,7 @@ func TestGoProcessesStayApart(t *testing.T) {
 	for _, c := range []struct{ system, arch, pkg, unwanted string }{
 		{"linux", "amd64", "/cmd/simrun", "wazero"},
 		{"js", "wasm", "/sim/internal/playground/wasm", "wazero"},
-		{"wasip1", "wasm", "/sim/livetest", "/internal/history/cause"},
+		{"wasip1", "wasm", "/sim/livetest", "/internal/judge/cause"},
 	} {
 		cmd := exec.Command("go", "list", "-deps", module+c.pkg)
 		cmd.Env = append(os.Environ(), "GOOS="+c.system, "GOARCH="+c.arch)
@@ -142,7 +175,7 @@ func TestGoProcessesStayApart(t *testing.T) {
 // with a recent go-redis. Its archive then names that type.
 func TestVerdictsSearchesAndReportsDoNotUseTheRedisClient(t *testing.T) {
 	const user = module + "/sim/internal/world/engine" // shows that the test can see the type
-	cmd := exec.Command("go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", user, "./internal/strategy/lockinfo",
+	cmd := exec.Command("go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", user, "./internal/lockinfo",
 		"./internal/verdict", "./internal/report/...", "./reports/...", "./sim/internal/runner", "./sim/internal/search/...")
 	cmd.Dir = "../../.."
 	out, err := cmd.Output()

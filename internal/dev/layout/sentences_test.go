@@ -25,20 +25,20 @@ const wrappedMarker = "it finds a marker in an error that the lock may have wrap
 
 // sentenceReaders may match on a sentence. Each is a file, or a file and a function.
 var sentenceReaders = map[string]string{
-	"internal/history/attempt/rediserror.go":              "it reads Redis's errors",
+	"internal/judge/attempt/rediserror.go":                "it reads Redis's errors",
 	"sim/internal/world/virtual/slots.go locateSlotError": "it reads the errors of Redis clients",
-	"lock/failure.go":                                   "it reads the errors of Redis and go-redis",
-	"internal/base/yamlfile/syntax.go":                  "it reads the YAML parser's errors",
-	"internal/base/stack/ancestor.go":                   "it reads Go's stack traces",
-	"internal/report/wording/remedy.go reliefOf":        "it reads old files",
-	"internal/shim/java/jvm.go compileAdapter":          "it replaces a path in javac's error",
-	"sim/internal/cli/flags.go parseFlags":              "package flag has no typed errors",
-	"sim/internal/world/engine/failure.go FailWork":     wrappedMarker,
-	"sim/internal/world/virtual/driver.go afterCall":    wrappedMarker,
-	"internal/shim/golang/end.go explainEnd":            "it reads wazero's stack trace",
-	"internal/shim/golang/guest/goroutines.go":          "it reads Go's stack traces",
-	"internal/shim/golang/guest/hooks.go checkHooks":    "it tests the text of an error",
-	"sim/internal/world/virtual/process.go dialsItself": wrappedMarker,
+	"lock/failure.go":                                    "it reads the errors of Redis and go-redis",
+	"internal/base/yamlfile/syntax.go":                   "it reads the YAML parser's errors",
+	"internal/base/stack/ancestor.go":                    "it reads Go's stack traces",
+	"internal/report/wording/remedy.go reliefOf":         "it reads old files",
+	"sim/internal/shim/java/jvm.go compileAdapter":       "it replaces a path in javac's error",
+	"sim/internal/cli/flags.go parseFlags":               "package flag has no typed errors",
+	"sim/internal/world/engine/failure.go FailWork":      wrappedMarker,
+	"sim/internal/world/virtual/driver.go afterCall":     wrappedMarker,
+	"sim/internal/shim/golang/end.go explainEnd":         "it reads wazero's stack trace",
+	"sim/internal/shim/golang/guest/goroutines.go":       "it reads Go's stack traces",
+	"sim/internal/shim/golang/guest/hooks.go checkHooks": "it tests the text of an error",
+	"sim/internal/world/virtual/process.go dialsItself":  wrappedMarker,
 }
 
 func TestCodeDoesNotMatchOnSentences(t *testing.T) {

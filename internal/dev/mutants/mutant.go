@@ -15,7 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // mutant is one line that could have been written wrong.
@@ -125,10 +125,10 @@ func allMutants() (all []mutant, err error) {
 	for _, p := range check.Properties {
 		all = append(all, mutant{
 			Name:  "check: " + p.Name + " is switched off",
-			File:  "internal/history/check/judge.go",
+			File:  "internal/judge/check/judge.go",
 			Old:   keep,
 			New:   fmt.Sprintf("if %s; v.Property == %q { continue }", keep, p.Name),
-			Tests: []string{"./internal/history/check ."},
+			Tests: []string{"./internal/judge/check ."},
 		})
 	}
 	var more []mutant

@@ -455,32 +455,32 @@
     - ./reports/results .
 
 - name: 'missed-cap: an early cap passes'
-  file: internal/history/check/cap.go
+  file: internal/judge/check/cap.go
   old: 'if !early && !late {'
   new: 'if _ = early; !late {'
   tests:
-    - ./internal/history/check TestMissedCap
+    - ./internal/judge/check TestMissedCap
 
 - name: 'missed-cap: a late cap passes'
-  file: internal/history/check/cap.go
+  file: internal/judge/check/cap.go
   old: 'if !early && !late {'
   new: 'if _ = late; !early {'
   tests:
-    - ./internal/history/check TestMissedCap
+    - ./internal/judge/check TestMissedCap
 
 - name: 'missed-cap: a fault is no excuse'
-  file: internal/history/check/cap.go
+  file: internal/judge/check/cap.go
   old: 'w.found || st.Faulty {'
   new: 'w.found {'
   tests:
-    - ./internal/history/check TestMissedCap
+    - ./internal/judge/check TestMissedCap
 
 - name: 'missed-cap: an extension does not postpone the cap'
-  file: internal/history/check/cap.go
+  file: internal/judge/check/cap.go
   old: ', w.extended[a])'
   new: ', 0)'
   tests:
-    - ./internal/history/check TestMissedCap
+    - ./internal/judge/check TestMissedCap
 
 - name: 'missed-cap: the header lacks the cap'
   file: sim/internal/world/engine/job.go
@@ -497,14 +497,14 @@
     - ./sim/internal/suites/model TestWorkThatAFaultDelays
 
 - name: 'check: a history without its end is enough evidence'
-  file: internal/history/check/tally.go
+  file: internal/judge/check/tally.go
   old: '	if !t.st.Ended {'
   new: '	if t.st == nil {'
   tests:
-    - ./internal/history/check TestTooLittleEvidence
+    - ./internal/judge/check TestTooLittleEvidence
 
 - name: 'required: a release ends when its call returns'
-  file: internal/history/required/steps.go
+  file: internal/judge/required/steps.go
   old: 'return r.sentLast && s.is'
   new: 'return p.Releases() && s.is'
   tests:
@@ -518,32 +518,32 @@
     - ./sim/internal/suites/matrix TestRecordAgain/background
 
 - name: 'cause: a harmless reading of the clock is blamed'
-  file: internal/history/attempt/filter.go
+  file: internal/judge/attempt/filter.go
   old: 'return !e.IsHarmless()'
   new: 'return e != nil'
   tests:
     - ./sim/internal/suites/matrix TestRecordAgain/background
 
 - name: 'check: a run whose fault never fired is enough evidence'
-  file: internal/history/check/tally.go
+  file: internal/judge/check/tally.go
   old: '		if reason, unfired := t.unfired[id]; unfired &&'
   new: '		if reason, unfired := t.unfired[id]; unfired && reason != "" &&'
   tests:
-    - ./internal/history/check TestTooLittleEvidence
+    - ./internal/judge/check TestTooLittleEvidence
 
 - name: 'check: a network fault excuses every orphan'
-  file: internal/history/check/orphan.go
+  file: internal/judge/check/orphan.go
   old: 'c.Holds() && !cause.Known() && isDelayedGrant'
   new: 'isDelayedGrant'
   tests:
-    - ./internal/history/check TestProperties/orphan
+    - ./internal/judge/check TestProperties/orphan
 
 - name: 'damage: one sale too many is counted'
-  file: internal/history/explain/damage.go
+  file: internal/judge/explain/damage.go
   old: 'numeral(best-int(s.Version)+1)'
   new: 'numeral(best-int(s.Version)+2)'
   tests:
-    - ./internal/history/explain TestDamage
+    - ./internal/judge/explain TestDamage
 
 - name: 'junit: an unknown cell passes'
   file: internal/report/junit/junit.go
@@ -581,11 +581,11 @@
     - ./internal/verdict TestACellHoldsOnlyIfItsStoryHappened
 
 - name: 'story: an entry after the fault counts as a takeover'
-  file: internal/history/required/witness.go
+  file: internal/judge/required/witness.go
   old: 'delete(w.hit, v)'
   new: '_ = v'
   tests:
-    - ./internal/history/required TestOutcome
+    - ./internal/judge/required TestOutcome
 
 - name: 'explore: a limit of all leases fails a lock'
   file: sim/internal/search/explore/result.go
@@ -595,7 +595,7 @@
     - ./sim/internal/search/explore TestOnlyADefectFailsALock
 
 - name: 'check: a restarted client is blamed for the key of its dead process'
-  file: internal/history/state/client.go
+  file: internal/judge/state/client.go
   old: |-
     return c.Crashed || c.inherits
   new: |-
@@ -653,7 +653,7 @@
     - ./internal/verdict TestRulings
 
 - name: "verdict: an unexplained violation passes"
-  file: internal/strategy/lockinfo/accept.go
+  file: internal/lockinfo/accept.go
   old: "cause.KindOf(name) != cause.Limit"
   new: "cause.KindOf(name) == cause.Defect"
   tests:
@@ -667,46 +667,46 @@
     - ./sim/internal/runner/pool TestOnlyTheLocksOwnStall
 
 - name: "cause: a fault excuses every client"
-  file: internal/history/attempt/timeline.go
+  file: internal/judge/attempt/timeline.go
   old: "f.aimsAt(process) &&"
   new: "(f.aimsAt(process) || true) &&"
   tests:
-    - ./internal/history/cause TestALimitCovers
+    - ./internal/judge/cause TestALimitCovers
 
 - name: "cause: a fault excuses for ever"
-  file: internal/history/attempt/fault.go
+  file: internal/judge/attempt/fault.go
   old: "f.Until, r.lastFault = e.At, e\n"
   new: "f.Until, r.lastFault = Never-1, e\n"
   tests:
-    - ./internal/history/cause TestALimitCovers
+    - ./internal/judge/cause TestALimitCovers
 
 - name: "cause: a paused holder may work on"
-  file: internal/history/cause/limit/paused_holder.go
+  file: internal/judge/cause/limit/paused_holder.go
   old: "s.Chance(s.Due) <= s.Grace"
   new: "true"
   tests:
-    - ./internal/history/cause TestALimitCovers
+    - ./internal/judge/cause TestALimitCovers
 
 - name: "cause: a lost key excuses the whole section"
-  file: internal/history/cause/question/stay.go
+  file: internal/judge/cause/question/stay.go
   old: " || s.Until > s.Due && hasLease"
   new: " || hasLease && false"
   tests:
-    - ./internal/history/cause TestALimitCovers
+    - ./internal/judge/cause TestALimitCovers
 
 - name: "cause: a single renewal counts as a cap"
-  file: internal/history/attempt/hold.go
+  file: internal/judge/attempt/hold.go
   old: "const least = 2"
   new: "const least = 1"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: "cause: any fault excuses an abort"
-  file: internal/history/cause/limit/cut_off.go
+  file: internal/judge/cause/limit/cut_off.go
   old: "needless := a.Blip() &&"
   new: "needless := false && a.Blip() &&"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: "pool: a failure is not confirmed in a new process"
   file: sim/internal/runner/pool/fresh.go
@@ -743,18 +743,18 @@
     - ./sim/internal/world/engine TestScaling
 
 - name: "scaling: an undeclared lease of an hour passes"
-  file: internal/history/check/shape.go
+  file: internal/judge/check/shape.go
   old: "if scaled && died && h.Lease > h.Traits.Longest() {"
   new: "if scaled && died && false {"
   tests:
     - ./sim/simtest TestShapes/lease-1h-undeclared
 
 - name: "shutdown: early-close excuses a lock without a Close"
-  file: internal/history/cause/limit/early_close.go
+  file: internal/judge/cause/limit/early_close.go
   old: "closed == nil || closed.ClosesNothing()"
   new: "closed == nil"
   tests:
-    - ./internal/history/cause TestRecorded/shutdown
+    - ./internal/judge/cause TestRecorded/shutdown
 
 - name: 'replica: what WAIT has confirmed is lost in a failover'
   file: internal/redis/miniserver/failover.go
@@ -771,11 +771,11 @@
     - ./internal/redis/miniserver TestAFalseConfirmationSavesNoWrite
 
 - name: 'cause: a wrong clock explains nothing'
-  file: internal/history/cause/defect/trusts_client_clock.go
+  file: internal/judge/cause/defect/trusts_client_clock.go
   old: "if read == nil {"
   new: "if read == nil || condition {"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: "sweep: a defect counts as accepted"
   file: sim/internal/search/explore/findings.go
@@ -794,25 +794,25 @@
 # Readers, neighbours and shutdowns.
 
 - name: 'a reader may share with a writer'
-  file: internal/history/state/client.go
+  file: internal/judge/state/client.go
   old: "c.Reads && other != nil && other.Reads"
   new: "c.Reads"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a release ends the lease of a dead reader'
-  file: internal/history/check/stuck.go
+  file: internal/judge/check/stuck.go
   old: "max(e.At, s.lingers)"
   new: "e.At"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'readers may wait for each other'
-  file: internal/history/check/sharing.go
+  file: internal/judge/check/sharing.go
   old: "len(st.Inside) == 1"
   new: "len(st.Inside) == 2"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a panic at a rival gives neighbours to a lock that ignores the database'
   file: sim/internal/world/engine/neighbours.go
@@ -829,11 +829,11 @@
     - ./sim/simtest TestShapes/overwrites-and-never-removes
 
 - name: 'check: a thread that died after its section lowers the evidence needed'
-  file: internal/history/check/tally.go
+  file: internal/judge/check/tally.go
   old: "if c.Crashed && !c.Entered.Known() {"
   new: "if c.Crashed {"
   tests:
-    - ./internal/history/check TestTooLittleEvidence
+    - ./internal/judge/check TestTooLittleEvidence
 
 - name: 'a lock that ignores its key gets neighbours'
   file: sim/internal/world/engine/neighbours.go
@@ -857,74 +857,74 @@
     - ./sim/internal/suites/matrix TestRecordAgain/shutdown
 
 - name: 'a shutdown excuses the end of the renewals'
-  file: internal/history/cause/limit/early_close.go
+  file: internal/judge/cause/limit/early_close.go
   old: " && !question.Abandoned(a.Hold, a.End())"
   new: ""
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a cap that meets a shutdown counts as a defect'
-  file: internal/history/cause/question/shutdown.go
+  file: internal/judge/cause/question/shutdown.go
   old: "!h.Capped(nil) || workedLonger(h.Attempt, due-h.Entered.At)"
   new: "true"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a release may give back a permit that it has lost'
-  file: internal/history/attempt/permit.go
+  file: internal/judge/attempt/permit.go
   old: "lost || t.repeatsChange(request)"
   new: "lost && t.repeatsChange(request)"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a key that half a script left counts as held'
-  file: internal/history/cause/limit/forbidden_command.go
+  file: internal/judge/cause/limit/forbidden_command.go
   old: "denial != nil && !granted"
   new: "denial != nil && granted"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a minority of the keys keeps nobody out'
-  file: internal/history/check/stuck.go
+  file: internal/judge/check/stuck.go
   old: "st.Header.Parts > 1 &&"
   new: "false &&"
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a short lock-out excuses a run without evidence'
-  file: internal/history/cause/judge.go
+  file: internal/judge/cause/judge.go
   old: "return struck && final && v.Size > j.run.LongestLockOut()"
   new: "return struck && final"
   tests:
-    - ./internal/history/cause TestALockOutByADefectIsNotUnknown
+    - ./internal/judge/cause TestALockOutByADefectIsNotUnknown
 
 - name: 'a deadlock to the end of the run is unknown'
-  file: internal/history/cause/judge.go
+  file: internal/judge/cause/judge.go
   old: " || endsInDeadlock(r)"
   new: ""
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'a DEL after the script of a release counts as unchecked'
-  file: internal/history/cause/defect/unchecked_release.go
+  file: internal/judge/cause/defect/unchecked_release.go
   old: " && !followsRelease(m)"
   new: ""
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: 'an overlap excuses a run without evidence although clients waited'
-  file: internal/history/cause/judge.go
+  file: internal/judge/cause/judge.go
   old: " && !keptAnyOut(j.run)"
   new: ""
   tests:
-    - ./internal/history/cause TestALockThatAdmitsAllIsNotUnknown
+    - ./internal/judge/cause TestALockThatAdmitsAllIsNotUnknown
 
 - name: 'a failed release disproves a waiter''s lost grant'
-  file: internal/history/check/stuck.go
+  file: internal/judge/check/stuck.go
   old: "!s.closed && !s.disputed"
   new: "!s.closed"
   tests:
-    - ./internal/history/check TestProperties/stuck
+    - ./internal/judge/check TestProperties/stuck
 
 - name: a call may wait for the end of an outage
   file: sim/internal/world/virtual/leftovers.go
@@ -934,27 +934,27 @@
     - ./sim/internal/suites/matrix TestRecordAgain/partial-fixes
 
 - name: any acquire of two steps trusts its own token
-  file: internal/history/attempt/filter.go
+  file: internal/judge/attempt/filter.go
   old: 'return e.IsAskedAgain()'
   new: 'return true'
   tests:
-    - ./internal/history/cause TestRecorded
+    - ./internal/judge/cause TestRecorded
 
 - name: Claim is suggested for a release that fails
-  file: internal/history/cause/defect/release_leaves_key.go
+  file: internal/judge/cause/defect/release_leaves_key.go
   old: 's.Traits.NeverFrees && !s.Traits.Renews'
   new: 'true'
   tests:
     - ./sim/simtest TestShapes/release-with-wrong-token
 
 - name: an old primary excuses every later violation
-  file: internal/history/cause/question/split.go
+  file: internal/judge/cause/question/split.go
   old: |-
     answered.At < b.ProofLog.Events[0].At-b.LeaseTime()
   new: |-
     false
   tests:
-    - ./internal/history/cause TestRecorded/rules
+    - ./internal/judge/cause TestRecorded/rules
 
 # A shortcut that would decide a verdict.
 
@@ -1001,25 +1001,25 @@
     - ./sim/internal/suites/matrix TestSoundLocksShareNoState
 
 - name: 'caps: a fault in an earlier try excuses an early stop'
-  file: internal/history/attempt/attempt.go
+  file: internal/judge/attempt/attempt.go
   old: 'refusal != nil && !t.Spread'
   new: 'refusal != nil && t.Spread'
   tests:
-    - ./internal/history/cause TestRecorded/callers
+    - ./internal/judge/cause TestRecorded/callers
 
 - name: 'caps: any early stop counts as the declared cap'
-  file: internal/history/attempt/attempt.go
+  file: internal/judge/attempt/attempt.go
   old: 'held >= length-tolerance ||'
   new: 'held >= 0 ||'
   tests:
-    - ./internal/history/cause TestRecorded/callers
+    - ./internal/judge/cause TestRecorded/callers
 
 - name: 'caps: two renewals prove a cap'
-  file: internal/history/attempt/hold.go
+  file: internal/judge/attempt/hold.go
   old: 'return outlivedLease &&'
   new: 'return (outlivedLease || true) &&'
   tests:
-    - ./internal/history/cause TestRecorded/callers
+    - ./internal/judge/cause TestRecorded/callers
 
 - name: 'minor: it accepts a severe violation'
   file: internal/verdict/rule.go
@@ -1036,21 +1036,21 @@
     - ./internal/verdict TestOnlyANameAcceptsAConsequence
 
 - name: 'callers: a lock that never releases is blamed for failed work'
-  file: internal/history/cause/question/failed_work.go
+  file: internal/judge/cause/question/failed_work.go
   old: 'releases(first.Attempt) && '
   new: ''
   tests:
-    - ./internal/history/cause TestRecorded/callers
+    - ./internal/judge/cause TestRecorded/callers
 
 - name: 'shims: Go clients have one host name'
-  file: internal/shim/golang/program.go
+  file: sim/internal/shim/golang/program.go
   old: 'wire.HostVariable, m.Host'
   new: 'wire.HostVariable, "host"'
   tests:
     - ./sim/internal/suites/processes TestContractOfAMachine/host
 
 - name: 'shims: the timers of a Go client run before its check'
-  file: internal/shim/golang/clock.go
+  file: sim/internal/shim/golang/clock.go
   old: 's.descriptor() == wire.Control'
   new: 's.descriptor() == -1+wire.Control'
   tests:
@@ -1064,49 +1064,49 @@
     - ./sim/internal/suites/processes TestTheBubbleDoesNotBlameATokenOfTheProcess
 
 - name: 'shims: process IDs differ'
-  file: internal/shim/machine.go
+  file: sim/internal/shim/machine.go
   old: 'firstPID+starts'
   new: 'firstPID+starts+number'
   tests:
     - ./sim/internal/suites/languages TestContractOfAMachine/.py/pid
 
 - name: 'shims: clocks have one origin'
-  file: internal/shim/machine.go
+  file: sim/internal/shim/machine.go
   old: 'number%origins'
   new: '0%origins'
   tests:
     - ./sim/internal/suites/languages TestContractOfAMachine/.py/clock
 
 - name: 'shims: hosts have one name'
-  file: internal/shim/machine.go
+  file: sim/internal/shim/machine.go
   old: 'strings.ToLower(e.Owner)'
   new: '"a"'
   tests:
     - ./sim/internal/suites/languages TestContractOfAMachine/.cjs/host
 
 - name: 'shims: all hosts are one Redis'
-  file: internal/shim/machine.go
+  file: sim/internal/shim/machine.go
   old: 'return name'
   new: 'return "localhost"'
   tests:
     - ./sim/internal/suites/languages TestContractOfHosts/.cjs
 
 - name: 'shims: threads have one name'
-  file: internal/shim/python/adapter.py
+  file: sim/internal/shim/python/adapter.py
   old: '{thread_prefix}{lock}'
   new: '{thread_prefix}'
   tests:
     - ./sim/internal/suites/languages TestContractOfThreads/.py
 
 - name: 'shims: a file may keep clients out'
-  file: internal/shim/dryrun.go
+  file: sim/internal/shim/dryrun.go
   old: 'i >= 0 && stoppedLocally'
   new: 'i >= 0 && !stoppedLocally'
   tests:
     - ./sim/internal/suites/languages TestContractOfFiles/.cjs
 
 - name: 'shims: a refusal is excused at any line'
-  file: internal/shim/refusals.go
+  file: sim/internal/shim/refusals.go
   old: 'placed(r.what, r.stack)'
   new: 'r.what'
   tests:
@@ -1120,46 +1120,46 @@
     - ./sim/internal/suites/languages TestRepeatedWork
 
 - name: 'senders: a thread that still asks has passed its key on'
-  file: internal/history/attempt/estimate_threads.go
+  file: internal/judge/attempt/estimate_threads.go
   old: ' || b.entersOnItsKey(owner, heir)'
   new: ''
   tests:
-    - ./internal/history/cause TestRecorded/senders
+    - ./internal/judge/cause TestRecorded/senders
 
 - name: 'senders: an unawaited read belongs to the next acquire'
-  file: internal/history/attempt/estimate_sender.go
+  file: internal/judge/attempt/estimate_sender.go
   old: '&& !asksItself'
   new: '&& (asksItself || true)'
   tests:
-    - ./internal/history/cause TestRecorded/senders
+    - ./internal/judge/cause TestRecorded/senders
 
 - name: 'senders: an unawaited delete belongs to the next hold'
-  file: internal/history/attempt/estimate_sender.go
+  file: internal/judge/attempt/estimate_sender.go
   old: 'afterRelease && t.continuesRelease(command)'
   new: 'false'
   tests:
-    - ./internal/history/cause TestRecorded/senders
+    - ./internal/judge/cause TestRecorded/senders
 
 - name: 'senders: a second release belongs to the next hold'
-  file: internal/history/attempt/estimate_sender.go
+  file: internal/judge/attempt/estimate_sender.go
   old: 'afterRelease && t.followsWithToken(command, t.Released.At)'
   new: 'false'
   tests:
-    - ./internal/history/cause TestRecorded/senders
+    - ./internal/judge/cause TestRecorded/senders
 
 - name: 'causes: an outage counts once for each server'
-  file: internal/history/attempt/fault.go
+  file: internal/judge/attempt/fault.go
   old: 'f.Fired.Server != earlier.Fired.Server && f.Fired.At < earlier.Until'
   new: 'false'
   tests:
     - ./sim/internal/suites/matrix TestASoundQuorumLockPasses
 
 - name: 'causes: no pause makes a client repeat its acquire'
-  file: internal/history/cause/defect/acquire_not_idempotent.go
+  file: internal/judge/cause/defect/acquire_not_idempotent.go
   old: 'if resent != nil && !lost.Any() {'
   new: 'if false {'
   tests:
-    - ./internal/history/cause TestRecorded/failures
+    - ./internal/judge/cause TestRecorded/failures
 
 - name: 'rests: time in which nobody asked counts against the lock'
   file: sim/internal/world/engine/rest.go
@@ -1190,11 +1190,11 @@
     - ./sim/internal/suites/processes TestARealRedisGetsNothing/early-connection
 
 - name: 'sends: a client waits for a reply until its call returns'
-  file: internal/history/attempt/send.go
+  file: internal/judge/attempt/send.go
   old: 'return min(e.Ended, returned)'
   new: 'return returned'
   tests:
-    - ./internal/history/cause TestRecorded/sends
+    - ./internal/judge/cause TestRecorded/sends
 
 - name: 'scope: a key in the script of the lock is the service''s'
   file: sim/internal/world/scope/evidence.go
@@ -1211,14 +1211,14 @@
     - ./sim/internal/world/scope TestEvidence/cache
 
 - name: 'kinds: a hidden failure of a release frees the lock'
-  file: internal/history/check/stuck.go
+  file: internal/judge/check/stuck.go
   old: ' && !mayHideFailure(s.st, e)'
   new: ' && true'
   tests:
     - ./sim/internal/suites/matrix TestRecordAgain/kinds
 
 - name: 'kinds: a leader''s extension begins no lease'
-  file: internal/history/check/stuck.go
+  file: internal/judge/check/stuck.go
   old: 's.grantExtension(e)'
   new: '_ = e'
   tests:
@@ -1232,18 +1232,18 @@
     - ./sim/internal/suites/matrix TestRecordAgain/kinds
 
 - name: 'cause: a refuted defect keeps its name'
-  file: internal/history/cause/cause.go
+  file: internal/judge/cause/cause.go
   old: 'if !best.refuted {'
   new: 'if true {'
   tests:
-    - ./internal/history/cause TestAnUnknownMistakeGetsNoFalseName
+    - ./internal/judge/cause TestAnUnknownMistakeGetsNoFalseName
 
 - name: 'thresholds: a limit that includes the work meets one'
-  file: sim/internal/search/measure/thresholds.go
+  file: internal/verdict/thresholds/thresholds.go
   old: 'case isCovered && row.WithWork:'
   new: 'case isCovered && false:'
   tests:
-    - ./sim/internal/search/measure TestOnlyWhatARowPromisesMeetsAThreshold
+    - ./internal/verdict/thresholds TestOnlyWhatARowPromisesMeetsAThreshold
 
 - name: 'diff: a weaker guarantee passes'
   file: reports/results/diff.go
@@ -1267,7 +1267,7 @@
     - ./sim/internal/world/virtual TestWhatEachAddressReachesAfterAFault
 
 - name: 'verdict: a check that was not made passes'
-  file: internal/verdict/decide.go
+  file: internal/verdict/checks.go
   old: 'results.Unknown: results.NotChecked}'
   new: 'results.Unknown: results.Passed}'
   tests:

@@ -79,7 +79,7 @@ func writeJar(dir, version string) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(classes) }()
-	const shim = "internal/shim/java"
+	const shim = "sim/internal/shim/java"
 	javac := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "-source", "17", "-target", "17", "-encoding", "UTF-8", "-g", "-implicit:none",
 		"--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-sourcepath", shim, "-d", classes, shim+"/simrun/Env.java", sources+"java/simrun/Simrun.java")
 	if output, err := javac.CombinedOutput(); err != nil {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 )
 
 // Case is one run, and its diagnosis.

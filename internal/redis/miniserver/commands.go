@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 )
 
@@ -16,7 +16,7 @@ const databases = 16
 
 func (s *Server) selectDB(c *Client, q call) reply {
 	if what := keyobserver.Leaves(q.Name, q.args); what != "" && !c.Exempt && q.args[0] != strconv.Itoa(s.watchedDB) {
-		s.lack.CompareAndSwap(nil, &harm{check.Elsewhere, what})
+		s.lack.CompareAndSwap(nil, &harm{history.ClassElsewhere, what})
 	}
 	n, valid := parseInt(q.args[0])
 	if !valid {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 // Spin is the class of the finding for an endless script.
@@ -40,8 +40,8 @@ func (s *Server) Harmed() <-chan struct{} { return s.harmed }
 // lock is not blamed. Only the first call counts.
 func (s *Server) Lack(what string) {
 	s = cmp.Or(s.primary, s.successor, s)
-	if first := s.lack.Load(); first == nil || first.class != check.Lacking {
-		s.lack.CompareAndSwap(first, &harm{check.Lacking, "miniredis has no " + what})
+	if first := s.lack.Load(); first == nil || first.class != history.ClassLacking {
+		s.lack.CompareAndSwap(first, &harm{history.ClassLacking, "miniredis has no " + what})
 	}
 }
 
@@ -50,7 +50,7 @@ const NoSentinel = "the client takes Redis for a Sentinel; give it the simulated
 
 // lackTopology is like [Server.Lack] for a whole sentence. Live mode would not help, because it has no Sentinel.
 func (s *Server) lackTopology(finding string) {
-	cmp.Or(s.primary, s.successor, s).lack.CompareAndSwap(nil, &harm{check.Lacking, finding})
+	cmp.Or(s.primary, s.successor, s).lack.CompareAndSwap(nil, &harm{history.ClassLacking, finding})
 }
 
 // lacks notes a lack and returns it as an error.

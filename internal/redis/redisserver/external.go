@@ -14,7 +14,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 // external is a server that simrun did not start. Only the run's own keys may be changed.
@@ -178,9 +178,9 @@ func (s *external) Harm() (class, what string) {
 	defer cancel()
 	switch about, err := ask(ctx, s.admin); {
 	case err != nil:
-		return check.Unwatched, fmt.Sprintf("Redis at %s does not answer INFO after the run: %s", s.opt.Addr, oneLine(err))
+		return history.ClassUnwatched, fmt.Sprintf("Redis at %s does not answer INFO after the run: %s", s.opt.Addr, oneLine(err))
 	case about["run_id"] != s.runID:
-		return check.Unwatched, fmt.Sprintf("Redis at %s restarted during the run, or another server took its place; run again", s.opt.Addr)
+		return history.ClassUnwatched, fmt.Sprintf("Redis at %s restarted during the run, or another server took its place; run again", s.opt.Addr)
 	}
 	return "", ""
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 func TestAClockJumpFindsUnknownKeysUnlessTheServerIsShared(t *testing.T) {
@@ -24,7 +24,7 @@ func TestARestartIsHarmUnlessSimrunCausedIt(t *testing.T) {
 		t.Errorf("before the restart: %s: %s", class, what)
 	}
 	restart(t, home, true)
-	if class, what := s.Harm(); class != check.Unwatched || !strings.Contains(what, "restarted") {
+	if class, what := s.Harm(); class != history.ClassUnwatched || !strings.Contains(what, "restarted") {
 		t.Errorf("after the restart: %q: %s", class, what)
 	}
 	if class, what := home.Harm(); class != "" {
@@ -35,7 +35,7 @@ func TestARestartIsHarmUnlessSimrunCausedIt(t *testing.T) {
 func TestAServerThatBeginsToRefuseInfoMayHaveRestarted(t *testing.T) {
 	s := open(t, open(t, RedisServer, Options{}).Addr(), Options{})
 	must[any](t)(client(t, s).Do(t.Context(), "acl", "setuser", "default", "-info").Result())
-	if class, what := s.Harm(); class != check.Unwatched || !strings.Contains(what, "NOPERM") {
+	if class, what := s.Harm(); class != history.ClassUnwatched || !strings.Contains(what, "NOPERM") {
 		t.Errorf("%q: %s", class, what)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 // hosted is a miniredis in a child process, where a lock can overwhelm it without harming simrun.
@@ -107,11 +107,11 @@ func (s *hosted) watch() {
 	}
 	switch ended := s.child.Exit(); {
 	case ended.Grown > 0:
-		s.harm = harm{check.Memory, fmt.Sprintf("commands of the lock made an embedded Redis use more than %d MiB", ended.Grown>>20)}
+		s.harm = harm{history.ClassMemory, fmt.Sprintf("commands of the lock made an embedded Redis use more than %d MiB", ended.Grown>>20)}
 	case ended.Outside():
-		s.harm = harm{check.Killed, "miniredis, " + ended.Error()}
+		s.harm = harm{history.ClassKilled, "miniredis, " + ended.Error()}
 	default:
-		s.harm = harm{check.Crashed, "miniredis, " + ended.Error()}
+		s.harm = harm{history.ClassCrashed, "miniredis, " + ended.Error()}
 	}
 }
 
@@ -127,7 +127,7 @@ func (s *hosted) Harm() (class, what string) {
 	case <-s.harmed:
 		return s.harm.Class, s.harm.What
 	case <-time.After(adminTimeout):
-		return check.Unwatched, err.Error()
+		return history.ClassUnwatched, err.Error()
 	}
 }
 

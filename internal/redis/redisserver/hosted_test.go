@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/history"
 )
 
 // Whoever ends the process of an embedded server, the run learns of it.
@@ -23,7 +23,7 @@ func TestTheEndOfAnEmbeddedServerIsHarm(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-s.Harmed()
-	if class, what := s.Harm(); class != check.Killed || !strings.Contains(what, "killed by signal 9") {
+	if class, what := s.Harm(); class != history.ClassKilled || !strings.Contains(what, "killed by signal 9") {
 		t.Errorf("%s: %s", class, what)
 	}
 	if _, err := s.JumpClock(t.Context(), hour, nil); err == nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 )
 
 func TestEachDefectHasFormsThatParse(t *testing.T) {

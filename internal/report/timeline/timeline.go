@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/explain"
+	"github.com/lockchaos/simrun/internal/judge/explain"
 )
 
 // State is what a lane shows during a span: a client's activity, [Owned] or [Fault].

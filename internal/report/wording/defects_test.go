@@ -4,7 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -41,7 +42,7 @@ func TestAnOfferNamesWhatMustBeAcceptedWithIt(t *testing.T) {
 	}{{"loss-not-reported", true}, {"no-deadline", true}, {"unchecked-release", false}} {
 		cell := results.Strategy{Name: "mine", Explained: []results.Explanation{failing("no-renewal", tt.beside)}}
 		v := ReviewOf(results.Results{Scenarios: []results.Scenario{{Name: "expiry", Strategies: []results.Strategy{cell}}}}, "mine")
-		if offer := v.offer("no-renewal"); strings.Contains(offer, tt.beside) != tt.offered {
+		if offer := "accept " + text.List(v.ToAcceptFor("no-renewal")); strings.Contains(offer, tt.beside) != tt.offered {
 			t.Errorf("beside %s: %s", tt.beside, offer)
 		}
 	}

@@ -2,7 +2,7 @@ package wording
 
 import (
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
 // lockForm has the words for one way in which users bring their lock. A field is empty if that form has no

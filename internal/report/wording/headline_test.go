@@ -6,8 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -86,14 +85,6 @@ func TestMissingEvidenceIsNotDisagreement(t *testing.T) {
 		v, sentence := AgreementHeadline(results.Agreement{Cells: cells, Verdicts: []results.Verdicts{{Virtual: results.Pass}}})
 		if got := v.String() + ": " + sentence; got != want {
 			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestNoBuiltInLockIsTheUsersOwn(t *testing.T) {
-	for _, s := range strategy.All() {
-		if IsOwn(s.Name) {
-			t.Errorf("IsOwn does not know the built-in lock %s", s.Name)
 		}
 	}
 }

@@ -2,8 +2,8 @@ package wording
 
 import (
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/strategy/libraries"
+	"github.com/lockchaos/simrun/internal/judge/cause"
+	"github.com/lockchaos/simrun/internal/judge/libraries"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

@@ -12,17 +12,17 @@ import (
 	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/history/cause/rule"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause/rule"
+	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/judge/libraries"
 	"github.com/lockchaos/simrun/internal/report/quote"
 	"github.com/lockchaos/simrun/internal/report/sarif"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/libraries"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // entry is one meaning of a name.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // scenarioGroups sorts each scenario into the first group that matches. The last matches all.

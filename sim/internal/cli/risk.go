@@ -15,9 +15,9 @@ import (
 	"github.com/lockchaos/simrun/internal/report/raster"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/risk"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 const riskPicture = "risk.png"

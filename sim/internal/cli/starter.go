@@ -12,11 +12,11 @@ import (
 
 	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history/required"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/internal/judge/required"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 

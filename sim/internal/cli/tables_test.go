@@ -12,10 +12,10 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/libraries"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/judge/cause"
+	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/judge/libraries"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
 // The generated tables of the docs match the registries.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func TestAPatternFitsOneTestAlone(t *testing.T) {

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 const calm = "testdata/calm.yaml"

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // warnIgnored logs the flags and the entries of Accept that have no effect on a test. inRun names its

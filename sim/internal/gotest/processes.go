@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/shim"
-	"github.com/lockchaos/simrun/internal/shim/golang"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/shim"
+	"github.com/lockchaos/simrun/sim/internal/shim/golang"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // This file gives each client a simulated process.

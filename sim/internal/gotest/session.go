@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // session is one call of [Test]. It is the [pipeline.Display] that shows each scenario and the sweep as a subtest.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func TestSummaryOfStoredRuns(t *testing.T) {

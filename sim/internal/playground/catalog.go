@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // Catalog is what a visitor can choose from.

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/probe"
 )

@@ -1,4 +1,4 @@
-# The cases of rules and relations that no other case reaches; see coverage_test.go in internal/history/cause.
+# The cases of rules and relations that no other case reaches; see coverage_test.go in internal/judge/cause.
 
 - name: data-in-key overwrite
   lock: patient/saves-result-in-key

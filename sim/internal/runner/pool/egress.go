@@ -9,7 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )

@@ -17,7 +17,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 const (
@@ -52,7 +52,7 @@ func TestAStallOfSimrunIsNotBlamedOnTheLock(t *testing.T) {
 		reads   = "goroutine 33 [IO wait, synctest bubble 3]:\n"
 		own     = "github.com/lockchaos/simrun/sim/internal/world/engine.(*nemesis).fire(...)\n\t/s/nemesis.go:7 +0x1\n"
 		stores  = "github.com/lockchaos/simrun/sim/internal/runner/pool.Order.attachHistory(...)\n\t/s/histories.go:7 +0x1\n"
-		adapter = "github.com/lockchaos/simrun/internal/strategy/lockspec.(*lock).Acquire(...)\n\t/s/lock.go:7 +0x1\n"
+		adapter = "github.com/lockchaos/simrun/sim/internal/strategy/lockspec.(*lock).Acquire(...)\n\t/s/lock.go:7 +0x1\n"
 		mini    = "github.com/alicebob/miniredis/v2/server.(*Server).Dispatch(...)\n\t/m/server.go:7 +0x1\n"
 		redis   = "github.com/redis/go-redis/v9.(*Client).Process(...)\n\t/m/redis.go:7 +0x1\n"
 		lock    = "shop.(*lock).renew(...)\n\t/x/lock.go:7 +0x1\n"

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // A pair begins with a single fault that left no new defect, its first. The unit of work is one first

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // Without time, kinds are reported as they were seen: defects first, and nothing that fewer faults show.

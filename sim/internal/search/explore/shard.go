@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // A search learns from its own runs, so each shard is a separate search with different scenarios.

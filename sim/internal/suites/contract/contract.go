@@ -1,4 +1,4 @@
-// Package contract has the cases that the shims of all languages must agree on; see internal/shim/README.md.
+// Package contract has the cases that the shims of all languages must agree on; see sim/internal/shim/README.md.
 package contract
 
 // Tokens are made of what a client knows about its machine. Each language spells the words with a $ in its own way.

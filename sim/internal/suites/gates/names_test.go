@@ -126,8 +126,8 @@ func (g gate) judgements(sh *shell, name string) []judgement {
 	return all
 }
 
-// TestAFileMayHaveTheNameOfAnAddedScenario draws the name from the scenarios that the same test adds to its results.
-func TestAFileMayHaveTheNameOfAnAddedScenario(t *testing.T) {
+// TestAFileWithTheNameOfAnAddedScenarioIsRefused draws the name from the scenarios that the same test adds to its results.
+func TestAFileWithTheNameOfAnAddedScenarioIsRefused(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	for kind, command := range map[string]string{
@@ -138,13 +138,17 @@ func TestAFileMayHaveTheNameOfAnAddedScenario(t *testing.T) {
 			t.Parallel()
 			sh, args := newShell(t, newFolder(t)), strings.Fields(command+" -seeds 1 -q -no-png")
 			sh.rename("two.yaml", neutralName)
-			want, added := sh.judge(neutralName, args), sh.addedScenarios()
+			sh.judge(neutralName, args)
+			added := sh.addedScenarios()
 			if len(added) == 0 {
 				t.Fatal("the test has added no scenario")
 			}
 			name := pick(rand.New(rand.NewPCG(testneeds.FirstSeed(), 0)), added)
 			sh.rename("two.yaml", name)
-			sh.judge(name, args).wantSame(t, want)
+			got := sh.run(append(args, "-out", out)...)
+			if _, hasVerdict := verdictOfCode[got.code]; hasVerdict || !strings.Contains(got.stderr, "two.yaml: ") || sh.results().Verdict == pass {
+				t.Errorf("with the name %s: exit code %d and %s\n%s", name, got.code, sh.results().Verdict, got.stderr)
+			}
 		})
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/cli"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // share is a time as a multiple of the lease, so that one trial can run at any lease.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/examples/forms"
 	"github.com/lockchaos/simrun/internal/base/topology"
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/simtest"
 )

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
 	"github.com/lockchaos/simrun/sim/simtest"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy/libraries"
+	"github.com/lockchaos/simrun/internal/judge/libraries"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

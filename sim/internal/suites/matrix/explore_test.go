@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // Searches drew these scenarios. Limits explain all that sound locks do in them.

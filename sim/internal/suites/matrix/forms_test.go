@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/examples/forms"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/cause"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/report/quote"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/simtest"

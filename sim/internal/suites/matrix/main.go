@@ -18,11 +18,11 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
 )

@@ -10,11 +10,11 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 

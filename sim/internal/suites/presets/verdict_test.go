@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 func TestMain(m *testing.M) {

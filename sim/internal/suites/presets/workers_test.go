@@ -11,11 +11,11 @@ import (
 	"github.com/kballard/go-shellquote"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/cause"
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockspec"
+	"github.com/lockchaos/simrun/internal/judge/cause"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // installer installs an example worker with its libraries, and returns the value of -worker.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // mismatch is a step that two servers answer differently.

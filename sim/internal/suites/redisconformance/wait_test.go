@@ -9,7 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // primary is a server with one replica.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"

@@ -9,7 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/historytest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 var histories = flag.Int("histories", testneeds.Size(2000, 30_000), "random histories to ask about")

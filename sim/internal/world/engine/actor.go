@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // Driver connects an [Actor] to its lock. Durations are in the run's time. Each method waits while

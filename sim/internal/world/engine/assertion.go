@@ -6,7 +6,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // This file decides whether a failed assertion is a broken rule of the application. Code may also assert that an

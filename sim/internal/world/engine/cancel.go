@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // interruptible is a [Driver] whose calls a fault can cancel.

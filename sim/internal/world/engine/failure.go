@@ -7,8 +7,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // This file lets the work fail. [strategy.Lacks] has made sure that the leases are [lockers.Fallible].

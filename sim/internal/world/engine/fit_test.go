@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func TestCostlySitesGetASmallCrowd(t *testing.T) {

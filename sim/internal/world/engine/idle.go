@@ -5,7 +5,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // idleWatch notices a lock that stays free for too long, so that a report can say where its waiters

@@ -2,7 +2,7 @@ package engine
 
 import (
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
 // adviceOnLack says how to test a lock that needs more than the embedded Redis has. Only the command line takes

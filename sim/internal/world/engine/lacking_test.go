@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
 func TestTheAdviceOnALackNamesAProgramThatRunsTheLock(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/required"
+	"github.com/lockchaos/simrun/internal/judge/required"
 )
 
 // Nemesis injects a scenario's faults, at their time or on an event.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
+	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // CalledAgain is [lockers.CalledAgain] for the lease of the last Release.

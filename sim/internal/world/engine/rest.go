@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // Most commands of a test are polls that cannot succeed. This file lets a waiter skip them, as if it had

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
-	"github.com/lockchaos/simrun/internal/strategy/lockinfo"
+	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // inside is the critical section. It reports whether there may be stock left.

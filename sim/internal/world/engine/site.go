@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // This file finds the lines of the lock's code that send requests, or at which a call waits.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // strayReleases finds a handler that releases after a refusal, and lets the error of that release escape.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
 // closePatience is how long a holder waits for its own Close. A sound Close may wait for the holder.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // What the connections from before a failover meet, while new ones reach the new primary.

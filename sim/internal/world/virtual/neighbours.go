@@ -7,7 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 

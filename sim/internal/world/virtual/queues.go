@@ -6,7 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // queues follows the entries of the lists and sorted sets that locks keep beside their key, so that a

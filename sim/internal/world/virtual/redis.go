@@ -15,7 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/strategy"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func TestRestarts(t *testing.T) {

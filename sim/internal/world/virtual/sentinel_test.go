@@ -19,7 +19,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // plannedFailover is what acrossFailover must see, in the simulation and with a real Sentinel.

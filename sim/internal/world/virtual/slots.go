@@ -9,7 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/attempt"
+	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
 
 // noteSlots keeps the first two keys of a command, script or transaction that Redis Cluster would refuse together.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/history/check"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // A service may connect in the background, and exit if that fails. A fault in those first moments says nothing

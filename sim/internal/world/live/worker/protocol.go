@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/strictjson"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // ErrProtocol: a line of the worker was no answer to the request.

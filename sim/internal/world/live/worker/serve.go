@@ -20,10 +20,10 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
-	"github.com/lockchaos/simrun/internal/strategy"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
-	"github.com/lockchaos/simrun/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 // Every registered lock takes a section from start to end in a process.

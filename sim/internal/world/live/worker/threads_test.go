@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 
 // While one thread waits for the lock, another works and releases it.

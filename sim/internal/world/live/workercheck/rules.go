@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
-	"github.com/lockchaos/simrun/internal/history/explain"
-	"github.com/lockchaos/simrun/internal/strategy/errclass"
+	"github.com/lockchaos/simrun/internal/judge/explain"
+	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 )
 

@@ -1,0 +1,54 @@
+package observation
+
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/judge/attempt"
+	"github.com/lockchaos/simrun/internal/judge/cause/question"
+	"github.com/lockchaos/simrun/internal/judge/cause/rule"
+)
+
+// This file has the observations about clients that are kept out.
+
+func orphan(o *question.Orphan) Observation {
+	if o.AfterRelease() {
+		sent := o.Requests().After(o.Releasing).Until(o.Until)
+		return seen("a key stayed after its release", "remove the key in each release, with the name and the token that the acquire has used").
+			with("the requests of %s's release: %s", o.Thread, exchange(sent)).see(sent.Newest())
+	}
+	if o.Locked == nil {
+		return seen("the lock stayed taken although nobody held it", "free the lock whenever its client does not work")
+	}
+	return seen(senderOf(o.Locked)+" made a key that stood while nobody worked", "begin the work soon after you make a key, or remove the key").
+		with("the requests of %s from then on: %s", o.Thread, exchange(o.Requests().During(o.Locked.At, o.Until))).see(o.Locked)
+}
+
+func standingKey(k *question.StandingKey) Observation {
+	return seen("a key outlived its holder's lease", "let the key expire within one lease of its holder's last renewal").
+		with("%s gave the key of %s %s", senderOf(k.Set), k.Locked.Client, life(k.Set)).see(k.Set)
+}
+
+func wait(w *question.Wait) Observation {
+	if died := w.DeathUnderSharedTTL(); died != nil {
+		return seen("a dead holder's permit outlived its lease", "store the end of each permit, and let each acquire remove those that are over").see(died)
+	}
+	if request, _ := w.ServiceRefusal(); request != nil {
+		return seen("acquires kept giving up after a request on another key", "give each key that can refuse a client a TTL of at most the lease, in the command that sets it").
+			with("%s gave up after %s%s, although nobody held the lock", w.Thread, request.RequestText(), request.ReplyText()).see(request)
+	}
+	const invariant = "try again within a few seconds, and let a try succeed whenever nobody holds the lock"
+	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))
+	var o Observation
+	switch {
+	case sent.Len() == 0 && refused != nil && refused.Attempt.Requests().Len() == 0:
+		o = seen("an acquire failed, and no request for the key reached the server", invariant).see(refused.Attempt.ServiceSends(0, refused.At).Newest().WithFault()...)
+	case w.Asleep():
+		o = seen("a waiter was silent for long while nobody held the lock", invariant)
+	case w.IgnoredFreeKey() != nil:
+		o = seen("a waiter read that the key was free, and did not try to take it", "try to take the key as soon as a read finds none")
+	case w.Property == "stuck":
+		o = seen("a waiter's requests did not get it a lock that nobody held", invariant)
+	default:
+		o = seen("acquires kept failing without a fault", invariant)
+	}
+	return o.with("%s was kept out for %s; its requests in the first %s: %s", w.Thread, rule.Span(w.Size), rule.Span(w.Bound), exchange(sent.Until(w.From+w.Bound))).see(refused)
+}

@@ -1,0 +1,33 @@
+package strategy
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/lockinfo"
+)
+
+// CheckTimes refuses a declared time that has lost its unit. Go reads such a number as nanoseconds.
+func (s Strategy) CheckTimes() error {
+	type namedTime struct {
+		name string
+		time time.Duration
+	}
+	thresholds := []namedTime{{"Thresholds.Pause", s.Thresholds.Pause}, {"Thresholds.Outage", s.Thresholds.Outage}, {"Thresholds.Wait", s.Thresholds.Wait}}
+	for _, field := range thresholds {
+		if field.time < 0 || field.time > lockinfo.LongestThreshold {
+			return fmt.Errorf("%s is %v; write a time from 1 ms to 24 h", field.name, field.time)
+		}
+	}
+	for _, field := range append([]namedTime{{"Lease", s.Lease}, {"MaxWork", s.MaxWork}, {"MaxHold", s.MaxHold}}, thresholds...) {
+		if field.time <= 0 || field.time >= time.Millisecond {
+			continue
+		}
+		unit := "Second"
+		if field.time >= 1000 {
+			unit = "Millisecond"
+		}
+		return fmt.Errorf("%s is %v; write a time of at least 1 ms with its unit, such as %d * time.%s", field.name, field.time, int64(field.time), unit)
+	}
+	return nil
+}
