@@ -49,10 +49,23 @@ func (s *Scenario) readExpect(r *reader, e entry) {
 			if s.Expect[name][property] != "" {
 				r.fail(kv.key.place, ErrValue, property+" is named twice", "remove "+shown(kv.key.text))
 			}
+			if kv.key.text != property {
+				s.spell(property, kv.key.text)
+			}
 			s.Expect[name][property] = Expectation(r.word("expectation", kv.value, []string{string(Some), string(None), string(Every)}))
 		}
 	}
 }
+
+func (s *Scenario) spell(property, word string) {
+	if s.spellings == nil {
+		s.spellings = map[string]string{}
+	}
+	s.spellings[property] = word
+}
+
+// Spelling returns the word that the scenario's expect has for a property, such as two-holders for overlap.
+func (s *Scenario) Spelling(property string) string { return cmp.Or(s.spellings[property], property) }
 
 // CheckStrategies fails with an [*Error] at the first strategy under `expect` that
 // is not known.
@@ -70,7 +83,7 @@ func (s *Scenario) expected(strategy, separator string) string {
 	var all []string
 	for _, property := range Properties() {
 		if e, ok := s.Expect[strategy][property]; ok {
-			all = append(all, property+separator+string(e))
+			all = append(all, s.Spelling(property)+separator+string(e))
 		}
 	}
 	return strings.Join(all, ", ")

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/sweep"
@@ -84,6 +85,11 @@ func Load(pathOrName string) (*Scenario, error) {
 
 // Read is [Load] that also returns the text of a file; nil for a built-in scenario.
 func Read(pathOrName string) (*Scenario, []byte, error) {
+	return ReadWithWork(pathOrName, chaos.Range{})
+}
+
+// ReadWithWork is [Read] for a file that may leave out the key work. It then gets this work, and so does its text.
+func ReadWithWork(pathOrName string, work chaos.Range) (*Scenario, []byte, error) {
 	ext := filepath.Ext(pathOrName)
 	isPath := strings.ContainsRune(pathOrName, os.PathSeparator) || ext == ".yaml" || ext == ".yml"
 	if !isPath && Text(pathOrName) != nil {
@@ -103,6 +109,11 @@ func Read(pathOrName string) (*Scenario, []byte, error) {
 		return nil, nil, fmt.Errorf("scenario: %w", err)
 	}
 	s, err := Parse(pathOrName, src)
+	if errors.Is(err, ErrMissing) && work.Max > 0 {
+		if s, err = parse(pathOrName, src, work); err == nil {
+			src = []byte(Format(s))
+		}
+	}
 	if err != nil {
 		return nil, nil, err
 	}

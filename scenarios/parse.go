@@ -14,17 +14,21 @@ import (
 
 // Parse reads a scenario strictly: any mistake is an [*Error] with its place. file names the source in
 // errors. Parse does not check the names of strategies; see [Scenario.CheckStrategies].
-func Parse(file string, src []byte) (s *Scenario, err error) {
-	s, err = readFields(file, src)
+func Parse(file string, src []byte) (*Scenario, error) { return parse(file, src, chaos.Range{}) }
+
+// parse is [Parse] with the work of a file that leaves it out. If that is zero, the key is required.
+func parse(file string, src []byte, work chaos.Range) (*Scenario, error) {
+	s, err := readFields(file, src, work)
 	if mistake, ok := errors.AsType[*Error](err); ok && !errors.Is(err, ErrTooBig) {
-		return nil, blameLookalike(src, mistake)
+		return nil, blameLookalike(src, work, mistake)
 	}
 	return s, err
 }
 
-func readFields(file string, src []byte) (_ *Scenario, err error) {
+func readFields(file string, src []byte, work chaos.Range) (_ *Scenario, err error) {
 	defer catch(&err)
 	r, s := &reader{file}, withDefaults()
+	s.Work = work
 	root, keys, set := r.parse(src), s.keys(), map[string]entry{}
 	for _, e := range r.mapping("a scenario", root, "name: my-scenario") {
 		set[r.lookup("key", e, keys).name] = e
@@ -34,6 +38,8 @@ func readFields(file string, src []byte) (_ *Scenario, err error) {
 			k.read(r, e)
 		} else if k.required {
 			r.fail(root.place, ErrMissing, "missing key "+shown(k.name), "add "+k.name+": to the scenario")
+		} else if k.name == "work" && work.Max == 0 {
+			r.fail(root.place, ErrMissing, "missing key "+shown(k.name), "add work: to the scenario, or test locks that all declare the same work")
 		}
 	}
 	s.checkReplica(r, set["replica-lag"])
@@ -69,7 +75,7 @@ func (s *Scenario) keys() []key {
 			"time between renewals; less than the lease"},
 		{"cap", byDefault("5"), integer(&s.Cap, 0, math.MaxInt32), "how many renewals a capped lock makes"},
 		{"wait", byDefault("2m"), duration(&s.Wait, ms), "how long one acquire may wait"},
-		{"work", mandatory, durations(&s.Work, 1), "how long the work takes"},
+		{"work", fallback{words: "the work that the lock declares", always: true}, durations(&s.Work, 1), "how long the work takes"},
 		{"think", byDefault("0s..2s"), durations(&s.Think, 0), "time between two sections of a client"},
 		{"rollback", byDefault("5ms..20ms"), durations(&s.Rollback, 0), "how long an aborted section takes to roll back"},
 		{"network", byDefault("200us..1ms"), durations(&s.Network, 1).labelled("latency of each message"),

@@ -64,8 +64,9 @@ type Scenario struct {
 	Origin  Origin
 	Library Library // [Changed] clears it
 
-	strategyPlaces map[string]place // of each strategy under expect
-	unchanged      bool             // it is a built-in scenario as [Load] returns it
+	strategyPlaces map[string]place  // of each strategy under expect
+	spellings      map[string]string // the file's word for each property under expect that has another one
+	unchanged      bool              // it is a built-in scenario as [Load] returns it
 }
 
 // IsBuiltin reports whether the scenario comes from the library, and not from a file or a change.

@@ -7,12 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // blameLookalike blames a mistake on a look-alike character if the plain character fixes it. Such
 // characters are valid in sentences and comments.
-func blameLookalike(src []byte, mistake *Error) *Error {
+func blameLookalike(src []byte, work chaos.Range, mistake *Error) *Error {
 	lines := strings.Split(string(text.Decode(src)), "\n")
 	for _, n := range []int{mistake.Line, neighbour(lines, mistake.Line, -1), neighbour(lines, mistake.Line, +1)} {
 		if n < 1 || n > len(lines) {
@@ -34,7 +35,7 @@ func blameLookalike(src []byte, mistake *Error) *Error {
 		if cause == nil {
 			continue
 		}
-		_, err := readFields(mistake.File, []byte(strings.Join(slices.Concat(lines[:n-1], []string{mended.String()}, lines[n:]), "\n")))
+		_, err := readFields(mistake.File, []byte(strings.Join(slices.Concat(lines[:n-1], []string{mended.String()}, lines[n:]), "\n")), work)
 		if next, failed := errors.AsType[*Error](err); !failed || next.Line != mistake.Line && next.Line != n {
 			return cause
 		}

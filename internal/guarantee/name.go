@@ -18,23 +18,23 @@ func (c Case) Name() string {
 	}
 	add(!c.Declared, "limit")
 	add(c.Declared, "declared")
-	add(c.Kind != Work, string(c.Kind)+word(c.Length)+"-at"+word(c.At))
-	add(true, "work"+word(c.Work)+"-lease"+word(c.Lease))
+	add(c.Kind != Work, string(c.Kind)+Word(c.Length)+"-at"+Word(c.At))
+	add(true, "work"+Word(c.Work)+"-lease"+Word(c.Lease))
 	add(c.Polled, "polled")
 	add(c.Quorum, "quorum")
 	add(c.Again, "again")
-	add(c.Rollback > 0, "stop"+word(c.Rollback))
+	add(c.Rollback > 0, "stop"+Word(c.Rollback))
 	add(c.Patient, "patient")
 	add(c.Timed, "timed")
 	add(c.Company != Alone, string(c.Company))
-	add(c.Rivals > 0, fmt.Sprint("rivals", c.Rivals, "at", word(c.Arrival)))
+	add(c.Rivals > 0, fmt.Sprint("rivals", c.Rivals, "at", Word(c.Arrival)))
 	add(c.Server > 0, fmt.Sprint("server", c.Server))
 	add(c.Failure != "", string(c.Failure))
 	return strings.Join(words, "-")
 }
 
-// word writes a time in the characters that a name may have.
-func word(d time.Duration) string {
+// Word writes a time in the characters that a name may have.
+func Word(d time.Duration) string {
 	switch {
 	case d%time.Second == 0:
 		return fmt.Sprint(int64(d/time.Second), "s")

@@ -5,6 +5,7 @@
 package lockinfo
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -64,6 +65,9 @@ func (l Lock) Keyed() bool {
 
 // HasShim reports whether each client is a simulated process, and no goroutine in the bubble.
 func (l Lock) HasShim() bool { return l.Processes || history.LanguageOf(l.Name) != "" }
+
+// OwnLease returns the lease that the lock declares, or else its fixed TTL. It is 0 if neither is known. t may be nil.
+func (l Lock) OwnLease(t *history.Traits) time.Duration { return cmp.Or(l.Lease, t.FixedLease()) }
 
 // Releases reports whether a holder gives the lock back.
 func (l Lock) Releases() bool { return !l.Claim && !l.UntilExit }

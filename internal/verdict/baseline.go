@@ -46,10 +46,12 @@ func (b Baseline) apply(r *results.Results) {
 	}
 	for _, c := range r.Checks {
 		switch cell, isCompared := cells[[2]string{c.Scenario, c.Strategy}]; {
-		case c.Kind == results.CheckComplete:
+		case c.Kind == results.CheckComplete, c.Kind == results.CheckExpectation && c.Scenario == "":
 		case c.Kind == results.CheckThreshold:
 			i := slices.IndexFunc(r.Thresholds, func(t results.Threshold) bool { return t.Strategy == c.Strategy && t.Name == c.Name })
-			c.Status = statusOf[d.ThresholdVerdict(r.Thresholds[i])]
+			if status := statusOf[d.ThresholdVerdict(r.Thresholds[i])]; status != c.Status {
+				c.Status, c.Change, c.Reason = status, "unknown", "-accept-unknown lets it pass, as it is unknown in the baseline too: "+c.Reason
+			}
 		case isCompared:
 			c = compared(c, cell, d.CellVerdict(cell))
 		case slices.ContainsFunc(d.KnownProofs, isCellOf(c)):

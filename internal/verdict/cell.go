@@ -31,6 +31,7 @@ type Cell struct {
 	Compared bool            // see [results.Strategy]
 	Worker   bool            // the user's program stands in for Strategy
 	Declared *lockinfo.Lock  // Strategy as the live workers declared it, if they did
+	Repeats  string          // see [results.Scenario]; only a violated expectation none then fails
 	IsProof  bool            // a sweep or a guarantee has added the cell
 	Probed   *history.Traits // nil if the lock was not probed
 
@@ -112,6 +113,8 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	}
 	doubt = c.withKeyAdvice(doubt, r)
 	switch {
+	case c.Repeats != "" && len(r.Mismatches) == 0:
+		return results.Pass, results.NotAsked, cmp.Or(doubt, unsure)
 	case len(r.Mismatches) > 0 || misbehaved || (blamed && asked):
 		return results.Fail, results.Changed, doubt
 	case blamed:
@@ -198,7 +201,7 @@ func (c *Cell) figures() results.Strategy {
 		Violations: map[string]results.Breach{}, Findings: c.findings(),
 		NotJudged:     append(c.lock().NotJudged(c.Scenario, c.Live), c.unchecked()...),
 		WithoutFaults: c.WithoutFaults, FaultFree: c.FaultFree,
-		Cannot: c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
+		Numbers: c.ranWith(), Cannot: c.Cannot, InsideMS: ms(c.Inside), LostMS: ms(c.Lost),
 	}
 	if c.Probed != nil && !c.Probed.Renews && c.Renewing > 0 {
 		r.Probed = new(*c.Probed)
@@ -274,6 +277,7 @@ func (c *Cell) judgeStory(r *results.Strategy) {
 	r.MissedRuns = c.Missing.Runs + c.NotApplicable.Runs
 	switch {
 	case r.MissedRuns < c.Runs:
+	case c.Repeats != "" && c.NotApplicable.Runs == 0: // the required events belong to the file's numbers
 	case c.numbersExplainMiss():
 	case c.NotApplicable.Runs > 0:
 		r.NotApplicable, r.MissedCode = c.NotApplicable.Reason, c.NotApplicable.Code
@@ -301,7 +305,7 @@ func (c *Cell) numbersExplainMiss() bool {
 }
 
 func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) results.Mismatch {
-	seed, sentence := brokenBy(e, name, want)
+	seed, sentence := brokenBy(e, c.Scenario.Spelling(name), want)
 	replay := c.Replay("seed", seed)
 	if want == scenarios.Some { // a single seed cannot show that something never happens
 		replay = c.Replay("seeds", uint64(c.Planned))
@@ -353,6 +357,18 @@ func (c *Cell) withDamage(property string) string {
 		return property
 	}
 	return results.LostUpdate
+}
+
+// ranWith returns the lease and the work of the runs, and those of the lock.
+func (c *Cell) ranWith() *results.Numbers {
+	lock, lease := c.lock(), c.Scenario.Lease
+	if c.hasScaledLease() {
+		lease = c.Probed.TestedLease(time.Duration(c.Probed.Declared))
+	}
+	return &results.Numbers{
+		LeaseMS: ms(int64(cmp.Or(c.Probed.FixedLease(), lease))), WorkMS: ms(cmp.Or(c.Work, int64(c.Scenario.Work.Max))),
+		DeclaredLeaseMS: ms(int64(lock.OwnLease(c.Probed))), DeclaredWorkMS: ms(int64(lock.MaxWork)),
+	}
 }
 
 // hasScaledLease reports whether the lock's own lease has replaced the scenario's.

@@ -29,7 +29,7 @@ func ownChecks(r results.Results, isFinished bool) (all []results.Check) {
 	for _, sc := range r.Scenarios {
 		ran[sc.Name] = true
 		for _, cell := range sc.Strategies {
-			all = append(all, checkOfCell(sc.Name, cell))
+			all = append(all, checkOfCell(sc, cell))
 		}
 	}
 	for _, t := range r.Thresholds {
@@ -39,6 +39,9 @@ func ownChecks(r results.Results, isFinished bool) (all []results.Check) {
 				Status: statusOf[t.Verdict()], Reason: cmp.Or(t.Reason, "the guarantee meets it"), Replay: t.Replay,
 			})
 		}
+	}
+	if isFinished {
+		all = append(all, uncheckedExpectations(r)...)
 	}
 	incomplete := func(scenario, lock, reason string) {
 		all = append(all, results.Check{Kind: results.CheckComplete, Strategy: lock, Scenario: scenario, Status: results.NotChecked, Reason: reason})
@@ -59,6 +62,29 @@ func ownChecks(r results.Results, isFinished bool) (all []results.Check) {
 	return all
 }
 
+// uncheckedExpectations returns a check for each lock of a test that has checked none of the expectations in the user's
+// files. For example, the only file names watchdog, and the test has run guarded.
+func uncheckedExpectations(r results.Results) (all []results.Check) {
+	const firstVersion = 11 // older tests have passed without them
+	var files, named, ran []string
+	for _, sc := range r.Scenarios {
+		isChecked := slices.ContainsFunc(sc.Strategies, func(s results.Strategy) bool { return s.IsNamed() || s.HeldTo != "" })
+		if isChecked && sc.File != "" || r.Version < firstVersion {
+			return nil
+		}
+		if len(sc.NotChosen) > 0 {
+			files, named = append(files, sc.File), append(named, sc.NotChosen...)
+			ran = append(ran, results.Results{Scenarios: []results.Scenario{sc}}.Locks()...)
+		}
+	}
+	distinct := func(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+	reason := "expect in " + text.Some(files) + " names only " + text.Some(distinct(named)) + "; run such a lock, or add this one to expect"
+	for _, lock := range distinct(ran) {
+		all = append(all, results.Check{Kind: results.CheckExpectation, Strategy: lock, Status: results.NotChecked, Reason: reason})
+	}
+	return all
+}
+
 func hasUnknownPoint(c results.Curves) bool {
 	all := c.Locks
 	if c.Experiment != nil {
@@ -70,8 +96,8 @@ func hasUnknownPoint(c results.Curves) bool {
 	return slices.ContainsFunc(all, func(l results.Curve) bool { return slices.ContainsFunc(l.Points, isUnknown) })
 }
 
-func checkOfCell(scenario string, cell results.Strategy) results.Check {
-	c := results.Check{Kind: results.CheckDefects, Strategy: cell.Name, Scenario: scenario, Status: statusOf[cell.Verdict], Reason: "no open defect"}
+func checkOfCell(sc results.Scenario, cell results.Strategy) results.Check {
+	c := results.Check{Kind: results.CheckDefects, Strategy: cell.Name, Scenario: sc.Name, Status: statusOf[cell.Verdict], Reason: "no open defect"}
 	if cell.IsNamed() {
 		c.Kind, c.Reason = results.CheckExpectation, "as expected"
 	}
@@ -80,6 +106,8 @@ func checkOfCell(scenario string, cell results.Strategy) results.Check {
 		c.Reason, c.Replay = whyFails(cell)
 	case cell.Verdict == results.Unknown:
 		c.Reason = cmp.Or(cell.UnknownReason, "too little evidence")
+	case cell.UnknownReason != "" && sc.Repeats != "":
+		c.Reason = "no violation, but too little evidence: " + cell.UnknownReason
 	case cell.UnknownReason != "":
 		c.Reason = "accepted as unknown: " + cell.UnknownReason
 	case cell.Guarantee == results.NotApplicable:

@@ -86,7 +86,7 @@ func judgeThresholds(r *results.Results, own OwnLock) {
 
 // OfLock returns the verdict on one lock so far, regardless of a baseline.
 func OfLock(r results.Results, lock string) results.Verdict {
-	return worstOf(slices.DeleteFunc(ownChecks(r, false), func(c results.Check) bool { return c.Strategy != lock }))
+	return worstOf(slices.DeleteFunc(ownChecks(r, true), func(c results.Check) bool { return c.Strategy != lock }))
 }
 
 // OfAgreement is unknown if virtual and live runs differ so much that neither is evidence.

@@ -53,7 +53,25 @@ func GuaranteeChanges(d results.Diff) (all []GuaranteeChange) {
 			all = append(all, GuaranteeChange{Verdict: results.Pass, Word: "longer", Limit: string(w.Is.Fault), Lock: g.Strategy, Text: said})
 		}
 	}
+	for _, n := range d.Numbers {
+		if n.Unchecked {
+			said := numberChange(n) + ", and no guarantee or invariant was checked at that " + n.Name +
+				"; add a scenario file with expect, or run the whole test of a lock without open defects, or record a new baseline"
+			all = append(all, GuaranteeChange{Verdict: results.Unknown, Word: "unknown", Limit: n.Name, Lock: n.Strategy, Text: said})
+		}
+	}
 	return all
+}
+
+// numberChange says how a declared number has changed: "its lease went from 30 s to 10 s".
+func numberChange(n results.NumberDiff) string {
+	switch {
+	case n.WasMS == 0:
+		return "its " + n.Name + " of " + guarantee.FormatMS(n.IsMS) + " is new"
+	case n.IsMS == 0:
+		return "its " + n.Name + " of " + guarantee.FormatMS(n.WasMS) + " is no longer declared"
+	}
+	return "its " + n.Name + " went from " + guarantee.FormatMS(n.WasMS) + " to " + guarantee.FormatMS(n.IsMS)
 }
 
 func limitChange(lock string, l results.LimitDiff) GuaranteeChange {
@@ -72,13 +90,13 @@ func limitBound(l results.Limit) string {
 	case l.BreaksMS == 0 && l.SafeMS == 0:
 		return "no harm seen"
 	case l.BreaksMS == 0:
-		return "no harm seen up to " + exactMillis(l.SafeMS)
+		return "no harm seen up to " + guarantee.FormatMS(l.SafeMS)
 	case l.Unknown != "":
-		return "harm at " + exactMillis(l.BreaksMS)
+		return "harm at " + guarantee.FormatMS(l.BreaksMS)
 	case l.SafeMS == 0:
 		return "harm at any time"
 	}
-	return "limit " + exactMillis(l.SafeMS)
+	return "limit " + guarantee.FormatMS(l.SafeMS)
 }
 
 func waitBound(row results.GuaranteeRow) string {
@@ -86,9 +104,9 @@ func waitBound(row results.GuaranteeRow) string {
 	case results.Unbounded:
 		return "without a bound"
 	case results.FromEnd:
-		return "up to " + exactMillis(row.WaitMS) + " after its end"
+		return "up to " + guarantee.FormatMS(row.WaitMS) + " after its end"
 	}
-	return "up to " + exactMillis(row.WaitMS)
+	return "up to " + guarantee.FormatMS(row.WaitMS)
 }
 
 // Sentence formats the change. quote formats a text that is the user's.
@@ -106,6 +124,8 @@ func guaranteeLead(d results.Diff) string {
 		return "the guarantee got weaker"
 	case verdict == results.Fail:
 		return "a threshold is missed"
+	case slices.ContainsFunc(d.Numbers, func(n results.NumberDiff) bool { return n.Unchecked }):
+		return "a lock's new numbers were not checked"
 	case verdict == results.Unknown:
 		return "a limit could not be measured"
 	}
@@ -132,7 +152,10 @@ func guaranteeNotes(d results.Diff, name func(string) string) (notes []string) {
 			notes = append(notes, "the baseline has no guarantee of "+name(g.Strategy)+", so no limit was compared")
 		}
 	}
+	for _, n := range d.Numbers {
+		if !n.Unchecked {
+			notes = append(notes, name(n.Strategy)+": "+numberChange(n))
+		}
+	}
 	return notes
 }
-
-func exactMillis(ms float64) string { return text.Duration(guarantee.FromMS(ms)) }

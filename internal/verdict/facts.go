@@ -37,6 +37,9 @@ type ScenarioFacts struct {
 	*scenarios.Scenario
 	ChangedBy string // the flags that changed it
 	Cells     []*Cell
+
+	Repeats     string // see [results.Scenario]
+	NotRepeated []string
 }
 
 // Limits is what has been measured of a lock's guarantee. It has no sentences yet.
@@ -89,8 +92,12 @@ func (f Facts) index(scenario string) int {
 func (f Facts) Judged() []results.Scenario {
 	all := make([]results.Scenario, len(f.Scenarios))
 	for i, sc := range f.Scenarios {
-		all[i] = Scenario(sc.Scenario, sc.Cells...)
-		all[i].ChangedBy = sc.ChangedBy
+		s := Scenario(sc.Scenario, sc.Cells...)
+		s.ChangedBy, s.Repeats, s.NotRepeated = sc.ChangedBy, sc.Repeats, sc.NotRepeated
+		if s.Repeats != "" { // the first scenario has these remarks
+			s.NotChosen, s.FaultsMayMiss, s.FixedMoments = nil, false, false
+		}
+		all[i] = s
 	}
 	return all
 }

@@ -66,15 +66,20 @@ func mayMissHolder(sc *scenarios.Scenario) bool {
 }
 
 func hasFixedMoments(sc *scenarios.Scenario) bool {
-	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return hitsPartOfWork(f, sc.Work) })
+	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return isTimedByWork(f) && !CanHitAllWork(f, sc.Work) })
 }
 
-// hitsPartOfWork reports whether a fault is timed by the clock or by the start of a hold, and leaves out some moments
-// of the work. A fault at another event is meant for that step.
-func hitsPartOfWork(f chaos.Plan, work chaos.Range) bool {
+// isTimedByWork reports whether a fault is timed by the clock or by the start of a hold. A fault at another event is
+// meant for that step.
+func isTimedByWork(f chaos.Plan) bool {
+	return f.At != nil || slices.Contains([]history.Kind{history.Locked, history.Acquired, history.Entered, history.Read}, history.Kind(f.On))
+}
+
+// CanHitAllWork reports whether a fault can come at each moment of the work, as with `on: entered, after: 0s..8s`
+// and work of 8 s.
+func CanHitAllWork(f chaos.Plan, work chaos.Range) bool {
 	if f.At != nil {
-		return f.At.Max-f.At.Min < work.Max
+		return f.At.Max-f.At.Min >= work.Max
 	}
-	beginsHold := slices.Contains([]history.Kind{history.Locked, history.Acquired, history.Entered, history.Read}, history.Kind(f.On))
-	return beginsHold && !f.AnyMoment && (f.After.Min > 0 || f.After.Max < work.Max)
+	return isTimedByWork(f) && (f.AnyMoment || f.After.Min == 0 && f.After.Max >= work.Max)
 }

@@ -20,14 +20,20 @@ func (c *Cell) judgeTerms(r *results.Strategy) (unsure string) {
 	if r.Named = c.named(); !r.Named {
 		expected, r.HeldTo = c.inherited()
 	}
-	maps.DeleteFunc(expected, func(name string, _ scenarios.Expectation) bool { return slices.Contains(r.NotJudged, name) })
+	maps.DeleteFunc(expected, func(name string, want scenarios.Expectation) bool {
+		return slices.Contains(r.NotJudged, name) || c.Repeats != "" && want != scenarios.None
+	})
 	switch {
 	case c.isOld():
 		c.explain(r, nothingFails)
 		return c.judgeOld(r, expected)
 	case r.Named:
 		unsure = cmp.Or(c.whyNotChecked(r), c.judgeExpectations(r, expected))
-		c.explain(r, Terms{Forbidden: append(forbiddenBy(expected), c.misbehaviour(r)...), OnlyForbidden: true})
+		forbidden := forbiddenBy(expected)
+		if c.Repeats == "" {
+			forbidden = append(forbidden, c.misbehaviour(r)...)
+		}
+		c.explain(r, Terms{Forbidden: forbidden, OnlyForbidden: true})
 		return unsure
 	}
 	terms := c.lockTerms()
@@ -59,18 +65,22 @@ func (c *Cell) whyNotChecked(r *results.Strategy) string {
 	if len(unjudged) == 0 {
 		return ""
 	}
+	spelled := make([]string, len(unjudged))
+	for i, name := range unjudged {
+		spelled[i] = c.Scenario.Spelling(name)
+	}
 	why := "without a key that shows the lock's holder; expect another property, such as overlap"
 	if !r.KeyUnused && c.Live && !slices.Contains(c.lock().NotJudged(c.Scenario, false), unjudged[0]) {
 		why = "in live mode; run the scenario in virtual time, or remove that from expect"
 	}
-	return "expect names " + text.List(unjudged) + ", which cannot be judged " + why
+	return "expect names " + text.List(spelled) + ", which cannot be judged " + why
 }
 
 var nothingFails = Terms{OnlyForbidden: true}
 
 // lockTerms returns the terms without the scenario's allow and expect.
 func (c *Cell) lockTerms() Terms {
-	return Terms{Lock: c.lock(), Scenario: c.Scenario.Name, Family: Named(c.Scenario).Family()}
+	return Terms{Lock: c.lock(), Scenario: c.Scenario.Name, Family: cmp.Or(c.Repeats, Named(c.Scenario).Family())}
 }
 
 func forbiddenBy(expected map[string]scenarios.Expectation) []string {
@@ -81,7 +91,8 @@ func forbiddenBy(expected map[string]scenarios.Expectation) []string {
 func (c *Cell) explain(r *results.Strategy, terms Terms) {
 	for _, b := range c.violations(r.Findings) {
 		x := Rule(b.First, terms)
-		if !terms.OnlyForbidden && c.machineMayCause(x.Property) {
+		isBesideInvariant := c.Repeats != "" && !slices.Contains(terms.Forbidden, x.Property)
+		if isBesideInvariant || !terms.OnlyForbidden && c.machineMayCause(x.Property) {
 			x = Rule(b.First, nothingFails)
 		}
 		x.NobodyWaited = b.Harm(x.Property) != check.HarmOf(x.Property)
@@ -130,7 +141,7 @@ func (c *Cell) judgeExpectations(r *results.Strategy, expected map[string]scenar
 		case holds:
 			anyHolds = true
 		case undecided:
-			unsure = cmp.Or(unsure, undecidedText(e, name, c.FewSeeds))
+			unsure = cmp.Or(unsure, undecidedText(e, c.Scenario.Spelling(name), c.FewSeeds))
 		case broken:
 			r.Mismatches = append(r.Mismatches, c.mismatch(name, want, e))
 		}

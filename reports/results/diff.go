@@ -31,6 +31,7 @@ type Diff struct {
 	KnownProofs []CellDiff
 
 	Guarantees []GuaranteeDiff // one for each guarantee in Old whose lock is also in New
+	Numbers    []NumberDiff    // of the locks that are in both
 
 	// AcceptUnknown lets a result pass that is unknown, and was so in Old.
 	AcceptUnknown bool
@@ -44,15 +45,16 @@ type CellDiff struct {
 	Shifts             []Shift   // the counts that changed
 	ScenarioChanged    bool      // its settings or faults differ
 
-	digest string
-	flags  string // that have changed the scenario
-	origin Origin
+	digest   string
+	flags    string // that have changed the scenario
+	origin   Origin
+	isRepeat bool // see [Scenario].Repeats; it fails only by its own verdict
 }
 
 // Compare compares two results: their guarantees, and each cell. Spellings of one path name the same lock.
 func Compare(older, newer Results) Diff {
 	older = older.withNamesOf(newer)
-	d := Diff{Old: older, New: newer, Guarantees: compareGuarantees(older, newer)}
+	d := Diff{Old: older, New: newer, Guarantees: compareGuarantees(older, newer), Numbers: compareNumbers(older, newer)}
 	before := older.cells()
 	for _, c := range newer.cells() {
 		isSameRequest := false // for a built-in scenario, so only simrun can have changed it
@@ -66,14 +68,17 @@ func Compare(older, newer Results) Diff {
 			d.KnownProofs = append(d.KnownProofs, c)
 			continue
 		}
-		c.Change = c.change()
+		if c.Change = c.change(); c.Change == Worse && c.isRepeat && c.Is.Verdict == Pass {
+			c.Change = Otherwise
+		}
 		// Users who change a scenario themselves want to know whether the lock still copes.
 		if c.ScenarioChanged && isSameRequest && c.Change != Unchanged {
 			c.Change = Replaced
 		}
 		d.Cells = append(d.Cells, c)
 	}
-	for _, c := range before {
+	// The name of a repeat changes with the lock's numbers.
+	for _, c := range slices.DeleteFunc(before, func(c CellDiff) bool { return c.isRepeat }) {
 		c.Was, c.Is, c.Change = c.Is, nil, Removed
 		d.Cells = append(d.Cells, c)
 	}
@@ -104,7 +109,7 @@ func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, origin: sc.From()})
+			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, origin: sc.From(), isRepeat: sc.Repeats != ""})
 		}
 	}
 	return all
@@ -221,7 +226,7 @@ func (d Diff) CellVerdict(c CellDiff) Verdict {
 		return c.Is.Verdict
 	case c.Change == Worse, c.Change == Replaced && c.Is.Verdict == Fail && c.Was.Verdict != Fail:
 		return Fail
-	case d.AcceptUnknown && c.StaysUnknown():
+	case d.AcceptUnknown && c.StaysUnknown(), c.isRepeat && c.Is.Verdict == Pass:
 		return Pass
 	case c.Is.unknown():
 		return Unknown

@@ -45,8 +45,8 @@ func (d GuaranteeDiff) Verdict() Verdict {
 	return Pass
 }
 
-// GuaranteeVerdict is the part of [Diff.Verdict] that comes from guarantees and thresholds. A missed threshold
-// fails even if the older results missed it too.
+// GuaranteeVerdict is the part of [Diff.Verdict] that comes from guarantees, thresholds and declared numbers.
+// A missed threshold fails even if the older results missed it too.
 func (d Diff) GuaranteeVerdict() Verdict {
 	v := Pass
 	for _, g := range d.Guarantees {
@@ -54,6 +54,9 @@ func (d Diff) GuaranteeVerdict() Verdict {
 	}
 	for _, t := range d.New.Thresholds {
 		v = v.Worse(d.ThresholdVerdict(t))
+	}
+	if slices.ContainsFunc(d.Numbers, func(n NumberDiff) bool { return n.Unchecked }) {
+		return v.Worse(Unknown)
 	}
 	return v
 }

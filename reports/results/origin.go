@@ -1,6 +1,8 @@
 package results
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/sweep"
 )
@@ -43,5 +45,5 @@ func (sc Scenario) Family() string {
 	if sc.From() == FromSweep {
 		return sweep.Family(sc.Name)
 	}
-	return sc.Name
+	return cmp.Or(sc.Repeats, sc.Name)
 }

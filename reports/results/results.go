@@ -141,6 +141,8 @@ type Scenario struct {
 	FaultActions []string `json:"fault_actions,omitempty"` // Faults without their triggers; absent before version 10
 
 	// These are set only for a scenario file.
+	Repeats       string   `json:"repeats,omitempty"`         // the scenario whose invariant this one runs at the lock's own lease and work
+	NotRepeated   []string `json:"not_repeated,omitempty"`    // why the invariant has no such runs; a sentence for each lock
 	NotChosen     []string `json:"not_chosen,omitempty"`      // the locks that its expect names, but that did not run
 	FaultsMayMiss bool     `json:"faults_may_miss,omitempty"` // it has faults, and requires no event
 	FixedMoments  bool     `json:"fixed_moments,omitempty"`   // a fault can hit only a part of the work
@@ -207,6 +209,8 @@ type Strategy struct {
 	// Withheld means that the violations which depend on a key's owner are left out; Probed.Unwatched has the keys.
 	Withheld bool `json:"withheld,omitempty"`
 
+	Numbers *Numbers `json:"numbers,omitempty"` // absent before version 11
+
 	Tuning []Tuning `json:"tuning,omitempty"` // the numbers that help a reference lock; absent before version 10
 
 	// WorstMoments is set if a fault has `after: any`. A violation that only they show has a count of 0.
@@ -222,6 +226,14 @@ type Strategy struct {
 	OwnServer bool `json:"-"`
 	// Worker is a copy of the worker's command in [Setup], for printers that see only this cell.
 	Worker string `json:"-"`
+}
+
+// Numbers has the lease and the longest work with which a lock ran, and those that it has in its service.
+type Numbers struct {
+	LeaseMS         float64 `json:"lease_ms"`
+	WorkMS          float64 `json:"work_ms"`
+	DeclaredLeaseMS float64 `json:"declared_lease_ms,omitempty"` // or else its fixed TTL; absent if neither is known
+	DeclaredWorkMS  float64 `json:"declared_work_ms,omitempty"`
 }
 
 // Traits is what probe runs have shown of a lock. The header of a history has those that the judge needs.

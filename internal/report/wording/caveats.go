@@ -3,7 +3,6 @@ package wording
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -56,29 +55,18 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 		for _, remark := range Remarks(sc, unjudgedDefects) {
 			all = append(all, "expect judges only the properties that it names, so "+Subject(remark.Names, "passes", "pass")+" despite "+remark.Text)
 		}
-		for _, remark := range Remarks(sc, func(s results.Strategy) string { return untestedLease(sc, s) }) {
-			all = append(all, Subject(remark.Names, "declares", "declare")+" a lease of "+remark.Text+
-				", but the scenario ran with "+ExactMillis(sc.LeaseMS)+"; to test the declared lease, set the scenario's `lease` to it")
+	}
+	if sc.Repeats != "" {
+		for _, remark := range Remarks(sc, func(s results.Strategy) string { return s.UnknownReason }) {
+			all = append(all, text.List(remark.Names)+" gave too little evidence, which counts only at the file's numbers: "+remark.Text)
 		}
 	}
-	return all
+	return append(all, sc.NotRepeated...)
 }
 
 // passesByAbsence reports whether a lock's pass says that something did not happen.
 func passesByAbsence(s results.Strategy) bool {
 	return !s.IsNamed() || slices.Contains(slices.Collect(maps.Values(s.Expected)), string(scenarios.None))
-}
-
-// untestedLease returns the lease that a lock declares, if it has passed with another one.
-func untestedLease(sc results.Scenario, s results.Strategy) string {
-	if s.Verdict != results.Pass || s.Probed == nil || s.Probed.Declared == 0 {
-		return ""
-	}
-	declared := text.Duration(time.Duration(s.Probed.Declared))
-	if ranWithOwnLease := s.Probed.Fixed || s.Scaled || declared == ExactMillis(sc.LeaseMS); ranWithOwnLease {
-		return ""
-	}
-	return declared
 }
 
 func caveatsOf(sc results.Scenario) (all []string) {

@@ -87,6 +87,8 @@ func CheckSubject(c results.Check) string {
 		return c.Strategy + " in " + c.Scenario
 	case c.Kind == results.CheckThreshold:
 		return "the " + c.Name + " threshold of " + c.Strategy
+	case c.Kind == results.CheckExpectation:
+		return "your expectations for " + c.Strategy
 	case c.Strategy != "":
 		return "the guarantee of " + c.Strategy
 	case c.Kind == results.CheckBaseline:

@@ -46,6 +46,10 @@ func whyUnknown(r results.Results) string {
 	if all := verdict.ChecksWith(r, results.NotChecked); len(all) > 0 && r.Baseline == nil && all[0].Kind == results.CheckThreshold {
 		return CheckSubject(all[0]) + " was not checked: " + all[0].Reason
 	}
+	isExpectation := func(c results.Check) bool { return c.Kind == results.CheckExpectation && c.Scenario == "" }
+	if i := slices.IndexFunc(r.Checks, isExpectation); i >= 0 {
+		return "no expectation was checked: " + r.Checks[i].Reason
+	}
 	if r.Baseline != nil {
 		return "a check could not be made"
 	}

@@ -14,18 +14,19 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
-// changeScenarios applies -lease, -work, -renew, -cap, -set and -faults to each scenario.
-func changeScenarios(e *env, all []runner.Input, locks []string) error {
+// changeScenarios applies -lease, -work, -renew, -cap, -set and -faults to each scenario, and returns them.
+func changeScenarios(e *env, all []runner.Input, locks []string) (runner.Changes, error) {
 	c, err := readChanges(e, all, locks)
 	if err != nil {
-		return err
+		return c, err
 	}
 	for i, in := range all {
 		if all[i], err = c.Apply(in); err != nil {
-			return invalidNumbers(in, err)
+			return c, invalidNumbers(in, err)
 		}
 	}
-	return nil
+	e.warnCapWithoutUnit(all)
+	return c, nil
 }
 
 // readChanges reads those flags, and warns of locks that ignore a lease.
@@ -54,7 +55,7 @@ func readChanges(e *env, all []runner.Input, locks []string) (runner.Changes, er
 // saw. Any other err, including nil, stays as it is.
 func invalidNumbers(in runner.Input, err error) error {
 	if mistake, ok := errors.AsType[*scenarios.Error](err); ok {
-		return usagef("%s cannot run with these numbers: %s", in.Scenario.Name, mistake.Msg)
+		return usagef("%s cannot run with these numbers: %s", in.Scenario.Name, text.JoinSome("; ", mistake.Msg, mistake.Hint))
 	}
 	return usageIf(err, "-cap: ", runner.ErrShortCap)
 }
@@ -83,7 +84,7 @@ func noteLeftOut(r *results.Results, p runner.Plan, list string) {
 		ran[in.Scenario.Name] = p.Strategies(in.Scenario)
 	}
 	for i, sc := range r.Scenarios {
-		if ran[sc.Name] != nil { // and not a scenario that a later phase has added
+		if ran[sc.Name] != nil && sc.Repeats == "" { // and not a scenario that a later phase has added
 			r.Scenarios[i].LeftOut = slices.DeleteFunc(strategyNames(), func(name string) bool { return slices.Contains(ran[sc.Name], name) })
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
@@ -85,6 +87,18 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 		if lockspec.SetsRenewal([]byte(src)) {
 			e.warnIgnored("on "+name+", which sets renew-every", "renew")
 		}
+	}
+}
+
+// warnCapWithoutUnit warns of a number of renewals that would also be a valid cap in seconds.
+func (e *env) warnCapWithoutUnit(all []runner.Input) {
+	f := e.flags
+	if !f.given("cap") || f.capTime > 0 || len(all) == 0 {
+		return
+	}
+	if renew := all[0].Scenario.Renew; time.Duration(f.cap)*time.Second >= 2*renew {
+		hold := wording.ExactMillis(wording.CapMillis(f.cap, renew.Seconds()*1000))
+		e.warnf("-cap %d counts renewals, and stops a holder after %s; for seconds, write -cap %[1]ds", f.cap, hold)
 	}
 }
 

@@ -11,8 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -20,6 +18,8 @@ import (
 
 // resultsDir holds the result folders for which -out was not given.
 const resultsDir = "results"
+
+var latestLink = filepath.Join(resultsDir, "latest")
 
 // openDir makes the result folder and checks that the files can be written there, so that a long
 // run does not lose its results. The files are slash-separated paths within the folder.
@@ -49,7 +49,7 @@ func linkLatest(e *env, dir string) {
 		return
 	}
 	const warning = "simrun: no link to the latest results:"
-	link := filepath.Join(resultsDir, "latest")
+	link := latestLink
 	if f, err := os.Lstat(link); err == nil && f.Mode()&os.ModeSymlink == 0 {
 		fmt.Fprintln(e.err, warning, link, "exists and is not a link: move it away")
 		return
@@ -168,26 +168,4 @@ func readResults(path string) (results.Results, error) {
 			filepath.Join(path, virtualFolder), filepath.Join(path, liveFolder))
 	}
 	return r, fmt.Errorf("%s is not a result folder: it has no %s", path, reports.ResultsFile)
-}
-
-// readWholeResults is [readResults] for a comparison, in which the stages that did not run would guard nothing.
-func readWholeResults(path string) (results.Results, error) {
-	r, err := readResults(path)
-	if err == nil && r.Stopped != nil {
-		whole := cmp.Or(r.Stopped.Command, "a test that ran to its end")
-		err = fmt.Errorf("%s is incomplete: %s; use the results of %s", path, wording.StopText(*r.Stopped), whole)
-	}
-	return r, err
-}
-
-// readBaseline returns nil without -baseline.
-func readBaseline(f *flags) (baseline *verdict.Baseline, _ error) {
-	if f.given("baseline") {
-		r, err := readWholeResults(f.baseline)
-		if err != nil {
-			return nil, usagef("-baseline: %w", err)
-		}
-		baseline = &verdict.Baseline{Path: f.baseline, Results: r, AcceptUnknown: f.acceptUnknown}
-	}
-	return baseline, nil
 }

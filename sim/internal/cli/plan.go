@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -81,7 +82,7 @@ func splitList(list string) []string {
 // readScenario reads one scenario and keeps the text of a file. The children get that text, because
 // the file may change or be a pipe.
 func readScenario(e *env, name string) (in runner.Input, err error) {
-	if in.Scenario, in.Source, err = scenarios.Read(name); err == nil {
+	if in.Scenario, in.Source, err = scenarios.ReadWithWork(name, e.flags.defaultWork()); err == nil {
 		err = checkExpect(e.flags, in.Scenario)
 	} else if advice := scenarioAdvice(name); advice != nil {
 		return in, advice
@@ -93,10 +94,36 @@ func readScenario(e *env, name string) (in runner.Input, err error) {
 	if err != nil {
 		return in, usageError{err}
 	}
+	if e.flags.work.Max > 0 && lacksWork(name) {
+		in.Flags = runner.WorkFlag(in.Scenario.Work) // for a replay
+	}
 	for _, w := range in.Warnings() {
 		e.warnf("%v", w)
 	}
 	return in, nil
+}
+
+// defaultWork returns the work of a file that leaves it out. It is zero unless a flag gives it, or all chosen locks
+// declare the same.
+func (f *flags) defaultWork() chaos.Range {
+	declared := wording.Map(splitPaths(f.strategy), func(name string) time.Duration {
+		lock, _ := strategy.LookupInfo(name)
+		return lock.MaxWork
+	})
+	work := f.maxWork
+	if declared = slices.Compact(declared); work == 0 && len(declared) == 1 {
+		work = declared[0]
+	}
+	return cmp.Or(f.work, chaos.Range{Min: work, Max: work})
+}
+
+// lacksWork reports whether a file that could be read leaves out its work. A pipe cannot be replayed anyway.
+func lacksWork(file string) bool {
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	_, err := scenarios.Load(file)
+	return errors.Is(err, scenarios.ErrMissing)
 }
 
 // checkExpect checks the locks that a scenario's expect names. A user who chooses the locks may leave out a file.
@@ -222,7 +249,7 @@ func newPlan(e *env) (p runner.Plan, err error) {
 		e.warnIgnoredByLocks(locks, mapped(p.Scenarios, func(in runner.Input) string { return in.Scenario.Name }))
 		leaveOutUnsuited(f, &p)
 		chooseSeeds(f, &p)
-		err = changeScenarios(e, p.Scenarios, locks)
+		p.Given, err = changeScenarios(e, p.Scenarios, locks)
 	}
 	runs := 0
 	for _, in := range p.Scenarios {

@@ -33,7 +33,7 @@ func runSeeds(e *env) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	baseline, err := readBaseline(e.flags)
+	old, err := readBaseline(e)
 	if err != nil {
 		return 0, err
 	}
@@ -66,7 +66,7 @@ func runSeeds(e *env) (int, error) {
 	if session != nil {
 		planLive(e.flags, &p, &o, session)
 	}
-	r, err := runInto(e, p, o, dir, baseline)
+	r, err := runInto(e, p, o, dir, old)
 	if err != nil {
 		return 0, err
 	}
@@ -75,14 +75,18 @@ func runSeeds(e *env) (int, error) {
 }
 
 // runInto runs a plan, and writes its reports into a folder.
-func runInto(e *env, p runner.Plan, o runner.Options, dir string, baseline *verdict.Baseline) (results.Results, error) {
+func runInto(e *env, p runner.Plan, o runner.Options, dir string, old baseline) (results.Results, error) {
 	o.Dir = dir
-	return runTest(e, &pipeline.Test{Plan: p, Options: o, Baseline: baseline, Made: e.made(verbRun)}, e.flags.strategy)
+	return runTest(e, &pipeline.Test{Plan: p, Options: o, Made: e.made(verbRun)}, old, e.flags.strategy)
 }
 
 // runTest runs a test, writes its reports and prints them. After an error it still reports the runs that finished.
 // lockList is the value of -strategy.
-func runTest(e *env, t *pipeline.Test, lockList string) (results.Results, error) {
+func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.Results, error) {
+	if err := old.saveIfReplaced(e, t.Options.Dir); err != nil {
+		return results.Results{}, err
+	}
+	t.Baseline = old.Baseline
 	isLog := !e.onTerminal() && !e.flags.quiet
 	if takesLong := len(t.Plan.Scenarios) > 1 && t.Shards == nil; isLog && takesLong {
 		t.Options.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
@@ -97,7 +101,10 @@ func runTest(e *env, t *pipeline.Test, lockList string) (results.Results, error)
 		return r, err
 	}
 	noteLeftOut(&r, t.Plan, lockList)
-	return r, writeAndShow(e, t.Options.Dir, r, err)
+	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && (r.Verdict == results.Pass || t.Baseline == nil) {
+		_ = os.Remove(filepath.Join(t.Options.Dir, savedBaseline)) // these results are the next baseline
+	}
+	return r, err
 }
 
 // writeAndShow writes the reports of new results into a folder and prints them. It prints them even
@@ -137,7 +144,7 @@ func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir
 	worst := results.Pass
 	var sides []results.Side
 	run := func(folder string, p runner.Plan) error {
-		r, err := runInto(e, p, o, filepath.Join(dir, folder), nil)
+		r, err := runInto(e, p, o, filepath.Join(dir, folder), baseline{})
 		sides, worst = append(sides, results.Side{Folder: folder, Results: r}), worst.Worse(r.Verdict)
 		return err
 	}

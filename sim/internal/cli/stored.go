@@ -106,7 +106,7 @@ func mergeShards(e *env) (int, error) {
 	if err != nil {
 		return 0, usagef("merge: %s: %w", parts[0], err)
 	}
-	baseline, err := readBaseline(e.flags)
+	old, err := readBaseline(e)
 	if err != nil {
 		return 0, err
 	}
@@ -125,7 +125,7 @@ func mergeShards(e *env) (int, error) {
 	}
 	made := &results.Made{Simrun: first.Simrun, Command: program() + whole.arguments(false), Date: first.Began}
 	_, made.Folder = stack.Repository()
-	r, err := runTest(e, &pipeline.Test{Plan: s.Plan, Shards: &s, Options: o, Baseline: baseline, Made: made}, first.Flags["strategy"])
+	r, err := runTest(e, &pipeline.Test{Plan: s.Plan, Shards: &s, Options: o, Made: made}, old, first.Flags["strategy"])
 	if err != nil {
 		return 0, usageIf(err, "merge: ", shard.ErrUnfinished)
 	}

@@ -25,14 +25,15 @@ func testLock(e *env) (int, error) {
 		return 0, err
 	}
 	t := &pipeline.Test{Plan: plan, Options: e.runOptions(), Made: e.made(verbTest), WholeCommand: wholeCommand(*f)}
-	if t.Baseline, err = readBaseline(f); err != nil {
+	old, err := readBaseline(e)
+	if err != nil {
 		return 0, err
 	}
-	t.Sizes.InStages = t.Baseline == nil // a baseline can excuse the failure of a stage
+	t.Sizes.InStages = old.Baseline == nil // a baseline can excuse the failure of a stage
 	if t.Options.Dir, err = openDir(e, verbTest, written(plan, f.mode)...); err != nil {
 		return 0, err
 	}
-	r, err := runTest(e, t, f.strategy)
+	r, err := runTest(e, t, old, f.strategy)
 	if err != nil {
 		return 0, err
 	}

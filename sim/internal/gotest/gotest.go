@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report"
@@ -143,7 +144,7 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 		if name == sweepName {
 			continue
 		}
-		sc, source, err := scenarios.Read(name)
+		sc, source, err := scenarios.ReadWithWork(name, chaos.Range{Min: s.MaxWork, Max: s.MaxWork})
 		if err == nil {
 			err = lockinfo.CheckExpect(sc, known)
 		}

@@ -2,7 +2,6 @@ package pipeline
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -28,6 +27,13 @@ func (t *Test) probe(ctx context.Context) error {
 		}
 		return r, nil // the scenarios report the interrupt
 	})
+}
+
+func (t *Test) planRepeats(ctx context.Context) (err error) {
+	if t.Shards == nil { // they have run the repeats too
+		t.Plan, err = t.Plan.WithOwnNumbers(ctx, t.Options)
+	}
+	return err
 }
 
 func (t *Test) declaredWork(ctx context.Context) error {
@@ -130,13 +136,12 @@ func (t *Test) forEach(phase Phase, locks []string, run func(lockinfo.Lock, runn
 	return nil
 }
 
-// reserve fails if one of the user's files has the name of a scenario that a phase adds. Results and their folders
-// could not keep the two apart.
+// reserve fails if one of the user's files has the name of a scenario that a phase adds.
 func (t *Test) reserve(added *scenarios.Scenario) error {
 	for _, in := range t.Plan.Scenarios {
 		if sc := in.Scenario; sc.Origin == scenarios.FromFile && sc.Name == added.Name {
 			t.facts.Interrupted = true
-			return fmt.Errorf("%s: the test adds a scenario of its own with the name %s; give yours another name", sc.File, sc.Name)
+			return runner.NameTaken(sc)
 		}
 	}
 	return nil

@@ -34,6 +34,7 @@ type Test struct {
 func (t *Test) Run(ctx context.Context) (_ results.Results, err error) {
 	phases := []func(context.Context) error{
 		t.probe,          // find out what kind of lock it is, so that the scenarios can be fitted to it
+		t.planRepeats,    // add each of the user's invariants again, with the lock's own lease and work
 		t.firstScenarios, // run the seeds of a few short scenarios, or of all if the test has no stages
 		t.declaredWork,   // run two more scenarios, with the lock's own lease and work
 		t.otherScenarios, // run the rest, unless the test stops here

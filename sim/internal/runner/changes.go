@@ -117,12 +117,7 @@ func (c Changes) describe(s *scenarios.Scenario) (flags string, words []string) 
 		words = append(words, "a lease of "+text.Duration(c.Lease))
 	}
 	if c.Work != s.Work {
-		value, said := c.Work.Min.String(), text.Duration(c.Work.Min)
-		if c.Work.Max > c.Work.Min {
-			value, said = value+".."+c.Work.Max.String(), said+" to "+text.Duration(c.Work.Max)
-		}
-		flags += " -work " + Quote(value)
-		words = append(words, "work of "+said)
+		flags, words = flags+WorkFlag(c.Work), append(words, "work of "+rangeText(c.Work))
 	}
 	if c.Renew != scaled(s.Renew, c.Lease, s.Lease) {
 		flags += " -renew " + Quote(c.Renew.String())
@@ -137,6 +132,23 @@ func (c Changes) describe(s *scenarios.Scenario) (flags string, words []string) 
 		words = append(words, "no faults")
 	}
 	return flags, words
+}
+
+// WorkFlag returns the flag that sets the work, for [Input].Flags.
+func WorkFlag(work chaos.Range) string { return " -work " + Quote(rangeValue(work)) }
+
+func rangeValue(r chaos.Range) string {
+	if r.Max > r.Min {
+		return r.Min.String() + ".." + r.Max.String()
+	}
+	return r.Min.String()
+}
+
+func rangeText(r chaos.Range) string {
+	if r.Max > r.Min {
+		return text.Duration(r.Min) + " to " + text.Duration(r.Max)
+	}
+	return text.Duration(r.Min)
 }
 
 // retime sets the lease and the work, and adapts what depends on them. Faults keep their length.

@@ -29,6 +29,9 @@ type Input struct {
 	// for a built-in scenario.
 	Source []byte
 	Flags  string // that repeat its [Changes] in a command; each begins with a space
+
+	Repeats     string // see [results.Scenario] and [Plan.WithOwnNumbers]
+	NotRepeated []string
 }
 
 func (in Input) definition() pool.Definition {
@@ -61,6 +64,9 @@ type Plan struct {
 	IsProof         bool // see [verdict.Cell]
 	SweepByKind     bool // see [results.Sweep]
 	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
+
+	// Given has the numbers that flags have set. They also replace those of the locks in [Plan.WithOwnNumbers].
+	Given Changes
 
 	reason       engine.Reason  // why it repeats the seeds of another plan
 	cellsLeftOut map[string]int // in a [Plan.Part]: before each scenario

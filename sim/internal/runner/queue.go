@@ -91,7 +91,7 @@ func newQueue(p Plan, o Options) *queue {
 			c := &cell{index: len(q.cells), input: i, next: first, end: first + uint64(count), left: p.seeds(in.Scenario, count), reason: p.reason, repeatsAtOnce: p.Replay && !p.KeepRests}
 			c.Cell = verdict.Cell{
 				Scenario: in.Scenario, Strategy: p.Lock(name, o), Planned: p.Count, FewSeeds: p.Replay, MayVary: p.MayVary,
-				PlannedWorst: p.worstSeeds(in.Scenario), IsProof: p.IsProof,
+				PlannedWorst: p.worstSeeds(in.Scenario), IsProof: p.IsProof, Repeats: in.Repeats,
 				Live: o.Live != nil, Worker: o.Setup != nil && o.Setup.Worker != "",
 				Sum: verdict.NewSum(), History: histories[c.index], Rested: c.isUnconfirmed,
 				Replay: func(flag string, n uint64) string {

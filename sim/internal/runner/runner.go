@@ -203,7 +203,9 @@ func (q *queue) facts(interrupted bool) verdict.Facts {
 	}
 	for i, in := range q.plan.Scenarios {
 		if cells := byScenario[i]; !interrupted || slices.ContainsFunc(cells, func(c *verdict.Cell) bool { return c.Runs > 0 }) {
-			f.Scenarios = append(f.Scenarios, verdict.ScenarioFacts{Scenario: in.Scenario, ChangedBy: strings.TrimSpace(in.Flags), Cells: cells})
+			f.Scenarios = append(f.Scenarios, verdict.ScenarioFacts{
+				Scenario: in.Scenario, ChangedBy: strings.TrimSpace(in.Flags), Cells: cells, Repeats: in.Repeats, NotRepeated: in.NotRepeated,
+			})
 		}
 	}
 	if f.Live {

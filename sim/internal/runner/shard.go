@@ -35,8 +35,10 @@ type savedPlan struct {
 
 type savedScenario struct {
 	pool.Definition
-	Strategies []string `json:"strategies"`
-	Flags      string   `json:"flags,omitempty"`
+	Strategies  []string `json:"strategies"`
+	Flags       string   `json:"flags,omitempty"`
+	Repeats     string   `json:"repeats,omitempty"`
+	NotRepeated []string `json:"not_repeated,omitempty"`
 }
 
 // savedLine is a further line of the file. One field is set.
@@ -67,10 +69,17 @@ func RunShard(ctx context.Context, p Plan, o Options, file string, h shard.Heade
 	if pool.IsChild() { // before it touches its parent's file
 		return Progress{}, pool.ErrNotHooked
 	}
+	if o.Pool == nil {
+		o.Pool = pool.New(o.Options)
+		defer o.Pool.Close()
+	}
+	if p, err = p.WithOwnNumbers(ctx, o); err != nil {
+		return Progress{}, err
+	}
 	saved := savedPlan{First: p.First, Count: p.Count, Repeat: p.Repeat, Accept: p.Accept, Whole: p.Whole, Sweep: p.Sweep, ByKind: p.SweepByKind}
 	for _, in := range p.Scenarios {
 		d := pool.Definition{Name: in.Scenario.Name, File: in.Scenario.File, Source: in.Source}
-		saved.Scenarios = append(saved.Scenarios, savedScenario{d, p.Strategies(in.Scenario), in.Flags})
+		saved.Scenarios = append(saved.Scenarios, savedScenario{d, p.Strategies(in.Scenario), in.Flags, in.Repeats, in.NotRepeated})
 	}
 	if h.Plan, err = json.Marshal(saved); err != nil {
 		return Progress{}, err
@@ -192,7 +201,7 @@ func Planned(parts []shard.Part) (Shards, error) {
 			}
 		}
 		strategies[sc.Name] = d.Strategies
-		p.Scenarios = append(p.Scenarios, Input{Scenario: sc, Source: d.Source, Flags: d.Flags})
+		p.Scenarios = append(p.Scenarios, Input{Scenario: sc, Source: d.Source, Flags: d.Flags, Repeats: d.Repeats, NotRepeated: d.NotRepeated})
 	}
 	return Shards{Plan: p, Parts: parts}, nil
 }

@@ -13,6 +13,11 @@ import (
 
 // This file converts the times of a scenario for another lease.
 
+// ScaledToLease returns a scenario with `fit: to-lock` as it runs with a lock that has this lease.
+func ScaledToLease(s *scenarios.Scenario, lease time.Duration) *scenarios.Scenario {
+	return new(scaledToLease(*s, testedLock{ownLease: lease}))
+}
+
 // scaledToLease converts the times of a scenario, so that the same events happen with the lock's fixed lease.
 func scaledToLease(old scenarios.Scenario, l testedLock) scenarios.Scenario {
 	lease := l.ownLease

@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// savedBaseline is the file in which a test that does not pass keeps the baseline that it has replaced.
+const savedBaseline = "saved-baseline.json"
+
+// readWholeResults is [readResults] for a comparison, in which the stages that did not run would guard nothing.
+func readWholeResults(path string) (results.Results, error) {
+	r, err := readResults(path)
+	if err == nil && r.Stopped != nil {
+		whole := cmp.Or(r.Stopped.Command, "a test that ran to its end")
+		err = fmt.Errorf("%s is incomplete: %s; use the results of %s", path, wording.StopText(*r.Stopped), whole)
+	}
+	return r, err
+}
+
+// baseline is what -baseline names.
+type baseline struct {
+	*verdict.Baseline        // nil without that flag
+	file              string // from which it was read
+}
+
+// readBaseline reads the results that -baseline names. If they are those of a test that has not passed against this
+// very baseline, it reads the baseline that this test has saved.
+func readBaseline(e *env) (b baseline, _ error) {
+	f := e.flags
+	if !f.given("baseline") {
+		return b, nil
+	}
+	r, err := readWholeResults(f.baseline)
+	if b.file = f.baseline; isDir(b.file) {
+		b.file = filepath.Join(b.file, reports.ResultsFile)
+	}
+	saved := filepath.Join(filepath.Dir(b.file), savedBaseline)
+	// Only the folder's name counts, because the working directory may differ.
+	hadSameBaseline := r.Baseline != nil && filepath.Base(folderOf(r.Baseline.Path)) == filepath.Base(folderOf(f.baseline))
+	if err == nil && hadSameBaseline && r.Verdict != results.Pass && isFile(saved) {
+		fmt.Fprintf(e.err, "simrun: the test in %s did not pass, so its baseline %s still applies; to record a new one, leave out -baseline\n", f.baseline, saved)
+		b.file = saved
+		r, err = readWholeResults(saved)
+	}
+	if err != nil {
+		return b, usagef("-baseline: %w", err)
+	}
+	b.Baseline = &verdict.Baseline{Path: f.baseline, Results: r, AcceptUnknown: f.acceptUnknown}
+	return b, nil
+}
+
+// folderOf returns the result folder that a value of -baseline names.
+func folderOf(path string) string {
+	if filepath.Base(path) == reports.ResultsFile {
+		return filepath.Dir(path)
+	}
+	return filepath.Clean(path)
+}
+
+// saveIfReplaced copies the baseline into the folder of a test whose results will take its place. It does so before the
+// test, which may be killed at any time.
+func (b baseline) saveIfReplaced(e *env, dir string) error {
+	if b.Baseline == nil {
+		return nil
+	}
+	folder := folderOf(b.Path)
+	movesLink := e.flags.out == "" && isSameFile(os.Lstat, folder, latestLink)
+	if !movesLink && !isSameFile(os.Stat, folder, dir) {
+		return nil
+	}
+	content, err := os.ReadFile(b.file)
+	if err != nil {
+		return err
+	}
+	return store.WriteFile(filepath.Join(dir, savedBaseline), func(w io.Writer) error { _, err := w.Write(content); return err })
+}
+
+func isSameFile(stat func(string) (os.FileInfo, error), a, b string) bool {
+	first, errFirst := stat(a)
+	second, errSecond := stat(b)
+	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
+}
