@@ -305,15 +305,20 @@ func (c *Cell) numbersExplainMiss() bool {
 }
 
 func (c *Cell) mismatch(name string, want scenarios.Expectation, e evidence) results.Mismatch {
-	seed, sentence := brokenBy(e, c.Scenario.Spelling(name), want)
+	word := c.Scenario.Spelling(name)
+	seed, sentence := brokenBy(e, word, want)
 	replay := c.Replay("seed", seed)
 	if want == scenarios.Some { // a single seed cannot show that something never happens
 		replay = c.Replay("seeds", uint64(c.Planned))
 	}
-	return results.Mismatch{
+	m := results.Mismatch{
 		Property: name, Want: string(want), Got: e.got(), Seed: seed, Replay: replay,
 		Text: c.Strategy.Name + ": " + sentence, Reason: sentence,
 	}
+	if word != name {
+		m.Spelling = word
+	}
+	return m
 }
 
 // firstViolation picks the violation that is reported in full: the first breach of

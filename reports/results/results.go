@@ -4,6 +4,7 @@
 package results
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -339,12 +340,13 @@ type Control struct {
 // Mismatch is an expectation that did not hold, in either direction.
 type Mismatch struct {
 	Property string `json:"property"`
-	Want     string `json:"want"`             // "some", "none", "every"
-	Got      string `json:"got"`              // "12 in 5 of 100 runs"
-	Seed     uint64 `json:"seed"`             // a run that shows it
-	Replay   string `json:"replay"`           // the command that shows it
-	Text     string `json:"text,omitempty"`   // a sentence for people, which begins with the lock's name
-	Reason   string `json:"reason,omitempty"` // that sentence without the name
+	Spelling string `json:"spelling,omitempty"` // the scenario's word for Property, if it has another one
+	Want     string `json:"want"`               // "some", "none", "every"
+	Got      string `json:"got"`                // "12 in 5 of 100 runs"
+	Seed     uint64 `json:"seed"`               // a run that shows it
+	Replay   string `json:"replay"`             // the command that shows it
+	Text     string `json:"text,omitempty"`     // a sentence for people, which begins with the lock's name
+	Reason   string `json:"reason,omitempty"`   // that sentence without the name
 }
 
 // Finding reports that a lock misbehaved as a program: it panicked, blocked, spun or leaked.
@@ -377,6 +379,14 @@ type FirstViolation struct {
 
 // Missed returns the kind of reason for which the cell's story did not happen.
 func (s Strategy) Missed() required.Kind { return s.MissedCode }
+
+// Spelling returns the word for a property by which the lock has missed an expectation, or else the property.
+func (s Strategy) Spelling(property string) string {
+	if i := slices.IndexFunc(s.Mismatches, func(m Mismatch) bool { return m.Property == property }); i >= 0 {
+		return cmp.Or(s.Mismatches[i].Spelling, property)
+	}
+	return property
+}
 
 // IsNamed reports whether the scenario's expect names the lock, and so decides its verdict.
 func (s Strategy) IsNamed() bool { return s.Named || s.HeldTo == "" && len(s.Expected) > 0 }

@@ -54,7 +54,8 @@ var firstVersions = map[int][]string{
 	11: {
 		"Curve.finishes", "Curve.one_holder", "CurvePoint.at_worst_moment", "CurvePoint.excess_lock_out_ms", "CurvePoint.fault_ms",
 		"CurvePoint.key_lost", "CurvePoint.lost_update_runs", "CurvePoint.overlap_runs", "CurvePoint.runs", "CurvePoint.unfinished_runs",
-		"Curves.experiment", "Margin.any_moment", "Margin.moments", "MarginPoint.leaves_key", "MarginPoint.worst_moment", "Scenario.fixed_moments", "Scenario.origin", "Strategy.worst_moments",
+		"Curves.experiment", "Margin.any_moment", "Margin.moments", "MarginPoint.leaves_key", "MarginPoint.worst_moment", "Scenario.fixed_moments", "Scenario.origin",
+		"Mismatch.spelling", "Scenario.not_repeated", "Scenario.repeats", "Strategy.numbers", "Strategy.worst_moments",
 		"Setup.judged_scales",
 		"Traits.cluster_seed",
 	},

@@ -1300,3 +1300,22 @@
   new: 'j.Scenario.Renew'
   tests:
     - ./sim/internal/cli TestScripts/moments
+
+- name: 'gate: an invariant runs only at the numbers of its file'
+  file: sim/internal/runner/invariants.go
+  old: 'if c.Lease == file.Lease && c.Work == file.Work {'
+  new: 'if c.Lease == file.Lease || c.Work == file.Work {'
+  tests:
+    - ./sim/internal/cli TestScripts/declared-lease
+- name: 'baseline: longer work needs no check'
+  file: reports/results/diff_numbers.go
+  old: 'isLonger && !isChecked'
+  new: 'isLonger && isChecked'
+  tests:
+    - ./sim/internal/cli TestScripts/declared-lease
+- name: 'baseline: a failed test becomes its own baseline'
+  file: sim/internal/cli/baseline.go
+  old: 'r.Verdict != results.Pass && isFile(saved)'
+  new: 'r.Verdict == results.Pass && isFile(saved)'
+  tests:
+    - ./sim/internal/cli TestScripts/own-baseline

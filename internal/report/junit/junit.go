@@ -141,7 +141,7 @@ func stepsText(s results.Strategy, e *evidence.Run) string {
 		return ""
 	}
 	f := s.FirstViolation
-	return fmt.Sprintf("\nseed %d: %s: %s\n%s\n", f.Seed, f.Property, f.Violation.Text, e.Text())
+	return fmt.Sprintf("\nseed %d: %s: %s\n%s\n", f.Seed, s.Spelling(f.Property), f.Violation.Text, e.Text())
 }
 
 // attachment links to the diagram, in the syntax of GitLab and Jenkins's junit-attachments.

@@ -46,6 +46,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"asHarm":         func(harm string) check.Harm { return check.Harm(harm) },
 		"date":           date,
 		"expectation":    wording.ExpectationText,
+		"onlyUnexpected": wording.IsOnlyUnexpected,
 		"extent":         wording.Extent,
 		"findingText":    wording.FindingText,
 		"library":        wording.LibraryText,

@@ -71,7 +71,9 @@ func (t *printer) locks(sc results.Scenario) {
 		if s.Guarantee != results.NotApplicable { // that reason is too long for a column
 			result = strings.TrimSpace(result + " " + text.OneLine(wording.Extent(s)))
 		}
-		if s.Expectation == results.Changed && !wording.FailsByDefects(s) {
+		if wording.IsOnlyUnexpected(s) {
+			result = t.paint(harm, wording.Sign(results.Broken)+" not as expected")
+		} else if s.Expectation == results.Changed && !wording.FailsByDefects(s) {
 			result += ", " + t.paint(harm, "not as expected")
 		}
 		grid.rows = append(grid.rows, t.countsRow("", sc, s, result))

@@ -63,6 +63,9 @@ func cellText(s *results.Strategy) string {
 	if s == nil {
 		return "–"
 	}
+	if wording.IsOnlyUnexpected(*s) {
+		return wording.Sign(results.Broken) + " not as expected"
+	}
 	out := wording.Sign(s.Guarantee) + " " + wording.HarmOf(*s).String()
 	switch s.Expectation {
 	case results.AsExpected:

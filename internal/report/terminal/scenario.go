@@ -144,7 +144,7 @@ func (t *printer) allSteps(sc results.Scenario) {
 		if f == nil {
 			continue
 		}
-		t.line(t.strong(fmt.Sprintf("%s, %s, seed %d:", sc.Name, s.Name, f.Seed)), " ", text.OneLine(f.Property+": "+f.Violation.Text))
+		t.line(t.strong(fmt.Sprintf("%s, %s, seed %d:", sc.Name, s.Name, f.Seed)), " ", text.OneLine(s.Spelling(f.Property)+": "+f.Violation.Text))
 		if run := t.recorded(s); run != nil {
 			for i, step := range run.Steps {
 				t.hang(strings.TrimSuffix(step.Line(i+1), step.Text), text.OneLine(step.Text))
@@ -163,7 +163,7 @@ func (t *printer) outline(title string, s results.Strategy) {
 	}
 	defer t.gap()
 	f, run := s.FirstViolation, t.recorded(s)
-	t.line(t.strong(fmt.Sprintf("%s, seed %d", title, f.Seed)), " ", t.dim("("+text.OneLine(f.Property)+")"))
+	t.line(t.strong(fmt.Sprintf("%s, seed %d", title, f.Seed)), " ", t.dim("("+text.OneLine(s.Spelling(f.Property))+")"))
 	// The steps show wrong data and two inside. Other violations need their sentence.
 	if run == nil || check.HarmOf(f.Property).Compare(check.TwoInside) > 0 {
 		t.hang(gap, text.OneLine(f.Violation.Text))
@@ -250,7 +250,7 @@ func joinMismatches(s results.Strategy) []results.Mismatch {
 	return wording.Map(alike, func(all []results.Mismatch) results.Mismatch {
 		m := all[0]
 		if m.Text = wording.MismatchText(m); len(all) > 1 {
-			properties := wording.Map(all, func(m results.Mismatch) string { return m.Property })
+			properties := wording.Map(all, func(m results.Mismatch) string { return s.Spelling(m.Property) })
 			m.Text = verdict.ForbiddenText(strings.Join(properties, ", "), s.Violations[m.Property].Runs, s.Runs, m.Seed)
 		}
 		return m

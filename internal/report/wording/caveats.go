@@ -56,7 +56,8 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 			all = append(all, "expect judges only the properties that it names, so "+Subject(remark.Names, "passes", "pass")+" despite "+remark.Text)
 		}
 	}
-	if sc.Repeats != "" {
+	if sc.Repeats != "" && sc.Verdict == results.Pass {
+		all = append(all, text.JoinSome("; ", sc.Repeats+" ran again at the lock's own numbers: "+Settings(sc), faultsOf(sc)))
 		for _, remark := range Remarks(sc, func(s results.Strategy) string { return s.UnknownReason }) {
 			all = append(all, text.List(remark.Names)+" gave too little evidence, which counts only at the file's numbers: "+remark.Text)
 		}

@@ -124,6 +124,12 @@ func Violated(s results.Strategy) []string {
 	return slices.DeleteFunc(Properties(s), func(p string) bool { return !s.Violates(p) })
 }
 
+// IsOnlyUnexpected reports whether a lock misses an expectation without any violation, as by a rollback.
+// Its result is then not called ok.
+func IsOnlyUnexpected(s results.Strategy) bool {
+	return s.Guarantee == results.Holds && s.Expectation == results.Changed
+}
+
 // ExpectationText answers whether a lock did what was expected.
 func ExpectationText(s results.Strategy) string {
 	switch {

@@ -43,6 +43,13 @@ func isScaled(sc results.Scenario) bool {
 
 // FaultText says in one sentence what a scenario's faults do, when they come and how often. It returns "" if there are none.
 func FaultText(sc results.Scenario) string {
+	if said := faultsOf(sc); said != "" {
+		return text.Capital(said) + "."
+	}
+	return ""
+}
+
+func faultsOf(sc results.Scenario) string {
 	const mostFaults = 3
 	actions := Map(GroupBy(sc.Faults, text.OneLine), func(same []string) string { return text.OneLine(same[0]) })
 	if len(actions) == 0 {
@@ -55,7 +62,7 @@ func FaultText(sc results.Scenario) string {
 	if isScaled(sc) {
 		said = "before scaling, " + said
 	}
-	return text.Capital(said) + "."
+	return said
 }
 
 // ScenarioText is a scenario's summary and its [FaultText].
