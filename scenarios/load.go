@@ -110,7 +110,7 @@ func ReadWithWork(pathOrName string, work chaos.Range) (*Scenario, []byte, error
 	}
 	s, err := Parse(pathOrName, src)
 	if errors.Is(err, ErrMissing) && work.Max > 0 {
-		if s, err = parse(pathOrName, src, work); err == nil {
+		if s, err = parseWithWork(pathOrName, src, work); err == nil {
 			src = []byte(Format(s))
 		}
 	}

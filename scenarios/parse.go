@@ -14,10 +14,10 @@ import (
 
 // Parse reads a scenario strictly: any mistake is an [*Error] with its place. file names the source in
 // errors. Parse does not check the names of strategies; see [Scenario.CheckStrategies].
-func Parse(file string, src []byte) (*Scenario, error) { return parse(file, src, chaos.Range{}) }
+func Parse(file string, src []byte) (*Scenario, error) { return parseWithWork(file, src, chaos.Range{}) }
 
-// parse is [Parse] with the work of a file that leaves it out. If that is zero, the key is required.
-func parse(file string, src []byte, work chaos.Range) (*Scenario, error) {
+// parseWithWork is [Parse] with the work of a file that leaves it out. If that is zero, the key is required.
+func parseWithWork(file string, src []byte, work chaos.Range) (*Scenario, error) {
 	s, err := readFields(file, src, work)
 	if mistake, ok := errors.AsType[*Error](err); ok && !errors.Is(err, ErrTooBig) {
 		return nil, blameLookalike(src, work, mistake)
