@@ -90,14 +90,11 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 	}
 }
 
-// warnCapWithoutUnit warns of a number of renewals that would also be a valid cap in seconds.
+// warnCapWithoutUnit warns of a number of renewals that is so high that it may be meant as seconds.
 func (e *env) warnCapWithoutUnit(all []runner.Input) {
-	f := e.flags
-	if !f.given("cap") || f.capTime > 0 || len(all) == 0 {
-		return
-	}
-	if renew := all[0].Scenario.Renew; time.Duration(f.cap)*time.Second >= 2*renew {
-		hold := wording.ExactMillis(wording.CapMillis(f.cap, renew.Seconds()*1000))
+	const manyRenewals = 15
+	if f := e.flags; f.capTime == 0 && f.cap >= manyRenewals && len(all) > 0 {
+		hold := wording.ExactMillis(wording.CapMillis(f.cap, all[0].Scenario.Renew.Seconds()*1000))
 		e.warnf("-cap %d counts renewals, and stops a holder after %s; for seconds, write -cap %[1]ds", f.cap, hold)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -63,6 +64,9 @@ func TestSeedSetTakesAnyOrder(t *testing.T) {
 // that cannot be repeated wavers.
 func withoutTimes(r results.Results) results.Results {
 	r.WallSeconds = 0
+	for i := range r.Checks {
+		r.Checks[i].Reason, _, _ = strings.Cut(r.Checks[i].Reason, ":") // a finding's detail follows
+	}
 	for _, s := range r.Scenarios {
 		for i := range s.Strategies {
 			s.Strategies[i].WallSeconds = 0
