@@ -74,7 +74,9 @@ type Case struct {
 	Declared bool // the work is the user's, and the case counts for the verdict
 	Polled   bool // no key shows when the lease ends, so B asks all the time; otherwise it arrives just then
 	Quorum   bool
-	Again    bool // A is alone, and asks once more while its first lease lasts
+	// Again means that A asks once more while its first lease lasts. A fault begins at its first release, and At
+	// counts from the end of that release to the next acquire. If At is 0, A is alone, and waits for a tenth of its lease.
+	Again bool
 
 	Rollback time.Duration // how long cancelled work takes to stop; 0 for the usual
 	Patient  bool          // Env.Redis has no timeout for replies
@@ -111,6 +113,9 @@ func (c Case) fault() (fault, bool) {
 	if f, ok := failures[c.Failure]; ok {
 		return f, true
 	}
+	if c.Again && c.Kind == Reset { // so that the client library does not save the release
+		return failures[Refused], true
+	}
 	f, ok := faults[c.Kind]
 	return f, ok
 }
@@ -126,6 +131,8 @@ func (c Case) Summary() string {
 	switch {
 	case c.Kind == LateGrant && !c.Timed:
 		said += " The reply that grants it the lock is " + text.Duration(c.Length) + " late."
+	case hasFault && c.Again:
+		said += " When it releases, " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
 	case hasFault:
 		said += " After " + text.Duration(c.At) + ", " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
 	}

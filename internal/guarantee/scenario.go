@@ -1,6 +1,7 @@
 package guarantee
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -18,9 +19,9 @@ func (c Case) YAML() []byte {
 		cast, long = c.timedCast(), long+c.Work
 	}
 	turns, wait := "sections: 1\nthink: 0s", long
-	if c.Again { // a client that is refused need not poll through its lease
-		cast.clients, cast.delays, cast.keys = 1, nil, []string{"client: {attempts: 1}"}
-		turns, wait = fmt.Sprint("sections: 2\nthink: ", (c.Lease/10).Round(time.Microsecond)), 30*time.Second
+	if c.Again {
+		cast, wait = c.castForNextHold(), 30*time.Second
+		turns, long = fmt.Sprint("sections: 2\nthink: ", cmp.Or(c.At, (c.Lease/10).Round(time.Microsecond))), 2*long
 	}
 	lines := []string{
 		"name: " + c.Name(), fmt.Sprintf("summary: %q", c.Summary()),
@@ -78,6 +79,17 @@ func (c Case) castWithWaiter() cast {
 	all.arrives(ShortestWork/4, "")
 	if c.Declared && c.Kind == Crash { // waiters that give up on a dead holder can only harm each other
 		all.arrives(ShortestWork/4, "")
+	}
+	return all
+}
+
+// castForNextHold lets B ask from A's second acquire on. B thinks before it asks, as A does.
+func (c Case) castForNextHold() cast {
+	all := cast{clients: 1, trigger: "on: releasing", victims: "client: A"}
+	if c.At == 0 { // a client that is refused need not poll through its lease
+		all.keys = []string{"client: {attempts: 1}"}
+	} else {
+		all.arrives(c.Work+c.At+ShortestWork, "")
 	}
 	return all
 }

@@ -85,6 +85,8 @@ type Traits struct {
 
 	LateRelease bool `json:"late_release,omitempty"` // its release waits for seconds before it removes the key
 
+	ForOneThread bool `json:"for_one_thread,omitempty"` // each thread of a client gets a lock object of its own
+
 	AsksOnce bool `json:"asks_once,omitempty"` // a second call of its Lost would do harm, such as a leak
 
 	HostToken bool `json:"host_token,omitempty"` // workers on one host have equal tokens, although other clients do not
@@ -144,7 +146,7 @@ func (t *Traits) InHeader() *Traits {
 	}
 	kept := *t
 	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
-	kept.ReleaseError, kept.CostlySites = "", false
+	kept.ReleaseError, kept.CostlySites, kept.ForOneThread = "", false, false
 	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
 	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
 	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil

@@ -210,7 +210,7 @@ func (c *Cell) figures() results.Strategy {
 	if r.MaxWorkMS > 0 {
 		r.WorkMS = ms(c.Work)
 	}
-	if c.losesRequests() {
+	if failsAfterWork := c.Requests.FailedAfterWork > 0 && !lockinfo.IsBuiltin(c.Strategy.Name); failsAfterWork || c.losesRequests() {
 		r.Requests = new(c.Requests)
 	}
 	if len(c.HarmRuns) > 0 {

@@ -217,7 +217,7 @@ type Strategy struct {
 	// WorstMoments is set if a fault has `after: any`. A violation that only they show has a count of 0.
 	WorstMoments []WorstMoment `json:"worst_moments,omitempty"`
 
-	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error, or for good
+	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error or for good, or failed after their work
 
 	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable
 	InherentCode InherentCode  `json:"inherent_code,omitempty"` // of Inherent

@@ -95,7 +95,7 @@ func NewJudge(h history.Header) *Judge {
 
 func newJudge(h history.Header, props ...Property) *Judge {
 	st := newState(h)
-	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}, retrying: map[string]bool{}}, witness: required.NewWitness(st), props: props}
+	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}, retrying: map[string]bool{}, wrote: map[string]bool{}}, witness: required.NewWitness(st), props: props}
 	j.tally.cap.extended = map[*attempt.Attempt]int64{}
 	for _, id := range h.Faults {
 		j.tally.unfired[id] = ""

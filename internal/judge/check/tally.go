@@ -24,6 +24,7 @@ type tally struct {
 	keyed    bool              // a client entered with the key
 	closing  map[string]bool   // the processes that have closed their lock, or begun to
 	retrying map[string]bool   // the threads whose request has been refused, and goes on
+	wrote    map[string]bool   // the threads whose latest section has written
 	cap      capWatch
 	shut     state.Ref // since when clients have waited and none has entered
 }

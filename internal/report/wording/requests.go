@@ -1,14 +1,16 @@
 package wording
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/verdict"
 )
 
 // requestNotes says how many requests of a single scenario gave up, and whether their callers learn of that.
 func (v Review) requestNotes() []string {
-	if len(v.Items) != 1 || v.Alone || v.Items[0].Cell.Requests == nil {
+	if len(v.Items) != 1 || v.Alone || v.Items[0].Cell.Requests == nil || v.Items[0].Cell.Requests.GaveUp == 0 {
 		return nil
 	}
 	requests := v.Items[0].Cell.Requests
@@ -26,4 +28,28 @@ func (v Review) requestNotes() []string {
 		return []string{said}
 	}
 	return []string{said, "the handler then returns no error, although it has not run its work; if its caller takes that for success, the work is dropped"}
+}
+
+// callers says how long a request waits, and whether finished work ends in an error. A guarantee has its own line.
+func (v Review) callers() string {
+	t := v.Probed
+	if t == nil || t.Barred != "" || !IsOwn(v.Lock) || v.OneScenario() {
+		return ""
+	}
+	var wait, end string
+	switch {
+	case t.GivesUp > 0:
+		wait = "give up after " + t.OwnTimeout()
+	case t.Tries:
+		wait = "do not wait"
+	case t.Waits:
+		wait = "wait for the lock"
+	}
+	failed := slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool {
+		return i.Cell.Requests == nil || i.Cell.Requests.FailedAfterWork == 0
+	})
+	if end = "finished work never ended in an error without a fault"; len(failed) > 0 {
+		end = "finished work ends in an error, even without a fault (" + inScenarios(ScenariosOf(failed)) + ")"
+	}
+	return text.JoinSome("; ", wait, end)
 }

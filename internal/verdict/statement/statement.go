@@ -228,6 +228,7 @@ func (s statement) notTested() []string {
 		}
 	}
 	isAdapter := history.LanguageOf(s.Lock.Name) != ""
+	add(s.Traits.ForOneThread, "threads that share one lock object ("+howToShare(s.Lock.Name)+")")
 	add(len(s.Traits.OtherLocks) > 0, "who holds "+text.List(s.Traits.OtherLocks)+", which your code also locks")
 	add(s.g.MaxWorkMS > s.g.WorkMS && s.g.CoversDeclaredWork(), "work beyond "+guarantee.FormatMS(s.g.WorkMS))
 	add(len(unknown) > 0, text.FewScenarios(unknown)+" (you accept an unknown result)")
@@ -241,6 +242,14 @@ func (s statement) notTested() []string {
 	add(s.Sweep == nil, "a fault at each message")
 	add(len(givenUp) > 0, "some faults in "+text.FewScenarios(givenUp))
 	return append(all, s.Lock.FaultsLeftOut()...)
+}
+
+// howToShare says how to let the threads of a client use one lock object.
+func howToShare(lock string) string {
+	if history.LanguageOf(lock) != "" {
+		return "unless the adapter keeps it in a global variable"
+	}
+	return "if yours do, set Methods.Shared"
 }
 
 func (s statement) margin() string {

@@ -38,9 +38,12 @@ func TestLock(t *testing.T) {
 		// simrun calls New once for each simulated client.
 		// For other methods than Do, see: go doc github.com/lockchaos/simrun/sim/simtest.Methods
 		New: func(e simtest.Env) (lock.Locker, error) {
-			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error {
-				return withLock(ctx, e.Redis, e.Key, work)
-			}}, nil
+			return &simtest.Methods{
+				Shared: true, // the requests of a process share what you make in New; with false, each gets its own
+				Do: func(ctx context.Context, work func(context.Context) error) error {
+					return withLock(ctx, e.Redis, e.Key, work)
+				},
+			}, nil
 		},
 	})
 }

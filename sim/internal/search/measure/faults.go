@@ -77,7 +77,7 @@ func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
 		s.tries = m.lengthsAt(at, s, delays, limit)
 		limit = lower(limit, m.find(kind, s))
 	}
-	return withMargin(limit, w)
+	return withMargin(m.withNextHold(limit, w, usual, delays), w)
 }
 
 func withMargin(l results.Limit, w weakness) results.Limit {

@@ -41,6 +41,31 @@ func reservesFirst(m *mutex) {
 	m.take = both(reserve, m.extend)
 }
 
+// resumesKey goes on with the key of a hold whose release has failed. The key gets the new token, and keeps its expiry.
+func resumesKey(m *mutex) {
+	const resume = `if redis.call('get', KEYS[1]) ~= ARGV[2] then return 0 end redis.call('set', KEYS[1], ARGV[1], 'keepttl') return 1`
+	left, take, release := "", m.take, m.release
+	m.release = func(ctx context.Context, token string) (bool, error) {
+		owned, err := release(ctx, token)
+		if err != nil {
+			left = token
+		}
+		return owned, err
+	}
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		if left != "" {
+			resumed, err := m.Redis.Eval(ctx, resume, []string{m.Key}, token, left).Bool()
+			if err != nil {
+				return false, err
+			}
+			if left = ""; resumed {
+				return true, nil
+			}
+		}
+		return take(ctx, token)
+	}
+}
+
 func strainedLocks() map[string]simtest.Strategy {
 	service := quorumLocks()["quorum/sound"]
 	service.Accept = []string{"minor"}

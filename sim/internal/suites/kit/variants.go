@@ -140,6 +140,7 @@ var variants = map[string]func(*mutex){
 	"polls-every-3s":     pollsEvery(3 * time.Second),
 	"renews-with-jitter": renewsWithJitter,
 	"ttl-with-jitter":    takesWithJitter,
+	"resumes-key":        resumesKey,
 	"reserves-first":     reservesFirst,
 
 	// For single rules of the judge; see rare.go.

@@ -90,7 +90,9 @@ func (w workload) drawAim(d dice, spec *chaos.Spec, calm []history.Event) (keys 
 	e := drawEvent(d, calm, isMessage)
 	atCommand := isMessage || spec.Target && isCommand(e) && d.oneIn(4)
 	victim, servers := e.Client, fmt.Sprint(e.Server)
-	if atCommand {
+	if hitsRelease := w.sections > 1 && !isMessage && d.oneIn(2); hitsRelease { // and so what the next hold begins with
+		keys, victim = append(keys, "on: releasing"), "A"
+	} else if atCommand {
 		keys = append(keys, fmt.Sprintf("on: command, command: %s, nth: %d", e.Detail, ordinal(e, calm)))
 	} else {
 		keys = append(keys, fmt.Sprint("at: ", w.drawTimeNear(d, e)))

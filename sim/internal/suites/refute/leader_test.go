@@ -99,3 +99,21 @@ func withPauseThreshold(t *testing.T, on trial, lock string, pause time.Duration
 	}
 	return r
 }
+
+func TestALimitHoldsForTheHoldAfterAFailedRelease(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	for _, lock := range testneeds.Size(resumers[:1], resumers) {
+		on := newTrial(t, 1, testneeds.Size(30, 300))
+		s, err := on.subjectOf(t.Context(), lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if row, _ := s.guarantee.Row(results.Outage); row.TwoHolders != results.AtAnyTime {
+			t.Errorf("%s: the row is %+v, want two holders after any outage", lock, row)
+		}
+		if sum, err := on.refute(t.Context(), s); err != nil || len(sum.refutations) > 0 {
+			t.Errorf("%s: the refutations are %v (%v)", lock, sum.refutations, err)
+		}
+	}
+}

@@ -8,6 +8,9 @@ const (
 	resender    = "resends.cjs" // in testdata
 )
 
+// resumers have only the rest of the lease after a failed release. The second one renews.
+var resumers = []string{"plain/" + service + "+resumes-key+lease=10s+max-work=7s", "third/" + service + "+resumes-key+lease=10s+max-work=8s"}
+
 // locks all pass their test.
 var locks = []string{
 	// The sound styles.
@@ -56,6 +59,10 @@ var locks = []string{
 	"callers/reports-cap",
 	jitteredTTL,
 	resender,
+
+	// Their next hold has less than a lease.
+	resumers[0],
+	resumers[1],
 
 	// Accepted defects.
 	"plain/fails-open+" + service + "+max-work=2s+accept=fails-open+accept=release-leaves-key+accept=unknown:failed-acquire",

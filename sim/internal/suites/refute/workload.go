@@ -82,11 +82,14 @@ type workload struct {
 const usualLeases = 4
 
 func (s subject) drawWorkload(d dice, row results.GuaranteeRow) workload {
-	w := workload{subject: s, row: row, seed: 1 + d.Uint64N(1e6), sections: pick(d, 1, 1, 1, 1, 1, 2), servers: 1}
+	w := workload{subject: s, row: row, seed: 1 + d.Uint64N(1e6), sections: pick(d, 1, 1, 1, 1, 2, 2), servers: 1}
 	if s.lock.Quorum {
 		w.servers = 3
 	}
 	w.think = pick(d, 0, d.short(s.lease()))
+	if w.sections > 1 && d.oneIn(2) { // the next hold may begin at any point of an earlier lease
+		w.think = d.uniform(s.lease())
+	}
 	w.replyTimeout = pick(d, 0, 0, 5*time.Second+d.uniform(2*s.lease()), 5*time.Second+usualLeases*s.lease())
 	w.divideLimit(d)
 	for i := range s.permits() + pick(d, 0, 0, 0, 0, 0, 1) {

@@ -272,7 +272,7 @@ func (a *Actor) overdue(deadline time.Duration) int64 {
 // always does, or a lock that stays taken would cost 100,000 events.
 // took is the length of the refused try.
 func (a *Actor) backoff(refusals int, took time.Duration) time.Duration {
-	const few, many = 20, 1200
+	const few, many = fewRefusals, 1200
 	pause := 10*time.Millisecond + time.Duration(a.rng.Int64N(int64(90*time.Millisecond)))
 	switch {
 	case refusals > many, refusals > few && a.isDeepInFault():

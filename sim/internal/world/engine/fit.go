@@ -199,7 +199,7 @@ func withVisibleTriggers(s scenarios.Scenario, l testedLock) scenarios.Scenario 
 		}
 		// Others enter and leave a semaphore at any time, which says nothing about the victim's lease.
 		awaitsRival := f.Until == string(history.Entered) || f.Until == string(history.Released) && s.FitToLock
-		if f.Until == string(history.Expired) && !keyed || awaitsRival && l.Permits > 1 {
+		if f.Until == string(history.Expired) && !keyed || awaitsRival && l.Permits > 1 && !countsTries(&s) {
 			forLease(f, s.Lease)
 		}
 	}

@@ -116,19 +116,20 @@ func (j Job) OutcomeOf(r *Recorder) Outcome {
 
 // Survey is what Redis holds at the first grant.
 type Survey struct {
-	Keys        []string // the strings and hashes that may be the lock's, in the watched database
-	Stored      string   // their values, or the fields of hashes
-	Endless     []string // those of Keys without an expiry
-	Databases   []int    // those with any key
-	Uncancelled []string // see [history.Traits]
-	WrapsWork   bool     // see [lockers.WrapsWork]
-	CostlySites bool     // see [history.Traits]
-	Sentinel    bool     // see [history.Traits]
-	OwnClient   bool     // see [history.Traits]
-	HasClose    bool     // the lock has a Close
-	HasLost     bool     // a holder can call Go code that reports a loss
-	SentTime    bool     // an argument of a command was close to time.Now
-	CrossSlot   []string // see [history.Traits]; of the whole run
+	Keys         []string // the strings and hashes that may be the lock's, in the watched database
+	Stored       string   // their values, or the fields of hashes
+	Endless      []string // those of Keys without an expiry
+	Databases    []int    // those with any key
+	Uncancelled  []string // see [history.Traits]
+	WrapsWork    bool     // see [lockers.WrapsWork]
+	CostlySites  bool     // see [history.Traits]
+	Sentinel     bool     // see [history.Traits]
+	OwnClient    bool     // see [history.Traits]
+	ForOneThread bool     // see [lockers.IsPersonal]
+	HasClose     bool     // the lock has a Close
+	HasLost      bool     // a holder can call Go code that reports a loss
+	SentTime     bool     // an argument of a command was close to time.Now
+	CrossSlot    []string // see [history.Traits]; of the whole run
 
 	Requests *scope.Run // of the whole run; nil if its scope is known
 }

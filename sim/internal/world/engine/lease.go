@@ -38,9 +38,11 @@ func scaledToLease(old scenarios.Scenario, l testedLock) scenarios.Scenario {
 	c.TimerDelay = t.ofRange(c.TimerDelay)
 	c.ReplyTimeout = times(c.ReplyTimeout, max(t.ratio, 1))
 	s.Bounds = t.bounds(&old)
-	s.Faults = slices.Clone(old.Faults)
-	for i := range s.Faults {
-		t.fault(&s.Faults[i])
+	if !countsTries(&old) {
+		s.Faults = slices.Clone(old.Faults)
+		for i := range s.Faults {
+			t.fault(&s.Faults[i])
+		}
 	}
 	if s.Work.Min < 2*time.Second { // the lock may sleep through so short a timeout
 		s.Happens = slices.DeleteFunc(slices.Clone(old.Happens), func(fact string) bool { return fact == "timed-out" })

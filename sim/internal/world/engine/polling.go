@@ -110,10 +110,20 @@ func undisturbedWork(s *scenarios.Scenario) (time.Duration, bool) {
 // mostRetryGrowth keeps a client's pause between two tries below a second, which no property counts as a lock-out.
 const mostRetryGrowth = 10
 
+// fewRefusals is how many tries of a client come at the full rate in any scenario.
+const fewRefusals = 20
+
+// countsTries reports whether a scenario tests what a lock does after many failed tries. Their rate does not depend
+// on the lease, so neither do the lengths of its faults.
+func countsTries(s *scenarios.Scenario) bool { return s.Client.Attempts > fewRefusals }
+
 // retryGrowth returns the factor for those pauses in a long wait. It follows the lease, so a longer lease costs no
 // more tries. Each wait for a claim takes a whole lease.
 func (j Job) retryGrowth() float64 {
-	if j.Strategy.Claim && j.Scenario.FitToLock {
+	switch {
+	case countsTries(j.Scenario):
+		return 1
+	case j.Strategy.Claim && j.Scenario.FitToLock:
 		return mostRetryGrowth
 	}
 	return min(j.stretch, mostRetryGrowth)
@@ -121,7 +131,7 @@ func (j Job) retryGrowth() float64 {
 
 // isDeepInFault reports whether a guarantee's fault blocks the client's requests until after even a grown pause.
 // Such a fault lasts for leases, and each failed try may leave a clean-up with retries of its own. The tries
-// around the fault's end decide a limit, so they keep their usual pauses.
+// around the fault's end decide a limit, so they keep their usual pauses. The scenario failed-tries has the full rate.
 func (a *Actor) isDeepInFault() bool {
 	from := a.clock.Now()
 	to := from + (mostRetryGrowth+pausesAwake)*RetryPause

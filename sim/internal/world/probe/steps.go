@@ -145,6 +145,7 @@ func (f *findings) readCalmRun() {
 	calm := f.calm
 	f.Keyed, f.Waits, f.Answers = calm.keyed, calm.waited >= time.Second, calm.asked
 	f.Endless, f.ZeroLease = calm.keyed && calm.life == 0, zeroesLease(calm.run)
+	f.ForOneThread = calm.run.Survey.ForOneThread
 	f.Declared, f.Uncancelled = int64(max(f.strategy.Lease, 0)), calm.run.Survey.Uncancelled
 	f.Tries, f.Overdue = patience(calm.run.Events, probeWait+f.acquireTime)
 	f.AsksOnce = calm.run.Survey.HasLost && !lockinfo.IsBuiltin(f.strategy.Name) // until a step shows that a second call is safe

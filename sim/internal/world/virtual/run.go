@@ -80,6 +80,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey.HasClose = w.drivers()[0].HasClose()
 		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
 		survey.WrapsWork = lockers.WrapsWork(w.drivers()[0].Lock)
+		survey.ForOneThread = lockers.IsPersonal(w.drivers()[0].Lock)
 		survey.Requests = w.Requests()
 		survey.CostlySites = w.CostlySites.Load()
 		survey.OwnClient = j.Strategy.Serve == nil && w.hasOwnClient()
