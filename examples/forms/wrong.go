@@ -53,6 +53,7 @@ var wrongForms = map[string]func(*broken){
 	"early-release":                 func(l *broken) { l.unlock = l.unlockFirst },
 	"enters-without-grant":          func(l *broken) { l.wait = l.pollFiveTimes },
 	"error-skips-release":           func(l *broken) { l.do = l.unlockAfterSuccess },
+	"exits-on-error":                func(l *broken) { l.extend = l.extendOrExit },
 	"fails-open":                    func(l *broken) { l.try = l.tryHopefully },
 	"false-alarm":                   func(l *broken) { l.deadline = l.onlyMargin },
 	"fence-repeats":                 func(l *broken) { l.draw = l.countAndExpire },

@@ -2,6 +2,7 @@ package forms
 
 import (
 	"context"
+	"log"
 	"time"
 )
 
@@ -180,6 +181,18 @@ func (l *broken) extendAndAssert(ctx context.Context, token string) (bool, error
 		return redis.call('PEXPIRE', KEYS[1], ARGV[2])`
 	reply, err := l.eval(ctx, script, []string{l.key}, token, l.lease.Milliseconds()).Result()
 	return reply.(int64) == 1, err // after an error, the reply is nil
+}
+
+// extendOrExit has the defect exits-on-error. It replaces extendIfOwner.
+func (l *broken) extendOrExit(ctx context.Context, token string) (bool, error) {
+	const script = `
+		if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
+		return redis.call('PEXPIRE', KEYS[1], ARGV[2])`
+	kept, err := l.eval(ctx, script, []string{l.key}, token, l.lease.Milliseconds()).Bool()
+	if err != nil {
+		log.Fatal(err) // one failed request ends the whole service
+	}
+	return kept, nil
 }
 
 // keyExists has the defect unchecked-held. It replaces hasToken.

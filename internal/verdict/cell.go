@@ -246,7 +246,9 @@ func (c *Cell) figures() results.Strategy {
 func ms(ns int64) float64 { return float64(ns) / 1e6 }
 
 func (c *Cell) findings() []results.Finding {
-	all := slices.SortedFunc(maps.Values(c.Findings), func(a, b results.Finding) int { return cmp.Compare(a.Class, b.Class) })
+	all := slices.SortedFunc(maps.Values(c.Findings), func(a, b results.Finding) int {
+		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Code, b.Code))
+	})
 	if seeds := slices.Sorted(maps.Keys(c.Unlike)); len(seeds) > 0 {
 		all = append(all, results.Finding{Class: check.NotDeterministic, Seed: seeds[0], Count: len(seeds), Detail: c.Unlike[seeds[0]]})
 	}

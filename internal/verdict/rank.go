@@ -110,7 +110,7 @@ func objections(x results.Explanation, work workKind) (weight int) {
 // compareDefects orders the defects of one lock, the most serious first.
 func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	isUnbounded := func(d results.Defect) int { return first(!seen[idOf(d)].bounded) }
-	crashes := func(d results.Defect) int { return first(d.Name == "panic") }
+	crashes := func(d results.Defect) int { return first(d.Name == "panic" || d.Name == "exits-on-error") }
 	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission && seen[idOf(d)].mildest != rareFault) }
 	return cmp.Or(
 		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),

@@ -118,9 +118,7 @@ func sumOf(r *Run) *Sum {
 	if len(r.Breaches) > 0 || slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return !check.OfSurroundings(f.Class) }) {
 		one.Broken = 1
 	}
-	for _, f := range slices.Backward(r.Findings) { // the first of each class wins
-		one.Findings[f.Class] = results.Finding{Class: f.Class, Seed: r.Seed, Count: 1, Detail: f.Detail, Stack: f.Stack, Call: f.Call, Code: f.Code}
-	}
+	one.Findings = findingsOf(r)
 	for name, b := range r.Breaches {
 		one.HarmRuns[b.Harm(name)] = 1
 	}
@@ -192,6 +190,21 @@ func mergeMap[V any](into, from map[string]V, add func(V, V) V) {
 	for key, v := range from {
 		into[key] = add(into[key], v)
 	}
+}
+
+// findingsOf returns the first finding of each class. An exit has its own key, because accepting it must not accept the
+// uncaught error of another run. Beside such an error it is left out, so that a run counts once for each class.
+func findingsOf(r *Run) map[string]results.Finding {
+	all := map[string]results.Finding{}
+	for _, f := range slices.Backward(r.Findings) {
+		key := f.Class
+		if f.Code == check.Exit {
+			key += " " + string(f.Code)
+		}
+		all[key] = results.Finding{Class: f.Class, Seed: r.Seed, Count: 1, Detail: f.Detail, Stack: f.Stack, Call: f.Call, Code: f.Code}
+	}
+	maps.DeleteFunc(all, func(_ string, f results.Finding) bool { return f.Code == check.Exit && all[f.Class].Count > 0 })
+	return all
 }
 
 func addFindings(a, b results.Finding) results.Finding {

@@ -54,7 +54,7 @@ func (c *Cell) violations(findings []results.Finding) (all []results.Breach) {
 		}
 	}
 	for _, f := range findings {
-		if v, known := violationOf(check.Finding{Class: f.Class, Detail: f.Detail, Stack: f.Stack, Call: f.Call}); known {
+		if v, known := violationOf(check.Finding{Class: f.Class, Detail: f.Detail, Stack: f.Stack, Call: f.Call, Code: f.Code}); known {
 			all = append(all, results.Breach{Count: f.Count, Runs: f.Count, FirstSeed: f.Seed, First: v})
 		}
 	}

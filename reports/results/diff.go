@@ -130,7 +130,7 @@ func (c CellDiff) change() Change {
 	sameResult := is.Guarantee == was.Guarantee && is.unknown() == was.unknown()
 	gainedEvidence := was.Guarantee == Unclear && is.Guarantee == Holds
 	switch {
-	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation, c.missesOwnExpectation(), c.gainsDefect():
+	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation, c.missesOwnExpectation(), c.gainsDefect(), c.gainsUncaughtError():
 		return Worse
 	case len(c.Shifts) == 0 && sameResult && !missesExpectation && !meetsExpectation:
 		return Unchanged
@@ -162,6 +162,17 @@ func (c CellDiff) gainsDefect() bool {
 	return slices.ContainsFunc(c.Is.Explained, func(x Explanation) bool {
 		ranBefore := x.Seed <= uint64(c.Was.Runs) || slices.ContainsFunc(c.Was.WorstMoments, func(m WorstMoment) bool { return m.Seed == x.Seed })
 		return ranBefore && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
+	})
+}
+
+// gainsUncaughtError reports whether a process that only exited on purpose now crashes, with a seed that ran before.
+// Both have one class, so the counts may be the same.
+func (c CellDiff) gainsUncaughtError() bool {
+	return slices.ContainsFunc(c.Is.Findings, func(f Finding) bool {
+		had := func(code check.FindingCode) bool {
+			return slices.ContainsFunc(c.Was.Findings, func(old Finding) bool { return old.Class == f.Class && old.Code == code })
+		}
+		return had(check.Exit) && !had(f.Code) && f.Seed <= uint64(c.Was.Runs)
 	})
 }
 

@@ -50,13 +50,18 @@ func (s *Strategy) wrong(name string) Breach {
 		}
 		return b
 	}
-	for _, f := range s.Findings {
-		if f.Class == name {
-			n := max(f.Count, 1)
-			return Breach{Count: n, Runs: n, Squares: n, FirstSeed: f.Seed}
+	var sum Breach
+	for _, f := range s.Findings { // exits stand apart from the rest of their class
+		if f.Class != name {
+			continue
 		}
+		if sum.Count == 0 || f.Seed < sum.FirstSeed {
+			sum.FirstSeed = f.Seed
+		}
+		sum.Count += max(f.Count, 1)
 	}
-	return Breach{}
+	sum.Runs, sum.Squares = sum.Count, sum.Count
+	return sum
 }
 
 // shifts compares the counts of a cell, the most severe first. It skips the named properties.

@@ -45,6 +45,10 @@ type Process interface {
 	// Die ends the process because of an error that its code did not catch. A stack may follow the
 	// reason after a blank line. The call may be nil.
 	Die(in Call, reason string)
+	// Exit is Die for a process that its code ends on purpose.
+	Exit(in Call, reason string)
+	// HasFaults reports whether a fault has fired so far, apart from the crashes that precede restarts.
+	HasFaults() bool
 	// Abandon ends the run as unknown, because the lock did something that is not simulated.
 	Abandon(reason string)
 }

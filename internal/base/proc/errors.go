@@ -48,6 +48,12 @@ func (e *ExitError) Outside() bool {
 	return !e.Killed && (e.Signal == syscall.SIGKILL || e.Signal == syscall.SIGTERM)
 }
 
+// IsGoExit reports whether a Go program has ended by os.Exit, given that it is one. The runtime ends a panic or a fatal
+// error with the status 2, and the race detector has 66. The log cannot decide, because the trace may be missing from it.
+func (e *ExitError) IsGoExit() bool {
+	return !e.Killed && e.Signal == 0 && e.Status != "exit status 2" && e.Status != "exit status 66"
+}
+
 // causeLine returns the line that says why a process ended: Go's first panic, or else the last
 // error, or else the last line. Earlier errors were probably logged and survived.
 func causeLine(log string) string {

@@ -76,10 +76,12 @@ func judgeEdited(t *testing.T, covered *coverage, found *examples) {
 		})
 	}
 	// No recorded history has these findings.
-	for class, want := range map[string]string{"spin": "busy-loop", "rubbish": "unexplained"} {
-		asked := cause.AskAbout(check.Finding{Class: class})
+	for want, f := range map[string]check.Finding{
+		"busy-loop": {Class: "spin"}, "unexplained": {Class: "rubbish"}, "exits-on-error": {Class: "panic", Code: check.Exit},
+	} {
+		asked := cause.AskAbout(f)
 		if got := asked.Causes[0]; got.Name != want {
-			t.Errorf("the finding %s has the cause %s, want %s", class, got.Name, want)
+			t.Errorf("the finding %+v has the cause %s, want %s", f, got.Name, want)
 		}
 		found.add(source{}, asked)
 	}

@@ -315,7 +315,11 @@ func Wrongs(s results.Strategy) string {
 	}
 	if len(s.Findings) > 0 {
 		out = append(out, text.List(Map(s.Findings, func(f results.Finding) string {
-			return fmt.Sprintf("%s in %s of %s", FindingVerb(f.Class), text.Number(f.Count), text.Count(s.Runs, "run"))
+			did := FindingVerb(f.Class)
+			if f.Code == check.Exit {
+				did = "exited"
+			}
+			return fmt.Sprintf("%s in %s of %s", did, text.Number(f.Count), text.Count(s.Runs, "run"))
 		})))
 	}
 	return strings.Join(out, ", and ")
@@ -326,7 +330,11 @@ func FindingVerb(class string) string { return cmp.Or(findingVerbs[class], "misb
 
 // FindingText describes a finding and says how often it occurred.
 func FindingText(f results.Finding) string {
-	return fmt.Sprintf("%s in %s: %s", f.Class, text.Count(f.Count, "run"), f.Detail)
+	name := f.Class
+	if f.Code == check.Exit {
+		name = string(f.Code)
+	}
+	return fmt.Sprintf("%s in %s: %s", name, text.Count(f.Count, "run"), f.Detail)
 }
 
 // frame is one call of a stack.

@@ -28,4 +28,6 @@ func (*dryHost) Raised(string, *stack.Site, bool)                  {}
 func (*dryHost) AssertionFailed(host.Call, string, *stack.Site)    {}
 func (*dryHost) ContextEnded(context.Context, time.Time, []string) {}
 func (*dryHost) Die(host.Call, string)                             {}
+func (*dryHost) Exit(host.Call, string)                            {}
+func (*dryHost) HasFaults() bool                                   { return false }
 func (*dryHost) Abandon(string)                                    {}

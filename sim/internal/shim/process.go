@@ -224,6 +224,7 @@ func (p *process) step(due []input) time.Duration {
 
 // apply carries out what the process did. It reports whether that lets another goroutine run.
 func (p *process) apply(out wire.Output) (wakesOthers bool) {
+	out = p.withExit(out)
 	if out.Do == wire.OutReturn || out.Do == wire.OutDied {
 		if r := p.refusalBehind(out); r != nil {
 			p.abandon(r.blame(out.Error, out.Stack))
@@ -269,13 +270,7 @@ func (p *process) apply(out wire.Output) (wakesOthers bool) {
 	case wire.OutRaised:
 		p.host.Raised(out.Error, stack.ParseSite(out.Stack), out.Uncaught)
 	case wire.OutDied:
-		reason := limits.Cut(out.Error, limits.Message)
-		var in host.Call
-		if r := p.request(out.Call); r != nil && p.isGo() {
-			in = r.caller
-		}
-		p.host.Die(in, reason+"\n\n"+out.Stack)
-		p.end(foreignError{text: placed(reason, out.Stack)})
+		p.die(out)
 	case wire.OutUnknown:
 		p.abandon(placed(limits.Cut(out.Error, limits.Message), out.Stack))
 	}

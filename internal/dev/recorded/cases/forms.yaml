@@ -138,6 +138,15 @@
   lock: forms/callback/right
   scenario: *last-work-fails
 
+- name: exits-on-error
+  violations: panic
+  defects: exits-on-error?panic
+  doubt: unknown
+  quick: true
+  dies: true
+
+- name: exits-on-error fixed
+
 - name: fails-open
   violations: lost-update no-lease overlap stale-write
   defects: fails-open

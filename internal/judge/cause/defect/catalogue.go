@@ -21,6 +21,7 @@ var All = []*rule.Entry{
 	&earlyRelease,
 	&entersWithoutGrant,
 	&errorSkipsRelease,
+	&exitsOnError,
 	&failsOpen,
 	&falseAlarm,
 	&fenceRepeats,

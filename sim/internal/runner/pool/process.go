@@ -220,7 +220,11 @@ func (p *process) autopsy(seed uint64, cause error) *Outcome {
 	case exit.Outside():
 		return &Outcome{Run: verdict.Run{Seed: seed, Unknown: "the process was killed from outside", Dead: true}, Outside: true}
 	}
-	return diedOf(seed, crash(p.stderr.String(), exit.Status))
+	f := crash(p.stderr.String(), exit.Status)
+	if f.Detail == endedBy(exit.Status) && exit.IsGoExit() {
+		f.Code = check.Exit
+	}
+	return diedOf(seed, f)
 }
 
 // diedOf returns the outcome of a run that ended its process.

@@ -161,6 +161,9 @@ var crashRE = regexp.MustCompile(`(?m)^(panic: |fatal error: |runtime: |SIGQUIT:
 // crashAfterRE finds a crash that follows an unfinished line of the lock's output.
 var crashAfterRE = regexp.MustCompile(`(?:panic|fatal error): .*\n+(?:\[signal .*\n+)?goroutine [0-9]+`)
 
+// endedBy describes the end of a child whose output gives no reason.
+func endedBy(status string) string { return "the process ended: " + status }
+
 // crash explains how a child died from its standard error and its exit status.
 func crash(stderr, exit string) check.Finding {
 	at := crashRE.FindStringIndex(stderr)
@@ -168,7 +171,7 @@ func crash(stderr, exit string) check.Finding {
 		at = crashAfterRE.FindStringIndex(stderr)
 	}
 	if at == nil {
-		how := "the process ended: " + exit
+		how := endedBy(exit)
 		if strings.Contains(stderr, "WARNING: DATA RACE") {
 			how = "the race detector found a data race"
 		}

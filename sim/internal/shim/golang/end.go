@@ -67,10 +67,17 @@ func (p *Process) explainEnd(err error) wire.Output {
 		out := unknown("the test must reach this call again in each process, but one ended earlier and printed: " + log[max(0, len(log)-enough):])
 		if !testsEnded.MatchString(log) {
 			out.Error, out.Stack = out.Error+p.startUpAdvice(p.sender.Stack), p.sender.Stack
+			if hasExited {
+				out.Exit = describeExit(exit)
+			}
 		}
 		return out
 	}
-	return wire.Output{Do: wire.OutDied, Error: fmt.Sprint("the process ended: exit status ", exit.ExitCode())}
+	return wire.Output{Do: wire.OutDied, Error: describeExit(exit), Exit: describeExit(exit), Stack: stack.Scrub(p.sender.Stack)}
+}
+
+func describeExit(exit *sys.ExitError) string {
+	return fmt.Sprint("the process ended: exit status ", exit.ExitCode())
 }
 
 // startUpAdvice names the start-up code that has ended the process, given its stack. It returns "" if there is none.

@@ -1,14 +1,18 @@
 // Notices what would end a real process.
 "use strict";
+const { AsyncLocalStorage } = require("node:async_hooks");
 const { stripVTControlCharacters } = require("node:util");
 const { requestedAt } = require("./clients.cjs");
 const frames = require("./frames.cjs");
-const { state, misused } = require("./process.cjs");
+const { state } = require("./process.cjs");
 
 const MAX_COMPLAINT = 300;
 
 /** The events of `process` for which each simulated process has its own listeners. */
 const OWN_EVENT = /^(uncaughtException|unhandledRejection|exit|beforeExit|SIG[A-Z0-9]+)$/;
+
+/** @type {AsyncLocalStorage<{error: unknown}>} the uncaught error whose listener has started the running code */
+const handling = new AsyncLocalStorage();
 
 /**
  * Ends the process as Node would, unless it has a listener for the error.
@@ -21,10 +25,15 @@ function uncaught(error, ...events) {
   try {
     if (!listeners) throw error;
     report(error);
-    for (const listener of listeners) listener(error);
+    for (const listener of listeners) handling.run({ error }, () => listener(error));
   } catch (last) {
-    p.finish("died", `uncaught ${describe(last)}`, frames.thrownAt(last) || requestedAt(last));
+    dieOf(last);
   }
+}
+
+/** @param {unknown} error */
+function dieOf(error) {
+  state.current.finish("died", `uncaught ${describe(error)}`, frames.thrownAt(error) || requestedAt(error));
 }
 
 /**
@@ -58,13 +67,17 @@ function describe(error) {
  * @returns {never}
  */
 function exit(how) {
-  // An application that rejects its settings or cannot connect exits at its start, which says nothing about its lock.
+  const crash = handling.getStore();
+  // An application that rejects its settings exits at its start. Only simrun knows whether a fault came before.
   if (!state.current.hasUsedLock) {
     const said = stripVTControlCharacters(state.current.complaint).replace(/\n\s+at .*/g, "").replace(/\s+/g, " ").trim().slice(0, MAX_COMPLAINT);
     const advice = state.current.hasLostConnection ? "; a connection had failed" : "; let the adapter give the project the settings that it needs";
-    misused(`${how} before it used the lock${said && `, after it printed "${said}"`}${advice}`);
+    state.current.finish("unknown", `${how} before it used the lock${said && `, after it printed "${said}"`}${advice}`, frames.here(), crash ? "" : how);
+  } else if (crash) {
+    dieOf(crash.error); // a listener of last resort only reports the crash
+  } else {
+    state.current.finish("died", how, frames.here(), how);
   }
-  state.current.finish("died", how);
   throw new Error(how);
 }
 

@@ -52,9 +52,10 @@ class Process {
    * Ends the process with a last output.
    * @param {"died" | "unknown"} kind
    * @param {string} error
+   * @param {string} exit how the code has ended the process on purpose, if it has
    */
-  finish(kind, error, stack = frames.here()) {
-    this.emit({ do: kind, error, stack });
+  finish(kind, error, stack = frames.here(), exit = "") {
+    this.emit({ do: kind, error, stack, exit });
     this.ended = true;
   }
 }

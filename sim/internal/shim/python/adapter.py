@@ -61,6 +61,15 @@ class EventLoop(asyncio.SelectorEventLoop):
         finally:
             link.started_at.reset(token)
 
+    def call_exception_handler(self, context: dict[str, Any]) -> None:
+        token = link.uncaught.set(context.get("exception"))
+        try:
+            super().call_exception_handler(context)
+        except SystemExit as error:
+            link.exit_on_purpose(link.describe_exit(error), frames.raised_at(error))
+        finally:
+            link.uncaught.reset(token)
+
     def add_signal_handler(self, *_: Any) -> None:  # type: ignore[override]
         """No signal ever arrives."""
 
@@ -75,7 +84,9 @@ def _spawn_task(coroutine: Coroutine[Any, Any, None]) -> None:
     _loop.call_soon(_loop.create_task, coroutine)
     try:
         _loop.run_forever()
-    except (SystemExit, KeyboardInterrupt) as error:
+    except SystemExit as error:
+        link.exit_on_purpose(link.describe_exit(error), frames.raised_at(error))
+    except KeyboardInterrupt as error:
         link.finish("died", f"uncaught {error!r}", frames.raised_at(error))
 
 

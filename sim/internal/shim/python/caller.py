@@ -31,7 +31,7 @@ def failure(error: BaseException) -> Message:
         cause = cause and cause.__cause__
     text = f"{type(error).__name__}: {text}".removesuffix(": ")
     is_timeout = all(kind.__name__ == "TimeoutError" and not kind.__module__.startswith(("redis.", "valkey.")) for kind in of_network)
-    kinds = {"network": bool(of_network), "timeout": is_timeout}
+    kinds = {"network": bool(of_network), "timeout": is_timeout, "exit": link.describe_exit(error) if isinstance(error, SystemExit) else ""}
     return {"error": text, **kinds, "assertion": exceptions.is_assertion(error), "stack": frames.raised_at(error)}
 
 
@@ -172,7 +172,7 @@ class Caller:
         try:
             return {"result": await self.resolve(action())}
         except SystemExit as error:
-            link.finish("died", f"uncaught {error!r}", frames.raised_at(error))
+            link.exit_on_purpose(link.describe_exit(error), frames.raised_at(error))
         except BaseException as error:
             return failure(error)
 

@@ -91,7 +91,7 @@ def _kill(pid: int, number: int) -> None:
     if number in _handlers or number == signal.SIGINT:
         link.unsupported("a signal")
     if number:
-        link.finish("died", f"the process sent itself {signal.Signals(number).name}")
+        link.exit_on_purpose(f"the process sent itself {signal.Signals(number).name}")
 
 
 _handlers: dict[int, object] = {}
@@ -137,6 +137,6 @@ def replacements() -> list[tuple[object, str, Any]]:
         (signal, "signal", _signal),
         (os, "kill", _kill),
         (os, "killpg", _kill),
-        (os, "_exit", lambda code: link.finish("died", f"the process called os._exit({code})")),
-        (os, "abort", lambda: link.finish("died", "the process called os.abort()")),
+        (os, "_exit", lambda code: link.exit_on_purpose(f"the process called os._exit({code})")),
+        (os, "abort", lambda: link.exit_on_purpose("the process called os.abort()")),
     ]

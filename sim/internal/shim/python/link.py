@@ -16,6 +16,8 @@ Message = dict[str, Any]
 call: contextvars.ContextVar[int] = contextvars.ContextVar("call", default=0)
 # Where the running task or thread was started. A client may write from a task of its own.
 started_at: contextvars.ContextVar[str] = contextvars.ContextVar("started_at", default="")
+# The exception for which the running hook was called, because nothing has caught it.
+uncaught: contextvars.ContextVar[BaseException | None] = contextvars.ContextVar("uncaught", default=None)
 
 handlers: dict[str, Callable[[Message], None]] = {}
 descriptor = -1  # until this is a fork
@@ -76,12 +78,23 @@ def receive() -> Message:
     return step
 
 
-def finish(do: str, error: str, stack: str | None = None) -> NoReturn:
+def finish(do: str, error: str, stack: str | None = None, **more: str) -> NoReturn:
     """Ends the process with a last output."""
     before_dependence()
-    emit(do, error=error, stack=frames.here() if stack is None else stack)
+    emit(do, error=error, stack=frames.here() if stack is None else stack, **more)
     send({"out": out})
     _exit(0)
+
+
+def exit_on_purpose(how: str, stack: str | None = None) -> NoReturn:
+    """Ends the process because its code has asked for that. A hook for uncaught exceptions only reports a crash."""
+    if error := uncaught.get():
+        finish("died", f"{how} after an uncaught {error!r}", frames.raised_at(error) or stack)
+    finish("died", how, stack, exit=how)
+
+
+def describe_exit(error: SystemExit) -> str:
+    return f"the process ended with {error!r}"
 
 
 def unsupported(what: str, stack: str | None = None) -> NoReturn:

@@ -57,6 +57,7 @@ def _start(thread: Any) -> None:
             thread.run()
         except BaseException as error:  # it ends only this thread
             exceptions.report(error, uncaught=True)
+            link.uncaught.set(None if isinstance(error, SystemExit) else error)
             with contextlib.suppress(Exception):
                 threading.excepthook(threading.ExceptHookArgs((type(error), error, error.__traceback__, thread)))
         finally:

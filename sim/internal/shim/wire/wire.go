@@ -134,6 +134,9 @@ type Output struct {
 	Fence   int64  `json:",omitempty"`
 	Caller  string `json:",omitempty"` // the stack of the code that has called failed work
 
+	// Exit says how the code has ended its process on purpose. The rest of the output applies if that is no finding.
+	Exit string `json:",omitempty"`
+
 	Assertion bool `json:",omitempty"` // Error is a failed assertion, or was caused by one
 	Uncaught  bool `json:",omitempty"` // Error has ended a thread, or a task that nobody awaits
 

@@ -87,24 +87,6 @@ func wantStop(t *testing.T, s statement) {
 	}
 }
 
-func TestTheEndOfAProcessIsADefect(t *testing.T) {
-	testneeds.InCI(t)
-	t.Parallel()
-	eachStatement(t, []statement{
-		{".py", `os._exit(3)`, "os._exit(3)"},
-		{".py", `sys.exit(2)`, "SystemExit(2)"},
-		{".cjs", `setTimeout(async () => { throw new RangeError("boom") })`, "uncaught RangeError: boom"},
-		{".cjs", `process.exit(1)`, "process.exit(1)"},
-	}, wantPanic)
-}
-
-func wantPanic(t *testing.T, s statement) {
-	o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1")
-	if !slices.Equal(o.failing(), []string{"panic"}) || !strings.Contains(o.Defects[0].Evidence, s.want) || !strings.HasSuffix(o.Defects[0].Source, ":3") {
-		t.Errorf("want the defect panic at line 3, for %q:\n%s", s.want, o.printed)
-	}
-}
-
 // If two clients had the same copy of the module, the late release would remove the other's key.
 func TestEachClientHasItsOwnModules(t *testing.T) {
 	t.Parallel()

@@ -139,7 +139,8 @@ func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
 		statement
 		test func(*testing.T, statement)
 	}{
-		{statement{".java", `System.exit(3)`, "System.exit(3)"}, wantPanic},
+		{statement{".java", `System.exit(3)`, "System.exit(3)"}, wantExit},
+		{statement{".java", `var t = new Thread(() -> { throw new Error(); }); t.setUncaughtExceptionHandler((_t, _e) -> System.exit(3)); t.start(); t.join()`, "uncaught"}, wantPanic},
 		{statement{".java", `while (env != null) { }`, "a loop that never waits"}, wantStop},
 		{statement{".java", `while (System.nanoTime() != 0) { }`, "a loop that waits for the clock"}, wantStop},
 		{statement{".java", `new ProcessBuilder("true").start()`, "a child process"}, wantStop},

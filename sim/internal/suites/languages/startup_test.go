@@ -49,7 +49,7 @@ func TestAClientConnectsBeforeTheFirstFault(t *testing.T) {
 	if o := simrun(t, until("ready"), []string{"after-loss", early}, "-seed", "1"); o.Verdict != results.Pass {
 		t.Errorf("a service that exits only at its start does not pass:\n%s", o.printed)
 	}
-	if o := simrun(t, until("never"), []string{early}, "-seed", "1"); !slices.Contains(o.failing(), "panic") {
+	if o := simrun(t, until("never"), []string{early}, "-seed", "1"); !slices.Contains(o.failing(), "exits-on-error") {
 		t.Errorf("a service that exits at any error is not blamed:\n%s", o.printed)
 	}
 }

@@ -173,6 +173,7 @@ var changes = map[string]func(*handler){
 	}),
 	"leak":             always(func() { go time.Sleep(1000 * time.Hour) }),
 	"panic":            func(h *handler) { h.remove = func(context.Context, string) { panic("boom") } },
+	"exit":             func(h *handler) { h.remove = func(context.Context, string) { os.Exit(2) } },
 	"background-panic": always(func() { time.AfterFunc(time.Millisecond, func() { panic("boom") }) }),
 
 	// What differs between wasip1 and Linux, and what is not simulated.

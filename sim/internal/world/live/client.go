@@ -22,6 +22,7 @@ type client struct {
 	place int // among the clients
 	proc  *worker.Process
 	plain bool // the worker speaks only version 1 of the protocol
+	isGo  bool // the worker is this program, so its exit status distinguishes an exit from a panic
 }
 
 // failed records that the worker died, broke the protocol or did not answer.
@@ -29,9 +30,12 @@ func (c *client) failed(thread int, what string, err error) {
 	if !c.Alive() || errors.Is(err, context.Canceled) {
 		return
 	}
-	a := c.Actors[thread]
+	a, class, code := c.Actors[thread], classOf(err), check.FindingCode("")
+	if exit, ok := errors.AsType[*proc.ExitError](err); ok && class == "died" && c.isGo && exit.IsGoExit() {
+		code = check.Exit
+	}
 	a.Emit(history.Event{
-		Kind: history.Finding, Detail: classOf(err), Call: history.CallOf(what),
+		Kind: history.Finding, Detail: class, Code: string(code), Call: history.CallOf(what),
 		Text: fmt.Sprintf("%s of client %s: %v\n\n%s", what, a.Name, err, c.proc.Log()),
 	})
 	c.Crash()

@@ -63,7 +63,7 @@ func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *
 		return nil, fmt.Errorf("replica-lag: %w", err)
 	}
 	for place, name := range j.Scenario.ClientNames() {
-		c := &client{Life: engine.NewLife(name), place: place}
+		c := &client{Life: engine.NewLife(name), place: place, isGo: w.session.options.Worker.IsSelf()}
 		if c.proc, err = w.startWorker(ctx, j.Scenario.Client.Threads); err != nil {
 			return nil, fmt.Errorf("client %s: %w", name, err)
 		}
@@ -333,7 +333,7 @@ func (w *world) openReplica(ctx context.Context) error {
 // restart starts the successor of a dead process, behind the same proxies.
 func (w *world) restart(ctx context.Context, dead *client, l *engine.Life) *client {
 	p, err := w.startWorker(ctx, w.Scenario.Client.Threads)
-	c := &client{Life: l, place: dead.place, proc: p}
+	c := &client{Life: l, place: dead.place, proc: p, isGo: dead.isGo}
 	if err != nil {
 		w.Finding(check.Unwatched, "restart of client "+c.Name+": "+err.Error())
 		return c

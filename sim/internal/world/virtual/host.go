@@ -72,10 +72,16 @@ func (h processHost) ContextEnded(ctx context.Context, began time.Time, words []
 	h.w.ContextEnded(ctx, began, words)
 }
 
-func (h processHost) Die(in host.Call, reason string) {
+func (h processHost) HasFaults() bool { return h.w.hasFaults.Load() }
+
+func (h processHost) Die(in host.Call, reason string) { h.end(in, reason, "") }
+
+func (h processHost) Exit(in host.Call, reason string) { h.end(in, reason, check.Exit) }
+
+func (h processHost) end(in host.Call, reason string, code check.FindingCode) {
 	thread, call := engine.DescribeCall(in)
 	i := slices.IndexFunc(h.p.Actors, func(a *engine.Actor) bool { return a.Name == thread })
-	h.p.Actors[max(i, 0)].Emit(history.Event{Kind: history.Finding, Detail: "panic", Call: call, Text: reason})
+	h.p.Actors[max(i, 0)].Emit(history.Event{Kind: history.Finding, Detail: "panic", Code: string(code), Call: call, Text: reason})
 	h.p.crash()
 }
 

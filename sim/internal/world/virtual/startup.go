@@ -37,6 +37,9 @@ func (w *world) awaitStartUp() {
 
 // listen is the listener of the world's recorder.
 func (w *world) listen(e *history.Event) {
+	if e.Kind == history.Fired && history.FaultName(e.Fault) != "crash" {
+		w.hasFaults.Store(true)
+	}
 	if s := w.startUp.Load(); s != nil && len(s.unheard) > 0 {
 		s.event(e)
 	}

@@ -23,6 +23,7 @@ type world struct {
 	recordsApart records
 	startUp      atomic.Pointer[startUp] // may be nil
 	granted      atomic.Bool             // an Acquire has succeeded
+	hasFaults    atomic.Bool             // see [processHost.HasFaults]
 	survey       engine.Survey
 	surveyMu     sync.Mutex // acquires can succeed at one instant
 }

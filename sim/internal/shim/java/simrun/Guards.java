@@ -26,8 +26,15 @@ public final class Guards {
     /** Is called before the JVM would exit. */
     public static void exit(int status) {
         if (Scheduler.me() != null) {
-            throw Link.finish("died", "the process called System.exit(" + status + ")");
+            String how = "the process called System.exit(" + status + ")";
+            throw handlesUncaught() ? Link.finish("died", how + " after an uncaught exception", "") : Link.finish("died", how, how);
         }
+    }
+
+    /** Reports whether a handler of uncaught exceptions is running. Its exit only reports a crash. */
+    private static boolean handlesUncaught() {
+        return StackWalker.getInstance(StackWalker.Option.SHOW_HIDDEN_FRAMES)
+            .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("uncaughtException")));
     }
 
     /** Is called before a child process starts. */

@@ -154,17 +154,17 @@ public final class Link {
         }
     }
 
-    /** Ends the client with a last output. The caller throws the result. */
-    static Error finish(String kind, String error) {
+    /** Ends the client with a last output. exit is empty unless its code has asked for that. The caller throws the result. */
+    static Error finish(String kind, String error, String exit) {
         Client client = Scheduler.client;
-        client.emit(kind, "error", error, "stack", ((Origin) Origin.capture()).stack());
+        client.emit(kind, "error", error, "exit", exit, "stack", ((Origin) Origin.capture()).stack());
         client.isDead = true;
         return new Scheduler.Killed();
     }
 
     /** Ends the run as unknown. The caller throws the result. */
     static Error unknown(String reason) {
-        return finish("unknown", reason);
+        return finish("unknown", reason, "");
     }
 
     /** Is {@link #unknown} for an operation that the lock relies on. */
