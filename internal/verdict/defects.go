@@ -56,14 +56,17 @@ func Defects(r results.Results) (all []results.Defect) {
 					if (isDefect(why) || why.Fails) && !provenElsewhere {
 						id := idIn(cell.Name, why)
 						if seen[id] == nil {
-							seen[id] = &sightings{mildest: rareFault, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
+							seen[id] = &sightings{mildest: rareFault, alone: map[check.Harm]trigger{}, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
 						}
 						all = addDefect(all, sc, cell, x, why, &seen[id].proofWork)
-						seen[id].add(x, why, workOf(sc, cell))
+						seen[id].add(x, why, workOf(sc, cell), len(sc.Faults) > 0)
 					}
 				}
 			}
 		}
+	}
+	for i, d := range all {
+		all[i].NeedsNoFault = seen[idOf(d)].everyday != ""
 	}
 	slices.SortFunc(all, func(a, b results.Defect) int {
 		return cmp.Or(slices.Index(locks, a.Strategy)-slices.Index(locks, b.Strategy), compareDefects(a, b, seen))

@@ -47,7 +47,7 @@ func group(defects []results.Defect, seen map[defectID]*sightings) (grouped []re
 			members[idOf(root)] = append(members[idOf(root)], d)
 		}
 	}
-	for _, root := range roots {
+	for _, root := range creditDamage(roots, seen) {
 		grouped = append(append(grouped, root), members[idOf(root)]...)
 	}
 	return grouped

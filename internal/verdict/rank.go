@@ -111,12 +111,14 @@ func objections(x results.Explanation, work workKind) (weight int) {
 func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	isUnbounded := func(d results.Defect) int { return first(!seen[idOf(d)].bounded) }
 	crashes := func(d results.Defect) int { return first(d.Name == "panic" || d.Name == "exits-on-error") }
+	everydayHarm := func(d results.Defect) check.Harm { return cmp.Or(seen[idOf(d)].everyday, check.OtherFlaw) }
 	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission && seen[idOf(d)].mildest != rareFault) }
 	return cmp.Or(
 		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),
 		first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b),
-		first(seen[idOf(a)].everyday)-first(seen[idOf(b)].everyday), isMistake(a)-isMistake(b),
+		first(a.NeedsNoFault)-first(b.NeedsNoFault), isMistake(a)-isMistake(b),
 		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b), first(neverRecovers(a.Proof))-first(neverRecovers(b.Proof)),
+		everydayHarm(a).Compare(everydayHarm(b)),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
 		cmp.Compare(a.Observed, b.Observed), cmp.Compare(a.OwnLine(), b.OwnLine()),
 	)
@@ -150,16 +152,25 @@ func first(so bool) int {
 type sightings struct {
 	proofWork workKind
 	mildest   trigger
-	everyday  bool     // it does harm without any fault
-	lines     []string // of the user's
-	bounded   bool     // see [endsByOwnTimeout]
+	everyday  check.Harm             // the worst that it does without any fault, or ""
+	alone     map[check.Harm]trigger // the mildest under which it does each harm without another defect
+	lines     []string               // of the user's
+	bounded   bool                   // see [endsByOwnTimeout]
 }
 
-func (s *sightings) add(x results.Explanation, why results.Cause, work workKind) {
+func (s *sightings) add(x results.Explanation, why results.Cause, work workKind, hasFaults bool) {
 	s.mildest = min(s.mildest, triggerOf(x))
 	entry, _ := cause.Lookup(why.Name)
 	isUsersWork := work == declaredWork || work <= longerWork && !entry.Omission
-	s.everyday = s.everyday || isUsersWork && why.Follows == "" && triggerOf(x) == noFault && gravityOf(x) != nuisance
+	// A finding, such as a panic, does not list the faults before it, so only its scenario can rule them out.
+	_, listsFaults := check.Lookup(x.Property)
+	isFaultFree := triggerOf(x) == noFault && (listsFaults || !hasFaults)
+	if isUsersWork && why.Follows == "" && isFaultFree && gravityOf(x) != nuisance && (s.everyday == "" || x.Harm().Compare(s.everyday) < 0) {
+		s.everyday = x.Harm()
+	}
+	if mildest, known := s.alone[x.Harm()]; isAlone(x, why) && (!known || triggerOf(x) < mildest) {
+		s.alone[x.Harm()] = triggerOf(x)
+	}
 	if line := why.OwnLine(); line != "" && !slices.Contains(s.lines, line) {
 		s.lines = append(s.lines, line)
 	}

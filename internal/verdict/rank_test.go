@@ -14,6 +14,13 @@ import (
 // ranked returns the defects of violations, each given as "defect@line+defect property fault...". A
 // consequence is written "defect<root", and an endless lock-out "ever-stuck".
 func ranked(violations ...string) (names []string) {
+	for _, d := range defectsOf(violations...) {
+		names = append(names, strings.TrimSuffix(d.Name+"<"+d.ConsequenceOf, "<"))
+	}
+	return names
+}
+
+func defectsOf(violations ...string) []results.Defect {
 	var r results.Results
 	for _, v := range violations {
 		words := strings.Fields(v)
@@ -24,13 +31,41 @@ func ranked(violations ...string) (names []string) {
 			causes = append(causes, check.Attribution{Name: name, Source: line, Follows: follows})
 		}
 		property, endless := strings.CutPrefix(words[1], "ever-")
-		x := Rule(check.Violation{Property: property, Endless: endless, Faults: words[2:], Causes: causes}, Terms{})
-		r.Scenarios = append(r.Scenarios, results.Scenario{Name: v, Strategies: []results.Strategy{{Name: "mine", Explained: []results.Explanation{x}}}})
+		x := Rule(check.Violation{Property: property, Endless: endless, Faults: words[2:], Causes: causes, Outline: []check.Step{{Text: damage}}}, Terms{})
+		if property == "panic" { // a finding lists none
+			x.Faults = nil
+		}
+		cell := results.Strategy{Name: "mine", Explained: []results.Explanation{x}}
+		r.Scenarios = append(r.Scenarios, results.Scenario{Name: v, Faults: words[2:], Strategies: []results.Strategy{cell}})
 	}
-	for _, d := range Defects(r) {
-		names = append(names, strings.TrimSuffix(d.Name+"<"+d.ConsequenceOf, "<"))
+	return Defects(r)
+}
+
+const damage = "damage: two sold"
+
+func TestSharedDamageStandsUnderTheDefectThatDoesItAlone(t *testing.T) {
+	const shared = "fails-open+unchecked-release lost-update pause"
+	for name, tt := range map[string]struct {
+		alone []string
+		want  string // in the order of the report; ! marks a proof with the damage
+	}{
+		"one":                {[]string{"unchecked-release lost-update pause"}, "unchecked-release! fails-open"},
+		"neither":            {nil, "fails-open! unchecked-release!"},
+		"both":               {[]string{"unchecked-release lost-update pause", "fails-open lost-update pause"}, "fails-open! unchecked-release!"},
+		"only a milder harm": {[]string{"unchecked-release overlap pause", "fails-open overlap pause"}, "fails-open! unchecked-release!"},
+		"one, that is rarer": {[]string{"unchecked-release lost-update pause", "fails-open orphan pause", "fails-open orphan crash"}, "unchecked-release! fails-open"},
+	} {
+		var got []string
+		for _, d := range defectsOf(append(tt.alone, shared)...) {
+			if d.Proof.Outline[0].Text == damage {
+				d.Name += "!"
+			}
+			got = append(got, d.Name)
+		}
+		if strings.Join(got, " ") != tt.want {
+			t.Errorf("%s: got %q, want %s", name, got, tt.want)
+		}
 	}
-	return names
 }
 
 func TestOrderOfDefects(t *testing.T) {
@@ -50,6 +85,13 @@ func TestOrderOfDefects(t *testing.T) {
 		},
 		"wrong data without a fault comes before both": {
 			[]string{"non-atomic-acquire lost-update", "no-expiry ever-stuck crash"}, "non-atomic-acquire no-expiry",
+		},
+		"so does it before a panic after a fault": {
+			[]string{"panic panic message", "non-atomic-acquire lost-update"}, "non-atomic-acquire panic",
+		},
+		"the worse harm without a fault comes first": {
+			[]string{"unchecked-release foreign-release", "unchecked-release lost-update pause", "non-atomic-acquire lost-update"},
+			"non-atomic-acquire unchecked-release",
 		},
 		"a common fault comes before a rare one": {
 			[]string{"check-then-delete lost-update message", "fails-open overlap refuse"}, "fails-open check-then-delete",

@@ -119,6 +119,8 @@ type Defect struct {
 	ConsequenceOf string `json:"consequence_of,omitempty"` // the defect whose fix removes this one too; see Follows
 	Code          *Code  `json:"code,omitempty"`           // around Source, if that file was at hand
 
+	// NeedsNoFault means that it does harm without any fault. Files do not store that.
+	NeedsNoFault bool `json:"-"`
 	// Worker is a copy of the worker's command in [Setup], for printers that see only this defect.
 	Worker string `json:"-"`
 	// Advice has the parts of Repair. Files do not store them.

@@ -20,10 +20,11 @@ import (
 const fullFindings = 3
 
 // Leading divides findings into those that a terminal prints in full, and the others. A later finding that only one
-// scenario shows is among the others, because it often only follows from the first.
+// scenario shows is among the others, because it often only follows from the first. What does harm without a
+// fault is always printed in full.
 func Leading(findings []results.Defect) (leading, others []results.Defect) {
 	for i, d := range findings {
-		if isSupported := i == 0 || len(d.Scenarios) > 1; isSupported && len(leading) < fullFindings {
+		if isSupported := i == 0 || len(d.Scenarios) > 1; d.NeedsNoFault && !d.Minor || isSupported && len(leading) < fullFindings {
 			leading = append(leading, d)
 		} else {
 			others = append(others, d)

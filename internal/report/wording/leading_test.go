@@ -21,3 +21,10 @@ func TestLeadingFindings(t *testing.T) {
 		}
 	}
 }
+
+func TestHarmWithoutAFaultIsAlwaysPrintedInFull(t *testing.T) {
+	findings := slices.Repeat([]results.Defect{{NeedsNoFault: true, Scenarios: []string{"flash-sale"}}}, fullFindings+1)
+	if _, others := Leading(findings); len(others) > 0 {
+		t.Errorf("%d findings get only a line", len(others))
+	}
+}
