@@ -23,7 +23,7 @@ var Forms embed.FS
 // sources has the right uses of libraries and the sound locks. The folder peers is another module, so its files
 // have copies.
 //
-//go:embed testing/python/sound.py testing/python/libraries/right_redis_py.py
+//go:embed testing/python/sound.py testing/python/sound_asyncio.py testing/python/libraries/right_redis_py.py
 //go:embed testing/node/sound.mjs testing/node/libraries/right-redlock.mjs
 //go:embed testing/java/SoundJedis.java testing/java/src/main/java/example testing/java/libraries/Right*.java
 //go:embed testing/java/libraries/Connections.java copies

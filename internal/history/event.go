@@ -253,6 +253,8 @@ type Event struct {
 	// failed work was called, and in [Raised] where the exception was raised. It is not stored,
 	// so that editing a lock's comments changes no history.
 	Site *stack.Site `json:"-"`
+	// Thrown is where the error of a failed release has passed through the lock, in [Releasing]. It is not stored either.
+	Thrown *stack.Site `json:"-"`
 	// Compared and Stored are two forms of one token, in which <token> stands for their common part. A release
 	// has sent the first in this [Command], and its acquire has stored the second. They are not stored either.
 	Compared, Stored string `json:"-"`

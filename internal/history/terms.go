@@ -26,6 +26,7 @@ type Terms struct {
 	BySections           string // the options for a key that does not name its holder
 	Cancellable          string // what a caller cancels
 	Ended, HadEnded      string // clauses about a call whose caller has stopped waiting
+	Finally              string // where code runs in spite of an error
 
 	foreign bool
 }
@@ -35,12 +36,12 @@ func (l Language) Terms() Terms {
 	if l == "" {
 		return Terms{
 			Lease: "Env.Lease", Key: "Env.Key", Database: "the database of Env.Redis", BySections: "Strategy.Holders or Strategy.BySections",
-			Cancellable: "context", Ended: "its context ended", HadEnded: "its context had ended",
+			Cancellable: "context", Ended: "its context ended", HadEnded: "its context had ended", Finally: "a deferred call",
 		}
 	}
 	t := Terms{
 		Lease: "env.lease", Key: "env.key", Database: "env.db", BySections: "the option by_sections",
-		Cancellable: "acquire", Ended: "its time was up", HadEnded: "its time was up", foreign: true,
+		Cancellable: "acquire", Ended: "its time was up", HadEnded: "its time was up", Finally: "a finally block", foreign: true,
 	}
 	if l != Python {
 		t.BySections = "the option bySections"

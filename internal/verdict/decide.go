@@ -75,7 +75,8 @@ func judgeThresholds(r *results.Results, own OwnLock) {
 	case !own.Whole:
 		all = thresholds.Unchecked(own.Lock, own.Requested)
 	case g == nil:
-		all, r.NoGuarantee = thresholds.Unmeasured(own.Lock), append(r.NoGuarantee, own.Lock.Name)
+		all = thresholds.Unmeasured(own.Lock, ReviewOf(*r, own.Lock.Name).ToAccept(), r.Interrupted)
+		r.NoGuarantee = append(r.NoGuarantee, own.Lock.Name)
 	default:
 		v := ReviewOf(*r, own.Lock.Name)
 		all = thresholds.Check{Lock: own.Lock, Guarantee: *g, Traits: *v.Probed, Accepted: v.Accepted}.Judge()

@@ -159,7 +159,7 @@ func adviceOn(why results.Cause, cell results.Strategy) results.Advice {
 func FormOf(cell results.Strategy) rule.Form {
 	form := rule.FormOf(cell.Name, cell.Worker)
 	form.Spec, form.OwnServer = cell.Spec, cell.OwnServer
-	return form
+	return form.With(cell.Probed)
 }
 
 // recommend says which reference lock avoids the harm of a cell, or why none does, and which numbers help.

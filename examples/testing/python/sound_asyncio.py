@@ -8,7 +8,7 @@ import contextlib
 import random
 import secrets
 import time
-from collections.abc import AsyncIterator, Coroutine
+from collections.abc import AsyncIterator, Callable, Coroutine
 from typing import Any
 
 import redis.asyncio as redis
@@ -54,6 +54,7 @@ class Hold:
         self.token = token
         self.fence = fence  # pass it with each write, so that the store can refuse an earlier holder
         self.ended = asyncio.Event()  # the work must stop once it is set
+        self.work: asyncio.Task[object] | None = None  # the end cancels it
         self._deadline = float("inf")
         self._timer: asyncio.TimerHandle | None = None
 
@@ -63,7 +64,7 @@ class Hold:
         if self._timer:
             self._timer.cancel()
         if not self.ended.is_set():
-            self._timer = asyncio.get_running_loop().call_later(deadline - time.monotonic(), self.ended.set)
+            self._timer = asyncio.get_running_loop().call_later(deadline - time.monotonic(), self.end)
 
     def is_over(self) -> bool:
         """Also compares the clock, because the work may run before the timer after a pause."""
@@ -71,6 +72,8 @@ class Hold:
 
     def end(self) -> None:
         self.ended.set()
+        if self.work:
+            self.work.cancel()
         if self._timer:
             self._timer.cancel()
 
@@ -126,8 +129,19 @@ class Lock:
         finally:
             await self.release()
 
+    async def run(self, work: Callable[[], Coroutine[Any, Any, object]], timeout: float) -> None:
+        """Runs the work in a task that a loss cancels, so the work need not ask lost()."""
+        async with self.holding(timeout) as hold:
+            hold.work = asyncio.create_task(work())
+            try:
+                await hold.work
+            except asyncio.CancelledError:
+                if hold.is_over():
+                    raise LockLostError from None
+                raise
+
     def lost(self) -> bool:
-        """Reports whether the work must stop. Call it before each write."""
+        """Reports whether the work must stop. Outside run(), call it before each write."""
         return not self.hold or self.hold.is_over()
 
     def fence(self) -> int:

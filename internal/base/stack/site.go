@@ -225,6 +225,17 @@ func (s *Site) ForkFrom(other *Site) (fork Frame, found bool) {
 	return Frame{}, false
 }
 
+// LineBeside returns the user's line at which the site leaves the path to another, or else its innermost one. For an
+// exception and a release, that is the step which has skipped the release. Both may be nil.
+func (s *Site) LineBeside(other *Site) string {
+	if s.OwnLine() != "" && other.OwnLine() != "" {
+		if fork, found := s.ForkFrom(other); found {
+			return fork.shortPlace()
+		}
+	}
+	return s.OwnLine()
+}
+
 // Functions lists the lock's functions through which the site has passed, each after its file. The site may be nil.
 func (s *Site) Functions() (names []string) {
 	if s == nil {

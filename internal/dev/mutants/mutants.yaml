@@ -1319,3 +1319,15 @@
   new: 'r.Verdict == results.Pass && isFile(saved)'
   tests:
     - ./sim/internal/cli TestScripts/own-baseline
+- name: 'an accepted exit hides the panic of another seed'
+  file: internal/verdict/sum.go
+  old: 'key += " " + string(f.Code)'
+  new: '_ = key'
+  tests:
+    - ./internal/verdict TestAnAcceptedExitHidesNoPanic
+- name: 'baseline: an exit covers a new panic'
+  file: reports/results/diff.go
+  old: 'had(check.Exit) && !had(f.Code)'
+  new: 'had(check.Exit) && had(f.Code)'
+  tests:
+    - ./internal/verdict TestAPanicInABaselineCoversAnExit

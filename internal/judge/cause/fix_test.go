@@ -18,3 +18,16 @@ func TestOnlyShortWorkMayDoWithoutRenewals(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceOfALeaseNamesAWaitThatItMisses(t *testing.T) {
+	const lease = 10 * time.Minute
+	for name, traits := range map[string]history.Traits{"no-renewal": {Lease: int64(time.Minute)}, "long-lease": {Lease: int64(lease), Fixed: true}} {
+		entry, _ := Lookup(name)
+		for wait, want := range map[time.Duration]bool{0: false, lease / 2: true, 2 * lease: false} {
+			got := entry.Fix.Instead(rule.Setup{MaxWork: lease, Wait: wait, Traits: traits, Lease: time.Duration.String})
+			if got == "" || strings.Contains(got, "threshold wait") != want {
+				t.Errorf("%s with a wait of %v: got %q", name, wait, got)
+			}
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
@@ -36,6 +37,28 @@ func TestAdviceHasNoWordsOfAnotherLanguage(t *testing.T) {
 			said := entry.MistakeIn(form) + "; " + entry.Fix.For(form).String()
 			if word := wrong.FindString(said); word != "" && !slices.Contains(onlyInGo, name) {
 				t.Errorf("%s tells %s %s of %q: %s", name, c.lock, c.worker, word, said)
+			}
+		}
+	}
+}
+
+func TestAdviceForPythonFitsWhatRan(t *testing.T) {
+	for wrong, uncancelled := range map[string][]string{
+		`Event|lost\(\)|thread|compare the clock`: {history.InRelease},
+		`task|asyncio`: {history.InAcquire, history.InRelease},
+	} {
+		form, words := rule.FormOf("lock.py", "").With(&history.Traits{Uncancelled: uncancelled}), regexp.MustCompile(wrong+`|\{[a-z ]+\}`)
+		for _, entry := range Catalogue {
+			fixes := []rule.Fix{entry.Fix}
+			for _, r := range entry.Rules {
+				if r.Fix != nil {
+					fixes = append(fixes, *r.Fix)
+				}
+			}
+			for _, fix := range fixes {
+				if said := fix.For(form).String(); words.MatchString(said) {
+					t.Errorf("%s speaks of %q to %+v: %s", entry.Name, words.FindString(said), form, said)
+				}
 			}
 		}
 	}

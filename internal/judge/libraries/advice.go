@@ -23,9 +23,12 @@ var SoundLocks = map[history.Language][]string{
 	},
 }
 
+// asyncioExample names the sound lock for asyncio.
+var asyncioExample = exampleName("asyncio")
+
 // Examples has the files behind each [rule.Advice].Example that is no defect's name.
 func Examples() map[string][]string {
-	all := map[string][]string{}
+	all := map[string][]string{asyncioExample: {"examples/testing/python/sound_asyncio.py"}}
 	for language, files := range SoundLocks {
 		all[exampleName(string(language))] = files
 	}
@@ -49,10 +52,15 @@ func Advise(why check.Attribution, form rule.Form, renews bool) rule.Advice {
 		a, example = l.advise(why, entry, form, renews), l.ExampleName()
 	case namesLock.MatchString(why.Library.Package + why.Library.Line):
 		a = l.adviseCaller(why, entry, form)
+	case form.Runs == rule.Asyncio:
+		example = asyncioExample
 	case SoundLocks[form.Language] != nil:
 		example = exampleName(string(form.Language))
 	case form == rule.Form{}:
 		example = entry.Name
+	}
+	if form.Runs == rule.Asyncio && l.files != nil { // the library's example has threads
+		example = asyncioExample
 	}
 	if a.IsLong() {
 		a.Example = example
@@ -74,7 +82,7 @@ func (l Library) advise(why check.Attribution, entry cause.Entry, form rule.Form
 	case isAccepted:
 		return rule.Advice{Summary: helps}
 	case change >= 0:
-		return l.adviceOf(l.Changes[change], version)
+		return l.adviceOf(l.Changes[change].For(form), version)
 	case flaw.Flaw == "":
 		return l.adviseCaller(why, entry, form)
 	case l.wasTested(version):
@@ -116,4 +124,12 @@ func (l Library) WaitHelp(renews bool) string {
 		return "the lock renews, so a lower " + l.Lease + " shortens the wait; keep it above your longest pause"
 	}
 	return "the wait ends with the lease, which must still outlast your longest work"
+}
+
+// For returns the change with the steps that fit a lock.
+func (c Change) For(form rule.Form) Change {
+	if form.Runs == rule.Asyncio && c.AsyncioSteps != nil {
+		c.Steps = c.AsyncioSteps
+	}
+	return c
 }

@@ -53,6 +53,8 @@ type Change struct {
 	Summary   string
 	Steps     []string
 	Condition string
+
+	AsyncioSteps []string `yaml:"asyncio-steps"` // replace Steps there
 }
 
 // Flaw is a defect that the right use has too. A defect may have several, for other rules or versions.

@@ -111,6 +111,7 @@ func TestALongFixHasAnExample(t *testing.T) {
 	}{
 		"no-renewal":       {},
 		"node-example":     {form: rule.Form{Language: history.Node}},
+		"asyncio-example":  {form: rule.Form{Language: history.Python, Runs: rule.Asyncio}},
 		"redis-py-example": {redisPy, rule.Form{Language: history.Python}},
 		"":                 {form: rule.Form{Spec: true}},
 	} {

@@ -15,16 +15,22 @@ changes:
     summary: renew the lock with lock.reacquire() while the work runs
     steps:
       - make a new Lock for each hold, with client.lock(..., thread_local=False); on a shared one, a thread can release another's hold
-      - from a thread or a task, call reacquire() every third of the timeout, and again after 0.1 s if Redis cannot be reached; end that before the release
+      - from a thread, call reacquire() every third of the timeout, and again after 0.1 s if Redis cannot be reached; end that before the release
       - &stop stop the work if reacquire() raises LockError, or once 90 % of the timeout has passed since you sent the last successful one
       - &check check both before each write; the adapter returns that check as "lost", a function without arguments
+    asyncio-steps:
+      - make a new Lock for each hold; on a shared one, a task can release another's hold
+      - from a task, await reacquire() every third of the timeout, and again after 0.1 s if Redis cannot be reached; cancel that task before the release
+      - &cancel run the work in a task of its own, and cancel it if reacquire() raises LockError
+      - &timer as asyncio.timeout_at does, also cancel it by loop.call_at once 90 % of the timeout has passed since you sent the last successful reacquire()
     condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [loss-not-reported, no-deadline, renewal-result-ignored]
     summary: stop the work when the lock is lost
     steps:
-      - call lock.reacquire() right after acquire(), and note the time before that call and before each renewal
+      - &note call lock.reacquire() right after acquire(), and note the time before that call and before each renewal
       - *stop
       - *check
+    asyncio-steps: [*note, *cancel, *timer]
   - defects: [late-grant-trusted]
     summary: call lock.reacquire() right after acquire(); it raises if the key has expired
     steps:

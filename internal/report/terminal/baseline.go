@@ -27,7 +27,7 @@ func (t *printer) changes(r results.Results) {
 func (t *printer) newFindings(r results.Results) {
 	for _, lock := range wording.OwnLocks(r) {
 		v := wording.NewDefects(r, lock)
-		t.thresholds(v)
+		t.thresholds(v, r.Verdict)
 		t.obstacle(v)
 		t.defects(v, false)
 	}

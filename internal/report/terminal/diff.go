@@ -82,6 +82,9 @@ func guaranteeLines(d results.Diff) []verdict.GuaranteeChange {
 	for _, t := range d.New.Thresholds {
 		if t.Verdict() != results.Pass {
 			said := "threshold " + wording.ThresholdName(t)
+			if t.Status == results.ThresholdUnknown && t.Fix != "" {
+				t.Reason += "; " + t.Fix
+			}
 			all = append(all, verdict.GuaranteeChange{Verdict: t.Verdict(), Word: string(t.Status), Lock: t.Strategy, Text: said, Reason: t.Reason})
 		}
 	}

@@ -52,7 +52,7 @@ func (t *printer) review(v wording.Review) {
 // assessment writes the guarantee, the obstacle, or the defects and risks. It reports whether it got to the last.
 func (t *printer) assessment(v wording.Review) (mayAccept bool) {
 	t.guarantee(v)
-	if t.thresholds(v); v.Guarantee != nil && !t.o.Details {
+	if t.thresholds(v, v.Verdict); v.Guarantee != nil && !t.o.Details {
 		return false
 	}
 	t.obstacle(v)

@@ -3,11 +3,13 @@ package terminal
 import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 // thresholds writes how the guarantee compares with the lock's thresholds. If it meets all, that takes one line.
-func (t *printer) thresholds(v wording.Review) {
-	if v.Guarantee == nil {
+// Without a guarantee they are unknown, which matters only if nothing fails the test.
+func (t *printer) thresholds(v wording.Review, test results.Verdict) {
+	if v.Guarantee == nil && (test != results.Unknown || len(wording.ThresholdNotes(v.Thresholds)) == 0) {
 		return
 	}
 	notes := wording.ThresholdNotes(v.Thresholds)

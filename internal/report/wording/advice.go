@@ -196,8 +196,8 @@ func (v Review) setupAdvice(d results.Defect, say func(rule.Setup) string) strin
 	}
 	form := v.form()
 	s := rule.Setup{
-		NeedsNoFault: len(d.Proof.Faults) == 0,
-		Live:         v.Live, MaxWork: v.MaxWork, Accept: "accept " + text.List(v.ToAcceptFor(d.Name)), RoundUp: form.roundUp, LockOut: time.Duration(d.LockOutMS) * time.Millisecond,
+		NeedsNoFault: len(d.Proof.Faults) == 0, Wait: v.neededWait(),
+		Live: v.Live, MaxWork: v.MaxWork, Accept: "accept " + text.List(v.ToAcceptFor(d.Name)), RoundUp: form.roundUp, LockOut: time.Duration(d.LockOutMS) * time.Millisecond,
 		SilentRelease: form.add(form.silentRelease), Claim: form.add(form.claim), Work: v.declareWork,
 	}
 	if v.Probed != nil {

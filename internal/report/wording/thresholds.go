@@ -3,6 +3,7 @@ package wording
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
@@ -21,6 +22,16 @@ func ThresholdText(t results.Threshold) string {
 
 func withStatus(all []results.Threshold, status results.ThresholdStatus) []results.Threshold {
 	return slices.DeleteFunc(slices.Clone(all), func(t results.Threshold) bool { return t.Status != status })
+}
+
+// neededWait returns the lock's threshold wait, or 0.
+func (v Review) neededWait() time.Duration {
+	for _, t := range v.Thresholds {
+		if t.Name == "wait" {
+			return guarantee.FromMS(t.NeededMS)
+		}
+	}
+	return 0
 }
 
 // MetThresholds lists the thresholds that are met, or returns "".

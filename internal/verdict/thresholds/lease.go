@@ -54,6 +54,8 @@ func (c Check) leasesThatMeet(all []results.Threshold) leaseRange {
 		case row.Fault == results.Crash && row.WaitMS > 0: // what the wait adds to the lease may be fixed, or grow with it
 			wait := t.NeededMS / leaseMargin
 			r.most = min(wait-(row.WaitMS-c.lease()), wait*c.lease()/row.WaitMS)
+		case t.Name == "wait": // it was not measured, but it lasts for at least a lease
+			r.most = t.NeededMS / leaseMargin
 		case row.TwoHolders != results.Beyond, t.Status == results.ThresholdMissed && t.Fix != "": // no lease decides it
 		case row.WithWork:
 			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row))+c.Guarantee.MaxWorkMS, "the "+t.Name)
@@ -116,11 +118,19 @@ func (c Check) leaseFix(r leaseRange) (fix string, lease float64) {
 		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + guarantee.FormatMS(math.Ceil(r.least/100)*100) +
 			", but the wait allows only about " + guarantee.FormatMS(math.Floor(r.most/100)*100) + "; relax one of them", 0
 	case pause.WithWork && c.Lock.MaxWork == 0 && lease > c.lease():
-		return "set the lease to " + guarantee.FormatMS(lease) + " plus your longest work, and " + c.askForWork(), 0
+		return "set the lease to " + guarantee.FormatMS(lease) + " plus your longest work, and " + c.askForWork() + r.bound(), 0
 	case c.Traits.HasRenewals():
 		return "set the lease to " + guarantee.FormatMS(lease) + ", and renew after the same share of it as now", lease
 	}
 	return "set the lease to " + guarantee.FormatMS(lease), lease
+}
+
+// bound ends the advice of a lease whose length is still open. It is "" without the threshold wait.
+func (r leaseRange) bound() string {
+	if math.IsInf(r.most, 1) {
+		return ""
+	}
+	return "; a lease above " + guarantee.FormatMS(math.Floor(r.most/100)*100) + " cannot meet the threshold wait"
 }
 
 // nearest returns the multiple of step in r that is nearest to a lease, and whether there is one.

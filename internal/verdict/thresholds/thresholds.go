@@ -43,9 +43,21 @@ func Unchecked(l lockinfo.Lock, requested lockinfo.Thresholds) []results.Thresho
 	return all
 }
 
-// Unmeasured returns the thresholds of a lock whose whole test has given no guarantee.
-func Unmeasured(l lockinfo.Lock) []results.Threshold {
-	return thresholdsOf(l, results.ThresholdUnknown, "only a lock that passes its whole test gets a guarantee")
+// Unmeasured returns the thresholds of a lock whose whole test has given no guarantee. toAccept has the entries
+// that its accept list lacks for a pass.
+func Unmeasured(l lockinfo.Lock, toAccept []string, interrupted bool) []results.Threshold {
+	reason, fix := "only a lock that passes its whole test gets a guarantee", "resolve the results that fail or are unknown; -v lists them"
+	switch {
+	case len(toAccept) > 0:
+		fix = "fix or accept " + text.List(toAccept) + "; a baseline does not accept that"
+	case interrupted:
+		reason, fix = "the test ended before it had measured the guarantee", "let the test run to its end"
+	}
+	all := thresholdsOf(l, results.ThresholdUnknown, reason)
+	for i := range all {
+		all[i].Fix = fix
+	}
+	return all
 }
 
 // Check has all that decides the thresholds of one lock.
@@ -84,7 +96,7 @@ func (c Check) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
 	case limit.OnOlderKey:
 		t.GuaranteedMS, t.Reason, t.Fix = 0, limit.Unknown, "remove the threshold"
 	case limit.Unknown != "":
-		t.Reason = limit.Unknown
+		t.Reason, t.Fix = limit.Unknown, resolveRun
 		if usual := 2 * c.lease(); t.NeededMS > usual {
 			t.Fix = "a run with so long a fault may be too large; try a threshold of " + guarantee.FormatMS(usual)
 		}
@@ -94,7 +106,7 @@ func (c Check) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
 		t.GuaranteedMS, t.Replay = 0, work.Replay
 	case isCovered && len(row.Also) > 0:
 		t.Reason = text.List(row.Also) + " led to " + harm + " in another run, and the shortest such " + t.Name + " is not known"
-		t.GuaranteedMS, t.Replay, t.Fix = 0, c.replayOfDefect(row.Also), fixDefects(row.Also)
+		t.GuaranteedMS, t.Replay, t.Fix = 0, c.replayOfDefect(row.Also), cmp.Or(fixDefects(row.Also), avoidRisks(row.Also))
 	case isCovered && row.WithWork:
 		t.Reason = "the limit of " + guarantee.FormatMS(limit.SafeMS) + " is for the work and the " + t.Name + " together"
 		t.Fix = c.askForWork()
@@ -102,6 +114,7 @@ func (c Check) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
 		t.Status = results.ThresholdMet
 	case row.TwoHolders == results.NotSeen:
 		t.Reason = "no " + t.Name + " longer than " + guarantee.FormatMS(limit.SafeMS) + " could be tried"
+		t.Fix = "lower the threshold to " + guarantee.FormatMS(limit.SafeMS) + ", or test a longer " + t.Name + " in a scenario of your own"
 	case row.TwoHolders == results.AtAnyTime:
 		t.Status, t.Reason = results.ThresholdMissed, "any "+t.Name+" can lead to "+harm+", however short"
 		t.Replay = cmp.Or(limit.Replay, c.replayOfDefect(row.Through))
@@ -119,17 +132,17 @@ func (c Check) judgeWait(t *results.Threshold, row results.GuaranteeRow) {
 	limit, _ := c.Guarantee.Limit(guarantee.Crash)
 	switch {
 	case row.OthersWait == "":
-		t.Reason = cmp.Or(limit.Unknown, "the wait after a crash could not be measured")
+		t.Reason, t.Fix = cmp.Or(limit.Unknown, "the wait after a crash could not be measured"), resolveRun
 	case row.OthersWait == results.Unbounded:
 		t.Status, t.Reason = results.ThresholdMissed, "after a crash, no other client got the lock"
 		t.Replay = cmp.Or(c.replayOfDefect(row.Longer), limit.Replay)
-		t.Fix = cmp.Or(fixDefects(row.Longer), "give the key a TTL below "+guarantee.FormatMS(t.NeededMS))
+		t.Fix = cmp.Or(fixDefects(row.Longer), c.askForTTL(t.NeededMS))
 	case row.WaitMS > t.NeededMS:
 		t.Status, t.Reason = results.ThresholdMissed, "after a crash, others wait up to "+guarantee.FormatMS(row.WaitMS)
 		t.GuaranteedMS, t.Replay = row.WaitMS, limit.Replay
 	case len(row.Longer) > 0:
 		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + guarantee.FormatMS(row.WaitMS) + ", and no bound is known"
-		t.Replay, t.Fix = c.replayOfDefect(row.Longer), fixDefects(row.Longer)
+		t.Replay, t.Fix = c.replayOfDefect(row.Longer), cmp.Or(fixDefects(row.Longer), avoidRisks(row.Longer))
 	default:
 		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
 	}
@@ -165,6 +178,23 @@ func fixDefects(causes []string) string {
 		return ""
 	}
 	return "fix " + text.List(names) + "; the test says how if you do not accept that"
+}
+
+// resolveRun is the next step if a run of the search has left a limit open.
+const resolveRun = "test with -v to see what could not be measured, and remove that reason or the threshold"
+
+// avoidRisks is the next step if only known risks leave a threshold open.
+func avoidRisks(names []string) string {
+	return "see what helps against " + text.List(names) + " with simrun explain, or remove the threshold"
+}
+
+// askForTTL advises a TTL that meets the threshold wait, or says that the work needs a longer one.
+func (c Check) askForTTL(waitMS float64) string {
+	said := "give the key a TTL below " + guarantee.FormatMS(waitMS)
+	if !c.Traits.HasRenewals() && c.leaseForWork() >= waitMS {
+		said += ", and renew it, because your work needs longer"
+	}
+	return said
 }
 
 func (c Check) askForWork() string {

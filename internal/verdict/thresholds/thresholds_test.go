@@ -1,6 +1,7 @@
 package thresholds
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -24,6 +25,7 @@ func TestOnlyWhatARowPromisesMeetsAThreshold(t *testing.T) {
 		{row{TwoHolders: results.Beyond, LimitMS: 29_000, WithWork: true}, results.ThresholdUnknown},
 		{row{TwoHolders: results.Beyond, LimitMS: 9800, WithWork: true}, results.ThresholdMissed},
 		{row{TwoHolders: results.Beyond, LimitMS: 27_000, Also: []string{"unchecked-release"}}, results.ThresholdUnknown},
+		{row{TwoHolders: results.Beyond, LimitMS: 27_000, Also: []string{"late-request"}}, results.ThresholdUnknown},
 		{row{TwoHolders: results.AtAnyTime}, results.ThresholdMissed},
 		{row{TwoHolders: results.NotSeen, LimitMS: 10_000}, results.ThresholdMet},
 		{row{TwoHolders: results.NotSeen, LimitMS: 6000}, results.ThresholdUnknown},
@@ -38,8 +40,12 @@ func TestOnlyWhatARowPromisesMeetsAThreshold(t *testing.T) {
 		if c.row.Fault == "" {
 			c.row.Fault, lock.Thresholds = results.Pause, seconds(10, 0, 0)
 		}
-		if got := (Check{Lock: lock, Guarantee: results.LockGuarantee{Rows: []row{c.row}}}).Judge()[0]; got.Status != c.want {
+		got := (Check{Lock: lock, Guarantee: results.LockGuarantee{Rows: []row{c.row}}}).Judge()[0]
+		if got.Status != c.want {
 			t.Errorf("%+v: got %+v, want %s", c.row, got, c.want)
+		}
+		if got.Status != results.ThresholdMet && (got.Reason == "" || got.Fix == "") {
+			t.Errorf("%+v lacks a reason or a next step: %+v", c.row, got)
 		}
 	}
 }
@@ -55,6 +61,17 @@ func TestConflictingThresholdsGetNoLease(t *testing.T) {
 		all := Check{Lock: lockinfo.Lock{Thresholds: needs}, Guarantee: g, Traits: history.Traits{Keyed: true}}.Judge()
 		if wait := all[len(all)-1]; wait.Fix == "" || (wait.FixLeaseMS == 0) != conflict {
 			t.Errorf("%v: got %+v, want a conflict: %v", needs, wait, conflict)
+		}
+	}
+}
+
+func TestAThresholdWithoutAGuaranteeHasANextStep(t *testing.T) {
+	lock := lockinfo.Lock{Thresholds: seconds(10, 0, 0)}
+	for want, all := range map[string][]results.Threshold{
+		"no-renewal": Unmeasured(lock, []string{"no-renewal"}, false), "its end": Unmeasured(lock, nil, true), "-v": Unmeasured(lock, nil, false),
+	} {
+		if all[0].Reason == "" || !strings.Contains(all[0].Fix, want) {
+			t.Errorf("got %+v, want a step with %q", all[0], want)
 		}
 	}
 }

@@ -112,6 +112,10 @@ func describeCause(c cause.Entry) string {
 			parts = append(parts, "In "+string(language)+":"+describeSteps(steps))
 		}
 	}
+	inPython := rule.Form{Language: history.Python}
+	if steps := c.Fix.For(rule.Form{Language: history.Python, Runs: rule.Asyncio}).Steps; !slices.Equal(steps, c.Fix.For(inPython).Steps) {
+		parts = append(parts, "With asyncio:"+describeSteps(steps))
+	}
 	if c.Fix.SpecStep != "" {
 		parts = append(parts, paragraph("In a lock spec: "+c.Fix.SpecStep+"."))
 	}

@@ -57,5 +57,5 @@ func askForLease(s rule.Setup) string {
 	if !s.Traits.Fixed || !mayBeMeant || s.Lease == nil || s.Traits.Lease <= s.Traits.Longest() {
 		return ""
 	}
-	return "if a lease of " + text.Duration(lease) + " is meant, " + s.Lease(lease)
+	return "if a lease of " + text.Duration(lease) + " is meant, " + s.Lease(lease) + s.Misses(lease)
 }

@@ -13,7 +13,7 @@ var lossNotReported = rule.Entry{
 	Fix: rule.Fix{
 		Summary: "stop the work when the lock is lost",
 		Steps: []string{
-			"give each hold {a signal} that stops the work, and {let lost read it}",
+			"{prepare to stop}",
 			"{raise} if {server} refuses a renewal",
 			stopByTimer,
 			compareClock,

@@ -21,7 +21,7 @@ var noRenewal = rule.Entry{
 		Summary: "renew the lease while the work runs",
 		Steps: []string{
 			"until the release, extend the key every third of the lease, by a script that checks the token; retry errors every 100 ms",
-			"give each hold {a signal} that stops the work, and {let lost read it}; {raise} if {server} refuses a renewal",
+			"{prepare to stop}; {raise} if {server} refuses a renewal",
 			stopByTimer,
 			compareClock,
 		},
@@ -67,7 +67,8 @@ func insteadOfRenewals(s rule.Setup) string {
 	hold := s.MaxWork + time.Duration(s.Traits.AcquireTime)
 	switch {
 	case s.MaxWork > 0 && !history.FitsLease(int64(hold), cmp.Or(s.Traits.Lease, s.Traits.Declared)):
-		return "take a lease of at least " + text.Duration((hold*10/9 + time.Second).Truncate(time.Second)) + ", and add your longest pause to that"
+		lease := (hold*10/9 + time.Second).Truncate(time.Second)
+		return "take a lease of at least " + text.Duration(lease) + ", and add your longest pause to that" + s.Misses(lease)
 	case s.Traits.HasRenewals():
 		return s.Accept + " if the work is always much shorter than the lease"
 	}

@@ -16,7 +16,7 @@ var rareRenewal = rule.Entry{
 		Summary: "renew every third of the lease, and stop the work if that fails for good",
 		Steps: []string{
 			"after an error, retry every 100 ms",
-			"give each hold {a signal} that stops the work, and {let lost read it}; {raise} if {server} refuses a renewal",
+			"{prepare to stop}; {raise} if {server} refuses a renewal",
 			stopByTimer,
 			compareClock,
 		},

@@ -2,9 +2,12 @@ package defect
 
 import (
 	"cmp"
+	"fmt"
+	"path"
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
@@ -66,10 +69,15 @@ var releaseLeavesKey = rule.Entry{
 				return rule.When(true, "%s sent no release after its %s had failed", o.Thread, failed.RequestText()).See(o.Locked).See(failed.WithFault()...).Blame(failed).
 					Advise(true, "stop any renewals and release the lock even if an earlier step of the clean-up fails").Unless(knewNoKey || wasCancelled(o))
 			}
-			return rule.When(sentNothing, "%s's release sent no request", o.Thread).See(o.Locked, o.Released).Unless(knewNoKey || wasCancelled(o))
+			clue := rule.When(sentNothing, "%s's release sent no request", o.Thread)
+			if failure := errorBeforeRelease(o); sentNothing && failure != "" {
+				clue = rule.When(true, "%s's release sent no request, because %s came first", o.Thread, failure).
+					Advise(true, "do not let that error skip the release: fix or catch it, and send the release from "+o.Header.Terms().Finally+" of its own")
+			}
+			return clue.See(o.Locked, o.Released).Unless(knewNoKey || wasCancelled(o))
 		}).OfCaller(rule.Fix{
 			Summary: "release each hold, also after a loss or a failed renewal",
-			Steps:   []string{"call the release on every path, with the lock object and on the thread that has acquired; the key may still be yours"},
+			Steps:   []string{"call the release on every path, with the lock object and on the {thread} that has acquired; the key may still be yours"},
 		}),
 		rule.On("key-left", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || o.OfEarlierTry() {
@@ -103,6 +111,25 @@ var releaseLeavesKey = rule.Entry{
 				See(released).Blame(question.ReleaseRequest(released.Attempt))
 		}),
 	},
+}
+
+// errorBeforeRelease describes the error of the user's code with which a release has ended, or returns "". An error with
+// which a lock refuses the release, because it knows of no hold, needs another fix.
+func errorBeforeRelease(o *question.Orphan) string {
+	thrown, grant := o.Releasing.Thrown, o.Locked.Command()
+	byLibrary := grant != nil && grant.Site.InLibrary() && (thrown == nil || thrown.InLibrary())
+	if o.Released.Succeeded() || o.Released.Text == "" || byLibrary {
+		return ""
+	}
+	said := fmt.Sprintf("the error %q", o.Released.Text)
+	var release *stack.Site
+	if freed := o.Latest(attempt.Never, attempt.FreesKey).Command(); freed != nil {
+		release = freed.Site
+	}
+	if line := thrown.LineBeside(release); line != "" {
+		said += " at " + path.Base(line)
+	}
+	return said
 }
 
 // leftFirstKey reports whether an acquire of several keys gave the first one back, by a release that never works.

@@ -10,8 +10,8 @@ import (
 // The steps that several fixes have.
 const (
 	sendMilliseconds = "send it in whole milliseconds with PX or PEXPIRE, in the acquire and in each renewal"
-	stopByTimer      = "stop the work by a separate timer at 90 % of the lease, counted from before you sent the last successful acquire or renewal"
-	compareClock     = "also compare the clock before the work and each write, because a timer is late after a pause"
+	stopByTimer      = "{stop by timer} at 90 % of the lease, counted from before you sent the last successful acquire or renewal"
+	compareClock     = "{compare clock}"
 )
 
 // The conditions that several fixes have. Redis Cluster hashes only the first {…} of a name, so these names are

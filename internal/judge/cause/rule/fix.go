@@ -56,6 +56,7 @@ type Setup struct {
 
 	MaxWork time.Duration // as declared, or 0
 	LockOut time.Duration // the longest that the defect has caused
+	Wait    time.Duration // the threshold, or 0
 
 	NeedsNoFault bool // its proof has none
 
@@ -72,6 +73,15 @@ func (Setup) Suggest(seen bool, condition, setting string) string {
 		return ""
 	}
 	return condition + setting
+}
+
+// Misses ends the advice of a lease. It is "" unless that lease cannot meet the threshold wait.
+func (s Setup) Misses(lease time.Duration) string {
+	if s.Wait == 0 || lease < s.Wait {
+		return ""
+	}
+	return "; after a crash, others wait for that lease, so it cannot meet your threshold wait of " + text.Duration(s.Wait) +
+		": raise that too, or renew a shorter lease"
 }
 
 // Advice is a fix in the terms of one lock.

@@ -17,7 +17,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 		"{reload}", ", as with go-redis's ClusterStateReloadInterval",
 		"{time is up}", "the context ends", "{finally}", "for example with defer", "{duration}", "; a Go Duration counts nanoseconds",
 		"{catch}", "fix the line at the top of the stack: check each error before you use its result, and close a channel only once, for example with sync.OnceFunc",
-		"{close}", "the lock's Close", "{keeps}", "Keeps",
+		"{close}", "the lock's Close", "{keeps}", "Keeps", "{thread}", "thread",
 	),
 	history.Python: foreignWords(
 		"{background}", "a background thread or task", "{signal}", "Event", "{a signal}", "an Event", "{raise}", "set it", "{throw}", "raise",
@@ -28,7 +28,9 @@ var languageWords = map[history.Language]*strings.Replacer{
 	),
 	history.Node: foreignWords(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{a signal}", "an AbortSignal", "{raise}", "abort it", "{throw}", "throw",
-		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis, a timer that destroys the client in node-redis", "{script}", "a command from ioredis's defineCommand",
+		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis 5.4 or later",
+		"{reconnect}", "in node-redis, let a timer call destroy(), or disconnect() in version 4, and create a new client for the next request; never connect the old one again",
+		"{script}", "a command from ioredis's defineCommand",
 		"{reload}", "",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss`,
 	),
@@ -48,11 +50,29 @@ var languageWords = map[history.Language]*strings.Replacer{
 	),
 }
 
+// The steps that stop a holder. In asyncio, that needs neither a signal nor a look at the clock: a cancellation reaches
+// the work at its await, before it can go on.
+var (
+	signalWords = strings.NewReplacer(
+		"{prepare to stop}", "give each hold {a signal} that stops the work, and {let lost read it}",
+		"{stop by timer}", "stop the work by a separate timer",
+		"{compare clock}", "also compare the clock before the work and each write, because a timer is late after a pause",
+	)
+	asyncioWords = strings.NewReplacer(
+		"{prepare to stop}", "run the work in a task of its own", "{raise}", "cancel that task", "{signal}", "task",
+		"{stop by timer}", "as asyncio.timeout_at does, cancel the work's task by loop.call_at",
+		"{compare clock}", "do not start the work if that time has passed, and let the work pass its CancelledError on",
+		"{background}", "a background task", "{thread}", "task",
+		"{catch}", "raise an exception that the caller can handle, or cancel the work's task",
+	)
+	threadWords = strings.NewReplacer("{background}", "a background thread")
+)
+
 // foreignWords adds the words that most languages share. The first pair for a word wins.
 func foreignWords(pairs ...string) *strings.Replacer {
 	return strings.NewReplacer(append(pairs,
 		"{fatal}", "an error that nothing catches", "{refusals}", "", "{reconnect}", "", "{duration}", "",
-		"{time is up}", "the caller's time is up", "{finally}", "in a finally block", "{let lost read it}", "let {lost} read it",
+		"{thread}", "thread", "{time is up}", "the caller's time is up", "{finally}", "in a finally block", "{let lost read it}", "let {lost} read it",
 	)...)
 }
 
@@ -70,6 +90,28 @@ type Form struct {
 	Worker    bool
 	Spec      bool
 	OwnServer bool // it does not use Redis
+	Runs      Concurrency
+}
+
+// Concurrency says how a lock in Python has run. It is zero if that is not known, and in other languages.
+type Concurrency int
+
+// The kinds of concurrency.
+const (
+	Threads Concurrency = iota + 1
+	Asyncio
+)
+
+// With returns the form with what the probe has shown. t may be nil.
+func (f Form) With(t *history.Traits) Form {
+	switch {
+	case f.Language != history.Python || f.Worker || t == nil || len(t.Uncancelled) == 0:
+	case t.Cancels(history.InAcquire): // nothing can cancel a thread
+		f.Runs = Asyncio
+	default:
+		f.Runs = Threads
+	}
+	return f
 }
 
 // FormOf returns the language of a lock. worker is the command of the user's worker, if that runs the lock.
@@ -86,7 +128,13 @@ func (f Form) fill(said string) string {
 	if f.Worker {
 		parts = workerWords
 	}
-	said = strings.ReplaceAll(said, "{server}", history.ServerName(f.OwnServer))
+	switch f.Runs {
+	case Asyncio:
+		said = asyncioWords.Replace(said)
+	case Threads:
+		said = threadWords.Replace(said)
+	}
+	said = strings.ReplaceAll(signalWords.Replace(said), "{server}", history.ServerName(f.OwnServer))
 	return parts.Replace(languageWords[f.Language].Replace(said))
 }
 

@@ -20,6 +20,7 @@ func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
 		{"cached_grant.cjs", "sweep-brisk-set4-failover", "enters-without-grant", ""},
 		{"cool_down.py", "clients: 2\nsections: 1\nwork: 2s", "release-leaves-key", "declare the lock a claim"},
 		{"counts_between.py", "late-release", "key-leak reused-token", ":22: key-leak"},
+		{"failed_clean_up.py", "clients: 1\nsections: 2\nwork: 1s", "release-leaves-key", "at failed_clean_up.py:30 came first"},
 		{"ping_first.py", "refused-release", "fails-open", ":13: fails-open"},
 		{"resumes_own_key.cjs", "refused-release", "", ""},
 		{"ticking_cap.py", "clients: 1\nsections: 2\nthink: 2s\nwork: 20s", "", ""},

@@ -150,6 +150,21 @@ func (r *Recorder) LocateRelease(thread string, at *stack.Site) {
 	}
 }
 
+// LocateReleaseError notes where the exception of a thread's release has passed.
+func (r *Recorder) LocateReleaseError(thread string, at *stack.Site) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if t := r.attempts[thread]; t != nil && t.releasing != nil {
+		t.releasing.Thrown = at
+	}
+	for _, e := range slices.Backward(r.events) {
+		if e.Kind == history.Releasing && e.Client == thread {
+			e.Thrown = at
+			return
+		}
+	}
+}
+
 // PollLine returns the line at which an acquire asks for the lock, or "".
 func (r *Recorder) PollLine() string {
 	r.mu.Lock()

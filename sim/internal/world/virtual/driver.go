@@ -56,7 +56,7 @@ func (d *driver) afterCall(call string, err error) {
 		}
 	}
 	if call == "Release" && err != nil {
-		d.locateSlotError(err)
+		d.locateReleaseError(err)
 	}
 	// An interpreter reaches the simulated Redis at that address, so its ordinary errors quote it.
 	if err != nil && strings.Contains(err.Error(), unreachable) && !lockers.IsForeign(d.Lock) {

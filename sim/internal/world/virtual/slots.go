@@ -26,11 +26,17 @@ func (s *redisServer) noteSlots(keys []string) {
 	}
 }
 
-// locateSlotError gives a release the line of the exception with which its client has refused the keys. No request has it.
-func (d *driver) locateSlotError(err error) {
+// locateReleaseError notes the stack of a release's exception. If the client has refused the keys, that is the line of the
+// release too, because no request has it.
+func (d *driver) locateReleaseError(err error) {
 	var raised interface{ Stack() string }
-	if errors.As(err, &raised) && attempt.SlotError.MatchString(err.Error()) {
-		d.world.LocateRelease(d.actor.Name, stack.ParseSite(raised.Stack()))
+	if !errors.As(err, &raised) {
+		return
+	}
+	at := stack.ParseSite(raised.Stack())
+	d.world.LocateReleaseError(d.actor.Name, at)
+	if attempt.SlotError.MatchString(err.Error()) {
+		d.world.LocateRelease(d.actor.Name, at)
 	}
 }
 
