@@ -380,7 +380,7 @@ var described = map[string]string{
 	"Finding.detail": "what happened",
 	"Finding.stack":  "stack of the lock's goroutines",
 	"Finding.call":   "the call into the lock that did not return or panicked, such as acquire or new; absent in older files",
-	"Finding.code":   "distinguishes findings of one class: mutex-held, yields, outside-bubble, own-connections or starts-early, or for a stall of simrun own-spin or own-wait; absent for other findings, and before version 5",
+	"Finding.code":   "distinguishes findings of one class: exit (since version 11), mutex-held, yields, outside-bubble, own-connections or starts-early, or for a stall of simrun own-spin or own-wait; absent for other findings, and before version 5",
 	"Finding.replay": "the command that shows it",
 
 	"Quantiles.p50": "half of the acquisitions did not wait longer, in milliseconds of scenario time",

@@ -8,6 +8,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/fresh TestEachGoLayoutGivesTheSameFindings":           "compiles all dependencies again for each layout",
 	"sim/internal/suites/fresh TestFindingsOfARepository":                      "fetches Go modules and redis-py anew",
 	"sim/internal/suites/fresh TestNewestReleasesOfTheClients":                 "installs the newest Redis clients",
+	"sim/internal/suites/fresh TestRecipesForATimeout":                         "installs each major version of the clients, and sweeps each for a minute",
 	"sim/internal/suites/fresh TestStarters":                                   "installs each starter's packages",
 	"sim/internal/suites/fresh TestTheGoStarter":                               "fetches the starter's Go modules anew",
 	"sim/internal/suites/fresh TestWorkflows":                                  "builds simrun from a clone, and installs actionlint and each project's packages",

@@ -23,8 +23,12 @@ func TestAdviceOfALeaseNamesAWaitThatItMisses(t *testing.T) {
 	const lease = 10 * time.Minute
 	for name, traits := range map[string]history.Traits{"no-renewal": {Lease: int64(time.Minute)}, "long-lease": {Lease: int64(lease), Fixed: true}} {
 		entry, _ := Lookup(name)
+		advise := entry.Fix.Instead
+		if name == "long-lease" {
+			advise = entry.Fix.First
+		}
 		for wait, want := range map[time.Duration]bool{0: false, lease / 2: true, 2 * lease: false} {
-			got := entry.Fix.Instead(rule.Setup{MaxWork: lease, Wait: wait, Traits: traits, Lease: time.Duration.String})
+			got := advise(rule.Setup{MaxWork: lease, Wait: wait, Traits: traits, Lease: time.Duration.String})
 			if got == "" || strings.Contains(got, "threshold wait") != want {
 				t.Errorf("%s with a wait of %v: got %q", name, wait, got)
 			}

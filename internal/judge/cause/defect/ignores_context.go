@@ -15,7 +15,7 @@ var ignoresContext = rule.Entry{
 		Summary: "return from each call when its caller's time is up",
 		Steps: []string{
 			"give each request a timeout ({timeout}) above the wait of any blocking command, and end each sleep or wait at the caller's deadline",
-			"{reconnect}",
+			"{replace client}",
 			"move the retries of a clean-up or release to {background}, for at most one lease",
 		},
 		GoSteps: []string{

@@ -8,12 +8,16 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 )
 
+// replaceNodeRedis is the timeout for node-redis. If a closed client connects again, its lock can get two holders.
+const replaceNodeRedis = "in node-redis, let a timer call destroy(), or disconnect() in version 4, and create a new client for the next request; never connect the old one again"
+
 // languageWords has each language's words for the braces in a [Fix] and in [Entry].ForeignMistake. Go's name is "".
+// Each client that {timeout} names needs a lock in sim/internal/suites/fresh/testdata/timeouts.
 var languageWords = map[history.Language]*strings.Replacer{
 	"": strings.NewReplacer(
 		"{background}", "the background, under a new context", "{signal}", "channel", "{a signal}", "a channel", "{throw}", "return",
 		"{raise}", "close it once (sync.OnceFunc)", "{let lost read it}", "return it from Methods.Lost, or cancel the work's context instead",
-		"{script}", "go-redis's Script.Run", "{refusals}", " (such as LOADING)", "{reconnect}", "",
+		"{script}", "go-redis's Script.Run", "{refusals}", " (such as LOADING)", "{reconnect}", "", "{replace client}", "",
 		"{reload}", ", as with go-redis's ClusterStateReloadInterval",
 		"{time is up}", "the context ends", "{finally}", "for example with defer", "{duration}", "; a Go Duration counts nanoseconds",
 		"{catch}", "fix the line at the top of the stack: check each error before you use its result, and close a channel only once, for example with sync.OnceFunc",
@@ -29,14 +33,14 @@ var languageWords = map[history.Language]*strings.Replacer{
 	history.Node: foreignWords(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{a signal}", "an AbortSignal", "{raise}", "abort it", "{throw}", "throw",
 		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis 5.4 or later",
-		"{reconnect}", "in node-redis, let a timer call destroy(), or disconnect() in version 4, and create a new client for the next request; never connect the old one again",
+		"{replace client}", replaceNodeRedis, "{reconnect}", replaceNodeRedis,
 		"{script}", "a command from ioredis's defineCommand",
 		"{reload}", "",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss`,
 	),
 	history.Java: foreignWords(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",
-		"{timeout}", "the command timeout in Lettuce, the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisTemplate",
+		"{timeout}", "the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisTemplate",
 		"{reload}", ", as with Lettuce's enablePeriodicRefresh",
 		"{fatal}", "the lock's code",
 		"{reconnect}", "Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",
@@ -71,7 +75,7 @@ var (
 // foreignWords adds the words that most languages share. The first pair for a word wins.
 func foreignWords(pairs ...string) *strings.Replacer {
 	return strings.NewReplacer(append(pairs,
-		"{fatal}", "an error that nothing catches", "{refusals}", "", "{reconnect}", "", "{duration}", "",
+		"{fatal}", "an error that nothing catches", "{refusals}", "", "{reconnect}", "", "{replace client}", "", "{duration}", "",
 		"{thread}", "thread", "{time is up}", "the caller's time is up", "{finally}", "in a finally block", "{let lost read it}", "let {lost} read it",
 	)...)
 }
