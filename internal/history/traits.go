@@ -28,6 +28,8 @@ type Traits struct {
 	Signals      bool  `json:"signals,omitempty"`       // it can interrupt a holder that has lost the lock
 	Times        bool  `json:"times,omitempty"`         // it does so by the end of the lease, without an answer from Redis
 
+	SignalsIfTaken bool `json:"signals_if_taken,omitempty"` // with Signals: only if another client has its key, because it takes a free one again
+
 	Key          string `json:"key,omitempty"`           // the key that shows its holder, if the probe had to find it
 	Database     int    `json:"database,omitempty"`      // the database of its keys
 	Fixed        bool   `json:"fixed,omitempty"`         // Lease is the same whatever lease it is given

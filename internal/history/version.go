@@ -21,5 +21,5 @@ package history
 //     "waiting", the "value" of "aborted" and "raised", and a command's "try". The finding "called-again".
 //   - 8: "keys", "result", "ended", "outcome", "deadline" and "code". The events "other-command" and "undelivered".
 //     The "value" of "misread", and the "call" of a shutdown.
-//   - 9: In the header, "exact_cap".
+//   - 9: In the header, "exact_cap" and the trait "signals_if_taken".
 const FormatVersion = 9

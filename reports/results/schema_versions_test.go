@@ -58,6 +58,6 @@ var firstVersions = map[int][]string{
 		"Mismatch.spelling", "Scenario.not_repeated", "Scenario.repeats", "Requests.failed_after_work", "Traits.for_one_thread",
 		"Strategy.numbers", "Strategy.worst_moments",
 		"Setup.judged_scales",
-		"Traits.cluster_seed",
+		"Traits.cluster_seed", "Traits.signals_if_taken",
 	},
 }

@@ -314,6 +314,7 @@ var described = map[string]string{
 	"Traits.gives_up":           "How long an acquire waits before it fails by itself, in nanoseconds.",
 	"Traits.helps_by_sections":  "The lock declares BySections, but its key seems to show its holder.",
 	"Traits.fails_to_renew":     "a holder sends writes during its work, and yet its key expires",
+	"Traits.signals_if_taken":   "it stops its holder only if another client has the key, because it takes a free one again",
 	"Traits.tries_renewal":      "The lock has sent commands during a hold, although the probe saw no renewal.",
 	"Traits.patient":            "an acquire asks until its deadline, and may rest meanwhile",
 	"Traits.eager":              "a waiter sends thousands of commands during one lease",

@@ -1331,3 +1331,17 @@
   new: 'had(check.Exit) && had(f.Code)'
   tests:
     - ./internal/verdict TestAPanicInABaselineCoversAnExit
+
+- name: 'prelude: a second try counts as a renewal'
+  file: internal/judge/attempt/prelude.go
+  old: 'exchange[0].IsAskedAgain() && (refused || endsAcquire)'
+  new: 'exchange[0].IsAskedAgain() && refused && endsAcquire'
+  tests:
+    - ./internal/judge/cause TestRecorded/overstated
+
+- name: 'prelude: a renewal counts as a part of the acquire'
+  file: internal/judge/attempt/prelude.go
+  old: 'grant.Command() == nil || !t.Traits().HasRenewals()'
+  new: 'true'
+  tests:
+    - ./internal/judge/cause TestRecorded/overstated

@@ -138,7 +138,7 @@ func (t *Attempt) tickBeforeHold() int64 {
 // lastTryStart returns when the try that got the lock may have begun. The history has only the time of its last
 // request. A fault since the previous refusal can have delayed that request, or made the Redis client send it again.
 func (t *Attempt) lastTryStart() int64 {
-	earliest, sent := t.Asked.At, cmp.Or(t.Asked.Sent, t.Acquired.At)
+	earliest, sent := t.Asked.At, min(cmp.Or(t.Asked.Sent, t.Acquired.At), t.GrantedAt()) // renewals may begin before the work
 	// On several servers, a refusal does not end a try.
 	if refusal := t.Requests().Until(sent).Last(wasRefused); refusal != nil && !t.Spread {
 		earliest = min(refusal.Answered, sent)

@@ -50,6 +50,18 @@ func (t *Attempt) LastTryFaults() Faults {
 	return found.With(chaos.Blocks).Where(func(f *Fault) bool { return f.Fired.Seq <= t.Acquired.Seq })
 }
 
+// LastTryFailed reports whether an error had ended the last send of a successful acquire, at its client, when that
+// returned. known is false if the history does not show what became of that send.
+func (t *Attempt) LastTryFailed() (failed, known bool) {
+	last := t.LastAcquireSend()
+	if last == nil || last.Call == "" {
+		return false, false
+	}
+	isBefore := func(at int64) bool { return at > 0 && at <= t.Acquired.At+t.Slack } // a shim relays a close a moment later
+	failed = last.Reply == history.Error && isBefore(last.Answered) || isBefore(last.Ended)
+	return failed, failed || t.Header.Version >= 8
+}
+
 // LostConnection reports whether a refused acquire ended because its connection broke.
 func (t *Attempt) LostConnection() bool {
 	if !t.recordsCall(t.Asked) {

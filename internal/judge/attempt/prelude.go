@@ -23,24 +23,78 @@ func (t *Attempt) Prelude() (from, until int64) {
 	if tookKey := grant.Command() != nil && grant.Request.Attempt == t; end == nil || t.Keyed() && !tookKey {
 		return Never, Never
 	}
+	if grant != nil && grant.Attempt == t && grant.PhaseOfLock() == Holding { // a renewal has made the key again
+		grant = t.Log().After(t.Asked).First(By(t.Thread, history.Locked))
+	}
 	if end == t.Refused {
-		release := t.Log().After(grant).UpTo(end).First(FreesKey).Command()
-		if release == nil {
+		if sent, until = t.untilKeyIsGone(sent, grant); until == Never {
 			return Never, Never
 		}
-		for before := sent.Before(release).Newest(); before != grant.Command() && release.followsAtOnce(before); before = sent.Before(release).Newest() {
-			release = before // it may take several requests
-		}
-		sent, until = sent.Before(release), release.Sent
 	}
 	if step := t.stepBesideRenewal(grant, end); step != nil {
 		sent = sent.Before(step)
+	}
+	if renewal := t.firstRenewal(sent, grant, until); renewal != nil {
+		sent = sent.Before(renewal)
 	}
 	last := sent.Newest()
 	if last == nil || !last.Request.WasReadBy(until) || last.Reply == history.Error {
 		return Never, Never
 	}
 	return last.Answered, until
+}
+
+// untilKeyIsGone returns the requests of a failed acquire before it gave its key back, and when that was. If it has lost
+// the key instead, only renewals show that it knew of its grant. The time is Never if it has done neither.
+func (t *Attempt) untilKeyIsGone(sent Log, grant *Event) (_ Log, until int64) {
+	since := t.Log().After(grant).UpTo(t.Refused)
+	release := since.First(FreesKey).Command()
+	if release == nil {
+		lost := since.First(EndsKeyOf(t.Thread))
+		if renewal := t.firstRenewal(sent, grant, t.Refused.At); lost != nil && renewal != nil {
+			return sent.Before(renewal), lost.At
+		}
+		return sent, Never
+	}
+	for before := sent.Before(release).Newest(); before != grant.Command() && release.followsAtOnce(before); before = sent.Before(release).Newest() {
+		release = before // it may take several requests
+	}
+	return sent.Before(release), release.Sent
+}
+
+// firstRenewal returns the request with which a lock began to renew before the work, or nil. sent has the requests of
+// the acquire up to a time. A renewal follows a pause, before which the lock had its grant and no request had failed.
+func (t *Attempt) firstRenewal(sent Log, grant *Event, until int64) *Event {
+	if grant.Command() == nil || !t.Traits().HasRenewals() {
+		return nil
+	}
+	since := sent.From(grant.Command()).Events
+	for i := 1; i < len(since); i++ {
+		if !since[i-1].succeededBy(since[i].Sent - t.Header.Prompt()) {
+			continue
+		}
+		if t.triesAgain(since[i:], tokenOf(grant), until) {
+			return nil
+		}
+		return since[i]
+	}
+	return nil
+}
+
+// triesAgain reports whether some requests begin with a further try of an acquire that has missed its grant. If one
+// script acquires and renews, only the outcome shows that: Redis refuses the try, or the acquire ends with it.
+func (t *Attempt) triesAgain(sent []*Event, token int, until int64) bool {
+	n := 1
+	for n < len(sent) && sent[n].followsAtOnce(sent[n-1]) {
+		n++
+	}
+	exchange, last := sent[:n], sent[n-1]
+	if slices.ContainsFunc(exchange, func(e *Event) bool { return isNestedTry.Match(e) || e.Token > 0 && token > 0 && e.Token != token }) {
+		return true
+	}
+	refused := last.succeededBy(until) && !slices.ContainsFunc(exchange, func(e *Event) bool { return len(e.Request.Effects) > 0 })
+	endsAcquire := n == len(sent) && last.succeededBy(until) && until-last.Answered <= t.Slack
+	return exchange[0].IsAskedAgain() && (refused || endsAcquire)
 }
 
 // stepBesideRenewal returns the first request of the service during which the lock sent one too, or nil. From then
@@ -57,6 +111,27 @@ func (t *Attempt) stepBesideRenewal(grant, end *Event) *Event {
 		}
 	}
 	return nil
+}
+
+// PhaseOfLock returns the phase of an effect as its lock saw it. That already holds while it renews before the work.
+func (e *Event) PhaseOfLock() Phase {
+	t, request := e.Attempt, e.Command()
+	if e.Phase != Asking || request == nil || t.Header.Version < 8 || t.Spread || t.Header.Keys > 1 {
+		return e.Phase
+	}
+	earlier := t.Log().After(t.Asked).Before(request)
+	grant, end := earlier.First(By(t.Thread, history.Locked)), cmp.Or(t.Acquired, t.Refused, t.Crashed)
+	if grant.Command() == nil || grant.Request.Attempt != t || earlier.After(grant).First(freesKeyOf(t.Thread)) != nil {
+		return Asking
+	}
+	if renewal := t.firstRenewal(t.Requests().UpTo(end), grant, At(end)); renewal == nil || renewal.Seq > request.Seq {
+		return Asking
+	}
+	return Holding
+}
+
+func freesKeyOf(thread string) Filter {
+	return Where("frees the key of "+thread, func(e *Event) bool { return e.Client == thread && e.Owner == thread }, history.Unlocked)
 }
 
 // GrantedAt returns when the lock's own part of a successful acquire ended.

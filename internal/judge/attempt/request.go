@@ -173,18 +173,6 @@ func (e *Event) RestoredBy() Faults {
 	return r.FaultsOn(e.Client, e.At-r.Slack, e.At+r.Slack, chaos.LosesData)
 }
 
-// HandedOverBy returns the removal by which another client's request passed its key on in a grant, or nil.
-func (e *Event) HandedOverBy() *Event {
-	before := e.Attempt.Find(e.Seq - 1) // without links, the effects of one request still follow each other
-	if q := e.Request; q.Linked() {
-		before = LogFrom(q.Effects).Before(e).Newest()
-	}
-	if before == nil || before.Kind != history.Unlocked || before.Client != before.Owner || before.Client == e.Attempt.Thread {
-		return nil
-	}
-	return before
-}
-
 // IdleSince returns since when the sender of a request has had no reason to send one: its attempt was over,
 // and so were all faults. If the history does not show the attempt, all attempts must be over.
 func (e *Event) IdleSince() int64 {

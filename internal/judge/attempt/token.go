@@ -56,6 +56,16 @@ func tokenOf(e *Event) int {
 // OfAnotherTry reports whether a grant may have another token than the one that its attempt holds.
 func (e *Event) OfAnotherTry() bool { return tokenOf(e) == 0 || tokenOf(e) != e.Attempt.Token }
 
+// HasBorrowedToken reports whether the request behind an event carries the token of another hold, which no try of its
+// own attempt has sent. The two acquires then had different tokens.
+func (e *Event) HasBorrowedToken() bool {
+	t, token := e.Attempt, tokenOf(e)
+	if token == 0 || t.Token == 0 || token == t.Token || !t.granted[token] {
+		return false
+	}
+	return !slices.ContainsFunc(t.Requests().UpTo(t.Acquired).Events, func(try *Event) bool { return try.Token == token })
+}
+
 // PresentsToken reports whether the attempt has used the token or the key of another client's grant as its
 // own, up to an event. Without tokens, a request whose thread is not known may have.
 func (t *Attempt) PresentsToken(grant, until *Event) bool {

@@ -114,7 +114,7 @@ func (j *Judge) Report() check.Report {
 	j.locateAtAcquire(r.Findings)
 	if !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return check.OfSurroundings(f.Class) }) {
 		r.Aborts = j.aborts
-		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) || endsInDeadlock(r) {
+		if slices.ContainsFunc(r.Violations, j.cutsShort) || j.admitsAll(r) || endsInDeadlock(r, j.run.Header.MinSections) {
 			r.Unknown, r.Story.Missing = "", ""
 		}
 		r.UnknownAfter = defectBeforeDoubt(j.run, r)
@@ -162,9 +162,9 @@ func (j *Judge) cutsShort(v check.Violation) bool {
 
 // endsInDeadlock reports whether clients that take their keys in opposite orders have kept each other out to the end.
 // That is the result of such a run, and no lack of evidence.
-func endsInDeadlock(r check.Report) bool {
+func endsInDeadlock(r check.Report, needed int) bool {
 	byOrder := func(v check.Violation) bool { return len(v.Causes) == 1 && v.Causes[0].Name == "lock-order" }
-	return r.Sections == 0 && len(r.Findings) == 0 && slices.ContainsFunc(r.Violations, byOrder)
+	return r.Sections < max(1, needed) && len(r.Findings) == 0 && slices.ContainsFunc(r.Violations, byOrder)
 }
 
 // admitsAll reports whether a defect let every client in at once. A required event that needs a waiter

@@ -21,7 +21,7 @@ func (j *Judge) outline(r *attempt.Run, v *check.Violation, remaining []check.Ha
 	shown.Events = append(shown.Events, unshownFaults(r, &shown)...)
 	damage, known := j.damageOf(r, v, remaining)
 	if !known {
-		return brief(r, excerpt(r, &shown)), false
+		return brief(r, excerpt(r, &shown), v.At), false
 	}
 	if damage.Harm == check.WrongData {
 		shown.Events = append(shown.Events, damage.Events...)
@@ -30,16 +30,33 @@ func (j *Judge) outline(r *attempt.Run, v *check.Violation, remaining []check.Ha
 	events := slices.DeleteFunc(excerpt(r, &shown), func(e *attempt.Event) bool {
 		return damage.Harm == check.WrongData && (e.Kind == history.Wrote && e.At == damage.At || e.At > max(damage.At, v.At))
 	})
-	steps := brief(r, events)
+	steps := brief(r, events, max(damage.At, v.At))
 	return append(steps, check.Step{At: max(damage.At, v.At), Text: "damage: " + damage.Text}), damage.Harm == check.OtherFlaw && v.Property != check.Aborted
 }
 
-func brief(r *attempt.Run, excerpt []*attempt.Event) []check.Step {
+func brief(r *attempt.Run, excerpt []*attempt.Event, harm int64) []check.Step {
+	excerpt = withEndsOfFaults(r, excerpt)
 	events, lines := make([]history.Event, len(excerpt)), map[int]string{}
 	for i, e := range excerpt {
 		events[i], lines[e.Seq] = *e.Event, r.StepLine(e)
 	}
-	return explain.Brief(r.Header, events, func(e *history.Event) string { return lines[e.Seq] })
+	return explain.Brief(r.Header, events, harm, func(e *history.Event) string { return lines[e.Seq] })
+}
+
+// withEndsOfFaults adds the end of each lasting fault to an excerpt.
+func withEndsOfFaults(r *attempt.Run, excerpt []*attempt.Event) []*attempt.Event {
+	all := slices.Clone(excerpt)
+	for _, fired := range excerpt {
+		if fired.Kind != history.Fired || fired.Dur == 0 {
+			continue
+		}
+		ends := r.LogOf(fired.Client).After(fired).All(attempt.Is(history.Over)).Events
+		if i := slices.IndexFunc(ends, func(e *attempt.Event) bool { return explain.EndsFault(e.Event, fired.Event) }); i >= 0 {
+			all = append(all, ends[i])
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *attempt.Event) int { return a.Seq - b.Seq })
+	return slices.Compact(all)
 }
 
 // lossesBefore explains why a client of the proof acted on a key that was not its own any more. It returns

@@ -33,7 +33,7 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 		if held := min(attempt.At(h.Notified()), h.Due) - h.Entered.At; held < work {
 			return revised(cappedEarly(renews), "the lock ended the hold of %s after %s, but the declared work takes up to %s", h.Thread, rule.Span(held), rule.Span(work))
 		}
-	case renews && name == "loss-not-reported" && history.FitsLease(work+prelude, shortestLife(h)):
+	case renews && (name == "loss-not-reported" || why.Suspected == "loss-not-reported") && history.FitsLease(work+prelude, shortestLife(h)):
 		return revised("outlasted-lease", "nothing notified %s of its loss, but the declared work of %s needs no renewal", h.Thread, rule.Span(work))
 	case renews:
 	case fits && onlyOutlasts(name, h):

@@ -50,7 +50,7 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 	n := narrator{v: v, from: map[string]int{}, said: map[string]int{}, latest: map[string]int{}, start: math.MaxInt}
 	last := slices.Max(v.Events)
 	mark, causes := last, v.Proof()
-	st := newScene(h)
+	st := sceneOf(h, events)
 	events = events[:sort.Search(len(events), func(i int) bool { return events[i].Seq > last })]
 	lines := make([]line, 0, len(events))
 	var waiter *wait
@@ -250,7 +250,8 @@ func (n *narrator) recallFaults(lines []line, lease int64) {
 		case e.Kind == history.Fired:
 			past[h] = l
 		case e.Kind == history.Over && len(active[h]) > 0:
-			if fired := active[h][0]; n.shows(l) { // never show a fault's end without its start
+			l.wanted = l.wanted || active[h][0].wanted // a fault that explains the violation has ended before it
+			if fired := active[h][0]; n.shows(l) {     // never show a fault's end without its start
 				fired.wanted, fired.weight = true, max(fired.weight, cause)
 			}
 			active[h] = active[h][1:]

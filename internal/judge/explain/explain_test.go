@@ -74,7 +74,7 @@ func TestEachNoteHasItsSentence(t *testing.T) {
 		"1s A shortened dur=10s":            "client A sets the life of its key to 10.0 s",
 	} {
 		h, events := historytest.Script(t, line)
-		if got := Follow(h).Event(&events[0]); got != want {
+		if got := Follow(h, events).Event(&events[0]); got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
 	}
@@ -94,7 +94,7 @@ func TestTermsOfALockLeaveQuotedTextAlone(t *testing.T) {
 		{Seq: 1, Kind: history.Errored, Client: "A", Detail: "take", Text: refusal},
 		{Seq: 2, At: 1e9, Kind: history.Queued, Client: "A", Text: queue},
 	}
-	steps := Brief(h, events, func(*history.Event) string { return "" })
+	steps := Brief(h, events, 1e9, func(*history.Event) string { return "" })
 	if len(steps) != 2 || !strings.Contains(steps[0].Text, refusal) || !strings.Contains(steps[1].Text, queue) {
 		t.Fatalf("the quoted text has changed: %v", steps)
 	}

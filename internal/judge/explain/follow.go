@@ -13,7 +13,8 @@ type scene struct {
 	*state.State
 	tracker attempt.Tracker
 	latest  *attempt.Event
-	brief   bool // it is for an outline
+	brief   bool          // it is for an outline
+	lasted  map[int]int64 // see [faultLengths]
 }
 
 // follow applies the next event, and returns it with its attempt.
@@ -27,6 +28,13 @@ func (st *scene) follow(e *history.Event) *attempt.Event {
 // newScene needs no time of notice, because no sentence depends on it.
 func newScene(h history.Header) *scene { return &scene{State: state.New(h, 0)} }
 
+// sceneOf is [newScene] for sentences, which must know how the faults among the events will end.
+func sceneOf(h history.Header, events []history.Event) *scene {
+	st := newScene(h)
+	st.lasted = faultLengths(events)
+	return st
+}
+
 // client names a client in a sentence.
 func (st *scene) client(name string) string {
 	if st.brief {
@@ -38,8 +46,8 @@ func (st *scene) client(name string) string {
 // Follower follows a history event by event, for renderers.
 type Follower struct{ st *scene }
 
-// Follow makes a follower.
-func Follow(h history.Header) Follower { return Follower{newScene(h)} }
+// Follow makes a follower for the events of a history.
+func Follow(h history.Header, events []history.Event) Follower { return Follower{sceneOf(h, events)} }
 
 // Event takes the next event, and describes it in one sentence.
 func (f Follower) Event(e *history.Event) string {

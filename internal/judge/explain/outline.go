@@ -31,9 +31,10 @@ func Outline(h history.Header, events []history.Event, v check.Violation, d Dama
 }
 
 // Brief describes an excerpt of a history in a few steps. source returns the line of the lock's code
-// behind an event, or "".
-func Brief(h history.Header, excerpt []history.Event, source func(*history.Event) string) (steps []check.Step) {
-	for _, s := range outline(h, excerpt, func(*scene, *history.Event) bool { return true }, source) {
+// behind an event, or "". The end of a fault is a step only if it comes before the time of the harm.
+func Brief(h history.Header, excerpt []history.Event, harm int64, source func(*history.Event) string) (steps []check.Step) {
+	shown := func(_ *scene, e *history.Event) bool { return e.Kind != history.Over || e.At < harm }
+	for _, s := range outline(h, excerpt, shown, source) {
 		steps = append(steps, check.Step{At: s.At, Text: s.Text, Source: s.source})
 	}
 	return steps
@@ -44,7 +45,7 @@ func Brief(h history.Header, excerpt []history.Event, source func(*history.Event
 func outline(h history.Header, events []history.Event, shown func(*scene, *history.Event) bool, source func(*history.Event) string) []Step {
 	var steps []Step
 	last, subject := "", "" // the last clause, and its subject
-	st := newScene(h)
+	st := sceneOf(h, events)
 	st.brief = true
 	var previous *history.Event // the last that was shown
 	command := 0                // the Seq of the last command
@@ -64,7 +65,7 @@ func outline(h history.Header, events []history.Event, shown func(*scene, *histo
 		if previous = e; restates(e, before) {
 			continue
 		}
-		if n := len(steps) - 1; n >= 0 && e.Kind == history.Fired && e.At-steps[n].At < int64(moment) && clause == last {
+		if n := len(steps) - 1; n >= 0 && e.Fault != "" && e.At-steps[n].At < int64(moment) && clause == last {
 			continue // the same fault, on another server
 		}
 		joint := "; " + clause
@@ -122,7 +123,9 @@ func (st *scene) clause(e *history.Event) string {
 		return e.Client + " sends " + e.RequestText() + " again" + e.ReplyText()
 	case e.Kind == history.Fired:
 		older := "the " + history.FaultName(e.Fault) + " fault hits" + optional(" %s", e.Client)
-		return cmp.Or(e.Text, older) + faultLength(e)
+		return cmp.Or(e.Text, older) + st.faultLength(e)
+	case e.Kind == history.Over:
+		return st.faultEnd(e)
 	}
 	sentence, _ := st.sentence(e)
 	return sentence

@@ -110,9 +110,9 @@ func (st *scene) targetOf(e *history.Event) string {
 // firing describes a fault that takes effect. trace ends the sentence, unless there are plainer words.
 func (st *scene) firing(e *history.Event, trace string) string {
 	if cut := st.partitionText(e); cut != "" && st.Header.Servers <= 1 {
-		return "fault " + e.Fault + " fires: " + cut + faultLength(e)
+		return "fault " + e.Fault + " fires: " + cut + st.faultLength(e)
 	}
-	return "fault " + e.Fault + " fires" + st.targetOf(e) + faultLength(e) + trace
+	return "fault " + e.Fault + " fires" + st.targetOf(e) + st.faultLength(e) + trace
 }
 
 func (st *scene) lockSentence(who string, e *history.Event) (string, weight) {
@@ -265,14 +265,6 @@ func (st *scene) resourceSentence(who string, e *history.Event) (string, weight)
 		return fmt.Sprintf("%s writes stock %d with a lease it lost %s ago", who, e.Value, span(e.At-c.Lost.At)), major
 	}
 	return fmt.Sprintf("%s writes stock %d", who, e.Value), major
-}
-
-// faultLength says how long a fault lasts. A fault that an event ends has only an upper bound.
-func faultLength(fired *history.Event) string {
-	if fired.MayEndEarly() {
-		return optional(" for up to %s", length(fired.Dur))
-	}
-	return optional(" for %s", length(fired.Dur))
 }
 
 // optional formats s, or returns "" if s is empty.

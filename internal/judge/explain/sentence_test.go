@@ -77,7 +77,7 @@ func TestEachKindOfEventHasItsOwnSentence(t *testing.T) {
 	kindOf := map[string]history.Kind{}
 	for _, kind := range history.Kinds {
 		e := history.Event{Seq: 1, Kind: kind, Client: "A", Owner: "A", Detail: "get", Text: "x", KeyName: "k", Result: history.NilResult}
-		got := Follow(history.Header{Clients: []string{"A"}}).Event(&e)
+		got := Follow(history.Header{Clients: []string{"A"}}, nil).Event(&e)
 		if want := phrases[kind]; want == "" || !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want the phrase %q", kind, got, want)
 		}

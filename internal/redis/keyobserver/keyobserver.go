@@ -30,7 +30,8 @@ type Observer struct {
 	wrote   []string          // the parts of the value that the owner wrote
 	known   map[string]string // value → its last owner
 	senders senders
-	twins   []string // the clients that have presented the owner's token
+	drawn   map[string]bool // the values that the key had before any client sent them
+	twins   []string        // the clients that have presented the owner's token
 	alarm   *time.Timer
 	rings   time.Time // when alarm is due
 	ended   bool
@@ -43,7 +44,7 @@ type Observer struct {
 // New returns the observer of a key that does not exist yet. It calls look to read the key, and emit
 // with each event. Durations are measured by time.Now.
 func New(look func() State, slack Slack, emit func(history.Event)) *Observer {
-	return &Observer{look: look, slack: slack, emit: emit, known: map[string]string{}, senders: senders{}}
+	return &Observer{look: look, slack: slack, emit: emit, known: map[string]string{}, senders: senders{}, drawn: map[string]bool{}}
 }
 
 // Try notes that a command tries to create the key.
@@ -86,6 +87,9 @@ func (o *Observer) Sync(actor string) {
 			}
 		}
 		events := changes(was, now, o.owner, o.wrote, actor, o.slack)
+		if i := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Locked }); i >= 0 {
+			events[i].Client = o.grantee(now, actor)
+		}
 		if o.mayBeRival(actor) && replaces(was, now, o.wrote) {
 			return append([]history.Event{{Kind: history.Changed, Client: actor, Detail: history.KeyOverwritten}}, events...)
 		}

@@ -40,6 +40,20 @@ func (s senders) heir(was, now State, owner string) string {
 	return s[now.token()]
 }
 
+// grantee returns the client for which the actor's command has made the key. A script may store the token of a waiter,
+// which only that waiter has sent. The mutex is held.
+func (o *Observer) grantee(now State, actor string) string {
+	token := now.token()
+	sender, sent := o.senders[token]
+	if !sent { // a script has drawn it. Its holder will send it, and a counter that was set back may draw it again.
+		o.drawn[token] = true
+	}
+	if sender == "" || actor == "" || actsAs(actor, sender) || !mayBeToken(token) || o.drawn[token] {
+		return actor
+	}
+	return sender
+}
+
 // mayBeToken reports whether a value can identify a holder. A small number is a count or a flag.
 func mayBeToken(value string) bool {
 	_, err := strconv.ParseInt(value, 10, 16)

@@ -64,7 +64,7 @@ type Timeline struct {
 // Build makes the lanes of a history. Commands, errors and published messages are too many to draw, so
 // they get a mark only if keep lists their Seq.
 func Build(h history.Header, events []history.Event, keep ...int) Timeline {
-	b := &builder{follower: explain.Follow(h), running: map[target]int{}}
+	b := &builder{follower: explain.Follow(h, events), running: map[target]int{}}
 	b.t.Redis.Name = h.ServerName()
 	b.follow(&history.Event{}) // gives idle clients a lane too
 	for i := range events {

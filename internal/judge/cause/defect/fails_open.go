@@ -20,11 +20,16 @@ var failsOpen = rule.Entry{
 	YieldsTo:  []string{"lost-key"},
 	Rules: []rule.Rule{
 		rule.On("failed-try", func(a *question.Admission) *rule.Clue {
-			clue := rule.When(a.LastTryFaults().Any(), "%s entered after its request had failed", a.Thread).See(a.LastTryFaults().Fired())
+			said := "%s entered without the key after a fault had hit its acquire"
+			sawError, known := a.LastTryFailed()
+			if sawError {
+				said = "%s entered after its request had failed"
+			}
+			clue := rule.When(a.LastTryFaults().Any(), said, a.Thread).See(a.LastTryFaults().Fired())
 			if failed := a.LastAcquireSend(); failed != nil && failed.Call == history.InAcquire && failed.Site != nil {
 				clue.Blame(failed)
 			}
-			return clue.Unless(a.SkippedRedis())
+			return clue.Unless(a.SkippedRedis() || known && !sawError)
 		}),
 	},
 }

@@ -29,7 +29,8 @@ var lossNotReported = rule.Entry{
 	YieldsTo:  []string{"early-close", "late-write", "paused-holder"},
 	Rules: []rule.Rule{
 		rule.On("no-notice", func(s *question.Stay) *rule.Clue {
-			return rule.When(!s.Traits().Signals && !s.Traits().Answers, "nothing notified %s that its lease was over", s.Thread)
+			t := s.Traits()
+			return rule.When((!t.Signals || t.SignalsIfTaken) && !t.Answers, "nothing notified %s that its lease was over", s.Thread).Unless(t.Signals)
 		}),
 	},
 }

@@ -35,7 +35,7 @@ var reusedToken = rule.Entry{
 			checkedOlderKey := m.OutdatedOwnerRead() != nil && !m.ByScript()
 			sawNoToken := attempt.IgnoresOwner.Match(m.OwnerCheck())
 			clue := rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
-				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || sawNoToken || m.OutsideAttempts())
+				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || sawNoToken || m.OutsideAttempts() || m.Effect.HasBorrowedToken())
 			if m.Bare() {
 				return clue.Refines()
 			}
@@ -48,7 +48,8 @@ var reusedToken = rule.Entry{
 			}
 			bySibling := n.Foreign() && n.Phase != attempt.Asking && attempt.SameProcess(n.Thread, n.Effect.Owner)
 			matches := sent.Token > 0 && sent.Token == key.Locked.Request.Token // so a check of the owner passes
-			return rule.When(bySibling && matches, "%s renewed the key of %s, which had the same token", n.Thread, n.Effect.Owner).See(n.Effect).Refines()
+			return rule.When(bySibling && matches, "%s renewed the key of %s, which had the same token", n.Thread, n.Effect.Owner).
+				See(n.Effect).Refines().Unless(n.Effect.HasBorrowedToken())
 		}),
 		rule.On("entered-on-sibling", func(a *question.Admission) *rule.Clue {
 			key := a.KeyMet()

@@ -60,14 +60,14 @@ var sharedToken = rule.Entry{
 				said += " after " + m.ServerName() + " had lost data; that sets back a counter from which a script draws tokens"
 			}
 			return rule.When(same != nil, said, m.Thread, m.Effect.Owner).
-				See(same, reset, m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()) || m.OutsideAttempts())
+				See(same, reset, m.Effect).Unless(attempt.IgnoresOwner.Match(m.OwnerCheck()) || m.OutsideAttempts() || m.Effect.HasBorrowedToken())
 		}),
 		rule.On("renewed", func(n *question.Renewal) *rule.Clue {
 			same := n.TokenOfOtherProcess(n.Effect)
 			sent := n.Log().After(n.Asked).UpTo(n.Effect)
 			bare := attempt.IsExpire.Match(sent.Last(attempt.IsRequest)) && sent.CheckThenAct(attempt.IsExpire) == nil
 			return rule.When(same != nil && n.Foreign() && !bare, "%s and %s stored the same value", n.Thread, n.Effect.Owner).
-				See(same, n.Effect).Unless(attempt.IgnoresOwner.Match(sent.CheckThenAct(attempt.IsExpire)) || n.VacancyCheck() != nil)
+				See(same, n.Effect).Unless(attempt.IgnoresOwner.Match(sent.CheckThenAct(attempt.IsExpire)) || n.VacancyCheck() != nil || n.Effect.HasBorrowedToken())
 		}),
 		rule.On("same-fence", func(t *question.Tokens) *rule.Clue { // both passed the owner check that guards the draw
 			same := cmp.Or(t.Newer.TokenOfOtherProcess(t.Newer.Acquired), t.Older.TokenOfOtherProcess(t.Older.Acquired))

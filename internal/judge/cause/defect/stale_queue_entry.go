@@ -25,7 +25,7 @@ var staleQueueEntry = rule.Entry{
 		By:        rule.Author,
 	},
 	Example:   rule.Example{Style: "fair", Scenario: "waiter-crash"},
-	Overrides: []string{"ignores-context"},
+	Overrides: []string{"acquire-leaves-key", "ignores-context"},
 	YieldsTo:  []string{"clock-skew", "fair-turn"},
 	Rules: []rule.Rule{
 		rule.On("left-entry", func(w *question.Wait) *rule.Clue {
@@ -47,6 +47,18 @@ var staleQueueEntry = rule.Entry{
 			plausible := worked && w.Log.First(attempt.Is(history.Errored)) == nil
 			return rule.When(w.Header.Mode == "live" && plausible, "%s was refused a free lock after %s had stopped waiting", w.Thread, left.Client).
 				See(left).ProvenIf(w.Run, false)
+		}),
+		rule.On("served-entry", func(o *question.Orphan) *rule.Clue {
+			if !o.AfterAcquire() || o.Locked.HandedOverBy() != nil {
+				return nil
+			}
+			queued := o.Locked.ServedEntry()
+			if queued == nil {
+				return nil
+			}
+			left := queued.Attempt.Refused
+			return rule.When(attempt.At(left) < o.Locked.At, "a failed acquire of %s left an entry in %s, and a later request gave the key to that entry", o.Thread, queued.Text).
+				See(queued, left, o.Locked.Command()).Blame(queued).Refines()
 		}),
 	},
 }

@@ -2,6 +2,7 @@ package observation
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
@@ -11,6 +12,9 @@ import (
 // This file has the observations about a holder and its key.
 
 func removal(m *question.Removal) Observation {
+	if m.Effect.HasBorrowedToken() {
+		return borrowedToken(m.Effect, "removed")
+	}
 	verb, whose := "removed", "another client's key"
 	if m.Overwrites {
 		verb = "replaced"
@@ -20,6 +24,12 @@ func removal(m *question.Removal) Observation {
 	}
 	o := seen(senderOf(m.Effect)+" "+verb+" "+whose, "remove or replace a key only in one step with a check of its token, and only after its holder's work")
 	return o.with("%s %s the key of %s; its last requests: %s", m.Effect.Client, verb, m.Effect.Owner, exchange(leadingTo(m.Effect))).see(m.Effect)
+}
+
+func borrowedToken(effect *attempt.Event, verb string) Observation {
+	return seen("a holder sent the token of a later hold, and "+verb+" that hold's key",
+		"keep each token with its own hold, and not in a variable that the next acquire overwrites").
+		with("%s had acquired with a token of its own, but its %s had that of %s", effect.Client, commandOf(effect), effect.Owner).see(effect)
 }
 
 // leadingTo returns the request behind an effect, and those of its call just before.
@@ -39,6 +49,9 @@ func leadingTo(effect *attempt.Event) attempt.Log {
 }
 
 func renewal(n *question.Renewal) Observation {
+	if n.Effect.HasBorrowedToken() {
+		return borrowedToken(n.Effect, "renewed")
+	}
 	whose := "its own client's key"
 	switch {
 	case n.Foreign():
@@ -102,6 +115,11 @@ func admission(a *question.Admission) Observation {
 		usual, before := a.LatestGrant().Command(), a.ServiceSends(0, other.Sent-1).Newest()
 		return seen("a client took another key than the others, and entered", "take the same key on every path, and fail the request if its name is not known").
 			with("%s sent %s, but other acquires send %s", a.Thread, other.RequestText(), usual.RequestText()).see(other).see(before.WithFault()...)
+	}
+	if try := a.AnsweredAsGrant(); try != nil {
+		return seen("the acquire's script granted the lock while another client had it",
+			"refuse each try until the holder's lease is over, and let each renewal move the end that the script compares").
+			with("the script of %s got the reply of a grant (%s), and not that of a refusal", a.Thread, strings.TrimPrefix(try.ReplyText(), " → ")).see(try)
 	}
 	sent := a.Requests().UpTo(a.Acquired)
 	o := seen("a client entered without a key of its own", "enter only while the key has this try's token")

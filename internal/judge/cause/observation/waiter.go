@@ -15,6 +15,10 @@ func orphan(o *question.Orphan) Observation {
 		return seen("a key stayed after its release", "remove the key in each release, with the name and the token that the acquire has used").
 			with("the requests of %s's release: %s", o.Thread, exchange(sent)).see(sent.Newest())
 	}
+	if o.Locked != nil && o.Locked.IsGift() {
+		return seen("another client's request gave the key to a waiter that did not use it", "let each waiter take the key by a request of its own").
+			with("the %s of %s made the key of %s", commandOf(o.Locked), o.Locked.Request.Client, o.Thread).see(o.Locked.Command(), o.Locked)
+	}
 	if o.Locked == nil {
 		return seen("the lock stayed taken although nobody held it", "free the lock whenever its client does not work")
 	}
@@ -34,6 +38,11 @@ func wait(w *question.Wait) Observation {
 	if request, _ := w.ServiceRefusal(); request != nil {
 		return seen("acquires kept giving up after a request on another key", "give each key that can refuse a client a TTL of at most the lease, in the command that sets it").
 			with("%s gave up after %s%s, although nobody held the lock", w.Thread, request.RequestText(), request.ReplyText()).see(request)
+	}
+	if dial := w.LastReconnection(); dial != nil {
+		return seen("a client waited for long before it reconnected after an outage", "cap the Redis client's delay between two reconnections at a few seconds").
+			with("%s last tried to connect %s before the fault ended, and not in the %s after that", dial.Client, rule.Span(dial.Hits().End()-dial.Sent), rule.Span(w.From+w.Bound-dial.Hits().End())).
+			see(dial.WithFault()...)
 	}
 	const invariant = "try again within a few seconds, and let a try succeed whenever nobody holds the lock"
 	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))

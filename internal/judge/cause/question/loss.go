@@ -146,7 +146,7 @@ type Removal struct {
 }
 
 func removalAt(e *attempt.Event) *Removal {
-	m := &Removal{Attempt: e.Attempt, Phase: e.Phase, Effect: e, Victim: e.Attempt.LogOf(e.Owner).UpTo(e).Last(attempt.By(e.Owner, history.Locked))}
+	m := &Removal{Attempt: e.Attempt, Phase: e.PhaseOfLock(), Effect: e, Victim: e.Attempt.LogOf(e.Owner).UpTo(e).Last(attempt.By(e.Owner, history.Locked))}
 	next := m.Log().After(e).First(attempt.ByProcessOf(m.Thread, history.Locked, history.Command))
 	m.Overwrites = e.IsOverwrite() || (next != nil && next.Kind == history.Locked)
 
@@ -225,7 +225,7 @@ func (n *Renewal) TermCheck() *attempt.Event {
 }
 
 func renewalAt(e *attempt.Event) *Renewal {
-	return &Renewal{e.Attempt, e.Phase, e}
+	return &Renewal{e.Attempt, e.PhaseOfLock(), e}
 }
 
 func (n *Renewal) Foreign() bool { return n.Effect.Owner != n.Thread }

@@ -174,8 +174,29 @@ func (a *Admission) MayHaveBeenGranted() bool {
 	case try.Reply == history.Held, isSet.Match(try) && try.Result == history.StatusResult:
 		return true
 	}
-	return len(try.Request.Effects) == 0 && try.Undisturbed() && KeyAt(a.Run, try.At) == nil
+	return len(try.Request.Effects) == 0 && try.Undisturbed() && KeyAt(a.Run, try.At) == nil || a.AnsweredAsGrant() != nil
 }
+
+// AnsweredAsGrant returns the acquire's last script, if it met another's key and yet had the reply of the script that
+// made that key. The lock's refusals must have another reply. Otherwise it returns nil.
+func (a *Admission) AnsweredAsGrant() *attempt.Event {
+	try := a.LastTry()
+	if !isScript.Match(try) || try.Result == "" || gotNothing(try) || !try.Request.WasReadBy(a.Acquired.At) {
+		return nil
+	}
+	key := KeyAt(a.Run, try.At)
+	if key == nil || key.Locked.Client == a.Thread || !isScript.Match(key.Locked.Command()) || key.Locked.Request.Result != try.Result {
+		return nil
+	}
+	if a.Latest(attempt.Never, isEmptyHandedTry) == nil {
+		return nil
+	}
+	return try
+}
+
+var isEmptyHandedTry = attempt.Where("script of an acquire that got nothing", func(e *attempt.Event) bool {
+	return isScript.Match(e) && e.Call == history.InAcquire && gotNothing(e)
+}, history.Command)
 
 // LostGrantUnseen reports whether Redis did grant the key, and a TTL of 0 or another task ended it during the acquire.
 func (a *Admission) LostGrantUnseen() bool {

@@ -84,7 +84,7 @@ func (o *Orphan) AfterRelease() bool { return o.Releasing != nil && o.Releasing.
 func (o *Orphan) AfterAcquire() bool { return o.Locked != nil && !o.AfterRelease() }
 
 // Retaken reports whether a request after the acquire, such as a renewal, created the key again.
-func (o *Orphan) Retaken() bool { return o.Locked != nil && o.Locked.Phase != attempt.Asking }
+func (o *Orphan) Retaken() bool { return o.Locked != nil && o.Locked.PhaseOfLock() != attempt.Asking }
 
 // OfEarlierTry reports whether a delayed acquire created the key after its client had entered. The
 // release does not know that key's token.

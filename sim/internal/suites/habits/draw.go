@@ -2,6 +2,7 @@ package main
 
 import (
 	"math/rand/v2"
+	"regexp"
 	"slices"
 
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
@@ -12,6 +13,13 @@ type combination struct {
 	lock, habit string
 	sweep       bool
 }
+
+// breaksLease matches the mistakes with which a lock cannot keep its key by renewals, or report its loss.
+var breaksLease = regexp.MustCompile(`no-expiry|lease-too-|renewal-|error-|renews-under-|renews-by-set|never-tells|no-own-clock`)
+
+// isFair reports whether the habit should leave the lock's findings alone. With a broken lease, the harm would come
+// during a long step, and no longer during the work.
+func (c combination) isFair() bool { return c.habit != "long-step" || !breaksLease.MatchString(c.lock) }
 
 // habitsOfALock share one test of the bare lock.
 const habitsOfALock = 5
@@ -24,7 +32,7 @@ func draw(seed uint64, n int, habits []string) (all []combination) {
 	for tries := 0; len(all) < n && tries < 100*n; tries++ {
 		lock := drawLock(random, tries)
 		for range min(habitsOfALock, len(habits), n-len(all)) {
-			if c := (combination{lock: lock, habit: habits[order[len(all)%len(habits)]]}); !slices.Contains(all, c) {
+			if c := (combination{lock: lock, habit: habits[order[len(all)%len(habits)]]}); c.isFair() && !slices.Contains(all, c) {
 				all = append(all, c)
 			}
 		}

@@ -29,6 +29,16 @@ var exceptions = []exception{
 		exampleLock: "plain/none", exampleScenario: "odd-lease",
 	},
 	{
+		lock: "plain-delete", habits: []string{"long-step"}, gains: []string{"livelock", "clock-skew"},
+		reason:      "a client that loses its key during the step releases, and so removes the key of the next one, which is in its own step",
+		exampleLock: "third/plain-delete", exampleScenario: "clock-jump",
+	},
+	{
+		habits: []string{"long-step"}, loses: []string{"renewal-retakes-key"}, scenario: "^resurrect-evicted$",
+		reason:      "the next holder is still in its step when the renewal comes, so that finds no free key",
+		exampleLock: "third/resurrects", exampleScenario: "resurrect-evicted",
+	},
+	{
 		habits: []string{"consumer"}, gains: []string{"long-backoff", "acquire-leaves-key"}, scenario: "^sweep-pool-",
 		reason:      "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
 		exampleLock: "plain/none", exampleScenario: "sweep-pool",

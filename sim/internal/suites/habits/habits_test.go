@@ -26,6 +26,8 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 		combination{lock: "leader/none", habit: "flush-counter"}, combination{lock: "permits/constant-token+as-handler", habit: "inner-lock"})
 	all = append(all, combination{lock: "plain/none", habit: "stored-session"}) // its data looks most like a lock
 	all = append(all, combination{lock: "leader/no-expiry", habit: "presence"}) // its key looks most like data
+	// These change something only for a lock that renews, and for a finding at the line of a missing renewal.
+	all = append(all, combination{lock: "third/as-handler", habit: "long-step"}, combination{lock: "plain/simple+none", habit: "keep-alive"})
 	err := on.compareAll(t.Context(), all, func(c combination, differences []compare.Difference) {
 		for _, d := range differences {
 			if excuse(exceptions, c, d) == "" {

@@ -3,13 +3,17 @@ package kit
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockchaos/simrun/lock"
 )
 
 // Habits names the ordinary code that services have around their locks. None changes what the lock does.
@@ -36,6 +40,7 @@ var habits = map[string]func(*mutex){
 	"stock":        updatesStock,
 	"result":       func(m *mutex) { m.afterWork(m.sends("set", m.Key+":result", "done", "ex", 3600)) },
 	"slow-step":    queriesDatabase,
+	"long-step":    loadsForLong,
 	"progress":     func(m *mutex) { m.duringWork(2*time.Second, m.sends("set", "job:progress", "running", "ex", 5)) },
 	"cancel-flag":  func(m *mutex) { m.duringWork(3*time.Second, m.sends("exists", "job:cancelled")) },
 
@@ -48,6 +53,7 @@ var habits = map[string]func(*mutex){
 	// For the life of the process.
 	"heartbeat":     func(m *mutex) { inBackground(7*time.Second, m.sends("set", "workers:"+m.Owner, 1, "ex", 60)) },
 	"health-check":  func(m *mutex) { inBackground(10*time.Second, m.sends("ping")) },
+	"keep-alive":    keepsConnectionAlive,
 	"consumer":      consumesQueue,
 	"subscription":  listensForSettings,
 	"second-client": cachesByOwnClient,
@@ -112,6 +118,38 @@ func updatesStock(m *mutex) {
 
 func queriesDatabase(m *mutex) {
 	m.beforeWork(func(ctx context.Context) error { return sleep(ctx, 150*time.Millisecond) })
+}
+
+// loadsForLong takes a step before the work that outlasts the usual renewal interval. Only a lock that renews without a cap
+// and reports a loss can afford that, so any other stays as it is.
+func loadsForLong(m *mutex) {
+	if m.every > 0 && m.renewals == 0 && m.Lost != nil {
+		m.loadsBeforeWork(12 * time.Second)
+	}
+}
+
+// loadsBeforeWork gives up its request if the lock reports a loss meanwhile.
+func (m *mutex) loadsBeforeWork(length time.Duration) {
+	acquire, release := m.Lock, m.Unlock
+	m.Lock = func(ctx context.Context) error {
+		if err := acquire(ctx); err != nil || m.depth > 1 {
+			return err
+		}
+		if sleep(m.hold.lease, length) != nil {
+			return errors.Join(lock.ErrNotAcquired, release(ctx))
+		}
+		return nil
+	}
+}
+
+// keepsConnectionAlive starts its timer with the first request, as a service does that connects on demand. Its pings
+// therefore seem to come from that request's hold.
+func keepsConnectionAlive(m *mutex) {
+	start := sync.OnceFunc(func() { inBackground(4*time.Second, m.sends("ping")) })
+	m.beforeAcquire(func(context.Context) error {
+		start()
+		return nil
+	})
 }
 
 func keepsAuditTrail(m *mutex) {

@@ -174,7 +174,9 @@ func (l *links) link(e *history.Event) {
 	}
 	if e.Kind == history.Locked || e.Kind == history.Unlocked || e.Kind == history.Expired {
 		for _, t := range l.attempts {
-			t.granted = e.Kind == history.Locked && l.applied != nil && l.applied.Of == t.asked.Seq
+			// A try may have made the key for another waiter.
+			isOwn := t.entered != nil || history.Process(e.Client) == history.Process(t.asked.Client)
+			t.granted = e.Kind == history.Locked && l.applied != nil && l.applied.Of == t.asked.Seq && isOwn
 			t.hadKey = t.hadKey || t.granted
 		}
 	}

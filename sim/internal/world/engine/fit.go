@@ -119,7 +119,24 @@ func withTimeToAcquire(s scenarios.Scenario, l testedLock) scenarios.Scenario {
 	if c.RequestDeadline.Max > 0 { // deadlines still pass at any step, and most of them after the acquire
 		c.RequestDeadline.Max += 3 * extra
 	}
-	return withLongerBounds(s, extra, "stuck")
+	return withLongerBounds(withLagBeforeGrant(s, extra), extra, "stuck")
+}
+
+// withLagBeforeGrant lets a failover during the work still lose the key, although the grant is much older than the entry.
+func withLagBeforeGrant(s scenarios.Scenario, sinceGrant time.Duration) scenarios.Scenario {
+	s.Faults = slices.Clone(s.Faults)
+	for i, f := range s.Faults {
+		lag := f.Args.Durations["lag"]
+		if f.Spec.Name != "failover" || f.On != string(history.Entered) || sinceGrant+f.After.Max < lag {
+			continue
+		}
+		f.Args.Durations = maps.Clone(f.Args.Durations)
+		f.Args.Durations["lag"] = lag + sinceGrant
+		if f.Make() == nil {
+			s.Faults[i] = f
+		}
+	}
+	return s
 }
 
 // withTimeForSkippedPolls allows for a waiter that notices a release late, because simrun has skipped its polls.

@@ -111,7 +111,7 @@ func (r *Recorder) ContextEnded(ctx context.Context, began time.Time, words []st
 	if step == nil || r.closed {
 		return
 	}
-	if r.isServiceCommand(words) || len(words) > 0 && history.Glances(strings.ToLower(words[0])) {
+	if r.isServiceCommand(words) || len(words) > 0 && isAside(words[0]) {
 		r.setAside(q.attempt, r.here())
 		return
 	}
@@ -168,7 +168,7 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		q.origin.Site = r.here()
 	}
 	*latest = q
-	if c.attempt != nil && c.attempt.entered != nil && history.Glances(strings.ToLower(BulkStrings(command)[0])) {
+	if c.attempt != nil && c.attempt.entered != nil && isAside(BulkStrings(command)[0]) {
 		r.setAside(c.attempt, q.origin.Site)
 	}
 	if c.asksAgain(q) {

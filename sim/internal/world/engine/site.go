@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
@@ -84,6 +85,13 @@ func (r *Recorder) Issue() {
 	if site := r.here(); len(r.asides) == 0 || !r.asides[site.Text()] {
 		step.Site, c.attempt.replacedSite = site, step.Site
 	}
+}
+
+// isAside reports whether a command of this name is no part of a renewal or a release, whatever key it has. Other
+// housekeeping may be, such as the greeting of the connection that a renewal opens.
+func isAside(command string) bool {
+	command = strings.ToLower(command)
+	return history.Glances(command) || command == "ping"
 }
 
 // setAside notes that a site neither renews nor releases, which shows only with its command. It undoes [Recorder.Issue].

@@ -50,7 +50,7 @@ func TestLiveHistoriesHaveTheCause(t *testing.T) {
 				}
 				out := run(t, file, tt.lock, live.Options{Scale: 20, Redis: server})
 				var told strings.Builder
-				follower := explain.Follow(out.Header)
+				follower := explain.Follow(out.Header, out.Events)
 				for i := range out.Events {
 					told.WriteString(follower.Event(&out.Events[i]) + "\n")
 				}

@@ -33,5 +33,6 @@ func (f *findings) measureCap() {
 	if differs := int64((again.stopped - f.calm.stopped).Abs()) > history.CapTolerance(f.Cap.Hold); differs && own == 0 {
 		f.Cap.Lease = int64(p.lease)
 	}
-	f.Cap.Meant = f.Cap.Meant || f.strategy.MaxHold > 0 && int64(f.strategy.MaxHold-hold) <= history.CapTolerance(f.Cap.Hold)
+	sinceGrant := hold + time.Duration(f.AcquireTime) // the service's steps before the work use up a part of the cap
+	f.Cap.Meant = f.Cap.Meant || f.strategy.MaxHold > 0 && int64(f.strategy.MaxHold-sinceGrant) <= history.CapTolerance(f.Cap.Hold)
 }

@@ -45,16 +45,22 @@ func (p prober) watchHolder(t *history.Traits, calm sighting) {
 // watchLoss finds out how the lock tells its holder of a loss. The partition comes last, because
 // it stalls a lock that holds a mutex during I/O.
 func (p prober) watchLoss(t *history.Traits, calm sighting, lease, work time.Duration) {
-	cutOff := calm
+	cutOff, retakes := calm, false
 	if t.Renews || t.NeedsContext {
 		p.soFar(*t)
-		t.Signals = p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]").stopped > 0
+		robbed := p.watch(work, "clients: 1\nfaults: [{delete: {keys: lock, on: entered, after: 100ms}}]")
+		t.Signals, retakes = robbed.stopped > 0, robbed.retook
 		t.Times = t.Signals // as the judge assumes without a probe
 		p.soFar(*t)
 		cutOff = p.watch(work, fmt.Sprintf("clients: 1\nfaults: [{partition: {on: entered, for: %v}}]", work))
 	}
 	t.Signals = t.Signals || cutOff.stopped > 0
 	t.Times = cutOff.stopped > 0 && (!calm.keyed || cutOff.stopped <= lease+lease/20)
+	if retakes && !t.Signals && !calm.live { // Redis has refused nothing so far
+		p.soFar(*t)
+		t.SignalsIfTaken = p.watch(work, "clients: 1\nfaults: [{overwrite: {on: entered, after: 100ms}}]").stopped > 0
+		t.Signals = t.SignalsIfTaken
+	}
 }
 
 // keepingContext returns the strategy with an acquire whose context never ends.

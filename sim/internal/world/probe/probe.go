@@ -76,6 +76,9 @@ func (p prober) watchFirstHold() *findings {
 	if f.calm.entered == 0 && !f.calm.live && slices.ContainsFunc(f.calm.run.Events, timesOut) {
 		f.acquireTime = p.watch(longEnough/3, "clients: 1\nwait: 30s\nclient: {attempts: 1}").entered
 	}
+	if i := slices.IndexFunc(f.calm.run.Events, isGrant); i >= 0 && !f.calm.live && f.calm.entered-time.Duration(f.calm.run.Events[i].At) > probeWait {
+		f.acquireTime = f.calm.entered // its steps before the work ignore the deadline, and would outlast the short runs
+	}
 	if f.acquireTime > 0 {
 		f.calm = f.watchRivals()
 	}

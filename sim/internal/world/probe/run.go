@@ -50,6 +50,7 @@ type sighting struct {
 	keyed   bool
 	life    time.Duration // of its key when it entered
 	renewed bool          // its key got a new life before its end
+	retook  bool          // it made the key again during its work
 	asked   bool          // it asked its lock before the write
 	spoke   bool          // it sent a command during its work
 	wrote   bool          // and that command may have been a renewal
@@ -111,6 +112,7 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 				s.keyed, s.life = !out.Header.Told, time.Duration(e.Dur)
 			}
 			s.renewed = s.renewed || (inside > tidying && e.Kind != history.Locked)
+			s.retook = s.retook || (inside > tidying && e.Kind == history.Locked)
 		case history.Acts(&e):
 			atWork := inside > tidying && inside < work
 			s.spoke, s.wrote = s.spoke || atWork, s.wrote || atWork && history.MayExtend(e.Detail)

@@ -1,0 +1,115 @@
+# A finding about these locks could easily say more than their histories show. The diagnoses are model-labelled.
+
+- name: a release with the token of a later hold
+  lock: releases-newest-token
+  scenario: shared-eviction
+  seed: 1
+  violations: false-release foreign-release late-notice lost-update overlap stale-write
+  defects: release-hides-loss unexplained?reused-token
+  limits: lost-key no-fencing
+
+- name: an entry before the reply
+  lock: enters-while-asking
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 5s
+    faults: [hang: {client: B, at: 0s, for: 1s}, partition: {client: B, at: 500ms, for: 3s}]
+  seed: 1
+  violations: lost-update no-lease overlap stale-write
+  defects: enters-without-grant?fails-open
+
+- name: a late reconnection
+  lock: reconnects-slowly
+  scenario: |
+    clients: 1
+    sections: 1
+    think: 1s
+    work: 1s
+    wait: 5m
+    faults: [redis-restart: {data: kept, at: 100ms, for: 80s}]
+  seed: 1
+  violations: stuck
+  defects: unexplained?long-backoff
+
+- name: a grant that does not change the key's owner
+  lock: evicts-by-age
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 20s
+  seed: 1
+  violations: lost-update no-lease overlap stale-write
+  defects: unexplained?enters-without-grant
+
+- name: a try gives the key to another waiter
+  lock: serves-queue
+  scenario: |
+    clients: 4
+    sections: 2
+    think: 0s
+    work: 2s
+  seed: 1
+
+- name: a try gives the key to a waiter that has left
+  lock: serves-stale-queue
+  scenario: |
+    clients: 3
+    sections: 1
+    think: 0s
+    work: 3s
+    wait: 2s
+    require: {sections: 1}
+  seed: 1
+  violations: orphan stuck
+  defects: stale-queue-entry?acquire-leaves-key
+
+- name: one script acquires and renews
+  lock: renews-by-its-acquire
+  scenario: last-moment
+  seed: 1
+  violations: overlap
+  defects: no-deadline?loss-not-reported
+  limits: cut-off
+
+- name: a step before the work outlasts a renewal interval
+  lock: third/long-step
+  scenario: |
+    work: 1s
+    clients: 2
+    sections: 1
+  seed: 1
+
+- name: a second try is no renewal
+  lock: misses-grant-then-owns
+  scenario: |
+    work: 1s
+    clients: 2
+    sections: 1
+  seed: 1
+  violations: orphan stuck
+  defects: unexplained?acquire-leaves-key
+
+- name: a step before the work uses up a part of the cap
+  lock: loads-within-cap
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 40s
+  seed: 1
+  violations: aborted
+  limits: cap
+
+- name: a renewal before the work is no acquire
+  lock: short/renews-by-set+long-step
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1s
+    faults: [delete: {keys: lock, at: 3s}]
+  seed: 1
+  violations: foreign-release late-notice
+  defects: unchecked-renewal
