@@ -73,7 +73,7 @@ func (t *Attempt) firstRenewal(sent Log, grant *Event, until int64) *Event {
 		if !since[i-1].succeededBy(since[i].Sent - t.Header.Prompt()) {
 			continue
 		}
-		if t.triesAgain(since[i:], tokenOf(grant), until) {
+		if t.continuesAcquire(since[i:], tokenOf(grant), until) {
 			return nil
 		}
 		return since[i]
@@ -81,9 +81,9 @@ func (t *Attempt) firstRenewal(sent Log, grant *Event, until int64) *Event {
 	return nil
 }
 
-// triesAgain reports whether some requests begin with a further try of an acquire that has missed its grant. If one
-// script acquires and renews, only the outcome shows that: Redis refuses the try, or the acquire ends with it.
-func (t *Attempt) triesAgain(sent []*Event, token int, until int64) bool {
+// continuesAcquire reports whether some requests begin with a further step of the acquire, or with a further try after
+// a missed grant. Often only the outcome shows that: the acquire ends with the answer, or Redis refuses the try.
+func (t *Attempt) continuesAcquire(sent []*Event, token int, until int64) bool {
 	n := 1
 	for n < len(sent) && sent[n].followsAtOnce(sent[n-1]) {
 		n++
@@ -94,7 +94,7 @@ func (t *Attempt) triesAgain(sent []*Event, token int, until int64) bool {
 	}
 	refused := last.succeededBy(until) && !slices.ContainsFunc(exchange, func(e *Event) bool { return len(e.Request.Effects) > 0 })
 	endsAcquire := n == len(sent) && last.succeededBy(until) && until-last.Answered <= t.Slack
-	return exchange[0].IsAskedAgain() && (refused || endsAcquire)
+	return endsAcquire || exchange[0].IsAskedAgain() && refused
 }
 
 // stepBesideRenewal returns the first request of the service during which the lock sent one too, or nil. From then

@@ -113,3 +113,16 @@
   seed: 1
   violations: foreign-release late-notice
   defects: unchecked-renewal
+
+- name: a refused renewal before the work is no step of the acquire
+  lock: loads-and-never-tells
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 20s
+    faults: [delete: {keys: lock, at: 3s}]
+  seed: 1
+  violations: late-notice lost-update overlap stale-write
+  defects: loss-not-reported
+  limits: lost-key no-fencing

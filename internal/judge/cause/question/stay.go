@@ -92,7 +92,8 @@ func (s *Stay) Denied() *attempt.Event {
 		return nil
 	}
 	// Renewals may begin while the service takes its own steps before the work.
-	if isReportedAtEntry := attempt.At(s.Notified()) <= s.Acquired.At+s.Header.Prompt(); isReportedAtEntry {
+	isReportedAtEntry := attempt.At(s.Notified()) <= s.Acquired.At+s.Header.Prompt()
+	if isReportedAtEntry || last.At > s.GrantedAt() {
 		return nil
 	}
 	return last

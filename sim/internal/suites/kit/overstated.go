@@ -23,6 +23,7 @@ func overstatedLocks() map[string]simtest.Strategy {
 		"serves-stale-queue":     third.with(simtest.Strategy{}, servesQueue),
 		"renews-by-its-acquire":  patient.with(simtest.Strategy{}, renewsByAcquire),
 		"loads-within-cap":       styleNamed("short-cap").with(simtest.Strategy{}, func(m *mutex) { m.loadsBeforeWork(4 * time.Second) }),
+		"loads-and-never-tells":  third.with(simtest.Strategy{}, loadsAndNeverTells),
 		"misses-grant-then-owns": patient.with(simtest.Strategy{}, missesFirstGrant),
 	}
 }
@@ -144,4 +145,10 @@ func missesFirstGrant(m *mutex) {
 		}
 		return take(ctx, token)
 	}
+}
+
+// loadsAndNeverTells begins its work after a long step, also if Redis has refused a renewal meanwhile.
+func loadsAndNeverTells(m *mutex) {
+	m.Lost, m.Held = nil, nil
+	m.beforeWork(func(ctx context.Context) error { return sleep(ctx, 12*time.Second) })
 }
