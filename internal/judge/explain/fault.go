@@ -60,6 +60,8 @@ func (st *scene) faultEnd(e *history.Event) string {
 		return st.Header.ServerName() + " is back"
 	case e.Client != "" && (name == "pause" || name == "partition" || name == "hang"):
 		return e.Client + "'s " + name + " ends"
+	case e.Client != "" && (name == "message" || name == "toxic"):
+		return "the fault on " + e.Client + "'s connection ends"
 	default:
 		return "the " + name + " fault" + optional(" on %s", e.Client) + " ends"
 	}

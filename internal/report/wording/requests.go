@@ -48,8 +48,8 @@ func (v Review) callers() string {
 	failed := slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool {
 		return i.Cell.Requests == nil || i.Cell.Requests.FailedAfterWork == 0
 	})
-	if end = "finished work never ended in an error without a fault"; len(failed) > 0 {
-		end = "finished work ends in an error, even without a fault (" + inScenarios(ScenariosOf(failed)) + ")"
+	if end = "get no error after finished work unless there is a fault"; len(failed) > 0 {
+		end = "get an error after finished work, even without a fault (" + inScenarios(ScenariosOf(failed)) + ")"
 	}
-	return text.JoinSome("; ", wait, end)
+	return text.JoinSome(", and ", wait, end)
 }
