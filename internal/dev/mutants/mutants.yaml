@@ -1334,8 +1334,8 @@
 
 - name: 'prelude: a second try counts as a renewal'
   file: internal/judge/attempt/prelude.go
-  old: 'endsAcquire || exchange[0].IsAskedAgain() && refused'
-  new: 'endsAcquire && exchange[0].IsAskedAgain() && refused'
+  old: 'endsAcquire && t.Acquired != nil || exchange[0].IsAskedAgain() && (refused || endsAcquire)'
+  new: 'exchange[0].IsAskedAgain() && refused && endsAcquire'
   tests:
     - ./internal/judge/cause TestRecorded/overstated
 

@@ -89,12 +89,16 @@ func (t *Attempt) continuesAcquire(sent []*Event, token int, until int64) bool {
 		n++
 	}
 	exchange, last := sent[:n], sent[n-1]
-	if slices.ContainsFunc(exchange, func(e *Event) bool { return isNestedTry.Match(e) || e.Token > 0 && token > 0 && e.Token != token }) {
+	hasOtherToken := func(e *Event) bool {
+		mayBeTry := e.Call != history.InBackground && e.Reply != history.Error // the digest of an unknown script looks like a token
+		return mayBeTry && e.Token > 0 && token > 0 && e.Token != token
+	}
+	if slices.ContainsFunc(exchange, isNestedTry.Match) || slices.ContainsFunc(exchange, hasOtherToken) {
 		return true
 	}
 	refused := last.succeededBy(until) && !slices.ContainsFunc(exchange, func(e *Event) bool { return len(e.Request.Effects) > 0 })
 	endsAcquire := n == len(sent) && last.succeededBy(until) && until-last.Answered <= t.Slack
-	return endsAcquire || exchange[0].IsAskedAgain() && refused
+	return endsAcquire && t.Acquired != nil || exchange[0].IsAskedAgain() && (refused || endsAcquire)
 }
 
 // stepBesideRenewal returns the first request of the service during which the lock sent one too, or nil. From then

@@ -44,7 +44,7 @@ func TestAdviceHasNoWordsOfAnotherLanguage(t *testing.T) {
 
 func TestAdviceForPythonFitsWhatRan(t *testing.T) {
 	for wrong, uncancelled := range map[string][]string{
-		`Event|lost\(\)|thread|compare the clock`: {history.InRelease},
+		`Event|lost\(\)|thread|also compare the clock`: {history.InRelease},
 		`task|asyncio`: {history.InAcquire, history.InRelease},
 	} {
 		form, words := rule.FormOf("lock.py", "").With(&history.Traits{Uncancelled: uncancelled}), regexp.MustCompile(wrong+`|\{[a-z ]+\}`)

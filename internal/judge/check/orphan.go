@@ -24,7 +24,7 @@ var orphanProperty = Property{
 	// A client learns of a grant within one round trip. One second allows for a slow one.
 	Bound:    time.Second,
 	commands: true,
-	watch:    func(b breaches) checker { return &orphan{breaches: b} },
+	watch:    func(b breaches) checker { return &orphan{breaches: b, preludes: map[int]bool{}} },
 }
 
 type orphan struct {
@@ -45,21 +45,20 @@ type orphan struct {
 
 	release, retry state.Ref // the start of the owner's release, and a command long after it
 
-	spans []orphanSpan // one for each violation
+	undecided []orphanSpan
+	preludes  map[int]bool // the indexes of the violations that have turned out to be none
 }
 
 // orphanSpan is the time of an orphan. Only the rest of its attempt shows whether it was part of a hold.
 type orphanSpan struct {
-	acquire      *attempt.Attempt // nil unless its owner was in that acquire throughout
+	violation    int              // its index
+	acquire      *attempt.Attempt // its owner was in that acquire throughout
 	stood, delay int64
 	from, until  int64
 }
 
 // isPrelude reports whether the owner had read its grant in time, and spent the rest on steps of its own.
 func (s orphanSpan) isPrelude(bound int64) bool {
-	if s.acquire == nil {
-		return false
-	}
 	from, until := s.acquire.Prelude()
 	own := min(until, s.until) - max(from, s.from)
 	return own > 0 && (s.stood-own <= bound || isDelayedGrant(s.stood-own, s.delay, bound))
@@ -84,13 +83,24 @@ func (o *orphan) endless(e *attempt.Event) {
 			size := e.At - o.release.At
 			o.add(size, named(c), proof(c.Locked, o.release, o.retry, st.Now),
 				"%s tried for %s to release its key, without any fault, until the key expired", c.Name, span(size))
-			o.spans = append(o.spans, orphanSpan{})
 		}
 		o.release = state.Ref{}
 	}
 }
 
+// decide judges the spans whose acquire has ended, or all. It cannot wait, because a long run forgets its requests.
+func (o *orphan) decide(all bool) {
+	o.undecided = slices.DeleteFunc(o.undecided, func(s orphanSpan) bool {
+		isKnown := all || cmp.Or(s.acquire.Acquired, s.acquire.Refused, s.acquire.Crashed) != nil
+		if isKnown && s.isPrelude(o.bound) {
+			o.preludes[s.violation] = true
+		}
+		return isKnown
+	})
+}
+
 func (o *orphan) event(e *attempt.Event) {
+	defer o.decide(false)
 	o.endless(e)
 	if o.owner != nil && !o.paused {
 		o.stood += e.At - o.last
@@ -160,11 +170,9 @@ func (o *orphan) close() {
 	o.add(o.stood, named(c), proof(o.locked, cause, o.st.Now),
 		"the key of %s existed for %s although %s held no lease%s", c.Name, span(o.stood), c.Name, left)
 	o.found[len(o.found)-1].NobodyWaited = !o.turnedAway && o.waited <= o.st.Header.Prompt()
-	s := orphanSpan{stood: o.stood, delay: o.delay, from: o.locked.At, until: o.st.Now.At}
-	if !cause.Known() {
-		s.acquire = c.Attempt
+	if !cause.Known() && c.Attempt != nil {
+		o.undecided = append(o.undecided, orphanSpan{len(o.found) - 1, c.Attempt, o.stood, o.delay, o.locked.At, o.st.Now.At})
 	}
-	o.spans = append(o.spans, s)
 }
 
 // circular reports whether c waited with its key, and others waited behind it, before any fault. The
@@ -176,8 +184,9 @@ func (o *orphan) circular(c *state.Client, cause state.Ref) bool {
 
 func (o *orphan) end() (proven []Violation) {
 	o.close()
+	o.decide(true)
 	for i, v := range o.found {
-		if !o.spans[i].isPrelude(o.bound) {
+		if !o.preludes[i] {
 			proven = append(proven, v)
 		}
 	}

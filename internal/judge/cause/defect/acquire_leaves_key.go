@@ -45,7 +45,7 @@ var acquireLeavesKey = rule.Entry{
 			discarded := o.Locked.Request.Reply != history.Error && o.Locked.WasAnswered() && o.ReadBeforeRefusal(o.Locked.Request)
 			step := o.ServiceSends(o.Locked.At, o.Refused.At).Newest()
 			return rule.When(discarded, "%s had the grant, and gave up without a release", o.Thread).See(step.WithFault()...).
-				Advise(step != nil && o.Requests().After(o.Locked).Len() == 0, "release the lock on every path after the grant, also on an early return").Unless(o.Locked.HandedOverBy() != nil || o.Locked.IsGift())
+				Advise(step != nil && o.Requests().After(o.Locked).Len() == 0, "release the lock on every path after the grant, also on an early return").Unless(!isOfOwnTry(o.Locked))
 		}).OfCaller(rule.Fix{
 			Summary: "release the lock on every path after the acquire has succeeded",
 			Steps:   []string{"begin the try block right after the acquire, before any check that can return or fail, and release in its finally block"},
@@ -63,9 +63,14 @@ var acquireLeavesKey = rule.Entry{
 			}
 			// An acquire of several keys renews and releases the earlier ones, so a renewal may have left this key.
 			gaveBack := o.Header.Keys > 1 && o.Log().After(o.Asked).UpTo(o.Locked).First(attempt.By(o.Thread, history.Unlocked)) != nil
-			byOwnTry := o.Locked.HandedOverBy() == nil && !o.Locked.IsGift() && !o.Retaken()
+			byOwnTry := isOfOwnTry(o.Locked) && !o.Retaken()
 			enteredLate := o.Locked.WasAnswered() && attempt.At(o.Acquired) == o.Until
 			return rule.When(!gaveBack, "%s got the key, and neither entered nor removed it", o.Thread).Unless(!byOwnTry || enteredLate)
 		}),
 	},
+}
+
+// isOfOwnTry reports whether a grant answers a try of its owner, and no entry in a queue.
+func isOfOwnTry(grant *attempt.Event) bool {
+	return grant.HandedOverBy() == nil && !grant.IsGift() && grant.ServedEntry() == nil
 }

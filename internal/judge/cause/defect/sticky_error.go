@@ -53,7 +53,7 @@ var stickyError = rule.Entry{
 		rule.On("dead-task", func(d *question.DeadTask) *rule.Clue {
 			return rule.When(true, "%q ended a thread or task of %s, which never asked %s again", d.Raised.Text, history.Process(d.Raised.Client), d.ServerName()).See(d.Raised)
 		}).WithFix(rule.Fix{
-			Summary: "keep the thread or task that takes the lock alive after an error",
+			Summary: "keep the {thread} that takes the lock alive after an error",
 			Steps:   []string{"inside its loop, catch each error of the acquire, the work and the release; report it, and go on with the next turn"},
 		}),
 	},

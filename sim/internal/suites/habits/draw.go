@@ -14,12 +14,16 @@ type combination struct {
 	sweep       bool
 }
 
-// breaksLease matches the mistakes with which a lock cannot keep its key by renewals, or report its loss.
-var breaksLease = regexp.MustCompile(`no-expiry|lease-too-|renewal-|error-|renews-under-|renews-by-set|never-tells|no-own-clock`)
+// hitsLongStep matches the mistakes that do their harm between the grant and the work, if that takes long: the lock
+// cannot keep its key or report its loss, or it trusts a lease that the step then finds lost, or it removes or shares
+// the key of a client that is in its step.
+var hitsLongStep = regexp.MustCompile(`no-expiry|lease-too-|renewal-|error-|renews-under-|renews-by-set|never-tells|no-own-clock|` +
+	`trusts-late-grant|no-margin|check-then-set|constant-token`)
 
-// isFair reports whether the habit should leave the lock's findings alone. With a broken lease, the harm would come
-// during a long step, and no longer during the work.
-func (c combination) isFair() bool { return c.habit != "long-step" || !breaksLease.MatchString(c.lock) }
+// isFair reports whether the habit should leave the lock's findings alone. A long step changes what such a mistake does.
+func (c combination) isFair() bool {
+	return c.habit != "long-step" || !hitsLongStep.MatchString(c.lock)
+}
 
 // habitsOfALock share one test of the bare lock.
 const habitsOfALock = 5

@@ -120,3 +120,13 @@ func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
 		t.Errorf("the reasons are %q, want %q", got, want)
 	}
 }
+
+// Its leaked renewals make the run so long that the judge forgets the first requests.
+func TestALongRunDoesNotTakeAStepForAnOrphan(t *testing.T) {
+	testneeds.InCI(t)
+	on := trial{seed: 1, scenarios: []string{"flash-sale"}}
+	c := combination{lock: "second/simple+renews-after-release", habit: "long-step"}
+	for _, d := range differencesOf(t, on, c) {
+		t.Error(on.describe(c, d))
+	}
+}

@@ -119,7 +119,21 @@ func withTimeToAcquire(s scenarios.Scenario, l testedLock) scenarios.Scenario {
 	if c.RequestDeadline.Max > 0 { // deadlines still pass at any step, and most of them after the acquire
 		c.RequestDeadline.Max += 3 * extra
 	}
-	return withLongerBounds(withLagBeforeGrant(s, extra), extra, "stuck")
+	return withLongerBounds(withLagBeforeGrant(withTimeToTakeOver(s, extra), extra), extra, "stuck")
+}
+
+// withTimeToTakeOver lets a fault that must outlast the next client's acquire do so, although that is slow.
+func withTimeToTakeOver(s scenarios.Scenario, acquire time.Duration) scenarios.Scenario {
+	if !slices.Contains(s.Happens, "taken-over") {
+		return s
+	}
+	s.Faults = slices.Clone(s.Faults)
+	for i, f := range s.Faults {
+		if f.For.Min > s.Lease {
+			s.Faults[i].For = chaos.Range{Min: f.For.Min + acquire, Max: f.For.Max + acquire}
+		}
+	}
+	return s
 }
 
 // withLagBeforeGrant lets a failover during the work still lose the key, although the grant is much older than the entry.
