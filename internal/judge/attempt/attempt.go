@@ -83,9 +83,14 @@ func (t *Attempt) Log() Log { return t.LogOf(t.Thread) }
 func (t *Attempt) Requests() Log { return t.sent.log() }
 
 // LastRequest returns the last request that may be the attempt's before one of its steps, or nil. Unlike
-// [Attempt.Requests], it includes those whose thread the history does not show.
+// [Attempt.Requests], it includes those whose thread the history does not show. A renewal before the work
+// is no request of the acquire.
 func (t *Attempt) LastRequest(step *Event) *Event {
-	return t.Log().After(t.Asked).UpTo(step).Last(IsRequest)
+	before := t.Log().After(t.Asked).UpTo(step)
+	if step != nil && step == t.Acquired {
+		before = before.Until(t.GrantedAt())
+	}
+	return before.Last(IsRequest)
 }
 
 // ReleaseRequests returns the requests that arrived during the release.

@@ -90,8 +90,9 @@ func (t *Attempt) continuesAcquire(sent []*Event, token int, until int64) bool {
 	}
 	exchange, last := sent[:n], sent[n-1]
 	hasOtherToken := func(e *Event) bool {
-		mayBeTry := e.Call != history.InBackground && e.Reply != history.Error // the digest of an unknown script looks like a token
-		return mayBeTry && e.Token > 0 && token > 0 && e.Token != token
+		mayBeTry := e.Call != history.InBackground && e.Reply != history.Error      // the digest of an unknown script looks like a token
+		renews := slices.ContainsFunc(e.Request.Effects, Is(history.Renewed).Match) // and so may a lease
+		return mayBeTry && !renews && e.Token > 0 && token > 0 && e.Token != token
 	}
 	if slices.ContainsFunc(exchange, isNestedTry.Match) || slices.ContainsFunc(exchange, hasOtherToken) {
 		return true

@@ -1,6 +1,7 @@
 package defect
 
 import (
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
@@ -23,6 +24,9 @@ var checkThenExtend = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("late-extend", func(n *question.Renewal) *rule.Clue {
 			read := n.Log().After(n.Entered).UpTo(n.Effect).CheckThenAct(attempt.IsExpire)
+			if extend := n.Effect.Command(); read != nil && extend != nil && read.Call == history.InCheck && extend.Call != history.InCheck {
+				return nil // the holder's own question, which only happened to come just before
+			}
 			return rule.When(n.Foreign() && n.HadKeyAt(read), "%s read the key before %s took it, and renewed it afterwards", n.Thread, n.Effect.Owner).
 				See(read, n.Effect).Unless(attempt.IgnoresOwner.Match(read))
 		}),

@@ -59,8 +59,13 @@ func (a *Admission) Culprit() *attempt.Event {
 	return cmp.Or(a.OtherGrant(), a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.Acts), a.LatestGrant(), a.LastRequest(a.Acquired))
 }
 
-// Culprit is the last request of the check.
-func (a *Assurance) Culprit() *attempt.Event { return a.LastRequest(a.Checked) }
+// Culprit is the last request of the check, or of the acquire if the check has sent none.
+func (a *Assurance) Culprit() *attempt.Event {
+	if a.Checked != nil && a.CheckRequest() == nil {
+		return a.LastRequest(a.Acquired)
+	}
+	return a.LastRequest(a.Checked)
+}
 
 // Culprit is the release's last request.
 func (r *Receipt) Culprit() *attempt.Event { return r.LastRequest(r.Released) }

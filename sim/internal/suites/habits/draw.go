@@ -14,16 +14,14 @@ type combination struct {
 	sweep       bool
 }
 
-// hitsLongStep matches the mistakes that do their harm between the grant and the work, if that takes long: the lock
-// cannot keep its key or report its loss, or it trusts a lease that the step then finds lost, or it removes or shares
-// the key of a client that is in its step.
-var hitsLongStep = regexp.MustCompile(`no-expiry|lease-too-|renewal-|error-|renews-under-|renews-by-set|never-tells|no-own-clock|` +
-	`trusts-late-grant|no-margin|check-then-set|constant-token`)
+// sparesLongStep matches the sound locks, and the mistakes that do the same harm after a long step as without it. Others
+// strike between the grant and the work, if that takes long: the lock loses its key there, or a waiter's time runs out.
+var sparesLongStep = regexp.MustCompile(`[/+](none|set-then-expire|own-token-unknown|no-undo|deletes-on-timeout|fence-expires|endless-backoff|` +
+	`only-listens|extends-any-key|check-then-extend|trusts-late-renewal|held-from-memory|plain-delete|check-then-delete|deletes-by-clock|` +
+	`releases-once|renews-after-release|script-loaded-once)($|\+)`)
 
-// isFair reports whether the habit should leave the lock's findings alone. A long step changes what such a mistake does.
-func (c combination) isFair() bool {
-	return c.habit != "long-step" || !hitsLongStep.MatchString(c.lock)
-}
+// isFair reports whether the habit should leave the lock's findings alone.
+func (c combination) isFair() bool { return c.habit != "long-step" || sparesLongStep.MatchString(c.lock) }
 
 // habitsOfALock share one test of the bare lock.
 const habitsOfALock = 5

@@ -34,9 +34,9 @@ var exceptions = []exception{
 		exampleLock: "third/plain-delete", exampleScenario: "clock-jump",
 	},
 	{
-		habits: []string{"long-step"}, loses: []string{"renewal-retakes-key"}, scenario: "^resurrect-evicted$",
-		reason:      "the next holder is still in its step when the renewal comes, so that finds no free key",
-		exampleLock: "third/resurrects", exampleScenario: "resurrect-evicted",
+		habits: []string{"long-step"}, loses: []string{"acquire-leaves-key"}, scenario: "^cancelled-acquire$",
+		reason:      "the caller's deadline allows for the step, so the late grant arrives in time; only the sweep loses that reply",
+		exampleLock: "third/no-undo", exampleScenario: "cancelled-acquire",
 	},
 	{
 		habits: []string{"consumer"}, gains: []string{"long-backoff", "acquire-leaves-key"}, scenario: "^sweep-pool-",
