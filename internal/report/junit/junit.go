@@ -18,21 +18,25 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// testSuites is the root element. It has the attributes of a suite, and no cases.
+// testSuites is the root element. The schema of Jenkins's xUnit plugin allows no count of skipped cases there.
 type testSuites struct {
 	XMLName xml.Name `xml:"testsuites"`
-	testSuite
+	summary
 	Suites []testSuite `xml:"testsuite"`
 }
 
 type testSuite struct {
-	Name     string     `xml:"name,attr"`
-	Tests    int        `xml:"tests,attr"`
-	Failures int        `xml:"failures,attr"`
-	Skipped  int        `xml:"skipped,attr,omitempty"`
-	Errors   int        `xml:"errors,attr"`
-	Time     string     `xml:"time,attr"` // real seconds; runs of one suite may overlap
-	Cases    []testCase `xml:"testcase"`
+	summary
+	Skipped int        `xml:"skipped,attr,omitempty"`
+	Cases   []testCase `xml:"testcase"`
+}
+
+type summary struct {
+	Name     string `xml:"name,attr"`
+	Tests    int    `xml:"tests,attr"`
+	Failures int    `xml:"failures,attr"`
+	Errors   int    `xml:"errors,attr"`
+	Time     string `xml:"time,attr"` // real seconds; runs of one suite may overlap
 }
 
 func (s *testSuite) count(c testCase) {
@@ -55,6 +59,26 @@ type testCase struct {
 	Errors   []problem `xml:"error"`
 	Skipped  *skip     `xml:"skipped"`
 	Out      string    `xml:"system-out,omitempty"`
+
+	steps string // of its first violation
+}
+
+// tellAllInFirstProblem puts each problem's message and text into the text of the first failure, and likewise for
+// the errors. Jenkins and GitLab show nothing else. Jenkins prefers the first error to a failure, so both have all.
+func (c *testCase) tellAllInFirstProblem() {
+	var parts []string
+	for _, p := range slices.Concat(c.Failures, c.Errors) {
+		parts = append(parts, strings.TrimSpace(p.withReason()))
+	}
+	all := strings.Join(parts, "\n\n") + "\n"
+	if !strings.Contains(all, strings.TrimSpace(c.steps)) {
+		all += c.steps
+	}
+	for _, problems := range [][]problem{c.Failures, c.Errors} {
+		if len(problems) > 0 {
+			problems[0].Text = all
+		}
+	}
 }
 
 type skip struct {
@@ -67,16 +91,25 @@ type problem struct {
 	Text    string `xml:",chardata"`
 }
 
+// withReason returns the text after the message, unless it says that already. The text may have been wrapped.
+func (p problem) withReason() string {
+	if strings.Contains(strings.Join(strings.Fields(p.Text), " "), p.Message) {
+		return p.Text
+	}
+	return p.Message + "\n" + p.Text
+}
+
 // Write writes r as JUnit XML, with the steps of the violations in runs.
 // The paths of attachments begin with dir, the result folder.
 func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error {
-	all := testSuites{testSuite: testSuite{Name: "simrun", Time: wallTime(r.WallSeconds)}}
+	all := testSuites{summary: summary{Name: "simrun", Time: wallTime(r.WallSeconds)}}
 	add := func(name string, seconds float64, cases []testCase) {
-		suite := testSuite{Name: name, Time: wallTime(seconds), Cases: cases}
-		for _, c := range cases {
+		suite := testSuite{summary: summary{Name: name, Time: wallTime(seconds)}, Cases: cases}
+		for i, c := range cases {
 			suite.count(c)
-			all.count(c)
+			cases[i].tellAllInFirstProblem()
 		}
+		all.Tests, all.Failures, all.Errors = all.Tests+suite.Tests, all.Failures+suite.Failures, all.Errors+suite.Errors
 		all.Suites = append(all.Suites, suite)
 	}
 	compared := comparedCells(r)
@@ -153,8 +186,8 @@ func attachment(dir string, s results.Strategy, e *evidence.Run) string {
 }
 
 func cellCase(made *results.Made, sc results.Scenario, s results.Strategy, e *evidence.Run) testCase {
-	c := testCase{Name: s.Name, Class: sc.Name, Time: wallTime(s.WallSeconds), Out: measurements(s)}
 	steps := stepsText(s, e)
+	c := testCase{Name: s.Name, Class: sc.Name, Time: wallTime(s.WallSeconds), Out: measurements(s), steps: steps}
 	if s.Verdict == results.Pass { // even with a finding, such as a leak that the scenario expects
 		for _, f := range s.Findings {
 			c.Out += wording.FindingText(f) + "\n"
@@ -171,7 +204,7 @@ func cellCase(made *results.Made, sc results.Scenario, s results.Strategy, e *ev
 	for _, m := range s.Mismatches {
 		c.Failures = append(c.Failures, problem{
 			Message: cmp.Or(m.Text, wording.MismatchText(m)), Type: m.Property,
-			Text: fmt.Sprintf("expected %s, got %s\nreplay: %s\n", m.Want, m.Got, m.Replay) + steps,
+			Text: "replay: " + m.Replay + "\n" + steps,
 		})
 	}
 	for _, f := range s.Findings {

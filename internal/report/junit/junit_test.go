@@ -2,7 +2,10 @@ package junit
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
@@ -61,5 +64,46 @@ func TestCasesFollowTheVerdict(t *testing.T) {
 		if red == (s.Verdict == results.Pass) || (c.Skipped != nil) != (s.Guarantee == results.NotApplicable) {
 			t.Errorf("%s, %s: %+v", s.Verdict, s.Guarantee, c)
 		}
+	}
+}
+
+// The root may have only these attributes in the schema of Jenkins's xUnit plugin.
+func TestTheRootCountsNoSkippedCases(t *testing.T) {
+	skipped := results.Strategy{Name: "y", Verdict: results.Pass, Guarantee: results.NotApplicable}
+	var root struct {
+		Attributes []xml.Attr  `xml:",any,attr"`
+		Suites     []testSuite `xml:"testsuite"`
+	}
+	writeAndRead(t, "", results.Results{Scenarios: []results.Scenario{{Name: "x", Strategies: []results.Strategy{skipped}}}}, &root)
+	for _, a := range root.Attributes {
+		if !slices.Contains([]string{"name", "time", "tests", "failures", "errors"}, a.Name.Local) {
+			t.Errorf("the root has the attribute %s", a.Name.Local)
+		}
+	}
+	if root.Suites[0].Skipped != 1 {
+		t.Errorf("the suite counts %d skipped cases", root.Suites[0].Skipped)
+	}
+}
+
+func TestTheFirstFailureOfARegressionHasTheReasonAndTheSteps(t *testing.T) {
+	dir := t.TempDir()
+	r := reporttest.Results(t, dir, "expiry")
+	r.Checks = []results.Check{{Kind: results.CheckBaseline, Status: results.Failed, Scenario: "expiry", Strategy: "naive", Replay: "simrun expiry"}}
+	var back testSuites
+	writeAndRead(t, dir, r, &back)
+	first := back.Suites[0].Cases[0].Failures[0]
+	for _, want := range []string{first.Message, "replay: simrun expiry", "enters before"} {
+		if !strings.Contains(first.Text, want) {
+			t.Errorf("the text lacks %q:\n%s", want, first.Text)
+		}
+	}
+}
+
+func writeAndRead(t *testing.T, dir string, r results.Results, into any) {
+	t.Helper()
+	runs, err := evidence.Load(dir, r)
+	var out bytes.Buffer
+	if err := cmp.Or(err, Write(&out, "results", r, runs), xml.Unmarshal(out.Bytes(), into)); err != nil {
+		t.Fatal(err)
 	}
 }

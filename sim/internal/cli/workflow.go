@@ -18,7 +18,8 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
-// This file finds the test that a new workflow runs. workflow_steps.go writes the steps.
+// This file finds the test that a new workflow runs. workflow_steps.go writes the steps, and workflow_package.go
+// finds a package of simrun for them.
 
 const (
 	workflowStarterName = "workflow"
@@ -40,6 +41,8 @@ func repositoryAround(dir string) repository {
 	return repository{dir, dir}
 }
 
+func (r repository) contains(path string) bool { return filepath.IsLocal(relativePath(r.root, path)) }
+
 // workflowStarter returns a workflow for the test at the given path, or else for the only test of the repository.
 func (e *env) workflowStarter(paths []string) (starter, error) {
 	dir, err := os.Getwd()
@@ -51,25 +54,42 @@ func (e *env) workflowStarter(paths []string) (starter, error) {
 	if err != nil {
 		return starter{}, err
 	}
-	inside := relativePath(repo.root, test)
-	if !filepath.IsLocal(inside) {
+	if !repo.contains(test) {
 		return starter{}, usagef("new: %s is outside of %s; run this command in the test's repository", test, repo.root)
 	}
-	if strings.Contains(inside, "${{") || strings.ContainsFunc(inside, unicode.IsControl) {
-		return starter{}, usagef("new: GitHub would misread the path %q; rename it", inside)
-	}
-	content, err := repo.workflow(test)
+	w, err := repo.workflow(test)
 	if err != nil {
 		return starter{}, usagef("new: %v", err)
+	}
+	for _, path := range append(w.files, dir) { // each other path is a folder above one of these
+		if inside := relativePath(repo.root, path); strings.Contains(inside, "${{") || strings.ContainsFunc(inside, unicode.IsControl) {
+			return starter{}, usagef("new: GitHub would misread the path %q; rename it", inside)
+		}
+	}
+	for _, install := range w.guesses {
+		e.warnf("the step %q is a guess; change it if your project installs its packages otherwise", install)
 	}
 	file := workflowFile
 	if e.flags.out == "" {
 		file = relativePath(dir, filepath.Join(repo.root, file))
 	}
-	return starter{map[string]string{file: content}, []string{
-		"# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in " + file,
-		"git add " + file + " " + runner.Quote(relativePath(dir, test)),
-	}}, nil
+	next := []string{"git add " + runner.Quote(file) + " " + strings.Join(mapped(w.files, repo.argument), " ")}
+	if w.buildsSource {
+		next = slices.Insert(next, 0, "# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in "+file)
+	}
+	if w.buildsSource && !isDir(test) && runsFromPackage() {
+		e.warnf("the workflow builds simrun from source; to use the wheel or the npm package instead, install it from a copy in this repository, for Linux on x86-64")
+	}
+	return starter{map[string]string{file: w.text}, next}, nil
+}
+
+// argument returns a path as the word of a command that runs in the user's folder.
+func (r repository) argument(path string) string {
+	relative := relativePath(r.dir, path)
+	if strings.HasPrefix(relative, "-") {
+		relative = "./" + relative
+	}
+	return runner.Quote(relative)
 }
 
 // chooseTest returns the absolute path of a file, or of a Go test's folder.

@@ -5,6 +5,7 @@ import (
 	"go/version"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,8 +22,10 @@ import (
 const (
 	workflowReport = `"$GITHUB_WORKSPACE/simrun-report"`
 	exampleStep    = "      - run: simrun test lock.yaml -out " + workflowReport + "\n"
+	exampleSource  = "    env:\n" // from here to exampleInstall, the example builds simrun
 	exampleInstall = "      - run: GOWORK=off go install -C .simrun ./cmd/simrun\n"
 	exampleGo      = "1.26"
+	exampleComment = "It builds simrun from source, and needs"
 )
 
 // toolchain says how a workflow sets up the language of an adapter.
@@ -34,78 +37,153 @@ type toolchain struct {
 }
 
 // packageManager installs the packages that a file lists. Without a file, it installs those of the starter.
-type packageManager struct{ file, install string }
+type packageManager struct {
+	file, install string
+	table         *regexp.Regexp // the file must have it; may be nil
+	isGuess       bool
+}
+
+// projectTable tells a pyproject.toml that lists packages from one that has only the settings of tools.
+var projectTable = regexp.MustCompile(`(?m)^\s*\[(project|tool\.poetry)\]`)
 
 var toolchains = map[history.Language]toolchain{
 	history.Python: {action: "actions/setup-python@v6", name: "python", version: "3.13", versionFiles: []string{".python-version"}, managers: []packageManager{
-		{"uv.lock", `pip install uv && uv sync --frozen --all-packages && echo "SIMRUN_PYTHON=$PWD/.venv/bin/python" >>"$GITHUB_ENV"`},
-		{"poetry.lock", `pip install poetry && poetry install && echo "SIMRUN_PYTHON=$(poetry env info --executable)" >>"$GITHUB_ENV"`},
-		{"requirements.txt", "pip install -r requirements.txt"},
-		{"pyproject.toml", "pip install -e ."},
-		{"setup.py", "pip install -e ."},
-		{"", "pip install redis"},
+		{file: "uv.lock", install: `pip install uv && uv sync --frozen --all-packages && echo "SIMRUN_PYTHON=$PWD/.venv/bin/python" >>"$GITHUB_ENV"`},
+		{file: "poetry.lock", install: `pip install poetry && poetry install && echo "SIMRUN_PYTHON=$(poetry env info --executable)" >>"$GITHUB_ENV"`},
+		{file: "requirements.txt", install: "pip install -r requirements.txt"},
+		{file: "Pipfile", install: `pip install pipenv && pipenv install --dev && echo "SIMRUN_PYTHON=$(pipenv --py)" >>"$GITHUB_ENV"`},
+		{file: "pyproject.toml", install: "pip install -e .", table: projectTable, isGuess: true},
+		{file: "setup.py", install: "pip install -e .", isGuess: true},
+		{install: "pip install redis", isGuess: true},
 	}},
 	history.Node: {action: "actions/setup-node@v6", name: "node", version: "22", versionFiles: []string{".nvmrc", ".node-version"}, managers: []packageManager{
-		{"pnpm-lock.yaml", "npx --yes pnpm@10 install --frozen-lockfile"},
-		{"yarn.lock", "npx --yes corepack@0.34 yarn install"},
-		{"package-lock.json", "npm ci"},
-		{"package.json", "npm install"},
-		{"", "npm install ioredis@5 typescript@5"},
+		{file: "pnpm-lock.yaml", install: "npx --yes pnpm@10 install --frozen-lockfile"},
+		{file: "yarn.lock", install: "YARN_NODE_LINKER=node-modules npx --yes corepack@0.34 yarn install"}, // the shim cannot load from Yarn's archives
+		{file: "package-lock.json", install: "npm ci"},
+		{file: "package.json", install: "npm install"},
+		{install: "npm install ioredis@5 typescript@5", isGuess: true},
 	}},
 	// simrun builds the Maven or Gradle project itself.
 	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "21", versionFiles: []string{".java-version"}},
 }
 
-// workflow returns the text of a workflow that runs a test.
-func (r repository) workflow(test string) (string, error) {
-	example, err := examples.Starters.ReadFile("testing/ci/simrun.yml")
-	if err != nil {
-		return "", err
-	}
-	if isDir(test) {
-		return r.goWorkflow(string(example), test)
-	}
-	command, locks := "simrun test "+runner.Quote(relativePath(r.dir, test)), []string{test}
-	if isScenario(test) {
-		sc, err := scenarios.Load(test)
-		if err != nil {
-			return "", err
-		}
-		command, locks = "simrun -scenario "+runner.Quote(relativePath(r.dir, test)), sc.Strategies()
-		if slices.ContainsFunc(locks, lockinfo.IsPath) { // only built-in locks run unasked
-			command += " -strategy " + runner.Quote(strings.Join(locks, ","))
-		}
-	}
-	var steps []string
-	for _, lock := range locks {
-		steps = append(steps, r.setUp(resolve(r.dir, lock)))
-	}
-	steps = append(slices.Compact(steps), r.runStep(r.dir, command+" -out "+workflowReport))
-	return strings.Replace(string(example), exampleStep, strings.Join(steps, ""), 1), nil
+// workflow is a new workflow file.
+type workflow struct {
+	text         string
+	files        []string // that the user must commit with it
+	guesses      []string // the install commands that no list of packages confirms
+	buildsSource bool
 }
 
-// setUp returns the steps that install an adapter's language and packages. Other locks need none.
-func (r repository) setUp(lock string) string {
-	t, needsLanguage := toolchains[history.LanguageOf(lock)]
+// workflow returns a workflow that runs a test.
+func (r repository) workflow(test string) (workflow, error) {
+	example, err := examples.Starters.ReadFile("testing/ci/simrun.yml")
+	if err != nil {
+		return workflow{}, err
+	}
+	w := workflow{text: string(example), files: []string{test}, buildsSource: true}
+	if isDir(test) {
+		w.text, err = r.goWorkflow(w.text, test)
+		return w, err
+	}
+	arguments, locks, err := r.argumentsFor(test)
+	if err != nil {
+		return workflow{}, err
+	}
+	w.files = append(w.files, locks...)
+	installed := r.installedPackage(test, locks)
+	var steps []string
+	for _, lock := range locks {
+		steps = append(steps, r.setUp(&w, history.LanguageOf(lock), filepath.Dir(lock)))
+	}
+	command := "simrun"
+	if installed.language != "" {
+		if !slices.ContainsFunc(locks, func(lock string) bool { return history.LanguageOf(lock) == installed.language }) {
+			steps = append(steps, r.setUp(&w, installed.language, filepath.Dir(test)))
+		}
+		command, steps = installed.command, append(steps, installed.step)
+		w.text, w.files, w.buildsSource = withoutSource(w.text), append(w.files, installed.files...), false
+	}
+	steps = append(withoutRepeats(steps), r.runStep(r.dir, command+" "+arguments+" -out "+workflowReport))
+	w.text = strings.Replace(w.text, exampleStep, strings.Join(steps, ""), 1)
+	w.files, w.guesses = withoutRepeats(w.files), withoutRepeats(w.guesses)
+	return w, nil
+}
+
+// argumentsFor returns the arguments that run a test, and the files of its locks.
+func (r repository) argumentsFor(test string) (arguments string, locks []string, err error) {
+	if !isScenario(test) {
+		return "test " + r.argument(test), []string{test}, nil
+	}
+	sc, err := scenarios.Load(test)
+	if err != nil {
+		return "", nil, err
+	}
+	arguments = "-scenario " + r.argument(test)
+	for _, lock := range sc.Strategies() {
+		if lockinfo.IsPath(lock) {
+			locks = append(locks, resolve(r.dir, lock))
+		}
+	}
+	if len(locks) > 0 { // only built-in locks run unasked
+		arguments += " -strategy " + runner.Quote(strings.Join(sc.Strategies(), ","))
+	}
+	return arguments, locks, nil
+}
+
+// withoutSource removes the variables and the steps that build simrun.
+func withoutSource(example string) string {
+	before, _, _ := strings.Cut(example, exampleSource)
+	_, after, _ := strings.Cut(example, exampleInstall)
+	return strings.Replace(before, exampleComment, "It needs", 1) + "    steps:\n      - uses: actions/checkout@v5\n" + after
+}
+
+func withoutRepeats(all []string) (first []string) {
+	for _, s := range all {
+		if !slices.Contains(first, s) {
+			first = append(first, s)
+		}
+	}
+	return first
+}
+
+// setUp returns the steps that install a language, and the packages for the code in dir. A lock spec needs none.
+func (r repository) setUp(w *workflow, language history.Language, dir string) string {
+	t, needsLanguage := toolchains[language]
 	if !needsLanguage {
 		return ""
 	}
-	dir, chosen := filepath.Dir(lock), fmt.Sprintf("%s-version: %q", t.name, t.version)
+	chosen := fmt.Sprintf("%s-version: %q", t.name, t.version)
 	for _, name := range t.versionFiles {
 		if file := r.fileAbove(dir, name); file != "" {
 			chosen = fmt.Sprintf("%s-version-file: %q", t.name, relativePath(r.root, file))
 		}
 	}
 	steps := fmt.Sprintf("      - uses: %s\n        with: {%s%s}\n", t.action, t.inputs, chosen)
+	m, file := r.managerFor(t, dir)
+	if m.isGuess {
+		steps, w.guesses = steps+"      # This step is a guess. It must install the packages that your lock needs.\n", append(w.guesses, m.install)
+	}
+	if file != "" {
+		dir = filepath.Dir(file)
+	}
+	if m.install == "" {
+		return steps
+	}
+	return steps + r.runStep(dir, m.install)
+}
+
+// managerFor returns the package manager for the code in dir, and its file if it has one.
+func (r repository) managerFor(t toolchain, dir string) (_ packageManager, file string) {
 	for _, m := range t.managers {
 		if m.file == "" {
-			return steps + "      # Add the packages that your lock needs.\n" + r.runStep(dir, m.install)
+			return m, ""
 		}
-		if file := r.fileAbove(dir, m.file); file != "" {
-			return steps + r.runStep(filepath.Dir(file), m.install)
+		if file := r.fileAbove(dir, m.file); file != "" && (m.table == nil || fileMatches(file, m.table)) {
+			return m, file
 		}
 	}
-	return steps
+	return packageManager{}, ""
 }
 
 // goWorkflow tests a package with the workflow's copy of simrun, because the path in go.mod is that of one machine.
@@ -151,7 +229,7 @@ func (r repository) runStep(dir string, commands ...string) string {
 
 // fileAbove is like the function of that name, but stays in the repository.
 func (r repository) fileAbove(dir, name string) string {
-	if file := fileAbove(dir, name); filepath.IsLocal(relativePath(r.root, file)) {
+	if file := fileAbove(dir, name); r.contains(file) {
 		return file
 	}
 	return ""

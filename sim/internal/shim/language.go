@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -65,6 +66,10 @@ var languages = map[history.Language]language{
 
 func camelCase(first, second string) string { return first + strings.ToUpper(second[:1]) + second[1:] }
 
+// yarnLoader matches the options by which "yarn run" lets Node load from its archives. That loader never finishes in
+// virtual time. Without it, the shim names the remedy for a missing package.
+var yarnLoader = regexp.MustCompile(`--(require|experimental-loader) ("[^"]*|\S*)\.pnp\.(cjs|loader\.mjs)"?`)
+
 // command returns the command that starts the shim. prepared is the result of prepare, if there is that.
 func (l language) command(prepared []string) (*exec.Cmd, error) {
 	program, err := l.program()
@@ -81,6 +86,9 @@ func (l language) command(prepared []string) (*exec.Cmd, error) {
 	cmd := exec.Command(program, l.flags...)
 	cmd.Args = append(cmd.Args, string(boot))
 	cmd.Env = append(os.Environ(), l.environ...)
+	if options := os.Getenv("NODE_OPTIONS"); yarnLoader.MatchString(options) {
+		cmd.Env = append(cmd.Env, "NODE_OPTIONS="+yarnLoader.ReplaceAllString(options, ""))
+	}
 	return cmd, nil
 }
 

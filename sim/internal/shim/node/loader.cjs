@@ -52,6 +52,7 @@ function notFound(error, specifier, parent) {
   const folder = named?.folder;
   let remedy = "if your build generates or resolves it, run the build and import its output";
   if (named && !folder) remedy = "install it, or import the project's build if it is an alias";
+  if (named && !folder && nearest(".pnp.cjs", path.dirname(parent))) remedy = 'simrun cannot load from Yarn\'s archives, so set "nodeLinker: node-modules" in .yarnrc.yml, and run yarn install';
   if (folder && !isInstalled(folder)) remedy = `build the package in ${path.relative("", folder) || "."} first`;
   error.message = `Cannot find module '${specifier}'; ${remedy}`;
   Error.captureStackTrace(error, loading.now); // Node's resolver has filled the stack, which left out the caller

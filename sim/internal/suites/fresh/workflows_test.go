@@ -23,11 +23,15 @@ const (
 func TestWorkflows(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	bin := buildProgram(t)
+	packages := t.TempDir()
+	newFolder(t, bin).run(fmt.Sprintf("go run -C '%s' ./internal/dev/pack '%s' '%s/simrun'", checkoutPath(t), packages, bin), 0)
 	workspace := filepath.Join(t.TempDir(), "workspace") // one path for all, so that Go compiles simrun once
 	projects := []struct{ kind, setUp, file, mistake string }{
 		{"go", "go mod init example.com/shop && simrun new go", "locktest/lock_test.go", "s/token, lease)/token, 0)/"},
 		{"python", "echo redis >requirements.txt && simrun new lock.py", "lock.py", "s/timeout=LEASE, //"},
 		{"node", "npm init -y && npm install --package-lock-only ioredis@5 && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
+		{"wheel", "cp " + packages + "/*.whl . && echo '[tool.ruff]' >pyproject.toml && mkdir app migrations && printf '[packages]\\nredis = \"*\"\\n' >Pipfile && simrun new lock.py", "lock.py", "s/timeout=LEASE, //"},
+		{"yarn", "cp " + packages + "/*.tgz . && echo '{\"packageManager\": \"yarn@4.9.2\"}' >package.json && npx --yes corepack@0.34 yarn add ioredis@5 simrun@file:$(ls *.tgz) && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
 		{"java", "simrun new Lock.java", "Lock.java", "s/.nx()//"},
 		{"spec", "simrun new redis-py", "lock.yaml", "s/ NX//"},
 		{"scenario", "printf '" + invariant + "' >gate.yaml", "gate.yaml", "s/lease: 30s/lease: 10s/"},
@@ -56,19 +60,28 @@ func runWorkflow(t *testing.T, project, workspace string, wantCode int) {
 		}
 	}
 	content, err := os.ReadFile(filepath.Join(project, ".github/workflows/simrun.yml"))
-	checkout, absErr := filepath.Abs("../../../..")
-	if err := cmp.Or(err, absErr, yaml.Unmarshal(content, &workflow), os.RemoveAll(workspace)); err != nil {
+	if err := cmp.Or(err, yaml.Unmarshal(content, &workflow), os.RemoveAll(workspace)); err != nil {
 		t.Fatal(err)
 	}
 	bin := t.TempDir()
 	machine := newFolder(t, bin)
-	script := fmt.Sprintf("set -e\nexport GITHUB_WORKSPACE='%s' GOBIN='%s' SIMRUN_REPOSITORY='file://%s' SIMRUN_COMMIT=HEAD\ngit clone -q '%s' '%[1]s'\n", workspace, bin, checkout, project)
+	script := fmt.Sprintf("set -e\nexport GITHUB_WORKSPACE='%s' GOBIN='%s' SIMRUN_REPOSITORY='file://%s' SIMRUN_COMMIT=HEAD\ngit clone -q '%s' '%[1]s'\n", workspace, bin, checkoutPath(t), project)
+	script += "export GITHUB_ENV=$GOBIN/env && touch $GITHUB_ENV\n"
 	for _, step := range workflow.Jobs["lock"].Steps {
 		if strings.HasPrefix(step.Uses, "actions/setup-python") {
 			machine.activateVenv()
 		}
-		script += fmt.Sprintf("cd '%s'\n%s\n", filepath.Join(workspace, step.Dir), step.Run)
+		script += fmt.Sprintf("cd '%s'\n%s\nset -a && . $GITHUB_ENV && set +a\n", filepath.Join(workspace, step.Dir), step.Run)
 	}
 	machine.run(script, wantCode)
 	machine.run("find '"+workspace+"/simrun-report' -name findings.sarif | grep -q .", 0)
+}
+
+func checkoutPath(t *testing.T) string {
+	t.Helper()
+	path, err := filepath.Abs("../../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
 }
