@@ -60,6 +60,7 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	s.guard = sync.OnceFunc(func() { s.guardNetwork(out) })
 	go s.monitor.watch(stall, s.send)
 	go s.monitor.watchMutexes(s.send)
+	go followLiveHeap()
 	_ = s.send(reply{Error: s.serve(in).Error()})
 	os.Exit(1)
 }

@@ -75,7 +75,9 @@ func Record(file string, out engine.Outcome) error {
 }
 
 func encode(out engine.Outcome) ([]byte, error) {
+	const usualLine = 200
 	var b bytes.Buffer
+	b.Grow(usualLine * len(out.Events)) // doubling would take three times the size of a long history
 	err := history.Write(&b, out.Header, out.Events)
 	return b.Bytes(), err
 }

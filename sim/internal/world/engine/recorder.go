@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -161,13 +162,31 @@ func (r *Recorder) Outcome() Outcome {
 	defer r.mu.Unlock()
 	judging.Add(1)
 	defer judging.Add(-1)
-	out := Outcome{Header: r.header, Report: r.judge.Report(), Events: history.Values(r.events), Unfired: r.unfired}
-	if r.header.Mode == history.Live { // such a run is judged again when its probe has ended
-		for i, e := range r.events {
-			out.Events[i] = *e
-		}
+	out := Outcome{Header: r.header, Report: r.judge.Report(), Unfired: r.unfired}
+	if r.header.Mode != history.Live {
+		out.Events = r.takeEvents()
+		return out
+	}
+	for _, e := range r.events { // such a run is judged again when its probe has ended, so it keeps its sites
+		out.Events = append(out.Events, *e)
 	}
 	return out
+}
+
+// takeEvents moves the events out of the recorder. A long history moves in parts, or it would be in memory twice.
+func (r *Recorder) takeEvents() []history.Event {
+	const part = 100_000
+	left := r.events
+	if r.events = nil; len(left) <= part {
+		return history.Values(left)
+	}
+	all := make([]history.Event, 0, len(left))
+	for events := range slices.Chunk(left, part/4) {
+		all = append(all, history.Values(events)...)
+		clear(events)
+		debug.FreeOSMemory()
+	}
+	return all
 }
 
 func (r *Recorder) countFirings() int {

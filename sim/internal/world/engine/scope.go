@@ -105,7 +105,7 @@ func (r *Recorder) Requests() *scope.Run {
 	if r.names.probed == nil {
 		return nil
 	}
-	r.names.probed.Events, r.names.probed.IsSpec = r.events, r.Interpreter != nil
+	r.names.probed.Events, r.names.probed.IsSpec = slices.Clone(r.events), r.Interpreter != nil
 	return r.names.probed
 }
 

@@ -120,7 +120,8 @@ func (l *pool) dial(ctx context.Context, a topology.Address) (net.Conn, error) {
 		return nil, err
 	}
 	l.mu.Lock()
-	l.conns = append(l.conns, c)
+	isOver := func(old *conn) bool { return old.traffic.isOver() } // a long run would keep all their buffers
+	l.conns = append(slices.DeleteFunc(slices.Clone(l.conns), isOver), c)
 	l.mu.Unlock()
 	l.server.accept(c)
 	return skipsPings{pausedWrites{afterContext{c.near}, c}, near.Stopped}, nil

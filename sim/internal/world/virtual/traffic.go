@@ -22,6 +22,7 @@ type traffic struct {
 
 	skipped      []*engine.Request // the server has gone on without a reply, and the client still waits
 	disconnected bool              // the server reads no more
+	abandoned    bool              // the client has closed its end, so no fault can hold up a reply
 }
 
 // reply is the reply to a request. It ends at a place in the server's stream.
@@ -78,10 +79,27 @@ func (q *traffic) atServer() *engine.Request {
 func (q *traffic) inFlight() (sent, unread []*engine.Request) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if q.abandoned {
+		return slices.Clone(q.sent), nil
+	}
 	for _, r := range q.replies {
 		unread = append(unread, r.to)
 	}
 	return slices.Clone(q.sent), unread
+}
+
+// abandon notes that the client has closed its end.
+func (q *traffic) abandon() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.abandoned = true
+}
+
+// isOver reports whether both ends are closed.
+func (q *traffic) isOver() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.abandoned && q.disconnected
 }
 
 // disconnect notes that the server reads no more. It returns the requests that it may not have seen; some may be nil.

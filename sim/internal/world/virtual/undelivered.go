@@ -1,6 +1,9 @@
 package virtual
 
 import (
+	"errors"
+	"net"
+
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -8,6 +11,9 @@ import (
 
 // fails runs on the client's goroutine whose read or write has failed, or that closes the connection.
 func (c *conn) fails(err error) {
+	if errors.Is(err, net.ErrClosed) {
+		c.traffic.abandon()
+	}
 	if !c.process.Alive() {
 		return
 	}
