@@ -181,10 +181,11 @@ func (r *Recorder) takeEvents() []history.Event {
 		return history.Values(left)
 	}
 	all := make([]history.Event, 0, len(left))
-	for events := range slices.Chunk(left, part/4) {
+	for events := range slices.Chunk(left, part) {
 		all = append(all, history.Values(events)...)
 		clear(events)
 		debug.FreeOSMemory()
+		progress.Add(1)
 	}
 	return all
 }
