@@ -57,7 +57,7 @@ func creatorSite() *Site {
 	id, _, _ := strings.Cut(rest, "\n")
 	for block := range strings.SplitSeq(All(), "\n\n") {
 		if idIn(block) == id {
-			return &Site{trace: traceOfFrames(Frames(block)), running: true}
+			return &Site{trace: sharedTraceOf(Frames(block)), running: true}
 		}
 	}
 	return nil

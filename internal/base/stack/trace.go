@@ -20,7 +20,8 @@ type trace struct {
 var traces = struct {
 	sync.Mutex
 	byCounters map[counters]*trace
-}{byCounters: map[counters]*trace{}}
+	byFrames   map[string]*trace
+}{byCounters: map[counters]*trace{}, byFrames: map[string]*trace{}}
 
 // traceOf returns the trace of the first n counters.
 func traceOf(pcs *counters, n int) *trace {
@@ -37,6 +38,17 @@ func traceOf(pcs *counters, n int) *trace {
 
 // traceOfFrames returns the trace of frames that are known already.
 func traceOfFrames(frames []Frame) *trace { return newTrace(func() []Frame { return frames }) }
+
+// sharedTraceOf is traceOfFrames for a stack that recurs. Equal frames get one trace, by which [Ancestors] knows them.
+func sharedTraceOf(frames []Frame) *trace {
+	key := fmt.Sprint(frames)
+	traces.Lock()
+	defer traces.Unlock()
+	if traces.byFrames[key] == nil {
+		traces.byFrames[key] = traceOfFrames(frames)
+	}
+	return traces.byFrames[key]
+}
 
 func newTrace(read func() []Frame) *trace {
 	all := sync.OnceValue(read)
