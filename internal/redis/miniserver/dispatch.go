@@ -104,7 +104,7 @@ func (s *Server) apply(c *Client, q call) reply {
 	}
 	s.version.Add(1)
 	if s.OnWrite != nil {
-		s.OnWrite(q.args)
+		s.OnWrite(q.Name, q.args)
 	}
 	if len(s.waiters) > 0 {
 		s.written = append(s.written, q.args...)

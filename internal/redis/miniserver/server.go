@@ -29,7 +29,7 @@ type Server struct {
 	// It must not call the server.
 	InScript func(name string, args []string)
 	// OnWrite is like InScript, for each command that may change data, in a script or not.
-	OnWrite func(args []string)
+	OnWrite func(name string, args []string)
 	// OnAtomic is like InScript, and gets the keys of each command, script and transaction.
 	OnAtomic func(keys []string)
 	// AssumesReplica lets WAIT count one healthy replica where none is simulated, because no fault needs it.

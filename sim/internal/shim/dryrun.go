@@ -65,7 +65,7 @@ func (t *trial) run() (err error) {
 		return err
 	}
 	defer t.server.Disconnect()
-	t.server.OnWrite = func([]string) { t.written.Store(true) }
+	t.server.OnWrite = func(string, []string) { t.written.Store(true) }
 	var cancel context.CancelFunc
 	t.ctx, cancel = context.WithCancel(context.Background())
 	defer cancel()

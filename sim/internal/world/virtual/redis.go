@@ -44,6 +44,7 @@ type redisServer struct {
 	scripts   engine.Scripts
 	replies   engine.Replies
 	queues    queues
+	draft     draft
 	obstacles obstacles
 	writers   sync.Map // by key beside the lock's: the Seq of the first command that wrote it
 	loaded    loaded
@@ -131,13 +132,6 @@ func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot
 	}
 	mini.InScript, mini.OnWrite = s.inScript, s.writes
 	return s, nil
-}
-
-// writes notes a command that may change data. The observers report what happens to the lock's keys.
-func (s *redisServer) writes(args []string) {
-	if besideLock := len(args) == 0 || !slices.Contains(s.keys, args[0]); besideLock && s.links() && !s.serving.Load().IsOfService() {
-		s.recorder.Rests.Wrote()
-	}
 }
 
 // accept starts to serve a connection.

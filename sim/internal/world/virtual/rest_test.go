@@ -28,6 +28,7 @@ type poller struct {
 	tries   int           // 0: until its context ends
 	timeout time.Duration // of each try; 0: none
 	counts  bool          // each try also writes to another key
+	drafts  bool          // each try also sets a private key, and removes it
 	n       int
 
 	pause          time.Duration // 0: 100 ms
@@ -69,6 +70,12 @@ func (p *poller) try(ctx context.Context) (bool, error) {
 	began := time.Now()
 	if p.counts {
 		p.env.Redis.Set(ctx, p.env.Key+":waiting", p.env.Owner, time.Second)
+	}
+	if p.drafts {
+		key := fmt.Sprint(p.env.Key, ":", p.env.Owner, began.UnixNano())
+		_, _ = p.env.Redis.TxPipelined(ctx, func(tx redis.Pipeliner) error {
+			return errors.Join(tx.Set(ctx, key, 1, time.Second).Err(), tx.Del(ctx, key).Err())
+		})
 	}
 	won, err := p.env.Redis.SetNX(ctx, p.env.Key, fmt.Sprint(p.env.Owner, p.n), cmp.Or(p.lease, p.env.Lease)).Result()
 	if won || p.refusedSince.IsZero() {
@@ -133,6 +140,14 @@ func TestRestsSavePollsAndKeepTheViolations(t *testing.T) {
 		if again := playIn(t, job, scenario); !slices.EqualFunc(rested.Events, again.Events, history.Event.Same) {
 			t.Errorf("%s: the seed gave another history", scenario)
 		}
+	}
+}
+
+func TestPollsWithAPrivateKeyAreSkipped(t *testing.T) {
+	job := probedJob(t, poller{drafts: true})
+	rested, polled := playIn(t, job, "crash"), playIn(t, withTruePolls(job), "crash")
+	if rested.Report.Commands*3 > polled.Report.Commands {
+		t.Errorf("%d commands, with all polls %d", rested.Report.Commands, polled.Report.Commands)
 	}
 }
 
