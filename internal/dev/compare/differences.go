@@ -15,7 +15,7 @@ import (
 var masks = []*regexp.Regexp{
 	regexp.MustCompile(`("(?:wall_seconds|date)": ?)[^,}\n]+`),
 	regexp.MustCompile(`(?m)^( *--- \w+: \S+) \(\d+\.\d+s\)$`),
-	regexp.MustCompile(`(?m)^\w+: building the processes for .*\n`),
+	regexp.MustCompile(`(?m)^\w+: (?:building the processes for|still running,) .*\n`),
 	regexp.MustCompile(`(<time) datetime="[^"]*">[^<]*`),
 	regexp.MustCompile(`( of virtual time in )[\d.]+ \pL+(?: \([^()]+ times real time\))?`),
 	regexp.MustCompile(`(<test(?:suites?|case) [^>]*\btime=")[\d.]+`),

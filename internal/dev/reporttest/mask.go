@@ -9,6 +9,7 @@ var masks = []struct {
 }{
 	{regexp.MustCompile(`results/\d{8}-\d{6}[\w-]*`), "results/latest"},
 	{regexp.MustCompile(`(?m)^( *--- \w+: \S+) \(\d+\.\d+s\)$`), "$1"},
+	{regexp.MustCompile(`(?m)^\S+: still running, .*\n`), ""},
 	{regexp.MustCompile(`\.go:\d+`), ".go:N"},
 	// The frames of a stack, in Go's form and in simrun's.
 	{regexp.MustCompile(`(?m)^.*\n *\t\S+\.go:N.*\n`), ""},

@@ -23,6 +23,7 @@ type session struct {
 	giveUp   context.CancelCauseFunc // ends ctx, which skips the remaining scenarios
 	found    func(results.Defect)    // may be nil
 	subtests chan func()             // see runPipeline
+	progress *progress
 
 	shown    int                // the scenarios that got a subtest
 	judged   []results.Scenario // those that got a verdict
@@ -65,7 +66,10 @@ func (s *session) run(write WriteFunc, kept bool, began time.Time) {
 // at the user's line, because all frames in between are helpers.
 func (s *session) runPipeline() (r results.Results, err error) {
 	s.t.Helper()
-	s.subtests = make(chan func())
+	s.subtests, s.progress = make(chan func()), newProgress(s.test, time.Now)
+	if s.live == nil { // a live test has its own lines
+		defer s.progress.show(s.t.Name())()
+	}
 	go func() {
 		defer close(s.subtests)
 		r, err = s.test.Run(s.ctx)
@@ -99,8 +103,11 @@ func (s *session) View(step pipeline.Step) (v pipeline.View) {
 	v.Replay = func(in runner.Input, lock, flag string, n uint64) string {
 		return s.at.replayer(s.at.test+"/"+in.Scenario.Name)(in, lock, flag, n)
 	}
-	if step.Phase == pipeline.Sweep {
-		v.Found = s.found
+	switch step.Phase {
+	case pipeline.Sweep:
+		v.Found, v.Progress = s.found, s.progress.begin(sweepStage, s.t.Failed())
+	case pipeline.Guarantee:
+		v.Progress = s.progress.begin(guaranteeStage, s.t.Failed())
 	}
 	return v
 }
@@ -121,7 +128,7 @@ func (s *session) Show(step pipeline.Step, run pipeline.RunFunc) error {
 	}
 	r, err := run(s.View(step))
 	if step.Phase == pipeline.Guarantee && r.Interrupted {
-		s.t.Errorf("%v while the guarantee was measured; raise -timeout", context.Cause(s.ctx))
+		s.t.Errorf("%v while the guarantee was measured; %s", context.Cause(s.ctx), s.progress.timeoutAdvice())
 	}
 	return err
 }
@@ -157,6 +164,7 @@ func (s *session) judge(t *testing.T, r results.Results, err error) results.Scen
 	}
 	sc := r.Scenarios[0]
 	s.judged = append(s.judged, sc)
+	s.progress.reach(len(s.judged), len(s.test.Plan.Scenarios))
 	if s.live != nil {
 		if r.Verdict != results.Pass && testFlag("failfast") == "true" {
 			s.giveUp(errFailFast)

@@ -35,7 +35,7 @@ func (s *session) conclude(all results.Results, cause error) {
 	if len(s.judged) < s.shown {
 		advice := "choose other scenarios with -run"
 		if errors.Is(cause, errNoTime) {
-			advice = "raise -timeout, or lower -simrun.seeds"
+			advice = s.progress.timeoutAdvice() + ", or lower -simrun.seeds"
 		}
 		s.t.Errorf("%v after %d of %s; %s", cause, len(s.judged), text.Count(s.shown, "scenario"), advice)
 	}

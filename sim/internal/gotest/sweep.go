@@ -48,7 +48,7 @@ func (s *session) showSweep(t *testing.T, step pipeline.Step, run pipeline.RunFu
 	s.at.fatalIf(t, err)
 	switch {
 	case r.Interrupted:
-		t.Errorf("%v during the sweep; raise -timeout, or pass -simrun.sweep=0", context.Cause(s.ctx))
+		t.Errorf("%v during the sweep; %s, or -simrun.sweep=0 to leave the sweep out", context.Cause(s.ctx), s.progress.timeoutAdvice())
 	case r.Verdict != results.Pass:
 		t.Fail() // conclude lists the defects
 	case len(r.Sweeps[0].Defects) > 0:

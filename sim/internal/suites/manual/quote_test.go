@@ -12,7 +12,7 @@ const gap = "…"
 
 var (
 	resultFolder = regexp.MustCompile(`results/\d{8}-\d{6}[\w-]*`)
-	testTime     = regexp.MustCompile(`(?m)( \(\d+\.\d+s\)|\t\d+\.\d+s)$`)
+	testTime     = regexp.MustCompile(`(?m)( \(\d+\.\d+s\)|\t\d+\.\d+s)$|^\w+: still running, .*\n`)
 	// drawn matches what changes with a history: numbers and the names of clients.
 	drawn = regexp.MustCompile(`\d+(\.\d+)?( (ms|s|min)\b)?|\b[A-Z]\b`)
 )
