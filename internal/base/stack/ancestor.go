@@ -18,7 +18,7 @@ type descendant struct {
 func (known Ancestors) Complete(s *Site, call string) *Site {
 	key := descendant{s.trace, call}
 	if known[key] == nil {
-		if known[key] = s; s.InLibrary() && s.OwnLine() == "" {
+		if known[key] = s; s.InLibrary() && len(s.own()) == 0 {
 			known[key] = withAncestors(s)
 		}
 	}
@@ -31,13 +31,13 @@ func withAncestors(s *Site) *Site {
 	for block := range strings.SplitSeq(All(), "\n\n") {
 		byID[idIn(block)] = block
 	}
-	for block := byID[CurrentID()]; s.OwnLine() == ""; {
+	for block := byID[CurrentID()]; len(s.own()) == 0; {
 		block = byID[Goroutine{Text: block}.ParentID()]
-		parent := ParseSite(block)
+		parent := &Site{trace: sharedTraceOf(Frames(block))}
 		if !parent.InLibrary() { // it has ended, or moved on
 			break
 		}
-		s = &Site{trace: traceOfFrames(slices.Concat(s.all(), parent.all())), running: true}
+		s = &Site{trace: sharedTraceOf(slices.Concat(s.all(), parent.all())), running: true}
 	}
 	return s
 }

@@ -43,7 +43,7 @@ func (s *Site) OwnLine() string {
 	if s == nil || s.in != nil {
 		return ""
 	}
-	return ownLine(s.inLock())
+	return ownLine(s.own())
 }
 
 func ownLine(frames []Frame) string {

@@ -13,6 +13,7 @@ type counters [48]uintptr
 // A trace reads the frames of a stack once. A lock sends thousands of commands from the same few stacks.
 type trace struct {
 	all, inLock func() []Frame // the innermost first; callers must not change them
+	own         func() []Frame // the first of inLock that is the user's, or none
 	inLibrary   func() bool
 	text        func() string // of inLock
 }
@@ -62,7 +63,13 @@ func newTrace(read func() []Frame) *trace {
 		}
 		return text
 	})
-	return &trace{all, inLock, inLibrary, text}
+	own := sync.OnceValue(func() []Frame {
+		if i := slices.IndexFunc(inLock(), Frame.IsUsers); i >= 0 {
+			return inLock()[i : i+1]
+		}
+		return nil
+	})
+	return &trace{all, inLock, own, inLibrary, text}
 }
 
 func resolve(pcs []uintptr) (frames []Frame) {
