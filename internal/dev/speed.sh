@@ -7,7 +7,7 @@
 set -euo pipefail
 checkouts=()
 for checkout in "$(dirname "$0")/../.." "$@"; do checkouts+=("$(realpath "$checkout")"); done
-here=${checkouts[0]} locks=sim/internal/suites/bench/testdata/locks
+here=${checkouts[0]} locks=sim/internal/suites/bench/testdata/locks redsync=examples/peers/testdata/oldredsync
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$here"
@@ -23,10 +23,11 @@ sed 's/, "library")/), '"$declared/" examples/testing/java/PlainRedisson.java >"
 
 build() {
   local checkout=$1 bin=$2
-  printf '{"Replace": {"%s": "%s"}}' "$checkout/$locks/locks_test.go" "$here/$locks/locks_test.go" >"$work/overlay.json"
+  printf '{"Replace": {"%s": "%s", "%s": "%s"}}' {"$checkout","$here"}/$locks/locks_test.go {"$checkout","$here"}/$redsync/lock_test.go >"$work/overlay.json"
   go build -C "$checkout" -o "$bin/simrun" ./cmd/simrun
   go test -C "$checkout" -vet=off -c -o "$bin/gotest" ./examples/gotest
   go test -C "$checkout" -vet=off -c -o "$bin/locks" -overlay "$work/overlay.json" "./$locks"
+  go test -C "$checkout/examples/peers" -vet=off -c -o "$bin/redsync" -overlay "$work/overlay.json" "./${redsync#*/peers/}"
 }
 
 # Older checkouts have no test in stages.
@@ -56,6 +57,8 @@ play() { # CASE CHECKOUT
   processes) (cd "$2/$locks" && "$OLDPWD/locks" -test.run TestPoller -simrun.processes) ;;
   short-wait) ./simrun all -strategy "$here/$locks/../short_wait.py" ;;
   lock-out) ./locks -test.run TestLockOut ;;
+  UsedOnce | Rename) ./locks -test.run "^Test$1\$" ;;
+  OldRedsync) ./redsync ;;
   redis-py) ./simrun all -strategy "$here/examples/testing/python/libraries/redis_py.py" ;;
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
   spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
@@ -71,7 +74,7 @@ clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{printf "%.2f %s\n", ($2+$3+$4+$
 counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands %5d client starts", r, c, s}' "$SIMRUN_COST_FILE"; }
 
 for i in "${!checkouts[@]}"; do build "${checkouts[i]}" "$work/$i"; done
-cases=(broken-{go,lock.py,lock.mjs,Lock.java} lock.py Lock.java TestLock lock-out redis-py redlock spring expiry {poller,short-wait,redisson}@{30,300,43200} processes@300)
+cases=(broken-{go,lock.py,lock.mjs,Lock.java} lock.py Lock.java TestLock UsedOnce Rename OldRedsync lock-out redis-py redlock spring expiry {poller,short-wait,redisson}@{30,300,43200} processes@300)
 for name in ${CASES:-${cases[*]}}; do
   for i in "${!checkouts[@]}"; do
     : >"$SIMRUN_COST_FILE"

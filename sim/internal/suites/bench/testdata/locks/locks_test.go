@@ -1,4 +1,4 @@
-// Package locks has the Go locks that internal/dev/speed.sh times. The tests fail, as those of most real locks do.
+// Package locks has the Go locks that internal/dev/speed.sh times. Most of the tests fail, as those of real locks do.
 // It uses only the public API, so it also builds in an older checkout.
 package locks
 
@@ -81,3 +81,51 @@ func TestLockOut(t *testing.T) {
 
 // The locks have defects, but their whole test is measured. An older simrun has no such flag, and always runs that.
 func init() { _ = flag.Set("simrun.all", "true") }
+
+type work = func(context.Context) error
+
+// testHandler tests a handler with the settings of the starter.
+func testHandler(t *testing.T, s simtest.Strategy, handle func(context.Context, simtest.Env, work) error) {
+	s.MaxWork, s.Accept = 2*time.Second, []string{"minor", "library"}
+	s.Thresholds = simtest.Thresholds{Pause: 5 * time.Second, Outage: 5 * time.Second, Wait: 3 * s.Lease}
+	s.New = func(e simtest.Env) (lock.Locker, error) {
+		return &simtest.Methods{Do: func(ctx context.Context, w work) error { return handle(ctx, e, w) }}, nil
+	}
+	simtest.Test(t, s)
+}
+
+// Its key stays for ten minutes after good work.
+func TestUsedOnce(t *testing.T) {
+	const stays = 10 * time.Minute
+	testHandler(t, simtest.Strategy{Lease: stays, Claim: true}, func(ctx context.Context, e simtest.Env, w work) error {
+		if won, err := e.Redis.SetNX(ctx, e.Key, e.Owner, stays).Result(); !won {
+			return errors.Join(lock.ErrNotAcquired, err)
+		}
+		err := w(ctx)
+		if err != nil {
+			e.Redis.Del(ctx, e.Key)
+		}
+		return err
+	})
+}
+
+// Each try prepares a private key, and renames it to the lock's.
+func TestRename(t *testing.T) {
+	const ttl = 30 * time.Second
+	testHandler(t, simtest.Strategy{Lease: ttl}, func(ctx context.Context, e simtest.Env, w work) error {
+		token, tx := rand.Text(), e.Redis.TxPipeline()
+		draft := "{" + e.Key + "}:" + token
+		tx.Set(ctx, draft, token, ttl)
+		won := tx.RenameNX(ctx, draft, e.Key)
+		tx.Del(ctx, draft)
+		if _, err := tx.Exec(ctx); err != nil || !won.Val() {
+			return errors.Join(lock.ErrNotAcquired, err)
+		}
+		defer func() {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+			defer cancel()
+			e.Redis.Eval(ctx, release, []string{e.Key}, token)
+		}()
+		return w(ctx)
+	})
+}
