@@ -22,6 +22,7 @@ type ExitError struct {
 	Pid     int
 	Status  string         // such as "exit status 7" or "killed by signal 9"
 	Success bool           // its exit code was 0
+	Code    int            // its exit code, or -1 after a signal
 	Signal  syscall.Signal // that ended it, or 0
 	Killed  bool           // by this program
 	Grown   int64          // the memory limit in bytes, if the process was killed for exceeding it
@@ -51,7 +52,7 @@ func (e *ExitError) Outside() bool {
 // IsGoExit reports whether a Go program has ended by os.Exit, given that it is one. The runtime ends a panic or a fatal
 // error with the status 2, and the race detector has 66. The log cannot decide, because the trace may be missing from it.
 func (e *ExitError) IsGoExit() bool {
-	return !e.Killed && e.Signal == 0 && e.Status != "exit status 2" && e.Status != "exit status 66"
+	return !e.Killed && e.Signal == 0 && e.Code != 2 && e.Code != 66
 }
 
 // causeLine returns the line that says why a process ended: Go's first panic, or else the last

@@ -900,7 +900,7 @@
 
 - name: 'a deadlock to the end of the run is unknown'
   file: internal/judge/cause/judge.go
-  old: " || endsInDeadlock(r)"
+  old: " || endsInDeadlock(r, j.run.Header.MinSections)"
   new: ""
   tests:
     - ./internal/judge/cause TestRecorded
