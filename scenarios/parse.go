@@ -14,7 +14,9 @@ import (
 
 // Parse reads a scenario strictly: any mistake is an [*Error] with its place. file names the source in
 // errors. Parse does not check the names of strategies; see [Scenario.CheckStrategies].
-func Parse(file string, src []byte) (*Scenario, error) { return parseWithWork(file, src, chaos.Range{}) }
+func Parse(file string, src []byte) (*Scenario, error) {
+	return parseWithWork(file, src, chaos.Range{})
+}
 
 // parseWithWork is [Parse] with the work of a file that leaves it out. If that is zero, the key is required.
 func parseWithWork(file string, src []byte, work chaos.Range) (*Scenario, error) {

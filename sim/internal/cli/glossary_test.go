@@ -47,7 +47,7 @@ func TestExplainKnowsEveryRegistry(t *testing.T) {
 			names = append(testneeds.AllInCI(t, 10, names), "sweep-brisk", "sweep-brisk-b-set2-drop-reply")
 		}
 		for _, name := range names {
-			texts, err := explain(&env{err: io.Discard}, entries, name)
+			texts, err := explain(&env{err: io.Discard, flags: &flags{}}, entries, name)
 			got := "\n" + strings.Join(texts, "\n")
 			if title := "\n" + kind + name + ":"; err != nil || !strings.Contains(got, title) {
 				t.Errorf("explain %s lacks %q: %v%s", name, title, err, got)
@@ -68,7 +68,7 @@ func TestExplainKnowsEveryTermOfTheManual(t *testing.T) {
 		names := strings.TrimSpace(cells[1])
 		for name := range strings.SplitSeq(names, ", ") {
 			terms++
-			texts, err := explain(&env{err: io.Discard}, entries, name)
+			texts, err := explain(&env{err: io.Discard, flags: &flags{}}, entries, name)
 			_, meaning, found := strings.Cut(strings.Join(texts, "\n"), "Term "+names+": "+strings.Fields(cells[2])[0])
 			if err != nil || !found || strings.Contains(meaning, "](") || strings.Contains(meaning, "`") {
 				t.Errorf("explain %s lacks the term in plain text: %v\n%s", name, err, texts)
@@ -90,7 +90,7 @@ func TestExplainKnowsWhatReportsAndTheHelpName(t *testing.T) {
 			[]string{string(cause.Unexplained), defect.RuleName("no assertion fails"), defect.RuleName("No order is charged twice.")}),
 	} {
 		for _, name := range names {
-			texts, err := explain(&env{err: io.Discard}, entries, name)
+			texts, err := explain(&env{err: io.Discard, flags: &flags{}}, entries, name)
 			if err != nil || !strings.Contains(strings.ToLower(strings.Join(texts, "\n")), name) {
 				t.Errorf("the %s %s has no explanation: %v %q", kind, name, err, texts)
 			}

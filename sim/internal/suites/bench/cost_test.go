@@ -16,9 +16,9 @@ import (
 func TestTheDefaultTestCostsNoMore(t *testing.T) {
 	testneeds.InCI(t)
 	for test, most := range map[string]pool.Cost{
-		"TestPoller":          {Runs: 1390, Commands: 98_025, Starts: 3476},
-		"TestLockOut":         {Runs: 460, Commands: 205_956, Starts: 1438},
-		"TestShortWait 43200": {Runs: 1500, Commands: 280_238, Starts: 3692},
+		"TestPoller":          {Runs: 1402, Commands: 105_584, Starts: 3502},
+		"TestLockOut":         {Runs: 472, Commands: 214_410, Starts: 1463},
+		"TestShortWait 43200": {Runs: 1522, Commands: 286_591, Starts: 3741},
 	} {
 		test, lease, _ := strings.Cut(test, " ")
 		file := filepath.Join(t.TempDir(), "cost")

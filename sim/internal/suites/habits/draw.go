@@ -21,7 +21,9 @@ var sparesLongStep = regexp.MustCompile(`[/+](none|set-then-expire|own-token-unk
 	`releases-once|renews-after-release|script-loaded-once)($|\+)`)
 
 // isFair reports whether the habit should leave the lock's findings alone.
-func (c combination) isFair() bool { return c.habit != "long-step" || sparesLongStep.MatchString(c.lock) }
+func (c combination) isFair() bool {
+	return c.habit != "long-step" || sparesLongStep.MatchString(c.lock)
+}
 
 // habitsOfALock share one test of the bare lock.
 const habitsOfALock = 5
