@@ -36,7 +36,7 @@ var exceptions = []exception{
 	{
 		habits: []string{"long-step"}, loses: []string{"acquire-leaves-key"}, scenario: "^cancelled-acquire$",
 		reason:      "the caller's deadline allows for the step, so the late grant arrives in time; only the sweep loses that reply",
-		exampleLock: "third/no-undo", exampleScenario: "cancelled-acquire",
+		exampleLock: "fencing/simple+no-undo+as-handler", exampleScenario: "cancelled-acquire",
 	},
 	{
 		habits: []string{"consumer"}, gains: []string{"long-backoff", "acquire-leaves-key"}, scenario: "^sweep-pool-",
