@@ -19,7 +19,7 @@ func Values(events []*Event) (all []Event) {
 	for _, e := range events {
 		all = append(all, *e)
 		last := &all[len(all)-1]
-		last.Site, last.KeyName, last.ErrorText = nil, "", ""
+		last.Site, last.Thrown, last.KeyName, last.ErrorText = nil, nil, "", ""
 	}
 	return all
 }
