@@ -73,7 +73,8 @@ func (t *Attempt) firstRenewal(sent Log, grant *Event, until int64) *Event {
 		if !since[i-1].succeededBy(since[i].Sent - t.Header.Prompt()) {
 			continue
 		}
-		if t.continuesAcquire(since[i:], tokenOf(grant), until) {
+		wentOnWithoutKey := At(t.Log().After(grant).First(EndsKeyOf(t.Thread))) < since[i-1].Sent // as after a discarded grant
+		if wentOnWithoutKey || t.continuesAcquire(since[i:], tokenOf(grant), until) {
 			return nil
 		}
 		return since[i]

@@ -87,13 +87,12 @@ var requestOrRefusal = attempt.Where("request or refusal", func(e *attempt.Event
 
 // Denied returns the refusal that the acquire got as its last answer, after the loss of its key.
 func (s *Stay) Denied() *attempt.Event {
-	last := s.Log().After(s.Lost).UpTo(s.Acquired).Last(requestOrRefusal)
+	last := s.Log().After(s.Lost).UpTo(s.Acquired).Until(s.GrantedAt()).Last(requestOrRefusal)
 	if last == nil || last.Kind != history.Denied || s.Header.Servers > 1 || s.Header.Keys > 1 {
 		return nil
 	}
 	// Renewals may begin while the service takes its own steps before the work.
-	isReportedAtEntry := attempt.At(s.Notified()) <= s.Acquired.At+s.Header.Prompt()
-	if isReportedAtEntry || last.At > s.GrantedAt() {
+	if isReportedAtEntry := attempt.At(s.Notified()) <= s.Acquired.At+s.Header.Prompt(); isReportedAtEntry {
 		return nil
 	}
 	return last

@@ -50,15 +50,13 @@ func TestALockWithSeveralKeysIsAskedToNameThem(t *testing.T) {
 	children := newPool(t)
 	for lock, lease := range leasesOfKeys {
 		cell := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "crash-between-commands").Scenario).Scenarios[0].Strategies[0]
-		if got := cell.Probed.FixedLease(); got != lease || !strings.Contains(cell.UnknownReason, "Watches") {
-			t.Errorf("%s: the lease is %v, want %v; the reason is %q", lock, got, lease, cell.UnknownReason)
+		if got := cell.Probed.FixedLease(); got != lease || !strings.Contains(wording.WithheldText(cell), "Watches") {
+			t.Errorf("%s: the lease is %v, want %v; the advice is %q", lock, got, lease, wording.WithheldText(cell))
 		}
 	}
-	const lock = "setup/three-keys"
-	r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "expiry").Scenario)
-	notes := wording.ReviewOf(r, lock).Advice(false)
-	if r.Verdict != results.Fail || !slices.ContainsFunc(notes, func(n wording.Note) bool { return strings.Contains(n.Text, "Watches") }) {
-		t.Errorf("%s, with the advice %v", r.Verdict, notes)
+	r := playSeeds(t, children, kit.Lock("setup/three-keys"), 1, builtin(t, "expiry").Scenario)
+	if r.Verdict != results.Unknown || len(r.Defects) > 0 {
+		t.Errorf("%s with %d defects, although no key shows the holder", r.Verdict, len(r.Defects))
 	}
 }
 
