@@ -1328,16 +1328,16 @@
 - name: 'baseline: an exit covers a new panic'
   file: reports/results/diff.go
   old: 'had(check.Exit) && !had(f.Code)'
-  new: 'had(check.Exit) && had(f.Code)'
+  new: 'had(check.Exit) && false'
   tests:
     - ./internal/verdict TestAPanicInABaselineCoversAnExit
 
-- name: 'prelude: a second try counts as a renewal'
+- name: 'prelude: a late step of the acquire counts as a renewal'
   file: internal/judge/attempt/prelude.go
-  old: 'endsAcquire && t.Acquired != nil || exchange[0].IsAskedAgain() && (refused || endsAcquire)'
-  new: 'exchange[0].IsAskedAgain() && refused && endsAcquire'
+  old: 'endsAcquire && t.Acquired != nil || '
+  new: ''
   tests:
-    - ./internal/judge/cause TestRecorded/overstated
+    - ./internal/judge/cause TestRecorded/defects
 
 - name: 'prelude: a renewal counts as a part of the acquire'
   file: internal/judge/attempt/prelude.go

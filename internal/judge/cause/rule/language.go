@@ -40,7 +40,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 	),
 	history.Java: foreignWords(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",
-		"{timeout}", "the socket timeout in Jedis, timeout and retryAttempts in Redisson", "{script}", "Spring's RedisTemplate",
+		"{timeout}", "the socket timeout in Jedis", "{script}", "Spring's RedisTemplate",
 		"{reload}", ", as with Lettuce's enablePeriodicRefresh",
 		"{fatal}", "the lock's code",
 		"{reconnect}", "Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",

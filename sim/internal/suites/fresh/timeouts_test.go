@@ -30,7 +30,6 @@ func recipes(t *testing.T) (all []recipe) {
 		return "sed 's/<" + client + ".version>[^<]*/<" + client + ".version>VERSION/' '" + pom + "' > pom.xml"
 	}
 	add("TimedJedis.java", inMaven("jedis"), "7.5.3", "8.0.2")
-	add("TimedRedisson.java", inMaven("redisson"), "3.52.0", "4.8.0")
 	return all
 }
 
