@@ -166,3 +166,12 @@ func TestAFunctionThatTheRuntimeLendsIsStandard(t *testing.T) {
 		}
 	}
 }
+
+func TestStacksThatDifferOnlyInArgumentsShareATrace(t *testing.T) {
+	at := func(argument string) *trace {
+		return sharedTraceOf(Frames("shop.Lock(" + argument + ")\n\t/shop/lock.go:7 +0x1d\n"))
+	}
+	if at("0xc000012345") != at("0xc000054321") {
+		t.Error("each call has a trace of its own, and all of them stay in memory")
+	}
+}

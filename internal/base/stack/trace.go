@@ -42,6 +42,9 @@ func traceOfFrames(frames []Frame) *trace { return newTrace(func() []Frame { ret
 
 // sharedTraceOf is traceOfFrames for a stack that recurs. Equal frames get one trace, by which [Ancestors] knows them.
 func sharedTraceOf(frames []Frame) *trace {
+	for i := range frames {
+		frames[i].Args = "" // their addresses would make each stack a new one
+	}
 	key := fmt.Sprint(frames)
 	traces.Lock()
 	defer traces.Unlock()
