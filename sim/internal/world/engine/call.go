@@ -42,9 +42,8 @@ type call struct {
 	unanswered []*Request
 	latest     *Request
 	latestPing *Request
-	failedAt   time.Duration              // when its context first ended a request; 0 until then
-	asked      []question                 // an acquire's first distinct requests
-	sites      map[succession]*stack.Site // see [Recorder.siteOf]
+	failedAt   time.Duration // when its context first ended a request; 0 until then
+	asked      []question    // an acquire's first distinct requests
 }
 
 const (

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
@@ -161,7 +160,13 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		latest = &c.latestPing
 	}
 	mayBeNested := c.attempt != nil && c.attempt.granted && c.attempt.entered == nil
-	q.origin.Site = r.siteOf(q, *latest, mayBeNested)
+	// Most requests repeat a try. A renewal may be the same command, but has another line.
+	repeats := *latest != nil && (*latest).digest == q.digest && (*latest).origin.Call == q.origin.Call
+	if repeats && !mayBeNested {
+		q.origin.Site = (*latest).origin.Site
+	} else {
+		q.origin.Site = r.here()
+	}
 	*latest = q
 	if c.attempt != nil && c.attempt.entered != nil && isAside(BulkStrings(command)[0]) {
 		r.setAside(c.attempt, q.origin.Site)
@@ -180,36 +185,6 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		c.unanswered = append(c.unanswered, q)
 	}
 	return q
-}
-
-// siteOf returns the site of a call's request, given the one before it, which may be nil. Most requests repeat a try,
-// and get its site. A renewal may be the same command, but has another line.
-func (r *Recorder) siteOf(q, previous *Request, mayBeNested bool) *stack.Site {
-	if previous == nil || previous.origin.Call != q.origin.Call || mayBeNested {
-		return r.here()
-	}
-	if previous.digest == q.digest {
-		return previous.origin.Site
-	}
-	if !r.CostlySites.Load() {
-		return r.here()
-	}
-	// A try may have several commands, such as a clean-up after each refusal.
-	turn := succession{previous.digest, q.digest, q.origin.Call, q.step}
-	if q.call.sites[turn] == nil {
-		if len(q.call.sites) == 0 || len(q.call.sites) == maxUnanswered {
-			q.call.sites = map[succession]*stack.Site{}
-		}
-		q.call.sites[turn] = r.here()
-	}
-	return q.call.sites[turn]
-}
-
-// succession is a command that follows another in one step of a call.
-type succession struct {
-	previous, next uint64 // their digests
-	call           string
-	step           *history.Event
 }
 
 // listens reports whether an acquire has sent the request to wait for a message.
