@@ -20,10 +20,10 @@ func blameLookalike(src []byte, work chaos.Range, mistake *Error) *Error {
 			continue
 		}
 		var cause *Error
-		var mended strings.Builder
+		var fixed strings.Builder
 		for i, c := range []rune(lines[n-1]) {
 			name, plain := text.Lookalike(c)
-			mended.WriteString(plain)
+			fixed.WriteString(plain)
 			if name == "" || cause != nil {
 				continue
 			}
@@ -35,7 +35,7 @@ func blameLookalike(src []byte, work chaos.Range, mistake *Error) *Error {
 		if cause == nil {
 			continue
 		}
-		_, err := readFields(mistake.File, []byte(strings.Join(slices.Concat(lines[:n-1], []string{mended.String()}, lines[n:]), "\n")), work)
+		_, err := readFields(mistake.File, []byte(strings.Join(slices.Concat(lines[:n-1], []string{fixed.String()}, lines[n:]), "\n")), work)
 		if next, failed := errors.AsType[*Error](err); !failed || next.Line != mistake.Line && next.Line != n {
 			return cause
 		}

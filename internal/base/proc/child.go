@@ -202,8 +202,7 @@ func (c *Child) Ended() error {
 // Exit waits for the process to end, and returns its status.
 func (c *Child) Exit() *ExitError {
 	<-c.done
-	e := &ExitError{Pid: c.Pid(), Status: c.cmd.ProcessState.String(), Success: c.cmd.ProcessState.Success(), Log: c.o.Log.String()}
-	e.Code = c.cmd.ProcessState.ExitCode()
+	e := &ExitError{Pid: c.Pid(), Status: c.cmd.ProcessState.String(), Code: c.cmd.ProcessState.ExitCode(), Log: c.o.Log.String()}
 	if w, ok := c.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && w.Signaled() {
 		e.Signal, e.Status = w.Signal(), fmt.Sprintf("killed by signal %d", int(w.Signal()))
 	}

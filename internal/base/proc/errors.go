@@ -19,14 +19,13 @@ var (
 
 // ExitError says how a process ended.
 type ExitError struct {
-	Pid     int
-	Status  string         // such as "exit status 7" or "killed by signal 9"
-	Success bool           // its exit code was 0
-	Code    int            // its exit code, or -1 after a signal
-	Signal  syscall.Signal // that ended it, or 0
-	Killed  bool           // by this program
-	Grown   int64          // the memory limit in bytes, if the process was killed for exceeding it
-	Log     string         // the end of its output
+	Pid    int
+	Status string         // such as "exit status 7" or "killed by signal 9"
+	Code   int            // its exit code, or -1 after a signal
+	Signal syscall.Signal // that ended it, or 0
+	Killed bool           // by this program
+	Grown  int64          // the memory limit in bytes, if the process was killed for exceeding it
+	Log    string         // the end of its output
 }
 
 // Error includes the status and the most informative line of the log.

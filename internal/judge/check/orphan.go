@@ -46,7 +46,7 @@ type orphan struct {
 	release, retry state.Ref // the start of the owner's release, and a command long after it
 
 	undecided []orphanSpan
-	preludes  map[int]bool // the indexes of the violations that have turned out to be none
+	preludes  map[int]bool // the indexes of the spans in found that belong to a hold
 }
 
 // orphanSpan is the time of an orphan. Only the rest of its attempt shows whether it was part of a hold.

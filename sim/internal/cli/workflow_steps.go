@@ -104,9 +104,9 @@ func (r repository) workflow(test string) (workflow, error) {
 		command, steps = installed.command, append(steps, installed.step)
 		w.text, w.files, w.buildsSource = withoutSource(w.text), append(w.files, installed.files...), false
 	}
-	steps = append(withoutRepeats(steps), r.runStep(r.dir, command+" "+arguments+" -out "+workflowReport))
+	steps = append(distinct(steps), r.runStep(r.dir, command+" "+arguments+" -out "+workflowReport))
 	w.text = strings.Replace(w.text, exampleStep, strings.Join(steps, ""), 1)
-	w.files, w.guesses = withoutRepeats(w.files), withoutRepeats(w.guesses)
+	w.files, w.guesses = distinct(w.files), distinct(w.guesses)
 	return w, nil
 }
 
@@ -136,15 +136,6 @@ func withoutSource(example string) string {
 	before, _, _ := strings.Cut(example, exampleSource)
 	_, after, _ := strings.Cut(example, exampleInstall)
 	return strings.Replace(before, exampleComment, "It needs", 1) + "    steps:\n      - uses: actions/checkout@v5\n" + after
-}
-
-func withoutRepeats(all []string) (first []string) {
-	for _, s := range all {
-		if !slices.Contains(first, s) {
-			first = append(first, s)
-		}
-	}
-	return first
 }
 
 // setUp returns the steps that install a language, and the packages for the code in dir. A lock spec needs none.

@@ -26,10 +26,7 @@ func recipes(t *testing.T) (all []recipe) {
 	add("tasks.py", "pip install -q 'redis==VERSION.*'", "5", "6", "7", "8")
 	add("ioredis.mjs", "npm install ioredis@VERSION", "5", "6")
 	add("node-redis.mjs", "npm install redis@VERSION", "4", "5", "6")
-	inMaven := func(client string) string {
-		return "sed 's/<" + client + ".version>[^<]*/<" + client + ".version>VERSION/' '" + pom + "' > pom.xml"
-	}
-	add("TimedJedis.java", inMaven("jedis"), "7.5.3", "8.0.2")
+	add("TimedJedis.java", "sed 's/<jedis.version>[^<]*/<jedis.version>VERSION/' '"+pom+"' > pom.xml", "7.5.3", "8.0.2")
 	return all
 }
 

@@ -55,7 +55,7 @@ func (p *Process) leaves() error {
 	if !p.ends() {
 		return p.died()
 	}
-	if e := p.Exit(); !e.Success {
+	if e := p.Exit(); e.Code != 0 {
 		return e
 	}
 	return nil

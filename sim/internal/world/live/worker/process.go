@@ -227,7 +227,7 @@ func (p *Process) died() error {
 func (p *Process) Crashed() error {
 	select {
 	case <-p.Done():
-		if !p.Exit().Success {
+		if p.Exit().Code != 0 {
 			return p.died()
 		}
 	default:
