@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -150,6 +151,11 @@ func (c *Child) sweep() {
 	for nap := time.Millisecond; left && nap < linger; nap *= 2 {
 		time.Sleep(nap) // only direct children can be waited for
 		_, left = killAll(group, c.mark)
+	}
+	// A killed process loses its environment, and so its mark, before it has ended.
+	const patience = 5 * time.Second
+	for nap := time.Millisecond; slices.ContainsFunc(strays, alive) && nap < patience; nap *= 2 {
+		time.Sleep(nap)
 	}
 }
 

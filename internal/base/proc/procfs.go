@@ -25,6 +25,12 @@ type stat struct {
 // dead reports whether a process is a zombie, or about to be one.
 func (s stat) dead() bool { return s.state == "Z" || s.state == "X" }
 
+// alive reports whether pid runs. A zombie does not.
+func alive(pid int) bool {
+	s, err := statOf(pid)
+	return err == nil && !s.dead()
+}
+
 // parseStat parses /proc/<pid>/stat; see proc(5). It counts fields from the last
 // parenthesis, since the name before it may contain spaces and parentheses:
 // state, parent, group, and so on.

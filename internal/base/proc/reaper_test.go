@@ -71,12 +71,6 @@ func tempDir(t *testing.T) string {
 	return dir
 }
 
-// alive reports whether pid runs. A zombie does not.
-func alive(pid int) bool {
-	s, err := statOf(pid)
-	return err == nil && !s.dead()
-}
-
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
@@ -211,10 +205,13 @@ func TestAGroupWithoutItsLeaderIsKilled(t *testing.T) {
 // A process that leaves its group and its session is still told by its environment.
 func TestWhatAChildHasStartedEndsWithIt(t *testing.T) {
 	testneeds.Program(t, "sh")
+	testneeds.Program(t, "dd")
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux shows the environment of a process")
 	}
-	c, err := Start(t.Context(), exec.Command("sh", "-c", "setsid sleep 1000 & echo $!; wait"), Options{Piped: true})
+	// The process fills 64 MiB and blocks on a full pipe. It needs a while to free them once it is killed.
+	const script = `setsid sh -c 'echo $$; exec dd if=/dev/zero bs=64M count=1' & wait`
+	c, err := Start(t.Context(), exec.Command("sh", "-c", script), Options{Piped: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,10 +219,8 @@ func TestWhatAChildHasStartedEndsWithIt(t *testing.T) {
 	if _, err := fmt.Fscan(c.Out, &left); err != nil {
 		t.Fatal(err)
 	}
-	for s, err := statOf(left); s.group != left; s, err = statOf(left) {
-		if err != nil {
-			t.Fatalf("pid %d has ended: %v", left, err)
-		}
+	if _, err := io.CopyN(io.Discard, c.Out, 2); err != nil {
+		t.Fatalf("pid %d wrote no zeros: %v", left, err)
 	}
 	c.End()
 	if c.Exit(); alive(left) {
