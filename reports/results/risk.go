@@ -16,8 +16,9 @@ type Risk struct {
 // RiskLabel names a lease or a pause, and gives its values in words.
 type RiskLabel struct {
 	Name, Length, Detail string
-	Given                bool // the user chose the lock or lease, or gave the rate of the pause
-	NotRenewed           bool // the lease is that of a library that does not renew it
+	Given                bool   // the user chose the lock or lease, or gave the rate of the pause
+	NotRenewed           bool   // the lease is that of a library that does not renew it
+	Lock                 string // the lock that ran with the lease, unless Name says whose settings it had
 }
 
 // RiskCell counts the runs of one lease under one kind of pause. Each run has one pause.

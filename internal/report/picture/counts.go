@@ -13,7 +13,7 @@ import (
 
 // footnote says how to read the bars of a few scenarios.
 func footnote(r results.Results) string {
-	said := "Counts are sums over a scenario's runs; a full bar is one for each section."
+	said := "Counts are sums over a scenario's runs. A bar is full if its count equals the number of sections."
 	for _, s := range wording.Cells(r) {
 		if slices.ContainsFunc(measures, func(m measure) bool { _, found := m.faultFree(s); return found }) {
 			return said + " In brackets: the count in the same runs without the fault."

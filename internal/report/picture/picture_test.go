@@ -86,7 +86,7 @@ func matrix() results.Results {
 func TestSummaryGroupsScenarios(t *testing.T) {
 	r := matrix()
 	r.Scenarios = append(r.Scenarios, results.Scenario{Name: "overrun", Strategies: r.Scenarios[0].Strategies})
-	mustSay(t, Summary(r), "|Wrong data in 2 of 3 scenarios with naive", "20 to 200 runs per scenario, in virtual time.", "of 3 scenarios|2|0|0|0|",
+	mustSay(t, Summary(r), "|naive has wrong data in 2 of 3 scenarios", "20 to 200 runs per scenario, in virtual time.", "of 3 scenarios|2|0|0|0|",
 		"|expiry, overrun|wrong data *|ok|two holders *|unknown|", "|crash|locked out *|other flaw *|not run|not run|", "|simrun -scenario all|")
 	r.Mode, r.Interrupted = "live", true
 	mustSay(t, Summary(r), "live. Interrupted")

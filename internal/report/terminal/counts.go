@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -43,18 +44,24 @@ var safeguardMarks = map[wording.Safeguard]string{wording.Rollback: "*", wording
 
 // countsLegend explains the marks in the rows of [printer.countsRow].
 func (t *printer) countsLegend(scenarios ...results.Scenario) {
-	var faultFree bool
-	for _, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
-		_, overlaps := wording.FaultFreeCount(s, wording.Overlaps)
-		_, lost := wording.FaultFreeCount(s, wording.LostUpdates)
-		faultFree = faultFree || overlaps || lost
-	}
-	if faultFree {
-		t.line(t.dim("(N): the count in the same runs without the fault"))
+	if said := bracketsLegend(scenarios); said != "" {
+		t.line(t.dim(said))
 	}
 	for _, by := range wording.Safeguards(scenarios) {
 		t.line(t.dim(safeguardMarks[by] + "0: " + by.Note()))
 	}
+}
+
+// bracketsLegend explains the first count that has another in brackets, or returns "".
+func bracketsLegend(scenarios []results.Scenario) string {
+	for _, s := range wording.Cells(results.Results{Scenarios: scenarios}) {
+		for _, of := range []func(results.Strategy) wording.Figure{wording.Overlaps, wording.LostUpdates} {
+			if without, found := wording.FaultFreeCount(s, of); found && of(s).Value > 0 {
+				return fmt.Sprintf("%[1]s (%[2]s): %[1]s with the fault, and %[2]s in the same runs without it", of(s).Text, without.Text)
+			}
+		}
+	}
+	return ""
 }
 
 // result returns the sign and the word for a lock's harm.

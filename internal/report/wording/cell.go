@@ -162,11 +162,25 @@ func UnjudgedText(s results.Strategy) string {
 	if len(s.NotJudged) == 0 {
 		return ""
 	}
-	what := "not judged: " + strings.Join(s.NotJudged, ", ")
+	what := "not judged: " + propertiesText(s.NotJudged)
 	if s.KeyUnused && !releasesEarly(s) {
 		return "it does not use the key that it was given, so only the critical section was checked (" + verdict.NameKeys(s.Name) + "); " + what
 	}
 	return what
+}
+
+// propertiesText lists properties. It says what they test, unless they are many.
+func propertiesText(names []string) string {
+	const mostExplained = 2
+	if len(names) > mostExplained {
+		return strings.Join(names, ", ")
+	}
+	return strings.Join(Map(names, func(name string) string {
+		if p, known := check.Lookup(name); known {
+			return "whether " + p.Broken + " (" + name + ")"
+		}
+		return name
+	}), ", and ")
 }
 
 // releasesEarly reports whether a defect explains why nobody has entered with the key.

@@ -28,7 +28,7 @@ func VerdictLine(r results.Results) (mark results.Guarantee, sentence string) {
 	case comparesBuiltins(r) && (g == results.Holds || g == results.Broken):
 		return Mark(g, r.Verdict), comparisonLine(r)
 	case g == results.Broken:
-		return Tolerated, sentence + "; the test passes"
+		return Tolerated, sentence + "; the test passes, because no check forbids that"
 	}
 	return g, sentence
 }

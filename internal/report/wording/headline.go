@@ -65,7 +65,9 @@ func comparisonLine(r results.Results) string {
 }
 
 func harmsByLock(r results.Results) string {
-	if said := contrast(r); said != "" {
+	if said := contrast(r); said != "" && len(r.Scenarios) > 1 {
+		return said // it begins with a lock's name
+	} else if said != "" {
 		return strings.ToLower(said[:1]) + said[1:]
 	}
 	worst := func(lock string) check.Harm {
@@ -159,6 +161,14 @@ func (v Review) sign() results.Guarantee {
 	return results.Holds
 }
 
+// namesOrCount names up to two locks, and counts more with the noun.
+func namesOrCount(locks []string, noun string) string {
+	if len(locks) > 2 {
+		return text.Count(len(locks), noun)
+	}
+	return text.List(locks)
+}
+
 // contrast compares the weakest lock with the strongest over several scenarios, by the worst
 // harm that occurred. It returns "" if they do not differ. Of one scenario it speaks only if every
 // lock allows two holders.
@@ -189,12 +199,19 @@ func contrast(r results.Results) string {
 			equals := func(to string) []string {
 				return slices.DeleteFunc(slices.Clone(locks), func(lock string) bool { return count(lock) != count(to) })
 			}
-			fewest := fmt.Sprintf("in %d with %s", count(strong), either(equals(strong)))
-			if count(strong) == 0 {
-				fewest = "in none of them with " + others(equals(strong))
+			what, fewest := harm.String(), "none"
+			if harm == check.LockedOut {
+				what = "a lock-out"
 			}
-			return fmt.Sprintf("%s in %s scenarios with %s, %s",
-				text.Capital(harm.String()), OutOf(count(weak), len(r.Scenarios)), either(equals(weak)), fewest)
+			if count(strong) > 0 {
+				fewest = "only " + text.Number(count(strong))
+			}
+			have := " have "
+			if len(equals(weak)) == 1 {
+				have = " has "
+			}
+			return fmt.Sprintf("%s in %s scenarios, but %s in %s", namesOrCount(equals(weak), "lock")+have+what,
+				OutOf(count(weak), len(r.Scenarios)), namesOrCount(equals(strong), "other lock"), fewest)
 		}
 		if count(weak) > 0 {
 			break

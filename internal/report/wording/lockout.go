@@ -40,7 +40,7 @@ func LockOutText(sc results.Scenario, s results.Strategy) string {
 	case harm == check.LockedOut && s.LockOutByMS("starved") > 0:
 		return "a client starved; the table leaves the normal work of others out of its wait"
 	case harm == check.OK && !IsBrief(sc, LockOut(s).Value):
-		return "this lock-out is a cost, but violates no property"
+		return "others waited up to " + LockOut(s).Text + " longer, which is allowed"
 	}
 	return ""
 }

@@ -84,7 +84,7 @@ func BriefRemedyText(s results.Strategy) string {
 	said := verdict.NumbersAgainst(shownExplanation(s), s)
 	switch {
 	case s.AvoidableBy != "" && said != "":
-		said = s.AvoidableBy + " avoids this; with this lock, " + said
+		said = "use " + s.AvoidableBy + ", or keep this lock: " + said
 	case s.AvoidableBy != "":
 		said = s.AvoidableBy + " avoids this; simrun explain " + d.Name + " shows how"
 	case said == "":

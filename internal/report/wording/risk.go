@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -34,10 +35,11 @@ func RiskHeadline(r results.Risk) string {
 	}
 	l := r.Leases[lease]
 	with := "a lease of " + l.Length // the default columns are only examples
-	if l.Given {
-		with = l.Name + " (" + l.Detail + ")"
-	} else if l.NotRenewed {
+	if l.NotRenewed {
 		with += " that is not renewed"
+	}
+	if l.Given {
+		with = cmp.Or(l.Lock, l.Name) + " and " + with
 	}
 	headline := fmt.Sprintf("With %s, %s a second client in: about %s times a year", with, what, twoDigits(most, math.Round))
 	if r.Pauses[pause].Given {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports"
@@ -56,6 +57,12 @@ func newFinder(e *env) (*margin.Finder, error) {
 	if !f.given("vary") {
 		return nil, usagef("margin needs -vary, such as %s margin -scenario gc-pause -vary pause.for", program())
 	}
+	names := splitList(f.vary)
+	var capTime time.Duration
+	variesInterval := slices.Contains(names, "lease") || slices.Contains(names, "renew")
+	if f.capTime > 0 && variesInterval && !slices.Contains(names, "cap") {
+		capTime, f.capTime, f.cap = f.capTime, 0, 0 // each value needs its own number of renewals
+	}
 	p, err := newPlan(e)
 	if err != nil {
 		return nil, err
@@ -63,8 +70,7 @@ func newFinder(e *env) (*margin.Finder, error) {
 	if len(p.Scenarios) != 1 {
 		return nil, usagef("margin takes one scenario, not %d", len(p.Scenarios))
 	}
-	s := margin.Search{Input: p.Scenarios[0], Strategies: p.Strategies(p.Scenarios[0].Scenario), Runs: p.Count}
-	names := splitList(f.vary)
+	s := margin.Search{Input: p.Scenarios[0], Strategies: p.Strategies(p.Scenarios[0].Scenario), Runs: p.Count, CapTime: capTime}
 	for _, end := range []string{"from", "to"} {
 		if n := 1 + strings.Count(f.values[end], ","); n > len(names) {
 			return nil, usagef("-%s has %d values, but -vary names %s", end, n, text.Count(len(names), "parameter"))

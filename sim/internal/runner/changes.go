@@ -33,6 +33,12 @@ type Changes struct {
 // ErrShortCap means that [Changes].CapTime leaves no room for one renewal.
 var ErrShortCap = errors.New("the cap is too short for one renewal")
 
+// RenewalsWithin returns the most renewals with which a capped lock stops its holder within capTime.
+func RenewalsWithin(capTime, renew time.Duration) int {
+	// The hold ends when the first renewal beyond the cap is due. Reports round that time to milliseconds.
+	return int((capTime+time.Millisecond/2)/max(renew, 1)) - 1
+}
+
 // Apply returns the changed scenario. It drops the story and built-in expectations, because they follow
 // from the original numbers. The user's own expectations stay. A scenario that already has these numbers stays as it is.
 func (c Changes) Apply(in Input) (Input, error) {
@@ -43,8 +49,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 	c.Lease, c.Work = cmp.Or(c.Lease, old.Lease), cmp.Or(c.Work, old.Work)
 	c.Renew, c.Cap = cmp.Or(c.Renew, scaled(old.Renew, c.Lease, old.Lease)), cmp.Or(c.Cap, old.Cap)
 	if c.CapTime > 0 {
-		// The hold ends when the first renewal beyond the cap is due. Reports round that time to milliseconds.
-		if c.Cap = int((c.CapTime+time.Millisecond/2)/max(c.Renew, 1)) - 1; c.Cap < 1 {
+		if c.Cap = RenewalsWithin(c.CapTime, c.Renew); c.Cap < 1 {
 			return in, fmt.Errorf("%w: with a renewal every %s, the least is %s", ErrShortCap, text.Duration(c.Renew), text.Duration(2*c.Renew))
 		}
 	}

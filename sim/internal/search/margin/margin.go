@@ -18,11 +18,14 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/google/renameio/v2/maybe"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
@@ -37,6 +40,9 @@ type Search struct {
 	Parameters []Range // one or two
 	Strategies []string
 	Runs       int // of each lock at each value
+	// CapTime keeps the cap at this time while the time between renewals varies, but allows at least one
+	// renewal. With 0, the number of renewals stays.
+	CapTime time.Duration
 }
 
 // Range is a parameter and the values to search, written as in the scenario. From defaults to 0, and
@@ -151,6 +157,10 @@ func (f *Finder) input(at pair) (runner.Input, error) {
 		title += fmt.Sprintf(" %s=%s", a.name, a.text(at[i]))
 	}
 	s, err := scenarios.Parse(f.file(), src)
+	if err == nil && f.CapTime > 0 {
+		s.Cap = max(runner.RenewalsWithin(f.CapTime, s.Renew), 1)
+		src, err = scenarios.Vary(f.file(), src, "cap", strconv.Itoa(s.Cap))
+	}
 	if err != nil {
 		return runner.Input{}, fmt.Errorf("%s is not a valid scenario: %w", title, err)
 	}
@@ -285,6 +295,9 @@ func (f *Finder) margin(dir, program string) (m results.Margin, err error) {
 	m = results.Margin{
 		Version: results.SchemaVersion, Interrupted: f.interrupted,
 		Scenario: sc.Name, File: sc.File, Summary: sc.Summary, Runs: f.Runs,
+	}
+	if f.CapTime > 0 {
+		m.Summary += " The cap stays at " + text.Duration(f.CapTime) + ", rounded down to whole renewals."
 	}
 	for _, fault := range sc.Faults {
 		isVaried := func(a axis) bool {

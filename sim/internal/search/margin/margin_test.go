@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
@@ -178,6 +179,24 @@ func TestBetween(t *testing.T) {
 	for _, tt := range tests {
 		if got, wide := a.between(tt.low, tt.high, 1000); got != tt.want || wide != tt.wide {
 			t.Errorf("between %d and %d: %d, %t, want %d, %t", tt.low, tt.high, got, wide, tt.want, tt.wide)
+		}
+	}
+}
+
+func TestCapKeepsItsTimeWhileTheLeaseVaries(t *testing.T) {
+	f := search(t, "testdata/pause.yaml", "capped", Range{"lease", "3s", "60s"})
+	f.CapTime = 28 * time.Second
+	for lease, want := range map[time.Duration]int{3 * time.Second: 27, 21 * time.Second: 3, 30 * time.Second: 1, time.Minute: 1} {
+		in, err := f.input(pair{int64(lease)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		written, err := scenarios.Parse("written.yaml", in.Source)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if in.Scenario.Cap != want || written.Cap != want {
+			t.Errorf("lease %v: a cap of %d renewals runs and one of %d is written, want %d", lease, in.Scenario.Cap, written.Cap, want)
 		}
 	}
 }

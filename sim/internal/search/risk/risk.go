@@ -120,14 +120,15 @@ const (
 
 // label makes clear that a library's code did not run.
 func (l Lease) label() results.RiskLabel {
-	name, lock, length := "lease "+l.Name, l.Strategy, text.Duration(l.Length)
+	length := text.Duration(l.Length)
+	label := results.RiskLabel{Name: "lease " + l.Name, Lock: l.Strategy, Length: length, Detail: l.Strategy + ", " + length, Given: l.Chosen}
 	if l.Library {
-		name = l.Name + "'s settings"
+		label.Name, label.Lock = l.Name+"'s settings", ""
 	}
 	if l.File != "" {
-		lock = "not renewed"
+		label.Detail, label.NotRenewed = "not renewed, "+length, true
 	}
-	return results.RiskLabel{Name: name, Length: length, Detail: lock + ", " + length, Given: l.Chosen, NotRenewed: l.File != ""}
+	return label
 }
 
 func (p Pause) label() results.RiskLabel {

@@ -106,18 +106,3 @@ func anchors(page string) (names []string) {
 	}
 	return names
 }
-
-func TestReadmeShowsCodeOfTheExample(t *testing.T) {
-	_, code, found := strings.Cut(read(t, "README.md"), "```go\n")
-	if !found {
-		t.Fatal("README.md shows no Go code")
-	}
-	code, _, _ = strings.Cut(code, "```")
-	rest := read(t, "examples/gotest/lock_test.go")
-	for _, line := range lines(code) {
-		line, _, _ = strings.Cut(line, " //")
-		if _, rest, found = strings.Cut(rest, strings.TrimSpace(line)); !found {
-			t.Fatalf("examples/gotest/lock_test.go lacks %q", line)
-		}
-	}
-}

@@ -47,7 +47,7 @@ func TestWorkThatAFaultDelaysBeyondTheCapGetsAFix(t *testing.T) {
 
 var (
 	printedCause = regexp.MustCompile(`^([a-z][a-z-]+)(?::| is a known risk:) `)
-	printedLock  = regexp.MustCompile(`([a-z]+) avoids this`)
+	printedLock  = regexp.MustCompile(`([a-z]+)(?: avoids this|, or keep this lock)`)
 	printedFlags = regexp.MustCompile(`(?:-(?:lease|renew|cap) [0-9][0-9.a-z]* )+`)
 )
 
