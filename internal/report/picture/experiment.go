@@ -14,7 +14,7 @@ func experiment(r results.Results) *Picture {
 	v := experimentView{Curves: *r.Curves}
 	return &Picture{
 		Title: wording.ExperimentTitle, Subtitle: wording.ExperimentSetup(v.Curves) + " Lower is better.",
-		Notes: []string{wording.ExperimentNote}, Command: command(r.Made), minWidth: 1000, draw: v.draw,
+		Notes: []string{wording.ExperimentNote, wording.LimitsCaveat}, Command: command(r.Made), minWidth: 1000, draw: v.draw,
 	}
 }
 

@@ -54,6 +54,8 @@ func (t *printer) experiment(c results.Curves) {
 		}
 	}
 	t.table(table{rows: rows, fixed: 1, right: true})
+	t.hang("", wording.LimitsCaveat)
+	t.gap()
 	t.line(t.strong(wording.ChoiceTitle))
 	choices := wording.Choices(c)
 	width := widest(choices, func(a wording.LockAdvice) string { return text.OneLine(a.Lock) })

@@ -20,6 +20,10 @@ const (
 const ExperimentNote = "Each fault was also tried at its worst moments: at entry, just before a renewal, and just before the work ends. " +
 	"Those runs count for the limits, but in no share. A ring shows where such a run first had a harm that the lock's line lacks."
 
+// LimitsCaveat gives the conditions of the experiment's limits.
+const LimitsCaveat = "The limits are for a fault during the work. By default, cancelled work stops within 20 ms, and in a partition each request times out after 5 s. " +
+	"With another timeout, or if requests fail at once, a lock that renews can break sooner, by the time between two tries to renew."
+
 // ExperimentSetup gives the numbers of an experiment.
 func ExperimentSetup(c results.Curves) string {
 	x := c.Experiment

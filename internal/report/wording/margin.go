@@ -55,7 +55,7 @@ func MomentsText(m results.Margin) string {
 func SafeCaveat(m results.Margin) string {
 	switch {
 	case m.AnyMoment:
-		return "a safe value has also passed the worst moments; another kind of fault can break the lock sooner"
+		return "a safe value has also passed the worst moments; another kind of fault, or another read timeout in a partition, can break the lock sooner"
 	case len(m.Moments) > 0:
 		return "a value is safe only at these moments; to try every moment, give the fault `on: entered, after: any`"
 	}

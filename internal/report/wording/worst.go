@@ -28,7 +28,7 @@ func worstMomentText(s results.Strategy) string {
 	if m == nil {
 		return ""
 	}
-	said := fmt.Sprintf("%s only in a run that no count includes, with the fault %s", HarmOf(s), m.Moment)
+	said := fmt.Sprintf("%s only in an extra run, which the counts leave out, with the fault %s", HarmOf(s), m.Moment)
 	if i := slices.IndexFunc(Harms, func(h check.Harm) bool { return s.HarmRuns[h] > 0 }); i >= 0 {
 		said = fmt.Sprintf("%s in %s of %s, and %s", Harms[i], text.Number(s.HarmRuns[Harms[i]]), text.Count(s.Runs, "run"), said)
 	}

@@ -120,7 +120,7 @@ func (c Check) leaseFix(r leaseRange) (fix string, lease float64) {
 	case pause.WithWork && c.Lock.MaxWork == 0 && lease > c.lease():
 		return "set the lease to " + guarantee.FormatMS(lease) + " plus your longest work, and " + c.askForWork() + r.bound(), 0
 	case c.Traits.HasRenewals():
-		return "set the lease to " + guarantee.FormatMS(lease) + ", and renew after the same share of it as now", lease
+		return "set the lease to " + guarantee.FormatMS(lease) + ", also in each renewal, and renew after the same share of it as now", lease
 	}
 	return "set the lease to " + guarantee.FormatMS(lease), lease
 }

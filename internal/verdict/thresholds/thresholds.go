@@ -177,7 +177,7 @@ func fixDefects(causes []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "fix " + text.List(names) + "; the test says how if you do not accept that"
+	return "fix " + text.List(names) + "; to see how, run the test without accepting that"
 }
 
 // resolveRun is the next step if a run of the search has left a limit open.

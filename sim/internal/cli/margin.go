@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/search/margin"
 )
 
@@ -71,6 +72,8 @@ func newFinder(e *env) (*margin.Finder, error) {
 		return nil, usagef("margin takes one scenario, not %d", len(p.Scenarios))
 	}
 	s := margin.Search{Input: p.Scenarios[0], Strategies: p.Strategies(p.Scenarios[0].Scenario), Runs: p.Count, CapTime: capTime}
+	set := mapped(f.set, func(s runner.Setting) string { return s.Name })
+	s.KeepsSections = slices.ContainsFunc(slices.Concat(names, set), runner.IsSection)
 	for _, end := range []string{"from", "to"} {
 		if n := 1 + strings.Count(f.values[end], ","); n > len(names) {
 			return nil, usagef("-%s has %d values, but -vary names %s", end, n, text.Count(len(names), "parameter"))

@@ -20,6 +20,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
 // scenarioSets has the words that stand for several built-in scenarios.
@@ -126,12 +127,13 @@ func lacksWork(file string) bool {
 	return errors.Is(err, scenarios.ErrMissing)
 }
 
-// checkExpect checks the locks that a scenario's expect names. A user who chooses the locks may leave out a file.
+// checkExpect checks the locks that a scenario's expect names. A user who chooses the locks may leave out a file or a preset.
 func checkExpect(f *flags, sc *scenarios.Scenario) error {
 	known := strategyNames()
 	for _, name := range sc.Strategies() {
 		isLoaded := slices.ContainsFunc(known, func(lock string) bool { return lockinfo.Same(name, lock) })
-		if isLoaded || !lockinfo.IsPath(name) || !isFile(name) {
+		canLoad := lockinfo.IsPath(name) && isFile(name) || lockspec.PresetText(name) != ""
+		if isLoaded || !canLoad {
 			continue
 		}
 		if choosesLocks := f.strategy != "" && !slices.Contains(splitPaths(f.strategy), strategy.Every); !choosesLocks {

@@ -10,7 +10,7 @@ import (
 var noDeadline = rule.Entry{
 	Name:       "no-deadline",
 	Mistake:    "nothing stops the holder when its lease runs out",
-	Harm:       "two holders if one cannot reach Redis for longer than its lease",
+	Harm:       "two holders if one cannot reach Redis until its lease ends",
 	When:       "an outage outlasts the lease",
 	MeasuredBy: "partition",
 	Evidence:   "the lock can stop its holder, but does not when the lease runs out",

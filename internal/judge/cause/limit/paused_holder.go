@@ -9,7 +9,7 @@ import (
 
 var pausedHolder = rule.Entry{
 	Name:       "paused-holder",
-	Harm:       "two holders if one is paused for longer than its lease",
+	Harm:       "two holders if one is paused until its lease ends",
 	MeasuredBy: "pause",
 	When:       "a holder is paused",
 	Evidence:   "the holder was paused when its lease ended, and stopped as soon as it could",

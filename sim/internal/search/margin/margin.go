@@ -43,6 +43,8 @@ type Search struct {
 	// CapTime keeps the cap at this time while the time between renewals varies, but allows at least one
 	// renewal. With 0, the number of renewals stays.
 	CapTime time.Duration
+	// KeepsSections says that the user has chosen which sections a fault hits.
+	KeepsSections bool
 }
 
 // Range is a parameter and the values to search, written as in the scenario. From defaults to 0, and
@@ -75,6 +77,11 @@ func New(s Search) (*Finder, error) {
 		var err error
 		if f.Input, err = s.Input.AtAnyMoment(); err != nil {
 			return nil, err
+		}
+		if !s.KeepsSections {
+			if f.Input, err = f.Input.InFirstSection(); err != nil {
+				return nil, err
+			}
 		}
 	}
 	if f.Input.Source == nil {

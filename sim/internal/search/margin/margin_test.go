@@ -200,3 +200,26 @@ func TestCapKeepsItsTimeWhileTheLeaseVaries(t *testing.T) {
 		}
 	}
 }
+
+// A later section can survive a partition that the first does not.
+func TestScriptedFaultsMoveToTheFirstSection(t *testing.T) {
+	for _, name := range []string{"gc-pause", "partition", "clock-jump", "hung-holder"} {
+		for _, keeps := range []bool{false, true} {
+			sc, src, err := scenarios.Read(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			f, err := New(Search{Input: runner.Input{Scenario: sc, Source: src}, Parameters: []Range{{Name: "lease"}}, KeepsSections: keeps})
+			if err != nil {
+				t.Fatal(err)
+			}
+			in, err := f.input(pair{int64(sc.Lease)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if fault := in.Scenario.Faults[0]; !fault.AnyMoment || (max(fault.Nth, fault.Every) > 1) != keeps {
+				t.Errorf("%s, with the user's choice of sections: %t; the fault comes %s", name, keeps, fault.When("Redis"))
+			}
+		}
+	}
+}
