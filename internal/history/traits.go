@@ -138,7 +138,7 @@ func (t *Traits) PollAdvice() string {
 	if t == nil || t.Polls.Line == "" {
 		return ""
 	}
-	return "; its waiters poll at " + t.Polls.Line
+	return "; its waiters poll at " + t.Polls.Line + ", and its client's pings count too"
 }
 
 // InHeader returns the traits that the header of a history has. t may be nil.

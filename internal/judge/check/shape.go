@@ -34,7 +34,7 @@ func (j *Judge) unfit(r Report) (Finding, bool) {
 // blameOverdue makes a finding of a story that did not happen because the lock ignores its context.
 func (j *Judge) blameOverdue(r *Report) {
 	if t := j.st.Header.Traits; t != nil && t.Overdue > 0 && r.Story.Code == required.NoTimeout {
-		detail := "no acquire failed when its time was up; in a run without faults, one returned " + span(t.Overdue) + " after " + j.st.Header.Terms().HadEnded
+		detail := "the acquire does not give up in time; in a run without faults, one returned " + span(t.Overdue) + " after " + j.st.Header.Terms().HadEnded
 		r.Findings = append(r.Findings, Finding{Class: "blocked", Detail: detail, Call: history.InAcquire})
 		r.Story = required.Outcome{}
 	}

@@ -30,7 +30,7 @@ changes:
     summary: call setPingConnectionInterval(1000) on the server's Config
     steps:
       - only a ping finds a dead connection in the pool, and the default is 30 s
-    condition: a ping that takes over 1 s can close its connection, so choose a longer interval if your Redis is ever that slow
+    condition: a ping that takes over 1 s can close its connection, so choose a longer interval if your Redis is ever that slow; with a large pool or a long lease, the pings also make this test several times slower
   - defects: [stale-read]
     summary: call setReadMode(ReadMode.MASTER) on the Config of the Sentinel or Cluster servers
     steps:

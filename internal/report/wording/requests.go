@@ -49,7 +49,12 @@ func (v Review) callers() string {
 		return i.Cell.Requests == nil || i.Cell.Requests.FailedAfterWork == 0
 	})
 	if end = "get no error after finished work unless there is a fault"; len(failed) > 0 {
-		end = "get an error after finished work, even without a fault (" + inScenarios(ScenariosOf(failed)) + ")"
+		where := inScenarios(ScenariosOf(failed))
+		fitsDeclaredWork := func(i verdict.Item) bool { return i.Cell.WorkMS <= i.Cell.MaxWorkMS }
+		if !slices.ContainsFunc(failed, fitsDeclaredWork) {
+			where += ", with longer work than you declare"
+		}
+		end = "get an error after finished work, even without a fault (" + where + ")"
 	}
 	return text.JoinSome(", and ", wait, end)
 }

@@ -31,7 +31,7 @@ func beyondBubble(judged []results.Scenario) string {
 			case f.Class == check.Unfit:
 				return "keeps state in package variables"
 			case f.Code == check.MutexHeld:
-				return "holds a mutex during I/O"
+				return "or its Redis client holds a mutex during I/O"
 			case f.Class == check.StuckTime:
 				return "waits for something outside of its run"
 			}

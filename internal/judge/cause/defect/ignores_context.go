@@ -14,7 +14,8 @@ var ignoresContext = rule.Entry{
 	Fix: rule.Fix{
 		Summary: "return from each call when its caller's time is up",
 		Steps: []string{
-			"give each request a timeout ({timeout}) above the wait of any blocking command, and end each sleep or wait at the caller's deadline",
+			"end the acquire's retries, and each sleep or wait, at the caller's deadline",
+			"give each request a timeout ({timeout}) above the wait of any blocking command",
 			"{replace client}",
 			"move the retries of a clean-up or release to {background}, for at most one lease",
 		},

@@ -21,7 +21,7 @@ CLOCK_POLLS = 100  # for each lease, if lost() depends on the time
 
 
 def failure(error: BaseException) -> Message:
-    text = str(error)
+    text = exceptions.message(error)
     of_network: list[type] = []
     if text and network.last_error_reply.endswith(text):
         text = network.last_error_reply

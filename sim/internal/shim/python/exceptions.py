@@ -16,9 +16,17 @@ def is_assertion(error: BaseException | None, depth: int = 0) -> bool:
     return isinstance(error, AssertionError) or any(is_assertion(inner, depth + 1) for inner in (error.__cause__, *grouped))
 
 
+def message(error: BaseException) -> str:
+    """Returns the text of an exception, or "" if its __str__ is broken."""
+    try:
+        return str(error)
+    except Exception:
+        return ""
+
+
 def report(error: BaseException | None, uncaught: bool = False) -> None:
     if isinstance(error, Exception) and link.running and scheduler.current and (stack := frames.raised_at(error)):
-        text = f"{type(error).__name__}: {error}".removesuffix(": ")
+        text = f"{type(error).__name__}: {message(error)}".removesuffix(": ")
         link.emit("raised", error=text, stack=stack, uncaught=uncaught, assertion=is_assertion(error))
 
 

@@ -100,6 +100,8 @@ func TestMistakesOfCallers(t *testing.T) {
 		{"run.py", "", inPython + "try: work()\nfinally: lock.release()"},
 		{"run.py", "", "try:\n  " + inPython + "  work()\nfinally: lock.release() if lock.hold else lock.free('none')"},
 		{"run.mjs", "", "await lock.run(work, timeout);"},
+		{"run.py", "", "class Busy(Exception):\n  def __str__(self): return b'no text'\n" +
+			"if not lock.acquire(timeout): raise Busy()\ntry: work()\nexcept Exception: raise Busy()\nfinally: lock.release()"},
 	}
 	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
 		t.Run(c.file+" "+c.defect, func(t *testing.T) {
