@@ -45,7 +45,7 @@ var (
 // smaller has the flags that a push adds to a command of many runs. Its output must then have the quoted
 // lines, but may have other numbers.
 var smaller = []struct{ pattern, flags string }{
-	{`^(simrun|go run \.) (margin|risk) `, "-seeds 2"},
+	{`^(simrun|go run \.) margin `, "-seeds 2"},
 	{`^go test -run TestLock -walk`, "-simrun.seeds=2 -simrun.sweep=0"},
 }
 
