@@ -94,10 +94,22 @@ func followFix(t *testing.T, scenario string, c runner.Changes, lock string, see
 		case !strings.Contains(fix, flags):
 			fail("it lacks the advice %q", advice.Text)
 		default:
-			try(withFlags(t, c, flags), lock, func(after results.Strategy) string { return damageAfter(advice.Text, after) })
+			try(withFlags(t, c, flags), lock, func(after results.Strategy) string {
+				if advice.Against == results.AgainstUnfinishedWork && isCutOff(after) {
+					delete(after.Violations, "orphan") // the advice is only about the work, which now reaches its release
+				}
+				return damageAfter(advice.Text, after)
+			})
 		}
 	}
 	return before
+}
+
+// isCutOff reports whether each key that was left behind belongs to a client that could not reach Redis.
+func isCutOff(s results.Strategy) bool {
+	return !slices.ContainsFunc(s.Explained, func(x results.Explanation) bool {
+		return x.Property == "orphan" && (len(x.Causes) != 1 || x.Causes[0].Name != "cut-off")
+	})
 }
 
 func harmAmong(s results.Strategy, harms ...check.Harm) string {

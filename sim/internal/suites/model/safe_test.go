@@ -132,7 +132,9 @@ func findMargin(t *testing.T, q question, c runner.Changes, r margin.Range, o ru
 	if b.Holds == nil && b.Breaks == nil {
 		t.Fatalf("margin of %s has no result", r.Name)
 	}
-	return b, b.Breaks != nil && b.Harm != "starved" // a watchdog's answer to a hang, which the formulas have as a lock-out
+	// The formulas have these as lock-outs: a watchdog's answer to a hang, and token's to a release that times out.
+	isLockOut := b.Harm == "starved" || b.Harm == "orphan" && q.lock == "token" && q.fault == "partition"
+	return b, b.Breaks != nil && !isLockOut
 }
 
 func checkMargin(t *testing.T, q question, o runner.Options) {
