@@ -29,6 +29,9 @@ type Terms struct {
 func Rule(v check.Violation, t Terms) results.Explanation {
 	x := results.Explanation{Property: v.Property, Text: v.Text, Steps: v.Lines(), Outline: v.Outline, Faults: v.Faults, Endless: v.Endless, NoDamage: v.NoDamage}
 	for _, why := range v.Causes {
+		if libraries.HasChangeForRule(why) {
+			why.Invariant = ""
+		}
 		x.Causes = append(x.Causes, results.Cause{
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows,
 			Observed: why.Observed, Invariant: why.Invariant,

@@ -68,6 +68,12 @@ func Advise(why check.Attribution, form rule.Form, renews bool) rule.Advice {
 	return a
 }
 
+// HasChangeForRule reports whether the library of a cause has a change that names its rule. That change replaces
+// a fix which the run suggests, because the caller cannot edit the library.
+func HasChangeForRule(why check.Attribution) bool {
+	return slices.ContainsFunc(Of(why.Library).Changes, func(c Change) bool { return len(c.Rules) > 0 && c.cures(why) })
+}
+
 // namesLock distinguishes a lock from a mere wrapper of a Redis client, whose callers write their own commands.
 var namesLock = regexp.MustCompile(`(?i)lock|mutex|semaphore|lease`)
 
@@ -75,7 +81,7 @@ var namesLock = regexp.MustCompile(`(?i)lock|mutex|semaphore|lease`)
 func (l Library) advise(why check.Attribution, entry cause.Entry, form rule.Form, renews bool) rule.Advice {
 	flaw, version := FlawOf(why), why.Library.Version
 	helps := cmp.Or(flaw.Helps, l.WaitHelp(renews))
-	change := slices.IndexFunc(l.Changes, func(c Change) bool { return slices.Contains(c.Defects, why.Name) && c.include(why) })
+	change := slices.IndexFunc(l.Changes, func(c Change) bool { return c.cures(why) })
 	switch isAccepted := Owner(why) != ""; {
 	case isAccepted && flaw.Flaw == "":
 		return rule.Advice{Summary: "look for a newer version of " + l.Name}

@@ -57,6 +57,10 @@ type Change struct {
 	AsyncioSteps []string `yaml:"asyncio-steps"` // replace Steps there
 }
 
+func (c Change) cures(why check.Attribution) bool {
+	return slices.Contains(c.Defects, why.Name) && c.include(why)
+}
+
 // Flaw is a defect that the right use has too. A defect may have several, for other rules or versions.
 type Flaw struct {
 	Defect string

@@ -24,6 +24,7 @@ changes:
     summary: turn the provider's safeUpdate on, so that it changes only its own key
     steps: [*spring, *others, *reactive]
   - defects: [release-leaves-key]
+    rules: [key-left, first-key-left]
     summary: set lockAtLeastFor to zero; it keeps the key after the job on purpose
     condition: a short job can then run once on each node; if it must not, keep lockAtLeastFor and accept release-leaves-key by name
   - defects: [sticky-error]
