@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -140,7 +141,7 @@ func (c *cell) run(seed uint64) engine.Outcome {
 	c.job.Seed, c.seeds[seed] = seed, true
 	out := virtual.Run(bubble.In(c.t), c.job)
 	if c.judged {
-		c.checkEvidence(seed, out.Report)
+		c.checkEvidence(seed, out)
 	}
 	if len(out.Report.Violations)+len(out.Report.Aborts) > 0 {
 		st, probed := c.job.Strategy, out.Header
@@ -194,8 +195,19 @@ func (c *cell) runMore() {
 	}
 }
 
-func (c *cell) checkEvidence(seed uint64, r check.Report) {
-	if r.Unknown != "" {
+// hadNoWriteToDelay reports whether holders rolled back, and a fault waited in vain for their write.
+func hadNoWriteToDelay(out engine.Outcome) bool {
+	return out.Report.Aborted > 0 && slices.ContainsFunc(out.Header.Faults, func(fault string) bool {
+		fired := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Fired && e.Fault == fault })
+		return !fired && slices.Contains(out.Header.EffectsOf(fault), chaos.DelaysWrite)
+	})
+}
+
+func (c *cell) checkEvidence(seed uint64, out engine.Outcome) {
+	r := out.Report
+	// The scenarios do not fit their work to the cap of a published lock, so at rare seeds it stops each holder that a fault hits.
+	isRareSeed := c.job.Strategy.OnRequest && seed > wideSeeds && hadNoWriteToDelay(out)
+	if r.Unknown != "" && !isRareSeed {
 		c.t.Errorf("seed %d is too little evidence: %s", seed, r.Unknown)
 	}
 	if r.Story.Missing != "" && !c.job.Strategy.OnRequest && seed <= wideSeeds {
