@@ -22,6 +22,12 @@ type exception struct {
 // failingFirst are the habits whose failed command ends a request before it reaches its lock.
 var failingFirst = []string{"feature-flag", "ping-first", "rate-limit", "request-id", "worker-registry", "next-stage", "presence"}
 
+// sendingBeforeRelease are the habits that send a command between a fault in the work and the release.
+var sendingBeforeRelease = []string{
+	"cache-fill", "cancel-flag", "consumer", "created-marker", "flush-counter", "health-check", "heartbeat", "invalidate", "keep-alive", "last-run",
+	"log-ttl", "monitor", "pending-updates", "presence", "progress", "result", "status", "stored-session", "task-set", "usage-pool",
+}
+
 var exceptions = []exception{
 	{
 		habits: []string{"slow-step"}, gains: []string{"does-not-apply"}, scenario: "^odd-lease$",
@@ -52,6 +58,12 @@ var exceptions = []exception{
 		lock: "enters-on-timeout", habits: failingFirst, moves: []string{"enters-without-grant"}, scenario: "^refused-tries$",
 		reason:      "no try reaches the lock while Redis refuses commands, so no acquire ends with the clean-up of a failed try",
 		exampleLock: "plain/enters-on-timeout", exampleScenario: "refused-tries",
+	},
+	{
+		lock: "^plain-watch/", habits: sendingBeforeRelease, scenario: "^redis-restart-kept$",
+		loses: []string{"release-not-retried"}, moves: []string{"release-not-retried"},
+		reason:      "the habit's command replaces the connection that the restart has closed, so the release's WATCH does not fail",
+		exampleLock: "plain-watch/releases-once", exampleScenario: "redis-restart-kept",
 	},
 }
 
