@@ -172,7 +172,7 @@ func TestGoProcessesStayApart(t *testing.T) {
 }
 
 // A package that uses redis.Client, even through a field or an inlined function, is slow to compile
-// with a recent go-redis. Its archive then names that type.
+// with a recent go-redis. Its archive then names a generic type of the client's hooks, also with an older go-redis.
 func TestVerdictsSearchesAndReportsDoNotUseTheRedisClient(t *testing.T) {
 	const user = module + "/sim/internal/world/engine" // shows that the test can see the type
 	cmd := exec.Command("go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", user, "./internal/lockinfo",
@@ -188,7 +188,7 @@ func TestVerdictsSearchesAndReportsDoNotUseTheRedisClient(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if uses := bytes.Contains(archive, []byte("go-redis/v9.Client")); uses != (name == user) {
+		if uses := bytes.Contains(archive, []byte("go-redis/v9.hooksState")); uses != (name == user) {
 			t.Errorf("%s uses redis.Client: %t; describe a lock with package lockinfo", name, uses)
 		}
 	}

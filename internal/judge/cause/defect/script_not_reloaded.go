@@ -101,8 +101,14 @@ func repeatsDigest(l attempt.Log, first *attempt.Event) bool {
 	return l.During(first.At+history.ReplyTimeout, attempt.Never).All(attempt.LacksScript).Len() >= attempt.Pattern
 }
 
-// reachedClient reports whether the client read an error soon after Redis sent it, as far as the history shows.
+// reachedClient reports whether the client read an error while it still waited for the reply, as far as the history shows.
 func reachedClient(failure *attempt.Event) bool {
 	q := failure.Request
-	return !q.Linked() || q.Answered != 0 && q.Answered <= failure.At+attempt.LongestRetryPause
+	if !q.Linked() {
+		return true
+	}
+	readSoon := q.Answered != 0 && q.Answered <= failure.At+attempt.LongestRetryPause
+	// A client that shares its connection also reads the replies to requests that have timed out.
+	heldBack := failure.At-q.Sent > attempt.LongestRetryPause && failure.Delays().With(chaos.Blocks).Any()
+	return readSoon && !heldBack
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,6 +37,19 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 		}
 		for _, lock := range locks {
 			t.Run(lock, func(t *testing.T) { compareHabits(t, file, lock) })
+		}
+	})
+}
+
+// The partition holds back Redisson's renewals until they have timed out, and its tries, which then leave the key.
+func TestNoScriptAfterATimeoutIsNoMissedReload(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	forEach(t, []string{"Service.java"}, func(t *testing.T, file string) {
+		o := simrun(t, serviceWith(t, file, "library", "log-ttl"), []string{"sweep-threads-a-pttl2-cut"}, "-seeds", "1")
+		leavesKey := slices.ContainsFunc(o.Defects, func(d results.Defect) bool { return d.Name == "acquire-leaves-key" })
+		if !leavesKey || o.Verdict != results.Pass {
+			t.Errorf("want a pass, with only the library's flaw acquire-leaves-key:\n%s", o.printed)
 		}
 	})
 }
