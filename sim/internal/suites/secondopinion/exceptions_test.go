@@ -41,6 +41,9 @@ var exceptions = []exception{
 	// A client enters without a key, and nobody is granted the lock before it gives it up: it
 	// was alone by chance. Redis never held a key for it, and package check knows.
 	{"had no key, and was alone", "lease", true, enteredWithoutKey},
+	// The key never existed, so the lock may use another one. Package check does not judge these
+	// properties then, and reports two holders as overlap.
+	{"nobody ever had the key", "lease", false, neverLocked},
 	// A client removed the key of another, and no client was told anything that is not so:
 	// the culprit's release failed or was never answered, and nobody got the lock before the
 	// victim gave it up. Redis saw it, and so does package check.
@@ -143,6 +146,10 @@ func enteredWithoutKey(events []history.Event) bool {
 		}
 	}
 	return false
+}
+
+func neverLocked(events []history.Event) bool {
+	return !slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == history.Locked })
 }
 
 func removedAnothers(events []history.Event) bool {
