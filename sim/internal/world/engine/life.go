@@ -65,17 +65,18 @@ func (l *Life) ID() string {
 
 // Spend makes a thread wait for d, as measured by time.Now. It returns sooner if early or end is closed,
 // or if the process dies. While the process is stopped or hangs, d does not elapse and early is ignored.
-func (l *Life) Spend(thread int, d time.Duration, early, end <-chan struct{}) {
-	l.SpendAndPlan(thread, d, early, end, nil)
+// It returns what is left of d.
+func (l *Life) Spend(thread int, d time.Duration, early, end <-chan struct{}) time.Duration {
+	return l.SpendAndPlan(thread, d, early, end, nil)
 }
 
 // SpendAndPlan is [Life.Spend] for a wait whose end concerns the waiters. rests may be nil.
-func (l *Life) SpendAndPlan(thread int, d time.Duration, early, end <-chan struct{}, rests *Rests) {
+func (l *Life) SpendAndPlan(thread int, d time.Duration, early, end <-chan struct{}, rests *Rests) time.Duration {
 	for l.Alive() && !Closed(end) {
 		l.Stop.PassAs(thread)
 		l.Hang.PassAs(thread)
 		if Closed(early) || d <= 0 {
-			return
+			break
 		}
 		rests.Plan(d)
 		begun := time.Now()
@@ -91,6 +92,7 @@ func (l *Life) SpendAndPlan(thread int, d time.Duration, early, end <-chan struc
 		timer.Stop()
 		d -= time.Since(begun)
 	}
+	return max(d, 0)
 }
 
 func (l *Life) life() *Life { return l }

@@ -170,11 +170,21 @@ func (d *driver) Lost() (cause string, lost bool) {
 	return d.cause, d.cause != ""
 }
 
+// Work repeats the part of the work that fell into a hang, because the worker does not know of the hang.
 func (d *driver) Work(t time.Duration) {
-	a := d.ask(worker.Request{Do: worker.DoWork, MS: d.millis(t)})
-	d.cause = cmp.Or(a.Lost, d.cause)
-	d.c.Stop.Pass()
-	d.c.Hang.Pass()
+	for rest := d.clock.Real(t); ; {
+		hang, answered, left := d.c.Hang.Stopped(), make(chan struct{}), make(chan time.Duration, 1)
+		go func() { left <- d.c.Spend(d.thread, rest, answered, d.over) }()
+		a := d.ask(worker.Request{Do: worker.DoWork, MS: rest.Round(time.Millisecond).Milliseconds()})
+		close(answered)
+		rest, d.cause = <-left, cmp.Or(a.Lost, d.cause)
+		d.c.Stop.Pass()
+		d.c.Hang.Pass()
+		hasEnded := d.cause != "" || a.Error != "" || !d.c.Alive() || engine.Closed(d.over)
+		if hasEnded || !engine.Closed(hang) || rest < time.Millisecond {
+			return
+		}
+	}
 }
 
 func (d *driver) Spend(t time.Duration) {

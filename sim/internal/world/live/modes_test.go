@@ -166,21 +166,39 @@ func TestBothModesAgreeOnDrawnScenarios(t *testing.T) {
 		seed := testneeds.FirstSeed() + i
 		k := kinds[seed%uint64(len(kinds))]
 		d, _ := drawScenario(k, seed)
-		s, err := d.scenario()
-		if err != nil {
-			t.Fatal(err)
-		}
-		want := certainFacts(t, d) // before any live run, which it would disturb
-		t.Run(fmt.Sprint(seed, " ", k), func(t *testing.T) {
-			t.Parallel()
-			out := undisturbed(t, func() engine.Outcome { return runJob(t, d.job(s, seed), live.Options{}) })
-			for name, happened := range facts(out) {
-				if inVirtualTime, isCertain := want[name]; isCertain && happened != inVirtualTime {
-					t.Errorf("%s: %t in live mode, %t in each virtual run of %s (%s) in\n%s", name, happened, inVirtualTime, d.lock, out.Report.Unknown, scenarios.Format(s))
-				}
-			}
-		})
+		compareModes(t, fmt.Sprint(seed, " ", k), d, seed)
 	}
+}
+
+// Neither the work nor the hang outlasts the lease, but their sum does.
+func TestAHangLengthensTheWorkInBothModes(t *testing.T) {
+	testneeds.InCI(t)
+	for _, length := range []time.Duration{15 * time.Second, 24 * time.Second} { // it ends before the work would, or after
+		d := drawn{lock: "token", fault: "hang", work: 24 * time.Second, after: 2 * time.Second, length: length}
+		if !certainFacts(t, d)["overlap"] {
+			t.Fatalf("a hang of %v does not always give two holders", length)
+		}
+		compareModes(t, length.String(), d, 1)
+	}
+}
+
+// compareModes starts a parallel subtest.
+func compareModes(t *testing.T, name string, d drawn, seed uint64) {
+	t.Helper()
+	s, err := d.scenario()
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := certainFacts(t, d) // before any live run, which it would disturb
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		out := undisturbed(t, func() engine.Outcome { return runJob(t, d.job(s, seed), live.Options{}) })
+		for name, happened := range facts(out) {
+			if inVirtualTime, isCertain := want[name]; isCertain && happened != inVirtualTime {
+				t.Errorf("%s: %t in live mode, %t in each virtual run of %s (%s) in\n%s", name, happened, inVirtualTime, d.lock, out.Report.Unknown, scenarios.Format(s))
+			}
+		}
+	})
 }
 
 func runJob(t *testing.T, j engine.Job, o live.Options) engine.Outcome {
