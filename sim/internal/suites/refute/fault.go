@@ -89,7 +89,7 @@ func (w workload) drawAim(d dice, spec *chaos.Spec, calm []history.Event) (keys 
 	isMessage := spec.Name == "message"
 	e := drawEvent(d, calm, isMessage)
 	atCommand := isMessage || spec.Target && isCommand(e) && d.oneIn(4)
-	victim, servers := e.Client, fmt.Sprint(max(e.Server, 1)) // a step of a client has no server
+	victim, servers := e.Client, fmt.Sprint(max(e.Server, 1))                   // a step of a client has no server
 	if hitsRelease := w.sections > 1 && !isMessage && d.oneIn(2); hitsRelease { // and so what the next hold begins with
 		keys, victim = append(keys, "on: releasing"), "A"
 	} else if atCommand {
