@@ -195,7 +195,7 @@ func (c *cell) runMore() {
 	}
 }
 
-// hadNoWriteToDelay reports whether holders rolled back, and a fault waited in vain for their write.
+// hadNoWriteToDelay reports whether a holder rolled back, and a fault that delays a write never fired.
 func hadNoWriteToDelay(out engine.Outcome) bool {
 	return out.Report.Aborted > 0 && slices.ContainsFunc(out.Header.Faults, func(fault string) bool {
 		fired := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Fired && e.Fault == fault })
