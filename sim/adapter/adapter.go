@@ -129,6 +129,15 @@ type Strategy struct {
 	Processes bool
 	// SentinelPorts are further ports at which any host is the simulated Sentinel, besides 26379 to 26381.
 	SentinelPorts []int
+	// AllowServers lists the real servers to which a run in the bubble may send, such as a test database. Each is
+	// HOST:PORT, or the path of a Unix socket. A write to any other server is not sent, and the result is unknown.
+	AllowServers []string
+	// AllowFiles lists the files and folders that a run may remove, rename or overwrite although they existed before
+	// the test. Any other such change is refused, and the result is unknown.
+	AllowFiles []string
+	// Unguarded lets the bubble run where simrun cannot guard real servers and files. The lock's code can then
+	// change them thousands of times. It has no effect where a guard works.
+	Unguarded bool
 }
 
 // Thresholds is what a service needs of its lock. Each time is from 1 ms to 24 h, or 0 if it is not to be checked.

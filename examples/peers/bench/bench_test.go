@@ -11,16 +11,8 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 
-	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 )
-
-func TestMain(m *testing.M) {
-	if proc.IsReaper(os.Args[1:]) {
-		proc.RunReaper()
-	}
-	os.Exit(m.Run())
-}
 
 func TestMistakesAreOneLineWithARemedy(t *testing.T) {
 	for args, want := range map[string]string{

@@ -31,9 +31,6 @@ const (
 )
 
 func main() {
-	if proc.IsReaper(os.Args[1:]) {
-		proc.RunReaper()
-	}
 	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 }
 
@@ -67,11 +64,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 // measure starts the servers and runs the rounds against them. After an interrupt
 // or an error the result holds the rounds that were completed.
 func measure(ctx context.Context, f flags, progress io.Writer) (_ *result, err error) {
-	program, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	reaper, err := proc.StartReaper(program)
+	reaper, err := proc.StartReaper()
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package shop
 
 import (
 	"context"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -17,13 +16,6 @@ import (
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 )
 
-func TestMain(m *testing.M) {
-	if proc.IsReaper(os.Args[1:]) {
-		proc.RunReaper()
-	}
-	os.Exit(m.Run())
-}
-
 type seller func(context.Context, string, Sale) error
 
 func open(t *testing.T) Shop {
@@ -33,9 +25,7 @@ func open(t *testing.T) Shop {
 			t.Fatal(err)
 		}
 	}
-	program, err := os.Executable()
-	must(err)
-	reaper, err := proc.StartReaper(program)
+	reaper, err := proc.StartReaper()
 	must(err)
 	t.Cleanup(func() { _ = reaper.Close() })
 	server, err := redisserver.Open(t.Context(), redisserver.RedisServer, redisserver.Options{Reaper: reaper})

@@ -38,8 +38,19 @@ type duty struct {
 	Done    bool   `json:"done,omitempty"`
 }
 
-// StartReaper starts program, whose main must call [RunReaper] if [IsReaper].
-func StartReaper(program string) (*Reaper, error) {
+// Any program that starts children can be their reaper, also a test whose main we do not write.
+func init() {
+	if slices.Equal(os.Args[min(1, len(os.Args)):], []string{ReaperVerb}) {
+		runReaper()
+	}
+}
+
+// StartReaper starts this program again, as a reaper.
+func StartReaper() (*Reaper, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("start reaper: %w", err)
+	}
 	cmd := exec.Command(program, ReaperVerb)
 	cmd.SysProcAttr = ownSession()
 	pipe, err := cmd.StdinPipe()
@@ -97,14 +108,11 @@ func (r *Reaper) Close() error {
 	return nil
 }
 
-// IsReaper reports whether args, without the program's name, ask for a reaper.
-func IsReaper(args []string) bool { return len(args) == 1 && args[0] == ReaperVerb }
-
 // Hangup is SIGHUP, which package syscall does not define on every system.
 const Hangup = syscall.Signal(1)
 
-// RunReaper reads duties until stdin closes, cleans up and exits.
-func RunReaper() {
+// runReaper reads duties until stdin closes, cleans up and exits.
+func runReaper() {
 	// These signals often go to all processes at once, and the reaper must end last.
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, Hangup)
 	cleanUp(readDuties(os.Stdin))

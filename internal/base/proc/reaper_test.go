@@ -27,8 +27,6 @@ const pinged = "__pinged"
 
 func TestMain(m *testing.M) {
 	switch {
-	case IsReaper(os.Args[1:]):
-		RunReaper()
 	case len(os.Args) == 3 && os.Args[1] == owner:
 		own(os.Args[2])
 	case len(os.Args) == 2 && os.Args[1] == pinged:
@@ -41,7 +39,7 @@ func TestMain(m *testing.M) {
 // own starts a child, registers it and the directory with a reaper, prints the pids
 // of both processes, and waits to be killed.
 func own(dir string) {
-	r, err := StartReaper(os.Args[0])
+	r, err := StartReaper()
 	if err != nil {
 		fmt.Println(err)
 		os.Exit(1)
@@ -113,7 +111,7 @@ func TestAKilledOwnerLeavesNoChildAndNoDirectory(t *testing.T) {
 
 func TestCloseCleansUpWhatWasNotForgotten(t *testing.T) {
 	kept, lost := tempDir(t), tempDir(t)
-	r, err := StartReaper(os.Args[0])
+	r, err := StartReaper()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +134,7 @@ func TestCloseCleansUpWhatWasNotForgotten(t *testing.T) {
 }
 
 func TestTheDeathOfTheReaperIsReported(t *testing.T) {
-	r, err := StartReaper(os.Args[0])
+	r, err := StartReaper()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,9 +156,6 @@ func TestWithoutAReaper(t *testing.T) {
 	r.Dir(t.TempDir())()
 	if err := r.Close(); err != nil {
 		t.Error(err)
-	}
-	if _, err := StartReaper("/nonexistent/program"); err == nil {
-		t.Error("no error for a program that does not exist")
 	}
 }
 
@@ -268,12 +263,6 @@ func TestTheTemporaryDirectoryMayBeRelative(t *testing.T) {
 	t.Setenv("TMPDIR", "tmp")
 	if !removable(filepath.Join(here, "tmp", "simrun-123")) || removable(filepath.Join(here, "simrun-123")) {
 		t.Error("a relative $TMPDIR is not resolved")
-	}
-}
-
-func TestIsReaper(t *testing.T) {
-	if !IsReaper([]string{ReaperVerb}) || IsReaper(nil) || IsReaper([]string{"-scenario", ReaperVerb}) || IsReaper([]string{ReaperVerb, "x"}) {
-		t.Error("IsReaper does not recognize exactly the hidden verb")
 	}
 }
 

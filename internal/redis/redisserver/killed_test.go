@@ -22,7 +22,7 @@ import (
 const ownerVerb = "__owner"
 
 func own() {
-	j, err := proc.StartReaper(os.Args[0])
+	j, err := proc.StartReaper()
 	if err != nil {
 		fmt.Println(err)
 		os.Exit(1)

@@ -8,14 +8,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 func TestMain(m *testing.M) {
-	if proc.IsReaper(os.Args[1:]) {
-		proc.RunReaper()
-	}
 	if IsHost(os.Args[1:]) {
 		fmt.Print("output that is no part of the protocol")
 		RunHost()

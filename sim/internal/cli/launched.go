@@ -31,7 +31,7 @@ func beginLaunched(args []string) ([]string, error) {
 			return nil, err
 		}
 	}
-	if err := endWithInput(executable); err != nil {
+	if err := endWithInput(); err != nil {
 		return nil, err
 	}
 	return launchedArguments(mapped(args, portablePath))
@@ -69,8 +69,8 @@ const timeToSave = 2 * time.Second
 
 // endWithInput ends this process when its standard input closes, which also happens if the test runner is killed.
 // A reaper then kills what is left, such as a compiler or an adapter that hangs while it loads.
-func endWithInput(executable string) error {
-	reaper, err := proc.StartReaper(executable)
+func endWithInput() error {
+	reaper, err := proc.StartReaper()
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -132,11 +131,7 @@ func checkWorker(e *env) (int, error) {
 	}
 	ctx := e.interruptible()
 	logging.Disable()
-	exe, err := os.Executable()
-	if err != nil {
-		return 0, err
-	}
-	if o.Worker.Reaper, err = proc.StartReaper(exe); err != nil {
+	if o.Worker.Reaper, err = proc.StartReaper(); err != nil {
 		return 0, err
 	}
 	defer func() { _ = o.Worker.Reaper.Close() }()

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -40,8 +39,6 @@ func serve(args []string) {
 		pool.Child()
 	case worker.Is():
 		worker.Run()
-	case proc.IsReaper(args):
-		proc.RunReaper()
 	case redisserver.IsHost(args):
 		redisserver.RunHost()
 	}

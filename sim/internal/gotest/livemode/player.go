@@ -16,7 +16,6 @@ import (
 
 	"github.com/redis/go-redis/v9/logging"
 
-	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/reports/results"
@@ -30,12 +29,9 @@ import (
 // Mode is live mode for [gotest.TestLive]. The test binary must call [ServeHelper] at its start.
 var Mode = gotest.Live{Serve: worker.RunInTest, Open: open}
 
-// ServeHelper does not return in a process that was started as a Redis server or as the reaper.
+// ServeHelper does not return in a process that was started as a Redis server.
 func ServeHelper() {
-	switch args := os.Args[1:]; {
-	case proc.IsReaper(args):
-		proc.RunReaper()
-	case redisserver.IsHost(args):
+	if redisserver.IsHost(os.Args[1:]) {
 		redisserver.RunHost()
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -33,9 +32,6 @@ func TestMain(m *testing.M) {
 	}
 	if worker.Is() {
 		os.Exit(worker.Main(os.Stdin, os.Stdout, os.Stderr))
-	}
-	if proc.IsReaper(os.Args[1:]) {
-		proc.RunReaper()
 	}
 	if redisserver.IsHost(os.Args[1:]) {
 		redisserver.RunHost()

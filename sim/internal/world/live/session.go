@@ -75,14 +75,14 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	s := &Session{options: o, stalls: startMonitor(stallInterval, new(stallDetector).look), room: semaphore.NewWeighted(capacity), starts: semaphore.NewWeighted(1)}
 	s.crowd = semaphore.NewWeighted(maxProcesses)
 	s.declared = map[string]worker.Declaration{}
-	if err := s.open(ctx, self.Path); err != nil {
+	if err := s.open(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
-func (s *Session) open(ctx context.Context, exe string) (err error) {
-	if s.reaper, err = proc.StartReaper(exe); err != nil {
+func (s *Session) open(ctx context.Context) (err error) {
+	if s.reaper, err = proc.StartReaper(); err != nil {
 		return err
 	}
 	if s.proxies, err = openProxyServer(ctx, s.options.Toxiproxy); err != nil {
