@@ -290,7 +290,7 @@ func TestHTMLNamesWhatWasNotRun(t *testing.T) {
 func TestEmptyChartsAreNotWritten(t *testing.T) {
 	dir := t.TempDir()
 	old := filepath.Join(dir, "timeline.png")
-	if err := os.WriteFile(old, []byte("of an earlier run"), 0o644); err != nil {
+	if err := os.WriteFile(old, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
 	r := Results{Version: 1, Scenarios: []results.Scenario{{Name: "x", Strategies: []results.Strategy{

@@ -63,7 +63,7 @@ func Write(ctx context.Context, dir string, r results.Results, opts Options) ([]
 		}
 		if o.stale || o.write != nil {
 			// A picture of an earlier run would pass for this run's.
-			_ = os.Remove(file)
+			_ = store.Remove(file)
 		}
 	}
 	return paths, store.JoinErrors(errs)
@@ -73,6 +73,23 @@ func Write(ctx context.Context, dir string, r results.Results, opts Options) ([]
 // histories of r, as paths with slashes in the result folder.
 func Files(r results.Results) []string {
 	return wording.Map(outputs("", r, nil, nil), func(o output) string { return o.name })
+}
+
+// Planned lists the files that a test may write, for [store.Claim]. histories are its paths of the form
+// scenario/lock/file, grouped by scenario.
+func Planned(histories []string) []string {
+	var outline results.Results
+	files := []string{store.HeatMapFile, store.BrokenFile, store.SweepFile, "sweep-*.png"} // later phases may add scenarios and sweeps
+	for _, h := range histories {
+		dir, lock := path.Split(path.Dir(h))
+		if n := len(outline.Scenarios); n == 0 || outline.Scenarios[n-1].Name != dir {
+			outline.Scenarios = append(outline.Scenarios, results.Scenario{Name: dir})
+		}
+		sc := &outline.Scenarios[len(outline.Scenarios)-1]
+		sc.Strategies = append(sc.Strategies, results.Strategy{Name: lock, History: h})
+		files = append(files, h, path.Join(dir, lock, store.StderrFile))
+	}
+	return append(Files(outline), files...)
 }
 
 // HTML writes report.html. It reads the histories that r names relative to dir.

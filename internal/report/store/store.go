@@ -1,5 +1,5 @@
 // Package store names the files of a result folder, reads its JSON files strictly,
-// and writes files atomically.
+// and writes files atomically. It keeps a folder to one test at a time, and replaces only files that simrun has written.
 package store
 
 import (
@@ -253,15 +253,22 @@ func WriteJSON(path string, v any) error {
 	return WriteFile(path, func(w io.Writer) error { return Encode(w, v) })
 }
 
-// WriteFile writes a file under a temporary name and renames it: neither a reader
-// nor an interrupted run sees half a file.
+// WriteFile is [WriteBytes] for the output of a function.
 func WriteFile(path string, write func(io.Writer) error) error {
 	var b bytes.Buffer
-	err := write(&b)
-	if err == nil {
-		err = maybe.WriteFile(path, b.Bytes(), 0o644)
+	if err := write(&b); err != nil {
+		return fmt.Errorf("writing %s: %w", path, err)
 	}
-	if err != nil {
+	return WriteBytes(path, b.Bytes())
+}
+
+// WriteBytes writes a file under a temporary name and renames it: neither a reader
+// nor an interrupted run sees half a file. It replaces no foreign file, even if [Claim] could not foresee its name.
+func WriteBytes(path string, content []byte) error {
+	if err := CheckReplaceable(path); err != nil {
+		return err
+	}
+	if err := maybe.WriteFile(path, content, 0o644); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil

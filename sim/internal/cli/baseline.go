@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 
@@ -34,7 +33,7 @@ type baseline struct {
 }
 
 // readBaseline reads the results that -baseline names. If they are those of a test that has not passed against this
-// very baseline, it reads the baseline that this test has saved.
+// very baseline, or that has left none, it reads the baseline that this test has saved.
 func readBaseline(e *env) (b baseline, _ error) {
 	f := e.flags
 	if !f.given("baseline") {
@@ -47,7 +46,9 @@ func readBaseline(e *env) (b baseline, _ error) {
 	saved := filepath.Join(filepath.Dir(b.file), savedBaseline)
 	// Only the folder's name counts, because the working directory may differ.
 	hadSameBaseline := r.Baseline != nil && filepath.Base(folderOf(r.Baseline.Path)) == filepath.Base(folderOf(f.baseline))
-	if err == nil && hadSameBaseline && r.Verdict != results.Pass && isFile(saved) {
+	didNotPass := err == nil && hadSameBaseline && r.Verdict != results.Pass
+	didNotFinish := filepath.Base(b.file) == reports.ResultsFile && !isFile(b.file)
+	if (didNotPass || didNotFinish) && isFile(saved) {
 		fmt.Fprintf(e.err, "simrun: the test in %s did not pass, so its baseline %s still applies; to record a new one, leave out -baseline\n", f.baseline, saved)
 		b.file = saved
 		r, err = readWholeResults(saved)
@@ -67,22 +68,22 @@ func folderOf(path string) string {
 	return filepath.Clean(path)
 }
 
-// saveIfReplaced copies the baseline into the folder of a test whose results will take its place. It does so before the
+// saveIfReplaced keeps the baseline in the folder of a test whose results will take its place. It does so before the
 // test, which may be killed at any time.
-func (b baseline) saveIfReplaced(e *env, dir string) error {
-	if b.Baseline == nil {
+func (b baseline) saveIfReplaced(e *env) error {
+	switch {
+	case b.Baseline == nil:
 		return nil
-	}
-	folder := folderOf(b.Path)
-	movesLink := e.flags.out == "" && isSameFile(os.Lstat, folder, latestLink)
-	if !movesLink && !isSameFile(os.Stat, folder, dir) {
+	case isSameFile(os.Stat, b.file, filepath.Join(e.folder.Dir, reports.ResultsFile)):
+		return e.folder.SaveBaseline(savedBaseline)
+	case e.flags.out != "" || !isSameFile(os.Lstat, folderOf(b.Path), latestLink):
 		return nil
 	}
 	content, err := os.ReadFile(b.file)
 	if err != nil {
 		return err
 	}
-	return store.WriteFile(filepath.Join(dir, savedBaseline), func(w io.Writer) error { _, err := w.Write(content); return err })
+	return store.WriteBytes(filepath.Join(e.folder.Dir, savedBaseline), content)
 }
 
 func isSameFile(stat func(string) (os.FileInfo, error), a, b string) bool {

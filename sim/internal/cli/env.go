@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
@@ -98,6 +99,8 @@ type env struct {
 	began    time.Time
 	args     []string // the arguments other than the verb and the flags
 	warnings pool.Warnings
+	folder   *store.Folder // see [openDir]
+	mayMove  bool          // simrun itself has chosen -out, so another folder will do
 
 	ctx        context.Context // see [env.interruptible]
 	unregister func()

@@ -46,8 +46,14 @@ func exploreFaults(e *env) (int, error) {
 func runSearch(e *env, s explore.Search, run func(context.Context, explore.Search) (explore.Result, error)) (int, error) {
 	e.warnIgnored("on a random search, which draws no pictures", "no-png")
 	ctx := e.interruptible()
+	if err := explore.CheckVersion(e.flags.out); err != nil {
+		return 0, usagef("-out: %w", err)
+	}
 	dir, err := openDir(e, verbExplore+"-"+s.Strategy.Name, explore.FoundFile)
 	if err != nil {
+		return 0, err
+	}
+	if err := e.folder.Clear(explore.FoundFile); err != nil {
 		return 0, err
 	}
 	s.Dir, s.Pool, s.Progress = dir, e.runOptions().Options, showSearch(e)

@@ -21,36 +21,37 @@ import (
 const launchCommand = "__simrun-check"
 
 // beginLaunched ties this process to the test that has started it, and returns the arguments of an ordinary command.
-func beginLaunched(args []string) ([]string, error) {
+// choseOut says that the test has not named its folder.
+func beginLaunched(args []string) (_ []string, choseOut bool, _ error) {
 	executable, err := os.Executable()
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	if os.Getenv(commandEnv) == "" {
 		if err := os.Setenv(commandEnv, portableCommand(executable)); err != nil {
-			return nil, err
+			return nil, false, err
 		}
 	}
 	if err := endWithInput(); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	return launchedArguments(mapped(args, portablePath))
 }
 
-func launchedArguments(args []string) ([]string, error) {
+func launchedArguments(args []string) (_ []string, choseOut bool, _ error) {
 	line := append([]string{"-strategy"}, args...)
 	f, _, err := parseFlags(line)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	if !f.given("out") { // each test has one folder, however often it runs
+	if choseOut = !f.given("out"); choseOut { // each test has one folder, however often it runs
 		name := unsafeInName.ReplaceAllString(filepath.Base(f.strategy), "-")
 		line = append(line, "-out", fmt.Sprintf("%s/%s-%08x", resultsDir, name, crc32.ChecksumIEEE([]byte(strings.Join(args, " ")))))
 	}
 	if f.given("scenario") {
-		return append([]string{verbRun, "-q", "-no-png"}, line...), nil
+		return append([]string{verbRun, "-q", "-no-png"}, line...), choseOut, nil
 	}
-	return append([]string{verbTest, "-q"}, line...), nil
+	return append([]string{verbTest, "-q"}, line...), choseOut, nil
 }
 
 // portablePath makes an absolute path relative, because it appears in replay commands. Any other word stays.

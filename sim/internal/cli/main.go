@@ -54,9 +54,10 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	if len(args) > 0 && args[0] == completeCommand { // before the flags, because the line is unfinished
 		return printCandidates(stdout, args[1:])
 	}
+	mayMove := false
 	if len(args) > 0 && args[0] == launchCommand {
 		var err error
-		if args, err = beginLaunched(args[1:]); err != nil {
+		if args, mayMove, err = beginLaunched(args[1:]); err != nil {
 			return 0, err
 		}
 	}
@@ -64,7 +65,7 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	e := &env{out: stdout, err: stderr, flags: f, locks: locks, began: time.Now(), args: rest}
+	e := &env{out: stdout, err: stderr, flags: f, locks: locks, began: time.Now(), args: rest, mayMove: mayMove}
 	switch {
 	case len(args) == 0:
 		return 0, usagef("nothing to do; try %[1]s expiry, %[1]s list or %[1]s help", program())
@@ -94,7 +95,9 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 	if err := e.readLocks(v.name); err != nil {
 		return 0, err
 	}
-	return v.run(e)
+	code, err := v.run(e)
+	closeDir(e, err)
+	return code, err
 }
 
 // readLocks reads the files of -strategy. A test's progress begins here, because an adapter may need a build.

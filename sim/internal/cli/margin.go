@@ -30,6 +30,9 @@ func findMargin(e *env) (int, error) {
 	if o.Dir, err = openDir(e, e.flags.scenario+"-margin", reports.MarginFile, reports.MarginPicture); err != nil {
 		return 0, err
 	}
+	if err := e.folder.Clear(reports.MarginFile, reports.MarginPicture); err != nil {
+		return 0, err
+	}
 	m, err := finder.Find(e.interruptible(), o)
 	if err != nil {
 		return 0, err

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -9,8 +8,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"syscall"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/report"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -21,22 +23,62 @@ const resultsDir = "results"
 
 var latestLink = filepath.Join(resultsDir, "latest")
 
-// openDir makes the result folder and checks that the files can be written there, so that a long
-// run does not lose its results. The files are slash-separated paths within the folder.
+// openDir claims the result folder until the command ends, and checks that the files can be written there, so that a
+// long run does not lose its results. See [store.Claim] for the files.
 func openDir(e *env, scenario string, files ...string) (dir string, err error) {
-	if dir = e.flags.out; dir == "" {
+	if e.flags.out != "" {
+		e.folder, err = store.Claim(e.flags.out, files...)
+	}
+	if e.flags.out == "" || e.mayMove && errors.Is(err, store.ErrInUse) {
 		if dir, err = freshDir(scenario); err != nil {
 			return "", usagef("cannot make a result folder: %v; name another with -out", err)
 		}
-	} else if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", usagef("-out: cannot make the folder: %v", err)
+		e.folder, err = store.Claim(dir)
 	}
-	return dir, cmp.Or(roomFor(dir, files), checkWritable(dir, "in the folder"))
+	if err != nil {
+		return "", usagef("-out: %w", err)
+	}
+	return e.folder.Dir, checkWritable(e.folder.Dir, "in the folder")
+}
+
+// openTestDir is [openDir] for a command that gives a verdict. It removes the earlier one, and saves the baseline.
+func openTestDir(e *env, scenario string, old baseline, files ...string) (dir string, err error) {
+	if old.Baseline != nil {
+		files = append(files, savedBaseline)
+	}
+	if dir, err = openDir(e, scenario, files...); err != nil {
+		return "", err
+	}
+	stale := slices.Clone(store.Conclusions)
+	for _, file := range files { // -mode both has more, in its folders
+		if path.Dir(file) != "." && slices.Contains(store.Conclusions, path.Base(file)) {
+			stale = append(stale, file)
+		}
+	}
+	if err := old.saveIfReplaced(e); err != nil {
+		return "", err
+	}
+	return dir, e.folder.Clear(stale...)
+}
+
+// closeDir releases the result folder, if there is one. A refused command leaves it as it was.
+func closeDir(e *env, err error) {
+	switch {
+	case e.folder == nil:
+	case err == nil || exitCode(err) != ExitUsage:
+		e.folder.Close()
+	default:
+		if err := e.folder.Restore(); err != nil {
+			fmt.Fprintln(e.err, "simrun: cannot restore the earlier results:", err)
+		}
+	}
 }
 
 func checkWritable(dir, where string) error {
 	probe, err := os.MkdirTemp(dir, ".simrun-*")
-	if err != nil {
+	if errors.Is(err, syscall.ENOSPC) { // the earlier results must go all the same, which may even make room
+		return nil
+	} else if err != nil {
 		return usagef("-out: cannot write %s: %w", where, err)
 	}
 	return os.Remove(probe)
@@ -65,26 +107,9 @@ func linkLatest(e *env, dir string) {
 	}
 }
 
-// roomFor fails if a folder exists where a file must go, or the reverse.
-func roomFor(dir string, files []string) error {
-	for _, file := range files {
-		path := filepath.Join(dir, filepath.FromSlash(file))
-		if isDir(path) {
-			return usagef("-out: %s is a folder, but a file of that name must be written", path)
-		}
-		for up := filepath.Dir(path); len(up) > len(filepath.Clean(dir)); up = filepath.Dir(up) {
-			if isFile(up) {
-				return usagef("-out: %s is a file, but a folder of that name must be made", up)
-			}
-		}
-	}
-	return nil
-}
-
 // written lists the files that a run of p may write into its result folder.
 func written(p runner.Plan, mode string) []string {
-	histories := p.Histories()
-	files := slices.Concat(histories, reports.Files(outline(histories)))
+	files := report.Planned(p.Histories())
 	if mode != modeBoth {
 		return files
 	}
@@ -95,19 +120,6 @@ func written(p runner.Plan, mode string) []string {
 		}
 	}
 	return both
-}
-
-// outline builds empty results from paths of the form scenario/strategy/file, grouped by scenario.
-func outline(histories []string) (r reports.Results) {
-	for _, h := range histories {
-		dir, strategy := path.Split(path.Dir(h))
-		if n := len(r.Scenarios); n == 0 || r.Scenarios[n-1].Name != dir {
-			r.Scenarios = append(r.Scenarios, results.Scenario{Name: dir})
-		}
-		sc := &r.Scenarios[len(r.Scenarios)-1]
-		sc.Strategies = append(sc.Strategies, results.Strategy{Name: strategy, History: h})
-	}
-	return r
 }
 
 var unsafeInName = regexp.MustCompile(`[^A-Za-z0-9_-]+`)

@@ -14,6 +14,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/scenarios"
@@ -342,8 +343,13 @@ func shardHeader(e *env, verb string) (shard.Header, error) {
 // it passes once it is complete.
 func runShard(e *env, verb string, s shard.Shard, run func(file string, h shard.Header) (runs int, err error)) (int, error) {
 	e.warnIgnored("on a shard; give it to "+program()+" "+verbMerge, "v", "no-png", "avoidable")
-	dir, err := openDir(e, "", s.File())
+	dir := e.flags.out
+	folder, err := store.ClaimShard(dir, s.File())
 	if err != nil {
+		return 0, usagef("-out: %w", err)
+	}
+	defer folder.Close()
+	if err := checkWritable(dir, "in the folder"); err != nil {
 		return 0, err
 	}
 	h, err := shardHeader(e, verb)

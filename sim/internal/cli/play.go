@@ -30,6 +30,9 @@ func openPlayground(e *env) (int, error) {
 	case dir == "":
 		return ExitPass, servePlayground(e, files)
 	}
+	if _, err := openDir(e, verbPlay, files.Claimed(dir)...); err != nil {
+		return 0, err
+	}
 	if err := files.Write(dir); err != nil {
 		return 0, fmt.Errorf("play: %w", err)
 	}

@@ -29,11 +29,17 @@ func estimateRisk(e *env) (int, error) {
 		return 0, usageError{err}
 	}
 	e.warnFixedLeases(e.fixedLeases(splitPaths(e.flags.strategy), 0))
-	dir, err := openDir(e, verbRisk, riskPicture)
+	files := []string{riskPicture, "lease-*-pause-*.yaml"}
+	for _, l := range q.Leases {
+		if l.File != "" {
+			files = append(files, l.Strategy)
+		}
+	}
+	dir, err := openDir(e, verbRisk, files...)
 	if err != nil {
 		return 0, err
 	}
-	if err := saveLockFiles(e, dir, q.Leases); err != nil {
+	if err := cmp.Or(e.folder.Clear(riskPicture), saveLockFiles(e, dir, q.Leases)); err != nil {
 		return 0, err
 	}
 	ctx := e.interruptible()
@@ -97,7 +103,7 @@ func saveLockFiles(e *env, dir string, leases []risk.Lease) error {
 		if e.locks[path] != "" { // -lease names it twice
 			continue
 		}
-		if err := store.WriteFile(path, func(w io.Writer) error { _, err := io.WriteString(w, l.File); return err }); err != nil {
+		if err := store.WriteBytes(path, []byte(l.File)); err != nil {
 			return err
 		}
 		if err := e.locks.register(path, l.File); err != nil {

@@ -3,15 +3,14 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/raster"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
@@ -56,7 +55,7 @@ func runSeeds(e *env) (int, error) {
 		}
 		defer func() { _ = session.Close() }()
 	}
-	dir, err := openDir(e, e.flags.scenario, written(p, e.flags.mode)...)
+	dir, err := openTestDir(e, e.flags.scenario, old, written(p, e.flags.mode)...)
 	if err != nil {
 		return 0, err
 	}
@@ -83,9 +82,6 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string, old baseline) 
 // runTest runs a test, writes its reports and prints them. After an error it still reports the runs that finished.
 // lockList is the value of -strategy.
 func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.Results, error) {
-	if err := old.saveIfReplaced(e, t.Options.Dir); err != nil {
-		return results.Results{}, err
-	}
 	t.Baseline = old.Baseline
 	isLog := !e.onTerminal() && !e.flags.quiet
 	if takesLong := len(t.Plan.Scenarios) > 1 && t.Shards == nil; isLog && takesLong {
@@ -102,7 +98,7 @@ func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.R
 	}
 	noteLeftOut(&r, t.Plan, lockList)
 	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && (r.Verdict == results.Pass || t.Baseline == nil) {
-		_ = os.Remove(filepath.Join(t.Options.Dir, savedBaseline)) // these results are the next baseline
+		_ = store.Remove(filepath.Join(t.Options.Dir, savedBaseline)) // these results are the next baseline
 	}
 	return r, err
 }
@@ -148,9 +144,6 @@ func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir
 		sides, worst = append(sides, results.Side{Folder: folder, Results: r}), worst.Worse(r.Verdict)
 		return err
 	}
-	if err := removeOld(dir); err != nil {
-		return 0, err
-	}
 	fmt.Fprint(e.out, "In virtual time:\n\n")
 	if err := run(virtualFolder, p); err != nil {
 		return 0, err
@@ -180,21 +173,6 @@ func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir
 		return 0, err
 	}
 	return codeOf(worst.Worse(verdict.OfAgreement(a))), nil
-}
-
-// removeOld removes the conclusions of an earlier run from the folder. They could be mistaken for this
-// run's.
-func removeOld(dir string) error {
-	names := []string{reports.AgreementFile, reports.AgreementPage}
-	for _, folder := range []string{liveFolder, againFolder} {
-		names = append(names, filepath.Join(folder, reports.ResultsFile), filepath.Join(folder, reports.ReportFile))
-	}
-	for _, name := range names {
-		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, os.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
 }
 
 // doubtful returns a plan with more seeds for the cells that disagree or barely agree.

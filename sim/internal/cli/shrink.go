@@ -8,11 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/renameio/v2/maybe"
-
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -101,6 +100,9 @@ func newShrinker(e *env) (*shrinker, error) {
 	case !isDir(dir):
 		err = usagef("-out: %s is not a folder; make it first", dir)
 	case f.out != "":
+		if err = store.CheckReplaceable(f.out); err != nil {
+			return nil, usagef("-out: %w", err)
+		}
 		err = checkWritable(dir, "there")
 	}
 	return &shrinker{plan: p, opt: e.runOptions(), strategy: names[0]}, err
@@ -152,7 +154,7 @@ func (m *shrinker) deliver(ctx context.Context, e *env, s *scenarios.Scenario) e
 		_, err := fmt.Fprint(e.out, file)
 		return err
 	}
-	if err := maybe.WriteFile(e.flags.out, []byte(file), 0o644); err != nil {
+	if err := store.WriteBytes(e.flags.out, []byte(file)); err != nil {
 		return usagef("-out: %w", err)
 	}
 	_, err = fmt.Fprintf(e.out, "%s%s\nsee it: %s -scenario %s -strategy %s\n",

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
@@ -68,6 +69,11 @@ func drawFolder(e *env, dir string) error {
 	if err != nil {
 		return usagef("report: %w", err)
 	}
+	folder, err := store.Claim(dir, reports.Files(r)...)
+	if err != nil {
+		return usagef("report: %w", err)
+	}
+	defer folder.Close()
 	files, err := writeReports(context.Background(), e, dir, r)
 	if err != nil {
 		return usagef("report: not everything can be drawn: %w", err)
@@ -116,7 +122,7 @@ func mergeShards(e *env) (int, error) {
 	o := e.runOptions()
 	o.MaxWork, _ = parseDays(first.Flags["max-work"])   // 0 without that flag
 	_ = o.Thresholds.SetList(first.Flags["thresholds"]) // likewise
-	if o.Dir, err = openDir(e, first.Flags["scenario"], written(s.Plan, modeSim)...); err != nil {
+	if o.Dir, err = openTestDir(e, first.Flags["scenario"], old, written(s.Plan, modeSim)...); err != nil {
 		return 0, err
 	}
 	whole := &flags{values: maps.Clone(first.Flags)} // the flags for a single machine

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
-	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
@@ -87,7 +87,7 @@ func checkSweep(f *flags, s explore.Sweep) error {
 // runSweep sweeps one lock into a result folder, and reports as a run of scenarios does.
 func runSweep(e *env, s explore.Sweep) (int, error) {
 	e.warnIgnored("on a sweep, which never fails for a known risk", "avoidable")
-	dir, err := openDir(e, "sweep-"+s.Strategy.Name, reports.ResultsFile, reports.ReportFile, pairsFile)
+	dir, err := openTestDir(e, "sweep-"+s.Strategy.Name, baseline{}, append(report.Planned(nil), pairsFile, oldPairsFile)...)
 	if err != nil {
 		return 0, err
 	}

@@ -9,7 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/report"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
+	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
 // numbered tells the second and later calls of one test apart.
@@ -31,8 +34,9 @@ func packageName() string {
 	return filepath.Base(startDir)
 }
 
-// resultFolder returns where to put the results, and whether they outlive the test.
-func resultFolder(t *testing.T, at call) (dir string, kept bool) {
+// resultFolder returns where to put the results, and whether they outlive the test. It holds a folder
+// of -simrun.out until the test ends, and removes the earlier verdict from it.
+func resultFolder(t *testing.T, at call, plan runner.Plan) (dir string, kept bool) {
 	t.Helper()
 	name := at.numbered("simrun")
 	if testflags.Out == "" {
@@ -42,7 +46,15 @@ func resultFolder(t *testing.T, at call) (dir string, kept bool) {
 	if err != nil {
 		t.Fatalf("-simrun.out: %v", err)
 	}
-	return filepath.Join(dir, name), true
+	folder, err := store.Claim(filepath.Join(dir, name), report.Planned(plan.Histories())...)
+	if err == nil {
+		t.Cleanup(folder.Close)
+		err = folder.Clear(store.Conclusions...)
+	}
+	if err != nil {
+		t.Fatalf("-simrun.out: %v", err)
+	}
+	return folder.Dir, true
 }
 
 // ownerFile names the package whose test a folder belongs to.

@@ -49,7 +49,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	}
 	inputs := inputsFor(t, s, names, sweeps(names))
 	began := time.Now()
-	dir, kept := resultFolder(t, at)
+	dir, kept := resultFolder(t, at, PlanFor(s, inputs...))
 	ctx, stop := beforeTimeout(t)
 	defer stop()
 	at = at.asWanted(ctx, t, &s)

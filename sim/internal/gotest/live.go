@@ -63,7 +63,7 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 		inputs = withSeveralServers(t, inputs)
 	}
 	began := time.Now()
-	dir, kept := resultFolder(t, at)
+	dir, kept := resultFolder(t, at, PlanFor(s, inputs...))
 	ctx, stop := beforeTimeout(t)
 	defer stop()
 	all := newSession(ctx, t, at, s, inputs, dir)

@@ -110,7 +110,7 @@ func (q *queue) compareRerun(t *task, got *pool.Outcome) {
 	case got.Explained[v.Violation.Signature()].Count > 0:
 		c.Illustrate(got.Seed, got.Explained[v.Violation.Signature()].First)
 	case got.Breaches[v.Property].Count == 0 || len(v.Violation.Causes) > 0:
-		_ = os.Remove(c.file) // no result names the file
+		_ = store.Remove(c.file) // no result names the file
 	default:
 		c.Illustrate(got.Seed, got.Breaches[v.Property].First)
 	}
@@ -177,7 +177,10 @@ func (q *queue) keepLive(c *cell, keep uint64) {
 			}
 		}
 	}
-	err := os.Rename(c.liveFile(keep), c.file)
+	err := store.CheckReplaceable(c.file)
+	if err == nil {
+		err = os.Rename(c.liveFile(keep), c.file)
+	}
 	if err == nil {
 		err = saveStderr(c.file)
 	}
@@ -202,7 +205,7 @@ func saveStderr(historyFile string) error {
 	}
 	file := filepath.Join(filepath.Dir(historyFile), store.StderrFile)
 	if log == nil {
-		_ = os.Remove(file) // that of an earlier run would pass for this run's
+		_ = store.Remove(file) // that of an earlier run would pass for this run's
 		return nil
 	}
 	return pool.Save(file, log)

@@ -3,9 +3,11 @@ package site
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -23,6 +25,17 @@ func Bundled() Files {
 	return files
 }
 
+const indexFile = "index.html"
+
+// Claimed lists the files that must not be foreign in dir. Only the page shows who has written a site, so if
+// there is one, it stands for the scripts and styles beside it.
+func (f Files) Claimed(dir string) []string {
+	if info, err := os.Stat(filepath.Join(dir, indexFile)); err == nil && info.Size() > 0 {
+		return []string{indexFile}
+	}
+	return slices.Sorted(maps.Keys(f))
+}
+
 // Write puts the files into a folder, which it creates if need be.
 func (f Files) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
@@ -38,7 +51,7 @@ func (f Files) Write(dir string) error {
 
 // ServeHTTP serves the files from memory.
 func (f Files) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	name := cmp.Or(strings.TrimPrefix(r.URL.Path, "/"), "index.html")
+	name := cmp.Or(strings.TrimPrefix(r.URL.Path, "/"), indexFile)
 	content, found := f[name]
 	if !found {
 		http.NotFound(w, r)

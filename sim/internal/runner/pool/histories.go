@@ -7,10 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/google/renameio/v2/maybe"
-
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -86,7 +85,7 @@ func encode(out engine.Outcome) ([]byte, error) {
 func Save(file string, data []byte) error {
 	err := os.MkdirAll(filepath.Dir(file), 0o777)
 	if err == nil {
-		err = maybe.WriteFile(file, data, 0o644)
+		err = store.WriteBytes(file, data)
 	}
 	if err != nil {
 		return fmt.Errorf("recording: %w", err)

@@ -13,9 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/google/renameio/v2/maybe"
-
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -35,7 +34,7 @@ func (c *corpus) read() error {
 	if c.dir == "" {
 		return nil
 	}
-	if err := c.checkVersion(); err != nil {
+	if err := CheckVersion(c.dir); err != nil {
 		return err
 	}
 	names, _ := fs.Glob(os.DirFS(c.dir), "*.yaml") // the pattern is valid
@@ -62,13 +61,13 @@ func (c *corpus) read() error {
 // ErrNewer means that a later version of simrun has written the folder.
 var ErrNewer = errors.New("upgrade simrun, or use another folder")
 
-// checkVersion refuses a folder whose found.json has a later format, because the search would
-// overwrite it. A missing or damaged file does no harm: the search needs only the scenarios.
-func (c *corpus) checkVersion() error {
-	if c.dir == "" {
+// CheckVersion refuses a folder whose found.json has a later format, because the search would
+// overwrite it. A missing file does no harm: the search needs only the scenarios.
+func CheckVersion(dir string) error {
+	if dir == "" {
 		return nil
 	}
-	path, found := filepath.Join(c.dir, FoundFile), struct{ Version int }{1}
+	path, found := filepath.Join(dir, FoundFile), struct{ Version int }{1}
 	if data, err := text.ReadFile(path); err == nil {
 		_ = json.Unmarshal(data, &found)
 	}
@@ -104,7 +103,7 @@ var ErrCorpus = errors.New("the folder has a file that is not a scenario")
 // write puts a scenario into the folder.
 func (c *corpus) write(name, source string, seed uint64) error {
 	data := fmt.Appendf(nil, "# seed %d\n%s", seed, seedLine.ReplaceAllString(source, ""))
-	err := maybe.WriteFile(filepath.Join(c.dir, name), data, 0o666)
+	err := store.WriteBytes(filepath.Join(c.dir, name), data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("the folder of the corpus is gone: %w", err)
 	}
@@ -142,7 +141,7 @@ func (c *corpus) finish(r *Result) error {
 	if err != nil {
 		return err
 	}
-	return maybe.WriteFile(filepath.Join(c.dir, FoundFile), append(data, '\n'), 0o666)
+	return store.WriteBytes(filepath.Join(c.dir, FoundFile), append(data, '\n'))
 }
 
 // hash tells corpora apart.

@@ -122,7 +122,7 @@ func Searched(parts []shard.Part) (Search, error) {
 func Merge(ctx context.Context, o Search, parts []shard.Part) (Result, error) {
 	s := newSearch(o)
 	defer s.close()
-	if err := s.corpus.checkVersion(); err != nil {
+	if err := CheckVersion(s.corpus.dir); err != nil {
 		return Result{}, err
 	}
 	parts = slices.SortedFunc(slices.Values(parts), func(a, b shard.Part) int { return cmp.Compare(a.Header.Shard.Number, b.Header.Shard.Number) })

@@ -22,12 +22,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2/maybe"
-
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -350,7 +349,7 @@ func (f *Finder) replay(r row, value int64, dir, program string) (string, error)
 	}
 	portable := strings.NewReplacer(":", "-", "µ", "u")
 	file := filepath.Join(dir, portable.Replace(f.axes[0].name+"="+f.axes[0].text(value)+".yaml"))
-	if err := maybe.WriteFile(file, in.Source, 0o644); err != nil {
+	if err := store.WriteBytes(file, in.Source); err != nil {
 		return "", fmt.Errorf("writing the scenario at the boundary: %w", err)
 	}
 	return fmt.Sprintf("%s -scenario %s -strategy %s -seed %d", program, runner.Quote(file), runner.Quote(r.lock), f.points[r][value].Seed), nil

@@ -9,7 +9,6 @@ package risk
 import (
 	"context"
 	"fmt"
-	"io"
 	"path/filepath"
 	"time"
 
@@ -87,7 +86,7 @@ func Estimate(ctx context.Context, q Question, dir string, o runner.Options) (re
 		return results.Risk{}, err
 	}
 	for _, in := range plan.Scenarios {
-		if err := store.WriteFile(in.Scenario.File, func(w io.Writer) error { _, err := w.Write(in.Source); return err }); err != nil {
+		if err := store.WriteBytes(in.Scenario.File, in.Source); err != nil {
 			return results.Risk{}, err
 		}
 	}
