@@ -54,7 +54,7 @@ func (v Review) obstacleIn(cell results.Strategy) (_ ObstacleKind, none results.
 	neverEntered := probed == nil && cell.Sections == 0
 	for _, f := range cell.Findings {
 		switch {
-		case f.Class == check.Unfit && (probed == nil || probed.SharedClient), f.Class == check.PassedKey:
+		case f.Class == check.Unfit && (probed == nil || probed.SharedClient || f.Code == check.OutsideBubble), f.Class == check.PassedKey:
 			return Unfit, f
 		case f.Class == "broken" && neverEntered:
 			return NotMade, f

@@ -1,70 +1,76 @@
-// Package egress shows what this process's Go code is about to send to a server, and holds it back meanwhile.
+// Package egress holds back what this process's Go code is about to do outside of the process: a write to a server,
+// and a change that destroys a file.
 //
-// It watches writes instead of dials, because a connection may be older than the watch, and because only its
-// bytes tell Redis from another service. It guards against accidents, not against hostile code.
+// It watches writes instead of dials, because a connection may be older than the watch. On Linux a seccomp filter
+// shows them. Elsewhere the program must be compiled with [Hooks]. It guards against accidents, not against hostile code.
 package egress
 
 import (
-	"regexp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 
-	"github.com/lockchaos/simrun/internal/base/dialect"
+	"github.com/lockchaos/simrun/internal/base/realfiles"
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/base/topology"
 )
 
-// Write is a write to a stream socket that has not happened yet.
+// Write is a write to a server or a change of a file that has not happened yet. Either Server or File is set.
 type Write struct {
-	Address     string // HOST:PORT, or the path of a Unix socket
-	IsOwnServer bool   // this process listens at the address
+	Server      Address
+	IsOwnServer bool // this process listens at Server
+	File        realfiles.Change
 
-	// Writer is set only if the write may be for a Redis, because it takes a dump of all goroutines.
-	Writer stack.Goroutine
-
-	port    int
-	head    []byte // the first bytes
-	isWhole bool   // head has all bytes
+	// Writer returns the goroutine that waits, or the zero value. It may take a dump of all goroutines.
+	Writer func() stack.Goroutine
+	// Resume ends the wait. Unless the write is allowed, it fails. Any goroutine may call it, once.
+	Resume func(isAllowed bool)
 }
 
-// HasRedisPort reports whether the address has the usual port of Redis or of Sentinel.
-func (w Write) HasRedisPort() bool {
-	return w.port == 6379 || topology.At(w.port, nil).Kind == topology.Sentinel
+// IsLookup reports whether the write asks a name server.
+func (w Write) IsLookup() bool {
+	const dnsPort = 53
+	inResolver := func(f stack.Frame) bool { return f.Func == "net.(*Resolver).exchange" }
+	return w.Server.IP.Port() == dnsPort || w.Server.IP.IsValid() && slices.ContainsFunc(w.Writer().Frames, inResolver)
 }
 
-var (
-	command     = regexp.MustCompile(`^\*\d+\r\n(\$|$)`) // a client may write each line on its own
-	commandName = regexp.MustCompile(`(?m)^\*\d+\r\n(?:\$\d+\r\n(\w+)\r\n)?`)
-	tlsRecord   = regexp.MustCompile(`^[\x16\x17]\x03`)
-)
-
-// IsForRedis reports whether the write goes to a Redis.
-func (w Write) IsForRedis() bool {
-	if w.HasRedisPort() || command.Match(w.head) {
-		return true
+// Start calls before for each [Write], for the rest of this process's life. before must not wait, and may write only
+// to exempt.
+func Start(exempt *os.File, before func(Write)) error {
+	if setHooks(before) {
+		return nil
 	}
-	return tlsRecord.Match(w.head) && slices.ContainsFunc(w.Writer.Frames, stack.Frame.InRedisClient)
+	return Watch(exempt, before)
 }
 
-// IsOfBackgroundClient reports whether a goroutine outside of any run, as one of TestMain, writes to another
-// process's Redis.
-func (w Write) IsOfBackgroundClient() bool {
-	isOutsideRun := len(w.Writer.Frames) > 0 && w.Writer.Bubble == ""
-	return isOutsideRun && !w.IsOwnServer && w.IsForRedis()
-}
+// checkArg is the hidden argument that makes a program try [Start] and exit.
+const checkArg = "__simrun-guard"
 
-// keylessReads are the commands by which a client connects, listens and looks around.
-var keylessReads = strings.Fields("auth client cluster command dbsize echo hello info keys ping psubscribe readonly role scan select sentinel subscribe time")
-
-// OnlyReads reports whether the write is known to change no data of a Redis.
-func (w Write) OnlyReads() bool {
-	for _, match := range commandName.FindAllStringSubmatch(strings.ToLower(string(w.head)), -1) {
-		c := dialect.Default.Lookup(match[1], nil)
-		mayChange := c == nil || c.Has(dialect.Write|dialect.NoScript) || c.Name == "spublish" // EVAL has only the second flag
-		readsKey := !mayChange && c.Has(dialect.Keyed)
-		if !readsKey && !slices.Contains(keylessReads, match[1]) {
-			return false
-		}
+func init() {
+	if !slices.Equal(os.Args[min(1, len(os.Args)):], []string{checkArg}) {
+		return
 	}
-	return w.isWhole && command.Match(w.head)
+	if err := Start(os.Stderr, func(w Write) { w.Resume(true) }); err != nil {
+		fmt.Print(err)
+		os.Exit(1)
+	}
+	os.Exit(0)
 }
+
+// Check returns why [Start] would fail in this program, or nil. A watch has no end, so another process tries it.
+var Check = sync.OnceValue(func() error {
+	program, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("finding this program to start it again: %w", err)
+	}
+	cmd := exec.Command(program, checkArg)
+	cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0")
+	output, err := cmd.Output()
+	if why := strings.TrimSpace(string(output)); err != nil && why != "" {
+		return errors.New(why)
+	}
+	return err
+})

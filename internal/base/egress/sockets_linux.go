@@ -3,70 +3,68 @@
 package egress
 
 import (
+	"encoding/binary"
 	"net/netip"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
 
-// endpoint is one end of a socket.
-type endpoint struct {
-	ip   netip.AddrPort
-	path string
-}
-
-func endpointOf(address unix.Sockaddr, _ error) endpoint {
+func endOf(address unix.Sockaddr, _ error) Address {
 	switch a := address.(type) {
 	case *unix.SockaddrInet4:
-		return endpoint{ip: netip.AddrPortFrom(netip.AddrFrom4(a.Addr), uint16(a.Port))}
+		return addressOf(netip.AddrFrom4(a.Addr), a.Port)
 	case *unix.SockaddrInet6:
-		return endpoint{ip: netip.AddrPortFrom(netip.AddrFrom16(a.Addr).Unmap(), uint16(a.Port))}
+		return addressOf(netip.AddrFrom16(a.Addr), a.Port)
 	case *unix.SockaddrUnix:
-		if isUnnamed := a.Name == "@"; !isUnnamed {
-			return endpoint{path: a.Name}
+		return unixAddress(a.Name)
+	}
+	return Address{}
+}
+
+// parseAddress reads a struct sockaddr.
+func parseAddress(raw []byte) Address {
+	padded := append(slices.Clip(raw), make([]byte, unix.SizeofSockaddrInet6)...)
+	switch port := int(binary.BigEndian.Uint16(padded[2:])); binary.NativeEndian.Uint16(padded) {
+	case unix.AF_INET:
+		return addressOf(netip.AddrFrom4([4]byte(padded[4:])), port)
+	case unix.AF_INET6:
+		return addressOf(netip.AddrFrom16([16]byte(padded[8:])), port)
+	case unix.AF_UNIX:
+		return unixAddress(strings.Replace(strings.TrimRight(string(padded[2:]), "\x00"), "\x00", "@", 1))
+	}
+	return Address{}
+}
+
+func socketOf(fd int) socket {
+	s := socket{local: endOf(unix.Getsockname(fd)), peer: endOf(unix.Getpeername(fd)), isStream: !isDatagram(fd)}
+	for _, other := range descriptors() {
+		accepts, err := unix.GetsockoptInt(other, unix.SOL_SOCKET, unix.SO_ACCEPTCONN)
+		if err == nil && (s.isStream && accepts == 1 || !s.isStream && isDatagram(other)) {
+			s.listeners = append(s.listeners, endOf(unix.Getsockname(other)))
 		}
 	}
-	return endpoint{}
+	return s
 }
 
-// isServedBy reports whether a listener accepts the connections to an endpoint of this machine.
-func (e endpoint) isServedBy(listener endpoint) bool {
-	return e == listener || listener.ip.Addr().IsUnspecified() && listener.ip.Port() == e.ip.Port()
-}
-
-// describe says where a socket leads, and whether this process is its client.
-func describe(fd int) (w Write, isOfClient bool) {
-	local, peer, own := endpointOf(unix.Getsockname(fd)), endpointOf(unix.Getpeername(fd)), listeners()
-	if w.Address = peer.path; peer.ip.IsValid() {
-		w.Address, w.port = peer.ip.String(), int(peer.ip.Port())
-	}
-	isOnThisMachine := local.ip.Addr() == peer.ip.Addr()
-	w.IsOwnServer = isOnThisMachine && slices.ContainsFunc(own, peer.isServedBy)
-	return w, w.Address != "" && !slices.ContainsFunc(own, local.isServedBy)
-}
-
-func isStream(fd int) bool {
+func isDatagram(fd int) bool {
 	kind, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TYPE)
-	return err == nil && kind == unix.SOCK_STREAM
+	return err == nil && kind == unix.SOCK_DGRAM
 }
 
-// listeners returns where this process listens.
-func listeners() (all []endpoint) {
-	for _, fd := range descriptors() {
-		if listens, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_ACCEPTCONN); err == nil && listens == 1 {
-			all = append(all, endpointOf(unix.Getsockname(fd)))
-		}
-	}
-	return all
-}
-
-// writableFiles returns the descriptors that are open for writing and are no connections, such as that of a log.
-func writableFiles() []int {
+// harmlessOutputs returns the descriptors to which a write destroys nothing, such as that of a log or a pipe.
+func harmlessOutputs() []int {
 	return slices.DeleteFunc(descriptors(), func(fd int) bool {
+		var file unix.Stat_t
 		flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0)
-		return err != nil || fd <= unix.Stderr || flags&unix.O_ACCMODE == unix.O_RDONLY || isStream(fd)
+		if err != nil || unix.Fstat(fd, &file) != nil || fd <= unix.Stderr || flags&unix.O_ACCMODE == unix.O_RDONLY {
+			return true
+		}
+		kind := file.Mode & unix.S_IFMT
+		return kind == unix.S_IFSOCK || kind == unix.S_IFREG && flags&unix.O_APPEND == 0
 	})
 }
 

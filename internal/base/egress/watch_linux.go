@@ -3,28 +3,26 @@
 package egress
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/lockchaos/simrun/internal/base/realfiles"
 	"github.com/lockchaos/simrun/internal/base/stack"
 )
 
-// Watch calls before for the first write to each connection, for the rest of this process's life. The write waits
-// until that returns, so before prevents it by ending the process. before may write only to exempt.
-//
-// A background client may read, and before sees each of its writes. Its other commands wait for ever: a run may have
-// caused them, and an error could make the client end the process.
-//
-// It needs Linux 5.7, and fails in some sandboxes.
+// Watch is [Start] with a seccomp filter. It needs Linux 5.7, and fails in some sandboxes.
 func Watch(exempt *os.File, before func(Write)) error {
 	runtime.LockOSThread() // callSite and install are each about one thread
 	defer runtime.UnlockOSThread()
@@ -36,96 +34,34 @@ func Watch(exempt *os.File, before func(Write)) error {
 	if err != nil {
 		return err
 	}
-	listener, err := install(filter(site, append(writableFiles(), int(exempt.Fd()))))
+	listener, err := install(filter(site, append([]int{int(exempt.Fd())}, harmlessOutputs()...)))
 	if err != nil {
 		return errors.Join(fmt.Errorf("seccomp: %w", err), memory.Close())
 	}
-	w := &watcher{listener: listener, memory: memory, before: before, seen: map[uint64]bool{}}
+	w := &watcher{listener: listener, memory: memory, before: before, connections: map[uint64]socket{}}
 	go w.serve()
 	return nil
 }
 
-// systemCall, notification and response are the structs of seccomp_unotify(2).
+// notification and response are the structs of seccomp_unotify(2).
 type (
-	systemCall struct {
-		number, _   uint32
-		instruction uint64
-		args        [6]uint64
-	}
 	notification struct {
 		id        uint64
 		thread, _ uint32
 		systemCall
 	}
 	response struct {
-		id, _    uint64
-		_, flags uint32
+		id, _ uint64
+		errno int32
+		flags uint32
 	}
 )
 
-// callSite returns the address from which package syscall enters the kernel, as it does to read this file.
-func callSite() (uint64, error) {
-	call, err := os.ReadFile("/proc/thread-self/syscall")
-	if err != nil {
-		return 0, err
-	}
-	line := strings.TrimSpace(string(call))
-	return strconv.ParseUint(line[strings.LastIndex(line, " ")+1:], 0, 64)
-}
-
-// filter holds back write and writev, but for the exempt descriptors only close. It sees only the writes from site,
-// because the runtime and the race detector keep the watcher from running, and an interpreter inherits the filter.
-func filter(site uint64, exempt []int) []unix.SockFilter {
-	const (
-		number      = unsafe.Offsetof(systemCall{}.number)
-		instruction = unsafe.Offsetof(systemCall{}.instruction)
-		descriptor  = unsafe.Offsetof(systemCall{}.args)
-		length      = descriptor + 2*8
-		execError   = 8 // the length of the write by which a fork reports a failed exec, while this process stands still
-	)
-	load := func(offset uintptr) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: uint32(offset)}
-	}
-	skip := func(test uint16, value uintptr, ifTrue, ifFalse uint8) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_JMP | test | unix.BPF_K, K: uint32(value), Jt: ifTrue, Jf: ifFalse}
-	}
-	allow := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
-	hold := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_USER_NOTIF}
-	program := []unix.SockFilter{
-		load(number), skip(unix.BPF_JEQ, unix.SYS_CLOSE, 6, 0), skip(unix.BPF_JEQ, unix.SYS_WRITEV, 5, 0),
-		skip(unix.BPF_JEQ, unix.SYS_WRITE, 1, 0), allow,
-		load(length), skip(unix.BPF_JEQ, execError, 0, 1), allow,
-		load(descriptor), skip(unix.BPF_JGT, uintptr(unix.Stderr), 1, 0), allow,
-	}
-	ifClose := skip(unix.BPF_JEQ, unix.SYS_CLOSE, 0, 1)
-	for _, fd := range exempt {
-		program = append(program, skip(unix.BPF_JEQ, uintptr(fd), 0, 4), load(number), ifClose, hold, allow)
-	}
-	return append(program, load(number), ifClose, allow,
-		load(instruction), skip(unix.BPF_JEQ, uintptr(site), 1, 0), allow,
-		load(instruction+4), skip(unix.BPF_JEQ, uintptr(site>>32), 1, 0), allow, hold)
-}
-
-// install gives all threads the filter, and returns the descriptor of its notifications.
-func install(filter []unix.SockFilter) (uintptr, error) {
-	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
-		return 0, err
-	}
-	const flags = unix.SECCOMP_FILTER_FLAG_NEW_LISTENER | unix.SECCOMP_FILTER_FLAG_TSYNC | unix.SECCOMP_FILTER_FLAG_TSYNC_ESRCH |
-		unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW // or older kernels slow the process down with a mitigation
-	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
-	listener, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&program)))
-	if errno != 0 {
-		return 0, errno
-	}
-	return listener, nil
-}
-
 type watcher struct {
-	listener uintptr
-	memory   *os.File
-	before   func(Write)
-	seen     map[uint64]bool // by a socket's inode
+	listener    uintptr
+	memory      *os.File
+	before      func(Write)
+	connections map[uint64]socket // by inode, because it takes long to find the listeners
 }
 
 func (w *watcher) serve() {
@@ -138,19 +74,40 @@ func (w *watcher) serve() {
 		default: // somebody has closed the listener, so the writes fail from now on
 			return
 		}
-		answer := response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
 		switch isOwnThread := unix.Tgkill(os.Getpid(), int(n.thread), 0) == nil; {
 		case !isOwnThread:
-		case n.number == unix.SYS_CLOSE: // close the file but keep its number, which would exempt a later connection
-			if unix.Dup3(int(w.memory.Fd()), int(n.args[0]), unix.O_CLOEXEC) == nil {
-				answer.flags = 0
-			}
-		case !w.allows(n.systemCall):
-			continue
+			w.ask(n, nil)
+		case n.number != unix.SYS_CLOSE:
+			w.ask(n, w.writesOf(n.systemCall))
+		case unix.Dup3(int(w.memory.Fd()), int(n.args[0]), unix.O_CLOEXEC) == nil:
+			w.answer(response{id: n.id}) // the file is closed, but its number would exempt a later connection
+		default:
+			w.ask(n, nil)
 		}
-		for errno := unix.EINTR; errno == unix.EINTR; { // after any other error, the write no longer waits
-			errno = w.ioctl(unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&answer))
+	}
+}
+
+// ask lets a call go on when all its writes are allowed.
+func (w *watcher) ask(n notification, writes []Write) {
+	if len(writes) == 0 {
+		w.answer(response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
+		return
+	}
+	first := writes[0]
+	first.Writer = sync.OnceValue(func() stack.Goroutine { return callerOf(n.systemCall) })
+	first.Resume = func(isAllowed bool) {
+		if isAllowed {
+			w.ask(n, writes[1:])
+		} else {
+			w.answer(response{id: n.id, errno: -int32(unix.EPERM)})
 		}
+	}
+	w.before(first)
+}
+
+func (w *watcher) answer(r response) {
+	for errno := unix.EINTR; errno == unix.EINTR; { // after any other error, the call no longer waits
+		errno = w.ioctl(unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&r))
 	}
 }
 
@@ -159,52 +116,103 @@ func (w *watcher) ioctl(request uintptr, argument unsafe.Pointer) unix.Errno {
 	return errno
 }
 
-func (w *watcher) allows(call systemCall) bool {
-	fd := int(call.args[0])
-	var file unix.Stat_t
-	if !isStream(fd) || unix.Fstat(fd, &file) != nil || w.seen[file.Ino] {
-		return true
-	}
-	write, isOfClient := describe(fd)
-	if write.head = w.head(call); len(write.head) == 0 {
-		return true
-	}
-	write.isWhole = call.number == unix.SYS_WRITE && uint64(len(write.head)) == call.args[2]
-	if isOfClient {
-		if write.IsForRedis() || tlsRecord.Match(write.head) {
-			write.Writer = callerOf(call)
+// writesOf says what a call would do outside of this process.
+func (w *watcher) writesOf(call systemCall) []Write {
+	const atOffset = -1
+	switch a := call.args; call.number {
+	case unix.SYS_OPENAT:
+		if !realfiles.Destroys(int(a[2])) {
+			return nil
 		}
-		w.before(write)
+		return change(realfiles.Overwrite, w.path(int32(a[0]), a[1]))
+	case unix.SYS_TRUNCATE:
+		return change(realfiles.Overwrite, w.path(unix.AT_FDCWD, a[0]))
+	case unix.SYS_FTRUNCATE:
+		return change(realfiles.Overwrite, pathOf(int(a[0])))
+	case unix.SYS_UNLINKAT:
+		return change(realfiles.Remove, w.path(int32(a[0]), a[1]))
+	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
+		return append(change(realfiles.Rename, w.path(int32(a[0]), a[1])), change(realfiles.Replace, w.path(int32(a[2]), a[3]))...)
+	case unix.SYS_SENDTO:
+		return w.output(int(a[0]), w.read(a[4], a[5]), atOffset)
+	case unix.SYS_SENDMSG, unix.SYS_SENDMMSG:
+		header := append(w.read(a[1], 12), make([]byte, 12)...) // it begins with the address and its length
+		return w.output(int(a[0]), w.read(binary.NativeEndian.Uint64(header), uint64(binary.NativeEndian.Uint32(header[8:]))), atOffset)
+	case unix.SYS_SPLICE, unix.SYS_COPY_FILE_RANGE:
+		return w.output(int(a[2]), nil, atOffset)
+	case unix.SYS_PWRITE64:
+		return w.output(int(a[0]), nil, int64(a[3]))
+	default:
+		return w.output(int(a[0]), nil, atOffset)
 	}
-	if write.IsOfBackgroundClient() { // a run may use this connection next
-		return write.OnlyReads()
+}
+
+func change(action realfiles.Action, path string) []Write {
+	return []Write{{File: realfiles.Change{Action: action, Path: path}}}
+}
+
+// output describes a write to a descriptor. to is the address of a datagram, or empty. A negative offset is the file's own.
+func (w *watcher) output(fd int, to []byte, offset int64) []Write {
+	var file unix.Stat_t
+	if unix.Fstat(fd, &file) != nil {
+		return nil
 	}
-	w.seen[file.Ino] = true
-	return true
+	switch file.Mode & unix.S_IFMT {
+	case unix.S_IFREG:
+		if offset < 0 {
+			offset, _ = unix.Seek(fd, 0, io.SeekCurrent) // a regular file has one
+		}
+		if flags, _ := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0); flags&unix.O_APPEND == 0 && offset < file.Size {
+			return change(realfiles.Overwrite, pathOf(fd))
+		}
+	case unix.S_IFSOCK:
+		s, isKnown := w.connections[file.Ino]
+		if !isKnown {
+			s = socketOf(fd)
+		}
+		if len(to) > 0 {
+			s.peer = parseAddress(to)
+		} else if s.peer != (Address{}) {
+			w.connections[file.Ino] = s
+		}
+		if write, isToServer := s.write(); isToServer {
+			return []Write{write}
+		}
+	}
+	return nil
+}
+
+// read returns a part of this process's memory. With a bad address it is short, and the call fails too.
+func (w *watcher) read(address, length uint64) []byte {
+	part := make([]byte, min(length, unix.PathMax))
+	n, _ := w.memory.ReadAt(part, int64(address))
+	return part[:n]
+}
+
+// path returns the absolute path of a name in the folder with a descriptor.
+func (w *watcher) path(folder int32, address uint64) string {
+	name, _, _ := bytes.Cut(w.read(address, unix.PathMax), []byte{0})
+	if folder == unix.AT_FDCWD || filepath.IsAbs(string(name)) {
+		return absolute(string(name))
+	}
+	return pathOf(int(folder)) + "/" + string(name)
+}
+
+func pathOf(fd int) string {
+	path, _ := os.Readlink(fmt.Sprint("/proc/self/fd/", fd)) // with a bad descriptor, the call fails too
+	return path
 }
 
 // callerOf returns the goroutine that waits in a call, or the zero value.
 func callerOf(call systemCall) stack.Goroutine {
-	args := fmt.Sprintf("%#x, %#x, ", call.number, call.args[0])
-	isCall := func(f stack.Frame) bool { return f.Func == "syscall.Syscall" && strings.HasPrefix(f.Args, args) }
+	args := fmt.Sprintf("%#x, %#x, %#x, ", call.number, call.args[0], call.args[1])
+	isCall := func(f stack.Frame) bool {
+		return strings.HasPrefix(f.Func, "syscall.Syscall") && strings.HasPrefix(f.Args, args)
+	}
 	for _, g := range stack.Parse(stack.All()) {
 		if slices.ContainsFunc(g.Frames, isCall) {
 			return g
 		}
 	}
 	return stack.Goroutine{}
-}
-
-// head returns the first bytes of a write.
-func (w *watcher) head(call systemCall) []byte {
-	const enough = 1 << 10
-	address, length := call.args[1], call.args[2]
-	if call.number == unix.SYS_WRITEV {
-		var first [unix.SizeofIovec]byte
-		_, _ = w.memory.ReadAt(first[:], int64(address)) // with a bad address, the write fails too
-		address, length = binary.NativeEndian.Uint64(first[:]), binary.NativeEndian.Uint64(first[8:])
-	}
-	head := make([]byte, min(length, enough))
-	n, _ := w.memory.ReadAt(head, int64(address))
-	return head[:n]
 }

@@ -8,9 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"runtime/debug"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 )
+
+const allowed, held = "allowed write", "held write"
 
 // A filter lasts for the life of its process, so a child is the client.
 func TestWatch(t *testing.T) {
@@ -29,7 +32,7 @@ func TestWatch(t *testing.T) {
 	if output, err := child.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	for _, want := range []string{"", get + get} {
+	for _, want := range []string{"", allowed} {
 		conn, err := server.Accept()
 		if err != nil {
 			t.Fatal(err)
@@ -53,7 +56,7 @@ func watchedClient(t *testing.T, address string) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	report, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	report, err := os.OpenFile(os.DevNull, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,19 +71,28 @@ func watchedClient(t *testing.T, address string) {
 		return conn
 	}
 	blocked := dial()
-	go func() { _, _ = io.WriteString(blocked, del) }()
-	<-writes
+	go func() { _, _ = io.WriteString(blocked, held) }()
+	if w := <-writes; w.Server.String() != address || w.IsOwnServer || w.Writer().Bubble != "" || len(w.Writer().Frames) == 0 {
+		t.Errorf("the write is %+v, by %s", w, w.Writer().Text)
+	}
 
 	_ = log.Close() // the next connection must not inherit its exemption
 	_, _ = io.ReadAll(logged)
 	defer logged.Close()
 	shared := dial()
-	_, _ = io.WriteString(shared, get)
-	synctest.Test(t, func(*testing.T) { _, _ = io.WriteString(shared, get) })
-	for len(writes) > 0 {
-		if !(<-writes).IsOfBackgroundClient() {
-			return
+	var isAllowed atomic.Bool
+	go func() {
+		for w := range writes {
+			if w.Writer().Bubble != "" {
+				w.Resume(isAllowed.Load())
+			}
 		}
-	}
-	t.Error("the run's write to a background client's connection was missed")
+	}()
+	synctest.Test(t, func(t *testing.T) {
+		if _, err := io.WriteString(shared, held); err == nil {
+			t.Error("a refused write succeeds")
+		}
+		isAllowed.Store(true)
+		_, _ = io.WriteString(shared, allowed)
+	})
 }

@@ -43,7 +43,7 @@ const (
 
 	Exit FindingCode = "exit" // panic or died: the lock's code has ended its process on purpose
 
-	OutsideBubble  FindingCode = "outside-bubble"  // the lock uses something that its run has not made: a panic, or [Unfit] for a real Redis
+	OutsideBubble  FindingCode = "outside-bubble"  // the lock uses something that its run has not made: a panic, or [Unfit] for a real server or file
 	OwnConnections FindingCode = "own-connections" // [Unfit]: the lock dials by itself, which only a process may do
 	StartsEarly    FindingCode = "starts-early"    // [Unfit]: the lock is taken before its client asks
 )

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
@@ -26,6 +27,8 @@ type call struct {
 	test     string
 	nth      int64
 	warnings *pool.Warnings
+	began    time.Time
+	program  string // of its children; empty for the running one
 
 	processes          string // its [processPlan]; empty for the bubble
 	overridesProcesses bool   // the strategy asks for them, but a flag decides
@@ -37,9 +40,16 @@ func (c call) String() string { return fmt.Sprintf("%s %d", c.test, c.nth) }
 var calls sync.Map
 
 // enter identifies a call, and names an unnamed strategy after the test. In a child that was
-// started for this call, it serves the parent and never returns.
+// started for this call, it serves the parent, and then ends the test.
 func enter(t *testing.T, s *strategy.Strategy) (at call, child bool) {
-	return enterWith(t, s, func(s strategy.Strategy) { pool.ChildIn(bubble.In(t), asPlanned(t, s)) })
+	at, child = enterWith(t, s, func(s strategy.Strategy) {
+		pool.ChildIn(bubble.In(t), asPlanned(t, s))
+		skipToTeardown(t)
+	})
+	if !child {
+		ownerOfSetUp(t).Cleanup(children.End)
+	}
+	return at, child
 }
 
 // enterWith is enter with another way to serve the parent.
@@ -49,7 +59,7 @@ func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)
 	}
 	count, _ := calls.LoadOrStore(t, new(atomic.Int64))
 	t.Cleanup(func() { calls.Delete(t) })
-	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1), warnings: new(pool.Warnings)}
+	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1), warnings: new(pool.Warnings), began: time.Now()}
 	s.Name = cmp.Or(s.Name, t.Name())
 	wanted := os.Getenv(callEnv)
 	if wanted == at.String() {
@@ -84,7 +94,7 @@ var (
 var quiet = []string{
 	"-test.count=1", "-test.v=false", "-test.timeout=0", "-test.parallel=1", "-test.cpu=", "-test.skip=", "-test.shuffle=off", "-test.list=",
 	"-test.bench=", "-test.fuzz=", "-test.failfast=false", "-test.paniconexit0=false", "-test.testlogfile=", "-test.artifacts=false",
-	"-test.coverprofile=", "-test.cpuprofile=", "-test.memprofile=", "-test.blockprofile=", "-test.mutexprofile=", "-test.trace=",
+	"-test.coverprofile=", "-test.gocoverdir=", "-test.cpuprofile=", "-test.memprofile=", "-test.blockprofile=", "-test.mutexprofile=", "-test.trace=",
 }
 
 // start returns the command of a child. It keeps the user's flags, because they may decide
@@ -101,7 +111,7 @@ func (c call) start() (*exec.Cmd, error) {
 	if n := len(flags) - 1; n >= 0 && flags[n] == "--" {
 		flags, rest = flags[:n], append([]string{"--"}, rest...)
 	}
-	cmd := exec.Command(exe, slices.Concat(flags, quiet, []string{"-test.run=" + only(c.test)}, rest)...)
+	cmd := exec.Command(cmp.Or(c.program, exe), slices.Concat(flags, quiet, []string{"-test.run=" + only(c.test)}, rest)...)
 	cmd.Dir = startDir
 	cmd.Env = append(os.Environ(), callEnv+"="+c.String(), processesEnv+"="+c.processes)
 	return cmd, nil

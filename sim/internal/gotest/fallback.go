@@ -25,7 +25,7 @@ func beyondBubble(judged []results.Scenario) string {
 		for _, f := range cell.Findings {
 			switch {
 			case cell.Verdict == results.Pass, f.Code == check.StartsEarly, f.Code == check.Yields:
-			case f.Class == check.Unfit && f.Code == check.OutsideBubble: // a real Redis, which processes refuse and live mode reaches
+			case f.Class == check.Unfit && f.Code == check.OutsideBubble: // a real server or file, which processes refuse and live mode reaches
 			case f.Code == check.OwnConnections, f.Code == check.OutsideBubble:
 				return "makes its own connections"
 			case f.Class == check.Unfit:

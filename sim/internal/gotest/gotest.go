@@ -118,7 +118,7 @@ func prepare(s strategy.Strategy, names []string) ([]runner.Input, error) {
 	if s.New == nil {
 		return nil, errors.New("the strategy needs New, which makes the lock of one client")
 	}
-	if err := s.CheckTimes(); err != nil {
+	if err := s.Check(); err != nil {
 		return nil, err
 	}
 	known := []string{s.Name}

@@ -44,7 +44,7 @@ func (c call) asWanted(ctx context.Context, t *testing.T, s *strategy.Strategy) 
 		s.Processes = false
 	}
 	if !s.Processes {
-		return c
+		return c.guarded(ctx, t, s)
 	}
 	c, err := c.withProcesses(ctx, t, *s)
 	if err != nil {
@@ -92,10 +92,7 @@ func (c call) withProcesses(ctx context.Context, t *testing.T, s strategy.Strate
 func compile(ctx context.Context, t *testing.T, test *golang.Test) (_ *golang.Program, err error) {
 	built.Lock()
 	defer built.Unlock()
-	began := time.Now()
-	defer every(10*time.Second, func() {
-		fmt.Printf("%s: building the processes for %v; the first build can take some minutes\n", t.Name(), time.Since(began).Round(time.Second))
-	})()
+	defer showBuild(t, "the processes")()
 	if built.Built == nil {
 		if built.Built, err = golang.Build(ctx, startDir); err != nil {
 			return nil, err
@@ -111,6 +108,14 @@ func compile(ctx context.Context, t *testing.T, test *golang.Test) (_ *golang.Pr
 		return nil, err
 	}
 	return golang.Load(ctx, *test)
+}
+
+// showBuild prints the progress of a long build until stop is called.
+func showBuild(t *testing.T, what string) (stop func()) {
+	began := time.Now()
+	return every(10*time.Second, func() {
+		fmt.Printf("%s: building %s for %v; the first build can take some minutes\n", t.Name(), what, time.Since(began).Round(time.Second))
+	})
 }
 
 // checkSources returns an error if the processes would test other code than the user's.
@@ -140,12 +145,14 @@ func starterOf(p *golang.Program) shim.Program { return func() shim.Instance { r
 
 // poolOptions says how to start the children of the call.
 func (c call) poolOptions() pool.Options {
+	o := pool.Options{Start: c.start, Began: c.began, Children: children}
 	if c.processes == "" {
-		show := func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) }
-		return pool.Options{Start: c.start, Warn: c.warnings.Collect(show)}
+		o.Warn = c.warnings.Collect(func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) })
+		return o
 	}
 	const loading = 3 * time.Minute // of a large program, under the race detector
-	return pool.Options{Start: c.start, Stateless: true, Isolated: true, Silence: loading, ExtraMemory: golang.Memory}
+	o.Stateless, o.Isolated, o.Silence, o.ExtraMemory = true, true, loading, golang.Memory
+	return o
 }
 
 // asPlanned returns the strategy that a child serves.

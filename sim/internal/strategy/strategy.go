@@ -12,6 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/lock"
@@ -43,6 +44,19 @@ func (s Strategy) Watching(key string) Strategy {
 	return s
 }
 
+// Check refuses a declaration that cannot be meant as it is written.
+func (s Strategy) Check() error {
+	for _, server := range s.AllowServers {
+		if err := egress.CheckServer(server); err != nil {
+			return fmt.Errorf("in AllowServers, %w", err)
+		}
+	}
+	if slices.Contains(s.AllowFiles, "") {
+		return errors.New(`AllowFiles has an empty path; write "." for the working folder`)
+	}
+	return s.checkTimes()
+}
+
 // Every selects all strategies on the command line, so no strategy may have that name.
 const Every = "all"
 
@@ -61,8 +75,8 @@ func Register(s Strategy) {
 		panic("strategy: no strategy is called all, which stands for every one on the command line")
 	case s.Permits < 0:
 		panic(fmt.Sprintf("strategy: strategy %q: %d permits; a semaphore has 1 or more, and 0 means 1", s.Name, s.Permits))
-	case s.CheckTimes() != nil:
-		panic(fmt.Sprintf("strategy: strategy %q: %v", s.Name, s.CheckTimes()))
+	case s.Check() != nil:
+		panic(fmt.Sprintf("strategy: strategy %q: %v", s.Name, s.Check()))
 	case s.Processes:
 		panic(fmt.Sprintf("strategy: strategy %q: Processes works only with simtest.Test and simtest.Explore", s.Name))
 	case taken:

@@ -7,8 +7,8 @@ import (
 	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
-// CheckTimes refuses a declared time that has lost its unit. Go reads such a number as nanoseconds.
-func (s Strategy) CheckTimes() error {
+// checkTimes refuses a declared time that has lost its unit. Go reads such a number as nanoseconds.
+func (s Strategy) checkTimes() error {
 	type namedTime struct {
 		name string
 		time time.Duration

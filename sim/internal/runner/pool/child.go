@@ -13,9 +13,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -32,14 +34,16 @@ func IsChild() bool { return os.Getenv(childEnv) != "" }
 func Child() {
 	bubble.Main(func(h bubble.Host) int {
 		ChildIn(h)
-		return 1
+		return 0
 	})
 }
 
-// ChildIn is [Child] in an existing host, such as a test. own lists unregistered strategies.
+// ChildIn is [Child] in an existing host, such as a test. own lists unregistered strategies. It returns at
+// the end of its input, also in the middle of a run. The caller may then run its teardown, and must exit.
 func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	stall, err := time.ParseDuration(os.Getenv(childEnv))
-	if err != nil {
+	began, noStart := time.Parse(time.RFC3339Nano, os.Getenv(beganEnv))
+	if err = errors.Join(err, noStart); err != nil {
 		fmt.Fprintf(os.Stderr, "simrun: %s: %v\n", childEnv, err)
 		os.Exit(1)
 	}
@@ -57,12 +61,52 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	debug.SetMaxStack(limits.GoStack)
 	in, out := proc.TakeStreams()
 	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
-	s.guard = sync.OnceFunc(func() { s.guardNetwork(out) })
-	go s.monitor.watch(stall, s.send)
-	go s.monitor.watchMutexes(s.send)
+	s.guard = guard{began: began, stop: s.stop, warn: func(w string) { _ = s.send(reply{Warning: w}) }} // the run's outcome reports a broken pipe
+	s.startGuard = sync.OnceValue(func() error {
+		egress.PrepareLookups()
+		return egress.Start(out, s.guard.before)
+	})
+	go s.monitor.watch(stall, s.send, s.stall)
+	go s.monitor.watchMutexes(s.stall)
 	go followLiveHeap()
-	_ = s.send(reply{Error: s.serve(in).Error()})
-	os.Exit(1)
+	s.exitIf(s.serve(in))
+	isRetired.Store(true)
+	s.guard.beginTeardown()
+}
+
+// exitIf ends the process after an error of the harness.
+func (s *server) exitIf(err error) {
+	if err != nil {
+		_ = s.send(reply{Error: err.Error()})
+		os.Exit(1)
+	}
+}
+
+// stop gives up the current run, which stays as it is until the process ends.
+func (s *server) stop(f check.Finding) {
+	s.monitor.end()
+	if !isRetired.Swap(true) {
+		_ = s.send(reply{Stall: &f}) // without a parent, the input ends too
+	}
+}
+
+// stall gives up a run in which virtual time stands still.
+func (s *server) stall(f check.Finding) {
+	if working(f) || f.Code == check.Yields { // nothing else stops a spinning goroutine
+		s.stop(f)
+		os.Exit(3)
+	}
+	// The stacks cannot show whether the run waits for a write that the guard holds. If it does, it moves when that fails.
+	if suspect := s.guard.suspect(); suspect != nil {
+		progress := engine.Progress()
+		s.monitor.end()
+		_ = s.send(reply{Suspect: suspect})
+		s.guard.failWaiting()
+		if time.Sleep(time.Second); engine.Progress() != progress {
+			f = *suspect
+		}
+	}
+	s.stop(f)
 }
 
 // maxLeftovers bounds the goroutines that finished runs leave in a child, such as those of an
@@ -74,8 +118,10 @@ type server struct {
 	Player
 	own        []strategy.Strategy
 	monitor    monitor
-	guard      func() // calls guardNetwork once
-	goroutines int    // before the first run
+	guard      guard
+	startGuard func() error // has an effect only once
+	guarded    string       // the lock whose settings the guard has
+	goroutines int          // before the first run
 
 	signature string
 	mu        sync.Mutex // guards out
@@ -102,8 +148,7 @@ func (s *server) sendOutcome(got *Outcome) error {
 	return s.send(reply{Seed: got.Seed, Outcome: got})
 }
 
-// serve answers requests until one fails. It reads ahead, so that the process exits as soon as the
-// parent is gone, even in the middle of a run.
+// serve reads requests until the input ends. Another goroutine answers them, because a run may never end.
 func (s *server) serve(in io.Reader) error {
 	dec := json.NewDecoder(in)
 	if err := dec.Decode(&s.signature); err != nil {
@@ -112,26 +157,26 @@ func (s *server) serve(in io.Reader) error {
 	if err := s.send(reply{Hello: wireVersion}); err != nil {
 		return err
 	}
-	requests := make(chan request)
-	var readErr error
+	requests := make(chan request, 1)
 	go func() {
-		for {
-			var r request
-			if readErr = dec.Decode(&r); errors.Is(readErr, io.EOF) {
-				os.Exit(0)
-			} else if readErr != nil {
-				close(requests)
-				return
-			}
-			requests <- r
+		for r := range requests {
+			s.exitIf(s.answer(r))
 		}
 	}()
-	for r := range requests {
-		if err := s.answer(r); err != nil {
-			return err
+	for {
+		var r request
+		switch err := dec.Decode(&r); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("reading a request: %w", err)
+		case r.Retire:
+			isRetired.Store(true)
+			debug.FreeOSMemory()
+		default:
+			requests <- r
 		}
 	}
-	return fmt.Errorf("reading a request: %w", readErr)
 }
 
 func (s *server) answer(r request) error {
@@ -141,7 +186,8 @@ func (s *server) answer(r request) error {
 	return s.runSeeds(*r.Seeds)
 }
 
-// loadLock finds a lock, and keeps a user's Go code from the real network.
+// loadLock finds a lock, and keeps a user's Go code from real servers and files. If nothing can do that, it
+// stops the child, so that no code of the lock runs.
 func (s *server) loadLock(name string) (strategy.Strategy, error) {
 	if TestHooks.Register != nil {
 		TestHooks.Register(name)
@@ -150,8 +196,12 @@ func (s *server) loadLock(name string) (strategy.Strategy, error) {
 	if !ok {
 		return st, fmt.Errorf("strategy %q is not registered in the child", name)
 	}
-	if isOwnGo(st.Name) && !st.Processes && !st.Info().Spec {
-		s.guard()
+	if s.guarded != name && isOwnGo(st.Name) && !st.Processes && !st.Info().Spec {
+		s.guarded = name
+		s.guard.allow(st.AllowServers, st.AllowFiles)
+		if err := s.startGuard(); err != nil && !st.Unguarded {
+			s.stop(unguarded(err))
+		}
 	}
 	return st, nil
 }

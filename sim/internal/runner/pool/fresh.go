@@ -91,12 +91,10 @@ func (p *Pool) once(ctx context.Context, r request, o Order) (*Outcome, error) {
 	c.send(r)
 	got, err := c.outcome(ctx, o)
 	if err != nil || got.Dead || !stateless && !isReusable(r, got) {
-		c.kill()
+		p.children.retire(c)
 		return got, err
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.idle = append(p.idle, c)
+	p.keep(c)
 	return got, nil
 }
 

@@ -1,7 +1,6 @@
 package pool
 
 import (
-	"os"
 	"sync/atomic"
 	"time"
 
@@ -35,14 +34,21 @@ func (m *monitor) begin(seed uint64) { m.current.Store(&watchedRun{seed, engine.
 
 func (m *monitor) end() { m.current.Store(nil) }
 
-// watch sends heartbeats until a run stalls. Then it ends the process, because nothing else stops
-// a spinning goroutine.
-func (m *monitor) watch(bound time.Duration, send func(reply) error) {
+// watched returns the run that may stall, or nil.
+func (m *monitor) watched() *watchedRun {
+	if isRetired.Load() && simulations.Load() == 0 {
+		return nil
+	}
+	return m.current.Load()
+}
+
+// watch sends heartbeats until a run stalls.
+func (m *monitor) watch(bound time.Duration, send func(reply) error, stall func(check.Finding)) {
 	var lastRun *watchedRun
 	var lastProgress uint64
 	still := standstill{bound: bound, cpu: proc.CPUTime, examine: examine}
 	for range time.Tick(bound / ticksToStall) {
-		run, progress := m.current.Load(), engine.Progress()
+		run, progress := m.watched(), engine.Progress()
 		if run == nil {
 			continue
 		}
@@ -54,8 +60,7 @@ func (m *monitor) watch(bound time.Duration, send func(reply) error) {
 		}
 		// A run that ended while the stacks were read did not stall.
 		if f, stalled := still.tick(); stalled && m.current.Load() == run {
-			_ = send(reply{Seed: run.seed, Stall: &f})
-			os.Exit(3)
+			stall(f)
 		}
 	}
 }
@@ -63,13 +68,13 @@ func (m *monitor) watch(bound time.Duration, send func(reply) error) {
 // glanceInterval is the time between two looks for a deadlock.
 const glanceInterval = 40 * time.Millisecond
 
-// watchMutexes ends the process as soon as two looks in a row show a deadlock. A lock that holds
+// watchMutexes reports a stall as soon as two looks in a row show a deadlock. A lock that holds
 // a mutex during I/O stalls in many scenarios, and watch would need seconds for each.
-func (m *monitor) watchMutexes(send func(reply) error) {
+func (m *monitor) watchMutexes(stall func(check.Finding)) {
 	var lastProgress uint64
 	lastCPU, looks := proc.CPUTime(), 0
 	for ; ; time.Sleep(glanceInterval) {
-		run, progress := m.current.Load(), engine.Progress()
+		run, progress := m.watched(), engine.Progress()
 		idle := proc.CPUTime()-lastCPU < glanceInterval/20
 		if run == nil || progress != lastProgress || !idle || shim.Waiting() {
 			looks = 0
@@ -77,8 +82,7 @@ func (m *monitor) watchMutexes(send func(reply) error) {
 			looks = 0
 			time.Sleep(10 * glanceInterval) // a dump is costly
 		} else if looks++; looks == 2 && m.current.Load() == run {
-			_ = send(reply{Seed: run.seed, Stall: new(classify(dump))})
-			os.Exit(3)
+			stall(classify(dump))
 		}
 		lastProgress, lastCPU = progress, proc.CPUTime()
 	}

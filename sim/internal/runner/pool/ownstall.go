@@ -16,8 +16,14 @@ import (
 // simulations counts the jobs that are running. Between them, no lock runs.
 var simulations atomic.Int32
 
+// isRetired means that this child only waits for its end.
+var isRetired atomic.Bool
+
 // simulating runs a job, and lets the monitor know.
 func (p *Player) simulating(run func(bubble.Host, engine.Job) engine.Outcome, j engine.Job, reason engine.Reason) engine.Outcome {
+	if isRetired.Load() {
+		select {}
+	}
 	simulations.Add(1)
 	defer simulations.Add(-1)
 	out := run(p.Host, j)

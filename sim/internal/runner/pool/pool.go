@@ -39,7 +39,13 @@ type Options struct {
 	Reason engine.Reason
 	// Warn, if set, gets each child's warnings about real servers; see [Warnings].
 	Warn func(string)
+	// Began is the start of the test. No run may destroy an older file. The default is the start of this program.
+	Began time.Time
+	// Children, if set, is shared with other pools. The caller must end them.
+	Children *Children
 }
+
+var programStart = time.Now()
 
 // Pool starts children on demand and keeps the idle ones, because a new child costs as much
 // as several runs. It is safe for concurrent use: calls beyond Options.Procs wait their turn.
@@ -50,6 +56,8 @@ type Pool struct {
 	idle  []*process
 	locks map[string]*lockState // by strategy
 	cost  Cost
+
+	children *Children
 }
 
 // New returns an empty pool. The caller must close it.
@@ -64,7 +72,8 @@ func New(o Options) *Pool {
 	if o.Warn == nil {
 		o.Warn = func(string) {}
 	}
-	p := &Pool{opt: o, cores: make(chan int, o.Procs), locks: map[string]*lockState{}}
+	o.Began = cmp.Or(o.Began, programStart)
+	p := &Pool{opt: o, cores: make(chan int, o.Procs), locks: map[string]*lockState{}, children: cmp.Or(o.Children, new(Children))}
 	for n := range o.Procs {
 		p.cores <- n
 	}
@@ -74,15 +83,18 @@ func New(o Options) *Pool {
 // Procs returns the number of orders that can run at once.
 func (p *Pool) Procs() int { return p.opt.Procs }
 
-// Close ends the idle children.
+// Close ends the work of the idle children.
 func (p *Pool) Close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	var all sync.WaitGroup
-	for _, c := range p.idle {
-		all.Go(func() { _ = c.end() })
+	if p.opt.Children == nil {
+		p.children.End()
 	}
-	all.Wait()
+	for _, c := range p.idle {
+		if p.children.use(c) {
+			p.children.retire(c)
+		}
+	}
 	p.idle = nil
 	p.cost.log()
 }
@@ -114,6 +126,7 @@ func (p *Pool) begin(ctx context.Context, o *Order) (done func(), err error) {
 		return nil, ctx.Err()
 	}
 	done = func() { p.cores <- o.core }
+	p.children.makeRoom()
 	if o.Traits, err = p.Traits(ctx, o.Strategy); err != nil {
 		done()
 		return nil, err
@@ -141,11 +154,11 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 			got, err = p.confirm(ctx, o, got, used)
 		}
 		if err != nil {
-			c.kill()
+			p.children.retire(c)
 			return err
 		}
 		if got.Dead || got.Tainted || lock.stateful.Load() {
-			c.kill()
+			p.children.retire(c)
 			c = nil
 		}
 		if got.Outside && !retried {
@@ -162,14 +175,10 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 	}
 	switch {
 	case c == nil:
-	case o.Count > 0:
-		c.kill()
-	case c.seeds >= p.opt.Recycle:
-		_ = c.end()
+	case o.Count > 0, c.seeds >= p.opt.Recycle:
+		p.children.retire(c)
 	default:
-		p.mu.Lock()
-		p.idle = append(p.idle, c)
-		p.mu.Unlock()
+		p.keep(c)
 	}
 	return nil
 }
@@ -184,19 +193,53 @@ func (p *Pool) pin(c *process, o Order) {
 
 // take returns an idle child, or starts one. A fresh child has played no run.
 func (p *Pool) take(ctx context.Context, fresh bool) (*process, error) {
-	p.mu.Lock()
-	if last := len(p.idle) - 1; last >= 0 && !fresh {
-		defer p.mu.Unlock()
-		c := p.idle[last]
-		p.idle = p.idle[:last]
-		return c, nil
+	if !fresh {
+		if c := p.takeIdle(); c != nil {
+			return c, nil
+		}
 	}
-	p.mu.Unlock()
-	c, err := start(ctx, p.opt)
+	c, err := p.start(ctx)
 	if errors.Is(err, errKilled) {
-		return start(ctx, p.opt)
+		return p.start(ctx)
 	}
 	return c, err
+}
+
+func (p *Pool) takeIdle() *process {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for last := len(p.idle) - 1; last >= 0; last-- {
+		c := p.idle[last]
+		if p.idle = p.idle[:last]; p.children.use(c) {
+			return c
+		}
+	}
+	return nil
+}
+
+// keep makes a child idle.
+func (p *Pool) keep(c *process) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.children.release(c)
+	p.idle = append(p.idle, c)
+}
+
+// start starts a child and waits for its first reply.
+func (p *Pool) start(ctx context.Context) (*process, error) {
+	var c *process
+	reaper, err := p.children.add()
+	if err == nil {
+		c, err = start(ctx, p.opt, reaper)
+	}
+	if err == nil {
+		err = c.greet(ctx)
+	}
+	if err != nil {
+		p.children.retire(c)
+		return nil, err
+	}
+	return c, nil
 }
 
 // Run is [Pool.Do] for one trial of a search.

@@ -110,7 +110,7 @@ func TestAForgedReplyIsOne(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newProcess(time.Minute)
 			go p.read(strings.NewReader(strings.Replace(line, "SIGN", p.signature, 1) + "\n"))
-			if _, err := p.receive(); !errors.Is(err, errForged) {
+			if _, err := p.receive(t.Context()); !errors.Is(err, errForged) {
 				t.Errorf("error is %v", err)
 			}
 			for range p.replies { // what follows
@@ -126,7 +126,7 @@ func TestAChildEndsWithItsParentWhateverItDoes(t *testing.T) {
 	}
 	t.Cleanup(p.child.End)
 	p.send(request{Seeds: new(seeds(99, 2))})
-	if r, err := p.receive(); err != nil || r.Outcome == nil || r.Outcome.Seed != 99 {
+	if r, err := p.receive(t.Context()); err != nil || r.Outcome == nil || r.Outcome.Seed != 99 {
 		t.Fatalf("%+v, %v", r, err)
 	}
 	if exit := p.end().Status; exit != "exit status 0" {

@@ -51,12 +51,13 @@ type process struct {
 	stderr    *proc.Log // all output except the replies
 	silence   time.Duration
 	warn      func(string)
-	seeds     int       // runs so far
-	began     time.Time // start of the current run
+	temp      *proc.TempFolder // its TMPDIR
+	weight    int              // see maxRetired
+	seeds     int              // runs so far
+	began     time.Time        // start of the current run
 }
 
-// start starts a child and waits for its first reply. Until then, the end of ctx kills it.
-func start(ctx context.Context, o Options) (*process, error) {
+func start(ctx context.Context, o Options, reaper *proc.Reaper) (*process, error) {
 	if err := bubble.Check(); err != nil {
 		return nil, err
 	}
@@ -65,7 +66,7 @@ func start(ctx context.Context, o Options) (*process, error) {
 		return nil, err
 	}
 	// The bubble's goroutines take turns anyway, and the other children need the cores.
-	cmd.Env = append(cmd.Environ(), childEnv+"="+o.Stall.String(), "GOMAXPROCS=1", "GOTRACEBACK=single")
+	cmd.Env = append(cmd.Environ(), childEnv+"="+o.Stall.String(), beganEnv+"="+o.Began.Format(time.RFC3339Nano), "GOMAXPROCS=1", "GOTRACEBACK=single")
 	// Toxics and many locks draw from math/rand, and Go ignores rand.Seed without this setting.
 	cmd.Env = append(cmd.Env, "GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",randseednop=0", ","))
 	if os.Getenv("GOMEMLIMIT") == "" {
@@ -73,24 +74,36 @@ func start(ctx context.Context, o Options) (*process, error) {
 		cmd.Env = append(cmd.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", min(max(total/o.Procs, least), most)))
 	}
 	p := newProcess(o.Silence)
-	p.warn = o.Warn
-	if p.child, err = proc.Start(context.WithoutCancel(ctx), cmd, proc.Options{Piped: true, SharesGroup: !proc.HasGroups, Log: p.stderr, Memory: limits.Process() + o.ExtraMemory}); err != nil {
+	p.warn, p.weight = o.Warn, 1
+	if hasCompiledProgram := o.ExtraMemory > 0; hasCompiledProgram {
+		p.weight = 10
+	}
+	if p.temp, err = proc.NewTempFolder(reaper); err != nil {
+		return nil, err
+	}
+	cmd.Env = append(cmd.Env, p.temp.Env()...)
+	how := proc.Options{Piped: true, SharesGroup: !proc.HasGroups, Log: p.stderr, Memory: limits.Process() + o.ExtraMemory}
+	if p.child, err = proc.Start(context.WithoutCancel(ctx), cmd, how); err != nil {
+		p.temp.Remove()
 		return nil, fmt.Errorf("starting a child: %w", err)
 	}
-	defer context.AfterFunc(ctx, p.child.End)()
 	go p.read(p.child.Out)
-	p.send(p.signature)
-	if r, err := p.receive(); err != nil || r.Hello != wireVersion {
-		if errors.Is(err, errDied) && p.end().Outside() {
-			return nil, errKilled
-		}
-		p.kill()
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		return nil, NotHookedError{limits.Shorten(p.stderr.String(), limits.Text)}
-	}
 	return p, nil
+}
+
+// greet waits for the child's first reply.
+func (p *process) greet(ctx context.Context) error {
+	p.send(p.signature)
+	switch r, err := p.receive(ctx); {
+	case err == nil && r.Hello == wireVersion:
+		return nil
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case errors.Is(err, errDied) && p.end().Outside():
+		return errKilled
+	}
+	p.kill()
+	return NotHookedError{limits.Shorten(p.stderr.String(), limits.Text)}
 }
 
 func thisProgram() (*exec.Cmd, error) {
@@ -139,7 +152,7 @@ func (p *process) read(out io.Reader) {
 }
 
 // receive waits for the next reply. Only time that the child could use counts as silence.
-func (p *process) receive() (reply, error) {
+func (p *process) receive(ctx context.Context) (reply, error) {
 	const ticks = 4
 	t := time.NewTicker(p.silence / ticks)
 	defer t.Stop()
@@ -151,6 +164,8 @@ func (p *process) receive() (reply, error) {
 				return reply{}, errDied
 			}
 			return r, r.err
+		case <-ctx.Done():
+			return reply{}, ctx.Err()
 		case <-t.C:
 			silent = watch.Tick(p.silence / ticks)
 		}
@@ -167,12 +182,16 @@ func (p *process) send(v any) {
 // outcome waits for the outcome of the seed o.First.
 func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error) {
 	var soFar *history.Traits
+	var suspect *check.Finding
 	for got == nil {
-		stop := context.AfterFunc(ctx, p.child.End)
-		r, err := p.receive()
+		r, err := p.receive(ctx)
 		switch {
-		case !stop() || ctx.Err() != nil:
+		case ctx.Err() != nil:
 			return nil, ctx.Err()
+		case suspect != nil && (err != nil || r.Outcome != nil): // the run did wait for that goroutine
+			got = diedOf(o.First, *suspect)
+		case r.Suspect != nil:
+			suspect = r.Suspect
 		case err != nil:
 			got = p.autopsy(o.First, err)
 		case r.Error != "":
@@ -234,13 +253,27 @@ func diedOf(seed uint64, f check.Finding) *Outcome {
 	return &Outcome{Run: *run}
 }
 
-// end closes the child's input, and kills the child if it does not exit in time.
-func (p *process) end() *proc.ExitError {
-	defer time.AfterFunc(10*time.Second, p.child.End).Stop()
-	_ = p.child.In.Close()
+// retire lets the child wait for its end. It starts no further run.
+func (p *process) retire() {
+	p.send(request{Retire: true})
+	go p.discardReplies()
+}
+
+func (p *process) discardReplies() {
 	for range p.replies {
 	}
-	return p.child.Exit()
+}
+
+func (p *process) end() *proc.ExitError { return p.endWithin(10 * time.Second) }
+
+// endWithin closes the child's input, and kills the child if it does not exit in time.
+func (p *process) endWithin(limit time.Duration) *proc.ExitError {
+	defer time.AfterFunc(limit, p.child.End).Stop()
+	_ = p.child.In.Close()
+	p.discardReplies()
+	exit := p.child.Exit()
+	p.temp.Remove()
+	return exit
 }
 
 // kill ends the child, even if it does not read its input.

@@ -17,15 +17,17 @@ import (
 // output, and with the signature, which the lock does not know.
 const (
 	replyMark   = "simrun-reply "
-	wireVersion = 5                // guards against a parent and a child of different builds
+	wireVersion = 6                // guards against a parent and a child of different builds
 	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
+	beganEnv    = "SIMRUN_BEGAN"   // has Options.Began
 	childArg    = "__simrun-child" // identifies a child in a list of processes
 )
 
 // request is one line from the parent. One field is set.
 type request struct {
-	Seeds *Order        `json:",omitempty"`
-	Probe *probeRequest `json:",omitempty"`
+	Seeds  *Order        `json:",omitempty"`
+	Probe  *probeRequest `json:",omitempty"`
+	Retire bool          `json:",omitempty"` // start no further run; it may come before the last request is answered
 }
 
 // probeRequest asks one question about a lock.
@@ -116,11 +118,12 @@ func (o *Outcome) EndsLockedOut() bool {
 	return o.Trace != nil && o.Trace.Unfinished && o.Breaches["stuck"].Count > 0
 }
 
-// reply is one line from a child. A reply without Hello, Outcome, Stall, Error or Warning is a heartbeat.
+// reply is one line from a child. A reply without Hello, Outcome, Stall, Suspect, Error or Warning is a heartbeat.
 type reply struct {
 	Hello    int             `json:",omitempty"` // wireVersion, in the first reply
 	Outcome  *Outcome        `json:",omitempty"` // one for each seed, in order
-	Stall    *check.Finding  `json:",omitempty"` // replaces the outcome; the child exits
+	Stall    *check.Finding  `json:",omitempty"` // replaces the outcome; the child runs nothing more
+	Suspect  *check.Finding  `json:",omitempty"` // replaces an outcome or a crash that follows, but not a Stall
 	Error    string          `json:",omitempty"` // the harness failed
 	Warning  string          `json:",omitempty"` // for Options.Warn
 	Seed     uint64          `json:",omitempty"` // with Outcome and Stall
