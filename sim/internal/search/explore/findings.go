@@ -110,9 +110,9 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 			r.Outcome, r.Text, r.Steps, r.Causes = results.SweptUnknown, doubt, nil, nil
 		}
 	}
-	// Other unknown runs only narrow the sweep, but a flood would swamp a real Redis too, and a failure must not
-	// pass because it is costly to confirm.
-	if entry := lockinfo.Unknown + ":" + workload; flooded(t.got) || t.tooCostly {
+	// Other unknown runs only narrow the sweep, but a flood would swamp a real Redis too, a failure must not
+	// pass because it is costly to confirm, and the user must learn of a write that a guard has refused.
+	if entry := lockinfo.Unknown + ":" + workload; flooded(t.got) || t.tooCostly || metGuard(t.got) {
 		if s.Strategy.Accepts(lockinfo.Unknown, r.Scenario, workload) {
 			into.accept(entry)
 		} else {
