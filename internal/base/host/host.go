@@ -50,14 +50,17 @@ type Process interface {
 	// HasFaults reports whether a fault has fired so far, apart from the crashes that precede restarts.
 	HasFaults() bool
 	// Abandon ends the run as unknown, because the lock did something that is not simulated.
-	Abandon(reason string)
+	Abandon(AbandonedError)
 }
 
 // Call identifies one call into a lock.
 type Call any
 
 // AbandonedError is the error of a call in a process that was abandoned.
-type AbandonedError struct{ Reason string }
+type AbandonedError struct {
+	Reason   string
+	IsDenial bool // the process was kept from a real file
+}
 
 func (e AbandonedError) Error() string { return e.Reason }
 

@@ -27,8 +27,13 @@ func NewTempFolder(r *Reaper) (*TempFolder, error) {
 
 // Env returns the variables that make it the temporary folder of a process, on each system.
 func (f *TempFolder) Env() []string {
-	return []string{"TMPDIR=" + f.Path, "TMP=" + f.Path, "TEMP=" + f.Path}
+	return []string{"TMPDIR=" + f.Path, "TMP=" + f.Path, "TEMP=" + f.Path, ownTempVariable + "=" + f.Path}
 }
+
+const ownTempVariable = "SIMRUN_TEMP"
+
+// OwnTempFolder returns the [TempFolder] that this process was given, or "". Unlike [os.TempDir], it has no real files.
+func OwnTempFolder() string { return os.Getenv(ownTempVariable) }
 
 // Remove removes the folder with its content. After a failure, the reaper tries again.
 func (f *TempFolder) Remove() {

@@ -55,8 +55,14 @@ type Guard struct {
 // byProduct matches the bytecode caches and coverage files of the four languages.
 var byProduct = regexp.MustCompile(`(/__pycache__|\.pyc|/\.coverage(\.[^/]*)?|/cov(meta|counters)\.[0-9a-f]{32}[^/]*|/coverage-[-0-9]+\.json|/jacoco[^/]*\.exec)$`)
 
+// output matches the names of a process's own output. They lead elsewhere in the process that asks the guard.
+var output = regexp.MustCompile(`^/(dev/std(out|err)|(dev|proc/self)/fd/[12])$`)
+
 // Refuses reports whether a change would destroy a file that existed before the test.
 func (g Guard) Refuses(c Change) bool {
+	if c.Action == Overwrite && output.MatchString(c.Path) {
+		return false
+	}
 	path := resolved(c.Path, c.Action == Overwrite)
 	info, err := os.Lstat(path)
 	if err != nil { // nothing is there, or the change fails in the same way

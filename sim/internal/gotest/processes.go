@@ -77,7 +77,7 @@ func (c call) withProcesses(ctx context.Context, t *testing.T, s strategy.Strate
 	}
 	defer func() { _ = program.Close() }()
 	var warning string
-	if plan.Tried, warning, err = shim.TryGo(s, starterOf(program)); err != nil {
+	if plan.Tried, warning, err = shim.TryGo(s, starterOf(program), c.began); err != nil {
 		return c, err
 	}
 	if warning != "" {
@@ -141,7 +141,9 @@ func fileList(files []string) string {
 	return strings.Join(names, ", ")
 }
 
-func starterOf(p *golang.Program) shim.Program { return func() shim.Instance { return p.Start() } }
+func starterOf(p *golang.Program) shim.Program {
+	return func(temp string) shim.Instance { return p.Start(temp) }
+}
 
 // poolOptions says how to start the children of the call.
 func (c call) poolOptions() pool.Options {

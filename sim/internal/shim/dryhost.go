@@ -2,6 +2,7 @@ package shim
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
@@ -9,7 +10,10 @@ import (
 )
 
 // dryHost is a [host.Process] without faults and without a history.
-type dryHost struct{ ctx context.Context }
+type dryHost struct {
+	ctx    context.Context
+	denied atomic.Pointer[string] // why the process was kept from a real file, or nil
+}
 
 func (h *dryHost) Await() bool {
 	time.Sleep(time.Microsecond) // a step takes only the inputs of earlier instants
@@ -30,4 +34,4 @@ func (*dryHost) ContextEnded(context.Context, time.Time, []string) {}
 func (*dryHost) Die(host.Call, string)                             {}
 func (*dryHost) Exit(host.Call, string)                            {}
 func (*dryHost) HasFaults() bool                                   { return false }
-func (*dryHost) Abandon(string)                                    {}
+func (*dryHost) Abandon(host.AbandonedError)                       {}

@@ -39,6 +39,7 @@ type trial struct {
 	seedsCluster bool // see [miniserver.Options]
 	askedInfo    atomic.Bool
 	acquired     bool
+	hosts        []*dryHost // of its processes
 }
 
 // dryRun completes a description. Its warning may be empty.
@@ -50,9 +51,9 @@ func dryRun(in *interpreter, d *description) (warning string, err error) {
 	undescribed := *d
 	t := &trial{in: in, d: d}
 	err = t.run()
-	if !t.acquired && t.askedInfo.Load() { // the probe decides in the same way what the runs say
+	if !t.acquired && d.Denied == "" && t.askedInfo.Load() { // the probe decides in the same way what the runs say
 		atSeed := &trial{in: in, d: &undescribed, seedsCluster: true}
-		if errAtSeed := atSeed.run(); atSeed.acquired {
+		if errAtSeed := atSeed.run(); atSeed.acquired || undescribed.Denied != "" {
 			*d = undescribed
 			return atSeed.warning, errAtSeed
 		}
@@ -75,10 +76,24 @@ func (t *trial) run() (err error) {
 		t.notePackages(holder) // the process may not survive its use
 		err = t.use(holder)
 	}
+	if t.d.Denied = t.denied(); t.d.Denied != "" { // all else may follow from that
+		t.warning = ""
+		return nil
+	}
 	if _, lack := t.server.Harm(); lack == miniserver.NoSentinel && !t.written.Load() {
 		return errors.New(lack)
 	}
 	return err
+}
+
+// denied returns why a process was kept from a real file, or "".
+func (t *trial) denied() string {
+	for _, h := range t.hosts {
+		if reason := h.denied.Load(); reason != nil {
+			return *reason
+		}
+	}
+	return ""
 }
 
 // notePackages warns of the unsupported packages that a lock has loaded. Only Python and Node list theirs.
@@ -132,8 +147,10 @@ func (c *trialConn) Write(reply []byte) (int, error) {
 func (t *trial) build(first bool) (*locker, error) {
 	ctx, cancel := context.WithCancel(t.ctx)
 	defer afterWaiting(time.Minute, cancel)()
-	e := t.env(&dryHost{ctx})
-	p, err := processOf(t.in, e, t.d.Dispensable, t.d.Options.Sentinel)
+	h := &dryHost{ctx: ctx}
+	t.hosts = append(t.hosts, h)
+	e := t.env(h)
+	p, err := processOf(t.in, e, t.d)
 	if err != nil {
 		return nil, withOutput(err, t.in.log)
 	}
@@ -149,8 +166,9 @@ func (t *trial) build(first bool) (*locker, error) {
 	if err != nil && !errors.Is(err, errEnded) {
 		return nil, err
 	}
-	if declared := t.d.Options.Sentinel; first && !p.isGo() && (declared.Group != "" || declared.Ports != nil) {
-		cancel() // this process may have connected before its options were known
+	if first && !p.isGo() && t.d.Options.changeProcess() {
+		cancel() // this process has begun before its options were known
+		t.hosts = nil
 		return t.build(false)
 	}
 	l, err := newLocker(p, e, t.d.Options)

@@ -12,17 +12,18 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
-// Program starts a simulated process of a Go test. Package golang makes one; the playground must not import that.
-type Program func() Instance
+// Program starts a simulated process of a Go test, with a temporary folder. Package golang makes one; the playground
+// must not import that.
+type Program func(temp string) Instance
 
 // Instance is such a process.
 type Instance interface {
-	Run(wire.Step) wire.Answer
+	Run(wire.Step, wire.FileGuard) wire.Answer
 	End()
 }
 
-func goInterpreter(program Program) *interpreter {
-	in := newInterpreter("", "")
+func goInterpreter(program Program, files Files) *interpreter {
+	in := newInterpreter("", "", files)
 	in.program = program
 	in.language = language{unit: time.Nanosecond, spell: camelCase, redirect: "e.Redis.Options().Addr in New", load: "import"}
 	return in
@@ -34,22 +35,39 @@ func (p *process) isGo() bool { return p.link.instance != nil }
 type GoTrial struct {
 	Dispensable []string // the refused operations without which it has worked
 	OwnClient   bool     // it does not use Env.Redis
+	Files       Files
+	AllowFiles  []string // absolute
+	Denied      string   // as in [description]
+}
+
+func (t GoTrial) description(s strategy.Strategy) *description {
+	o := options{Quorum: s.Quorum, Sentinel: sentinelOptions{Ports: s.SentinelPorts}, AllowFiles: t.AllowFiles}
+	return &description{Options: o, Dispensable: t.Dispensable, Denied: t.Denied}
 }
 
 // TryGo is the first trial of a Go lock. The warning may be empty. It returns when all its processes have ended.
-func TryGo(s strategy.Strategy, program Program) (_ GoTrial, warning string, err error) {
+// began is the start of the test.
+func TryGo(s strategy.Strategy, program Program, began time.Time) (_ GoTrial, warning string, err error) {
+	files, removeTemp, err := newFiles(began)
+	if err != nil {
+		return GoTrial{}, "", err
+	}
+	defer removeTemp()
 	var running sync.WaitGroup
 	defer running.Wait()
-	counted := func() Instance {
+	counted := func(temp string) Instance {
 		running.Add(1)
-		return countedInstance{program(), &running}
+		return countedInstance{program(temp), &running}
 	}
-	in, d := goInterpreter(counted), description{Options: options{Quorum: s.Quorum, Sentinel: sentinelOptions{Ports: s.SentinelPorts}}}
+	tried := GoTrial{Files: files, AllowFiles: allAbsolute(s.AllowFiles)}
+	in, d := goInterpreter(counted, files), tried.description(s)
 	defer in.close()
-	if warning, err = dryRun(in, &d); err != nil {
+	if warning, err = dryRun(in, d); err != nil {
 		return GoTrial{}, "", errors.New(text.OneLine(err.Error()))
 	}
-	return GoTrial{d.Dispensable, d.OwnClient}, warning, nil
+	tried.Files.Temp = "" // each child has its own
+	tried.Dispensable, tried.OwnClient, tried.Denied = d.Dispensable, d.OwnClient, d.Denied
+	return tried, warning, nil
 }
 
 type countedInstance struct {
@@ -65,10 +83,10 @@ func (c countedInstance) End() {
 // InProcesses returns the strategy with a New that makes each client's lock in a process of the program. Call it
 // outside of a bubble.
 func InProcesses(s strategy.Strategy, program Program, tried GoTrial) strategy.Strategy {
-	in := goInterpreter(program)
+	in, d := goInterpreter(program, tried.Files), tried.description(s)
 	s.Processes = true
 	s.New = func(e strategy.Env) (lock.Locker, error) {
-		p, err := processOf(in, e, tried.Dispensable, sentinelOptions{Ports: s.SentinelPorts})
+		p, err := processOf(in, e, d)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strconv"
 	"sync/atomic"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
@@ -30,6 +31,7 @@ type interpreter struct {
 	language language
 	program  Program // replaces the process for Go; else nil
 	adapter  string
+	files    Files
 	prepared []string // see [language.command]
 	scratch  string   // has the compiled adapter; only the process that has made it knows it
 	log      *os.File // receives the output of the dry run's interpreter; nil for others
@@ -43,8 +45,8 @@ type interpreter struct {
 }
 
 // newInterpreter must be called outside of a bubble.
-func newInterpreter(name history.Language, adapter string) *interpreter {
-	return &interpreter{language: languages[name], adapter: adapter, turn: make(chan struct{}, 1)}
+func newInterpreter(name history.Language, adapter string, files Files) *interpreter {
+	return &interpreter{language: languages[name], adapter: adapter, files: files, turn: make(chan struct{}, 1)}
 }
 
 // lock waits until no other goroutine uses the interpreter.
@@ -58,7 +60,7 @@ func (in *interpreter) lock() (unlock func()) {
 }
 
 func (in *interpreter) start() error {
-	cmd, err := in.language.command(in.prepared)
+	cmd, err := in.language.command(in.prepared, in.files.temp())
 	if err != nil {
 		return err
 	}
@@ -150,7 +152,7 @@ type link struct {
 func (in *interpreter) newProcess(m wire.Machine) (*link, error) {
 	defer in.lock()()
 	if in.program != nil {
-		return &link{in: in, instance: in.program()}, nil
+		return &link{in: in, instance: in.program(in.files.temp())}, nil
 	}
 	if in.hosted >= maxProcesses && in.open == 0 && !in.language.forks {
 		in.stop()
@@ -199,21 +201,29 @@ func (l *link) fork(m wire.Machine) error {
 }
 
 // run lets the process run for one step.
-func (l *link) run(s wire.Step) (a wire.Answer, err error) {
+func (l *link) run(s wire.Step, allows wire.FileGuard) (a wire.Answer, err error) {
 	defer l.in.lock()()
 	if l.instance != nil {
-		return l.instance.Run(s), nil
+		return l.instance.Run(s, allows), nil
 	}
 	s.Process = l.number
 	line, err := json.Marshal(s)
 	if err == nil {
-		line, err = l.socket.exchange(line)
+		a, err = l.exchange(line)
 	}
-	if err == nil {
-		err = json.Unmarshal(line, &a)
+	for err == nil && a.Asks != nil {
+		op := *a.Asks
+		a, err = l.exchange(strconv.AppendBool(nil, allows(op, func() string { return op.Stack })))
 	}
 	if err != nil {
 		l.kill(err)
+	}
+	return a, err
+}
+
+func (l *link) exchange(line []byte) (a wire.Answer, err error) {
+	if line, err = l.socket.exchange(line); err == nil {
+		err = json.Unmarshal(line, &a)
 	}
 	return a, err
 }

@@ -10,9 +10,11 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/shim/java"
 )
@@ -71,13 +73,17 @@ func camelCase(first, second string) string { return first + strings.ToUpper(sec
 var yarnLoader = regexp.MustCompile(`--(require|experimental-loader) ("[^"]*|\S*)\.pnp\.(cjs|loader\.mjs)"?`)
 
 // command returns the command that starts the shim. prepared is the result of prepare, if there is that.
-func (l language) command(prepared []string) (*exec.Cmd, error) {
+// temp becomes the temporary folder.
+func (l language) command(prepared []string, temp string) (*exec.Cmd, error) {
 	program, err := l.program()
 	if err != nil {
 		return nil, err
 	}
+	tempEnv := (&proc.TempFolder{Path: temp}).Env()
 	if l.prepare != nil {
-		return java.Command(program, prepared...), nil
+		cmd := java.Command(program, append([]string{"-Djava.io.tmpdir=" + temp}, prepared...)...)
+		cmd.Env = append(cmd.Env, tempEnv...)
+		return cmd, nil
 	}
 	boot, err := shims.ReadFile(l.boot)
 	if err != nil {
@@ -85,7 +91,7 @@ func (l language) command(prepared []string) (*exec.Cmd, error) {
 	}
 	cmd := exec.Command(program, l.flags...)
 	cmd.Args = append(cmd.Args, string(boot))
-	cmd.Env = append(os.Environ(), l.environ...)
+	cmd.Env = slices.Concat(os.Environ(), l.environ, tempEnv)
 	if options := os.Getenv("NODE_OPTIONS"); yarnLoader.MatchString(options) {
 		cmd.Env = append(cmd.Env, "NODE_OPTIONS="+yarnLoader.ReplaceAllString(options, ""))
 	}

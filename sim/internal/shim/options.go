@@ -17,6 +17,7 @@ type options struct {
 	Accept, Keeps, Watches  []string
 	Lease, MaxHold, MaxWork time.Duration
 	Permits                 int
+	AllowFiles              []string            // absolute
 	Thresholds              lockinfo.Thresholds `json:",omitzero"`
 	Sentinel                sentinelOptions     `json:",omitzero"`
 
@@ -31,6 +32,11 @@ type sentinelOptions struct {
 	Group string
 }
 
+// changeProcess reports whether a process must know the options from its start.
+func (o *options) changeProcess() bool {
+	return o.Sentinel.Group != "" || o.Sentinel.Ports != nil || o.AllowFiles != nil
+}
+
 // fields returns a pointer to each option, by its name in a language.
 func (o *options) fields(l language) map[string]any {
 	return map[string]any{
@@ -39,6 +45,7 @@ func (o *options) fields(l language) map[string]any {
 		"quorum": &o.Quorum, "reentrant": &o.Reentrant, "claim": &o.Claim, "thresholds": &o.Thresholds,
 		l.spell("by", "sections"): &o.BySections, l.spell("silent", "release"): &o.SilentRelease,
 		l.spell("sentinel", "ports"): &o.Sentinel.Ports, l.spell("sentinel", "group"): &o.Sentinel.Group,
+		l.spell("allow", "files"): &o.AllowFiles,
 	}
 }
 
@@ -64,6 +71,7 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 			return o, fmt.Errorf("option %s is %.40s; write %s", name, given[name], formOf(field))
 		}
 	}
+	o.AllowFiles = allAbsolute(o.AllowFiles)
 	if o.Permits < 0 {
 		return o, fmt.Errorf("option permits is %d; write a number above 0", o.Permits)
 	}

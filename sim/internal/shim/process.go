@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/realfiles"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -29,6 +30,7 @@ type process struct {
 
 	dispensable []string // see [description]
 	sentinel    sentinelOptions
+	files       realfiles.Guard
 
 	running context.Context // its cause is the error of each call after the end
 	end     context.CancelCauseFunc
@@ -50,6 +52,7 @@ type process struct {
 	stopped  time.Duration // how long its clocks have stood still; only the steps of a dry run take time
 
 	justRefused *refusal // in the current step; may be nil
+	justDenied  string   // why that step was kept from a real file, or ""
 }
 
 // input waits for the next step.
@@ -93,9 +96,12 @@ type result struct {
 }
 
 // processOf returns the process of the client that gets the settings. It starts that process if necessary.
-func processOf(in *interpreter, e strategy.Env, dispensable []string, sentinel sentinelOptions) (*process, error) {
+func processOf(in *interpreter, e strategy.Env, d *description) (*process, error) {
 	if p, known := processes.Load(e.Host); known {
 		return p.(*process), nil
+	}
+	if d.Denied != "" {
+		return nil, host.AbandonedError{Reason: d.Denied, IsDenial: true}
 	}
 	m := machineOf(e)
 	l, err := in.newProcess(m)
@@ -103,9 +109,9 @@ func processOf(in *interpreter, e strategy.Env, dispensable []string, sentinel s
 		return nil, host.AbandonedError{Reason: err.Error()}
 	}
 	p := &process{
-		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: dispensable,
-		sentinel: sentinel,
-		conns:    map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]*loss{},
+		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: d.Dispensable,
+		sentinel: d.Options.Sentinel, files: in.files.guard(d.Options.AllowFiles),
+		conns: map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]*loss{},
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())
 	processes.Store(e.Host, p)
@@ -203,9 +209,10 @@ func (p *process) step(due []input) time.Duration {
 	for _, in := range due {
 		s.In, p.justRefused = append(s.In, in.Input), cmp.Or(in.refusal, p.justRefused)
 	}
-	a, err := p.link.run(s)
+	a, err := p.link.run(s, p.allowsFile)
 	p.stopped += time.Since(began)
-	if err != nil {
+	p.endIfDenied()
+	if err != nil && p.running.Err() == nil {
 		p.abandon(fmt.Sprintf("%s failed: %v", p.link.in.language.name, err))
 	}
 	if a.ReadWall {
@@ -320,9 +327,11 @@ func (p *process) as(out wire.Output) func(func()) {
 	return func(f func()) { p.host.As(caller, site, f) }
 }
 
-func (p *process) abandon(reason string) {
-	p.host.Abandon(reason)
-	p.end(host.AbandonedError{Reason: reason})
+func (p *process) abandon(reason string) { p.abandonFor(host.AbandonedError{Reason: reason}) }
+
+func (p *process) abandonFor(why host.AbandonedError) {
+	p.host.Abandon(why)
+	p.end(why)
 }
 
 // locate returns the stack of a running call. It lets none of the lock's code run.
@@ -333,7 +342,7 @@ func (p *process) locate(lock int, r *request) string {
 	if p.running.Err() != nil {
 		return ""
 	}
-	if a, err := p.link.run(s); err == nil && len(a.Out) == 1 && a.Out[0].Do == wire.OutLocated {
+	if a, err := p.link.run(s, allowsNoFile); err == nil && len(a.Out) == 1 && a.Out[0].Do == wire.OutLocated {
 		return a.Out[0].Stack
 	}
 	return ""

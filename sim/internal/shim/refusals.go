@@ -20,10 +20,7 @@ type refusal struct {
 func (p *process) refusalOf(out wire.Output) refusal {
 	remedy := "if it is for Redis, let the adapter set your project's Redis address to " + p.link.in.language.redirect + ", or else let it replace that operation"
 	if out.Port != 0 {
-		option := "the option " + p.link.in.language.spell("sentinel", "ports")
-		if p.isGo() {
-			option = "Strategy.SentinelPorts"
-		}
+		option := p.settingName("SentinelPorts", "sentinel", "ports")
 		remedy = "if it is for Sentinel, list the port in " + option + "; " + remedy
 		return refusal{fmt.Sprintf("a connection to port %d", out.Port), out.Stack, remedy}
 	}

@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -31,9 +32,12 @@ type description struct {
 	File     string // absolute
 	Checksum string // of the file, so that shards of different adapters do not fit together
 	Options  options
+	Files    Files
 
 	// Dispensable are the refused operations without which the lock has worked in the dry run.
 	Dispensable []string
+	// Denied says why the dry run was kept from a real file, or is empty. It makes each run unknown at once.
+	Denied string
 	// OwnClient is as in [GoTrial].
 	OwnClient bool `json:"-"`
 	// Control is the inherited socket of an interpreter that forks, or 0.
@@ -46,8 +50,9 @@ type description struct {
 var endings sync.Map
 
 // Describe loads an adapter and tries its lock once, to find mistakes before any run. It returns the
-// text that [Parse] needs, and writes warnings to w. Call [Close] when the adapter is no longer needed.
-func Describe(path string, w io.Writer) (string, error) {
+// text that [Parse] needs, and writes warnings to w. Call [Close] when the adapter is no longer needed. began is
+// the start of the test.
+func Describe(path string, began time.Time, w io.Writer) (string, error) {
 	file, err := filepath.Abs(path)
 	if err != nil {
 		return "", err
@@ -56,13 +61,18 @@ func Describe(path string, w io.Writer) (string, error) {
 	if d.Checksum, err = checksum(file); err != nil {
 		return "", err
 	}
-	in := newInterpreter(history.LanguageOf(path), file)
+	var removeTemp func()
+	if d.Files, removeTemp, err = newFiles(began); err != nil {
+		return "", err
+	}
+	in := newInterpreter(history.LanguageOf(path), file, d.Files)
 	end := func() {
 		if d.Control > 0 {
 			inheritedSocket(d.Control).close()
 		}
 		in.close()
 		_ = os.RemoveAll(in.scratch) // it is only temporary
+		removeTemp()
 	}
 	if err := d.complete(in, w); err != nil {
 		end()
@@ -135,7 +145,7 @@ func Parse(name string, described []byte) (strategy.Strategy, error) {
 	if err := json.Unmarshal(described, &d); err != nil {
 		return strategy.Strategy{}, fmt.Errorf("%s: %w", name, err)
 	}
-	o, in := d.Options, newInterpreter(history.LanguageOf(name), d.File)
+	o, in := d.Options, newInterpreter(history.LanguageOf(name), d.File, d.Files)
 	if in.prepared = d.Prepared; d.Control > 0 {
 		in.control = inheritedSocket(d.Control)
 	}
@@ -147,7 +157,7 @@ func Parse(name string, described []byte) (strategy.Strategy, error) {
 			if e.Host == nil {
 				return nil, host.AbandonedError{Reason: name + " runs only in virtual time; for live mode, write a worker"}
 			}
-			p, err := processOf(in, e, d.Dispensable, o.Sentinel)
+			p, err := processOf(in, e, &d)
 			if err != nil {
 				return nil, err
 			}

@@ -39,6 +39,7 @@ export interface Options {
   watches?: readonly string[];
   bySections?: boolean;
   silentRelease?: boolean;
+  allowFiles?: readonly string[];
 }
 
 /** Yes is true, 1 or "OK". No is false, 0 or nothing. */

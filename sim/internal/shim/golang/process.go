@@ -21,6 +21,7 @@ type Process struct {
 	program *Program
 	machine wire.Machine
 	seed    uint32
+	temp    string
 	module  api.Module
 	entropy *rand.ChaCha8
 
@@ -35,17 +36,19 @@ type Process struct {
 	dialed     uint64
 	log        []byte // the end of its standard output and error
 
-	steps     int
-	step      wire.Step
-	answer    wire.Answer
-	sender    wire.Output   // has the Call and the Stack of the next output
-	yields    int           // in this step
-	busySince time.Duration // the CPU time at the first of them
+	steps      int
+	step       wire.Step
+	allowsFile wire.FileGuard
+	answer     wire.Answer
+	sender     wire.Output   // has the Call and the Stack of the next output
+	yields     int           // in this step
+	busySince  time.Duration // the CPU time at the first of them
 }
 
-// Start returns a process whose first input is [wire.InStart].
-func (g *Program) Start() *Process {
-	p := &Process{program: g, conns: map[uint64]*conn{wire.Control: {}}}
+// Start returns a process whose first input is [wire.InStart]. All processes of a program must get the same temporary
+// folder, because snapshots have it.
+func (g *Program) Start(temp string) *Process {
+	p := &Process{program: g, temp: temp, conns: map[uint64]*conn{wire.Control: {}}}
 	p.next, p.stop = iter.Pull(func(yield func(struct{}) bool) {
 		p.yield = yield
 		if err := p.main(); p.stop != nil {
@@ -65,7 +68,7 @@ func (p *Process) main() (err error) {
 		}
 		return p.resume()
 	}
-	if p.module, err = p.program.instantiate(p.machine); err != nil {
+	if p.module, err = p.program.instantiate(p.machine, p.temp); err != nil {
 		return err
 	}
 	p.isTimeless = !p.machine.Restarted
@@ -81,7 +84,7 @@ func (p *Process) reseed(seed uint64) {
 }
 
 // Run lets the process run until all of its goroutines wait.
-func (p *Process) Run(s wire.Step) wire.Answer {
+func (p *Process) Run(s wire.Step, allowsFile wire.FileGuard) wire.Answer {
 	for _, in := range s.In {
 		switch c := p.conns[uint64(in.ID)]; in.Do {
 		case wire.InStart:
@@ -94,7 +97,7 @@ func (p *Process) Run(s wire.Step) wire.Answer {
 			p.send(in)
 		}
 	}
-	p.step, p.answer, p.yields, p.program.running = s, wire.Answer{}, 0, p
+	p.step, p.allowsFile, p.answer, p.yields, p.program.running = s, allowsFile, wire.Answer{}, 0, p
 	p.next()
 	if p.steps++; p.steps%stepsPerCollection == 0 {
 		p.send(wire.Input{Do: wire.InCollect})

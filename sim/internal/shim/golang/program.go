@@ -12,6 +12,7 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
+	"github.com/tetratelabs/wazero/experimental/sysfs"
 
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
 )
@@ -77,11 +78,12 @@ func (g *Program) Close() error {
 }
 
 // instantiate returns a new instance, which sees the real files and the environment of the test.
-func (g *Program) instantiate(m wire.Machine) (api.Module, error) {
+func (g *Program) instantiate(m wire.Machine, temp string) (api.Module, error) {
 	volume := filepath.VolumeName(g.test.Dir)
+	root := volume + string(filepath.Separator)
 	config := wazero.NewModuleConfig().WithName("").WithStartFunctions().
 		WithArgs(append([]string{"test"}, g.test.Args...)...).
-		WithFSConfig(wazero.NewFSConfig().WithDirMount(volume+string(filepath.Separator), "/"))
+		WithFSConfig(wazero.NewFSConfig().(sysfs.FSConfig).WithSysFSMount(guardedFS{sysfs.DirFS(root), root, g}, "/"))
 	for _, entry := range os.Environ() {
 		if name, value, _ := strings.Cut(entry, "="); isInherited(name) {
 			config = config.WithEnv(name, value)
@@ -89,6 +91,9 @@ func (g *Program) instantiate(m wire.Machine) (api.Module, error) {
 	}
 	config = config.WithEnv("PWD", filepath.ToSlash(g.test.Dir[len(volume):])).WithEnv(wire.CallVariable, g.test.Call).
 		WithEnv(wire.HostVariable, m.Host).WithEnv(wire.AddressVariable, m.Address).WithEnv(wire.PIDVariable, strconv.Itoa(m.PID))
+	if temp != "" {
+		config = config.WithEnv("TMPDIR", filepath.ToSlash(temp[len(filepath.VolumeName(temp)):]))
+	}
 	return g.runtime.InstantiateModule(withAllocator(context.Background()), g.code, config)
 }
 

@@ -41,7 +41,7 @@ func (p *Process) restore(s *snapshot) (err error) {
 	g := p.program
 	if last := len(g.idle) - 1; last >= 0 {
 		p.module, g.idle = g.idle[last], g.idle[:last]
-	} else if p.module, err = g.instantiate(p.machine); err != nil {
+	} else if p.module, err = g.instantiate(p.machine, p.temp); err != nil {
 		return err
 	}
 	if p.size() < s.size() {

@@ -1,47 +1,18 @@
 // Takes simrun's steps, and runs each in its simulated process.
 "use strict";
-const fs = require("node:fs");
 const background = require("./background.cjs");
 const { Caller, failure } = require("./caller.cjs");
 const clock = require("./clock.cjs");
 const globals = require("./globals.cjs");
 const guards = require("./guards.cjs");
 const identity = require("./identity.cjs");
+const { receive, send } = require("./link.cjs");
 const loader = require("./loader.cjs");
 const loading = require("./loading.cjs");
 const packages = require("./packages.cjs");
 const { Process, state, misused } = require("./process.cjs");
 
 /** @typedef {import("./process.cjs").Message} Message */
-
-const [STEPS, ANSWERS] = [3, 4];
-const realExit = process.exit;
-
-const buffer = Buffer.alloc(1 << 16);
-let received = "";
-
-/** @returns {Message} */
-function receive() {
-  while (!received.includes("\n")) {
-    try {
-      received += buffer.toString("latin1", 0, fs.readSync(STEPS, buffer) || realExit(0));
-    } catch (error) {
-      if (/** @type {NodeJS.ErrnoException} */ (error).code !== "EINTR") realExit(0);
-    }
-  }
-  const line = received.slice(0, received.indexOf("\n"));
-  received = received.slice(line.length + 1);
-  return JSON.parse(Buffer.from(line, "latin1").toString());
-}
-
-/** @param {string} line */
-function send(line) {
-  try {
-    fs.writeFileSync(ANSWERS, `${line}\n`);
-  } catch {
-    realExit(0); // simrun has ended
-  }
-}
 
 /**
  * @param {string} adapter

@@ -11,7 +11,7 @@ import time
 import types
 from typing import Any, NoReturn
 
-from . import frames, identity, link, scheduler
+from . import files, frames, identity, link, scheduler
 
 # These are audit events. The simulated sockets raise none.
 CHILD_EVENTS = {"subprocess.Popen", "os.system", "os.posix_spawn"}
@@ -30,14 +30,9 @@ _sleep, _cpu_time = time.sleep, time.process_time
 offline = False  # the system keeps child processes from the network
 
 
-def _note_file(path: object) -> None:
-    if isinstance(path, (str, bytes, os.PathLike)) and link.call.get() and not link.is_loading(sys._getframe()):
-        link.emit_request("file", file=os.path.abspath(os.fsdecode(path)))
-
-
 def audit(event: str, args: tuple[Any, ...]) -> None:
-    if event == "os.mkdir" or (event == "open" and args[2] & (os.O_CREAT | os.O_APPEND) == os.O_CREAT):  # a log only appends
-        _note_file(args[0])
+    if event in files.EVENTS:
+        files.audit(event, args)
     if event not in GUARDED_EVENTS:
         return
     callers = [frame.f_globals.get("__name__", "") for frame, _ in frames.outward(sys._getframe(1))]

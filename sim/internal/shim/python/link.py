@@ -26,6 +26,7 @@ steps = 0
 running = False  # simrun waits for the end of a step
 building = 0  # how many calls of make_lock are running
 has_children = False  # loading has started a real program
+_asking = False
 
 _read, _write, _exit = os.read, os.write, os._exit
 _encode = json.JSONEncoder(separators=(",", ":")).encode
@@ -57,6 +58,10 @@ def emit_request(do: str, **fields: object) -> None:
 def send(answer: Message) -> None:
     global running
     running = False
+    _write_line(answer)
+
+
+def _write_line(answer: Message) -> None:
     data = _encode(answer).encode() + b"\n"
     try:
         while data:
@@ -65,17 +70,36 @@ def send(answer: Message) -> None:
         _exit(0)
 
 
-def receive() -> Message:
-    global running, steps
+def _read_line() -> bytes:
     line = b""
     while not line.endswith(b"\n"):
         try:
             line += _read(descriptor, 1 << 16) or _exit(0)
         except OSError:
             _exit(0)
+    return line
+
+
+def receive() -> Message:
+    global running, steps
+    line = _read_line()
     running, steps = True, steps + 1
     step: Message = json.loads(line)
     return step
+
+
+def allows(operation: Message) -> bool:
+    """Asks simrun whether a real file may be changed."""
+    global _asking
+    before_dependence()
+    if _asking or not running:  # a finalizer has interrupted another message
+        return False
+    _asking = True
+    try:
+        _write_line({"asks": operation})
+        return _read_line() == b"true\n"
+    finally:
+        _asking = False
 
 
 def finish(do: str, error: str, stack: str | None = None, **more: str) -> NoReturn:

@@ -7,13 +7,13 @@ import signal
 import sys
 from typing import Any, NoReturn
 
-from . import adapter, clock, exceptions, guards, identity, link, network, polling, preload, scheduler, templates, threads
+from . import adapter, clock, exceptions, files, guards, identity, link, network, polling, preload, scheduler, templates, threads
 
 
 def patch() -> None:
     """Replaces clocks, threads, randomness and sockets, also where a module has imported them by name."""
     originals: dict[int, tuple[object, Any]] = {}
-    replacements = [each for module in (clock, threads, identity, network, polling, guards, exceptions) for each in module.replacements()]
+    replacements = [each for module in (clock, threads, identity, network, polling, guards, files, exceptions) for each in module.replacements()]
     for owner, name, replacement in replacements:
         original = getattr(owner, name)
         if getattr(original, "__module__", None) in ("time", "posix") and name != "_exit":

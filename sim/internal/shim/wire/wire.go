@@ -94,6 +94,8 @@ type Answer struct {
 	Next     time.Duration // when its next timer fires; 0 if it has none
 	Out      []Output
 	ReadWall bool // the lock's own code has read a skewed wall clock
+
+	Asks *FileOperation // if it is not nil, the step has not ended
 }
 
 // The kinds of output.

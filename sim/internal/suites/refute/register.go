@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/shim"
@@ -33,7 +34,7 @@ func adapter(name string) (strategy.Strategy, error) {
 	variable := "SIMRUN_REFUTE_" + name
 	if os.Getenv(variable) == "" {
 		_, source, _, _ := runtime.Caller(0)
-		described, err := shim.Describe(filepath.Join(filepath.Dir(source), "testdata", name), os.Stderr)
+		described, err := shim.Describe(filepath.Join(filepath.Dir(source), "testdata", name), time.Now(), os.Stderr)
 		if err != nil {
 			return strategy.Strategy{}, err
 		}

@@ -85,9 +85,17 @@ func (h processHost) end(in host.Call, reason string, code check.FindingCode) {
 	h.p.crash()
 }
 
-func (h processHost) Abandon(reason string) {
-	h.w.Finding(check.Unfit, reason)
+func (h processHost) Abandon(why host.AbandonedError) {
+	h.w.Emit(abandonment(why))
 	h.w.End()
+}
+
+func abandonment(why host.AbandonedError) history.Event {
+	unfit := engine.Unfit{Reason: why.Reason}
+	if why.IsDenial {
+		unfit.Code = check.OutsideBubble
+	}
+	return unfit.Event()
 }
 
 // checkServerName ends the run as unknown if the lock's key is behind two host names. Both reach one simulated

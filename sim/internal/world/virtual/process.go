@@ -147,7 +147,7 @@ func unmade(err error) history.Event {
 		e.Detail, e.Code, e.Text = check.Unfit, string(check.OwnConnections), OwnConnections
 	}
 	if abandoned, ok := errors.AsType[host.AbandonedError](err); ok {
-		e.Detail, e.Text = check.Unfit, abandoned.Reason
+		return abandonment(abandoned)
 	}
 	return e
 }

@@ -51,6 +51,7 @@ class Options(TypedDict, total=False):
     watches: Sequence[str]
     by_sections: bool
     silent_release: bool
+    allow_files: Sequence[str]
 
 
 class Lock(TypedDict, total=False):

@@ -50,6 +50,11 @@ func nameSender() {
 	}
 }
 
+// nameCaller lets the host ask for the sender in the middle of a system call.
+//
+//go:wasmexport nameCaller
+func nameCaller() { nameSender() }
+
 // report emits an output that has only its sender, and an error or a file.
 func report(do, text string) {
 	nameSender()

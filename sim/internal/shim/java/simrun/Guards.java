@@ -42,6 +42,11 @@ public final class Guards {
         throw refuse("a child process");
     }
 
+    /** Is called before an asynchronous socket or its group is made. It would be a real one. */
+    public static void openAsynchronousSocket() throws IOException {
+        throw refuse("an asynchronous socket channel");
+    }
+
     /** Is called before a File or a Path is created. */
     public static void creating(Object file) {
         Task t = Scheduler.me();

@@ -95,11 +95,25 @@ public final class Link {
     }
 
     private static void send(Client client, long next) throws IOException {
-        StringBuilder line = new StringBuilder();
-        Json.write(line, Map.of("next", next, "out", client.outputs, "readWall", client.hasReadWall));
+        writeLine(Map.of("next", next, "out", client.outputs, "readWall", client.hasReadWall));
         client.outputs.clear();
         owesAnswer = false;
+    }
+
+    private static void writeLine(Map<String, Object> answer) throws IOException {
+        StringBuilder line = new StringBuilder();
+        Json.write(line, answer);
         ANSWERS.write(line.append('\n').toString().getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Asks simrun whether a real file may be changed. */
+    static boolean allows(Map<String, Object> operation) {
+        try {
+            writeLine(Map.of("asks", operation));
+            return "true".equals(STEPS.readLine());
+        } catch (IOException e) { // simrun has ended
+            return false;
+        }
     }
 
     private static void take(Map<String, Object> step) throws IllegalAccessException {

@@ -22,7 +22,8 @@ public final class Agent implements ClassFileTransformer {
     private static final List<String> JDK_CLASSES = List.of(
         "java/lang/Object", "java/lang/Thread", "java/lang/Runtime", "java/lang/ProcessImpl", "java/net/InetAddress", "java/security/SecureRandom",
         "java/util/Date", "java/util/Calendar", "java/util/GregorianCalendar", "java/util/Random", "java/util/SplittableRandom",
-        "sun/util/locale/provider/CalendarProviderImpl", "java/util/TaskQueue", "java/io/File", "java/nio/file/Files");
+        "sun/util/locale/provider/CalendarProviderImpl", "java/util/TaskQueue", "java/nio/file/Files",
+        "java/nio/channels/spi/AsynchronousChannelProvider");
 
     private record Rewritten(byte[] from, byte[] to) { }
 
@@ -49,7 +50,7 @@ public final class Agent implements ClassFileTransformer {
     }
 
     private static boolean isRewrittenInJdk(String name) {
-        return JDK_CLASSES.contains(name) || startsWithAny(name, JDK_PREFIXES);
+        return JDK_CLASSES.contains(name) || FileHooks.CLASSES.contains(name) || startsWithAny(name, JDK_PREFIXES);
     }
 
     static boolean startsWithAny(String name, List<String> prefixes) {

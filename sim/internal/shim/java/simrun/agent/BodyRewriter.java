@@ -46,6 +46,7 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
         }
         if (of.kind != Kind.OWN) {
             replaceBody();
+            new FileHooks(mv, of.name).addTo(method.substring(0, method.indexOf('(')));
             carryOrigin();
         }
         if (locks) {
@@ -116,6 +117,7 @@ final class BodyRewriter extends MethodVisitor implements Opcodes {
                 call("Guards", "creating", "(" + OBJECT + ")V");
             }
             case "java/lang/ProcessImpl.start" -> call("Guards", "startChild", "()V");
+            case "java/nio/channels/spi/AsynchronousChannelProvider.provider" -> call("Guards", "openAsynchronousSocket", "()V");
             case "io/netty/resolver/DefaultHostsFileEntriesResolver.address" -> lookUp("address", 1);
             case "io/netty/resolver/DefaultHostsFileEntriesResolver.addresses" -> lookUp("addressList", 1);
             default -> { }
