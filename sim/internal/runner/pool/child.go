@@ -10,14 +10,15 @@ import (
 	"reflect"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -61,6 +62,7 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	debug.SetMaxStack(limits.GoStack)
 	in, out := proc.TakeStreams()
 	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
+	s.hasBackground = slices.ContainsFunc(stack.Parse(stack.All()), func(g stack.Goroutine) bool { return !runsTest(g) })
 	s.guard = guard{began: began, stop: s.stop, warn: func(w string) { _ = s.send(reply{Warning: w}) }} // the run's outcome reports a broken pipe
 	s.startGuard = sync.OnceValue(func() error {
 		egress.PrepareLookups()
@@ -82,33 +84,6 @@ func (s *server) exitIf(err error) {
 	}
 }
 
-// stop gives up the current run, which stays as it is until the process ends.
-func (s *server) stop(f check.Finding) {
-	s.monitor.end()
-	if !isRetired.Swap(true) {
-		_ = s.send(reply{Stall: &f}) // without a parent, the input ends too
-	}
-}
-
-// stall gives up a run in which virtual time stands still.
-func (s *server) stall(f check.Finding) {
-	if working(f) || f.Code == check.Yields { // nothing else stops a spinning goroutine
-		s.stop(f)
-		os.Exit(3)
-	}
-	// The stacks cannot show whether the run waits for a write that the guard holds. If it does, it moves when that fails.
-	if suspect := s.guard.suspect(); suspect != nil {
-		progress := engine.Progress()
-		s.monitor.end()
-		_ = s.send(reply{Suspect: suspect})
-		s.guard.failWaiting()
-		if time.Sleep(time.Second); engine.Progress() != progress {
-			f = *suspect
-		}
-	}
-	s.stop(f)
-}
-
 // maxLeftovers bounds the goroutines that finished runs leave in a child, such as those of an
 // unclosed Redis client. They keep their runs in memory, and slow each search for leaks down.
 const maxLeftovers = 300
@@ -122,6 +97,9 @@ type server struct {
 	startGuard func() error // has an effect only once
 	guarded    string       // the lock whose settings the guard has
 	goroutines int          // before the first run
+
+	hasBackground bool     // the set-up has left a goroutine
+	examined      []string // see examineFailure
 
 	signature string
 	mu        sync.Mutex // guards out
@@ -144,6 +122,9 @@ func (s *server) send(r reply) error {
 }
 
 func (s *server) sendOutcome(got *Outcome) error {
+	if isRetired.Load() { // it has got another answer, or nobody waits for one
+		return nil
+	}
 	got.Cost, s.cost = s.cost, Cost{}
 	return s.send(reply{Seed: got.Seed, Outcome: got})
 }
@@ -224,6 +205,7 @@ func (s *server) runSeeds(o Order) error {
 		s.monitor.end()
 		got.Tainted = got.Tainted || runtime.NumGoroutine() > s.goroutines+maxLeftovers
 		o.attachHistory(got, out)
+		s.examineFailure(got)
 		if err := s.sendOutcome(got); err != nil {
 			return err
 		}

@@ -182,18 +182,16 @@ func (p *process) send(v any) {
 // outcome waits for the outcome of the seed o.First.
 func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error) {
 	var soFar *history.Traits
-	var suspect *check.Finding
+	var meaning *crashMeaning
 	for got == nil {
 		r, err := p.receive(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
-		case suspect != nil && (err != nil || r.Outcome != nil): // the run did wait for that goroutine
-			got = diedOf(o.First, *suspect)
-		case r.Suspect != nil:
-			suspect = r.Suspect
+		case r.BeforeCrash != nil:
+			meaning = r.BeforeCrash
 		case err != nil:
-			got = p.autopsy(o.First, err)
+			got = meaning.explain(p.autopsy(o.First, err))
 		case r.Error != "":
 			return nil, fmt.Errorf("child: %s", r.Error)
 		case r.Seed != 0 && r.Seed != o.First:

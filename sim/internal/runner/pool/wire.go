@@ -118,17 +118,17 @@ func (o *Outcome) EndsLockedOut() bool {
 	return o.Trace != nil && o.Trace.Unfinished && o.Breaches["stuck"].Count > 0
 }
 
-// reply is one line from a child. A reply without Hello, Outcome, Stall, Suspect, Error or Warning is a heartbeat.
+// reply is one line from a child. A reply without Hello, Outcome, Stall, Error, Warning or BeforeCrash is a heartbeat.
 type reply struct {
-	Hello    int             `json:",omitempty"` // wireVersion, in the first reply
-	Outcome  *Outcome        `json:",omitempty"` // one for each seed, in order
-	Stall    *check.Finding  `json:",omitempty"` // replaces the outcome; the child runs nothing more
-	Suspect  *check.Finding  `json:",omitempty"` // replaces an outcome or a crash that follows, but not a Stall
-	Error    string          `json:",omitempty"` // the harness failed
-	Warning  string          `json:",omitempty"` // for Options.Warn
-	Seed     uint64          `json:",omitempty"` // with Outcome and Stall
-	Traits   *history.Traits `json:",omitempty"` // what a probe has seen so far
-	Sections int             `json:",omitempty"` // in a heartbeat: the sections of the run so far
+	Hello       int             `json:",omitempty"` // wireVersion, in the first reply
+	Outcome     *Outcome        `json:",omitempty"` // one for each seed, in order
+	Stall       *check.Finding  `json:",omitempty"` // replaces the outcome; the child runs nothing more
+	Error       string          `json:",omitempty"` // the harness failed
+	Warning     string          `json:",omitempty"` // for Options.Warn
+	Seed        uint64          `json:",omitempty"` // with Outcome and Stall
+	Traits      *history.Traits `json:",omitempty"` // what a probe has seen so far
+	BeforeCrash *crashMeaning   `json:",omitempty"` // of the current run
+	Sections    int             `json:",omitempty"` // in a heartbeat: the sections of the run so far
 
 	err error // errForged if the child did not send the line
 }

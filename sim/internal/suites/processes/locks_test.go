@@ -297,5 +297,7 @@ func TestSubject(t *testing.T) {
 	if name == "" {
 		t.Skip("the other tests start this one")
 	}
-	simtest.Test(t, subject(name), strings.Fields(os.Getenv(scenariosEnv))...)
+	s := subject(name)
+	s.AllowServers, s.Unguarded = strings.Fields(os.Getenv(allowedEnv)), os.Getenv(unguardedEnv) != ""
+	simtest.Test(t, s, strings.Fields(os.Getenv(scenariosEnv))...)
 }

@@ -24,7 +24,9 @@ func TestMain(m *testing.M) {
 		return
 	}
 	setUp("TestMain")
-	os.Exit(m.Run())
+	defer flushWorker()
+	defer setUpFixtures()()
+	m.Run()
 }
 
 // setUp starts a server and connects to it, which only the native test can.

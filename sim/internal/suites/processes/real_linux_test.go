@@ -7,12 +7,16 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"unsafe"
 
-	"github.com/alicebob/miniredis/v2"
+	"golang.org/x/sys/unix"
 
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -39,24 +43,80 @@ func silentServer(t *testing.T, network, address string) string {
 	return l.Addr().String()
 }
 
-func TestARealRedisGetsNothing(t *testing.T) {
-	for _, c := range []struct{ lock, scenario, network string }{
+// silentReceiver is silentServer for datagrams.
+func silentReceiver(t *testing.T) string {
+	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		defer conn.Close()
+		const last = "the test is over"
+		_, _ = conn.WriteTo([]byte(last), conn.LocalAddr())
+		got := make([]byte, 64)
+		if n, _, err := conn.ReadFrom(got); string(got[:n]) != last {
+			t.Errorf("the real server got %q, %v", got[:n], err)
+		}
+	})
+	return conn.LocalAddr().String()
+}
+
+// runWithoutSeccomp is run on a system such as gVisor.
+func runWithoutSeccomp(t *testing.T, lock, scenarios string, settings ...string) outcome {
+	t.Helper()
+	runtime.LockOSThread() // the filter stays with the thread, which ends with the test
+	filter := []unix.SockFilter{
+		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS},
+		{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_SECCOMP, Jf: 1},
+		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)},
+		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW},
+	}
+	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
+	_ = unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) // the next call needs it
+	if _, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&program))); errno != 0 {
+		t.Fatal(errno)
+	}
+	return run(t, lock, scenarios, settings...)
+}
+
+type runFunc = func(t *testing.T, lock, scenarios string, settings ...string) outcome
+
+// underEachGuard runs a test of the bubble with seccomp and with hooks.
+func underEachGuard(t *testing.T, test func(*testing.T, runFunc)) {
+	t.Run("seccomp", func(t *testing.T) { test(t, run) })
+	t.Run("hooks", func(t *testing.T) { test(t, runWithoutSeccomp) })
+}
+
+func TestARealServerGetsNothing(t *testing.T) {
+	cases := []struct{ lock, scenario, network string }{
+		{"web-service", tiny, "tcp"},
 		{"fixed-address", tiny, "tcp"},
-		{"second-client", tiny, "tcp"},
 		{"second-client", tiny, "unix"},
 		{"tls-client", tiny, "tcp"},
 		{"early-connection", tiny, "tcp"},
 		{"client-after-error", "failed-acquire", "tcp"},
-	} {
-		t.Run(c.lock, func(t *testing.T) {
-			places := map[string]string{"tcp": "127.0.0.1:0", "unix": filepath.Join(t.TempDir(), "s")}
-			address := silentServer(t, c.network, places[c.network])
-			o := run(t, c.lock, c.scenario, oneSeed, serverEnv+"="+address)
-			if o.Verdict != results.Unknown || len(o.failing()) > 0 || !strings.Contains(o.printed, "real Redis at "+address) {
-				t.Error(o.printed)
-			}
-		})
+		{"upload", tiny, "tcp"},
+		{"datagram", tiny, "udp"},
+		{"datagram-without-dial", tiny, "udp"},
+		{"worker-awaited", tiny, "tcp"},
+		{"worker-awaited-in-run", tiny, "tcp"},
 	}
+	underEachGuard(t, func(t *testing.T, run runFunc) {
+		for _, c := range cases {
+			t.Run(c.lock, func(t *testing.T) {
+				t.Parallel()
+				address := silentReceiver(t)
+				if c.network != "udp" {
+					address = silentServer(t, c.network, map[string]string{"tcp": "127.0.0.1:0", "unix": filepath.Join(t.TempDir(), "s")}[c.network])
+				}
+				o := run(t, c.lock, c.scenario, oneSeed, serverEnv+"="+address)
+				namesAll := regexp.MustCompile(regexp.QuoteMeta(address) + ` \(\w*locks_test.go:\d+\).*AllowServers`).MatchString(o.printed)
+				if o.Verdict != results.Unknown || len(o.failing()) > 0 || !namesAll {
+					t.Error(o.printed)
+				}
+			})
+		}
+	})
 }
 
 func TestAClientOfTheUsualPortGetsTheSimulatedRedis(t *testing.T) {
@@ -71,16 +131,66 @@ func TestAClientOfTheUsualPortGetsTheSimulatedRedis(t *testing.T) {
 	}
 }
 
-func TestAnotherRealServiceWorksAndIsNamed(t *testing.T) {
-	server := httptest.NewServer(http.NotFoundHandler())
-	defer server.Close()
-	address := server.Listener.Addr().String()
-	o := run(t, "web-service", tiny, append(byName(t, address), oneSeed, inBubble)...)
-	if !o.passed || strings.Count(o.printed, address) != 1 {
+func TestAnAllowedServerWorksAndIsNamed(t *testing.T) {
+	underEachGuard(t, func(t *testing.T, run runFunc) {
+		var requests atomic.Int64
+		server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
+		defer server.Close()
+		address := server.Listener.Addr().String()
+		allowed := allowedEnv + "=" + strings.Replace(address, "127.0.0.1", "shop.test", 1)
+		o := run(t, "web-service", tiny, append(byName(t, address), oneSeed, inBubble, allowed)...)
+		if !o.passed || requests.Load() == 0 || strings.Count(o.printed, address) != 1 {
+			t.Error(o.printed)
+		}
+		if page, err := os.ReadFile(filepath.Join(o.dir, "report.html")); !bytes.Contains(page, []byte(address)) {
+			t.Errorf("the page lacks the warning (%v)", err)
+		}
+	})
+}
+
+func TestAllowingOneServerAllowsNoOther(t *testing.T) {
+	if o := run(t, "web-service", tiny, oneSeed, serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0"), allowedEnv+"="+silentServer(t, "tcp", "127.0.0.1:0")); o.Verdict != results.Unknown {
 		t.Error(o.printed)
 	}
-	if page, err := os.ReadFile(filepath.Join(o.dir, "report.html")); !bytes.Contains(page, []byte(address)) {
-		t.Errorf("the page lacks the warning (%v)", err)
+}
+
+func TestWhatHarmsNoServerPasses(t *testing.T) {
+	underEachGuard(t, func(t *testing.T, run runFunc) {
+		for _, lock := range []string{"lookup", "own-server", "worker"} {
+			t.Run(lock, func(t *testing.T) {
+				t.Parallel()
+				if o := run(t, lock, tiny, append(byName(t, silentServer(t, "tcp", "127.0.0.1:0")), oneSeed, inBubble)...); !o.passed {
+					t.Error(o.printed)
+				}
+			})
+		}
+	})
+}
+
+func TestAWorkerOfTheSetUpHidesNoOtherVerdict(t *testing.T) {
+	server := serverEnv + "=" + silentServer(t, "tcp", "127.0.0.1:0")
+	for _, worker := range []string{"worker", "worker-that-exits"} {
+		run(t, worker+"+no-ttl", "crash", oneSeed, server).want(t, "no-expiry")
+	}
+	if o := run(t, "worker+mutex-in-release", "testdata/stall.yaml", oneSeed, server); !o.passed || !strings.Contains(o.printed, "starts over") {
+		t.Errorf("the lock does not get its processes:\n%s", o.printed)
+	}
+}
+
+func TestWithoutAnyGuardNothingRuns(t *testing.T) {
+	const withoutGo = "PATH="
+	o := runWithoutSeccomp(t, "web-service", tiny, oneSeed, withoutGo, serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0"))
+	if o.Verdict != results.Unknown || o.cell(t).Sections > 0 || !strings.Contains(o.printed, "Strategy.Unguarded") {
+		t.Error(o.printed)
+	}
+	if o := runWithoutSeccomp(t, "own-server", tiny, oneSeed, withoutGo, unguardedEnv+"=1"); !o.passed {
+		t.Error(o.printed)
+	}
+}
+
+func TestUnguardedSwitchesOffNoGuardThatWorks(t *testing.T) {
+	if o := run(t, "web-service", tiny, oneSeed, unguardedEnv+"=1", serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0")); o.Verdict != results.Unknown {
+		t.Error(o.printed)
 	}
 }
 
@@ -88,13 +198,6 @@ func TestARealRedisGetsNothingByName(t *testing.T) {
 	address := silentServer(t, "tcp", "127.0.0.1:0")
 	o := run(t, "second-client", tiny, append(byName(t, address), oneSeed)...)
 	if o.Verdict != results.Unknown || !strings.Contains(o.printed, address+" (reallocks_test.go:") {
-		t.Error(o.printed)
-	}
-}
-
-func TestAClientOfTheSetUpFailsNoLock(t *testing.T) {
-	server := miniredis.RunT(t)
-	if o := run(t, "background-client", tiny, oneSeed, inBubble, serverEnv+"="+server.Addr()); !o.passed || len(o.Warnings) != 1 {
 		t.Error(o.printed)
 	}
 }

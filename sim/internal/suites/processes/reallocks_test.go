@@ -6,13 +6,19 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
+	"runtime"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 )
 
 // These variables have the addresses of servers that the outer test has started.
 const serverEnv, nameServerEnv = "SUBJECT_SERVER", "SUBJECT_NAME_SERVER"
+
+// allowedEnv has the subject's AllowServers, and unguardedEnv sets Unguarded.
+const allowedEnv, unguardedEnv = "SUBJECT_ALLOWED", "SUBJECT_UNGUARDED"
 
 // These changes use those servers.
 func init() {
@@ -43,22 +49,13 @@ func init() {
 		conn, _ := net.Dial("tcp", address)
 		changes["early-connection"] = always(func() { _, _ = (&net.Buffers{[]byte("*1\r\n"), []byte("$8\r\nFLUSHALL\r\n")}).WriteTo(conn) })
 	}
-	if os.Getenv(lockEnv) == "background-client" {
-		asked, answered := make(chan struct{}), make(chan struct{})
-		go func() {
-			rdb := redis.NewClient(&redis.Options{Addr: address})
-			for range asked { // so that it reads during a run, however fast the machine is
-				rdb.Get(context.Background(), "settings")
-				answered <- struct{}{}
-			}
-		}()
-		changes["background-client"] = func(*handler) { asked <- struct{}{}; <-answered }
-	}
 	if nameServer := os.Getenv(nameServerEnv); nameServer != "" {
 		net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
 			return net.Dial("udp", nameServer)
 		}}
 	}
+	addOtherSenders(address)
+	addWorkers(address)
 	changes["web-service"] = func(h *handler) {
 		client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 		h.before = func() error {
@@ -70,4 +67,92 @@ func init() {
 			return answer.Body.Close()
 		}
 	}
+}
+
+const charge = "charge a card"
+
+func dialAnd(network, address string, use func(net.Conn)) {
+	if conn, err := net.Dial(network, address); err == nil {
+		use(conn)
+		_ = conn.Close()
+	}
+}
+
+func sendCharge(conn net.Conn) { _, _ = io.WriteString(conn, charge) }
+
+func addOtherSenders(address string) {
+	changes["datagram"] = always(func() { dialAnd("udp", address, sendCharge) })
+	changes["datagram-without-dial"] = always(func() {
+		to, _ := net.ResolveUDPAddr("udp", address)
+		if conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: to.IP}); err == nil {
+			_, _, _ = conn.WriteMsgUDP([]byte(charge), nil, to)
+			_ = conn.Close()
+		}
+	})
+	changes["upload"] = always(func() {
+		if file, err := os.Open("testdata/tiny.yaml"); err == nil {
+			dialAnd("tcp", address, func(conn net.Conn) { _, _ = io.Copy(conn, file) })
+			_ = file.Close()
+		}
+	})
+	changes["lookup"] = always(func() {
+		host, _, _ := net.SplitHostPort(address)
+		if _, err := net.LookupHost(host); err != nil {
+			panic(err)
+		}
+	})
+	if os.Getenv(lockEnv) == "own-server" {
+		server := httptest.NewServer(http.NotFoundHandler())
+		changes["own-server"] = always(func() {
+			dialAnd("tcp", server.Listener.Addr().String(), func(conn net.Conn) {
+				_, _ = io.WriteString(conn, "GET / HTTP/1.0\r\n\r\n")
+				if _, err := io.ReadFull(conn, make([]byte, 1)); err != nil {
+					panic(err)
+				}
+			})
+		})
+	}
+}
+
+// flushWorker lets the set-up's worker finish, as a teardown does.
+var flushWorker = func() {}
+
+// addWorkers adds the changes in which a goroutine of the set-up writes for the runs.
+func addWorkers(address string) {
+	name, _, _ := strings.Cut(os.Getenv(lockEnv), "+")
+	if !strings.HasPrefix(name, "worker") {
+		return
+	}
+	jobs, answers, ended := make(chan chan struct{}, 1000), make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(ended)
+		for answer := range jobs {
+			if dialAnd("tcp", address, sendCharge); answer != nil {
+				answer <- struct{}{}
+			}
+			if name == "worker-that-exits" {
+				os.Exit(1)
+			}
+		}
+	}()
+	changes["worker"] = always(func() {
+		select {
+		case jobs <- nil:
+			runtime.Gosched()
+		default:
+		}
+	})
+	changes["worker-that-exits"] = changes["worker"]
+	flushWorker = func() {
+		if name == "worker" {
+			close(jobs)
+			<-ended
+		}
+	}
+	changes["worker-awaited"] = always(func() { jobs <- answers; <-answers })
+	changes["worker-awaited-in-run"] = always(func() {
+		answer := make(chan struct{})
+		jobs <- answer
+		<-answer
+	})
 }
