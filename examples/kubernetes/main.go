@@ -25,6 +25,7 @@ func main() {
 func register(name, summary string, run kubetest.Operator) {
 	s := kubetest.Strategy(name, run)
 	s.Summary = summary
+	s.Unguarded = true // it uses no real server or file
 	sim.Register(s)
 }
 

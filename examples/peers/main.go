@@ -10,6 +10,7 @@ import (
 
 func main() {
 	for _, s := range peers {
+		s.Unguarded = true // it uses no real server or file
 		sim.Register(s)
 	}
 	os.Exit(sim.Main(os.Args[1:], os.Stdout, os.Stderr))

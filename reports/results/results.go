@@ -31,7 +31,7 @@ type Results struct {
 	Verdict        Verdict         `json:"verdict"`
 	Checks         []Check         `json:"checks,omitempty"`   // they decide Verdict; absent before version 10
 	LeftOut        []string        `json:"left_out,omitempty"` // a sentence for each expectation or result of the baseline that the user did not choose
-	Warnings       []string        `json:"warnings,omitempty"` // about real servers that the runs have used or could reach
+	Warnings       []string        `json:"warnings,omitempty"` // about real servers that the runs have used, and writes of the set-up that were held
 	Baseline       *Baseline       `json:"baseline,omitempty"`
 	Stopped        *Stop           `json:"stopped,omitempty"`
 	Interrupted    bool            `json:"interrupted,omitempty"`  // stopped early; the results are valid but incomplete

@@ -130,7 +130,7 @@ var described = map[string]string{
 	"Requests.final":      "number of those that the scenario stopped repeating",
 	"Requests.unreported": "a handler returned without an error and without running its work",
 
-	"Results.warnings":        "a sentence for each real server that a Go lock's runs have met, or that this system cannot keep them from a real Redis",
+	"Results.warnings":        "a sentence for each real server that a Go lock's runs have met, and for each write of its set-up that was held",
 	"Results.no_guarantee":    "the locks whose whole test gave no guarantee, because they did not pass it",
 	"Results.thresholds":      "each threshold of each lock",
 	"Threshold.strategy":      "name of the lock",

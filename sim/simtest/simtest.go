@@ -47,7 +47,10 @@ type Thresholds = adapter.Thresholds
 //
 // Test runs the calling test again in child processes, so a lock that panics or hangs
 // fails one subtest only. Keep the code before the call short: each child repeats it,
-// and also TestMain and init.
+// and also TestMain and init. A child skips the rest of the test, and runs its teardown.
+//
+// A run sends nothing to a real server, and destroys no file that is older than the call. If it
+// tries, the result is unknown; see [Strategy].AllowServers and AllowFiles.
 //
 // A test binary that imports this package has more flags:
 //

@@ -22,7 +22,7 @@ func main() {
 }
 
 func strategy(name, summary string, mended bool) sim.Strategy {
-	return sim.Strategy{Name: name, Summary: summary, Serve: serve, Holders: holders, New: func(e sim.Env) (lock.Locker, error) {
+	return sim.Strategy{Name: name, Summary: summary, Serve: serve, Holders: holders, Unguarded: true, New: func(e sim.Env) (lock.Locker, error) {
 		l := &lockfile{client: newClient(e), key: e.Key, owner: e.Owner, jitter: e.Jitter, mended: mended}
 		return &simtest.Methods{Lock: l.Lock, Unlock: l.Unlock}, nil
 	}}

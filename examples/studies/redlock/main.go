@@ -43,7 +43,7 @@ func fromCounters(ctx context.Context, e sim.Env) int64 {
 
 func withTokens(name, summary string, next tokenSource) sim.Strategy {
 	return sim.Strategy{
-		Name: name, Summary: summary, Quorum: true, Like: "fenced",
+		Name: name, Summary: summary, Quorum: true, Like: "fenced", Unguarded: true,
 		Keeps: func(key string) []string { return []string{key + ":count"} },
 		New: func(e sim.Env) (lock.Locker, error) {
 			var servers []redis.UniversalClient

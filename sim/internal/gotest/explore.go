@@ -62,7 +62,7 @@ func (c call) search(ctx context.Context, t *testing.T, s strategy.Strategy, o e
 	r, err := explore.Run(ctx, o)
 	c.fatalIf(t, err)
 	verdict, why := r.Verdict()
-	if verdict == results.Unknown && r.Unknown > 0 && !r.Interrupted && mayFallBack(s) {
+	if verdict == results.Unknown && r.Unknown > 0 && !r.Interrupted && !r.Refused && mayFallBack(s) {
 		announceFallback(t, "cannot be judged in one process")
 		s.Processes, o.For = true, asked
 		c = c.asWanted(ctx, t, &s)

@@ -3,8 +3,8 @@
 // Package locktest tests our lock with simrun. It is a separate module, so it changes no dependency of ours.
 // Edit the two numbered places. After you add an import, run go mod tidy.
 //
-// Give each Redis client e.Redis. On macOS, Windows, WSL and gVisor, a client with its own address can write to
-// a real Redis, and go test hides the warning of a passing test unless you add -v.
+// Give each Redis client e.Redis, and replace other services with fakes. A write to a real server is not sent, and
+// makes the test unknown.
 package locktest
 
 import (

@@ -274,6 +274,7 @@ type TrialResult struct {
 	Fenced    bool              `json:"fenced,omitempty"`    // the lock gave fencing tokens
 	Lacking   bool              `json:"lacking,omitempty"`   // the lock cannot do what the clients do
 	Stalled   bool              `json:"stalled,omitempty"`   // the run cost the whole of Options.Stall
+	Refused   bool              `json:"refused,omitempty"`   // a guard kept it from a real server or file
 	Behaviour *Behaviour        `json:"behaviour,omitempty"` // if Watch; nil if the child died
 	// Violations has one of each signature, with only its property, its text and the names of its causes.
 	Violations []check.Violation `json:"violations,omitempty"`
@@ -282,7 +283,7 @@ type TrialResult struct {
 // Trial reduces the outcome to the facts that a search needs.
 func (o *Outcome) Trial() TrialResult {
 	r := TrialResult{Unknown: o.Unknown, Breaches: map[string]string{}, Behaviour: o.Behaviour, Fenced: o.Fenced > 0, Lacking: o.Unsupported > 0}
-	r.Stalled = o.Stalled()
+	r.Stalled, r.Refused = o.Stalled(), o.MetGuard()
 	for _, v := range o.Violations() {
 		brief := check.Violation{Property: v.Property, Text: v.Text}
 		for _, why := range v.Causes {

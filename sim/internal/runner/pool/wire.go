@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
@@ -116,6 +117,11 @@ type Outcome struct {
 // EndsLockedOut reports whether a client of a sweep's run was still locked out at its end.
 func (o *Outcome) EndsLockedOut() bool {
 	return o.Trace != nil && o.Trace.Unfinished && o.Breaches["stuck"].Count > 0
+}
+
+// MetGuard reports whether the run was kept from a real server or file.
+func (o *Outcome) MetGuard() bool {
+	return slices.ContainsFunc(o.Findings, func(f check.Finding) bool { return f.Class == check.Unfit && f.Code == check.OutsideBubble })
 }
 
 // reply is one line from a child. A reply without Hello, Outcome, Stall, Error, Warning or BeforeCrash is a heartbeat.

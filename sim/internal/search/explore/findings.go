@@ -112,7 +112,7 @@ func (s *sweeper) judge(t *trial, into *findings) results.SweptRun {
 	}
 	// Other unknown runs only narrow the sweep, but a flood would swamp a real Redis too, a failure must not
 	// pass because it is costly to confirm, and the user must learn of a write that a guard has refused.
-	if entry := lockinfo.Unknown + ":" + workload; flooded(t.got) || t.tooCostly || metGuard(t.got) {
+	if entry := lockinfo.Unknown + ":" + workload; flooded(t.got) || t.tooCostly || t.got.MetGuard() {
 		if s.Strategy.Accepts(lockinfo.Unknown, r.Scenario, workload) {
 			into.accept(entry)
 		} else {

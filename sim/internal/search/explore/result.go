@@ -23,6 +23,7 @@ type Result struct {
 	Runs        int     `json:"runs"`    // runs of the search
 	Unknown     int     `json:"unknown"` // runs with too little evidence and no violation
 	GivenUp     string  `json:"given_up,omitempty"`
+	Refused     bool    `json:"-"` // GivenUp names a real server or file
 	Interrupted bool    `json:"interrupted,omitempty"`
 	Found       []Found `json:"found"`
 	// UnknownReasons accounts for all unknown runs, the commonest reason first.

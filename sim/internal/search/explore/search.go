@@ -40,10 +40,10 @@ func (s *search) judge(ctx context.Context) (Result, error) {
 	})
 	r := Result{
 		Version: FoundVersion, Strategy: s.Strategy.Name, Seed: s.Seed, Runs: s.tally.Runs, Unknown: s.tally.Unknown,
-		Interrupted: ctx.Err() != nil, Found: j.found, UnknownReasons: s.unknown.commonestFirst(),
+		Interrupted: ctx.Err() != nil, Refused: s.refusal != "", Found: j.found, UnknownReasons: s.unknown.commonestFirst(),
 	}
 	if s.givenUp() {
-		r.GivenUp = "the lock stopped virtual time again and again; try it in live mode"
+		r.GivenUp = cmp.Or(s.refusal, "the lock stopped virtual time again and again; try it in live mode")
 	}
 	return r, errors.Join(err, s.corpus.finish(&r))
 }
@@ -101,6 +101,7 @@ type search struct {
 	seen    map[string]*sighting // by kind
 	unknown unknownReasons
 	stalls  int
+	refusal string // why a guard has stopped a run
 
 	known   []*run           // results from a shard's file, which need not run again
 	learned func(*run) error // gets each run that is not in known, in order; may be nil
@@ -212,6 +213,9 @@ func (s *search) learn(r *run) error {
 		}
 	}
 	s.tally.Runs++
+	if r.Refused {
+		s.refusal = cmp.Or(s.refusal, r.Unknown)
+	}
 	if r.Stalled {
 		s.stalls++
 	}
@@ -269,4 +273,6 @@ func (s *search) note(seen *sighting) {
 
 // givenUp reports whether the lock stalls too often. A stall costs seconds of real time and proves
 // nothing.
-func (s *search) givenUp() bool { return s.stalls >= 5 && s.stalls*10 > s.tally.Runs }
+func (s *search) givenUp() bool {
+	return s.refusal != "" || s.stalls >= 5 && s.stalls*10 > s.tally.Runs
+}

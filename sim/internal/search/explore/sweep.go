@@ -282,11 +282,6 @@ func flooded(got *pool.Outcome) bool {
 	return slices.ContainsFunc(got.Findings, func(f check.Finding) bool { return f.Class == check.Flood })
 }
 
-// metGuard reports whether a run was kept from a real server or file.
-func metGuard(got *pool.Outcome) bool {
-	return slices.ContainsFunc(got.Findings, func(f check.Finding) bool { return f.Class == check.Unfit && f.Code == check.OutsideBubble })
-}
-
 // playAll plays trials until the lock has sent too many commands, and says why it left some out.
 func (s *sweeper) playAll(ctx context.Context, trials []*trial, into *findings, budget int) (why string, err error) {
 	if s.costly >= verdict.MaxStalls && len(trials) > 0 {

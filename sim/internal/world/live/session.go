@@ -85,6 +85,13 @@ func (s *Session) open(ctx context.Context) (err error) {
 	if s.reaper, err = proc.StartReaper(); err != nil {
 		return err
 	}
+	if w := &s.options.Worker; w.Test { // it repeats the test's set-up, and faults kill it before any teardown
+		temp, err := proc.NewTempFolder(s.reaper) // the reaper removes it
+		if err != nil {
+			return err
+		}
+		w.Env = slices.Concat(w.Env, temp.Env())
+	}
 	if s.proxies, err = openProxyServer(ctx, s.options.Toxiproxy); err != nil {
 		return err
 	}
