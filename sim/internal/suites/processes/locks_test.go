@@ -282,7 +282,7 @@ func subject(name string) simtest.Strategy {
 	if name == "timer" || name == "clock" {
 		return watchdog(name == "timer")
 	}
-	return simtest.Strategy{Lease: 30 * time.Second, MaxWork: 2 * time.Second, Accept: []string{"minor"}, New: func(e simtest.Env) (lock.Locker, error) {
+	return simtest.Strategy{Lease: 30 * time.Second, MaxWork: 2 * time.Second, Accept: []string{"minor"}, AllowFiles: allowedFiles(), New: func(e simtest.Env) (lock.Locker, error) {
 		h := newHandler(e)
 		for change := range strings.SplitSeq(name, "+") {
 			changes[change](h)
