@@ -1105,6 +1105,13 @@
   tests:
     - ./sim/internal/suites/languages TestContractOfFiles/.cjs
 
+- name: 'shims: a lock may swallow the denial of a file'
+  file: sim/internal/shim/realfiles.go
+  old: 'if p.justDenied == "" {'
+  new: 'if p.justDenied != "" {'
+  tests:
+    - ./sim/internal/suites/languages TestContractOfOldFiles/.cjs/late
+
 - name: 'shims: a refusal is excused at any line'
   file: sim/internal/shim/refusals.go
   old: 'placed(r.what, r.stack)'
