@@ -365,6 +365,11 @@ func (k Kind) Note() bool {
 	return false
 }
 
+// HasKeyAsText reports whether the Text of such an event names a key.
+func (k Kind) HasKeyAsText() bool {
+	return k == Accessed || k == Queued || k == Dequeued || k == Neighbour
+}
+
 // IsEffect reports whether events of this kind are changes of the key that a request can make.
 func (k Kind) IsEffect() bool {
 	return k == Locked || k == Renewed || k == Joined || k == Unlocked || k == Shortened

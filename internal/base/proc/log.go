@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/secret"
 )
 
 // Log keeps the first Head and the last Tail bytes written to it. The zero Log
@@ -38,13 +39,13 @@ func (l *Log) trim() {
 	}
 }
 
-// String returns what was kept, with a mark where a Log with a Head was cut.
+// String returns what was kept, with a mark where a Log with a Head was cut. It masks secrets.
 func (l *Log) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.trim()
 	if l.cut && l.Head > 0 {
-		return string(l.head) + "\n… cut\n" + string(l.tail)
+		return secret.Mask(string(l.head) + "\n… cut\n" + string(l.tail))
 	}
-	return string(l.head) + string(l.tail)
+	return secret.Mask(string(l.head) + string(l.tail))
 }

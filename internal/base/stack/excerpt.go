@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/text"
 )
 
@@ -43,8 +44,10 @@ func Excerpt(source string) (first int, lines []string) {
 		return 0, nil
 	}
 	first = max(1, line-around)
-	for _, l := range all[first-1 : min(len(all), line+around)] {
-		lines = append(lines, limits.Cut(text.MaskPasswords(strings.TrimRight(l, "\r\n")), limits.Line))
+	from := max(0, first-2) // a secret's name may stand one line earlier
+	masked := slices.Collect(strings.Lines(secret.Mask(strings.Join(all[from:min(len(all), line+around)], ""))))
+	for _, l := range masked[first-1-from:] {
+		lines = append(lines, limits.Cut(strings.TrimRight(l, "\r\n"), limits.Line))
 	}
 	return first, lines
 }

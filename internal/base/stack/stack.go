@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/base/secret"
 )
 
 // Goroutine is one goroutine of a dump.
@@ -240,11 +240,11 @@ var scrubbed = []struct {
 }
 
 // Scrub removes goroutine numbers, addresses and arguments from a dump, because they differ
-// between runs of one seed. It masks passwords, and cuts the result to [limits.Stack].
+// between runs of one seed. It masks secrets, and cuts the result to [limits.Stack].
 func Scrub(dump string) string {
 	// Bound the work. Scrubbing never shrinks a dump sixteenfold.
 	long := len(dump) > 16*limits.Stack
-	dump = text.MaskPasswords(dump[:min(len(dump), 16*limits.Stack)])
+	dump = secret.Mask(dump[:min(len(dump), 16*limits.Stack)])
 	for _, s := range scrubbed {
 		dump = s.re.ReplaceAllString(dump, s.with)
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
@@ -311,15 +312,15 @@ func (f *flags) check(name string) error {
 	return nil
 }
 
-// arguments repeats the given flags for a command line, without passwords.
+// arguments repeats the given flags for a command line, without secrets.
 func (f *flags) arguments(onlyLive bool) (line string) {
 	for _, d := range f.defs() {
 		switch value, given := f.values[d.name]; {
 		case !given, onlyLive && !d.live:
 		case d.toggle:
 			line += strings.TrimSuffix(" -"+d.name+"="+value, "=true")
-		case d.name == "redis":
-			line += " -redis " + runner.Quote(redisserver.Redacted(value))
+		case d.live: // the others have only names, paths and numbers
+			line += " -" + d.name + " " + runner.Quote(secret.MaskCommand(value))
 		default:
 			line += " -" + d.name + " " + runner.Quote(value)
 		}

@@ -13,7 +13,8 @@ func TestAReplayRepeatsTheLiveFlags(t *testing.T) {
 		{[]string{"-scale", "100"}, " -scale 100"},
 		{[]string{"-scale", "2.5", "-redis", "redis-server"}, " -scale 2.5 -redis redis-server"},
 		{[]string{"-worker", "java -jar my.jar", "-redis-shared", "-toxiproxy", "10.0.0.1:8474"}, " -redis-shared -toxiproxy 10.0.0.1:8474 -worker 'java -jar my.jar'"},
-		{[]string{"-redis", "redis://:hunter2@db:6379"}, " -redis 'redis://…@db:6379'"},
+		{[]string{"-redis", "redis://:hunter2@db:6379"}, " -redis redis://:FILL_IN_SECRET@db:6379"},
+		{[]string{"-worker", "./worker --password abc"}, " -worker './worker --password FILL_IN_SECRET'"},
 	} {
 		f, _, err := parseFlags(append([]string{"-mode", "live"}, tt.args...))
 		if err != nil {

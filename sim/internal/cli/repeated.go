@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/scenarios"
@@ -27,6 +28,8 @@ func mergeRepeated(e *env, verb string) error {
 		}
 		if d.name == "redis" {
 			values = mapped(values, redisserver.Redacted)
+		} else if d.live {
+			values = mapped(values, secret.Mask)
 		}
 		if warning := text.Overridden(d.name, values); warning != "" {
 			e.warnf("%s", warning)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
@@ -86,7 +87,7 @@ func (c call) command(test string, flags ...string) string {
 		words = append(words, "-tags="+tags)
 	}
 	words = append(words, "-run", only(test), pkg)
-	return commandLine(slices.Concat(words, flags, c.choice(), testsOwn(startArgs[1:], flag.CommandLine)))
+	return commandLine(slices.Concat(words, flags, c.choice(), secret.MaskArguments(testsOwn(startArgs[1:], flag.CommandLine))))
 }
 
 // choice returns the flag with which a replay keeps the choice between the bubble and processes, if it needs one.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -96,7 +97,7 @@ type WriteFunc func(dir string, r results.Results) ([]string, error)
 func (s *session) report(r results.Results, write WriteFunc, began time.Time) {
 	s.t.Helper()
 	r.WallSeconds, r.Warnings = time.Since(began).Seconds(), s.at.warnings.All()
-	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(startArgs), Date: began.UTC().Format(time.RFC3339)}
+	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(secret.MaskArguments(startArgs)), Date: began.UTC().Format(time.RFC3339)}
 	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
 	_, r.Made.Folder = stack.Repository()
 	dir := s.test.Options.Dir

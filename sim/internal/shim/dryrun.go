@@ -16,6 +16,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
@@ -115,6 +116,7 @@ func (t *trial) handle(c *miniserver.Client, name string, args []string) {
 	if name == "waitaof" || name == "wait" && len(args) > 0 && args[0] != "0" {
 		t.unserved.Store(true)
 	}
+	secret.NoteCommand(name, args)
 	c.Do(name, args)
 }
 

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/lock"
@@ -76,7 +77,7 @@ func Describe(path string, began time.Time, w io.Writer) (string, error) {
 	}
 	if err := d.complete(in, w); err != nil {
 		end()
-		message := withRemedy(text.OneLine(text.MaskPasswords(err.Error())))
+		message := withRemedy(text.OneLine(secret.Mask(err.Error())))
 		if !strings.HasPrefix(message, filepath.Clean(path)+":") { // it may have the line already
 			message = path + ": " + message
 		}

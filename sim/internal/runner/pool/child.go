@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -68,6 +69,7 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 		egress.PrepareLookups()
 		return egress.Start(out, s.guard.before)
 	})
+	secret.OnLearn(func(value string) { _ = s.send(reply{Secret: value}) }) // the next reply reports a broken pipe
 	go s.monitor.watch(stall, s.send, s.stall)
 	go s.monitor.watchMutexes(s.stall)
 	go followLiveHeap()
@@ -161,6 +163,7 @@ func (s *server) serve(in io.Reader) error {
 }
 
 func (s *server) answer(r request) error {
+	secret.Learn(r.Secrets...)
 	if r.Probe != nil {
 		return s.probe(*r.Probe)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -141,7 +142,11 @@ func (p *process) read(out io.Reader) {
 			if data, signed := bytes.CutPrefix(line, []byte(replyMark+p.signature+" ")); !signed || json.Unmarshal(data, &r) != nil {
 				r.err = errForged
 			}
-			p.replies <- r
+			if r.Secret != "" {
+				secret.Learn(r.Secret)
+			} else {
+				p.replies <- r
+			}
 		} else if len(bytes.TrimSpace(line)) > 0 {
 			_, _ = p.stderr.Write(line)
 		}
@@ -175,6 +180,10 @@ func (p *process) receive(ctx context.Context) (reply, error) {
 
 // send sends the signature or a request. If the child has died, receive reports it.
 func (p *process) send(v any) {
+	if r, is := v.(request); is {
+		r.Secrets = secret.Learned()
+		v = r
+	}
 	p.began = time.Now()
 	_ = json.NewEncoder(p.child.In).Encode(v)
 }

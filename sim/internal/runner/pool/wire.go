@@ -24,11 +24,14 @@ const (
 	childArg    = "__simrun-child" // identifies a child in a list of processes
 )
 
-// request is one line from the parent. One field is set.
+// request is one line from the parent. One field is set, apart from Secrets.
 type request struct {
 	Seeds  *Order        `json:",omitempty"`
 	Probe  *probeRequest `json:",omitempty"`
 	Retire bool          `json:",omitempty"` // start no further run; it may come before the last request is answered
+	// Secrets are what clients have sent in AUTH so far, as in the probe. So a run that fails before its own
+	// AUTH has the same masked history in a new child as in a used one.
+	Secrets []string `json:",omitempty"`
 }
 
 // probeRequest asks one question about a lock.
@@ -124,13 +127,14 @@ func (o *Outcome) MetGuard() bool {
 	return slices.ContainsFunc(o.Findings, func(f check.Finding) bool { return f.Class == check.Unfit && f.Code == check.OutsideBubble })
 }
 
-// reply is one line from a child. A reply without Hello, Outcome, Stall, Error, Warning or BeforeCrash is a heartbeat.
+// reply is one line from a child. A reply without Hello, Outcome, Stall, Error, Warning, Secret or BeforeCrash is a heartbeat.
 type reply struct {
 	Hello       int             `json:",omitempty"` // wireVersion, in the first reply
 	Outcome     *Outcome        `json:",omitempty"` // one for each seed, in order
 	Stall       *check.Finding  `json:",omitempty"` // replaces the outcome; the child runs nothing more
 	Error       string          `json:",omitempty"` // the harness failed
 	Warning     string          `json:",omitempty"` // for Options.Warn
+	Secret      string          `json:",omitempty"` // a client has sent it in AUTH; the child may crash with it before any outcome
 	Seed        uint64          `json:",omitempty"` // with Outcome and Stall
 	Traits      *history.Traits `json:",omitempty"` // what a probe has seen so far
 	BeforeCrash *crashMeaning   `json:",omitempty"` // of the current run

@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/lock"
 )
@@ -129,10 +129,14 @@ var (
 	hex  = regexp.MustCompile(`^(?i:[a-f]{6,})$`)
 )
 
-// Scrub makes one short line of an error's text. It masks passwords, and the numbers, addresses and random
+// Scrub makes one short line of an error's text. It masks secrets, and the numbers, addresses and random
 // tokens, which may differ between two runs of one seed. The line number of a script stays.
 func Scrub(message string) string {
-	message = text.MaskPasswords(message)
+	return ScrubKey(secret.Mask(message[:min(len(message), 2*maxRaw)]))
+}
+
+// ScrubKey is [Scrub] for the name of a key, which is no secret.
+func ScrubKey(message string) string {
 	message = strings.ToValidUTF8(strings.TrimSpace(message[:min(len(message), maxRaw)]), "")
 	words := strings.FieldsFunc(strings.ReplaceAll(message, "\n", "; "), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
 	message = token.ReplaceAllStringFunc(strings.Join(words, " "), func(t string) string {

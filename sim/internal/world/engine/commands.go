@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
@@ -23,12 +24,14 @@ type Scripts struct {
 }
 
 // Command returns the event of a command; name is in lower case. The event's Text is the called
-// script or function. Faults see that text, but the recorder does not keep it.
+// script or function. Faults see that text, but the recorder does not keep it. The password of
+// an AUTH is masked from now on.
 func (s *Scripts) Command(client, name string, args []string) history.Event {
 	e := history.Event{Kind: history.Command, Client: client, Detail: name}
 	if len(args) == 0 {
 		return e
 	}
+	secret.NoteCommand(name, args)
 	switch name {
 	case "eval", "eval_ro":
 		e.Text = args[0]

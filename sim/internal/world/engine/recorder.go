@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
@@ -101,7 +101,10 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 		script, e.Text = e.Text, ""
 		r.names.note(&e, args)
 	}
-	e.Text = limits.Cut(text.MaskPasswords(e.Text), limits.Text)
+	if !e.Kind.HasKeyAsText() {
+		e.Text = secret.Mask(e.Text)
+	}
+	e.Text = limits.Cut(e.Text, limits.Text)
 	if arrival != nil {
 		r.arrive(arrival, &e)
 	}

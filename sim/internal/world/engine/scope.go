@@ -64,7 +64,7 @@ func (n *names) setKeys(e *history.Event, args []string) {
 		n.masked = map[string]string{}
 	}
 	if e.KeyName = n.masked[keys[0]]; e.KeyName == "" {
-		e.KeyName = errclass.Scrub(keys[0])
+		e.KeyName = errclass.ScrubKey(keys[0])
 		n.masked[keys[0]] = e.KeyName
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -119,6 +120,7 @@ func (s *Stage[P]) showsKeyAnyway() bool {
 // Watch returns the keys in which the strategy keeps a lock, and the ballot for their observers.
 func (s *Stage[P]) Watch(key string) ([]string, *keyobserver.Ballot) {
 	keys := s.Strategy.Watched(key)
+	secret.KeepKeys(append([]string{key}, keys...)...)
 	s.useKeys(scope.Keys{Given: key, Watched: keys, Kept: s.Strategy.Kept(key, 1)})
 	s.ballot = keyobserver.NewBallot(s.Scenario.Servers, len(keys), s.Strategy.Quorum, func(e history.Event) {
 		e.Dur, e.Age = int64(s.Clock.Scaled(time.Duration(e.Dur))), int64(s.Clock.Scaled(time.Duration(e.Age)))

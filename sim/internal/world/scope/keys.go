@@ -27,7 +27,7 @@ var (
 // Pattern returns what a name has in common with its like in other runs, clients and calls.
 func (k Keys) Pattern(name string) string {
 	name = furtherKey.ReplaceAllString(strings.ReplaceAll(name, k.Given, givenMark), givenMark)
-	return errclass.Scrub(clientName.ReplaceAllString(name, "0"))
+	return errclass.ScrubKey(clientName.ReplaceAllString(name, "0"))
 }
 
 // declare reports whether a pattern is that of a watched or a kept key.

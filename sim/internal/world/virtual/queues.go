@@ -44,7 +44,7 @@ func (qs *queues) changes(client string, server *miniserver.Server) (events []hi
 	defer qs.mu.Unlock()
 	for _, q := range qs.watched {
 		event := func(kind history.Kind, e queueEntry) history.Event {
-			return history.Event{Kind: kind, Client: e.client, Value: e.number, Text: errclass.Scrub(q.key)}
+			return history.Event{Kind: kind, Client: e.client, Value: e.number, Text: errclass.ScrubKey(q.key)}
 		}
 		removed, added := q.read(server)
 		for _, e := range q.remove(removed) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/secret"
 )
 
 // ErrCommand: the worker's command line cannot be run.
@@ -57,7 +58,9 @@ func OfTest(cmd *exec.Cmd) Command {
 func (c Command) IsSelf() bool { return c.Test || len(c.Args) == 1 && c.Args[0] == Verb }
 
 // String is the command line without quotes.
-func (c Command) String() string { return strings.Join(append([]string{c.Path}, c.Args...), " ") }
+func (c Command) String() string {
+	return strings.Join(append([]string{c.Path}, secret.MaskArguments(c.Args)...), " ")
+}
 
 // Check starts the program and kills it at once, to see whether the system can run it. It fails
 // with [ErrCommand] or [proc.ErrUnsupported].
@@ -92,10 +95,10 @@ func (c Command) launch(ctx context.Context, o proc.Options) (*proc.Child, error
 func ParseCommand(line string) (Command, error) {
 	words, err := shellquote.Split(line)
 	if err != nil {
-		return Command{}, fmt.Errorf("%w: %q ends inside a quote", ErrCommand, line)
+		return Command{}, fmt.Errorf("%w: %q ends inside a quote", ErrCommand, secret.Mask(line))
 	}
 	if len(words) == 0 || words[0] == "" {
-		return Command{}, fmt.Errorf("%w: %q names no program", ErrCommand, line)
+		return Command{}, fmt.Errorf("%w: %q names no program", ErrCommand, secret.Mask(line))
 	}
 	return Command{Path: words[0], Args: words[1:]}, nil
 }

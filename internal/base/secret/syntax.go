@@ -1,0 +1,168 @@
+package secret
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file finds a secret by what stands around it.
+
+// urlPassword matches after the scheme. It ends at the last @, because people put passwords into URLs without escaping them.
+var urlPassword = regexp.MustCompile(`^[^\s:/]*:([^\s"]+)@`)
+
+func inURLs(text string) (found []span) {
+	const afterScheme = "://"
+	from := 0
+	for part := range strings.SplitSeq(text, afterScheme) { // a list of URLs may have no spaces
+		if from > 0 {
+			if m := urlPassword.FindStringSubmatchIndex(part); m != nil {
+				found = append(found, span{from + m[2], from + m[3]})
+			}
+		}
+		from += len(part) + len(afterScheme)
+	}
+	return found
+}
+
+var (
+	wordOfName = regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+`)
+	// These match the words of a name, in lower case and joined by spaces. A plain key or token is a lock's.
+	secretWords = regexp.MustCompile(`(password|passwd|passphrase|secret|credential)s?\b|\b(requirepass|masterauth|apikey|pwd)\b|` +
+		`(\w pass|\bauth|\bauthorization)$|\b(api|access|private|auth|bearer) ?(key|token)\b`)
+	ofSomethingElse = regexp.MustCompile(` (file|path|dir|name|lock)$|\block (\w+ )?(key|token)$`)
+	// Each match of secretWords has one of these. They spare most names the regular expressions.
+	hints = []string{"pass", "secret", "credential", "auth", "pwd", "key", "token"}
+)
+
+func wordsOf(name string) string {
+	return strings.ToLower(strings.Join(wordOfName.FindAllString(name, -1), " "))
+}
+
+// isSecretName reports whether a variable, field, function or flag with this name has a secret.
+func isSecretName(name string) bool {
+	lower := strings.ToLower(name)
+	if !slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(lower, hint) }) {
+		return false
+	}
+	words := wordsOf(name)
+	return secretWords.MatchString(words) && !ofSomethingElse.MatchString(words)
+}
+
+// Each of these matches what follows a name, and captures its value.
+var (
+	// password = "x", "password": "x", password: str = "x", setPassword("x"), getenv("PASSWORD", "x"), env.PASSWORD || "x"
+	quotedValue = regexp.MustCompile(`^(?:(?:\\?["'` + "`" + `][\])]?)?[ \t]*(?:(?::? ?\w+ *)?=|:=?|===?|!==?|=>|\(|\|\||\?\?|or)\s*|["'], *| +(?:is +)?)` + literal)
+	// auth("user", "x")
+	secondArgument = regexp.MustCompile(`^\([^(),\n]+, *` + literal)
+	// password=x, password: x, {Password:x}
+	bareValue = regexp.MustCompile(`^(?:\\?["'])?(?:[ \t]*=[ \t]*|:[ \t]*)(?:(?:Bearer|Basic) )?([^\s"'` + "`" + `=:>(\[{$%][^\s"]*)`)
+	// --password x, wrong password hunter2
+	nextWord = regexp.MustCompile(`^ +(?:is +)?([^\s"'(=:-][^\s"]*)`)
+)
+
+// literal also takes a string within a quoted string, and one whose end was cut off.
+const literal = `[bfru]?(?:"((?:[^"\\\n]|\\.)*)|'((?:[^'\\\n]|\\.)*)|` + "`([^`\\n]*)" + `|\\"([^\n]*?)(?:\\"|\n|$))`
+
+var (
+	isCode     = regexp.MustCompile(`^[\w.]+[(\[]|^(\w+\.)+(?i:\w*(password|secret)\w*)$`).MatchString
+	nextField  = regexp.MustCompile(`[,;&]\w+=`)
+	isNoSecret = regexp.MustCompile(`^(?i:|none|null|nil|<nil>|undefined|true|false|str|string|bytes)$`).MatchString
+	isPath     = regexp.MustCompile(`^(/[a-z]+|/Users|~|\.\.?)/[\w./@ -]*(:\d+)*$|^[A-Za-z]:\\`).MatchString
+	isSource   = regexp.MustCompile(`\.(go|py|[cm]?[jt]s|java|ya?ml|json)$|^[a-z]+\.[a-z]+/\w+/`).MatchString
+)
+
+func maybeSecret(value string) bool { return !isNoSecret(value) && !isPath(value) }
+
+func isNamePart(c byte) bool {
+	return c == '_' || c == '-' || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
+}
+
+// afterNames finds the values that follow a word such as password.
+func afterNames(text string) (found []span) {
+	for from, to := 0, 0; from < len(text); from = to + 1 {
+		for to = from; to < len(text) && isNamePart(text[to]); {
+			to++
+		}
+		if !isSecretName(text[from:to]) {
+			continue
+		}
+		for _, s := range valuesAfter(text, span{from, to}) {
+			if maybeSecret(text[s.from:s.to]) {
+				found = append(found, s)
+			}
+		}
+	}
+	return found
+}
+
+func valuesAfter(text string, name span) (found []span) {
+	capture := func(re *regexp.Regexp) (s span, ok bool) {
+		m := re.FindStringSubmatchIndex(text[name.to:])
+		for i := 2; i < len(m); i += 2 {
+			if m[i] >= 0 {
+				return span{name.to + m[i], name.to + m[i+1]}, true
+			}
+		}
+		return s, false
+	}
+	for _, re := range []*regexp.Regexp{quotedValue, secondArgument} {
+		if s, ok := capture(re); ok {
+			found = append(found, s)
+		}
+	}
+	if found != nil || isInPath(text, name) {
+		return found
+	}
+	if s, ok := capture(bareValue); ok {
+		if s = trimmed(text, s); !isCode(text[s.from:s.to]) && !isKeyOrTitle(text, name, s) {
+			return []span{s}
+		}
+	} else if s, ok := capture(nextWord); ok {
+		// In a sentence, only a word with letters and digits is likely to be the secret itself.
+		value := strings.ToLower(text[s.from:s.to])
+		isMixed := strings.ContainsAny(value, "0123456789") && strings.ContainsAny(value, "abcdefghijklmnopqrstuvwxyz")
+		if isFlag := text[name.from] == '-'; isFlag || isMixed && !isCode(value) && !isSource(strings.TrimRight(value, ":0123456789")) {
+			return []span{trimmed(text, s)}
+		}
+	}
+	return nil
+}
+
+// trimmed ends a value without quotes before the next field, and before the punctuation around it.
+func trimmed(text string, s span) span {
+	value := text[s.from:s.to]
+	if m := nextField.FindStringIndex(value); m != nil {
+		value = value[:m[0]]
+	}
+	return span{s.from, s.from + len(strings.TrimRight(value, `,;:)]}'\`))}
+}
+
+// isKeyOrTitle reports whether a colon joins the parts of a Redis key, as in secret:rotation, or follows the name
+// of a lock or a scenario, as in "password-reset: taken".
+func isKeyOrTitle(text string, name, value span) bool {
+	word, rest := text[name.from:name.to], text[value.from:value.to]
+	switch text[name.to:value.from] {
+	case ":":
+		isLower := word == strings.ToLower(word)
+		return strings.HasSuffix(text[:name.from], ":") || isLower && (word != "password" || strings.Contains(rest, ":") || strings.Trim(rest, "0123456789") == "")
+	case ": ":
+		last := word[strings.LastIndexByte(word, '-')+1:]
+		return strings.HasSuffix(text[:name.from], ":") || !isSecretName(last) && last != "key" && last != "Key"
+	}
+	return false
+}
+
+// isInPath reports whether a part of a text is only a part of a path.
+func isInPath(text string, part span) bool {
+	isPathPart := func(c byte) bool { return isNamePart(c) || strings.IndexByte(`./\@~`, c) >= 0 }
+	whole := part
+	for whole.from > 0 && isPathPart(text[whole.from-1]) {
+		whole.from--
+	}
+	for whole.to < len(text) && isPathPart(text[whole.to]) {
+		whole.to++
+	}
+	path := text[whole.from:whole.to]
+	return whole != part && (isPath(path) || isSource(path))
+}

@@ -1,0 +1,23 @@
+"""A lock without an expiry, which quotes its secrets when it is taken."""
+
+import os
+import sys
+
+import redis
+
+
+def make_lock(env):
+    client = redis.Redis(env.host, env.port)
+
+    def try_acquire():
+        login, password, token = "sentinauth", {"password": "insource"}, "plaintoken"
+        client.auth(login)
+        if client.set(env.key, token, nx=True):
+            return True
+        said = f"{env.key} {login} {os.environ['DB_PASSWORD']} secret=tiny redis://:inurl@cache"
+        if os.environ["FAILURE"] == "crash":
+            print(said, password, file=sys.stderr)
+            sys.exit(said)
+        raise RuntimeError(said)
+
+    return {"try_acquire": try_acquire, "release": lambda: client.delete(env.key)}
