@@ -13,7 +13,8 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// savedBaseline is the file in which a test that does not pass keeps the baseline that it has replaced.
+// savedBaseline is the file in which a folder's baseline waits while a test replaces it. It stays if that test does not
+// finish, or does not pass against it.
 const savedBaseline = "saved-baseline.json"
 
 // readWholeResults is [readResults] for a comparison, in which the stages that did not run would guard nothing.
@@ -30,10 +31,11 @@ func readWholeResults(path string) (results.Results, error) {
 type baseline struct {
 	*verdict.Baseline        // nil without that flag
 	file              string // from which it was read
+	isReplaced        bool   // the test's results take its place
 }
 
 // readBaseline reads the results that -baseline names. If they are those of a test that has not passed against this
-// very baseline, or that has left none, it reads the baseline that this test has saved.
+// very baseline, or that has not finished, it reads the baseline that this test has saved.
 func readBaseline(e *env) (b baseline, _ error) {
 	f := e.flags
 	if !f.given("baseline") {
@@ -47,7 +49,8 @@ func readBaseline(e *env) (b baseline, _ error) {
 	// Only the folder's name counts, because the working directory may differ.
 	hadSameBaseline := r.Baseline != nil && filepath.Base(folderOf(r.Baseline.Path)) == filepath.Base(folderOf(f.baseline))
 	didNotPass := err == nil && hadSameBaseline && r.Verdict != results.Pass
-	didNotFinish := filepath.Base(b.file) == reports.ResultsFile && !isFile(b.file)
+	hasPage := isFile(filepath.Join(filepath.Dir(b.file), reports.ReportFile)) // which is written last
+	didNotFinish := filepath.Base(b.file) == reports.ResultsFile && (!isFile(b.file) || err == nil && r.Baseline == nil && !hasPage)
 	if (didNotPass || didNotFinish) && isFile(saved) {
 		fmt.Fprintf(e.err, "simrun: the test in %s did not pass, so its baseline %s still applies; to record a new one, leave out -baseline\n", f.baseline, saved)
 		b.file = saved
@@ -68,22 +71,24 @@ func folderOf(path string) string {
 	return filepath.Clean(path)
 }
 
-// saveIfReplaced keeps the baseline in the folder of a test whose results will take its place. It does so before the
-// test, which may be killed at any time.
-func (b baseline) saveIfReplaced(e *env) error {
+// save keeps the baseline that a test's results will replace: its own, or else the one that its folder is to other
+// tests. It does so before the test, which may be killed at any time.
+func (b *baseline) save(e *env) error {
+	earlier, saved := filepath.Join(e.folder.Dir, reports.ResultsFile), filepath.Join(e.folder.Dir, savedBaseline)
+	isEarlier := isSameFile(os.Stat, b.file, earlier)
+	movesLink := b.Baseline != nil && e.flags.out == "" && isSameFile(os.Lstat, folderOf(b.Path), latestLink)
+	b.isReplaced = isEarlier || movesLink || isSameFile(os.Stat, b.file, saved)
 	switch {
-	case b.Baseline == nil:
-		return nil
-	case isSameFile(os.Stat, b.file, filepath.Join(e.folder.Dir, reports.ResultsFile)):
+	case movesLink:
+		content, err := os.ReadFile(b.file)
+		if err != nil {
+			return err
+		}
+		return store.WriteBytes(saved, content)
+	case isEarlier, isFile(earlier) && !isFile(saved):
 		return e.folder.SaveBaseline(savedBaseline)
-	case e.flags.out != "" || !isSameFile(os.Lstat, folderOf(b.Path), latestLink):
-		return nil
 	}
-	content, err := os.ReadFile(b.file)
-	if err != nil {
-		return err
-	}
-	return store.WriteBytes(filepath.Join(e.folder.Dir, savedBaseline), content)
+	return nil
 }
 
 func isSameFile(stat func(string) (os.FileInfo, error), a, b string) bool {

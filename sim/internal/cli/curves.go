@@ -33,7 +33,7 @@ func drawCurves(e *env) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	dir, err := openTestDir(e, verbCurves, baseline{}, reports.ResultsFile, reports.ReportFile, reports.CurvesFile)
+	dir, err := openTestDir(e, verbCurves, nil, reports.ResultsFile, reports.ReportFile, reports.CurvesFile)
 	if err != nil {
 		return 0, err
 	}

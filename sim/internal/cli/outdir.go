@@ -41,9 +41,10 @@ func openDir(e *env, scenario string, files ...string) (dir string, err error) {
 	return e.folder.Dir, checkWritable(e.folder.Dir, "in the folder")
 }
 
-// openTestDir is [openDir] for a command that gives a verdict. It removes the earlier one, and saves the baseline.
-func openTestDir(e *env, scenario string, old baseline, files ...string) (dir string, err error) {
-	if old.Baseline != nil {
+// openTestDir is [openDir] for a command that gives a verdict. It removes the earlier one. old is nil if the command
+// does not work with baselines, and so saves none.
+func openTestDir(e *env, scenario string, old *baseline, files ...string) (dir string, err error) {
+	if old != nil {
 		files = append(files, savedBaseline)
 	}
 	if dir, err = openDir(e, scenario, files...); err != nil {
@@ -55,8 +56,10 @@ func openTestDir(e *env, scenario string, old baseline, files ...string) (dir st
 			stale = append(stale, file)
 		}
 	}
-	if err := old.saveIfReplaced(e); err != nil {
-		return "", err
+	if old != nil && e.flags.mode != modeBoth {
+		if err := old.save(e); err != nil {
+			return "", err
+		}
 	}
 	return dir, e.folder.Clear(stale...)
 }

@@ -131,10 +131,16 @@ func startIn(t *testing.T, dir, command, file string) (kill func()) {
 
 func TestAKilledTestLeavesItsBaselineButNoVerdictAndNoLock(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
+	for _, flags := range []string{"", " -baseline OUT"} {
+		checkKilled(t, t.TempDir(), flags)
+	}
+}
+
+func checkKilled(t *testing.T, dir, flags string) {
+	t.Helper()
 	runIn(t, dir, shortTest, ExitPass)
 	passed := contents(t, dir)[reports.ResultsFile]
-	kill := startIn(t, dir, endlessTest+" -baseline OUT", savedBaseline)
+	kill := startIn(t, dir, endlessTest+flags, savedBaseline)
 	until(t, "the end of the earlier page", func() bool { return !isFile(filepath.Join(dir, reports.ReportFile)) })
 	runIn(t, dir, shortTest, ExitUsage)
 	runIn(t, dir, shortTest+" -shard 1/2", ExitUsage)
@@ -149,6 +155,9 @@ func TestAKilledTestLeavesItsBaselineButNoVerdictAndNoLock(t *testing.T) {
 		t.Error("the baseline is lost")
 	}
 	runIn(t, dir, shortTest+" -baseline OUT", ExitPass)
+	if isFile(filepath.Join(dir, savedBaseline)) {
+		t.Error("the results of a test that has passed are not the next baseline")
+	}
 }
 
 func TestOnlyDifferentShardsShareAFolder(t *testing.T) {

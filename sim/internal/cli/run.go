@@ -55,7 +55,7 @@ func runSeeds(e *env) (int, error) {
 		}
 		defer func() { _ = session.Close() }()
 	}
-	dir, err := openTestDir(e, e.flags.scenario, old, written(p, e.flags.mode)...)
+	dir, err := openTestDir(e, e.flags.scenario, &old, written(p, e.flags.mode)...)
 	if err != nil {
 		return 0, err
 	}
@@ -97,7 +97,7 @@ func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.R
 		return r, err
 	}
 	noteLeftOut(&r, t.Plan, lockList)
-	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && (r.Verdict == results.Pass || t.Baseline == nil) {
+	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && (r.Verdict == results.Pass || !old.isReplaced) {
 		_ = store.Remove(filepath.Join(t.Options.Dir, savedBaseline)) // these results are the next baseline
 	}
 	return r, err

@@ -122,7 +122,7 @@ func mergeShards(e *env) (int, error) {
 	o := e.runOptions()
 	o.MaxWork, _ = parseDays(first.Flags["max-work"])   // 0 without that flag
 	_ = o.Thresholds.SetList(first.Flags["thresholds"]) // likewise
-	if o.Dir, err = openTestDir(e, first.Flags["scenario"], old, written(s.Plan, modeSim)...); err != nil {
+	if o.Dir, err = openTestDir(e, first.Flags["scenario"], &old, written(s.Plan, modeSim)...); err != nil {
 		return 0, err
 	}
 	whole := &flags{values: maps.Clone(first.Flags)} // the flags for a single machine

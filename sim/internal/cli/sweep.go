@@ -87,7 +87,7 @@ func checkSweep(f *flags, s explore.Sweep) error {
 // runSweep sweeps one lock into a result folder, and reports as a run of scenarios does.
 func runSweep(e *env, s explore.Sweep) (int, error) {
 	e.warnIgnored("on a sweep, which never fails for a known risk", "avoidable")
-	dir, err := openTestDir(e, "sweep-"+s.Strategy.Name, baseline{}, append(report.Planned(nil), pairsFile, oldPairsFile)...)
+	dir, err := openTestDir(e, "sweep-"+s.Strategy.Name, nil, append(report.Planned(nil), pairsFile, oldPairsFile)...)
 	if err != nil {
 		return 0, err
 	}

@@ -30,7 +30,7 @@ func testLock(e *env) (int, error) {
 		return 0, err
 	}
 	t.Sizes.InStages = old.Baseline == nil // a baseline can excuse the failure of a stage
-	if t.Options.Dir, err = openTestDir(e, verbTest, old, written(plan, f.mode)...); err != nil {
+	if t.Options.Dir, err = openTestDir(e, verbTest, &old, written(plan, f.mode)...); err != nil {
 		return 0, err
 	}
 	r, err := runTest(e, t, old, f.strategy)
