@@ -80,8 +80,9 @@ func isNamePart(c byte) bool {
 
 // afterNames finds the values that follow a word such as password.
 func afterNames(text string) (found []span) {
-	for from, to := 0, 0; from < len(text); from = to + 1 {
-		for to = from; to < len(text) && isNamePart(text[to]); {
+	for to := 0; to < len(text); to++ {
+		from := to
+		for to < len(text) && isNamePart(text[to]) {
 			to++
 		}
 		if !isSecretName(text[from:to]) {
