@@ -1322,8 +1322,8 @@
     - ./sim/internal/cli TestScripts/declared-lease
 - name: 'baseline: a failed test becomes its own baseline'
   file: sim/internal/cli/baseline.go
-  old: 'r.Verdict != results.Pass && isFile(saved)'
-  new: 'r.Verdict == results.Pass && isFile(saved)'
+  old: 'hadSameBaseline && r.Verdict != results.Pass'
+  new: 'hadSameBaseline && r.Verdict == results.Pass'
   tests:
     - ./sim/internal/cli TestScripts/own-baseline
 - name: 'an accepted exit hides the panic of another seed'
