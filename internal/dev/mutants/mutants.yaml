@@ -1182,19 +1182,26 @@
   tests:
     - ./sim/internal/world/virtual TestTruePollsEndOnceALockOutIsProven
 
-- name: 'egress: a background client may write'
-  file: internal/base/egress/watch_linux.go
-  old: 'return write.OnlyReads()'
-  new: 'return true'
+- name: 'guard: a goroutine of the set-up may write'
+  file: sim/internal/runner/pool/guard.go
+  old: 'case writer.OnlySimrun():'
+  new: 'case writer.Bubble == "":'
   tests:
-    - ./internal/base/egress TestWatch
+    - ./sim/internal/suites/processes TestWhatHarmsNoServerPasses/seccomp/worker
 
-- name: 'egress: only its port shows a real Redis'
-  file: internal/base/egress/egress.go
-  old: 'w.HasRedisPort() || command.Match(w.head)'
-  new: 'w.HasRedisPort()'
+- name: 'guard: the teardown sends what the runs have left'
+  file: sim/internal/runner/pool/guard.go
+  old: 'return runsTest(writer) || !slices.Contains(g.refused, w.Server), true'
+  new: 'return true, true'
   tests:
-    - ./sim/internal/suites/processes TestARealRedisGetsNothing/early-connection
+    - ./sim/internal/suites/processes TestWhatHarmsNoServerPasses/seccomp/worker
+
+- name: 'guard: each server counts as one of the test'
+  file: internal/base/egress/address.go
+  old: 'isOnThisMachine && slices.ContainsFunc(s.listeners, s.peer.isServedBy)'
+  new: 'isOnThisMachine'
+  tests:
+    - ./sim/internal/suites/processes TestARealServerGetsNothing/seccomp/early-connection
 
 - name: 'sends: a client waits for a reply until its call returns'
   file: internal/judge/attempt/send.go

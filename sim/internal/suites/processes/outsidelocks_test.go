@@ -5,9 +5,13 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
+	"strconv"
 	"strings"
+	"testing"
 
 	"github.com/lockchaos/simrun/sim/internal/suites/contract"
+	"github.com/lockchaos/simrun/sim/simtest"
 )
 
 // These variables have the name of a [contract.FileCase], the root of its files, and the results of [contract.SilentServers].
@@ -27,6 +31,24 @@ func init() {
 		}
 	}
 	changes["all-servers"] = always(sendToAll)
+}
+
+// TestSubjectWithEachWay has a test for each way of a case, because the bubble's guard ends a run at the first.
+func TestSubjectWithEachWay(t *testing.T) {
+	c, isChosen := contract.FileCases[os.Getenv(fileCaseEnv)]
+	if !isChosen {
+		t.Skip("the other tests start this one")
+	}
+	for i := range c.GoWays() {
+		t.Run(strconv.Itoa(i), func(t *testing.T) {
+			ways := slices.Repeat([]contract.GoWay{{Do: func(string) error { return nil }}}, i+1)
+			ways[i] = c.GoWays()[i]
+			changes["files"] = always(contract.LoadInGo(os.Getenv(filesEnv), ways))
+			s := subject("files")
+			s.AllowFiles = allowedFiles()
+			simtest.Test(t, s, "testdata/tiny.yaml")
+		})
+	}
 }
 
 func allowedFiles() []string {

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/suites/contract"
 )
 
 // silentServer fails the test if it gets a byte.
@@ -146,6 +147,31 @@ func TestAnAllowedServerWorksAndIsNamed(t *testing.T) {
 			t.Errorf("the page lacks the warning (%v)", err)
 		}
 	})
+}
+
+func TestContractOfOldFilesInTheBubble(t *testing.T) {
+	underEachGuard(t, func(t *testing.T, run runFunc) {
+		for _, name := range []string{"refused", "allowed", "harmless"} {
+			c := contract.FileCases[name]
+			var ways []string
+			for _, way := range c.GoWays() {
+				ways = append(ways, way.Name)
+			}
+			root := contract.OldFiles(t, len(ways))
+			o := run(t, "", "", "-test.run=^TestSubjectWithEachWay$", "-simrun.out=", inBubble, oneSeed, fileCaseEnv+"="+name, filesEnv+"="+root)
+			c.Check(t, root, ways)
+			refusals := regexp.MustCompile(`unknown, .*_test.go:\d+\).*Strategy.AllowFiles`).FindAllString(o.printed, -1)
+			if o.passed != (c.Want == results.Pass) || !o.passed && len(refusals) != len(ways) {
+				t.Errorf("%s: want %s, with the line of each refusal:\n%s", name, c.Want, o.printed)
+			}
+		}
+	})
+}
+
+func TestAWriteThatOnlyTheSweepProvokesIsUnknown(t *testing.T) {
+	if o := run(t, "client-after-error", tiny+" sweep", oneSeed, serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0")); o.Verdict != results.Unknown || o.cell(t).Verdict != results.Pass {
+		t.Error(o.printed)
+	}
 }
 
 func TestAllowingOneServerAllowsNoOther(t *testing.T) {
