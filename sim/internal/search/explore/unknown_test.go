@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
@@ -51,13 +52,14 @@ func TestUnknownRunsAreCountedByReason(t *testing.T) {
 	}
 }
 
-func TestOnlyALaterFormatIsRefused(t *testing.T) {
+func TestOnlyALaterFormatAndAForeignFileAreRefused(t *testing.T) {
 	later := fmt.Sprintf(`{"version": %d, "runs": "another type"}`, FoundVersion+1)
 	for content, want := range map[string]error{
-		`{"strategy": "token", "found": []}`:         nil,
-		fmt.Sprintf(`{"version": %d}`, FoundVersion): nil,
-		`{"vers`: nil,
-		later:    ErrNewer,
+		`{"strategy": "token", "seed": 1, "found": []}`:                              nil,
+		fmt.Sprintf(`{"version": %d, "strategy": "token", "seed": 1}`, FoundVersion): nil,
+		`{"strategy": "token", "seed": 1, "fou`:                                      nil,
+		`{"of": "another tool"}`:                                                     store.ErrForeign,
+		later:                                                                        ErrNewer,
 	} {
 		o := Search{Runs: 1, Dir: t.TempDir(), Try: func(context.Context, pool.Trial) (pool.TrialResult, error) { return pool.TrialResult{}, nil }}
 		path := filepath.Join(o.Dir, FoundFile)

@@ -1,6 +1,7 @@
 // A lock without an expiry, which quotes its secrets when it is taken.
 const { Redis } = require("ioredis");
 
+/** @param {{ host: string, port: number, key: string }} env */
 exports.makeLock = (env) => {
   const client = new Redis(env.port, env.host);
   async function tryAcquire() {

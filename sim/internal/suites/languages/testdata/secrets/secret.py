@@ -2,14 +2,15 @@
 
 import os
 import sys
+from typing import Any
 
 import redis
 
 
-def make_lock(env):
+def make_lock(env: Any) -> dict[str, Any]:
     client = redis.Redis(env.host, env.port)
 
-    def try_acquire():
+    def try_acquire() -> bool:
         login, password, token = "sentinauth", {"password": "insource"}, "plaintoken"
         client.auth(login)
         if client.set(env.key, token, nx=True):
