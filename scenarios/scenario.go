@@ -77,6 +77,11 @@ func (s *Scenario) HasAnyMoment() bool {
 	return slices.ContainsFunc(s.Faults, func(f chaos.Plan) bool { return f.AnyMoment })
 }
 
+// AnyMomentFaults returns those faults.
+func (s *Scenario) AnyMomentFaults() []chaos.Plan {
+	return slices.DeleteFunc(slices.Clone(s.Faults), func(f chaos.Plan) bool { return !f.AnyMoment })
+}
+
 // ClientNames lists the clients of a run: A to Z, then A1, B1 and so on.
 func (s *Scenario) ClientNames() []string {
 	names := make([]string, s.Clients)

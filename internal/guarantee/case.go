@@ -1,13 +1,14 @@
 // Package guarantee defines the scenarios that measure what a lock guarantees.
 //
 // In a [Case], A meets one fault, and other clients want its lock. Its name says all about it, so any program can
-// replay it: in limit-pause28s-at1970ms-work2s-lease30s, A is paused for 28 s just before the end of its work.
+// replay it: in limit-pause28s-any-work2s-lease30s, A is paused for 28 s, at the moment that the seed stands for.
 // Package scenarios reads such names, and package measure runs the cases.
 package guarantee
 
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -23,47 +24,57 @@ const (
 	Pause     Kind = "pause"
 	LateGrant Kind = "late-grant"
 	ClockJump Kind = "clock-jump"
-	Partition Kind = "partition" // its requests get no answer
+	Partition Kind = "partition" // its messages are held until the fault ends
+	Dropped   Kind = "dropped"   // they are lost, also a reply that is on its way
 	Reset     Kind = "reset"     // its requests fail at once
+	Refused   Kind = "refused"   // Redis answers with an error; a client library repeats a command after a reset, but not after this
+	Down      Kind = "down"      // nobody can connect, so a client library waits ever longer before it tries again
+	Delayed   Kind = "delayed"   // one request is held up, so that its repeat can overtake it
 	Crash     Kind = "crash"
 	Hang      Kind = "hang" // its work is stuck, while its renewals go on
 	Eviction  Kind = "eviction"
 	Stop      Kind = "stop" // the time that its work takes to stop once the lock cancels it; no case has this kind
 )
 
+// Outages lists the ways in which Redis can be out of reach. A limit for outages is the least of theirs.
+var Outages = []Kind{Partition, Dropped, Reset, Refused, Down, Delayed}
+
+// Faults lists the kinds that have a length, and can begin at any moment.
+var Faults = slices.Concat([]Kind{Pause}, Outages, []Kind{LateGrant, ClockJump})
+
+// IsOutage reports whether the kind is one of [Outages].
+func (k Kind) IsOutage() bool { return slices.Contains(Outages, k) }
+
 // fault is how a kind appears in a scenario. Both texts take the length, and yaml also the trigger and the victims.
-type fault struct{ yaml, sentence string }
+type fault struct{ yaml, sentence, noun string }
 
 var faults = map[Kind]fault{
-	Pause:     {"pause: {for: %[1]v, %[2]s, %[3]s}", "it is paused for %[1]s"},
-	LateGrant: {"message: {do: delay, by: %[1]v, part: reply, client: A, %[2]s}", "a reply to it is %[1]s late"},
-	ClockJump: {"clock-jump: {by: %[1]v, %[2]s}", "Redis's clock jumps ahead by %[1]s"},
-	Partition: {"partition: {for: %[1]v, %[2]s, %[3]s}", "it is cut off from Redis for %[1]s"},
-	Reset:     {"toxic: {type: reset_peer, stream: upstream, for: %[1]v, %[2]s, %[3]s}", "its connections to Redis fail for %[1]s"},
-	Crash:     {"crash: {%[2]s, %[3]s}", "it crashes%.0[1]s"},
-	Hang:      {"hang: {client: A, for: %[1]v, %[2]s}", "its work hangs for %[1]s"},
-	Eviction:  {"delete: {keys: all, %[2]s}", "Redis loses its keys%.0[1]s"},
+	Pause:     {"pause: {for: %[1]v, %[2]s, %[3]s}", "it is paused for %[1]s", "a pause"},
+	LateGrant: {"message: {do: delay, by: %[1]v, part: reply, %[2]s, %[3]s}", "a reply to it is %[1]s late", "a late reply"},
+	ClockJump: {"clock-jump: {by: %[1]v, %[2]s}", "Redis's clock jumps ahead by %[1]s", "a clock jump"},
+	Partition: {"partition: {for: %[1]v, %[2]s, %[3]s}", "it is cut off from Redis for %[1]s", "held messages"},
+	Dropped:   {"partition: {mode: drop, for: %[1]v, %[2]s, %[3]s}", "its messages are lost for %[1]s", "dropped messages"},
+	Reset:     {"toxic: {type: reset_peer, stream: upstream, for: %[1]v, %[2]s, %[3]s}", "its connections to Redis fail for %[1]s", "resets"},
+	Refused:   {"refuse: {error: BUSY, for: %[1]v, %[2]s}", "Redis refuses all commands for %[1]s", "refused commands"},
+	Down:      {"redis-restart: {data: kept, for: %[1]v, %[2]s}", "Redis is down for %[1]s", "Redis down"},
+	Delayed:   {"message: {do: delay, by: %[1]v, %[2]s, %[3]s}", "a request of it is %[1]s late", "a late request"},
+	Crash:     {"crash: {%[2]s, %[3]s}", "it crashes%.0[1]s", "a crash"},
+	Hang:      {"hang: {for: %[1]v, %[2]s, %[3]s}", "its work hangs for %[1]s", "a hang"},
+	Eviction:  {"delete: {keys: all, %[2]s}", "Redis loses its keys%.0[1]s", "an eviction"},
 }
 
-// Failure is another way in which the messages of a case fail.
-type Failure string
+// heldReplies stands for [LateGrant] at a request of the service, because no fault can choose that one reply.
+var heldReplies = fault{yaml: "partition: {direction: downstream, for: %[1]v, %[2]s, %[3]s}", sentence: "replies to it are held up for %[1]s"}
 
-// The failures.
-const (
-	Refused Failure = "refused" // a client library repeats a command after a reset, but not after this
-	Dropped Failure = "dropped" // unlike a reset, this loses a reply that is on its way
-	Delayed Failure = "delayed" // one request is held up, so that its repeat can overtake it
-	Down    Failure = "down"    // nobody can connect, so a client library waits ever longer before it tries again
-	Held    Failure = "held"    // all replies are late, because no fault can choose one to a request of the service
-)
+const atAnyMoment = "on: entered, after: any"
 
-var failures = map[Failure]fault{
-	Refused: {"refuse: {error: BUSY, for: %[1]v, %[2]s}", "Redis refuses all commands for %[1]s"},
-	Delayed: {"message: {do: delay, by: %[1]v, %[2]s, %[3]s}", "a request of it is %[1]s late"},
-	Down:    {"redis-restart: {data: kept, for: %[1]v, %[2]s}", "Redis is down for %[1]s"},
-	Held:    {"partition: {direction: downstream, for: %[1]v, %[2]s, %[3]s}", "replies to it are held up for %[1]s"},
-	Dropped: {"partition: {mode: drop, for: %[1]v, %[2]s, %[3]s}", "its messages are lost for %[1]s"},
+// AtAnyMoment returns the kind as an entry of a scenario's faults, which hits the first holder.
+func (k Kind) AtAnyMoment(length time.Duration) string {
+	return fmt.Sprintf(faults[k].yaml, length, atAnyMoment, "client: any")
 }
+
+// Noun names a kind of fault in a sentence or a table.
+func (k Kind) Noun() string { return cmp.Or(faults[k].noun, string(k)) }
 
 // Case is one scenario of a guarantee.
 type Case struct {
@@ -74,31 +85,26 @@ type Case struct {
 	Declared bool // the work is the user's, and the case counts for the verdict
 	Polled   bool // no key shows when the lease ends, so B asks all the time; otherwise it arrives just then
 	Quorum   bool
-	// Again means that A asks once more while its first lease lasts. A fault begins at its first release, and At
-	// counts from the end of that release to the next acquire. If At is 0, A is alone, and waits for a tenth of its lease.
+	// Again means that A is alone, and asks once more after a tenth of its lease.
 	Again bool
 
 	Rollback time.Duration // how long cancelled work takes to stop; 0 for the usual
-	Patient  bool          // Env.Redis has no timeout for replies
 
-	// In a timed case, At counts from the start of the run, and A has only the company that these fields give it.
+	// Any replaces At by each moment of package moment. The work then takes any time up to Work.
+	Any    bool
+	Server int  // the only one that the fault hits; 0 for all
+	Held   bool // see heldReplies
+
+	// In a timed case, At counts from the start of the run, and A's only company is a rival that comes at Arrival, unless that is 0.
 	Timed   bool
-	Company Company
-	Rivals  int           // further clients
-	Arrival time.Duration // of the rivals
-	Server  int           // the only one that the fault hits; 0 for all
-	Failure Failure
+	Arrival time.Duration
 }
 
-// Company says what B does in a timed case.
-type Company string
+// QuorumServers is the number of servers of a case with Quorum.
+const QuorumServers = 3
 
-// The values of [Case].Company.
-const (
-	Alone       Company = ""
-	AfterHolder Company = "waiting"  // B has the lock first
-	BeforeNext  Company = "followed" // B asks just before the fault ends
-)
+// Latency is the longest time that a message of a case takes.
+const Latency = 100 * time.Microsecond
 
 // ShortestWork leaves B the time to connect and ask while A is inside.
 const ShortestWork = 20 * time.Millisecond
@@ -107,14 +113,13 @@ const ShortestWork = 20 * time.Millisecond
 const LongestTime = 1000 * time.Hour
 
 // Waits reports whether B asks from the start, so that a run shows how long others wait.
-func (c Case) Waits() bool { return !c.Timed && (c.Polled || c.Kind == Crash || c.Kind == Hang) }
+func (c Case) Waits() bool {
+	return !c.Timed && !c.Any && (c.Polled || c.Kind == Crash || c.Kind == Hang)
+}
 
 func (c Case) fault() (fault, bool) {
-	if f, ok := failures[c.Failure]; ok {
-		return f, true
-	}
-	if c.Again && c.Kind == Reset { // so that the client library does not save the release
-		return failures[Refused], true
+	if c.Held {
+		return heldReplies, true
 	}
 	f, ok := faults[c.Kind]
 	return f, ok
@@ -123,16 +128,14 @@ func (c Case) fault() (fault, bool) {
 // Summary says what happens.
 func (c Case) Summary() string {
 	said := "A holder with a lease of %s works for %s, while another client waits."
-	if c.Timed || c.Again {
+	if c.Timed || c.Again || c.Any {
 		said = "A client with a lease of %s has work of %s."
 	}
 	said = fmt.Sprintf(said, text.Duration(c.Lease), text.Duration(c.Work))
 	f, hasFault := c.fault()
 	switch {
-	case c.Kind == LateGrant && !c.Timed:
-		said += " The reply that grants it the lock is " + text.Duration(c.Length) + " late."
-	case hasFault && c.Again:
-		said += " When it releases, " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
+	case c.Any:
+		said += " At any moment of a hold, " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
 	case hasFault:
 		said += " After " + text.Duration(c.At) + ", " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
 	}
@@ -141,9 +144,6 @@ func (c Case) Summary() string {
 	}
 	if c.Server > 0 {
 		said += fmt.Sprintf(" That concerns only server %d.", c.Server)
-	}
-	if c.Patient {
-		said += " Its Redis client has no timeout for replies."
 	}
 	if c.Rollback > 0 {
 		said += " Cancelled work takes " + text.Duration(c.Rollback) + " to stop."

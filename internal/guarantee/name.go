@@ -18,18 +18,18 @@ func (c Case) Name() string {
 	}
 	add(!c.Declared, "limit")
 	add(c.Declared, "declared")
-	add(c.Kind != Work, string(c.Kind)+Word(c.Length)+"-at"+Word(c.At))
+	add(c.Kind != Work, string(c.Kind)+Word(c.Length))
+	add(c.Kind != Work && !c.Any, "at"+Word(c.At))
+	add(c.Kind != Work && c.Any, "any")
 	add(true, "work"+Word(c.Work)+"-lease"+Word(c.Lease))
 	add(c.Polled, "polled")
 	add(c.Quorum, "quorum")
 	add(c.Again, "again")
 	add(c.Rollback > 0, "stop"+Word(c.Rollback))
-	add(c.Patient, "patient")
 	add(c.Timed, "timed")
-	add(c.Company != Alone, string(c.Company))
-	add(c.Rivals > 0, fmt.Sprint("rivals", c.Rivals, "at", Word(c.Arrival)))
+	add(c.Arrival > 0, "rival"+Word(c.Arrival))
 	add(c.Server > 0, fmt.Sprint("server", c.Server))
-	add(c.Failure != "", string(c.Failure))
+	add(c.Held, "held")
 	return strings.Join(words, "-")
 }
 
@@ -45,10 +45,9 @@ func Word(d time.Duration) string {
 }
 
 var namePattern = regexp.MustCompile(strings.ReplaceAll(
-	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-at(?P<at>TIME))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
-		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?P<again>-again)?(?:-stop(?P<stop>TIME))?(?P<patient>-patient)?`+
-		`(?P<timed>-timed(?:-(?P<company>waiting|followed))?(?:-rivals(?P<rivals>[0-9]{1,2})at(?P<arrival>TIME))?`+
-		`(?:-server(?P<server>[1-3]))?(?:-(?P<failure>refused|dropped|delayed|down|held))?)?$`,
+	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-(?:at(?P<at>TIME)|(?P<any>any)))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
+		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?P<again>-again)?(?:-stop(?P<stop>TIME))?`+
+		`(?P<timed>-timed(?:-rival(?P<arrival>TIME))?)?(?:-server(?P<server>[1-3]))?(?P<held>-held)?$`,
 	"TIME", `[0-9]{1,13}[mu]?s`))
 
 // Parse returns the case that has this name.
@@ -60,11 +59,10 @@ func Parse(name string) (Case, bool) {
 	part := func(group string) string { return m[namePattern.SubexpIndex(group)] }
 	has := func(group string) bool { return part(group) != "" }
 	c := Case{
-		Kind: Work, Declared: has("declared"), Polled: has("polled"), Quorum: has("quorum"), Patient: has("patient"),
-		Again: has("again"), Timed: has("timed"), Company: Company(part("company")), Failure: Failure(part("failure")),
+		Kind: Work, Declared: has("declared"), Polled: has("polled"), Quorum: has("quorum"), Any: has("any"),
+		Again: has("again"), Timed: has("timed"), Held: has("held"),
 	}
 	// A number that is absent reads as 0.
-	c.Rivals, _ = strconv.Atoi(part("rivals"))
 	c.Server, _ = strconv.Atoi(part("server"))
 	for group, field := range map[string]*time.Duration{
 		"length": &c.Length, "at": &c.At, "work": &c.Work, "lease": &c.Lease, "stop": &c.Rollback, "arrival": &c.Arrival,
@@ -76,5 +74,5 @@ func Parse(name string) (Case, bool) {
 	if _, isFault := faults[Kind(part("kind"))]; isFault {
 		c.Kind = Kind(part("kind"))
 	}
-	return c, c.Name() == name && c.Rivals <= MostRivals
+	return c, c.Name() == name
 }

@@ -1,41 +1,36 @@
 package guarantee
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
 )
 
-// MostRivals leaves each client a letter.
-const MostRivals = 'Z' - 'B'
-
 // YAML returns the case as a scenario file.
 func (c Case) YAML() []byte {
 	// A wait and the bounds on it must never end a case early.
 	long := 2*(c.Work+c.Length+c.Rollback) + 3*c.Lease + time.Minute
-	cast := c.castWithWaiter()
-	if c.Timed {
+	cast, turns, work, wait := c.castWithWaiter(), "sections: 1\nthink: 0s", fmt.Sprint(c.Work), long
+	switch {
+	case c.Any:
+		cast, work = c.castForAnyMoment(), fmt.Sprint(min(ShortestWork, c.Work), "..", c.Work)
+	case c.Timed:
 		cast, long = c.timedCast(), long+c.Work
-	}
-	turns, wait := "sections: 1\nthink: 0s", long
-	if c.Again {
-		cast, wait = c.castForNextHold(), 30*time.Second
-		turns, long = fmt.Sprint("sections: 2\nthink: ", cmp.Or(c.At, (c.Lease/10).Round(time.Microsecond))), 2*long
+		wait = long
+	case c.Again: // a client that is refused need not poll through its lease
+		cast.clients, cast.delays, cast.keys, wait = 1, nil, []string{"client: {attempts: 1}"}, 30*time.Second
+		turns, long = fmt.Sprint("sections: 2\nthink: ", (c.Lease/10).Round(time.Microsecond)), 2*long
 	}
 	lines := []string{
 		"name: " + c.Name(), fmt.Sprintf("summary: %q", c.Summary()),
-		fmt.Sprint("clients: ", cast.clients), turns, "network: 50us..100us", "require: {sections: 1}",
-		fmt.Sprintf("lease: %v\nwork: %v\nwait: %v\nlimit: %[4]v\nbounds: {starved: %[4]v}", c.Lease, c.Work, wait, long),
+		fmt.Sprint("clients: ", cast.clients), turns, fmt.Sprintf("network: %dus..%dus", Latency.Microseconds()/2, Latency.Microseconds()), "require: {sections: 1}",
+		fmt.Sprintf("lease: %v\nwork: %v\nwait: %v\nlimit: %[4]v\nbounds: {starved: %[4]v}", c.Lease, work, wait, long),
 	}
 	if c.Quorum {
-		lines = append(lines, "servers: 3")
+		lines = append(lines, fmt.Sprint("servers: ", QuorumServers))
 	}
 	if c.Rollback > 0 {
 		lines = append(lines, fmt.Sprint("rollback: ", c.Rollback))
-	}
-	if delaysGrant := c.Kind == LateGrant && !c.Timed && !c.Polled; c.Patient || delaysGrant {
-		lines = append(lines, fmt.Sprintf("client: {reply-timeout: %v}", long))
 	}
 	all := cast.delays
 	if f, hasFault := c.fault(); hasFault {
@@ -63,9 +58,6 @@ func (c *cast) arrives(after time.Duration, orUntil string) {
 
 func (c Case) castWithWaiter() cast {
 	all := cast{clients: 1, trigger: fmt.Sprint("on: entered, after: ", c.At), victims: "client: A"}
-	if c.Kind == LateGrant {
-		all.trigger = "on: locked"
-	}
 	if c.Kind == Crash || c.Kind == Hang { // B's own polls decide how long it waits, and it may rest until the key expires
 		all.keys = append(all.keys, "fit: to-lock")
 	}
@@ -83,33 +75,19 @@ func (c Case) castWithWaiter() cast {
 	return all
 }
 
-// castForNextHold lets B ask from A's second acquire on. B thinks before it asks, as A does.
-func (c Case) castForNextHold() cast {
-	all := cast{clients: 1, trigger: "on: releasing", victims: "client: A"}
-	if c.At == 0 { // a client that is refused need not poll through its lease
-		all.keys = []string{"client: {attempts: 1}"}
-	} else {
-		all.arrives(c.Work+c.At+ShortestWork, "")
+// castForAnyMoment has room for two rivals.
+func (c Case) castForAnyMoment() cast {
+	all := cast{clients: 3, trigger: atAnyMoment, victims: "client: A"}
+	if c.Server > 0 {
+		all.trigger += fmt.Sprint(", server: ", c.Server)
 	}
 	return all
 }
 
 func (c Case) timedCast() cast {
 	all := cast{clients: 1, trigger: fmt.Sprint("at: ", c.At), victims: "client: A"}
-	if c.Server > 0 {
-		all.trigger += fmt.Sprint(", server: ", c.Server)
-	}
-	switch c.Company {
-	case AfterHolder:
-		all.clients, all.delays = 2, []string{fmt.Sprintf("hang: {client: A, at: 0s, for: %v}", ShortestWork/4)}
-	case BeforeNext:
-		all.arrives(c.At+max(c.Length-ShortestWork/4, 0), "")
-	}
-	for range c.Rivals {
+	if c.Arrival > 0 {
 		all.arrives(c.Arrival, "")
-	}
-	if len(all.delays) == 0 { // see [startOf]
-		all.delays = []string{"noop: {at: 0s}"}
 	}
 	return all
 }

@@ -1,9 +1,9 @@
 package guarantee
 
 import (
-	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -14,23 +14,9 @@ const OlderKey = "a client enters again on its earlier key, and a fault may then
 type SecondHold struct {
 	OnOlderKey bool // the key of its first hold still stood
 	Extended   bool // its key had as much time left as at the first entry
-
-	Rest      time.Duration // what was left of the first lease at the end of the first hold
-	Releasing time.Duration // how long the first release took; set even if A did not enter again
 }
 
 func secondHold(header history.Header, events []history.Event) SecondHold {
-	h := secondEntry(header, events)
-	at := func(kind history.Kind) int {
-		return slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == kind && e.Client == "A" })
-	}
-	if began, ended := at(history.Releasing), at(history.Released); began >= 0 && ended > began {
-		h.Releasing = time.Duration(events[ended].At - events[began].At)
-	}
-	return h
-}
-
-func secondEntry(header history.Header, events []history.Event) SecondHold {
 	var first *history.Event
 	var due, firstDue, leftAtFirst, left int64
 	stands := false
@@ -46,13 +32,13 @@ func secondEntry(header history.Header, events []history.Event) SecondHold {
 		case e.Kind != history.Entered:
 		case first == nil:
 			first, leftAtFirst, stands = &events[i], due-e.At, true
-		case due == 0 || !showsHolder(header): // a key that nobody removes stands for its lease
+		case due == 0 || !moment.ShowsHolder(header): // a key that nobody removes stands for its lease
 			lease := header.Traits.ShorterLease(time.Duration(header.Lease))
 			onOlderKey := time.Duration(e.At-left) < (lease-time.Duration(left-first.At))/2
-			return SecondHold{OnOlderKey: onOlderKey, Rest: lease - time.Duration(left-first.At)}
+			return SecondHold{OnOlderKey: onOlderKey}
 		default:
 			keepsExpiry := time.Duration(due-firstDue).Abs() <= time.Millisecond // although it has a new value
-			return SecondHold{OnOlderKey: stands || keepsExpiry, Extended: due-e.At >= leftAtFirst-leftAtFirst/200, Rest: time.Duration(firstDue - left)}
+			return SecondHold{OnOlderKey: stands || keepsExpiry, Extended: due-e.At >= leftAtFirst-leftAtFirst/200}
 		}
 	}
 	return SecondHold{}

@@ -25,7 +25,7 @@ type Cell struct {
 	MayVary  bool                               // do not fail a lock just because two runs of a seed differ
 	Rested   func(seed uint64) bool             // reports whether a seed's run is unconfirmed; may be nil
 
-	PlannedWorst int // the number of worst moments
+	PlannedWorst int // the number of worst moments, without Sum.Moments
 
 	Live     bool
 	Compared bool            // see [results.Strategy]
@@ -45,7 +45,9 @@ type Cell struct {
 }
 
 // Complete reports whether all planned seeds have run.
-func (c *Cell) Complete() bool { return c.Runs == c.Planned && len(c.Worst) == c.PlannedWorst }
+func (c *Cell) Complete() bool {
+	return c.Runs == c.Planned && len(c.Worst) == c.PlannedWorst+c.Moments
+}
 
 // Churns reports whether a run has flooded Redis, or failed by a livelock. Such a run takes seconds,
 // and further seeds would not change the verdict.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -21,7 +20,7 @@ type evidence struct {
 	firstWith    uint64 // smallest seed that showed it
 	firstWithout uint64 // smallest seed that did not
 
-	moment history.WorstMoment // set if only the run at that moment showed it
+	moment string // set if only the run at that moment showed it
 }
 
 // evidenceOf returns the evidence of one run that showed the property n times.
@@ -84,7 +83,7 @@ func ruleOn(want scenarios.Expectation, e evidence, whole bool) ruling {
 // got summarizes the evidence: "12 in 5 of 100 runs".
 func (e evidence) got() string {
 	if e.moment != "" {
-		return "with the fault " + string(e.moment)
+		return "with the fault " + e.moment
 	}
 	if e.with == 0 {
 		return "none in " + text.Count(e.runs, "run")

@@ -33,7 +33,8 @@ type Run struct {
 
 	UnknownAfter string `json:"unknown_after,omitempty"` // see [check.Report]
 
-	Worst bool `json:"worst,omitempty"` // it tries a worst moment, beside the planned seeds
+	Worst  bool   `json:"worst,omitempty"`  // it tries a worst moment, beside the planned seeds
+	Moment string `json:"moment,omitempty"` // when its fault came, if its seed stands for a moment of the lock's history
 
 	Skipped int `json:"skipped,omitempty"` // the polls that rests have saved
 	// Unconfirmed is the result of [Blamed] if the waiters rested, and so may have caused it.

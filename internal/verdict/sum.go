@@ -21,6 +21,7 @@ type Sum struct {
 	Repeated int               `json:"repeated,omitempty"` // seeds that ran twice
 	Unlike   map[uint64]string `json:"unlike,omitempty"`   // how a second run differed, by seed
 	Worst    []*Run            `json:"worst,omitempty"`    // the runs at the worst moments, by seed; no other field counts them
+	Moments  int               `json:"moments,omitempty"`  // how many of those are planned at the moments of the lock's own history
 }
 
 // Totals is the part of a [Sum] that comes from the reports of the runs.
@@ -99,6 +100,7 @@ func (s *Sum) Add(r *Run) {
 		stored := *r
 		stored.Dead, stored.Wall = false, 0 // a shard does not keep these
 		s.addWorst(&stored)
+		s.Stalls += sumOf(r).Stalls
 	} else {
 		s.Merge(sumOf(r))
 	}
@@ -155,6 +157,7 @@ func sumOf(r *Run) *Sum {
 func (s *Sum) Merge(o *Sum) {
 	s.Runs += o.Runs
 	s.addWorst(o.Worst...)
+	s.Moments = max(s.Moments, o.Moments)
 	s.Unknown += o.Unknown
 	s.Broken += o.Broken
 	s.Stalls += o.Stalls

@@ -17,6 +17,11 @@ func (s *Sum) addWorst(runs ...*Run) {
 	s.Worst = slices.SortedFunc(slices.Values(slices.Concat(s.Worst, runs)), func(a, b *Run) int { return cmp.Compare(a.Seed, b.Seed) })
 }
 
+// When completes "with the fault" for a run at a worst moment.
+func (r *Run) When() string {
+	return cmp.Or(r.Moment, string(history.WorstMomentOf(r.Seed)), "at one of its moments") // a run that ends its process does not say
+}
+
 // withWorstMoments returns the cell with the evidence that only the worst moments have given.
 func (c *Cell) withWorstMoments() *Cell {
 	if len(c.Worst) == 0 {
@@ -31,7 +36,7 @@ func (c *Cell) withWorstMoments() *Cell {
 		addAbsent(all.Findings, one.Findings)
 		for name, proof := range one.Proof {
 			if all.Proof[name].with == 0 && proof.with > 0 {
-				proof.moment = history.WorstMomentOf(run.Seed)
+				proof.moment = run.When()
 				all.Proof[name] = proof
 			}
 		}
@@ -51,7 +56,7 @@ func addAbsent[V any](into, from map[string]V) {
 func (c *Cell) unknownWorstMoment() string {
 	for _, run := range c.Worst {
 		if run.Unknown != "" {
-			return fmt.Sprintf("with the fault %s (seed %d): %s", history.WorstMomentOf(run.Seed), run.Seed, run.Unknown)
+			return fmt.Sprintf("with the fault %s (seed %d): %s", run.When(), run.Seed, run.Unknown)
 		}
 	}
 	return ""
@@ -61,7 +66,7 @@ func (c *Cell) unknownWorstMoment() string {
 func (c *Cell) reportWorstMoments(r *results.Strategy) {
 	for _, run := range c.Worst {
 		moment := results.WorstMoment{
-			Moment: string(history.WorstMomentOf(run.Seed)), Seed: run.Seed, Unknown: run.Unknown != "",
+			Moment: run.When(), Seed: run.Seed, Unknown: run.Unknown != "",
 			LostMS: ms(run.Lost), ExcessLockOutMS: ms(max(run.LockOut-run.Work, 0)),
 		}
 		moment.Showed = slices.SortedFunc(maps.Keys(run.Breaches), check.Compare)

@@ -159,6 +159,7 @@ func (g LockGuarantee) LimitOf(row GuaranteeRow) Limit {
 	case measured.BreaksMS == 0:
 		return Limit{Kind: row.Kind, SafeMS: row.LimitMS, BreaksMS: row.LimitMS + 1}
 	}
+	measured.BreaksMS += row.LimitMS - measured.SafeMS // a hang counts with its work
 	measured.SafeMS, measured.Unknown = row.LimitMS, ""
 	return measured
 }

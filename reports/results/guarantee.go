@@ -79,6 +79,9 @@ type GuaranteeRow struct {
 	Through    []string   `json:"through,omitempty"`   // the accepted defects that give two holders at the limit
 	Also       []string   `json:"also,omitempty"`      // those that did so in other runs, at a length that is not known
 
+	WrongData   Exclusion `json:"wrong_data,omitempty"` // as TwoHolders, for a lost update; absent if that was not measured
+	DataLimitMS float64   `json:"data_limit_ms,omitempty"`
+
 	OthersWait Wait     `json:"others_wait,omitempty"` // absent if the guarantee does not say
 	WaitMS     float64  `json:"wait_ms,omitempty"`
 	Longer     []string `json:"longer,omitempty"` // the accepted defects and known risks that made clients wait longer
@@ -97,8 +100,8 @@ type GuaranteeLine struct {
 	Text  string `json:"text"`
 }
 
-// LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "partition", "reset", "crash",
-// "hang", "eviction" or "stop".
+// LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "crash", "hang", "eviction",
+// "stop", or one of the outages "partition", "dropped", "reset", "refused", "down" and "delayed".
 type LimitKind = guarantee.Kind
 
 // Limit is one measured number of a guarantee.
@@ -111,11 +114,22 @@ type Limit struct {
 	Meant    bool       `json:"meant,omitempty"`     // that stop is a cap which the lock declares or reports
 	Unknown  string     `json:"unknown,omitempty"`   // why the limit could not be measured
 	Replay   string     `json:"replay,omitempty"`    // of the run at BreaksMS, or else of the one at SafeMS
-	Start    string     `json:"start,omitempty"`     // where the fault of BreaksMS began, unless when least of the lease was left
+	Start    string     `json:"start,omitempty"`     // where the fault of BreaksMS began
 	Varies   bool       `json:"varies,omitempty"`    // runs differ, as with jitter, so SafeMS leaves a margin
+
+	Data *DataLimit `json:"data,omitempty"` // of a fault with a length, if lost updates can be judged
 
 	// OnOlderKey says that the limit is unknown because a client enters again on its earlier key, as a leader does.
 	OnOlderKey bool `json:"on_older_key,omitempty"`
+}
+
+// DataLimit is the longest fault that loses no update. Stopping the holder and fencing can raise it above its [Limit].
+type DataLimit struct {
+	SafeMS   float64 `json:"safe_ms"`
+	BreaksMS float64 `json:"breaks_ms,omitempty"` // the shortest that lost one; absent if none did
+	Unknown  string  `json:"unknown,omitempty"`
+	Replay   string  `json:"replay,omitempty"` // of the run at BreaksMS
+	Start    string  `json:"start,omitempty"`  // where its fault began
 }
 
 // Limit returns the limit of one kind, and whether the lock has it.

@@ -2,8 +2,8 @@ package results
 
 import (
 	"cmp"
+	"strings"
 
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/sweep"
 )
 
@@ -30,13 +30,13 @@ func (sc Scenario) From() Origin {
 	if _, isRun := sweep.Parse(sc.Name); isRun {
 		return FromSweep
 	}
-	switch run, isRun := guarantee.Parse(sc.Name); {
-	case !isRun:
-		return FromLibrary
-	case run.Declared:
+	switch { // the rest of such a name differs between versions
+	case strings.HasPrefix(sc.Name, "declared-"):
 		return FromDeclaredWork
+	case strings.HasPrefix(sc.Name, "limit-"):
+		return FromGuarantee
 	}
-	return FromGuarantee
+	return FromLibrary
 }
 
 // Family returns the name by which a user accepts something in this scenario. For a run of a sweep that is its

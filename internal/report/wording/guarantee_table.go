@@ -2,6 +2,8 @@ package wording
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
@@ -27,16 +29,35 @@ func GuaranteeTable(g results.LockGuarantee) [][]string {
 	}
 	table := [][]string{{"with one fault", g.Columns[0], g.Columns[1]}}
 	for _, row := range g.Rows {
-		holders := twoHolders(row)
+		holders := twoHolders(row, namesKind(g, row))
 		if _, cancels := g.Limit(guarantee.Stop); cancels && row.Fault == results.Outage && row.TwoHolders == results.NotSeen {
 			holders += " if work stops"
 		}
+		holders += text.Prefixed("; ", wrongData(row))
 		table = append(table, []string{cmp.Or(rowWords[row.Fault].label, string(row.Fault)), holders, othersWait(row)})
 	}
 	return table
 }
 
-func twoHolders(row results.GuaranteeRow) string {
+// namesKind reports whether an outage's row has its limit only from some kinds of outage.
+func namesKind(g results.LockGuarantee, row results.GuaranteeRow) bool {
+	isHigher := func(l results.Limit) bool { return l.Kind.IsOutage() && l.Data != nil && l.SafeMS > row.LimitMS }
+	return row.Fault == results.Outage && row.TwoHolders != results.NotSeen && row.TwoHolders != results.NotMeasured && slices.ContainsFunc(g.Limits, isHigher)
+}
+
+// wrongData says from when a fault loses updates, if that is later than it gives two holders.
+func wrongData(row results.GuaranteeRow) string {
+	switch hasTwoHolders := row.TwoHolders == results.Beyond || row.TwoHolders == results.AtAnyTime; {
+	case !hasTwoHolders, row.Fault == results.LongWork:
+	case row.WrongData == results.NotSeen:
+		return "no update lost"
+	case row.WrongData == results.Beyond && row.DataLimitMS > row.LimitMS:
+		return "wrong data beyond " + ExactMillis(row.DataLimitMS)
+	}
+	return ""
+}
+
+func twoHolders(row results.GuaranteeRow, namesKind bool) string {
 	said, limit := "unknown", ExactMillis(row.LimitMS)
 	if row.WithWork {
 		limit += " with the work"
@@ -55,8 +76,15 @@ func twoHolders(row results.GuaranteeRow) string {
 	case row.TwoHolders == results.NotSeen:
 		said = "not seen"
 	}
+	var details []string
+	if namesKind {
+		details = append(details, row.Kind.Noun())
+	}
 	if len(row.Through) > 0 {
-		said += " (" + text.FewCauses(row.Through) + ")"
+		details = append(details, text.FewCauses(row.Through))
+	}
+	if len(details) > 0 {
+		said += " (" + strings.Join(details, "; ") + ")"
 	}
 	return said + text.Prefixed(", or through ", text.FewCauses(row.Also))
 }
@@ -93,13 +121,17 @@ func LimitNotes(g results.LockGuarantee) []FixNote {
 		case l.Kind == guarantee.Eviction:
 			said = "two holders"
 		case l.Harm == check.TwoInside:
-			said += ", two at " + ExactMillis(l.BreaksMS) + text.Prefixed(", from ", l.Start) + text.Prefixed("; elsewhere unknown: ", l.Unknown)
+			said += ", two at " + ExactMillis(l.BreaksMS) + text.Prefixed(", with the fault ", l.Start) + text.Prefixed("; elsewhere unknown: ", l.Unknown)
 		case l.Harm != "":
 			said += ", and the lock stops it before " + ExactMillis(l.BreaksMS)
 		}
 		notes = append(notes, FixNote{Label: string(l.Kind), Text: said})
 		if l.Replay != "" {
 			notes = append(notes, FixNote{Text: l.Replay, IsCommand: true})
+		}
+		if d := l.Data; d != nil && d.Replay != "" && d.Replay != l.Replay {
+			said = "right data at " + ExactMillis(d.SafeMS) + ", a lost update at " + ExactMillis(d.BreaksMS) + ", with the fault " + d.Start
+			notes = append(notes, FixNote{Text: said}, FixNote{Text: d.Replay, IsCommand: true})
 		}
 	}
 	return notes

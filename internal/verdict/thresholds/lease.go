@@ -98,7 +98,7 @@ func (c Check) leaseForFault(needed float64, l results.Limit) float64 {
 		return added
 	case endsBeforeRenewal:
 		return max(added, target+c.Guarantee.WorkMS)
-	case l.Kind == guarantee.Partition, l.Kind == guarantee.Reset:
+	case l.Kind.IsOutage():
 		return scaled * retryMargin
 	}
 	return scaled

@@ -10,6 +10,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
 	"github.com/lockchaos/simrun/sim/internal/search/measure"
@@ -49,7 +50,7 @@ func (t *Test) declaredWork(ctx context.Context) error {
 			}
 		}
 		plan.Strategies = func(*scenarios.Scenario) []string { return []string{name} }
-		plan.Count, plan.Control = min(plan.Count, measure.Seeds), false
+		plan.Count, plan.Control = min(plan.Count, limit.Draws), false
 		if err := t.runPlan(ctx, Step{Phase: DeclaredWork, Lock: name}, plan); err != nil {
 			return err
 		}

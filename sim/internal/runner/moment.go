@@ -1,10 +1,15 @@
 package runner
 
 import (
+	"context"
+	"slices"
 	"strings"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
 
 // AtAnyMoment lets the faults of a built-in scenario come at any moment of the work, if the scenario asks for that
@@ -69,4 +74,46 @@ func (p Plan) seeds(sc *scenarios.Scenario, count int) int {
 		return count
 	}
 	return count + p.worstSeeds(sc)
+}
+
+// planMoments gives each cell that lacks them the seeds of its worst moments. Only runs of the lock show most of those.
+func (q *queue) planMoments(ctx context.Context) error {
+	var all errgroup.Group
+	all.SetLimit(q.opt.Procs)
+	for _, c := range q.cells {
+		if !c.lacksMoments {
+			continue
+		}
+		all.Go(func() error {
+			moments, err := q.momentsOf(ctx, c)
+			if err != nil || ctx.Err() != nil {
+				return err
+			}
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			for _, m := range history.WorstMoments {
+				c.worst = append(c.worst, m.Seed())
+			}
+			c.worst = slices.DeleteFunc(append(c.worst, moments...), c.done.has)
+			c.lacksMoments, c.Moments, c.left = false, len(moments), c.left+len(moments)
+			q.progress.Runs, q.spent = q.progress.Runs+len(moments), 0
+			return nil
+		})
+	}
+	if err := all.Wait(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+func (q *queue) momentsOf(ctx context.Context, c *cell) (seeds []uint64, err error) {
+	switch {
+	case q.opt.Live != nil: // real time does not repeat a history
+	case q.plan.Moments != nil:
+		seeds = q.plan.Moments(c.Scenario, c.Strategy.Name)
+	default:
+		search := limit.New(ctx, q.opt.Pool, c.Strategy)
+		seeds, err = limit.Seeds(search.Moments(q.plan.Scenarios[c.input].ForLimit())), search.Err()
+	}
+	return slices.Compact(slices.Sorted(slices.Values(seeds))), err
 }

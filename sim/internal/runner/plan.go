@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -42,6 +43,11 @@ func (in Input) definition() pool.Definition {
 	return d
 }
 
+// ForLimit returns the scenario as a search for limits needs it.
+func (in Input) ForLimit() limit.Scenario {
+	return limit.Scenario{Scenario: in.Scenario, Definition: in.definition()}
+}
+
 // Plan says what to run: each scenario under each of its strategies, with the
 // seeds First to First+Count-1.
 type Plan struct {
@@ -64,6 +70,9 @@ type Plan struct {
 	IsProof         bool // see [verdict.Cell]
 	SweepByKind     bool // see [results.Sweep]
 	OneSeedIfEnough bool // further seeds run only where chance decides, or the first lacks a required event
+
+	// Moments, if set, returns the seeds of the moments to try, in place of all that the lock's history has.
+	Moments func(_ *scenarios.Scenario, lock string) []uint64
 
 	// Given has the numbers that flags have set. They also replace those of the locks in [Plan.WithOwnNumbers].
 	Given Changes

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -50,7 +51,8 @@ type cell struct {
 	closed  bool
 	reason  engine.Reason // of the seeds that are left
 
-	nextWorst uint64 // as next, for the seeds of the worst moments
+	worst        []uint64 // the seeds of the worst moments that are not handed out
+	lacksMoments bool     // see [queue.planMoments]
 
 	unconfirmed   *unconfirmed // nil until a run fails with rests
 	replaced      []uint64     // the unconfirmed seeds that were repeated
@@ -61,7 +63,8 @@ type cell struct {
 func (c *cell) givenUp() bool { return c.Stalls >= verdict.MaxStalls || c.Churns() }
 
 func (c *cell) isWorst(seed uint64) bool {
-	return c.PlannedWorst > 0 && history.WorstMomentOf(seed) != ""
+	_, isMoment := moment.Of(seed)
+	return c.PlannedWorst > 0 && (isMoment || history.WorstMomentOf(seed) != "")
 }
 
 func (c *cell) hasSeeds() bool { return c.left > 0 && !c.givenUp() }
@@ -104,6 +107,7 @@ func newQueue(p Plan, o Options) *queue {
 			if c.Compared = lockinfo.IsBuiltin(name) && !c.Worker && p.isComparison(in); c.Compared {
 				c.Strategy = c.Strategy.InComparison()
 			}
+			c.lacksMoments = c.left > count
 			if p.beginsWithOneSeed(in.Scenario) {
 				c.left, c.Planned = 1, 1
 			}
@@ -151,8 +155,10 @@ func (c *cell) takeSeeds(n int) (first uint64, count int) {
 		c.next = first + uint64(count)
 		return first, count
 	}
-	first, count = c.done.gap(max(c.nextWorst, history.FirstWorstSeed), 1)
-	c.nextWorst = first + 1
+	for first, count = c.worst[0], 0; count < min(n, len(c.worst)) && c.worst[count] == first+uint64(count); {
+		count++
+	}
+	c.worst = c.worst[count:]
 	return first, count
 }
 

@@ -100,6 +100,9 @@ func (q *queue) work(ctx context.Context, steps ...func(context.Context) error) 
 
 // doTasks does all tasks, Options.Procs at once, until the first error or the end of ctx.
 func (q *queue) doTasks(ctx context.Context) (err error) {
+	if err := q.planMoments(ctx); err != nil || ctx.Err() != nil {
+		return err
+	}
 	play := q.playVirtual
 	if q.opt.Live != nil {
 		play = q.playLive
@@ -194,7 +197,7 @@ func (q *queue) facts(interrupted bool) verdict.Facts {
 	for _, c := range q.cells {
 		q.closeCell(c)
 		if !c.Complete() {
-			f.NotRun = append(f.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Seeds(), PlannedRuns: c.Planned + c.PlannedWorst})
+			f.NotRun = append(f.NotRun, results.NotRun{Scenario: c.Scenario.Name, Strategy: c.Strategy.Name, Runs: c.Seeds(), PlannedRuns: c.Planned + c.PlannedWorst + c.Moments})
 		}
 		f.VirtualSeconds += float64(c.Virtual) / 1e9
 		repeats.Runs += c.Repeated

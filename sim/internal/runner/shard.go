@@ -228,6 +228,7 @@ func (s Shards) Merge(ctx context.Context, o Options) (verdict.Facts, error) {
 	}
 	for _, c := range q.cells {
 		q.skip(c, c.left)
+		c.lacksMoments = false
 	}
 	f, err := q.run(ctx)
 	f.WallSeconds = slices.MaxFunc(ends, time.Time.Compare).Sub(slices.MinFunc(starts, time.Time.Compare)).Seconds()

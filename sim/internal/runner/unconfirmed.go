@@ -164,7 +164,7 @@ func (c *cell) replace(candidates []*confirm.Candidate) {
 func (q *queue) startOver(c *cell) {
 	c.Sum, c.unconfirmed, c.replaced, c.held, c.done = verdict.NewSum(), nil, nil, nil, nil
 	c.next, c.left, c.repeatsAtOnce, c.reason = q.plan.First, c.Planned+c.PlannedWorst, true, engine.ForStartingOver
-	c.nextWorst = 0
+	c.lacksMoments = c.PlannedWorst > 0
 	q.progress.Runs += c.left
 	q.spent = 0
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/sweep"
@@ -24,8 +25,9 @@ var Simulate = virtual.Run
 
 // Player runs one seed at a time in this process.
 type Player struct {
-	Host bubble.Host
-	cost Cost // since the last outcome was sent
+	Host  bubble.Host
+	cost  Cost // since the last outcome was sent
+	holds map[holdKey]*moment.Hold
 }
 
 // maxEvents bounds the events of a history that a child sends: about 9 MB of its memory.
@@ -37,14 +39,24 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	if o.Proofs != nil || o.Sweep {
 		run = p.runBuffered
 	}
-	j, out := runWithRepeats(p.withRenewal(configure(j, o)), o.Reason, run)
+	var out engine.Outcome
+	var atMoment staged
+	withRepeats := func(j engine.Job, reason engine.Reason) (engine.Job, engine.Outcome) {
+		return runWithRepeats(j, reason, run)
+	}
+	j = configure(j, o)
+	if m, isMoment := j.Moment(); isMoment {
+		j, out, atMoment = p.playMoment(j, m, o, withRepeats)
+	} else {
+		j, out = withRepeats(p.withRenewal(j), o.Reason)
+	}
 	out.Header.Seed = seed // the same seed leads to the same repeats
 	tainted := mayLeaveState(j, out.Report)
 	if slices.ContainsFunc(out.Report.Violations, isGoroutineLeak) {
 		examineLeak(&out, p.record(j, engine.ForLeak))
 	}
 	got := summarize(j, o, out)
-	got.Tainted = tainted
+	got.Tainted, got.Moment, got.Staged, got.Effect = tainted, atMoment.text, atMoment.hold, atMoment.effect
 	if slices.Contains(o.Twice, seed) && !tainted {
 		got.Repeated, got.Differs = true, firstDifference(out.Events, p.record(j, engine.ForDeterminism))
 	}
@@ -107,7 +119,7 @@ func summarize(j engine.Job, o Order, out engine.Outcome) *Outcome {
 	if o.Watch {
 		got.Behaviour = behaviour(out.Events)
 	}
-	if o.Hold {
+	if o.Hold && j.Staged.Kind == 0 {
 		got.Hold = guarantee.Observe(out.Header, out.Events)
 	}
 	if o.Sweep {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/sweep"
@@ -106,6 +107,8 @@ type Outcome struct {
 	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
 	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
 	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
+	Staged     *moment.Hold    `json:",omitempty"` // for a moment without the fault; nil if the holder never entered
+	Effect     moment.Effect   `json:",omitzero"`  // for a moment with the fault
 	Traits     *history.Traits `json:",omitempty"` // for askTraits
 	Unfit      *engine.Unfit   `json:",omitempty"` // for askTraits and askSharing
 	Token      []byte          `json:",omitempty"` // for askToken

@@ -95,9 +95,7 @@ func (g Guarantee) comparedPause(ctx context.Context, t *history.Traits, calm gu
 		weakest = firstRenewal
 	}
 	if limit, _ := stated.Limit(guarantee.Pause); t.HasRenewals() && limit.BreaksMS > 0 && guarantee.FromMS(limit.BreaksMS) <= c.Length {
-		g.Options.Progress = nil
-		m := measurer{Guarantee: g, ctx: ctx} // an error recurs in the runs of the comparison
-		if hold := m.play(calm, 1).hold; hold != nil {
+		if hold := g.newMeasurer(ctx, t).firstHold(calm.Work); hold.Hold != nil { // an error recurs in the runs of the comparison
 			weakest, c.Work = hold.Weakest, min(calm.Work, hold.Weakest+faultyLeases*c.Lease)
 		}
 	}

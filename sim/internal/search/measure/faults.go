@@ -6,146 +6,125 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
 
-// This file finds the limit of a kind of fault: first at the weakest moment of a hold, and then at each request.
+// This file gives package limit the cases of each kind of fault.
 
-// weakness is the hold with the least slack among some runs without a fault.
-type weakness struct {
-	caseRun
-	lease  time.Duration // the key's
-	lead   time.Duration // a fault comes this long before the weakest moment, so that it precedes the request
-	margin time.Duration // by which another run may have less slack; 0 if the seeds agree
-}
-
-// weakestHold runs a case without a fault. If a run shows no hold, the result has none, and says why.
-func (m *measurer) weakestHold(c guarantee.Case) (w weakness) {
-	var mostSlack time.Duration
-	for seed := uint64(1); seed <= Seeds || w.margin > 0 && seed <= jitterSeeds; seed++ {
-		run := m.play(c, seed)
-		if run.hold == nil {
-			return weakness{caseRun: caseRun{unknown: cmp.Or(run.unknown, nobodyEntered)}}
+// limitOfFault finds the longest fault of a kind that leaves one holder, and that which leaves the data right.
+func (m *measurer) limitOfFault(c guarantee.Case, longest time.Duration) results.Limit {
+	var oneHolder, rightData limit.Limit
+	for i, f := range m.formsOf(c) {
+		s := m.search.OfFault(func(length time.Duration) (limit.Scenario, error) { return m.scenarioOf(with(f.Case, length)) }, longest, f.holds)
+		if life := m.traits.ShorterLease(guarantee.LongestTime); m.Lock.Permits > 1 && !m.traits.HasRenewals() && life < c.Lease {
+			s.Most = int64(max(life-c.Work, time.Millisecond)) // the probe has seen the shortest life of a permit
 		}
-		if w.hold == nil || run.hold.Slack < w.hold.Slack-w.hold.Slack/200 {
-			w.caseRun = run
-		}
-		mostSlack = max(mostSlack, run.hold.Slack)
-		if spread := mostSlack - w.hold.Slack; spread > c.Lease/100 {
-			w.margin = spread / 8
+		found := m.search.Find(s)
+		if data := m.search.Next(s, found, limit.LosesData); i == 0 {
+			oneHolder, rightData = found, data
+		} else {
+			oneHolder, rightData = limit.Lower(oneHolder, found), limit.Lower(rightData, data)
 		}
 	}
-	w.lease = cmp.Or(w.hold.Lease, m.traits.ShorterLease(c.Lease))
-	w.lead = max(w.lease/1000, guarantee.ShortestWork/4)
-	return w
-}
-
-// limitOfFault finds the longest fault of a kind that leaves one holder, wherever it begins.
-func (m *measurer) limitOfFault(kind guarantee.Kind, w weakness) results.Limit {
-	// A lock may guard against long faults alone, so shorter ones are tried as well.
-	delays := append(around(w.hold.Slack+w.lead), w.lease-w.lease/50, 2*w.lease, m.longestFault(kind, w.lease))
-	if toEntry := w.hold.Entered - w.hold.Locked; toEntry > w.lead { // B has its own steps between the grant and the work
-		delays = append(delays, around(w.hold.Slack+w.lead+toEntry)...)
-	}
-	if kind == guarantee.LateGrant { // A then enters just after B, however short their work is
-		delays = append(delays, w.lease+guarantee.ShortestWork/2)
-	}
-	// A client library's own few retries bridge a fault below least, which nobody can rely on.
-	usual := series{seed: w.seed, lead: w.lead, least: min(w.lease/50, time.Second/2).Round(time.Millisecond)}
-	if (w.Polled || w.margin > 0) && w.hold.Slack > w.margin { // B's last poll may come well before the lease ends
-		usual.most = w.hold.Slack - w.margin
-	}
-	limit := results.Limit{Kind: kind}
-	if c, applies := m.atWeakest(kind, w); applies {
-		s := usual
-		s.at, s.tries = varying(c), delays
-		limit = m.find(kind, s)
-	}
-	if kind == guarantee.ClockJump && !w.Polled { // a rival may need more time to enter than that has left it
-		s := usual
-		s.at, s.tries, s.start = varying(earlyJump(w)), upTo(longestWithin(limit, delays), delays), "the start of the lease"
-		return withMargin(lower(limit, m.find(kind, s)), w)
-	}
-	for _, at := range m.starts(kind, w) {
-		isTooLong := limit.Unknown != "" && limit.BreaksMS == 0 && m.longestFault(kind, w.lease) > 2*w.lease // each such run is costly
-		if isTooLong || limit.BreaksMS > 0 && limit.SafeMS == 0 {
-			break
+	l := m.stated(c.Kind, oneHolder)
+	if sc, err := m.scenarioOf(with(c, longest)); err == nil && !slices.Contains(m.Lock.NotJudged(sc.Scenario, false), results.LostUpdate) {
+		l.Data = &results.DataLimit{SafeMS: ms(time.Duration(rightData.Safe)), Unknown: rightData.Unknown}
+		if run := rightData.Culprit; run != nil {
+			l.Data.BreaksMS, l.Data.Replay, l.Data.Start = ms(time.Duration(rightData.Breaks)), m.replay(*run), run.Moment
 		}
-		s := usual
-		s.start, s.at = at.String(), func(length time.Duration, seed uint64) guarantee.Case { return with(m.aim(at, seed), length) }
-		s.tries = m.lengthsAt(at, s, delays, limit)
-		limit = lower(limit, m.find(kind, s))
 	}
-	return withMargin(m.withNextHold(limit, w, usual, delays), w)
-}
-
-func withMargin(l results.Limit, w weakness) results.Limit {
-	l.Varies = l.Varies || w.margin > 0 && l.BreaksMS > 0
 	return l
 }
 
-// earlyJump returns the case in which the clock jumps right after the last renewal before the weakest moment.
-func earlyJump(w weakness) guarantee.Case {
-	c := w.Case
-	c.Kind, c.At = guarantee.ClockJump, (max(w.hold.Weakest-w.lease+w.hold.Slack, 0) + guarantee.ShortestWork/4).Truncate(time.Millisecond)
-	c.Work = min(c.Work, c.At+polledLeases*w.lease)
-	return c
+// form is a case with the moments at which it differs from the other forms of its kind.
+type form struct {
+	guarantee.Case
+	holds limit.Holds
 }
 
-// lower returns the worse of two limits. The second has been tried only within the first.
-func lower(known, next results.Limit) results.Limit {
-	unknown := cmp.Or(known.Unknown, next.Unknown)
-	if next.BreaksMS > 0 || known.Replay == "" {
-		known = next
+// formsOf returns the case, and those that aim its fault at a single server, or at a request of the service.
+func (m *measurer) formsOf(c guarantee.Case) []form {
+	all := []form{{c, m.holds}}
+	if c.Kind == guarantee.LateGrant && m.holds.Has(func(at limit.Moment) bool { return at.OfService }) {
+		held := c
+		held.Held = true
+		all = append(all, form{held, m.holds.Where(func(at limit.Moment) bool { return at.OfService })})
 	}
-	known.Unknown = unknown
-	return known
+	if hitsMessages := c.Kind.IsOutage() || c.Kind == guarantee.LateGrant; !c.Quorum || !hitsMessages {
+		return all
+	}
+	for c.Server = 1; c.Server <= guarantee.QuorumServers; c.Server++ {
+		server := c.Server
+		if isSent := func(at limit.Moment) bool { return at.Server == server }; m.holds.Has(isSent) {
+			all = append(all, form{c, m.holds.Where(isSent)})
+		}
+	}
+	return all
 }
 
-// atWeakest returns the case whose fault begins when least of the lease is left.
-func (m *measurer) atWeakest(kind guarantee.Kind, w weakness) (c guarantee.Case, applies bool) {
-	c = w.Case
-	c.Kind, c.At, applies = kind, max(w.hold.Weakest-w.lead, 0), true
+// longestFault returns the length up to which a kind of fault is tried: two leases, or a higher threshold.
+func (m *measurer) longestFault(kind guarantee.Kind, work results.Limit) time.Duration {
+	var needed time.Duration
 	switch {
-	case kind == guarantee.Partition, kind == guarantee.Reset: // without renewals, no request follows
-		applies = m.traits.HasRenewals()
-	case kind == guarantee.LateGrant: // elsewhere no single reply grants the lock
-		c.At, applies = 0, !c.Polled && !c.Quorum
-	case kind == guarantee.ClockJump && c.Polled: // B needs time for a poll
-		return earlyJump(w), true
+	case kind == guarantee.Pause:
+		needed = m.Lock.Thresholds.Pause
+	case kind.IsOutage():
+		needed = m.Lock.Thresholds.Outage
+	case kind == guarantee.Hang && work.BreaksMS > 0: // otherwise the longest work has shown what a longer hang does
+		needed = guarantee.FromMS(work.BreaksMS).Round(m.lease()) + polledLeases*m.lease()
 	}
-	c.At = c.At.Truncate(time.Millisecond)
-	c.Work = min(c.Work, c.At+polledLeases*w.lease)
-	return c, applies
+	return (max(2*m.lease(), needed) + time.Millisecond - 1).Truncate(time.Millisecond)
 }
 
-// lengthsAt returns the lengths within a known limit that may do harm at one start.
-func (m *measurer) lengthsAt(at start, s series, delays []time.Duration, known results.Limit) []time.Duration {
-	longest := longestWithin(known, delays)
-	var shorter []time.Duration
-	delaysWork := at.Company == guarantee.Alone && at.request.Step == history.Waiting && at.Kind != guarantee.Reset
-	if delaysWork {
-		shorter = slices.Clone(delays)
-	}
-	// If the fault ends before the client gives up, Redis gets the request twice.
-	c := s.at(longest, s.seed)
-	if at.Failure == guarantee.Dropped {
-		shorter = append(shorter, s.least)
-	} else if hold := m.play(c, s.seed).hold; at.hitsReply && hold != nil && hold.Failed > 0 {
-		shorter = append(shorter, max(hold.Failed-c.At, 0)+2*time.Millisecond)
-	}
-	return upTo(longest, shorter)
+// lease returns that of the lock's key.
+func (m *measurer) lease() time.Duration {
+	return cmp.Or(m.holds.All[0].Lease, m.traits.ShorterLease(m.calm.Lease)).Round(time.Millisecond)
 }
 
-func longestWithin(known results.Limit, delays []time.Duration) time.Duration {
-	if known.BreaksMS > 0 {
-		return guarantee.FromMS(known.SafeMS)
-	}
-	return slices.Max(delays).Round(time.Millisecond)
+// limitOfEviction finds out whether the loss of its keys gives the lock two holders.
+func (m *measurer) limitOfEviction(c guarantee.Case) results.Limit {
+	c.Kind = guarantee.Eviction
+	found := m.search.Find(limit.Series{
+		At: func(int64) (limit.Scenario, error) { return m.scenarioOf(c) }, Values: []int64{0}, Harms: limit.HasTwoHolders,
+		Seeds: func(sc limit.Scenario) []uint64 { return limit.Seeds(m.holds.For(sc.Faults[0])) },
+	})
+	return m.stated(c.Kind, found)
 }
 
-// upTo returns a length, and those of the others that are shorter.
-func upTo(longest time.Duration, others []time.Duration) []time.Duration {
-	return append(slices.DeleteFunc(slices.Clone(others), func(d time.Duration) bool { return d >= longest }), longest)
+// limitOfStop finds how soon work must stop once its lock has cancelled it. It is zero if the lock never did.
+func (m *measurer) limitOfStop() results.Limit {
+	run := m.hurried
+	if run.grace == 0 {
+		return results.Limit{}
+	}
+	s := m.oneCase(run.seed, (run.grace + run.Lease).Round(time.Millisecond), func(rollback time.Duration) guarantee.Case {
+		c := run.Case
+		c.Rollback = rollback
+		return c
+	})
+	s.Most = int64(run.grace)
+	return m.stated(guarantee.Stop, m.search.Find(s))
+}
+
+// oneCase returns the series in which a time of a case grows, with one seed.
+func (m *measurer) oneCase(seed uint64, longest time.Duration, at func(time.Duration) guarantee.Case) limit.Series {
+	return limit.Series{
+		At:     func(value int64) (limit.Scenario, error) { return m.scenarioOf(at(time.Duration(value))) },
+		Values: limit.RoundValues(int64(time.Millisecond), int64(longest), int64(time.Millisecond), 0),
+		Seeds:  func(limit.Scenario) []uint64 { return []uint64{seed} },
+		Harms:  limit.HasTwoHolders,
+		Beyond: func(value int64) int64 { return value + int64(limit.Lead(time.Duration(value), guarantee.Latency)) },
+	}
+}
+
+// with returns the case with another length of the fault, or else of the work.
+func with(c guarantee.Case, value time.Duration) guarantee.Case {
+	value = min(max(value, time.Millisecond), guarantee.LongestTime).Truncate(time.Microsecond)
+	if c.Kind == guarantee.Work {
+		c.Work = value
+	} else {
+		c.Length = value
+	}
+	return c
 }

@@ -2,7 +2,6 @@
 package measure
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -13,15 +12,8 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
-
-// Seeds is the number of seeds behind each number of a guarantee.
-const Seeds = 3
-
-// jitterSeeds replaces Seeds if those disagree.
-const jitterSeeds = 30
-
-const nobodyEntered = "nobody got the lock"
 
 // The longest work that a guarantee tries, in leases.
 const (
@@ -44,20 +36,28 @@ func (g Guarantee) Measure(ctx context.Context, soFar results.Results) (verdict.
 	if soFar.Interrupted || verdict.OfLock(soFar, name) != results.Pass || traits == nil {
 		return verdict.Facts{}, nil
 	}
-	m := &measurer{Guarantee: g, ctx: ctx, traits: *traits, calm: guarantee.FaultFree(traits, g.Lock.Quorum), through: map[guarantee.Kind][]string{}}
+	m := g.newMeasurer(ctx, traits)
+	m.search.OnRun = m.note
 	measured := m.measure()
-	proofs := m.prove()
+	proofs := m.prove(ctx)
 	m.report(true)
 	switch {
 	case ctx.Err() != nil:
 		return verdict.Facts{Interrupted: true}, nil
-	case m.err != nil:
-		return verdict.Facts{}, m.err
+	case m.search.Err() != nil:
+		return verdict.Facts{}, m.search.Err()
 	case len(proofs.Scenarios) > 0:
 		return proofs, nil
 	}
 	m.tabulate(&measured, sightingsOf(soFar, verdict.SweepOf(soFar, name), name))
 	return verdict.Facts{Limits: []verdict.Limits{{Lock: g.Lock, Measured: measured}}}, nil
+}
+
+func (g Guarantee) newMeasurer(ctx context.Context, traits *history.Traits) *measurer {
+	return &measurer{
+		Guarantee: g, search: limit.New(ctx, g.Options.Pool, g.Lock), traits: *traits, calm: guarantee.FaultFree(traits, g.Lock.Quorum),
+		loaded: map[guarantee.Case]limit.Scenario{}, through: map[guarantee.Kind][]string{},
+	}
 }
 
 // DeclaredWork returns the scenarios that run a lock with its own lease and its declared work, with and without
@@ -103,46 +103,59 @@ func (m *measurer) measure() results.LockGuarantee {
 	}
 	longest, work := m.limitOfWork()
 	g.Limits, g.WorkMS = []results.Limit{longest}, ms(work)
-	c := m.calm
-	c.Work = work
-	w := m.weakestHold(c)
-	if w.hold == nil {
-		for _, kind := range append([]guarantee.Kind{guarantee.Crash}, lastingFaults...) {
-			g.Limits = append(g.Limits, results.Limit{Kind: kind, Unknown: w.unknown})
+	c := m.atAnyMoment(work)
+	if sc, err := m.scenarioOf(c); err == nil {
+		m.holds = m.search.Holds(sc, 0)
+	} else {
+		m.search.Fail(err)
+	}
+	if len(m.holds.All) == 0 {
+		for _, kind := range append([]guarantee.Kind{guarantee.Crash}, guarantee.Faults...) {
+			g.Limits = append(g.Limits, results.Limit{Kind: kind, Unknown: m.holds.Unknown})
 		}
 	} else {
-		g.LeaseMS = ms(w.hold.Lease.Round(time.Millisecond))
-		g.Limits = append(g.Limits, m.limitsOfFaults(w, longest)...)
+		g.LeaseMS = ms(m.holds.All[0].Lease.Round(time.Millisecond))
+		g.Limits = append(g.Limits, m.limitsOfFaults(c, longest)...)
 	}
 	if m.calm.Polled {
 		g.LeaseMS = ms(m.traits.ShorterLease(time.Duration(m.traits.Declared)))
 	}
 	m.markUnknownOnOlderKey(g.Limits)
-	g.Runs = len(m.played)
+	g.Runs = m.search.Runs()
 	return g
 }
 
-// lastingFaults are the kinds that have a length, and can begin at any moment.
-var lastingFaults = []guarantee.Kind{guarantee.Pause, guarantee.Partition, guarantee.LateGrant, guarantee.Reset, guarantee.ClockJump}
-
-func (m *measurer) limitsOfFaults(w weakness, work results.Limit) (all []results.Limit) {
-	m.acquireTime = cmp.Or(w.hold.Locked, w.hold.Entered)
-	for _, kind := range lastingFaults {
-		all = append(all, m.limitOfFault(kind, w))
+// firstHold returns the lock's first hold with some work. Its Hold is nil if there is none.
+func (m *measurer) firstHold(work time.Duration) limit.Hold {
+	sc, err := m.scenarioOf(guarantee.Case{Kind: guarantee.Pause, Length: time.Millisecond, Any: true, Work: work, Lease: m.calm.Lease, Quorum: m.calm.Quorum})
+	if m.search.Fail(err); err != nil {
+		return limit.Hold{}
 	}
-	all = append(all, m.waitAfterCrash(w), m.limitOfHang(w, work), m.limitOfEviction(w))
-	m.reconnect = m.waitBeforeReconnect(w.seed)
+	return append(m.search.FirstHold(sc, 0).All, limit.Hold{})[0]
+}
+
+// atAnyMoment returns the case for faults during some work. Work that goes on for leases after its weakest moment
+// would only repeat its renewals.
+func (m *measurer) atAnyMoment(work time.Duration) guarantee.Case {
+	c := m.calm
+	c.Kind, c.Length, c.Any, c.Polled, c.Work = guarantee.Pause, time.Millisecond, true, false, work
+	if first := m.firstHold(work); first.Hold != nil {
+		c.Work = min(work, first.Weakest.Truncate(time.Millisecond)+polledLeases*c.Lease)
+	}
+	return c
+}
+
+func (m *measurer) limitsOfFaults(c guarantee.Case, work results.Limit) (all []results.Limit) {
+	for _, c.Kind = range guarantee.Faults {
+		all = append(all, m.limitOfFault(c, m.longestFault(c.Kind, work)))
+	}
+	c.Kind = guarantee.Hang
+	all = append(all, m.waitAfterCrash(), m.limitOfFault(c, m.longestFault(c.Kind, work)), m.limitOfEviction(c))
+	m.hangWork, m.reconnect = c.Work, m.waitBeforeReconnect()
 	if stop := m.limitOfStop(); stop.BreaksMS > 0 {
 		all = append(all, stop)
 	}
 	return all
-}
-
-// longestFault returns the length up to which a kind of fault is tried: two leases, or a higher threshold.
-func (m *measurer) longestFault(kind guarantee.Kind, lease time.Duration) time.Duration {
-	needs := m.Lock.Thresholds
-	needed := map[guarantee.Kind]time.Duration{guarantee.Pause: needs.Pause, guarantee.Partition: needs.Outage, guarantee.Reset: needs.Outage}[kind]
-	return max(2*lease, (needed + time.Millisecond - 1).Truncate(time.Millisecond))
 }
 
 // limitOfWork finds the longest work that has one holder without a fault. It also returns the work for the other limits.
@@ -152,19 +165,16 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 	if c.Polled || !m.traits.HasRenewals() {
 		leases = polledLeases
 	}
-	c.Work = min(max(leases*c.Lease, declared), guarantee.LongestTime)
-	tries := []time.Duration{c.Work}
-	first := m.play(c, 1)
-	if first.hold != nil && first.hold.Lasted > 0 {
-		tries = append(around(first.hold.Lasted), c.Work)
+	longest := min(max(leases*c.Lease, declared), guarantee.LongestTime)
+	s := m.oneCase(1, longest, func(work time.Duration) guarantee.Case { return with(c, work) })
+	s.Harms = func(run limit.Run) bool { return limit.HasTwoHolders(run) || run.Aborted > 0 } // a fault may stop the holder, but its work alone may not
+	if m.Lock.Permits > 1 && !m.traits.HasRenewals() {                                        // the probe has seen the shortest life of a permit
+		s.Most = int64(m.traits.ShorterLease(guarantee.LongestTime))
 	}
-	most := guarantee.LongestTime
-	if m.Lock.Permits > 1 && !m.traits.HasRenewals() { // the probe has seen the shortest life of a permit
-		most = m.traits.ShorterLease(most)
-	}
-	l := m.find(c.Kind, series{at: varying(c), seed: 1, tries: tries, most: most})
+	found := m.search.Find(s)
+	l := m.stated(c.Kind, found)
 	declaresCap := m.traits.Cap.Meant || m.Lock.MaxHold > 0 || m.Lock.Spec // a spec has no other cap than max-renewals
-	l.Meant = l.BreaksMS > 0 && (declaresCap || first.hold != nil && first.hold.ReportsCap)
+	l.Meant = l.BreaksMS > 0 && (declaresCap || found.Culprit.Hold != nil && found.Culprit.Hold.ReportsCap)
 	safe, breaks := guarantee.FromMS(l.SafeMS), guarantee.FromMS(l.BreaksMS)
 	switch {
 	case m.Lock.MaxWork > 0 && (breaks == 0 || declared < breaks):
@@ -175,51 +185,6 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 		return l, max(safe, guarantee.ShortestWork)
 	}
 	return l, polledLeases * c.Lease
-}
-
-// afterEntry returns the timed case whose fault begins as soon as A works.
-func afterEntry(kind guarantee.Kind, w weakness) guarantee.Case {
-	c := w.Case
-	c.Kind, c.Timed, c.At = kind, true, (w.hold.Entered + guarantee.ShortestWork/4).Truncate(time.Millisecond)
-	return c
-}
-
-// limitOfHang finds for how long work can be stuck, and deaf to its lock, before another client enters.
-func (m *measurer) limitOfHang(w weakness, work results.Limit) results.Limit {
-	c := afterEntry(guarantee.Hang, w)
-	c.Work = guarantee.ShortestWork
-	longest := max(guarantee.FromMS(work.SafeMS), guarantee.FromMS(work.BreaksMS).Round(w.lease)+polledLeases*w.lease).Round(time.Millisecond)
-	s := series{at: varying(c), seed: w.seed, tries: append(around(w.lease), longest)}
-	if hold := m.play(with(c, longest), w.seed).hold; hold != nil && hold.Exposed > c.At {
-		s.tries = append(around(hold.Exposed-c.At), longest)
-	}
-	if c.Polled && !m.traits.HasRenewals() { // the probe has seen the shortest life of a permit
-		s.most = w.lease
-	}
-	return m.find(c.Kind, s)
-}
-
-// limitOfEviction finds out whether the loss of its keys gives the lock two holders.
-func (m *measurer) limitOfEviction(w weakness) results.Limit {
-	c := afterEntry(guarantee.Eviction, w)
-	c.Work = max(min(c.Work, w.lease/10), 2*guarantee.ShortestWork+2*w.hold.Entered).Truncate(time.Millisecond)
-	run := m.contest(c, w.seed)
-	return results.Limit{Kind: c.Kind, Harm: run.harm, Unknown: run.unknown, Replay: m.replay(run.trial)}
-}
-
-// limitOfStop finds how soon work must stop once its lock has cancelled it. It is zero if the lock never did.
-func (m *measurer) limitOfStop() results.Limit {
-	run := m.hurried
-	if run.hold == nil {
-		return results.Limit{}
-	}
-	at := func(value time.Duration, _ uint64) guarantee.Case {
-		c := run.Case
-		c.Rollback = value
-		return c
-	}
-	grace := run.hold.Grace
-	return m.find(guarantee.Stop, series{at: at, seed: run.seed, tries: append(around(grace), grace+run.Lease), most: grace})
 }
 
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"context"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/judge/cause"
@@ -9,28 +10,27 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
 
 // This file finds the runs of a guarantee that prove a defect which the lock does not accept.
 
 // suspect is a run that shows such defects. Its waiters may have skipped polls, so only its replay proves them.
 type suspect struct {
-	in      runner.Input
-	seed    uint64
-	defects []string
+	in       runner.Input
+	seed     uint64
+	defects  []string
+	metGuard bool // it was kept from a real server or file, which makes the test unknown
 }
 
 // noteDefects keeps a run if a named defect fails the lock in it.
-func (m *measurer) noteDefects(t trial, run *verdict.Run) {
+func (m *measurer) noteDefects(run limit.Run) {
 	if len(run.Explained)+len(run.Findings) == 0 {
 		return
 	}
-	in, err := inputOf(t.Case)
-	if err != nil { // such a case cannot have run
-		return
-	}
-	if defects := openDefects(verdict.Failing(in.Scenario, m.Lock, run)); len(defects) > 0 {
-		m.suspects = append(m.suspects, suspect{in, t.seed, defects})
+	in := runner.Input{Scenario: run.Scenario.Scenario}
+	if defects := openDefects(verdict.Failing(in.Scenario, m.Lock, &run.Run)); len(defects) > 0 || run.MetGuard() {
+		m.suspects = append(m.suspects, suspect{in, run.Seed, defects, run.MetGuard()})
 	}
 }
 
@@ -46,16 +46,17 @@ func openDefects(all []results.Defect) (names []string) {
 }
 
 // prove replays the suspects, and returns the first failing scenario of each defect.
-func (m *measurer) prove() (proofs verdict.Facts) {
+func (m *measurer) prove(ctx context.Context) (proofs verdict.Facts) {
 	var proven []string
 	isNew := func(defect string) bool { return !slices.Contains(proven, defect) }
 	for _, s := range m.suspects {
-		if m.err != nil || proofs.Has(s.in.Scenario.Name) || !slices.ContainsFunc(s.defects, isNew) {
+		isFirstRefusal := s.metGuard && len(proofs.Scenarios) == 0
+		if m.search.Err() != nil || proofs.Has(s.in.Scenario.Name) || !isFirstRefusal && !slices.ContainsFunc(s.defects, isNew) {
 			continue
 		}
-		var replayed verdict.Facts
-		replayed, m.err = m.runAsReplay(s)
-		if defects := openDefects(verdict.DefectsIn(replayed.Judged()...)); slices.ContainsFunc(defects, isNew) {
+		replayed, err := m.runAsReplay(ctx, s)
+		m.search.Fail(err)
+		if defects := openDefects(verdict.DefectsIn(replayed.Judged()...)); isFirstRefusal || slices.ContainsFunc(defects, isNew) {
 			proven = append(proven, defects...)
 			proofs.Add(replayed)
 		}
@@ -63,10 +64,10 @@ func (m *measurer) prove() (proofs verdict.Facts) {
 	return proofs
 }
 
-func (m *measurer) runAsReplay(s suspect) (verdict.Facts, error) {
+func (m *measurer) runAsReplay(ctx context.Context, s suspect) (verdict.Facts, error) {
 	o := m.Options
 	o.Progress, o.Found = nil, nil
-	return runner.Run(m.ctx, runner.Plan{
+	return runner.Run(ctx, runner.Plan{
 		Scenarios: []runner.Input{s.in}, Strategies: func(*scenarios.Scenario) []string { return []string{m.Lock.Name} },
 		Own: []lockinfo.Lock{m.Lock}, First: s.seed, Count: 1, Replay: true, MayVary: true, IsProof: true,
 	}, o)

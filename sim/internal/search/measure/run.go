@@ -1,8 +1,6 @@
 package measure
 
 import (
-	"cmp"
-	"context"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
@@ -11,129 +9,112 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
 
 // measurer is the state of one guarantee.
 type measurer struct {
 	Guarantee
-	ctx    context.Context
+	search *limit.Search
 	traits history.Traits
 	calm   guarantee.Case
-	played map[trial]caseRun
-	err    error // the first; each later run is unknown
+	loaded map[guarantee.Case]limit.Scenario
 
-	acquireTime time.Duration               // from a client's arrival until it takes a free lock
-	reconnect   time.Duration               // see [measurer.waitBeforeReconnect]
-	hurried     caseRun                     // of the runs in which the lock had to stop its holder, the one with least time for that
-	through     map[guarantee.Kind][]string // the defects behind each limit
-	suspects    []suspect                   // in the order of their runs
+	holds     limit.Holds
+	hangWork  time.Duration               // with which the limit of a hang was measured
+	reconnect time.Duration               // see [measurer.waitBeforeReconnect]
+	hurried   hurriedRun                  // of the runs in which the lock had to stop its holder, the one with least time for that
+	through   map[guarantee.Kind][]string // the defects behind each limit
+	suspects  []suspect                   // in the order of their runs
 }
 
-type trial struct {
+type hurriedRun struct {
 	guarantee.Case
-	seed uint64
+	seed  uint64
+	grace time.Duration // 0 if there is no such run
 }
 
-// caseRun is what one run shows.
-type caseRun struct {
-	trial
-	harm    check.Harm // "" if there was one holder
-	defects []string   // behind two holders
-	unknown string
-	hold    *guarantee.Hold
+func (m *measurer) scenarioOf(c guarantee.Case) (limit.Scenario, error) {
+	if sc, isLoaded := m.loaded[c]; isLoaded {
+		return sc, nil
+	}
+	in, err := inputOf(c)
+	if err != nil {
+		return limit.Scenario{}, err
+	}
+	m.loaded[c] = in.ForLimit()
+	return m.loaded[c], nil
 }
 
 // play runs a case, unless it has done that before.
-func (m *measurer) play(c guarantee.Case, seed uint64) caseRun {
-	run, done := m.played[trial{c, seed}]
-	if done {
-		return run
-	}
-	run = caseRun{trial: trial{c, seed}, unknown: "the run did not end"}
-	if m.err == nil {
-		order := pool.Order{Scenario: pool.Definition{Name: c.Name()}, Strategy: m.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: true}
-		m.err = m.Options.Pool.Do(m.ctx, order, func(got *pool.Outcome) bool {
-			run.unknown, run.hold = got.Trial().Unknown, got.Hold
-			run.harm, run.defects = harmOf(c, got)
-			m.noteDefects(run.trial, &got.Run)
-			return true
-		})
-	}
-	if m.played == nil {
-		m.played = map[trial]caseRun{}
-	}
-	m.played[run.trial] = run
-	m.report(false)
-	return run
+func (m *measurer) play(c guarantee.Case, seed uint64) limit.Run {
+	sc, err := m.scenarioOf(c)
+	m.search.Fail(err)
+	return m.search.Play(sc, seed)
 }
 
-// harmOf returns the harm that ends a limit, or "". A fault may stop the holder, but its work alone may not.
-func harmOf(c guarantee.Case, got *pool.Outcome) (harm check.Harm, defects []string) {
-	for _, property := range []string{results.Overlap, results.LostUpdate} {
-		if breach := got.Breaches[property]; breach.Count > 0 {
-			for _, why := range breach.First.Causes {
-				if entry, _ := cause.Lookup(why.Name); entry.Kind == cause.Defect {
-					defects = append(defects, why.Name)
-				}
-			}
-			return check.TwoInside, defects
-		}
-	}
-	if c.Kind == guarantee.Work && c.Rollback == 0 && got.Aborted > 0 {
-		return check.OtherFlaw, nil
-	}
-	return "", nil
-}
-
-// contest runs a case. If that leaves room for further holders, it runs it again with rivals who arrive just then.
-func (m *measurer) contest(c guarantee.Case, seed uint64) caseRun {
-	run := m.play(c, seed)
-	if run.harm == check.TwoInside || run.hold == nil {
-		return run
-	}
+// note learns what it can from a new run.
+func (m *measurer) note(run limit.Run) {
+	m.noteDefects(run)
 	m.noteGrace(run)
-	opening := run.hold.Exposed
-	if c.Polled { // no key shows it, so they try the last moment
-		opening = run.hold.Left - guarantee.ShortestWork/2
-		if c.Company == guarantee.BeforeNext {
-			opening = run.hold.LastLeft - guarantee.ShortestWork/2
-		}
-	}
-	if !c.Timed || opening <= 0 {
-		return run
-	}
-	c.Rivals, c.Arrival = min(max(m.Lock.Permits, 1), guarantee.MostRivals), opening-m.acquireTime
-	if recovery := c.At + c.Length; c.Failure == guarantee.Refused && recovery < run.hold.Left {
-		c.Arrival = max(c.Arrival, recovery)
-	}
-	c.Arrival = max(c.Arrival, 0).Truncate(time.Millisecond) + 2*time.Millisecond
-	return m.play(c, seed)
+	m.report(false)
 }
 
 // noteGrace keeps the run in which cancelled work had least time to stop. A short fault may end before the lease does.
-func (m *measurer) noteGrace(run caseRun) {
-	isOutage := run.Kind == guarantee.Partition || run.Kind == guarantee.Reset
-	outlastsLease := run.Kind == guarantee.Work || isOutage && run.Length >= run.Lease
-	if !outlastsLease || run.hold.Grace == 0 || run.Rollback > 0 {
+func (m *measurer) noteGrace(run limit.Run) {
+	grace := run.Effect.Grace
+	if run.Hold != nil {
+		grace = run.Hold.Grace
+	}
+	if known := m.hurried.grace; grace == 0 || limit.HasTwoHolders(run) || known > 0 && grace >= known-known/100 {
 		return
 	}
-	if known := m.hurried.hold; known == nil || run.hold.Grace < known.Grace-known.Grace/100 {
-		m.hurried = run
+	c, _ := guarantee.Parse(run.Scenario.Name)
+	if outlastsLease := c.Kind == guarantee.Work || c.Kind.IsOutage() && c.Length >= c.Lease; outlastsLease && c.Rollback == 0 {
+		m.hurried = hurriedRun{c, run.Seed, grace}
 	}
+}
+
+// stated returns a limit as the results have it.
+func (m *measurer) stated(kind guarantee.Kind, found limit.Limit) results.Limit {
+	l := results.Limit{Kind: kind, Unknown: found.Unknown, Varies: found.Varies, SafeMS: ms(time.Duration(found.Safe))}
+	switch run := found.Culprit; {
+	case run != nil:
+		l.BreaksMS, l.Replay, l.Start, l.Harm = ms(time.Duration(found.Breaks)), m.replay(*run), run.Moment, check.OtherFlaw
+		if limit.HasTwoHolders(*run) {
+			l.Harm = check.TwoInside
+		}
+		m.through[kind] = defectsBehind(*run)
+	case found.HasSafe:
+		l.Replay = m.replay(found.Passed)
+	}
+	return l
+}
+
+// defectsBehind returns the defects that have given a run two holders.
+func defectsBehind(run limit.Run) (defects []string) {
+	breach := run.Breaches[results.Overlap]
+	if breach.Count == 0 {
+		breach = run.Breaches[results.LostUpdate]
+	}
+	for _, why := range breach.First.Causes {
+		if entry, _ := cause.Lookup(why.Name); entry.Kind == cause.Defect {
+			defects = append(defects, why.Name)
+		}
+	}
+	return defects
 }
 
 func (m *measurer) report(done bool) {
-	const usualRuns = 100
+	const usualRuns = 1000
 	if m.Options.Progress != nil {
-		m.Options.Progress(runner.Progress{Runs: max(usualRuns, len(m.played)), Ran: len(m.played), Done: done})
+		m.Options.Progress(runner.Progress{Runs: max(usualRuns, m.search.Runs()), Ran: m.search.Runs(), Done: done})
 	}
 }
 
-func (m *measurer) replay(t trial) string {
-	in, err := inputOf(t.Case)
-	if m.err = cmp.Or(m.err, err); err != nil {
+func (m *measurer) replay(run limit.Run) string {
+	if run.Scenario.Scenario == nil { // the search has failed
 		return ""
 	}
-	return m.Options.ReplayOf(in, m.Lock.Name, "seed", t.seed)
+	return m.Options.ReplayOf(runner.Input{Scenario: run.Scenario.Scenario}, m.Lock.Name, "seed", run.Seed)
 }

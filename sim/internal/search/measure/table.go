@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
 
 // tabulate makes the rows of a guarantee from its limits, and adds what the test's runs have shown.
@@ -19,7 +20,7 @@ func (m *measurer) tabulate(g *results.LockGuarantee, seen []sighting) {
 	g.Rows = []results.GuaranteeRow{
 		m.row(*g, results.LongWork, guarantee.Work, guarantee.Hang),
 		m.row(*g, results.Pause, guarantee.Pause),
-		m.row(*g, results.Outage, guarantee.Partition, guarantee.Reset),
+		m.row(*g, results.Outage, guarantee.Outages...),
 		m.row(*g, results.LateReply, guarantee.LateGrant),
 		m.row(*g, results.ClockJump, guarantee.ClockJump),
 		m.row(*g, results.Crash, guarantee.Crash),
@@ -45,13 +46,7 @@ func (m *measurer) tabulate(g *results.LockGuarantee, seen []sighting) {
 
 // sendsWait reports whether the lock asks a replica to confirm its key.
 func (m *measurer) sendsWait() bool {
-	isWait := func(q guarantee.Request) bool { return !q.OfService && history.Replicates(strings.ToLower(q.Command)) }
-	for _, run := range m.played {
-		if run.hold != nil && slices.ContainsFunc(run.hold.Requests, isWait) {
-			return true
-		}
-	}
-	return false
+	return m.holds.Has(func(at limit.Moment) bool { return !at.OfService && history.Replicates(strings.ToLower(at.Command)) })
 }
 
 // row states the lowest of some limits. If one of them is unknown, it promises nothing.
@@ -59,7 +54,7 @@ func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds 
 	row := results.GuaranteeRow{Fault: class, TwoHolders: results.NotSeen, Kind: kinds[0]}
 	var unknown guarantee.Kind
 	for _, kind := range kinds {
-		l, measured := g.Limit(kind)
+		l, measured := m.limitInRow(g, kind)
 		if !measured || l.Unknown != "" {
 			unknown = kind
 		}
@@ -76,6 +71,7 @@ func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds 
 	case unknown != "":
 		return results.GuaranteeRow{Fault: class, TwoHolders: results.NotMeasured, Kind: unknown}
 	}
+	row.WrongData, row.DataLimitMS = m.dataOf(g, kinds)
 	hasLength := class != results.LongWork && row.LimitMS > 0
 	row.WithWork = hasLength && !g.CoversDeclaredWork() && !m.traits.HasRenewals()
 	// Any lease ends with a jump of the clock. Only an outage gives the lock a chance to stop its holder before that.
@@ -91,13 +87,51 @@ func (m *measurer) row(g results.LockGuarantee, class results.FaultClass, kinds 
 	return row
 }
 
+// limitInRow returns a limit as its row counts it. That of the work counts a hang together with the work before it.
+func (m *measurer) limitInRow(g results.LockGuarantee, kind guarantee.Kind) (results.Limit, bool) {
+	l, measured := g.Limit(kind)
+	if kind != guarantee.Hang || l.SafeMS == 0 {
+		return l, measured
+	}
+	work := ms(m.hangWork)
+	if !g.CoversDeclaredWork() && !m.traits.HasRenewals() { // that work is next to none
+		work = 0
+	}
+	if l.SafeMS += work; l.BreaksMS > 0 {
+		l.BreaksMS += work
+	}
+	if l.Data != nil && l.Data.SafeMS > 0 {
+		l.Data = &results.DataLimit{SafeMS: l.Data.SafeMS + work, BreaksMS: l.Data.BreaksMS, Unknown: l.Data.Unknown}
+	}
+	return l, measured
+}
+
+// dataOf returns the lowest limit for right data among some kinds. It is empty if they have none.
+func (m *measurer) dataOf(g results.LockGuarantee, kinds []guarantee.Kind) (harm results.Exclusion, limitMS float64) {
+	for _, kind := range kinds {
+		l, _ := m.limitInRow(g, kind)
+		switch d := l.Data; {
+		case d == nil:
+		case d.BreaksMS > 0 && d.SafeMS == 0 && d.Unknown == "":
+			return results.AtAnyTime, 0
+		case d.Unknown != "":
+			return results.NotMeasured, 0
+		case d.BreaksMS > 0 && (harm != results.Beyond || d.SafeMS < limitMS):
+			harm, limitMS = results.Beyond, d.SafeMS
+		case harm == "":
+			harm, limitMS = results.NotSeen, d.SafeMS
+		}
+	}
+	return harm, limitMS
+}
+
 // isByDesign reports whether a defect only says that the lease is fixed, which the numbers show.
 func (m *measurer) isByDesign(e cause.Entry) bool { return e.Omission && !m.traits.HasRenewals() }
 
 // waitOf returns how long a class of faults keeps others out. Each can leave a key behind, as a crash does.
 func (m *measurer) waitOf(g results.LockGuarantee, class results.FaultClass) (results.Wait, float64) {
 	crash, _ := g.Limit(guarantee.Crash)
-	hang, _ := g.Limit(guarantee.Hang)
+	hang, _ := m.limitInRow(g, guarantee.Hang)
 	switch {
 	case crash.Unknown != "", class == results.LostKey:
 		return "", 0

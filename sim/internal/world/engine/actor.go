@@ -89,6 +89,10 @@ type Actor struct {
 	reads             bool          // it takes the lock for reading, and writes nothing
 	neighbourhood     string        // where it locks, if it is a neighbour
 
+	part           part                     // zero unless the run has a cast
+	isBlockedUntil func(time.Duration) bool // see [Nemesis.blocks]; nil for a neighbour
+	leftAt         time.Duration            // when its latest work ended
+
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
 	last     int             // its last section
@@ -146,6 +150,7 @@ func (a *Actor) runSections() {
 	afterFaultsAtZero := staggerOf(len(a.scenario.Faults))
 	a.driver.Spend(a.startDelay + max(time.Duration(a.rng.Int64N(int64(time.Millisecond))), afterFaultsAtZero))
 	for more := true; more && a.Section() < a.last && a.running() && !a.life.Closed.Load(); {
+		a.awaitTurn()
 		a.driver.Spend(Draw(a.rng, a.scenario.Think))
 		a.awaitTick()
 		if a.life.Closed.Load() { // by another thread
@@ -167,6 +172,7 @@ func (a *Actor) runSections() {
 				return
 			}
 			a.Emit(history.Event{Kind: history.Left})
+			a.leftAt = a.clock.Now()
 		}
 		if a.untilExit {
 			return

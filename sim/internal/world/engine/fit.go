@@ -82,6 +82,9 @@ func (j Job) Fitted() Job {
 	if j.WorstMoment() != "" {
 		j.Scenario = withLongestTimes(*j.Scenario)
 	}
+	if j.Staged.Kind != 0 {
+		j = j.withStaging()
+	}
 	j.rests = j.planRests()
 	j.Strategy = j.Strategy.In(j.Scenario)
 	if traits.KeyPerTick {

@@ -37,6 +37,8 @@ type Job struct {
 
 	// MomentSeed, if not 0, replaces Seed in choosing the moments of faults with `after: any`.
 	MomentSeed uint64
+	// Staged is set if that seed stands for a moment of the lock's own history; see [Job.Moment].
+	Staged Staged
 	// Renewal is the result of [Job.RiskiestRenewal]. If it is 0, the scenario says when the lock renews.
 	Renewal time.Duration
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/required"
 )
@@ -23,6 +24,7 @@ type Nemesis struct {
 	emit    func(history.Event)
 	rests   *Rests // may be nil
 	moments moments
+	point   *moment.Point // of the staged faults; nil if they do not come
 
 	mu     sync.Mutex
 	steps  *required.Steps // nil if no fault waits for a step
@@ -49,6 +51,8 @@ type activeFault struct {
 	fired  atomic.Bool   // a fault that waits for its victim may end unfired
 	until  history.Kind  // another client's event that ends it early; empty afterwards
 	plus   time.Duration // how long after that event
+
+	blocksUntil time.Duration // no request of its target gets through before then; 0 if that is not sure
 }
 
 // target is the victim of a fault. The server is 0 unless the fault aims at one of several.
@@ -59,10 +63,11 @@ type target struct {
 
 // armedFault is a planned fault with its own generator and its count of events.
 type armedFault struct {
-	plan    chaos.Plan
-	stagger time.Duration // keeps two faults from sharing an instant
-	rng     *rand.Rand    // under the nemesis's mutex
-	seen    int
+	plan     chaos.Plan
+	stagger  time.Duration // keeps two faults from sharing an instant
+	rng      *rand.Rand    // under the nemesis's mutex
+	seen     int
+	isStaged bool
 }
 
 // NewNemesis arms the faults of a scenario.
@@ -135,6 +140,10 @@ func (n *Nemesis) Observe(e *history.Event) {
 	}
 	var now []func()
 	for _, f := range n.armed {
+		if f.isStaged {
+			now = append(now, n.observeStaged(f, e)...)
+			continue
+		}
 		seen := f.seen
 		client, hit := f.hit(e, step)
 		if counts := f.seen > seen && (f.plan.Every > 0 || f.seen < f.plan.Nth); counts {
@@ -252,6 +261,9 @@ func (n *Nemesis) injection(f *armedFault, client string) func() {
 // inject makes a fault hit one target, and schedules its end.
 func (n *Nemesis) inject(p chaos.Plan, at target, length, plus time.Duration) {
 	l := &activeFault{fault: p.ID, firing: int(n.firings.Add(1)), target: at, until: history.Kind(p.Until), plus: plus}
+	if hitsAllServers := p.Server.Word == "" && len(p.Server.Numbers) == 0; hitsAllServers && p.Until == "" && slices.Contains(p.Effects(), chaos.Blocks) {
+		l.blocksUntil = n.clock.Now() + length
+	}
 	deliver := func() {}
 	if m, ok := p.Fault.(chaos.Message); ok && p.Until != "" {
 		over := make(chan struct{})
@@ -322,6 +334,15 @@ func (n *Nemesis) Active() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return len(n.active) > 0
+}
+
+// blocks reports whether a fault keeps a client from Redis until after a time.
+func (n *Nemesis) blocks(client string, until time.Duration) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.ContainsFunc(n.active, func(l *activeFault) bool {
+		return (l.target.client == client || l.target.client == "") && until < l.blocksUntil
+	})
 }
 
 // Stop cancels the faults that have not fired and ends the active ones, in the order

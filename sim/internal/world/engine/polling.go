@@ -129,17 +129,9 @@ func (j Job) retryGrowth() float64 {
 	return min(j.stretch, mostRetryGrowth)
 }
 
-// isDeepInFault reports whether a guarantee's fault blocks the client's requests until after even a grown pause.
+// isDeepInFault reports whether the fault of a limit blocks the client's requests until after even a grown pause.
 // Such a fault lasts for leases, and each failed try may leave a clean-up with retries of its own. The tries
 // around the fault's end decide a limit, so they keep their usual pauses. The scenario failed-tries has the full rate.
 func (a *Actor) isDeepInFault() bool {
-	from := a.clock.Now()
-	to := from + (mostRetryGrowth+pausesAwake)*RetryPause
-	return a.scenario.Origin == scenarios.FromGuarantee && slices.ContainsFunc(a.scenario.Faults, func(f chaos.Plan) bool {
-		hitsAllServers := f.Server.Word == "" && len(f.Server.Numbers) == 0
-		hitsClient := f.Client == a.Name || !f.Spec.Target
-		blocksClient := hitsClient && hitsAllServers && slices.Contains(f.Effects(), chaos.Blocks)
-		hasFixedTimes := f.At != nil && f.Until == ""
-		return blocksClient && hasFixedTimes && f.At.Max < from && to < f.At.Min+f.For.Min
-	})
+	return a.isBlockedUntil != nil && a.isBlockedUntil(a.clock.Now()+(mostRetryGrowth+pausesAwake)*RetryPause)
 }

@@ -21,7 +21,7 @@ func (a *Actor) inside(fence int64) (more bool) {
 		a.Emit(history.Event{Kind: history.SoldOut})
 		return false
 	}
-	work := Draw(a.rng, a.scenario.Work)
+	work := a.nextWork()
 	if !a.IsNeighbour() {
 		a.noteWork(work)
 	}

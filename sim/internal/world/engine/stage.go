@@ -21,6 +21,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
+	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
@@ -53,8 +54,10 @@ type Stage[P Process] struct {
 	resource *resource
 	world    chaos.World // nil until Arm
 
-	firstEntry context.Context // done when a client has entered, or with Over
-	noteEntry  func()
+	firstEntry  context.Context // done when a client has entered, or with Over
+	noteEntry   func()
+	victimAsked context.Context // likewise, when the victim of a staged fault has begun an acquire
+	noteAsking  func()
 
 	mu        sync.Mutex
 	processes []P
@@ -65,6 +68,7 @@ func NewStage[P Process](ctx context.Context, j Job, h history.Header, scale flo
 	s := &Stage[P]{Job: j, Clock: NewClock(scale)}
 	s.Over, s.End = context.WithCancel(ctx)
 	s.firstEntry, s.noteEntry = context.WithCancel(s.Over)
+	s.victimAsked, s.noteAsking = context.WithCancel(s.Over)
 	s.Recorder = NewRecorder(s.Clock, h, j.Record)
 	s.resource = &resource{emit: s.Emit, stock: j.Scenario.Stock, delays: map[string]delay{}}
 	return s
@@ -78,6 +82,9 @@ func (s *Stage[P]) Emit(e history.Event) {
 	s.Recorder.Emit(e)
 	if e.Kind == history.Entered {
 		s.noteEntry()
+	}
+	if e.Kind == history.Waiting && s.Staged.hasCast() && history.Process(e.Client) == s.Victim() {
+		s.noteAsking()
 	}
 }
 
@@ -189,6 +196,10 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 	}
 	a.untilExit, a.startDelay = s.Strategy.UntilExit, s.neighboursLead
 	a.noteWork = func(work time.Duration) { s.Nemesis.beginWork(name, work) }
+	if s.Scenario.Origin == scenarios.FromGuarantee || s.Staged.hasCast() {
+		a.isBlockedUntil = func(t time.Duration) bool { return s.Nemesis.blocks(l.Name, t) }
+	}
+	s.takePart(a)
 	a.exit = func() {
 		l.exited.Store(a.untilExit)
 		_, _ = s.world.Crash(l.Name) // it fails only if a fault was faster
@@ -206,6 +217,10 @@ func (s *Stage[P]) Arm(view func(server, firing int) chaos.FullWorld) {
 	s.world = world(0, 0)
 	s.Nemesis = NewNemesis(s.Clock, world, s.header, s.Faults(), s.Emit)
 	s.Nemesis.rests, s.Nemesis.moments = s.Rests, s.moments(s.header)
+	s.Nemesis.point = s.Staged.Point
+	for _, f := range s.Nemesis.armed {
+		f.isStaged = s.isStaged(f.plan)
+	}
 	s.Recorder.mu.Lock() // a strategy's own server already runs, and may emit
 	defer s.Recorder.mu.Unlock()
 	s.Notify = s.Nemesis.Observe

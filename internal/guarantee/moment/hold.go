@@ -1,0 +1,111 @@
+package moment
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// Hold is what a run shows of one hold. Its times count from the holder's entry.
+type Hold struct {
+	Lease time.Duration // the TTL with which its key began; 0 if it has none, or no key shows it
+
+	// Weakest is the first moment at which the least of the lease was left, and Slack is that rest. Without a key, they
+	// assume that each request renews the scenario's lease.
+	Weakest, Slack time.Duration
+	Strongest      time.Duration // the moment after which the key had most time left
+	Rest           time.Duration // what was left of the lease when the work ended
+	IsStopped      bool          // the lock ended it
+
+	Acquire Acquire
+	// IsCrowded means that an earlier holder was stopped or lost its key, so the staging itself may do harm.
+	IsCrowded bool
+	Points    []Point
+}
+
+// Acquire says how long the run's first client took, from its arrival on.
+type Acquire struct{ ToGrant, ToEntry time.Duration }
+
+// Endless is the Slack of a hold that never had a lease.
+const Endless = 1000 * time.Hour
+
+// Observe returns the hold that begins with the entry of an index.
+func Observe(header history.Header, events []history.Event, entry int) *Hold {
+	h := &Hold{Acquire: firstAcquire(events)}
+	h.followLease(header, events, entry)
+	for _, e := range events[:entry] {
+		h.IsCrowded = h.IsCrowded || e.Kind == history.Noticed && e.Client != events[entry].Client
+	}
+	if at, _ := exposure(header, events[:entry], func(client string) bool { return client != events[entry].Client }); at > 0 {
+		h.IsCrowded = true
+	}
+	h.Points = pointsOf(header, events, entry)
+	return h
+}
+
+// NthEntry returns the index of a client's nth entry, from 1, or -1. An empty name stands for any client.
+func NthEntry(events []history.Event, client string, nth int) int {
+	return slices.IndexFunc(events, func(e history.Event) bool {
+		if e.Kind == history.Entered && (client == "" || history.Process(e.Client) == client) {
+			nth--
+		}
+		return nth == 0
+	})
+}
+
+func firstAcquire(events []history.Event) (a Acquire) {
+	entry := NthEntry(events, "", 1)
+	arrived := int64(-1)
+	for _, e := range events[:entry+1] {
+		switch {
+		case history.Process(e.Client) != history.Process(events[entry].Client):
+		case e.Kind == history.Waiting && arrived < 0:
+			arrived = e.At
+		case e.Kind == history.Locked:
+			a.ToGrant = time.Duration(e.At - arrived)
+		case e.Kind == history.Entered:
+			a.ToEntry = time.Duration(e.At - arrived)
+		}
+	}
+	return a
+}
+
+// ShowsHolder reports whether the events of a key say who holds the lock, and until when.
+func ShowsHolder(header history.Header) bool { return !header.BySections && !header.Told }
+
+// leaseSetBy returns the time that a key has left after an event, and whether the event sets it.
+func leaseSetBy(header history.Header, e *history.Event) (life int64, sets bool) {
+	if !ShowsHolder(header) {
+		return int64(header.Traits.ShorterLease(time.Duration(header.Lease))), history.Acts(e)
+	}
+	return e.Dur, e.Kind == history.Locked || e.Kind == history.Renewed || e.Kind == history.Shortened
+}
+
+// followLease finds the moments at which the least and the most of the lease was left.
+func (h *Hold) followLease(header history.Header, events []history.Event, entry int) {
+	var due, longest int64
+	entered, holder := events[entry].At, history.Process(events[entry].Client)
+	h.Slack = Endless
+	for i, e := range events {
+		life, renews := leaseSetBy(header, &e)
+		ends := i > entry && (e.Kind == history.Checked || e.Kind == history.Noticed || e.Kind == history.Left)
+		if history.Process(e.Client) != holder || !renews && !ends {
+			continue
+		}
+		// Of nearly equal moments, the first makes the shortest runs.
+		if left := time.Duration(due - e.At); i > entry && left < h.Slack-h.Slack.Abs()/200 {
+			h.Weakest, h.Slack = time.Duration(e.At-entered), left
+		}
+		if ends {
+			h.Rest, h.IsStopped = time.Duration(max(due-e.At, 0)), e.Kind == history.Noticed
+			return
+		}
+		if due = e.At + life; i < entry && ShowsHolder(header) {
+			h.Lease = time.Duration(life)
+		}
+		if life > longest+longest/200 {
+			longest, h.Strongest = life, time.Duration(max(e.At-entered, 0))
+		}
+	}
+}

@@ -1,0 +1,116 @@
+package limit
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/world/engine"
+)
+
+// This file has the series in which the length of a fault varies.
+
+// HasTwoHolders reports whether a run has violated mutual exclusion. A lost update proves that too.
+func HasTwoHolders(r Run) bool { return r.Breaches[results.Overlap].Count > 0 || LosesData(r) }
+
+// LosesData reports whether a run has lost an update.
+func LosesData(r Run) bool { return r.Breaches[results.LostUpdate].Count > 0 }
+
+// Lead returns by how much a time must be exceeded in the runs that confirm it. A fault can begin a little later than
+// at any point, and a rival needs some round trips to get in.
+func Lead(value, latency time.Duration) time.Duration {
+	return (value.Abs()/200 + max(20*latency, guarantee.ShortestWork/4)).Round(time.Millisecond)
+}
+
+// Least returns the length below which a fault counts as any. A client library's own few retries bridge it, which
+// nobody can rely on.
+func Least(lease time.Duration) time.Duration {
+	return max(min(lease/50, time.Second/2).Round(time.Millisecond), time.Millisecond)
+}
+
+// Lengths returns the values for a time that grows up to longest.
+func Lengths(least, longest, lease time.Duration) []int64 {
+	return RoundValues(int64(least), int64(longest), int64(time.Millisecond), int64(lease/20))
+}
+
+// OfFault returns the series for the first fault with `after: any` of a scenario, with the harm [HasTwoHolders]. at
+// returns the scenario with a length of that fault. holds must have one hold.
+func (s *Search) OfFault(at func(length time.Duration) (Scenario, error), longest time.Duration, holds Holds) Series {
+	sc, err := at(longest)
+	if s.Fail(err); err != nil {
+		return Series{At: func(int64) (Scenario, error) { return sc, err }, Values: []int64{int64(longest)}}
+	}
+	weakest := holds.Weakest()
+	lease := cmp.Or(holds.All[0].Lease, sc.Lease)
+	moments := holds.For(sc.AnyMomentFaults()[0])
+	// The point just before the weakest moment is likeliest to set the limit.
+	if i := slices.IndexFunc(moments, func(m Moment) bool {
+		return m.Hold.Staging == weakest.Staging && m.SinceEntry >= weakest.Weakest-engine.Travel(sc.Scenario)
+	}); i > 0 {
+		moments = slices.Concat(moments[i:i+1], moments[:i], moments[i+1:])
+	}
+	series := Series{
+		At:     func(length int64) (Scenario, error) { return at(time.Duration(length)) },
+		Values: Lengths(min(Least(lease), longest), longest, lease),
+		Seeds:  func(Scenario) []uint64 { return Seeds(moments) },
+		Harms:  HasTwoHolders,
+		Beyond: func(length int64) int64 { return length + int64(Lead(time.Duration(length), sc.Network.Max)) },
+		Milder: func(r Run) []int64 { return ShorterFaults(r, moments, lease) },
+	}
+	if longest > 2*lease && len(moments) > 0 {
+		series.First = int64(2 * lease)
+	}
+	if holds.Margin > 0 && weakest.Slack > holds.Margin {
+		series.Most = int64(weakest.Slack - holds.Margin)
+	}
+	return series
+}
+
+// ShorterFaults returns the lengths at which the moment of a run may do harm although a longer fault does none.
+func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int64) {
+	i := slices.IndexFunc(moments, func(m Moment) bool { return m.Seed == r.Seed })
+	if i < 0 || moments[i].Hold.Hold == nil {
+		return nil
+	}
+	m := moments[i]
+	add := func(d time.Duration) { lengths = append(lengths, int64(d.Round(time.Millisecond))) }
+	if m.Message == moment.Reply && m.Phase == moment.Acquiring { // a lock may refuse a grant only if it is very late
+		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
+		add(lease - lease/50)
+	}
+	if gaveUp := r.Effect.GaveUpAfter; m.Message == moment.Reply && gaveUp > 0 { // if it ends then, Redis gets the request twice
+		add(gaveUp + 2*time.Millisecond)
+	}
+	if m.Hold.Kind == moment.BeforeNext { // it must end before the next hold
+		add(m.Hold.Time(r.Scenario.Lease) * 9 / 10)
+	}
+	if m.Message == moment.Reply && m.Phase != moment.Working || m.Hold.Kind == moment.BeforeNext { // a client library repeats the request
+		add(Least(lease))
+	}
+	return lengths
+}
+
+// Next returns the limit of a further harm, such as [LosesData], that needs the harm of known.
+func (s *Search) Next(of Series, known Limit, harms func(Run) bool) Limit {
+	if known.Culprit == nil || harms(*known.Culprit) {
+		return known
+	}
+	if known.HasSafe {
+		of.Values = of.Values[slices.Index(of.Values, known.Safe):]
+	}
+	of.Harms, of.First, of.Most = harms, 0, 0
+	return s.Find(of)
+}
+
+// Lower returns the lower of two limits of one value that grows. It is unknown if either is.
+func Lower(a, b Limit) Limit {
+	unknown := cmp.Or(a.Unknown, b.Unknown)
+	if b.Culprit != nil && (a.Culprit == nil || b.Safe < a.Safe) {
+		a = b
+	}
+	a.Unknown = unknown
+	return a
+}

@@ -1,0 +1,223 @@
+package limit
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
+)
+
+// Series is a scenario in which one value varies.
+type Series struct {
+	At     func(value int64) (Scenario, error)
+	Values []int64                    // from the mildest to the harshest; see [RoundValues]
+	Seeds  func(Scenario) []uint64    // the runs that a safe value must pass; those likeliest to do harm first
+	Harms  func(Run) bool             // reports whether a run ends the limit
+	Beyond func(value int64) int64    // if set, a value is safe only if this harsher one is; see [Lead]
+	Milder func(Run) (values []int64) // if set, the seed of a run that passes must also pass at those of these that are milder
+
+	First  int64 // if not 0, the first seed runs at this value before any other, because harsher ones are costly
+	Most   int64 // if not 0, a limit that some run shows is at most this
+	IsLuck bool  // harm near the limit needs a lucky seed, so the safe value leaves a margin
+}
+
+// Limit is where harm begins in a [Series].
+type Limit struct {
+	Safe     int64 // one of the series' values, if HasSafe
+	HasSafe  bool
+	SafeRuns int // that have passed there
+
+	Breaks  int64 // the mildest value with harm, if there is a Culprit
+	Culprit *Run
+	Passed  Run // the first seed at Safe
+
+	Unknown string // why no more is known; there is no safe value then
+	Varies  bool   // runs with other random numbers differ, so Safe leaves a margin
+}
+
+// finder is the state of one search for a limit.
+type finder struct {
+	*Search
+	Series
+	Limit
+	end   int // the values from this index on are not safe
+	draws int
+}
+
+// marginSteps is how many values a limit that varies gives up.
+const marginSteps = 2
+
+// Find returns the limit of a series. It tries all seeds at the harshest value that may be safe. If one does harm, it
+// bisects with that seed alone, and begins again. So each seed has passed at a safe value, or just beyond it.
+func (s *Search) Find(of Series) Limit {
+	f := finder{Search: s, Series: of, end: len(of.Values), draws: Draws}
+	if top := of.Values[f.end-1]; of.First != 0 && f.isMilder(of.First, top) {
+		sc := f.scenario(of.First)
+		f.survives(of.First, f.Seeds(sc)[:1])
+		f.Unknown = ""
+	}
+	for hasMargin := false; f.end > 0 && f.Unknown == ""; {
+		last := f.end - 1
+		if !f.passesAll(f.tried(last)) {
+			continue
+		}
+		if f.Varies = f.Varies || f.IsLuck && f.Culprit != nil; f.Varies && !hasMargin {
+			f.end, hasMargin = max(f.end-marginSteps, 0), true
+			continue
+		}
+		if f.Culprit != nil && f.Most != 0 && f.Values[last] >= f.Most {
+			f.end, _ = slices.BinarySearch(f.Values, f.Most)
+			f.Varies, hasMargin = f.Varies || f.Most < f.Breaks-f.Breaks/25, true
+			continue
+		}
+		f.Safe, f.HasSafe = f.Values[last], true
+		break
+	}
+	return f.Limit
+}
+
+// tried returns the value that stands for the one at an index. The harshest is the end of the search, and has no harm beyond.
+func (f *finder) tried(i int) int64 {
+	if f.Beyond == nil || i == len(f.Values)-1 {
+		return f.Values[i]
+	}
+	if beyond := f.Beyond(f.Values[i]); f.isMilder(beyond, f.Values[i+1]) {
+		return beyond
+	}
+	return f.Values[i+1]
+}
+
+func (f *finder) isMilder(a, b int64) bool {
+	if f.Values[0] > f.Values[len(f.Values)-1] {
+		return a > b
+	}
+	return a < b
+}
+
+func (f *finder) scenario(value int64) Scenario {
+	sc, err := f.At(value)
+	f.Fail(err)
+	return sc
+}
+
+// chunk is how many seeds run side by side, before the search looks at them.
+const chunk = 16
+
+// passesAll reports whether a value is safe. If a run does harm, it lowers the end.
+func (f *finder) passesAll(value int64) bool {
+	sc := f.scenario(value)
+	if f.err != nil {
+		f.Unknown = f.err.Error()
+		return false
+	}
+	seeds := f.Seeds(sc)
+	if len(seeds) == 0 {
+		f.Unknown = NobodyEntered
+		return false
+	}
+	if f.Culprit != nil && !f.survivesOtherDraws(value) || !f.survives(value, seeds[:1]) {
+		return false
+	}
+	for some := range slices.Chunk(seeds, chunk) {
+		if !f.survives(value, some) {
+			return false
+		}
+	}
+	for _, run := range f.PlayAll(sc, seeds) {
+		for _, milder := range f.milder(run, value) {
+			if !f.survives(milder, []uint64{run.Seed}) {
+				return false
+			}
+		}
+	}
+	f.SafeRuns, f.Passed = len(seeds), f.Play(sc, seeds[0])
+	return true
+}
+
+func (f *finder) milder(run Run, value int64) []int64 {
+	if f.Milder == nil {
+		return nil
+	}
+	return slices.DeleteFunc(f.Milder(run), func(v int64) bool { return !f.isMilder(v, value) || f.isMilder(v, f.Values[0]) })
+}
+
+// survivesOtherDraws repeats the culprit with other random numbers.
+func (f *finder) survivesOtherDraws(value int64) bool {
+	var seeds []uint64
+	for draw := range f.draws {
+		seed := uint64(draw) + 1
+		if m, isMoment := moment.Of(f.Culprit.Seed); isMoment {
+			m.Draw = draw
+			seed = m.Seed()
+		}
+		seeds = append(seeds, seed)
+	}
+	survived := f.survives(value, seeds)
+	if !survived && f.Unknown == "" {
+		f.Varies, f.draws = true, JitterDraws
+	}
+	return survived
+}
+
+// survives reports whether some seeds do no harm at a value. If one does, it finds where that seed begins to.
+func (f *finder) survives(value int64, seeds []uint64) bool {
+	runs := f.PlayAll(f.scenario(value), seeds)
+	if i := slices.IndexFunc(runs, f.Harms); i >= 0 {
+		f.bisect(value, runs[i])
+		return false
+	}
+	for _, run := range runs {
+		if doubt := run.Doubt(); doubt != "" {
+			f.Unknown = doubt + " (in " + run.Scenario.Definition.Name + ")"
+			return false
+		}
+	}
+	return true
+}
+
+func (f *finder) bisect(value int64, culprit Run) {
+	f.Breaks, f.Culprit = value, &culprit
+	for f.end > 0 && !f.isMilder(f.tried(f.end-1), value) {
+		f.end--
+	}
+	for low := 0; low < f.end; {
+		middle := (low + f.end) / 2
+		if run := f.Play(f.scenario(f.tried(middle)), culprit.Seed); f.Harms(run) {
+			f.end, f.Breaks, f.Culprit = middle, f.tried(middle), &run
+		} else {
+			low = middle + 1
+		}
+	}
+}
+
+// RoundValues returns from, to, and the round values between them, in that order. They are 2 to 5 % apart, but at
+// least finest, and at most widest unless that is 0. A limit that is one of them does not depend on from and to.
+func RoundValues(from, to, finest, widest int64) []int64 {
+	low, high := min(from, to), max(from, to)
+	values := []int64{low, high}
+	// A huge range would have too many steps of that width.
+	const mostSteps = 1000
+	widest = max(cmp.Or(widest, math.MaxInt64), (high-low)/mostSteps)
+	for v := max(high, -low); v > 0; {
+		step := RoundDown(max(min(v/20, widest), finest, 1))
+		v = (v - 1) / step * step
+		values = append(values, v, -v)
+	}
+	values = slices.DeleteFunc(values, func(v int64) bool { return v < low || v > high })
+	if values = slices.Compact(slices.Sorted(slices.Values(values))); from > to {
+		slices.Reverse(values)
+	}
+	return values
+}
+
+// RoundDown returns the largest of 1, 2, 5, 10, 20, 50, … that is at most n.
+func RoundDown(n int64) int64 {
+	switch {
+	case n >= 10:
+		return 10 * RoundDown(n/10)
+	case n >= 5:
+		return 5
+	}
+	return min(n, 2)
+}

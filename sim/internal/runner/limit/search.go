@@ -1,0 +1,117 @@
+// Package limit finds how much a lock survives. It is the only search of that kind: gates with `after: any`, the
+// guarantee with its thresholds, margins and curves all use it.
+//
+// [Search.Holds] finds the holds in which a fault is tried, and [Search.Moments] lists their moments. [Search.Find]
+// returns the harshest round value at which none of those does harm.
+package limit
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+// Search runs one lock, and remembers each run. It is not safe for concurrent use, but uses all cores of its pool.
+// Its results do not depend on their number.
+type Search struct {
+	Pool *pool.Pool
+	Lock lockinfo.Lock
+	// OnRun, if set, sees each new run, in a fixed order.
+	OnRun func(Run)
+
+	ctx  context.Context
+	runs map[runKey]Run
+	err  error
+}
+
+// New returns a search that ends with ctx.
+func New(ctx context.Context, p *pool.Pool, lock lockinfo.Lock) *Search {
+	return &Search{Pool: p, Lock: lock, ctx: ctx, runs: map[runKey]Run{}}
+}
+
+// Scenario is a scenario in both its forms.
+type Scenario struct {
+	*scenarios.Scenario
+	Definition pool.Definition
+}
+
+// Run is one seed of a scenario.
+type Run struct {
+	Scenario Scenario
+	*pool.Outcome
+}
+
+// Doubt says why the run is too little evidence, or returns "".
+func (r Run) Doubt() string { return r.Trial().Unknown }
+
+type runKey struct {
+	name, source string
+	seed         uint64
+}
+
+// Err returns the first error, which may be the end of the context. Each later run is unknown.
+func (s *Search) Err() error { return s.err }
+
+// Fail ends the search with an error, unless that is nil.
+func (s *Search) Fail(err error) { s.err = cmp.Or(s.err, err) }
+
+// Runs counts the runs so far.
+func (s *Search) Runs() int { return len(s.runs) }
+
+// Play returns the run of one seed.
+func (s *Search) Play(sc Scenario, seed uint64) Run { return s.PlayAll(sc, []uint64{seed})[0] }
+
+// batch is how many consecutive seeds one child gets. Those of one staging share their run without the fault.
+const batch = 8
+
+// PlayAll returns the runs of some seeds, in their order.
+func (s *Search) PlayAll(sc Scenario, seeds []uint64) (runs []Run) {
+	keyOf := func(seed uint64) runKey { return runKey{sc.Definition.Name, string(sc.Definition.Source), seed} }
+	var orders []pool.Order
+	for _, seed := range slices.Compact(slices.Sorted(slices.Values(seeds))) {
+		last := len(orders) - 1
+		switch _, isKnown := s.runs[keyOf(seed)]; {
+		case isKnown, s.err != nil:
+		case last >= 0 && orders[last].Count < batch && orders[last].First+uint64(orders[last].Count) == seed:
+			orders[last].Count++
+		default:
+			orders = append(orders, pool.Order{Scenario: sc.Definition, Strategy: s.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: true})
+		}
+	}
+	for _, got := range s.do(orders) {
+		s.runs[keyOf(got.Seed)] = Run{sc, got}
+		if s.OnRun != nil {
+			s.OnRun(Run{sc, got})
+		}
+	}
+	for _, seed := range seeds {
+		run, isKnown := s.runs[keyOf(seed)]
+		if !isKnown {
+			run = Run{sc, new(pool.Outcome)}
+			run.Seed, run.Unknown = seed, "the run did not end"
+		}
+		runs = append(runs, run)
+	}
+	return runs
+}
+
+func (s *Search) do(orders []pool.Order) []*pool.Outcome {
+	outcomes, errs := make([][]*pool.Outcome, len(orders)), make([]error, len(orders))
+	var all sync.WaitGroup
+	for i, o := range orders {
+		all.Go(func() {
+			errs[i] = s.Pool.Do(s.ctx, o, func(got *pool.Outcome) bool {
+				outcomes[i] = append(outcomes[i], got)
+				return true
+			})
+		})
+	}
+	all.Wait()
+	s.Fail(cmp.Or(errs...))
+	return slices.Concat(outcomes...)
+}

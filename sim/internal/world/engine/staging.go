@@ -1,0 +1,243 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/scenarios"
+)
+
+// This file sets up the hold that a fault with `after: any` hits at a [moment.Moment].
+
+// Staged is such a run. The zero value is an ordinary one.
+type Staged struct {
+	moment.Staging
+	Point    *moment.Point   // nil if the fault does not come
+	Arrivals []time.Duration // of each group of rivals; see [moment.Contest.Arrivals]
+}
+
+// Moment returns the moment that the job's seed stands for. It reports false if the seed draws the moments.
+func (j Job) Moment() (moment.Moment, bool) {
+	m, isMoment := moment.Of(j.momentSeed())
+	return m, isMoment && m.Fault < len(j.Scenario.AnyMomentFaults())
+}
+
+// hasCast reports whether the staging, and not the scenario, says what each client does.
+func (s Staged) hasCast() bool { return s.Kind != 0 && s.Kind != moment.AsWritten }
+
+func (j Job) stagedFault() chaos.Plan { return j.Scenario.AnyMomentFaults()[j.Staged.Fault] }
+
+// isStaged reports whether a fault comes at the job's point. So do all that name the same hold.
+func (j Job) isStaged(f chaos.Plan) bool {
+	return j.Staged.Kind != 0 && f.AnyMoment && SameHold(f, j.stagedFault())
+}
+
+// SameHold reports whether the triggers of two faults with `after: any` first name the same hold.
+func SameHold(a, b chaos.Plan) bool {
+	return namedClient(a) == namedClient(b) && firstHit(a) == firstHit(b)
+}
+
+func namedClient(f chaos.Plan) string {
+	if f.Client == "any" || f.Client == "all" {
+		return ""
+	}
+	return f.Client
+}
+
+func firstHit(f chaos.Plan) int { return max(f.Nth, f.Every, 1) }
+
+// Victim returns the client whose hold is staged, unless the staging is [moment.AsWritten].
+func (j Job) Victim() string { return cmp.Or(namedClient(j.stagedFault()), "A") }
+
+// StagedEntry returns the index of the entry that begins the staged hold, or -1.
+func (j Job) StagedEntry(events []history.Event) int {
+	switch f := j.stagedFault(); j.Staged.Kind {
+	case moment.AsWritten:
+		return moment.NthEntry(events, namedClient(f), firstHit(f))
+	case moment.AfterRest:
+		return moment.NthEntry(events, j.Victim(), 2)
+	}
+	return moment.NthEntry(events, j.Victim(), 1)
+}
+
+// MostArrivals returns how many groups of rivals the job may get. The second enters beside the first, if a late
+// request of the victim has removed its key.
+func (j Job) MostArrivals() int {
+	switch {
+	case !j.Staged.hasCast():
+		return 0
+	case j.Strategy.Permits > 1:
+		return 1
+	}
+	return min(j.Scenario.Clients-1, 2)
+}
+
+// groupSize returns how many clients it takes to fill the lock.
+func (j Job) groupSize() int { return max(j.Strategy.Permits, 1) + j.Scenario.Client.Readers }
+
+// earlierHolders counts the clients that make the victim wait.
+func (j Job) earlierHolders() int {
+	if j.Staged.Kind == moment.AfterWait {
+		return j.groupSize()
+	}
+	return 0
+}
+
+// otherClient returns the name of the nth client beside the victim, from 0.
+func (j Job) otherClient(nth int) string {
+	all := (&scenarios.Scenario{Clients: nth + 2}).ClientNames()
+	return slices.DeleteFunc(all, func(name string) bool { return name == j.Victim() })[nth]
+}
+
+// LatestHolder returns the first client of the latest group of rivals, or else the victim.
+func (j Job) LatestHolder() string {
+	if groups := len(j.Staged.Arrivals); groups > 0 {
+		return j.otherClient(j.earlierHolders() + (groups-1)*j.groupSize())
+	}
+	return j.Victim()
+}
+
+// withStaging returns the job with the scenario of its staging. The required events belong to the scenario's own runs.
+func (j Job) withStaging() Job {
+	s := *withLongestTimes(*j.Scenario)
+	s.Happens, s.MinSections, s.Rollback.Min = nil, 1, s.Rollback.Max
+	if j.Staged.Point != nil { // the fault may keep the holder out
+		s.MinSections = 0
+	}
+	j.Optional = nil
+	for _, f := range s.Faults {
+		j.Optional = append(j.Optional, f.ID)
+	}
+	if j.Staged.hasCast() {
+		s = j.withCast(s)
+	}
+	if s.Clients*max(s.Client.Threads, s.Servers) > lockinfo.MaxThreads {
+		j.Unplayable = "a run cannot have enough clients to fill the lock"
+	}
+	j.Staged.Fault = slices.IndexFunc(s.AnyMomentFaults(), func(f chaos.Plan) bool { return f.ID == j.stagedFault().ID })
+	j.Scenario = &s
+	return j
+}
+
+// withCast leaves out the clients that have no part, and the other faults, which are meant for other holds.
+func (j Job) withCast(s scenarios.Scenario) scenarios.Scenario {
+	others := j.earlierHolders() + len(j.Staged.Arrivals)*j.groupSize()
+	s.Clients = max(1+others, slices.Index(s.ClientNames(), j.Victim())+1, s.Client.Readers)
+	s.Faults = slices.DeleteFunc(s.Faults, func(f chaos.Plan) bool { return !j.isStaged(f) })
+	s.Sections, s.Think = 1, chaos.Range{}
+	if j.Staged.Kind == moment.AfterRest || j.Staged.Kind == moment.BeforeNext {
+		s.Sections = 2
+	}
+	staged := j.Staged.Time(s.Lease)
+	s.Limit += staged + 3*(s.Work.Max+s.Lease)
+	switch j.Staged.Kind {
+	case moment.Patient:
+		s.Client.ReplyTimeout = s.Limit
+	case moment.AfterWait:
+		s = withLongerBounds(s, staged, "stuck", "starved")
+	}
+	return s
+}
+
+// part is what a thread does in a run with a cast.
+type part struct {
+	sections int
+	cue      <-chan struct{} // nil if it begins at once
+	delay    time.Duration   // after that
+	work     []time.Duration // of its first sections; the others have the scenario's
+	rest     time.Duration   // from the end of its first work to its second acquire
+}
+
+// partOf returns the part of a client's first thread.
+func (s *Stage[P]) partOf(client string) part {
+	const afterAllHolders = 5 * time.Millisecond
+	work, lease := s.Scenario.Work.Max, s.Scenario.Lease
+	staged := s.Staged.Time(lease)
+	if client == s.Victim() {
+		switch s.Staged.Kind {
+		case moment.AfterRest: // that is long enough for a renewal
+			return part{sections: 2, work: []time.Duration{min(work, lease/2)}, rest: staged}
+		case moment.BeforeNext:
+			return part{sections: 2, rest: staged}
+		case moment.AfterWait:
+			return part{sections: 1, cue: s.firstEntry.Done(), delay: afterAllHolders}
+		case moment.Shortened:
+			return part{sections: 1, work: []time.Duration{staged}}
+		}
+		return part{sections: 1}
+	}
+	for nth := range s.earlierHolders() + len(s.Staged.Arrivals)*s.groupSize() {
+		switch {
+		case s.otherClient(nth) != client:
+		case nth < s.earlierHolders():
+			return part{sections: 1, work: []time.Duration{staged}}
+		default:
+			return part{sections: 1, cue: s.victimAsked.Done(), delay: s.Staged.Arrivals[(nth-s.earlierHolders())/s.groupSize()]}
+		}
+	}
+	return part{}
+}
+
+// takePart gives an actor its part. A restarted process has missed its cue.
+func (s *Stage[P]) takePart(a *Actor) {
+	if !s.Staged.hasCast() {
+		return
+	}
+	if a.thread == 0 {
+		a.part = s.partOf(a.life.Name)
+	}
+	if a.last = a.part.sections; a.life.previous != nil {
+		a.part.cue = nil
+	}
+}
+
+// awaitTurn waits until the thread's part begins its next section.
+func (a *Actor) awaitTurn() {
+	switch section := a.Section(); {
+	case section == 0 && a.part.cue != nil:
+		<-a.part.cue
+		a.driver.Spend(a.part.delay)
+	case section == 1 && a.part.rest > 0:
+		a.driver.Spend(max(a.part.rest-(a.clock.Now()-a.leftAt), 0))
+	}
+}
+
+// nextWork draws the length of the current section's work.
+func (a *Actor) nextWork() time.Duration {
+	if i := a.Section() - 1; i >= 0 && i < len(a.part.work) {
+		return a.part.work[i]
+	}
+	return Draw(a.rng, a.scenario.Work)
+}
+
+// atPoint reports whether an event is the step from which the staged faults count.
+func (f *armedFault) atPoint(p *moment.Point, e *history.Event) bool {
+	if p == nil || e.Kind != p.Step || history.Process(e.Client) != p.Client {
+		return false
+	}
+	f.seen++
+	return f.seen == p.Nth
+}
+
+// observeStaged schedules a staged fault at its point, or returns its injection if that is now. The mutex is held.
+func (n *Nemesis) observeStaged(f *armedFault, e *history.Event) (now []func()) {
+	if !f.atPoint(n.point, e) || n.ended {
+		return nil
+	}
+	victim := n.point.Client
+	if f.plan.Client == "all" {
+		victim = "all"
+	}
+	inject := n.injection(f, victim)
+	if n.point.After == 0 && f.plan.Spec.Target {
+		return []func(){inject}
+	}
+	// The waiters do not hear of this timer, so the run stays like the one without the fault until then.
+	n.timers = append(n.timers, n.clock.AfterFunc(n.point.After+f.stagger, inject))
+	return nil
+}
