@@ -9,22 +9,20 @@ import (
 )
 
 func TestEachCaseLoadsByItsName(t *testing.T) {
-	kinds := []guarantee.Kind{guarantee.Pause, guarantee.LateGrant, guarantee.ClockJump, guarantee.Partition, guarantee.Reset, guarantee.Crash, guarantee.Hang, guarantee.Eviction}
+	kinds := append([]guarantee.Kind{guarantee.Crash, guarantee.Hang, guarantee.Eviction}, guarantee.Faults...)
 	cases := []guarantee.Case{{Kind: guarantee.Work, Work: guarantee.LongestTime, Lease: 24 * time.Hour, Declared: true}}
 	cases = append(cases, guarantee.Case{Kind: guarantee.Work, Work: time.Second, Lease: time.Minute, Polled: true, Again: true})
 	for i, kind := range kinds {
 		c := guarantee.Case{Kind: kind, Length: 28500 * time.Millisecond, At: 1500 * time.Microsecond, Work: 2 * time.Second, Lease: time.Minute}
 		c.Polled, c.Quorum = i%2 == 0, i%3 == 0
 		cases = append(cases, c)
-		c.Timed, c.Patient, c.Rollback, c.Rivals, c.Arrival = true, true, time.Second, 1+i, time.Minute
-		c.Company = []guarantee.Company{guarantee.Alone, guarantee.AfterHolder, guarantee.BeforeNext}[i%3]
-		if kind == guarantee.Reset {
-			c.Failure = guarantee.Dropped
+		timed := c
+		timed.Timed, timed.Arrival = true, time.Minute
+		c.Any, c.At, c.Rollback, c.Held = true, 0, time.Second, kind == guarantee.LateGrant
+		if kind.IsOutage() {
+			c.Quorum, c.Server = true, 2
 		}
-		if kind == guarantee.Partition {
-			c.Server = 2
-		}
-		cases = append(cases, c)
+		cases = append(cases, timed, c)
 	}
 	for _, c := range cases {
 		if parsed, ok := guarantee.Parse(c.Name()); !ok || parsed != c {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee/moment"
 )
@@ -72,6 +73,7 @@ func (s *Search) Find(of Series) Limit {
 			continue
 		}
 		f.Safe, f.HasSafe = f.Values[last], true
+		f.sharpen(f.tried(last))
 		break
 	}
 	return f.Limit
@@ -187,6 +189,23 @@ func (f *finder) bisect(value int64, culprit Run) {
 			f.end, f.Breaks, f.Culprit = middle, f.tried(middle), &run
 		} else {
 			low = middle + 1
+		}
+	}
+}
+
+// sharpen brings Breaks within a fiftieth of where its culprit begins to do harm, for advice that is computed from it.
+func (f *finder) sharpen(passed int64) {
+	const precision = 50
+	for f.Culprit != nil && f.Beyond != nil && f.err == nil {
+		gap := max(f.Breaks-passed, passed-f.Breaks)
+		if gap <= max(f.Breaks/precision, -f.Breaks/precision, int64(time.Millisecond)) {
+			return
+		}
+		middle := (passed + f.Breaks) / 2 / RoundDown(gap/4) * RoundDown(gap/4)
+		if run := f.Play(f.scenario(middle), f.Culprit.Seed); f.Harms(run) {
+			f.Breaks, f.Culprit = middle, &run
+		} else {
+			passed = middle
 		}
 	}
 }

@@ -30,7 +30,7 @@ var arithmetic = []struct {
 	work   float64
 	limits map[guarantee.Kind]float64
 }{
-	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.Partition: 0.8, guarantee.Hang: 1, guarantee.ClockJump: 0.8}},
+	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.Partition: 0.8, guarantee.Hang: 0.8, guarantee.ClockJump: 0.8}},
 	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.99, guarantee.Partition: 0.99}},
 	{"watchdog", 2, map[guarantee.Kind]float64{
 		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 0.99, guarantee.ClockJump: 2. / 3,
