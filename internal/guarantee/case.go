@@ -112,6 +112,17 @@ const ShortestWork = 20 * time.Millisecond
 // LongestTime bounds each time of a case, so that their sum is valid in a scenario.
 const LongestTime = 1000 * time.Hour
 
+// With returns the case with another length of the fault, or else of the work.
+func (c Case) With(value time.Duration) Case {
+	value = min(max(value, time.Millisecond), LongestTime).Truncate(time.Microsecond)
+	if c.Kind == Work {
+		c.Work = value
+	} else {
+		c.Length = value
+	}
+	return c
+}
+
 // Waits reports whether B asks from the start, so that a run shows how long others wait.
 func (c Case) Waits() bool {
 	return !c.Timed && !c.Any && (c.Polled || c.Kind == Crash || c.Kind == Hang)

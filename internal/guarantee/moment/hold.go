@@ -16,6 +16,7 @@ type Hold struct {
 	Weakest, Slack time.Duration
 	Strongest      time.Duration // the moment after which the key had most time left
 	Rest           time.Duration // what was left of the lease when the work ended
+	Interval       time.Duration // the longest time before one of its renewals; 0 if it had none
 	IsStopped      bool          // the lock ended it
 
 	Acquire Acquire
@@ -84,7 +85,7 @@ func leaseSetBy(header history.Header, e *history.Event) (life int64, sets bool)
 
 // followLease finds the moments at which the least and the most of the lease was left.
 func (h *Hold) followLease(header history.Header, events []history.Event, entry int) {
-	var due, longest int64
+	var set, due, longest int64
 	entered, holder := events[entry].At, history.Process(events[entry].Client)
 	h.Slack = Endless
 	for i, e := range events {
@@ -101,7 +102,10 @@ func (h *Hold) followLease(header history.Header, events []history.Event, entry 
 			h.Rest, h.IsStopped = time.Duration(max(due-e.At, 0)), e.Kind == history.Noticed
 			return
 		}
-		if due = e.At + life; i < entry && ShowsHolder(header) {
+		if i > entry {
+			h.Interval = max(h.Interval, time.Duration(e.At-set))
+		}
+		if set, due = e.At, e.At+life; i < entry && ShowsHolder(header) {
 			h.Lease = time.Duration(life)
 		}
 		if life > longest+longest/200 {

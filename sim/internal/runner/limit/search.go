@@ -23,6 +23,8 @@ type Search struct {
 	Lock lockinfo.Lock
 	// OnRun, if set, sees each new run, in a fixed order.
 	OnRun func(Run)
+	// PollsFully repeats a run with full polling if skipped polls may have caused its violation.
+	PollsFully bool
 
 	ctx  context.Context
 	runs map[runKey]Run
@@ -80,7 +82,7 @@ func (s *Search) PlayAll(sc Scenario, seeds []uint64) (runs []Run) {
 		case last >= 0 && orders[last].Count < batch && orders[last].First+uint64(orders[last].Count) == seed:
 			orders[last].Count++
 		default:
-			orders = append(orders, pool.Order{Scenario: sc.Definition, Strategy: s.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: true})
+			orders = append(orders, pool.Order{Scenario: sc.Definition, Strategy: s.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: !s.PollsFully})
 		}
 	}
 	for _, got := range s.do(orders) {

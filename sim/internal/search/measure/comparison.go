@@ -111,7 +111,7 @@ func comparedCases(calm, pause guarantee.Case) []guarantee.Case {
 		c.Kind, c.Length, c.At, c.Work = kind, length, guarantee.ShortestWork/2, min(c.Work, faultyLeases*c.Lease)
 		return c
 	}
-	cases := []guarantee.Case{calm, pause, with(pause, beyondLease)}
+	cases := []guarantee.Case{calm, pause, pause.With(beyondLease)}
 	if beyondLease <= longestOutage {
 		cases = append(cases, early(guarantee.Partition, beyondLease))
 	}
@@ -119,7 +119,7 @@ func comparedCases(calm, pause guarantee.Case) []guarantee.Case {
 	crash.Work = guarantee.ShortestWork // the chart subtracts the work from the wait
 	cases = append(cases, crash)
 	if calm.Work < calm.Lease {
-		cases = append(cases, with(calm, beyondLease))
+		cases = append(cases, calm.With(beyondLease))
 	}
 	// The hang outlasts the cap of capped, which is two leases.
 	return append(cases, early(guarantee.Hang, 4*calm.Lease))

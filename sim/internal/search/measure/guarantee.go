@@ -166,7 +166,7 @@ func (m *measurer) limitOfWork() (results.Limit, time.Duration) {
 		leases = polledLeases
 	}
 	longest := min(max(leases*c.Lease, declared), guarantee.LongestTime)
-	s := m.oneCase(1, longest, func(work time.Duration) guarantee.Case { return with(c, work) })
+	s := limit.OfOneRun(1, m.scenarioOf, longest, c.With)
 	s.Harms = func(run limit.Run) bool { return limit.HasTwoHolders(run) || run.Aborted > 0 } // a fault may stop the holder, but its work alone may not
 	if m.Lock.Permits > 1 && !m.traits.HasRenewals() {                                        // the probe has seen the shortest life of a permit
 		s.Most = int64(m.traits.ShorterLease(guarantee.LongestTime))
