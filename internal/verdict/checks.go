@@ -93,7 +93,7 @@ func hasUnknownPoint(c results.Curves) bool {
 		}
 	}
 	isUnknown := func(p results.CurvePoint) bool { return p.Unknown }
-	return slices.ContainsFunc(all, func(l results.Curve) bool { return slices.ContainsFunc(l.Points, isUnknown) })
+	return slices.ContainsFunc(all, func(l results.Curve) bool { return l.HasUnknownLimit() || slices.ContainsFunc(l.Points, isUnknown) })
 }
 
 func checkOfCell(sc results.Scenario, cell results.Strategy) results.Check {

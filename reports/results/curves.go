@@ -13,13 +13,22 @@ type Curves struct {
 	Runs     int      `json:"runs"`     // planned for each lock at each length
 	Locks    []Curve  `json:"locks"`
 
-	Experiment *Experiment `json:"experiment,omitempty"` // only of simrun curves core
+	Numbers    []LockNumbers `json:"numbers,omitempty"`    // absent before version 12
+	Experiment *Experiment   `json:"experiment,omitempty"` // only of simrun curves core
+}
+
+// LockNumbers are those that a lock really had in a margin or in curves. One that varies is 0.
+type LockNumbers struct {
+	Lock    string  `json:"lock"`
+	LeaseMS float64 `json:"lease_ms,omitempty"`
+	RenewMS float64 `json:"renew_ms,omitempty"` // between renewals; also 0 if it has none
+	WorkMS  float64 `json:"work_ms,omitempty"`  // the longest; only in a margin
 }
 
 // Experiment gives all locks the same numbers, and one fault in each run at any moment of the first holder's work.
 type Experiment struct {
 	Clients int           `json:"clients"`
-	Changes []string      `json:"changes,omitempty"` // what else the user has set, and the locks that keep their own lease
+	Changes []string      `json:"changes,omitempty"` // what else the user has set
 	Faults  []FaultCurves `json:"faults"`            // by work, and then by fault
 }
 
@@ -29,6 +38,9 @@ type FaultCurves struct {
 	ShortestWorkMS float64 `json:"shortest_work_ms"`
 	LongestWorkMS  float64 `json:"longest_work_ms"`
 	Locks          []Curve `json:"locks"`
+
+	// Kinds is set if the limits are the least of several kinds. The points are always those of Fault.
+	Kinds []LimitKind `json:"kinds,omitempty"`
 }
 
 // Curve holds the measurements of one lock.
@@ -37,9 +49,10 @@ type Curve struct {
 	Summary string       `json:"summary,omitempty"`
 	Points  []CurvePoint `json:"points"` // the shortest length first
 
-	// These are set in an [Experiment].
+	// Before version 12, only an [Experiment] has limits, and none has RightData.
 	OneHolder CurveLimit `json:"one_holder,omitzero"`
-	Finishes  CurveLimit `json:"finishes,omitzero"` // all work does
+	RightData CurveLimit `json:"right_data,omitzero"` // no update is lost
+	Finishes  CurveLimit `json:"finishes,omitzero"`   // all work does
 }
 
 // CurveLimit is the length up to which no run of a curve had some harm.
@@ -48,6 +61,9 @@ type CurveLimit struct {
 	Harm string `json:"harm"`
 	// UpToMS is the longest length without the harm. It is 0 if there is none.
 	UpToMS float64 `json:"up_to_ms"`
+
+	Kind   LimitKind `json:"kind,omitempty"`   // of [FaultCurves].Kinds, the one that sets the limit
+	Replay string    `json:"replay,omitempty"` // in an [Experiment]: a run with the harm, or else one at UpToMS
 }
 
 // What the runs of a curve say about the lengths beyond [CurveLimit].UpToMS.
@@ -78,6 +94,11 @@ type CurvePoint struct {
 	// These cover the worst moments too.
 	ExcessLockOutMS float64 `json:"excess_lock_out_ms,omitempty"` // see [Price]
 	KeyLost         bool    `json:"key_lost,omitempty"`           // a holder was in the critical section without its key
+}
+
+// HasUnknownLimit reports whether some limit has too little evidence.
+func (c Curve) HasUnknownLimit() bool {
+	return slices.Contains([]string{c.OneHolder.Harm, c.RightData.Harm, c.Finishes.Harm}, HarmUnknown)
 }
 
 // LengthMS returns the length that the point's curve varies.

@@ -17,6 +17,8 @@ type Margin struct {
 
 	Moments   []string `json:"moments,omitempty"`    // when each fault comes, unless that is varied; absent before version 11
 	AnyMoment bool     `json:"any_moment,omitempty"` // the scenario has faults, and all have `after: any`
+
+	Numbers []LockNumbers `json:"numbers,omitempty"` // absent before version 12
 }
 
 // MarginParameter is a parameter that was varied, and its range.
@@ -51,6 +53,7 @@ type Boundary struct {
 	// few runs to rely on. Safe is nil in a map, and if no such value was found in the range.
 	Safe     *float64 `json:"safe,omitempty"`
 	SafeRuns int      `json:"safe_runs,omitempty"`
+	Unknown  string   `json:"unknown,omitempty"` // why the search for the limit did not end
 }
 
 // Dip is a point beyond the boundary where fewer runs broke than at a milder value.
@@ -70,7 +73,7 @@ type MarginPoint struct {
 	Seed        uint64    `json:"seed,omitempty"` // a run that broke
 	// WorstMoment is the moment of Seed if no counted run broke; see [WorstMoment].
 	WorstMoment string `json:"worst_moment,omitempty"`
-	// LeavesKey means that a fault at any moment kept a client from releasing its key. That alone breaks no run.
+	// LeavesKey means that a fault at any moment left a key behind. That alone breaks no run.
 	LeavesKey bool `json:"leaves_key,omitempty"`
 }
 

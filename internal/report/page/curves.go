@@ -21,6 +21,7 @@ type curvesView struct {
 	LimitsTitle, AdviceTitle string
 	Limits                   [][][]string
 	Advice                   []wording.LockAdvice
+	Replays                  []wording.LimitReplay
 }
 
 // Curves writes report.html for results that are curves. It links to those of the named files
@@ -29,7 +30,7 @@ func Curves(w io.Writer, dir string, r results.Results, names []string) error {
 	v := curvesView{Results: r, Picture: picture.Curves(r), Outcome: wording.Outcome(r), Links: folder{dir, names}.in(".", ".json", ".png")}
 	if c := *r.Curves; c.Experiment != nil {
 		v.LimitsTitle, v.Limits = wording.LimitsTitle, wording.LimitTables(c)
-		v.AdviceTitle, v.Advice = wording.ChoiceTitle, wording.Choices(c)
+		v.AdviceTitle, v.Advice, v.Replays = wording.ChoiceTitle, wording.Choices(c), wording.LimitReplays(c)
 	} else {
 		v.Measures, v.Rows = wording.CurveMeasures, wording.CurveRows(c)
 	}

@@ -116,7 +116,7 @@ func (v curves) marks(lock string, work scale) (places []float64, labels labelRo
 			labels.add(work.at(ms), label, canvas.Sans(12, canvas.Fault))
 		}
 	}
-	mark(v.LeaseMS, "lease")
+	mark(wording.LeaseOf(v.Curves, lock), "lease")
 	if wording.TakesCap(lock) {
 		mark(wording.CapMillis(v.Cap, v.RenewMS), "cap")
 	}

@@ -14,7 +14,7 @@ func experiment(r results.Results) *Picture {
 	v := experimentView{Curves: *r.Curves}
 	return &Picture{
 		Title: wording.ExperimentTitle, Subtitle: wording.ExperimentSetup(v.Curves) + " Lower is better.",
-		Notes: []string{wording.ExperimentNote, wording.LimitsCaveat}, Command: command(r.Made), minWidth: 1000, draw: v.draw,
+		Notes: []string{wording.ExperimentNote, wording.LimitsCaveat(v.Curves)}, Command: command(r.Made), minWidth: 1000, draw: v.draw,
 	}
 }
 
@@ -24,13 +24,14 @@ type experimentView struct{ results.Curves }
 type harmColumn struct {
 	title, meaning string
 	share          *wording.CurveMeasure // nil for the lock-out
+	limit          func(results.Curve) results.CurveLimit
 }
 
 var harmColumns = []harmColumn{
-	{"Two holders", "share of the runs", &wording.CurveMeasures[0]},
-	{"A lost update", "share of the runs", &wording.CurveMeasures[1]},
-	{"Unfinished work", "share of the runs", &wording.CurveMeasures[2]},
-	{"Lock-out", "wait beyond the work", nil},
+	{"Two holders", "share of the runs", &wording.CurveMeasures[0], func(l results.Curve) results.CurveLimit { return l.OneHolder }},
+	{"A lost update", "share of the runs", &wording.CurveMeasures[1], func(l results.Curve) results.CurveLimit { return l.RightData }},
+	{"Unfinished work", "share of the runs", &wording.CurveMeasures[2], func(l results.Curve) results.CurveLimit { return l.Finishes }},
+	{"Lock-out", "wait beyond the work", nil, func(results.Curve) results.CurveLimit { return results.CurveLimit{} }},
 }
 
 // value returns what the column plots, in per cent or in seconds. Without enough evidence, none is not 0.
@@ -135,10 +136,13 @@ func (v experimentView) legend(c *canvas.Canvas, width float64) (y float64) {
 func (v experimentView) describe(c *canvas.Canvas, row wording.ExperimentRow, top, width float64) float64 {
 	y := c.Paragraph(0, top, width, "Length of the "+row.Name, canvas.Bold(13, canvas.Ink))
 	y = c.Paragraph(0, y, width, row.Meaning, noteStyle)
-	y = c.Paragraph(0, y+2, width, "Longest with one holder:", noteStyle)
-	for _, same := range wording.GroupBy(row.Locks, func(l results.Curve) string { return wording.CurveLimitText(l.OneHolder) }) {
-		names := wording.Map(same, func(l results.Curve) string { return l.Name })
-		y = c.Paragraph(0, y, width, wording.CurveLimitText(same[0].OneHolder)+": "+strings.Join(names, ", "), canvas.Sans(12, canvas.Ink))
+	for _, limit := range row.Limits() {
+		y = c.Paragraph(0, y+2, width, "Longest with "+limit.Name+":", noteStyle)
+		length := func(l results.Curve) string { return wording.CurveLimitText(limit.Of(l)) }
+		for _, same := range wording.GroupBy(row.Locks, length) {
+			names := wording.Map(same, func(l results.Curve) string { return l.Name })
+			y = c.Paragraph(0, y, width, length(same[0])+": "+strings.Join(names, ", "), canvas.Sans(12, canvas.Ink))
+		}
 	}
 	return y
 }
@@ -167,8 +171,8 @@ func (v experimentView) panel(c *canvas.Canvas, row wording.ExperimentRow, col h
 		c.Text(x, bottom+15, t.label+" s", canvas.Sans(11, canvas.Quiet).Centered())
 	}
 	var rings []canvas.Circle
-	for i, l := range row.Locks {
-		line := v.line(i)
+	for _, l := range row.Locks {
+		line := v.line(max(slices.IndexFunc(v.Locks, func(other results.Curve) bool { return other.Name == l.Name }), 0))
 		line.X, line.Y, line.W, line.H, line.Max = area.X, area.Y, area.W, area.H, most
 		for _, p := range l.Points {
 			if y, known := col.value(p); known {
@@ -176,23 +180,12 @@ func (v experimentView) panel(c *canvas.Canvas, row wording.ExperimentRow, col h
 			}
 		}
 		c.Curve(line)
-		if at, found := col.onlyAtWorstMoment(l); found {
-			rings = append(rings, canvas.Circle{X: lengths.at(at), R: line.Width/2 + 2.5, Stroke: line.Stroke})
+		if limit := col.limit(l); limit.Harm == results.HarmBeyond || limit.Harm == results.HarmAtAny {
+			rings = append(rings, canvas.Circle{X: lengths.at(limit.UpToMS), R: line.Width/2 + 2.5, Stroke: line.Stroke})
 		}
 	}
 	for _, ring := range rings {
 		c.Circle(ring.X, bottom, ring.R, canvas.Paper, ring.Stroke)
 	}
 	return bottom + 22
-}
-
-// onlyAtWorstMoment returns the length from which a curve has the harm, if its line stays at 0 all the same.
-func (col harmColumn) onlyAtWorstMoment(l results.Curve) (lengthMS float64, found bool) {
-	if col.share == nil || slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return col.share.Runs(p) > 0 }) {
-		return 0, false
-	}
-	if i := slices.IndexFunc(l.Points, col.share.Seen); i >= 0 {
-		return l.Points[i].LengthMS(), true
-	}
-	return 0, false
 }

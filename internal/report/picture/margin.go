@@ -17,7 +17,7 @@ import (
 func Margin(m results.Margin) *Picture {
 	groups := marginGroups(m)
 	p := &Picture{
-		Subtitle: strings.TrimSpace("Scenario " + m.Scenario + ". " + sentence(m.Summary) + " " + wording.MomentsText(m)),
+		Subtitle: strings.TrimSpace("Scenario " + m.Scenario + ". " + sentence(m.Summary) + " " + wording.MomentsText(m) + " " + sentence(wording.NumbersText(m.Numbers))),
 		Notes:    []string{"At least " + text.Count(m.Runs, "run") + " of each lock at each value, in virtual time. The colour shows the worst harm in any run."},
 		Command:  command(m.Made),
 	}

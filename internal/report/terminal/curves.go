@@ -46,15 +46,15 @@ func (t *printer) experiment(c results.Curves) {
 	t.hang("", text.OneLine(wording.ExperimentSetup(c)))
 	t.gap()
 	t.line(t.strong(wording.LimitsTitle))
-	var rows [][]string
 	for _, limits := range wording.LimitTables(c) {
-		rows = append(rows, append(t.row(dim, limits[0][0]), t.row(strong, limits[0][1:]...)...))
+		t.line(t.dim(limits[0][0]))
+		rows := [][]string{append([]string{""}, t.row(strong, limits[0][1:]...)...)}
 		for _, row := range limits[1:] {
 			rows = append(rows, append([]string{gap + row[0]}, row[1:]...))
 		}
+		t.table(table{rows: rows, fixed: 1, right: true})
 	}
-	t.table(table{rows: rows, fixed: 1, right: true})
-	t.hang("", wording.LimitsCaveat)
+	t.hang("", wording.LimitsCaveat(c))
 	t.gap()
 	t.line(t.strong(wording.ChoiceTitle))
 	choices := wording.Choices(c)
@@ -63,4 +63,7 @@ func (t *printer) experiment(c results.Curves) {
 		t.hang(pad(t.strong(a.Lock), width)+gap, text.OneLine(a.Text))
 	}
 	t.gap()
+	if len(wording.LimitReplays(c)) > 0 {
+		t.hang(t.label("replay"), "the report has a command for each limit")
+	}
 }

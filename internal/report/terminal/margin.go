@@ -20,6 +20,9 @@ func Margin(w io.Writer, m results.Margin, o Options) error {
 	if moments := wording.MomentsText(m); moments != "" {
 		t.line(t.dim(text.OneLine(moments)))
 	}
+	if numbers := wording.NumbersText(m.Numbers); numbers != "" {
+		t.line(t.dim(text.OneLine(numbers) + "."))
+	}
 	for _, p := range m.Parameters {
 		t.line(t.dim(fmt.Sprintf("%s from %s to %s", wording.ParameterText(p), wording.ValueText(p, p.From), wording.ValueText(p, p.To))))
 	}
@@ -66,6 +69,8 @@ func (t *printer) marginTable(m results.Margin) {
 		if b.Safe != nil {
 			anySafe = true
 			notes = append(notes, fmt.Sprintf("%s: no failure in %s at %s", l.Name, text.Count(b.SafeRuns, "run"), wording.ValueText(p, *b.Safe)))
+		} else if b.Unknown != "" && !m.Interrupted {
+			notes = append(notes, l.Name+": no value was confirmed as safe: "+b.Unknown)
 		} else if b.Holds != nil && b.Breaks != nil && !m.Interrupted {
 			notes = append(notes, l.Name+": no value was confirmed as safe; widen the range with -from and -to")
 		}

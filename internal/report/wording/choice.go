@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -35,20 +34,17 @@ type lockCurves struct {
 }
 
 func (l lockCurves) advice() string {
-	isUnknown := func(c results.Curve) bool {
-		return c.OneHolder.Harm == results.HarmUnknown || c.Finishes.Harm == results.HarmUnknown
-	}
 	oneHolder, finishes := l.work.OneHolder, l.work.Finishes
 	var said []string
 	switch {
-	case isUnknown(l.work) || slices.ContainsFunc(l.faults, func(f results.FaultCurves) bool { return isUnknown(f.Locks[0]) }):
+	case l.work.HasUnknownLimit() || slices.ContainsFunc(l.faults, func(f results.FaultCurves) bool { return f.Locks[0].HasUnknownLimit() }):
 		return "Some runs are missing or unknown, so there is no advice."
 	case oneHolder.Harm == results.HarmAtAny:
 		return "Do not choose it: it has two holders even with the shortest work, and no fault."
 	case finishes.Harm == results.HarmAtAny:
 		return "Do not choose it: it does not finish even the shortest work without a fault."
 	case oneHolder.Harm == results.HarmBeyond:
-		said = []string{"Choose it only if the work plus the longest fault stays within " + ExactMillis(oneHolder.UpToMS) + "."}
+		said = []string{"Choose it only if the work plus the longest pause stays within " + ExactMillis(oneHolder.UpToMS) + ".", l.upToWork(oneHolder.UpToMS).faultLimits()}
 	case finishes.Harm == results.HarmBeyond:
 		said = []string{
 			"Choose it if a hung holder must lose the lock, and your work plus the longest pause stays within " + ExactMillis(finishes.UpToMS) + ".",
@@ -57,13 +53,20 @@ func (l lockCurves) advice() string {
 	default:
 		said = []string{"Choose it if the work can outlast the lease.", l.faultLimits(), l.hang()}
 	}
-	said = append(said, l.lostUpdates(), l.otherLostUpdates())
 	return strings.Join(slices.DeleteFunc(said, func(s string) bool { return s == "" }), " ")
 }
 
 // with returns the curves with one fault, the shortest work first.
 func (l lockCurves) with(fault string) []results.FaultCurves {
 	return slices.DeleteFunc(slices.Clone(l.faults), func(f results.FaultCurves) bool { return f.Fault != fault })
+}
+
+// upToWork leaves out the curves with a longer work, unless all have one.
+func (l lockCurves) upToWork(ms float64) lockCurves {
+	if fits := slices.DeleteFunc(slices.Clone(l.faults), func(f results.FaultCurves) bool { return f.LongestWorkMS > ms }); len(fits) > 0 {
+		l.faults = fits
+	}
+	return l
 }
 
 // pauseAgainstCap says how long a pause the longest work survives.
@@ -79,25 +82,55 @@ func (l lockCurves) pauseAgainstCap() string {
 	return ""
 }
 
-// limit returns the longest fault of a kind with one holder at each work. It reports false if none had two holders.
-func (l lockCurves) limit(fault string) (ms float64, found bool) {
+// least returns the lowest of one limit of a fault at each work. Its Harm is "" if the results have none.
+func (l lockCurves) least(fault string, of func(results.Curve) results.CurveLimit) (least results.CurveLimit) {
 	for _, f := range l.with(fault) {
-		if limit := f.Locks[0].OneHolder; limit.Harm != results.HarmNotSeen && (!found || limit.UpToMS < ms) {
-			ms, found = limit.UpToMS, true
+		limit := of(f.Locks[0])
+		if isOpen := least.Harm == "" || least.Harm == results.HarmNotSeen; isOpen || limit.Harm != results.HarmNotSeen && limit.UpToMS < least.UpToMS {
+			least = limit
 		}
 	}
-	return ms, found
+	return least
 }
 
-// faultLimits gives the limits of the faults that keep a lock from renewing.
+// faultLimits gives the limits of each fault for one holder, and says for which the data stays right beyond that.
 func (l lockCurves) faultLimits() string {
-	limits := Map([]string{"pause", "partition", "clock-jump"}, func(fault string) string {
-		if ms, found := l.limit(fault); found {
-			return "a " + faultNoun(fault) + " of " + ExactMillis(ms)
+	var holder, data, fatal []string
+	hasData := false
+	for _, same := range GroupBy(l.faults, faultNoun) {
+		noun := faultNoun(same[0])
+		through := func(limit results.CurveLimit) string {
+			if limit.Harm == results.HarmNotSeen {
+				return "each " + noun + " that was tried"
+			}
+			return withArticle(noun) + " of " + CurveLimitText(limit)
 		}
-		return "each " + faultNoun(fault) + " that was tried"
-	})
-	return "With work of " + strings.Join(Map(l.with("pause"), workText), " or ") + ", it keeps one holder through " + text.List(limits) + "."
+		one := l.least(same[0].Fault, func(c results.Curve) results.CurveLimit { return c.OneHolder })
+		right := l.least(same[0].Fault, func(c results.Curve) results.CurveLimit { return c.RightData })
+		if hasData = hasData || right.Harm != ""; one.Harm == results.HarmAtAny {
+			fatal = append(fatal, withArticle(noun))
+		} else {
+			holder = append(holder, through(one))
+		}
+		if right.Harm != "" && one.Harm != results.HarmNotSeen && (right.Harm == results.HarmNotSeen || right.UpToMS > one.UpToMS) {
+			data = append(data, through(right))
+		}
+	}
+	var clauses []string
+	if len(holder) > 0 {
+		clauses = append(clauses, "it keeps one holder through "+text.List(holder))
+	}
+	if len(fatal) > 0 {
+		clauses = append(clauses, "it can have two holders in "+text.List(fatal)+" of any length")
+	}
+	said := "With work of " + strings.Join(slices.Compact(Map(l.faults, workText)), " or ") + ", " + strings.Join(clauses, "; ") + "."
+	switch {
+	case len(data) > 0:
+		said += " Despite two holders, the data stays right through " + text.List(data) + "."
+	case hasData:
+		said += " Where it has two holders, it can lose an update."
+	}
+	return said
 }
 
 // hang says whether a hung holder costs a lock-out, or two holders.
@@ -108,48 +141,15 @@ func (l lockCurves) hang() string {
 			lockOut = max(lockOut, p.ExcessLockOutMS+f.LongestWorkMS)
 		}
 	}
-	if ms, found := l.limit("hang"); found {
-		return fmt.Sprintf("A hung holder loses the lock after %s, so a hang of more than %s can give two holders.", Millis(lockOut), ExactMillis(ms))
+	if limit := l.least("hang", func(c results.Curve) results.CurveLimit { return c.OneHolder }); limit.Harm != results.HarmNotSeen {
+		return "A hung holder loses the lock after " + Millis(lockOut) + "."
 	}
 	return "A hung holder locks the others out for as long as it hangs."
 }
 
-// lostUpdates says what a pause does to the data once it has given two holders, and what protects the data.
-func (l lockCurves) lostUpdates() string {
-	most, runs, losesUpdate, stopsHolder := 0, 0, false, false
-	for _, f := range l.with("pause") {
-		for _, p := range f.Locks[0].Points {
-			most, runs = max(most, p.LostUpdateRuns), max(runs, p.Runs)
-			losesUpdate, stopsHolder = losesUpdate || p.HasLostUpdate(), stopsHolder || p.HasTwoHolders() && p.HasUnfinishedWork()
-		}
+func withArticle(noun string) string {
+	if strings.ContainsAny(noun[:min(len(noun), 1)], "aeiou") {
+		return "an " + noun
 	}
-	if _, breaks := l.limit("pause"); !breaks {
-		return ""
-	}
-	said := "After a longer pause it does not stop its holder, and "
-	if stopsHolder {
-		said = "After a longer pause it stops its holder, and "
-	}
-	switch {
-	case most > 0:
-		return said + "up to " + OutOf(most, runs) + " runs lost an update."
-	case losesUpdate:
-		return said + "only a worst moment lost an update."
-	}
-	return said + "no run at these lengths lost an update."
-}
-
-// otherLostUpdates names the other faults that lost an update.
-func (l lockCurves) otherLostUpdates() string {
-	var faults []string
-	for _, f := range l.faults {
-		name := "a " + faultNoun(f.Fault)
-		if f.Fault != "pause" && !slices.Contains(faults, name) && slices.ContainsFunc(f.Locks[0].Points, results.CurvePoint.HasLostUpdate) {
-			faults = append(faults, name)
-		}
-	}
-	if len(faults) == 0 {
-		return "No other fault lost an update."
-	}
-	return "Updates were lost in " + text.List(faults) + "."
+	return "a " + noun
 }

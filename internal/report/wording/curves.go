@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -47,9 +48,9 @@ func CurvesSetup(c results.Curves) string {
 	if len(c.Faults) > 0 {
 		faults = "In " + c.Scenario + ", a fault " + strings.Join(c.Faults, "; another ")
 	}
-	numbers := "lease " + ExactMillis(c.LeaseMS) + ", renewed every " + ExactMillis(c.RenewMS)
+	numbers := cmp.Or(NumbersText(c.Numbers), "lease "+ExactMillis(c.LeaseMS)+", renewed every "+ExactMillis(c.RenewMS))
 	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return TakesCap(l.Name) }) {
-		numbers += ", " + capText(c.Cap, c.RenewMS)
+		numbers += "; " + capText(c.Cap, c.RenewMS)
 	}
 	runs := text.Count(c.Runs, "run")
 	if sections := MostSections(c); sections > 0 {
@@ -89,7 +90,7 @@ func CurveLesson(l results.Curve) string {
 	}
 	harmed := slices.IndexFunc(l.Points, func(p results.CurvePoint) bool { return p.Harm != "" })
 	isUnsafe := slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.HasTwoHolders() || p.HasLostUpdate() })
-	isUnknown := len(l.Points) == 0 || slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.Unknown })
+	isUnknown := len(l.Points) == 0 || l.HasUnknownLimit() || slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.Unknown })
 	switch {
 	case isUnsafe:
 	case harmed >= 0:

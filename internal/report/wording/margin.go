@@ -28,7 +28,7 @@ func RollbackText(p results.MarginParameter, l results.MarginLock) string {
 
 // LeftKeyText says where a fault keeps a lock from releasing its key although it holds, or returns "".
 func LeftKeyText(p results.MarginParameter, l results.MarginLock) string {
-	return costText("a release can fail and leave the key, as with any lock,", p, l, func(m results.MarginPoint) bool { return m.LeavesKey })
+	return costText("the fault can leave the key behind until it expires,", p, l, func(m results.MarginPoint) bool { return m.LeavesKey })
 }
 
 func costText(cost string, p results.MarginParameter, l results.MarginLock, has func(results.MarginPoint) bool) string {
@@ -55,9 +55,9 @@ func MomentsText(m results.Margin) string {
 func SafeCaveat(m results.Margin) string {
 	switch {
 	case m.AnyMoment:
-		return "a safe value has also passed the worst moments; another kind of fault, or another read timeout in a partition, can break the lock sooner"
+		return "a safe value has passed every moment of a hold; another kind of fault can break the lock sooner"
 	case len(m.Moments) > 0:
-		return "a value is safe only at these moments; to try every moment, give the fault `on: entered, after: any`"
+		return "a value is safe only at these moments; to try every moment, give the fault `on: entered`, and do not set its moment"
 	}
 	return "a value is safe in this scenario only; a further fault can break the lock sooner"
 }

@@ -14,8 +14,10 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
-// changeScenarios applies -lease, -work, -renew, -cap, -set and -faults to each scenario, and returns them.
-func changeScenarios(e *env, all []runner.Input, locks []string) (runner.Changes, error) {
+// prepareLocks applies -lease, -work, -renew, -cap, -set and -faults to each scenario, and returns them. It warns of
+// those that do nothing for a lock. inRun names the scenarios that -accept can mean.
+func prepareLocks(e *env, locks []string, all []runner.Input, inRun []string) (runner.Changes, error) {
+	e.warnIgnoredByLocks(locks, inRun)
 	c, err := readChanges(e, all, locks)
 	if err != nil {
 		return c, err
@@ -39,14 +41,14 @@ func readChanges(e *env, all []runner.Input, locks []string) (runner.Changes, er
 	if err := checkSettings(f.set, all); err != nil {
 		return c, err
 	}
-	if f.given("lease") {
+	if len(all) == 0 && f.given("lease") || slices.Contains(splitList(f.vary), "lease") && !f.given("lease") { // there are several leases
+		e.warnFixedLeases(e.fixedLeases(locks, 0))
+	} else if f.given("lease") {
 		if err := duration(&c.Lease)(f.lease); err != nil {
 			return c, usagef("invalid value %q for flag -lease: %w", f.lease, err)
 		}
 		c.FixedLeases = e.fixedLeases(locks, c.Lease)
 		e.warnFixedLeases(c.FixedLeases)
-	} else if slices.Contains(splitList(f.vary), "lease") {
-		e.warnFixedLeases(e.fixedLeases(locks, 0))
 	}
 	return c, nil
 }

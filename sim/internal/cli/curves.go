@@ -72,7 +72,7 @@ func newCurves(e *env) (_ curves, err error) {
 	if len(p.Scenarios) != 1 {
 		return c, usagef("%s takes one scenario, not %d; for the experiment with each fault, name only %s", verbCurves, len(p.Scenarios), core)
 	}
-	c.Input, c.Strategies, c.Runs = p.Scenarios[0], p.Strategies(p.Scenarios[0].Scenario), p.Count
+	c.Input, c.Strategies, c.Runs, c.Given = p.Scenarios[0], p.Strategies(p.Scenarios[0].Scenario), p.Count, p.Given
 	return c, invalidNumbers(c.Input, c.Check())
 }
 
@@ -96,12 +96,8 @@ func newExperiment(e *env) (x margin.Experiment, err error) {
 			return x, usagef("-set %s: %s %s varies its faults itself; for one fault with your numbers, run a scenario such as gc-pause", s, verbCurves, core)
 		}
 	}
-	if x.Changes, err = readChanges(e, []runner.Input{in}, x.Strategies); err != nil {
+	if x.Changes, err = prepareLocks(e, x.Strategies, []runner.Input{in}, nil); err != nil {
 		return x, err
-	}
-	if !f.given("lease") {
-		x.Changes.FixedLeases = e.fixedLeases(x.Strategies, in.Scenario.Lease)
-		e.warnFixedLeases(x.Changes.FixedLeases)
 	}
 	return x, invalidNumbers(in, x.Check())
 }

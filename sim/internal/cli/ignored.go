@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -99,23 +100,31 @@ func (e *env) warnCapWithoutUnit(all []runner.Input) {
 	}
 }
 
-// fixedLeases probes the named locks, and returns a clause for each whose lease stays the same
-// although the run asks for another. An asked lease of 0 stands for many.
+// fixedLeases returns a clause for each lock whose lease stays the same although the run asks for another. An asked
+// lease of 0 stands for many.
 func (e *env) fixedLeases(locks []string, asked time.Duration) (clauses []string) {
-	locks = slices.DeleteFunc(slices.Clone(locks), lockinfo.IsBuiltin)
-	if len(locks) == 0 || e.flags.given("worker") { // a worker has no virtual time for the probe
-		return nil
-	}
-	children := pool.New(e.runOptions().Options)
-	defer children.Close()
-	for _, name := range locks {
-		// The runs report a lock that fails its probe.
-		t, _ := children.Traits(e.interruptible(), name)
+	for i, t := range e.probe(locks) {
 		if t != nil && t.Fixed && time.Duration(t.Lease) != asked {
-			clauses = append(clauses, fmt.Sprintf("the lease of %s stays %s", name, text.Duration(time.Duration(t.Lease))))
+			clauses = append(clauses, fmt.Sprintf("the lease of %s stays %s", locks[i], text.Duration(time.Duration(t.Lease))))
 		}
 	}
 	return clauses
+}
+
+// probe returns the traits of each lock. They are nil for a built-in one, and for one that fails, which the runs report.
+func (e *env) probe(locks []string) []*history.Traits {
+	all := make([]*history.Traits, len(locks))
+	if !slices.ContainsFunc(locks, func(name string) bool { return !lockinfo.IsBuiltin(name) }) || e.flags.given("worker") { // a worker has no virtual time for the probe
+		return all
+	}
+	children := pool.New(e.runOptions().Options)
+	defer children.Close()
+	for i, name := range locks {
+		if !lockinfo.IsBuiltin(name) {
+			all[i], _ = children.Traits(e.interruptible(), name)
+		}
+	}
+	return all
 }
 
 // warnFixedLeases prints the result of [env.fixedLeases].

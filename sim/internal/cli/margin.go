@@ -9,12 +9,11 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/search/margin"
 )
 
-// The default number of seeds for each lock at each value. A search tries about 30 values for one
-// parameter, and over 100 for two.
+// The default number of seeds for each lock at each value. A grid has 21 values for one
+// parameter, and 121 for two.
 const (
 	marginSeeds    = 10
 	marginMapSeeds = 5
@@ -74,9 +73,7 @@ func newFinder(e *env) (*margin.Finder, error) {
 	if len(p.Scenarios) != 1 {
 		return nil, usagef("margin takes one scenario, not %d", len(p.Scenarios))
 	}
-	s := margin.Search{Input: p.Scenarios[0], Strategies: p.Strategies(p.Scenarios[0].Scenario), Runs: p.Count, CapTime: capTime}
-	set := mapped(f.set, func(s runner.Setting) string { return s.Name })
-	s.KeepsSections = slices.ContainsFunc(slices.Concat(names, set), runner.IsSection)
+	s := margin.Search{Input: p.Scenarios[0], Strategies: p.Strategies(p.Scenarios[0].Scenario), Runs: p.Count, CapTime: capTime, Given: p.Given}
 	for _, end := range []string{"from", "to"} {
 		if n := 1 + strings.Count(f.values[end], ","); n > len(names) {
 			return nil, usagef("-%s has %d values, but -vary names %s", end, n, text.Count(len(names), "parameter"))

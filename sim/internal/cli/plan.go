@@ -249,10 +249,10 @@ func newPlan(e *env) (p runner.Plan, err error) {
 			return p, usagef("-thresholds needs your own lock, because reference locks get no guarantee; to test one at a fault's length, use a scenario with expect")
 		}
 		fixLocks(&p)
-		e.warnIgnoredByLocks(locks, mapped(p.Scenarios, func(in runner.Input) string { return in.Scenario.Name }))
+		inRun := mapped(p.Scenarios, func(in runner.Input) string { return in.Scenario.Name })
 		leaveOutUnsuited(f, &p)
 		chooseSeeds(f, &p)
-		p.Given, err = changeScenarios(e, p.Scenarios, locks)
+		p.Given, err = prepareLocks(e, locks, p.Scenarios, inRun)
 	}
 	runs := 0
 	for _, in := range p.Scenarios {

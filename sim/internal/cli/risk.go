@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/search/risk"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
@@ -28,7 +29,6 @@ func estimateRisk(e *env) (int, error) {
 	if err != nil {
 		return 0, usageError{err}
 	}
-	e.warnFixedLeases(e.fixedLeases(splitPaths(e.flags.strategy), 0))
 	files := []string{riskPicture, "lease-*-pause-*.yaml"}
 	for _, l := range q.Leases {
 		if l.File != "" {
@@ -63,18 +63,27 @@ func riskQuestion(e *env) (q risk.Question, err error) {
 	if len(e.args) > 0 {
 		return q, fmt.Errorf("risk takes only flags, but got %q", e.args[0])
 	}
-	if !f.given("work") {
+	work := f.defaultWork()
+	if work.Max == 0 {
 		return q, fmt.Errorf("risk needs the length of a section, such as %s risk -work 5s -every 30d", program())
 	}
-	if f.work.Min != f.work.Max {
+	if work.Min != work.Max {
 		return q, errors.New("risk takes one length of -work, not a range; give the longest")
 	}
 	locks := splitPaths(f.strategy)
 	if err := checkKnown("strategy", strategyNames(), locks...); err != nil {
 		return q, err
 	}
-	q.Work, q.Runs = f.work.Max, f.seeds
-	if q.Leases, err = risk.Leases(splitList(f.lease), locks...); err != nil {
+	if _, err := prepareLocks(e, locks, nil, nil); err != nil {
+		return q, err
+	}
+	var chosen []risk.Lock
+	for i, traits := range e.probe(locks) {
+		lock, _ := strategy.LookupInfo(locks[i])
+		chosen = append(chosen, risk.Lock{Name: locks[i], Declared: lock.Lease, Fixed: traits.FixedLease()})
+	}
+	q.Work, q.Runs = work.Max, f.seeds
+	if q.Leases, err = risk.Leases(splitList(f.lease), chosen...); err != nil {
 		return q, err
 	}
 	for i, l := range q.Leases {

@@ -60,6 +60,16 @@ func (p Plan) WithOwnNumbers(ctx context.Context, o Options) (Plan, error) {
 	return p, nil
 }
 
+// AtOwnNumbers returns the scenario as a gate repeats it for a lock, or else as it is. The scenario's lease stands in for
+// one that is not known. o needs a Pool in virtual time.
+func (in Input) AtOwnNumbers(ctx context.Context, lock lockinfo.Lock, given Changes, o Options) (Input, error) {
+	repeat, err := in.atNumbersOf(lock, cmp.Or(ownLease(ctx, lock, o), in.Scenario.Lease), given)
+	if repeat.Scenario == nil {
+		return in, err
+	}
+	return repeat, nil
+}
+
 // NameTaken is the error for a file that has the name of a scenario which its test adds. Results and their folders
 // could not keep the two apart.
 func NameTaken(file *scenarios.Scenario) error {

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/limit"
@@ -19,39 +20,18 @@ func (in Input) AtAnyMoment() (Input, error) {
 	if old.Origin != scenarios.FromLibrary || !old.Library.AnyMoment || old.HasAnyMoment() {
 		return in, nil
 	}
+	return in.WithAnyMoments(func(chaos.Plan) bool { return true })
+}
+
+// WithAnyMoments gives `after: any` to the chosen faults among those with `on: entered`.
+func (in Input) WithAnyMoments(isChosen func(chaos.Plan) bool) (Input, error) {
 	var all []Setting
-	for _, f := range old.Faults {
-		if f.On == string(history.Entered) {
+	for _, f := range in.Scenario.Faults {
+		if f.On == string(history.Entered) && !f.AnyMoment && isChosen(f) {
 			all = append(all, Setting{Name: f.ID + ".after", Value: "any"})
 		}
 	}
 	return vary(in, all...)
-}
-
-// InFirstSection moves the faults that [Input.AtAnyMoment] has spread to the first section. Redis has none of the
-// lock's scripts then, so a renewal that a fault has delayed does not count when it arrives at last.
-func (in Input) InFirstSection() (Input, error) {
-	old := in.Scenario
-	if old.Origin != scenarios.FromLibrary || !old.Library.AnyMoment {
-		return in, nil
-	}
-	s, err := scenarios.Changed(old, func(s *scenarios.Scenario) {
-		for i := range s.Faults {
-			if f := &s.Faults[i]; f.AnyMoment {
-				f.Nth, f.Every = 0, 0
-			}
-		}
-	})
-	if err != nil {
-		return in, err
-	}
-	s.File, s.Origin, s.Library = old.File, old.Origin, old.Library
-	return Input{Scenario: s, Source: []byte(scenarios.Format(s)), Flags: in.Flags}, nil
-}
-
-// IsSection reports whether a parameter says which sections a fault hits.
-func IsSection(parameter string) bool {
-	return strings.HasSuffix(parameter, ".every") || strings.HasSuffix(parameter, ".nth")
 }
 
 // IsMoment reports whether a parameter says when a fault comes.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"math"
 	"os"
-	"slices"
 	"testing"
 	"time"
 
@@ -36,7 +35,7 @@ func search(t *testing.T, file, lock string, r Range) *Finder {
 	return f
 }
 
-// What is measured is what arithmetic says, within 1 %.
+// What is measured is what arithmetic says, within a step of the search.
 func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
 	testneeds.InCI(t)
 	tests := []struct {
@@ -51,7 +50,9 @@ func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			m, err := search(t, tt.file, tt.lock, tt.vary).Find(t.Context(), runner.Options{Dir: t.TempDir()})
+			f := search(t, tt.file, tt.lock, tt.vary)
+			f.Given.Set = []runner.Setting{{Name: "partition.after", Value: "0s"}, {Name: "clock-jump.after", Value: "10s"}}
+			m, err := f.Find(t.Context(), runner.Options{Dir: t.TempDir()})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,12 +60,12 @@ func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
 			if b.Holds == nil || b.Breaks == nil || b.Below != tt.below || b.Dip != nil || b.Harm != "late-notice" {
 				t.Fatalf("got %+v, want a boundary at %v", b, tt.want)
 			}
-			if b.Safe == nil || (*b.Safe > tt.want) != tt.below || math.Abs(*b.Safe-tt.want) > tt.want/9 {
+			if b.Safe == nil || (*b.Safe > tt.want) != tt.below || math.Abs(*b.Safe-tt.want) > tt.want/6 {
 				t.Errorf("got %+v, want a safe value a little short of %v", b, tt.want)
 			}
 			for _, v := range []float64{*b.Holds, *b.Breaks} {
-				if math.Abs(v-tt.want) > tt.want/100 {
-					t.Errorf("%v is more than 1 %% off %v", v, tt.want)
+				if math.Abs(v-tt.want) > tt.want/20 {
+					t.Errorf("%v is more than 5 %% off %v", v, tt.want)
 				}
 			}
 		})
@@ -93,7 +94,11 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 			if b.Safe == nil {
 				t.Fatalf("no safe value: %+v", b)
 			}
-			in, err := f.input(pair{f.value(*b.Safe)})
+			anyMoment, err := f.Input.AtAnyMoment()
+			if err != nil {
+				t.Fatal(err)
+			}
+			in, err := f.input(anyMoment, pair{f.axes[0].value(*b.Safe)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -104,7 +109,7 @@ func TestSafeValueSurvivesFreshSeeds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, _ := withoutInherentOrphans(r.Scenarios[0].Strategies[0])
+			got, _ := withoutAcceptedOrphans(r.Scenarios[0].Strategies[0])
 			t.Logf("%s, first failure at %v ms: %d of %d runs broke", in.Scenario.Name, *b.Breaks, got.BrokenRuns, got.Runs)
 			if got.Runs != fresh.Count || got.Harm != "" || got.UnknownRuns > 0 {
 				t.Errorf("want no failure; %d runs are unknown", got.UnknownRuns)
@@ -122,25 +127,6 @@ func TestARollbackFailsOnlyIfNoneIsExpected(t *testing.T) {
 		got := m.Locks[0]
 		if b, last := got.Boundaries[0], got.Points[len(got.Points)-1]; b.Harm != harm || last.AbortedRuns == 0 {
 			t.Errorf("%s has the boundary %+v and the last point %+v, want the harm %q and rollbacks", lock, b, last, harm)
-		}
-	}
-}
-
-func TestRetreat(t *testing.T) {
-	for _, tt := range []struct {
-		from, to, failure int64
-		upwards           bool
-		want              []int64
-	}{
-		{18500, 60000, 21280, false, []int64{21000, 20000, 19000}},
-		{5500, 9000, 6000, false, []int64{5800, 5600}},
-		{0, 5300, 4999, true, []int64{5000, 5200}},
-		{-2300, 0, -2150, false, []int64{-2200, -2300}},
-		{1, 9, 3, false, []int64{2, 1}},
-		{5990, 6010, 6000, false, nil},
-	} {
-		if got := slices.Collect(axis{from: tt.from, to: tt.to}.retreat(tt.failure, math.MaxInt64, tt.upwards)); !slices.Equal(got, tt.want) {
-			t.Errorf("%+v: got %v", tt, got)
 		}
 	}
 }
@@ -163,31 +149,11 @@ func TestInterruptKeepsWhatIsKnown(t *testing.T) {
 	}
 }
 
-func TestBetween(t *testing.T) {
-	a := axis{kind: durations}
-	tests := []struct {
-		low, high, want int64
-		wide            bool
-	}{
-		{0, 4e9, 2e9, true},
-		{6e9, 7e9, 6.5e9, true},
-		{6e9, 6.01e9, 6.005e9, true},
-		{6e9, 6.006e9, 0, false},
-		{0, 1, 0, false},
-		{-4e9, -2e9, -3e9, true},
-	}
-	for _, tt := range tests {
-		if got, wide := a.between(tt.low, tt.high, 1000); got != tt.want || wide != tt.wide {
-			t.Errorf("between %d and %d: %d, %t, want %d, %t", tt.low, tt.high, got, wide, tt.want, tt.wide)
-		}
-	}
-}
-
 func TestCapKeepsItsTimeWhileTheLeaseVaries(t *testing.T) {
 	f := search(t, "testdata/pause.yaml", "capped", Range{"lease", "3s", "60s"})
 	f.CapTime = 28 * time.Second
 	for lease, want := range map[time.Duration]int{3 * time.Second: 27, 21 * time.Second: 3, 30 * time.Second: 1, time.Minute: 1} {
-		in, err := f.input(pair{int64(lease)})
+		in, err := f.input(f.Input, pair{int64(lease)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -201,25 +167,17 @@ func TestCapKeepsItsTimeWhileTheLeaseVaries(t *testing.T) {
 	}
 }
 
-// A later section can survive a partition that the first does not.
-func TestScriptedFaultsMoveToTheFirstSection(t *testing.T) {
-	for _, name := range []string{"gc-pause", "partition", "clock-jump", "hung-holder"} {
-		for _, keeps := range []bool{false, true} {
-			sc, src, err := scenarios.Read(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			f, err := New(Search{Input: runner.Input{Scenario: sc, Source: src}, Parameters: []Range{{Name: "lease"}}, KeepsSections: keeps})
-			if err != nil {
-				t.Fatal(err)
-			}
-			in, err := f.input(pair{int64(sc.Lease)})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if fault := in.Scenario.Faults[0]; !fault.AnyMoment || (max(fault.Nth, fault.Every) > 1) != keeps {
-				t.Errorf("%s, with the user's choice of sections: %t; the fault comes %s", name, keeps, fault.When("Redis"))
-			}
+// A fault at entry is tried at every moment, unless the user has set its moment.
+func TestOnlyASetMomentStays(t *testing.T) {
+	for _, tt := range []struct {
+		set       []runner.Setting
+		anyMoment bool
+	}{{nil, true}, {[]runner.Setting{{Name: "pause.after", Value: "1s"}}, false}} {
+		f := search(t, "testdata/pause.yaml", "token", Range{"pause.for", "1s", "2s"})
+		f.Given.Set = tt.set
+		m, err := f.Find(t.Context(), runner.Options{})
+		if err != nil || m.AnyMoment != tt.anyMoment {
+			t.Errorf("with the settings %v, the moments are %q: %v", tt.set, m.Moments, err)
 		}
 	}
 }

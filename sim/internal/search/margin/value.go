@@ -4,18 +4,19 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"iter"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 )
 
 // kind reads and writes the values of a parameter. A value is an integer count of the smallest unit,
-// so that bisection ends and equal values print alike.
+// so that equal values print alike.
 type kind struct {
 	unit  string // in results.json
 	parse func(string) (int64, error)
@@ -101,53 +102,16 @@ func (a axis) grid() (all []int64) {
 	return slices.Compact(all)
 }
 
-// between returns a round value near the middle, or false if low and high are neighbours.
-func (a axis) between(low, high, precision int64) (int64, bool) {
-	if high-low <= max(max(-low, high)/precision, 1) {
-		return 0, false
-	}
-	return roundMiddle(low, high), true
+// finest returns the least step between two values of a search.
+func (a axis) finest() int64 { return limit.RoundDown(max(min(a.least, (a.to-a.from)/100), 1)) }
+
+// isLengthOf reports whether the parameter is the size of a fault.
+func (a axis) isLengthOf(f chaos.Plan) bool {
+	fault, key, _ := strings.Cut(a.name, ".")
+	return (fault == f.ID || fault == f.Spec.Name) && (key == "for" || key == "by")
 }
 
-// roundMiddle returns a round value near the middle of two that are no neighbours.
-func roundMiddle(low, high int64) int64 {
-	gap, round := high-low, int64(1)
-	for round*10 <= gap/4 { // so rounding cannot reach either end
-		round *= 10
-	}
-	return (low + gap/2) / round * round
-}
-
-// retreat yields round values from a failure to the safe end of the range. They are 2 to 5 % of
-// the failure's value apart, and at most widest.
-func (a axis) retreat(failure, widest int64, upwards bool) iter.Seq[int64] {
-	const mostSteps = 50 // enough to get from any value to 0
-	step := roundDown(max(min(max(failure, -failure)/20, widest), 1))
-	v := failure / step * step
-	if !upwards {
-		step = -step
-	}
-	if v == failure || (v < failure) == upwards {
-		v += step
-	}
-	return func(yield func(int64) bool) {
-		for i := range int64(mostSteps) {
-			if next := v + i*step; next < a.from || next > a.to || !yield(next) {
-				return
-			}
-		}
-	}
-}
-
-// roundDown returns the largest of 1, 2, 5, 10, 20, 50, … that is at most n.
-func roundDown(n int64) int64 {
-	switch {
-	case n >= 10:
-		return 10 * roundDown(n/10)
-	case n >= 5:
-		return 5
-	}
-	return min(n, 2)
-}
+// value is the inverse of [axis.number].
+func (a axis) value(number float64) int64 { return int64(math.Round(number * a.json)) }
 
 func (a axis) number(v int64) float64 { return float64(v) / a.json }

@@ -83,7 +83,7 @@ func (m *measurer) waitBeforeReconnect() time.Duration {
 			return 0
 		}
 		longest = max(longest, hold.Reconnected-c.Length)
-		c = c.With(hold.Reconnected.Truncate(time.Millisecond)+time.Millisecond)
+		c = c.With(hold.Reconnected.Truncate(time.Millisecond) + time.Millisecond)
 	}
 	return longest + longest/8 // for jitter
 }

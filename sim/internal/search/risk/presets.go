@@ -77,9 +77,16 @@ func Pauses(words []string, every time.Duration) ([]Pause, error) {
 	return all, nil
 }
 
+// Lock is one that the user has chosen, with the lease that it declares, and that of a fixed expiry. Each may be 0.
+type Lock struct {
+	Name            string
+	Declared, Fixed time.Duration
+}
+
 // Leases reads names of libraries, durations, and pairs such as 30s/10s of a lease and its time
-// between renewals. An empty list means all libraries. Each given strategy runs with each lease.
-func Leases(words []string, strategies ...string) ([]Lease, error) {
+// between renewals. An empty list means all libraries. Each given lock runs with each lease, unless its
+// expiry is fixed. A declared lease replaces an empty list.
+func Leases(words []string, locks ...Lock) ([]Lease, error) {
 	all, err := choose(words, defaults, func(l Lease) string { return l.Name }, func(word string) (Lease, bool) {
 		length, renew, ok := durations(word, "/")
 		return Lease{Name: word, Strategy: "guarded", Length: length, Renew: renew}, ok && renew < length
@@ -88,16 +95,23 @@ func Leases(words []string, strategies ...string) ([]Lease, error) {
 		return nil, fmt.Errorf("-lease takes 30s, 30s/10s or a name, %w", err)
 	}
 	for i := range all {
-		all[i].Chosen = len(words)+len(strategies) > 0
+		all[i].Chosen = len(words)+len(locks) > 0
 	}
-	if len(strategies) == 0 {
+	if len(locks) == 0 {
 		return all, nil
 	}
 	var each []Lease
-	for _, l := range all {
-		for _, name := range strategies {
-			l.Strategy, l.File = name, ""
-			each = append(each, l)
+	for i, l := range all {
+		for _, lock := range locks {
+			own := lock.Fixed
+			if len(words) == 0 {
+				own = cmp.Or(own, lock.Declared)
+			}
+			if l.Strategy, l.File = lock.Name, ""; own == 0 {
+				each = append(each, l)
+			} else if i == 0 {
+				each = append(each, Lease{Name: own.String(), Strategy: lock.Name, Length: own, Chosen: true})
+			}
 		}
 	}
 	return each, nil
