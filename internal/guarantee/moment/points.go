@@ -23,6 +23,7 @@ type Point struct {
 	Text       string        // such as "just before its SET"
 	SinceEntry time.Duration // negative before it
 	Phase      Phase
+	IsCrowded  bool // another client has not left yet
 	Message    Message
 	Command    string // of that message, in upper case
 	OfService  bool   // that command is not the lock's
@@ -98,6 +99,11 @@ func pointsOf(header history.Header, events []history.Event, entry int) []Point 
 			return p.Message == NoMessage && before.After == 0 && p.Step == before.Step && p.Nth == before.Nth
 		})
 		all = append(all, chosen.point(before, Request), chosen.point(at(chosen.At+moment), Reply))
+	}
+	for _, e := range events[:entry] {
+		for i := range all {
+			all[i].IsCrowded = all[i].IsCrowded || e.Kind == history.Left && e.Client != events[entry].Client && all[i].SinceEntry <= time.Duration(e.At-entered)
+		}
 	}
 	slices.SortStableFunc(all, func(a, b Point) int { return cmp.Compare(a.SinceEntry, b.SinceEntry) })
 	return all[:min(len(all), maxPoints-1)]

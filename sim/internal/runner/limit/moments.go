@@ -54,6 +54,8 @@ func differs(f chaos.Plan, kind moment.Kind, p moment.Point) bool {
 	switch {
 	case awaitsMessage && p.Message != moment.Request, hitsOtherServer:
 		return false
+	case kind == moment.AfterWait && p.IsCrowded: // the other holder's work is not the scenario's, so no fault may hit it
+		return f.Spec.Target && f.Client != "all"
 	case kind == moment.Patient:
 		return p.Message != moment.NoMessage && delaysReplies(f)
 	case kind == moment.Shortened:
