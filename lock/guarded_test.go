@@ -21,13 +21,13 @@ func TestGuardCountsFromBeforeTheRenewalWasSent(t *testing.T) {
 	each(t, guarded, func(w *world, s string) {
 		a, link := w.lock(s, "a")
 		l := w.acquire(a)
-		w.sleepTo(19 * time.Second) // the script is loaded by the first renewal
+		w.sleepTo(19 * time.Second)
 		w.forget()
 		link.delayNextReply(2500 * time.Millisecond)
 		w.sleepTo(23 * time.Second)
 		link.setCut(true)
 		w.lostBy(l, time.Minute)
-		if n := w.count("EVALSHA"); n != 1 {
+		if n := w.count("EVAL"); n != 1 {
 			w.t.Fatalf("%d renewals arrived, want one", n)
 		}
 		w.wantErr(cause(l), lock.ErrLeaseLost)

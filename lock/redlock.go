@@ -250,8 +250,7 @@ func (q *quorum) renew(ctx, life context.Context, id string, d time.Duration) (h
 	}
 	decided := make(chan struct{})
 	defer close(decided)
-	// The requests outlast the call, because a server that has just restarted has to be dialled and
-	// given its scripts.
+	// The requests outlast the call, because a server that has just restarted has to be dialled.
 	return q.confirm(ctx, func(m *member) (bool, error) {
 		kept, failure := m.renew(life, life, id, d)
 		if failure == nil && !kept {

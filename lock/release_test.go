@@ -143,7 +143,7 @@ func TestALateRenewalDoesNothing(t *testing.T) {
 	each(t, renewed, func(w *world, s string) {
 		a, link := w.lock(s, "a")
 		l := w.acquire(a)
-		w.sleepTo(19 * time.Second) // the script is loaded by the first renewal
+		w.sleepTo(19 * time.Second)
 		link.cutOpenConns()
 		time.AfterFunc(3*time.Second, func() { link.setCut(false) })
 		w.sleepTo(21 * time.Second)
@@ -156,7 +156,7 @@ func TestALateRenewalDoesNothing(t *testing.T) {
 		next := w.acquire(b)
 		w.forget()
 		w.sleepTo(25 * time.Second)
-		if sent := w.sent(); !slices.Equal(sent, []string{"EVALSHA", "HEXISTS"}) {
+		if sent := w.sent(); !slices.Equal(sent, []string{"EVAL", "HEXISTS"}) {
 			w.t.Errorf("after the release %v landed, want a renewal that looks and does nothing", sent)
 		}
 		w.release(next)

@@ -171,3 +171,18 @@ func TestTTL(t *testing.T) {
 		}
 	})
 }
+
+// Redis may lack any script. A renewal that had to learn that first would be lost if it arrived after its client's timeout.
+func TestRenewalNeedsNoCachedScript(t *testing.T) {
+	each(t, append([]string{"token", "redlock"}, renewed...), func(w *world, s string) {
+		a, _ := w.lock(s, "a")
+		l := w.acquire(a)
+		w.forget()
+		w.sleepTo(25 * time.Second)
+		w.wantErr(l.(lock.Extender).Extend(w.t.Context(), time.Minute), nil)
+		if whole, cached := w.count("EVAL"), w.count("EVALSHA"); whole == 0 || cached > 0 {
+			w.t.Errorf("the renewals and an extension sent %d EVAL and %d EVALSHA", whole, cached)
+		}
+		w.release(l)
+	})
+}

@@ -10,6 +10,9 @@ import (
 var luaFiles embed.FS
 
 // The first lines of each file describe its protocol.
+//
+// A renewal or an extension always sends its whole script. If an outage holds the request back until its
+// client has given up, it still works on arrival. EVALSHA could get a NOSCRIPT that nobody reads.
 var (
 	acquireScript      = newScript("count_fence", "acquire")
 	clockAcquireScript = newScript("clock_fence", "acquire")

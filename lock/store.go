@@ -40,7 +40,7 @@ func (s *store) enter(ctx context.Context, c *claim) (answer, error) {
 }
 
 func (s *store) renew(ctx, _ context.Context, id string, d time.Duration) (bool, error) {
-	return isOne(renewScript.Run(ctx, s.rdb, []string{s.names.key}, id, d.Milliseconds()))
+	return isOne(renewScript.Eval(ctx, s.rdb, []string{s.names.key}, id, d.Milliseconds()))
 }
 
 func (s *store) holds(ctx context.Context, id string) (bool, error) {

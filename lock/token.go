@@ -88,7 +88,7 @@ func (l *tokenLease) Extend(ctx context.Context, d time.Duration) error {
 	if d < time.Millisecond {
 		return fmt.Errorf("extend lock %q: %v is shorter than 1ms", l.lock.cfg.key, d)
 	}
-	held, err := tokenExtendScript.Run(ctx, l.lock.rdb, []string{l.lock.cfg.key}, l.claim.id, d.Milliseconds()).Bool()
+	held, err := tokenExtendScript.Eval(ctx, l.lock.rdb, []string{l.lock.cfg.key}, l.claim.id, d.Milliseconds()).Bool()
 	if err != nil && !isOverwritten(err) {
 		return fmt.Errorf("extend lock %q: %w", l.lock.cfg.key, callError(ctx, err))
 	}

@@ -69,7 +69,7 @@ func TestRollingUpgrade(t *testing.T) {
 func TestAllVersionsShareAKey(t *testing.T) {
 	t.Parallel()
 	server, dir := startServer(t, testneeds.RedisServer(t)), t.TempDir()
-	for _, commit := range []string{"24929e4", "59c4a14", "7fe02201", "39674926"} {
+	for _, commit := range []string{"24929e4", "59c4a14", "7fe02201", "39674926", "2e7ee16b"} {
 		archive, err := exec.Command("git", "-C", "..", "archive", "--format=zip", commit+":lock").Output()
 		if err != nil {
 			testneeds.Missing(t, "the git history with commit "+commit+" is missing; try git fetch --unshallow")

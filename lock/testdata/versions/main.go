@@ -20,6 +20,7 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	first "github.com/lockchaos/simrun/24929e4"
+	fifth "github.com/lockchaos/simrun/2e7ee16b"
 	fourth "github.com/lockchaos/simrun/39674926"
 	second "github.com/lockchaos/simrun/59c4a14"
 	third "github.com/lockchaos/simrun/7fe02201"
@@ -27,7 +28,7 @@ import (
 )
 
 const (
-	versions = 5
+	versions = 6
 	life     = 2 * time.Second // long enough for the hand-over of 59c4a14
 )
 
@@ -43,12 +44,14 @@ func main() {
 		fenced.use(1, adapt(second.NewFenced(client(), "fenced", second.WithLease(life))))
 		fenced.use(2, adapt(third.NewFenced(client(), "fenced", third.WithLease(life))))
 		fenced.use(3, adapt(fourth.NewFenced(client(), "fenced", fourth.WithLease(life))))
-		fenced.use(4, adapt(today.NewFenced(client(), "fenced", today.WithLease(life))))
+		fenced.use(4, adapt(fifth.NewFenced(client(), "fenced", fifth.WithLease(life))))
+		fenced.use(5, adapt(today.NewFenced(client(), "fenced", today.WithLease(life))))
 		fair.use(0, adapt(first.NewFair(client(), "fair", first.WithLease(life))))
 		fair.use(1, adapt(second.NewFair(client(), "fair", second.WithLease(life))))
 		fair.use(2, adapt(third.NewFair(client(), "fair", third.WithLease(life))))
 		fair.use(3, adapt(fourth.NewFair(client(), "fair", fourth.WithLease(life))))
-		fair.use(4, adapt(today.NewFair(client(), "fair", today.WithLease(life))))
+		fair.use(4, adapt(fifth.NewFair(client(), "fair", fifth.WithLease(life))))
+		fair.use(5, adapt(today.NewFair(client(), "fair", today.WithLease(life))))
 	}
 	fenced.users.Wait()
 	fair.users.Wait()
