@@ -117,7 +117,7 @@ func (h *lease) keep(ctx context.Context, asked time.Time) {
 		asked = time.Now()
 		err := lock.ErrLeaseLost
 		if reachedCap := !capAt.IsZero() && !asked.Before(capAt); !reachedCap {
-			_, err = h.run(ctx, l.renew, lock.ErrLeaseLost)
+			err = h.renewOnce(ctx)
 		}
 		switch {
 		case errors.Is(err, lock.ErrLeaseLost):
@@ -127,6 +127,17 @@ func (h *lease) keep(ctx context.Context, asked time.Time) {
 			h.deadline.Reset(l.validFor.in(l.env) - time.Since(asked))
 		}
 	}
+}
+
+// renewOnce runs the steps of one renewal. After renew-timeout, it sends no further request.
+func (h *lease) renewOnce(ctx context.Context) error {
+	if timeout := h.of.renewTimeout.in(h.of.env); timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	_, err := h.run(ctx, h.of.renew, lock.ErrLeaseLost)
+	return err
 }
 
 // startCapTimer returns when the renewal after the last one is due, or the zero time without a cap. A timer

@@ -52,6 +52,7 @@ type spec struct {
 	summary, like               string
 	acquire, renew, release     []step
 	retry, renewEvery, validFor period
+	renewTimeout                period
 	maxRenewals                 int // 0: no limit
 	stopOnLoss, cleanUp, fence  bool
 	keeps                       []string
@@ -71,6 +72,7 @@ func (s *spec) fields() map[string]any {
 		"retry": &s.retry, "renew-every": &s.renewEvery, "valid-for": &s.validFor, "max-renewals": &s.maxRenewals,
 		"stop-on-loss": &s.stopOnLoss, "clean-up": &s.cleanUp, "fence": &s.fence, "thresholds": &s.thresholds,
 		"permits": &s.permits, "by-sections": &s.bySections, "lease": &s.lease, "max-work": &s.maxWork, "claim": &s.claim,
+		"renew-timeout": &s.renewTimeout,
 	}
 }
 
@@ -166,7 +168,7 @@ func parse(src []byte) (*spec, error) {
 	if s.lines, err = readFields(keys, s.fields()); err != nil {
 		return nil, err
 	}
-	for _, key := range []string{"renew-every", "max-renewals", "stop-on-loss"} {
+	for _, key := range []string{"renew-every", "renew-timeout", "max-renewals", "stop-on-loss"} {
 		if line := s.lines[key]; line > 0 && s.renew == nil {
 			return nil, errorAt(line, "%s needs renew; add it, or remove this line", key)
 		}

@@ -13,7 +13,7 @@ import (
 var (
 	plainKey = rule.Edit{Summary: "keep the token in a plain key", Preset: "guarded", Keys: "acquire renew release by-sections"}
 	rewrite  = rule.Edit{Summary: "take the steps and precautions of the lock guarded", Preset: "guarded",
-		Keys: "acquire renew release by-sections retry renew-every max-renewals stop-on-loss valid-for clean-up"}
+		Keys: "acquire renew release by-sections retry renew-every renew-timeout max-renewals stop-on-loss valid-for clean-up"}
 )
 
 // Mend is a changed lock file.
