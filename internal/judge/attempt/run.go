@@ -64,8 +64,12 @@ func (r *Run) Traits() history.Traits {
 	return guess
 }
 
-// Keyed reports whether the history shows who has the key, and for how long.
-func (r *Run) Keyed() bool { return r.sawKey && !r.Header.Told }
+// Keyed reports whether the history shows who has the key, and for how long. Until the first grant, only the probe
+// knows that it would: in an outage, all clients may enter without a key.
+func (r *Run) Keyed() bool {
+	wouldShowKey := r.Header.Traits != nil && r.Header.Traits.Keyed && !r.Header.BySections
+	return (r.sawKey || wouldShowKey) && !r.Header.Told
+}
 
 // LeaseTime returns the lease that the lock means to take.
 func (r *Run) LeaseTime() int64 {

@@ -20,6 +20,23 @@
   violations: lost-update no-lease overlap stale-write
   defects: enters-without-grant?fails-open
 
+- name: two holders before any grant
+  lock: breakers/5-minutes+lease=30s
+  scenario: |
+    clients: 2
+    sections: 1
+    client: {attempts: 30}
+    think: 0s
+    work: 2s
+    wait: 5s
+    faults:
+      - redis-restart: {data: kept, for: 20m, at: 0s}
+      - hang: {client: all, for: 6m, at: 3s}
+  seed: 1
+  violations: lost-update overlap stale-write
+  defects: fails-open
+  doubt: unknown
+
 - name: a late reconnection
   lock: reconnects-slowly
   scenario: |

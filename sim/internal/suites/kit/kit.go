@@ -26,7 +26,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 		formLocks(), subtle.Locks(), readWriteLocks(), closingLocks(), startingLocks(), neighbourLocks(), sharedLocks(), semaphores(), takeOvers(),
 		setupLocks(), pollers(), LongWaiters(), stateSharers(), everydayLocks(), callerLocks(), failureLocks(), lossLocks(), misnamedLocks(), lookalikes(),
 		DecidingSteps(), requestLocks(), queueLocks(), originLocks(), quorumLocks(), designLocks(), strainedLocks(), OwnTimeouts(), HandlersWithKeys(),
-		overstatedLocks(),
+		overstatedLocks(), Breakers(),
 	} {
 		maps.Copy(all, some)
 	}

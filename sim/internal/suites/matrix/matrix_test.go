@@ -51,6 +51,7 @@ func TestMain(m *testing.M) {
 	kit.Register(slices.Sorted(maps.Keys(outlastsLease))...)
 	kit.Register(slices.Sorted(maps.Keys(kit.DecidingSteps()))...)
 	kit.Register(reachedLocks()...)
+	kit.Register(slices.Sorted(maps.Keys(kit.Breakers()))...)
 	kit.Register(reusesToken, "quorum/sound", "quorum/returns-early", "quorum/releases-under-request", "quorum/plain-delete")
 	registerSpecs()
 	register()

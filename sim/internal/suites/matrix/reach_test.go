@@ -66,6 +66,17 @@ func TestAHungHolderUsesUpAWaitersTries(t *testing.T) {
 	}
 }
 
+func TestAnOutageOpensEachBreaker(t *testing.T) {
+	testneeds.InCI(t)
+	children := newPool(t)
+	for _, lock := range slices.Sorted(maps.Keys(kit.Breakers())) {
+		t.Run(lock, func(t *testing.T) {
+			r := runPlan(t, children, planOf(t, lock, 1, "failed-tries", "failed-connections", "slow-tries"))
+			wantDefect(t, r, "fails-open")
+		})
+	}
+}
+
 func TestABuiltinFaultReachesALockThatShowsFewEvents(t *testing.T) {
 	testneeds.InCI(t)
 	children := newPool(t)

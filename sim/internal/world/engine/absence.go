@@ -31,6 +31,7 @@ func (r *Rests) afterRefusal(a *Actor, waited, took time.Duration) {
 	restsInNextAcquire := r.length == 0 && r.inAcquire && r.polls.AreFast() && took > RetryPause
 	isFutile, isBlocked := r.outlook(a.Name)
 	switch {
+	case countsTries(a.scenario): // its outage would end before the last try
 	case isFutile && restsInNextAcquire:
 	case isFutile && a.scenario.Client.Attempts == 0:
 		_, d = r.untilChange(a.Name, false, took, nil)

@@ -1,0 +1,36 @@
+# Redis is down for 31 min. A asks 30 times through one lock object, and each try holds its next one
+# back for a minute, so all of them fail. A try has the time for its client library's own retries, and
+# so ends with an error before its deadline. B comes afterwards.
+#
+# If A enters all the same, Redis recovers at once and grants the lock to B. As in failed-tries, the
+# outage keeps its length with any lease.
+name: slow-tries
+summary: Redis is down for half an hour, and one client asks once a minute.
+source: "a fallback that works without the lock once Redis has been down for some minutes"
+story: >-
+  Few requests come while Redis is down. However long it has been down, the next one must stay outside too.
+fit: to-lock
+clients: 2
+sections: 1
+client: {attempts: 30}
+lease: 30s
+wait: 5s
+work: 5s
+think: 10ms
+require: {sections: 1}
+faults:
+  - redis-restart: {data: kept, for: 31m, at: 0s, until: entered}
+  - hang: {client: B, for: 31m1s, at: 0s, until: entered, plus: 10ms}
+  - hang: {client: A, for: 1m, on: waiting, every: 1}
+expect:
+  naive:    {overlap: none}
+  token:    {overlap: none}
+  watchdog: {overlap: none}
+  capped:   {overlap: none}
+  guarded:  {overlap: none}
+  fenced:   {overlap: none}
+  fair:     {overlap: none}
+  redlock:  {overlap: none}
+  published/capped:          {overlap: none}
+  published/queue:           {overlap: none}
+  published/redisson-2.2.12: {overlap: none}
