@@ -76,10 +76,7 @@ func ShiftsText(c results.CellDiff, name func(string) string) string {
 	for _, s := range c.Shifts {
 		count := fmt.Sprintf("%s %s → %s", name(s.Name), text.Number(s.Was), text.Number(s.Is))
 		if s.Was == 0 && s.Is == 0 {
-			count = fmt.Sprintf("%s 0 → at a worst moment", name(s.Name))
-			if c.Was.Violates(s.Name) {
-				count = fmt.Sprintf("%s at a worst moment → 0", name(s.Name))
-			}
+			count = name(s.Name) + " " + shiftAtWorstMoments(c, s)
 		} else if s.Change == results.Otherwise && s.Name != results.FinishedSections {
 			count += " (may be chance)"
 		}
@@ -136,4 +133,16 @@ func fewerRuns(d results.Diff) (n int) {
 		}
 	}
 	return n
+}
+
+func shiftAtWorstMoments(c results.CellDiff, s results.Shift) string {
+	switch {
+	case !c.Was.Violates(s.Name):
+		return "0 → at a worst moment"
+	case !c.Is.Violates(s.Name):
+		return "at a worst moment → 0"
+	case s.Change == results.Worse:
+		return "at a further worst moment"
+	}
+	return "at fewer worst moments"
 }

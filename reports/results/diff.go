@@ -124,8 +124,8 @@ func (c CellDiff) change() Change {
 	}
 	// Other seeds, or a rare violation, can tip an expectation or make a run unknown.
 	alike := is.Runs == was.Runs && !c.shifted(Otherwise)
-	lostEvidence := is.Guarantee == Unclear && was.Guarantee != Unclear && was.Guarantee != Broken
-	missesExpectation := was.Expectation == AsExpected && is.Expectation == Changed
+	lostEvidence := is.Guarantee == Unclear && was.Guarantee != Unclear && was.Guarantee != Broken && !is.isUnknownOnlyBeyond(was)
+	missesExpectation := was.Expectation == AsExpected && is.Expectation == Changed && !c.missesOnlyAtNewMoments()
 	meetsExpectation := was.Expectation == Changed && is.Expectation == AsExpected
 	sameResult := is.Guarantee == was.Guarantee && is.unknown() == was.unknown()
 	gainedEvidence := was.Guarantee == Unclear && is.Guarantee == Holds
@@ -149,8 +149,12 @@ func (c CellDiff) change() Change {
 func (c CellDiff) missesOwnExpectation() bool {
 	return c.origin == FromFile && slices.ContainsFunc(c.Is.Mismatches, func(m Mismatch) bool {
 		same := func(old Mismatch) bool { return old.Property == m.Property && old.Want == m.Want }
-		return c.Is.Expected[m.Property] != "" && !slices.ContainsFunc(c.Was.Mismatches, same)
+		return c.Is.Expected[m.Property] != "" && !slices.ContainsFunc(c.Was.Mismatches, same) && !c.Is.showsOnlyBeyond(c.Was, m.Property, m.Seed)
 	})
+}
+
+func (c CellDiff) missesOnlyAtNewMoments() bool {
+	return len(c.Is.Mismatches) > 0 && !slices.ContainsFunc(c.Is.Mismatches, func(m Mismatch) bool { return !c.Is.showsOnlyBeyond(c.Was, m.Property, m.Seed) })
 }
 
 // gainsDefect reports whether a seed that had no open defect has one. The counts may be the same, if a known risk
@@ -160,8 +164,7 @@ func (c CellDiff) gainsDefect() bool {
 		return false
 	}
 	return slices.ContainsFunc(c.Is.Explained, func(x Explanation) bool {
-		ranBefore := x.Seed <= uint64(c.Was.Runs) || slices.ContainsFunc(c.Was.WorstMoments, func(m WorstMoment) bool { return m.Seed == x.Seed })
-		return ranBefore && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
+		return c.Was.hasRun(c.Is, x.Seed) && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
 	})
 }
 
@@ -172,7 +175,7 @@ func (c CellDiff) gainsUncaughtError() bool {
 		had := func(code check.FindingCode) bool {
 			return slices.ContainsFunc(c.Was.Findings, func(old Finding) bool { return old.Class == f.Class && old.Code == code })
 		}
-		return had(check.Exit) && !had(f.Code) && f.Seed <= uint64(c.Was.Runs)
+		return had(check.Exit) && !had(f.Code) && c.Was.hasRun(c.Is, f.Seed)
 	})
 }
 

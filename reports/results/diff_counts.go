@@ -103,7 +103,7 @@ func (c CellDiff) shift(name string) Shift {
 // did show. A worse kind of harm on the same seeds is never put down to chance.
 func couldMiss(without, with *Strategy, name string) bool {
 	b := with.wrong(name)
-	if with.Runs > without.Runs && b.FirstSeed > uint64(without.Runs) {
+	if with.Runs > without.Runs && b.FirstSeed > uint64(without.Runs) || with.showsOnlyBeyond(without, name, b.FirstSeed) {
 		return true
 	}
 	_, isProperty := with.Violations[name]
@@ -114,21 +114,6 @@ func couldMiss(without, with *Strategy, name string) bool {
 // hasHarmOf reports whether the lock did something that is at least as harmful as the named wrong.
 func (s *Strategy) hasHarmOf(name string) bool {
 	return slices.ContainsFunc(s.Wrongs(), func(own string) bool { return check.HarmOf(own).Compare(check.HarmOf(name)) <= 0 })
-}
-
-// changeAtWorstMoments compares a property that no counted run has violated. The worst moments are no sample, so
-// chance excuses nothing.
-func (c CellDiff) changeAtWorstMoments(name string) Change {
-	had, has := c.Was.Violates(name), c.Is.Violates(name)
-	switch bothTried := len(c.Was.WorstMoments) > 0 && len(c.Is.WorstMoments) > 0; {
-	case had == has:
-		return Unchanged
-	case bothTried && !c.Was.hasHarmOf(name):
-		return Worse
-	case bothTried && !c.Is.hasHarmOf(name):
-		return Better
-	}
-	return Otherwise
 }
 
 // finished compares the work that got done. A safer lock may finish less, but not nothing.
