@@ -22,4 +22,5 @@ package history
 //   - 8: "keys", "result", "ended", "outcome", "deadline" and "code". The events "other-command" and "undelivered".
 //     The "value" of "misread", and the "call" of a shutdown.
 //   - 9: In the header, "exact_cap" and the trait "signals_if_taken".
-const FormatVersion = 9
+//   - 10: A "seed" can stand for any moment of a hold.
+const FormatVersion = 10

@@ -75,6 +75,10 @@ func compareGuarantees(older, newer Results) (all []GuaranteeDiff) {
 	for _, was := range older.Guarantees {
 		d := GuaranteeDiff{Strategy: was.Strategy}
 		switch is := newer.GuaranteeOf(was.Strategy); {
+		case is != nil && !searchedAlike(older, newer):
+			for _, l := range is.Limits {
+				d.NotComparable = append(d.NotComparable, l.Kind)
+			}
 		case is != nil:
 			d.compareLimits(was, *is)
 			d.compareRows(was, *is)
@@ -92,19 +96,17 @@ func compareGuarantees(older, newer Results) (all []GuaranteeDiff) {
 	return all
 }
 
-// measuredAlike reports whether a simrun that wrote no rows has searched for this limit in the same way.
-func measuredAlike(l Limit) bool {
-	hasSameCases := l.Kind == guarantee.Work || l.Kind == guarantee.Pause || l.Kind == guarantee.ClockJump
-	return hasSameCases && l.Start == "" && !l.Varies && l.Unknown == ""
+// searchedAlike reports whether the limits of two results come from the same search. Each version before 12 tried
+// fewer moments than the next, so an unchanged lock can have a lower limit of any kind in a later one.
+func searchedAlike(a, b Results) bool {
+	const sinceVersion = 12
+	return min(a.Version, sinceVersion) == min(b.Version, sinceVersion)
 }
 
 func (d *GuaranteeDiff) compareLimits(older, newer LockGuarantee) {
-	methodsDiffer := (len(older.Rows) == 0) != (len(newer.Rows) == 0)
 	for _, is := range newer.Limits {
 		was, existed := older.Limit(is.Kind)
 		switch {
-		case methodsDiffer && (!measuredAlike(was) || !measuredAlike(is)):
-			d.NotComparable = append(d.NotComparable, is.Kind)
 		case !existed:
 		case is.Kind == guarantee.Crash && is.Unknown == "": // it is a wait
 		case is.Kind == guarantee.Work:
@@ -116,7 +118,7 @@ func (d *GuaranteeDiff) compareLimits(older, newer LockGuarantee) {
 	for _, was := range older.Limits {
 		// Only some designs have these limits, and the rows show what another design costs.
 		dependsOnDesign := was.Kind == guarantee.Reset || was.Kind == guarantee.Stop || was.Kind == guarantee.Hang
-		if _, exists := newer.Limit(was.Kind); !exists && !dependsOnDesign && (!methodsDiffer || measuredAlike(was)) {
+		if _, exists := newer.Limit(was.Kind); !exists && !dependsOnDesign {
 			d.add(string(was.Kind), was, Limit{Kind: was.Kind, Unknown: "it cannot be measured for this kind of lock"}, 0)
 		}
 	}

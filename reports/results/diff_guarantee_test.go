@@ -88,24 +88,17 @@ func TestALongerWaitIsOnlyReported(t *testing.T) {
 	}
 }
 
-func TestAnOlderBaselineCountsWhereItWasMeasuredAlike(t *testing.T) {
+func TestOnlyTheLimitsOfOneSearchAreCompared(t *testing.T) {
 	for _, c := range []struct {
-		is   Limit
-		want Verdict
-	}{
-		{Limit{Kind: guarantee.Work}, Fail},
-		{Limit{Kind: guarantee.Pause}, Fail},
-		{Limit{Kind: guarantee.ClockJump}, Fail},
-		{Limit{Kind: guarantee.Pause, Varies: true}, Pass},
-		{Limit{Kind: guarantee.Pause, Start: "at the acquire"}, Pass},
-		{Limit{Kind: guarantee.Partition}, Pass},
-		{Limit{Kind: guarantee.LateGrant}, Pass},
-	} {
-		older := guaranteed(Limit{Kind: c.is.Kind, SafeMS: 27_000, BreaksMS: 28_000})
-		older.Guarantees[0].Rows, c.is.SafeMS, c.is.BreaksMS = nil, 980, 1000
-		d := Compare(older, guaranteed(c.is))
-		if isNamed := slices.Contains(d.Guarantees[0].NotComparable, c.is.Kind); d.Verdict() != c.want || isNamed != (c.want == Pass) {
-			t.Errorf("%+v: got %s with %+v, want %s", c.is, d.Verdict(), d.Guarantees, c.want)
+		was, is int
+		want    Verdict
+	}{{8, 12, Pass}, {11, 12, Pass}, {12, 11, Pass}, {11, 11, Fail}, {12, 12, Fail}, {12, 13, Fail}} {
+		older, newer := guaranteed(pauseLimit(27_000, 28_000), Limit{Kind: guarantee.Partition}), guaranteed(pauseLimit(980, 1000))
+		older.Version, newer.Version = c.was, c.is
+		newer.Guarantees[0].Rows[0].TwoHolders = AtAnyTime
+		d := Compare(older, newer)
+		if isNamed := slices.Contains(d.Guarantees[0].NotComparable, guarantee.Pause); d.Verdict() != c.want || isNamed != (c.want == Pass) {
+			t.Errorf("from version %d to %d: got %s with %+v, want %s", c.was, c.is, d.Verdict(), d.Guarantees, c.want)
 		}
 	}
 }

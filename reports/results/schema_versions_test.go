@@ -60,4 +60,5 @@ var firstVersions = map[int][]string{
 		"Setup.judged_scales",
 		"Traits.cluster_seed", "Traits.signals_if_taken",
 	},
+	12: {},
 }

@@ -17,7 +17,7 @@ import (
 const extension = ".jsonl.gz"
 
 // usableVersions are the versions in which a case needs no new history, the newest first.
-var usableVersions = []int{history.FormatVersion, 8, 7}
+var usableVersions = []int{history.FormatVersion, 9, 8, 7}
 
 // File returns the path of the case's newest usable history. If it has none, that is the path in the current version.
 func (c Case) File() string {
