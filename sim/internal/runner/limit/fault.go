@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/reports/results"
@@ -75,14 +76,17 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 	if i < 0 || moments[i].Hold.Hold == nil {
 		return nil
 	}
-	m := moments[i]
+	m, effects := moments[i], r.Scenario.AnyMomentFaults()[moments[i].Hold.Fault].Effects()
+	if !slices.Contains(effects, chaos.Blocks) && !slices.Contains(effects, chaos.Stops) { // the lock cannot notice its length
+		return nil
+	}
 	add := func(d time.Duration) { lengths = append(lengths, int64(d.Round(time.Millisecond))) }
 	if m.Message == moment.Reply && m.Phase == moment.Acquiring { // a lock may refuse a grant only if it is very late
 		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
 		add(lease - lease/50)
 	}
 	if gaveUp := r.Effect.GaveUpAfter; m.Message == moment.Reply && gaveUp > 0 { // if it ends then, Redis gets the request twice
-		add(gaveUp + 2*time.Millisecond)
+		add(gaveUp.Truncate(10*time.Millisecond) + 12*time.Millisecond) // like moments then share a scenario
 	}
 	if m.Hold.Kind == moment.BeforeNext { // it must end before the next hold
 		add(m.Hold.Time(r.Scenario.Lease) * 9 / 10)

@@ -2,6 +2,7 @@ package limit
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -104,7 +105,7 @@ func (f *finder) scenario(value int64) Scenario {
 }
 
 // chunk is how many seeds run side by side, before the search looks at them.
-const chunk = 16
+const chunk = 48
 
 // passesAll reports whether a value is safe. If a run does harm, it lowers the end.
 func (f *finder) passesAll(value int64) bool {
@@ -126,11 +127,15 @@ func (f *finder) passesAll(value int64) bool {
 			return false
 		}
 	}
+	seedsAt := map[int64][]uint64{}
 	for _, run := range f.PlayAll(sc, seeds) {
 		for _, milder := range f.milder(run, value) {
-			if !f.survives(milder, []uint64{run.Seed}) {
-				return false
-			}
+			seedsAt[milder] = append(seedsAt[milder], run.Seed)
+		}
+	}
+	for _, milder := range slices.Sorted(maps.Keys(seedsAt)) {
+		if !f.survives(milder, seedsAt[milder]) {
+			return false
 		}
 	}
 	f.SafeRuns, f.Passed = len(seeds), f.Play(sc, seeds[0])

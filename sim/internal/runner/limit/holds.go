@@ -20,8 +20,6 @@ const Draws, JitterDraws = 3, 30
 type Hold struct {
 	moment.Staging
 	*moment.Hold
-
-	followsLongerWork bool // the wait before it exceeds the scenario's work
 }
 
 // Holds are those in which one fault is tried. They do not depend on its kind or length.
@@ -63,7 +61,6 @@ func (s stager) observe(stagings ...moment.Staging) (holds []Hold) {
 	}
 	for i, run := range s.PlayAll(s.sc, seeds) {
 		hold := Hold{Staging: stagings[i]}
-		hold.followsLongerWork = hold.Kind == moment.AfterWait && hold.Time(s.sc.Lease) > s.sc.Work.Max
 		if isSound := run.Staged != nil && (!run.Staged.IsCrowded || stagings[i].Kind == moment.AsWritten); isSound {
 			hold.Hold = run.Staged
 		}

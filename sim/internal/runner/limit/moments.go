@@ -17,14 +17,7 @@ type Moment struct {
 
 // For returns the moments at which a fault is tried.
 func (h Holds) For(f chaos.Plan) []Moment {
-	return slices.DeleteFunc(h.moments(), func(m Moment) bool { return !differs(f, m.Hold.Kind, m.Point) || hitsLongerWork(f, m) })
-}
-
-// hitsLongerWork reports whether a fault would hit the client that makes the holder wait, if that one works for longer
-// than the scenario allows. The harm would then be due to the staging.
-func hitsLongerWork(f chaos.Plan, m Moment) bool {
-	hitsOthers := f.Client == "" || f.Client == "all"
-	return hitsOthers && m.Hold.followsLongerWork && m.SinceEntry < -2*m.Hold.Acquire.ToEntry
+	return slices.DeleteFunc(h.moments(), func(m Moment) bool { return !differs(f, m.Hold.Kind, m.Point) })
 }
 
 // Where returns the holds with only some of their moments.

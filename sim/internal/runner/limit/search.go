@@ -9,8 +9,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
+	"golang.org/x/sync/errgroup"
+
+	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -68,7 +70,7 @@ func (s *Search) Runs() int { return len(s.runs) }
 // Play returns the run of one seed.
 func (s *Search) Play(sc Scenario, seed uint64) Run { return s.PlayAll(sc, []uint64{seed})[0] }
 
-// batch is how many consecutive seeds one child gets. Those of one staging share their run without the fault.
+// batch is how many consecutive ordinary seeds one child gets.
 const batch = 8
 
 // PlayAll returns the runs of some seeds, in their order.
@@ -79,7 +81,7 @@ func (s *Search) PlayAll(sc Scenario, seeds []uint64) (runs []Run) {
 		last := len(orders) - 1
 		switch _, isKnown := s.runs[keyOf(seed)]; {
 		case isKnown, s.err != nil:
-		case last >= 0 && orders[last].Count < batch && orders[last].First+uint64(orders[last].Count) == seed:
+		case last >= 0 && orders[last].First+uint64(orders[last].Count) == seed && shareOf(orders[last].First) == shareOf(seed):
 			orders[last].Count++
 		default:
 			orders = append(orders, pool.Order{Scenario: sc.Definition, Strategy: s.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: !s.PollsFully})
@@ -102,18 +104,32 @@ func (s *Search) PlayAll(sc Scenario, seeds []uint64) (runs []Run) {
 	return runs
 }
 
+// shareOf is equal for the seeds that one child should run. Those of one staging need the same run without the fault.
+func shareOf(seed uint64) uint64 {
+	if m, isMoment := moment.Of(seed); isMoment {
+		return moment.Moment{Staging: m.Staging}.Seed()
+	}
+	return seed - seed%batch
+}
+
 func (s *Search) do(orders []pool.Order) []*pool.Outcome {
-	outcomes, errs := make([][]*pool.Outcome, len(orders)), make([]error, len(orders))
-	var all sync.WaitGroup
-	for i, o := range orders {
-		all.Go(func() {
-			errs[i] = s.Pool.Do(s.ctx, o, func(got *pool.Outcome) bool {
-				outcomes[i] = append(outcomes[i], got)
-				return true
-			})
+	outcomes := make([][]*pool.Outcome, len(orders))
+	var all errgroup.Group
+	all.SetLimit(s.Pool.Procs())
+	for first, o := range orders {
+		if first > 0 && shareOf(orders[first-1].First) == shareOf(o.First) {
+			continue
+		}
+		all.Go(func() (err error) {
+			for i := first; err == nil && i < len(orders) && shareOf(orders[i].First) == shareOf(o.First); i++ {
+				err = s.Pool.Do(s.ctx, orders[i], func(got *pool.Outcome) bool {
+					outcomes[i] = append(outcomes[i], got)
+					return true
+				})
+			}
+			return err
 		})
 	}
-	all.Wait()
-	s.Fail(cmp.Or(errs...))
+	s.Fail(all.Wait())
 	return slices.Concat(outcomes...)
 }
