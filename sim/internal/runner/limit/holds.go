@@ -121,6 +121,12 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 	if short := first.Weakest - max(sc.Lease/1000, engine.Travel(sc.Scenario)); short >= sc.Work.Min && first.Rest > first.Slack+sc.Lease/100 {
 		all = append(all, st.observe(st.staging(moment.Shortened, short))...)
 	}
+	// Work that a cap stops never writes, but work that ends just before the cap does.
+	if i := slices.IndexFunc(first.Points, func(p moment.Point) bool { return p.Step == history.Noticed }); i >= 0 {
+		if short := first.Points[i].SinceEntry - max(sc.Lease/1000, engine.Travel(sc.Scenario)); short >= sc.Work.Min {
+			all = append(all, st.observe(st.staging(moment.Shortened, short))...)
+		}
+	}
 	if s.Lock.Releases() && !t.NeverFrees && first.Rest > 0 && s.Lock.Permits <= 1 {
 		all = append(all, st.beforeNext(first.Rest)...)
 	}
