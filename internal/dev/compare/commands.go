@@ -60,6 +60,8 @@ var commandCases = []testCase{
 	cli("explore-sweep", "", "explore -strategy token -sweep 1 -workloads tiny"),
 	script("explore", "found.json", "explore -strategy token -faults pause -runs 4 -out $OUT"),
 	script("margin", "margin.json", "margin gc-pause -vary pause.for -from 10s -to 40s -out $OUT"+oneToken),
+	script("margin-lease", "margin.json", "margin gc-pause -vary lease -from 30s -to 90s -out $OUT"+oneToken),
+	script("margin-map", "margin.json", "margin expiry -vary work,lease -from 1s,2s -to 11s,12s -out $OUT"+oneToken),
 	script("risk", "risk.png", "risk -work 5s -pause azure-rare -lease 10s,1m -seeds 3 -out $OUT"),
 	script("shrink", "small.yaml", "shrink gc-pause -strategy watchdog -seeds 1 -out $OUT/small.yaml"),
 	cli("stored", "plain/plain-delete", "eviction -seeds 1").then("report $OUT/results"),

@@ -1359,3 +1359,26 @@
   new: 'true'
   tests:
     - ./internal/judge/cause TestRecorded/overstated
+
+# Margins and curves.
+
+- name: 'margin: a fault at entry keeps its one moment'
+  file: sim/internal/search/margin/margin.go
+  old: 'return !isSet && !f.variesMomentOf(fault)'
+  new: 'return isSet && !f.variesMomentOf(fault)'
+  tests:
+    - ./sim/internal/search/margin TestOnlyASetMomentStays
+
+- name: 'margin and curves: a lock runs without its declared lease'
+  file: sim/internal/runner/invariants.go
+  old: 'cmp.Or(ownLease(ctx, lock, o), in.Scenario.Lease)'
+  new: 'in.Scenario.Lease'
+  tests:
+    - ./sim/internal/cli TestCommandsAgreeOnLimits/plain
+
+- name: 'curves core: an outage is only a partition'
+  file: sim/internal/search/margin/experiment_limits.go
+  old: 'range all[1:] {'
+  new: 'range all[:0] {'
+  tests:
+    - ./sim/internal/cli TestCommandsAgreeOnLimits/renewing

@@ -53,7 +53,7 @@ func ExperimentSetup(c results.Curves) string {
 	x := c.Experiment
 	said := cmp.Or(NumbersText(c.Numbers), "All locks get a lease of "+ExactMillis(c.LeaseMS)+". Renewals come every "+ExactMillis(c.RenewMS))
 	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return TakesCap(l.Name) }) {
-		said += "; capped has a " + strings.Replace(capText(c.Cap, c.RenewMS), "cap ", "cap of ", 1)
+		said += ". The cap of capped is " + strings.TrimPrefix(capText(c.Cap, c.RenewMS), "cap ")
 	}
 	if len(x.Changes) > 0 {
 		said += "; " + text.List(x.Changes)

@@ -131,7 +131,7 @@ func searchVerbs() []verb {
 		exits: exitCodes{pass: "every lock has a result", unknown: "too little evidence"},
 		flags: map[string]string{
 			"scenario": "`name` or file of the scenario",
-			"seeds":    "`number` of seeds for each value (default " + text.Number(marginSeeds) + "; " + text.Number(marginMapSeeds) + " for a map); the safe value gets 30 times as many",
+			"seeds":    "`number` of seeds for each value (default " + text.Number(marginSeeds) + "; " + text.Number(marginMapSeeds) + " for a map); the safe value gets every moment, or else 30 times as many",
 		},
 	}, {
 		name: verbRisk, group: groupSearch, run: estimateRisk, summary: "estimate how often pauses lead to two holders",

@@ -61,7 +61,7 @@ func (r *row) find(s *limit.Search) {
 		switch p := r.points[v]; {
 		case p.IsBroken(), r.limit.HasSafe && (v == r.limit.Safe || (v > r.limit.Safe) == b.Below):
 		case r.limit.Unknown != "":
-			if v == a.value(*end) { // so the lock is not said to pass everywhere
+			if v == a.to && b.Breaks == nil { // so the lock is not said to pass everywhere
 				p.UnknownRuns = max(p.UnknownRuns, 1)
 				r.points[v] = p
 			}

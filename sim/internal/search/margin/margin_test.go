@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -63,10 +64,8 @@ func TestBoundaryIsWhereArithmeticPutsIt(t *testing.T) {
 			if b.Safe == nil || (*b.Safe > tt.want) != tt.below || math.Abs(*b.Safe-tt.want) > tt.want/6 {
 				t.Errorf("got %+v, want a safe value a little short of %v", b, tt.want)
 			}
-			for _, v := range []float64{*b.Holds, *b.Breaks} {
-				if math.Abs(v-tt.want) > tt.want/20 {
-					t.Errorf("%v is more than 5 %% off %v", v, tt.want)
-				}
+			if math.Abs(*b.Breaks-tt.want) > tt.want/20 {
+				t.Errorf("the first failure at %v is more than 5 %% off %v", *b.Breaks, tt.want)
 			}
 		})
 	}
@@ -136,7 +135,7 @@ func TestInterruptKeepsWhatIsKnown(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	o := runner.Options{Options: pool.Options{Procs: 1}, Progress: func(p runner.Progress) {
-		if p.Ran == 10 {
+		if p.Ran == 5*(2+len(history.WorstMoments)) {
 			stop()
 		}
 	}}

@@ -75,11 +75,11 @@ func countForbidden(p *results.MarginPoint, s results.Strategy) {
 
 const orphan = "orphan"
 
-// withoutAcceptedOrphans takes the keys that were left behind out of a cell, unless they fail the lock. An outage just
-// before the release leaves the key of any lock, and that lock-out would hide the value at which the lock breaks. The
-// result reports whether there were such keys.
+// withoutAcceptedOrphans takes the keys that were left behind out of a cell, unless the scenario forbids them, or they
+// fail the lock in a counted run. An outage just before the release leaves the key of any lock, and that lock-out would
+// hide the value at which the lock breaks. The result reports whether there were such keys.
 func withoutAcceptedOrphans(s results.Strategy) (_ results.Strategy, found bool) {
-	fails := func(x results.Explanation) bool { return x.Property == orphan && verdict.Fails(x) }
+	fails := func(x results.Explanation) bool { return x.Property == orphan && verdict.Fails(x) && isCounted(x.Seed) }
 	isForbidden := func(m results.Mismatch) bool { return m.Property == orphan && m.Want == string(scenarios.None) }
 	if !s.Violates(orphan) || slices.ContainsFunc(s.Explained, fails) || slices.ContainsFunc(s.Mismatches, isForbidden) {
 		return s, false

@@ -25,7 +25,7 @@ func estimate(ctx context.Context, t *testing.T, lock, lease, pause string, work
 	t.Helper()
 	q := Question{Work: work, Runs: testneeds.Size(20, 200)}
 	var err error
-	if q.Leases, err = Leases([]string{lease}, lock); err != nil {
+	if q.Leases, err = Leases([]string{lease}, Lock{Name: lock}); err != nil {
 		t.Fatal(err)
 	}
 	if q.Pauses, err = Pauses([]string{pause}, year/1000); err != nil {

@@ -28,7 +28,6 @@ func TestMain(m *testing.M) {
 type question struct {
 	setup                // with the longest work
 	shortestWork float64 // of the range
-	thirdClient  bool    // as in the core scenarios
 }
 
 var coreScenarios = map[string]struct{ name, length string }{
@@ -52,32 +51,31 @@ func (q question) changes() runner.Changes {
 	return runner.Changes{Lease: duration(q.lease), Cap: q.renewals, Work: chaos.Range{Min: duration(q.shortestWork), Max: duration(q.work)}}
 }
 
-// longestFault solves the formulas for the worst moment. The true limit lies within the span, whose width is the margins.
+// longestFault solves the formulas for the worst moment, and for an outage the worst kind. The true limit
+// lies within the span, whose width is the margins.
 func (q question) longestFault() span {
 	s := q.setup
 	work, limit := min(s.work, s.capTime()), span{never, never}
 	afterRenewal := s.lease - min(s.renew, work)
 	switch {
-	case !s.renews() && s.fault == "partition":
-		if work > s.lease+longestPoll {
-			limit.to = 0
-		}
-		if work > s.lease-travel {
-			limit.from = 0
-		} else if s.lock == "naive" && q.thirdClient { // the late release frees the next holder's lock
-			limit.from = s.lease - work
-		}
 	case !s.renews():
-		limit = span{s.lease - work, s.lease - work + longestPoll}
-	case s.fault == "pause":
+		limit = exactly(s.lease - work)
+		switch { // the client repeats its DEL, which frees the next holder's lock
+		case s.lock == "naive" && s.fault == "pause":
+			limit = earlier(limit, exactly(readTimeout))
+		case s.lock == "naive" && s.fault == "partition":
+			limit.from = 0
+		}
+	case s.fault == "pause", s.fault == "clock-jump":
 		limit = exactly(afterRenewal)
-	case s.fault == "clock-jump":
-		limit = span{afterRenewal, afterRenewal + min(turnShare*s.lease, longestTurn)}
 	case s.fault == "hang" && s.lock == "capped":
 		limit = exactly(s.capTime() - s.renew + s.lease - work)
 		limit.from -= driftShare * s.lease
-	case s.fault == "partition" && s.lock != "guarded" && work > s.lease-travel:
-		limit.from = afterRenewal - retryShare*s.renew
+	case s.fault == "partition" && s.lock != "guarded":
+		limit = exactly(s.lease) // the reply to the acquire comes after the key has expired
+		if work > s.lease-travel {
+			limit.from = afterRenewal - retryShare*s.renew
+		}
 		if work > s.lease+travel {
 			limit.to = afterRenewal
 		}
@@ -107,7 +105,6 @@ func TestSafeValuesAgreeWithArithmetic(t *testing.T) {
 		t.Run(fmt.Sprint(seed, "-", q.lock, "-", q.fault), func(t *testing.T) {
 			t.Logf("%+v", q)
 			checkExperiment(t, q, o)
-			q.thirdClient = true
 			if q.fault != "hang" && seed%3 == 1 { // a cap grows with the lease, so a hang has no least lease
 				checkSafeLease(t, q, o)
 			} else {
@@ -132,8 +129,8 @@ func findMargin(t *testing.T, q question, c runner.Changes, r margin.Range, o ru
 	if b.Holds == nil && b.Breaks == nil {
 		t.Fatalf("margin of %s has no result", r.Name)
 	}
-	// The formulas have these as lock-outs: a watchdog's answer to a hang, and token's to a release that times out.
-	isLockOut := b.Harm == "starved" || b.Harm == "orphan" && q.lock == "token" && q.fault == "partition"
+	// The formulas have these as lock-outs: a watchdog's answer to a hang, and token's to a request that times out.
+	isLockOut := b.Harm == "starved" || b.Harm == "orphan" && q.lock == "token"
 	return b, b.Breaks != nil && !isLockOut
 }
 
