@@ -98,7 +98,7 @@ func (r *row) series(s *limit.Search, mildest, harshest int64) limit.Series {
 	}
 	likeliest := series.Seeds
 	series.Seeds = func(sc limit.Scenario) []uint64 { return distinct(likeliest(sc), r.seeds(s, sc)) }
-	series.Harms = func(run limit.Run) bool { return r.judge(run).IsBroken() }
+	series.Harms = r.breaks
 	series.IsLuck = r.needsLuck() && !a.exact
 	return series
 }
@@ -177,17 +177,18 @@ func (r *row) try(s *limit.Search, value int64) {
 	} else if culprit != nil {
 		seeds = append(seeds, culprit.Seed)
 	}
-	const chunk = 32
 	runs := s.PlayAll(sc, seeds)
-	for isNew := runs; !r.judge(isNew...).IsBroken() && s.Err() == nil; runs = append(runs, isNew...) {
-		left := distinct(seeds, r.seeds(s, sc))[len(runs):]
-		if len(left) == 0 {
-			break
+	if !slices.ContainsFunc(runs, r.breaks) {
+		const sideBySide = 32
+		for some := range slices.Chunk(distinct(seeds, r.seeds(s, sc))[len(seeds):], sideBySide) {
+			more := s.PlayAll(sc, some)
+			if runs = append(runs, more...); slices.ContainsFunc(more, r.breaks) {
+				break
+			}
 		}
-		isNew = s.PlayAll(sc, left[:min(chunk, len(left))])
 	}
 	if s.Err() == nil {
-		r.keep(value, r.judge(runs...))
+		r.keep(value, r.judge(runs))
 	}
 }
 

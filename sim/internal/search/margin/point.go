@@ -13,15 +13,18 @@ import (
 
 // This file says what breaks a lock in a margin.
 
-// judge sums some runs of one scenario.
-func (r *row) judge(runs ...limit.Run) results.MarginPoint {
+// breaks reports whether a run breaks the lock.
+func (r *row) breaks(run limit.Run) bool { return r.judge([]limit.Run{run}).IsBroken() }
+
+// judge sums some runs of one scenario. The first is counted even if it is a moment, because a cell needs one that is.
+func (r *row) judge(runs []limit.Run) results.MarginPoint {
 	c := verdict.Cell{
 		Scenario: r.Scenario, Strategy: r.lock, FewSeeds: true, MayVary: true, Sum: verdict.NewSum(),
 		Replay: func(string, uint64) string { return "" },
 	}
-	for _, run := range runs {
+	for i, run := range runs {
 		one := run.Run
-		if one.Worst = !isCounted(one.Seed); one.Worst {
+		if one.Worst = i > 0 && !isCounted(one.Seed); one.Worst {
 			c.PlannedWorst++
 		} else {
 			c.Planned++
