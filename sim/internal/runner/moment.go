@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
@@ -58,32 +56,27 @@ func (p Plan) seeds(sc *scenarios.Scenario, count int) int {
 
 // planMoments gives each cell that lacks them the seeds of its worst moments. Only runs of the lock show most of those.
 func (q *queue) planMoments(ctx context.Context) error {
-	var all errgroup.Group
-	all.SetLimit(q.opt.Procs)
-	for _, c := range q.cells {
-		if !c.lacksMoments {
-			continue
+	cells := slices.DeleteFunc(slices.Clone(q.cells), func(c *cell) bool { return !c.lacksMoments })
+	err := limit.SideBySide(len(cells), q.opt.Procs, func(i int) error {
+		c := cells[i]
+		moments, err := q.momentsOf(ctx, c)
+		if err != nil {
+			return err
 		}
-		all.Go(func() error {
-			moments, err := q.momentsOf(ctx, c)
-			if err != nil || ctx.Err() != nil {
-				return err
-			}
-			q.mu.Lock()
-			defer q.mu.Unlock()
-			for _, m := range history.WorstMoments {
-				c.worst = append(c.worst, m.Seed())
-			}
-			c.worst = slices.DeleteFunc(append(c.worst, moments...), c.done.has)
-			c.lacksMoments, c.Moments, c.left = false, len(moments), c.left+len(moments)
-			q.progress.Runs, q.spent = q.progress.Runs+len(moments), 0
-			return nil
-		})
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		for _, m := range history.WorstMoments {
+			c.worst = append(c.worst, m.Seed())
+		}
+		c.worst = slices.DeleteFunc(append(c.worst, moments...), c.done.has)
+		c.lacksMoments, c.Moments, c.left = false, len(moments), c.left+len(moments)
+		q.progress.Runs, q.spent = q.progress.Runs+len(moments), 0
+		return nil
+	})
+	if ctx.Err() != nil {
+		return nil
 	}
-	if err := all.Wait(); ctx.Err() == nil {
-		return err
-	}
-	return nil
+	return err
 }
 
 func (q *queue) momentsOf(ctx context.Context, c *cell) (seeds []uint64, err error) {

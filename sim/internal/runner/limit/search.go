@@ -9,8 +9,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
-
-	"golang.org/x/sync/errgroup"
+	"sync"
 
 	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/lockinfo"
@@ -113,23 +112,37 @@ func shareOf(seed uint64) uint64 {
 }
 
 func (s *Search) do(orders []pool.Order) []*pool.Outcome {
-	outcomes := make([][]*pool.Outcome, len(orders))
-	var all errgroup.Group
-	all.SetLimit(s.Pool.Procs())
-	for first, o := range orders {
-		if first > 0 && shareOf(orders[first-1].First) == shareOf(o.First) {
-			continue
+	var shares [][]pool.Order
+	for i, o := range orders {
+		if i == 0 || shareOf(orders[i-1].First) != shareOf(o.First) {
+			shares = append(shares, nil)
 		}
-		all.Go(func() (err error) {
-			for i := first; err == nil && i < len(orders) && shareOf(orders[i].First) == shareOf(o.First); i++ {
-				err = s.Pool.Do(s.ctx, orders[i], func(got *pool.Outcome) bool {
-					outcomes[i] = append(outcomes[i], got)
-					return true
-				})
-			}
-			return err
+		shares[len(shares)-1] = append(shares[len(shares)-1], o)
+	}
+	outcomes := make([][]*pool.Outcome, len(shares))
+	s.Fail(SideBySide(len(shares), s.Pool.Procs(), func(i int) (err error) {
+		for _, o := range shares[i] {
+			err = cmp.Or(err, s.Pool.Do(s.ctx, o, func(got *pool.Outcome) bool {
+				outcomes[i] = append(outcomes[i], got)
+				return true
+			}))
+		}
+		return err
+	}))
+	return slices.Concat(outcomes...)
+}
+
+// SideBySide calls f for each index below n, with at most width calls at once. It returns the error of the lowest index.
+func SideBySide(n, width int, f func(i int) error) error {
+	errs, turns := make([]error, n), make(chan struct{}, width)
+	var all sync.WaitGroup
+	for i := range n {
+		turns <- struct{}{}
+		all.Go(func() {
+			errs[i] = f(i)
+			<-turns
 		})
 	}
-	s.Fail(all.Wait())
-	return slices.Concat(outcomes...)
+	all.Wait()
+	return cmp.Or(errs...)
 }
