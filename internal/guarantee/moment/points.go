@@ -206,10 +206,11 @@ var phaseTexts = map[Phase]string{Acquiring: "before the work", Working: "during
 
 func (q chosenRequest) point(p Point, m Message) Point {
 	p.Phase, p.Message, p.Command, p.OfService, p.Server = q.phase, m, strings.ToUpper(q.Detail), q.Kind == history.OtherCommand, q.Server
-	p.Text = fmt.Sprintf("just before its %s%s %s%s", q.which, p.Command, phaseTexts[q.phase], q.when)
+	relation := "just before"
 	if m == Reply {
-		p.Text = strings.Replace(p.Text, "just before", "during the reply to", 1)
+		relation = "during the reply to"
 	}
+	p.Text = fmt.Sprintf("%s its %s%s %s%s", relation, q.which, p.Command, phaseTexts[q.phase], q.when)
 	if q.Server > 0 {
 		p.Text += fmt.Sprint(", at server ", q.Server)
 	}

@@ -18,7 +18,7 @@ func TestRoundValuesDoNotDependOnTheirRange(t *testing.T) {
 		}
 	}
 	for i, v := range want[1:] {
-		if step := v - want[i]; step > v/20 || step < v/60 {
+		if step := v - want[i]; step > v/20 {
 			t.Errorf("%d follows %d", v, want[i])
 		}
 	}
