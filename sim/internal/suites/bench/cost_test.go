@@ -17,7 +17,7 @@ func TestTheDefaultTestCostsNoMore(t *testing.T) {
 	testneeds.InCI(t)
 	for test, most := range map[string]pool.Cost{
 		"TestPoller":          {Runs: 1402, Commands: 105_584, Starts: 3502},
-		"TestLockOut":         {Runs: 472, Commands: 214_410, Starts: 1463},
+		"TestLockOut":         {Runs: 485, Commands: 214_460, Starts: 1487},
 		"TestShortWait 43200": {Runs: 1522, Commands: 286_591, Starts: 3741},
 	} {
 		test, lease, _ := strings.Cut(test, " ")

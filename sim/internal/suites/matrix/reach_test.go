@@ -71,7 +71,7 @@ func TestAnOutageOpensEachBreaker(t *testing.T) {
 	children := newPool(t)
 	for _, lock := range slices.Sorted(maps.Keys(kit.Breakers())) {
 		t.Run(lock, func(t *testing.T) {
-			r := runPlan(t, children, planOf(t, lock, 1, "failed-tries", "failed-connections", "slow-tries"))
+			r := runPlan(t, children, planOf(t, lock, 1, "failed-tries", "failed-connections", "half-hour-outage"))
 			wantDefect(t, r, "fails-open")
 		})
 	}
