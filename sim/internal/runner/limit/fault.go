@@ -76,11 +76,15 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 	if i < 0 || moments[i].Hold.Hold == nil {
 		return nil
 	}
-	m, effects := moments[i], r.Scenario.AnyMomentFaults()[moments[i].Hold.Fault].Effects()
-	if !slices.Contains(effects, chaos.Blocks) && !slices.Contains(effects, chaos.Stops) { // the lock cannot notice its length
+	m, fault := moments[i], r.Scenario.AnyMomentFaults()[moments[i].Hold.Fault]
+	if effects := fault.Effects(); !slices.Contains(effects, chaos.Blocks) && !slices.Contains(effects, chaos.Stops) { // the lock cannot notice its length
 		return nil
 	}
 	add := func(d time.Duration) { lengths = append(lengths, int64(d.Round(time.Millisecond))) }
+	if hitsEveryClient(fault) { // it keeps the rival out too, so it must end after the key and before the work
+		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
+		add(lease + 2*Lead(lease, r.Scenario.Network.Max))
+	}
 	if m.Message == moment.Reply && m.Phase == moment.Acquiring { // a lock may refuse a grant only if it is very late
 		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
 		add(lease - lease/50)

@@ -48,7 +48,7 @@ func differs(f chaos.Plan, kind moment.Kind, p moment.Point) bool {
 	case awaitsMessage && p.Message != moment.Request, hitsOtherServer:
 		return false
 	case kind == moment.AfterWait && p.IsCrowded: // the other holder's work is not the scenario's, so no fault may hit it
-		return f.Spec.Target && f.Client != "all"
+		return !hitsEveryClient(f)
 	case kind == moment.Patient:
 		return p.Message != moment.NoMessage && delaysReplies(f)
 	case kind == moment.Shortened:
@@ -58,6 +58,8 @@ func differs(f chaos.Plan, kind moment.Kind, p moment.Point) bool {
 	}
 	return true
 }
+
+func hitsEveryClient(f chaos.Plan) bool { return !f.Spec.Target || f.Client == "all" }
 
 // delaysReplies reports whether a fault can let a client wait for a reply that comes at last.
 func delaysReplies(f chaos.Plan) bool {

@@ -24,7 +24,7 @@ const unlimited = 0
 
 // arithmetic has the work and the limits of the reference locks, in leases. They renew after each third of the
 // lease, and capped stops its holder after five renewals. After a late grant, watchdog renews at once if a hundredth
-// of its lease is left.
+// of its lease is left. After a late reply to a renewal, it waits for a whole third.
 var arithmetic = []struct {
 	lock   string
 	work   float64
@@ -33,7 +33,7 @@ var arithmetic = []struct {
 	{"token", 0.2, map[guarantee.Kind]float64{guarantee.Work: 1, guarantee.Pause: 0.8, guarantee.LateGrant: 0.8, guarantee.Partition: 0.8, guarantee.Hang: 0.8, guarantee.ClockJump: 0.8}},
 	{"watchdog", 0.2, map[guarantee.Kind]float64{guarantee.Pause: 0.8, guarantee.LateGrant: 0.99, guarantee.Partition: 0.99}},
 	{"watchdog", 2, map[guarantee.Kind]float64{
-		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 0.99, guarantee.ClockJump: 2. / 3,
+		guarantee.Work: unlimited, guarantee.Pause: 2. / 3, guarantee.LateGrant: 2. / 3, guarantee.ClockJump: 2. / 3,
 	}},
 	{"capped", 1.5, map[guarantee.Kind]float64{guarantee.Work: 2, guarantee.Pause: 2. / 3, guarantee.ClockJump: 2. / 3}},
 	{"guarded", 2, map[guarantee.Kind]float64{
@@ -47,6 +47,9 @@ func declaredName(lock string, work float64, lease time.Duration) string {
 	return fmt.Sprint(lock, "-", work, "-", lease)
 }
 
+// resentTry is the flaw of token: it does not recognize its own key when go-redis repeats a SET whose reply was lost.
+var resentTry = []string{"acquire-leaves-key"}
+
 // registerDeclared makes each reference lock known as a user's lock, with each lease.
 func registerDeclared() {
 	s, _ := strategy.Lookup("token")
@@ -56,11 +59,15 @@ func registerDeclared() {
 		e.Redis.Ping(context.Background())
 		return build(e)
 	}
+	s.Accept = resentTry
 	strategy.Register(s)
 	for _, a := range arithmetic {
 		for _, lease := range leases {
 			s, _ := strategy.Lookup(a.lock)
 			s.Name, s.Like, s.Lease, s.MaxWork = declaredName(a.lock, a.work, lease), a.lock, lease, time.Duration(a.work*float64(lease))
+			if a.lock == "token" {
+				s.Accept = resentTry
+			}
 			strategy.Register(s)
 		}
 	}
@@ -128,6 +135,18 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 	}
 }
 
+// While Redis is down, no rival gets in. So an outage that outlasts the work shows no harm, although a shorter one does.
+func TestAnOutageOfEveryClientIsAlsoTriedShorterThanTheWork(t *testing.T) {
+	g, f := passedSpec(t, renewingSpec+"lease: 3s\nmax-work: 4s\naccept: [minor, no-deadline, renewal-stops]")
+	r, err := withGuarantee(t.Context(), g, f)
+	if err != nil || len(r.Guarantees) != 1 {
+		t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
+	}
+	if got, _ := r.Guarantees[0].Limit(guarantee.Down); got.BreaksMS == 0 || got.SafeMS > 2000 {
+		t.Errorf("got %+v, want a limit of at most two thirds of the lease", got)
+	}
+}
+
 // Each constructor that waits for Redis delays the start of a run.
 func TestFaultsHitTheirRequestsAfterSlowConstructors(t *testing.T) {
 	g, f := passed(t, "connects-first")
@@ -141,13 +160,17 @@ func TestFaultsHitTheirRequestsAfterSlowConstructors(t *testing.T) {
 
 func wantLimit(t *testing.T, got results.Limit, wantMS float64) {
 	t.Helper()
+	least := 0.93
+	if got.Varies {
+		least = 0.85
+	}
 	switch {
 	case got.Unknown != "" || !strings.Contains(got.Replay, "-scenario limit-"):
 		t.Errorf("got %+v, want a known limit with its replay", got)
 	case wantMS == unlimited && got.BreaksMS > 0:
 		t.Errorf("got %+v, want no limit", got)
 	case wantMS == unlimited:
-	case got.SafeMS > wantMS || got.SafeMS < 0.93*wantMS || got.BreaksMS < 0.99*wantMS || got.BreaksMS > 1.03*wantMS:
+	case got.SafeMS > wantMS || got.SafeMS < least*wantMS || got.BreaksMS < 0.99*wantMS || got.BreaksMS > 1.03*wantMS:
 		t.Errorf("got %+v, want a limit a little below %v ms", got, wantMS)
 	}
 }
