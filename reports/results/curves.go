@@ -49,7 +49,7 @@ type Curve struct {
 	Summary string       `json:"summary,omitempty"`
 	Points  []CurvePoint `json:"points"` // the shortest length first
 
-	// Before version 12, only an [Experiment] has limits, and none has RightData.
+	// These are set in an [Experiment]; RightData from version 12 on.
 	OneHolder CurveLimit `json:"one_holder,omitzero"`
 	RightData CurveLimit `json:"right_data,omitzero"` // no update is lost
 	Finishes  CurveLimit `json:"finishes,omitzero"`   // all work does
@@ -63,7 +63,7 @@ type CurveLimit struct {
 	UpToMS float64 `json:"up_to_ms"`
 
 	Kind   LimitKind `json:"kind,omitempty"`   // of [FaultCurves].Kinds, the one that sets the limit
-	Replay string    `json:"replay,omitempty"` // in an [Experiment]: a run with the harm, or else one at UpToMS
+	Replay string    `json:"replay,omitempty"` // a run with the harm, or else one at UpToMS
 }
 
 // What the runs of a curve say about the lengths beyond [CurveLimit].UpToMS.

@@ -60,5 +60,7 @@ var firstVersions = map[int][]string{
 		"Setup.judged_scales",
 		"Traits.cluster_seed", "Traits.signals_if_taken",
 	},
-	12: {},
+	12: {
+		"Boundary.unknown", "Curve.right_data", "CurveLimit.kind", "CurveLimit.replay", "Curves.numbers", "FaultCurves.kinds", "Margin.numbers",
+	},
 }

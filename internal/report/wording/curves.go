@@ -90,7 +90,7 @@ func CurveLesson(l results.Curve) string {
 	}
 	harmed := slices.IndexFunc(l.Points, func(p results.CurvePoint) bool { return p.Harm != "" })
 	isUnsafe := slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.HasTwoHolders() || p.HasLostUpdate() })
-	isUnknown := len(l.Points) == 0 || l.HasUnknownLimit() || slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.Unknown })
+	isUnknown := len(l.Points) == 0 || slices.ContainsFunc(l.Points, func(p results.CurvePoint) bool { return p.Unknown })
 	switch {
 	case isUnsafe:
 	case harmed >= 0:

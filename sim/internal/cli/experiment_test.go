@@ -42,7 +42,7 @@ func TestCurvesOfTheExperimentAreShown(t *testing.T) {
 	file := picture.Curves(r).File()
 	storedChart(t, filepath.Join(dir, reports.CurvesFile), file)
 	checkLines(t, file, *r.Curves)
-	if again, code := outputOf(t, dir, "report ."); code != ExitPass || !strings.HasPrefix(again, terminal[:strings.Index(terminal, "exit 0")]) {
+	if again, code := outputOf(t, dir, "report ."); code != ExitPass || !strings.HasPrefix(again, terminal[strings.Index(terminal, wording.ExperimentTitle):strings.Index(terminal, "exit 0")]) {
 		t.Errorf("report exits with %d, and prints:\n%s", code, again)
 	}
 }

@@ -47,7 +47,12 @@ func (c Curves) Measure(ctx context.Context, o runner.Options) (verdict.Facts, e
 	curves := curvesOf(b, in.Scenario, subjects, c.Runs)
 	all, err := c.measure(b, subjects)
 	for _, s := range all {
-		curves.Locks = append(curves.Locks, s.curve(c.Runs, curveLimit))
+		curve := s.curve(c.Runs)
+		// Few seeds make no safe limit, so only the points are stated.
+		if slices.ContainsFunc(s.limits[:], func(l limit.Limit) bool { return l.Unknown != "" }) {
+			curve.Points[len(curve.Points)-1].Unknown = true
+		}
+		curves.Locks = append(curves.Locks, curve)
 	}
 	return b.facts(curves, began), err
 }

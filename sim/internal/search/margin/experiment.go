@@ -95,7 +95,7 @@ func (e Experiment) Measure(ctx context.Context, o runner.Options) (verdict.Fact
 		curves.Experiment.Changes = append(curves.Experiment.Changes, s.String())
 	}
 	for _, row := range rows {
-		row.addTo(curves, row.curve(e.Runs, func(l limit.Limit) results.CurveLimit { return row.stated(l, o) }))
+		row.addTo(curves, row.withLimits(row.curve(e.Runs), o))
 	}
 	return b.facts(curves, began), nil
 }

@@ -82,14 +82,24 @@ func (r *experimentRow) findLeast(s *limit.Search, c guarantee.Case, holds limit
 	}
 }
 
+func (r *experimentRow) withLimits(c results.Curve, o runner.Options) results.Curve {
+	c.OneHolder, c.Finishes = r.stated(r.limits[oneHolder], o), r.stated(r.limits[finishes], o)
+	if !slices.Contains(r.lock.NotJudged(r.Scenario, false), results.LostUpdate) {
+		c.RightData = r.stated(r.limits[rightData], o)
+	}
+	return c
+}
+
 // stated returns a limit with the run that shows it.
 func (r *experimentRow) stated(found limit.Limit, o runner.Options) results.CurveLimit {
-	l, run := curveLimit(found), found.Passed
-	if l.Harm == results.HarmUnknown {
-		return l
-	}
-	if found.Culprit != nil {
-		run = *found.Culprit
+	l, run := results.CurveLimit{Harm: results.HarmNotSeen, UpToMS: millis(found.Safe)}, found.Passed
+	switch {
+	case found.Unknown != "":
+		return results.CurveLimit{Harm: results.HarmUnknown}
+	case found.Culprit != nil && found.HasSafe:
+		l.Harm, run = results.HarmBeyond, *found.Culprit
+	case found.Culprit != nil:
+		l.Harm, run = results.HarmAtAny, *found.Culprit
 	}
 	c, _ := guarantee.Parse(run.Scenario.Name)
 	if found.Culprit != nil && len(r.kinds) > 1 {

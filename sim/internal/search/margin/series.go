@@ -89,15 +89,9 @@ func checkEnds(grid []int64, input func(int64) (runner.Input, error)) error {
 	return nil
 }
 
-// curve returns the points, and the limits as stated converts them. A point with fewer runs than seeds is unknown.
-func (s *series) curve(seeds int, stated func(limit.Limit) results.CurveLimit) results.Curve {
-	c := results.Curve{
-		Name: s.lock.Name, Summary: s.lock.Summary,
-		OneHolder: stated(s.limits[oneHolder]), Finishes: stated(s.limits[finishes]),
-	}
-	if !slices.Contains(s.lock.NotJudged(s.Scenario, false), results.LostUpdate) {
-		c.RightData = stated(s.limits[rightData])
-	}
+// curve returns the points. One with fewer runs than seeds is unknown.
+func (s *series) curve(seeds int) results.Curve {
+	c := results.Curve{Name: s.lock.Name, Summary: s.lock.Summary}
 	for _, length := range slices.Sorted(maps.Keys(s.cells)) {
 		p := results.CurvePoint{Unknown: true}
 		if cell := s.cells[length]; cell != nil {
@@ -109,18 +103,6 @@ func (s *series) curve(seeds int, stated func(limit.Limit) results.CurveLimit) r
 		c.Points = append(c.Points, p)
 	}
 	return c
-}
-
-func curveLimit(l limit.Limit) results.CurveLimit {
-	switch {
-	case l.Unknown != "":
-		return results.CurveLimit{Harm: results.HarmUnknown}
-	case l.Culprit == nil:
-		return results.CurveLimit{Harm: results.HarmNotSeen, UpToMS: millis(l.Safe)}
-	case !l.HasSafe:
-		return results.CurveLimit{Harm: results.HarmAtAny}
-	}
-	return results.CurveLimit{Harm: results.HarmBeyond, UpToMS: millis(l.Safe)}
 }
 
 func curvePoint(cell results.Strategy, seeds int) results.CurvePoint {
