@@ -117,21 +117,31 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 	if fitsTwice := 2*s.Lock.Permits < lockinfo.MaxThreads/max(sc.Client.Threads, sc.Servers); sc.Clients > 1 && fitsTwice {
 		all = append(all, st.afterWait(cmp.Or(first.Lease, sc.Lease), t))
 	}
-	// Work that ends just before the weakest renewal writes and releases with least of the lease left.
-	if short := first.Weakest - max(sc.Lease/1000, engine.Travel(sc.Scenario)); short >= sc.Work.Min && first.Rest > first.Slack+sc.Lease/100 {
-		all = append(all, st.observe(st.staging(moment.Shortened, short))...)
-	}
-	// Work that a cap stops never writes, but work that ends just before the cap does.
-	if i := slices.IndexFunc(first.Points, func(p moment.Point) bool { return p.Step == history.Noticed }); i >= 0 {
-		if short := first.Points[i].SinceEntry - max(sc.Lease/1000, engine.Travel(sc.Scenario)); short >= sc.Work.Min {
-			all = append(all, st.observe(st.staging(moment.Shortened, short))...)
-		}
-	}
+	all = append(all, st.shortened(first)...)
 	if s.Lock.Releases() && !t.NeverFrees && first.Rest > 0 && s.Lock.Permits <= 1 {
 		all = append(all, st.beforeNext(first.Rest)...)
 	}
 	h.All = append(h.All, slices.DeleteFunc(all, func(one Hold) bool { return one.Hold == nil })...)
 	return h
+}
+
+// shortened returns the holds with the shorter works that are worse for the data than the longest.
+func (s stager) shortened(first Hold) []Hold {
+	var works []time.Duration
+	step := max(s.sc.Lease/1000, engine.Travel(s.sc.Scenario))
+	// Work that ends just before the weakest renewal writes and releases with least of the lease left.
+	if first.Rest > first.Slack+s.sc.Lease/100 {
+		works = append(works, first.Weakest-step)
+	}
+	// If that renewal fails, work that ends just after the key writes soonest beside a rival.
+	if expiry := first.Weakest + first.Slack; first.Interval > 0 && expiry+step < s.sc.Work.Max {
+		works = append(works, expiry+step)
+	}
+	// Work that a cap stops never writes, but work that ends just before the cap does.
+	if i := slices.IndexFunc(first.Points, func(p moment.Point) bool { return p.Step == history.Noticed }); i >= 0 {
+		works = append(works, first.Points[i].SinceEntry-step)
+	}
+	return s.sample(moment.Shortened, slices.DeleteFunc(works, func(work time.Duration) bool { return work < s.sc.Work.Min })...)
 }
 
 // afterRests returns the weakest second hold, and one of each other form that some rest gives.
