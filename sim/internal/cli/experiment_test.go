@@ -42,6 +42,7 @@ func TestCurvesOfTheExperimentAreShown(t *testing.T) {
 	file := picture.Curves(r).File()
 	storedChart(t, filepath.Join(dir, reports.CurvesFile), file)
 	checkLines(t, file, *r.Curves)
+	checkNoHarmWithinLimits(t, *r.Curves.Experiment)
 	if again, code := outputOf(t, dir, "report ."); code != ExitPass || !strings.HasPrefix(again, terminal[strings.Index(terminal, wording.ExperimentTitle):strings.Index(terminal, "exit 0")]) {
 		t.Errorf("report exits with %d, and prints:\n%s", code, again)
 	}
@@ -69,5 +70,20 @@ func checkLines(t *testing.T, drawn *canvas.Canvas, c results.Curves) {
 	}
 	if inPanels := got[len(c.Locks):]; !slices.EqualFunc(inPanels, want, slices.Equal) { // the legend comes first
 		t.Errorf("the picture has the lines %v, want %v", inPanels, want)
+	}
+}
+
+// checkNoHarmWithinLimits compares the limits with the points, whose runs the search has not seen.
+func checkNoHarmWithinLimits(t *testing.T, x results.Experiment) {
+	t.Helper()
+	for _, f := range x.Faults {
+		for _, l := range f.Locks {
+			for i, limit := range []results.CurveLimit{l.OneHolder, l.RightData, l.Finishes} {
+				harm := wording.CurveMeasures[i]
+				if first := slices.IndexFunc(l.Points, harm.Seen); first >= 0 && l.Points[first].FaultMS <= limit.UpToMS {
+					t.Errorf("%s has %s in a %s of %v ms, within its limit %+v", l.Name, harm.Name, f.Fault, l.Points[first].FaultMS, limit)
+				}
+			}
+		}
 	}
 }
