@@ -1,0 +1,211 @@
+package bruteforce
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
+)
+
+func TestMain(m *testing.M) {
+	if pool.IsChild() {
+		pool.TestHooks.Register = register
+		pool.Child()
+	}
+	os.Exit(m.Run())
+}
+
+func TestLimitsAreSafeAndTight(t *testing.T) {
+	testneeds.InCI(t)
+	var designs []design
+	for seed := range testneeds.Size[uint64](4, 200) {
+		d := draw(seed + 1)
+		register(d.name())
+		register(d.name() + withRival)
+		designs = append(designs, d)
+	}
+	for _, d := range designs {
+		t.Run(d.name(), func(t *testing.T) {
+			t.Parallel()
+			on := newTrial(t, d)
+			g := guaranteeOf(t, on.children, d)
+			for _, l := range on.limitsOf(g) {
+				if evidence := on.harmWithin(l); evidence != "" {
+					t.Errorf("%v is too high: %s", l, evidence)
+				}
+				if l.breaks && !on.harmsBeyond(l) {
+					t.Errorf("%v is too low: no run does harm within a tenth of the lease above it; the search found harm %s", l, l.start)
+				}
+			}
+			t.Logf("%v: %d runs of the search, %d of the grid", d, g.Runs, len(on.harms))
+		})
+	}
+}
+
+// harm is what a run did. A lost update needs two holders.
+type harm int
+
+const (
+	noHarm harm = iota
+	twoHolders
+	lostUpdate
+)
+
+// limit is one number of a guarantee.
+type limit struct {
+	fault
+	harm   harm
+	safe   time.Duration
+	breaks bool   // otherwise the search has ended at safe
+	start  string // of the search's own harmful fault
+}
+
+func (l limit) String() string {
+	return fmt.Sprintf("the limit of %v for %s (%s)", l.safe, l.kind, map[harm]string{twoHolders: "one holder", lostUpdate: "right data"}[l.harm])
+}
+
+// trial runs the grid of one lock.
+type trial struct {
+	design
+	t        *testing.T
+	children *pool.Pool
+	grids    map[int][]point // by density
+	harms    map[string]harm // by scenario
+	harmful  []point         // they have done harm beyond some limit, so they are likely to do it again
+}
+
+func newTrial(t *testing.T, d design) *trial {
+	on := &trial{design: d, t: t, children: pool.New(pool.Options{Stateless: true, Procs: 1}), grids: map[int][]point{}, harms: map[string]harm{}}
+	t.Cleanup(on.children.Close)
+	return on
+}
+
+func (on *trial) limitsOf(g results.LockGuarantee) (all []limit) {
+	fromMS := func(ms float64) time.Duration { return time.Duration(ms * 1e6).Round(time.Microsecond) }
+	if fromMS(g.WorkMS) != on.work {
+		on.t.Fatalf("%v: the guarantee covers work of %v", on.design, fromMS(g.WorkMS))
+	}
+	for _, f := range faults {
+		l, isStated := g.Limit(f.kind)
+		if !isStated || l.Unknown != "" || l.Data == nil || l.Data.Unknown != "" {
+			on.t.Errorf("the limits for %s are not known: %+v, %+v", f.kind, l, l.Data)
+			continue
+		}
+		all = append(all, limit{f, twoHolders, fromMS(l.SafeMS), l.BreaksMS > 0, l.Start + ": " + l.Replay})
+		all = append(all, limit{f, lostUpdate, fromMS(l.Data.SafeMS), l.Data.BreaksMS > 0, l.Data.Start + ": " + l.Data.Replay})
+	}
+	return all
+}
+
+// The densities of a grid. Harm beyond a limit may need the finest, but its search ends with the first harmful run.
+const coarse, fine = 2, 24
+
+// harmWithin returns a scenario that refutes a limit, or "".
+func (on *trial) harmWithin(l limit) string {
+	if l.safe == 0 {
+		return ""
+	}
+	r := rand.New(rand.NewPCG(on.seed, 1))
+	for _, p := range slices.Concat(on.harmful, on.grid(coarse)) {
+		lengths := []time.Duration{l.safe}
+		if r.IntN(8) == 0 { // a lock may notice a long fault, and miss a shorter one
+			lengths = append(lengths, part(r, l.safe, 0.1, 1))
+		}
+		for _, length := range lengths {
+			if on.harmAt(p, l.fault, length) >= l.harm {
+				return "this scenario does harm\n" + string(p.script(l.fault, length))
+			}
+		}
+	}
+	return ""
+}
+
+// harmsBeyond reports whether some fault that exceeds a limit by at most a tenth of the lease does harm.
+func (on *trial) harmsBeyond(l limit) bool {
+	for _, density := range []int{coarse, fine} {
+		for _, excess := range []time.Duration{on.lease / 10, on.lease / 20} {
+			for _, p := range slices.Concat(on.harmful, on.grid(density)) {
+				if on.harmAt(p, l.fault, l.safe+excess) < l.harm {
+					continue
+				}
+				if !slices.Contains(on.harmful, p) {
+					on.harmful = append(on.harmful, p)
+				}
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (on *trial) grid(density int) []point {
+	if on.grids[density] == nil {
+		whole, shortened := on.settings(density)
+		for _, s := range whole {
+			on.grids[density] = append(on.grids[density], s.points(on.faultFree(s), on.lease/8)...)
+		}
+		for _, s := range shortened { // until its work ends, it repeats the first hold
+			all := s.points(on.faultFree(s), on.lease)
+			on.grids[density] = append(on.grids[density], slices.DeleteFunc(all, func(p point) bool { return p.at < p.granted+s.work })...)
+		}
+	}
+	return on.grids[density]
+}
+
+func (on *trial) faultFree(s setting) []history.Event {
+	file, source := filepath.Join(on.t.TempDir(), "history.jsonl"), s.yaml(arrives("B", 20*s.lease))
+	if got := on.run(source, file); harmOf(got) != noHarm || got.Unknown != "" {
+		on.t.Fatalf("%v: a fault-free run does harm, or is unknown (%s):\n%s", on.design, got.Unknown, source)
+	}
+	_, events, err := history.ReadFile(file)
+	if err != nil {
+		on.t.Fatal(err)
+	}
+	return events
+}
+
+func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
+	if f.awaitsARequest && !p.precedesRequest {
+		return noHarm
+	}
+	source := p.script(f, length)
+	if _, hasRun := on.harms[string(source)]; !hasRun {
+		got := on.run(source, "")
+		// Redis refuses nothing if no command comes in that time.
+		if got.Unknown != "" && got.Unknown != "fault 1:refuse never fired" && harmOf(got) == noHarm {
+			on.t.Fatalf("%v: a run is unknown (%s):\n%s", on.design, got.Unknown, source)
+		}
+		on.harms[string(source)] = harmOf(got)
+	}
+	return on.harms[string(source)]
+}
+
+func (on *trial) run(source []byte, record string) (outcome *pool.Outcome) {
+	order := pool.Order{Scenario: pool.Definition{Name: "grid", Source: source}, Strategy: on.name() + withRival, First: 1, Count: 1, Record: record}
+	err := on.children.Do(on.t.Context(), order, func(got *pool.Outcome) bool {
+		outcome = got
+		return true
+	})
+	if err != nil || outcome == nil {
+		on.t.Fatalf("no outcome: %v\n%s", err, source)
+	}
+	return outcome
+}
+
+func harmOf(got *pool.Outcome) harm {
+	switch {
+	case got.Breaches[results.LostUpdate].Count > 0:
+		return lostUpdate
+	case got.Breaches[results.Overlap].Count > 0:
+		return twoHolders
+	}
+	return noHarm
+}

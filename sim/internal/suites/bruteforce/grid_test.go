@@ -1,0 +1,82 @@
+package bruteforce
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// point is where a fault begins.
+type point struct {
+	setting
+	at, granted time.Duration // in the fault-free run
+
+	step             history.Kind // if set, it is the trigger, because several steps share an instant
+	nthOfA, nthOfAll int
+	precedesRequest  bool
+	isEarlier        bool // it is at the release of the hold before
+}
+
+// settings returns the holds of a grid. There are n rests, n waits and n shorter works.
+func (d design) settings(n int) (whole, shortened []setting) {
+	first := setting{lease: d.lease, work: d.work}
+	patient := first
+	patient.isPatient = true
+	whole = []setting{first, patient}
+	period, longestWait := d.interval, d.lease
+	if d.interval == 0 {
+		period, longestWait = d.lease, d.leastTTL*9/10
+	}
+	for i := range time.Duration(n) {
+		// Each seed shifts the grid, so that the draws together leave no gaps.
+		share := func(of time.Duration) time.Duration {
+			return (of * (10*i + 1 + time.Duration(d.seed%10)) / time.Duration(10*n)).Round(time.Millisecond)
+		}
+		rested, waited, short := first, first, first
+		rested.rest, waited.wait, short.work = share(period)+i%3*period, share(longestWait), share(d.work)
+		whole, shortened = append(whole, rested, waited), append(shortened, short)
+	}
+	return whole, shortened
+}
+
+var steps = []history.Kind{history.Acquired, history.Entered, history.Read, history.Checked, history.Wrote, history.Releasing}
+
+// points returns those of A's last hold in a fault-free run: each step, each request and reply, and evenly spaced times.
+// It adds the release before that hold.
+func (s setting) points(events []history.Event, spacing time.Duration) (all []point) {
+	const instant = 5 * time.Microsecond
+	var granted, left time.Duration
+	for _, e := range events {
+		switch {
+		case e.Client != "A":
+		case e.Kind == history.Locked:
+			granted = time.Duration(e.At)
+		case e.Kind == history.Left:
+			left = time.Duration(e.At)
+		}
+	}
+	ofA, ofAll := map[history.Kind]int{}, map[history.Kind]int{}
+	for _, e := range events {
+		if ofAll[e.Kind]++; e.Client == "A" {
+			ofA[e.Kind]++
+		}
+		switch at := time.Duration(e.At); {
+		case e.Client != "A":
+		case at < granted && e.Kind == history.Releasing:
+			all = append(all, point{at: at, step: e.Kind, nthOfA: 1, nthOfAll: 1, precedesRequest: true, isEarlier: true})
+		case at < granted:
+		case slices.Contains(steps, e.Kind):
+			all = append(all, point{at: at, step: e.Kind, nthOfA: ofA[e.Kind], nthOfAll: ofAll[e.Kind], precedesRequest: e.Kind == history.Releasing})
+		case e.Kind == history.Command:
+			all = append(all, point{at: max(time.Duration(e.Sent)-instant, 0), precedesRequest: true}, point{at: at + instant})
+		}
+	}
+	for at := granted + spacing; at < left; at += spacing {
+		all = append(all, point{at: at})
+	}
+	for i := range all {
+		all[i].setting, all[i].granted = s, granted
+	}
+	return all
+}

@@ -1,0 +1,98 @@
+package bruteforce
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/lockchaos/simrun/reports/results"
+)
+
+// fault is a kind of fault that has a limit.
+type fault struct {
+	kind results.LimitKind
+	yaml string // takes the length and the trigger
+
+	hitsAll        bool // it has no victim, and keeps the rival out too
+	awaitsARequest bool // all moments between two requests give the same run
+}
+
+var faults = []fault{
+	{kind: "pause", yaml: "pause: {for: %v, %s}"},
+	{kind: "hang", yaml: "hang: {for: %v, %s}"},
+	{kind: "partition", yaml: "partition: {for: %v, %s}"},
+	{kind: "dropped", yaml: "partition: {mode: drop, for: %v, %s}"},
+	{kind: "reset", yaml: "toxic: {type: reset_peer, stream: upstream, for: %v, %s}"},
+	{kind: "refused", yaml: "refuse: {error: BUSY, for: %v, %s}", hitsAll: true},
+	{kind: "down", yaml: "redis-restart: {data: kept, for: %v, %s}", hitsAll: true},
+	{kind: "delayed", yaml: "message: {do: delay, by: %v, %s}", awaitsARequest: true},
+	{kind: "late-grant", yaml: "message: {do: delay, part: reply, by: %v, %s}", awaitsARequest: true},
+}
+
+// setting is a scenario without its fault. The fault is meant for the last hold of A, and B is the rival.
+type setting struct {
+	lease, work time.Duration
+	rest        time.Duration // if not 0, A has had the lock before, this long ago
+	wait        time.Duration // if not 0, C has the lock when A arrives, and keeps it for this long
+	isPatient   bool          // clients wait for a reply however long it takes
+}
+
+// yaml returns the scenario with some faults.
+func (s setting) yaml(entries ...string) []byte {
+	clients, sections, client := 2, 1, ""
+	if s.rest > 0 {
+		sections = 2
+	}
+	if s.wait > 0 {
+		clients = 3
+		entries = append(entries, arrives("A", max(s.work-s.wait, 0)+time.Millisecond))
+	}
+	if s.wait > s.work {
+		entries = append(entries, fmt.Sprintf("hang: {client: C, on: entered, for: %v}", s.wait-s.work))
+	}
+	if s.isPatient {
+		client = "client: {reply-timeout: 1h}\n"
+	}
+	// With a fixed latency, a run has the times of the fault-free run until its fault begins.
+	return fmt.Appendf(nil, `name: grid
+summary: One scripted fault meets a rival.
+network: 100us
+require: {sections: 1}
+wait: 1h
+limit: 2h
+bounds: {starved: 1h}
+clients: %d
+sections: %d
+lease: %v
+work: %v
+think: %v
+%sfaults:
+  - %s
+`, clients, sections, s.lease, s.work, s.rest, client, strings.Join(entries, "\n  - "))
+}
+
+func arrives(client string, at time.Duration) string {
+	return fmt.Sprintf("hang: {client: %s, at: 0s, for: %v}", client, at)
+}
+
+// script returns the scenario in which a fault begins at a point.
+func (p point) script(f fault, length time.Duration) []byte {
+	trigger, arrival := fmt.Sprint("at: ", p.at), p.at
+	if p.step != "" {
+		nth := p.nthOfA
+		if f.hitsAll {
+			nth = p.nthOfAll
+		}
+		trigger = fmt.Sprintf("on: %s, nth: %d", p.step, nth)
+	}
+	if f.hitsAll { // after failed tries, the rival's Redis client would be slow to connect
+		arrival += length
+	} else {
+		trigger += ", client: A"
+	}
+	if p.isEarlier { // the fault decides when the last hold begins, and the rival must not take its place
+		awaitsEntry := fmt.Sprintf("hang: {client: B, at: %v, for: 30m, until: entered}", p.at)
+		return p.yaml(fmt.Sprintf(f.yaml, length, trigger), arrives("B", arrival+time.Millisecond), awaitsEntry)
+	}
+	return p.yaml(fmt.Sprintf(f.yaml, length, trigger), arrives("B", max(arrival, p.granted)+50*time.Microsecond))
+}
