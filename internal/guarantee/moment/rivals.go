@@ -115,16 +115,21 @@ func exposure(header history.Header, events []history.Event, counts func(client 
 
 // Effect is what a fault did to its victim.
 type Effect struct {
-	GaveUpAfter time.Duration // from its start until a request first ended without a reply; 0 if none did
-	Grace       time.Duration // what was left of the lease when the lock stopped the holder; 0 if it did not
+	GaveUpAfter  time.Duration // from its start until a request first ended without a reply; 0 if none did
+	NextEntry    time.Duration // from its start until the victim's next hold began; 0 if there was none
+	ExposedUntil time.Duration // from its start until the victim left, if its lease had run out by then; otherwise 0
+	Grace        time.Duration // what was left of the lease when the lock stopped the holder; 0 if it did not
 }
 
 // EffectOn returns the effect on the hold that begins with the entry of an index. That is -1 if nobody entered.
 func EffectOn(header history.Header, events []history.Event, victim string, entry int) (effect Effect) {
 	var fired int64
-	for _, e := range events {
+	for i, e := range events {
 		if e.Kind == history.Fired && fired == 0 {
 			fired = e.At
+		}
+		if history.Process(e.Client) == victim && e.Kind == history.Entered && i > entry && fired > 0 && effect.NextEntry == 0 {
+			effect.NextEntry = time.Duration(e.At - fired)
 		}
 		if history.Process(e.Client) == victim && e.Outcome != "" && fired > 0 && effect.GaveUpAfter == 0 {
 			effect.GaveUpAfter = time.Duration(max(e.Ended-fired, 0))
@@ -133,6 +138,10 @@ func EffectOn(header history.Header, events []history.Event, victim string, entr
 	if h := new(Hold); entry >= 0 {
 		if h.followLease(header, events, entry); h.IsStopped {
 			effect.Grace = h.Rest
+		}
+		hasLeft := func(e history.Event) bool { return e.Kind == history.Left && e.Client == events[entry].Client }
+		if i := slices.IndexFunc(events[entry:], hasLeft); i >= 0 && h.Slack < 0 && fired > 0 {
+			effect.ExposedUntil = time.Duration(max(events[entry+i].At-fired, 0))
 		}
 	}
 	return effect

@@ -77,10 +77,13 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 		return nil
 	}
 	m, fault := moments[i], r.Scenario.AnyMomentFaults()[moments[i].Hold.Fault]
-	if effects := fault.Effects(); !slices.Contains(effects, chaos.Blocks) && !slices.Contains(effects, chaos.Stops) { // the lock cannot notice its length
-		return nil
-	}
 	add := func(d time.Duration) { lengths = append(lengths, int64(d.Round(time.Millisecond))) }
+	if until := r.Effect.ExposedUntil; until > 0 && !HasTwoHolders(r) { // the fault may have kept the rival out for as long
+		add(until - Lead(until, r.Scenario.Network.Max))
+	}
+	if effects := fault.Effects(); !slices.Contains(effects, chaos.Blocks) && !slices.Contains(effects, chaos.Stops) { // the lock cannot notice its length
+		return lengths
+	}
 	if hitsEveryClient(fault) { // it keeps the rival out too, so it must end after the key and before the work
 		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
 		add(lease + 2*Lead(lease, r.Scenario.Network.Max))
@@ -94,6 +97,9 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 	}
 	if m.Hold.Kind == moment.BeforeNext { // it must end before the next hold
 		add(m.Hold.Time(r.Scenario.Lease) * 9 / 10)
+	}
+	if next := r.Effect.NextEntry; next > 0 { // a late request may free the key of the next hold
+		add(next + Lead(0, r.Scenario.Network.Max))
 	}
 	if m.Message == moment.Reply && m.Phase != moment.Working || m.Hold.Kind == moment.BeforeNext { // a client library repeats the request
 		add(Least(lease))

@@ -185,10 +185,11 @@ func (s stager) afterWait(lease time.Duration, t history.Traits) Hold {
 }
 
 // beforeNext returns holds after which the same client may go on with the rest of its lease, if its release fails.
-// A renewal can save an early next hold, and a lock may refuse to resume a late one.
+// A renewal can save an early next hold, and a lock may refuse to resume a late one. The next hold that
+// begins at once is the first that a late release can hit.
 func (s stager) beforeNext(rest time.Duration) []Hold {
 	work := min(s.sc.Work.Max, rest)
-	return s.sample(moment.BeforeNext, rest-work/20, rest-work/2, rest-work*9/10)
+	return s.sample(moment.BeforeNext, rest-work/20, rest-work/2, rest-work*9/10, 0)
 }
 
 func (s stager) sample(kind moment.Kind, times ...time.Duration) []Hold {

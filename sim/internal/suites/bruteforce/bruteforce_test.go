@@ -26,8 +26,9 @@ func TestMain(m *testing.M) {
 func TestLimitsAreSafeAndTight(t *testing.T) {
 	testneeds.InCI(t)
 	var designs []design
-	for seed := range testneeds.Size[uint64](4, 200) {
-		d := draw(seed + 1)
+	// A push has a shared ticker, an outage that must end within the hold, and a release that reaches the next hold.
+	for _, seed := range testneeds.Size([]uint64{1, 9, 32}, seedsUpTo(200)) {
+		d := draw(seed)
 		register(d.name())
 		register(d.name() + withRival)
 		designs = append(designs, d)
@@ -48,6 +49,13 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 			t.Logf("%v: %d runs of the search, %d of the grid", d, g.Runs, len(on.harms))
 		})
 	}
+}
+
+func seedsUpTo(last uint64) (seeds []uint64) {
+	for seed := range last {
+		seeds = append(seeds, seed+1)
+	}
+	return seeds
 }
 
 // harm is what a run did. A lost update needs two holders.
@@ -118,6 +126,9 @@ func (on *trial) harmWithin(l limit) string {
 		lengths := []time.Duration{l.safe}
 		if r.IntN(8) == 0 { // a lock may notice a long fault, and miss a shorter one
 			lengths = append(lengths, part(r, l.safe, 0.1, 1))
+		}
+		for step := max(on.work*9/10, on.lease/8); p.isEarlier && lengths[len(lengths)-1] > step; { // one of these ends in the next hold
+			lengths = append(lengths, lengths[len(lengths)-1]-step)
 		}
 		for _, length := range lengths {
 			if on.harmAt(p, l.fault, length) >= l.harm {
