@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -86,7 +87,11 @@ func pointsOf(header history.Header, events []history.Event, entry int) []Point 
 		p.After, p.SinceEntry = max(time.Duration(t-entered)-p.SinceEntry, 0), time.Duration(t-entered)
 		return p
 	}
-	for _, chosen := range choose(requests, burstOf(header)) {
+	workEnd := int64(math.MaxInt64)
+	if i := slices.IndexFunc(all, func(p Point) bool { return p.Phase > Working }); i >= 0 {
+		workEnd = entered + int64(all[i].SinceEntry)
+	}
+	for _, chosen := range choose(requests, burstOf(header), workEnd) {
 		const moment = int64(5 * time.Microsecond) // less than any usual latency
 		sent := cmp.Or(chosen.Sent, chosen.At)
 		before := at(sent)
@@ -157,9 +162,12 @@ type chosenRequest struct {
 	which, when string
 }
 
-// choose returns the requests that get points. Of many like polls, that is the first. Of many like renewals, it is also
-// the last, the one with least time left, and the one before that, after which a jump of the clock does most harm.
-func choose(requests []request, burst int64) (chosen []chosenRequest) {
+// choose returns the requests that get points. Of many like polls, that is the first. Of many like renewals, it is also:
+//   - the last;
+//   - the last that the work needs, where the shortest fault lasts until the write;
+//   - the one with least time left;
+//   - the one before that, after which a jump of the clock does most harm.
+func choose(requests []request, burst, workEnd int64) (chosen []chosenRequest) {
 	type likeness struct {
 		phase                 Phase
 		server                int
@@ -177,8 +185,11 @@ func choose(requests []request, burst int64) (chosen []chosenRequest) {
 		groups[like] = append(groups[like], q)
 	}
 	for _, likes := range slices.SortedFunc(maps.Values(groups), func(a, b []request) int { return cmp.Compare(a[0].Seq, b[0].Seq) }) {
-		weakest, last := 0, len(likes)-1
+		weakest, needed, last := 0, 0, len(likes)-1
 		for i, q := range likes {
+			if cmp.Or(q.Sent, q.At)+q.left+2*burst < workEnd { // a rival needs some round trips
+				needed = i
+			}
 			if q.left < likes[weakest].left-max(burst, likes[weakest].left/200) {
 				weakest = i
 			}
@@ -194,6 +205,8 @@ func choose(requests []request, burst int64) (chosen []chosenRequest) {
 				chosen = append(chosen, chosenRequest{q, "", ", with least of the lease left"})
 			case i == last:
 				chosen = append(chosen, chosenRequest{q, "last ", ""})
+			case i == needed:
+				chosen = append(chosen, chosenRequest{q, "", ", the last that the work needs"})
 			case i == weakest-1:
 				chosen = append(chosen, chosenRequest{q, "", ", before the longest gap"})
 			}

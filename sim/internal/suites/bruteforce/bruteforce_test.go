@@ -130,7 +130,7 @@ func (on *trial) harmWithin(l limit) string {
 		for step := max(on.work*9/10, on.lease/8); p.isEarlier && lengths[len(lengths)-1] > step; { // one of these ends in the next hold
 			lengths = append(lengths, lengths[len(lengths)-1]-step)
 		}
-		for _, length := range lengths {
+		for _, length := range append(lengths, p.endingInHold(l.fault, l.safe/2, l.safe)...) {
 			if on.harmAt(p, l.fault, length) >= l.harm {
 				return "this scenario does harm\n" + string(p.script(l.fault, length))
 			}
@@ -144,7 +144,8 @@ func (on *trial) harmsBeyond(l limit) bool {
 	for _, density := range []int{coarse, fine} {
 		for _, excess := range []time.Duration{on.lease / 10, on.lease / 20} {
 			for _, p := range slices.Concat(on.harmful, on.grid(density)) {
-				if on.harmAt(p, l.fault, l.safe+excess) < l.harm {
+				harms := func(length time.Duration) bool { return on.harmAt(p, l.fault, length) >= l.harm }
+				if !harms(l.safe+excess) && !slices.ContainsFunc(p.endingInHold(l.fault, l.safe, l.safe+excess), harms) {
 					continue
 				}
 				if !slices.Contains(on.harmful, p) {

@@ -10,7 +10,7 @@ import (
 // point is where a fault begins.
 type point struct {
 	setting
-	at, granted time.Duration // in the fault-free run
+	at, granted, left time.Duration // in the fault-free run
 
 	step             history.Kind // if set, it is the trigger, because several steps share an instant
 	nthOfA, nthOfAll int
@@ -76,7 +76,14 @@ func (s setting) points(events []history.Event, spacing time.Duration) (all []po
 		all = append(all, point{at: at})
 	}
 	for i := range all {
-		all[i].setting, all[i].granted = s, granted
+		all[i].setting, all[i].granted, all[i].left = s, granted, left
 	}
 	return all
+}
+
+// endingInHold returns the lengths between two bounds with which a fault ends just before the write. One that keeps the
+// rival out too does no harm if it lasts longer.
+func (p point) endingInHold(f fault, above, upTo time.Duration) []time.Duration {
+	lengths := []time.Duration{p.left - p.at - p.lease/400, p.left - p.at - p.lease/50}
+	return slices.DeleteFunc(lengths, func(length time.Duration) bool { return !f.hitsAll || length <= above || length > upTo })
 }
