@@ -18,12 +18,16 @@ type Hold struct {
 	Rest           time.Duration // what was left of the lease when the work ended
 	Interval       time.Duration // the longest time before one of its renewals; 0 if it had none
 	IsStopped      bool          // the lock ended it
+	Renewals       []Renewal     // the first two
 
 	Acquire Acquire
 	// IsCrowded means that an earlier holder was stopped or lost its key, so the staging itself may do harm.
 	IsCrowded bool
 	Points    []Point
 }
+
+// Renewal is a request that has set the lease during the work.
+type Renewal struct{ At, Life time.Duration }
 
 // Acquire says how long the run's first client took, from its arrival on.
 type Acquire struct{ ToGrant, ToEntry time.Duration }
@@ -104,6 +108,9 @@ func (h *Hold) followLease(header history.Header, events []history.Event, entry 
 		}
 		if i > entry {
 			h.Interval = max(h.Interval, time.Duration(e.At-set))
+		}
+		if i > entry && len(h.Renewals) < 2 && e.At-set > burstOf(header) {
+			h.Renewals = append(h.Renewals, Renewal{time.Duration(e.At - entered), time.Duration(life)})
 		}
 		if set, due = e.At, e.At+life; i < entry && ShowsHolder(header) {
 			h.Lease = time.Duration(life)

@@ -19,7 +19,7 @@ const (
 	Patient         // like First, but Env.Redis has no timeout for replies, as the user's own client may have none
 	AfterRest       // the holder has had the lock before, and has then rested for the staging's time
 	AfterWait       // another client has the lock for that time
-	Shortened       // the work takes only that time
+	OtherWork       // the work takes that time
 	BeforeNext      // the holder asks again, that time after it has left
 	AsWritten       // the hold that the fault's trigger names, among the scenario's own clients and other faults
 )
@@ -56,7 +56,7 @@ func (s Staging) Text(lease time.Duration) string {
 	d := text.Duration(s.Time(lease).Round(time.Millisecond))
 	return map[Kind]string{
 		Patient: ", without a read timeout", AfterRest: ", in a second hold after a rest of " + d, AfterWait: ", in a hold after a wait of " + d,
-		Shortened: ", with work of " + d, BeforeNext: ", " + d + " before the same client's next hold", AsWritten: ", among the other clients",
+		OtherWork: ", with work of " + d, BeforeNext: ", " + d + " before the same client's next hold", AsWritten: ", among the other clients",
 	}[s.Kind]
 }
 

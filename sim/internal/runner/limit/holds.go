@@ -97,7 +97,7 @@ func (s *Search) FirstHold(sc Scenario, fault int) (h Holds) {
 // NobodyEntered is why a limit is unknown if no run says more.
 const NobodyEntered = "nobody got the lock"
 
-// Holds returns that hold, and the later ones: after rests, after a long wait, with shorter work, and before a next hold.
+// Holds returns that hold, and the later ones: after rests, after a long wait, and before a next hold.
 func (s *Search) Holds(sc Scenario, fault int) Holds {
 	h := s.FirstHold(sc, fault)
 	traits, err := s.Pool.Traits(s.ctx, s.Lock.Name)
@@ -112,12 +112,11 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 		all = st.observe(st.staging(moment.Patient, 0))
 	}
 	if !s.Lock.UntilExit {
-		all = append(all, st.afterRests()...)
+		all = append(all, st.afterRests(t)...)
 	}
 	if fitsTwice := 2*s.Lock.Permits < lockinfo.MaxThreads/max(sc.Client.Threads, sc.Servers); sc.Clients > 1 && fitsTwice {
 		all = append(all, st.afterWait(cmp.Or(first.Lease, sc.Lease), t))
 	}
-	all = append(all, st.shortened(first)...)
 	if s.Lock.Releases() && !t.NeverFrees && first.Rest > 0 && s.Lock.Permits <= 1 {
 		all = append(all, st.beforeNext(first.Rest)...)
 	}
@@ -125,27 +124,8 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 	return h
 }
 
-// shortened returns the holds with the shorter works that are worse for the data than the longest.
-func (s stager) shortened(first Hold) []Hold {
-	var works []time.Duration
-	step := max(s.sc.Lease/1000, engine.Travel(s.sc.Scenario))
-	// Work that ends just before the weakest renewal writes and releases with least of the lease left.
-	if first.Rest > first.Slack+s.sc.Lease/100 {
-		works = append(works, first.Weakest-step)
-	}
-	// If that renewal fails, work that ends just after the key writes soonest beside a rival.
-	if expiry := first.Weakest + first.Slack; first.Interval > 0 && expiry+step < s.sc.Work.Max {
-		works = append(works, expiry+step)
-	}
-	// Work that a cap stops never writes, but work that ends just before the cap does.
-	if i := slices.IndexFunc(first.Points, func(p moment.Point) bool { return p.Step == history.Noticed }); i >= 0 {
-		works = append(works, first.Points[i].SinceEntry-step)
-	}
-	return s.sample(moment.Shortened, slices.DeleteFunc(works, func(work time.Duration) bool { return work < s.sc.Work.Min })...)
-}
-
 // afterRests returns the weakest second hold, and one of each other form that some rest gives.
-func (s stager) afterRests() (holds []Hold) {
+func (s stager) afterRests(t history.Traits) (holds []Hold) {
 	lease := s.sc.Lease
 	// The odd lengths meet a timer that all holds share at different phases.
 	all := s.sample(moment.AfterRest, lease*231/100, lease*119/100, lease*71/100, lease*37/100, lease*13/100, 0)
@@ -154,7 +134,40 @@ func (s stager) afterRests() (holds []Hold) {
 			holds = append(holds, h)
 		}
 	}
-	return holds
+	if len(holds) == 0 || !t.HasRenewals() {
+		return holds
+	}
+	return append(holds, s.onSharedTimer(holds[0])...)
+}
+
+// onSharedTimer returns further second holds, if their renewals follow a timer that all holds share. The worst phase of
+// that timer depends on the fault, but it is one at which a renewal or an expiry has just passed a fixed time of the hold.
+func (s stager) onSharedTimer(second Hold) []Hold {
+	long := s.sample(moment.OtherWork, 2*s.sc.Lease)[0]
+	if long.Hold == nil || len(long.Renewals) < 2 {
+		return nil
+	}
+	tick, work := long.Renewals[0], s.sc.Work.Max
+	period, step := long.Renewals[1].At-tick.At, s.sc.Lease/300+engine.Travel(s.sc.Scenario)
+	var rests []time.Duration
+	for _, due := range []time.Duration{step, second.Lease + step, work + step, work - tick.Life - 2*step} {
+		rest := tick.At - due - engine.WorkBeforeRest(s.sc.Scenario)
+		rests = append(rests, rest%period+2*period)
+	}
+	all := slices.DeleteFunc(s.sample(moment.AfterRest, rests...), func(h Hold) bool { return h.Hold == nil })
+	renewsOtherwise := func(h Hold) bool { return (h.firstRenewal(work) - second.firstRenewal(work)).Abs() > step }
+	if !slices.ContainsFunc(all, renewsOtherwise) {
+		return nil
+	}
+	return all
+}
+
+// firstRenewal returns its time, or the end of the work if there is none.
+func (h Hold) firstRenewal(work time.Duration) time.Duration {
+	if len(h.Renewals) == 0 {
+		return work
+	}
+	return h.Renewals[0].At
 }
 
 // hasFormOf reports whether two holds have the same steps and requests before and after their work.

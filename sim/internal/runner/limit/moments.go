@@ -51,8 +51,6 @@ func differs(f chaos.Plan, kind moment.Kind, p moment.Point) bool {
 		return !hitsEveryClient(f)
 	case kind == moment.Patient:
 		return p.Message != moment.NoMessage && delaysReplies(f)
-	case kind == moment.Shortened:
-		return p.Phase >= moment.Working
 	case kind == moment.BeforeNext:
 		return p.Phase == moment.Releasing
 	}

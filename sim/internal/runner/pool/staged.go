@@ -2,14 +2,16 @@ package pool
 
 import (
 	"slices"
+	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// This file runs a seed that stands for a [moment.Moment]: without the fault, with it, and then with rivals.
+// This file runs a seed that stands for a [moment.Moment]: without the fault, with it, with rivals, and with shorter work.
 
 // runFunc runs a job with its repeats, and returns the last job with its outcome.
 type runFunc func(engine.Job, engine.Reason) (engine.Job, engine.Outcome)
@@ -54,14 +56,40 @@ func (p *Player) playMoment(j engine.Job, m moment.Moment, o Order, run runFunc)
 		}
 	}
 	j.Staged.Point = &hold.Points[m.Nth-1]
-	s.text = j.Staged.Point.Text + m.Text(lease)
 	j, out = run(j, o.Reason)
 	s.effect = moment.EffectOn(out.Header, out.Events, j.Staged.Point.Client, j.StagedEntry(out.Events))
 	j, out = contest(j, out, hold.Acquire, run)
+	j, out = cutWork(j, out, hold.Acquire, run)
+	if s.text = j.Staged.Point.Text + m.Text(lease); j.Staged.Cut.Work > 0 {
+		s.text += ", with work of " + text.Duration(j.Staged.Cut.Work.Round(time.Millisecond))
+	}
 	return j, out, s
 }
 
-// contest repeats a run with a further rival, wherever its latest holder has left room for one.
+// cutWork repeats a run that has only two holders with shorter work, if the scenario has that and it loses an update.
+func cutWork(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFunc) (engine.Job, engine.Outcome) {
+	if harmOf(out) != twoHolders || len(j.Staged.Arrivals) == 0 || j.Strategy.Permits > 1 {
+		return j, out
+	}
+	next, c := j, moment.Contest{Header: out.Header, Events: out.Events, Victim: j.Victim()}
+	next.Staged.Arrivals, next.Staged.Cut = nil, c.CutAtOverlap()
+	if at := *j.Staged.Point; j.HaltsWork() && at.Phase != moment.Acquiring && at.Phase != moment.Releasing {
+		next.Staged.Cut, at = c.CutAt(at, j.StagedEntry(out.Events))
+		next.Staged.Point = &at
+	}
+	work := j.Scenario.Work
+	if next.Staged.Cut.Work = max(next.Staged.Cut.Work, work.Min); next.Staged.Cut.Work >= work.Max {
+		return j, out
+	}
+	cut, got := run(next, engine.ForShorterWork)
+	if cut, got = contest(cut, got, acquire, run); harmOf(got) == lostUpdate {
+		return cut, got
+	}
+	return j, out
+}
+
+// contest repeats a run with a further rival, wherever its latest holder has left room for one. Of the runs with
+// most harm, it returns that with the earliest rival.
 func contest(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFunc) (engine.Job, engine.Outcome) {
 	if len(j.Staged.Arrivals) == j.MostArrivals() || len(out.Events) == 0 {
 		return j, out
@@ -74,7 +102,7 @@ func contest(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFu
 		}
 		next.Staged.Arrivals = append(slices.Clip(earlier), arrival)
 		withRival, got := run(next, engine.ForRival)
-		if withRival, got = contest(withRival, got, acquire, run); harmOf(got) >= harmOf(out) {
+		if withRival, got = contest(withRival, got, acquire, run); harmOf(got) > harmOf(out) || harmOf(out) == noHarm {
 			j, out = withRival, got
 		}
 	}

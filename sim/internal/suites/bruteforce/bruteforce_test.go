@@ -114,7 +114,7 @@ func (on *trial) limitsOf(g results.LockGuarantee) (all []limit) {
 }
 
 // The densities of a grid. Harm beyond a limit may need the finest, but its search ends with the first harmful run.
-const coarse, fine = 2, 24
+const coarse, fine, finest = 2, 24, 96
 
 // harmWithin returns a scenario that refutes a limit, or "".
 func (on *trial) harmWithin(l limit) string {
@@ -141,10 +141,10 @@ func (on *trial) harmWithin(l limit) string {
 
 // harmsBeyond reports whether some fault that exceeds a limit by at most a tenth of the lease does harm.
 func (on *trial) harmsBeyond(l limit) bool {
-	for _, density := range []int{coarse, fine} {
+	for _, density := range []int{coarse, fine, finest} {
 		for _, excess := range []time.Duration{on.lease / 10, on.lease / 20} {
 			for _, p := range slices.Concat(on.harmful, on.grid(density)) {
-				harms := func(length time.Duration) bool { return on.harmAt(p, l.fault, length) >= l.harm }
+				harms := func(length time.Duration) bool { return on.harmsWithAnyWork(p, l, length) }
 				if !harms(l.safe+excess) && !slices.ContainsFunc(p.endingInHold(l.fault, l.safe, l.safe+excess), harms) {
 					continue
 				}
@@ -158,15 +158,22 @@ func (on *trial) harmsBeyond(l limit) bool {
 	return false
 }
 
+// harmsWithAnyWork reports whether a fault does the harm of a limit. Of two holders, one may have to write sooner.
+func (on *trial) harmsWithAnyWork(p point, l limit, length time.Duration) bool {
+	got := on.harmAt(p, l.fault, length)
+	step := on.lease / 25
+	for isLost := got >= l.harm; !isLost; isLost = on.harmAt(p, l.fault, length) == lostUpdate {
+		if p.cut += step; got == noHarm || p.cut >= min(p.work, p.left-p.at) {
+			return false
+		}
+	}
+	return true
+}
+
 func (on *trial) grid(density int) []point {
 	if on.grids[density] == nil {
-		whole, shortened := on.settings(density)
-		for _, s := range whole {
-			on.grids[density] = append(on.grids[density], s.points(on.faultFree(s), on.lease/8)...)
-		}
-		for _, s := range shortened { // until its work ends, it repeats the first hold
-			all := s.points(on.faultFree(s), on.lease)
-			on.grids[density] = append(on.grids[density], slices.DeleteFunc(all, func(p point) bool { return p.at < p.granted+s.work })...)
+		for _, s := range on.settings(density) {
+			on.grids[density] = append(on.grids[density], s.points(on.faultFree(s), on.lease*time.Duration(density)/(8*coarse))...)
 		}
 	}
 	return on.grids[density]

@@ -1,6 +1,7 @@
 package bruteforce
 
 import (
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -18,12 +19,13 @@ type point struct {
 	isEarlier        bool // it is at the release of the hold before
 }
 
-// settings returns the holds of a grid. There are n rests, n waits and n shorter works.
-func (d design) settings(n int) (whole, shortened []setting) {
+// settings returns the holds of a grid. There are n rests, n waits, and n shorter works in first and in later holds.
+func (d design) settings(n int) (all []setting) {
+	r := rand.New(rand.NewPCG(d.seed, uint64(n)))
 	first := setting{lease: d.lease, work: d.work}
 	patient := first
 	patient.isPatient = true
-	whole = []setting{first, patient}
+	all = []setting{first, patient}
 	period, longestWait := d.interval, d.lease
 	if d.interval == 0 {
 		period, longestWait = d.lease, d.leastTTL*9/10
@@ -35,9 +37,11 @@ func (d design) settings(n int) (whole, shortened []setting) {
 		}
 		rested, waited, short := first, first, first
 		rested.rest, waited.wait, short.work = share(period)+i%3*period, share(longestWait), share(d.work)
-		whole, shortened = append(whole, rested, waited), append(shortened, short)
+		later := pick(r, rested, waited)
+		later.work = part(r, d.work, 0.05, 1)
+		all = append(all, rested, waited, short, later)
 	}
-	return whole, shortened
+	return all
 }
 
 var steps = []history.Kind{history.Acquired, history.Entered, history.Read, history.Checked, history.Wrote, history.Releasing}

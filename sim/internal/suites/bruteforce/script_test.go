@@ -34,6 +34,7 @@ type setting struct {
 	lease, work time.Duration
 	rest        time.Duration // if not 0, A has had the lock before, this long ago
 	wait        time.Duration // if not 0, C has the lock when A arrives, and keeps it for this long
+	cut         time.Duration // the last hold works that much less
 	isPatient   bool          // clients wait for a reply however long it takes
 }
 
@@ -43,12 +44,15 @@ func (s setting) yaml(entries ...string) []byte {
 	if s.rest > 0 {
 		sections = 2
 	}
+	if s.rest > 0 && s.cut > 0 {
+		entries = append(entries, fmt.Sprintf("hang: {client: A, on: entered, nth: 1, for: %v}", s.cut))
+	}
 	if s.wait > 0 {
 		clients = 3
 		entries = append(entries, arrives("A", max(s.work-s.wait, 0)+time.Millisecond))
 	}
-	if s.wait > s.work {
-		entries = append(entries, fmt.Sprintf("hang: {client: C, on: entered, for: %v}", s.wait-s.work))
+	if longer := max(s.wait-s.work, 0) + s.cut; s.wait > 0 && longer > 0 {
+		entries = append(entries, fmt.Sprintf("hang: {client: C, on: entered, for: %v}", longer))
 	}
 	if s.isPatient {
 		client = "client: {reply-timeout: 1h}\n"
@@ -68,7 +72,7 @@ work: %v
 think: %v
 %sfaults:
   - %s
-`, clients, sections, s.lease, s.work, s.rest, client, strings.Join(entries, "\n  - "))
+`, clients, sections, s.lease, s.work-s.cut, s.rest, client, strings.Join(entries, "\n  - "))
 }
 
 func arrives(client string, at time.Duration) string {

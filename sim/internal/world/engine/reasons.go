@@ -16,12 +16,13 @@ const (
 	ForFreePool     Reason = "free-pool"     // each acquire gave up before a connection was free
 
 	// A child learns more about a run; see pool/play.go.
-	ForRenewals    Reason = "renewals"    // a fault is to come just before a renewal, whose time only a run shows
-	ForMoments     Reason = "moments"     // a run without the fault shows the points at which it can begin
-	ForRival       Reason = "rival"       // a holder was without its key, and a rival asks just then
-	ForLeak        Reason = "leak"        // a goroutine stayed, but the lock may start it only once in each process
-	ForDeterminism Reason = "determinism" // a sample of the seeds must give the same history twice
-	ForMessages    Reason = "messages"    // a sweep numbers the messages, including the polls that were skipped
+	ForRenewals    Reason = "renewals"     // a fault is to come just before a renewal, whose time only a run shows
+	ForMoments     Reason = "moments"      // a run without the fault shows the points at which it can begin
+	ForRival       Reason = "rival"        // a holder was without its key, and a rival asks just then
+	ForShorterWork Reason = "shorter-work" // two holders lost no update, but may if one of them writes sooner
+	ForLeak        Reason = "leak"         // a goroutine stayed, but the lock may start it only once in each process
+	ForDeterminism Reason = "determinism"  // a sample of the seeds must give the same history twice
+	ForMessages    Reason = "messages"     // a sweep numbers the messages, including the polls that were skipped
 
 	// Package pool prepares runs, and confirms their failures.
 	ForProbe       Reason = "probe"        // short runs find the lock's traits

@@ -19,6 +19,7 @@ type Staged struct {
 	moment.Staging
 	Point    *moment.Point   // nil if the fault does not come
 	Arrivals []time.Duration // of each group of rivals; see [moment.Contest.Arrivals]
+	Cut      moment.Cut
 }
 
 // Moment returns the moment that the job's seed stands for. It reports false if the seed draws the moments.
@@ -77,6 +78,13 @@ func (j Job) MostArrivals() int {
 	return min(j.Scenario.Clients-1, 2)
 }
 
+// HaltsWork reports whether the staged fault keeps its victim from going on with its work.
+func (j Job) HaltsWork() bool {
+	fault := j.stagedFault()
+	effects := fault.Effects()
+	return slices.Contains(effects, chaos.Stops) || slices.Contains(effects, chaos.Hangs)
+}
+
 // groupSize returns how many clients it takes to fill the lock.
 func (j Job) groupSize() int { return max(j.Strategy.Permits, 1) + j.Scenario.Client.Readers }
 
@@ -105,6 +113,7 @@ func (j Job) LatestHolder() string {
 // withStaging returns the job with the scenario of its staging. The required events belong to the scenario's own runs.
 func (j Job) withStaging() Job {
 	s := *withLongestTimes(*j.Scenario)
+	s.Network.Min = s.Network.Max // a retry that only just saves the key must not depend on a fast network
 	s.Happens, s.MinSections, s.Rollback.Min = nil, 1, s.Rollback.Max
 	if j.Staged.Point != nil { // the fault may keep the holder out
 		s.MinSections = 0
@@ -150,23 +159,26 @@ type part struct {
 	cue      <-chan struct{} // nil if it begins at once
 	delay    time.Duration   // after that
 	work     []time.Duration // of its first sections; the others have the scenario's
+	cut      time.Duration   // if not 0, the work of its last section
 	rest     time.Duration   // from the end of its first work to its second acquire
 }
+
+// WorkBeforeRest returns the work of the hold before one of the kind [moment.AfterRest]. It is long enough for a renewal.
+func WorkBeforeRest(s *scenarios.Scenario) time.Duration { return min(s.Work.Max, s.Lease/2) }
 
 // partOf returns the part of a client's first thread.
 func (s *Stage[P]) partOf(client string) part {
 	const afterAllHolders = 5 * time.Millisecond
-	work, lease := s.Scenario.Work.Max, s.Scenario.Lease
-	staged := s.Staged.Time(lease)
+	staged := s.Staged.Time(s.Scenario.Lease)
 	if client == s.Victim() {
 		switch s.Staged.Kind {
-		case moment.AfterRest: // that is long enough for a renewal
-			return part{sections: 2, work: []time.Duration{min(work, lease/2)}, rest: staged}
+		case moment.AfterRest:
+			return part{sections: 2, work: []time.Duration{WorkBeforeRest(s.Scenario)}, rest: staged}
 		case moment.BeforeNext:
 			return part{sections: 2, rest: staged}
 		case moment.AfterWait:
 			return part{sections: 1, cue: s.firstEntry.Done(), delay: afterAllHolders}
-		case moment.Shortened:
+		case moment.OtherWork:
 			return part{sections: 1, work: []time.Duration{staged}}
 		}
 		return part{sections: 1}
@@ -191,6 +203,9 @@ func (s *Stage[P]) takePart(a *Actor) {
 	if a.thread == 0 {
 		a.part = s.partOf(a.life.Name)
 	}
+	if s.Staged.Cut.Client == a.life.Name {
+		a.part.cut = s.Staged.Cut.Work
+	}
 	if a.last = a.part.sections; a.life.previous != nil {
 		a.part.cue = nil
 	}
@@ -209,6 +224,9 @@ func (a *Actor) awaitTurn() {
 
 // nextWork draws the length of the current section's work.
 func (a *Actor) nextWork() time.Duration {
+	if a.part.cut > 0 && a.Section() == a.part.sections {
+		return a.part.cut
+	}
 	if i := a.Section() - 1; i >= 0 && i < len(a.part.work) {
 		return a.part.work[i]
 	}

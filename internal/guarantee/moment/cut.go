@@ -1,0 +1,47 @@
+package moment
+
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/history"
+)
+
+// This file finds the shorter work that turns two holders into a lost update. A holder whose work goes on may learn of
+// its loss before it writes.
+
+// Cut is shorter work in a client's last hold. The zero value cuts nothing.
+type Cut struct {
+	Client string
+	Work   time.Duration
+}
+
+// CutAtOverlap returns the work that ends just after a second client has entered. It is the victim's, if that is one
+// of the two.
+func (c Contest) CutAtOverlap() Cut {
+	var inside history.Event
+	for _, e := range c.Events {
+		switch {
+		case e.Kind == history.Entered && inside.Client == "":
+			inside = e
+		case c.is(e, history.Entered, c.Victim):
+			return Cut{c.Victim, time.Duration(2 * burstOf(c.Header))}
+		case e.Kind == history.Entered:
+			return Cut{history.Process(inside.Client), time.Duration(e.At - inside.At + 2*burstOf(c.Header))}
+		case (e.Kind == history.Left || e.Kind == history.Crashed) && history.Process(e.Client) == history.Process(inside.Client):
+			inside = history.Event{}
+		}
+	}
+	return Cut{}
+}
+
+// CutAt returns the work that ends just before a point, and the point after its last check. A holder that stands
+// still there writes whatever its lock has learned.
+func (c Contest) CutAt(p Point, entry int) (Cut, Point) {
+	afterCheck := Point{Client: p.Client, Step: history.Checked, Nth: 1, Text: steps[history.Checked], Phase: Writing}
+	for _, e := range c.Events[:max(entry, 0)] {
+		if c.is(e, history.Checked, p.Client) {
+			afterCheck.Nth++
+		}
+	}
+	return Cut{p.Client, p.SinceEntry - time.Duration(burstOf(c.Header))}, afterCheck
+}
