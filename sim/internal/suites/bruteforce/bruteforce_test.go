@@ -85,13 +85,15 @@ type trial struct {
 	design
 	t        *testing.T
 	children *pool.Pool
-	grids    map[int][]point // by density
-	harms    map[string]harm // by scenario
-	harmful  []point         // they have done harm beyond some limit, so they are likely to do it again
+	grids    map[int][]point          // by density
+	harms    map[string]harm          // by scenario
+	overlaps map[string]time.Duration // when the second holder entered
+	harmful  []point                  // they have done harm beyond some limit, so they are likely to do it again
 }
 
 func newTrial(t *testing.T, d design) *trial {
 	on := &trial{design: d, t: t, children: pool.New(pool.Options{Stateless: true, Procs: 1}), grids: map[int][]point{}, harms: map[string]harm{}}
+	on.overlaps = map[string]time.Duration{}
 	t.Cleanup(on.children.Close)
 	return on
 }
@@ -131,8 +133,8 @@ func (on *trial) harmWithin(l limit) string {
 			lengths = append(lengths, lengths[len(lengths)-1]-step)
 		}
 		for _, length := range append(lengths, p.endingInHold(l.fault, l.safe/2, l.safe)...) {
-			if on.harmAt(p, l.fault, length) >= l.harm {
-				return "this scenario does harm\n" + string(p.script(l.fault, length))
+			if on.harmsWithAnyWork(p, l, length) {
+				return "this scenario does harm, perhaps only with shorter work\n" + string(p.script(l.fault, length))
 			}
 		}
 	}
@@ -161,13 +163,15 @@ func (on *trial) harmsBeyond(l limit) bool {
 // harmsWithAnyWork reports whether a fault does the harm of a limit. Of two holders, one may have to write sooner.
 func (on *trial) harmsWithAnyWork(p point, l limit, length time.Duration) bool {
 	got := on.harmAt(p, l.fault, length)
-	step := on.lease / 25
-	for isLost := got >= l.harm; !isLost; isLost = on.harmAt(p, l.fault, length) == lostUpdate {
-		if p.cut += step; got == noHarm || p.cut >= min(p.work, p.left-p.at) {
-			return false
-		}
+	if got != twoHolders || l.harm == twoHolders {
+		return got >= l.harm
 	}
-	return true
+	untilWrite := p.left - on.overlaps[string(p.script(l.fault, length))] - 3*time.Millisecond
+	// The fault may have delayed the holder's entry.
+	return slices.ContainsFunc([]time.Duration{untilWrite, untilWrite + length}, func(cut time.Duration) bool {
+		p.cut = min(cut, p.work-20*time.Millisecond)
+		return p.cut > 0 && on.harmAt(p, l.fault, length) == lostUpdate
+	})
 }
 
 func (on *trial) grid(density int) []point {
@@ -202,7 +206,8 @@ func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
 		if got.Unknown != "" && got.Unknown != "fault 1:refuse never fired" && harmOf(got) == noHarm {
 			on.t.Fatalf("%v: a run is unknown (%s):\n%s", on.design, got.Unknown, source)
 		}
-		on.harms[string(source)] = harmOf(got)
+		overlap := got.Breaches[results.Overlap].First
+		on.harms[string(source)], on.overlaps[string(source)] = harmOf(got), time.Duration(overlap.At-overlap.Size)
 	}
 	return on.harms[string(source)]
 }

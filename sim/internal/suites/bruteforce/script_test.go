@@ -98,5 +98,6 @@ func (p point) script(f fault, length time.Duration) []byte {
 		awaitsEntry := fmt.Sprintf("hang: {client: B, at: %v, for: 30m, until: entered}", p.at)
 		return p.yaml(fmt.Sprintf(f.yaml, length, trigger), arrives("B", arrival+time.Millisecond), awaitsEntry)
 	}
-	return p.yaml(fmt.Sprintf(f.yaml, length, trigger), arrives("B", max(arrival, p.granted)+50*time.Microsecond))
+	arrival = max(arrival, p.granted) - p.rest // B also rests before its first hold
+	return p.yaml(fmt.Sprintf(f.yaml, length, trigger), arrives("B", arrival+50*time.Microsecond))
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -113,7 +114,6 @@ func (j Job) LatestHolder() string {
 // withStaging returns the job with the scenario of its staging. The required events belong to the scenario's own runs.
 func (j Job) withStaging() Job {
 	s := *withLongestTimes(*j.Scenario)
-	s.Network.Min = s.Network.Max // a retry that only just saves the key must not depend on a fast network
 	s.Happens, s.MinSections, s.Rollback.Min = nil, 1, s.Rollback.Max
 	if j.Staged.Point != nil { // the fault may keep the holder out
 		s.MinSections = 0
@@ -151,6 +151,19 @@ func (j Job) withCast(s scenarios.Scenario) scenarios.Scenario {
 		s = withLongerBounds(s, staged, "stuck", "starved")
 	}
 	return s
+}
+
+// Latency draws the time that a message takes. In a staged run, the network is slowest once a fault has come. So a
+// request that is due just when the key expires is late, and no limit depends on luck.
+func (s *Stage[P]) Latency(r *rand.Rand) time.Duration {
+	switch network := s.Scenario.Network; {
+	case s.Staged.Kind == 0:
+		return Draw(r, network)
+	case s.countFirings() > 0:
+		return network.Max
+	default:
+		return (network.Min + network.Max) / 2
+	}
 }
 
 // part is what a thread does in a run with a cast.

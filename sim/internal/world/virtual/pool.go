@@ -228,7 +228,7 @@ func rowOfSlots(s *scenarios.Scenario) int64 {
 // latency makes the source of latencies of one direction.
 func (l *pool) latency(direction string) memnet.Latency {
 	r := engine.Generator(l.client.seed, "latency "+direction)
-	return func() time.Duration { return engine.Draw(r, l.client.scenario.Network) }
+	return func() time.Duration { return l.client.latency(r) }
 }
 
 // connections returns all connections, in the order of dialling.

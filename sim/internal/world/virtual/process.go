@@ -28,6 +28,7 @@ type process struct {
 	place     int // among the clients
 	seed      uint64
 	scenario  *scenarios.Scenario
+	latency   func(*rand.Rand) time.Duration
 	clock     *wallClock
 	obstacles obstacles // its pauses
 	pools     []*pool   // one for each server, in their order, then for the replica; then those of a twin
@@ -52,7 +53,7 @@ func (p *process) crash() {
 
 // addProcess adds a process whose threads have no locks yet.
 func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
-	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, clock: new(wallClock), began: time.Now()}
+	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, latency: w.Latency, clock: new(wallClock), began: time.Now()}
 	p.interpreted, p.sentinelPorts = w.Strategy.HasShim(), w.Strategy.SentinelPorts
 	p.running, p.end = context.WithCancel(context.Background())
 	var clients []*redis.Client
