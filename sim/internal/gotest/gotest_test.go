@@ -115,7 +115,7 @@ func TestSubject(t *testing.T) {
 	case "accepts":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "no-expiry", "unknown:few"}}, "expiry", "testdata/few.yaml")
 	case "misses a threshold":
-		Test(t, strategy.Strategy{New: token, Like: "token", Lease: 3 * time.Second, MaxWork: time.Second, Thresholds: strategy.Thresholds{Pause: 5 * time.Second}})
+		Test(t, strategy.Strategy{New: token, Like: "token", Lease: 3 * time.Second, MaxWork: time.Second, Accept: []string{"acquire-leaves-key"}, Thresholds: strategy.Thresholds{Pause: 5 * time.Second}})
 	case "accepts too much":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"unknown"}})
 	case "misspells":

@@ -1,6 +1,8 @@
 package limit
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
@@ -14,7 +16,7 @@ var renewalCap = rule.Entry{
 	Fix:      rule.Fix{Summary: "keep the cap above your longest work; it frees a hung holder's lock, so fence the writes"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
-			stoppedInTime := x.ReachedCap(x.Header.Cap) && x.Notified().At <= x.Due && !x.Prevented()
+			stoppedInTime := x.ReachedCap(cmp.Or(x.Header.Cap, x.Header.ExactCap)) && x.Notified().At <= x.Due && !x.Prevented()
 			return rule.When((stoppedInTime || x.Capped(x.Hindrances)) && !question.Abandoned(x.Hold, x.Due), "%s reached its cap", x.Thread)
 		}),
 		rule.On("abort", func(a *question.Abort) *rule.Clue {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -202,8 +203,9 @@ func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
 	source := p.script(f, length)
 	if _, hasRun := on.harms[string(source)]; !hasRun {
 		got := on.run(source, "")
-		// Redis refuses nothing if no command comes in that time.
-		if got.Unknown != "" && got.Unknown != "fault 1:refuse never fired" && harmOf(got) == noHarm {
+		// Redis refuses nothing if no command comes in that time, and shorter work may end before the fault.
+		mayNotFire := f.kind == "refused" || p.cut > 0
+		if isIdle := mayNotFire && strings.HasSuffix(got.Unknown, "never fired"); got.Unknown != "" && !isIdle && harmOf(got) == noHarm {
 			on.t.Fatalf("%v: a run is unknown (%s):\n%s", on.design, got.Unknown, source)
 		}
 		overlap := got.Breaches[results.Overlap].First
