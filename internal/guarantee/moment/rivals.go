@@ -118,6 +118,7 @@ type Effect struct {
 	GaveUpAfter  time.Duration // from its start until a request first ended without a reply; 0 if none did
 	NextEntry    time.Duration // from its start until the victim's next hold began; 0 if there was none
 	ExposedUntil time.Duration // from its start until the victim left, if its lease had run out by then; otherwise 0
+	IsAborted    bool          // its longest work was rolled back, although the run of a [Cut] may finish
 	Grace        time.Duration // what was left of the lease when the lock stopped the holder; 0 if it did not
 }
 
@@ -125,6 +126,7 @@ type Effect struct {
 func EffectOn(header history.Header, events []history.Event, victim string, entry int) (effect Effect) {
 	var fired int64
 	for i, e := range events {
+		effect.IsAborted = effect.IsAborted || e.Kind == history.Aborted && history.Process(e.Client) == victim
 		if e.Kind == history.Fired && fired == 0 {
 			fired = e.At
 		}

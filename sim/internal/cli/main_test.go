@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(withLocks) != "" {
 		for _, name := range slices.Sorted(maps.Keys(misbehaviour)) {
 			strategy.Register(strategy.Strategy{
-				Name: name, Summary: "a lock that misbehaves",
+				Name: name, Summary: "a lock that misbehaves", AllowFiles: []string{"spoilt"},
 				New: func(e strategy.Env) (lock.Locker, error) { return &locker{Env: e, acquired: misbehaviour[name]}, nil },
 			})
 		}
