@@ -2,8 +2,10 @@ package cli
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -19,7 +21,8 @@ var limitSpecs = map[string]string{
 		"lease: 12s\nmax-work: 18s\nrenew-every: 3s\nretry: 500ms\nstop-on-loss: true\naccept: minor, no-deadline\n",
 }
 
-// margin, curves core and the guarantee give one lock the same limit for each kind of fault.
+// margin, curves core and the guarantee give one lock the same limit for each kind of fault. A gate and a
+// threshold pass at that limit, and fail a tenth of the lease above it.
 func TestCommandsAgreeOnLimits(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
@@ -27,12 +30,13 @@ func TestCommandsAgreeOnLimits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			must(t, os.WriteFile(filepath.Join(dir, "lock.yaml"), []byte(spec), 0o600))
-			run := func(command, out string) string {
-				if said, code := outputOf(t, dir, command+" -seeds 1 -q -out "+out); code != ExitPass {
+			runFor := func(want int, command, out string) string {
+				if said, code := outputOf(t, dir, command+" -seeds 1 -q -out "+out); code != want {
 					t.Fatalf("%s exits with %d:\n%s", command, code, said)
 				}
 				return filepath.Join(dir, out)
 			}
+			run := func(command, out string) string { return runFor(ExitPass, command, out) }
 			tested, err := reports.Read(run("test lock.yaml -no-png", "test"))
 			must(t, err)
 			stated := map[guarantee.Kind]float64{}
@@ -50,6 +54,23 @@ func TestCommandsAgreeOnLimits(t *testing.T) {
 				longest := guarantee.FromMS(2 * compared.Curves.LeaseMS).String()
 				if got := safeValue(t, run("margin one.yaml -strategy lock.yaml -vary "+parameter+" -to "+longest, string(kind))); got != stated[kind] {
 					t.Errorf("%s: margin gives %v ms, and the guarantee %v ms", kind, got, stated[kind])
+				}
+				must(t, os.WriteFile(filepath.Join(dir, "gate.yaml"), []byte(scenario+"expect: {lock.yaml: {two-holders: none}}\n"), 0o600))
+				for want, ms := range map[int]float64{ExitPass: stated[kind], ExitFail: stated[kind] + compared.Curves.LeaseMS/10} {
+					if l, _ := tested.Guarantees[0].Limit(kind); l.BreaksMS == 0 {
+						want = ExitPass
+					}
+					runFor(want, fmt.Sprintf("gate.yaml -strategy lock.yaml -no-png -set %s=%vms", parameter, ms), "gate")
+				}
+			}
+			outage := compared.Curves.Experiment.Faults[1].Locks[0].OneHolder.UpToMS
+			for want, excess := range map[int]float64{ExitPass: 0, ExitFail: compared.Curves.LeaseMS / 10} {
+				thresholds := fmt.Sprintf("pause=%vms,outage=%vms", stated[guarantee.Pause]+excess, outage+excess)
+				r, err := reports.Read(runFor(want, "test lock.yaml -no-png -sweep 0 -thresholds "+thresholds, "thresholds"))
+				must(t, err)
+				failed := slices.DeleteFunc(r.Checks, func(c results.Check) bool { return c.Status != results.Failed })
+				if want == ExitFail && len(failed) != 2 {
+					t.Errorf("%s fails %+v, want both", thresholds, failed)
 				}
 			}
 		})

@@ -46,7 +46,8 @@ func (s *Search) OfFault(at func(length time.Duration) (Scenario, error), longes
 	}
 	weakest := holds.Weakest()
 	lease := cmp.Or(holds.All[0].Lease, sc.Lease)
-	moments := holds.For(sc.AnyMomentFaults()[0])
+	fault := sc.AnyMomentFaults()[0]
+	moments := holds.For(fault)
 	// The point just before the weakest moment is likeliest to set the limit.
 	if i := slices.IndexFunc(moments, func(m Moment) bool {
 		return m.Hold.Staging == weakest.Staging && m.SinceEntry >= weakest.Weakest-engine.Travel(sc.Scenario)
@@ -64,7 +65,8 @@ func (s *Search) OfFault(at func(length time.Duration) (Scenario, error), longes
 	if longest > 2*lease && len(moments) > 0 {
 		series.First = int64(2 * lease)
 	}
-	if holds.Margin > 0 && weakest.Slack > holds.Margin {
+	renewalsGoOn := weakest.Interval > 0 && slices.Contains(fault.Effects(), chaos.Hangs)
+	if holds.Margin > 0 && weakest.Slack > holds.Margin && !renewalsGoOn {
 		series.Most = int64(weakest.Slack - holds.Margin)
 	}
 	return series

@@ -167,6 +167,10 @@ func (on *trial) harmsWithAnyWork(p point, l limit, length time.Duration) bool {
 	if got != twoHolders || l.harm == twoHolders {
 		return got >= l.harm
 	}
+	if l.haltsWork && p.step == "" { // the work ends at that time, and the fault comes after its last check
+		p.cut, p.step, p.nthOfA = p.left-p.at+time.Millisecond, history.Checked, p.sections()
+		return p.cut < p.work-20*time.Millisecond && on.harmAt(p, l.fault, length) == lostUpdate
+	}
 	untilWrite := p.left - on.overlaps[string(p.script(l.fault, length))] - 3*time.Millisecond
 	// The fault may have delayed the holder's entry.
 	return slices.ContainsFunc([]time.Duration{untilWrite, untilWrite + length}, func(cut time.Duration) bool {

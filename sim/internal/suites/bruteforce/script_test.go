@@ -14,12 +14,13 @@ type fault struct {
 	yaml string // takes the length and the trigger
 
 	hitsAll        bool // it has no victim, and keeps the rival out too
+	haltsWork      bool
 	awaitsARequest bool // all moments between two requests give the same run
 }
 
 var faults = []fault{
-	{kind: "pause", yaml: "pause: {for: %v, %s}"},
-	{kind: "hang", yaml: "hang: {for: %v, %s}"},
+	{kind: "pause", yaml: "pause: {for: %v, %s}", haltsWork: true},
+	{kind: "hang", yaml: "hang: {for: %v, %s}", haltsWork: true},
 	{kind: "partition", yaml: "partition: {for: %v, %s}"},
 	{kind: "dropped", yaml: "partition: {mode: drop, for: %v, %s}"},
 	{kind: "reset", yaml: "toxic: {type: reset_peer, stream: upstream, for: %v, %s}"},
@@ -38,12 +39,16 @@ type setting struct {
 	isPatient   bool          // clients wait for a reply however long it takes
 }
 
+func (s setting) sections() int {
+	if s.rest > 0 {
+		return 2
+	}
+	return 1
+}
+
 // yaml returns the scenario with some faults.
 func (s setting) yaml(entries ...string) []byte {
-	clients, sections, client := 2, 1, ""
-	if s.rest > 0 {
-		sections = 2
-	}
+	clients, client := 2, ""
 	if s.rest > 0 && s.cut > 0 {
 		entries = append(entries, fmt.Sprintf("hang: {client: A, on: entered, nth: 1, for: %v}", s.cut))
 	}
@@ -72,7 +77,7 @@ work: %v
 think: %v
 %sfaults:
   - %s
-`, clients, sections, s.lease, s.work-s.cut, s.rest, client, strings.Join(entries, "\n  - "))
+`, clients, s.sections(), s.lease, s.work-s.cut, s.rest, client, strings.Join(entries, "\n  - "))
 }
 
 func arrives(client string, at time.Duration) string {
