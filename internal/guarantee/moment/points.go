@@ -162,8 +162,8 @@ type chosenRequest struct {
 	which, when string
 }
 
-// choose returns the requests that get points. Of many like polls, that is the first. Of many like renewals, it is also:
-//   - the last;
+// choose returns the requests that get points. Of many like polls or renewals, those are the first and the last, which
+// may be the poll that gets the lock. Of renewals, they are also:
 //   - the last that the work needs, where the shortest fault lasts until the write;
 //   - the one with least time left;
 //   - the one before that, after which a jump of the clock does most harm.
@@ -200,6 +200,8 @@ func choose(requests []request, burst, workEnd int64) (chosen []chosenRequest) {
 				chosen = append(chosen, chosenRequest{request: q})
 			case isFirst:
 				chosen = append(chosen, chosenRequest{q, "first ", ""})
+			case q.phase == Acquiring && i == last:
+				chosen = append(chosen, chosenRequest{q, "last ", ""})
 			case q.phase != Working:
 			case i == weakest:
 				chosen = append(chosen, chosenRequest{q, "", ", with least of the lease left"})

@@ -88,8 +88,7 @@ func cutWork(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFu
 	return j, out
 }
 
-// contest repeats a run with a further rival, wherever its latest holder has left room for one. Of the runs with
-// most harm, it returns that with the earliest rival.
+// contest repeats a run with a further rival, wherever its latest holder has left room for one.
 func contest(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFunc) (engine.Job, engine.Outcome) {
 	if len(j.Staged.Arrivals) == j.MostArrivals() || len(out.Events) == 0 {
 		return j, out
@@ -102,7 +101,7 @@ func contest(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFu
 		}
 		next.Staged.Arrivals = append(slices.Clip(earlier), arrival)
 		withRival, got := run(next, engine.ForRival)
-		if withRival, got = contest(withRival, got, acquire, run); harmOf(got) > harmOf(out) || harmOf(out) == noHarm {
+		if withRival, got = contest(withRival, got, acquire, run); harmOf(out) == noHarm || isWorse(got, out) {
 			j, out = withRival, got
 		}
 	}
@@ -115,6 +114,18 @@ const (
 	twoHolders
 	lostUpdate
 )
+
+// isWorse reports whether a run does more harm than another, or has its two holders sooner.
+func isWorse(a, b engine.Outcome) bool {
+	overlap := func(out engine.Outcome) int64 {
+		v := out.Report.Violations[slices.IndexFunc(out.Report.Violations, func(v check.Violation) bool { return v.Property == results.Overlap })]
+		return v.At - v.Size
+	}
+	if harmOf(a) == twoHolders && harmOf(b) == twoHolders {
+		return overlap(a) < overlap(b)
+	}
+	return harmOf(a) > harmOf(b)
+}
 
 func harmOf(out engine.Outcome) int {
 	has := func(property string) bool {
