@@ -97,6 +97,9 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 	if gaveUp := r.Effect.GaveUpAfter; m.Message == moment.Reply && gaveUp > 0 { // if it ends then, Redis gets the request twice
 		add(gaveUp.Truncate(10*time.Millisecond) + 12*time.Millisecond) // like moments then share a scenario
 	}
+	if gaveUp := r.Effect.GaveUpAfter; m.Phase == moment.Acquiring && gaveUp > 0 { // until then, the client accepts a late grant
+		add(gaveUp.Truncate(10*time.Millisecond) - 10*time.Millisecond)
+	}
 	if m.Hold.Kind == moment.BeforeNext { // it must end before the next hold
 		add(m.Hold.Time(r.Scenario.Lease) * 9 / 10)
 	}

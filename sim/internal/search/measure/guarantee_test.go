@@ -117,6 +117,7 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 				continue
 			}
 			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {
+				t.Parallel()
 				g, f := passed(t, declaredName(a.lock, a.work, lease))
 				r, err := withGuarantee(t.Context(), g, f)
 				if err != nil || len(r.Guarantees) != 1 {
