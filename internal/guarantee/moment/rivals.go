@@ -125,16 +125,16 @@ type Effect struct {
 // EffectOn returns the effect on the hold that begins with the entry of an index. That is -1 if nobody entered.
 func EffectOn(header history.Header, events []history.Event, victim string, entry int) (effect Effect) {
 	var fired int64
+	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Fired }); i >= 0 {
+		fired = events[i].At
+	}
 	for i, e := range events {
 		effect.IsAborted = effect.IsAborted || e.Kind == history.Aborted && history.Process(e.Client) == victim
-		if e.Kind == history.Fired && fired == 0 {
-			fired = e.At
-		}
-		if history.Process(e.Client) == victim && e.Kind == history.Entered && i > entry && fired > 0 && effect.NextEntry == 0 {
+		if history.Process(e.Client) == victim && e.Kind == history.Entered && i > entry && fired > 0 && e.At >= fired && effect.NextEntry == 0 {
 			effect.NextEntry = time.Duration(e.At - fired)
 		}
-		if history.Process(e.Client) == victim && e.Outcome != "" && fired > 0 && effect.GaveUpAfter == 0 {
-			effect.GaveUpAfter = time.Duration(max(e.Ended-fired, 0))
+		if history.Process(e.Client) == victim && e.Outcome != "" && fired > 0 && e.Ended > fired && effect.GaveUpAfter == 0 {
+			effect.GaveUpAfter = time.Duration(e.Ended - fired)
 		}
 	}
 	if h := new(Hold); entry >= 0 {

@@ -43,8 +43,12 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 				if evidence := on.harmWithin(l); evidence != "" {
 					t.Errorf("%v is too high: %s", l, evidence)
 				}
-				if l.breaks && !on.harmsBeyond(l) {
-					t.Errorf("%v is too low: no run does harm within a tenth of the lease above it; the search found harm %s", l, l.start)
+				switch {
+				case l.breaks == 0 || on.harmsBeyond(l):
+				case l.breaks <= l.safe+d.lease/10 && on.replay(l.replay) >= l.harm: // the harm needs a phase and a work between those of the grid
+					t.Logf("%v: only the replay does harm above it: %s", l, l.replay)
+				default:
+					t.Errorf("%v is too low: no run does harm within a tenth of the lease above it; the search found harm in %s", l, l.replay)
 				}
 			}
 			t.Logf("%v: %d runs of the search, %d of the grid", d, g.Runs, len(on.harms))
@@ -73,8 +77,8 @@ type limit struct {
 	fault
 	harm   harm
 	safe   time.Duration
-	breaks bool   // otherwise the search has ended at safe
-	start  string // of the search's own harmful fault
+	breaks time.Duration // 0 if the search has ended at safe
+	replay string        // the printed command for that length
 }
 
 func (l limit) String() string {
@@ -110,8 +114,8 @@ func (on *trial) limitsOf(g results.LockGuarantee) (all []limit) {
 			on.t.Errorf("the limits for %s are not known: %+v, %+v", f.kind, l, l.Data)
 			continue
 		}
-		all = append(all, limit{f, twoHolders, fromMS(l.SafeMS), l.BreaksMS > 0, l.Start + ": " + l.Replay})
-		all = append(all, limit{f, lostUpdate, fromMS(l.Data.SafeMS), l.Data.BreaksMS > 0, l.Data.Start + ": " + l.Data.Replay})
+		all = append(all, limit{f, twoHolders, fromMS(l.SafeMS), fromMS(l.BreaksMS), l.Replay})
+		all = append(all, limit{f, lostUpdate, fromMS(l.Data.SafeMS), fromMS(l.Data.BreaksMS), l.Data.Replay})
 	}
 	return all
 }
@@ -145,7 +149,7 @@ func (on *trial) harmWithin(l limit) string {
 // harmsBeyond reports whether some fault that exceeds a limit by at most a tenth of the lease does harm.
 func (on *trial) harmsBeyond(l limit) bool {
 	for _, density := range []int{coarse, fine, finest} {
-		for _, excess := range []time.Duration{on.lease / 10, on.lease / 20} {
+		for _, excess := range []time.Duration{on.lease / 10, on.lease / 20, on.lease / 50} {
 			for _, p := range slices.Concat(on.harmful, on.grid(density)) {
 				harms := func(length time.Duration) bool { return on.harmsWithAnyWork(p, l, length) }
 				if !harms(l.safe+excess) && !slices.ContainsFunc(p.endingInHold(l.fault, l.safe, l.safe+excess), harms) {
@@ -218,14 +222,17 @@ func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
 	return on.harms[string(source)]
 }
 
-func (on *trial) run(source []byte, record string) (outcome *pool.Outcome) {
-	order := pool.Order{Scenario: pool.Definition{Name: "grid", Source: source}, Strategy: on.name() + withRival, First: 1, Count: 1, Record: record}
+func (on *trial) run(source []byte, record string) *pool.Outcome {
+	return on.do(pool.Order{Scenario: pool.Definition{Name: "grid", Source: source}, Strategy: on.name() + withRival, First: 1, Count: 1, Record: record})
+}
+
+func (on *trial) do(order pool.Order) (outcome *pool.Outcome) {
 	err := on.children.Do(on.t.Context(), order, func(got *pool.Outcome) bool {
 		outcome = got
 		return true
 	})
 	if err != nil || outcome == nil {
-		on.t.Fatalf("no outcome: %v\n%s", err, source)
+		on.t.Fatalf("no outcome: %v\n%s", err, order.Scenario.Source)
 	}
 	return outcome
 }

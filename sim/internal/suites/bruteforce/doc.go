@@ -1,6 +1,6 @@
 // Package bruteforce checks the limits of a guarantee against scripted faults. It draws locks, and runs each kind of
 // fault on a grid of fixed times and triggers. No run may do harm at a limit, and some run must do harm within a tenth
-// of the lease above it.
+// of the lease above it. If no run of the grid does, the printed replay must.
 //
 // It writes its own scenarios and has its own rival, so that it shares no blind spot with the search for limits.
 //

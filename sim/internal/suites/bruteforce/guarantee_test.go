@@ -1,11 +1,13 @@
 package bruteforce
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -40,4 +42,19 @@ func guaranteeOf(t *testing.T, children *pool.Pool, d design) results.LockGuaran
 		t.Fatalf("no guarantee: the verdict is %s, with %v", r.Verdict, wording.Map(r.Defects, wording.DefectTitle))
 	}
 	return r.Guarantees[0]
+}
+
+// replay returns the harm of a printed command.
+func (on *trial) replay(command string) harm {
+	var name string
+	order := pool.Order{Count: 1}
+	if _, err := fmt.Sscanf(command, "simrun -scenario %s -strategy %s -seed %d", &name, &order.Strategy, &order.First); err != nil {
+		on.t.Fatalf("%s: %v", command, err)
+	}
+	sc, err := scenarios.Load(name)
+	if err != nil {
+		on.t.Fatal(err)
+	}
+	order.Scenario = runner.Input{Scenario: sc}.ForLimit().Definition
+	return harmOf(on.do(order))
 }
