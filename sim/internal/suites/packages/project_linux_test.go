@@ -49,7 +49,7 @@ type project struct {
 	t       *testing.T
 	dir     string
 	environ []string
-	mark    string // is in the environment of all its processes
+	mark    string // begins a variable of all its processes; those that run a lock have a folder within
 }
 
 func newProject(t *testing.T, name string) *project {
@@ -127,7 +127,7 @@ func (p *project) processes() map[int]string {
 	found := map[int]string{}
 	all, _ := filepath.Glob("/proc/[0-9]*")
 	for _, dir := range all {
-		if environ, _ := os.ReadFile(dir + "/environ"); bytes.Contains(environ, []byte(p.mark+"\x00")) {
+		if environ, _ := os.ReadFile(dir + "/environ"); bytes.Contains(environ, []byte(p.mark)) {
 			var pid int
 			fmt.Sscanf(dir, "/proc/%d", &pid)
 			line, _ := os.ReadFile(dir + "/cmdline")
