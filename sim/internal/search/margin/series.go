@@ -55,7 +55,9 @@ func (s *series) add(lengths ...int64) {
 		s.cells = map[int64]*results.Strategy{}
 	}
 	for _, length := range lengths {
-		s.cells[length] = s.cells[length] // nil for a new one
+		if _, isKnown := s.cells[length]; !isKnown {
+			s.cells[length] = nil
+		}
 	}
 }
 
