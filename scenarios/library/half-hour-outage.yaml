@@ -1,6 +1,7 @@
 # Redis is down for 30 min. A asks once at the start, and is then held back for 29 min, so the run costs
 # little. Its other tries use the same lock object. Each has the time for its client library's own
-# retries, and so ends with an error before its deadline. B comes afterwards.
+# retries, and so ends with an error before its deadline. B comes well afterwards, when a key that a
+# late try of A has left is gone.
 #
 # If A enters all the same, Redis recovers at once and grants the lock to B. As in failed-tries, the
 # outage keeps its length with any lease.
@@ -20,7 +21,7 @@ think: 10ms
 require: {sections: 1}
 faults:
   - redis-restart: {data: kept, for: 30m, at: 0s, until: entered}
-  - hang: {client: B, for: 30m1s, at: 0s, until: entered, plus: 10ms}
+  - hang: {client: B, for: 41m, at: 0s, until: entered, plus: 10ms}
   - hang: {client: A, for: 29m, on: waiting}
 expect:
   naive:    {overlap: none}

@@ -86,12 +86,14 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 	if effects := fault.Effects(); !slices.Contains(effects, chaos.Blocks) && !slices.Contains(effects, chaos.Stops) { // the lock cannot notice its length
 		return lengths
 	}
+	overlap := m.Hold.Slack + m.Hold.Acquire.ToEntry + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max) // lets a rival in
 	if hitsEveryClient(fault) { // it keeps the rival out too, so it must end after the key and before the work
-		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
+		add(overlap)
 		add(lease + 2*Lead(lease, r.Scenario.Network.Max))
 	}
-	if m.Message == moment.Reply && m.Phase == moment.Acquiring { // a lock may refuse a grant only if it is very late
-		add(m.Hold.Slack + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max))
+	_, awaitsMessage := fault.Fault.(chaos.Message)
+	if hitsReply := m.Message == moment.Reply || awaitsMessage; hitsReply && m.Phase == moment.Acquiring { // a lock may refuse a grant only if it is very late
+		add(overlap)
 		add(lease - lease/50)
 	}
 	if gaveUp := r.Effect.GaveUpAfter; m.Message == moment.Reply && gaveUp > 0 { // if it ends then, Redis gets the request twice

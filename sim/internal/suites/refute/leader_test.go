@@ -44,7 +44,7 @@ func TestNoLimitIsPromisedForAnOlderKey(t *testing.T) {
 		unknown []results.FaultClass
 	}{
 		{"leader/check-then-extend", true, faults},
-		{"leader/only-checks-key", true, all},
+		{"leader/only-checks-key+accept=late-grant-trusted", true, []results.FaultClass{}}, // a second hold shows that no fault is safe
 		{"leader/check-then-extend+by-sections", true, all},
 		{"leader/none", false, faults},
 		{"plain/claim+keeps-key", false, nil},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
@@ -8,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
@@ -15,12 +17,12 @@ import (
 func TestASoundLockPassesARunAtItsLimit(t *testing.T) {
 	on := newTrial(t, 1, 0)
 	for _, c := range []struct{ name, lock, scenario string }{
-		{"a clean-up of several requests", "plain-watch/lease=10s+max-work=2s", "limit-late-grant9800ms-at0s-work2s-lease10s"},
+		{"a clean-up of several requests", "plain-watch/lease=10s+max-work=2s", "limit-late-grant9800ms-any-work2s-lease10s"},
 		{
 			"a step before the work outlasts the lease", "third/" + service + "+job-record+lease=10s+max-work=15s",
-			"limit-partition20s-at1093us-work15s-lease10s-patient-timed-rivals1at20002ms",
+			"limit-partition20s-any-work15s-lease10s",
 		},
-		{"a renewal beside that step", "half/as-handler+stock+lease=10s+max-work=15s", "limit-late-grant10010ms-at855us-work15s-lease10s-patient-timed-rivals1at10012ms-held"},
+		{"a renewal beside that step", "half/as-handler+stock+lease=10s+max-work=15s", "limit-late-grant10010ms-any-work15s-lease10s-held"},
 	} {
 		sc, err := scenarios.Load(c.scenario)
 		if err != nil {
@@ -28,7 +30,12 @@ func TestASoundLockPassesARunAtItsLimit(t *testing.T) {
 		}
 		kit.Register(c.lock)
 		plan := gotest.PlanFor(kit.Lock(c.lock), runner.Input{Scenario: sc})
-		plan.First, plan.Count, plan.Replay = 1, 1, true
+		plan.First, plan.Count = 1, 1
+		if strings.HasSuffix(c.scenario, "-held") { // the guarantee holds replies only at the requests of the service
+			search, in := limit.New(t.Context(), on.children, kit.Lock(c.lock).Info()), runner.Input{Scenario: sc}
+			moments := search.Holds(in.ForLimit(), 0).Where(func(m limit.Moment) bool { return m.OfService }).For(sc.Faults[0])
+			plan.Moments = func(*scenarios.Scenario, string) []uint64 { return limit.Seeds(moments) }
+		}
 		r, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: on.children}))
 		if err != nil {
 			t.Fatal(err)

@@ -320,7 +320,7 @@ func TestTheCasesOfAGuaranteeDoNotPollThroughALongLease(t *testing.T) {
 func TestClientTriesSeldomInALongFaultButOftenAtItsEnd(t *testing.T) {
 	job := probedJob(t, poller{})
 	for job.Seed = 1; job.Seed <= 5; job.Seed++ {
-		events := playIn(t, job, "limit-reset60s-at1s-work2s-lease30s-timed-waiting-refused").Events
+		events := playIn(t, job, "limit-refused60s-at1s-work2s-lease30s-timed-rival1500ms").Events
 		over := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Over && e.At > int64(time.Minute) })
 		asks := func(e history.Event) bool { return e.Kind == history.Waiting }
 		next := events[over:][slices.IndexFunc(events[over:], asks)]
