@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -30,12 +33,20 @@ func TestAPassInStagesMakesTheRunsOfAWholeTest(t *testing.T) {
 		must(t, err)
 		cost, err := os.ReadFile(costFile)
 		must(t, err)
-		return r, string(cost)
+		// Each child repeats the runs that show the moments, so their number depends on which child gets which seed.
+		var runs, commands, starts, ofMoments int
+		_, err = fmt.Sscan(string(cost), &runs, &commands, &starts)
+		must(t, err)
+		reasons := slices.DeleteFunc(strings.Fields(string(cost))[3:], func(reason string) bool {
+			_, err := fmt.Sscanf(reason, "moments=%d", &ofMoments)
+			return err == nil
+		})
+		return r, fmt.Sprintln(runs-ofMoments, reasons)
 	}
 	whole, wholeCost := run("all")
 	staged, stagedCost := run("test")
 	if wholeCost != stagedCost {
-		t.Errorf("runs, commands and extra runs:\nwhole:     %sin stages: %s", wholeCost, stagedCost)
+		t.Errorf("runs and extra runs:\nwhole:     %sin stages: %s", wholeCost, stagedCost)
 	}
 	isRealTime := func(p cmp.Path) bool { return p.Last().String() == ".WallSeconds" || p.Last().String() == ".Made" }
 	if diff := cmp.Diff(whole, staged, cmp.FilterPath(isRealTime, cmp.Ignore()), cmpopts.EquateApprox(1e-12, 0)); diff != "" {

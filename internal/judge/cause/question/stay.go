@@ -66,6 +66,13 @@ func (s *Stay) Chance(from int64) int64 {
 	return s.Running(from, s.Unaware)
 }
 
+// signalledInLastCheck reports whether the lock signalled the loss in good time, while the holder was waiting for the
+// answer to its last check. The lock has then done its part, even if that answer was late.
+func (s *Stay) signalledInLastCheck() bool {
+	c, signalled := s.Checked, attempt.At(s.Signalled)
+	return c != nil && c.AskedLock() && c.At-c.Dur <= signalled && signalled < min(c.At, s.Due-s.Margin()-s.Header.Trip())
+}
+
 // assured reports whether the holder asked after its loss, and was told that it held the lock.
 func (s *Stay) assured() bool {
 	c := s.Checked
@@ -78,7 +85,7 @@ func (s *Stay) couldKnow() bool {
 	takenOver := s.Lost != nil && s.Lost.Client != "" && s.Lost.Phase == attempt.Asking
 	expired := s.Lost != nil && s.Lost.Kind == history.Expired && s.Renewals.Len() > 0 // a renewal may add the expiry
 	hasLease := takenOver || expired || !s.Traits().HasNoLease()
-	return s.Warned != nil || s.Denied() != nil || s.Until > s.Due && hasLease
+	return s.Warned != nil || s.Denied() != nil || s.Until > s.Due && hasLease && !s.signalledInLastCheck()
 }
 
 var requestOrRefusal = attempt.Where("request or refusal", func(e *attempt.Event) bool {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
@@ -9,7 +8,6 @@ import (
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
@@ -31,11 +29,6 @@ func TestASoundLockPassesARunAtItsLimit(t *testing.T) {
 		kit.Register(c.lock)
 		plan := gotest.PlanFor(kit.Lock(c.lock), runner.Input{Scenario: sc})
 		plan.First, plan.Count = 1, 1
-		if strings.HasSuffix(c.scenario, "-held") { // the guarantee holds replies only at the requests of the service
-			search, in := limit.New(t.Context(), on.children, kit.Lock(c.lock).Info()), runner.Input{Scenario: sc}
-			moments := search.Holds(in.ForLimit(), 0).Where(func(m limit.Moment) bool { return m.OfService }).For(sc.Faults[0])
-			plan.Moments = func(*scenarios.Scenario, string) []uint64 { return limit.Seeds(moments) }
-		}
 		r, err := verdicttest.Decide(runner.Run(t.Context(), plan, runner.Options{Pool: on.children}))
 		if err != nil {
 			t.Fatal(err)
