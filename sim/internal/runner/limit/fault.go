@@ -87,7 +87,8 @@ func ShorterFaults(r Run, moments []Moment, lease time.Duration) (lengths []int6
 		return lengths
 	}
 	overlap := m.Hold.Slack + m.Hold.Acquire.ToEntry + 2*Lead(m.Hold.Slack, r.Scenario.Network.Max) // lets a rival in
-	if hitsEveryClient(fault) { // it keeps the rival out too, so it must end after the key and before the work
+	// A fault that keeps the rival out too must end after the key and before the work.
+	if hitsEveryClient(fault) {
 		add(overlap)
 		add(lease + 2*Lead(lease, r.Scenario.Network.Max))
 	}
