@@ -92,7 +92,20 @@ func unknownScript(l attempt.Log) *rule.Clue {
 	if e.Kind != history.Errored { // only the caller's error shows it
 		call = l.UpTo(e).Last(attempt.IsCommand("evalsha"))
 	}
-	return rule.When(!outOfTime, "%s got NOSCRIPT, and did not send its script again", e.Client).See(e).Blame(call)
+	return rule.When(!outOfTime && !lostAfterReload(e), "%s got NOSCRIPT, and did not send its script again", e.Client).See(e).Blame(call)
+}
+
+// lostAfterReload reports whether the client has just answered NOSCRIPT with SCRIPT LOAD, and a fault came before it
+// could use the script.
+func lostAfterReload(failure *attempt.Event) bool {
+	sent := failure.Attempt.LogOfProcess(failure.Client).UpTo(failure).All(attempt.IsCommand("eval", "evalsha", "script")).Events
+	if len(sent) < 3 {
+		return false
+	}
+	first, reload := sent[len(sent)-3], sent[len(sent)-2]
+	isReload := first.Reply == history.Error && attempt.IsCommand("script").Match(reload)
+	firedBetween := func(f *attempt.Fault) bool { return f.Fired.Seq > reload.Seq && f.Fired.Seq < failure.Seq }
+	return isReload && slices.ContainsFunc(failure.Attempt.AllFaults, firedBetween)
 }
 
 // repeatsDigest reports whether a client keeps getting NOSCRIPT long after the first. If another call sends the

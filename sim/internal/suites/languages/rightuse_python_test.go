@@ -77,3 +77,15 @@ func TestAPassSaysThatReentryNeedsItsOption(t *testing.T) {
 		t.Errorf("want a note on the option reentrant:\n%s", o.printed)
 	}
 }
+
+// With this seed, Redis restarts between the SCRIPT LOAD of redis-py and its second EVALSHA.
+func TestAScriptThatIsLostAfterItsReloadIsNoDefect(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	adapter := filepath.Join(examples, "python/lock.py")
+	need(t, adapter)
+	o := simrun(t, adapter, []string{"limit-down500ms-any-work2s-lease30s"}, "-seed", "1000000000010")
+	if o.Verdict != results.Pass || len(o.Defects) != 1 || o.Defects[0].Name != "release-not-retried" {
+		t.Errorf("want a pass with release-not-retried, but the verdict is %s:\n%s", o.Verdict, o.printed)
+	}
+}
