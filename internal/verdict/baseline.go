@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -11,7 +12,8 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Baseline is earlier results. With it, a lock fails only for what got worse, and for a missed threshold.
+// Baseline is earlier results. With it, a lock fails only for what got worse, and for a missed requirement of the
+// user's: a threshold or an expectation.
 type Baseline struct {
 	Path          string
 	Results       results.Results
@@ -52,6 +54,8 @@ func (b Baseline) apply(r *results.Results) {
 			if status := statusOf[d.ThresholdVerdict(r.Thresholds[i])]; status != c.Status {
 				c.Status, c.Change, c.Reason = status, "unknown", "-accept-unknown lets it pass, as it is unknown in the baseline too: "+c.Reason
 			}
+		case isCompared && cell.MissesOwnExpectation():
+			c = missedAgainstBaseline(c, cell)
 		case isCompared:
 			c = compared(c, cell, d.CellVerdict(cell))
 		case slices.ContainsFunc(d.KnownProofs, isCellOf(c)):
@@ -67,6 +71,16 @@ func (b Baseline) apply(r *results.Results) {
 
 func isCellOf(c results.Check) func(results.CellDiff) bool {
 	return func(cell results.CellDiff) bool { return cell.Scenario == c.Scenario && cell.Strategy == c.Strategy }
+}
+
+// missedAgainstBaseline returns the check of an expectation of the user's, which fails whatever the baseline shows.
+func missedAgainstBaseline(c results.Check, cell results.CellDiff) results.Check {
+	missed := cell.Is.MissedExpectations()[0]
+	c.Kind, c.Reason, c.Replay = results.CheckExpectation, cmp.Or(missed.Reason, c.Reason), missed.Replay
+	if cell.Change != results.Added {
+		c.Change = ChangeWords[cell.Change]
+	}
+	return c
 }
 
 // compared turns the check of a lock's own result into the check of its change.

@@ -31,7 +31,7 @@ type Cell struct {
 	Compared bool            // see [results.Strategy]
 	Worker   bool            // the user's program stands in for Strategy
 	Declared *lockinfo.Lock  // Strategy as the live workers declared it, if they did
-	Repeats  string          // see [results.Scenario]; only a violated expectation none then fails
+	Repeats  string          // see [results.Scenario]; only the expectation none is then judged
 	IsProof  bool            // a sweep or a guarantee has added the cell
 	Probed   *history.Traits // nil if the lock was not probed
 
@@ -86,6 +86,9 @@ func (c *Cell) judge() results.Strategy {
 	r.JudgeGuarantee(c.Complete() && c.unknownWorstMoment() == "")
 	unsure := c.judgeTerms(&r)
 	r.Verdict, r.Expectation, r.UnknownReason = c.verdict(&r, unsure)
+	if r.Guarantee == results.Holds && c.whyFaultsProveNothing(&r) != "" {
+		r.Guarantee = results.Unclear
+	}
 	if why := c.lock().Untested(c.Scenario); why != "" && r.Guarantee == results.Holds {
 		r.Guarantee, r.NotApplicable = results.NotApplicable, why
 	}
@@ -114,9 +117,10 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 		doubt, r.UnknownAfter = "a required event did not happen: "+r.Missing, c.Missing.After
 	}
 	doubt = c.withKeyAdvice(doubt, r)
+	if c.Repeats != "" { // the scenario at the file's numbers judges all else
+		misbehaved, blamed = false, false
+	}
 	switch {
-	case c.Repeats != "" && len(r.Mismatches) == 0:
-		return results.Pass, results.NotAsked, cmp.Or(doubt, unsure)
 	case len(r.Mismatches) > 0 || misbehaved || (blamed && asked):
 		return results.Fail, results.Changed, doubt
 	case blamed:
@@ -126,10 +130,10 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	case !c.Complete() && r.UnknownRuns == 0:
 		return results.Unknown, results.NotAsked, "not all seeds ran"
 	}
-	switch doubt = cmp.Or(doubt, unsure); {
-	case doubt != "" && !c.lock().Accepts(lockinfo.Unknown, c.Scenario.Name, Named(c.Scenario).Family()):
+	switch doubt = cmp.Or(doubt, unsure, c.whyFaultsProveNothing(r)); {
+	case doubt != "" && !c.lock().Accepts(lockinfo.Unknown, c.Scenario.Name, c.lockTerms().Family):
 		return results.Unknown, results.NotAsked, doubt
-	case doubt != "" || !asked:
+	case doubt != "" || !asked || c.Repeats != "":
 		return results.Pass, results.NotAsked, doubt
 	}
 	return results.Pass, results.AsExpected, ""

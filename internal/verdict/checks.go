@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports/results"
@@ -30,6 +31,11 @@ func ownChecks(r results.Results, isFinished bool) (all []results.Check) {
 		ran[sc.Name] = true
 		for _, cell := range sc.Strategies {
 			all = append(all, checkOfCell(sc, cell))
+			for _, sentence := range sc.NotRepeated {
+				if why, isOfLock := strings.CutPrefix(sentence, cell.Name+" ran "); isOfLock {
+					all = append(all, results.Check{Kind: results.CheckExpectation, Strategy: cell.Name, Status: results.NotChecked, Reason: sc.Name + " ran " + why})
+				}
+			}
 		}
 	}
 	for _, t := range r.Thresholds {
@@ -106,8 +112,6 @@ func checkOfCell(sc results.Scenario, cell results.Strategy) results.Check {
 		c.Reason, c.Replay = whyFails(cell)
 	case cell.Verdict == results.Unknown:
 		c.Reason = cmp.Or(cell.UnknownReason, "too little evidence")
-	case cell.UnknownReason != "" && sc.Repeats != "":
-		c.Reason = "no violation, but too little evidence: " + cell.UnknownReason
 	case cell.UnknownReason != "":
 		c.Reason = "accepted as unknown: " + cell.UnknownReason
 	case cell.Guarantee == results.NotApplicable:

@@ -14,7 +14,7 @@ import (
 // results can be the next baseline.
 func Decide(f Facts, baseline *Baseline) results.Results {
 	r := results.Results{
-		Version: results.SchemaVersion, Made: f.Made, Mode: "sim", Setup: f.Setup, Determinism: f.Determinism,
+		Version: results.SchemaVersion, Made: f.Made, Mode: "sim", Replay: f.Replay, Setup: f.Setup, Determinism: f.Determinism,
 		Stopped: f.Stopped, Interrupted: f.Interrupted, NotRun: f.NotRun, VirtualSeconds: f.VirtualSeconds, WallSeconds: f.WallSeconds,
 		Scenarios: f.Judged(), Sweeps: f.Sweeps, Curves: f.Curves,
 	}
@@ -72,8 +72,13 @@ func stateGuarantee(r results.Results, l Limits) results.LockGuarantee {
 func judgeThresholds(r *results.Results, own OwnLock) {
 	var all []results.Threshold
 	switch g := r.GuaranteeOf(own.Lock.Name); {
-	case !own.Whole:
+	case !own.IsDue:
 		all = thresholds.Unchecked(own.Lock, own.Requested)
+	case own.Measured != nil:
+		v := ReviewOf(*r, own.Lock.Name)
+		all = thresholds.Check{Lock: own.Lock, Guarantee: *own.Measured, Traits: *v.Probed, Accepted: v.Accepted}.Judge()
+	case !own.Whole:
+		all = thresholds.Untried(own.Lock, r.Interrupted)
 	case g == nil:
 		all = thresholds.Unmeasured(own.Lock, ReviewOf(*r, own.Lock.Name).ToAccept(), r.Interrupted)
 		r.NoGuarantee = append(r.NoGuarantee, own.Lock.Name)

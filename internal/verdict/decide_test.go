@@ -25,7 +25,7 @@ func TestBaselineDecides(t *testing.T) {
 	}{
 		"an old defect":                     {defective, defective, "", results.Pass},
 		"a new defect with the same counts": {passing, defective, "", results.Fail},
-		"an old failed expectation":         {unexpected, unexpected, "", results.Pass},
+		"an old failed expectation":         {unexpected, unexpected, "", results.Fail},
 		"a new expectation":                 {passing, unexpected, "", results.Fail},
 		"another working directory":         {passing, moved, "ci", results.Pass},
 		"another lock":                      {passing, renamed, "", results.Unknown},

@@ -50,7 +50,12 @@ func GuaranteeChanges(d results.Diff) (all []GuaranteeChange) {
 		}
 		for _, w := range g.Waits {
 			said := fmt.Sprintf("%s: others wait %s → %s", limitName(w.Is.Fault), waitBound(w.Was), waitBound(w.Is))
-			all = append(all, GuaranteeChange{Verdict: results.Pass, Word: "longer", Limit: string(w.Is.Fault), Lock: g.Strategy, Text: said})
+			c := GuaranteeChange{Verdict: results.Fail, Word: ChangeWords[results.Worse], Limit: string(w.Is.Fault), Lock: g.Strategy, Text: said}
+			if w.Is.Fault == results.Crash {
+				crash, _ := d.New.GuaranteeOf(g.Strategy).Limit(guarantee.Crash)
+				c.Replay = crash.Replay
+			}
+			all = append(all, c)
 		}
 	}
 	for _, n := range d.Numbers {

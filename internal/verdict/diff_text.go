@@ -26,6 +26,9 @@ func DiffSummary(d results.Diff) string {
 	if lead := guaranteeLead(d); lead != "" {
 		return lead + ". In the scenarios, " + diffSentence(d)
 	}
+	if slices.ContainsFunc(d.Cells, results.CellDiff.MissesOwnExpectation) && d.Count(results.Worse) == 0 {
+		return "an expectation is missed, which no baseline excuses; " + diffSentence(d)
+	}
 	return diffSentence(d)
 }
 

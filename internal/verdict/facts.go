@@ -20,6 +20,7 @@ type Facts struct {
 	Own []OwnLock // set when their thresholds are due
 
 	Live        bool // the runs were in real time
+	Replay      bool
 	Setup       *results.Setup
 	Made        *results.Made
 	Determinism *results.Determinism
@@ -52,7 +53,10 @@ type Limits struct {
 type OwnLock struct {
 	Lock      lockinfo.Lock
 	Whole     bool                // it has had its whole test, which ends with a guarantee
-	Requested lockinfo.Thresholds // by a flag, although the test is not whole
+	IsDue     bool                // the test has to check its thresholds
+	Requested lockinfo.Thresholds // by a flag; they cannot pass unchecked even if they are not due
+
+	Measured *results.LockGuarantee // as much as its thresholds need, if the test is not whole; may be nil
 }
 
 // Add adds the facts of further runs. The cells of one scenario stay together.

@@ -79,7 +79,7 @@ func (v Review) obstacleIn(cell results.Strategy) (_ ObstacleKind, none results.
 
 // panicsAtOnce reports whether a finding is a panic in one of the adapter's first calls.
 func panicsAtOnce(f results.Finding) bool {
-	return f.Class == "panic" && f.Code != check.Exit && (f.Call == history.InNew || f.Call == history.InAcquire)
+	return f.Class == "panic" && !f.Code.IsExit() && (f.Call == history.InNew || f.Call == history.InAcquire)
 }
 
 // BarredByDefect reports whether a known defect keeps even a lone client out, so that further scenarios

@@ -33,7 +33,7 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	}
 	s.Verdict = worstCell(s)
 	if sc.File != "" {
-		s.FaultsMayMiss = len(sc.Happens) == 0 && mayMissHolder(sc)
+		s.FaultsMayMiss = s.Verdict == results.Pass && slices.ContainsFunc(cells, (*Cell).faultsMissedLock)
 		s.FixedMoments = hasFixedMoments(sc)
 		for _, name := range sc.Strategies() {
 			if !slices.ContainsFunc(s.Strategies, func(r results.Strategy) bool { return lockinfo.Same(r.Name, name) || r.HeldTo == name }) {
@@ -59,10 +59,6 @@ func worstCell(sc results.Scenario) results.Verdict {
 		worst = worst.Worse(cell.Verdict)
 	}
 	return worst
-}
-
-func mayMissHolder(sc *scenarios.Scenario) bool {
-	return slices.ContainsFunc(sc.Faults, func(f chaos.Plan) bool { return !f.AnyMoment })
 }
 
 func hasFixedMoments(sc *scenarios.Scenario) bool {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
@@ -74,6 +75,27 @@ func (c *Cell) whyNotChecked(r *results.Strategy) string {
 		why = "in live mode; run the scenario in virtual time, or remove that from expect"
 	}
 	return "expect names " + text.List(spelled) + ", which cannot be judged " + why
+}
+
+// whyFaultsProveNothing says why the expectation none was not put to the test, or returns "".
+func (c *Cell) whyFaultsProveNothing(r *results.Strategy) string {
+	forbidsSomething := slices.Contains(slices.Collect(maps.Values(r.Expected)), string(scenarios.None))
+	if !forbidsSomething || r.NotApplicable != "" || !c.faultsMissedLock() {
+		return ""
+	}
+	return "no fault met a holder or a call of the lock; aim the fault at a hold, as with `on: entered, after: any`"
+}
+
+// faultsMissedLock reports whether the faults of a file have met the lock in no run.
+func (c *Cell) faultsMissedLock() bool {
+	isMet := func(r *Run) bool { return r.FaultsMissed == 0 }
+	hasFaults := c.Scenario.File != "" && slices.ContainsFunc(c.Scenario.Faults, func(f chaos.Plan) bool { return !onlyOrdersClients(f) })
+	return hasFaults && c.Runs > 0 && c.FaultsMissed == c.Runs && !slices.ContainsFunc(c.Worst, isMet)
+}
+
+// onlyOrdersClients reports whether a fault keeps a client from starting until some event, and so is not meant for the lock.
+func onlyOrdersClients(f chaos.Plan) bool {
+	return slices.Contains(f.Effects(), chaos.Hangs) && f.At != nil && f.At.Max == 0 && f.Until != ""
 }
 
 var nothingFails = Terms{OnlyForbidden: true}

@@ -64,11 +64,11 @@ func Agree(virtual Results, live ...Side) Agreement {
 			if s.History != "" {
 				s.History = path.Join(side.Folder, s.History)
 			}
-			byCell[c.key()] = append(byCell[c.key()], s)
+			byCell[[2]string{c.Scenario, c.Strategy}] = append(byCell[[2]string{c.Scenario, c.Strategy}], s)
 		}
 	}
 	for _, c := range virtual.cells() {
-		if runs := byCell[c.key()]; len(runs) > 0 {
+		if runs := byCell[[2]string{c.Scenario, c.Strategy}]; len(runs) > 0 {
 			a.compare(c.Scenario, *c.Is, runs)
 		}
 	}

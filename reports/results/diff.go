@@ -45,6 +45,7 @@ type CellDiff struct {
 	Shifts             []Shift   // the counts that changed
 	ScenarioChanged    bool      // its settings or faults differ
 
+	key      cellKey
 	digest   string
 	flags    string // that have changed the scenario
 	origin   Origin
@@ -58,7 +59,7 @@ func Compare(older, newer Results) Diff {
 	before := older.cells()
 	for _, c := range newer.cells() {
 		isSameRequest := false // for a built-in scenario, so only simrun can have changed it
-		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key() == c.key() }); i >= 0 {
+		if i := slices.IndexFunc(before, func(b CellDiff) bool { return b.key == c.key }); i >= 0 {
 			c.Was, isSameRequest = before[i].Is, c.origin != FromFile && before[i].origin != FromFile && c.flags == before[i].flags
 			c.ScenarioChanged = c.digest != "" && before[i].digest != "" && c.digest != before[i].digest
 			c.Shifts = c.shifts(older.unchecked())
@@ -77,7 +78,7 @@ func Compare(older, newer Results) Diff {
 		}
 		d.Cells = append(d.Cells, c)
 	}
-	// The name of a repeat changes with the lock's numbers.
+	// A repeat is gone if the lock has the file's numbers.
 	for _, c := range slices.DeleteFunc(before, func(c CellDiff) bool { return c.isRepeat }) {
 		c.Was, c.Is, c.Change = c.Is, nil, Removed
 		d.Cells = append(d.Cells, c)
@@ -109,13 +110,19 @@ func (r Results) cells() (all []CellDiff) {
 	for _, sc := range r.Scenarios {
 		for i := range sc.Strategies {
 			s := &sc.Strategies[i]
-			all = append(all, CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, origin: sc.From(), isRepeat: sc.Repeats != ""})
+			c := CellDiff{Scenario: sc.Name, Strategy: s.Name, Is: s, digest: r.digest(sc), flags: sc.ChangedBy, origin: sc.From(), isRepeat: sc.Repeats != ""}
+			c.key = cellKey{cmp.Or(sc.Repeats, sc.Name), s.Name, c.isRepeat}
+			all = append(all, c)
 		}
 	}
 	return all
 }
 
-func (c CellDiff) key() [2]string { return [2]string{c.Scenario, c.Strategy} }
+// cellKey identifies a cell in two results. The name of a repeat changes with the lock's numbers, so it does not count.
+type cellKey struct {
+	scenario, lock string
+	isRepeat       bool
+}
 
 func (c CellDiff) change() Change {
 	was, is := c.Was, c.Is
@@ -130,7 +137,7 @@ func (c CellDiff) change() Change {
 	sameResult := is.Guarantee == was.Guarantee && is.unknown() == was.unknown()
 	gainedEvidence := was.Guarantee == Unclear && is.Guarantee == Holds
 	switch {
-	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation, c.missesOwnExpectation(), c.gainsDefect(), c.gainsUncaughtError():
+	case c.shifted(Worse), alike && lostEvidence, alike && missesExpectation, c.newlyMissesOwnExpectation(), c.gainsDefect(), c.gainsUncaughtError():
 		return Worse
 	case len(c.Shifts) == 0 && sameResult && !missesExpectation && !meetsExpectation:
 		return Unchanged
@@ -144,9 +151,13 @@ func (c CellDiff) change() Change {
 	}
 }
 
-// missesOwnExpectation reports whether the lock misses an expectation of the user's that it did not miss before.
-// An invariant has no margin for chance.
-func (c CellDiff) missesOwnExpectation() bool {
+// MissesOwnExpectation reports whether the lock misses an expectation in a file of the user's. No baseline excuses that.
+func (c CellDiff) MissesOwnExpectation() bool {
+	return c.origin == FromFile && c.Is != nil && len(c.Is.MissedExpectations()) > 0
+}
+
+// newlyMissesOwnExpectation reports whether the lock did not miss it before. An invariant has no margin for chance.
+func (c CellDiff) newlyMissesOwnExpectation() bool {
 	return c.origin == FromFile && slices.ContainsFunc(c.Is.Mismatches, func(m Mismatch) bool {
 		same := func(old Mismatch) bool { return old.Property == m.Property && old.Want == m.Want }
 		return c.Is.Expected[m.Property] != "" && !slices.ContainsFunc(c.Was.Mismatches, same) && !c.Is.showsOnlyBeyond(c.Was, m.Property, m.Seed)
@@ -219,8 +230,8 @@ func (d Diff) Count(c Change) int {
 // Comparable reports whether any cell is in both results.
 func (d Diff) Comparable() bool { return d.Count(Added)+d.Count(Removed) < len(d.Cells) }
 
-// Verdict judges only the change: fail if a cell or a guarantee got worse, and unknown if evidence is missing or
-// the results have nothing in common.
+// Verdict is fail if a cell or a guarantee got worse, or a requirement of the user's is missed. It is unknown if
+// evidence is missing or the results have nothing in common.
 func (d Diff) Verdict() Verdict {
 	v := d.GuaranteeVerdict()
 	for _, c := range d.Cells {
@@ -238,7 +249,7 @@ func (d Diff) CellVerdict(c CellDiff) Verdict {
 	switch {
 	case c.Change == Added:
 		return c.Is.Verdict
-	case c.Change == Worse, c.Change == Replaced && c.Is.Verdict == Fail && c.Was.Verdict != Fail:
+	case c.MissesOwnExpectation(), c.Change == Worse, c.Change == Replaced && c.Is.Verdict == Fail && c.Was.Verdict != Fail:
 		return Fail
 	case d.AcceptUnknown && c.StaysUnknown(), c.isRepeat && c.Is.Verdict == Pass:
 		return Pass

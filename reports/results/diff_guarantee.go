@@ -11,13 +11,14 @@ import (
 const (
 	searchPrecision = 0.02 // of BreaksMS
 	roundingLoss    = 0.07 // by which SafeMS may lie below BreaksMS
+	jitterMargin    = 0.25 // that the wait for a key with a random TTL includes
 )
 
 // GuaranteeDiff compares the guarantee of a lock with that of a later test.
 type GuaranteeDiff struct {
 	Strategy string
 	Limits   []LimitDiff // those that changed, sorted by Change
-	Waits    []WaitDiff  // those that got longer; they count for no verdict
+	Waits    []WaitDiff  // those that got longer by more than their precision
 
 	NotComparable []LimitKind // an older simrun measured them in another way, or not at all
 	Lost          bool        // the later test was whole, but gave no guarantee
@@ -34,10 +35,10 @@ type LimitDiff struct {
 // WaitDiff has a row whose wait got longer.
 type WaitDiff struct{ Was, Is GuaranteeRow }
 
-// Verdict is fail if a limit fell, and unknown if one can no longer be measured.
+// Verdict is fail if a limit fell or a wait got longer, and unknown if one can no longer be measured.
 func (d GuaranteeDiff) Verdict() Verdict {
 	switch {
-	case slices.ContainsFunc(d.Limits, func(l LimitDiff) bool { return l.Change == Worse }):
+	case len(d.Waits) > 0, slices.ContainsFunc(d.Limits, func(l LimitDiff) bool { return l.Change == Worse }):
 		return Fail
 	case d.Lost, slices.ContainsFunc(d.Limits, func(l LimitDiff) bool { return l.Is.Unknown != "" }):
 		return Unknown
@@ -204,11 +205,14 @@ func isLower(a, b Limit) bool {
 
 // compareWaits adds the waits that got longer. A longer lease lengthens all, so the wait after a crash stands for them.
 func (d *GuaranteeDiff) compareWaits(older, newer LockGuarantee) {
-	bounds := []Wait{FromStart, FromEnd, Unbounded}
+	bounds, precision := []Wait{FromStart, FromEnd, Unbounded}, roundingLoss
+	if crash, _ := newer.Limit(guarantee.Crash); crash.Varies {
+		precision = jitterMargin
+	}
 	for _, is := range newer.Rows {
 		was, _ := older.Row(is.Fault)
 		isLooser := slices.Index(bounds, is.OthersWait) > slices.Index(bounds, was.OthersWait)
-		isLonger := is.OthersWait == was.OthersWait && is.WaitMS > was.WaitMS*(1+searchPrecision)
+		isLonger := is.OthersWait == was.OthersWait && is.WaitMS > was.WaitMS*(1+precision)
 		if was.OthersWait != "" && (isLooser || isLonger) {
 			d.Waits = append(d.Waits, WaitDiff{was, is})
 		}

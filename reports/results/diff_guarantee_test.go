@@ -80,11 +80,17 @@ func TestABaselineJudgesTheWholeGuarantee(t *testing.T) {
 	}
 }
 
-func TestALongerWaitIsOnlyReported(t *testing.T) {
-	newer := guaranteed()
-	newer.Guarantees[0].Rows[0].WaitMS *= 2
-	if d := Compare(guaranteed(), newer); d.Verdict() != Pass || len(d.Guarantees[0].Waits) != 1 {
-		t.Errorf("got %s with %+v, want a pass with one wait", d.Verdict(), d.Guarantees)
+func TestAWaitThatGrowsBeyondItsPrecisionFails(t *testing.T) {
+	for _, c := range []struct {
+		factor float64
+		varies bool
+		want   Verdict
+	}{{0.5, false, Pass}, {1.05, false, Pass}, {1.1, false, Fail}, {1.2, true, Pass}, {1.3, true, Fail}} {
+		newer := guaranteed(Limit{Kind: guarantee.Crash, Varies: c.varies})
+		newer.Guarantees[0].Rows[0].WaitMS *= c.factor
+		if got := Compare(guaranteed(), newer).Verdict(); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
 	}
 }
 

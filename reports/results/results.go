@@ -6,6 +6,7 @@ package results
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -25,9 +26,10 @@ const FewScenarios = 8
 // Results is the whole of results.json.
 type Results struct {
 	Version        int             `json:"version"`
-	Made           *Made           `json:"made,omitempty"`  // absent in older files
-	Mode           string          `json:"mode"`            // "sim" or "live"
-	Setup          *Setup          `json:"setup,omitempty"` // of live runs
+	Made           *Made           `json:"made,omitempty"`   // absent in older files
+	Mode           string          `json:"mode"`             // "sim" or "live"
+	Setup          *Setup          `json:"setup,omitempty"`  // of live runs
+	Replay         bool            `json:"replay,omitempty"` // absent before version 12; see [Results.IsReplay]
 	Verdict        Verdict         `json:"verdict"`
 	Checks         []Check         `json:"checks,omitempty"`   // they decide Verdict; absent before version 10
 	LeftOut        []string        `json:"left_out,omitempty"` // a sentence for each expectation or result of the baseline that the user did not choose
@@ -47,6 +49,17 @@ type Results struct {
 	Curves         *Curves         `json:"curves,omitempty"`       // only of simrun curves
 	Scenarios      []Scenario      `json:"scenarios"`              // those with at least one run
 }
+
+// IsReplay reports whether the test has repeated one seed. In an older file, only its command says so.
+func (r Results) IsReplay() bool {
+	const firstVersion = 12
+	if r.Version >= firstVersion || r.Made == nil || len(r.Sweeps) > 0 {
+		return r.Replay
+	}
+	return seedFlag.MatchString(r.Made.Command)
+}
+
+var seedFlag = regexp.MustCompile(` --?(simrun\.)?seed[ =]`)
 
 // Stop says that a test has ended before its last stage, because it could no longer pass.
 type Stop struct {
@@ -143,9 +156,9 @@ type Scenario struct {
 
 	// These are set only for a scenario file.
 	Repeats       string   `json:"repeats,omitempty"`         // the scenario whose invariant this one runs at the lock's own lease and work
-	NotRepeated   []string `json:"not_repeated,omitempty"`    // why the invariant has no such runs; a sentence for each lock
+	NotRepeated   []string `json:"not_repeated,omitempty"`    // why the invariant has no such runs; a sentence for each lock, which begins with its name
 	NotChosen     []string `json:"not_chosen,omitempty"`      // the locks that its expect names, but that did not run
-	FaultsMayMiss bool     `json:"faults_may_miss,omitempty"` // it has faults, and requires no event
+	FaultsMayMiss bool     `json:"faults_may_miss,omitempty"` // no fault met a lock that passes; before version 12, it only required no event
 	FixedMoments  bool     `json:"fixed_moments,omitempty"`   // a fault can hit only a part of the work
 }
 
@@ -386,6 +399,11 @@ func (s Strategy) Spelling(property string) string {
 		return cmp.Or(s.Mismatches[i].Spelling, property)
 	}
 	return property
+}
+
+// MissedExpectations lists the mismatches that a scenario's expect forbids. A defect can give others.
+func (s Strategy) MissedExpectations() []Mismatch {
+	return slices.DeleteFunc(slices.Clone(s.Mismatches), func(m Mismatch) bool { return s.Expected[m.Property] == "" })
 }
 
 // IsNamed reports whether the scenario's expect names the lock, and so decides its verdict.

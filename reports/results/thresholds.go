@@ -9,8 +9,8 @@ type ThresholdStatus string
 const (
 	ThresholdMet        ThresholdStatus = "met"
 	ThresholdMissed     ThresholdStatus = "missed"
-	ThresholdUnknown    ThresholdStatus = "unknown"     // a whole test could not measure it
-	ThresholdNotChecked ThresholdStatus = "not-checked" // the test was partial
+	ThresholdUnknown    ThresholdStatus = "unknown"     // it could not be measured
+	ThresholdNotChecked ThresholdStatus = "not-checked" // as in a replay, or in live mode
 )
 
 // Threshold compares one time that a lock's owner needs with the lock's guarantee.
@@ -19,7 +19,7 @@ type Threshold struct {
 	Name      string          `json:"name"` // "pause", "outage" or "wait"
 	NeededMS  float64         `json:"needed_ms"`
 	Status    ThresholdStatus `json:"status"`
-	Requested bool            `json:"requested,omitempty"` // a flag asked for it in a partial test, which therefore cannot pass
+	Requested bool            `json:"requested,omitempty"` // it was not checked, but a flag asked for it, so the test cannot pass
 
 	GuaranteedMS float64 `json:"guaranteed_ms,omitempty"` // absent if the guarantee has no such time
 	Reason       string  `json:"reason,omitempty"`        // why it is not met

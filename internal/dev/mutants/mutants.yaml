@@ -468,10 +468,10 @@
   tests:
     - ./internal/judge/check TestMissedCap
 
-- name: 'missed-cap: a fault is no excuse'
+- name: 'missed-cap: a pause is no excuse'
   file: internal/judge/check/cap.go
-  old: 'w.found || st.Faulty {'
-  new: 'w.found {'
+  old: ' || w.stopped[a] {'
+  new: ' {'
   tests:
     - ./internal/judge/check TestMissedCap
 
@@ -1287,13 +1287,6 @@
   tests:
     - ./internal/verdict TestBaselineDecides
 
-- name: 'baseline: it excuses a new expectation'
-  file: reports/results/diff.go
-  old: ' c.missesOwnExpectation(),'
-  new: ''
-  tests:
-    - ./internal/verdict TestBaselineDecides
-
 - name: 'guarantee: a proven defect is dropped'
   file: sim/internal/search/measure/guarantee.go
   old: 'case len(proofs.Scenarios) > 0:'
@@ -1327,12 +1320,6 @@
   new: 'isLonger && isChecked'
   tests:
     - ./sim/internal/cli TestScripts/declared-lease
-- name: 'baseline: a failed test becomes its own baseline'
-  file: sim/internal/cli/baseline.go
-  old: 'hadSameBaseline && r.Verdict != results.Pass'
-  new: 'hadSameBaseline && r.Verdict == results.Pass'
-  tests:
-    - ./sim/internal/cli TestScripts/own-baseline
 - name: 'an accepted exit hides the panic of another seed'
   file: internal/verdict/sum.go
   old: 'key += " " + string(f.Code)'
@@ -1371,8 +1358,8 @@
 
 - name: 'margin and curves: a lock runs without its declared lease'
   file: sim/internal/runner/invariants.go
-  old: 'cmp.Or(ownLease(ctx, lock, o), in.Scenario.Lease)'
-  new: 'in.Scenario.Lease'
+  old: 'in.atNumbersOf(lock, ownLease(ctx, lock, o), given)'
+  new: 'in.atNumbersOf(lock, 0, given)'
   tests:
     - ./sim/internal/cli TestCommandsAgreeOnLimits/plain
 
@@ -1382,3 +1369,47 @@
   new: 'range all[:0] {'
   tests:
     - ./sim/internal/cli TestCommandsAgreeOnLimits/renewing
+
+# Requirements that a build must check.
+
+- name: 'checks: a partial test leaves out its thresholds'
+  file: sim/internal/pipeline/phases.go
+  old: 'own.Whole || t.Sizes.Thresholds && t.Options.Live == nil'
+  new: 'own.Whole'
+  tests:
+    - ./sim/internal/suites/gates TestCases/declared_threshold_in_a_partial_test
+
+- name: 'checks: a fault that misses the lock passes'
+  file: internal/judge/required/met.go
+  old: 'len(w.header.Faults) > 0 && !w.isMet'
+  new: 'false'
+  tests:
+    - ./sim/internal/suites/gates TestCases/fault_misses_the_lock
+
+- name: 'baseline: it excuses a missed expectation'
+  file: reports/results/diff.go
+  old: 'c.origin == FromFile && c.Is != nil && len(c.Is.MissedExpectations()) > 0'
+  new: 'false'
+  tests:
+    - ./sim/internal/suites/gates TestCases/invariant_failed_before
+
+- name: 'baseline: failed results are one'
+  file: sim/internal/cli/baseline.go
+  old: 'r.Baseline != nil && r.Verdict != results.Pass'
+  new: 'false'
+  tests:
+    - ./sim/internal/suites/gates TestNoBuildTurnsGreenByItself
+
+- name: 'exit: any exit follows an error'
+  file: internal/judge/check/exit.go
+  old: 'w.hasFaults || w.hasFailed[process]'
+  new: 'true'
+  tests:
+    - ./internal/judge/check TestAnExitNeedsAnErrorBeforeIt
+
+- name: 'cap: any fault excuses a late stop'
+  file: internal/judge/check/cap.go
+  old: 'st.Active > 0 && c.Paused > 0'
+  new: 'st.Active > 0'
+  tests:
+    - ./internal/judge/check TestMissedCap

@@ -16,14 +16,20 @@ const MissedCap = "missed-cap"
 // capWatch finds the first hold that misses its cap.
 type capWatch struct {
 	extended map[*attempt.Attempt]int64 // the time until which Extend postpones the cap of a holder
+	stopped  map[*attempt.Attempt]bool  // the holds during which a fault has stopped the process
 	found    bool
 }
 
 // event returns the finding, if the event ends such a hold.
 func (w *capWatch) event(st *state.State, e *attempt.Event) []Finding {
 	// With several keys, each has its own cap, and the history shows only one.
-	if h := &st.Header; h.ExactCap == 0 || h.Keys > 1 || w.found || st.Faulty {
+	if h := &st.Header; h.ExactCap == 0 || h.Keys > 1 || w.found {
 		return nil
+	}
+	for _, c := range st.Clients {
+		if st.Active > 0 && c.Paused > 0 {
+			w.stopped[c.Attempt] = true
+		}
 	}
 	var ended []*state.Client
 	switch {
@@ -40,6 +46,7 @@ func (w *capWatch) event(st *state.State, e *attempt.Event) []Finding {
 			return []Finding{{Class: MissedCap, Detail: detail}}
 		}
 		delete(w.extended, c.Attempt)
+		delete(w.stopped, c.Attempt)
 	}
 	return nil
 }
@@ -49,7 +56,7 @@ func (w *capWatch) event(st *state.State, e *attempt.Event) []Finding {
 func (w *capWatch) miss(st *state.State, c *state.Client, end *attempt.Event) string {
 	const tolerance = int64(time.Millisecond)
 	a, limit := c.Attempt, st.Header.ExactCap
-	if a.Acquired == nil || a.Closed != nil {
+	if a.Acquired == nil || a.Closed != nil || w.stopped[a] {
 		return ""
 	}
 	stop, did := a.Notified(), "the lock stopped "+c.Name+" after"
@@ -57,10 +64,10 @@ func (w *capWatch) miss(st *state.State, c *state.Client, end *attempt.Event) st
 		stop, did = end, "the lock had not stopped "+c.Name+" after"
 	}
 	early := a.Noticed != nil && a.Noticed.ReportsCap() && stop.At+tolerance < state.After(c.Locked.At, limit)
-	late := !c.Lost.Known() && stop.At-tolerance > max(state.After(a.Acquired.At, limit), w.extended[a])
+	late := stop.At-tolerance > max(state.After(a.Acquired.At, limit), w.extended[a])
 	if !early && !late {
 		return ""
 	}
-	return fmt.Sprintf("%s %s, but its cap is %s, and no fault explains it (events %d and %d)",
+	return fmt.Sprintf("%s %s, but its cap is %s, and no pause explains it (events %d and %d)",
 		did, span(stop.At-a.Acquired.At), span(limit), a.Acquired.Seq, stop.Seq)
 }

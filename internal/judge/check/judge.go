@@ -96,7 +96,8 @@ func NewJudge(h history.Header) *Judge {
 func newJudge(h history.Header, props ...Property) *Judge {
 	st := newState(h)
 	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}, retrying: map[string]bool{}, wrote: map[string]bool{}}, witness: required.NewWitness(st), props: props}
-	j.tally.cap.extended = map[*attempt.Attempt]int64{}
+	j.tally.cap = capWatch{extended: map[*attempt.Attempt]int64{}, stopped: map[*attempt.Attempt]bool{}}
+	j.tally.exits.hasFailed = map[string]bool{}
 	for _, id := range h.Faults {
 		j.tally.unfired[id] = ""
 	}
@@ -112,7 +113,7 @@ func newJudge(h history.Header, props ...Property) *Judge {
 
 // Event takes the next event of the record. Checkers see the state after the event.
 func (j *Judge) Event(e *attempt.Event) {
-	if e.Kind.Note() {
+	if j.tally.exits.event(e); e.Kind.Note() {
 		return
 	}
 	j.tally.advance(e.At)
@@ -147,6 +148,7 @@ func (j *Judge) Fresh() iter.Seq[*Violation] {
 // Report ends the history and returns what it shows. Call it once.
 func (j *Judge) Report() Report {
 	j.tally.Story, j.tally.Renewing = j.witness.Outcome(), state.OneIf(j.witness.Renews())
+	j.tally.FaultsMissed = state.OneIf(j.witness.FaultsMissed())
 	r := j.tally.Report
 	r.Unknown = strings.Join(j.tally.doubts(), "; ")
 	if r.spoilt() {

@@ -43,10 +43,15 @@ const (
 
 	Exit FindingCode = "exit" // panic or died: the lock's code has ended its process on purpose
 
+	ExitWithoutError FindingCode = "exit-without-error" // the same, but no fault or failed request came before
+
 	OutsideBubble  FindingCode = "outside-bubble"  // the lock uses something that its run has not made: a panic, or [Unfit] for a real server or file
 	OwnConnections FindingCode = "own-connections" // [Unfit]: the lock dials by itself, which only a process may do
 	StartsEarly    FindingCode = "starts-early"    // [Unfit]: the lock is taken before its client asks
 )
+
+// IsExit reports whether the lock's code has ended its process on purpose.
+func (c FindingCode) IsExit() bool { return c == Exit || c == ExitWithoutError }
 
 // The classes of findings about the surroundings. They make a run unknown, and never blame the lock.
 const (
@@ -116,21 +121,22 @@ func FindingClasses() []string {
 
 // Counters are sums over the events of one or more runs. Times are virtual nanoseconds.
 type Counters struct {
-	Sections    int   `json:"sections,omitempty"`    // sections entered
-	Finished    int   `json:"finished,omitempty"`    // sections whose write was accepted, or that had nothing to write
-	Aborted     int   `json:"aborted,omitempty"`     // sections rolled back for a lost lease
-	Rejected    int   `json:"rejected,omitempty"`    // writes that the store refused
-	Commands    int   `json:"commands,omitempty"`    // commands that reached Redis
-	Fenced      int   `json:"fenced,omitempty"`      // leases with a fencing token
-	SoldOut     int   `json:"sold_out,omitempty"`    // runs that ended at stock 0
-	Unsupported int   `json:"unsupported,omitempty"` // calls that the lock does not support
-	Renewing    int   `json:"renewing,omitempty"`    // runs in which the lock tried to renew
-	Keyless     int   `json:"keyless,omitempty"`     // runs in which clients entered, but never with the watched key
-	Virtual     int64 `json:"virtual,omitempty"`     // time of the last event
-	Inside      int64 `json:"inside,omitempty"`      // time inside, of all clients
-	Lost        int64 `json:"lost,omitempty"`        // time inside without the key
-	LockOut     int64 `json:"lock_out,omitempty"`    // the longest time in which clients waited and none entered; a maximum
-	Work        int64 `json:"work,omitempty"`        // the longest work that the scenario gives a section; a maximum that the engine sets
+	Sections     int   `json:"sections,omitempty"`      // sections entered
+	Finished     int   `json:"finished,omitempty"`      // sections whose write was accepted, or that had nothing to write
+	Aborted      int   `json:"aborted,omitempty"`       // sections rolled back for a lost lease
+	Rejected     int   `json:"rejected,omitempty"`      // writes that the store refused
+	Commands     int   `json:"commands,omitempty"`      // commands that reached Redis
+	Fenced       int   `json:"fenced,omitempty"`        // leases with a fencing token
+	SoldOut      int   `json:"sold_out,omitempty"`      // runs that ended at stock 0
+	Unsupported  int   `json:"unsupported,omitempty"`   // calls that the lock does not support
+	Renewing     int   `json:"renewing,omitempty"`      // runs in which the lock tried to renew
+	Keyless      int   `json:"keyless,omitempty"`       // runs in which clients entered, but never with the watched key
+	FaultsMissed int   `json:"faults_missed,omitempty"` // runs with faults, none of which met a holder or a call
+	Virtual      int64 `json:"virtual,omitempty"`       // time of the last event
+	Inside       int64 `json:"inside,omitempty"`        // time inside, of all clients
+	Lost         int64 `json:"lost,omitempty"`          // time inside without the key
+	LockOut      int64 `json:"lock_out,omitempty"`      // the longest time in which clients waited and none entered; a maximum
+	Work         int64 `json:"work,omitempty"`          // the longest work that the scenario gives a section; a maximum that the engine sets
 
 	Requests Requests `json:"requests,omitzero"`
 
@@ -160,6 +166,7 @@ func (c *Counters) Add(o Counters) {
 	c.Stale += o.Stale
 	c.Unwarned += o.Unwarned
 	c.Keyless += o.Keyless
+	c.FaultsMissed += o.FaultsMissed
 	c.Virtual += o.Virtual
 	c.Inside += o.Inside
 	c.Lost += o.Lost

@@ -26,6 +26,7 @@ type tally struct {
 	retrying map[string]bool   // the threads whose request has been refused, and goes on
 	wrote    map[string]bool   // the threads whose latest section has written
 	cap      capWatch
+	exits    exitWatch
 	shut     state.Ref // since when clients have waited and none has entered
 }
 
@@ -106,7 +107,11 @@ func (t *tally) event(e *attempt.Event) {
 // finding takes the first line of the event's Text as the detail.
 func (t *tally) finding(e *attempt.Event) {
 	detail, _, _ := strings.Cut(e.Text, "\n")
-	if f := (Finding{Class: e.Detail, Detail: detail, Stack: e.Text, Call: e.Call, Code: FindingCode(e.Code)}); f.Class == Lacking || f.Class == Elsewhere {
+	f := Finding{Class: e.Detail, Detail: detail, Stack: e.Text, Call: e.Call, Code: FindingCode(e.Code)}
+	if f.Code == Exit && !t.exits.explains(t.st, e.Client) {
+		f.Code = ExitWithoutError
+	}
+	if f.Class == Lacking || f.Class == Elsewhere {
 		t.lacking = &f
 	} else {
 		t.Findings = append(t.Findings, f)

@@ -52,14 +52,14 @@ var Facts = []Fact{
 	},
 	{
 		"holder-hit", "a fault fires while the lock is held", reason{text: "no fault fired while the lock was held"},
-		func(w *Witness) bool { return w.holderHit }, []excuse{givesUp},
+		func(w *Witness) bool { return w.hasHitHolder() }, []excuse{givesUp},
 	},
 	{
 		"lease-lost", "a holder's key expires or is taken away", reason{text: "no holder ever lost its key"},
 		// Without a key to watch, the fault is all that can be seen. A lock that waits for its replicas
 		// keeps its key through a failover.
 		func(w *Witness) bool {
-			return w.leaseLost || (!w.keyed && w.outlived) || (w.holderHit && (!w.keyed || w.replicates))
+			return w.leaseLost || (!w.keyed && w.outlived) || (w.hasHitHolder() && (!w.keyed || w.replicates))
 		}, []excuse{noExpiry, longLease, givesUp},
 	},
 	{

@@ -22,6 +22,10 @@ type Witness struct {
 	faulty    bool             // a fault has fired
 	lastFault int64            // when a fault last fired or ended
 	active    map[string]int   // faults that have not ended, by victim; "" is Redis
+	affected  map[string]bool  // the processes on which a fault has a lasting effect; "" is Redis
+	isMet     bool             // a fault has met a holder or a call
+
+	mayHaveHitHolder bool // a fault has hit an idle client, and no key has shown yet who holds the lock
 
 	sections, aborted int
 	gaveUp            int64  // the longest stay that was aborted without a fault; 0: none
@@ -40,13 +44,13 @@ func (w *Witness) lease() int64 { return cmp.Or(w.life, w.header.Lease) }
 
 // NewWitness returns the Witness of a run that has not begun.
 func NewWitness(st *state.State) *Witness {
-	return &Witness{st: st, header: st.Header, disturbed: map[string]int{}, active: map[string]int{}, hit: map[victim]int64{}}
+	return &Witness{st: st, header: st.Header, disturbed: map[string]int{}, active: map[string]int{}, affected: map[string]bool{}, hit: map[victim]int64{}}
 }
 
 // Event takes the next event, which the state has already applied.
 func (w *Witness) Event(e *attempt.Event) {
 	if w.st.KeySeen && !w.keyed { // until the first key, every victim counted as a holder
-		w.keyed = true
+		w.keyed, w.mayHaveHitHolder = true, false
 		maps.DeleteFunc(w.hit, func(v victim, _ int64) bool { return !w.holds(v.client) })
 	}
 	if e.Kind == history.Waiting || e.Kind == history.Entered {
@@ -55,7 +59,8 @@ func (w *Witness) Event(e *attempt.Event) {
 	switch p := w.st.Actor(); e.Kind {
 	case history.Crashed:
 		if c := w.st.Who; c != nil && (c == w.st.Exited || c.Releases() || w.holds(c.Name)) {
-			w.holderHit, w.hit[victim{client: e.Client}] = true, e.At
+			w.hit[victim{client: e.Client}] = e.At
+			w.noteHit(e.Client)
 		}
 	case history.Command:
 		w.triedRenewal = w.triedRenewal || mayRenew(p, e.Event)
@@ -82,6 +87,7 @@ func (w *Witness) Event(e *attempt.Event) {
 	default:
 		w.section(e)
 	}
+	w.followFaults(e)
 }
 
 // isContended reports whether a client waits, and more want the lock than it admits.
@@ -113,6 +119,18 @@ func (w *Witness) holds(client string) bool {
 	return !w.keyed || c != nil && (c.Process.Inside() || c.Process.Releases() || c == w.st.Owner)
 }
 
+// noteHit notes that a fault has hit a client that [Witness.holds] the lock, or Redis while any does.
+func (w *Witness) noteHit(client string) {
+	c := w.st.ByName[client]
+	if isIdle := c != nil && !c.Process.Waits() && !c.Process.Inside() && !c.Process.Releases() && c != w.st.Exited; isIdle && !w.keyed {
+		w.mayHaveHitHolder = w.mayHaveHitHolder || w.sections > 0
+	} else {
+		w.holderHit = true
+	}
+}
+
+func (w *Witness) hasHitHolder() bool { return w.holderHit || w.mayHaveHitHolder }
+
 func (w *Witness) fault(e *attempt.Event) {
 	v := victim{e.Fault, e.Client}
 	w.lastFault, w.disturbed[e.Client] = e.At, e.Seq
@@ -126,7 +144,9 @@ func (w *Witness) fault(e *attempt.Event) {
 	}
 	w.faulty = true
 	hits := e.Client == "" && len(w.st.Inside) > 0 || e.Client != "" && w.holds(e.Client)
-	w.holderHit = w.holderHit || hits
+	if hits {
+		w.noteHit(e.Client)
+	}
 	if e.Dur > 0 {
 		w.active[e.Client]++
 		if hits {

@@ -13,6 +13,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -23,6 +24,7 @@ type Proxy struct {
 	l        net.Listener
 	stop     context.CancelFunc
 	all      sync.WaitGroup
+	accepted atomic.Int64
 
 	mu     sync.Mutex
 	conns  map[*conn]bool
@@ -97,6 +99,9 @@ func (t *Proxy) HangUp() int {
 // HangUps counts the connections that have ended at the client's side. It leaves out the proxy's own resets.
 func (t *Proxy) HangUps() int { return int(t.hangUps.Load()) }
 
+// Accepted counts the connections that have reached the proxy.
+func (t *Proxy) Accepted() int { return int(t.accepted.Load()) }
+
 // open returns the open connections.
 func (t *Proxy) open() []*conn {
 	t.mu.Lock()
@@ -110,6 +115,7 @@ func (t *Proxy) accept() {
 		client, err := t.l.Accept()
 		switch {
 		case err == nil:
+			t.accepted.Add(1)
 			t.all.Go(func() { t.connect(client) })
 		case errors.Is(err, net.ErrClosed):
 			return

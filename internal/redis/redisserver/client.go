@@ -86,8 +86,8 @@ const oldest = 5
 // info is what a server's INFO says.
 type info map[string]string
 
-func ask(ctx context.Context, rdb *redis.Client) (info, error) {
-	text, err := rdb.Info(ctx).Result()
+func ask(ctx context.Context, rdb *redis.Client, sections ...string) (info, error) {
+	text, err := rdb.Info(ctx, sections...).Result()
 	got := info{}
 	for line := range strings.Lines(text) {
 		if k, v, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {

@@ -22,6 +22,8 @@ type external struct {
 	realServer
 	opt   redis.Options
 	runID string // changes when the server restarts; empty if it reports none
+
+	evictedKeys string // the server's count before the run
 }
 
 func openExternal(ctx context.Context, spec string, o Options) (Server, error) {
@@ -126,7 +128,7 @@ func (s *external) examine(ctx context.Context) error {
 	if err := about.checkVersion(addr); err != nil {
 		return err
 	}
-	s.version, s.runID = about.product(), about["run_id"]
+	s.version, s.runID, s.evictedKeys = about.product(), about["run_id"], about["evicted_keys"]
 	if about["role"] == "slave" {
 		return fmt.Errorf("%w: %s: it accepts no writes; its primary is %s:%s", ErrServerReplica, addr, about["master_host"], about["master_port"])
 	}
@@ -169,9 +171,9 @@ func (s *external) checkWrites(ctx context.Context, rdb *redis.Client) error {
 func (s *external) Addr() string            { return s.opt.Addr }
 func (s *external) Options() *redis.Options { opt := s.opt; return &opt }
 
-// Harm reports a restart. A supervisor can restart a server so fast that no command of simrun fails.
+// Harm reports a restart or an eviction. A supervisor can restart a server so fast that no command of simrun fails.
 func (s *external) Harm() (class, what string) {
-	if s.runID == "" {
+	if s.runID == "" && s.evictedKeys == "" {
 		return "", ""
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
@@ -181,6 +183,8 @@ func (s *external) Harm() (class, what string) {
 		return history.ClassUnwatched, fmt.Sprintf("Redis at %s does not answer INFO after the run: %s", s.opt.Addr, oneLine(err))
 	case about["run_id"] != s.runID:
 		return history.ClassUnwatched, fmt.Sprintf("Redis at %s restarted during the run, or another server took its place; run again", s.opt.Addr)
+	case about["evicted_keys"] != s.evictedKeys:
+		return history.ClassUnwatched, fmt.Sprintf("Redis at %s evicted keys during the run, perhaps the lock's; use a server that has free memory", s.opt.Addr)
 	}
 	return "", ""
 }

@@ -143,6 +143,8 @@ func (s *hosted) JumpClock(ctx context.Context, d time.Duration, _ []string) (pr
 	return request[string](ctx, s, "JumpClock", d)
 }
 
+func (s *hosted) CountRealTimeReads() (int, error) { return 0, nil }
+
 func (s *hosted) SetRate(rate float64) (restore func(), proof string, err error) {
 	return s.begin(context.Background(), "SetRate", rate)
 }

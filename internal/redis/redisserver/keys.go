@@ -58,6 +58,17 @@ func (s *realServer) JumpClock(ctx context.Context, d time.Duration, keys []stri
 	return fmt.Sprintf("clock stepped by %v of real time: the expiry of %d of %d keys was moved, and %d of them expired", d.Round(time.Millisecond), moved, found, gone), nil
 }
 
+// CountRealTimeReads asks the server's statistics, which leave out a command that was never called.
+func (s *realServer) CountRealTimeReads() (calls int, _ error) {
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
+	defer cancel()
+	stats, err := ask(ctx, s.admin, "commandstats")
+	if line, wasCalled := stats["cmdstat_time"]; wasCalled {
+		_, err = fmt.Sscanf(line, "calls=%d", &calls)
+	}
+	return calls, err
+}
+
 // SetRate is not supported: a real server's clock is the machine's.
 func (s *realServer) SetRate(float64) (func(), string, error) {
 	return nil, "", fmt.Errorf("rate of the clock of %s: %w", s.version, chaos.ErrUnsupported)

@@ -70,7 +70,7 @@ type Server interface {
 	// Options configure an admin connection, with the password and a dialer that follows Addr.
 	Options() *redis.Options
 	// Harm returns a finding if clients have overwhelmed a miniredis, or if a server that simrun did not
-	// start has restarted since Open.
+	// start has restarted or evicted keys since Open.
 	Harm() (class, what string)
 	// Harmed is closed once harm by clients makes the rest of the run pointless.
 	Harmed() <-chan struct{}
@@ -78,6 +78,8 @@ type Server interface {
 	// under Prefix by -d instead. TIME and the expiry of hash fields do not move there. A shared server
 	// may be too large to search while clients wait, so only the known keys move on it.
 	JumpClock(ctx context.Context, d time.Duration, known []string) (proof string, err error)
+	// CountRealTimeReads returns how often any client or script has called a TIME that JumpClock cannot move.
+	CountRealTimeReads() (int, error)
 	// SetRate sets the speed of the clock. A real server returns chaos.ErrUnsupported.
 	SetRate(rate float64) (restore func(), proof string, err error)
 	// Close ends the server, or removes the run's keys if simrun did not start the server.

@@ -24,6 +24,7 @@ type Folder struct {
 	unlocks []func()
 	removed []removedFile
 	moved   [2]string // from and to; see [Folder.SaveBaseline]
+	copied  string    // the path of a baseline from elsewhere
 }
 
 type removedFile struct {
@@ -101,6 +102,19 @@ func (f *Folder) SaveBaseline(name string) error {
 	return os.Rename(f.moved[0], f.moved[1])
 }
 
+// CopyBaseline copies a file of results into the folder.
+func (f *Folder) CopyBaseline(from, name string) error {
+	content, err := os.ReadFile(from)
+	if err == nil {
+		err = f.Clear(name)
+	}
+	if err != nil {
+		return err
+	}
+	f.copied = f.path(name)
+	return WriteBytes(f.copied, content)
+}
+
 // Clear removes files of an earlier command, which would pass for those of this one if it is killed or
 // cannot write. It leaves foreign files.
 func (f *Folder) Clear(names ...string) error {
@@ -129,12 +143,14 @@ func (f *Folder) Restore() (err error) {
 		defer func() { _ = os.Remove(f.Dir) }() // fails unless it is empty
 	}
 	defer f.Close()
-	isRewritten := func(r removedFile) bool { return r.path != f.moved[1] && exists(r.path) }
+	isRewritten := func(r removedFile) bool { return r.path != f.moved[1] && r.path != f.copied && exists(r.path) }
 	if exists(f.moved[0]) || slices.ContainsFunc(f.removed, isRewritten) {
 		return nil
 	}
 	if f.moved[0] != "" {
 		err = os.Rename(f.moved[1], f.moved[0])
+	} else if f.copied != "" && !exists(f.path(ResultsFile)) {
+		err = os.Remove(f.copied)
 	}
 	for _, r := range f.removed {
 		err = errors.Join(err, WriteBytes(r.path, r.content), os.Chtimes(r.path, r.modified, r.modified))

@@ -90,7 +90,7 @@ func (t *printer) locks(sc results.Scenario) {
 	t.workNotes(sc)
 	t.jobCounts(sc, "")
 	lockOut := func(s results.Strategy) string { return wording.LockOutText(sc, s) }
-	for _, remark := range slices.Concat(wording.Remarks(sc, staleOnly), wording.Remarks(sc, lockOut)) {
+	for _, remark := range wording.Remarks(sc, lockOut) {
 		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")
 	}
 	for _, remark := range wording.Remarks(sc, func(s results.Strategy) string { return s.NotApplicable }) {
@@ -105,15 +105,6 @@ func (t *printer) jobCounts(sc results.Scenario, lead string) {
 	for _, remark := range wording.Remarks(sc, wording.JobCounts) {
 		t.note(dim, "· "+lead+strings.Join(remark.Names, ", "), remark.Text, "")
 	}
-}
-
-// staleOnly explains wrong data beside 0 lost updates, or returns "".
-func staleOnly(s results.Strategy) string {
-	stale := s.Violations[results.StaleWrite].Count
-	if stale == 0 || wording.LostUpdates(s).Value > 0 {
-		return ""
-	}
-	return text.Count(stale, "stale write") + " left a later holder with outdated data"
 }
 
 // counts writes a line for each lock in each of a few scenarios.

@@ -58,11 +58,8 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 	}
 	if sc.Repeats != "" && sc.Verdict == results.Pass {
 		all = append(all, text.JoinSome("; ", sc.Repeats+" ran again at the lock's own numbers: "+Settings(sc), faultsOf(sc)))
-		for _, remark := range Remarks(sc, func(s results.Strategy) string { return s.UnknownReason }) {
-			all = append(all, text.List(remark.Names)+" gave too little evidence, which counts only at the file's numbers: "+remark.Text)
-		}
 	}
-	return append(all, sc.NotRepeated...)
+	return all
 }
 
 // passesByAbsence reports whether a lock's pass says that something did not happen.

@@ -330,7 +330,7 @@ func Wrongs(s results.Strategy) string {
 	if len(s.Findings) > 0 {
 		out = append(out, text.List(Map(s.Findings, func(f results.Finding) string {
 			did := FindingVerb(f.Class)
-			if f.Code == check.Exit {
+			if f.Code.IsExit() {
 				did = "exited"
 			}
 			return fmt.Sprintf("%s in %s of %s", did, text.Number(f.Count), text.Count(s.Runs, "run"))
@@ -345,8 +345,8 @@ func FindingVerb(class string) string { return cmp.Or(findingVerbs[class], "misb
 // FindingText describes a finding and says how often it occurred.
 func FindingText(f results.Finding) string {
 	name := f.Class
-	if f.Code == check.Exit {
-		name = string(f.Code)
+	if f.Code.IsExit() {
+		name = string(check.Exit)
 	}
 	return fmt.Sprintf("%s in %s: %s", name, text.Count(f.Count, "run"), f.Detail)
 }

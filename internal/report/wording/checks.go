@@ -1,84 +1,12 @@
 package wording
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
-
-// VerdictLine returns the first line of a report, and the [Mark] before it.
-func VerdictLine(r results.Results) (mark results.Guarantee, sentence string) {
-	g, sentence := Headline(r)
-	switch {
-	case r.Verdict == results.Fail:
-		return results.Broken, cmp.Or(failureLine(r), sentence)
-	case r.Verdict == results.Unknown:
-		saysSo := r.Baseline == nil && (g == results.Unclear || g == results.NotApplicable)
-		if open := verdict.ChecksWith(r, results.NotChecked); len(open) > 0 && !saysSo && !r.Interrupted {
-			sentence = "Not checked: " + CheckSubject(open[0]) + andMore(open)
-		} else if !saysSo {
-			sentence = "The test is incomplete"
-		}
-		return results.Unclear, sentence
-	case r.Baseline != nil:
-		return results.Holds, "Nothing got worse than the baseline"
-	case comparesBuiltins(r) && (g == results.Holds || g == results.Broken):
-		return Mark(g, r.Verdict), comparisonLine(r)
-	case g == results.Broken:
-		return Tolerated, sentence + "; the test passes, because no check forbids that"
-	}
-	return g, sentence
-}
-
-// failureLine names what has failed, if that is a baseline or an expectation. [Headline] counts defects.
-func failureLine(r results.Results) string {
-	failed := verdict.ChecksWith(r, results.Failed)
-	isOther := func(c results.Check) bool { return c.Kind != results.CheckExpectation }
-	if len(failed) == 0 || r.Baseline == nil && slices.ContainsFunc(failed, isOther) {
-		return ""
-	}
-	byLock := GroupBy(failed, func(c results.Check) string { return c.Strategy })
-	said := failureOfLock(byLock[0])
-	if others := Map(byLock[1:], func(checks []results.Check) string { return checks[0].Strategy }); len(others) > 0 {
-		said += "; " + Subject(others, "fails", "fail") + " too"
-	}
-	return said
-}
-
-func failureOfLock(failed []results.Check) string {
-	var where []string
-	c := failed[0]
-	for _, other := range failed {
-		if other.Kind == c.Kind {
-			where = append(where, other.Scenario)
-		}
-	}
-	inScenarios := text.FewScenarios(where)
-	if len(where) == 1 {
-		inScenarios = "the scenario " + inScenarios
-	}
-	switch {
-	case c.Kind == results.CheckThreshold:
-		return c.Strategy + " misses " + text.Count(len(where), "threshold")
-	case c.Kind == results.CheckBaseline && c.Scenario == "":
-		return c.Strategy + " guarantees less than in the baseline"
-	case c.Kind == results.CheckBaseline:
-		return c.Strategy + " got worse in " + inScenarios
-	case c.Kind == results.CheckExpectation:
-		return c.Strategy + " fails: it misses an expectation of " + inScenarios
-	}
-	return c.Strategy + " fails in " + inScenarios + ", which the baseline lacks"
-}
-
-func andMore(checks []results.Check) string {
-	if len(checks) == 1 {
-		return ""
-	}
-	return ", and " + text.Number(len(checks)-1) + " more"
-}
 
 // CheckSubject says what a check is about: "watchdog in expiry".
 func CheckSubject(c results.Check) string {

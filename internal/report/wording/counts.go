@@ -124,6 +124,9 @@ func Idle(s results.Strategy) bool {
 func CountsText(sc results.Scenario, s results.Strategy) string {
 	counts := fmt.Sprintf("Mutual-exclusion violations: %s. Lost updates: %s. Sections finished: %s. Rolled back: %s. Longest lock-out beyond normal work: %s.",
 		Overlaps(s).Text, LostUpdates(s).Text, Finished(s).Text, RolledBack(s).Text, ShownLockOut(sc, s).Text)
+	if harm := uncountedHarm(s); harm != "" {
+		counts += " " + text.Capital(harm) + "."
+	}
 	if job := JobCounts(s); job != "" {
 		counts += " A periodic job had " + job + "."
 	}

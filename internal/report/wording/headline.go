@@ -57,11 +57,10 @@ func comparesBuiltins(r results.Results) bool {
 
 // comparisonLine says that the results compare locks, and what each lock let happen.
 func comparisonLine(r results.Results) string {
-	said := "Comparison: " + harmsByLock(r)
 	if slices.ContainsFunc(r.Scenarios, func(sc results.Scenario) bool { return sc.File != "" }) { // its expect can make it a gate
-		said += "; the test passes"
+		return "The test passes, as a comparison: " + harmsByLock(r)
 	}
-	return said
+	return "Comparison: " + harmsByLock(r)
 }
 
 func harmsByLock(r results.Results) string {
@@ -116,7 +115,7 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		}
 		return " in " + OutOf(n, t.Cells) + " scenarios"
 	}
-	if v := ReviewOf(r, lock); v.Guarantee != nil || IsOwn(lock) && v.HasCauses() && t.Broken+len(v.Open) > 0 {
+	if v := ReviewOf(r, lock); v.isJudgedAsOwn(r) {
 		if t.Cells == 1 {
 			return v.sign(), lock + " " + verdictVerbs[v.sign()] + ": " + v.defectsText() + "; " + Result(v.Items[0].Cell)
 		}
@@ -137,7 +136,7 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		if sentence = lock + " passes" + in(t.Harms[check.OK]); t.Harms[NotApplicable] > 0 {
 			sentence += "; the rest do not apply"
 		} else if !slices.ContainsFunc(verdict.ItemsOf(r, lock), func(i verdict.Item) bool { return !Idle(i.Cell) }) {
-			sentence += ", but finishes nothing"
+			sentence += ", although no section finished"
 		}
 		return g, sentence
 	}
@@ -146,6 +145,12 @@ func LockHeadline(r results.Results, lock string) (g results.Guarantee, sentence
 		sentence += ": " + HarmOf(verdict.ItemsOf(r, lock)[0].Cell).String()
 	}
 	return g, sentence
+}
+
+// isJudgedAsOwn reports whether the lock's headline is that of its review.
+func (v Review) isJudgedAsOwn(r results.Results) bool {
+	findings := TallyOf(r, v.Lock).Broken + len(v.Open) + len(withStatus(v.Thresholds, results.ThresholdMissed))
+	return v.Guarantee != nil || IsOwn(v.Lock) && v.HasCauses() && findings > 0
 }
 
 var verdictVerbs = map[results.Guarantee]string{results.Broken: "fails", results.Unclear: "is inconclusive", results.Holds: "passes"}

@@ -23,7 +23,7 @@ func outcome(r results.Results) (said string, beginsWithLock bool) {
 	case r.Verdict == results.Unknown:
 		return "unknown: " + whyUnknown(r), false
 	case r.Baseline != nil && r.Verdict == results.Pass:
-		return "nothing got worse than the baseline; with a baseline, only that decides", false
+		return "nothing got worse than the baseline, and no requirement of yours is missed", false
 	case r.Baseline != nil:
 		return text.Count(len(verdict.ChecksWith(r, results.Failed)), "check") + " failed in the comparison with the baseline", false
 	case r.Curves != nil:
@@ -48,7 +48,7 @@ func whyUnknown(r results.Results) string {
 	}
 	isExpectation := func(c results.Check) bool { return c.Kind == results.CheckExpectation && c.Scenario == "" }
 	if i := slices.IndexFunc(r.Checks, isExpectation); i >= 0 {
-		return "no expectation was checked: " + r.Checks[i].Reason
+		return "an expectation was not checked: " + r.Checks[i].Reason
 	}
 	if r.Baseline != nil {
 		return "a check could not be made"

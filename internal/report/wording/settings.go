@@ -87,7 +87,7 @@ func workNotesOf(sc results.Scenario) (notes []string) {
 			notes = append(notes, "the cap is no longer than the work, so "+lock+" finishes nothing")
 		}
 	}
-	for _, remark := range Remarks(sc, worstMomentText) {
+	for _, remark := range Remarks(sc, uncountedHarm) {
 		notes = append(notes, "with "+text.List(remark.Names)+": "+remark.Text)
 	}
 	isChangedBuiltin := sc.File == "" && sc.ChangedBy != ""

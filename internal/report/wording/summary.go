@@ -74,10 +74,21 @@ func (v Review) ScenarioCounts() string {
 }
 
 func (v Review) defectsText() string {
+	var missed string
+	if n := len(withStatus(v.Thresholds, results.ThresholdMissed)); n > 0 {
+		missed = "it misses " + text.Count(n, "threshold")
+	}
+	ofFiles := slices.DeleteFunc(slices.Clone(v.Items), func(i verdict.Item) bool { return i.Origin != results.FromFile })
+	missed = text.JoinSome("; ", missedExpectation(ofFiles), missed)
 	switch {
 	case len(v.Open) > 0:
-		return v.DefectCount()
+		return text.JoinSome("; ", missed, v.DefectCount())
+	case missed != "":
+		return missed
 	case v.Passes() && !slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return !i.Cell.IsNamed() }):
+		if !slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return !keepsInvariantWithoutWork(i.Cell) }) {
+			return "the invariant holds, although no section finished"
+		}
 		return "it does what is expected"
 	case len(v.acceptedRows()) > 0:
 		return "no new defect"

@@ -22,6 +22,22 @@ func onlyAtWorstMoment(s results.Strategy) *results.WorstMoment {
 	return nil
 }
 
+// uncountedHarm says where a harm happened that the counts of two holders and lost updates do not show, or returns "".
+func uncountedHarm(s results.Strategy) string {
+	if said := worstMomentText(s); said != "" || HarmOf(s) != check.WrongData || LostUpdates(s).Value > 0 {
+		return said
+	}
+	if stale := s.Violations[results.StaleWrite].Count; stale > 0 {
+		return "no update was lost, but " + text.Count(stale, "stale write") + " left a later holder with outdated data"
+	}
+	for _, property := range Violated(s) {
+		if check.HarmOf(property) == check.WrongData {
+			return "no update was lost, but " + BrokenText(property)
+		}
+	}
+	return ""
+}
+
 // worstMomentText explains a harm that the counts lack, or returns "".
 func worstMomentText(s results.Strategy) string {
 	m := onlyAtWorstMoment(s)

@@ -30,30 +30,43 @@ func thresholdsOf(l lockinfo.Lock, status results.ThresholdStatus, reason string
 	return all
 }
 
-// Unchecked returns the thresholds of a lock for the results of a partial test. requested has those of a flag.
+// Unchecked returns the thresholds of a lock for a replay, a filter of subtests or live mode. requested has those of a flag.
 func Unchecked(l lockinfo.Lock, requested lockinfo.Thresholds) []results.Threshold {
-	all := thresholdsOf(l, results.ThresholdNotChecked, "that takes the whole test of your lock, in virtual time")
+	all := thresholdsOf(l, results.ThresholdNotChecked, "a replay, a filter of subtests and live mode leave the thresholds out")
 	byFlag := thresholdsOf(lockinfo.Lock{Thresholds: requested}, "", "")
 	for i, t := range all {
 		all[i].Requested = slices.ContainsFunc(byFlag, func(other results.Threshold) bool { return other.Name == t.Name })
 		if len(byFlag) > 0 {
-			all[i].Reason += "; run -scenario all without flags that change a scenario, or leave out -thresholds"
+			all[i].Reason += "; run the test in virtual time without -seed, or leave out -thresholds"
 		}
 	}
 	return all
 }
 
+// Untried returns the thresholds of a lock whose partial test could not try their faults.
+func Untried(l lockinfo.Lock, interrupted bool) []results.Threshold {
+	if interrupted {
+		return Unmeasured(l, nil, interrupted)
+	}
+	return withFix(thresholdsOf(l, results.ThresholdUnknown, "the lock could not be probed, or its test has stopped"), resolveResults)
+}
+
+const resolveResults = "resolve the results that fail or are unknown; -v lists them"
+
 // Unmeasured returns the thresholds of a lock whose whole test has given no guarantee. toAccept has the entries
 // that its accept list lacks for a pass.
 func Unmeasured(l lockinfo.Lock, toAccept []string, interrupted bool) []results.Threshold {
-	reason, fix := "only a lock that passes its whole test gets a guarantee", "resolve the results that fail or are unknown; -v lists them"
+	reason, fix := "only a lock that passes its whole test gets a guarantee", resolveResults
 	switch {
 	case len(toAccept) > 0:
 		fix = "fix or accept " + text.List(toAccept) + "; a baseline does not accept that"
 	case interrupted:
-		reason, fix = "the test ended before it had measured the guarantee", "let the test run to its end"
+		reason, fix = "the test ended before it had measured that", "let the test run to its end"
 	}
-	all := thresholdsOf(l, results.ThresholdUnknown, reason)
+	return withFix(thresholdsOf(l, results.ThresholdUnknown, reason), fix)
+}
+
+func withFix(all []results.Threshold, fix string) []results.Threshold {
 	for i := range all {
 		all[i].Fix = fix
 	}

@@ -6,15 +6,14 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// savedBaseline is the file in which a folder's baseline waits while a test replaces it. It stays if that test does not
-// finish, or does not pass against it.
+// savedBaseline is the file in which a folder keeps the baseline that applies in place of its own results. It stays if
+// the test does not finish, or if its results are no baseline.
 const savedBaseline = "saved-baseline.json"
 
 // readWholeResults is [readResults] for a comparison, in which the stages that did not run would guard nothing.
@@ -31,62 +30,65 @@ func readWholeResults(path string) (results.Results, error) {
 type baseline struct {
 	*verdict.Baseline        // nil without that flag
 	file              string // from which it was read
-	isReplaced        bool   // the test's results take its place
 }
 
-// readBaseline reads the results that -baseline names. If they are those of a test that has not passed against this
-// very baseline, or that has not finished, it reads the baseline that this test has saved.
+// whyNoBaseline says why results cannot be a baseline, or returns "".
+func whyNoBaseline(r results.Results) string {
+	switch {
+	case r.IsReplay():
+		return "is a replay of one seed"
+	case r.Baseline != nil && r.Verdict != results.Pass:
+		return "did not pass against its own baseline"
+	}
+	return ""
+}
+
+// readBaseline reads the results that -baseline names. If they are no baseline, or their test has not finished, it
+// reads the baseline that this test has saved.
 func readBaseline(e *env) (b baseline, _ error) {
-	f := e.flags
-	if !f.given("baseline") {
+	path := e.flags.baseline
+	if !e.flags.given("baseline") {
 		return b, nil
 	}
-	r, err := readWholeResults(f.baseline)
-	if b.file = f.baseline; isDir(b.file) {
-		b.file = filepath.Join(b.file, reports.ResultsFile)
+	r, err := readWholeResults(path)
+	if b.file = path; isDir(path) {
+		b.file = filepath.Join(path, reports.ResultsFile)
 	}
-	saved := filepath.Join(filepath.Dir(b.file), savedBaseline)
-	// Only the folder's name counts, because the working directory may differ.
-	hadSameBaseline := r.Baseline != nil && filepath.Base(folderOf(r.Baseline.Path)) == filepath.Base(folderOf(f.baseline))
-	didNotPass := err == nil && hadSameBaseline && r.Verdict != results.Pass
+	if target, err := filepath.EvalSymlinks(b.file); err == nil && !isSameFile(os.Lstat, target, b.file) {
+		b.file = target
+	}
+	why, saved := whyNoBaseline(r), filepath.Join(filepath.Dir(b.file), savedBaseline)
 	hasPage := isFile(filepath.Join(filepath.Dir(b.file), reports.ReportFile)) // which is written last
-	didNotFinish := filepath.Base(b.file) == reports.ResultsFile && (!isFile(b.file) || err == nil && r.Baseline == nil && !hasPage)
-	if (didNotPass || didNotFinish) && isFile(saved) {
-		fmt.Fprintf(e.err, "simrun: the test in %s did not pass, so its baseline %s still applies; to record a new one, leave out -baseline\n", f.baseline, saved)
+	if !isFile(b.file) || err == nil && r.Baseline == nil && !hasPage {
+		why = cmp.Or(why, "did not finish")
+	}
+	if why != "" && filepath.Base(b.file) == reports.ResultsFile && isFile(saved) {
+		fmt.Fprintf(e.err, "simrun: the test in %s %s, so %s applies; %s\n", path, why, saved, recordBaseline)
 		b.file = saved
 		r, err = readWholeResults(saved)
 	}
 	if err != nil {
 		return b, usagef("-baseline: %w", err)
 	}
-	b.Baseline = &verdict.Baseline{Path: f.baseline, Results: r, AcceptUnknown: f.acceptUnknown}
+	if why := whyNoBaseline(r); why != "" {
+		return b, usagef("-baseline: the test in %s %s, so it is no baseline; name earlier results, or %s", b.file, why, recordBaseline)
+	}
+	b.Baseline = &verdict.Baseline{Path: path, Results: r, AcceptUnknown: e.flags.acceptUnknown}
 	return b, nil
 }
 
-// folderOf returns the result folder that a value of -baseline names.
-func folderOf(path string) string {
-	if filepath.Base(path) == reports.ResultsFile {
-		return filepath.Dir(path)
-	}
-	return filepath.Clean(path)
-}
+const recordBaseline = "leave out -baseline to record a new one"
 
-// save keeps the baseline that a test's results will replace: its own, or else the one that its folder is to other
-// tests. It does so before the test, which may be killed at any time.
+// save keeps the test's baseline in its folder. A test without one keeps the folder's earlier results, which may be
+// the baseline of other tests. It does so before the test, which may be killed at any time.
 func (b *baseline) save(e *env) error {
 	earlier, saved := filepath.Join(e.folder.Dir, reports.ResultsFile), filepath.Join(e.folder.Dir, savedBaseline)
-	isEarlier := isSameFile(os.Stat, b.file, earlier)
-	movesLink := b.Baseline != nil && e.flags.out == "" && isSameFile(os.Lstat, folderOf(b.Path), latestLink)
-	b.isReplaced = isEarlier || movesLink || isSameFile(os.Stat, b.file, saved)
 	switch {
-	case movesLink:
-		content, err := os.ReadFile(b.file)
-		if err != nil {
-			return err
-		}
-		return store.WriteBytes(saved, content)
-	case isEarlier, isFile(earlier) && !isFile(saved):
+	case isSameFile(os.Stat, b.file, saved):
+	case isSameFile(os.Stat, b.file, earlier), b.Baseline == nil && isFile(earlier) && !isFile(saved):
 		return e.folder.SaveBaseline(savedBaseline)
+	case b.Baseline != nil:
+		return e.folder.CopyBaseline(b.file, savedBaseline)
 	}
 	return nil
 }

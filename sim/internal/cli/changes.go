@@ -31,7 +31,7 @@ func prepareLocks(e *env, locks []string, all []runner.Input, inRun []string) (r
 	return c, nil
 }
 
-// readChanges reads those flags, and warns of locks that ignore a lease.
+// readChanges reads those flags, and warns of locks that ignore a lease. A test in which all do is refused.
 func readChanges(e *env, all []runner.Input, locks []string) (runner.Changes, error) {
 	f := e.flags
 	c := runner.Changes{Work: f.work, Renew: f.renew, Cap: f.cap, CapTime: f.capTime, Set: f.set, NoFaults: f.given("faults")}
@@ -48,6 +48,9 @@ func readChanges(e *env, all []runner.Input, locks []string) (runner.Changes, er
 			return c, usagef("invalid value %q for flag -lease: %w", f.lease, err)
 		}
 		c.FixedLeases = e.fixedLeases(locks, c.Lease)
+		if isIgnored := len(c.FixedLeases) == len(locks) && len(locks) > 0; isIgnored && e.isTest && !e.isReplay {
+			return c, usagef("-lease has no effect: %s%s; or leave out -lease", text.List(c.FixedLeases), fixedExpiry)
+		}
 		e.warnFixedLeases(c.FixedLeases)
 	}
 	return c, nil

@@ -101,6 +101,8 @@ type env struct {
 	warnings pool.Warnings
 	folder   *store.Folder // see [openDir]
 	mayMove  bool          // simrun itself has chosen -out, so another folder will do
+	isTest   bool          // the command gives a verdict on scenarios
+	isReplay bool          // of one seed
 
 	ctx        context.Context // see [env.interruptible]
 	unregister func()

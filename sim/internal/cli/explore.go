@@ -63,8 +63,8 @@ func runSearch(e *env, s explore.Search, run func(context.Context, explore.Searc
 	}
 	v, why := r.Verdict()
 	switch {
-	case v != results.Fail && len(r.Found) > 0 && !e.flags.avoidable:
-		v, why = results.Fail, "violations found, none known to be avoidable; -avoidable accepts them"
+	case v != results.Fail && len(r.Found) > 0 && e.flags.given("avoidable") && !e.flags.avoidable:
+		v, why = results.Fail, "violations found, none known to be avoidable; -avoidable=false fails for them"
 	case v == results.Pass && r.Interrupted:
 		v, why = results.Unknown, "the search was interrupted"
 	}

@@ -130,6 +130,8 @@ func (e *env) probe(locks []string) []*history.Traits {
 // warnFixedLeases prints the result of [env.fixedLeases].
 func (e *env) warnFixedLeases(clauses []string) {
 	for _, clause := range clauses {
-		e.warnf("%s, because the lock sets a fixed expiry; to vary it, use LEASE in a lock spec, or Env.Lease in Go", clause)
+		e.warnf("%s%s", clause, fixedExpiry)
 	}
 }
+
+const fixedExpiry = ", because the lock sets a fixed expiry; to vary it, use LEASE in a lock spec, or Env.Lease in Go"

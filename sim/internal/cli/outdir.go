@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -57,11 +58,9 @@ func openTestDir(e *env, scenario string, old *baseline, files ...string) (dir s
 		}
 	}
 	if old != nil && e.flags.mode != modeBoth {
-		if err := old.save(e); err != nil {
-			return "", err
-		}
+		err = old.save(e)
 	}
-	return dir, e.folder.Clear(stale...)
+	return dir, cmp.Or(e.folder.Clear(stale...), err) // a full disk must leave no earlier verdict either
 }
 
 // closeDir releases the result folder, if there is one. A refused command leaves it as it was.
@@ -87,10 +86,10 @@ func checkWritable(dir, where string) error {
 	return os.Remove(probe)
 }
 
-// linkLatest points results/latest at dir, unless -out was given or the system has no symbolic
-// links. A failure is only a warning, because the results are complete without the link.
+// linkLatest points results/latest at dir, unless -out was given or the system has no symbolic links. A replay leaves
+// the link, which may be a baseline. A failure is only a warning, because the results are complete without the link.
 func linkLatest(e *env, dir string) {
-	if e.flags.out != "" {
+	if e.flags.out != "" || e.isReplay {
 		return
 	}
 	const warning = "simrun: no link to the latest results:"

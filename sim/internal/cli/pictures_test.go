@@ -49,7 +49,11 @@ func TestPicturesOfTheDocs(t *testing.T) {
 			if out, err := cmd.CombinedOutput(); (err != nil) != failing {
 				t.Fatalf("%v\n%s", err, out)
 			}
-			want, err := os.ReadFile(filepath.Join(cmd.Dir, "results", "latest", tt.file))
+			written, _ := filepath.Glob(filepath.Join(cmd.Dir, "results", "*", tt.file)) // a replay has no link
+			if len(written) == 0 {
+				t.Fatalf("no result folder has %s", tt.file)
+			}
+			want, err := os.ReadFile(written[0])
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -230,7 +230,7 @@ func newPlan(e *env) (p runner.Plan, err error) {
 	}
 	p.KeepRests, p.SweepByKind = f.keepRests, !f.given("sweep")
 	if f.given("seed") {
-		p.First, p.Count, p.Replay = f.seed, 1, true
+		p.First, p.Count, p.Replay, e.isReplay = f.seed, 1, true, true
 	}
 	if f.scenario == "" {
 		return p, usagef("-scenario is missing; name one, such as expiry; %s list shows the built-in ones", program())

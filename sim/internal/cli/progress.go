@@ -23,7 +23,7 @@ type progressLine struct {
 }
 
 // usualWeights has the cost of the phases whose runs are not known in advance.
-var usualWeights = map[pipeline.Phase]int{pipeline.DeclaredWork: 4, pipeline.Sweep: 150, pipeline.Guarantee: 100, pipeline.Comparison: 5}
+var usualWeights = map[pipeline.Phase]int{pipeline.DeclaredWork: 4, pipeline.Sweep: 150, pipeline.Guarantee: 100, pipeline.Thresholds: 30, pipeline.Comparison: 5}
 
 func newProgressLine(e *env, t *pipeline.Test) *progressLine {
 	first, others := t.Stages()
@@ -31,8 +31,11 @@ func newProgressLine(e *env, t *pipeline.Test) *progressLine {
 	l.weights = map[pipeline.Step]int{{Phase: pipeline.FirstScenarios}: first.Runs(), {Phase: pipeline.Scenarios}: others.Runs()}
 	for phase, weight := range usualWeights {
 		locks := t.Plan.Whole
-		if phase == pipeline.Sweep {
+		switch phase {
+		case pipeline.Sweep:
 			locks = t.Plan.Sweep
+		case pipeline.Thresholds:
+			locks = t.LocksMeasuredForThresholds()
 		}
 		for _, lock := range locks {
 			l.weights[pipeline.Step{Phase: phase, Lock: lock}] = weight

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/raster"
@@ -24,6 +25,7 @@ import (
 
 // runSeeds runs seeds of scenarios under strategies and reports what happened.
 func runSeeds(e *env) (int, error) {
+	e.isTest = true
 	o := e.runOptions()
 	p, err := newPlan(e)
 	if err == nil && !p.Replay { // one seed is not divided
@@ -87,8 +89,10 @@ func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.R
 	if takesLong := len(t.Plan.Scenarios) > 1 && t.Shards == nil; isLog && takesLong {
 		t.Options.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
 	}
+	t.IsReplay = t.Plan.Replay
+	t.Sizes.Guarantee, t.Sizes.Comparison, t.Sizes.Thresholds = true, true, !t.IsReplay
 	line := newProgressLine(e, t)
-	t.Sizes.Guarantee, t.Sizes.Comparison, t.Display = true, true, line
+	t.Display = line
 	t.Options.Pool = pool.New(t.Options.Options)
 	defer t.Options.Pool.Close()
 	r, err := t.Run(e.interruptible())
@@ -97,7 +101,7 @@ func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.R
 		return r, err
 	}
 	noteLeftOut(&r, t.Plan, lockList)
-	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && (r.Verdict == results.Pass || !old.isReplaced) {
+	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && whyNoBaseline(r) == "" {
 		_ = store.Remove(filepath.Join(t.Options.Dir, savedBaseline)) // these results are the next baseline
 	}
 	return r, err
@@ -153,6 +157,7 @@ func runBoth(e *env, p runner.Plan, o runner.Options, session *live.Session, dir
 		return codeOf(worst), nil
 	}
 	planLive(e.flags, &p, &o, session)
+	o.Thresholds = lockinfo.Thresholds{} // virtual time has checked them
 	fmt.Fprint(e.out, "\nLive:\n\n")
 	if err := run(liveFolder, p); err != nil {
 		return 0, err

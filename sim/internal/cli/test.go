@@ -16,7 +16,7 @@ func testLock(e *env) (int, error) {
 	if err := checkOneOwnLock(e); err != nil {
 		return 0, err
 	}
-	f.scenario, f.noPNG = "all", f.noPNG || !f.png
+	e.isTest, f.scenario, f.noPNG = true, "all", f.noPNG || !f.png
 	if !f.given("seeds") {
 		f.seeds = testSeeds
 	}

@@ -35,7 +35,7 @@ type exitCodes struct{ pass, fail, unknown string }
 
 var runExits = exitCodes{
 	"each violation is a known risk, an accepted defect, or what the scenario expects",
-	"a lock has a defect, or did better or worse than the scenario expects; with -baseline: something got worse",
+	"a lock has a defect, or did better or worse than the scenario expects; with -baseline: something got worse, or a requirement of yours is missed",
 	"too little evidence, no scenario applies, or interrupted",
 }
 

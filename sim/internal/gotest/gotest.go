@@ -75,6 +75,7 @@ func (s *session) chooseSizes(names []string, keepsResults bool) {
 	}
 	runsAllSubtests := len(names) == 0 && !filtersSubtests(s.t)
 	s.test.WholeCommand = s.at.command(s.t.Name(), append(givenFlags("simrun.seed", "simrun.seeds", "simrun.sweep"), "-simrun.all")...)
+	s.test.IsReplay = testflags.Seed > 0
 	s.test.Sizes = pipeline.Sizes{
 		InStages: runsAllSubtests && !keepsResults && !testflags.All,
 		Schedule: pipeline.OneByOne,
@@ -84,6 +85,7 @@ func (s *session) chooseSizes(names []string, keepsResults bool) {
 		},
 		SweepSeed: testflags.Seed, SweepPairs: testflags.Sweep > 1,
 		Guarantee:  runsAllSubtests && testflags.Seed == 0,
+		Thresholds: !filtersSubtests(s.t) && testflags.Seed == 0,
 		Comparison: keepsResults, // only the page shows it
 	}
 	// A scenario can start before its subtest only if that is sure to run, under the scenario's name.

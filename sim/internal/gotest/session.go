@@ -106,7 +106,7 @@ func (s *session) View(step pipeline.Step) (v pipeline.View) {
 	switch step.Phase {
 	case pipeline.Sweep:
 		v.Found, v.Progress = s.found, s.progress.begin(sweepStage, s.t.Failed())
-	case pipeline.Guarantee:
+	case pipeline.Guarantee, pipeline.Thresholds:
 		v.Progress = s.progress.begin(guaranteeStage, s.t.Failed())
 	}
 	return v
@@ -127,8 +127,8 @@ func (s *session) Show(step pipeline.Step, run pipeline.RunFunc) error {
 		return nil
 	}
 	r, err := run(s.View(step))
-	if step.Phase == pipeline.Guarantee && r.Interrupted {
-		s.t.Errorf("%v while the guarantee was measured; %s", context.Cause(s.ctx), s.progress.timeoutAdvice())
+	if r.Interrupted && (step.Phase == pipeline.Guarantee || step.Phase == pipeline.Thresholds) {
+		s.t.Errorf("%v while measuring the %s; %s", context.Cause(s.ctx), step.Phase, s.progress.timeoutAdvice())
 	}
 	return err
 }

@@ -34,6 +34,7 @@ const (
 	DeclaredWork   Phase = "declared work"
 	Sweep          Phase = "sweep"
 	Guarantee      Phase = "guarantee"
+	Thresholds     Phase = "thresholds"
 	Comparison     Phase = "comparison"
 )
 

@@ -85,26 +85,51 @@ func (t *Test) sweep(ctx context.Context) error {
 	})
 }
 
-func (t *Test) guarantee(ctx context.Context) error {
-	var measured []string
-	if t.Sizes.Guarantee && t.Options.Live == nil {
-		measured = t.Plan.Whole
+// guaranteedLocks names the locks whose test ends with a guarantee.
+func (t *Test) guaranteedLocks() []string {
+	if !t.Sizes.Guarantee || t.Options.Live != nil {
+		return nil
 	}
-	err := t.forEach(Guarantee, measured, func(lock lockinfo.Lock, o runner.Options) (results.Results, error) {
+	return t.Plan.Whole
+}
+
+func (t *Test) guarantee(ctx context.Context) error {
+	return t.forEach(Guarantee, t.guaranteedLocks(), func(lock lockinfo.Lock, o runner.Options) (results.Results, error) {
 		f, err := measure.Guarantee{Lock: lock, Options: o}.Measure(ctx, t.soFar())
 		if err == nil {
 			err = t.addProofs(f)
 		}
 		return t.soFar(), err
 	})
+}
+
+func (t *Test) checksThresholds() bool { return t.Sizes.Thresholds && t.Options.Live == nil }
+
+// LocksMeasuredForThresholds names the locks whose thresholds need runs of their own, because they get no guarantee.
+func (t *Test) LocksMeasuredForThresholds() []string {
+	return slices.DeleteFunc(t.ownLocks(), func(name string) bool {
+		return !t.checksThresholds() || slices.Contains(t.guaranteedLocks(), name) || t.lock(name).Thresholds == (lockinfo.Thresholds{})
+	})
+}
+
+// thresholds has the thresholds of each lock judged. Without a guarantee, it measures what they need.
+func (t *Test) thresholds(ctx context.Context) error {
 	for _, name := range t.ownLocks() {
-		own := verdict.OwnLock{Lock: t.lock(name), Whole: slices.Contains(measured, name)}
-		if !slices.Contains(t.Plan.Whole, name) { // with -mode both, the virtual half checks what -thresholds asks for
-			own.Requested = t.Options.Thresholds
+		own := verdict.OwnLock{Lock: t.lock(name), Whole: slices.Contains(t.guaranteedLocks(), name), Requested: t.Options.Thresholds}
+		own.IsDue = own.Whole || t.checksThresholds()
+		if slices.Contains(t.LocksMeasuredForThresholds(), name) {
+			err := t.forEach(Thresholds, []string{name}, func(lock lockinfo.Lock, o runner.Options) (_ results.Results, err error) {
+				own.Measured, err = measure.Guarantee{Lock: lock, Options: o}.ForThresholds(ctx, t.soFar(), t.Plan.Given)
+				t.facts.Interrupted = ctx.Err() != nil
+				return t.soFar(), err
+			})
+			if err != nil {
+				return err
+			}
 		}
 		t.facts.Own = append(t.facts.Own, own)
 	}
-	return err
+	return nil
 }
 
 // comparison comes last, so that an interrupt in it leaves no lock's test incomplete.

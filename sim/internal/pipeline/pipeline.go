@@ -22,6 +22,7 @@ type Test struct {
 	Shards       *runner.Shards    // if not nil, they have run the seeds of the scenarios already
 	Baseline     *verdict.Baseline // may be nil
 	Made         *results.Made     // may be nil
+	IsReplay     bool              // see [results.Results]
 	WholeCommand string            // runs the same test without stages
 
 	facts      verdict.Facts // so far
@@ -39,7 +40,8 @@ func (t *Test) Run(ctx context.Context) (_ results.Results, err error) {
 		t.declaredWork,   // run two more scenarios, with the lock's own lease and work
 		t.otherScenarios, // run the rest, unless the test stops here
 		t.sweep,          // try each fault at each message, unless the test stops here
-		t.guarantee,      // measure the limits of a lock that has passed, and compare them with its thresholds
+		t.guarantee,      // measure the limits of a lock that has passed its whole test
+		t.thresholds,     // compare its thresholds with those limits, or else try their faults
 		t.comparison,     // run the reference locks at the same numbers, for the report only
 	}
 	t.forgetFacts()
@@ -69,7 +71,7 @@ func (t *Test) add(f verdict.Facts) results.Results {
 }
 
 func (t *Test) forgetFacts() {
-	t.facts, t.withheldIn = verdict.Facts{Made: t.Made, Live: t.Options.Live != nil}, ""
+	t.facts, t.withheldIn = verdict.Facts{Made: t.Made, Live: t.Options.Live != nil, Replay: t.IsReplay}, ""
 }
 
 // Sizes says how much a test runs, beyond what its plan says. Only the locks of Plan.Sweep get the sweep. Only
@@ -88,6 +90,7 @@ type Sizes struct {
 	SweepPairs     bool     // also try two faults in one run
 
 	Guarantee  bool
+	Thresholds bool // also check those of a lock that gets no guarantee
 	Comparison bool
 }
 

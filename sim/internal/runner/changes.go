@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -103,11 +104,24 @@ func (c Changes) edit(s, old *scenarios.Scenario, hasSettings bool) {
 	}
 	s.Renew, s.Cap = c.Renew, c.Cap
 	if isGate := len(s.Expect) > 0; isGate { // no flag may loosen what it asks for
-		s.Bounds = old.Bounds
+		s.Bounds = boundsOfGate(old, c.Lease)
 		if !c.NoFaults {
 			s.Happens = old.Happens
 		}
 	}
+}
+
+// boundsOfGate returns the bounds of a scenario for another lease. One that the scenario implies by its lease does not
+// shrink with it, because the work and the faults keep their lengths.
+func boundsOfGate(sc *scenarios.Scenario, lease time.Duration) map[string]time.Duration {
+	bounds := map[string]time.Duration{}
+	for _, p := range check.Properties {
+		if p.BoundLeases > 0 && lease < sc.Lease {
+			bounds[p.Name] = time.Duration(p.BoundLeases) * sc.Lease
+		}
+	}
+	maps.Copy(bounds, sc.Bounds)
+	return bounds
 }
 
 // changesCap reports whether the user has set the number of renewals, or the time between them.

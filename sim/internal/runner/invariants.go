@@ -60,10 +60,10 @@ func (p Plan) WithOwnNumbers(ctx context.Context, o Options) (Plan, error) {
 	return p, nil
 }
 
-// AtOwnNumbers returns the scenario as a gate repeats it for a lock, or else as it is. The scenario's lease stands in for
-// one that is not known. o needs a Pool in virtual time.
+// AtOwnNumbers returns the scenario as a gate repeats it for a lock, or else as it is.
+// o needs a Pool in virtual time.
 func (in Input) AtOwnNumbers(ctx context.Context, lock lockinfo.Lock, given Changes, o Options) (Input, error) {
-	repeat, err := in.atNumbersOf(lock, cmp.Or(ownLease(ctx, lock, o), in.Scenario.Lease), given)
+	repeat, err := in.atNumbersOf(lock, ownLease(ctx, lock, o), given)
 	if repeat.Scenario == nil {
 		return in, err
 	}
@@ -102,12 +102,11 @@ func ownLease(ctx context.Context, lock lockinfo.Lock, o Options) time.Duration 
 }
 
 // atNumbersOf returns the scenario at a lock's lease and work. It returns the zero Input if the scenario has them
-// already. The repeat differs only by what flags can set, so that a command replays it.
+// already. The scenario's lease stands in for one that is not known. The repeat differs only by what flags can set,
+// so that a command replays it.
 func (in Input) atNumbersOf(lock lockinfo.Lock, lease time.Duration, given Changes) (Input, error) {
 	file := in.Scenario
-	if lease = cmp.Or(given.Lease, lease); lease == 0 {
-		return Input{}, errors.New("its lease is not known; declare it, or pass -lease")
-	}
+	lease = cmp.Or(given.Lease, lease, file.Lease)
 	scaled := file
 	if file.FitToLock {
 		scaled = engine.ScaledToLease(file, lease)

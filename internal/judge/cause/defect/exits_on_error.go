@@ -10,7 +10,7 @@ var exitsOnError = rule.Entry{
 	Name:     "exits-on-error",
 	Mistake:  "the lock's code ends its process on purpose",
 	Harm:     "the whole service stops, and a key that it holds stays for its lease",
-	Evidence: "the lock's code calls exit; before its first use of the lock, that counts only after a fault",
+	Evidence: "the lock's code calls exit after a fault or a failed request",
 	Fix: rule.Fix{
 		Summary: "fail only the call that met the error, and keep the process running",
 		Steps: []string{

@@ -3,6 +3,7 @@ package defect
 import (
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 var panics = rule.Entry{
@@ -15,10 +16,13 @@ var panics = rule.Entry{
 		Steps:   []string{"{catch}"},
 		By:      rule.Caller,
 	},
-	ForeignMistake: "{fatal} ends the process",
+	ForeignMistake: "{fatal}, or an exit, ends the process",
 	Example:        rule.Example{Scenario: "renewal-fails-once"},
 	Rules: []rule.Rule{
 		rule.On("crash", func(f *question.Misbehaviour) *rule.Clue {
+			if f.Code == check.ExitWithoutError {
+				return rule.When(true, "%s, although no fault or failed request came before", f.Detail)
+			}
 			// In a worker's language, an uncaught error ends the process as a panic does.
 			return rule.When(f.Class == "panic" || f.Class == "died", "%s", f.Detail)
 		}),

@@ -26,7 +26,7 @@ func failureOf(name, scenario string) failure {
 type sighting struct {
 	runs    int
 	solidIn string // a scenario that showed it in real time, away from any stall
-	harmful bool   // it did so with wrong data
+	harmful bool   // it did so with two holders or wrong data
 }
 
 // proven reports whether the failure counts. Most need a second sighting: what shows only now and
@@ -115,7 +115,7 @@ func sightingOf(name string, run live.Played, scale float64) sighting {
 	for _, v := range violations {
 		if !disturbed(run, v) {
 			s.solidIn = run.Header.Scenario
-			s.harmful = s.harmful || check.HarmOf(v.Property) == check.WrongData
+			s.harmful = s.harmful || check.HarmOf(v.Property).Compare(check.TwoInside) <= 0
 		}
 	}
 	return s

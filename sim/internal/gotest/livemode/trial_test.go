@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -100,5 +101,18 @@ func TestScalesKeepTheLeaseWholeAndLong(t *testing.T) {
 	}
 	if want := []float64{6, 3, 1}; !slices.Equal(scales, want) {
 		t.Errorf("the scales of a quick lock, a slow waiter and a fixed lease are %v, want %v", scales, want)
+	}
+}
+
+func TestOneUndisturbedRunWithTwoHoldersCounts(t *testing.T) {
+	overlap := check.Violation{Property: "overlap", At: int64(time.Minute), Causes: []check.Attribution{{Name: "no-renewal"}}}
+	var run live.Played
+	run.Header.Scenario, run.Report.Violations = "expiry", []check.Violation{overlap}
+	if !sightingOf("no-renewal", run, 1).proven() {
+		t.Error("two holders in real time need a second run")
+	}
+	run.Stalls = []live.Stall{{From: 59 * time.Second, To: time.Minute}}
+	if sightingOf("no-renewal", run, 1).proven() {
+		t.Error("two holders after a stall count")
 	}
 }

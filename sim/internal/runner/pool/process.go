@@ -200,11 +200,11 @@ func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error
 		case r.BeforeCrash != nil:
 			meaning = r.BeforeCrash
 		case err != nil:
-			got = meaning.explain(p.autopsy(o.First, err))
+			got = meaning.explain(p.autopsy(o, err))
 		case r.Error != "":
 			return nil, fmt.Errorf("child: %s", r.Error)
 		case r.Seed != 0 && r.Seed != o.First:
-			got = p.autopsy(o.First, errForged)
+			got = p.autopsy(o, errForged)
 		case r.Stall != nil:
 			got = diedOf(o.First, *r.Stall)
 		case r.Outcome != nil:
@@ -226,7 +226,8 @@ func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error
 }
 
 // autopsy ends a child that failed to answer, and finds out what the lock did to it.
-func (p *process) autopsy(seed uint64, cause error) *Outcome {
+func (p *process) autopsy(o Order, cause error) *Outcome {
+	seed := o.First
 	if errors.Is(cause, errForged) {
 		p.kill()
 		return diedOf(seed, check.Finding{Class: classRubbish, Detail: "the lock wrote to the descriptor over which simrun hears of its runs"})
@@ -249,6 +250,9 @@ func (p *process) autopsy(seed uint64, cause error) *Outcome {
 	f := crash(p.stderr.String(), exit.Status)
 	if f.Detail == endedBy(exit.Status) && exit.IsGoExit() {
 		f.Code = check.Exit
+		if sc, err := o.Scenario.Read(); err == nil && len(sc.Faults) == 0 { // the history has ended with the process
+			f.Code = check.ExitWithoutError
+		}
 	}
 	return diedOf(seed, f)
 }

@@ -12,18 +12,27 @@ import (
 
 // This file gives package limit the cases of each kind of fault.
 
-// limitOfFault finds the longest fault of a kind that leaves one holder, and that which leaves the data right.
-func (m *measurer) limitOfFault(c guarantee.Case, longest time.Duration) results.Limit {
-	var oneHolder, rightData limit.Limit
+// lowestLimit returns the lowest limit that find gives for the series of a case.
+func (m *measurer) lowestLimit(c guarantee.Case, longest time.Duration, find func(limit.Series) limit.Limit) (lowest limit.Limit) {
 	for i, s := range m.search.OfCase(c, m.scenarioOf, longest, m.holds) {
-		found := m.search.Find(s)
-		if data := m.search.Next(s, found, limit.LosesData); i == 0 {
-			oneHolder, rightData = found, data
+		if found := find(s); i == 0 {
+			lowest = found
 		} else {
-			oneHolder, rightData = limit.Lower(oneHolder, found), limit.Lower(rightData, data)
+			lowest = limit.Lower(lowest, found)
 		}
 	}
-	l := m.stated(c.Kind, oneHolder)
+	return lowest
+}
+
+// limitOfOneHolder finds the longest fault of a kind that leaves one holder.
+func (m *measurer) limitOfOneHolder(c guarantee.Case, longest time.Duration) results.Limit {
+	return m.stated(c.Kind, m.lowestLimit(c, longest, m.search.Find))
+}
+
+// limitOfFault finds that fault, and the longest that leaves the data right.
+func (m *measurer) limitOfFault(c guarantee.Case, longest time.Duration) results.Limit {
+	l := m.limitOfOneHolder(c, longest)
+	rightData := m.lowestLimit(c, longest, func(s limit.Series) limit.Limit { return m.search.Next(s, m.search.Find(s), limit.LosesData) })
 	if sc, err := m.scenarioOf(c.With(longest)); err == nil && !slices.Contains(m.Lock.NotJudged(sc.Scenario, false), results.LostUpdate) {
 		l.Data = &results.DataLimit{SafeMS: ms(time.Duration(rightData.Safe)), Unknown: rightData.Unknown}
 		if run := rightData.Culprit; run != nil {
@@ -35,13 +44,8 @@ func (m *measurer) limitOfFault(c guarantee.Case, longest time.Duration) results
 
 // longestFault returns the length up to which a kind of fault is tried: two leases, or a higher threshold.
 func (m *measurer) longestFault(kind guarantee.Kind, work results.Limit) time.Duration {
-	var needed time.Duration
-	switch {
-	case kind == guarantee.Pause:
-		needed = m.Lock.Thresholds.Pause
-	case kind.IsOutage():
-		needed = m.Lock.Thresholds.Outage
-	case kind == guarantee.Hang && work.BreaksMS > 0: // otherwise the longest work has shown what a longer hang does
+	needed := m.neededLength(kind)
+	if kind == guarantee.Hang && work.BreaksMS > 0 { // otherwise the longest work has shown what a longer hang does
 		needed = guarantee.FromMS(work.BreaksMS).Round(m.lease()) + polledLeases*m.lease()
 	}
 	return (max(2*m.lease(), needed) + time.Millisecond - 1).Truncate(time.Millisecond)

@@ -38,7 +38,7 @@ func (g Guarantee) Measure(ctx context.Context, soFar results.Results) (verdict.
 	}
 	m := g.newMeasurer(ctx, traits)
 	m.search.OnRun = m.note
-	measured := m.measure()
+	measured := m.measure(m.limitsOfFaults)
 	proofs := m.prove(ctx)
 	m.report(true)
 	switch {
@@ -56,7 +56,7 @@ func (g Guarantee) Measure(ctx context.Context, soFar results.Results) (verdict.
 func (g Guarantee) newMeasurer(ctx context.Context, traits *history.Traits) *measurer {
 	return &measurer{
 		Guarantee: g, search: limit.New(ctx, g.Options.Pool, g.Lock), traits: *traits, calm: guarantee.FaultFree(traits, g.Lock.Quorum),
-		loaded: map[guarantee.Case]limit.Scenario{}, through: map[guarantee.Kind][]string{},
+		loaded: map[guarantee.Case]limit.Scenario{}, flags: map[string]string{}, through: map[guarantee.Kind][]string{},
 	}
 }
 
@@ -94,8 +94,11 @@ func inputOf(c guarantee.Case) (runner.Input, error) {
 	return runner.Input{Scenario: sc}, err
 }
 
-// measure finds all limits. It first finds the longest work with one holder, and then tries the faults during such work.
-func (m *measurer) measure() results.LockGuarantee {
+// limitsFunc finds limits of faults in the case for any moment. work is the limit without a fault.
+type limitsFunc func(c guarantee.Case, work results.Limit) []results.Limit
+
+// measure first finds the longest work with one holder, and then tries faults during such work.
+func (m *measurer) measure(limitsOfFaults limitsFunc) results.LockGuarantee {
 	g := results.LockGuarantee{Strategy: m.Lock.Name, MaxWorkMS: ms(m.Lock.MaxWork)}
 	if m.traits.KeyPerTick { // it keeps no two holders apart, so it has no such limits
 		g.WorkMS = g.MaxWorkMS
@@ -115,7 +118,7 @@ func (m *measurer) measure() results.LockGuarantee {
 		}
 	} else {
 		g.LeaseMS = ms(m.holds.All[0].Lease.Round(time.Millisecond))
-		g.Limits = append(g.Limits, m.limitsOfFaults(c, longest)...)
+		g.Limits = append(g.Limits, limitsOfFaults(c, longest)...)
 	}
 	if m.calm.Polled {
 		g.LeaseMS = ms(m.traits.ShorterLease(time.Duration(m.traits.Declared)))

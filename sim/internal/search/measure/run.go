@@ -20,6 +20,9 @@ type measurer struct {
 	calm   guarantee.Case
 	loaded map[guarantee.Case]limit.Scenario
 
+	changes runner.Changes    // to each case
+	flags   map[string]string // that repeat those changes, by the name of the case
+
 	holds     limit.Holds
 	hangWork  time.Duration               // with which the limit of a hang was measured
 	reconnect time.Duration               // see [measurer.waitBeforeReconnect]
@@ -39,10 +42,13 @@ func (m *measurer) scenarioOf(c guarantee.Case) (limit.Scenario, error) {
 		return sc, nil
 	}
 	in, err := inputOf(c)
+	if err == nil {
+		in, err = m.changes.Apply(in)
+	}
 	if err != nil {
 		return limit.Scenario{}, err
 	}
-	m.loaded[c] = in.ForLimit()
+	m.loaded[c], m.flags[in.Scenario.Name] = in.ForLimit(), in.Flags
 	return m.loaded[c], nil
 }
 
@@ -116,5 +122,5 @@ func (m *measurer) replay(run limit.Run) string {
 	if run.Scenario.Scenario == nil { // the search has failed
 		return ""
 	}
-	return m.Options.ReplayOf(runner.Input{Scenario: run.Scenario.Scenario}, m.Lock.Name, "seed", run.Seed)
+	return m.Options.ReplayOf(runner.Input{Scenario: run.Scenario.Scenario, Flags: m.flags[run.Scenario.Name]}, m.Lock.Name, "seed", run.Seed)
 }

@@ -1,12 +1,15 @@
 package gates
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 const (
@@ -20,6 +23,8 @@ type testCase struct {
 	baseline string // the arguments of the test that records it, if any
 	args     string
 	code     int
+
+	longerLease string // a lock whose lease doubles after the baseline
 
 	kind      string // of a check that causes the exit code
 	blames    string // the only lock with failed checks
@@ -48,14 +53,29 @@ var expectCases = []testCase{
 	{name: "scenario does not apply", args: "reentry.yaml invariant.yaml -strategy renewed.yaml", code: exitUnknown, kind: "expectation"},
 	{name: "expect lets defects pass", args: "unrelated.yaml -strategy plain.yaml", code: exitPass, mentions: `\bexpect\b`},
 	{name: "empty entry lets defects pass", args: "empty-entry.yaml -strategy plain.yaml", code: exitPass, mentions: `\bexpect\b`},
-	{name: "fault misses the holder", args: "late-pause.yaml", code: exitPass, mentions: "happens"},
+	{name: "fault misses the lock", args: "idle-pause.yaml", code: exitUnknown, kind: "expectation"},
+	{name: "fault meets only a waiter", args: "late-pause.yaml", code: exitPass, mentions: "after: any"},
+	{name: "fault comes before the first key", args: "early-pause.yaml", code: exitUnknown, kind: "expectation", mentions: "required event"},
+	{name: "lasting effect meets the lock", args: "wrong-clock.yaml", code: exitPass, kind: "expectation"},
+	{name: "only the work is declared", args: "own-numbers.yaml -strategy only-work.yaml", code: exitFail, kind: "expectation"},
+	{name: "no evidence at the lock's numbers", args: "no-renewal-hit.yaml -strategy renewed.yaml -max-work 2s", code: exitUnknown, kind: "expectation"},
+	{name: "shorter lease keeps the bound", args: "patient.yaml -strategy renewed.yaml -lease 10s", code: exitPass, kind: "expectation"},
+	{name: "no lock follows -lease", args: "own-numbers.yaml -strategy fixed.yaml -lease 10s", code: exitUsage, mentions: "-lease"},
+	{name: "one lock follows -lease", args: "two.yaml -strategy fixed.yaml,renewed.yaml -lease 20s", code: exitPass, mentions: "warning"},
+	{name: "failed expectation is named", args: "short-lease.yaml", code: exitFail, mentions: `^.*"overlap: none"`},
 }
 
 var thresholdCases = []testCase{
 	{name: "missed threshold", args: whole + "needs-pause.yaml", code: exitFail, kind: "threshold"},
-	{name: "threshold in a partial test", args: "gc-pause -strategy renewed.yaml -thresholds pause=60s", code: exitUnknown, kind: "threshold"},
-	{name: "threshold in a partial test with declared work", args: "gc-pause -strategy declared.yaml -thresholds pause=40s", code: exitUnknown, kind: "threshold"},
-	{name: "declared threshold in a partial test", args: "two.yaml -strategy needs-pause.yaml", code: exitPass},
+	{name: "threshold in a partial test", args: "gc-pause -strategy renewed.yaml -thresholds pause=60s", code: exitFail, kind: "threshold"},
+	{name: "threshold in a partial test with declared work", args: "gc-pause -strategy declared.yaml -thresholds pause=40s", code: exitFail, kind: "threshold"},
+	{name: "declared threshold in a partial test", args: "two.yaml -strategy needs-pause.yaml", code: exitFail, kind: "threshold", report: true},
+	{name: "met thresholds in a partial test", args: "two.yaml -strategy declared.yaml -thresholds pause=27s,outage=27s,wait=32s", code: exitPass, kind: "threshold"},
+	{name: "pause just above the limit", args: "two.yaml -strategy declared.yaml -thresholds pause=28100ms", code: exitFail, kind: "threshold"},
+	{name: "outage just above the limit", args: "two.yaml -strategy declared.yaml -thresholds outage=28100ms", code: exitFail, kind: "threshold"},
+	{name: "wait below the lease", args: "two.yaml -strategy declared.yaml -thresholds wait=29s", code: exitFail, kind: "threshold"},
+	{name: "threshold at the lease of a flag", args: "two.yaml -strategy declared.yaml -thresholds pause=27s -lease 20s", code: exitFail, kind: "threshold"},
+	{name: "threshold at the renewals of a flag", args: "two.yaml -strategy renewed.yaml -thresholds pause=15s -renew 20s", code: exitFail, kind: "threshold"},
 	{name: "threshold for a reference lock", args: "gc-pause -strategy watchdog -thresholds pause=5m", code: exitUsage},
 }
 
@@ -98,7 +118,11 @@ var baselineCases = []testCase{
 	},
 	{
 		name: "invariant failed before", baseline: "short-lease.yaml",
-		args: "short-lease.yaml", code: exitPass,
+		args: "short-lease.yaml", code: exitFail, kind: "expectation",
+	},
+	{
+		name: "longer lock-out", baseline: whole + "declared.yaml -max-work 1s", longerLease: "declared.yaml",
+		args: whole + "declared.yaml -max-work 1s", code: exitFail, kind: "baseline",
 	},
 	{
 		name: "back to the default lease", baseline: "gc-pause -strategy watchdog -lease 60s",
@@ -150,6 +174,9 @@ func (c testCase) run(sh *shell) outcome {
 		sh.run(strings.Fields(c.baseline + flags + " -out old")...)
 		flags += " -baseline old"
 	}
+	if c.longerLease != "" {
+		sh.write(c.longerLease, strings.Replace(string(sh.read(c.longerLease)), "lease: 30s", "lease: 60s", 1))
+	}
 	return sh.run(strings.Fields(c.args + flags + " -out " + out)...)
 }
 
@@ -179,5 +206,26 @@ func TestThresholdRulesAreExplained(t *testing.T) {
 	sh := newShell(t, t.TempDir())
 	for _, rule := range []string{"threshold-pause", "threshold-outage", "threshold-wait"} {
 		sh.mustPass("explain", rule)
+	}
+}
+
+// A copy of a built-in scenario is a file of the user's, so its faults must meet the lock.
+func TestNoCopyOfABuiltinScenarioIsUnknown(t *testing.T) {
+	t.Parallel()
+	sh := newShell(t, t.TempDir())
+	var copies []string
+	for _, name := range testneeds.AllInCI(t, 30, scenarios.Names()) {
+		must(t, os.WriteFile(filepath.Join(sh.dir, name+".yaml"), scenarios.Text(name), 0o600))
+		copies = append(copies, name+".yaml")
+	}
+	sh.run(append(copies, "-seed", "1", "-q", "-no-png", "-out", out)...)
+	checks := sh.results().Checks
+	for _, c := range checks {
+		if strings.Contains(c.Reason, "no fault met") {
+			t.Errorf("%+v", c)
+		}
+	}
+	if len(checks) < len(copies) {
+		t.Errorf("%d checks for %d scenarios", len(checks), len(copies))
 	}
 }

@@ -3,6 +3,7 @@
 package gates
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -69,13 +70,25 @@ type outcome struct {
 
 func (sh *shell) run(args ...string) outcome {
 	sh.t.Helper()
+	return sh.runUntil(sh.t.Context(), os.Kill, args...)
+}
+
+// runUntil sends the command a signal when ctx ends.
+func (sh *shell) runUntil(ctx context.Context, signal os.Signal, args ...string) outcome {
+	sh.t.Helper()
 	self, err := os.Executable()
 	must(sh.t, err)
 	var stdout, stderr strings.Builder
-	cmd := exec.CommandContext(sh.t.Context(), self, args...)
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), self, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = sh.dir, &stdout, &stderr
 	cmd.Env = append(cmd.Environ(), asProgram+"=1")
-	if err := cmd.Run(); !errors.As(err, new(*exec.ExitError)) {
+	must(sh.t, cmd.Start())
+	defer context.AfterFunc(ctx, func() {
+		if cmd.Process.Signal(signal) != nil { // Windows can only kill
+			_ = cmd.Process.Kill()
+		}
+	})()
+	if err := cmd.Wait(); !errors.As(err, new(*exec.ExitError)) {
 		must(sh.t, err)
 	}
 	code := cmd.ProcessState.ExitCode()

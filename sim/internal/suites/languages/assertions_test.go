@@ -1,11 +1,13 @@
 package languages
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 const (
@@ -43,6 +45,49 @@ func TestAFailedAssertionOfASoleHolderFailsTheTest(t *testing.T) {
 				t.Errorf("want the error, at the marked line:\n%s", o.printed)
 			}
 		})
+	}
+}
+
+// Each sale asserts that it has taken one item, which a repeated DECRBY breaks.
+func TestAnAssertionCountsUnderAFaultThatSparesTheLock(t *testing.T) {
+	t.Parallel()
+	const adapter = `import redis, uuid, zlib
+from redis.backoff import NoBackoff
+from redis.retry import Retry
+DROP = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0"
+options = {"lease": 30, "max_work": 2, "accept": ["minor", "library"]}
+def make_lock(env):
+    r, shelf = redis.Redis(host=env.host, port=env.port, retry=Retry(NoBackoff(), 1)), f"shelf{zlib.crc32(env.key.encode())}"
+    def sell():
+        before = int(r.get(shelf) or 0)
+        assert r.decrby(shelf) == before - 1
+    def run(work, timeout):
+        token = uuid.uuid4().hex
+        assert r.set(env.key, token, nx=True, px=30000)
+        try:
+            INSIDE
+            work()
+        finally:
+            assert r.eval(DROP, 1, env.key, token)
+        AFTER
+    return {"run": run}
+`
+	const loseReply = "message: {do: reset, part: reply, on: command, command: %s}"
+	need(t, "sells.py")
+	for _, c := range []struct {
+		name, inside, after, command string
+		counts                       bool
+	}{
+		{"during the hold", "sell()", "pass", "DECRBY", true},
+		{"after the release", "pass", "sell()", "DECRBY", false},
+		{"the fault hits the release", "sell()", "pass", "EVAL", false},
+	} {
+		lock := writeFile(t, "sells.py", strings.NewReplacer("INSIDE", c.inside, "AFTER", c.after).Replace(adapter))
+		scenario := "name: sale\nsummary: A case.\nclients: 1\nsections: 1\nwork: 1s\nfaults: [" + fmt.Sprintf(loseReply, c.command) + "]\n"
+		o := simrun(t, lock, []string{writeFile(t, "sale.yaml", scenario)}, "-seed", "1")
+		if slices.Contains(o.failing(), failedAssertion) != c.counts || o.Verdict == results.Unknown {
+			t.Errorf("%s: the assertion counts: want %v:\n%s", c.name, c.counts, o.printed)
+		}
 	}
 }
 

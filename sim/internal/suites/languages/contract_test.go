@@ -86,7 +86,7 @@ func TestContractOfThreads(t *testing.T) {
 		{".java", `if (Thread.currentThread().getName().equals("caller-2")) System.exit(1)`, ""},
 	}, func(t *testing.T, s statement) {
 		threads := writeFile(t, "threads.yaml", "name: threads\nsummary: Two threads.\nclients: 1\nclient: {threads: 2}\nsections: 1\nwork: 1s\n")
-		if o := simrun(t, s.adapter(t), []string{threads}, "-seed", "1"); !slices.Contains(o.failing(), "exits-on-error") {
+		if o := simrun(t, s.adapter(t), []string{threads}, "-seed", "1"); !slices.Contains(o.failing(), "panic") {
 			t.Errorf("no thread has the number 2:\n%s", o.printed)
 		}
 	})

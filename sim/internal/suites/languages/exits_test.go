@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -30,13 +31,18 @@ func TestAnUncaughtErrorIsAPanic(t *testing.T) {
 	}, wantPanic)
 }
 
-func wantExit(t *testing.T, s statement)  { wantEnd(t, s, "exits-on-error") }
-func wantPanic(t *testing.T, s statement) { wantEnd(t, s, "panic") }
+func wantExit(t *testing.T, s statement)  { wantEnd(t, s, check.ExitWithoutError) }
+func wantPanic(t *testing.T, s statement) { wantEnd(t, s, "") }
 
-func wantEnd(t *testing.T, s statement, defect string) {
+// wantEnd runs a statement that needs no fault, so an exit is no exit on an error.
+func wantEnd(t *testing.T, s statement, code check.FindingCode) {
+	const defect = "panic"
 	o := simrun(t, s.adapter(t), []string{"sweep-tiny"}, "-seed", "1")
 	if !slices.Equal(o.failing(), []string{defect}) || !strings.Contains(o.Defects[0].Evidence, s.want) || !strings.HasSuffix(o.Defects[0].Source, ":3") {
 		t.Errorf("want the defect %s at line 3, for %q:\n%s", defect, s.want, o.printed)
+	}
+	if findings := o.Scenarios[0].Strategies[0].Findings; len(findings) == 0 || findings[0].Code != code {
+		t.Errorf("findings: %+v, want the code %q", findings, code)
 	}
 }
 

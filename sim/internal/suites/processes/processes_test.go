@@ -187,7 +187,7 @@ func TestMistakesThatOnlyTheShimSees(t *testing.T) {
 		{"blocks", tiny, "ignores-context"},
 		{"panic", tiny, "panic"},
 		{"background-panic", tiny, "panic"},
-		{"exit", tiny, "exits-on-error"},
+		{"exit", tiny, "panic"},
 	} {
 		t.Run(c.lock, func(t *testing.T) { run(t, c.lock, c.scenario, inProcesses, oneSeed).want(t, c.defect) })
 	}

@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
@@ -11,6 +13,7 @@ import (
 
 // This file decides whether a failed assertion is a broken rule of the application. Code may also assert that an
 // acquire or a release succeeds, so an assertion counts only while the lock has worked without any disturbance.
+// A fault that hits only the work, or the requests of the service, is none.
 
 const assertionRule = "no assertion fails"
 
@@ -34,8 +37,33 @@ func (r *Recorder) followSoleHolder(e *history.Event) {
 		s.disturbed = r.isKeyInUse()
 	case history.Unlocked:
 		s.disturbed = e.Owner != e.Client && r.isKeyInUse()
-	case history.Fired, history.Noticed, history.Retrying, history.WorkFailed, history.Closed, history.Crashed:
+	case history.Fired:
+		s.disturbed = r.changesLockReplies(e.Fault)
+		for _, t := range r.attempts {
+			t.noteStep()
+		}
+	case history.Noticed, history.Retrying, history.WorkFailed, history.Closed, history.Crashed:
 		s.disturbed = true
+	}
+}
+
+// changesLockReplies reports whether a fault can change what Redis answers to the lock, without hitting a request.
+// One without any effect of its own, such as a flush of the scripts, is meant to.
+func (r *Recorder) changesLockReplies(fault string) bool {
+	effects := r.header.EffectsOf(fault)
+	expiresUnseen := slices.Contains(effects, chaos.SkewsClock) && (r.header.BySections || r.header.Told)
+	return len(effects) == 0 || expiresUnseen || slices.Contains(effects, chaos.LosesKey) || slices.Contains(effects, chaos.StallsReplica)
+}
+
+// noteTrouble notes that a request was held up, refused or lost.
+func (r *Recorder) noteTrouble(q *Request) {
+	r.sole.disturbed = r.sole.disturbed || r.firings > 0 && !q.ofService
+}
+
+// noteStep notes a fault, or a request of the service. After the release, either may explain an assertion. t may be nil.
+func (t *attempt) noteStep() {
+	if t != nil && !t.granted && (t.hadKey || t.releasing != nil && t.releasing.Sent > 0) {
+		t.wentOn = true
 	}
 }
 
@@ -57,8 +85,8 @@ func (r *Recorder) isKeyInUse() bool {
 // hasGotLock reports whether a running attempt has the lock, or has had it.
 func (t *attempt) hasGotLock() bool { return t != nil && !t.ended && (t.hadKey || t.entered != nil) }
 
-// NoteAssertion records a failed assertion of a sole holder, in a run without faults. It has ended the call in,
-// or a background thread of the process if that is nil.
+// NoteAssertion records a failed assertion of a sole holder. It has ended the call in, or a background thread of the
+// process if that is nil. An assertion before the release also ends its call only after the release.
 func (r *Recorder) NoteAssertion(process string, in host.Call, text string, at *stack.Site) {
 	if thread, counts := r.assertingHolder(process, in); counts {
 		r.Emit(history.Event{Kind: history.Violated, Client: thread, Detail: assertionRule, Text: errclass.Scrub(text), Site: at})
@@ -71,7 +99,8 @@ func (r *Recorder) assertingHolder(process string, in host.Call) (thread string,
 	inside := r.sole.inside
 	mayHaveExpired := inside != nil && r.mayExpireUnseen(int64(r.clock.Now())-inside.At)
 	switch c, _ := in.(*call); {
-	case len(r.header.Faults) > 0, r.sole.disturbed, mayHaveExpired:
+	case r.sole.disturbed, mayHaveExpired:
+	case c != nil && c.attempt != nil && c.attempt.wentOn && r.firings > 0:
 	case c != nil && c.attempt.hasGotLock():
 		refusesReentry := c.name == history.InAcquire && c.attempt.entered != nil
 		return c.thread, !refusesReentry

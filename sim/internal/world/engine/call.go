@@ -29,6 +29,7 @@ type attempt struct {
 	hadKey       bool           // granted has been true
 	ended        bool           // its acquire has failed, or its release has returned
 	failed       bool           // it has ended with an error
+	wentOn       bool           // see [attempt.noteStep]
 
 	hasUnsentRelease bool // a context has ended a command of its release inside the client
 }

@@ -148,6 +148,9 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 	q := r.newRequest()
 	q.server, q.command, q.ofService = server, bytes.Clone(command), ofService
 	r.noteSent(q)
+	if ofService {
+		q.attempt.noteStep()
+	}
 	c := q.call
 	if c == nil || ofService {
 		q.origin.Site = r.here()
@@ -259,6 +262,7 @@ func (r *Recorder) hit(q *Request, firings []int, field func(*history.Event) *hi
 	if r.closed {
 		return
 	}
+	r.noteTrouble(q)
 	set := field(cmp.Or(q.event, &q.origin))
 	*set = set.With(firings...)
 	// A request of the service can hold up the acquire, but its failure is no failed release.

@@ -53,6 +53,7 @@ func (r *Recorder) fail(q *Request, err error) {
 	if q == nil || q.answered || r.closed {
 		return
 	}
+	r.noteTrouble(q)
 	if e := cmp.Or(q.event, &q.origin); e.Outcome == "" {
 		e.Ended, e.Outcome = int64(r.clock.Now()), outcomeOf(err)
 	}
@@ -78,6 +79,7 @@ func (r *Recorder) Lose(q *Request, on Route) {
 }
 
 func (r *Recorder) lose(q *Request, on Route, words []string) {
+	r.noteTrouble(q)
 	q.lost, q.origin.Client, q.origin.Server, q.origin.At = true, on.Client, on.Server, int64(r.clock.Now())
 	if r.recordLostBefore(q.origin.At); !r.closed {
 		r.lost = append(r.lost, lostSend{q, on.Conn, words})

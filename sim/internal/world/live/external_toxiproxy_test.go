@@ -127,26 +127,23 @@ func TestAToxiproxyThatGoesAway(t *testing.T) {
 	if left := api.Collection.Proxies(); len(left) > 0 {
 		t.Errorf("probing it left %v", left)
 	}
-	proxy, err := p.open("A", "127.0.0.1:1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := p.outageSince(begun, proxy); err != nil {
+	used := []route{openRoute(t, p)}
+	if err := p.failureSince(begun, used); err != nil {
 		t.Errorf("it answers, yet: %v", err)
 	}
 	_ = api.Collection.Clear() // as a restart does
-	if err := p.outageSince(begun, proxy); err == nil || !strings.Contains(err.Error(), "has lost proxy simrun-") {
+	if err := p.failureSince(begun, used); err == nil || !strings.Contains(err.Error(), "has lost proxy simrun-") {
 		t.Errorf("it lost a proxy, yet: %v", err)
 	}
 	p.outages.note(failure{from: begun, to: time.Now(), err: errors.New("it hung")})
-	if err := p.outageSince(begun); err == nil || !strings.HasPrefix(err.Error(), "the Toxiproxy at ") || !strings.HasSuffix(err.Error(), " did not answer: it hung") {
+	if err := p.failureSince(begun, nil); err == nil || !strings.HasPrefix(err.Error(), "the Toxiproxy at ") || !strings.HasSuffix(err.Error(), " did not answer: it hung") {
 		t.Errorf("it hung for a while, yet: %v", err)
 	}
-	if err := p.outageSince(time.Now()); err != nil {
+	if err := p.failureSince(time.Now(), nil); err != nil {
 		t.Errorf("a later run is affected: %v", err)
 	}
 	s.Close()
-	if err := p.outageSince(time.Now()); err == nil || !strings.Contains(err.Error(), "did not answer") {
+	if err := p.failureSince(time.Now(), nil); err == nil || !strings.Contains(err.Error(), "did not answer") {
 		t.Errorf("it is gone, yet: %v", err)
 	}
 }

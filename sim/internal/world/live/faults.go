@@ -110,6 +110,7 @@ func (w view) Tamper(name string, m chaos.Message, fired func(string)) error {
 }
 
 func (w view) JumpClock(d time.Duration) (string, error) {
+	w.clock.hasJumped.Store(true)
 	return w.observer.atOnce(w.observer.sync, func(ctx context.Context) (string, error) {
 		return w.redis.JumpClock(ctx, w.Clock.Real(d), w.known.list())
 	})

@@ -113,3 +113,28 @@ func TestARestartOfYourOwnRedisMakesTheRunUnknown(t *testing.T) {
 		t.Errorf("unknown %q, findings %+v, violations %+v", r.Unknown, r.Findings, r.Violations)
 	}
 }
+
+func TestAnEvictionOnYourOwnRedisMakesTheRunUnknown(t *testing.T) {
+	t.Parallel()
+	server, session := ownRedis(t)
+	rdb, ctx := redis.NewClient(server.Options()), t.Context()
+	defer rdb.Close()
+	evicted := false
+	out, err := session.Run(ctx, twoHolds(t, "", func(e *history.Event) {
+		if e.Kind != history.Entered || evicted {
+			return
+		}
+		evicted = true // only once, so that a repeat would pass
+		for _, setting := range [][2]string{{"maxmemory-policy", "volatile-ttl"}, {"maxmemory", "1"}, {"maxmemory", "0"}} {
+			if err := rdb.ConfigSet(ctx, setting[0], setting[1]).Err(); err != nil {
+				t.Error(err)
+			}
+		}
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := out.Report; !strings.Contains(r.Unknown, "evicted") || len(r.Violations) > 0 {
+		t.Errorf("unknown %q, findings %+v, violations %+v", r.Unknown, r.Findings, r.Violations)
+	}
+}

@@ -1,7 +1,9 @@
 package live
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +16,8 @@ import (
 type toxiProxy struct {
 	p      *toxiclient.Proxy
 	serial atomic.Int64
+
+	lostToxic atomic.Pointer[error] // says which toxic was gone before its end
 }
 
 func (p *toxiProxy) Addr() string { return p.p.Listen }
@@ -39,10 +43,17 @@ func (p *toxiProxy) add(t chaos.Toxic, scale float64) (remove func(), proof stri
 	for _, seen := range present {
 		if seen.Name == name {
 			proof = fmt.Sprintf("toxic %s %s seen at Toxiproxy's API, proxy %s: %v", seen.Type, seen.Stream, p.p.Name, seen.Attributes)
-			return func() { _ = p.p.RemoveToxic(name) }, proof, nil // the proxy ends with the run anyway
+			return func() { p.remove(name) }, proof, nil
 		}
 	}
 	return nil, "", fmt.Errorf("toxic %s: Toxiproxy does not list it", t.Type)
+}
+
+// remove takes a toxic off. Only its absence matters, because the proxy ends with the run anyway.
+func (p *toxiProxy) remove(name string) {
+	if refusal, ok := errors.AsType[*toxiclient.ApiError](p.p.RemoveToxic(name)); ok && refusal.Status == http.StatusNotFound {
+		p.lostToxic.Store(new(fmt.Errorf("the toxic %s of the proxy %s was gone before its end; use a Toxiproxy that nobody else resets", name, p.p.Name)))
+	}
 }
 
 // Delay slows what comes from upstream.

@@ -174,18 +174,16 @@ func (w *world) reportProcesses() {
 
 // conclude records all reasons to doubt the run, and then its end.
 func (w *world) conclude(begun time.Time, stall failure) {
-	var used []*toxiProxy
+	var routes []route
 	var doubts []error
 	for _, s := range w.servers {
 		class, what := s.redis.Harm()
 		w.Finding(class, what)
 		w.lostServer = w.lostServer || class != "" && s.redis.Prefix() != ""
-		doubts = append(doubts, s.observer.err())
-		for _, r := range s.routes {
-			used = append(used, r.proxy)
-		}
+		doubts = append(doubts, s.observer.err(), s.clock.err(s.redis))
+		routes = append(routes, s.routes...)
 	}
-	for _, err := range slices.Insert(doubts, 0, w.session.proxies.outageSince(begun, used...)) {
+	for _, err := range slices.Insert(doubts, 0, w.session.proxies.failureSince(begun, routes)) {
 		if err != nil {
 			w.Finding(check.Unwatched, err.Error())
 		}

@@ -21,6 +21,7 @@ type server struct {
 	admin    *redis.Client
 	observer *observer // watches the lock's keys
 	known    knownKeys
+	clock    timeWatch
 	routes   []route // one for each client; a restarted client keeps its route
 
 	replicas  sync.WaitGroup // counts the replicas that are starting

@@ -86,8 +86,8 @@ func (p *proxyServer) close() error {
 	return p.server.Close()
 }
 
-// outageSince fails if an external Toxiproxy has not answered since begun, or has lost a proxy.
-func (p *proxyServer) outageSince(begun time.Time, used ...*toxiProxy) error {
+// failureSince fails if an external Toxiproxy has not answered since begun, or has not kept a route as it was asked to.
+func (p *proxyServer) failureSince(begun time.Time, used []route) error {
 	if p.outages == nil {
 		return nil
 	}
@@ -103,9 +103,12 @@ func (p *proxyServer) outageSince(begun time.Time, used ...*toxiProxy) error {
 	if err != nil {
 		return fmt.Errorf("the Toxiproxy at %s did not answer: %w", p.addr, err)
 	}
-	for _, one := range used {
-		if _, ok := there[one.p.Name]; !ok {
-			return fmt.Errorf("the Toxiproxy at %s has lost proxy %s: was it restarted?", p.addr, one.p.Name)
+	for _, r := range used {
+		if _, ok := there[r.proxy.p.Name]; !ok {
+			return fmt.Errorf("the Toxiproxy at %s has lost proxy %s: was it restarted?", p.addr, r.proxy.p.Name)
+		}
+		if err := r.err(); err != nil {
+			return fmt.Errorf("at the Toxiproxy at %s, %w", p.addr, err)
 		}
 	}
 	return nil

@@ -166,6 +166,7 @@ func (w *world) connect(threads []string) error {
 		s.known.add(s.redis.Prefix(), keys) // a script may build their names
 		s.observer.arrive = func(e history.Event, args []string) {
 			s.known.add(s.redis.Prefix(), args)
+			s.clock.note(e)
 			e.Server = w.ServerNumber(i)
 			w.Arrive(nil, e, args)
 		}
@@ -294,7 +295,9 @@ func (w *world) openServers(ctx context.Context) error {
 		prefix = r.Prefix()
 		admin := *r.Options()
 		admin.DB = w.Database()
-		w.servers = append(w.servers, &server{redis: r, admin: redis.NewClient(&admin)})
+		s := &server{redis: r, admin: redis.NewClient(&admin)}
+		s.clock.readsBefore, _ = r.CountRealTimeReads() // an error matters only after a jump, and comes again then
+		w.servers = append(w.servers, s)
 	}
 	w.key = prefix + "lock:item"
 	return nil

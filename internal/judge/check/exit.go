@@ -1,0 +1,36 @@
+package check
+
+import (
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/judge/attempt"
+	"github.com/lockchaos/simrun/internal/judge/state"
+)
+
+// exitWatch follows whether a process has met an error that can explain its exit.
+type exitWatch struct {
+	hasFaults bool            // one has fired
+	hasFailed map[string]bool // by process: its latest request has failed
+}
+
+func (w *exitWatch) event(e *attempt.Event) {
+	switch e.Kind {
+	case history.Fired:
+		w.hasFaults = true
+	case history.Command, history.OtherCommand:
+		delete(w.hasFailed, history.Process(e.Client))
+	case history.Errored, history.Undelivered:
+		w.hasFailed[history.Process(e.Client)] = true
+	}
+}
+
+// explains reports whether a fault or a failed request came before the exit of a client's process. Once a holder has
+// lost its key, its renewals and its release fail.
+func (w *exitWatch) explains(st *state.State, client string) bool {
+	process := history.Process(client)
+	for _, c := range st.Clients {
+		if history.Process(c.Name) == process && c.Lost.Known() {
+			return true
+		}
+	}
+	return w.hasFaults || w.hasFailed[process]
+}
