@@ -34,6 +34,7 @@ var sentenceReaders = map[string]string{
 	"internal/base/stack/ancestor.go":                    "it reads Go's stack traces",
 	"internal/report/wording/remedy.go reliefOf":         "it reads old files",
 	"sim/internal/shim/java/jvm.go compileAdapter":       "it replaces a path in javac's error",
+	"sim/internal/world/live/doubts.go note":             "it reads a Lua script",
 	"sim/internal/cli/flags.go parseFlags":               "package flag has no typed errors",
 	"sim/internal/world/engine/failure.go FailWork":      wrappedMarker,
 	"sim/internal/world/virtual/driver.go afterCall":     wrappedMarker,

@@ -1374,8 +1374,8 @@
 
 - name: 'checks: a partial test leaves out its thresholds'
   file: sim/internal/pipeline/phases.go
-  old: 'own.Whole || t.Sizes.Thresholds && t.Options.Live == nil'
-  new: 'own.Whole'
+  old: 'return t.Sizes.Thresholds && t.Options.Live == nil'
+  new: 'return false'
   tests:
     - ./sim/internal/suites/gates TestCases/declared_threshold_in_a_partial_test
 
