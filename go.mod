@@ -32,7 +32,10 @@ require (
 	gonum.org/v1/plot v0.17.0
 )
 
-require golang.org/x/mod v0.38.0
+require (
+	golang.org/x/mod v0.38.0
+	golang.org/x/text v0.41.0
+)
 
 require (
 	codeberg.org/go-fonts/liberation v0.5.0 // indirect
@@ -55,7 +58,6 @@ require (
 	github.com/prometheus/procfs v0.15.1 // indirect
 	github.com/rs/xid v1.6.0 // indirect
 	go.uber.org/atomic v1.11.0 // indirect
-	golang.org/x/text v0.41.0 // indirect
 	google.golang.org/protobuf v1.36.1 // indirect
 	gopkg.in/tomb.v1 v1.0.0-20141024135613-dd632973f1e7 // indirect
 )

@@ -13,16 +13,10 @@ var cancelSpec = Spec{
 	Text:   func(Args) string { return "cancels the acquire or release of {client}" },
 }
 
-type callCanceller interface {
-	// CancelCall cancels the context of each acquire and release that the client is in. It calls
-	// fired if such a call is still running by then.
-	CancelCall(client string, fired func(proof string)) error
-}
-
 type cancel struct{}
 
 func (cancel) Inject(w World, client string, fired func(string)) (func(), error) {
-	if c, ok := w.(callCanceller); ok {
+	if c, ok := w.(FullWorld); ok {
 		return nil, c.CancelCall(client, fired)
 	}
 	return nil, ErrUnsupported

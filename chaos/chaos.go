@@ -43,25 +43,41 @@ type World interface {
 	Promote() (proof string, err error)
 }
 
-// FullWorld is a [World] with all the optional methods that some faults need. Both of simrun's
-// worlds implement it, so the compiler names a method that one of them lacks.
-//
-// FullWorld gains methods with new faults, so other programs should implement World. A fault returns
-// [ErrUnsupported] if the world lacks its optional method.
+// FullWorld is what both of simrun's worlds implement. Unlike [World], it gains methods with new faults. Such a fault
+// returns [ErrUnsupported] in any other world.
 type FullWorld interface {
 	World
-	callCanceller
-	clientClockStepper
-	clientKiller
-	commandHolder
-	demoter
-	keyDeleter
-	keyWriter
-	refusalPreparer
-	refuser
-	replicaStaller
-	scriptFlusher
-	splitter
+	// CancelCall cancels the context of each acquire and release that the client is in. It calls
+	// fired if such a call is still running by then.
+	CancelCall(client string, fired func(proof string)) error
+	// StepClientClock steps a client's wall clock by d, which may be negative. A restart keeps the step.
+	StepClientClock(client string, d time.Duration) (proof string, err error)
+	// KillConnections has Redis close the client's connections.
+	KillConnections(client string) (proof string, err error)
+	// HoldCommands delays the commands of all clients until resume is called.
+	HoldCommands() (resume func(), proof string, err error)
+	// DeleteKeys removes the lock's key, or all keys, on behalf of no client.
+	DeleteKeys(all bool) (proof string, err error)
+	// Demote is like [World.Promote], but the connections stay with the old primary, which hangs or
+	// becomes a replica. It calls met when a connection first fails for that reason.
+	Demote(hangs bool, met func(proof string)) (proof string, err error)
+	// Split is like [World.Promote], but the connections stay with the old primary, which works on with
+	// its own data. After d it closes them, and calls met if there were any.
+	Split(d time.Duration, met func(proof string)) (proof string, err error)
+	// OverwriteKey sets the lock's key on behalf of no client, for one lease if it expires.
+	OverwriteKey(expires bool) (proof string, err error)
+	// Refuse makes Redis refuse commands until end is called. It calls fired after Redis has refused a
+	// command.
+	Refuse(r Refusal, fired func(proof string)) (end func(), err error)
+	// PrepareRefusal does the slow part of a later Refuse.
+	PrepareRefusal(r Refusal) error
+	// EnsureReplica gives Redis a replica without a lag, unless it has one. A later
+	// [World.Replicate] sets the lag.
+	EnsureReplica() error
+	// StallReplica holds back all later writes from the replica until resume is called.
+	StallReplica() (resume func(), proof string, err error)
+	// FlushScripts makes Redis forget every loaded script, as SCRIPT FLUSH does.
+	FlushScripts() (proof string, err error)
 }
 
 // Toxic is a Toxiproxy toxic by its own name and attributes.

@@ -404,29 +404,6 @@ func TestVocabularyHasEverySpec(t *testing.T) {
 	}
 }
 
-// The compiler checks the worlds only for the methods that FullWorld lists.
-func TestFullWorldHasEveryOptionalMethod(t *testing.T) {
-	files, _ := filepath.Glob("*.go") // the pattern is valid
-	var all []byte
-	for _, file := range files {
-		src, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, src...)
-	}
-	listed := strings.Fields(string(regexp.MustCompile(`(?m)^type FullWorld interface {[^}]*`).Find(all)))
-	asserted := regexp.MustCompile(`\bw\.\((\w+)`).FindAllSubmatch(all, -1)
-	if len(asserted) == 0 {
-		t.Fatal("found no fault with an optional method")
-	}
-	for _, m := range asserted {
-		if !slices.Contains(listed, string(m[1])) {
-			t.Errorf("add %s to FullWorld in chaos.go", m[1])
-		}
-	}
-}
-
 func TestErrorsFitCommands(t *testing.T) {
 	for _, tt := range []struct {
 		m          chaos.Message

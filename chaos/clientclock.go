@@ -15,7 +15,6 @@ var clientClockSpec = Spec{
 	Rare:    true,
 	Effects: []Effect{SkewsClient},
 	Target:  true,
-	Virtual: true,
 	Params: []Param{
 		{Name: "by", Kind: KindDuration, Required: true, Signed: true, Label: "how far the clock steps",
 			Doc: "how far the clock steps, such as +45s or -45s"},
@@ -37,13 +36,8 @@ var clientClockSpec = Spec{
 
 type clientClock struct{ by time.Duration }
 
-type clientClockStepper interface {
-	// StepClientClock steps a client's wall clock by d, which may be negative. A restart keeps the step.
-	StepClientClock(client string, d time.Duration) (proof string, err error)
-}
-
 func (f clientClock) Inject(w World, client string, fired func(string)) (func(), error) {
-	if s, ok := w.(clientClockStepper); ok {
+	if s, ok := w.(FullWorld); ok {
 		return once(fired)(s.StepClientClock(client, f.by))
 	}
 	return nil, ErrUnsupported

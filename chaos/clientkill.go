@@ -14,15 +14,10 @@ var clientKillSpec = Spec{
 	Text:    func(Args) string { return "has {server} close the connections of {client}" },
 }
 
-type clientKiller interface {
-	// KillConnections has Redis close the client's connections.
-	KillConnections(client string) (proof string, err error)
-}
-
 type clientKill struct{}
 
 func (clientKill) Inject(w World, client string, fired func(string)) (func(), error) {
-	if k, ok := w.(clientKiller); ok {
+	if k, ok := w.(FullWorld); ok {
 		return once(fired)(k.KillConnections(client))
 	}
 	return nil, ErrUnsupported

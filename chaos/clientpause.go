@@ -12,15 +12,10 @@ var clientPauseSpec = Spec{
 	Text:    func(Args) string { return "has {server} hold every client's commands" },
 }
 
-type commandHolder interface {
-	// HoldCommands delays the commands of all clients until resume is called.
-	HoldCommands() (resume func(), proof string, err error)
-}
-
 type clientPause struct{}
 
 func (clientPause) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if h, ok := w.(commandHolder); ok {
+	if h, ok := w.(FullWorld); ok {
 		return lasting(fired)(h.HoldCommands())
 	}
 	return nil, ErrUnsupported

@@ -20,15 +20,10 @@ var deleteSpec = Spec{
 	},
 }
 
-type keyDeleter interface {
-	// DeleteKeys removes the lock's key, or all keys, on behalf of no client.
-	DeleteKeys(all bool) (proof string, err error)
-}
-
 type deletion struct{ all bool }
 
 func (f deletion) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if d, ok := w.(keyDeleter); ok {
+	if d, ok := w.(FullWorld); ok {
 		return once(fired)(d.DeleteKeys(f.all))
 	}
 	return nil, ErrUnsupported

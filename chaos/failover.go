@@ -50,18 +50,6 @@ type failover struct {
 	old string
 }
 
-type demoter interface {
-	// Demote is like [World.Promote], but the connections stay with the old primary, which hangs or
-	// becomes a replica. It calls met when a connection first fails for that reason.
-	Demote(hangs bool, met func(proof string)) (proof string, err error)
-}
-
-type splitter interface {
-	// Split is like [World.Promote], but the connections stay with the old primary, which works on with
-	// its own data. After d it closes them, and calls met if there were any.
-	Split(d time.Duration, met func(proof string)) (proof string, err error)
-}
-
 // Lingers implements [Lingering]: a client learns of a hung server only by its timeout.
 func (f failover) Lingers() time.Duration {
 	switch f.old {
@@ -81,11 +69,12 @@ func (f failover) Inject(w World, _ string, fired func(string)) (func(), error) 
 	if f.old == dies {
 		return once(fired)(w.Promote())
 	}
-	if s, ok := w.(splitter); ok && f.old == keepsWriting {
-		return once(fired)(s.Split(splitFor, fired))
+	switch full, ok := w.(FullWorld); {
+	case !ok:
+		return nil, ErrUnsupported
+	case f.old == keepsWriting:
+		return once(fired)(full.Split(splitFor, fired))
+	default:
+		return once(fired)(full.Demote(f.old == hangs, fired))
 	}
-	if d, ok := w.(demoter); ok && f.old != keepsWriting {
-		return once(fired)(d.Demote(f.old == hangs, fired))
-	}
-	return nil, ErrUnsupported
 }

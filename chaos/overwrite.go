@@ -21,15 +21,10 @@ var overwriteSpec = Spec{
 	},
 }
 
-type keyWriter interface {
-	// OverwriteKey sets the lock's key on behalf of no client, for one lease if it expires.
-	OverwriteKey(expires bool) (proof string, err error)
-}
-
 type overwrite struct{ expires bool }
 
 func (f overwrite) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if k, ok := w.(keyWriter); ok {
+	if k, ok := w.(FullWorld); ok {
 		return once(fired)(k.OverwriteKey(f.expires))
 	}
 	return nil, ErrUnsupported

@@ -39,20 +39,9 @@ type Refusal struct {
 	Commands []string // in lower case; if empty, those that Redis refuses with this error
 }
 
-type refuser interface {
-	// Refuse makes Redis refuse commands until end is called. It calls fired after Redis has refused a
-	// command.
-	Refuse(r Refusal, fired func(proof string)) (end func(), err error)
-}
-
-type refusalPreparer interface {
-	// PrepareRefusal does the slow part of a later Refuse.
-	PrepareRefusal(r Refusal) error
-}
-
 // Inject makes a Refusal a [Fault].
 func (r Refusal) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if f, ok := w.(refuser); ok {
+	if f, ok := w.(FullWorld); ok {
 		return f.Refuse(r, fired)
 	}
 	return nil, ErrUnsupported
@@ -60,7 +49,7 @@ func (r Refusal) Inject(w World, _ string, fired func(string)) (func(), error) {
 
 // Prepare lets the world do the slow part of the refusal before the run.
 func (r Refusal) Prepare(w World) error {
-	if p, ok := w.(refusalPreparer); ok {
+	if p, ok := w.(FullWorld); ok {
 		return p.PrepareRefusal(r)
 	}
 	return nil

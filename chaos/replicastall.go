@@ -9,32 +9,23 @@ var replicaStallSpec = Spec{
 	Rare:    true,
 	Effects: []Effect{StallsReplica},
 	Lasts:   true,
-	Virtual: true,
 	New:     func(Args) (Fault, error) { return replicaStall{}, nil },
 	Text:    func(Args) string { return "lets no write reach the replica of Redis" },
 }
 
 type replicaStall struct{}
 
-type replicaStaller interface {
-	// EnsureReplica gives Redis a replica without a lag, unless it has one. A later
-	// [World.Replicate] sets the lag.
-	EnsureReplica() error
-	// StallReplica holds back all later writes from the replica until resume is called.
-	StallReplica() (resume func(), proof string, err error)
-}
-
 // Prepare gives Redis its replica from the start of the run. In a world that cannot stall it,
 // Inject says so.
 func (replicaStall) Prepare(w World) error {
-	if s, ok := w.(replicaStaller); ok {
+	if s, ok := w.(FullWorld); ok {
 		return s.EnsureReplica()
 	}
 	return nil
 }
 
 func (replicaStall) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if s, ok := w.(replicaStaller); ok {
+	if s, ok := w.(FullWorld); ok {
 		return lasting(fired)(s.StallReplica())
 	}
 	return nil, ErrUnsupported

@@ -11,15 +11,10 @@ var scriptFlushSpec = Spec{
 	Text:  func(Args) string { return "makes Redis forget every loaded script" },
 }
 
-type scriptFlusher interface {
-	// FlushScripts makes Redis forget every loaded script, as SCRIPT FLUSH does.
-	FlushScripts() (proof string, err error)
-}
-
 type scriptFlush struct{}
 
 func (scriptFlush) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if f, ok := w.(scriptFlusher); ok {
+	if f, ok := w.(FullWorld); ok {
 		return once(fired)(f.FlushScripts())
 	}
 	return nil, ErrUnsupported

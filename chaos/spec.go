@@ -67,10 +67,6 @@ type Spec struct {
 	StopsProcess bool
 	// Network: it hits a client's connections, and can be limited to some servers.
 	Network bool
-	// Virtual means that only virtual time has the fault, whatever its parameters.
-	//
-	// Deprecated: [Fault.Inject] returns [ErrUnsupported] in a world that lacks what the fault needs.
-	Virtual bool
 	// Effects lists all that the fault can do, with any parameters.
 	Effects []Effect
 	Params  []Param

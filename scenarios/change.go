@@ -74,12 +74,6 @@ func Settings(s *Scenario) (all []string) {
 	return all
 }
 
-// Without returns s without some of its [Settings]. It fails with an [*Error] if the rest
-// needs them.
-func Without(s *Scenario, settings ...string) (*Scenario, error) {
-	return s.Draft().Without(settings...).Scenario()
-}
-
 // Comment turns text into YAML comment lines, to put before the result of [Format].
 func Comment(text string) string {
 	var b strings.Builder

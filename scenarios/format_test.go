@@ -154,7 +154,7 @@ func TestWithout(t *testing.T) {
 	if diff := cmp.Diff(want, Settings(s)); diff != "" {
 		t.Errorf("settings (-want +got):\n%s", diff)
 	}
-	rest, err := Without(s, "client.context-timeout", "lease", "expect")
+	rest, err := s.Draft().Without("client.context-timeout", "lease", "expect").Scenario()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -136,7 +136,7 @@ func lookup(name string) ([]byte, Origin) {
 		return c.YAML(), FromGuarantee
 	}
 	src, _ := library.ReadFile("library/" + name + ".yaml") // nil after an error
-	return src, FromLibrary
+	return withInheritedExpectations(src), FromLibrary
 }
 
 // Core names six scripted examples of what a fixed lease, a watchdog and a cap do.

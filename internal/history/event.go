@@ -244,10 +244,6 @@ type Event struct {
 	// Code distinguishes the [Finding] events of one class.
 	Code string `json:"code,omitempty"`
 
-	// SentAfter is always 0.
-	//
-	// Deprecated: Use Sent.
-	SentAfter int `json:"-"`
 	// Site is where the lock's code sent a [Command], or where the acquire of a [Waiting] was blocked. In
 	// [Entered] and [Releasing], it is where the lock tried to renew or to release. In [Released], it is where
 	// failed work was called, and in [Raised] where the exception was raised. It is not stored,

@@ -59,8 +59,12 @@ type Traits struct {
 
 	Uncancelled []string `json:"uncancelled,omitempty"` // the calls, such as [InRelease], that its caller cannot cancel
 
-	// The judge needs none of the rest; see [Traits.InHeader].
+	Details
+}
 
+// Details is the part of [Traits] that fits scenarios to a lock, and words its notes. The judge does not need it, so
+// no history has it.
+type Details struct {
 	GivesUp int64 `json:"gives_up,omitempty"` // how long an acquire waits before it fails by itself, although its caller would wait on
 
 	HelpsBySections bool `json:"helps_by_sections,omitempty"` // it declares BySections, but its key seems to show its holder
@@ -147,14 +151,7 @@ func (t *Traits) InHeader() *Traits {
 		return nil
 	}
 	kept := *t
-	kept.GivesUp, kept.HelpsBySections, kept.TriesRenewal = 0, false, false
-	kept.ReleaseError, kept.CostlySites, kept.ForOneThread = "", false, false
-	kept.CrossSlot, kept.OneKey, kept.Polls = nil, false, Polls{}
-	kept.Cap, kept.AsksOnce, kept.LateRelease = Cap{}, false, false
-	kept.HostToken, kept.OwnClient, kept.Scope = false, false, nil
-	kept.Residents, kept.Sentinel, kept.ClusterSeed = nil, false, false
-	kept.AcquireTime, kept.KeyPerTick, kept.NextHold = 0, false, 0
-	kept.Unwatched, kept.OtherLocks, kept.KeyEscaped = nil, nil, false
+	kept.Details = Details{}
 	return &kept
 }
 

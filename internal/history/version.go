@@ -24,3 +24,20 @@ package history
 //   - 9: In the header, "exact_cap" and the trait "signals_if_taken".
 //   - 10: A "seed" can stand for any moment of a hold.
 const FormatVersion = 10
+
+// Feature is something that histories record only from some version on. Its value is that version.
+type Feature int
+
+// The features that the judge asks for.
+const (
+	AnswersToChecks Feature = 2 // what a lock said when it was asked whether it is still held
+	RefusalReasons  Feature = 3 // whether the caller of a refused acquire had given up, or did not want to wait
+	RequestLinks    Feature = 4 // the call and the thread of each request, and the reports of the application's rules
+	Tokens          Feature = 5 // the token and the reply of each request
+	TraitGoesOn     Feature = 7 // [Traits].GoesOn
+	RequestKeys     Feature = 8 // the keys of each request, which tell the lock's from the service's
+	EverySend       Feature = 8 // the requests that did not arrive, and how each ended at its client
+)
+
+// Records reports whether the history's version has a feature. No other code asks for the version.
+func (h Header) Records(f Feature) bool { return h.Version >= int(f) }

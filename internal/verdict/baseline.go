@@ -134,7 +134,7 @@ func knownDefects(d results.Diff, cells map[[2]string]results.CellDiff) map[stri
 	known := map[string][]string{}
 	for _, defect := range d.New.Defects {
 		wasOpen := func(old results.Defect) bool {
-			return old.Fails && old.Strategy == defect.Strategy && (old.Name == defect.Name || old.Name == defect.Suspected)
+			return old.Fails && old.Strategy == defect.Strategy && old.StandsFor(defect.Cause)
 		}
 		hasChanged := func(scenario string) bool {
 			c, isCompared := cells[[2]string{scenario, defect.Strategy}]

@@ -72,20 +72,53 @@ func (c *Cell) lock() lockinfo.Lock {
 	return s
 }
 
-// Judge returns the cell's figures, guarantee and verdict.
-func (c *Cell) Judge() results.Strategy {
-	r := c.withWorstMoments().judge()
-	c.reportWorstMoments(&r)
+// Judge returns the cell's figures, guarantee and verdict, whatever the rest of its test shows.
+func (c *Cell) Judge() results.Strategy { return c.weigh().conclude(standing{}) }
+
+// weighed is a cell's result without its verdict, and the decision that its own runs support.
+type weighed struct {
+	result      results.Strategy
+	own         decision
+	isFaultFree bool
+}
+
+type decision struct {
+	verdict     results.Verdict
+	expectation results.Expectation
+	doubt       string // why the evidence is too little
+}
+
+// standing is what the rest of a test says of a cell.
+type standing struct {
+	mayWithhold bool // see [MayWithhold]
+	isUntested  bool // no scenario applies to its lock
+}
+
+// conclude gives a cell its verdict. No other code sets that.
+func (w weighed) conclude(s standing) results.Strategy {
+	r, final := w.result, w.own
+	switch {
+	case s.mayWithhold && needsKey(r, final.verdict):
+		final = withhold(&r, final, w.isFaultFree)
+	case s.isUntested && final.verdict == results.Pass:
+		final = decision{results.Unknown, results.NotAsked, results.NoneApplies}
+	}
+	r.Verdict, r.Expectation, r.UnknownReason = final.verdict, final.expectation, final.doubt
 	return r
 }
 
-func (c *Cell) judge() results.Strategy {
+func (c *Cell) weigh() weighed {
+	r, own := c.withWorstMoments().judge()
+	c.reportWorstMoments(&r)
+	return weighed{r, own, len(c.Scenario.Faults) == 0}
+}
+
+func (c *Cell) judge() (results.Strategy, decision) {
 	r := c.figures()
 	c.judgeKey(&r)
 	c.judgeStory(&r)
 	r.JudgeGuarantee(c.Complete() && c.unknownWorstMoment() == "")
-	unsure := c.judgeTerms(&r)
-	r.Verdict, r.Expectation, r.UnknownReason = c.verdict(&r, unsure)
+	own := c.verdict(&r, c.judgeTerms(&r))
 	if r.Guarantee == results.Holds && c.whyFaultsProveNothing(&r) != "" {
 		r.Guarantee = results.Unclear
 	}
@@ -94,12 +127,11 @@ func (c *Cell) judge() results.Strategy {
 	}
 	r.FirstViolation = c.firstViolation(&r)
 	c.recommend(&r)
-	return r
+	return r, own
 }
 
-// verdict returns the verdict, the state of the expectations, and the reason why the evidence is
-// too little. unsure says why an expectation could not be judged.
-func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, results.Expectation, string) {
+// verdict returns the decision on the cell by itself. unsure says why an expectation could not be judged.
+func (c *Cell) verdict(r *results.Strategy, unsure string) decision {
 	asked := len(r.Expected) > 0 || r.HeldTo != ""
 	misbehaved := len(c.misbehaviour(r)) > 0
 	blamed := slices.ContainsFunc(r.Explained, Fails) || (c.isOld() && !asked && r.Guarantee == results.Broken)
@@ -122,21 +154,21 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) (results.Verdict, res
 	}
 	switch {
 	case len(r.Mismatches) > 0 || misbehaved || (blamed && asked):
-		return results.Fail, results.Changed, doubt
+		return decision{results.Fail, results.Changed, doubt}
 	case blamed:
-		return results.Fail, results.NotAsked, doubt
+		return decision{results.Fail, results.NotAsked, doubt}
 	case r.Runs == 0:
-		return results.Unknown, results.NotAsked, "nothing ran"
+		return decision{results.Unknown, results.NotAsked, "nothing ran"}
 	case !c.Complete() && r.UnknownRuns == 0:
-		return results.Unknown, results.NotAsked, "not all seeds ran"
+		return decision{results.Unknown, results.NotAsked, "not all seeds ran"}
 	}
 	switch doubt = cmp.Or(doubt, unsure, c.whyFaultsProveNothing(r)); {
 	case doubt != "" && !c.lock().Accepts(lockinfo.Unknown, c.Scenario.Name, c.lockTerms().Family):
-		return results.Unknown, results.NotAsked, doubt
+		return decision{results.Unknown, results.NotAsked, doubt}
 	case doubt != "" || !asked || c.Repeats != "":
-		return results.Pass, results.NotAsked, doubt
+		return decision{results.Pass, results.NotAsked, doubt}
 	}
-	return results.Pass, results.AsExpected, ""
+	return decision{results.Pass, results.AsExpected, ""}
 }
 
 // misbehaviour lists the classes of the findings that fail the lock.

@@ -61,10 +61,37 @@ func TestOneServerPassesNoScenarioAboutAQuorum(t *testing.T) {
 		c := newCell(sc, tt.lock, 1)
 		c.Strategy.Quorum = tt.quorum
 		c.Add(NewRun(1, tt.run))
-		alone := results.Results{Scenarios: []results.Scenario{{Strategies: []results.Strategy{c.Judge()}}}}
-		alone.RequireTested()
+		alone := Decide(Facts{Finished: true, Scenarios: []ScenarioFacts{{Scenario: sc, Cells: []*Cell{c}}}}, nil)
 		if r := alone.Scenarios[0].Strategies[0]; r.Guarantee != tt.guarantee || r.Verdict != tt.verdict {
 			t.Errorf("%+v: got %s, %s", tt, r.Guarantee, r.Verdict)
+		}
+	}
+}
+
+func TestAnUntestedLockDoesNotPass(t *testing.T) {
+	skipped := check.Report{Story: required.Outcome{NotApplicable: "it never renews"}}
+	for _, tt := range []struct {
+		lock          string
+		second, other check.Report // the lock's run in a second scenario, and another lock's
+		want          results.Verdict
+	}{
+		{lock: "guarded", second: skipped, other: skipped, want: results.Unknown},
+		{lock: "guarded", second: skipped, want: results.Pass},
+		{lock: "ours", second: skipped, want: results.Unknown},
+		{lock: "ours", other: skipped, want: results.Pass},
+	} {
+		sc := &scenarios.Scenario{}
+		ran := func(lock string, run check.Report) *Cell {
+			c := newCell(sc, lock, 1)
+			c.Add(NewRun(1, run))
+			return c
+		}
+		r := Decide(Facts{Finished: true, Scenarios: []ScenarioFacts{
+			{Scenario: sc, Cells: []*Cell{ran(tt.lock, skipped)}},
+			{Scenario: sc, Cells: []*Cell{ran(tt.lock, tt.second), ran("token", tt.other)}},
+		}}, nil)
+		if cell := r.Scenarios[0].Strategies[0]; r.Verdict != tt.want || cell.Verdict != tt.want {
+			t.Errorf("%+v: the test is %s, its first cell %s", tt, r.Verdict, cell.Verdict)
 		}
 	}
 }

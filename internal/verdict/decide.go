@@ -3,7 +3,6 @@ package verdict
 import (
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/internal/verdict/thresholds"
 	"github.com/lockchaos/simrun/reports/results"
@@ -16,13 +15,10 @@ func Decide(f Facts, baseline *Baseline) results.Results {
 	r := results.Results{
 		Version: results.SchemaVersion, Made: f.Made, Mode: "sim", Replay: f.Replay, Setup: f.Setup, Determinism: f.Determinism,
 		Stopped: f.Stopped, Interrupted: f.Interrupted, NotRun: f.NotRun, VirtualSeconds: f.VirtualSeconds, WallSeconds: f.WallSeconds,
-		Scenarios: f.Judged(), Sweeps: f.Sweeps, Curves: f.Curves,
+		Scenarios: f.judge(MayWithhold(f, baseline), f.Finished), Sweeps: f.Sweeps, Curves: f.Curves,
 	}
 	if f.Live {
 		r.Mode = "live"
-	}
-	if MayWithhold(f, baseline) {
-		withholdFindings(f, r.Scenarios)
 	}
 	r.Defects = defectsWithCode(r)
 	for _, l := range f.Limits {
@@ -41,9 +37,6 @@ func AgainstBaseline(r results.Results, baseline Baseline) results.Results {
 
 // conclude lists the checks of a test. The worst is its verdict.
 func conclude(r results.Results, baseline *Baseline, isFinished bool) results.Results {
-	if isFinished {
-		r.RequireTested(slices.DeleteFunc(r.Locks(), lockinfo.IsBuiltin)...)
-	}
 	r.Checks, r.LeftOut = ownChecks(r, isFinished), leftOutExpectations(r)
 	if baseline != nil {
 		baseline.apply(&r)

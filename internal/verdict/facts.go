@@ -93,10 +93,25 @@ func (f Facts) index(scenario string) int {
 }
 
 // Judged judges each cell by itself. That is enough for a search, which reads only counts and causes.
-func (f Facts) Judged() []results.Scenario {
+func (f Facts) Judged() []results.Scenario { return f.judge(false, false) }
+
+// judge gives each cell its verdict. In a finished test, a lock of the user's needs a scenario that applies to it.
+func (f Facts) judge(mayWithhold, isFinished bool) []results.Scenario {
+	cells, isTested := map[*Cell]weighed{}, map[string]bool{}
+	for _, sc := range f.Scenarios {
+		for _, c := range sc.Cells {
+			if cells[c] = c.weigh(); testsLock(cells[c].result) {
+				isTested[c.Strategy.Name] = true
+			}
+		}
+	}
+	conclude := func(c *Cell) results.Strategy {
+		needsTest := isFinished && (len(isTested) == 0 || !lockinfo.IsBuiltin(c.Strategy.Name))
+		return cells[c].conclude(standing{mayWithhold && !c.IsProof, needsTest && !isTested[c.Strategy.Name]})
+	}
 	all := make([]results.Scenario, len(f.Scenarios))
 	for i, sc := range f.Scenarios {
-		s := Scenario(sc.Scenario, sc.Cells...)
+		s := scenarioOf(sc.Scenario, sc.Cells, conclude)
 		s.ChangedBy, s.Repeats, s.NotRepeated = sc.ChangedBy, sc.Repeats, sc.NotRepeated
 		if s.Repeats != "" { // the first scenario has these remarks
 			s.NotChosen, s.FaultsMayMiss, s.FixedMoments = nil, false, false
@@ -104,4 +119,11 @@ func (f Facts) Judged() []results.Scenario {
 		all[i] = s
 	}
 	return all
+}
+
+// testsLock reports whether a cell's scenario applies to its lock, or names it and had the required events in some run.
+// A scenario with several servers can expect something of a single-server lock.
+func testsLock(cell results.Strategy) bool {
+	wasHeldToExpectations := len(cell.Expected) > 0 && cell.HeldTo == "" && cell.MissedRuns < cell.Runs
+	return cell.Guarantee != results.NotApplicable || wasHeldToExpectations
 }

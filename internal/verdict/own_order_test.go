@@ -17,7 +17,7 @@ func TestLockOrderFailsOnlyIfTheTestedCodeChoseIt(t *testing.T) {
 		{rule: "own-order", fails: true},
 		{rule: "own-order", accept: "minor library unexplained:other", fails: true},
 		{rule: "own-order", accept: "lock-order:sale", forbidden: "stuck"},
-		{rule: "own-order", accept: "unexplained:sale", forbidden: "stuck"},
+		{rule: "own-order", accept: "unexplained:sale", forbidden: "stuck", fails: true},
 	} {
 		v := check.Violation{Property: "stuck", Causes: []check.Attribution{{Name: "lock-order", RuleName: c.rule}}}
 		terms := Terms{Lock: lockinfo.Lock{Accept: strings.Fields(c.accept)}, Scenario: "sale", Forbidden: strings.Fields(c.forbidden)}

@@ -36,7 +36,7 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows,
 			Observed: why.Observed, Invariant: why.Invariant,
 			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe, NeedsName: why.NeedsName,
-			Library: why.Library, Rule: why.Rule, RuleName: why.RuleName, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
+			Library: why.Library, RuleName: why.RuleName, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
 		})
 	}
 	x.LockOutMS = lockOutMS(v.Property, v.Size)
@@ -61,10 +61,7 @@ func (t Terms) blames(why check.Attribution) bool {
 		return false
 	}
 	if cause.IsOwnOrder(why) {
-		if lock.Accepts(why.Name, t.Scenario, t.Family) || cause.Allowed(why.Name, t.Allow) {
-			return false
-		}
-		why.Name = string(cause.Unexplained) // it fails like the answer that it refines, whose entries accept it too
+		return !lock.Accepts(why.Name, t.Scenario, t.Family) && !cause.Allowed(why.Name, t.Allow)
 	}
 	return lock.Blames(why.Name, t.Scenario, t.Family) && lock.Blames(cmp.Or(why.Suspected, why.Name), t.Scenario, t.Family)
 }
@@ -100,9 +97,6 @@ func (t Terms) exempts(why results.Cause) bool {
 	lock := t.lockFor(AttributionOf(why))
 	acceptsSuspect := why.Suspected != "" && lock.Accepts(why.Suspected, t.Scenario, t.Family)
 	acceptsFlaw := why.FlawOf != "" && lock.Accepts(lockinfo.Library, t.Scenario, t.Family)
-	if cause.IsOwnOrder(AttributionOf(why)) && lock.Accepts(string(cause.Unexplained), t.Scenario, t.Family) {
-		return true
-	}
 	return acceptsFlaw || acceptsSuspect || lock.Accepts(why.Name, t.Scenario, t.Family) || cause.Allowed(why.Name, t.Allow)
 }
 

@@ -21,6 +21,10 @@ func Named(sc *scenarios.Scenario, cells ...results.Strategy) results.Scenario {
 
 // Scenario judges the cells of one scenario.
 func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
+	return scenarioOf(sc, cells, (*Cell).Judge)
+}
+
+func scenarioOf(sc *scenarios.Scenario, cells []*Cell, judge func(*Cell) results.Strategy) results.Scenario {
 	s := results.Scenario{
 		Name: sc.Name, Summary: sc.Summary, Story: sc.Story, Source: sc.Source, File: sc.File, Origin: Named(sc).Origin, Digest: Digest(sc),
 		Clients: sc.Clients, Client: sc.Client.String(), LeaseMS: ms(int64(sc.Lease)), Strategies: []results.Strategy{},
@@ -29,7 +33,7 @@ func Scenario(sc *scenarios.Scenario, cells ...*Cell) results.Scenario {
 	}
 	var locks []lockinfo.Lock
 	for _, c := range cells {
-		s.Strategies, locks = append(s.Strategies, c.Judge()), append(locks, c.lock())
+		s.Strategies, locks = append(s.Strategies, judge(c)), append(locks, c.lock())
 	}
 	s.Verdict = worstCell(s)
 	if sc.File != "" {

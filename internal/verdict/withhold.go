@@ -13,30 +13,17 @@ import (
 // watch none. With a baseline it does not, because a new defect could hide in a scenario that was unknown before.
 func MayWithhold(f Facts, baseline *Baseline) bool { return baseline == nil && !f.Live }
 
-// withholdFindings changes the judged scenarios of f. The findings of such a lock would be guesses, so a scenario that
-// it does not pass is unknown. Nothing can accept that.
-func withholdFindings(f Facts, judged []results.Scenario) {
-	for i := range judged {
-		sc := &judged[i]
-		for j, c := range f.Scenarios[i].Cells {
-			if cell := &sc.Strategies[j]; needsKey(*cell) && !c.IsProof {
-				withhold(cell, len(sc.Faults) == 0)
-				sc.Verdict = worstCell(*sc)
-			}
-		}
-	}
-}
-
 // HasWithheld reports whether the findings of a lock are withheld in a scenario.
 func HasWithheld(sc results.Scenario) bool {
 	return slices.ContainsFunc(sc.Strategies, func(cell results.Strategy) bool { return cell.Withheld })
 }
 
-func needsKey(cell results.Strategy) bool {
-	if cell.Verdict == results.Pass || cell.Probed == nil || cell.Probed.Unwatched == nil {
+// needsKey reports whether a cell's findings would be guesses. It is then unknown, and nothing can accept that.
+func needsKey(cell results.Strategy, own results.Verdict) bool {
+	if own == results.Pass || cell.Probed == nil || cell.Probed.Unwatched == nil {
 		return false
 	}
-	onlyLacksRuns := cell.Verdict == results.Unknown && cell.UnknownRuns == 0 && cell.Missing == ""
+	onlyLacksRuns := own == results.Unknown && cell.UnknownRuns == 0 && cell.Missing == ""
 	return !onlyLacksRuns
 }
 
@@ -46,7 +33,7 @@ func isDeadlock(x results.Explanation) bool {
 
 // withhold keeps only what is wrong whoever owns a key: a rule of the user's that breaks without a fault, a deadlock
 // by the order of the keys, and code that panics, exits or stalls.
-func withhold(cell *results.Strategy, isFaultFree bool) {
+func withhold(cell *results.Strategy, own decision, isFaultFree bool) decision {
 	needsOwner := func(property string) bool {
 		if property == check.BrokenRule {
 			return !isFaultFree
@@ -65,11 +52,11 @@ func withhold(cell *results.Strategy, isFaultFree bool) {
 	}
 	cell.Harm, cell.HarmRuns, cell.BrokenRuns, cell.WithoutFaults = "", nil, 0, nil
 	cell.AvoidableBy, cell.Inherent, cell.InherentCode = "", "", ""
-	cell.Withheld, cell.UnknownReason, cell.UnknownAfter = true, "", ""
+	cell.Withheld, cell.UnknownAfter = true, ""
 	cell.JudgeGuarantee(false)
-	if !slices.ContainsFunc(cell.Explained, Fails) {
-		cell.Mismatches = nil
-		cell.Verdict, cell.Expectation = results.Unknown, results.NotAsked
-		cell.UnknownReason = cell.Probed.Unwatched.Reason()
+	if slices.ContainsFunc(cell.Explained, Fails) {
+		return decision{own.verdict, own.expectation, ""}
 	}
+	cell.Mismatches = nil
+	return decision{results.Unknown, results.NotAsked, cell.Probed.Unwatched.Reason()}
 }

@@ -23,12 +23,12 @@ func TestOnlyFindingsThatNeedNoKeyRemain(t *testing.T) {
 		{"stuck", limit.OwnOrder, nil, results.Fail},
 	} {
 		cell := results.Strategy{
-			Name: "mine", Verdict: results.Fail, Accept: []string{"unknown"},
-			Probed:    &history.Traits{Unwatched: &history.UnwatchedKeys{Keys: []string{"a", "b"}}},
+			Name: "mine", Accept: []string{"unknown"},
+			Probed:    &history.Traits{Details: history.Details{Unwatched: &history.UnwatchedKeys{Keys: []string{"a", "b"}}}},
 			Explained: []results.Explanation{{Property: c.property, Causes: []results.Cause{{Name: "unexplained", RuleName: c.rule, Fails: true}}}},
 		}
+		cell = weighed{cell, decision{verdict: results.Fail}, len(c.faults) == 0}.conclude(standing{mayWithhold: true})
 		r := results.Results{Scenarios: []results.Scenario{{Faults: c.faults, Strategies: []results.Strategy{cell}}}}
-		withholdFindings(Facts{Scenarios: []ScenarioFacts{{Cells: []*Cell{{}}}}}, r.Scenarios)
 		if r = conclude(r, nil, true); r.Verdict != c.want || (len(Defects(r)) > 0) != (c.want == results.Fail) {
 			t.Errorf("%+v: %s with %d defects", c, r.Verdict, len(Defects(r)))
 		}

@@ -33,11 +33,10 @@ local function turn_left()
 end
 
 -- drop_silent removes the first place, and all others that are not on the roll. A live waiter asks
--- twice in each turn, so one turn reveals all dead waiters. Those of older versions ask less often,
--- so they stay until their own turn has passed.
+-- twice in each turn, so one turn reveals all dead waiters.
 local function drop_silent(first)
   for _, other in ipairs(redis.call('zrange', queue, '0', '-1')) do
-    local is_silent = is_place(other) and not is_old(other) and redis.call('hexists', roll, other) == 0
+    local is_silent = is_place(other) and redis.call('hexists', roll, other) == 0
     if other == first or is_silent then
       redis.call('zrem', queue, other)
       notify(other) -- if it lives after all, it queues again

@@ -1,7 +1,7 @@
 -- Comes before the scripts that free the lock, and before fair.lua.
 --
 -- The queue is a sorted set of places, in the order of arrival. A place is <id>@<channel>.
--- Only the waiters of a fair lock queue, and all waiters of older versions.
+-- Only the waiters of a fair lock queue.
 --
 -- The roll is a hash. Its field "turn PLACE" says whose turn it is, and its other fields are
 -- the places that have asked during that turn. Its remaining life tells when the turn began.
@@ -24,16 +24,9 @@ local function places_at(queue, ...)
   return places
 end
 
--- is_old tells whether a waiter is of an older version: its channel ends in #<number>.
-local function is_old(place)
-  return string.find(place, '#%d+$')
-end
-
--- notify tells a waiter to ask, and returns false if the waiter is known to be gone. That is known
--- only of older versions, which subscribe before they queue.
+-- notify tells a waiter to ask.
 local function notify(place)
-  local listeners = redis.pcall('publish', string.match(place, '^[^#]*#%d+@(.*)$'), '0 ' .. place)
-  return listeners ~= 0 or not is_old(place)
+  redis.pcall('publish', string.match(place, '^[^#]*#%d+@(.*)$'), '0 ' .. place)
 end
 
 local function has_turn(roll, place)
@@ -43,25 +36,17 @@ end
 -- call_first returns the first place. It begins that place's turn if it has not begun, or if
 -- anew is set. It returns nil if nobody waits, and false if the key is not a queue of places.
 local function call_first(queue, roll, anew)
-  while true do
-    local places = places_at(queue, '0', '1')
-    if not places then
-      return false
-    end
-    local first, second = places[1], places[2]
-    if not first or not anew and has_turn(roll, first) then
-      return first
-    end
-    redis.call('del', roll)
-    if notify(first) then
-      redis.call('hset', roll, 'turn ' .. first, '1')
-      redis.call('pexpire', roll, roll_life)
-      if second and is_old(second) and is_place(second) then -- it would sleep for a lease if the first is frozen
-        notify(second)
-      end
-      return first
-    end
-    redis.call('zrem', queue, first)
+  local places = places_at(queue, '0', '0')
+  if not places then
+    return false
   end
+  local first = places[1]
+  if first and (anew or not has_turn(roll, first)) then
+    redis.call('del', roll)
+    notify(first)
+    redis.call('hset', roll, 'turn ' .. first, '1')
+    redis.call('pexpire', roll, roll_life)
+  end
+  return first
 end
 

@@ -2,6 +2,7 @@ package results
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
@@ -74,13 +75,21 @@ type Cause struct {
 
 	// Library is the installed package that sent the request to blame; it is zero for the user's own code.
 	Library Library `json:"library,omitzero"`
-	// Rule numbers the reasons for one defect, within one version of simrun. It is set only with Library.
+	// Rule is only in results before version 12. Use RuleName.
 	Rule int `json:"rule,omitempty"`
 	// RuleName names the reason for which simrun gives this cause. It is the same in each version.
 	RuleName string `json:"rule_name,omitempty"`
 
 	// FlawOf names the library, if this is one of its known flaws, which no caller can fix. The word "library" accepts it.
 	FlawOf string `json:"flaw_of,omitempty"`
+
+	// NowNamed lists the defects that a cause in older results may be today. Files do not store that.
+	NowNamed []string `json:"-"`
+}
+
+// StandsFor reports whether a later cause is the same defect, or one that this name covers.
+func (c Cause) StandsFor(later Cause) bool {
+	return c.Name == later.Name || c.Name == later.Suspected || slices.Contains(c.NowNamed, later.Name)
 }
 
 // Library is an installed package, and a line in it.

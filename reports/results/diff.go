@@ -99,7 +99,7 @@ func (r Results) knowsProvenDefects(c CellDiff) bool {
 	}
 	isNew := func(why Cause) bool {
 		return !slices.ContainsFunc(r.Defects, func(d Defect) bool {
-			return d.Strategy == c.Strategy && (d.Name == why.Name || d.Name == why.Suspected)
+			return d.Strategy == c.Strategy && d.StandsFor(why)
 		})
 	}
 	return len(proven) > 0 && !slices.ContainsFunc(proven, isNew)
@@ -174,8 +174,15 @@ func (c CellDiff) gainsDefect() bool {
 	if c.Was.Verdict != Pass || c.Was.IsNamed() || c.Was.Compared != c.Is.Compared || c.shifted(Otherwise) {
 		return false
 	}
+	var renamed []string
+	for _, x := range c.Was.Explained {
+		for _, why := range x.Causes {
+			renamed = append(renamed, why.NowNamed...)
+		}
+	}
+	isNew := func(why Cause) bool { return why.Fails && !slices.Contains(renamed, why.Name) }
 	return slices.ContainsFunc(c.Is.Explained, func(x Explanation) bool {
-		return c.Was.hasRun(c.Is, x.Seed) && slices.ContainsFunc(x.Causes, func(why Cause) bool { return why.Fails })
+		return c.Was.hasRun(c.Is, x.Seed) && slices.ContainsFunc(x.Causes, isNew)
 	})
 }
 

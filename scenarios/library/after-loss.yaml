@@ -24,11 +24,6 @@ expect:
   naive:    {overlap: every}
   token:    {overlap: every, foreign-release: none}
   watchdog: {overlap: none, stale-write: none, aborted: every}
-  capped:   {overlap: none, stale-write: none, aborted: every}
-  guarded:  {overlap: none, stale-write: none, aborted: every}
-  fenced:   {overlap: none, stale-write: none, aborted: every}
-  fair:     {overlap: none, stale-write: none, aborted: every}
-  redlock:  {overlap: none, stale-write: none, aborted: every}
   published/capped:          {stale-write: none}
   published/queue:           {leak: every}
   published/redisson-2.2.12: {stale-write: none}

@@ -27,11 +27,7 @@ expect:
   naive:    {overlap: some}
   token:    {overlap: some, foreign-release: none}
   watchdog: {foreign-release: none}
-  capped:   {foreign-release: none}
   guarded:  {overlap: none, stale-write: none}
-  fenced:   {overlap: none, stale-write: none}
-  fair:     {overlap: none, stale-write: none}
-  redlock:  {overlap: none, stale-write: none}
   published/capped:          {stuck: none}
   published/queue:           {overlap: none, leak: every}
   published/redisson-2.2.12: {overlap: some, stuck: some}

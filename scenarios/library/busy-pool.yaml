@@ -22,13 +22,4 @@ bounds: {orphan: 4s, stuck: 35s} # stuck is above a lease, so that an orphan is 
 happens: [finished]
 expect:
   naive:    {overlap: none, orphan: none}
-  token:    {overlap: none, orphan: none}
-  watchdog: {overlap: none, orphan: none}
-  capped:   {overlap: none, orphan: none}
-  guarded:  {overlap: none, orphan: none}
-  fenced:   {overlap: none, orphan: none}
-  fair:     {overlap: none, orphan: none}
-  redlock:  {overlap: none, orphan: none}
-  published/capped:          {overlap: none, orphan: none}
   published/queue:           {overlap: none, orphan: none, leak: every}
-  published/redisson-2.2.12: {overlap: none, orphan: none}

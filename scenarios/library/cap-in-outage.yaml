@@ -22,13 +22,7 @@ faults:
 happens: [holder-hit]
 expect:
   naive:    {aborted: none}
-  token:    {aborted: none}
-  watchdog: {aborted: none}
   capped:   {aborted: every}
-  guarded:  {aborted: none}
-  fenced:   {aborted: none}
-  fair:     {aborted: none}
-  redlock:  {aborted: none}
   published/capped:          {stale-write: none}
   published/queue:           {stale-write: none, leak: every}
   published/redisson-2.2.12: {stale-write: none}

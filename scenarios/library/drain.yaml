@@ -25,13 +25,5 @@ wait: 5m
 happens: [contended]
 expect:
   naive:    {leak: none}
-  token:    {leak: none}
-  watchdog: {leak: none}
-  capped:   {leak: none}
-  guarded:  {leak: none}
-  fenced:   {leak: none}
-  fair:     {leak: none}
-  redlock:  {leak: none}
-  published/capped:          {leak: none}
   published/queue:           {leak: some}
   published/redisson-2.2.12: {overlap: every, leak: none}

@@ -22,13 +22,6 @@ faults:
 happens: [extended, lease-lost]
 expect:
   naive:    {overlap: every, foreign-renewal: none}
-  token:    {overlap: every, foreign-renewal: none}
-  watchdog: {overlap: every, foreign-renewal: none}
-  capped:   {overlap: every, foreign-renewal: none}
-  guarded:  {overlap: every, foreign-renewal: none}
-  fenced:   {overlap: every, foreign-renewal: none}
-  fair:     {overlap: every, foreign-renewal: none}
-  redlock:  {overlap: every, foreign-renewal: none}
   published/capped:          {unsupported: every}
   published/queue:           {unsupported: every}
   published/redisson-2.2.12: {unsupported: every}

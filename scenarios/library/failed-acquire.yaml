@@ -22,13 +22,6 @@ faults:
 happens: [contended, timed-out]
 expect:
   naive:    {overlap: none, foreign-release: none}
-  token:    {overlap: none, foreign-release: none}
-  watchdog: {overlap: none, foreign-release: none}
-  capped:   {overlap: none, foreign-release: none}
-  guarded:  {overlap: none, foreign-release: none}
-  fenced:   {overlap: none, foreign-release: none}
-  fair:     {overlap: none, foreign-release: none}
-  redlock:  {overlap: none, foreign-release: none}
   published/capped:          {overlap: none}
   published/queue:           {overlap: none, leak: every}
   published/redisson-2.2.12: {overlap: none}

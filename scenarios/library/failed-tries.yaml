@@ -22,13 +22,3 @@ faults:
   - hang: {client: B, for: 201s, at: 0s, until: entered, plus: 10ms}
 expect:
   naive:    {overlap: none}
-  token:    {overlap: none}
-  watchdog: {overlap: none}
-  capped:   {overlap: none}
-  guarded:  {overlap: none}
-  fenced:   {overlap: none}
-  fair:     {overlap: none}
-  redlock:  {overlap: none}
-  published/capped:          {overlap: none}
-  published/queue:           {overlap: none}
-  published/redisson-2.2.12: {overlap: none}

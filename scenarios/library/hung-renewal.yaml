@@ -24,13 +24,6 @@ faults:
 happens: [renewal, taken-over]
 expect:
   naive:    {overlap: every}
-  token:    {overlap: every}
-  watchdog: {overlap: every}
-  capped:   {overlap: every}
   guarded:  {overlap: none, stale-write: none, aborted: every}
-  fenced:   {overlap: none, stale-write: none, aborted: every}
-  fair:     {overlap: none, stale-write: none, aborted: every}
-  redlock:  {overlap: none, stale-write: none, aborted: every}
   published/capped:          {stale-write: none}
   published/queue:           {overlap: none, leak: every}
-  published/redisson-2.2.12: {overlap: every}

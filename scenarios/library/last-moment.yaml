@@ -26,13 +26,6 @@ faults:
 happens: [taken-over]
 expect:
   naive:    {overlap: every}
-  token:    {overlap: every}
-  watchdog: {overlap: every}
-  capped:   {overlap: every}
   guarded:  {overlap: none, aborted: every}
-  fenced:   {overlap: none, aborted: every}
-  fair:     {overlap: none, aborted: every}
-  redlock:  {overlap: none, aborted: every}
   published/capped:          {stuck: none, aborted: every}
   published/queue:           {overlap: none, leak: every}
-  published/redisson-2.2.12: {overlap: every}

@@ -28,13 +28,5 @@ faults:
 happens: [taken-over]
 expect:
   naive:    {overlap: some}
-  token:    {overlap: some}
-  watchdog: {overlap: some}
-  capped:   {overlap: some}
   guarded:  {overlap: none, stale-write: none}
-  fenced:   {overlap: none, stale-write: none}
-  fair:     {overlap: none, stale-write: none}
-  redlock:  {overlap: none, stale-write: none}
-  published/capped:          {overlap: some}
   published/queue:           {overlap: none, leak: every}
-  published/redisson-2.2.12: {overlap: some}

@@ -23,12 +23,6 @@ happens: [holder-hit]
 expect:
   naive:    {overlap: every}
   token:    {overlap: none, stale-write: none}
-  watchdog: {overlap: none, stale-write: none}
-  capped:   {overlap: none, stale-write: none}
-  guarded:  {overlap: none, stale-write: none}
-  fenced:   {overlap: none, stale-write: none}
-  fair:     {overlap: none, stale-write: none}
-  redlock:  {overlap: none, stale-write: none}
   published/capped:          {stuck: none}
   published/queue:           {leak: every}
   published/redisson-2.2.12: {stuck: none}

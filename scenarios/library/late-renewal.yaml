@@ -20,13 +20,3 @@ faults:
 happens: [renewal]
 expect:
   naive:    {overlap: none}
-  token:    {overlap: none}
-  watchdog: {overlap: none}
-  capped:   {overlap: none}
-  guarded:  {overlap: none}
-  fenced:   {overlap: none}
-  fair:     {overlap: none}
-  redlock:  {overlap: none}
-  published/capped:          {overlap: none}
-  published/queue:           {overlap: none}
-  published/redisson-2.2.12: {overlap: none}

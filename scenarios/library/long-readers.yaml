@@ -19,13 +19,3 @@ think: 1s..2s
 happens: [contended, outlived]
 expect:
   naive:    {leak: none}
-  token:    {leak: none}
-  watchdog: {leak: none}
-  capped:   {leak: none}
-  guarded:  {leak: none}
-  fenced:   {leak: none}
-  fair:     {leak: none}
-  redlock:  {leak: none}
-  published/capped:          {leak: none}
-  published/queue:           {leak: none}
-  published/redisson-2.2.12: {leak: none}

@@ -22,13 +22,6 @@ faults:
 happens: [reentry, taken-over]
 expect:
   naive:    {overlap: none, stuck: none}
-  token:    {overlap: none, stuck: none}
-  watchdog: {overlap: none, stuck: none}
-  capped:   {overlap: none, stuck: none}
-  guarded:  {overlap: none, stuck: none}
-  fenced:   {overlap: none, stuck: none}
-  fair:     {overlap: none, stuck: none}
-  redlock:  {overlap: none, stuck: none}
   published/capped:          {stale-write: none}
   published/queue:           {stale-write: none}
   published/redisson-2.2.12: {stale-write: none}

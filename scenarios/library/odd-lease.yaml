@@ -22,13 +22,6 @@ faults:
 happens: [holder-hit]
 expect:
   naive:    {stuck: none}
-  token:    {stuck: none}
-  watchdog: {stuck: none}
-  capped:   {stuck: none}
-  guarded:  {stuck: none}
-  fenced:   {stuck: none}
-  fair:     {stuck: none}
-  redlock:  {stuck: none}
   published/capped:          {overlap: none, orphan: every, aborted: every}
   published/queue:           {overlap: none, leak: every}
   published/redisson-2.2.12: {overlap: none}

@@ -20,13 +20,7 @@ faults:
 happens: [renewal, outlived]
 expect:
   naive:    {overlap: every}
-  token:    {overlap: every}
   watchdog: {overlap: none, stale-write: none}
-  capped:   {overlap: none, stale-write: none}
-  guarded:  {overlap: none, stale-write: none}
-  fenced:   {overlap: none, stale-write: none}
-  fair:     {overlap: none, stale-write: none}
-  redlock:  {overlap: none, stale-write: none}
   published/capped:          {overlap: none}
   published/queue:           {overlap: none, leak: every}
   published/redisson-2.2.12: {overlap: none}

@@ -22,13 +22,3 @@ require: {sections: 2} # a key that is renewed for ever keeps the other client o
 happens: [contended]
 expect:
   naive:    {overlap: none}
-  token:    {overlap: none}
-  watchdog: {overlap: none}
-  capped:   {overlap: none}
-  guarded:  {overlap: none}
-  fenced:   {overlap: none}
-  fair:     {overlap: none}
-  redlock:  {overlap: none}
-  published/capped:          {overlap: none}
-  published/queue:           {overlap: none}
-  published/redisson-2.2.12: {overlap: none}

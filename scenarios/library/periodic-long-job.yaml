@@ -18,13 +18,3 @@ think: 0s
 require: {sections: 1}
 expect:
   naive:    {missed-run: none}
-  token:    {missed-run: none}
-  watchdog: {missed-run: none}
-  capped:   {missed-run: none}
-  guarded:  {missed-run: none}
-  fenced:   {missed-run: none}
-  fair:     {missed-run: none}
-  redlock:  {missed-run: none}
-  published/capped:          {missed-run: none}
-  published/queue:           {missed-run: none}
-  published/redisson-2.2.12: {missed-run: none}

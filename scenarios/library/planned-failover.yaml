@@ -23,13 +23,4 @@ faults:
   - failover: {lag: 10ms, old: primary, on: released, after: 50ms}
 expect:
   naive:    {overlap: every}
-  token:    {overlap: every}
-  watchdog: {overlap: every}
-  capped:   {overlap: every}
-  guarded:  {overlap: every}
-  fenced:   {overlap: every}
-  fair:     {overlap: every}
-  redlock:  {overlap: every}
-  published/capped:          {overlap: every}
   published/queue:           {overlap: every, leak: every}
-  published/redisson-2.2.12: {overlap: every}

@@ -17,13 +17,3 @@ think: 0s
 happens: [finished]
 expect:
   naive:    {overlap: none}
-  token:    {overlap: none}
-  watchdog: {overlap: none}
-  capped:   {overlap: none}
-  guarded:  {overlap: none}
-  fenced:   {overlap: none}
-  fair:     {overlap: none}
-  redlock:  {overlap: none}
-  published/capped:          {overlap: none}
-  published/queue:           {overlap: none}
-  published/redisson-2.2.12: {overlap: none}

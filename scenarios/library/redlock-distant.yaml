@@ -15,13 +15,4 @@ wait: 20s
 network: 55ms..65ms
 expect:
   naive:    {overlap: none}
-  token:    {overlap: none}
-  watchdog: {overlap: none}
-  capped:   {overlap: none}
-  guarded:  {overlap: none}
-  fenced:   {overlap: none}
-  fair:     {overlap: none}
-  redlock:  {overlap: none}
-  published/capped:          {overlap: none}
   published/queue:           {overlap: none, leak: every}
-  published/redisson-2.2.12: {overlap: none}

@@ -21,13 +21,6 @@ happens: [tried]
 allow: [split-vote]
 expect:
   naive:    {overlap: none, all-refused: none}
-  token:    {overlap: none, all-refused: none}
-  watchdog: {overlap: none, all-refused: none}
-  capped:   {overlap: none, all-refused: none}
-  guarded:  {overlap: none, all-refused: none}
-  fenced:   {overlap: none, all-refused: none}
-  fair:     {overlap: none, all-refused: none}
-  redlock:  {overlap: none, all-refused: none}
   published/capped:          {overlap: none}
   published/queue:           {overlap: none, leak: every}
   published/redisson-2.2.12: {overlap: none}

@@ -20,13 +20,4 @@ faults:
   - hang: {client: B, for: 10s, at: 0s}
 expect:
   naive:    {overlap: none, storm: none}
-  token:    {overlap: none, storm: none}
-  watchdog: {overlap: none, storm: none}
-  capped:   {overlap: none, storm: none}
-  guarded:  {overlap: none, storm: none}
-  fenced:   {overlap: none, storm: none}
-  fair:     {overlap: none, storm: none}
-  redlock:  {overlap: none, storm: none}
-  published/capped:          {overlap: none, storm: none}
   published/queue:           {overlap: none, storm: none, leak: every}
-  published/redisson-2.2.12: {overlap: none, storm: none}

@@ -25,13 +25,7 @@ happens: [lease-lost, taken-over]
 allow: [lost-key, paused-holder]
 expect:
   naive:    {overlap: every, stale-write: every}
-  token:    {overlap: every, stale-write: every}
   watchdog: {overlap: every, stale-write: none, aborted: every}
-  capped:   {overlap: every, stale-write: none, aborted: every}
-  guarded:  {overlap: every, stale-write: none, aborted: every}
-  fenced:   {overlap: every, stale-write: none, aborted: every}
-  fair:     {overlap: every, stale-write: none, aborted: every}
-  redlock:  {overlap: every, stale-write: none, aborted: every}
   published/capped:          {stuck: none}
   published/queue:           {overlap: every, leak: every}
   published/redisson-2.2.12: {stuck: none}

@@ -24,13 +24,4 @@ faults:
 happens: [lease-lost]
 expect:
   naive:    {stuck: none}
-  token:    {stuck: none}
-  watchdog: {stuck: none}
-  capped:   {stuck: none}
-  guarded:  {stuck: none}
-  fenced:   {stuck: none}
-  fair:     {stuck: none}
-  redlock:  {stuck: none}
-  published/capped:          {stuck: none}
   published/queue:           {overlap: every, stuck: none}
-  published/redisson-2.2.12: {stuck: none}

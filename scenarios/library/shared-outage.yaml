@@ -24,13 +24,6 @@ faults:
 happens: [holder-hit, contended]
 expect:
   naive:    {overlap: none, stale-write: none}
-  token:    {overlap: none, stale-write: none}
-  watchdog: {overlap: none, stale-write: none}
-  capped:   {overlap: none, stale-write: none}
-  guarded:  {overlap: none, stale-write: none}
-  fenced:   {overlap: none, stale-write: none}
-  fair:     {overlap: none, stale-write: none}
-  redlock:  {overlap: none, stale-write: none}
   published/capped:          {overlap: none}
   published/queue:           {overlap: every}
   published/redisson-2.2.12: {overlap: none}

@@ -20,13 +20,6 @@ faults:
 happens: [contended]
 expect:
   naive:    {overlap: none, stuck: none, orphan: none}
-  token:    {overlap: none, stuck: none, orphan: none}
-  watchdog: {overlap: none, stuck: none, orphan: none}
-  capped:   {overlap: none, stuck: none, orphan: none}
-  guarded:  {overlap: none, stuck: none, orphan: none}
-  fenced:   {overlap: none, stuck: none, orphan: none}
-  fair:     {overlap: none, stuck: none, orphan: none}
-  redlock:  {overlap: none, stuck: none, orphan: none}
   published/capped:          {overlap: none, stale-write: none, stuck: none}
   published/queue:           {overlap: none, stale-write: none, stuck: none, leak: every}
   published/redisson-2.2.12: {overlap: none, stale-write: none, stuck: none}

@@ -23,13 +23,7 @@ faults:
 happens: [taken-over]
 expect:
   naive:    {overlap: every}
-  token:    {overlap: every}
-  watchdog: {overlap: every}
-  capped:   {overlap: every}
   guarded:  {overlap: none, stale-write: none, aborted: every}
-  fenced:   {overlap: none, stale-write: none, aborted: every}
-  fair:     {overlap: none, stale-write: none, aborted: every}
-  redlock:  {overlap: none, stale-write: none, aborted: every}
   published/capped:          {stuck: none}
   published/queue:           {overlap: none, leak: every}
   published/redisson-2.2.12: {stuck: none}

@@ -23,12 +23,5 @@ happens: [asked, lease-lost]
 expect:
   naive:    {false-hold: none}
   token:    {overlap: every, stale-write: none, false-hold: none}
-  watchdog: {overlap: every, stale-write: none, false-hold: none}
-  capped:   {overlap: every, stale-write: none, false-hold: none}
-  guarded:  {overlap: every, stale-write: none, false-hold: none}
-  fenced:   {overlap: every, stale-write: none, false-hold: none}
-  fair:     {overlap: every, stale-write: none, false-hold: none}
-  redlock:  {overlap: every, stale-write: none, false-hold: none}
   published/capped:          {false-hold: none}
-  published/queue:           {false-hold: none}
   published/redisson-2.2.12: {false-hold: none}

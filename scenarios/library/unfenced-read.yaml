@@ -22,12 +22,6 @@ happens: [taken-over]
 expect:
   naive:    {overlap: every, stale-write: every}
   token:    {overlap: every, stale-write: every, foreign-release: none}
-  watchdog: {overlap: every, stale-write: every, foreign-release: none}
-  capped:   {overlap: every, stale-write: every, foreign-release: none}
-  guarded:  {overlap: every, stale-write: every, foreign-release: none}
   fenced:   {overlap: every, stale-write: every, lost-update: every, foreign-release: none, rejected: none}
-  fair:     {overlap: every, stale-write: every, lost-update: every, foreign-release: none, rejected: none}
-  redlock:  {overlap: every, stale-write: every, foreign-release: none}
   published/capped:          {overlap: every, stale-write: every, foreign-release: some}
   published/queue:           {overlap: none, stale-write: none, leak: every}
-  published/redisson-2.2.12: {overlap: every, stale-write: every, foreign-release: none}

@@ -261,10 +261,6 @@ var findings = map[string]shape{
 		strategy: strict(), build: releasesInBackground(context.WithoutCancel),
 		scenarios: "flash-sale cancelled-release", passes: true, part: true,
 	},
-	"background-release-accepted-by-its-old-name": {
-		strategy: strict("release-leaves-key"), build: releasesInBackground(func(ctx context.Context) context.Context { return ctx }),
-		scenarios: "crash", passes: true, part: true,
-	},
 	"releases-when-its-context-ends": {
 		strategy: strict(), scenarios: "flash-sale crash", passes: true, part: true,
 		build: func(p *plain) *simtest.Methods {

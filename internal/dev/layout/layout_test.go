@@ -25,6 +25,7 @@ var groups = []string{
 	"internal/sweep",
 	"internal/guarantee",
 	"internal/judge",
+	"internal/builtin",
 	"scenarios",
 	"internal/lockinfo",
 	"reports/results",

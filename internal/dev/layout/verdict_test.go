@@ -33,7 +33,7 @@ func TestOnlyDecideWritesTheVerdictAndTheDefects(t *testing.T) {
 		}
 	}
 	slices.Sort(got)
-	want := []string{"Defects in internal/verdict.Decide", "RequireTested in internal/verdict.conclude", "Verdict in internal/verdict.conclude"}
+	want := []string{"Defects in internal/verdict.Decide", "Verdict in internal/verdict.conclude"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got the writes %q, want %q; add a fact to verdict.Facts instead", got, want)
 	}
@@ -65,7 +65,7 @@ func writesToResults(decl ast.Decl, info *types.Info) (found []string) {
 				noteSelector(target, "Verdict", "Defects")
 			}
 		case *ast.CallExpr:
-			noteSelector(n.Fun, "Add", "RequireTested")
+			noteSelector(n.Fun, "Add")
 		case *ast.CompositeLit:
 			for _, element := range n.Elts {
 				if pair, isPair := element.(*ast.KeyValueExpr); isPair {

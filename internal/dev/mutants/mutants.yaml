@@ -169,13 +169,6 @@
   tests:
     - ./lock TestSilentWaiters
 
-- name: 'queue: a waiter that cannot hear is waited for'
-  file: lock/lua/queue.lua
-  old: "listeners ~= 0"
-  new: "true"
-  tests:
-    - ./lock TestRollingUpgrade
-
 - name: 'fair: a turn lasts for as long as the clock was set back'
   file: lock/lua/fair.lua
   old: "if passed < 0 then"

@@ -59,7 +59,7 @@ func (t *Attempt) LastTryFailed() (failed, known bool) {
 	}
 	isBefore := func(at int64) bool { return at > 0 && at <= t.Acquired.At+t.Slack } // a shim relays a close a moment later
 	failed = last.Reply == history.Error && isBefore(last.Answered) || isBefore(last.Ended)
-	return failed, failed || t.Header.Version >= 8
+	return failed, failed || t.Header.Records(history.EverySend)
 }
 
 // LostConnection reports whether a refused acquire ended because its connection broke.

@@ -17,7 +17,7 @@ func (t *Attempt) recordsCall(began *Event) bool { return t.namesFirings() && be
 // estimateLostSend returns a stand-in for the last send of a call, if the record lacks it, or else nil. latest is
 // the time of the last send that it has. The stand-in has no name, faults or end.
 func (t *Attempt) estimateLostSend(began *Event, latest int64) *Event {
-	if t.Header.Version >= 8 && latest == began.Sent {
+	if t.Header.Records(history.EverySend) && latest == began.Sent {
 		return nil
 	}
 	return &Event{Attempt: t, Event: &history.Event{Kind: history.Undelivered, Seq: began.Seq, At: began.Sent, Client: began.Client, Sent: began.Sent}}

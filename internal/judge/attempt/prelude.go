@@ -13,8 +13,8 @@ import (
 // Prelude returns when the lock had the last answer of its acquire, and when the client then began its work, died,
 // or gave the key back. Both are Never if the history shows no such steps.
 func (t *Attempt) Prelude() (from, until int64) {
-	// Before version 8, any request may be the service's. A quorum lock may wait for its last server.
-	if t.Run == nil || t.Header.Version < 8 || t.Spread {
+	// Without its keys, any request may be the service's. A quorum lock may wait for its last server.
+	if t.Run == nil || !t.Header.Records(history.RequestKeys) || t.Spread {
 		return Never, Never
 	}
 	end := cmp.Or(t.Acquired, t.Refused, t.Crashed)
@@ -122,7 +122,7 @@ func (t *Attempt) stepBesideRenewal(grant, end *Event) *Event {
 // PhaseOfLock returns the phase of an effect as its lock saw it. That already holds while it renews before the work.
 func (e *Event) PhaseOfLock() Phase {
 	t, request := e.Attempt, e.Command()
-	if e.Phase != Asking || request == nil || t.Header.Version < 8 || t.Spread || t.Header.Keys > 1 {
+	if e.Phase != Asking || request == nil || !t.Header.Records(history.RequestKeys) || t.Spread || t.Header.Keys > 1 {
 		return e.Phase
 	}
 	earlier := t.Log().After(t.Asked).Before(request)

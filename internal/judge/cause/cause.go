@@ -27,7 +27,7 @@ type match struct {
 }
 
 func matchOf(entry *Entry, n int, found *rule.Clue, q question.Question) match {
-	why := check.Attribution{Name: entry.Name, Rule: n, RuleName: entry.Rules[n].Name, Evidence: found.Text, Invariant: found.Fix, Events: numbers(found.Events)}
+	why := check.Attribution{Name: entry.Name, RuleName: entry.Rules[n].Name, Evidence: found.Text, Invariant: found.Fix, Events: numbers(found.Events)}
 	return match{why, cmp.Or(found.Culprit, q.Culprit()), found.Refuted || entry.Kind == Defect && question.IsAboutOtherKey(q)}
 }
 
@@ -65,7 +65,7 @@ func provenDefect(catalogue []*Entry, q question.Question) (m match, found bool)
 // bestMatch returns the match that no other beats.
 func bestMatch(catalogue []*Entry, q question.Question) match {
 	fallback := noAnswer
-	for i, entry := range catalogue {
+	for _, entry := range catalogue {
 		for n, r := range entry.Rules {
 			found := r.Match(q)
 			switch {
@@ -73,9 +73,7 @@ func bestMatch(catalogue []*Entry, q question.Question) match {
 				continue
 			case found.Doubt == rule.Proven:
 				m := matchOf(entry, n, found, q)
-				if m.why.Suspected = fallback.Suspected; found.Refined {
-					m.why.Suspected = cmp.Or(m.why.Suspected, defectAmong(catalogue[i+1:], q))
-				}
+				m.why.Suspected = fallback.Suspected
 				return m
 			case fallback.Suspected == "":
 				fallback.Suspected, fallback.Events = entry.Name, numbers(found.Events)
@@ -94,12 +92,13 @@ func bestMatch(catalogue []*Entry, q question.Question) match {
 	return match{why: fallback, culprit: q.Culprit()}
 }
 
-// defectAmong returns the defect with which some entries answer a question, or "".
-func defectAmong(entries []*Entry, q question.Question) string {
-	if why := bestMatch(entries, q).why; KindOf(why.Name) == Defect {
-		return why.Name
+// withoutSuspicion drops the suspected defect of an answer that proves another, so that the one's name does not accept
+// the other.
+func withoutSuspicion(why check.Attribution) check.Attribution {
+	if entry := byName[why.Name]; entry != nil && entry.Kind == Defect {
+		why.Suspected = entry.CoveredBy
 	}
-	return ""
+	return why
 }
 
 var noAnswer = check.Attribution{Name: string(Unexplained)}

@@ -18,7 +18,7 @@ import (
 //   - [RootOf] chooses, from the defects of all runs, the one whose fix removes another.
 
 // answerAtOrigin is like [answer], but names the mistake behind a symptom; see [question.Origin]. It never replaces
-// a limit, and the symptom's name still accepts the violation.
+// a limit.
 func answerAtOrigin(q question.Question) (check.Attribution, *attempt.Event) {
 	symptom, culprit := answer(Catalogue, q)
 	if KindOf(symptom.Name) == Limit {
@@ -28,11 +28,7 @@ func answerAtOrigin(q question.Question) (check.Attribution, *attempt.Event) {
 	if origin == nil {
 		return symptom, culprit
 	}
-	why, culprit := answer(Catalogue, origin)
-	if why.Suspected = symptom.Suspected; KindOf(symptom.Name) == Defect && symptom.Name != why.Name {
-		why.Suspected = symptom.Name
-	}
-	return why, culprit
+	return answer(Catalogue, origin)
 }
 
 // markConsequence sets the Follows of an answer whose step would have been right without an earlier defect.

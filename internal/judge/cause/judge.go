@@ -36,7 +36,7 @@ func NewJudge(h history.Header) *Judge {
 	j := &Judge{checker: check.NewJudge(h), told: map[string]bool{}}
 	j.builder = attempt.NewBuilder(h, j.take)
 	j.run = j.builder.Run
-	if h.BySections && h.Version >= 5 && h.Permits <= 1 && len(h.Readers) == 0 {
+	if h.BySections && h.Records(history.Tokens) && h.Permits <= 1 && len(h.Readers) == 0 {
 		h.BySections = false
 		j.byKey = attempt.NewBuilder(h, func(*attempt.Event) {})
 	}
@@ -195,7 +195,7 @@ func keptAnyOut(r *attempt.Run) bool {
 func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
 	for _, q := range question.Of(r, v) {
 		found, blamed := answerAtOrigin(q)
-		found = byDeclaredWork(found, q)
+		found = withoutSuspicion(byDeclaredWork(found, q))
 		found, blamed = byOwnOrder(found, blamed, r, v)
 		markConsequence(&found, q)
 		if KindOf(found.Name) == Unexplained {
@@ -219,19 +219,13 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 // explainByKey returns better causes for a violation of a lock that declares BySections, or nil. The key never
 // finds a violation of such a lock, and never turns a limit into a defect, because it may mislead.
 func (j *Judge) explainByKey(v *check.Violation) (causes []check.Attribution, culprits []*attempt.Event) {
-	blamed := slices.IndexFunc(v.Causes, func(c check.Attribution) bool { return KindOf(c.Name) != Limit })
-	if j.byKey == nil || !j.byKey.Keyed() || blamed < 0 {
+	isBlamed := slices.ContainsFunc(v.Causes, func(c check.Attribution) bool { return KindOf(c.Name) != Limit })
+	if j.byKey == nil || !j.byKey.Keyed() || !isBlamed {
 		return nil, nil
 	}
 	causes, culprits = causesOf(j.byKey.Run, v)
-	other := check.MatchedName(v.Causes[blamed])
-	for i, why := range causes {
-		if KindOf(check.MatchedName(why)) == Unexplained {
-			return nil, nil
-		}
-		if KindOf(why.Name) == Defect && why.Name != other { // that name still accepts it
-			causes[i].Suspected = other
-		}
+	if slices.ContainsFunc(causes, func(why check.Attribution) bool { return KindOf(check.MatchedName(why)) == Unexplained }) {
+		return nil, nil
 	}
 	return causes, culprits
 }
@@ -278,14 +272,11 @@ func (j *Judge) addProof(a attributed, all []check.Violation) {
 
 // markLibrary notes which package has sent each request to blame. That is part of a violation's signature.
 func (j *Judge) markLibrary(r *attempt.Run, v *check.Violation, culprits []*attempt.Event) {
+	if !j.callsLibrary {
+		return
+	}
 	for i, e := range culprits {
-		why := &v.Causes[i]
-		if j.callsLibrary {
-			why.Library = r.PlaceOf(e).Library
-		}
-		if why.Library.Package == "" {
-			why.Rule = 0
-		}
+		v.Causes[i].Library = r.PlaceOf(e).Library
 	}
 }
 
@@ -313,6 +304,6 @@ func OfFinding(f check.Finding) (check.Attribution, bool) {
 	found, _ := answer(Catalogue, &question.Misbehaviour{Finding: &f})
 	place := stack.PlaceIn(f.Stack)
 	found.Source, found.CalledFrom = place.Line, place.CalledFrom
-	found.Library, found.Rule = place.Library, 0
-	return found, found.Name != noAnswer.Name
+	found.Library = place.Library
+	return withoutSuspicion(found), found.Name != noAnswer.Name
 }

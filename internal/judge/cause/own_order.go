@@ -19,6 +19,5 @@ func byOwnOrder(why check.Attribution, culprit *attempt.Event, r *attempt.Run, v
 	if !IsOwnOrder(deadlock) {
 		return why, culprit
 	}
-	deadlock.Suspected = why.Suspected
 	return deadlock, request
 }

@@ -21,15 +21,15 @@ const (
 
 // factsOf returns what a history with this header shows.
 func factsOf(h history.Header) (facts Facts) {
-	linked := h.Version >= 4 && h.Mode != history.Live
+	linked := h.Records(history.RequestLinks) && h.Mode != history.Live
 	for fact, shown := range map[Facts]bool{
 		KeyOwner:      !h.BySections,
 		Renewals:      !h.Told,
 		OneHolder:     h.Permits <= 1,
 		ReleaseResult: !h.SilentRelease,
 		Releases:      !h.Claim,
-		Answers:       h.Version >= 2,
-		Refusals:      h.Version >= 3,
+		Answers:       h.Records(history.AnswersToChecks),
+		Refusals:      h.Records(history.RefusalReasons),
 		Calls:         linked,
 		Rules:         linked,
 	} {

@@ -150,7 +150,7 @@ type Attribution struct {
 
 	// Library is the installed package that sent the request to blame; it is zero for the user's own code.
 	Library stack.Library `json:"library,omitzero"`
-	// Rule numbers the reasons for one defect, within one version of simrun. It is set only with Library.
+	// Rule is only in results before version 12. Use RuleName.
 	Rule int `json:"rule,omitempty"`
 	// RuleName names the reason for which simrun gives this cause. It is the same in each version.
 	RuleName string `json:"rule_name,omitempty"`

@@ -167,9 +167,9 @@ func (s *stuck) watchHolder(e *attempt.Event) {
 }
 
 // mayHideFailure reports whether a release's success proves nothing, because the lock drops its errors, and Redis has
-// not answered it. An older history keeps its verdict.
+// not answered it.
 func mayHideFailure(st *state.State, released *attempt.Event) bool {
-	if h := st.Header; h.Version < 8 || h.Traits == nil || !h.Traits.MuteRelease {
+	if h := st.Header; !h.Records(history.EverySend) || h.Traits == nil || !h.Traits.MuteRelease {
 		return false
 	}
 	last := released.Attempt.ReleaseRequests().Newest()

@@ -152,7 +152,7 @@ func (s *Server) await(w *waiter) reply {
 		w.probe = make(chan struct{})
 		go func() {
 			defer close(w.probe)
-			if !w.in.has(1) {
+			if !w.in.Await() {
 				w.closed.Store(true)
 			}
 		}()

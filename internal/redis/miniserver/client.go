@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	mini "github.com/alicebob/miniredis/v2/server"
 
 	"github.com/lockchaos/simrun/internal/base/topology"
@@ -44,7 +46,7 @@ type Client struct {
 	server  atomic.Pointer[Server] // changed only by [Server.Split]
 	home    *mini.Server           // keeps its subscriptions, also after a Split
 	conn    net.Conn
-	in      commandReader
+	in      resp.Reader
 	out     []byte        // buffer for replies
 	peer    *mini.Peer    // the connection as miniredis sees it
 	closed  atomic.Bool   // the connection ends after the current command
@@ -85,7 +87,7 @@ func (s *Server) Serve(conn net.Conn, o Options) {
 	if o.Stretch == nil {
 		o.Stretch = func(d time.Duration) time.Duration { return d }
 	}
-	c := &Client{Options: o, home: s.store.server, conn: conn, in: commandReader{from: conn}, done: make(chan struct{})}
+	c := &Client{Options: o, home: s.store.server, conn: conn, in: resp.Reader{From: conn, Piece: 4 << 10}, done: make(chan struct{})}
 	c.server.Store(s)
 	c.use(0)
 	if o.Demoted != nil {
@@ -127,8 +129,8 @@ func (c *Client) serve() {
 			<-c.probe
 			c.probe = nil
 		}
-		words, err := c.in.next()
-		if err != nil {
+		words, err := c.in.Command()
+		if err != nil || len(words) == 0 {
 			return
 		}
 		c.Handle(c, strings.ToLower(words[0]), words[1:])

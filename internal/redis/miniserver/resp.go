@@ -1,75 +1,13 @@
 package miniserver
 
 import (
-	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/alicebob/miniredis/v2/proto"
-	mini "github.com/alicebob/miniredis/v2/server"
 )
-
-// commandReader reads commands, which are arrays of bulk strings.
-type commandReader struct {
-	from  io.Reader
-	buf   []byte   // starts with the current command
-	at    int      // in buf, of the next byte
-	words [][2]int // start and end in buf
-	err   error
-}
-
-// next returns the words of a command. They share one allocation.
-func (r *commandReader) next() ([]string, error) {
-	r.words = r.words[:0]
-	for n := r.length('*'); n > 0 && r.err == nil; n-- {
-		size := r.length('$')
-		r.words = append(r.words, [2]int{r.at, r.at + size})
-		r.at += size + len("\r\n")
-	}
-	if !r.has(0) || r.err != nil || len(r.words) == 0 {
-		return nil, cmp.Or(r.err, mini.ErrProtocol)
-	}
-	text, words := string(r.buf[:r.at]), make([]string, len(r.words))
-	for i, w := range r.words {
-		words[i] = text[w[0]:w[1]]
-	}
-	r.buf, r.at = append(r.buf[:0], r.buf[r.at:]...), 0
-	return words, nil
-}
-
-// length reads a line such as "$5".
-func (r *commandReader) length(kind byte) (n int) {
-	const maxDigits = 9
-	if r.has(1) && r.buf[r.at] == kind {
-		for i := 1; i <= maxDigits && r.has(i+3) && r.buf[r.at+i]-'0' <= 9; i++ {
-			n = 10*n + int(r.buf[r.at+i]-'0')
-			if string(r.buf[r.at+i+1:][:2]) == "\r\n" {
-				r.at += i + 3
-				return n
-			}
-		}
-	}
-	r.err = cmp.Or(r.err, mini.ErrProtocol)
-	return 0
-}
-
-// has waits for the next n bytes, and reports whether they came.
-func (r *commandReader) has(n int) bool {
-	for r.at+n > len(r.buf) && r.err == nil {
-		r.fill()
-	}
-	return r.at+n <= len(r.buf)
-}
-
-func (r *commandReader) fill() {
-	const piece = 4 << 10
-	r.buf = slices.Grow(r.buf, piece)
-	n, err := r.from.Read(r.buf[len(r.buf):][:piece])
-	r.buf, r.err = r.buf[:len(r.buf)+n], err
-}
 
 // reply is an encoded reply.
 type reply string

@@ -2,7 +2,6 @@ package miniserver
 
 import (
 	"net"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -73,22 +72,6 @@ func TestAPollSeesEveryChange(t *testing.T) {
 			})
 		})
 	}
-}
-
-func FuzzCommandReader(f *testing.F) {
-	for _, seed := range []string{"", "*0\r\n", "*1\r\n$-1\r\n", "*1\r\n$9223372036854775807\r\n", "*2\r\n$1\r\na\r\n", "PING\r\n", strings.Repeat("long", 3000)} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		want := []string{"SET", text, ""}
-		r := commandReader{from: strings.NewReader(proto.Strings(want...) + text)}
-		if got, err := r.next(); !slices.Equal(got, want) {
-			t.Errorf("read %q, %v, want %q", got, err, want)
-		}
-		if got, err := r.next(); (err == nil) != (len(got) > 0) {
-			t.Errorf("%q gives %q, %v, want either words or an error", text, got, err)
-		}
-	})
 }
 
 func TestRandomNumbersRepeatAfterARestart(t *testing.T) {

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/alicebob/miniredis/v2/proto"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
@@ -24,8 +26,8 @@ type conn struct {
 	name string
 
 	client, server net.Conn
-	fromClient     *reader
-	fromServer     *reader
+	fromClient     *resp.Reader
+	fromServer     *resp.Reader
 	toClient       *bufio.Writer
 	toServer       *bufio.Writer
 
@@ -85,19 +87,19 @@ func (c *conn) reset() bool {
 // commands forwards the client's commands until the connection ends.
 func (c *conn) commands() {
 	for {
-		args, err := c.fromClient.command()
+		args, err := c.fromClient.Command()
 		if err != nil {
 			if !c.clientGone.Load() {
 				c.path.hangUps.Add(1)
 			}
-			c.send(c.fromClient.raw.Bytes())
+			c.send(c.fromClient.Raw())
 			_ = c.toServer.Flush() // the other direction sees the end
-			if errors.Is(err, ErrMalformed) || errors.Is(err, ErrLarge) {
+			if errors.Is(err, resp.ErrMalformed) || errors.Is(err, resp.ErrLarge) {
 				c.passUnseen(fmt.Errorf("command: %w", err))
 			}
 			return
 		}
-		if !c.pass(args) || !c.fromClient.more() && c.toServer.Flush() != nil {
+		if !c.pass(args) || !c.fromClient.HasBuffered() && c.toServer.Flush() != nil {
 			return
 		}
 	}
@@ -107,7 +109,7 @@ func (c *conn) commands() {
 func (c *conn) passUnseen(why error) {
 	c.giveUp(why)
 	if c.toServer.Flush() == nil {
-		_, _ = io.Copy(c.server, c.fromClient.br) // the other direction sees an error too
+		_, _ = io.Copy(c.server, c.fromClient.Rest()) // the other direction sees an error too
 	}
 }
 
@@ -123,7 +125,7 @@ func (c *conn) send(b []byte) { _, _ = c.toServer.Write(b) }
 // pass sends one command on. It returns false at the end of the connection.
 func (c *conn) pass(args []string) bool {
 	if len(args) == 0 {
-		c.send(c.fromClient.raw.Bytes())
+		c.send(c.fromClient.Raw())
 		return true
 	}
 	if len(args) == 2 && args[0] == siteCommand {
@@ -147,7 +149,7 @@ func (c *conn) pass(args []string) bool {
 	if t != nil && !c.tamperCommand(t, f) {
 		return false
 	}
-	raw := c.fromClient.raw.Bytes()
+	raw := c.fromClient.Raw()
 	if r, text := c.path.faults.refuse(c.request(name, args[1:]), t); r != nil {
 		f.refused, raw = text, []byte(proto.Strings(r.Instead(name)))
 		r.fired(fmt.Sprintf("%s on connection %s answered with %s", name, c.name, r.Error))
@@ -164,9 +166,9 @@ func (c *conn) pass(args []string) bool {
 
 // replies forwards the server's replies until the connection ends.
 func (c *conn) replies() {
-	err := c.fromServer.reply()
-	for ; err == nil; err = c.fromServer.reply() {
-		b := c.fromServer.raw.Bytes()
+	err := c.fromServer.Reply()
+	for ; err == nil; err = c.fromServer.Reply() {
+		b := c.fromServer.Raw()
 		if f, err := c.pairs.reply(b); err != nil {
 			c.path.strange(fmt.Errorf("%s: %w: %.40q", c.name, err, b))
 		} else if f != nil {
@@ -181,18 +183,18 @@ func (c *conn) replies() {
 		if !c.mute {
 			c.deliver(b)
 		}
-		if !c.fromServer.more() {
+		if !c.fromServer.HasBuffered() {
 			c.flush()
 		}
 	}
-	unparsed := errors.Is(err, ErrMalformed) || errors.Is(err, ErrLarge)
+	unparsed := errors.Is(err, resp.ErrMalformed) || errors.Is(err, resp.ErrLarge)
 	if unparsed {
 		c.giveUp(fmt.Errorf("reply: %w", err))
 	}
-	c.deliver(c.fromServer.raw.Bytes())
+	c.deliver(c.fromServer.Raw())
 	c.flush()
 	if unparsed {
-		_, _ = io.Copy(c.client, c.fromServer.br) // an error is the end of the connection
+		_, _ = io.Copy(c.client, c.fromServer.Rest()) // an error is the end of the connection
 	} else if errors.Is(err, syscall.ECONNRESET) {
 		c.reset()
 	}

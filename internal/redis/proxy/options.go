@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Errors given to [Options.Strange], beside [ErrMalformed] and [ErrLarge].
+// Errors given to [Options.Strange], beside [resp.ErrMalformed] and [resp.ErrLarge].
 var (
 	ErrUnpaired = errors.New("a reply without a command")
 	ErrUnseen   = errors.New("later commands pass unseen") // as after MONITOR

@@ -210,11 +210,10 @@ func TestAMalformedReplyPasses(t *testing.T) {
 		f.expect(t, f.server, bulks("PING"))
 		f.w.take()
 		f.send(t, f.server, "what")
-		f.send(t, f.server, "ever\r\n")
-		f.expect(t, f.client, "whatever\r\n")
+		f.expect(t, f.client, "what")
 		f.send(t, f.server, "more")
 		f.expect(t, f.client, "more")
-		f.reported(t, `strange: client A: A#1: reply: not Redis's protocol: a line begins "whatever", want one of +-:_#,($=!*~>%|: later commands pass unseen`)
+		f.reported(t, `strange: client A: A#1: reply: not Redis's protocol: a line begins "what", want one of +-:_#,($=!*~>%|: later commands pass unseen`)
 	})
 }
 

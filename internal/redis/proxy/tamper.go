@@ -175,11 +175,11 @@ func (c *conn) tamperCommand(t *tampering, f *inflight) bool {
 	case chaos.Duplicate:
 		first := &inflight{name: f.name, alone: f.alone, done: f.done, dropped: true}
 		t.fired(what + "sent twice, the first reply dropped")
-		return c.apply(first, c.fromClient.raw.Bytes()) && c.begin(f)
+		return c.apply(first, c.fromClient.Raw()) && c.begin(f)
 	case chaos.Drop:
 		c.cancel(f)
 		t.fired(what + "dropped, with all that follows")
-		_, _ = io.Copy(io.Discard, c.fromClient.br) // until the client gives up
+		_, _ = io.Copy(io.Discard, c.fromClient.Rest()) // until the client gives up
 		return false
 	case chaos.Reset:
 		c.cancel(f)

@@ -17,7 +17,45 @@ var oldInherent = map[string]results.InherentCode{
 	"no lock on this Redis holds":                            results.NothingHelps,
 }
 
+// laterNames has the defects that have taken violations from each name, up to version 11.
+var laterNames = map[string]string{
+	"acquire-leaves-key":     "data-in-key ignores-context nested-acquire release-leaves-key stale-queue-entry",
+	"acquire-not-idempotent": "acquire-leaves-key",
+	"check-then-delete":      "unchecked-release",
+	"check-then-extend":      "unchecked-renewal",
+	"data-in-key":            "start-resets-key",
+	"early-release":          "zero-lease",
+	"enters-without-grant":   "early-release non-atomic-acquire",
+	"fails-open":             "enters-without-grant",
+	"false-alarm":            "absolute-expiry stale-read",
+	"gives-up-early":         "shrinking-lease",
+	"long-backoff":           "ignores-context stale-queue-entry",
+	"loss-not-reported":      "no-deadline",
+	"missed-wakeup":          "blocked-connection",
+	"no-expiry":              "data-in-key key-leak livelock zero-lease",
+	"no-renewal":             "zero-lease",
+	"non-atomic-acquire":     "stale-read waiter-renews-key",
+	"rare-renewal":           "renewal-stops",
+	"release-leaves-key":     "acquire-leaves-key acquire-not-idempotent data-in-key release-not-retried release-under-ended-context stale-read",
+	"release-not-retried":    "cross-slot missed-failover",
+	"renewal-drops-expiry":   "data-in-key key-leak",
+	"renewal-retakes-key":    "data-in-key",
+	"renewal-stops":          "missed-failover rare-renewal",
+	"retry-storm":            "ignores-context",
+	"reused-token":           "non-atomic-acquire",
+	"shared-token":           "non-atomic-acquire",
+	"sticky-error":           "livelock missed-failover",
+	"unchecked-release":      "check-then-delete start-resets-key",
+	"unchecked-renewal":      "check-then-extend data-in-key reused-token start-resets-key",
+	"waiter-deletes-key":     "start-resets-key",
+	"waiter-renews-key":      "check-then-extend",
+	"zero-lease":             "early-release",
+}
+
 func upgrade(r *results.Results) {
+	for i := range r.Defects {
+		translate(&r.Defects[i].Cause, r.Version)
+	}
 	hasCodes := r.Version >= 5
 	if !hasCodes && r.Determinism != nil && r.Made != nil {
 		r.Determinism.Requested = strings.Contains(r.Made.Command, " -check-determinism ")
@@ -34,7 +72,22 @@ func upgrade(r *results.Results) {
 			if r.Version < 8 {
 				nameRules(s)
 			}
+			for _, x := range s.Explained {
+				for i := range x.Causes {
+					translate(&x.Causes[i], r.Version)
+				}
+			}
 		}
+	}
+}
+
+// translate gives a cause its present names. Before version 12, the name in Suspected accepted a proven defect too.
+func translate(why *results.Cause, version int) {
+	if later := laterNames[why.Name]; version < 11 && later != "" {
+		why.NowNamed = strings.Fields(later)
+	}
+	if version < 12 && why.Kind == "defect" && why.Suspected != "" {
+		why.NowNamed = append(why.NowNamed, why.Name)
 	}
 }
 

@@ -1,5 +1,5 @@
-// Program versions lets all released versions of package lock share a key while connections are reset.
-// TestAllVersionsShareAKey builds it beside copies of those versions. Its arguments are the server's
+// Program versions lets the released and the present package lock share a key while connections are reset.
+// TestTheReleasedLockSharesAKey builds it beside a copy of each. Its arguments are the server's
 // address, and the number of sections for each key.
 package main
 
@@ -19,17 +19,13 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/logging"
 
-	first "github.com/lockchaos/simrun/24929e4"
-	fifth "github.com/lockchaos/simrun/2e7ee16b"
-	fourth "github.com/lockchaos/simrun/39674926"
-	second "github.com/lockchaos/simrun/59c4a14"
-	third "github.com/lockchaos/simrun/7fe02201"
 	today "github.com/lockchaos/simrun/lock"
+	released "github.com/lockchaos/simrun/released"
 )
 
 const (
-	versions = 6
-	life     = 2 * time.Second // long enough for the hand-over of 59c4a14
+	versions = 2
+	life     = 2 * time.Second
 )
 
 func main() {
@@ -39,19 +35,11 @@ func main() {
 		log.Fatal(err)
 	}
 	fenced, fair := &resource{left: sections}, &resource{left: sections}
-	for range 2 {
-		fenced.use(0, adapt(first.NewFenced(client(), "fenced", first.WithLease(life))))
-		fenced.use(1, adapt(second.NewFenced(client(), "fenced", second.WithLease(life))))
-		fenced.use(2, adapt(third.NewFenced(client(), "fenced", third.WithLease(life))))
-		fenced.use(3, adapt(fourth.NewFenced(client(), "fenced", fourth.WithLease(life))))
-		fenced.use(4, adapt(fifth.NewFenced(client(), "fenced", fifth.WithLease(life))))
-		fenced.use(5, adapt(today.NewFenced(client(), "fenced", today.WithLease(life))))
-		fair.use(0, adapt(first.NewFair(client(), "fair", first.WithLease(life))))
-		fair.use(1, adapt(second.NewFair(client(), "fair", second.WithLease(life))))
-		fair.use(2, adapt(third.NewFair(client(), "fair", third.WithLease(life))))
-		fair.use(3, adapt(fourth.NewFair(client(), "fair", fourth.WithLease(life))))
-		fair.use(4, adapt(fifth.NewFair(client(), "fair", fifth.WithLease(life))))
-		fair.use(5, adapt(today.NewFair(client(), "fair", today.WithLease(life))))
+	for range 4 {
+		fenced.use(0, adapt(released.NewFenced(client(), "fenced", released.WithLease(life))))
+		fenced.use(1, adapt(today.NewFenced(client(), "fenced", today.WithLease(life))))
+		fair.use(0, adapt(released.NewFair(client(), "fair", released.WithLease(life))))
+		fair.use(1, adapt(today.NewFair(client(), "fair", today.WithLease(life))))
 	}
 	fenced.users.Wait()
 	fair.users.Wait()

@@ -122,10 +122,6 @@ func writeStarter(e *env) (int, error) {
 		return 0, usagef("new needs one name: %s", starterKinds())
 	}
 	name := e.args[0]
-	if name == "redlock" { // the preset's other name, which is also that of the quorum lock
-		name = "one-server-redlock"
-		e.warnf("this is the preset %s; the quorum lock is -strategy redlock, and has no lock spec", name)
-	}
 	s, err := e.chooseStarter(name)
 	if err != nil {
 		return 0, err

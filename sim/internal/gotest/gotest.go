@@ -6,7 +6,6 @@
 package gotest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,8 +15,6 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
-	"github.com/lockchaos/simrun/internal/report"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"
@@ -29,16 +26,6 @@ import (
 // Test runs the strategy with one subtest for each scenario. Without names it uses the built-in
 // scenarios that are [About] the lock.
 func Test(t *testing.T, s strategy.Strategy, names ...string) {
-	t.Helper()
-	TestWith(t, s, withoutPNG, names...)
-}
-
-func withoutPNG(dir string, r results.Results) ([]string, error) {
-	return report.Write(context.Background(), dir, r, report.Options{})
-}
-
-// TestWith is [Test] with another writer of the results.
-func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...string) {
 	t.Helper()
 	at, child := enter(t, &s)
 	if child {
@@ -61,7 +48,7 @@ func TestWith(t *testing.T, s strategy.Strategy, write WriteFunc, names ...strin
 	}
 	all.test.Options.Pool = pool.New(at.poolOptions())
 	defer func() { all.test.Options.Pool.Close() }() // the switch to processes replaces it
-	all.run(write, kept, began)
+	all.run(kept, began)
 }
 
 // chooseSizes says how much runs in virtual time. names are the scenarios that the test has asked for.

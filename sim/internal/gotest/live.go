@@ -86,7 +86,7 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 	o.Live, o.Setup, o.Probed = probe.ByName{Play: player.Run, Own: []strategy.Strategy{s}}, player.Setup(), true
 	all.announce(all.ctx, inputs)
 	defer all.running.show(t.Name(), began)()
-	all.run(withoutPNG, kept, began)
+	all.run(kept, began)
 }
 
 func setLiveSeeds(p *runner.Plan) {

@@ -46,7 +46,7 @@ func newSession(ctx context.Context, t *testing.T, at call, lock strategy.Strate
 }
 
 // run runs the test, and fails it unless its verdict is a pass. It writes the results if they are kept.
-func (s *session) run(write WriteFunc, kept bool, began time.Time) {
+func (s *session) run(kept bool, began time.Time) {
 	s.t.Helper()
 	r, err := s.runPipeline()
 	s.at.fatalIf(s.t, err)
@@ -57,7 +57,7 @@ func (s *session) run(write WriteFunc, kept bool, began time.Time) {
 		s.t.Fail()
 	}
 	if kept && len(r.Scenarios)+len(r.Sweeps) > 0 {
-		s.report(r, write, began)
+		s.report(r, began)
 	}
 	s.conclude(r, context.Cause(s.ctx))
 }

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/terminal"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -89,12 +91,8 @@ func (s *session) summary(r results.Results) string {
 	return strings.TrimSpace(said + "\n" + s.wayIn())
 }
 
-// WriteFunc writes a result folder. The caller chooses it, because PNG pictures need libraries
-// that package simtest must not import.
-type WriteFunc func(dir string, r results.Results) ([]string, error)
-
 // report writes the results of all subtests, and the pages drawn from them.
-func (s *session) report(r results.Results, write WriteFunc, began time.Time) {
+func (s *session) report(r results.Results, began time.Time) {
 	s.t.Helper()
 	r.WallSeconds, r.Warnings = time.Since(began).Seconds(), s.at.warnings.All()
 	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(secret.MaskArguments(startArgs)), Date: began.UTC().Format(time.RFC3339)}
@@ -104,7 +102,8 @@ func (s *session) report(r results.Results, write WriteFunc, began time.Time) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		s.t.Fatal(err)
 	}
-	if _, err := write(dir, r); err != nil {
+	// Without PNG pictures, whose libraries are slow to compile.
+	if _, err := report.Write(context.Background(), dir, r, report.Options{}); err != nil {
 		s.t.Fatal(err)
 	}
 	s.t.Logf("report: %s", filepath.Join(dir, store.ReportFile))

@@ -62,7 +62,7 @@
 - lock: third/check-then-delete+releases-unawaited+by-sections
   scenario: late-release
   violations: lost-update overlap stale-write
-  defects: check-then-delete?unexplained
+  defects: check-then-delete
   limits: no-fencing
 
 - name: loop-from-new

@@ -212,7 +212,7 @@
   scenario: check-then-extend
   seed: 1
   violations: aborted foreign-renewal
-  defects: unchecked-renewal?check-then-extend
+  defects: unchecked-renewal
   limits: cut-off
 
 - name: EXISTS before a release
@@ -220,7 +220,7 @@
   scenario: check-then-delete
   seed: 1
   violations: foreign-release late-notice
-  defects: unchecked-release?check-then-delete
+  defects: unchecked-release
 
 - name: a deadline before the release
   lock: stores-deadline
@@ -230,7 +230,7 @@
     work: 1s
   seed: 1
   violations: orphan
-  defects: release-under-ended-context?release-leaves-key
+  defects: release-under-ended-context
 
 - name: a second key keeps waiters out
   lock: takes-two-keys
@@ -267,7 +267,7 @@
     require: {sections: 1}
   seed: 1
   violations: foreign-release leak orphan
-  defects: acquire-leaves-key no-expiry waiter-renews-key?non-atomic-acquire
+  defects: acquire-leaves-key no-expiry waiter-renews-key
 
 - name: a late grant is thrown away
   lock: discards-late-grant

@@ -11,7 +11,7 @@
     faults: [delete: {keys: lock, at: 2s}]
   seed: 1
   violations: foreign-release late-notice lost-update orphan overlap stale-write
-  defects: data-in-key?renewal-retakes-key data-in-key?unchecked-renewal
+  defects: data-in-key
   limits: lost-key no-fencing
 
 - name: reused-token renewed-sibling
@@ -25,7 +25,7 @@
     faults: [delete: {keys: lock, at: 2s}]
   seed: 1
   violations: false-release foreign-release foreign-renewal ignored-loss late-notice lost-update overlap stale-write
-  defects: reused-token reused-token?unchecked-renewal
+  defects: reused-token
   limits: lost-key no-fencing
 
 - name: shared-token renewed
@@ -41,7 +41,7 @@
   scenario: check-then-extend
   seed: 1
   violations: aborted foreign-release late-notice
-  defects: check-then-extend?unchecked-renewal
+  defects: check-then-extend
   limits: cut-off
 
 - name: zero-lease acquire
@@ -54,7 +54,7 @@
     work: 1s
   seed: 1
   violations: late-notice lost-update overlap stale-write
-  defects: early-release?zero-lease
+  defects: early-release
 
 - name: lost-counter and shared-token
   lock: fencing/constant-token+fence-expires
@@ -94,7 +94,7 @@
     faults: [message: {do: error, on: renewing}]
   seed: 1
   violations: ignored-loss late-notice lost-update overlap stale-write
-  defects: loss-not-reported zero-lease?early-release zero-lease?no-renewal
+  defects: loss-not-reported zero-lease
   limits: no-fencing
 
 - name: script-not-reloaded expiry
@@ -136,7 +136,7 @@
     faults: [message: {do: error, on: renewing, nth: 6}]
   seed: 1
   violations: aborted
-  defects: shrinking-lease?gives-up-early
+  defects: shrinking-lease
 
 - name: reader-forgotten lost-place
   lock: forms/reader/reader-forgotten
@@ -177,7 +177,7 @@
   scenario: failed-acquire
   seed: 1
   violations: blocked stuck
-  defects: ignores-context ignores-context?long-backoff
+  defects: ignores-context
 
 - name: cut-off and renewal-under-acquire-context
   lock: patient/renews-under-acquire+resurrects
@@ -235,7 +235,7 @@
   scenario: crash-between-commands
   seed: 1
   violations: leak stuck
-  defects: zero-lease?no-expiry
+  defects: zero-lease
 
 - name: long-lease undeclared
   lock: long/lease=20s
@@ -275,7 +275,7 @@
     client: {neighbours: database}
   seed: 1
   violations: lost-update overlap stale-write
-  defects: crossed-grant crossed-grant?unexplained
+  defects: crossed-grant
 
 - name: subscription-leak after-fault
   lock: hash/keeps-subscription
@@ -325,7 +325,7 @@
   scenario: flash-sale
   seed: 1
   violations: lost-update no-lease overlap stale-write zombie
-  defects: non-atomic-acquire non-atomic-acquire?shared-token
+  defects: non-atomic-acquire
 
 - name: script-not-reloaded abort
   lock: patient/renews-by-digest
@@ -346,7 +346,7 @@
   scenario: gc-pause
   seed: 1
   violations: foreign-release late-notice orphan overlap stuck
-  defects: data-in-key?release-leaves-key data-in-key?renewal-retakes-key data-in-key?unchecked-renewal
+  defects: data-in-key
   limits: paused-holder
 
 - name: script-not-reloaded wait
@@ -415,7 +415,7 @@
     faults: [message: {do: delay, by: 9s, on: command, command: evalsha, nth: 3}]
   seed: 1
   violations: orphan
-  defects: acquire-not-idempotent?release-leaves-key
+  defects: acquire-not-idempotent
 
 - name: ignores-context overdue
   lock: patient/reply-timeout-90s
@@ -442,7 +442,7 @@
     faults: [crash: {on: entered}]
   seed: 1
   violations: leak
-  defects: key-leak?no-expiry
+  defects: key-leak
 
 - name: reused-token same-fence
   lock: fencing/one-token-set-nx
@@ -654,7 +654,7 @@
   scenario: waiter-crash
   seed: 1
   violations: blocked stuck
-  defects: ignores-context stale-queue-entry?long-backoff
+  defects: ignores-context stale-queue-entry
 
 - name: sticky-error and missed-wakeup
   lock: subscriber/remembers-error
@@ -681,7 +681,7 @@
     faults: [message: {do: error, on: renewing}]
   seed: 1
   violations: late-notice overlap stale-write
-  defects: no-deadline zero-lease zero-lease?early-release
+  defects: no-deadline zero-lease
   limits: no-fencing
 
 - name: a DEL after the script of a release
@@ -718,7 +718,7 @@
   scenario: clock-jump
   seed: 1
   violations: aborted overlap
-  defects: absolute-expiry?false-alarm absolute-expiry?unexplained
+  defects: absolute-expiry
   limits: clock-skew
 
 - name: reader-forgotten stayed-beside

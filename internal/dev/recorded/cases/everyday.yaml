@@ -30,7 +30,7 @@
     work: 1s
   seed: 1
   violations: lost-update overlap stale-write
-  defects: non-atomic-acquire?unexplained
+  defects: non-atomic-acquire
   limits: no-fencing
 
 - name: the key does not blame a lock with BySections
@@ -59,7 +59,7 @@
   scenario: two-keys
   seed: 1
   violations: orphan stuck
-  defects: release-leaves-key release-leaves-key?acquire-leaves-key
+  defects: release-leaves-key
 
 - name: a renewal of several requests is under way
   lock: renews-under-watch
@@ -147,7 +147,7 @@
     faults: [message: {client: A, do: delay, part: reply, by: 2s, on: command, command: eval, nth: 3}]
   seed: 1
   violations: orphan
-  defects: acquire-not-idempotent?release-leaves-key
+  defects: acquire-not-idempotent
 
 - name: one fixed key
   lock: has-one-key

@@ -216,7 +216,7 @@
     faults: [pause: {for: 3900ms, on: locked}]
   seed: 1
   violations: orphan
-  defects: acquire-not-idempotent?release-leaves-key
+  defects: acquire-not-idempotent
 
 - name: a try that is repeated after a pause and is never released
   lock: patient/release-only-looks+asks-again-and-renews

@@ -76,7 +76,7 @@
 
 - name: cross-slot
   violations: orphan
-  defects: cross-slot?release-not-retried
+  defects: cross-slot
 
 - name: cross-slot fixed
 
@@ -89,7 +89,7 @@
 
 - name: data-in-key
   violations: leak orphan stuck
-  defects: data-in-key?release-leaves-key data-in-key?renewal-drops-expiry
+  defects: data-in-key
   doubt: unknown
   quick: true
 
@@ -282,7 +282,7 @@
 
 - name: missed-failover
   violations: false-refusal stuck
-  defects: missed-failover?sticky-error
+  defects: missed-failover
 
 - name: missed-failover fixed
 
@@ -295,7 +295,7 @@
 
 - name: nested-acquire
   violations: orphan stuck
-  defects: nested-acquire?acquire-leaves-key
+  defects: nested-acquire
   doubt: unknown
 
 - name: nested-acquire fixed
@@ -362,7 +362,7 @@
 
 - name: rare-renewal
   violations: ignored-loss late-notice lost-update overlap stale-write
-  defects: loss-not-reported rare-renewal?renewal-stops
+  defects: loss-not-reported rare-renewal
   limits: no-fencing
 
 - name: rare-renewal fixed
@@ -554,14 +554,14 @@
 
 - name: stale-read
   violations: orphan
-  defects: stale-read?release-leaves-key
+  defects: stale-read
   quick: true
 
 - name: stale-read fixed
 
 - name: start-resets-key
   violations: foreign-release late-notice lost-update overlap stale-write
-  defects: start-resets-key?unchecked-release
+  defects: start-resets-key
   limits: no-fencing
 
 - name: start-resets-key fixed
@@ -650,7 +650,7 @@
 
 - name: zero-lease
   violations: late-notice overlap
-  defects: zero-lease?early-release
+  defects: zero-lease
   doubt: missing-event
   quick: true
 

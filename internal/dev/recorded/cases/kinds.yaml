@@ -75,7 +75,7 @@
 - lock: leader/simple+check-then-extend
   scenario: sweep-pool-a-pexpire1-late
   violations: zombie
-  defects: check-then-extend?waiter-renews-key
+  defects: check-then-extend
 
 - lock: leader/simple+extends-any-key
   scenario: crash

@@ -17,35 +17,35 @@
   scenario: check-then-delete
   seed: 1
   violations: foreign-release late-notice
-  defects: check-then-delete?unchecked-release
+  defects: check-then-delete
 
 - name: an aborted transaction
   lock: watches-once
   scenario: sweep-brisk-a-watch1-proxy-error
   seed: 1
   violations: orphan
-  defects: release-not-retried release-not-retried?release-leaves-key
+  defects: release-not-retried
 
 - name: no release after a refusal
   lock: goes-on-unlocked
   scenario: resent-acquire
   seed: 1
   violations: lost-update no-lease orphan overlap stale-write
-  defects: acquire-leaves-key?release-leaves-key enters-without-grant
+  defects: acquire-leaves-key enters-without-grant
 
 - name: a constant that nobody compares
   lock: get-then-set-flag
   scenario: sweep-brisk-a-set1-late
   seed: 1
   violations: lost-update no-lease overlap stale-write
-  defects: non-atomic-acquire non-atomic-acquire?enters-without-grant
+  defects: non-atomic-acquire
 
 - name: a constant among threads
   lock: get-then-set-flag
   scenario: sweep-pool-a-set1-late
   seed: 1
   violations: lost-update no-lease overlap stale-write
-  defects: non-atomic-acquire non-atomic-acquire?reused-token
+  defects: non-atomic-acquire
 
 - name: a blind waiter and a wrong clock
   lock: blind-waiter
@@ -69,7 +69,7 @@
     faults: [message: {do: error, on: renewing}]
   seed: 1
   violations: late-notice lost-update overlap stale-write
-  defects: renewal-stops?rare-renewal
+  defects: renewal-stops
   limits: no-fencing outlasted-lease
 
 - name: a yes for a missing key
@@ -131,4 +131,4 @@
       - delete: {keys: lock, on: releasing, after: 4100ms}
   seed: 1
   violations: foreign-release late-notice leak
-  defects: check-then-delete?unchecked-release key-leak
+  defects: check-then-delete key-leak

@@ -5,7 +5,7 @@
   scenario: "clients: 2\nsections: 2\nwork: 1s\nwait: 8s\nclient: {attempts: 2}"
   seed: 1
   violations: stuck
-  defects: nested-acquire?acquire-leaves-key
+  defects: nested-acquire
 
 - name: a holder waits for another key
   lock: origins/nested-elsewhere
@@ -19,42 +19,42 @@
   scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 1s"
   seed: 1
   violations: late-notice lost-update overlap stale-write
-  defects: early-release?enters-without-grant
+  defects: early-release
 
 - name: a release before some work
   lock: origins/releases-first-sometimes
   scenario: "clients: 1\nsections: 3\nwork: 2s"
   seed: 1
   violations: late-notice
-  defects: early-release?enters-without-grant
+  defects: early-release
 
 - name: an abandoned acquire takes the key
   lock: origins/abandons
   scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 3s\nwait: 1s\nrequire: {sections: 1}\nclient: {attempts: 1}"
   seed: 1
   violations: orphan
-  defects: ignores-context?acquire-leaves-key
+  defects: ignores-context
 
 - name: abandoned acquires pile up
   lock: origins/abandons
   scenario: "clients: 1\nsections: 1\nthink: 0s\nwork: 20s\nrequire: {sections: 1}\nclient: {threads: 8, lock-objects: own, attempts: 4, acquire-context: {deadline: 200ms}}"
   seed: 1
   violations: storm
-  defects: ignores-context?retry-storm
+  defects: ignores-context
 
 - name: a list in the key
   lock: origins/list-in-key
   scenario: "clients: 1\nsections: 3\nwork: 10ms\nlimit: 40s"
   seed: 1
   violations: leak orphan stuck
-  defects: data-in-key?acquire-leaves-key data-in-key?no-expiry
+  defects: data-in-key
 
 - name: a list that expires in the key
   lock: origins/expiring-list-in-key
   scenario: "clients: 1\nsections: 3\nwork: 10ms\nlimit: 40s"
   seed: 1
   violations: orphan stuck
-  defects: data-in-key?acquire-leaves-key
+  defects: data-in-key
 
 - name: a context ends between the steps of a release
   lock: origins/cancellable-release
@@ -68,4 +68,4 @@
   scenario: "clients: 3\nsections: 2\nthink: 0s\nwork: 10ms\nclient: {pool: 1, neighbours: keys}"
   seed: 1
   violations: stuck
-  defects: blocked-connection?missed-wakeup
+  defects: blocked-connection

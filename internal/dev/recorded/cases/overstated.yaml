@@ -18,7 +18,7 @@
     faults: [hang: {client: B, at: 0s, for: 1s}, partition: {client: B, at: 500ms, for: 3s}]
   seed: 1
   violations: lost-update no-lease overlap stale-write
-  defects: enters-without-grant?fails-open
+  defects: enters-without-grant
 
 - name: two holders before any grant
   lock: breakers/5-minutes+lease=30s
@@ -81,14 +81,14 @@
     require: {sections: 1}
   seed: 1
   violations: orphan stuck
-  defects: stale-queue-entry?acquire-leaves-key
+  defects: stale-queue-entry
 
 - name: one script acquires and renews
   lock: renews-by-its-acquire
   scenario: last-moment
   seed: 1
   violations: overlap
-  defects: no-deadline?loss-not-reported
+  defects: no-deadline
   limits: cut-off
 
 - name: a step before the work outlasts a renewal interval

@@ -47,7 +47,7 @@
   lock: plain/replica-if-free
   scenario: lagging-replica
   violations: foreign-release lost-update overlap stale-write
-  defects: stale-read?non-atomic-acquire
+  defects: stale-read
   limits: no-fencing
 
 - name: a holder asks the replica
@@ -59,7 +59,7 @@
     work: 100ms
     client: {before-write: ask}
   violations: aborted
-  defects: stale-read?false-alarm
+  defects: stale-read
   doubt: missing-event
 
 - name: only the service reads the replica
@@ -76,7 +76,7 @@
     work: 40s
     faults: [failover: {lag: 1ms, on: entered, after: 1s}]
   violations: aborted orphan
-  defects: missed-failover?release-not-retried missed-failover?renewal-stops
+  defects: missed-failover
 
 - name: a restart is no missed failover
   lock: forms/plain/missed-failover

@@ -117,7 +117,7 @@
     faults: [message: {do: error, part: reply, error: ERR, on: locked}]
     work: 1s
   violations: orphan
-  defects: acquire-leaves-key?acquire-not-idempotent
+  defects: acquire-leaves-key
 
 - name: a retaken key and no release
   lock: third/retakes-then-resigns
@@ -268,7 +268,7 @@
     faults: [message: {do: delay, by: 61s, on: command, command: DEL, nth: 2, until: entered, plus: 2ms}]
   seed: 8
   violations: foreign-release orphan
-  defects: check-then-delete?unchecked-release
+  defects: check-then-delete
   limits: cut-off
 
 - name: an unawaited release ends in the next hold
@@ -281,5 +281,5 @@
     lease: 6s
     faults: [message: {do: delay, by: 3s, part: reply, on: command, command: GET}]
   violations: late-notice orphan
-  defects: check-then-delete?unchecked-release
+  defects: check-then-delete
   limits: cut-off

@@ -194,7 +194,7 @@
   lock: spec/rare-renewal
   scenario: renewal-fails-once
   violations: ignored-loss late-notice lost-update overlap stale-write
-  defects: loss-not-reported rare-renewal?renewal-stops
+  defects: loss-not-reported rare-renewal
   limits: no-fencing
 
 - name: refusal-ignored

@@ -3,19 +3,19 @@
 - lock: start-flushes
   scenario: late-start
   violations: foreign-release late-notice lost-update overlap stale-write
-  defects: start-resets-key?unchecked-release
+  defects: start-resets-key
   limits: no-fencing
 
 - lock: start-deletes-in-background
   scenario: late-start
   violations: foreign-release late-notice lost-update overlap stale-write
-  defects: start-resets-key?unchecked-release
+  defects: start-resets-key
   limits: no-fencing
 
 - lock: start-shortens
   scenario: late-start
   violations: late-notice lost-update overlap stale-write
-  defects: start-resets-key?unchecked-renewal
+  defects: start-resets-key
   limits: no-fencing
 
 - lock: start-deletes-permits
@@ -28,7 +28,7 @@
   seed: 1 # with others, A's start may delete A's own key, which is early-release
   scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 5s\nclient: {restart: 1s}\nfaults: [crash: {client: B, at: 0s}]"
   violations: foreign-release late-notice lost-update overlap stale-write
-  defects: start-resets-key?waiter-deletes-key
+  defects: start-resets-key
   limits: no-fencing
 
 - lock: start-reads

@@ -34,7 +34,7 @@ var acquireNotIdempotent = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("late-try-counted", func(o *question.Orphan) *rule.Clue {
 			late := o.LateEntry()
-			return rule.When(late != nil && o.ReleaseWorks(), "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late).Refines()
+			return rule.When(late != nil && o.ReleaseWorks(), "one release did not undo %s's late try, which counted too", o.Thread).See(late).Blame(late)
 		}),
 		rule.On("copy-counted", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterRelease() || neverTriedRelease(o) {
@@ -48,19 +48,15 @@ var acquireNotIdempotent = rule.Entry{
 			since := min(attempt.At(o.Asked), attempt.At(l.First(attempt.Is(history.Locked))))
 			lost := o.FaultsOnRequests(o.Thread, since, o.Releasing.At)
 			resent := cmp.Or(l.During(since, attempt.Never).First(resentAcquire), lost.With(chaos.Repeats).Fired())
-			late := resent == nil // the first reply may have come after the client had stopped waiting for it
+			// The first reply may have come after the client had stopped waiting for it.
 			resent = cmp.Or(resent, l.During(since, attempt.Never).First(grantedAgain))
 			if resent != nil && !lost.Any() { // a pause loses no reply, but the client's timeout may end during it
-				lost, late = resent.Attempt.AcquireFaults().With(chaos.Stops), true
+				lost = resent.Attempt.AcquireFaults().With(chaos.Stops)
 			}
 			frees := o.Latest(attempt.Never, attempt.Where("own release", func(e *attempt.Event) bool { return e.Client == e.Owner }, history.Unlocked)) != nil
 			succeeded := o.Released != nil && o.Released.Succeeded()
-			clue := rule.When(lost.Any() && succeeded && (frees || o.ReleaseWorks()) && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).
+			return rule.When(lost.Any() && succeeded && (frees || o.ReleaseWorks()) && (resent != nil || !o.Linked), "one release did not undo %s's repeated request%s", o.Thread, whoResends(resent)).
 				See(lost.Fired(), resent).Blame(resent).ProvenIf(o.Run, resent != nil)
-			if late && resent != nil {
-				return clue.Refines()
-			}
-			return clue
 		}),
 		rule.On("own-key-refused", func(o *question.Orphan) *rule.Clue {
 			if !o.AfterAcquire() || o.Confirming() != nil { // after WAIT, it knew that it had the key

@@ -33,7 +33,7 @@ var checkThenDelete = rule.Entry{
 				return rule.When(m.IsOutdated(read), said, m.Thread, m.Effect.Owner).See(read, m.Effect).Unless(attempt.IgnoresOwner.Match(read))
 			}
 			read := m.OutdatedOwnerRead()
-			return rule.When(read != nil && !m.ByScript(), said, m.Thread, m.Effect.Owner).See(read, m.Effect).Refines()
+			return rule.When(read != nil && !m.ByScript(), said, m.Thread, m.Effect.Owner).See(read, m.Effect)
 		}),
 	},
 }

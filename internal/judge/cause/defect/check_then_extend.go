@@ -34,12 +34,12 @@ var checkThenExtend = rule.Entry{
 			read := m.Log().After(m.Entered).UpTo(m.Effect).CheckThenAct(attempt.IsExpire)
 			outdated := m.HadKeyAt(read) && attempt.At(read) < attempt.At(m.Victim)
 			return rule.When(m.Overwrites && m.Phase != attempt.Asking && outdated, "%s read the key before %s took it, and overwrote it afterwards", m.Thread, m.Effect.Owner).
-				See(read, m.Effect).Refines().Unless(attempt.IgnoresOwner.Match(read))
+				See(read, m.Effect).Unless(attempt.IgnoresOwner.Match(read))
 		}),
 		rule.On("late-extend-of-term", func(n *question.Renewal) *rule.Clue {
 			read := n.TermCheck()
 			return rule.When(read != nil && n.Foreign(), "%s's acquire read its own key before %s took it, and renewed it afterwards", n.Thread, n.Effect.Owner).
-				See(read, n.Effect).Refines()
+				See(read, n.Effect)
 		}),
 	},
 }

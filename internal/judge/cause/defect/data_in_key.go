@@ -24,7 +24,7 @@ var dataInKey = rule.Entry{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue { return wroteData(o.Locked) }),
 		rule.On("overwrite", func(m *question.Removal) *rule.Clue {
 			overwrote := m.Traits().WritesData && m.Overwrites && m.Phase == attempt.Releasing
-			return rule.When(overwrote, "%s wrote its data over the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()
+			return rule.When(overwrote, "%s wrote its data over the key of %s", m.Thread, m.Effect.Owner).See(m.Effect)
 		}),
 		rule.On("renewal", func(n *question.Renewal) *rule.Clue {
 			if key := question.KeyAt(n.Run, n.Effect.At); key != nil {
@@ -48,5 +48,5 @@ func wroteData(locked *attempt.Event) *rule.Clue {
 		next := locked.Attempt.Log().After(locked)
 		write = next.UpTo(next.First(attempt.EndsKeyOf(locked.Client))).First(attempt.By(locked.Client, history.Rewritten))
 	}
-	return rule.When(write != nil, "%s wrote its data to the lock's key", locked.Client).See(write).Blame(write).Refines()
+	return rule.When(write != nil, "%s wrote its data to the lock's key", locked.Client).See(write).Blame(write)
 }

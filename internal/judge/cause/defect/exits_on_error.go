@@ -24,10 +24,11 @@ var exitsOnError = rule.Entry{
 		},
 	},
 	Example:   rule.Example{Scenario: "renewal-fails-once"},
+	CoveredBy: "panic",
 	Overrides: []string{"panic"},
 	Rules: []rule.Rule{
 		rule.On("exit", func(f *question.Misbehaviour) *rule.Clue {
-			return rule.When(f.Code == check.Exit, "%s", f.Detail).Refines()
+			return rule.When(f.Code == check.Exit, "%s", f.Detail)
 		}),
 	},
 }

@@ -26,7 +26,7 @@ var keyLeak = rule.Entry{
 			return rule.When(b.Left == history.LeftKey, "%s", b.Text)
 		}),
 		rule.On("left-for-takeover", func(o *question.StandingKey) *rule.Clue {
-			return rule.When(o.Leftover && o.Traits().TakesOver, "the key of %s stays until another client takes it over", o.Locked.Client).See(o.Locked).Refines()
+			return rule.When(o.Leftover && o.Traits().TakesOver, "the key of %s stays until another client takes it over", o.Locked.Client).See(o.Locked)
 		}),
 	},
 }

@@ -36,7 +36,7 @@ var nonAtomicAcquire = rule.Entry{
 				return rule.When(true, said, a.Thread).See(read)
 			}
 			read := a.VacancyCheck()
-			return rule.When(read != nil, said, a.Thread).See(read).Refines()
+			return rule.When(read != nil, said, a.Thread).See(read)
 		}),
 		rule.On("outdated-check-renews", func(n *question.Renewal) *rule.Clue {
 			read := n.VacancyCheck()

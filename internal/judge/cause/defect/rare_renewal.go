@@ -53,7 +53,7 @@ func onlyTry(h *attempt.Hold, hindrances attempt.Faults) *rule.Clue {
 	isLate := 2*interval >= h.Life-h.Slack && hindrances[0].Fired.At >= first.Sent
 	isOnlyTry := h.Silent(hindrances.End(), h.Due) && tries.Len() < attempt.Pattern
 	return rule.When(isLate && isOnlyTry, "%s renews after %s of a lease of %s, and that try failed", h.Thread, rule.Span(interval), rule.Span(h.Life)).
-		See(hindrances.Fired()).Refines().Unless(skippedTurn(h, hindrances.End()+hindrances.Recovery()+interval))
+		See(hindrances.Fired()).Unless(skippedTurn(h, hindrances.End()+hindrances.Recovery()+interval))
 }
 
 // skippedTurn reports whether the holder worked on beyond the latest time of its next renewal, and sent none. A shorter

@@ -51,7 +51,7 @@ var releaseLeavesKey = rule.Entry{
 			byCaller := t.Released != nil && t.Released.HasEndedContext()
 			clue := rule.When(!hindered && !byCaller, "%s's release timed out before it could send %s", t.Thread, strings.ToUpper(unsent.Detail)).See(o.Locked, t.Released)
 			if leftFirstKey(o) {
-				return clue.Blame(question.ReleaseRequest(t)).Refines()
+				return clue.Blame(question.ReleaseRequest(t))
 			}
 			return clue
 		}).WithFix(rule.Fix{
@@ -100,7 +100,7 @@ var releaseLeavesKey = rule.Entry{
 			return clue.See(o.Locked, last, o.Released).Unless(!ranUndisturbed(o) || !isKeyOfOneGrant(o))
 		}),
 		rule.On("first-key-left", func(o *question.Orphan) *rule.Clue {
-			return rule.When(leftFirstKey(o), "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked).Refines()
+			return rule.When(leftFirstKey(o), "%s gave its first key back, but no release removes a key", o.Thread).See(o.Locked)
 		}),
 		rule.On("entry-left", func(w *question.Wait) *rule.Clue {
 			released := leftEntry(w)

@@ -36,7 +36,7 @@ var releaseNotRetried = rule.Entry{
 			}
 			failed := releaseFailure(o)
 			if aborted := abortedTransaction(o); failed == nil && aborted != nil {
-				return rule.When(true, "%s aborted the transaction of %s's release, which was not repeated", o.ServerName(), o.Thread).See(aborted, o.Released).Refines()
+				return rule.When(true, "%s aborted the transaction of %s's release, which was not repeated", o.ServerName(), o.Thread).See(aborted, o.Released)
 			}
 			return rule.When(failed != nil, "%s's release failed, and was not repeated in time", o.Thread).
 				See(failed, o.Released).Unless(attempt.LacksScript.Match(failed)) // no retry cures that

@@ -30,7 +30,7 @@ var releaseUnderEndedContext = rule.Entry{
 		rule.On("ended-with-unlock", func(o *question.Orphan) *rule.Clue {
 			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.Requests().After(o.Releasing).Len() == 0
 			return rule.When(cancelled, "%s's release made its request under a context that had ended; with KeepContext, that of Lock ends when Unlock returns", o.Thread).
-				See(o.Released).Refines()
+				See(o.Released)
 		}),
 		rule.On("cancelled-work", func(f *question.FailedWork) *rule.Clue {
 			return rule.When(f.KeptKeyAfterCancel(), "%s releases after other errors, but not if its context has ended", f.Thread).See(f.Failed, f.Released)

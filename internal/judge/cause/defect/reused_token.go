@@ -34,12 +34,8 @@ var reusedToken = rule.Entry{
 			}
 			checkedOlderKey := m.OutdatedOwnerRead() != nil && !m.ByScript()
 			sawNoToken := attempt.IgnoresOwner.Match(m.OwnerCheck())
-			clue := rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
+			return rule.When(true, "an earlier acquire of %s removed the key of a later one", history.Process(m.Thread)).
 				See(m.Effect).Unless(m.HasOtherToken() || checkedOlderKey || sawNoToken || m.OutsideAttempts() || m.Effect.HasBorrowedToken())
-			if m.Bare() {
-				return clue.Refines()
-			}
-			return clue
 		}),
 		rule.On("renewed-sibling", func(n *question.Renewal) *rule.Clue {
 			sent, key := n.Effect.Command(), question.KeyAt(n.Run, n.Effect.At-1)
@@ -49,7 +45,7 @@ var reusedToken = rule.Entry{
 			bySibling := n.Foreign() && n.Phase != attempt.Asking && attempt.SameProcess(n.Thread, n.Effect.Owner)
 			matches := sent.Token > 0 && sent.Token == key.Locked.Request.Token // so a check of the owner passes
 			return rule.When(bySibling && matches, "%s renewed the key of %s, which had the same token", n.Thread, n.Effect.Owner).
-				See(n.Effect).Refines().Unless(n.Effect.HasBorrowedToken())
+				See(n.Effect).Unless(n.Effect.HasBorrowedToken())
 		}),
 		rule.On("entered-on-sibling", func(a *question.Admission) *rule.Clue {
 			key := a.KeyMet()

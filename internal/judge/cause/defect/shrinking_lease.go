@@ -27,5 +27,5 @@ func shrunk(h *attempt.Hold) *rule.Clue {
 	if !h.Shrank() {
 		return nil
 	}
-	return rule.When(true, "the renewals of %s shortened its lease from %s to %s", h.Thread, rule.Span(h.Locked.Dur), rule.Span(h.Set.Dur)).See(h.Locked, h.Set).Refines()
+	return rule.When(true, "the renewals of %s shortened its lease from %s to %s", h.Thread, rule.Span(h.Locked.Dur), rule.Span(h.Set.Dur)).See(h.Locked, h.Set)
 }

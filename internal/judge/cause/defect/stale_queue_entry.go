@@ -58,7 +58,7 @@ var staleQueueEntry = rule.Entry{
 			}
 			left := queued.Attempt.Refused
 			return rule.When(attempt.At(left) < o.Locked.At, "a failed acquire of %s left an entry in %s, and a later request gave the key to that entry", o.Thread, queued.Text).
-				See(queued, left, o.Locked.Command()).Blame(queued).Refines()
+				See(queued, left, o.Locked.Command()).Blame(queued)
 		}),
 	},
 }

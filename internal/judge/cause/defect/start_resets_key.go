@@ -31,5 +31,5 @@ func resetAtStart(change *attempt.Event, holder string) *rule.Clue {
 	if !change.SentAtStart() || change.Client == "" || attempt.SameProcess(change.Client, holder) {
 		return nil
 	}
-	return rule.When(true, "the start of %s reset the key of %s", change.Client, holder).See(change).Blame(change).Refines()
+	return rule.When(true, "the start of %s reset the key of %s", change.Client, holder).See(change).Blame(change)
 }

@@ -36,7 +36,7 @@ var stickyError = rule.Entry{
 		}),
 		rule.On("dead-connection", func(w *question.Wait) *rule.Clue {
 			dead := w.DeadConnection()
-			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Refines().Unless(w.SleptBeforeRefusal())
+			return rule.When(dead.Any(), "%s kept using a dead connection", w.Thread).See(dead.Fired()).Unless(w.SleptBeforeRefusal())
 		}),
 		rule.On("late-timeout", func(w *question.Wait) *rule.Clue {
 			refused, waited := w.LateTimeout()
@@ -44,7 +44,7 @@ var stickyError = rule.Entry{
 				return nil
 			}
 			return rule.When(w.Asleep(), "%s waited %s for a reply on a dead connection", w.Thread, rule.Span(waited)).
-				See(refused.Attempt.AcquireFaults().Fired(), refused).Refines()
+				See(refused.Attempt.AcquireFaults().Fired(), refused)
 		}).WithFix(rule.Fix{
 			Summary: "give up a silent connection after a few seconds",
 			Steps:   []string{"give each request a timeout of at most 5 s, and connect anew after it", "{reconnect}"},

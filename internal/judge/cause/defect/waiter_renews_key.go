@@ -22,7 +22,7 @@ var waiterRenewsKey = rule.Entry{
 	Overrides: []string{"non-atomic-acquire", "waiter-deletes-key"},
 	Rules: []rule.Rule{
 		rule.On("failed-swap", func(m *question.Removal) *rule.Clue {
-			return rule.When(m.IsFailedSwap(), "%s stayed out, but its GETSET had replaced the value of %s", m.Thread, m.Effect.Owner).See(m.Effect).Refines()
+			return rule.When(m.IsFailedSwap(), "%s stayed out, but its GETSET had replaced the value of %s", m.Thread, m.Effect.Owner).See(m.Effect)
 		}),
 		rule.On("foreign-key", func(n *question.Renewal) *rule.Clue {
 			addsExpiry := n.CreatedWithoutExpiry() != nil || n.FoundWithoutExpiry() != nil

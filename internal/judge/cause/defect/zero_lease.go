@@ -22,18 +22,18 @@ var zeroLease = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("renewal", func(m *question.Removal) *rule.Clue {
 			zeroed := m.Effect.SetsZeroTTL() && m.Own() && m.Phase == attempt.Holding
-			return rule.When(zeroed, "%s renewed its key with a lease of 0, which removed it", m.Thread).See(m.Effect).Refines()
+			return rule.When(zeroed, "%s renewed its key with a lease of 0, which removed it", m.Thread).See(m.Effect)
 		}),
 		rule.On("acquire", func(a *question.Admission) *rule.Clue {
 			zeroed := a.Log().After(a.Asked).UpTo(a.Acquired).Last(attempt.By(a.Thread, history.Unlocked))
-			return rule.When(zeroed != nil && zeroed.SetsZeroTTL(), "%s gave its key a lease of 0, which removed it", a.Thread).See(zeroed).Blame(zeroed).Refines()
+			return rule.When(zeroed != nil && zeroed.SetsZeroTTL(), "%s gave its key a lease of 0, which removed it", a.Thread).See(zeroed).Blame(zeroed)
 		}),
 		rule.On("no-expiry", func(o *question.StandingKey) *rule.Clue {
-			return rule.When(o.Traits().ZeroLease && o.Locked.Dur == 0, "%s created the key with a lease of 0, so it has no expiry", o.Locked.Client).See(o.Locked).Refines()
+			return rule.When(o.Traits().ZeroLease && o.Locked.Dur == 0, "%s created the key with a lease of 0, so it has no expiry", o.Locked.Client).See(o.Locked)
 		}),
 		// Such a lock does renew, but no renewal can extend its key.
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
-			return rule.When(x.Traits().ZeroLease, "%s's renewals send a lease of 0", x.Thread).Refines()
+			return rule.When(x.Traits().ZeroLease, "%s's renewals send a lease of 0", x.Thread)
 		}),
 	},
 }

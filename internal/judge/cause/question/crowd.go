@@ -64,10 +64,10 @@ func HaltedScript(r *attempt.Run, until int64) *attempt.Event {
 }
 
 // DeathUnderSharedTTL returns the crash of a holder whose permit stood into the wait although its key has an expiry,
-// or nil. An older history keeps its cause.
+// or nil.
 func (w *Wait) DeathUnderSharedTTL() *attempt.Event {
 	died := w.Latest(w.From, attempt.Is(history.Crashed))
-	if died == nil || w.Header.Version < 8 || !died.Attempt.HasPermitUnderTTL() {
+	if died == nil || !w.Header.Records(history.RequestKeys) || !died.Attempt.HasPermitUnderTTL() {
 		return nil
 	}
 	if attempt.At(died.Attempt.Permit().Ended) <= max(w.From, died.At+w.LeaseTime())+w.Bound || w.Asleep() {

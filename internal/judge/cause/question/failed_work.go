@@ -52,7 +52,7 @@ func keptOnlyAfter(t *attempt.Attempt) (key, renewals bool) {
 	if first := t.Log().First(attempt.By(t.Thread, history.Released)); first != nil && first.Attempt.Failed == nil {
 		return releases(first.Attempt) && !releases(t), t.GoesOn() && !first.Attempt.GoesOn()
 	}
-	if t.Header.Traits == nil || t.Header.Version < 7 {
+	if t.Header.Traits == nil || !t.Header.Records(history.TraitGoesOn) {
 		return false, false
 	}
 	usual := t.Traits()

@@ -257,7 +257,7 @@ func (b *Breach) HasBlockedCall() bool { return b.Latest(b.At, attempt.IsBlocked
 // SkippedRedis reports whether the acquire returned at once and without a send, while its client still counted on
 // its connection. A client that knows of an outage may fail a request without sending it.
 func (a *Admission) SkippedRedis() bool {
-	if a.Header.Version < 8 || a.Asked.Sent > 0 || a.Acquired.At-a.Asked.At > a.Slack {
+	if !a.Header.Records(history.EverySend) || a.Asked.Sent > 0 || a.Acquired.At-a.Asked.At > a.Slack {
 		return false
 	}
 	last := a.Log().Until(a.Acquired.At + a.Header.Trip()).Last(attempt.Is(history.Command, history.Undelivered))

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/history"
+
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
@@ -15,7 +17,6 @@ type Clue struct {
 	Culprit *attempt.Event // see [Clue.Blame]
 	Fix     string         // see [Clue.Advise]
 	Doubt   doubt
-	Refined bool // see [Clue.Refines]
 	Refuted bool // see [Clue.Unless]
 }
 
@@ -62,15 +63,6 @@ func (c *Clue) Advise(seen bool, fix string) *Clue {
 	return c
 }
 
-// Refines marks a clue for violations that a released simrun gives to another defect. A lock that accepts
-// that defect still accepts them. The clue may be nil.
-func (c *Clue) Refines() *Clue {
-	if c != nil {
-		c.Refined = true
-	}
-	return c
-}
-
 // Unless withdraws a clue if a fact speaks against it. Its defect is then only suspected, so a lock that accepts it
 // still accepts the violation. That changes only the name: no limit takes its place. The clue may be nil.
 func (c *Clue) Unless(refuted bool) *Clue {
@@ -83,10 +75,10 @@ func (c *Clue) Unless(refuted bool) *Clue {
 // ProvenIf marks a clue that claims more about the lock's inner workings than the events show, unless
 // there is proof. Its defect is then only suspected. The clue may be nil.
 //
-// A history before version 4 cannot have the proof, and keeps the name that it had.
+// A history without links cannot have the proof, and keeps the name that it had.
 func (c *Clue) ProvenIf(r *attempt.Run, proof bool) *Clue {
 	switch {
-	case c == nil || proof || r.Header.Version < 4:
+	case c == nil || proof || !r.Header.Records(history.RequestLinks):
 	case r.Linked:
 		c.Doubt = unproven
 	default:

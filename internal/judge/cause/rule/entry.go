@@ -56,6 +56,9 @@ type Entry struct {
 	Measured   bool
 	MeasuredBy string
 
+	// CoveredBy names a broader defect, whose name accepts this one too.
+	CoveredBy string
+
 	// Several entries may match one question. Overrides names those that this one refines or explains
 	// better, or is [AllLimits]. YieldsTo names those that beat it, such as the limits that excuse a defect.
 	// One of two entries declares their relation.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/lockchaos/simrun/sim/program"
+	"github.com/lockchaos/simrun/sim"
 )
 
 // asProgram makes the test binary serve as simrun, which saves a build.
@@ -30,7 +30,7 @@ const (
 func TestMain(m *testing.M) {
 	isChild := len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "__simrun")
 	if isChild || os.Getenv(asProgram) != "" {
-		os.Exit(program.Main(os.Args[1:], os.Stdout, os.Stderr))
+		os.Exit(sim.Main(os.Args[1:], os.Stdout, os.Stderr))
 	}
 	os.Exit(m.Run())
 }

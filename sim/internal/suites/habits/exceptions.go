@@ -4,66 +4,62 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
+
 	"github.com/lockchaos/simrun/sim/internal/suites/habits/compare"
 )
 
 // exception is a difference on which simrun is right, because the habit really changes what happens.
 type exception struct {
 	lock, scenario string // regular expressions; "" matches all
-	habits         []string
+	habits         func(habit string) bool
 	gains, loses   []string // names of defects or outcomes
 	moves          []string // names of defects that both sides have, at different lines
 	reason         string
 
-	// A test requires that this lock shows each name with each habit in this scenario.
-	exampleLock, exampleScenario string
+	// A test requires that this lock shows each name with this habit in this scenario.
+	exampleLock, exampleHabit, exampleScenario string
 }
 
-// failingFirst are the habits whose failed command ends a request before it reaches its lock.
-var failingFirst = []string{"feature-flag", "ping-first", "rate-limit", "request-id", "worker-registry", "next-stage", "presence"}
-
-// sendingBeforeRelease are the habits that send a command between a fault in the work and the release.
-var sendingBeforeRelease = []string{
-	"cache-fill", "cancel-flag", "consumer", "created-marker", "flush-counter", "health-check", "heartbeat", "invalidate", "keep-alive", "last-run",
-	"log-ttl", "monitor", "pending-updates", "presence", "progress", "result", "status", "stored-session", "task-set", "usage-pool",
-}
+// only selects one habit.
+func only(name string) func(string) bool { return func(habit string) bool { return habit == name } }
 
 var exceptions = []exception{
 	{
-		habits: []string{"slow-step"}, gains: []string{"does-not-apply"}, scenario: "^odd-lease$",
+		habits: only("slow-step"), gains: []string{"does-not-apply"}, scenario: "^odd-lease$",
 		reason:      "the step and the scenario's work together outlast a fixed lease, so the lock rightly stops each holder",
-		exampleLock: "plain/none", exampleScenario: "odd-lease",
+		exampleLock: "plain/none", exampleHabit: "slow-step", exampleScenario: "odd-lease",
 	},
 	{
-		lock: "plain-delete", habits: []string{"long-step"}, gains: []string{"livelock", "clock-skew"},
+		lock: "plain-delete", habits: only("long-step"), gains: []string{"livelock", "clock-skew"},
 		reason:      "a client that loses its key during the step releases, and so removes the key of the next one, which is in its own step",
-		exampleLock: "third/plain-delete", exampleScenario: "clock-jump",
+		exampleLock: "third/plain-delete", exampleHabit: "long-step", exampleScenario: "clock-jump",
 	},
 	{
-		habits: []string{"long-step"}, loses: []string{"acquire-leaves-key"}, scenario: "^cancelled-acquire$",
+		habits: only("long-step"), loses: []string{"acquire-leaves-key"}, scenario: "^cancelled-acquire$",
 		reason:      "the caller's deadline allows for the step, so the late grant arrives in time; only the sweep loses that reply",
-		exampleLock: "fencing/simple+no-undo+as-handler", exampleScenario: "cancelled-acquire",
+		exampleLock: "fencing/simple+no-undo+as-handler", exampleHabit: "long-step", exampleScenario: "cancelled-acquire",
 	},
 	{
-		habits: []string{"consumer"}, gains: []string{"long-backoff", "acquire-leaves-key"}, scenario: "^sweep-pool-",
+		habits: only("consumer"), gains: []string{"long-backoff", "acquire-leaves-key"}, scenario: "^sweep-pool-",
 		reason:      "the blocking commands of two threads take both connections of this workload's pool, so the lock waits for 10 s",
-		exampleLock: "plain/none", exampleScenario: "sweep-pool",
+		exampleLock: "plain/none", exampleHabit: "consumer", exampleScenario: "sweep-pool",
 	},
 	{
-		lock: "fails-open|enters-on-timeout", habits: failingFirst, loses: []string{"fails-open"},
+		lock: "fails-open|enters-on-timeout", habits: kit.FailsBeforeLock, loses: []string{"fails-open"},
 		reason:      "in an outage, the request fails before it reaches its lock; only the sweep hits the lock's own command",
-		exampleLock: "plain/fails-open", exampleScenario: "failed-acquire",
+		exampleLock: "plain/fails-open", exampleHabit: "ping-first", exampleScenario: "failed-acquire",
 	},
 	{
-		lock: "enters-on-timeout", habits: failingFirst, moves: []string{"enters-without-grant"}, scenario: "^refused-tries$",
+		lock: "enters-on-timeout", habits: kit.FailsBeforeLock, moves: []string{"enters-without-grant"}, scenario: "^refused-tries$",
 		reason:      "no try reaches the lock while Redis refuses commands, so no acquire ends with the clean-up of a failed try",
-		exampleLock: "plain/enters-on-timeout", exampleScenario: "refused-tries",
+		exampleLock: "plain/enters-on-timeout", exampleHabit: "ping-first", exampleScenario: "refused-tries",
 	},
 	{
-		lock: "^plain-watch/", habits: sendingBeforeRelease, scenario: "^redis-restart-kept$",
+		lock: "^plain-watch/", habits: kit.SendsBeforeRelease, scenario: "^redis-restart-kept$",
 		loses: []string{"release-not-retried"}, moves: []string{"release-not-retried"},
 		reason:      "the habit's command replaces the connection that the restart has closed, so the release's WATCH does not fail",
-		exampleLock: "plain-watch/releases-once", exampleScenario: "redis-restart-kept",
+		exampleLock: "plain-watch/releases-once", exampleHabit: "invalidate", exampleScenario: "redis-restart-kept",
 	},
 }
 
@@ -79,7 +75,7 @@ func excuse(listed []exception, c combination, d compare.Difference) string {
 
 func (e exception) covers(c combination, d compare.Difference) bool {
 	matches := func(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
-	if !matches(e.lock, c.lock) || !matches(e.scenario, d.Scenario) || !slices.Contains(e.habits, c.habit) {
+	if !matches(e.lock, c.lock) || !matches(e.scenario, d.Scenario) || !e.habits(c.habit) {
 		return false
 	}
 	if d.IsOfLine() && slices.Contains(e.moves, d.Name) {

@@ -84,21 +84,30 @@ func TestEachExceptionIsNeeded(t *testing.T) {
 				continue
 			}
 		}
-		for _, habit := range e.habits {
-			c := combination{lock: e.exampleLock, habit: habit}
-			got := differencesOf(t, trial{seed: 1, scenarios: []string{e.exampleScenario}}, c)
-			for _, name := range slices.Concat(e.gains, e.loses, e.moves) {
-				if !slices.ContainsFunc(got, func(d compare.Difference) bool { return d.Name == name && e.covers(c, d) }) {
-					t.Errorf("%s+%s needs no exception for %s; remove it (the differences are %v)", c.lock, habit, name, got)
-				}
+		c := combination{lock: e.exampleLock, habit: e.exampleHabit}
+		got := differencesOf(t, trial{seed: 1, scenarios: []string{e.exampleScenario}}, c)
+		for _, name := range slices.Concat(e.gains, e.loses, e.moves) {
+			if !slices.ContainsFunc(got, func(d compare.Difference) bool { return d.Name == name && e.covers(c, d) }) {
+				t.Errorf("%s+%s needs no exception for %s; remove it (the differences are %v)", c.lock, c.habit, name, got)
 			}
+		}
+	}
+}
+
+func TestWhatHabitsHaveInCommon(t *testing.T) {
+	for habit, want := range map[string][2]bool{
+		"ping-first": {true, false}, "presence": {true, true}, "cache-before": {}, "cache-inside": {}, "counter": {},
+		"invalidate": {false, true}, "progress": {false, true}, "keep-alive": {false, true}, "created-marker": {false, true},
+	} {
+		if got := [2]bool{kit.FailsBeforeLock(habit), kit.SendsBeforeRelease(habit)}; got != want {
+			t.Errorf("%s fails before its lock, and sends before the release: %v, want %v", habit, got, want)
 		}
 	}
 }
 
 func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
 	listed := []exception{{
-		lock: "^plain/", scenario: "^crash$", habits: []string{"slow-step"}, gains: []string{"no-margin"}, loses: []string{"no-expiry"},
+		lock: "^plain/", scenario: "^crash$", habits: only("slow-step"), gains: []string{"no-margin"}, loses: []string{"no-expiry"},
 		moves: []string{"fails-open"}, reason: "slow",
 	}}
 	c := combination{lock: "plain/none", habit: "slow-step"}

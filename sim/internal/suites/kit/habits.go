@@ -51,8 +51,8 @@ var habits = map[string]func(*mutex){
 	"audit":        keepsAuditTrail,
 
 	// For the life of the process.
-	"heartbeat":     func(m *mutex) { inBackground(7*time.Second, m.sends("set", "workers:"+m.Owner, 1, "ex", 60)) },
-	"health-check":  func(m *mutex) { inBackground(10*time.Second, m.sends("ping")) },
+	"heartbeat":     func(m *mutex) { m.inBackground(7*time.Second, m.sends("set", "workers:"+m.Owner, 1, "ex", 60)) },
+	"health-check":  func(m *mutex) { m.inBackground(10*time.Second, m.sends("ping")) },
 	"keep-alive":    keepsConnectionAlive,
 	"consumer":      consumesQueue,
 	"subscription":  listensForSettings,
@@ -145,7 +145,7 @@ func (m *mutex) loadsBeforeWork(length time.Duration) {
 // keepsConnectionAlive starts its timer with the first request, as a service does that connects on demand. Its pings
 // therefore seem to come from that request's hold.
 func keepsConnectionAlive(m *mutex) {
-	start := sync.OnceFunc(func() { inBackground(4*time.Second, m.sends("ping")) })
+	start := sync.OnceFunc(func() { m.inBackground(4*time.Second, m.sends("ping")) })
 	m.beforeAcquire(func(context.Context) error {
 		start()
 		return nil
@@ -163,11 +163,11 @@ func keepsAuditTrail(m *mutex) {
 }
 
 func consumesQueue(m *mutex) {
-	inBackground(time.Second, func(ctx context.Context) error { return m.Redis.BLPop(ctx, 10*time.Second, "mails").Err() })
+	m.inBackground(time.Second, func(ctx context.Context) error { return m.Redis.BLPop(ctx, 10*time.Second, "mails").Err() })
 }
 
 func listensForSettings(m *mutex) {
-	inBackground(time.Second, func(ctx context.Context) error {
+	m.inBackground(time.Second, func(ctx context.Context) error {
 		sub := m.Redis.Subscribe(ctx, "settings:changed")
 		defer func() { _ = sub.Close() }()
 		for {

@@ -41,6 +41,8 @@ type mutex struct {
 	grantedAt, renewedAt func(sent time.Time) time.Time
 	renewalFailed        func(*hold)
 
+	onRepeat func() // if set, it stands in for each periodic chore of a habit
+
 	hold   *hold // the latest
 	depth  int   // entries that are not released yet
 	fence  int64

@@ -83,7 +83,7 @@ func (m *mutex) duringWork(every time.Duration, c chore) {
 	m.beforeWork(func(context.Context) error {
 		working, stop := context.WithCancel(context.Background())
 		stops = append(stops, stop)
-		go repeatChore(working, every, c)
+		m.repeat(working, every, c)
 		return nil
 	})
 	m.afterWork(func(context.Context) error {
@@ -96,7 +96,15 @@ func (m *mutex) duringWork(every time.Duration, c chore) {
 }
 
 // inBackground repeats the chore for as long as the process lives.
-func inBackground(every time.Duration, c chore) { go repeatChore(context.Background(), every, c) }
+func (m *mutex) inBackground(every time.Duration, c chore) { m.repeat(context.Background(), every, c) }
+
+func (m *mutex) repeat(ctx context.Context, every time.Duration, c chore) {
+	if m.onRepeat != nil {
+		m.onRepeat()
+		return
+	}
+	go repeatChore(ctx, every, c)
+}
 
 func repeatChore(ctx context.Context, every time.Duration, c chore) {
 	for sleep(ctx, every) == nil {

@@ -21,7 +21,7 @@ func TestOnlyTheFaultDoesHarm(t *testing.T) {
 		}
 		s.Faults, s.Happens = nil, nil
 		for _, name := range testneeds.Size([]string{"capped"}, lockinfo.Ladder()) {
-			if (name == "naive" || name == "token") && s.Work.Max > s.Lease {
+			if !lockinfo.DesignOf(name).Renews && s.Work.Max > s.Lease {
 				continue
 			}
 			lock, _ := strategy.Lookup(name)

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -39,7 +38,7 @@ func TestLibraryHolds(t *testing.T) {
 		}
 		c := newCell(t, s, st)
 		first := c.run(1)
-		if st.Name == "naive" && first.Header.NotApplicable == "" && fingerprint(first.Header, first.Events) == fingerprint(first.Header, c.run(2).Events) {
+		if st.Name == lockinfo.Ladder()[0] && first.Header.NotApplicable == "" && fingerprint(first.Header, first.Events) == fingerprint(first.Header, c.run(2).Events) {
 			t.Error("seeds 1 and 2 give the same history")
 		}
 		if c.judged && !limits.Race {
@@ -195,19 +194,24 @@ func (c *cell) runMore() {
 	}
 }
 
-// hadNoWriteToDelay reports whether a holder rolled back, and a fault that delays a write never fired.
-func hadNoWriteToDelay(out engine.Outcome) bool {
-	return out.Report.Aborted > 0 && slices.ContainsFunc(out.Header.Faults, func(fault string) bool {
-		fired := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Fired && e.Fault == fault })
-		return !fired && slices.Contains(out.Header.EffectsOf(fault), chaos.DelaysWrite)
-	})
+// expectedDoubt returns why a run must be too little evidence, or "". No scenario fits its work to a fixed cap, so at
+// rare seeds that stops the holders before a fault finds its victim.
+func (c *cell) expectedDoubt(seed uint64, out engine.Outcome) string {
+	if !lockinfo.DesignOf(c.job.Strategy.Name).HasFixedCap || seed <= wideSeeds || out.Report.Aborted == 0 {
+		return ""
+	}
+	var reasons []string
+	for _, fault := range out.Header.Faults {
+		if !slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Fired && e.Fault == fault }) {
+			reasons = append(reasons, "fault "+fault+" never fired")
+		}
+	}
+	return strings.Join(reasons, "; ")
 }
 
 func (c *cell) checkEvidence(seed uint64, out engine.Outcome) {
 	r := out.Report
-	// The scenarios do not fit their work to the cap of a published lock, so at rare seeds it stops each holder that a fault hits.
-	isRareSeed := c.job.Strategy.OnRequest && seed > wideSeeds && hadNoWriteToDelay(out)
-	if r.Unknown != "" && !isRareSeed {
+	if r.Unknown != "" && r.Unknown != c.expectedDoubt(seed, out) {
 		c.t.Errorf("seed %d is too little evidence: %s", seed, r.Unknown)
 	}
 	if r.Story.Missing != "" && !c.job.Strategy.OnRequest && seed <= wideSeeds {
@@ -219,9 +223,6 @@ func (c *cell) checkEvidence(seed uint64, out engine.Outcome) {
 }
 
 func (c *cell) checkExpected() {
-	if len(c.expected) == 0 {
-		c.t.Errorf("nothing is expected of this lock: add it under expect in scenarios/library/%s.yaml", c.job.Scenario.Name)
-	}
 	for what, want := range c.expected {
 		switch got := c.shown[what]; {
 		case want == scenarios.None && got > 0,

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
@@ -52,7 +54,11 @@ func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 	children := newPool(t)
 	locks := []string{"patient/only-asked+like=watchdog", "spec/unchecked-release", "plain/none", "third/plain-delete", "token", "plain/none+lease=2s"}
 	for _, sc := range testneeds.AllInCI(t, 20, scenarios.Builtin()) {
-		copied, source, err := scenarios.Read("../../../../scenarios/library/" + sc.Name + ".yaml")
+		file := filepath.Join(t.TempDir(), sc.Name+".yaml")
+		if err := os.WriteFile(file, scenarios.Text(sc.Name), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		copied, source, err := scenarios.Read(file)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -8,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/judge/cause"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -95,21 +98,11 @@ func followFix(t *testing.T, scenario string, c runner.Changes, lock string, see
 			fail("it lacks the advice %q", advice.Text)
 		default:
 			try(withFlags(t, c, flags), lock, func(after results.Strategy) string {
-				if advice.Against == results.AgainstUnfinishedWork && isCutOff(after) {
-					delete(after.Violations, "orphan") // the advice is only about the work, which now reaches its release
-				}
-				return damageAfter(advice.Text, after)
+				return damageAfter(advice, after)
 			})
 		}
 	}
 	return before
-}
-
-// isCutOff reports whether each key that was left behind belongs to a client that could not reach Redis.
-func isCutOff(s results.Strategy) bool {
-	return !slices.ContainsFunc(s.Explained, func(x results.Explanation) bool {
-		return x.Property == "orphan" && (len(x.Causes) != 1 || x.Causes[0].Name != "cut-off")
-	})
 }
 
 func harmAmong(s results.Strategy, harms ...check.Harm) string {
@@ -122,14 +115,27 @@ func harmAmong(s results.Strategy, harms ...check.Harm) string {
 }
 
 // damageAfter names what remains after numbers were applied, unless the advice announces it.
-func damageAfter(advice string, after results.Strategy) string {
-	if after.Aborted > 0 || after.Sections == 0 {
+func damageAfter(advice results.Tuning, after results.Strategy) string {
+	switch {
+	case after.Aborted > 0 || after.Sections == 0:
 		return "unfinished work"
-	}
-	if strings.Contains(advice, "lock-out") {
+	case strings.Contains(advice.Text, "lock-out"):
 		return harmAmong(after, check.WrongData, check.TwoInside)
+	case advice.Against == results.AgainstUnfinishedWork: // it promises nothing about what a fault does to any lock
+		return cmp.Or(harmAmong(after, check.WrongData, check.TwoInside), lockOutByDefect(after))
 	}
 	return harmAmong(after, check.WrongData, check.TwoInside, check.LockedOut)
+}
+
+// lockOutByDefect names a lock-out whose causes are not all limits, or returns "".
+func lockOutByDefect(s results.Strategy) string {
+	isAvoidable := func(why results.Cause) bool { return why.Kind != string(cause.Limit) }
+	for _, x := range s.Explained {
+		if x.Harm() == check.LockedOut && slices.ContainsFunc(x.Causes, isAvoidable) {
+			return x.Property
+		}
+	}
+	return ""
 }
 
 // withFlags adds the flags to a command line, where they replace earlier ones.

@@ -2,6 +2,8 @@
 // docs/choosing.md has the formulas. This file imports nothing, so it shares no code with the locks or the judge.
 package model
 
+import "github.com/lockchaos/simrun/internal/lockinfo"
+
 // All times are seconds since the first holder entered.
 const never = 1e9
 
@@ -78,12 +80,17 @@ func (m *model) precedes(a, b span) bool {
 
 func (m *model) less(a, b float64) bool { return m.precedes(exactly(a), exactly(b)) }
 
-func (s setup) renews() bool { return s.lock != "naive" && s.lock != "token" }
+func (s setup) design() lockinfo.Design { return lockinfo.DesignOf(s.lock) }
+
+func (s setup) renews() bool { return s.design().Renews }
+
+// comparesOnce reports whether the lock checks the owner at its release, and leaves a retry to its caller.
+func (s setup) comparesOnce() bool { return !s.renews() && !s.design().DeletesAnyKey }
 
 func (s setup) faultEnd() float64 { return s.at + s.length }
 
 func (s setup) capTime() float64 {
-	if s.lock != "capped" {
+	if !s.design().TakesCap {
 		return never
 	}
 	return float64(s.renewals+1) * s.renew
@@ -99,7 +106,7 @@ func (m *model) lastRenewal(t float64) (last float64) {
 
 // deadline returns when the holder's own clock stops it, if its key is to expire at the given time.
 func (s setup) deadline(expiry float64) float64 {
-	if s.lock != "guarded" {
+	if !s.design().KeepsDeadline {
 		return never
 	}
 	return expiry - driftShare*s.lease
@@ -185,8 +192,8 @@ func (m *model) release(h hold) span {
 		return exactly(never)
 	case m.fault == "partition" && at.from < m.faultEnd():
 		at = span{m.faultEnd(), max(at.to, m.faultEnd()+reconnect)}
-		if m.lock == "token" && h.leaves.from+readTimeout < m.faultEnd() {
-			at.to = never // its release can take several commands, and it leaves a retry to its caller
+		if m.comparesOnce() && h.leaves.from+readTimeout < m.faultEnd() {
+			at.to = never // its release can take several commands
 		}
 	}
 	if !m.renews() {

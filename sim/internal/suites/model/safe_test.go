@@ -61,17 +61,17 @@ func (q question) longestFault() span {
 	case !s.renews():
 		limit = exactly(s.lease - work)
 		switch { // the client repeats its DEL, which frees the next holder's lock
-		case s.lock == "naive" && s.fault == "pause":
+		case s.design().DeletesAnyKey && s.fault == "pause":
 			limit = earlier(limit, exactly(readTimeout))
-		case s.lock == "naive" && s.fault == "partition":
+		case s.design().DeletesAnyKey && s.fault == "partition":
 			limit.from = 0
 		}
 	case s.fault == "pause", s.fault == "clock-jump":
 		limit = exactly(afterRenewal)
-	case s.fault == "hang" && s.lock == "capped":
+	case s.fault == "hang" && s.design().TakesCap:
 		limit = exactly(s.capTime() - s.renew + s.lease - work)
 		limit.from -= driftShare * s.lease
-	case s.fault == "partition" && s.lock != "guarded":
+	case s.fault == "partition" && !s.design().KeepsDeadline:
 		limit = exactly(s.lease) // the reply to the acquire comes after the key has expired
 		if work > s.lease-travel {
 			limit.from = afterRenewal - retryShare*s.renew
@@ -81,6 +81,17 @@ func (q question) longestFault() span {
 		}
 	}
 	return span{limit.from - travel, limit.to + travel}
+}
+
+// lockOut names the lock-out that the formulas expect of a fault below its limit, or returns "".
+func (q question) lockOut() string {
+	switch {
+	case q.fault == "hang" && q.renews():
+		return "starved" // the hung holder keeps its key
+	case q.fault != "hang" && q.comparesOnce():
+		return "orphan" // a request times out, and nothing repeats it
+	}
+	return ""
 }
 
 // checkSafeLength compares a length that simrun calls safe with the formulas. Without a failure, it may stop anywhere.
@@ -129,9 +140,7 @@ func findMargin(t *testing.T, q question, c runner.Changes, r margin.Range, o ru
 	if b.Holds == nil && b.Breaks == nil {
 		t.Fatalf("margin of %s has no result", r.Name)
 	}
-	// The formulas have these as lock-outs: a watchdog's answer to a hang, and token's to a request that times out.
-	isLockOut := b.Harm == "starved" || b.Harm == "orphan" && q.lock == "token"
-	return b, b.Breaks != nil && !isLockOut
+	return b, b.Breaks != nil && b.Harm != q.lockOut()
 }
 
 func checkMargin(t *testing.T, q question, o runner.Options) {

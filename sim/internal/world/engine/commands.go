@@ -2,7 +2,6 @@ package engine
 
 import (
 	"bytes"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -110,19 +109,4 @@ func AtReplica(lag time.Duration, emit func(history.Event)) func(history.Event) 
 			emit(history.Event{Kind: history.AtReplica, Client: e.Client, Detail: e.Detail, Dur: int64(lag), Site: e.Site})
 		}
 	}
-}
-
-// BulkStrings returns the strings of a complete command or published message.
-func BulkStrings(message []byte) []string {
-	words := make([]string, 0, 8)
-	_, rest, _ := strings.Cut(string(message), "\r\n")
-	for strings.HasPrefix(rest, "$") {
-		line, after, _ := strings.Cut(rest, "\r\n")
-		size, err := strconv.Atoi(line[1:])
-		if err != nil || size < 0 || size > len(after) {
-			break
-		}
-		words, rest = append(words, after[:size]), strings.TrimPrefix(after[size:], "\r\n")
-	}
-	return words
 }

@@ -19,7 +19,7 @@ func TestCostlySitesGetASmallCrowd(t *testing.T) {
 	}{{true, scenarios.FromLibrary, 8}, {false, scenarios.FromLibrary, herd.Clients}, {true, scenarios.FromFile, herd.Clients}} {
 		s := *herd
 		s.Origin = tt.origin
-		job := Job{Scenario: &s, Strategy: strategy.Strategy{Name: "mine"}, Traits: &history.Traits{CostlySites: tt.costly}}
+		job := Job{Scenario: &s, Strategy: strategy.Strategy{Name: "mine"}, Traits: &history.Traits{Details: history.Details{CostlySites: tt.costly}}}
 		if got := job.Fitted().Scenario; got.Clients != tt.want || got.MinSections > got.Clients*got.Sections {
 			t.Errorf("%+v: %d clients must finish %d sections", tt, got.Clients, got.MinSections)
 		}

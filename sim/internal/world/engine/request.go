@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
@@ -171,7 +173,7 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 		q.origin.Site = r.here()
 	}
 	*latest = q
-	if c.attempt != nil && c.attempt.entered != nil && isAside(BulkStrings(command)[0]) {
+	if c.attempt != nil && c.attempt.entered != nil && isAside(resp.Strings(command)[0]) {
 		r.setAside(c.attempt, q.origin.Site)
 	}
 	if c.asksAgain(q) {
@@ -193,7 +195,7 @@ func (r *Recorder) Send(server int, command []byte, ofService bool) *Request {
 // listens reports whether an acquire has sent the request to wait for a message.
 func (q *Request) listens() bool {
 	isOfAcquire := q.step != nil && q.step.Kind == history.Waiting && !q.ofService
-	return isOfAcquire && q.command != nil && history.Listens(strings.ToLower(BulkStrings(q.command)[0]))
+	return isOfAcquire && q.command != nil && history.Listens(strings.ToLower(resp.Strings(q.command)[0]))
 }
 
 // asksAgain notes a request, and reports whether it repeats one of an acquire that has the key already.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
@@ -74,7 +76,7 @@ func (r *Recorder) Lose(q *Request, on Route) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if q != nil && q.event == nil && !q.answered && !q.lost {
-		r.lose(q, on, BulkStrings(q.command))
+		r.lose(q, on, resp.Strings(q.command))
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/alicebob/miniredis/v2"
 	"github.com/redis/go-redis/v9"
 
@@ -91,7 +93,7 @@ func TestCommandsThatPassUnseenAreReported(t *testing.T) {
 	for _, tt := range []struct {
 		err  error
 		told bool
-	}{{proxy.ErrUnseen, true}, {proxy.ErrMalformed, true}, {proxy.ErrUnpaired, true}, {proxy.ErrNoReply, true}, {proxy.ErrUpstream, false}} {
+	}{{proxy.ErrUnseen, true}, {resp.ErrMalformed, true}, {proxy.ErrUnpaired, true}, {proxy.ErrNoReply, true}, {proxy.ErrUpstream, false}} {
 		o := newObserver(nil, []string{"lock"}, time.Second, keyobserver.NewBallot(1, 1, false, nobody), nobody)
 		o.options().Strange(fmt.Errorf("client A: %w", tt.err))
 		if told := errors.Is(o.err(), tt.err); told != tt.told {

@@ -9,9 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
-	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -98,7 +99,7 @@ func (w *world) run(ctx context.Context) (stalled bool, err error) {
 	// A harmed server is slow because of the lock, and would be on a faster machine too. So is a server
 	// that handles a huge value.
 	harmed := slices.ContainsFunc(w.servers, func(s *server) bool { return engine.Closed(s.redis.Harmed()) })
-	huge := slices.ContainsFunc(w.servers, func(s *server) bool { return errors.Is(s.observer.err(), proxy.ErrLarge) })
+	huge := slices.ContainsFunc(w.servers, func(s *server) bool { return errors.Is(s.observer.err(), resp.ErrLarge) })
 	if other := w.stalls.longest(begun, time.Now(), w.tolerance); other.length() > 0 && stall.length() == 0 && !harmed && !huge {
 		stall = other
 		w.session.processStalled.Store(true)

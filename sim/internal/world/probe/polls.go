@@ -74,7 +74,8 @@ func (p prober) longWait(t *history.Traits) time.Duration {
 // watchRests finds out what rests do to an acquire that has outlasted the short wait.
 func (p prober) watchRests(t *history.Traits, polled futileWait) {
 	wait := p.longWait(t)
-	resting := &history.Traits{Pause: t.Pause, Patient: true, Database: p.database, Polls: history.Polls{Gap: t.Polls.Gap, Forever: true}}
+	resting := &history.Traits{Pause: t.Pause, Patient: true, Database: p.database}
+	resting.Polls = history.Polls{Gap: t.Polls.Gap, Forever: true}
 	rested := p.waitForTakenKey(wait, t.Endless, resting)
 	// A lock with a timeout for each try sends a request during a rest, or fails. One that times its tries pauses longer.
 	const otherMoments = 3 // the fault, the end of the lease, and the deadline

@@ -55,7 +55,7 @@ func takeSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar 
 		return p.barred(f.calm)
 	}
 	if p.sharesClient(f.calm.run) {
-		return &history.Traits{SharedClient: true, ClusterSeed: p.clusterSeed}
+		return &history.Traits{SharedClient: true, Details: history.Details{ClusterSeed: p.clusterSeed}}
 	}
 	for _, step := range steps {
 		if f.calm.live && !step.alsoLive || step.when != nil && !step.when(f) {
@@ -71,7 +71,7 @@ func takeSteps(s strategy.Strategy, play func(engine.Job) engine.Outcome, soFar 
 
 // watchFirstHold makes the run that the steps begin with. It gives a slow acquire more time.
 func (p prober) watchFirstHold() *findings {
-	f := &findings{prober: p, Traits: &history.Traits{ClusterSeed: p.clusterSeed}, calm: p.watchRivals()}
+	f := &findings{prober: p, Traits: &history.Traits{Details: history.Details{ClusterSeed: p.clusterSeed}}, calm: p.watchRivals()}
 	timesOut := func(e history.Event) bool { return e.Kind == history.Refused && e.HasEndedContext() }
 	if f.calm.entered == 0 && !f.calm.live && slices.ContainsFunc(f.calm.run.Events, timesOut) {
 		f.acquireTime = p.watch(longEnough/3, "clients: 1\nwait: 30s\nclient: {attempts: 1}").entered

@@ -35,7 +35,7 @@ type prober struct {
 func fittedProber(s strategy.Strategy, t *history.Traits, play func(engine.Job) engine.Outcome) prober {
 	p := prober{strategy: s, play: play, lease: cmp.Or(engine.OwnLease(s, t), history.ProbeLease)}
 	if t != nil {
-		p.traits, p.scope = &history.Traits{Key: t.Key, KeyEscaped: t.KeyEscaped, Database: t.Database}, t.Scope
+		p.traits, p.scope = &history.Traits{Key: t.Key, Database: t.Database, Details: history.Details{KeyEscaped: t.KeyEscaped}}, t.Scope
 		p.clusterSeed = t.ClusterSeed
 	}
 	return p

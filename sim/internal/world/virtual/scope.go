@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
-	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 
@@ -43,6 +44,6 @@ func (c *conn) isOfService(command []byte) bool {
 	if c.srv.classifier() == nil {
 		return false
 	}
-	words := engine.BulkStrings(command)
+	words := resp.Strings(command)
 	return !c.srv.classifier().IsLockRequest(&c.scope, strings.ToLower(words[0]), words[1:])
 }

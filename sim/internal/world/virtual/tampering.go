@@ -5,10 +5,11 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/lockchaos/simrun/internal/redis/resp"
+
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
-	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 
@@ -154,7 +155,7 @@ func (c *conn) publish(b []byte) {
 		return
 	}
 	// A message has its kind, its pattern or channel, or both, and its text.
-	if words := engine.BulkStrings(b); len(words) > 2 && !slices.ContainsFunc(words[1:len(words)-1], c.srv.classifier().IsLockName) {
+	if words := resp.Strings(b); len(words) > 2 && !slices.ContainsFunc(words[1:len(words)-1], c.srv.classifier().IsLockName) {
 		_ = c.far.Push(b) // fails only after a close
 		return
 	}

@@ -3,8 +3,9 @@ package virtual
 import (
 	"bytes"
 	"slices"
-	"strconv"
 	"sync"
+
+	"github.com/lockchaos/simrun/internal/redis/resp"
 
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -39,7 +40,7 @@ func (q *traffic) write(b []byte, send func(command []byte) *engine.Request) (lo
 		b = append(q.partial, b...)
 	}
 	for len(b) > 0 && !q.garbled {
-		n, valid := commandLength(b)
+		n, valid := resp.CommandLength(b)
 		if q.garbled = !valid; n == 0 {
 			break
 		}
@@ -147,35 +148,4 @@ func (q *traffic) isAnswered() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.sent) == 0 && q.current == nil && len(q.replies) == 0
-}
-
-// commandLength returns the length of the first command in Redis's protocol, or 0 if it is incomplete
-// or not valid.
-func commandLength(b []byte) (length int, valid bool) {
-	rest, valid := b, true
-	// number reads a line such as *3 or $5.
-	number := func(mark byte) (n int, complete bool) {
-		line, after, complete := bytes.Cut(rest, []byte("\r\n"))
-		if len(rest) > 0 && rest[0] != mark {
-			valid = false
-		}
-		if !complete || !valid {
-			return 0, false
-		}
-		n, err := strconv.Atoi(string(line[1:]))
-		rest, valid = after, err == nil && n >= 0
-		return n, valid
-	}
-	words, complete := number('*')
-	if !complete || words == 0 { // the server skips an empty command without a trace
-		return 0, valid && !complete
-	}
-	for range words {
-		size, complete := number('$')
-		if !complete || size > len(rest)-len("\r\n") {
-			return 0, valid
-		}
-		rest = rest[size+len("\r\n"):]
-	}
-	return len(b) - len(rest), true
 }

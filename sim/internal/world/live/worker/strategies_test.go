@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/lockinfo"
+
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
@@ -17,7 +19,7 @@ func TestASectionOfEachStrategy(t *testing.T) {
 			want(t, "work without a lease", must(p.Ask(t.Context(), Request{Do: DoWork, MS: Millis(time.Millisecond)})), Answer{OK: true})
 			want(t, "check without a lease", must(p.Ask(t.Context(), Request{Do: DoCheck})), Answer{Lost: "not held"})
 			a := must(p.Ask(t.Context(), Request{Do: DoAcquire, WaitMS: Millis(time.Minute)}))
-			if fences := s.Name == "fenced" || s.Name == "fair"; !a.OK || (a.Fence > 0) != fences {
+			if !a.OK || (a.Fence > 0) != lockinfo.DesignOf(s.Name).Fences {
 				t.Errorf("acquire: %+v", a)
 			}
 			if !m.Exists("lock:item") {

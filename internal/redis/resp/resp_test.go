@@ -1,15 +1,22 @@
-package proxy
+package resp
 
 import (
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/alicebob/miniredis/v2/proto"
+
 	"github.com/lockchaos/simrun/internal/base/limits"
 )
+
+const readSize = 64 << 10
+
+func newReader(r io.Reader) *Reader { return &Reader{From: r, Piece: readSize, Limit: limits.Value} }
 
 func TestReplies(t *testing.T) {
 	for _, whole := range []string{
@@ -22,21 +29,21 @@ func TestReplies(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%.20q", whole), func(t *testing.T) {
 			r := newReader(strings.NewReader(whole + "+next\r\n"))
-			if err := r.reply(); err != nil {
+			if err := r.Reply(); err != nil {
 				t.Fatal(err)
 			}
-			if r.raw.String() != whole {
-				t.Errorf("read %.60q", r.raw.Bytes())
+			if string(r.Raw()) != whole {
+				t.Errorf("read %.60q", r.Raw())
 			}
-			if err := r.reply(); err != nil || r.raw.String() != "+next\r\n" {
-				t.Errorf("then read %.60q, %v", r.raw.Bytes(), err)
+			if err := r.Reply(); err != nil || string(r.Raw()) != "+next\r\n" {
+				t.Errorf("then read %.60q, %v", r.Raw(), err)
 			}
-			if err := r.reply(); err != io.EOF {
+			if err := r.Reply(); err != io.EOF {
 				t.Errorf("then %v, want EOF", err)
 			}
 			cut := newReader(strings.NewReader(whole[:len(whole)-1]))
-			if err := cut.reply(); err != io.ErrUnexpectedEOF || cut.raw.String() != whole[:len(whole)-1] {
-				t.Errorf("cut short: %v with %.60q", err, cut.raw.Bytes())
+			if err := cut.Reply(); err != io.ErrUnexpectedEOF || string(cut.Raw()) != whole[:len(whole)-1] {
+				t.Errorf("cut short: %v with %.60q", err, cut.Raw())
 			}
 		})
 	}
@@ -52,7 +59,7 @@ func TestCommands(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%q", in), func(t *testing.T) {
 			r := newReader(strings.NewReader(in))
-			args, err := r.command()
+			args, err := r.Command()
 			if err != nil || len(args) != len(want) {
 				t.Fatalf("%q, %v, want %q", args, err, want)
 			}
@@ -74,7 +81,7 @@ func TestMalformedStreamsKeepTheirBytes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newReader(strings.NewReader(in))
-			_, err := r.command()
+			_, err := r.Command()
 			if !errors.Is(err, ErrMalformed) {
 				t.Fatalf("error %v, want ErrMalformed", err)
 			}
@@ -84,10 +91,10 @@ func TestMalformedStreamsKeepTheirBytes(t *testing.T) {
 }
 
 // checkBytes checks that the bytes read and the rest make up the input.
-func checkBytes(t *testing.T, r *reader, in string) {
+func checkBytes(t *testing.T, r *Reader, in string) {
 	t.Helper()
-	raw := bytes.Clone(r.raw.Bytes())
-	rest, err := io.ReadAll(r.br)
+	raw := bytes.Clone(r.Raw())
+	rest, err := io.ReadAll(r.Rest())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,11 +105,11 @@ func checkBytes(t *testing.T, r *reader, in string) {
 
 func TestAnAnnouncedLengthTakesNoMemory(t *testing.T) {
 	r := newReader(strings.NewReader(fmt.Sprintf("$%d\r\nabc", limits.Value/2)))
-	if err := r.reply(); err != io.ErrUnexpectedEOF {
+	if err := r.Reply(); err != io.ErrUnexpectedEOF {
 		t.Fatal(err)
 	}
-	if r.raw.Cap() > 4*readSize {
-		t.Errorf("%d bytes taken for 3", r.raw.Cap())
+	if cap(r.buf) > 4*readSize {
+		t.Errorf("%d bytes taken for 3", cap(r.buf))
 	}
 }
 
@@ -111,9 +118,9 @@ func FuzzStreams(f *testing.F) {
 	f.Add("*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n")
 	f.Add("|1\r\n+a\r\n%1\r\n+b\r\n_\r\n>0\r\n$-1\r\n*1000000000\r\n")
 	f.Fuzz(func(t *testing.T, in string) {
-		read := map[string]func(*reader) error{
-			"commands": func(r *reader) error { _, err := r.command(); return err },
-			"replies":  func(r *reader) error { err := r.reply(); confirms(r.raw.Bytes()); return err },
+		read := map[string]func(*Reader) error{
+			"commands": func(r *Reader) error { _, err := r.Command(); return err },
+			"replies":  (*Reader).Reply,
 		}
 		for name, next := range read {
 			r := newReader(strings.NewReader(in))
@@ -121,12 +128,38 @@ func FuzzStreams(f *testing.F) {
 			var err error
 			for err == nil {
 				err = next(r)
-				got = append(got, r.raw.Bytes()...)
+				got = append(got, r.Raw()...)
 			}
-			rest, _ := io.ReadAll(r.br)
+			rest, _ := io.ReadAll(r.Rest())
 			if string(got)+string(rest) != in {
 				t.Fatalf("%s: bytes changed: %q became %q and %q", name, in, got, rest)
 			}
+		}
+	})
+}
+
+// Each way to read a command finds the same end, wherever the pieces are cut.
+func FuzzCommand(f *testing.F) {
+	for _, seed := range []string{"", "*0\r\n", "*1\r\n$9223372036854775807\r\n", "*2\r\n$1\r\na\r\n", strings.Repeat("long", 3000)} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		want := []string{"SET", text, ""}
+		command := proto.Strings(want...)
+		r := Reader{From: strings.NewReader(command + command + text), Piece: 7}
+		for range 2 {
+			if got, err := r.Command(); !slices.Equal(got, want) || string(r.Raw()) != command {
+				t.Errorf("read %q, %v, want %q", got, err, want)
+			}
+		}
+		if n, isValid := CommandLength([]byte(command + text)); n != len(command) || !isValid {
+			t.Errorf("the length of %q is %d, valid: %t", command, n, isValid)
+		}
+		if n, isValid := CommandLength([]byte(command[:len(text)])); n != 0 || !isValid {
+			t.Errorf("the length of a part of %q is %d, valid: %t", command, n, isValid)
+		}
+		if got := Strings([]byte(command)); !slices.Equal(got, want) {
+			t.Errorf("the strings are %q, want %q", got, want)
 		}
 	})
 }
