@@ -65,7 +65,7 @@ func stateGuarantee(r results.Results, l Limits) results.LockGuarantee {
 func judgeThresholds(r *results.Results, own OwnLock) {
 	var all []results.Threshold
 	switch g := r.GuaranteeOf(own.Lock.Name); {
-	case !own.IsDue:
+	case !own.Whole && !own.IsDue:
 		all = thresholds.Unchecked(own.Lock, own.Requested)
 	case own.Measured != nil:
 		v := ReviewOf(*r, own.Lock.Name)

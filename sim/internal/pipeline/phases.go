@@ -116,7 +116,7 @@ func (t *Test) LocksMeasuredForThresholds() []string {
 func (t *Test) thresholds(ctx context.Context) error {
 	for _, name := range t.ownLocks() {
 		own := verdict.OwnLock{Lock: t.lock(name), Whole: slices.Contains(t.guaranteedLocks(), name), Requested: t.Options.Thresholds}
-		own.IsDue = own.Whole || t.checksThresholds()
+		own.IsDue = t.checksThresholds()
 		if slices.Contains(t.LocksMeasuredForThresholds(), name) {
 			err := t.forEach(Thresholds, []string{name}, func(lock lockinfo.Lock, o runner.Options) (_ results.Results, err error) {
 				own.Measured, err = measure.Guarantee{Lock: lock, Options: o}.ForThresholds(ctx, t.soFar(), t.Plan.Given)

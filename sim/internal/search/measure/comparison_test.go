@@ -66,7 +66,7 @@ func passedSpec(t *testing.T, spec string) (Guarantee, verdict.Facts) {
 // guaranteed returns facts with the guarantee of a lock spec.
 func guaranteed(t *testing.T, spec string) (Guarantee, verdict.Facts) {
 	t.Helper()
-	g, f := passedSpec(t, spec+"\naccept: [minor, no-renewal, loss-not-reported, no-deadline, renewal-stops]")
+	g, f := passedSpec(t, spec+"\naccept: [minor, no-renewal, loss-not-reported, no-deadline, renewal-stops, rare-renewal]")
 	more, err := g.Measure(t.Context(), verdict.Decide(f, nil))
 	if err != nil || len(more.Limits) != 1 {
 		t.Fatalf("%d guarantees: %v", len(more.Limits), err)
