@@ -18,6 +18,7 @@ func TestAnExitNeedsAnErrorBeforeIt(t *testing.T) {
 		"a failed request":         {asked + failed, Exit},
 		"a request that went on":   {asked + failed + "1s A command detail=eval\n", ExitWithoutError},
 		"another client's request": {asked + "1s B errored\n", ExitWithoutError},
+		"its own release":          {asked + "1s A locked dur=9s\n1s A acquired\n1s A entered\n2s A left\n2s A releasing\n2s A unlocked owner=A\n2s A released\n", ExitWithoutError},
 		"a lost key":               {asked + "1s A locked dur=1s\n1s A acquired\n1s A entered\n2s - expired owner=A\n", Exit},
 	} {
 		h, events := historytest.Script(t, tt.before+"3s A finding detail=panic")

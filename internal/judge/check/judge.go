@@ -97,7 +97,7 @@ func newJudge(h history.Header, props ...Property) *Judge {
 	st := newState(h)
 	j := &Judge{st: st, tally: tally{st: st, unfired: map[string]string{}, closing: map[string]bool{}, retrying: map[string]bool{}, wrote: map[string]bool{}}, witness: required.NewWitness(st), props: props}
 	j.tally.cap = capWatch{extended: map[*attempt.Attempt]int64{}, stopped: map[*attempt.Attempt]bool{}}
-	j.tally.exits.hasFailed = map[string]bool{}
+	j.tally.exits = exitWatch{hasFailed: map[string]bool{}, hasLost: map[string]bool{}}
 	for _, id := range h.Faults {
 		j.tally.unfired[id] = ""
 	}
@@ -118,6 +118,7 @@ func (j *Judge) Event(e *attempt.Event) {
 	}
 	j.tally.advance(e.At)
 	j.st.Update(e)
+	j.tally.exits.keyChanged(j.tally.st, e)
 	j.tally.event(e)
 	j.witness.Event(e)
 	checkers := j.checkers

@@ -108,7 +108,7 @@ func (t *tally) event(e *attempt.Event) {
 func (t *tally) finding(e *attempt.Event) {
 	detail, _, _ := strings.Cut(e.Text, "\n")
 	f := Finding{Class: e.Detail, Detail: detail, Stack: e.Text, Call: e.Call, Code: FindingCode(e.Code)}
-	if f.Code == Exit && !t.exits.explains(t.st, e.Client) {
+	if f.Code == Exit && !t.exits.explains(e.Client) {
 		f.Code = ExitWithoutError
 	}
 	if f.Class == Lacking || f.Class == Elsewhere {

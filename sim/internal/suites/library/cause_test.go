@@ -13,7 +13,7 @@ import (
 )
 
 // Without its faults, a scenario harms no lock. The exception is a lock without renewals, if the
-// work must outlast the lease; the results say so.
+// work must outlast the lease; the results say so. Only a cap stops work, if that takes longer.
 func TestOnlyTheFaultDoesHarm(t *testing.T) {
 	for _, s := range scenarios.Builtin() {
 		if len(s.Faults) == 0 {
@@ -26,7 +26,8 @@ func TestOnlyTheFaultDoesHarm(t *testing.T) {
 			}
 			lock, _ := strategy.Lookup(name)
 			r := virtual.Run(bubble.In(t), engine.Job{Scenario: s, Strategy: lock, Seed: 1}).Report
-			if len(r.Violations) > 0 || r.Counters.Aborted > 0 {
+			exceedsCap := lockinfo.DesignOf(name).TakesCap && int(s.Work.Min/s.Renew) > s.Cap
+			if len(r.Violations) > 0 || (r.Counters.Aborted > 0) != exceedsCap {
 				t.Errorf("%s without faults: %s has %d violations and rolls back %d sections", s.Name, name, len(r.Violations), r.Counters.Aborted)
 			}
 		}

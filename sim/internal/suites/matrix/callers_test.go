@@ -92,9 +92,10 @@ func TestAWaitOfOneRoundTripIsNoLockOut(t *testing.T) {
 	}
 }
 
-func TestAnAcceptedNameCoversItsCorrection(t *testing.T) {
-	if v := reviewOf(t, "exists-then-expire", []string{"check-then-extend"}, "check-then-extend"); len(v.Accepted) == 0 {
-		t.Errorf("nothing is accepted, and the defects are %v", v.Open)
+func TestANameAcceptsNoSimilarDefect(t *testing.T) {
+	v := reviewOf(t, "exists-then-expire", []string{"check-then-extend"}, "check-then-extend")
+	if len(v.Accepted) > 0 || len(v.Open) != 1 || v.Open[0].Name != "unchecked-renewal" {
+		t.Errorf("the open defects are %v, and the accepted ones %v", v.Open, v.Accepted)
 	}
 }
 
