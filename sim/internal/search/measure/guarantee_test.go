@@ -112,10 +112,7 @@ func withGuarantee(ctx context.Context, g Guarantee, f verdict.Facts) (results.R
 
 func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 	for _, a := range arithmetic {
-		for _, lease := range leases {
-			if !testneeds.IsCI() && lease != leases[0] {
-				continue
-			}
+		for _, lease := range testneeds.Sample(t, len(leases), leases) {
 			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {
 				t.Parallel()
 				g, f := passed(t, declaredName(a.lock, a.work, lease))

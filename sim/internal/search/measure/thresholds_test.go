@@ -57,11 +57,9 @@ func concluded(t *testing.T, name string) results.Results {
 }
 
 func TestTheAdvisedLeaseMeetsAllThresholds(t *testing.T) {
-	for i, miss := range misses {
+	for _, miss := range testneeds.Sample(t, len(misses), misses) {
+		i := slices.Index(misses, miss)
 		t.Run(nameOfMiss(i, miss.lease), func(t *testing.T) {
-			if i > 0 {
-				testneeds.InCI(t)
-			}
 			r := concluded(t, nameOfMiss(i, miss.lease))
 			first := slices.IndexFunc(r.Thresholds, func(t results.Threshold) bool { return t.FixLeaseMS > 0 && t.Replay != "" })
 			if r.Verdict != results.Fail || first < 0 {

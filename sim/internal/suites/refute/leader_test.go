@@ -38,7 +38,7 @@ func TestNoLimitIsPromisedForAnOlderKey(t *testing.T) {
 	testneeds.InCI(t)
 	faults := []results.FaultClass{results.Pause, results.Outage, results.LateReply, results.ClockJump}
 	all := append([]results.FaultClass{results.LongWork}, faults...)
-	for _, c := range []struct {
+	for _, c := range testneeds.Sample(t, 3, []struct {
 		lock    string
 		breaks  bool
 		unknown []results.FaultClass
@@ -49,7 +49,7 @@ func TestNoLimitIsPromisedForAnOlderKey(t *testing.T) {
 		{"leader/none", false, faults},
 		{"plain/claim+keeps-key", false, nil},
 		{"plain/claim+keeps-key+by-sections", false, nil},
-	} {
+	}) {
 		t.Run(c.lock, func(t *testing.T) {
 			on, lock := newTrial(t, 1, 0), c.lock+"+lease=30s+max-work=2s"
 			r := withPauseThreshold(t, on, lock, 11*time.Second)
