@@ -90,7 +90,7 @@ playground: build
 # Checks the page's types, and tests the site in Chromium and Node.
 test-playground:
 	npx --yes --package typescript@5.9.3 tsc -p sim/internal/playground/site
-	go test -vet=off -count=1 ./sim/internal/playground/site -browser
+	go test -vet=off -count=1 -timeout=30m ./sim/internal/playground/site -browser
 
 # Measures the playground's download, its first verdict and each change, in Chromium.
 bench-playground:

@@ -73,7 +73,7 @@ func TestAPassSaysThatReentryNeedsItsOption(t *testing.T) {
 	t.Parallel()
 	adapter := filepath.Join(examples, "python/lock.py")
 	need(t, adapter)
-	if o := simrun(t, adapter, []string{"reentrant", "try-lock"}, "-seeds", "1"); !strings.Contains(o.printed, "reentrant, set") {
+	if o := simrun(t, adapter, []string{"reentrant", "try-lock"}, "-seed", "1"); !strings.Contains(o.printed, "reentrant, set") {
 		t.Errorf("want a note on the option reentrant:\n%s", o.printed)
 	}
 }
