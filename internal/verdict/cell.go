@@ -75,38 +75,6 @@ func (c *Cell) lock() lockinfo.Lock {
 // Judge returns the cell's figures, guarantee and verdict, whatever the rest of its test shows.
 func (c *Cell) Judge() results.Strategy { return c.weigh().conclude(standing{}) }
 
-// weighed is a cell's result without its verdict, and the decision that its own runs support.
-type weighed struct {
-	result      results.Strategy
-	own         decision
-	isFaultFree bool
-}
-
-type decision struct {
-	verdict     results.Verdict
-	expectation results.Expectation
-	doubt       string // why the evidence is too little
-}
-
-// standing is what the rest of a test says of a cell.
-type standing struct {
-	mayWithhold bool // see [MayWithhold]
-	isUntested  bool // no scenario applies to its lock
-}
-
-// conclude gives a cell its verdict. No other code sets that.
-func (w weighed) conclude(s standing) results.Strategy {
-	r, final := w.result, w.own
-	switch {
-	case s.mayWithhold && needsKey(r, final.verdict):
-		final = withhold(&r, final, w.isFaultFree)
-	case s.isUntested && final.verdict == results.Pass:
-		final = decision{results.Unknown, results.NotAsked, results.NoneApplies}
-	}
-	r.Verdict, r.Expectation, r.UnknownReason = final.verdict, final.expectation, final.doubt
-	return r
-}
-
 func (c *Cell) weigh() weighed {
 	r, own := c.withWorstMoments().judge()
 	c.reportWorstMoments(&r)

@@ -63,21 +63,23 @@ func stateGuarantee(r results.Results, l Limits) results.LockGuarantee {
 
 // judgeThresholds adds the thresholds of a lock, and notes if its whole test has given no guarantee.
 func judgeThresholds(r *results.Results, own OwnLock) {
+	against := func(g results.LockGuarantee) []results.Threshold {
+		v := ReviewOf(*r, own.Lock.Name)
+		return thresholds.Check{Lock: own.Lock, Guarantee: g, Traits: *v.Probed, Accepted: v.Accepted}.Judge()
+	}
 	var all []results.Threshold
 	switch g := r.GuaranteeOf(own.Lock.Name); {
 	case !own.Whole && !own.IsDue:
 		all = thresholds.Unchecked(own.Lock, own.Requested)
 	case own.Measured != nil:
-		v := ReviewOf(*r, own.Lock.Name)
-		all = thresholds.Check{Lock: own.Lock, Guarantee: *own.Measured, Traits: *v.Probed, Accepted: v.Accepted}.Judge()
+		all = against(*own.Measured)
 	case !own.Whole:
 		all = thresholds.Untried(own.Lock, r.Interrupted)
 	case g == nil:
 		all = thresholds.Unmeasured(own.Lock, ReviewOf(*r, own.Lock.Name).ToAccept(), r.Interrupted)
 		r.NoGuarantee = append(r.NoGuarantee, own.Lock.Name)
 	default:
-		v := ReviewOf(*r, own.Lock.Name)
-		all = thresholds.Check{Lock: own.Lock, Guarantee: *g, Traits: *v.Probed, Accepted: v.Accepted}.Judge()
+		all = against(*g)
 		g.Headline = statement.HeadlineWithThresholds(*g, all)
 	}
 	r.Thresholds = append(r.Thresholds, all...)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
-
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"

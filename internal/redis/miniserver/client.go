@@ -10,11 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	mini "github.com/alicebob/miniredis/v2/server"
 
 	"github.com/lockchaos/simrun/internal/base/topology"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 )
 
 // Options configure one connection. All are optional.

@@ -12,12 +12,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/alicebob/miniredis/v2/proto"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 )
 
 // conn joins a client's connection to the server. Each direction has one goroutine.

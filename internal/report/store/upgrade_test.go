@@ -6,7 +6,7 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// The lock accepts unchecked-release, which once covered the violation that is now check-then-delete.
+// The lock accepts only unchecked-release, so it passes in the old baseline, and fails today for check-then-delete.
 func TestAnOldBaselineBlamesNoLockForANewName(t *testing.T) {
 	with := func(version int, v results.Verdict, why results.Cause) results.Results {
 		why.Kind = "defect"

@@ -4,9 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/history"
-
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
 

@@ -4,9 +4,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/lockchaos/simrun/sim/internal/suites/kit"
-
 	"github.com/lockchaos/simrun/sim/internal/suites/habits/compare"
+	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 
 // exception is a difference on which simrun is right, because the habit really changes what happens.

@@ -10,9 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/judge/cause"
-
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/wording"

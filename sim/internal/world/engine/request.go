@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 )
 

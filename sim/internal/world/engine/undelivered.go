@@ -9,10 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 

@@ -9,10 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )

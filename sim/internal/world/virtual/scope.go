@@ -4,9 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
 

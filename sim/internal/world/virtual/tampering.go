@@ -5,11 +5,10 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/internal/redis/resp"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 

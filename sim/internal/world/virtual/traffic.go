@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/lockchaos/simrun/internal/redis/resp"
-
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 

@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/lockinfo"
-
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
