@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/reports"
 )
 
@@ -123,10 +124,20 @@ func startIn(t *testing.T, dir, command, file string) (kill func()) {
 	t.Helper()
 	cmd := simrun(t, strings.Fields(strings.ReplaceAll(command, "OUT", dir))...)
 	must(t, cmd.Start())
-	kill = func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
-	t.Cleanup(kill)
+	end := func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
+	t.Cleanup(end)
 	until(t, file, func() bool { return isFile(filepath.Join(dir, file)) })
-	return kill
+	return func() {
+		end()
+		// A child that the command was just starting shares its lock until the child's program is loaded.
+		until(t, "the release of the folder", func() bool {
+			folder, err := store.Claim(dir)
+			if err == nil {
+				folder.Close()
+			}
+			return err == nil
+		})
+	}
 }
 
 func TestAKilledTestLeavesItsBaselineButNoVerdictAndNoLock(t *testing.T) {
