@@ -86,6 +86,26 @@ func TestCapCountsRenewals(t *testing.T) {
 	}
 }
 
+func TestGuardedAndFencedHaveACapOnlyIfAskedFor(t *testing.T) {
+	each(t, []string{"guarded", "fenced"}, func(w *world, s string) {
+		uncapped, _ := w.lock(s, "a")
+		l := w.acquire(uncapped)
+		time.Sleep(10 * time.Minute)
+		w.wantErr(cause(l), nil)
+		w.release(l)
+
+		capped, _ := w.lock(s, "b", lock.WithMaxRenewals(2))
+		l, began := w.acquire(capped), w.now()
+		w.lostBy(l, began+3*time.Minute)
+		if held := w.now() - began; held < 29*time.Second || held > 31*time.Second {
+			w.t.Errorf("cancelled after %v, want 30s", held)
+		}
+		w.wantErr(cause(l), lock.ErrRenewalCapped)
+		time.Sleep(20 * time.Second)
+		w.wantOwner("")
+	})
+}
+
 // Renewals that fail count as those that succeed, else a network that loses all
 // replies would keep the lock for ever.
 func TestCapEndsAHoldWhoseRenewalsFail(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 type policy struct {
 	plain  bool // a string key, never renewed
 	capped bool // stop renewing after maxRenewals
+	mayCap bool // capped, if WithMaxRenewals is given
 	guard  bool // end the lease on the holder's own clock
 	fence  bool // draw fencing tokens
 	fair   bool // admit waiters in the order of the queue alone
@@ -102,6 +103,7 @@ func newConfig(rdb redis.UniversalClient, key string, p policy, opts []Option) (
 			return nil, err
 		}
 	}
+	c.capped = c.capped || c.mayCap && c.maxRenewals > 0
 	if err := c.checkUnused(); err != nil {
 		return nil, err
 	}
@@ -174,7 +176,7 @@ func (c *config) checkUnused() error {
 	}{
 		{c.plain && c.renewEvery > 0, "WithRenewEvery", "a renewed lock, such as NewGuarded"},
 		{c.plain && c.driftSet, "WithDrift", "a renewed lock, such as NewGuarded"},
-		{c.maxRenewals > 0 && (!c.capped || c.renewEvery < 0), "WithMaxRenewals", "NewCapped with renewal"},
+		{c.maxRenewals > 0 && (!c.capped || c.renewEvery < 0), "WithMaxRenewals", "NewCapped, NewGuarded or NewFenced with renewal"},
 		{c.clockFences && !c.fence, "WithClockFences", "NewFenced or NewFair"},
 	} {
 		if !o.unused {

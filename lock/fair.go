@@ -7,7 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Fair is a [Fenced] lock that is given to its waiters in the order in which they came.
+// Fair is a [Fenced] lock that is given to its waiters in the order in which they came. It has no cap.
 //
 // The first waiter has one turn to take the free lock: a tenth of the lease, but from 0.1 to 3 s.
 // After that, it loses its place, and so does each waiter that has not asked during the turn.

@@ -14,11 +14,13 @@ import (
 //
 // The counter is the key {key}:fence. It has no expiry, and restarts at 1 if Redis loses its
 // data. [WithClockFences] avoids both.
+//
+// With [WithMaxRenewals], a hung holder loses the lock as under [Capped], and the store refuses its late write.
 type Fenced struct{ *base }
 
 // NewFenced makes a fenced lock. It fails with [ErrInvalidOption].
 func NewFenced(rdb redis.UniversalClient, key string, opts ...Option) (*Fenced, error) {
-	return wrap[Fenced](newBase(rdb, key, policy{guard: true, fence: true}, opts))
+	return wrap[Fenced](newBase(rdb, key, policy{guard: true, fence: true, mayCap: true}, opts))
 }
 
 // Acquire waits for the lock; see [Locker].

@@ -13,11 +13,13 @@ import (
 // It counts from before the last successful acquisition or renewal was sent, and
 // ends its lease a margin early; see [WithDrift]. No lease protects against a
 // holder that is stopped, or whose clock jumps: for that, see [Fenced].
+//
+// With [WithMaxRenewals], it has a cap as [Capped] does.
 type Guarded struct{ *base }
 
 // NewGuarded makes a guarded lock. It fails with [ErrInvalidOption].
 func NewGuarded(rdb redis.UniversalClient, key string, opts ...Option) (*Guarded, error) {
-	return wrap[Guarded](newBase(rdb, key, policy{guard: true}, opts))
+	return wrap[Guarded](newBase(rdb, key, policy{guard: true, mayCap: true}, opts))
 }
 
 // Acquire waits for the lock; see [Locker].

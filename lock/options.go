@@ -46,7 +46,8 @@ func WithoutRenewal() Option {
 	return set(func(c *config) { c.renewEvery = -1 })
 }
 
-// WithMaxRenewals sets how often a capped lock renews a lease. Default 5.
+// WithMaxRenewals sets how often a lease is renewed, and so gives a lock a cap; see [Capped].
+// Default: 5 for [NewCapped], and no cap for [NewGuarded] and [NewFenced].
 func WithMaxRenewals(n int) Option {
 	if n < 1 {
 		return invalid("WithMaxRenewals", "%d is less than 1", n)

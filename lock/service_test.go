@@ -178,7 +178,7 @@ func TestStrictOptions(t *testing.T) {
 			option lock.Option
 			users  []string
 		}{
-			{lock.WithMaxRenewals(1), []string{"capped"}},
+			{lock.WithMaxRenewals(1), []string{"capped", "guarded", "fenced"}},
 			{lock.WithClockFences(), []string{"fenced", "fair"}},
 			{lock.WithRenewEvery(time.Second), withRedlock[2:]},
 			{lock.WithDrift(0, 0), withRedlock[2:]},

@@ -128,6 +128,7 @@ func TestErrors(t *testing.T) {
 		{"an acquire that ends at once", head + "client: {acquire-context: {deadline: 0s}}\n", ErrValue},
 		{"an acquire that ends in an unknown way", head + "client: {acquire-context: {cancel: 1ms}}\n", ErrUnknown},
 		{"an unknown context", head + "client: {release-context: none}\n", ErrUnknown},
+		{"a cap that is too short for one renewal", head + "lease: 6s\ncap: 3s\n", ErrValue},
 		{"a negative cap", head + "cap: -1\n", ErrValue},
 		{"renewal too late", head + "lease: 10s\nrenew: 10s\n", ErrValue},
 		{"too much evidence", head + "clients: 2\nsections: 2\nrequire: {sections: 5}\n", ErrValue},

@@ -41,6 +41,7 @@ type value struct {
 
 	kind      valueKind
 	low, high int64    // the bounds of an integer
+	takesTime bool     // a file may write a time for the integer
 	oneOf     []string // the valid words
 	effect    string   // for [Client.String]
 	label     string   // the [Meaning] of a number whose key has too long a description

@@ -83,6 +83,9 @@ func valueSchema(k key) object {
 		if k.high < math.MaxInt32 {
 			schema["maximum"] = k.high
 		}
+		if k.takesTime {
+			return object{"anyOf": []object{schema, durationSchema()}}
+		}
 		return schema
 	}
 	panic("the key " + k.name + " has a custom value: give it a schema in schema_test.go")

@@ -21,6 +21,8 @@ type Lock struct {
 	InLadder bool
 	Design   Design
 	Defects  []string // those of its design, and those that cannot make a lock worse than it
+
+	Constructor string // in package lock, if simrun choose may recommend it; such locks stand in the order of their simplicity
 }
 
 var (
@@ -41,11 +43,12 @@ var (
 // Locks begins with the ladder, the simplest lock first.
 var Locks = []Lock{
 	{Name: "naive", InLadder: true, Design: Design{IsReference: true, DeletesAnyKey: true}, Defects: likeNaive},
-	{Name: "token", Extends: "naive", InLadder: true, Design: Design{IsReference: true}, Defects: likeToken},
-	{Name: "watchdog", Extends: "token", InLadder: true, Design: Design{IsReference: true, Renews: true}, Defects: likeWatchdog},
-	{Name: "capped", Extends: "watchdog", InLadder: true, Design: Design{IsReference: true, Renews: true, TakesCap: true}, Defects: likeWatchdog},
-	{Name: "guarded", Extends: "watchdog", InLadder: true, Design: guarded},
-	{Name: "fenced", Extends: "guarded", InLadder: true, Design: fenced},
+	{Name: "token", Extends: "naive", Constructor: "NewToken", InLadder: true, Design: Design{IsReference: true}, Defects: likeToken},
+	{Name: "watchdog", Extends: "token", Constructor: "NewWatchdog", InLadder: true, Design: Design{IsReference: true, Renews: true}, Defects: likeWatchdog},
+	{Name: "capped", Extends: "watchdog", Constructor: "NewCapped", InLadder: true, Design: Design{IsReference: true, Renews: true, TakesCap: true}, Defects: likeWatchdog},
+	{Name: "guarded", Extends: "watchdog", Constructor: "NewGuarded", InLadder: true, Design: guarded},
+	{Name: "fenced", Extends: "guarded", Constructor: "NewFenced", InLadder: true, Design: fenced},
+	{Name: "fenced-capped", Extends: "fenced", Constructor: "NewFenced", Design: Design{IsReference: true, Renews: true, TakesCap: true, KeepsDeadline: true, Fences: true}},
 	{Name: "fair", Extends: "fenced", Design: fenced},
 	{Name: "redlock", Extends: "guarded", Design: guarded},
 	{Name: "published/capped", Extends: "capped", Design: Design{Renews: true, HasFixedCap: true, DeletesAnyKey: true}, Defects: slices.Concat(likeWatchdog, []string{

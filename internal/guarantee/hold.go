@@ -12,6 +12,7 @@ import (
 type Hold struct {
 	ReportsCap  bool          // the lock stopped A, and gave its cap as the reason
 	Waited      time.Duration // from the first crash until B entered; 0 if it never did
+	KeptOut     time.Duration // from A's entry until B's; 0 if B never entered after A
 	Freed       time.Duration // from that crash until the key expired; 0 if no key shows it
 	Pause       time.Duration // the longest between two requests of B during that wait
 	Grace       time.Duration // what was left of the lease when the lock stopped A
@@ -39,8 +40,10 @@ func Observe(header history.Header, events []history.Event) *Hold {
 			h.ReportsCap = e.ReportsCap()
 		case e.Kind == history.Expired && crashed > 0 && h.Waited == 0:
 			h.Freed = time.Duration(e.At - crashed)
-		case e.Client == "B" && e.Kind == history.Entered && crashed > 0:
-			h.Waited = time.Duration(e.At - crashed)
+		case e.Client == "B" && e.Kind == history.Entered:
+			if h.KeptOut = time.Duration(e.At - events[entry].At); crashed > 0 {
+				h.Waited = time.Duration(e.At - crashed)
+			}
 		}
 	}
 	return h

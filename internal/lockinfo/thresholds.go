@@ -3,6 +3,7 @@ package lockinfo
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,16 +12,39 @@ import (
 )
 
 // Thresholds is what the owner of a lock needs of its guarantee. A time of 0 is not checked.
-type Thresholds struct{ Pause, Outage, Wait time.Duration }
+type Thresholds struct{ Pause, Outage, Wait, Hang, Data time.Duration }
+
+// ThresholdNames lists the names by which users declare them.
+var ThresholdNames = []string{"pause", "outage", "wait", "hang", "data"}
+
+func (t *Thresholds) field(name string) *time.Duration {
+	return map[string]*time.Duration{"pause": &t.Pause, "outage": &t.Outage, "wait": &t.Wait, "hang": &t.Hang, "data": &t.Data}[name]
+}
+
+// Of returns the time of one of the [ThresholdNames].
+func (t Thresholds) Of(name string) time.Duration { return *t.field(name) }
+
+// Declared names those that are set.
+func (t Thresholds) Declared() []string {
+	return slices.DeleteFunc(slices.Clone(ThresholdNames), func(name string) bool { return t.Of(name) == 0 })
+}
+
+// Only returns the named thresholds without the others.
+func (t Thresholds) Only(names ...string) (some Thresholds) {
+	for _, name := range names {
+		*some.field(name) = t.Of(name)
+	}
+	return some
+}
 
 // LongestThreshold bounds each threshold, because simrun runs a fault of that length.
 const LongestThreshold = 24 * time.Hour
 
 // Set reads one threshold as adapters, lock specs and flags write it.
 func (t *Thresholds) Set(name, value string) error {
-	field, known := map[string]*time.Duration{"pause": &t.Pause, "outage": &t.Outage, "wait": &t.Wait}[name]
-	if !known {
-		return fmt.Errorf("unknown threshold %.40q; %s", name, text.Suggest(name, []string{"pause", "outage", "wait"}))
+	field := t.field(name)
+	if field == nil {
+		return fmt.Errorf("unknown threshold %.40q; %s", name, text.Suggest(name, ThresholdNames))
 	}
 	d, _ := text.ParseDuration(value) // 0 after an error
 	if d < time.Millisecond || d > LongestThreshold {
@@ -46,7 +70,10 @@ func (t *Thresholds) SetList(list string) error {
 
 // Or takes the thresholds that t lacks from other.
 func (t Thresholds) Or(other Thresholds) Thresholds {
-	return Thresholds{cmp.Or(t.Pause, other.Pause), cmp.Or(t.Outage, other.Outage), cmp.Or(t.Wait, other.Wait)}
+	for _, name := range ThresholdNames {
+		*t.field(name) = cmp.Or(t.Of(name), other.Of(name))
+	}
+	return t
 }
 
 // HowToDeclareWork says what to write so that the named lock declares its longest work.

@@ -152,10 +152,16 @@ func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 // links only to files that exist.
 func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []output {
 	out := []output{{name: store.ResultsFile, vital: true, write: func(w io.Writer) error { return store.Encode(w, stored) }}}
-	if stored.Curves != nil {
-		out = append(out, drawing(store.CurvesFile, picture.Curves(stored), png))
+	withPage := func(write func(io.Writer, string, results.Results, []string) error, pictures ...output) []output {
+		out = append(out, pictures...)
 		linked := namesWritten(out)
-		return append(out, output{name: store.ReportFile, vital: true, write: func(w io.Writer) error { return page.Curves(w, dir, stored, linked) }})
+		return append(out, output{name: store.ReportFile, vital: true, write: func(w io.Writer) error { return write(w, dir, stored, linked) }})
+	}
+	switch {
+	case stored.Choice != nil:
+		return withPage(page.Choice, drawing(store.ChoiceFile, picture.Choice(stored), png))
+	case stored.Curves != nil:
+		return withPage(page.Curves, drawing(store.LimitsFile, picture.Limits(stored), png), drawing(store.CurvesFile, picture.Curves(stored), png))
 	}
 	out = append(out, output{name: store.JUnitFile, vital: true, write: func(w io.Writer) error { return junit.Write(w, dir, stored, runs) }})
 	r := wording.NameWorkers(stored)

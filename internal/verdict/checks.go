@@ -55,6 +55,8 @@ func ownChecks(r results.Results, isFinished bool) (all []results.Check) {
 	switch {
 	case r.Interrupted:
 		incomplete("", "", "the test was interrupted")
+	case r.Choice != nil:
+		all = append(all, checkOfChoice(*r.Choice))
 	case r.Curves != nil && hasUnknownPoint(*r.Curves):
 		incomplete("", "", "some points have too little evidence")
 	case isFinished && len(r.Scenarios) == 0 && r.Curves == nil:
@@ -66,6 +68,16 @@ func ownChecks(r results.Results, isFinished bool) (all []results.Check) {
 		}
 	}
 	return all
+}
+
+func checkOfChoice(c results.Choice) results.Check {
+	switch {
+	case c.Chosen != nil:
+		return results.Check{Kind: results.CheckChoice, Strategy: c.Chosen.Name, Status: results.Passed, Reason: "it meets the requirements"}
+	case len(c.Conflict) > 0:
+		return results.Check{Kind: results.CheckChoice, Status: results.Failed, Reason: "no lock meets " + text.List(c.Conflict)}
+	}
+	return results.Check{Kind: results.CheckChoice, Status: results.NotChecked, Reason: "the leases of some lock are unknown"}
 }
 
 // uncheckedExpectations returns a check for each lock of a test that has checked none of the expectations in the user's

@@ -15,7 +15,7 @@ func Decide(f Facts, baseline *Baseline) results.Results {
 	r := results.Results{
 		Version: results.SchemaVersion, Made: f.Made, Mode: "sim", Replay: f.Replay, Setup: f.Setup, Determinism: f.Determinism,
 		Stopped: f.Stopped, Interrupted: f.Interrupted, NotRun: f.NotRun, VirtualSeconds: f.VirtualSeconds, WallSeconds: f.WallSeconds,
-		Scenarios: f.judge(MayWithhold(f, baseline), f.Finished), Sweeps: f.Sweeps, Curves: f.Curves,
+		Scenarios: f.judge(MayWithhold(f, baseline), f.Finished), Sweeps: f.Sweeps, Curves: f.Curves, Choice: f.Choice,
 	}
 	if f.Live {
 		r.Mode = "live"

@@ -16,6 +16,7 @@ type Facts struct {
 	Sweeps    []results.Sweep
 	Limits    []Limits // of each lock that has got a guarantee
 	Curves    *results.Curves
+	Choice    *results.Choice
 
 	Own []OwnLock // set when their thresholds are due
 

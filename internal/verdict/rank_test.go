@@ -202,3 +202,10 @@ func TestOnlyANameAcceptsAConsequence(t *testing.T) {
 		}
 	}
 }
+
+func TestAProofWithFullPollingComesFirst(t *testing.T) {
+	skipped, polled := results.Explanation{Property: results.LostUpdate, Rested: true}, results.Explanation{Property: results.Overlap}
+	if compareProofs(polled, skipped) >= 0 {
+		t.Error("a run with skipped polls is preferred")
+	}
+}

@@ -21,6 +21,7 @@ const (
 	CheckDefects     CheckKind = "defects"     // a scenario shows no open defect of the lock
 	CheckThreshold   CheckKind = "threshold"   // the guarantee meets a threshold
 	CheckBaseline    CheckKind = "baseline"    // a result or a limit is no worse than in the baseline
+	CheckChoice      CheckKind = "choice"      // some lock meets the requirements of simrun choose
 	CheckComplete    CheckKind = "complete"    // the test ran to its end; it is listed only if not
 )
 

@@ -53,6 +53,10 @@ type Curve struct {
 	OneHolder CurveLimit `json:"one_holder,omitzero"`
 	RightData CurveLimit `json:"right_data,omitzero"` // no update is lost
 	Finishes  CurveLimit `json:"finishes,omitzero"`   // all work does
+
+	// HungLockOut is how long a holder whose work hangs from the start keeps the next client out. Its Harm is
+	// [HarmNotSeen] if that lasts as long as the hang. Only a curve without a fault has it, from version 12 on.
+	HungLockOut CurveLimit `json:"hung_lock_out,omitzero"`
 }
 
 // CurveLimit is the length up to which no run of a curve had some harm.

@@ -47,6 +47,7 @@ type Results struct {
 	Thresholds     []Threshold     `json:"thresholds,omitempty"`   // of each lock
 	Sweeps         []Sweep         `json:"sweeps,omitempty"`       // one for each lock that was swept
 	Curves         *Curves         `json:"curves,omitempty"`       // only of simrun curves
+	Choice         *Choice         `json:"choice,omitempty"`       // only of simrun choose
 	Scenarios      []Scenario      `json:"scenarios"`              // those with at least one run
 }
 

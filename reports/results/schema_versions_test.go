@@ -61,7 +61,7 @@ var firstVersions = map[int][]string{
 		"Traits.cluster_seed", "Traits.signals_if_taken",
 	},
 	12: {
-		"Results.replay",
+		"Results.replay", "Results.choice", "Curve.hung_lock_out",
 		"Boundary.unknown", "Curve.right_data", "CurveLimit.kind", "CurveLimit.replay", "Curves.numbers", "FaultCurves.kinds", "Margin.numbers",
 	},
 }

@@ -23,6 +23,7 @@ happens: [holder-hit]
 expect:
   naive:    {aborted: none}
   capped:   {aborted: every}
+  fenced-capped: {aborted: every}
   published/capped:          {stale-write: none}
   published/queue:           {stale-write: none, leak: every}
   published/redisson-2.2.12: {stale-write: none}

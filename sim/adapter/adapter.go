@@ -145,4 +145,6 @@ type Thresholds struct {
 	Pause  time.Duration // the lock keeps one holder through a process pause of this length
 	Outage time.Duration // the lock keeps one holder through a network outage of this length
 	Wait   time.Duration // after a holder's crash, the next client gets the lock within this time
+	Hang   time.Duration // after a holder's work hangs, the next client gets the lock within this time
+	Data   time.Duration // no update is lost through a pause, a hang or an outage of this length
 }

@@ -984,7 +984,7 @@
   old: 'first(!a.Rested)-first(!b.Rested)'
   new: 'first(a.Rested)-first(b.Rested)'
   tests:
-    - ./sim/internal/suites/matrix TestEachDefectIsConfirmedOnce
+    - ./internal/verdict TestAProofWithFullPollingComesFirst
 
 - name: 'sharing: the other client uses the same server'
   file: sim/internal/world/virtual/world.go
@@ -1152,7 +1152,7 @@
   old: 'f.Fired.Server != earlier.Fired.Server && f.Fired.At < earlier.Until'
   new: 'false'
   tests:
-    - ./sim/internal/suites/matrix TestASoundQuorumLockPasses
+    - ./internal/judge/attempt TestAnOutageOfSeveralServersNeedsOneRecovery
 
 - name: 'causes: no pause makes a client repeat its acquire'
   file: internal/judge/cause/defect/acquire_not_idempotent.go
@@ -1406,3 +1406,17 @@
   new: 'st.Active > 0'
   tests:
     - ./internal/judge/check TestMissedCap
+
+- name: 'thresholds: a hung holder that keeps the lock meets hang'
+  file: internal/verdict/thresholds/thresholds.go
+  old: 'case row.OthersWait != results.FromStart:'
+  new: 'case false:'
+  tests:
+    - ./sim/internal/search/measure TestHangNeedsACapAndDataNeedsFencing
+
+- name: 'thresholds: data leaves out the hang'
+  file: internal/verdict/thresholds/data.go
+  old: '{guarantee.Pause, guarantee.Hang}'
+  new: '{guarantee.Pause}'
+  tests:
+    - ./internal/verdict/thresholds TestTheLowestKindDecidesTheData

@@ -18,10 +18,11 @@ type curvesView struct {
 	Links    []link
 
 	// These are set for an experiment, in place of Rows.
-	LimitsTitle, AdviceTitle string
-	Limits                   [][][]string
-	Advice                   []wording.LockAdvice
-	Replays                  []wording.LimitReplay
+	Cap, LimitsTitle  string
+	Next, NextCommand string
+	Growth            *picture.Picture // below Picture
+	Limits            [][][]string
+	Replays           []wording.LimitReplay
 }
 
 // Curves writes report.html for results that are curves. It links to those of the named files
@@ -30,7 +31,9 @@ func Curves(w io.Writer, dir string, r results.Results, names []string) error {
 	v := curvesView{Results: r, Picture: picture.Curves(r), Outcome: wording.Outcome(r), Links: folder{dir, names}.in(".", ".json", ".png")}
 	if c := *r.Curves; c.Experiment != nil {
 		v.LimitsTitle, v.Limits = wording.LimitsTitle, wording.LimitTables(c)
-		v.AdviceTitle, v.Advice, v.Replays = wording.ChoiceTitle, wording.Choices(c), wording.LimitReplays(c)
+		v.Picture, v.Growth, v.Replays = picture.Limits(r), v.Picture, wording.LimitReplays(c)
+		v.Cap, v.Next, v.NextCommand = wording.CapSentence(c), wording.ChoosePointer, wording.ChooseCommand(r.Made)
+		v.Picture.Notes = v.Picture.Notes[1:] // that on the cap stands above
 	} else {
 		v.Measures, v.Rows = wording.CurveMeasures, wording.CurveRows(c)
 	}

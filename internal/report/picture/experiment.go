@@ -48,7 +48,8 @@ func (v experimentView) line(nth int) canvas.Curve {
 	const widest, widestStep = 8.5, 4.0
 	last := float64(len(v.Locks) - 1)
 	step := min((widest-canvas.CurveWidth)/max(last, 1), widestStep)
-	l := canvas.Curve{Stroke: canvas.Series[nth%len(canvas.Series)], Width: canvas.CurveWidth + step*(last-float64(nth))}
+	paints := lockPaints(wording.Map(v.Locks, func(l results.Curve) string { return l.Name }))
+	l := canvas.Curve{Stroke: paints[nth], Width: canvas.CurveWidth + step*(last-float64(nth))}
 	if nth >= 3 && nth%2 == 1 {
 		l.Dash, l.Width = 4, l.Width*0.7 // the line below shows beside the dashes too
 	}

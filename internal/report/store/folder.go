@@ -79,8 +79,7 @@ func (f *Folder) checkRoom(pattern string) error {
 			return fmt.Errorf("%s is a file, but a folder of that name must be made", f.path(up))
 		}
 	}
-	names, err := fs.Glob(os.DirFS(f.Dir), pattern)
-	for _, name := range names {
+	for _, name := range f.Glob(pattern) {
 		if info, err := os.Stat(f.path(name)); err == nil && info.IsDir() {
 			return fmt.Errorf("%s is a folder, but a file of that name must be written", f.path(name))
 		}
@@ -88,7 +87,13 @@ func (f *Folder) checkRoom(pattern string) error {
 			return err
 		}
 	}
-	return err
+	return nil
+}
+
+// Glob returns the folder's files that match a valid pattern of [path.Match].
+func (f *Folder) Glob(pattern string) []string {
+	names, _ := fs.Glob(os.DirFS(f.Dir), pattern)
+	return names
 }
 
 func (f *Folder) path(name string) string { return filepath.Join(f.Dir, filepath.FromSlash(name)) }

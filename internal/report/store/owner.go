@@ -24,6 +24,9 @@ var ErrForeign = errors.New("simrun has not written this file, and does not repl
 // headSize covers the part of a file that identifies it. A shrunk scenario has its proof before its name.
 const headSize = 64 << 10
 
+// GateHead is the first line of each scenario file in [GateFolder].
+const GateHead = "# Written by simrun choose."
+
 // textHeads has each kind of text file that any release has written.
 var textHeads = compileAll(
 	`^\{\s*("version":\s*\d+,\s*)?"made":\s*\{\s*"simrun":`,                                // results, margins, agreements
@@ -37,6 +40,7 @@ var textHeads = compileAll(
 	`^(?is:<!DOCTYPE html>.{0,1000})<title>(simrun: |[^<]* · simrun<)`,
 	`^<svg xmlns="[^"]*" (class="spacetime"|viewBox="[^>]* role="img" font-family="Liberation Sans, Arial,)`,
 	`^summary: never renews, and polls as redsync does`, // the lock spec of risk
+	"^"+regexp.QuoteMeta(GateHead),
 	`^==> client \S+, seed \d+ <==`,
 	`(?m)^(# seed \d+|name: "?\S+-shrunk"?|name: lease-\d+-pause-\d+)\r?$`, // the scenarios of explore, shrink and risk
 )

@@ -31,6 +31,9 @@ const (
 	ViolationsFile = "violations.png" // each lock's counts and price; each scenario's folder has one too
 	SweepFile      = "sweep.png"      // each fault at each message; sweep-LOCK.png if several locks were swept
 	CurvesFile     = "curves.png"     // the counts as the work or a fault grows
+	LimitsFile     = "limits.png"     // the longest fault that each lock of an experiment survives
+	ChoiceFile     = "choice.png"     // the leases with which each lock meets some requirements
+	GateFolder     = "gate"           // the scenario files of a choice
 	AgreementFile  = "agreement.json" // of runs in both modes
 	AgreementPage  = "agreement.html"
 	MarginFile     = "margin.json"
@@ -78,6 +81,31 @@ func ReadFile(path string) (results.Results, error) { return readWith(os.Open, D
 // ReadAgreement is [Read] for agreement.json.
 func ReadAgreement(dir string) (results.Agreement, error) {
 	return readWith(text.Open, DecodeAgreement, filepath.Join(dir, AgreementFile))
+}
+
+// ReadMargin is [Read] for margin.json.
+func ReadMargin(dir string) (results.Margin, error) {
+	return readWith(text.Open, decodeMargin, filepath.Join(dir, MarginFile))
+}
+
+func decodeMargin(in io.Reader) (m results.Margin, err error) {
+	if err := decodeVersioned(in, &m); err != nil {
+		return m, err
+	}
+	dimensions := len(m.Parameters)
+	if dimensions < 1 || dimensions > 2 {
+		return m, fmt.Errorf("%w: %d parameters, want one or two", ErrResults, dimensions)
+	}
+	for _, l := range m.Locks {
+		lacksValue := slices.ContainsFunc(l.Points, func(p results.MarginPoint) bool { return len(p.Values) != dimensions })
+		isIncomplete := slices.ContainsFunc(l.Boundaries, func(b results.Boundary) bool {
+			return dimensions == 2 && b.Second == nil || b.Replay != "" && b.Breaks == nil
+		})
+		if lacksValue || isIncomplete {
+			return m, fmt.Errorf("%w: a point or a boundary of %s lacks a value", ErrResults, l.Name)
+		}
+	}
+	return m, nil
 }
 
 func readWith[T any](open func(string) (*os.File, error), decode func(io.Reader) (T, error), path string) (zero T, _ error) {
@@ -155,9 +183,18 @@ func unmarshalStrict(b []byte, v any) error {
 
 // Decode reads and validates the content of results.json.
 func Decode(in io.Reader) (r results.Results, err error) {
+	if err := decodeVersioned(in, &r); err != nil {
+		return r, err
+	}
+	upgrade(&r)
+	return r, validate(r)
+}
+
+// decodeVersioned reads a file that states its version.
+func decodeVersioned(in io.Reader, into any) error {
 	b, err := readAll(in)
 	if err != nil {
-		return r, err
+		return err
 	}
 	// Check the version first: fields of a later version would look like mistakes.
 	var v struct {
@@ -167,19 +204,15 @@ func Decode(in io.Reader) (r results.Results, err error) {
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 			err = fmt.Errorf("%w in line %d", err, 1+bytes.Count(b[:max(syntax.Offset-1, 0)], []byte("\n")))
 		}
-		return r, fmt.Errorf("%w: %w", ErrResults, err)
+		return fmt.Errorf("%w: %w", ErrResults, err)
 	}
 	if v.Version == nil {
-		return r, fmt.Errorf("%w: no version", ErrResults)
+		return fmt.Errorf("%w: no version", ErrResults)
 	}
 	if *v.Version < 1 || *v.Version > results.SchemaVersion {
-		return r, fmt.Errorf("%w: %d, this program knows %d", ErrVersion, *v.Version, results.SchemaVersion)
+		return fmt.Errorf("%w: %d, this program knows %d", ErrVersion, *v.Version, results.SchemaVersion)
 	}
-	if err := unmarshalStrict(b, &r); err != nil {
-		return r, err
-	}
-	upgrade(&r)
-	return r, validate(r)
+	return unmarshalStrict(b, into)
 }
 
 // validate rejects results that no report could show.
@@ -192,6 +225,11 @@ func validate(r results.Results) error {
 			if len(l.Points) != len(c.Locks[0].Points) {
 				return fmt.Errorf("%w: the curves of %s and %s differ in their number of points", ErrResults, c.Locks[0].Name, l.Name)
 			}
+		}
+	}
+	if c := r.Choice; c != nil && c.Chosen != nil {
+		if i := slices.IndexFunc(c.Chosen.Gate, func(file string) bool { return !filepath.IsLocal(filepath.FromSlash(file)) }); i >= 0 {
+			return fmt.Errorf("%w: the gate's file %q is outside the folder", ErrResults, c.Chosen.Gate[i])
 		}
 	}
 	seen := map[Cell]bool{}

@@ -40,7 +40,7 @@ func (t *printer) curves(c results.Curves) {
 	}
 }
 
-// experiment writes the limits of each lock, and when to choose it. The shares are in the picture.
+// experiment writes the limits of each lock. The shares are in the picture.
 func (t *printer) experiment(c results.Curves) {
 	t.line(t.strong(wording.ExperimentTitle))
 	t.hang("", text.OneLine(wording.ExperimentSetup(c)))
@@ -56,11 +56,10 @@ func (t *printer) experiment(c results.Curves) {
 	}
 	t.hang("", wording.LimitsCaveat(c))
 	t.gap()
-	t.line(t.strong(wording.ChoiceTitle))
-	choices := wording.Choices(c)
-	width := widest(choices, func(a wording.LockAdvice) string { return text.OneLine(a.Lock) })
-	for _, a := range choices {
-		t.hang(pad(t.strong(a.Lock), width)+gap, text.OneLine(a.Text))
+	for _, sentence := range []string{wording.CapSentence(c), wording.FencingSentence(c)} {
+		if sentence != "" {
+			t.hang("", text.OneLine(sentence))
+		}
 	}
 	t.gap()
 	if len(wording.LimitReplays(c)) > 0 {

@@ -106,9 +106,9 @@ func pad(s string, width int) string { return s + strings.Repeat(" ", max(width-
 // harm returns the word for a harm in its colour.
 func (t *printer) harm(h check.Harm) string { return t.paint(harmTones[h], h.String()) }
 
-// verdict writes the first line. Curves have no verdict on a lock.
+// verdict writes the first line. Curves have no verdict on a lock, and a choice has its own line.
 func (t *printer) verdict(r results.Results) {
-	if r.Curves != nil {
+	if r.Curves != nil || r.Choice != nil {
 		return
 	}
 	mark, sentence := wording.VerdictLine(r)

@@ -28,13 +28,15 @@ func (t *printer) sweep(r results.Results, s results.Sweep) {
 
 // charts names the main pictures. An interrupt leaves them out.
 func (t *printer) charts(r results.Results) {
-	if !t.showsCounts(r) && verdict.SweepAlone(r) == nil {
-		return // the page has them
-	}
 	label := "chart"
 	names := append([]string{store.ViolationsFile}, page.SweepFiles(r)...)
-	if r.Curves != nil {
-		names = []string{store.CurvesFile}
+	switch {
+	case r.Choice != nil:
+		names = []string{store.ChoiceFile}
+	case r.Curves != nil:
+		names = []string{store.LimitsFile, store.CurvesFile}
+	case !t.showsCounts(r) && verdict.SweepAlone(r) == nil:
+		return // the page has them
 	}
 	for _, name := range names {
 		chart := filepath.Join(t.o.Dir, name)

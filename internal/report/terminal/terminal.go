@@ -48,6 +48,8 @@ func (t *printer) results(r results.Results) {
 		}
 	}
 	switch s := verdict.SweepAlone(r); {
+	case r.Choice != nil:
+		t.choice(r)
 	case r.Curves != nil:
 		t.curves(*r.Curves)
 	case s != nil:

@@ -1,155 +1,218 @@
 package wording
 
 import (
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// This file says when to choose each lock of an experiment. It goes by the lock's curves, and never by its name.
+// This file words the answer of simrun choose.
 
-// LockAdvice says when to choose a lock.
-type LockAdvice struct{ Lock, Text string }
+// LeasesTitle is the heading of the table and the picture of a choice.
+const LeasesTitle = "The leases with which each lock meets the requirements"
 
-// Choices returns the advice on each lock of an experiment.
-func Choices(c results.Curves) []LockAdvice {
-	return Map(c.Locks, func(work results.Curve) LockAdvice {
-		l := lockCurves{work: work}
-		for _, f := range c.Experiment.Faults {
-			f.Locks = slices.DeleteFunc(slices.Clone(f.Locks), func(other results.Curve) bool { return other.Name != work.Name })
-			if len(f.Locks) > 0 {
-				l.faults = append(l.faults, f)
-			}
+// ChoiceHeadline names the chosen lock with its numbers, or says why there is none.
+func ChoiceHeadline(c results.Choice) string {
+	switch chosen := c.Chosen; {
+	case chosen != nil:
+		numbers := []string{"a lease of " + ExactMillis(chosen.LeaseMS)}
+		if chosen.RenewMS > 0 {
+			numbers = append(numbers, "a renewal every "+ExactMillis(chosen.RenewMS))
 		}
-		return LockAdvice{work.Name, l.advice()}
-	})
-}
-
-// lockCurves has the curves of one lock.
-type lockCurves struct {
-	work   results.Curve         // without a fault
-	faults []results.FaultCurves // each has only this lock
-}
-
-func (l lockCurves) advice() string {
-	oneHolder, finishes := l.work.OneHolder, l.work.Finishes
-	var said []string
-	switch {
-	case l.work.HasUnknownLimit() || slices.ContainsFunc(l.faults, func(f results.FaultCurves) bool { return f.Locks[0].HasUnknownLimit() }):
-		return "Some runs are missing or unknown, so there is no advice."
-	case oneHolder.Harm == results.HarmAtAny:
-		return "Do not choose it: it has two holders even with the shortest work, and no fault."
-	case finishes.Harm == results.HarmAtAny:
-		return "Do not choose it: it does not finish even the shortest work without a fault."
-	case oneHolder.Harm == results.HarmBeyond:
-		said = []string{"Choose it only if the work plus the longest pause stays within " + ExactMillis(oneHolder.UpToMS) + ".", l.upToWork(oneHolder.UpToMS).faultLimits()}
-	case finishes.Harm == results.HarmBeyond:
-		said = []string{
-			"Choose it if a hung holder must lose the lock, and your work plus the longest pause stays within " + ExactMillis(finishes.UpToMS) + ".",
-			l.pauseAgainstCap(), l.faultLimits(), l.hang(),
+		if chosen.Cap > 0 {
+			numbers = append(numbers, "a cap of "+ExactMillis(CapMillis(chosen.Cap, chosen.RenewMS)))
 		}
-	default:
-		said = []string{"Choose it if the work can outlast the lease.", l.faultLimits(), l.hang()}
+		return "Use " + chosen.Name + " with " + text.List(numbers)
+	case len(c.Conflict) == 0:
+		return "No lock is known to meet the requirements"
 	}
-	return strings.Join(slices.DeleteFunc(said, func(s string) bool { return s == "" }), " ")
-}
-
-// with returns the curves with one fault, the shortest work first.
-func (l lockCurves) with(fault string) []results.FaultCurves {
-	return slices.DeleteFunc(slices.Clone(l.faults), func(f results.FaultCurves) bool { return f.Fault != fault })
-}
-
-// upToWork leaves out the curves with a longer work, unless all have one.
-func (l lockCurves) upToWork(ms float64) lockCurves {
-	if fits := slices.DeleteFunc(slices.Clone(l.faults), func(f results.FaultCurves) bool { return f.LongestWorkMS > ms }); len(fits) > 0 {
-		l.faults = fits
+	subject, names := "No reference lock meets ", Map(c.Conflict, func(name string) string { return requirementName(c, name) })
+	if len(c.Locks) == 1 {
+		subject = "No lease lets " + c.Locks[0].Name + " meet "
 	}
-	return l
-}
-
-// pauseAgainstCap says how long a pause the longest work survives.
-func (l lockCurves) pauseAgainstCap() string {
-	for _, f := range slices.Backward(l.with("pause")) {
-		switch work, limit := ExactMillis(f.LongestWorkMS), f.Locks[0].Finishes; limit.Harm {
-		case results.HarmAtAny:
-			return "Work of " + work + " does not fit."
-		case results.HarmBeyond:
-			return "Work of " + work + " finishes despite a pause of up to " + ExactMillis(limit.UpToMS) + "."
-		}
+	said := subject + text.List(names)
+	if len(names) > 1 {
+		said += " together"
 	}
-	return ""
-}
-
-// least returns the lowest of one limit of a fault at each work. Its Harm is "" if the results have none.
-func (l lockCurves) least(fault string, of func(results.Curve) results.CurveLimit) (least results.CurveLimit) {
-	for _, f := range l.with(fault) {
-		limit := of(f.Locks[0])
-		if isOpen := least.Harm == "" || least.Harm == results.HarmNotSeen; isOpen || limit.Harm != results.HarmNotSeen && limit.UpToMS < least.UpToMS {
-			least = limit
-		}
-	}
-	return least
-}
-
-// faultLimits gives the limits of each fault for one holder, and says for which the data stays right beyond that.
-func (l lockCurves) faultLimits() string {
-	var holder, data, fatal []string
-	hasData := false
-	for _, same := range GroupBy(l.faults, faultNoun) {
-		noun := faultNoun(same[0])
-		through := func(limit results.CurveLimit) string {
-			if limit.Harm == results.HarmNotSeen {
-				return "each " + noun + " that was tried"
-			}
-			return withArticle(noun) + " of " + CurveLimitText(limit)
-		}
-		one := l.least(same[0].Fault, func(c results.Curve) results.CurveLimit { return c.OneHolder })
-		right := l.least(same[0].Fault, func(c results.Curve) results.CurveLimit { return c.RightData })
-		if hasData = hasData || right.Harm != ""; one.Harm == results.HarmAtAny {
-			fatal = append(fatal, withArticle(noun))
-		} else {
-			holder = append(holder, through(one))
-		}
-		if right.Harm != "" && one.Harm != results.HarmNotSeen && (right.Harm == results.HarmNotSeen || right.UpToMS > one.UpToMS) {
-			data = append(data, through(right))
-		}
-	}
-	var clauses []string
-	if len(holder) > 0 {
-		clauses = append(clauses, "it keeps one holder through "+text.List(holder))
-	}
-	if len(fatal) > 0 {
-		clauses = append(clauses, "it can have two holders in "+text.List(fatal)+" of any length")
-	}
-	said := "With work of " + strings.Join(slices.Compact(Map(l.faults, workText)), " or ") + ", " + strings.Join(clauses, "; ") + "."
-	switch {
-	case len(data) > 0:
-		said += " Despite two holders, the data stays right through " + text.List(data) + "."
-	case hasData:
-		said += " Where it has two holders, it can lose an update."
+	if !slices.Contains(c.Conflict, "work") {
+		said += ", with work of up to " + ExactMillis(c.LongestWorkMS)
 	}
 	return said
 }
 
-// hang says whether a hung holder costs a lock-out, or two holders.
-func (l lockCurves) hang() string {
-	lockOut := 0.0
-	for _, f := range l.with("hang") {
-		for _, p := range f.Locks[0].Points {
-			lockOut = max(lockOut, p.ExcessLockOutMS+f.LongestWorkMS)
-		}
+func requirementName(c results.Choice, name string) string {
+	if name == "work" {
+		return "the work of " + ExactMillis(c.LongestWorkMS)
 	}
-	if limit := l.least("hang", func(c results.Curve) results.CurveLimit { return c.OneHolder }); limit.Harm != results.HarmNotSeen {
-		return "A hung holder loses the lock after " + Millis(lockOut) + "."
-	}
-	return "A hung holder locks the others out for as long as it hangs."
+	return name + " " + ExactMillis(c.Needed(name))
 }
 
-func withArticle(noun string) string {
-	if strings.ContainsAny(noun[:min(len(noun), 1)], "aeiou") {
-		return "an " + noun
+// ChoiceRequirements says in a sentence what was asked.
+func ChoiceRequirements(c results.Choice) string {
+	work := "work of up to " + ExactMillis(c.LongestWorkMS) + " finishes"
+	if c.Needed("pause") > 0 {
+		work += " despite that pause"
 	}
-	return "a " + noun
+	clauses := Map(c.Requirements, func(r results.Requirement) string {
+		return fmt.Sprintf(requirementTexts[r.Name].met, ExactMillis(r.NeededMS))
+	})
+	return "Required: " + strings.Join(append(clauses, work), "; ") + "."
+}
+
+// requirementTexts takes the time of each requirement.
+var requirementTexts = map[string]struct{ met, missed string }{
+	"pause":  {"one holder through a pause of %s", "two holders in a pause of %s"},
+	"outage": {"one holder through an outage of %s", "two holders in an outage of %s"},
+	"wait":   {"a wait of at most %s after a crash", "a crash blocks others for over %s"},
+	"hang":   {"a wait of at most %s after a hang", "a hang blocks others for over %s"},
+	"data":   {"no lost update through a pause, hang or outage of %s", "a fault of %s loses an update"},
+	"work":   {missed: "work of %s does not fit"},
+}
+
+// MissText says what goes wrong at a lease.
+func MissText(c results.Choice, m results.MissedLease) string {
+	needed := ExactMillis(c.Needed(m.Requirement))
+	if m.Requirement == "work" {
+		if needed = ExactMillis(c.LongestWorkMS); c.Needed("pause") > 0 {
+			needed += " with a pause"
+		}
+	}
+	return fmt.Sprintf(requirementTexts[m.Requirement].missed, needed)
+}
+
+// ChoiceReasons says why the lock was chosen, and what a longer fault does. Without a lock, it says what to do next.
+func ChoiceReasons(c results.Choice) []string {
+	switch {
+	case c.Chosen == nil && len(c.Conflict) > 0:
+		return []string{"Relax one of these. The table shows where each lock fails."}
+	case c.Chosen == nil:
+		return nil
+	case !lockinfo.IsBuiltin(c.Chosen.Name):
+		return []string{"It meets the requirements at that lease. Its whole test finds its defects, and states what a longer fault does."}
+	}
+	why := "It is the simplest lock that meets the requirements. It "
+	for _, l := range c.Locks[:max(slices.IndexFunc(c.Locks, func(l results.LockLeases) bool { return l.Name == c.Chosen.Name }), 0)] {
+		if l.Unknown != "" {
+			why = "It is the simplest lock that is known to meet the requirements. It "
+		}
+	}
+	return []string{why + Describe(results.Strategy{Name: c.Chosen.Name}) + ".", longerFaults(*c.Chosen)}
+}
+
+// longerFaults follows from a reference lock's design; see docs/choosing.md.
+func longerFaults(l results.ChosenLock) string {
+	design, faults := lockinfo.DesignOf(l.Name), []string{"pause"}
+	if !design.KeepsDeadline {
+		faults = append(faults, "outage")
+	}
+	if !design.Renews || design.TakesCap {
+		faults = append(faults, "hang")
+	}
+	said := "A longer " + strings.Replace(text.List(faults), " and ", " or ", 1) + " can give two holders"
+	if design.Fences {
+		said += ", but no lost update if your store checks the fencing tokens."
+	} else {
+		said += ", and lose an update."
+	}
+	if design.KeepsDeadline {
+		said += " A longer outage cancels the work."
+	}
+	switch {
+	case design.TakesCap:
+		said += " Work that outlasts the cap is cancelled."
+	case design.Renews:
+		said += " A hung holder keeps the lock until it resumes."
+	}
+	return said + " A failover or an eviction can always give two holders."
+}
+
+// LeasesText gives the leases that fit, or says that there are none.
+func LeasesText(l results.LockLeases) string {
+	switch {
+	case l.Unknown != "":
+		return "unknown"
+	case !l.Fits():
+		return "none"
+	case l.MostMS == 0:
+		return ExactMillis(l.LeastMS) + " or more"
+	case l.MostMS == l.LeastMS:
+		return ExactMillis(l.LeastMS)
+	}
+	return ExactMillis(l.LeastMS) + " to " + ExactMillis(l.MostMS)
+}
+
+// LeasesSetup gives the numbers that a lock has at each lease, or returns "".
+func LeasesSetup(l results.LockLeases) string {
+	if l.RenewalsPerLease == 0 {
+		return ""
+	}
+	said := fmt.Sprintf("renews %d times a lease", l.RenewalsPerLease)
+	if l.Cap > 0 {
+		said += ", with a cap of " + text.Count(l.Cap, "renewal")
+	}
+	return said
+}
+
+// LeaseMisses says what fails at the leases that do not fit, the shorter ones first.
+func LeaseMisses(c results.Choice, l results.LockLeases) (all []string) {
+	switch {
+	case l.Unknown != "":
+		return []string{l.Unknown}
+	case l.TooShort == nil && l.TooLong != nil && !l.Fits():
+		return []string{"at any lease, " + MissText(c, *l.TooLong)}
+	case l.TooShort != nil:
+		all = append(all, "up to "+ExactMillis(l.TooShort.LeaseMS)+", "+MissText(c, *l.TooShort))
+	case l.Fits():
+		all = append(all, "no shorter lease was tried")
+	}
+	if l.TooLong != nil {
+		all = append(all, "from "+ExactMillis(l.TooLong.LeaseMS)+", "+MissText(c, *l.TooLong))
+	}
+	return all
+}
+
+// ChoiceReplays lists the runs behind each miss.
+func ChoiceReplays(c results.Choice) (all []LimitReplay) {
+	for _, l := range c.Locks {
+		for _, m := range []*results.MissedLease{l.TooShort, l.TooLong} {
+			if m != nil && m.Replay != "" {
+				all = append(all, LimitReplay{l.Name + " at " + ExactMillis(m.LeaseMS) + ": " + MissText(c, *m), m.Replay})
+			}
+		}
+	}
+	return all
+}
+
+// GateCommand runs the gate of a choice, whose result folder is dir. It returns "" if there is none.
+func GateCommand(r results.Results, dir string) string {
+	chosen := r.Choice.Chosen
+	if chosen == nil || len(chosen.Gate) == 0 {
+		return ""
+	}
+	command := programOf(r.Made, "choose") + " " + text.Quote(path.Join(dir, path.Dir(chosen.Gate[0]))) + "/*.yaml"
+	if !lockinfo.IsBuiltin(chosen.Name) {
+		command += " -strategy " + text.Quote(chosen.Name) + " -lease " + guarantee.FromMS(chosen.LeaseMS).String()
+	}
+	return command
+}
+
+// GateNote says where the gate belongs.
+func GateNote(chosen results.ChosenLock) string {
+	if !lockinfo.IsBuiltin(chosen.Name) {
+		return "Copy the folder gate into your project. Once the lock declares that lease, run the gate in CI without -lease."
+	}
+	return "Copy the folder gate into your project, and run it in CI. To guard your own code, declare the same thresholds in its test."
+}
+
+func choiceOutcome(r results.Results) string {
+	if r.Verdict == results.Pass {
+		return "each requirement was checked at these numbers, with one fault at any moment of a hold"
+	}
+	return "no lock meets the requirements"
 }

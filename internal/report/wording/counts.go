@@ -305,12 +305,14 @@ func lostItsCounter(s results.Strategy) bool {
 
 var lockDescriptions = map[string]string{
 	"naive":    "takes the lock for a fixed time (the lease) and never renews it",
-	"token":    "is naive, but deletes the key only if it is still its own",
+	"token":    "takes the lock for a fixed time, and deletes the key only if it is still its own",
 	"watchdog": "renews the lease, and stops its holder when it learns of a loss; Redisson's RLock only renews",
 	"capped":   "is a watchdog that renews a limited number of times (the cap), and stops its holder when the next renewal is due",
 	"redisson": "imitates Redisson's RLock: it renews after each third of the lease, but never stops its holder",
 	"guarded":  "is a watchdog that stops its holder in time if the renewals fail",
 	"fenced":   "is a watchdog that stops in time if renewals fail, and numbers its holders in Redis; your database refuses an earlier number",
+
+	"fenced-capped": "has the fencing tokens of fenced, and the cap of capped",
 }
 
 // Describe describes a lock to a reader who does not know it. The text follows the lock's name.

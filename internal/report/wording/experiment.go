@@ -15,7 +15,6 @@ import (
 const (
 	ExperimentTitle = "What each lock does as a fault grows"
 	LimitsTitle     = "The longest fault through which each lock keeps one holder, and the data right"
-	ChoiceTitle     = "When to choose which lock"
 )
 
 // ExperimentNote is the footnote of the experiment's picture.
@@ -51,19 +50,23 @@ func NumbersText(all []results.LockNumbers) string {
 // ExperimentSetup gives the numbers of an experiment.
 func ExperimentSetup(c results.Curves) string {
 	x := c.Experiment
-	said := cmp.Or(NumbersText(c.Numbers), "All locks get a lease of "+ExactMillis(c.LeaseMS)+". Renewals come every "+ExactMillis(c.RenewMS))
-	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return TakesCap(l.Name) }) {
-		said += ". The cap of capped is " + strings.TrimPrefix(capText(c.Cap, c.RenewMS), "cap ")
-	}
-	if len(x.Changes) > 0 {
-		said += "; " + text.List(x.Changes)
-	}
 	waiters := "one waiter"
 	if x.Clients != 2 {
 		waiters = text.Count(x.Clients-1, "waiter")
 	}
 	return fmt.Sprintf("%s. Each run has one holder, %s and one fault, which comes at any moment of the holder's work. %s at each length, in virtual time.",
-		said, waiters, text.Count(c.Runs, "run"))
+		numbersOfExperiment(c), waiters, text.Count(c.Runs, "run"))
+}
+
+func numbersOfExperiment(c results.Curves) string {
+	said := cmp.Or(NumbersText(c.Numbers), "All locks get a lease of "+ExactMillis(c.LeaseMS)+". Renewals come every "+ExactMillis(c.RenewMS))
+	if slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return TakesCap(l.Name) }) {
+		said += ". The cap is " + strings.TrimPrefix(capText(c.Cap, c.RenewMS), "cap ")
+	}
+	if changes := c.Experiment.Changes; len(changes) > 0 {
+		said += "; " + text.List(changes)
+	}
+	return said
 }
 
 // ExperimentRow is the curves of all locks as one length grows.

@@ -228,8 +228,13 @@ func contrast(r results.Results) string {
 // NextStep says how to get the evidence that the results lack. It returns "" if they
 // lack none, or if each unknown result already gives its remedy.
 func NextStep(r results.Results) string {
-	if r.Interrupted && verdict.SweepAlone(r) == nil {
+	switch {
+	case r.Choice != nil:
+		return ""
+	case r.Interrupted && verdict.SweepAlone(r) == nil:
 		return "for a shorter run, use fewer scenarios or fewer -seeds"
+	case r.Curves != nil && r.Curves.Experiment != nil:
+		return ChoosePointer + " `" + ChooseCommand(r.Made) + "`"
 	}
 	advice := ""
 	for sc, s := range Cells(r) {
@@ -278,6 +283,11 @@ func Program(m *results.Made) string {
 	}
 	program, _, _ := strings.Cut(m.Command, " -")
 	return program
+}
+
+// programOf is [Program] without the name of a command.
+func programOf(m *results.Made, command string) string {
+	return strings.TrimSuffix(Program(m), " "+command)
 }
 
 // NotRunTexts lists the scenarios that did not start and the cells that lack runs.

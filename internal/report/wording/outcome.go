@@ -26,6 +26,8 @@ func outcome(r results.Results) (said string, beginsWithLock bool) {
 		return "nothing got worse than the baseline, and no requirement of yours is missed", false
 	case r.Baseline != nil:
 		return text.Count(len(verdict.ChecksWith(r, results.Failed)), "check") + " failed in the comparison with the baseline", false
+	case r.Choice != nil:
+		return choiceOutcome(r), false
 	case r.Curves != nil:
 		return "the curves are complete; they only compare locks, so no lock fails", false
 	case r.Verdict == results.Fail && r.Interrupted:

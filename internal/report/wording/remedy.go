@@ -148,7 +148,7 @@ func limitAdvice(s results.Strategy, causes []results.Cause) string {
 	first, last := causes[0].Name, causes[len(causes)-1].Name
 	switch {
 	case first == "cap" && slices.ContainsFunc(causes, func(why results.Cause) bool { return why.Name == "paused-holder" }):
-		return "the cap frees a hung holder's lock; fence the writes"
+		return "the cap frees a hung holder's lock; fence the writes, as fenced-capped does"
 	case first == "cap": // the lock gave the key up by its own setting
 	case s.InherentCode == results.FencingHelped:
 		return reliefOf(s)

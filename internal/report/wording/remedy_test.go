@@ -16,8 +16,8 @@ func TestLimitAdviceFitsTheLock(t *testing.T) {
 		lock         results.Strategy
 		causes, want string
 	}{
-		{plain, "cap paused-holder", "the cap frees a hung holder's lock; fence the writes"},
-		{protected, "cap paused-holder", "the cap frees a hung holder's lock; fence the writes"},
+		{plain, "cap paused-holder", "the cap frees a hung holder's lock; fence the writes, as fenced-capped does"},
+		{protected, "cap paused-holder", "the cap frees a hung holder's lock; fence the writes, as fenced-capped does"},
 		{plain, "paused-holder", "use fencing tokens, or a lease that outlasts your longest pause plus the time between renewals; compare the clock before each write"},
 		{fenced, "paused-holder", "choose a lease that outlasts your longest pause plus the time between renewals"},
 		{protected, "paused-holder", "its fencing token protects the data"},

@@ -18,21 +18,9 @@ const leaseMargin = 1.02
 // retryMargin covers the pause before a renewal's last try in an outage, which does not scale with the lease.
 const retryMargin = 1.25
 
-// leaseRange has the leases that meet the thresholds.
-type leaseRange struct {
-	least, most float64
-	leastFor    string // what needs the least
-}
-
-func (r *leaseRange) needs(lease float64, what string) {
-	if lease > r.least {
-		r.least, r.leastFor = lease, what
-	}
-}
-
 // adviseLease gives one fix to all missed thresholds that have none.
 func (c Check) adviseLease(all []results.Threshold) {
-	fix, lease := c.leaseFix(c.leasesThatMeet(all))
+	fix, lease := c.leaseFix(c.Leases(all))
 	for i, t := range all {
 		if t.Status == results.ThresholdMissed && t.Fix == "" {
 			all[i].Fix, all[i].FixLeaseMS = fix, lease
@@ -45,25 +33,41 @@ func (c Check) lease() float64 {
 	return cmp.Or(c.Guarantee.LeaseMS, ms(guarantee.FaultFree(&c.Traits, c.Lock.Quorum).Lease))
 }
 
-func (c Check) leasesThatMeet(all []results.Threshold) leaseRange {
-	const shortestLease = 200 // a shorter one looks like a wrong unit
-	r := leaseRange{least: shortestLease, leastFor: "any lock", most: math.Inf(1)}
-	r.needs(c.leaseForWork(), "the work")
+// Leases estimates those with which the lock meets some judged thresholds, and finishes its declared work.
+func (c Check) Leases(all []results.Threshold) Leases {
+	r := anyLease()
+	r.needs(c.leaseForWork(), Work)
 	for _, t := range all {
 		switch row, _ := c.Guarantee.Row(rowOfThreshold[t.Name]); {
-		case row.Fault == results.Crash && row.WaitMS > 0: // what the wait adds to the lease may be fixed, or grow with it
-			wait := t.NeededMS / leaseMargin
-			r.most = min(wait-(row.WaitMS-c.lease()), wait*c.lease()/row.WaitMS)
-		case t.Name == "wait": // it was not measured, but it lasts for at least a lease
-			r.most = t.NeededMS / leaseMargin
-		case row.TwoHolders != results.Beyond, t.Status == results.ThresholdMissed && t.Fix != "": // no lease decides it
+		case LimitsWait(t.Name) && (t.Name == "wait" || t.Fix == ""):
+			r.allows(c.leaseForWait(t.NeededMS, row), t.Name)
+		case t.Status == results.ThresholdMissed && t.Fix != "", LimitsWait(t.Name): // no lease decides it
+		case t.Name == "data":
+			if limit := c.dataLimit(); limit.BreaksMS > 0 {
+				r.needs(c.leaseForFault(t.NeededMS, limit), t.Name)
+			}
+		case row.TwoHolders != results.Beyond:
 		case row.WithWork:
-			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row))+c.Guarantee.MaxWorkMS, "the "+t.Name)
+			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row))+c.Guarantee.MaxWorkMS, t.Name)
 		default:
-			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row)), "the "+t.Name)
+			r.needs(c.leaseForFault(t.NeededMS, c.Guarantee.LimitOf(row)), t.Name)
 		}
 	}
 	return r
+}
+
+// leaseForWait returns a lease with which the others wait no longer than needed.
+func (c Check) leaseForWait(needed float64, row results.GuaranteeRow) float64 {
+	wait := needed / leaseMargin
+	if row.WaitMS == 0 { // it was not measured, but it lasts for at least a lease
+		return wait
+	}
+	// What the wait adds to the lease may be fixed, or grow with it.
+	added, scaled := wait-(row.WaitMS-c.lease()), wait*c.lease()/row.WaitMS
+	if capCountsRenewals := c.Traits.Cap.Lease > 0 || c.Lock.Spec; row.Fault == results.LongWork && c.Traits.HasRenewals() && capCountsRenewals {
+		return scaled
+	}
+	return min(added, scaled)
 }
 
 // leaseForWork returns the least lease with which the declared work passes.
@@ -104,37 +108,36 @@ func (c Check) leaseForFault(needed float64, l results.Limit) float64 {
 	return scaled
 }
 
-// leaseFix advises the round lease in r that is nearest to the lock's own. If there is none, it says why.
-func (c Check) leaseFix(r leaseRange) (fix string, lease float64) {
-	lease, found := r.nearest(c.lease(), 1000)
-	if !found && !c.Traits.RoundsDown {
-		lease, found = r.nearest(c.lease(), 100)
+// leaseFix advises a lease in r. If there is none, it says why.
+func (c Check) leaseFix(r Leases) (fix string, lease float64) {
+	units := []float64{1000, 100}
+	if c.Traits.RoundsDown {
+		units = units[:1]
 	}
+	lease, found := r.Pick(c.lease(), units...)
 	pause, _ := c.Guarantee.Row(results.Pause)
 	switch {
-	case r.most < 100:
+	case r.Most < 100 && r.MostFor == "hang":
+		return "no lease is short enough for that hang; lower the cap, or raise the threshold", 0
+	case r.Most < 100:
 		return "no lease is short enough for that wait; let waiters try more often, or raise the threshold", 0
 	case !found:
-		return "the thresholds conflict: " + r.leastFor + " needs a lease of about " + guarantee.FormatMS(math.Ceil(r.least/100)*100) +
-			", but the wait allows only about " + guarantee.FormatMS(math.Floor(r.most/100)*100) + "; relax one of them", 0
+		needs := "any lock"
+		if r.LeastFor != "" {
+			needs = "the " + r.LeastFor
+		}
+		return "the thresholds conflict: " + needs + " needs a lease of about " + guarantee.FormatMS(math.Ceil(r.Least/100)*100) +
+			", but the " + r.MostFor + " allows only about " + r.mostText() + "; relax one of them", 0
 	case pause.WithWork && c.Lock.MaxWork == 0 && lease > c.lease():
-		return "set the lease to " + guarantee.FormatMS(lease) + " plus your longest work, and " + c.askForWork() + r.bound(), 0
+		fix = "set the lease to " + guarantee.FormatMS(lease) + " plus your longest work, and " + c.askForWork()
+		if r.MostFor != "" {
+			fix += "; a lease above " + r.mostText() + " cannot meet the threshold " + r.MostFor
+		}
+		return fix, 0
 	case c.Traits.HasRenewals():
 		return "set the lease to " + guarantee.FormatMS(lease) + ", also in each renewal, and renew after the same share of it as now", lease
 	}
 	return "set the lease to " + guarantee.FormatMS(lease), lease
 }
 
-// bound ends the advice of a lease whose length is still open. It is "" without the threshold wait.
-func (r leaseRange) bound() string {
-	if math.IsInf(r.most, 1) {
-		return ""
-	}
-	return "; a lease above " + guarantee.FormatMS(math.Floor(r.most/100)*100) + " cannot meet the threshold wait"
-}
-
-// nearest returns the multiple of step in r that is nearest to a lease, and whether there is one.
-func (r leaseRange) nearest(lease, step float64) (float64, bool) {
-	least, most := math.Ceil(r.least/step)*step, math.Floor(r.most/step)*step
-	return min(max(lease, least), most), least <= most
-}
+func (r Leases) mostText() string { return guarantee.FormatMS(math.Floor(r.Most/100) * 100) }

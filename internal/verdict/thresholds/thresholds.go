@@ -14,29 +14,25 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// rowOfThreshold has the row of the guarantee that decides each threshold.
-var rowOfThreshold = map[string]results.FaultClass{"pause": results.Pause, "outage": results.Outage, "wait": results.Crash}
+// rowOfThreshold has the row of the guarantee that decides each threshold. That of the data needs further rows.
+var rowOfThreshold = map[string]results.FaultClass{
+	"pause": results.Pause, "outage": results.Outage, "wait": results.Crash, "hang": results.LongWork, "data": results.Pause,
+}
 
 // thresholdsOf lists the thresholds of a lock, all with the same result.
 func thresholdsOf(l lockinfo.Lock, status results.ThresholdStatus, reason string) (all []results.Threshold) {
-	add := func(name string, neededMS float64) {
-		if neededMS > 0 {
-			all = append(all, results.Threshold{Strategy: l.Name, Name: name, NeededMS: neededMS, Status: status, Reason: reason})
-		}
+	for _, name := range l.Thresholds.Declared() {
+		all = append(all, results.Threshold{Strategy: l.Name, Name: name, NeededMS: ms(l.Thresholds.Of(name)), Status: status, Reason: reason})
 	}
-	add("pause", ms(l.Thresholds.Pause))
-	add("outage", ms(l.Thresholds.Outage))
-	add("wait", ms(l.Thresholds.Wait))
 	return all
 }
 
 // Unchecked returns the thresholds of a lock for a replay, a filter of subtests or live mode. requested has those of a flag.
 func Unchecked(l lockinfo.Lock, requested lockinfo.Thresholds) []results.Threshold {
 	all := thresholdsOf(l, results.ThresholdNotChecked, "a replay, a filter of subtests and live mode leave the thresholds out")
-	byFlag := thresholdsOf(lockinfo.Lock{Thresholds: requested}, "", "")
 	for i, t := range all {
-		all[i].Requested = slices.ContainsFunc(byFlag, func(other results.Threshold) bool { return other.Name == t.Name })
-		if len(byFlag) > 0 {
+		all[i].Requested = requested.Of(t.Name) > 0
+		if len(requested.Declared()) > 0 {
 			all[i].Reason += "; run the test in virtual time without -seed, or leave out -thresholds"
 		}
 	}
@@ -88,8 +84,12 @@ func (c Check) Judge() []results.Threshold {
 		switch row, exists := c.Guarantee.Row(rowOfThreshold[all[i].Name]); {
 		case !exists:
 			all[i].Reason, all[i].Fix = "this kind of lock has no such limit", "remove the threshold"
-		case row.Fault == results.Crash:
+		case all[i].Name == "wait":
 			c.judgeWait(&all[i], row)
+		case all[i].Name == "hang":
+			c.judgeHang(&all[i], row)
+		case all[i].Name == "data":
+			c.judgeData(&all[i], row)
 		default:
 			c.judgeFault(&all[i], row)
 		}
@@ -156,6 +156,26 @@ func (c Check) judgeWait(t *results.Threshold, row results.GuaranteeRow) {
 	case len(row.Longer) > 0:
 		t.Reason = "with " + text.List(row.Longer) + ", others waited longer than " + guarantee.FormatMS(row.WaitMS) + ", and no bound is known"
 		t.Replay, t.Fix = c.replayOfDefect(row.Longer), cmp.Or(fixDefects(row.Longer), avoidRisks(row.Longer))
+	default:
+		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
+	}
+}
+
+// judgeHang decides whether the next client gets in soon enough after a holder's work hangs.
+func (c Check) judgeHang(t *results.Threshold, row results.GuaranteeRow) {
+	limit, isMeasured := c.Guarantee.Limit(guarantee.Hang)
+	switch {
+	case !isMeasured, limit.Unknown != "", row.OthersWait == "":
+		t.Reason, t.Fix = cmp.Or(limit.Unknown, "the wait after a hang could not be measured"), resolveRun
+	case row.OthersWait != results.FromStart:
+		t.Status, t.Reason = results.ThresholdMissed, "a holder whose work hung for "+guarantee.FormatMS(limit.SafeMS)+" kept the lock all that time"
+		t.Replay, t.Fix = limit.Replay, "stop the renewals after a cap, as fenced-capped does; a timeout on the work is not enough, because hung work ignores it"
+		if !c.Traits.HasRenewals() {
+			t.Fix = c.askForTTL(t.NeededMS)
+		}
+	case row.WaitMS > t.NeededMS:
+		t.Status, t.Reason = results.ThresholdMissed, "after a hang, others wait up to "+guarantee.FormatMS(row.WaitMS)
+		t.GuaranteedMS, t.Replay = row.WaitMS, limit.Replay
 	default:
 		t.Status, t.GuaranteedMS = results.ThresholdMet, row.WaitMS
 	}

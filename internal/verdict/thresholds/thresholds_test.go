@@ -1,10 +1,13 @@
 package thresholds
 
 import (
+	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -72,6 +75,37 @@ func TestAThresholdWithoutAGuaranteeHasANextStep(t *testing.T) {
 	} {
 		if all[0].Reason == "" || !strings.Contains(all[0].Fix, want) {
 			t.Errorf("got %+v, want a step with %q", all[0], want)
+		}
+	}
+}
+
+func TestTheLowestKindDecidesTheData(t *testing.T) {
+	kinds := append([]guarantee.Kind{guarantee.Pause, guarantee.Hang}, guarantee.Outages...)
+	for _, odd := range kinds {
+		for want, limit := range map[results.ThresholdStatus]*results.DataLimit{
+			results.ThresholdMet:     {SafeMS: 10_000, BreaksMS: 10_400},
+			results.ThresholdMissed:  {SafeMS: 9800, BreaksMS: 10_000},
+			results.ThresholdUnknown: {Unknown: "a run is too long"},
+		} {
+			g := results.LockGuarantee{MaxWorkMS: 2000, Rows: []results.GuaranteeRow{{Fault: results.Pause}}}
+			for _, kind := range kinds {
+				g.Limits = append(g.Limits, results.Limit{Kind: kind, Data: &results.DataLimit{SafeMS: 60_000}})
+			}
+			g.Limits[slices.Index(kinds, odd)].Data = limit
+			if got := (Check{Lock: lockinfo.Lock{Thresholds: lockinfo.Thresholds{Data: 10 * time.Second}}, Guarantee: g}).Judge()[0]; got.Status != want {
+				t.Errorf("%s with %+v: got %+v, want %s", odd, limit, got, want)
+			}
+		}
+	}
+}
+
+func TestAnAdvisedLeaseLeavesRoom(t *testing.T) {
+	for r, want := range map[Leases]float64{
+		{Least: 5000, Most: math.Inf(1)}: 30_000, {Least: 40_000, Most: math.Inf(1)}: 48_000, {Least: 5000, Most: 15_000}: 12_000,
+		{Least: 5200, Most: 5800}: 5600, {Least: 6000, Most: 5000}: 0,
+	} {
+		if got, _ := r.Pick(30_000, 1000, 100); got != want {
+			t.Errorf("%+v: got %v, want %v", r, got, want)
 		}
 	}
 }

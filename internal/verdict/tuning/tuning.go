@@ -49,7 +49,7 @@ func (n Numbers) AgainstTwoHolders() []results.Tuning {
 	const harm = results.AgainstTwoHolders
 	switch {
 	case n.Fault == hang && n.Cap > 0:
-		return advise(harm, change{}, "the cap frees a hung holder's lock after %s, and a higher one only locks the others out for longer; fence the writes",
+		return advise(harm, change{}, "the cap frees a hung holder's lock after %s, and a higher one only locks the others out for longer; fence the writes, as fenced-capped does",
 			text.Duration(n.freedAfter(n.Cap)))
 	case !n.lacksLease():
 		return nil

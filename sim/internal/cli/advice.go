@@ -8,7 +8,6 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
 // This file says what to type instead, if an argument is of the wrong kind for its place.
@@ -16,7 +15,7 @@ import (
 
 // commandLine returns a command that can be pasted.
 func commandLine(args ...string) string {
-	return program() + " " + strings.Join(mapped(args, runner.Quote), " ")
+	return program() + " " + strings.Join(mapped(args, text.Quote), " ")
 }
 
 // unknownCommand explains a first argument that is no command, scenario or lock.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -18,7 +19,6 @@ import (
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
 // judgeHistories judges recorded histories. Any violation fails, whatever the scenario expects.
@@ -72,7 +72,7 @@ func judgeStored(path string, h history.Header, r check.Report) results.Scenario
 	stored := storedCell(path, h)
 	lock := lockinfo.Lock{Name: h.Strategy, OwnServer: h.OwnServer, Spec: stored.Spec || lockinfo.IsSpecPath(h.Strategy)}
 	run := verdict.NewRun(max(h.Seed, 1), r)
-	sc := verdict.Alone(h.Scenario, lock, h.Traits, run, program()+" check -v "+runner.Quote(path), slices.Sorted(maps.Keys(run.Breaches))...)
+	sc := verdict.Alone(h.Scenario, lock, h.Traits, run, program()+" check -v "+text.Quote(path), slices.Sorted(maps.Keys(run.Breaches))...)
 	lines := map[string]results.Cause{}
 	for _, d := range wording.DefectsOf(h.Scenario, stored) {
 		lines[d.Name] = d.Cause

@@ -13,13 +13,13 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
@@ -46,7 +46,7 @@ func printCompletion(e *env) (int, error) {
 		return 0, fmt.Errorf("completion: %w", err)
 	}
 	name := strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") // a program with its own locks has its own name
-	_, err = io.WriteString(e.out, strings.ReplaceAll(string(script), "PROGRAM", runner.Quote(name)))
+	_, err = io.WriteString(e.out, strings.ReplaceAll(string(script), "PROGRAM", text.Quote(name)))
 	return ExitPass, err
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/sim/internal/runner"
@@ -17,8 +18,8 @@ const (
 	curvesScenario = "expiry"
 	curvesSeeds    = 10
 
-	// experimentLocks adds a lock that renews, but does not stop its holder. It shows which gain is due to which.
-	experimentLocks = coreLocks + ",redisson"
+	// experimentLocks adds a lock that does not stop its holder, and one with fencing. They show which gain is due to what.
+	experimentLocks = coreLocks + ",redisson,fenced"
 	experimentSeeds = 16 // a power of two spreads the moments most evenly
 )
 
@@ -33,7 +34,7 @@ func drawCurves(e *env) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	dir, err := openTestDir(e, verbCurves, nil, reports.ResultsFile, reports.ReportFile, reports.CurvesFile)
+	dir, err := openTestDir(e, verbCurves, nil, reports.ResultsFile, reports.ReportFile, reports.CurvesFile, store.LimitsFile)
 	if err != nil {
 		return 0, err
 	}

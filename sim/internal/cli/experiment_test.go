@@ -13,6 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/picture"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
@@ -31,14 +32,11 @@ func TestCurvesOfTheExperimentAreShown(t *testing.T) {
 	reporttest.Golden(t, "experiment.txt", []byte(terminal))
 	page, err := os.ReadFile(filepath.Join(dir, reports.ReportFile))
 	must(t, err)
-	if !bytes.Contains(page, []byte(picture.Curves(r).Chart(1000).Inline())) {
-		t.Error("the page lacks the chart")
+	overview, curves := bytes.Index(page, []byte(picture.Limits(r).Chart(1000).Inline())), bytes.Index(page, []byte(picture.Curves(r).Chart(1000).Inline()))
+	if onCap := bytes.Index(page, []byte(html.EscapeString(wording.CapSentence(*r.Curves)))); onCap <= 0 || overview < onCap || curves < overview {
+		t.Errorf("the page has the sentence on the cap, the small picture and the curves at %d, %d and %d", onCap, overview, curves)
 	}
-	for _, advice := range wording.Choices(*r.Curves) {
-		if !strings.Contains(html.UnescapeString(string(page)), advice.Text) {
-			t.Errorf("the page lacks the advice on %s", advice.Lock)
-		}
-	}
+	storedChart(t, filepath.Join(dir, store.LimitsFile), picture.Limits(r).File())
 	file := picture.Curves(r).File()
 	storedChart(t, filepath.Join(dir, reports.CurvesFile), file)
 	checkLines(t, file, *r.Curves)

@@ -13,7 +13,6 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/shard"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -169,7 +168,7 @@ func printUnknown(out io.Writer, dir string, r explore.Result) {
 }
 
 func replayFound(file, lock string, seed uint64) string {
-	return fmt.Sprintf("%s -scenario %s -strategy %s -seed %d", program(), runner.Quote(file), runner.Quote(lock), seed)
+	return fmt.Sprintf("%s -scenario %s -strategy %s -seed %d", program(), text.Quote(file), text.Quote(lock), seed)
 }
 
 // mergeSearches judges what the shards of a search saw.

@@ -107,13 +107,13 @@ func (d flagDef) names() []string {
 func (f *flags) defs() []flagDef {
 	return []flagDef{
 		{name: "scenario", verbs: []string{verbRun, verbMargin, verbShrink, verbCurves}, listIn: []string{verbRun}, usage: "`names` or files of scenarios, separated by commas, or core, or all", set: str(&f.scenario)},
-		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbTest, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, listIn: []string{verbRun, verbTest, verbMargin, verbRisk, verbCurves}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts, .java), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
-		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
+		{name: "strategy", alias: "lock", verbs: []string{verbRun, verbTest, verbWorkerCheck, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves, verbChoose}, listIn: []string{verbRun, verbTest, verbMargin, verbRisk, verbCurves, verbChoose}, usage: "`names` of locks, lock specs (.yaml) or adapters (.py, .mjs, .cjs, .ts, .java), separated by commas, or all (default: the reference locks and your own)", set: str(&f.strategy)},
+		{name: "out", synonyms: []string{"output", "o"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbPlay, verbNew, verbCurves, verbChoose}, usage: "result `folder` (default results/<time>-<scenario>, with a link results/latest)", set: str(&f.out)},
 		{name: "baseline", verbs: []string{verbRun, verbTest, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse, or a requirement of yours is missed", set: str(&f.baseline)},
 		{name: "accept", verbs: []string{verbRun, verbTest, verbExplore}, listIn: []string{verbRun, verbTest, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
 		{name: "max-work", verbs: []string{verbRun, verbTest}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h with its unit, such as 2s",
 			parseDays, func(d time.Duration) bool { return d >= time.Millisecond && d <= 24*time.Hour })},
-		{name: "thresholds", verbs: []string{verbRun, verbTest}, listIn: []string{verbRun, verbTest}, usage: "the `times` that your lock must guarantee, such as pause=10s,outage=10s,wait=60s (default: what the lock declares)", set: f.thresholds.SetList},
+		{name: "thresholds", verbs: []string{verbRun, verbTest, verbChoose}, listIn: []string{verbRun, verbTest, verbChoose}, usage: "the `times` that your lock must guarantee, such as pause=10s,outage=10s,wait=60s (default: what the lock declares)", set: f.thresholds.SetList},
 		{name: "accept-unknown", verbs: []string{verbRun, verbTest, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},
 		{name: "seeds", verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of seeds for each lock, starting at 1 (default %d; %d for reference locks in built-in scenarios; 1 to %d for Python, Node and Java)", defaultSeeds, referenceSeeds, adapterSeeds), set: whole(&f.seeds, 1, maxSeeds)},
 		{name: "seed", verbs: []string{verbRun, verbExplore}, usage: "run only seed `N` and print its steps", set: parsed(&f.seed, "a whole number from 1",
@@ -121,10 +121,10 @@ func (f *flags) defs() []flagDef {
 		{name: "keep-rests", verbs: []string{verbRun}, usage: "with -seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them", set: boolean(&f.keepRests), toggle: true},
 		{name: "shard", verbs: []string{verbRun, verbExplore}, usage: "run only this `share` of the seeds, such as 3/8; merge combines the shares (default: taken from a Kubernetes Indexed Job, if " + shard.CountVariable + " is set)", set: parsed(&f.shard, "a share from 1/N to N/N, such as 3/8",
 			shard.Parse, nil)},
-		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
+		{name: "procs", synonyms: []string{"parallel", "jobs", "j"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves, verbChoose}, usage: fmt.Sprintf("`number` of processes at once (default: one per core; live: %d)", liveProcs), set: whole(&f.procs, 1, 1024)},
 		{name: "v", synonyms: []string{"verbose"}, verbs: []string{verbRun, verbTest, verbCheck, verbMerge}, usage: "also print every property, the waiting times and all steps", set: boolean(&f.verbose), toggle: true},
-		{name: "q", synonyms: []string{"quiet"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
-		{name: "no-png", verbs: []string{verbRun, verbTest, verbExplore, verbMerge, verbCurves}, usage: "write no PNG files, which saves time; the page has its own pictures, and the command report adds the files", set: boolean(&f.noPNG), toggle: true},
+		{name: "q", synonyms: []string{"quiet"}, verbs: []string{verbRun, verbTest, verbMargin, verbExplore, verbMerge, verbShrink, verbRisk, verbCurves, verbChoose}, usage: "do not show progress", set: boolean(&f.quiet), toggle: true},
+		{name: "no-png", verbs: []string{verbRun, verbTest, verbExplore, verbMerge, verbCurves, verbChoose}, usage: "write no PNG files, which saves time; the page has its own pictures, and the command report adds the files", set: boolean(&f.noPNG), toggle: true},
 		{name: "png", verbs: []string{verbTest}, usage: "also write PNG files; the page has its own pictures", set: boolean(&f.png), toggle: true},
 		{name: "check-determinism", verbs: []string{verbRun, verbTest}, usage: fmt.Sprintf("`percent` of the runs to repeat, to check that a seed gives the same history; 0 for none (default %d)", defaultRepeat), set: number(&f.repeat, 0, 100)},
 		{name: "vary", verbs: []string{verbMargin}, listIn: []string{verbMargin}, usage: "`parameter` to vary, such as pause.for or lease; name two, separated by a comma, to get a map", set: str(&f.vary)},
@@ -144,7 +144,7 @@ func (f *flags) defs() []flagDef {
 		{name: "runs", instead: "seeds", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},
 		{name: "avoidable", verbs: []string{verbExplore, verbMerge}, usage: "fail only for defects (default); with =false, for known risks too", set: boolean(&f.avoidable), toggle: true},
 		{name: "faults", verbs: []string{verbRun, verbExplore}, listIn: []string{verbExplore}, usage: "`names` of the faults that may happen, separated by commas (default: all but overwrite and noop)", set: str(&f.faults)},
-		{name: "work", verbs: []string{verbRun, verbMargin, verbRisk, verbCurves}, usage: "`time` that the work in one critical section takes, such as 20s or 5s..20s (default: the scenario's)", set: durations(&f.work)},
+		{name: "work", verbs: []string{verbRun, verbMargin, verbRisk, verbCurves, verbChoose}, usage: "`time` that the work in one critical section takes, such as 20s or 5s..20s (default: the scenario's)", set: durations(&f.work)},
 		{name: "every", verbs: []string{verbRisk}, usage: "mean `time` between two pauses of a process, such as 12h or 30d; a published rate takes precedence", set: duration(&f.every)},
 		{name: "pause", verbs: []string{verbRisk}, listIn: []string{verbRisk}, usage: "`lengths` of pauses, such as 5s,1s..20s,azure-rare (default: those that Google and Azure publish)", set: str(&f.pause)},
 		{name: "lease", synonyms: []string{"ttl"}, verbs: []string{verbRun, verbMargin, verbRisk, verbCurves}, listIn: []string{verbRisk}, usage: "`time` until the lock's key expires, its TTL (default: the scenario's)", set: str(&f.lease)},
@@ -279,7 +279,7 @@ func (f *flags) check(name string) error {
 		switch value, given := f.values[d.name]; {
 		case !given:
 		case !slices.Contains(d.verbs, name) && f.accepts(name, "set") && settingOf(d.name) != "":
-			return usagef("-%s does not work with %s; use -set %s=%s", d.name, name, settingOf(d.name), runner.Quote(value))
+			return usagef("-%s does not work with %s; use -set %s=%s", d.name, name, settingOf(d.name), text.Quote(value))
 		case !slices.Contains(d.verbs, name) && f.accepts(name, d.instead):
 			return usagef("-%s does not work with %s; use -%s", d.name, name, d.instead)
 		case !slices.Contains(d.verbs, name) && len(d.verbs) == 1 && d.verbs[0] != verbRun:
@@ -320,9 +320,9 @@ func (f *flags) arguments(onlyLive bool) (line string) {
 		case d.toggle:
 			line += strings.TrimSuffix(" -"+d.name+"="+value, "=true")
 		case d.live: // the others have only names, paths and numbers
-			line += " -" + d.name + " " + runner.Quote(secret.MaskCommand(value))
+			line += " -" + d.name + " " + text.Quote(secret.MaskCommand(value))
 		default:
-			line += " -" + d.name + " " + runner.Quote(value)
+			line += " -" + d.name + " " + text.Quote(value)
 		}
 	}
 	return line
@@ -333,6 +333,7 @@ const (
 	verbRun         = "run"
 	verbTest        = "test"
 	verbCheck       = "check"
+	verbChoose      = "choose"
 	verbCurves      = "curves"
 	verbMargin      = "margin"
 	verbWorkerCheck = "worker-check"

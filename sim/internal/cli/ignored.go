@@ -69,7 +69,7 @@ func (e *env) warnIgnoredByLocks(locks, inRun []string) {
 	}
 	mayHaveCap := func(name string) bool { return !lockinfo.IsBuiltin(name) || lockinfo.DesignOf(name).TakesCap }
 	if !slices.ContainsFunc(locks, mayHaveCap) && !e.flags.given("worker") {
-		e.warnIgnored("on "+text.List(locks)+"; of the reference locks, only capped has a cap", "cap")
+		e.warnIgnored("on "+text.List(locks)+"; of the reference locks, only capped and fenced-capped have a cap", "cap")
 	}
 	for _, name := range locks {
 		lock, _ := strategy.Lookup(name)

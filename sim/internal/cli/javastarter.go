@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/sim/internal/shim/java"
 )
 
@@ -29,6 +29,6 @@ func (s starter) withMavenProject(dir string) (starter, error) {
 	}
 	return starter{
 		files: map[string]string{names[0]: s.files[names[0]], pom: starterPOM},
-		next:  slices.Insert(s.next, 1, "# add your lock's dependencies to "+runner.Quote(pom)+", or delete that file and set CLASSPATH"),
+		next:  slices.Insert(s.next, 1, "# add your lock's dependencies to "+text.Quote(pom)+", or delete that file and set CLASSPATH"),
 	}, nil
 }

@@ -29,7 +29,8 @@ func TestPicturesOfTheDocs(t *testing.T) {
 	// A picture has only one size, and these take hundreds or thousands of runs.
 	ofManyRuns := []picture{
 		{"violations", "violations.png", "-scenario core"},
-		{"curves", "curves.png", "curves core"},
+		{"limits", "limits.png", "curves core"},
+		{"choice", "choice.png", "choose -work 2s..40s -thresholds pause=12s,wait=30s,hang=90s"},
 		{"risk", "risk.png", "risk -work 5s -every 30d -seeds 50"},
 		{"heatmap", "heatmap.png", "-scenario all -seeds 20"},
 		{"sweep", "sweep.png", "explore -strategy token -sweep 1"},

@@ -138,7 +138,7 @@ func checkExpect(f *flags, sc *scenarios.Scenario) error {
 			continue
 		}
 		if choosesLocks := f.strategy != "" && !slices.Contains(splitPaths(f.strategy), strategy.Every); !choosesLocks {
-			return fmt.Errorf("%s: expect names %s; to test it, add -strategy %s", sc.File, name, runner.Quote(strategy.Every+","+name))
+			return fmt.Errorf("%s: expect names %s; to test it, add -strategy %s", sc.File, name, text.Quote(strategy.Every+","+name))
 		}
 		known = append(known, name)
 	}
@@ -365,6 +365,6 @@ func runShard(e *env, verb string, s shard.Shard, run func(file string, h shard.
 		fmt.Fprintf(e.out, "shard %s: interrupted after %s; run the same command to continue\nfile  %s\n", s, text.Count(runs, "run"), file)
 		return ExitUnknown, nil
 	}
-	fmt.Fprintf(e.out, "shard %s: %s\nfile  %s\nwhen all shards are done: %s merge -out report %s\n", s, text.Count(runs, "run"), file, program(), runner.Quote(filepath.Dir(file)))
+	fmt.Fprintf(e.out, "shard %s: %s\nfile  %s\nwhen all shards are done: %s merge -out report %s\n", s, text.Count(runs, "run"), file, program(), text.Quote(filepath.Dir(file)))
 	return ExitPass, nil
 }

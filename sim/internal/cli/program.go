@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/internal/base/text"
 )
 
 // program returns the command that starts this program, so that a hint can be pasted:
@@ -30,9 +30,9 @@ const commandEnv = "SIMRUN_COMMAND"
 func portableCommand(executable string) string {
 	name, path := filepath.Base(executable), portablePath(executable)
 	if found, _ := exec.LookPath(name); portablePath(found) == path || !filepath.IsLocal(path) {
-		return runner.Quote(name)
+		return text.Quote(name)
 	}
-	return runner.Quote("./" + filepath.ToSlash(path))
+	return text.Quote("./" + filepath.ToSlash(path))
 }
 
 // builtByGoRun matches the paths of go run's executables: a temporary one, or one in the build cache.
@@ -41,13 +41,13 @@ var builtByGoRun = regexp.MustCompile(`/(go-build\d+/b\d+/exe|[0-9a-f]{64}-d)/[^
 // command works out what the user typed in dir. source is the file of the main function.
 func command(executable string, info *debug.BuildInfo, source, dir string) string {
 	if info != nil && builtByGoRun.MatchString(filepath.ToSlash(executable)) {
-		return "go run " + runner.Quote(goRunTarget(info, source, dir))
+		return "go run " + text.Quote(goRunTarget(info, source, dir))
 	}
 	name := filepath.Base(executable)
 	if found, err := exec.LookPath(name); err == nil && found == executable {
 		executable = name
 	}
-	return runner.Quote(strings.TrimSuffix(executable, ".exe"))
+	return text.Quote(strings.TrimSuffix(executable, ".exe"))
 }
 
 func goRunTarget(info *debug.BuildInfo, source, dir string) string {

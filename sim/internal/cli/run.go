@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/internal/report/evidence"
@@ -215,7 +216,7 @@ func writeReports(ctx context.Context, e *env, dir string, r results.Results) ([
 	progress(runner.Progress{Done: true})
 	switch {
 	case ctx.Err() != nil && err == nil:
-		fmt.Fprintf(e.err, "simrun: the results are saved; to draw them: %s report %s\n", program(), runner.Quote(dir))
+		fmt.Fprintf(e.err, "simrun: the results are saved; to draw them: %s report %s\n", program(), text.Quote(dir))
 	case len(r.Scenarios) > evidence.MaxDrawn:
 		fmt.Fprintf(e.err, "simrun: only %d scenarios have pictures, failed ones first; replay another to draw it\n", evidence.MaxDrawn)
 	}

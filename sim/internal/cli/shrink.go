@@ -158,7 +158,7 @@ func (m *shrinker) deliver(ctx context.Context, e *env, s *scenarios.Scenario) e
 		return usagef("-out: %w", err)
 	}
 	_, err = fmt.Fprintf(e.out, "%s%s\nsee it: %s -scenario %s -strategy %s\n",
-		e.findings(proof), e.flags.out, program(), runner.Quote(e.flags.out), runner.Quote(m.strategy))
+		e.findings(proof), e.flags.out, program(), text.Quote(e.flags.out), text.Quote(m.strategy))
 	return err
 }
 

@@ -58,8 +58,8 @@ func starters() map[string]starter {
 	steps := func(file, install, command string) []string {
 		return []string{
 			"# put your lock into " + file, install,
-			program() + " worker-check " + runner.Quote(command),
-			program() + " expiry -worker " + runner.Quote(command),
+			program() + " worker-check " + text.Quote(command),
+			program() + " expiry -worker " + text.Quote(command),
 		}
 	}
 	all := map[string]starter{
@@ -150,7 +150,7 @@ func writeStarter(e *env) (int, error) {
 		fmt.Fprintln(e.out, "wrote", path)
 	}
 	if dir != "" {
-		s.next = slices.Insert(s.next, 0, "cd "+runner.Quote(dir))
+		s.next = slices.Insert(s.next, 0, "cd "+text.Quote(dir))
 	}
 	fmt.Fprintf(e.out, "next:\n  %s\n", strings.Join(s.next, "\n  "))
 	return ExitPass, nil
@@ -232,6 +232,6 @@ func (s starter) savedAs(path string) (_ starter, isFile bool) {
 	if !bothYAML && filepath.Ext(name) != filepath.Ext(path) {
 		return s, false
 	}
-	rename := strings.NewReplacer(name, runner.Quote(path)).Replace
+	rename := strings.NewReplacer(name, text.Quote(path)).Replace
 	return starter{map[string]string{path: s.files[name]}, mapped(s.next, rename)}, true
 }

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"path/filepath"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/picture"
+	"github.com/lockchaos/simrun/internal/report/raster"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
@@ -34,12 +37,15 @@ func diffResults(e *env) (int, error) {
 }
 
 // drawAgain redraws the reports of a result folder from its results and histories. After -mode both,
-// it redraws each mode's folder and the page that compares them.
+// it redraws each mode's folder and the page that compares them. It also redraws a margin.
 func drawAgain(e *env) (int, error) {
 	if len(e.args) != 1 {
 		return 0, usagef("report needs one result folder, such as %s report results/latest", program())
 	}
 	dir := e.args[0]
+	if isFile(filepath.Join(dir, reports.MarginFile)) && !isFile(filepath.Join(dir, reports.ResultsFile)) {
+		return ExitPass, drawMargin(e, dir)
+	}
 	if !isFile(filepath.Join(dir, reports.AgreementFile)) {
 		return ExitPass, drawFolder(e, dir)
 	}
@@ -59,6 +65,25 @@ func drawAgain(e *env) (int, error) {
 		fmt.Fprintln(e.out)
 	}
 	return ExitPass, concludeBoth(e, dir, a, folders)
+}
+
+func drawMargin(e *env, dir string) error {
+	m, err := store.ReadMargin(dir)
+	if err != nil {
+		return usagef("report: %w", err)
+	}
+	folder, err := store.Claim(dir, reports.MarginPicture)
+	if err != nil {
+		return usagef("report: %w", err)
+	}
+	defer folder.Close()
+	draw := func(w io.Writer) error { return raster.WritePNG(w, picture.Margin(m).File()) }
+	if err := store.WriteFile(filepath.Join(dir, reports.MarginPicture), draw); err != nil {
+		return usagef("report: not everything can be drawn: %w", err)
+	}
+	t := e.terminal()
+	t.Dir = dir
+	return reports.TerminalMargin(e.out, m, t)
 }
 
 func drawFolder(e *env, dir string) error {

@@ -112,7 +112,7 @@ func runSweep(e *env, s explore.Sweep) (int, error) {
 		return 0, err
 	}
 	if p := r.Sweeps[0].Pairs; p != nil && p.Done < p.Firsts && s.Log != "" {
-		fmt.Fprintf(e.out, "\nTo try more pairs, run the same command with -out %s\n", runner.Quote(dir))
+		fmt.Fprintf(e.out, "\nTo try more pairs, run the same command with -out %s\n", text.Quote(dir))
 	}
 	linkLatest(e, dir)
 	return codeOf(r.Verdict), nil

@@ -4,9 +4,9 @@ import (
 	"maps"
 	"strconv"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/pipeline"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
@@ -45,11 +45,11 @@ func checkOneOwnLock(e *env) error {
 	locks := splitPaths(e.flags.strategy)
 	switch {
 	case len(e.args) > 0:
-		return usagef("test chooses its own scenarios; to run only %[2]s, use %[1]s %[2]s -strategy LOCK", program(), runner.Quote(e.args[0]))
+		return usagef("test chooses its own scenarios; to run only %[2]s, use %[1]s %[2]s -strategy LOCK", program(), text.Quote(e.args[0]))
 	case len(locks) == 0:
 		return usagef("test needs a lock, such as %[1]s test lock.py; %[1]s new lock.py writes one", program())
 	case len(locks) > 1, locks[0] == strategy.Every, lockinfo.IsBuiltin(locks[0]):
-		return usagef("test takes one lock of your own; for several, or a reference lock, use %s all -strategy %s", program(), runner.Quote(e.flags.strategy))
+		return usagef("test takes one lock of your own; for several, or a reference lock, use %s all -strategy %s", program(), text.Quote(e.flags.strategy))
 	}
 	return nil
 }

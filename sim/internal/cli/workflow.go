@@ -14,7 +14,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockspec"
 )
 
@@ -73,7 +72,7 @@ func (e *env) workflowStarter(paths []string) (starter, error) {
 	if e.flags.out == "" {
 		file = relativePath(dir, filepath.Join(repo.root, file))
 	}
-	next := []string{"git add " + runner.Quote(file) + " " + strings.Join(mapped(w.files, repo.argument), " ")}
+	next := []string{"git add " + text.Quote(file) + " " + strings.Join(mapped(w.files, repo.argument), " ")}
 	if w.buildsSource {
 		next = slices.Insert(next, 0, "# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in "+file)
 	}
@@ -89,7 +88,7 @@ func (r repository) argument(path string) string {
 	if strings.HasPrefix(relative, "-") {
 		relative = "./" + relative
 	}
-	return runner.Quote(relative)
+	return text.Quote(relative)
 }
 
 // chooseTest returns the absolute path of a file, or of a Go test's folder.

@@ -12,10 +12,10 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/lockchaos/simrun/examples"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
 // These stand in the example workflow, which a new one changes.
@@ -126,7 +126,7 @@ func (r repository) argumentsFor(test string) (arguments string, locks []string,
 		}
 	}
 	if len(locks) > 0 { // only built-in locks run unasked
-		arguments += " -strategy " + runner.Quote(strings.Join(sc.Strategies(), ","))
+		arguments += " -strategy " + text.Quote(strings.Join(sc.Strategies(), ","))
 	}
 	return arguments, locks, nil
 }

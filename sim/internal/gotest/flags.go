@@ -15,6 +15,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/secret"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
@@ -104,7 +105,7 @@ func (c call) choice() []string {
 func commandLine(words []string) string {
 	var quoted []string
 	for _, w := range words {
-		quoted = append(quoted, runner.Quote(w))
+		quoted = append(quoted, text.Quote(w))
 	}
 	return strings.Join(quoted, " ")
 }

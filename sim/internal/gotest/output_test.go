@@ -55,7 +55,7 @@ func TestWhatATestSaysOfItsLock(t *testing.T) {
 		}},
 		{subject: "livelocks", inCI: true, want: []string{"3 of 4", "livelock: "}},
 		{subject: "accepts", passes: true, want: []string{"no-renewal", "loss-not-reported", "no-expiry"}},
-		{subject: "misses a threshold", flags: "-simrun.seeds=1 -simrun.sweep=0", varies: true, want: []string{"threshold pause 5 s", "limit-pause", "7 s"}},
+		{subject: "misses a threshold", flags: "-simrun.seeds=1 -simrun.sweep=0", varies: true, want: []string{"threshold pause 5 s", "limit-pause", "8 s"}},
 		{subject: "misses a threshold", flags: "-test.run=^TestSubject$/^crash$", passes: true, varies: true, want: []string{"no threshold"}},
 		{subject: "accepts too much", want: []string{`"unknown:SCENARIO"`}},
 		{subject: "misspells", want: []string{`"expiry"`}},

@@ -34,12 +34,6 @@ type Changes struct {
 // ErrShortCap means that [Changes].CapTime leaves no room for one renewal.
 var ErrShortCap = errors.New("the cap is too short for one renewal")
 
-// RenewalsWithin returns the most renewals with which a capped lock stops its holder within capTime.
-func RenewalsWithin(capTime, renew time.Duration) int {
-	// The hold ends when the first renewal beyond the cap is due. Reports round that time to milliseconds.
-	return int((capTime+time.Millisecond/2)/max(renew, 1)) - 1
-}
-
 // Apply returns the changed scenario. It drops the story and built-in expectations, because they follow
 // from the original numbers. The user's own expectations stay. A scenario that already has these numbers stays as it is.
 func (c Changes) Apply(in Input) (Input, error) {
@@ -50,7 +44,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 	c.Lease, c.Work = cmp.Or(c.Lease, old.Lease), cmp.Or(c.Work, old.Work)
 	c.Renew, c.Cap = cmp.Or(c.Renew, scaled(old.Renew, c.Lease, old.Lease)), cmp.Or(c.Cap, old.Cap)
 	if c.CapTime > 0 {
-		if c.Cap = RenewalsWithin(c.CapTime, c.Renew); c.Cap < 1 {
+		if c.Cap = scenarios.RenewalsWithin(c.CapTime, c.Renew); c.Cap < 1 {
 			return in, fmt.Errorf("%w: with a renewal every %s, the least is %s", ErrShortCap, text.Duration(c.Renew), text.Duration(2*c.Renew))
 		}
 	}
@@ -64,7 +58,7 @@ func (c Changes) Apply(in Input) (Input, error) {
 		return in, nil
 	}
 	for _, s := range set {
-		flags, words = flags+" -set "+Quote(s.String()), append(words, s.String())
+		flags, words = flags+" -set "+text.Quote(s.String()), append(words, s.String())
 	}
 	changed := text.List(words)
 	if c.Lease != old.Lease && len(c.FixedLeases) > 0 {
@@ -132,14 +126,14 @@ func (c Changes) changesCap(s *scenarios.Scenario) bool {
 // describe returns what differs from a scenario, as flags and in words.
 func (c Changes) describe(s *scenarios.Scenario) (flags string, words []string) {
 	if c.Lease != s.Lease {
-		flags += " -lease " + Quote(c.Lease.String())
+		flags += " -lease " + text.Quote(c.Lease.String())
 		words = append(words, "a lease of "+text.Duration(c.Lease))
 	}
 	if c.Work != s.Work {
 		flags, words = flags+WorkFlag(c.Work), append(words, "work of "+rangeText(c.Work))
 	}
 	if c.Renew != scaled(s.Renew, c.Lease, s.Lease) {
-		flags += " -renew " + Quote(c.Renew.String())
+		flags += " -renew " + text.Quote(c.Renew.String())
 		words = append(words, "a renewal every "+text.Duration(c.Renew))
 	}
 	if c.Cap != s.Cap {
@@ -154,7 +148,7 @@ func (c Changes) describe(s *scenarios.Scenario) (flags string, words []string) 
 }
 
 // WorkFlag returns the flag that sets the work, for [Input].Flags.
-func WorkFlag(work chaos.Range) string { return " -work " + Quote(rangeValue(work)) }
+func WorkFlag(work chaos.Range) string { return " -work " + text.Quote(rangeValue(work)) }
 
 func rangeValue(r chaos.Range) string {
 	if r.Max > r.Min {

@@ -128,7 +128,7 @@ func (in Input) atNumbersOf(lock lockinfo.Lock, lease time.Duration, given Chang
 	}
 	// With both flags, a replay names both numbers, and gets no repeat of its own.
 	if !strings.Contains(repeat.Flags, " -lease ") {
-		repeat.Flags += " -lease " + Quote(c.Lease.String())
+		repeat.Flags += " -lease " + text.Quote(c.Lease.String())
 	}
 	if !strings.Contains(repeat.Flags, " -work ") {
 		repeat.Flags += WorkFlag(c.Work)

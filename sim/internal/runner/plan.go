@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -212,11 +213,11 @@ func (o Options) ReplayOf(in Input, strategy, flag string, n uint64) string {
 	if o.Replay != nil {
 		return o.Replay(in, strategy, flag, n)
 	}
-	scenario := Quote(cmp.Or(in.Scenario.File, in.Scenario.Name)) + in.Flags
+	scenario := text.Quote(cmp.Or(in.Scenario.File, in.Scenario.Name)) + in.Flags
 	if o.MaxWork > 0 {
-		scenario += " -max-work " + Quote(o.MaxWork.String())
+		scenario += " -max-work " + text.Quote(o.MaxWork.String())
 	}
-	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), scenario, Quote(strategy), flag, n)
+	return fmt.Sprintf("%s -scenario %s -strategy %s -%s %d", cmp.Or(o.Program, "simrun"), scenario, text.Quote(strategy), flag, n)
 }
 
 // replayOfRun returns the command that gives the history of one run again.
@@ -226,16 +227,6 @@ func (o Options) replayOfRun(in Input, strategy string, seed uint64, unconfirmed
 		command += " " + cmp.Or(o.KeepRestsFlag, "-keep-rests")
 	}
 	return command
-}
-
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./:@%+=,-]+$`)
-
-// Quote makes s one word of a POSIX shell.
-func Quote(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
 // Histories lists the history file of each cell, as slash-separated paths in the result folder.

@@ -28,6 +28,10 @@ var ladder = []Strategy{
 // others are the built-in locks beside the ladder.
 var others = []Strategy{
 	{
+		Name: "fenced-capped", Summary: "fenced, and cancels its holder after a fixed number of renewals",
+		New: reference(lock.NewFenced, capped), Keeps: fenceCounter, OnRequest: true,
+	},
+	{
 		Name: "fair", Summary: "fenced, and given to its waiters in the order in which they came",
 		New: reference(lock.NewFair, renewed), Keeps: fenceCounter, OnRequest: true,
 	},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
@@ -13,7 +14,10 @@ func (s Strategy) checkTimes() error {
 		name string
 		time time.Duration
 	}
-	thresholds := []namedTime{{"Thresholds.Pause", s.Thresholds.Pause}, {"Thresholds.Outage", s.Thresholds.Outage}, {"Thresholds.Wait", s.Thresholds.Wait}}
+	var thresholds []namedTime
+	for _, name := range lockinfo.ThresholdNames {
+		thresholds = append(thresholds, namedTime{"Thresholds." + text.Capital(name), lockinfo.Thresholds(s.Thresholds).Of(name)})
+	}
 	for _, field := range thresholds {
 		if field.time < 0 || field.time > lockinfo.LongestThreshold {
 			return fmt.Errorf("%s is %v; write a time from 1 ms to 24 h", field.name, field.time)

@@ -20,6 +20,8 @@ export interface Thresholds {
   pause?: string;
   outage?: string;
   wait?: string;
+  hang?: string;
+  data?: string;
 }
 
 /** The type of an adapter's options. A time without a unit is in milliseconds. */

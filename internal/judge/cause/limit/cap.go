@@ -13,7 +13,7 @@ var renewalCap = rule.Entry{
 	When:     "a holder hangs until its cap",
 	Measured: true,
 	Evidence: "the lock ended the hold on purpose, and notified its holder",
-	Fix:      rule.Fix{Summary: "keep the cap above your longest work; it frees a hung holder's lock, so fence the writes"},
+	Fix:      rule.Fix{Summary: "keep the cap above your longest work; it frees a hung holder's lock, so fence the writes, as fenced-capped does"},
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			stoppedInTime := x.ReachedCap(cmp.Or(x.Header.Cap, x.Header.ExactCap)) && x.Notified().At <= x.Due && !x.Prevented()

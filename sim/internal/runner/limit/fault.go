@@ -20,6 +20,9 @@ func HasTwoHolders(r Run) bool { return r.Breaches[results.Overlap].Count > 0 ||
 // LosesData reports whether a run has lost an update.
 func LosesData(r Run) bool { return r.Breaches[results.LostUpdate].Count > 0 }
 
+// LeavesWorkUnfinished reports whether a holder has rolled back, or had its write refused.
+func LeavesWorkUnfinished(r Run) bool { return r.Effect.IsAborted || r.Aborted+r.Rejected > 0 }
+
 // Lead returns by how much a time must be exceeded in the runs that confirm it. A fault can begin a little later than
 // at any point, and a rival needs some round trips to get in.
 func Lead(value, latency time.Duration) time.Duration {

@@ -45,6 +45,8 @@ type finder struct {
 	Limit
 	end   int // the values from this index on are not safe
 	draws int
+
+	endsAtHarm bool // see [Search.Try]
 }
 
 // marginSteps is how many values a limit that varies gives up.
@@ -76,6 +78,15 @@ func (s *Search) Find(of Series) Limit {
 		f.Safe, f.HasSafe = f.Values[last], true
 		f.sharpen(f.tried(last))
 		break
+	}
+	return f.Limit
+}
+
+// Try is [Search.Find] for the harshest value alone. If a run does harm, it does not look for a safe value.
+func (s *Search) Try(of Series) Limit {
+	f := finder{Search: s, Series: of, end: len(of.Values), endsAtHarm: true}
+	if top := of.Values[f.end-1]; f.passesAll(top) {
+		f.Safe, f.HasSafe = top, true
 	}
 	return f.Limit
 }
@@ -184,7 +195,9 @@ func (f *finder) survives(value int64, seeds []uint64) bool {
 }
 
 func (f *finder) bisect(value int64, culprit Run) {
-	f.Breaks, f.Culprit = value, &culprit
+	if f.Breaks, f.Culprit = value, &culprit; f.endsAtHarm {
+		return
+	}
 	for f.end > 0 && !f.isMilder(f.tried(f.end-1), value) {
 		f.end--
 	}

@@ -59,6 +59,8 @@ type experimentRow struct {
 	work    chaos.Range
 	longest time.Duration
 	cases   *cases
+
+	hungLockOut results.CurveLimit // only if the work varies
 }
 
 func (r *experimentRow) shoulder() int64 { return shoulderParts * int64(r.Scenario.Lease) / leaseParts }

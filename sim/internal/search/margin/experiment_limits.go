@@ -49,6 +49,7 @@ func findLimits(s *limit.Search, rows []*experimentRow) {
 	if row := rows[0]; row.kinds == nil {
 		row.limits = limitsOf(s, limit.OfOneRun(1, cases.load, row.longest, cases.calm.With))
 		row.add(row.limits.rises(row.shoulder())...)
+		row.hungLockOut = row.measureHungLockOut(s)
 		return
 	}
 	c := cases.calm
@@ -65,6 +66,25 @@ func findLimits(s *limit.Search, rows []*experimentRow) {
 			row.findLeast(s, c, holds)
 		}
 	}
+}
+
+// measureHungLockOut lets the first holder hang from its start, for as long as the row's longest work.
+func (r *experimentRow) measureHungLockOut(s *limit.Search) results.CurveLimit {
+	c := r.cases.calm
+	c.Kind, c.Length, c.At, c.Work = guarantee.Hang, r.longest, guarantee.ShortestWork/2, guarantee.ShortestWork
+	sc, err := r.cases.load(c)
+	s.Fail(err)
+	var longest time.Duration
+	for _, run := range s.PlayAll(sc, []uint64{1, 2, 3}) {
+		if run.Hold == nil || run.Hold.KeptOut == 0 {
+			return results.CurveLimit{Harm: results.HarmUnknown}
+		}
+		longest = max(longest, run.Hold.KeptOut)
+	}
+	if longest >= c.Length {
+		return results.CurveLimit{Harm: results.HarmNotSeen, UpToMS: millis(int64(c.Length))}
+	}
+	return results.CurveLimit{Harm: results.HarmBeyond, UpToMS: millis(int64(roundTime(longest)))}
 }
 
 // findLeast gives the row the least limits of its kinds of fault.
@@ -84,6 +104,7 @@ func (r *experimentRow) findLeast(s *limit.Search, c guarantee.Case, holds limit
 
 func (r *experimentRow) withLimits(c results.Curve, o runner.Options) results.Curve {
 	c.OneHolder, c.Finishes = r.stated(r.limits[oneHolder], o), r.stated(r.limits[finishes], o)
+	c.HungLockOut = r.hungLockOut
 	if !slices.Contains(r.lock.NotJudged(r.Scenario, false), results.LostUpdate) {
 		c.RightData = r.stated(r.limits[rightData], o)
 	}

@@ -166,7 +166,7 @@ func (f *Finder) input(in runner.Input, at pair) (runner.Input, error) {
 	}
 	s, err := scenarios.Parse(f.file(), src)
 	if err == nil && f.CapTime > 0 {
-		s.Cap = max(runner.RenewalsWithin(f.CapTime, s.Renew), 1)
+		s.Cap = max(scenarios.RenewalsWithin(f.CapTime, s.Renew), 1)
 		src, err = scenarios.Vary(f.file(), src, "cap", strconv.Itoa(s.Cap))
 	}
 	if err != nil {

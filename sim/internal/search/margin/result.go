@@ -77,12 +77,12 @@ func (r *row) replay(value int64, nth int, o runner.Options) (string, error) {
 		name += fmt.Sprint("-lock", nth+1)
 	}
 	if r.lock.Lease > 0 || r.lock.MaxWork > 0 { // so that the replay does not run at the declared numbers too
-		flags = " -lease " + runner.Quote(in.Scenario.Lease.String()) + runner.WorkFlag(in.Scenario.Work)
+		flags = " -lease " + text.Quote(in.Scenario.Lease.String()) + runner.WorkFlag(in.Scenario.Work)
 	}
 	file := filepath.Join(o.Dir, strings.NewReplacer(":", "-", "µ", "u").Replace(name)+".yaml")
 	if err := store.WriteBytes(file, in.Source); err != nil {
 		return "", fmt.Errorf("writing the scenario at the boundary: %w", err)
 	}
 	return fmt.Sprintf("%s -scenario %s%s -strategy %s -seed %d",
-		cmp.Or(o.Program, "simrun"), runner.Quote(file), flags, runner.Quote(r.lock.Name), r.points[value].Seed), nil
+		cmp.Or(o.Program, "simrun"), text.Quote(file), flags, text.Quote(r.lock.Name), r.points[value].Seed), nil
 }

@@ -33,7 +33,7 @@ const (
 func limitsOf(s *limit.Search, of limit.Series) (found limits) {
 	found[oneHolder] = s.Find(of)
 	found[rightData] = s.Next(of, found[oneHolder], limit.LosesData)
-	of.Harms, of.Most = func(run limit.Run) bool { return run.Effect.IsAborted || run.Aborted+run.Rejected > 0 }, 0
+	of.Harms, of.Most = limit.LeavesWorkUnfinished, 0
 	found[finishes] = s.Find(of)
 	return found
 }

@@ -12,8 +12,11 @@ import (
 
 // This file gives package limit the cases of each kind of fault.
 
+// finder is a search in one series.
+type finder func(limit.Series) limit.Limit
+
 // lowestLimit returns the lowest limit that find gives for the series of a case.
-func (m *measurer) lowestLimit(c guarantee.Case, longest time.Duration, find func(limit.Series) limit.Limit) (lowest limit.Limit) {
+func (m *measurer) lowestLimit(c guarantee.Case, longest time.Duration, find finder) (lowest limit.Limit) {
 	for i, s := range m.search.OfCase(c, m.scenarioOf, longest, m.holds) {
 		if found := find(s); i == 0 {
 			lowest = found
@@ -32,21 +35,32 @@ func (m *measurer) limitOfOneHolder(c guarantee.Case, longest time.Duration) res
 // limitOfFault finds that fault, and the longest that leaves the data right.
 func (m *measurer) limitOfFault(c guarantee.Case, longest time.Duration) results.Limit {
 	l := m.limitOfOneHolder(c, longest)
-	rightData := m.lowestLimit(c, longest, func(s limit.Series) limit.Limit { return m.search.Next(s, m.search.Find(s), limit.LosesData) })
-	if sc, err := m.scenarioOf(c.With(longest)); err == nil && !slices.Contains(m.Lock.NotJudged(sc.Scenario, false), results.LostUpdate) {
-		l.Data = &results.DataLimit{SafeMS: ms(time.Duration(rightData.Safe)), Unknown: rightData.Unknown}
-		if run := rightData.Culprit; run != nil {
-			l.Data.BreaksMS, l.Data.Replay, l.Data.Start = ms(time.Duration(rightData.Breaks)), m.replay(*run), run.Moment
-		}
-	}
+	l.Data = m.limitOfData(c, longest, func(s limit.Series) limit.Limit { return m.search.Next(s, m.search.Find(s), limit.LosesData) })
 	return l
 }
 
-// longestFault returns the length up to which a kind of fault is tried: two leases, or a higher threshold.
+// limitOfData returns what find says of lost updates, or nil if those cannot be judged.
+func (m *measurer) limitOfData(c guarantee.Case, longest time.Duration, find finder) *results.DataLimit {
+	found := m.lowestLimit(c, longest, find)
+	if sc, err := m.scenarioOf(c.With(longest)); err != nil || slices.Contains(m.Lock.NotJudged(sc.Scenario, false), results.LostUpdate) {
+		return nil
+	}
+	d := &results.DataLimit{SafeMS: ms(time.Duration(found.Safe)), Unknown: found.Unknown}
+	if run := found.Culprit; run != nil {
+		d.BreaksMS, d.Replay, d.Start = ms(time.Duration(found.Breaks)), m.replay(*run), run.Moment
+	}
+	return d
+}
+
+// longestFault returns the length up to which a kind of fault is tried: two leases, or what a threshold needs.
 func (m *measurer) longestFault(kind guarantee.Kind, work results.Limit) time.Duration {
-	needed := m.neededLength(kind)
-	if kind == guarantee.Hang && work.BreaksMS > 0 { // otherwise the longest work has shown what a longer hang does
-		needed = guarantee.FromMS(work.BreaksMS).Round(m.lease()) + polledLeases*m.lease()
+	needed := max(m.lengthForOneHolder(kind), m.lengthForData(kind))
+	switch {
+	case kind != guarantee.Hang:
+	case work.BreaksMS > 0:
+		needed = max(needed, guarantee.FromMS(work.BreaksMS).Round(m.lease())+polledLeases*m.lease())
+	case m.Lock.Thresholds.Hang > 0: // otherwise the longest work has shown what a longer hang does
+		needed = max(needed, m.Lock.Thresholds.Hang+m.lease())
 	}
 	return (max(2*m.lease(), needed) + time.Millisecond - 1).Truncate(time.Millisecond)
 }

@@ -107,6 +107,7 @@ func (m *measurer) measure(limitsOfFaults limitsFunc) results.LockGuarantee {
 	longest, work := m.limitOfWork()
 	g.Limits, g.WorkMS = []results.Limit{longest}, ms(work)
 	c := m.atAnyMoment(work)
+	m.hangWork = c.Work
 	if sc, err := m.scenarioOf(c); err == nil {
 		m.holds = m.search.Holds(sc, 0)
 	} else {
@@ -154,7 +155,7 @@ func (m *measurer) limitsOfFaults(c guarantee.Case, work results.Limit) (all []r
 	}
 	c.Kind = guarantee.Hang
 	all = append(all, m.waitAfterCrash(), m.limitOfFault(c, m.longestFault(c.Kind, work)), m.limitOfEviction(c))
-	m.hangWork, m.reconnect = c.Work, m.waitBeforeReconnect()
+	m.reconnect = m.waitBeforeReconnect()
 	if stop := m.limitOfStop(); stop.BreaksMS > 0 {
 		all = append(all, stop)
 	}

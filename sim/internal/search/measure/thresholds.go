@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -23,59 +22,80 @@ func (g Guarantee) ForThresholds(ctx context.Context, soFar results.Results, giv
 	if probed == nil {
 		return nil, nil
 	}
-	traits := *probed
-	if given.Lease > 0 && !traits.Fixed {
-		traits.Declared = int64(given.Lease)
-	}
-	g.Lock.MaxWork = cmp.Or(given.Work.Max, g.Lock.MaxWork)
-	m := g.newMeasurer(ctx, &traits)
-	m.changes = runner.Changes{Renew: given.Renew, Cap: given.Cap, CapTime: given.CapTime}
-	m.search.OnRun = func(limit.Run) { m.report(false) }
-	measure := func(limits limitsFunc) (*results.LockGuarantee, bool) {
-		measured := m.measure(limits)
-		m.tabulate(&measured, sightingsOf(soFar, verdict.SweepOf(soFar, g.Lock.Name), g.Lock.Name))
-		judged := thresholds.Check{Lock: g.Lock, Guarantee: measured, Traits: traits}.Judge()
-		return &measured, slices.ContainsFunc(judged, func(t results.Threshold) bool { return t.Status == results.ThresholdMissed })
-	}
-	measured, isMissed := measure(m.limitsAtThresholds)
-	if isMissed {
-		measured, _ = measure(m.limitsForAdvice)
+	m := g.At(ctx, *probed, given).m
+	seen := sightingsOf(soFar, verdict.SweepOf(soFar, g.Lock.Name), g.Lock.Name)
+	check := m.check(m.limitsAtThresholds, seen)
+	if slices.ContainsFunc(check.Judge(), func(t results.Threshold) bool { return t.Status == results.ThresholdMissed }) {
+		check = m.check(m.limitsForAdvice, seen)
 	}
 	m.report(true)
 	if ctx.Err() != nil {
 		return nil, nil
 	}
-	return measured, m.search.Err()
+	return &check.Guarantee, m.search.Err()
 }
 
-// limitsAtThresholds tries each fault that a threshold names at that length.
-func (m *measurer) limitsAtThresholds(c guarantee.Case, work results.Limit) (all []results.Limit) {
-	for _, c.Kind = range guarantee.Faults {
-		needed := m.neededLength(c.Kind)
-		if needed == 0 {
-			continue
+func (m *measurer) check(limits limitsFunc, seen []sighting) thresholds.Check {
+	measured := m.measure(limits)
+	m.tabulate(&measured, seen)
+	return thresholds.Check{Lock: m.Lock, Guarantee: measured, Traits: m.traits}
+}
+
+// limitsAtThresholds tries each fault that a threshold names at that length, until one does harm.
+func (m *measurer) limitsAtThresholds(c guarantee.Case, work results.Limit) []results.Limit {
+	all := m.neededWait()
+	for _, c.Kind = range append([]guarantee.Kind{guarantee.Hang}, guarantee.Faults...) {
+		l, isNeeded := results.Limit{Kind: c.Kind}, false
+		if length := m.lengthForOneHolder(c.Kind); length > 0 {
+			longest, find := m.atLength(c.Kind, length, work, limit.HasTwoHolders)
+			l, isNeeded = m.stated(c.Kind, m.lowestLimit(c, longest, find)), true
 		}
-		longest := needed + limit.Lead(needed, guarantee.Latency)
-		if m.holds.Margin > 0 { // only a run with harm shows how much room jitter needs
-			longest = m.longestFault(c.Kind, work)
+		isMissed := l.BreaksMS > 0 && l.SafeMS < ms(m.lengthForOneHolder(c.Kind))
+		if m.needsHungWait(c.Kind) {
+			l, isNeeded = m.limitOfOneHolder(c, m.longestFault(c.Kind, work)), true
 		}
-		all = append(all, m.limitOfOneHolder(c, longest.Round(time.Millisecond)))
+		if length := m.lengthForData(c.Kind); length > 0 && !isMissed {
+			longest, find := m.atLength(c.Kind, length, work, limit.LosesData)
+			l.Data, isNeeded = m.limitOfData(c, longest, find), true
+			isMissed = l.Data != nil && l.Data.BreaksMS > 0 && l.Data.SafeMS < ms(length)
+		}
+		if isNeeded {
+			all = append(all, l)
+		}
+		if isMissed {
+			break
+		}
 	}
-	return append(all, m.neededWait()...)
+	return all
+}
+
+// atLength returns the search that shows whether a fault of some length does a harm, and the longest fault of its series.
+func (m *measurer) atLength(kind guarantee.Kind, length time.Duration, work results.Limit, harms func(limit.Run) bool) (time.Duration, finder) {
+	longest, find := (length + limit.Lead(length, guarantee.Latency)).Round(time.Millisecond), m.search.Try
+	if m.holds.Margin > 0 { // only a run with harm shows how much room jitter needs
+		longest, find = m.longestFault(kind, work), m.search.Find
+	}
+	return longest, func(s limit.Series) limit.Limit {
+		s.Harms = harms
+		return find(s)
+	}
 }
 
 // limitsForAdvice finds the limits from which a lease that meets all thresholds is computed.
 func (m *measurer) limitsForAdvice(c guarantee.Case, work results.Limit) (all []results.Limit) {
-	for _, c.Kind = range guarantee.Faults {
-		if m.neededLength(c.Kind) > 0 || c.Kind == guarantee.ClockJump {
-			all = append(all, m.limitOfOneHolder(c, m.longestFault(c.Kind, work)))
+	for _, c.Kind = range append(slices.Clip(guarantee.Faults), guarantee.Hang) {
+		switch longest := m.longestFault(c.Kind, work); {
+		case m.lengthForData(c.Kind) > 0:
+			all = append(all, m.limitOfFault(c, longest))
+		case m.lengthForOneHolder(c.Kind) > 0, m.needsHungWait(c.Kind), c.Kind == guarantee.ClockJump:
+			all = append(all, m.limitOfOneHolder(c, longest))
 		}
 	}
 	return append(all, m.neededWait()...)
 }
 
-// neededLength returns the threshold for a kind of fault, or 0.
-func (m *measurer) neededLength(kind guarantee.Kind) time.Duration {
+// lengthForOneHolder returns the threshold up to which a kind of fault must leave one holder, or 0.
+func (m *measurer) lengthForOneHolder(kind guarantee.Kind) time.Duration {
 	switch {
 	case kind == guarantee.Pause:
 		return m.Lock.Thresholds.Pause
@@ -85,9 +105,22 @@ func (m *measurer) neededLength(kind guarantee.Kind) time.Duration {
 	return 0
 }
 
-// neededWait measures the wait after a crash, if it has a threshold.
+// lengthForData returns the threshold up to which it must lose no update, or 0.
+func (m *measurer) lengthForData(kind guarantee.Kind) time.Duration {
+	if !slices.Contains(thresholds.DataFaults, kind) {
+		return 0
+	}
+	return m.Lock.Thresholds.Data
+}
+
+// needsHungWait reports whether a threshold needs the limit of a hang, which shows when a hung holder loses its key.
+func (m *measurer) needsHungWait(kind guarantee.Kind) bool {
+	return kind == guarantee.Hang && m.Lock.Thresholds.Hang > 0
+}
+
+// neededWait measures the wait after a crash, if a threshold needs it. That after a hang ends in the same way.
 func (m *measurer) neededWait() []results.Limit {
-	if m.Lock.Thresholds.Wait == 0 {
+	if m.Lock.Thresholds.Wait == 0 && m.Lock.Thresholds.Hang == 0 {
 		return nil
 	}
 	return []results.Limit{m.waitAfterCrash()}

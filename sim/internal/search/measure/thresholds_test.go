@@ -6,11 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
@@ -37,7 +40,7 @@ func nameOfMiss(i, lease int) string { return fmt.Sprint("miss-", i, "-lease-", 
 // registerMisses makes each of these locks known with each lease that a fix may advise.
 func registerMisses() {
 	for i, miss := range misses {
-		for lease := 1; lease <= 50; lease++ {
+		for lease := 1; lease <= 60; lease++ {
 			s, _ := strategy.Lookup(miss.lock)
 			s.Name, s.Like, s.Thresholds = nameOfMiss(i, lease), miss.lock, strategy.Thresholds(miss.needs)
 			s.Lease, s.MaxWork = time.Duration(lease)*time.Second, time.Duration(miss.work)*time.Second
@@ -80,6 +83,29 @@ func TestARunWithUndeclaredWorkLeavesAMeasuredRowAlone(t *testing.T) {
 	for _, longWork := range []bool{false, true} {
 		if got := new(measurer).isCovered(g, sighting{Entry: entry, harm: check.TwoInside, longWork: longWork}); got != longWork {
 			t.Errorf("with long work %v, the limit covers the run: %v", longWork, got)
+		}
+	}
+}
+
+func TestHangNeedsACapAndDataNeedsFencing(t *testing.T) {
+	o := runner.Options{Pool: pool.New(pool.Options{})}
+	defer o.Pool.Close()
+	numbers := runner.Changes{Lease: 6 * time.Second, Work: chaos.Range{Max: time.Second}, Cap: 3}
+	for _, c := range []struct {
+		lock, threshold string
+		want            results.ThresholdStatus
+	}{
+		{"fenced", "hang", results.ThresholdMissed}, {"fenced-capped", "hang", results.ThresholdMet},
+		{"capped", "data", results.ThresholdMissed}, {"fenced-capped", "data", results.ThresholdMet},
+	} {
+		g := Guarantee{Lock: runner.Plan{}.Lock(c.lock, o), Options: o}
+		g.Lock.Thresholds = lockinfo.Thresholds{Hang: 13 * time.Second, Data: 13 * time.Second}
+		traits, err := o.Pool.Traits(t.Context(), c.lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := g.At(t.Context(), *traits, numbers).Check(c.threshold); got.Status != c.want {
+			t.Errorf("%s: got %+v, want %s", c.lock, got, c.want)
 		}
 	}
 }

@@ -2,6 +2,8 @@
 // fault on a grid of fixed times and triggers. No run may do harm at a limit, and some run must do harm within a tenth
 // of the lease above it. If no run of the grid does, the printed replay must.
 //
+// It also draws requirements, and checks what simrun choose recommends for them.
+//
 // It writes its own scenarios and has its own rival, so that it shares no blind spot with the search for limits.
 //
 //	SIMRUN_NIGHTLY=full go test ./sim/internal/suites/bruteforce -v -timeout 1h -run 'Limits/drawn-17$'

@@ -24,6 +24,10 @@ type design struct {
 	stop       stop
 	fences     bool
 	keepsToken bool // for all holds of a client, so a late release can free the next one
+
+	// These are set for a reference lock, of which the other fields only shape the grid.
+	reference string
+	numbers   string // the keys of a scenario that give it its renewals
 }
 
 // schedule says when a hold is renewed.

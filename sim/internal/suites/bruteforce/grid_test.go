@@ -22,7 +22,7 @@ type point struct {
 // settings returns the holds of a grid. There are n rests, n waits, and n shorter works in first and in later holds.
 func (d design) settings(n int) (all []setting) {
 	r := rand.New(rand.NewPCG(d.seed, uint64(n)))
-	first := setting{lease: d.lease, work: d.work}
+	first := setting{lease: d.lease, work: d.work, numbers: d.numbers}
 	patient := first
 	patient.isPatient = true
 	all = []setting{first, patient}

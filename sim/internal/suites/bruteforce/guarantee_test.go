@@ -14,7 +14,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/search/measure"
 )
 
-// This file has simrun state a guarantee. No other file may use the packages that measure it.
+// This file has simrun state a guarantee. The grid may not use the packages that measure it.
 
 // guaranteeOf returns the guarantee as the results have it. The declared work stands in for the lock's whole test.
 func guaranteeOf(t *testing.T, children *pool.Pool, d design) results.LockGuarantee {

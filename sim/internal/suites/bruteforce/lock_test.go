@@ -1,6 +1,7 @@
 package bruteforce
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -15,15 +16,33 @@ import (
 // withRival ends the name of a lock whose client B asks often, however slowly the others poll.
 const withRival = "-with-rival"
 
-func (d design) name() string { return fmt.Sprint("drawn-", d.seed) }
+func (d design) name() string { return cmp.Or(d.reference, fmt.Sprint("drawn-", d.seed)) }
 
 // register makes a drawn lock known by its name.
 func register(name string) {
 	var seed uint64
 	_, err := fmt.Sscanf(name, "drawn-%d", &seed)
-	if _, isKnown := strategy.Lookup(name); err == nil && !isKnown {
+	reference, isReference := strategy.Lookup(strings.TrimSuffix(name, withRival))
+	switch _, isKnown := strategy.Lookup(name); {
+	case isKnown:
+	case err == nil:
 		strategy.Register(draw(seed).strategy(name))
+	case isReference:
+		strategy.Register(withEagerRival(reference))
 	}
+}
+
+// withEagerRival returns a reference lock whose client B polls after each hundredth of the lease.
+func withEagerRival(s strategy.Strategy) strategy.Strategy {
+	plain := s.New
+	s.Name, s.OnRequest = s.Name+withRival, true
+	s.New = func(e simtest.Env) (lock.Locker, error) {
+		if e.Owner == "B" {
+			e.Scale = 100 / e.Lease.Seconds()
+		}
+		return plain(e)
+	}
+	return s
 }
 
 // strategy accepts each defect, because only a lock that passes gets a guarantee.

@@ -33,6 +33,7 @@ var faults = []fault{
 // setting is a scenario without its fault. The fault is meant for the last hold of A, and B is the rival.
 type setting struct {
 	lease, work time.Duration
+	numbers     string        // further keys of the scenario
 	rest        time.Duration // if not 0, A has had the lock before, this long ago
 	wait        time.Duration // if not 0, C has the lock when A arrives, and keeps it for this long
 	cut         time.Duration // the last hold works that much less
@@ -48,7 +49,7 @@ func (s setting) sections() int {
 
 // yaml returns the scenario with some faults.
 func (s setting) yaml(entries ...string) []byte {
-	clients, client := 2, ""
+	clients, keys := 2, s.numbers
 	if s.rest > 0 && s.cut > 0 {
 		entries = append(entries, fmt.Sprintf("hang: {client: A, on: entered, nth: 1, for: %v}", s.cut))
 	}
@@ -60,7 +61,7 @@ func (s setting) yaml(entries ...string) []byte {
 		entries = append(entries, fmt.Sprintf("hang: {client: C, on: entered, for: %v}", longer))
 	}
 	if s.isPatient {
-		client = "client: {reply-timeout: 1h}\n"
+		keys += "client: {reply-timeout: 1h}\n"
 	}
 	// With a fixed latency, a run has the times of the fault-free run until its fault begins.
 	return fmt.Appendf(nil, `name: grid
@@ -77,7 +78,7 @@ work: %v
 think: %v
 %sfaults:
   - %s
-`, clients, s.sections(), s.lease, s.work-s.cut, s.rest, client, strings.Join(entries, "\n  - "))
+`, clients, s.sections(), s.lease, s.work-s.cut, s.rest, keys, strings.Join(entries, "\n  - "))
 }
 
 func arrives(client string, at time.Duration) string {

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/sim/internal/runner"
 )
 
 // The secrets of the locks in testdata/secrets. They are plain words, which the scrubbing of errors would keep.
@@ -29,7 +29,7 @@ func (l leakyLock) command(t *testing.T) string {
 		return "go test -vet=off -count=1 . -scenario=password-reset.yaml -db.password=onflag -simrun.seeds=2 " + l.flags
 	}
 	need(t, l.file)
-	return runner.Quote(executable(t)) + " password-reset.yaml -seeds 2 -procs 1 -no-png -v -strategy " + l.file
+	return text.Quote(executable(t)) + " password-reset.yaml -seeds 2 -procs 1 -no-png -v -strategy " + l.file
 }
 
 func executable(t *testing.T) string {
@@ -49,7 +49,7 @@ func (l leakyLock) run(t *testing.T, command string, variables ...string) (o out
 	if strings.HasPrefix(command, "go test") {
 		flag = " -simrun.out="
 	}
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", command+flag+runner.Quote(o.dir))
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", command+flag+text.Quote(o.dir))
 	cmd.Dir = secretsFolder
 	cmd.Env = slices.Concat(environ([]string{l.file}), variables, []string{
 		"FAILURE=" + l.failure, "DB_PASSWORD=inenviron", "PYTHONDONTWRITEBYTECODE=1", "NODE_PATH=" + filepath.Join(examples, "node", "node_modules"),
@@ -143,9 +143,9 @@ func TestALiveRunStoresNoSecret(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
 	need(t, ".py")
-	program := runner.Quote(executable(t))
+	program := text.Quote(executable(t))
 	worker := writeFile(t, "worker.sh", `echo "started with $2 and $DB_PASSWORD, secret=tiny" >&2; exec `+program+" __simrun-worker\n")
-	command := program + " password-reset.yaml -strategy token -scale 50 -no-png -worker " + runner.Quote("sh "+worker+" --password onflagtoo")
+	command := program + " password-reset.yaml -strategy token -scale 50 -no-png -worker " + text.Quote("sh "+worker+" --password onflagtoo")
 	if o, texts := (leakyLock{}).run(t, command); !strings.Contains(texts["stderr.log"], "started with") {
 		t.Errorf("the worker's output is missing:\n%s", o.printed)
 	}

@@ -137,6 +137,7 @@ const (
 // keys that never expire, goroutines.
 func (w *world) reportLeftovers() {
 	keeps := w.kept()
+	w.awaitDelayedMessages(keeps)
 	for _, r := range w.servers {
 		for _, left := range r.leftovers(keeps) {
 			w.EmitAt(r.place)(left)
@@ -164,6 +165,22 @@ func (w *world) reportLeftovers() {
 			e.Text += "\n\n" + g.Text
 		}
 		w.Emit(e)
+	}
+}
+
+// noteDelay notes a message that a fault begins to delay. One that an event releases does not outlast the clients.
+func (s *redisServer) noteDelay(m chaos.Message) {
+	if m.Until == nil {
+		s.arrival.Store(max(s.arrival.Load(), time.Now().Add(m.By).UnixNano()))
+	}
+}
+
+// awaitDelayedMessages lets them arrive if something is left, because what waits for one is no leak.
+func (w *world) awaitDelayedMessages(keeps []string) {
+	for _, r := range w.servers {
+		if wait := time.Until(time.Unix(0, r.arrival.Load())); wait > 0 && len(r.leftovers(keeps))+len(w.lockGoroutines()) > 0 {
+			time.Sleep(wait + leakGrace)
+		}
 	}
 }
 

@@ -52,6 +52,7 @@ type redisServer struct {
 	sawTime   atomic.Bool  // in a survey, a command has carried the time
 	down      atomic.Bool  // refuses connections
 	hold      *engine.Gate // stopped while the server applies no commands
+	arrival   atomic.Int64 // of the last message that a fault has delayed, in Unix nanoseconds
 
 	discovers    bool     // Sentinel and Cluster name this server
 	seedsCluster bool     // see [miniserver.Options]

@@ -99,6 +99,7 @@ func (c *conn) arrives(to *miniserver.Client, name string, args []string) bool {
 	case chaos.Delay:
 		t.fired(fmt.Sprintf("%sdelayed by %v before it is applied", what, t.Length()))
 		remove := c.obstacles.add(t.firing, toServer, c) // later commands wait behind it
+		c.srv.noteDelay(t.Message)
 		t.Wait(nil)
 		memnet.Sleep(0, c.slot)
 		remove()
@@ -176,6 +177,7 @@ func (c *conn) spoil(t *tampering, what string, b []byte) ([]byte, error) {
 	switch t.Do {
 	case chaos.Delay:
 		t.fired(fmt.Sprintf("%sdelayed by %v", what, t.Length()))
+		c.srv.noteDelay(t.Message)
 		c.far.Delay(t.By)
 		if t.Until != nil {
 			go func() {

@@ -31,6 +31,8 @@ class Thresholds(TypedDict, total=False):
     pause: str | timedelta
     outage: str | timedelta
     wait: str | timedelta
+    hang: str | timedelta
+    data: str | timedelta
 
 
 class Options(TypedDict, total=False):
