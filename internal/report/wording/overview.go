@@ -15,7 +15,7 @@ import (
 const OverviewTitle = "The longest fault that each lock survives, and what it costs"
 
 // OverviewNote says how to read its bars.
-const OverviewNote = "Up to the first bar, a fault at any moment leaves one holder; up to the second, it loses no update. A plus means that the longest that was tried did no harm."
+const OverviewNote = "A plus means that the longest time that was tried did no harm. Each column has its own scale."
 
 // Overview has a column for each fault, and then one for each cost.
 type Overview struct {
@@ -86,7 +86,11 @@ func OverviewOf(c results.Curves) (o Overview) {
 	column("Longest work", "that finishes with one holder", func(l results.Curve) []Bar { return []Bar{barOfLimit(longestWork(l))} })
 	column("Lock-out", "by a hung holder; shorter is better", func(l results.Curve) []Bar { return []Bar{barOf(l.HungLockOut, "no end")} })
 	slices.Sort(works)
-	o.Setup = "The work takes up to " + strings.Join(Map(slices.Compact(works), ExactMillis), " or ") + ". " + numbersOfExperiment(c) + "."
+	o.Setup = numbersOfExperiment(c) + ". The work takes up to " + strings.Join(Map(slices.Compact(works), ExactMillis), " or ")
+	if len(works) > 0 && !slices.ContainsFunc(c.Locks, func(l results.Curve) bool { return LeaseOf(c, l.Name) >= works[0] }) {
+		o.Setup += ", which outlasts the lease"
+	}
+	o.Setup += ". Up to the upper bar, a fault at any moment leaves one holder; up to the lower one, it loses no update."
 	return o
 }
 
@@ -96,7 +100,7 @@ func CapSentence(c results.Curves) string {
 		if !TakesCap(l.Name) || l.HungLockOut.Harm != results.HarmBeyond {
 			continue
 		}
-		said := "The cap of " + l.Name + " ends a hung holder's lock-out after " + ExactMillis(l.HungLockOut.UpToMS) +
+		said := "In " + l.Name + ", the cap ends a hung holder's lock-out after " + ExactMillis(l.HungLockOut.UpToMS) +
 			", but work above " + ExactMillis(CapMillis(c.Cap, c.RenewMS)) + " never finishes"
 		if hang, workMS := atLongestWork(c, "hang", l.Name); hang.OneHolder.Harm == results.HarmBeyond {
 			said += ", and with work of " + ExactMillis(workMS) + " a hang above " + ExactMillis(hang.OneHolder.UpToMS) + " can give two holders"
@@ -112,7 +116,7 @@ func FencingSentence(c results.Curves) string {
 		pause, workMS := atLongestWork(c, "pause", l.Name)
 		if lockinfo.DesignOf(l.Name).Fences && pause.OneHolder.Harm == results.HarmBeyond && pause.RightData.Harm == results.HarmNotSeen {
 			return "Fencing does not prevent two holders, but keeps the data right: with work of up to " + ExactMillis(workMS) + ", " + l.Name +
-				" has one holder through a pause of " + ExactMillis(pause.OneHolder.UpToMS) + ", and lost no update in one of " + ExactMillis(pause.RightData.UpToMS) + "."
+				" has one holder through a pause of " + ExactMillis(pause.OneHolder.UpToMS) + ", and lost no update in a pause of " + ExactMillis(pause.RightData.UpToMS) + "."
 		}
 	}
 	return ""

@@ -18,7 +18,7 @@ func TestCandidates(t *testing.T) {
 		}
 	}
 	for line, want := range map[string]string{
-		"":                           "check completion curves diff explain explore help list margin merge new play report risk run shrink test version worker-check",
+		"":                           "check choose completion curves diff explain explore help list margin merge new play report risk run shrink test version worker-check",
 		"expl":                       "explain explore",
 		"gc-pau":                     "gc-pause",
 		"my":                         "my.py my.yaml",

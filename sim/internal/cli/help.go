@@ -29,7 +29,7 @@ func printHelp(e *env) (int, error) {
 
 // generalHelp shows the first steps and the verbs, on one screen.
 func generalHelp(program string) string {
-	help := "simrun tests a Redis lock under faults, and shows when it fails and why.\n\n" +
+	help := "simrun tests a Redis lock under faults, and shows when it fails and why.\n" +
 		"usage: " + program + " SCENARIO|LOCK [flags], or " + program + " COMMAND [flags]. To start:\n" +
 		twoColumns([][2]string{
 			{program + " expiry", "compare the built-in locks in one scenario"},
