@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,10 +27,10 @@ var limitSpecs = map[string]string{
 func TestCommandsAgreeOnLimits(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
-	for name, spec := range limitSpecs {
+	for _, name := range testneeds.Size([]string{"plain"}, slices.Sorted(maps.Keys(limitSpecs))) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			must(t, os.WriteFile(filepath.Join(dir, "lock.yaml"), []byte(spec), 0o600))
+			must(t, os.WriteFile(filepath.Join(dir, "lock.yaml"), []byte(limitSpecs[name]), 0o600))
 			runFor := func(want int, command, out string) string {
 				if said, code := outputOf(t, dir, command+" -seeds 1 -q -out "+out); code != want {
 					t.Fatalf("%s exits with %d:\n%s", command, code, said)

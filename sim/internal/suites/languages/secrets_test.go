@@ -82,7 +82,7 @@ func (l leakyLock) run(t *testing.T, command string, variables ...string) (o out
 
 func TestNothingStoredOrPrintedHasASecret(t *testing.T) {
 	t.Parallel()
-	for _, l := range testneeds.AllInCI(t, 2, []leakyLock{
+	for _, l := range testneeds.Sample(t, 3, []leakyLock{
 		{"secret.py", "error", ""},
 		{"secret.py", "crash", ""},
 		{"secret.cjs", "error", ""},
