@@ -117,6 +117,7 @@ var wrongForms = map[string]func(*broken){
 	"waiter-deletes-key":            func(l *broken) { l.cleanUp = l.deleteAfterFailure },
 	"waiter-renews-key":             func(l *broken) { l.take = l.expireAlways },
 	"writer-not-alone":              func(l *broken) { l.take = l.setDespiteReaders },
+	"wrong-answer":                  func(l *broken) { l.free = l.deleteAndMisread },
 	"zero-lease":                    func(l *broken) { l.extend = l.extendByUnsetLease },
 }
 

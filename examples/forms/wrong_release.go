@@ -52,6 +52,13 @@ func (l *broken) deleteAndRecord(ctx context.Context, token string) (bool, error
 	return l.eval(ctx, script, []string{l.key, l.receipt(token)}, token).Bool()
 }
 
+// deleteAndMisread has the defect wrong-answer. It replaces deleteIfOwner.
+func (l *broken) deleteAndMisread(ctx context.Context, token string) (bool, error) {
+	const script = `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0`
+	reply, err := l.eval(ctx, script, []string{l.key}, token).Result()
+	return reply == 1, err // the reply is an int64, which never equals an int
+}
+
 // removeOnce has the defect release-not-retried. It replaces removeWithRetries; see also releaseDetached, deleteIfOwner.
 func (l *broken) removeOnce(ctx context.Context, token string) error {
 	freed, err := l.free(ctx, token)

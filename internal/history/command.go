@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -57,8 +58,11 @@ func OnlyReads(command string) bool {
 
 // MayExtend reports whether a command can be a try to renew a key.
 func MayExtend(command string) bool {
-	return !OnlyReads(command) && command != "del" && command != "unlink"
+	return !OnlyReads(command) && !slices.Contains(readsOrRemoves, command)
 }
+
+var readsOrRemoves = strings.Fields(`mget hgetall hkeys hlen hmget llen lrange scard sismember smembers zcard zcount zrange zrangebyscore zrank zscore
+	del unlink hdel lrem srem zrem zremrangebyscore`)
 
 // Glances reports whether a command only asks if a key is there, or for how long. That shows no owner, and a service
 // may ask it of its lock's key at any time, as for a log.

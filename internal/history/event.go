@@ -245,8 +245,8 @@ type Event struct {
 	Code string `json:"code,omitempty"`
 
 	// Site is where the lock's code sent a [Command], or where the acquire of a [Waiting] was blocked. In
-	// [Entered] and [Releasing], it is where the lock tried to renew or to release. In [Released], it is where
-	// failed work was called, and in [Raised] where the exception was raised. It is not stored,
+	// [Entered] and [Releasing], it is where the lock tried to renew or to release. In [Acquired] and [Released], it
+	// is where the work was called, and in [Raised] where the exception was raised. It is not stored,
 	// so that editing a lock's comments changes no history.
 	Site *stack.Site `json:"-"`
 	// Thrown is where the error of a failed release has passed through the lock, in [Releasing]. It is not stored either.

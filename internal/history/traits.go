@@ -51,6 +51,7 @@ type Traits struct {
 	TakesOver    bool `json:"takes_over,omitempty"`     // with Endless: a waiter takes the key of a dead holder
 	ZeroLease    bool `json:"zero_lease,omitempty"`     // a holder ends its own key by giving it a time to live of 0
 	FailsToRenew bool `json:"fails_to_renew,omitempty"` // a holder sends writes during its work, and yet its key expires
+	HasTimer     bool `json:"has_timer,omitempty"`      // a timer of the service sends what looks like a renewal, also without a hold
 	GoesOn       bool `json:"goes_on,omitempty"`        // it wraps the work, and sends requests long after a release
 	WritesData   bool `json:"writes_data,omitempty"`    // a holder replaces its token, and its release then leaves the key
 
@@ -104,6 +105,8 @@ type Details struct {
 	ClusterSeed bool `json:"cluster_seed,omitempty"`
 
 	Residents map[string]int `json:"residents,omitempty"` // by function: the goroutines that a lock without Close starts once, and keeps
+
+	Reused []string `json:"reused,omitempty"` // the keys and channels that stay, but do not grow with the holds; with [GivenKey]
 
 	AcquireTime int64 `json:"acquire_time,omitempty"` // from the call to the work while the lock is free; 0 if that takes only a few requests
 

@@ -33,7 +33,9 @@ func (l Lock) Accepts(name string, scenarios ...string) bool {
 		accepted, scenario, isForOne := strings.Cut(entry, ":")
 		return accepted == name && (!isForOne || scenario != "" && slices.Contains(scenarios, scenario))
 	})
-	return listed || IsMinor(name) && l.Accepts(Minor, scenarios...)
+	entry, hasName := cause.Lookup(name)
+	isNamedObservation := hasName && entry.Kind == cause.Unexplained
+	return listed || entry.Minor && l.Accepts(Minor, scenarios...) || isNamedObservation && l.Accepts(string(cause.Unexplained), scenarios...)
 }
 
 // ByNameOnly returns the lock as if it did not accept [Minor].

@@ -21,7 +21,7 @@ func (v Review) ToAccept() (entries []string) {
 			library = []string{lockinfo.Library}
 		case d.Minor:
 			minor = append(minor, d.Name)
-		case d.Kind == string(cause.Defect):
+		case d.Kind != string(cause.Limit) && d.Name != string(cause.Unexplained):
 			entries = append(entries, d.Name)
 		default:
 			var inScenarios []string

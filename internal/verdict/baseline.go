@@ -17,8 +17,33 @@ import (
 type Baseline struct {
 	Path          string
 	Results       results.Results
-	AcceptUnknown bool // see [results.Diff]
+	AcceptUnknown bool   // see [results.Diff]
+	FlagPrefix    string // of simrun's flags in this kind of test
 }
+
+// BaselineFolder is where a failing test advises to record its baseline, and where a new workflow looks for one.
+const BaselineFolder = "simrun-baseline"
+
+// WhyNoBaseline says why results cannot be a baseline, or returns "".
+func WhyNoBaseline(r results.Results) string {
+	switch {
+	case r.IsReplay():
+		return "is a replay of one seed"
+	case r.Baseline != nil && r.Verdict != results.Pass:
+		return "did not pass against its own baseline"
+	}
+	return ""
+}
+
+// BaselineWouldExcuse reports whether a test fails, and only for what its own results would excuse as a baseline.
+func BaselineWouldExcuse(r results.Results) bool {
+	if r.Verdict != results.Fail || r.Baseline != nil || r.Interrupted {
+		return false
+	}
+	return len(ChecksWith(AgainstBaseline(r, Baseline{Results: r}), results.Failed)) == 0
+}
+
+func (b Baseline) acceptUnknownFlag() string { return "-" + b.FlagPrefix + "accept-unknown" }
 
 // OfDiff returns the verdict on two stored results. Their own tests have reported the scenarios that are unknown.
 func OfDiff(d results.Diff) results.Verdict {
@@ -52,12 +77,12 @@ func (b Baseline) apply(r *results.Results) {
 		case c.Kind == results.CheckThreshold:
 			i := slices.IndexFunc(r.Thresholds, func(t results.Threshold) bool { return t.Strategy == c.Strategy && t.Name == c.Name })
 			if status := statusOf[d.ThresholdVerdict(r.Thresholds[i])]; status != c.Status {
-				c.Status, c.Change, c.Reason = status, "unknown", "-accept-unknown lets it pass, as it is unknown in the baseline too: "+c.Reason
+				c.Status, c.Change, c.Reason = status, "unknown", b.acceptUnknownFlag()+" lets it pass, as it is unknown in the baseline too: "+c.Reason
 			}
 		case isCompared && cell.MissesOwnExpectation():
 			c = missedAgainstBaseline(c, cell)
 		case isCompared:
-			c = compared(c, cell, d.CellVerdict(cell))
+			c = b.compared(c, cell, d.CellVerdict(cell))
 		case slices.ContainsFunc(d.KnownProofs, isCellOf(c)):
 			c.Kind, c.Status, c.Reason, c.Replay = results.CheckBaseline, results.Passed, "another run of the baseline proves the same defects", ""
 		default:
@@ -84,7 +109,7 @@ func missedAgainstBaseline(c results.Check, cell results.CellDiff) results.Check
 }
 
 // compared turns the check of a lock's own result into the check of its change.
-func compared(c results.Check, cell results.CellDiff, v results.Verdict) results.Check {
+func (b Baseline) compared(c results.Check, cell results.CellDiff, v results.Verdict) results.Check {
 	if c.Change = ChangeWords[cell.Change]; cell.Change == results.Added {
 		return c
 	}
@@ -96,7 +121,7 @@ func compared(c results.Check, cell results.CellDiff, v results.Verdict) results
 	case cell.StaysUnknown() && v == results.Pass:
 		reasons = append(reasons, "accepted as unknown, as in the baseline")
 	case cell.StaysUnknown() && v == results.Unknown:
-		reasons = append(reasons, c.Reason, "it is also unknown in the baseline, and -accept-unknown lets that pass")
+		reasons = append(reasons, c.Reason, "it is also unknown in the baseline, and "+b.acceptUnknownFlag()+" lets that pass")
 	case cell.Change == results.Unchanged && v == results.Pass:
 		reasons = append(reasons, "as in the baseline")
 	case len(reasons) == 0, v != results.Pass && c.Status != results.Passed:

@@ -216,7 +216,7 @@ func (c *Cell) figures() results.Strategy {
 	if r.MaxWorkMS > 0 {
 		r.WorkMS = ms(c.Work)
 	}
-	if failsAfterWork := c.Requests.FailedAfterWork > 0 && !lockinfo.IsBuiltin(c.Strategy.Name); failsAfterWork || c.losesRequests() {
+	if c.Requests.Surprise() && !lockinfo.IsBuiltin(c.Strategy.Name) || c.losesRequests() {
 		r.Requests = new(c.Requests)
 	}
 	if len(c.HarmRuns) > 0 {

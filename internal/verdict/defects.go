@@ -25,7 +25,7 @@ func signature(x results.Explanation) string {
 
 // AttributionOf returns the part of a cause that decides its verdict and its advice.
 func AttributionOf(why results.Cause) check.Attribution {
-	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Observed: why.Observed, Suspected: why.Suspected, Follows: why.Follows, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
+	return check.Attribution{Name: why.Name, Evidence: why.Evidence, Observed: why.Observed, Suspected: why.Suspected, Follows: why.Follows, After: why.After, Severe: why.Severe, NeedsName: why.NeedsName, Library: why.Library, RuleName: why.RuleName}
 }
 
 // CauseNames lists the names of the causes of x.
@@ -56,7 +56,7 @@ func Defects(r results.Results) (all []results.Defect) {
 					if (isDefect(why) || why.Fails) && !provenElsewhere {
 						id := idIn(cell.Name, why)
 						if seen[id] == nil {
-							seen[id] = &sightings{mildest: rareFault, alone: map[check.Harm]trigger{}, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
+							seen[id] = &sightings{mildest: rareFault, bounded: endsByOwnTimeout(why.Name, cell.Probed)}
 						}
 						all = addDefect(all, sc, cell, x, why, &seen[id].proofWork)
 						seen[id].add(x, why, workOf(sc, cell), len(sc.Faults) > 0)
@@ -66,7 +66,7 @@ func Defects(r results.Results) (all []results.Defect) {
 		}
 	}
 	for i, d := range all {
-		all[i].NeedsNoFault = seen[idOf(d)].everyday != ""
+		all[i].NeedsNoFault, all[i].LosesData = seen[idOf(d)].everyday != "", seen[idOf(d)].losesData
 	}
 	slices.SortFunc(all, func(a, b results.Defect) int {
 		return cmp.Or(slices.Index(locks, a.Strategy)-slices.Index(locks, b.Strategy), compareDefects(a, b, seen))
@@ -116,9 +116,12 @@ func addDefect(all []results.Defect, sc results.Scenario, cell results.Strategy,
 		i, all = len(all), append(all, results.Defect{Strategy: cell.Name, Worker: cell.Worker})
 	}
 	d := &all[i]
-	if d.Name == "" || cmp.Or(leniencyOf(why)-leniencyOf(d.Cause), objections(x, work)-objections(d.Proof, *proofWork), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
+	if d.Name == "" || cmp.Or(leniencyOf(why)-leniencyOf(d.Cause), objections(x, why, work)-objections(d.Proof, d.Cause, *proofWork), int(work-*proofWork), compareProofs(x, d.Proof)) < 0 {
 		*proofWork = work
 		d.Cause, d.Proof, d.Minor = why, x, lockinfo.IsMinor(why.Name) && !why.Severe
+		if d.LongerWorkMS = 0; cell.MaxWorkMS > 0 && cell.WorkMS > cell.MaxWorkMS && work != declaredWork {
+			d.LongerWorkMS = cell.WorkMS
+		}
 		d.Advice = adviceOn(why, cell)
 		if advice := NumbersAgainst(x, cell); advice != "" && !isDefect(why) {
 			d.Advice = results.Advice{Summary: advice}
@@ -184,7 +187,7 @@ func (c *Cell) recommend(r *results.Strategy) {
 	forced := twoInside && slices.ContainsFunc(causes, cause.ForcesTwoHolders) && !has("late-grant-trusted")
 	losesTokens := slices.ContainsFunc(c.Scenario.Faults, func(f chaos.Plan) bool { return slices.Contains(f.Effects(), chaos.LosesData) })
 	switch {
-	case len(causes) == 0 || has(string(cause.Unexplained)):
+	case len(causes) == 0 || slices.ContainsFunc(causes, cause.IsObservation):
 	case failing && forced && slices.ContainsFunc(inOthers, cause.ForcesTwoHolders): // the numbers help, and no other lock does
 	case failing || (defective && !forced):
 		r.AvoidableBy = c.lock().Without(causes)

@@ -17,7 +17,7 @@ func rootOf(d results.Defect, all []results.Defect, seen map[defectID]*sightings
 		s := seen[idOf(peer)]
 		shown = append(shown, &cause.Shown{
 			Name: peer.Name, Follows: peer.Follows, Lines: s.lines, Minor: peer.Minor, LibraryFlaw: peer.FlawOf != "",
-			NeedsNoFault: s.mildest == noFault, NeedsRareFault: s.mildest == rareFault,
+			NeedsNoFault: s.mildest == noFault, NeedsRareFault: s.mildest == rareFault, LacksTimeout: s.lacksTimeout && !s.hasOtherReason,
 		})
 	}
 	own := slices.IndexFunc(peers, func(peer results.Defect) bool { return idOf(peer) == idOf(d) })
@@ -47,7 +47,8 @@ func group(defects []results.Defect, seen map[defectID]*sightings) (grouped []re
 			members[idOf(root)] = append(members[idOf(root)], d)
 		}
 	}
-	for _, root := range creditDamage(roots, seen) {
+	for _, root := range causesFirst(roots, seen) {
+		root.LosesData = root.LosesData || slices.ContainsFunc(members[idOf(root)], func(d results.Defect) bool { return d.LosesData })
 		grouped = append(append(grouped, root), members[idOf(root)]...)
 	}
 	return grouped

@@ -69,7 +69,7 @@ func (v Review) obstacleIn(cell results.Strategy) (_ ObstacleKind, none results.
 	case cell.Withheld, probed == nil:
 	case isBarred(cell) && !BarredByDefect(cell):
 		return AdmitsNobody, none
-	case probed.AdmitsAll && !probed.Keyed && slices.Contains(FailingCauses(cell), string(cause.Unexplained)):
+	case probed.AdmitsAll && !probed.Keyed && slices.ContainsFunc(FailingCauses(cell), cause.IsObservation):
 		return ExcludesNobody, none
 	case isGoStrategy && probed.NeedsContext && cell.Missed() == required.NoWork:
 		return NeedsContext, none

@@ -98,8 +98,8 @@ func workOf(sc results.Scenario, cell results.Strategy) workKind {
 }
 
 // objections weighs what a user can hold against a proof. Each weighs more than all the later ones together.
-func objections(x results.Explanation, work workKind) (weight int) {
-	for _, applies := range []bool{work == severalKeys, x.NoDamage || x.NobodyWaited, work >= longerWork, triggerOf(x) == rareFault} {
+func objections(x results.Explanation, why results.Cause, work workKind) (weight int) {
+	for _, applies := range []bool{work == severalKeys, x.NoDamage || x.NobodyWaited, why.After != "", why.After == why.Name, work >= longerWork, triggerOf(x) == rareFault} {
 		if weight *= 2; applies {
 			weight++
 		}
@@ -152,10 +152,13 @@ func first(so bool) int {
 type sightings struct {
 	proofWork workKind
 	mildest   trigger
-	everyday  check.Harm             // the worst that it does without any fault, or ""
-	alone     map[check.Harm]trigger // the mildest under which it does each harm without another defect
-	lines     []string               // of the user's
-	bounded   bool                   // see [endsByOwnTimeout]
+	everyday  check.Harm // the worst that it does without any fault, or ""
+	losesData bool       // after at most one fault
+	after     []string   // the defects that have led to it
+	lines     []string   // of the user's
+	bounded   bool       // see [endsByOwnTimeout]
+
+	lacksTimeout, hasOtherReason bool // in some run; see [rule.Rule].LacksTimeout
 }
 
 func (s *sightings) add(x results.Explanation, why results.Cause, work workKind, hasFaults bool) {
@@ -165,12 +168,15 @@ func (s *sightings) add(x results.Explanation, why results.Cause, work workKind,
 	// A finding, such as a panic, does not list the faults before it, so only its scenario can rule them out.
 	_, listsFaults := check.Lookup(x.Property)
 	isFaultFree := triggerOf(x) == noFault && (listsFaults || !hasFaults)
-	if isUsersWork && why.Follows == "" && isFaultFree && gravityOf(x) != nuisance && (s.everyday == "" || x.Harm().Compare(s.everyday) < 0) {
+	if isUsersWork && why.Follows == "" && why.After == "" && isFaultFree && gravityOf(x) != nuisance && (s.everyday == "" || x.Harm().Compare(s.everyday) < 0) {
 		s.everyday = x.Harm()
 	}
-	if mildest, known := s.alone[x.Harm()]; isAlone(x, why) && (!known || triggerOf(x) < mildest) {
-		s.alone[x.Harm()] = triggerOf(x)
+	s.losesData = s.losesData || x.Harm() == check.WrongData && !x.NoDamage && len(x.Faults) <= 1
+	if why.After != "" && !slices.Contains(s.after, why.After) {
+		s.after = append(s.after, why.After)
 	}
+	lacksTimeout, mayAwaitReply := entry.Rule(why.RuleName).LacksTimeout, x.Property == "blocked" && hasFaults
+	s.lacksTimeout, s.hasOtherReason = s.lacksTimeout || lacksTimeout, s.hasOtherReason || !lacksTimeout && !mayAwaitReply
 	if line := why.OwnLine(); line != "" && !slices.Contains(s.lines, line) {
 		s.lines = append(s.lines, line)
 	}
@@ -181,14 +187,14 @@ type defectID struct {
 	lock, name string
 	fails      bool
 
-	observed, line string // equal observations at one line are one entry
+	observed, line string // equal observations without a name are one entry for each line
 }
 
 func idOf(d results.Defect) defectID { return idIn(d.Strategy, d.Cause) }
 
 func idIn(lock string, why results.Cause) defectID {
 	id := defectID{lock: lock, name: why.Name, fails: why.Fails, observed: why.Observed}
-	if why.Observed != "" {
+	if why.Name == string(cause.Unexplained) && why.Observed != "" {
 		id.line = why.OwnLine()
 	}
 	return id

@@ -12,7 +12,7 @@ import (
 )
 
 // ranked returns the defects of violations, each given as "defect@line+defect property fault...". A
-// consequence is written "defect<root", and an endless lock-out "ever-stuck".
+// consequence is written "defect<root", a later mistake "defect<<earlier", a rule "defect/rule", and an endless lock-out "ever-stuck".
 func ranked(violations ...string) (names []string) {
 	for _, d := range defectsOf(violations...) {
 		names = append(names, strings.TrimSuffix(d.Name+"<"+d.ConsequenceOf, "<"))
@@ -27,8 +27,10 @@ func defectsOf(violations ...string) []results.Defect {
 		var causes []check.Attribution
 		for why := range strings.SplitSeq(words[0], "+") {
 			name, line, _ := strings.Cut(why, "@")
+			name, after, _ := strings.Cut(name, "<<")
 			name, follows, _ := strings.Cut(name, "<")
-			causes = append(causes, check.Attribution{Name: name, Source: line, Follows: follows})
+			name, rule, _ := strings.Cut(name, "/")
+			causes = append(causes, check.Attribution{Name: name, RuleName: rule, Source: line, Follows: follows, After: after})
 		}
 		property, endless := strings.CutPrefix(words[1], "ever-")
 		x := Rule(check.Violation{Property: property, Endless: endless, Faults: words[2:], Causes: causes, Outline: []check.Step{{Text: damage}}}, Terms{})
@@ -43,17 +45,16 @@ func defectsOf(violations ...string) []results.Defect {
 
 const damage = "damage: two sold"
 
-func TestSharedDamageStandsUnderTheDefectThatDoesItAlone(t *testing.T) {
-	const shared = "fails-open+unchecked-release lost-update pause"
+func TestTheEarlierMistakeComesFirstAndHasTheDamage(t *testing.T) {
+	const shared = "unchecked-release<<renewal-stops lost-update pause"
 	for name, tt := range map[string]struct {
 		alone []string
 		want  string // in the order of the report; ! marks a proof with the damage
 	}{
-		"one":                {[]string{"unchecked-release lost-update pause"}, "unchecked-release! fails-open"},
-		"neither":            {nil, "fails-open! unchecked-release!"},
-		"both":               {[]string{"unchecked-release lost-update pause", "fails-open lost-update pause"}, "fails-open! unchecked-release!"},
-		"only a milder harm": {[]string{"unchecked-release overlap pause", "fails-open overlap pause"}, "fails-open! unchecked-release!"},
-		"one, that is rarer": {[]string{"unchecked-release lost-update pause", "fails-open orphan pause", "fails-open orphan crash"}, "unchecked-release! fails-open"},
+		"a milder cause":          {[]string{"renewal-stops orphan message"}, "renewal-stops! unchecked-release"},
+		"a proof of its own":      {[]string{"renewal-stops orphan message", "unchecked-release lost-update pause"}, "renewal-stops! unchecked-release!"},
+		"each after the other":    {[]string{"renewal-stops<<unchecked-release overlap message"}, "unchecked-release! renewal-stops!"},
+		"one that needs no fault": {[]string{"renewal-stops orphan message", "unchecked-release lost-update"}, "unchecked-release! renewal-stops!"},
 	} {
 		var got []string
 		for _, d := range defectsOf(append(tt.alone, shared)...) {
@@ -92,6 +93,13 @@ func TestOrderOfDefects(t *testing.T) {
 		"the worse harm without a fault comes first": {
 			[]string{"unchecked-release foreign-release", "unchecked-release lost-update pause", "non-atomic-acquire lost-update"},
 			"non-atomic-acquire unchecked-release",
+		},
+		"a missing timeout is one finding": {
+			[]string{"ignores-context/no-reply stuck message", "long-backoff/late-retry stuck message", "sticky-error/late-timeout stuck message"},
+			"sticky-error ignores-context<sticky-error long-backoff<sticky-error",
+		},
+		"it explains no long pause": {
+			[]string{"long-backoff/asleep stuck crash", "long-backoff/late-retry stuck message", "sticky-error/late-timeout stuck message"}, "long-backoff sticky-error",
 		},
 		"a common fault comes before a rare one": {
 			[]string{"check-then-delete lost-update message", "fails-open overlap refuse"}, "fails-open check-then-delete",

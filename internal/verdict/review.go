@@ -46,6 +46,8 @@ type Review struct {
 	MaxWork      time.Duration // as declared, or 0
 	Items        []Item
 	Stacks       map[string]string // of the findings, by their class and replay
+
+	Record, Compare string // see [results.Made]; empty unless a baseline would excuse all that fails
 }
 
 // ReviewOf sums up the results of one lock.
@@ -56,6 +58,9 @@ func ReviewOf(r results.Results, lock string) Review {
 	v.Live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
 	v.Guarantee, v.Thresholds, v.Interrupted = r.GuaranteeOf(lock), r.ThresholdsOf(lock), r.Interrupted
 	v.Verdict = OfLock(r, lock)
+	if r.Made != nil && r.Made.Compare != "" && BaselineWouldExcuse(r) {
+		v.Record, v.Compare = r.Made.Record, r.Made.Compare
+	}
 	if v.SweepUnknown = v.Sweep != nil && r.Verdict != results.Pass && OfSweep(r, *v.Sweep) == results.Unclear; v.SweepUnknown {
 		v.Verdict = v.Verdict.Worse(results.Unknown)
 	}

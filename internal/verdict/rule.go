@@ -19,6 +19,8 @@ type Terms struct {
 	Family    string        // see [results.Scenario.Family]
 	Allow     []string      // the scenario's allow
 	Forbidden []string      // the properties whose expectation is none
+	// IsBuiltin means that the user has not chosen those. A lock-out that has no fix then passes.
+	IsBuiltin bool
 	// OnlyForbidden means that nothing else fails, and that neither accept nor allow makes an
 	// exception. It applies if the scenario's expect names the lock.
 	OnlyForbidden bool
@@ -34,7 +36,7 @@ func Rule(v check.Violation, t Terms) results.Explanation {
 		}
 		x.Causes = append(x.Causes, results.Cause{
 			Name: why.Name, Kind: string(cause.KindOf(why.Name)), Evidence: why.Evidence, Suspected: why.Suspected, Follows: why.Follows,
-			Observed: why.Observed, Invariant: why.Invariant,
+			Observed: why.Observed, Invariant: why.Invariant, After: why.After, Calls: why.Calls,
 			Source: why.Source, CalledFrom: why.CalledFrom, NoRepair: why.NoRepair, Severe: why.Severe, NeedsName: why.NeedsName,
 			Library: why.Library, RuleName: why.RuleName, FlawOf: libraries.Owner(why), Fails: !t.OnlyForbidden && t.blames(why),
 		})
@@ -87,6 +89,8 @@ func (t Terms) forbids(x results.Explanation) bool {
 	case t.OnlyForbidden:
 		return true
 	case Fails(x), harmlessAtLimit(x.Property):
+		return false
+	case t.IsBuiltin && x.Harm() == check.LockedOut && !slices.ContainsFunc(x.Causes, isDefect):
 		return false
 	}
 	return !slices.ContainsFunc(x.Causes, t.exempts)

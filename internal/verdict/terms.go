@@ -38,7 +38,7 @@ func (c *Cell) judgeTerms(r *results.Strategy) (unsure string) {
 		return unsure
 	}
 	terms := c.lockTerms()
-	terms.Allow, terms.Forbidden = c.Scenario.Allow, forbiddenBy(expected)
+	terms.Allow, terms.Forbidden, terms.IsBuiltin = c.Scenario.Allow, forbiddenBy(expected), c.Scenario.Origin == scenarios.FromLibrary
 	c.explain(r, terms)
 	if r.HeldTo != "" {
 		c.judgeInherited(r, terms.Forbidden)

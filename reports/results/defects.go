@@ -62,8 +62,14 @@ type Cause struct {
 	// would have been minor. Accepting that defect by its name accepts what follows from it.
 	Follows string `json:"follows,omitempty"`
 
+	// After names the defect that has led to this step, which may be an earlier case of the same one. Unlike with Follows,
+	// the step is wrong in itself.
+	After string `json:"after,omitempty"`
+
 	// CalledFrom is the user's own line that leads to Source, if that is in a library.
 	CalledFrom string `json:"called_from,omitempty"`
+	// Calls has the project's lines that lead to the request, the outermost first. It is empty if all are in one file.
+	Calls []string `json:"calls,omitempty"`
 
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
@@ -89,7 +95,8 @@ type Cause struct {
 
 // StandsFor reports whether a later cause is the same defect, or one that this name covers.
 func (c Cause) StandsFor(later Cause) bool {
-	return c.Name == later.Name || c.Name == later.Suspected || slices.Contains(c.NowNamed, later.Name)
+	wasUnnamed := c.Observed != "" && c.Name == c.Kind && later.Kind == c.Kind
+	return c.Name == later.Name || c.Name == later.Suspected || wasUnnamed || slices.Contains(c.NowNamed, later.Name)
 }
 
 // Library is an installed package, and a line in it.
@@ -130,6 +137,10 @@ type Defect struct {
 
 	// NeedsNoFault means that it does harm without any fault. Files do not store that.
 	NeedsNoFault bool `json:"-"`
+	// LosesData means that it does so after at most one fault. Files do not store that.
+	LosesData bool `json:"-"`
+	// LongerWorkMS is the longest work of the proof's scenario, if the lock declares less. Files do not store that.
+	LongerWorkMS float64 `json:"-"`
 	// Worker is a copy of the worker's command in [Setup], for printers that see only this defect.
 	Worker string `json:"-"`
 	// Advice has the parts of Repair. Files do not store them.

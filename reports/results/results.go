@@ -97,6 +97,11 @@ type Made struct {
 	Folder   string `json:"folder,omitempty"`    // the working directory, from the root of its Git repository
 	Test     string `json:"test,omitempty"`      // the package and the name of a Go test, as in "example.com/shop/TestLock"
 	TestLine string `json:"test_line,omitempty"` // where that test calls simrun, as in "lock_test.go:12"
+
+	// Record runs all stages of a whole test, and keeps its results as a baseline. Compare runs them against that baseline.
+	// Both are empty if the test has one already, and Record is empty if this test was that command.
+	Record  string `json:"record,omitempty"`
+	Compare string `json:"compare,omitempty"`
 }
 
 // Setup describes live runs.
@@ -231,7 +236,7 @@ type Strategy struct {
 	// WorstMoments is set if a fault has `after: any`. A violation that only they show has a count of 0.
 	WorstMoments []WorstMoment `json:"worst_moments,omitempty"`
 
-	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error or for good, or failed after their work
+	Requests *Requests `json:"requests,omitempty"` // set if some gave up by the lock's own timeout, without an error or for good, or got a surprising answer
 
 	MissedCode   required.Kind `json:"missed_code,omitempty"`   // of Missing or NotApplicable
 	InherentCode InherentCode  `json:"inherent_code,omitempty"` // of Inherent

@@ -18,8 +18,9 @@ type callback struct {
 	failure       atomic.Pointer[string] // how the work is to fail
 	aborted       atomic.Bool            // the work was rolled back
 	panicked      atomic.Bool
-	failedAt      atomic.Value // the stack of the work's caller, once it has failed
-	calledAgainAt atomic.Value // the stack of the first call of the work after it has returned
+	calledAt      atomic.Pointer[stack.Site] // of the work
+	failedAt      atomic.Value               // the stack of the work's caller, once it has failed
+	calledAgainAt atomic.Value               // the stack of the first call of the work after it has returned
 }
 
 // enterCallback starts Do, and returns when its callback begins. The release ends the callback.
@@ -36,6 +37,7 @@ func (l *lease) enterCallback(ctx context.Context) error {
 			l.calledAgainAt.CompareAndSwap(nil, stack.Here(nil).Text())
 		}
 		defer hasWorked.Store(true)
+		l.calledAt.Store(stack.Here(nil))
 		l.onCaller.Store(stack.IsInside((*callback).serve))
 		select {
 		case inside <- held:
@@ -100,6 +102,9 @@ func (c *callback) endWork(held context.Context) error {
 	}
 	return lockers.ErrWorkFailed
 }
+
+// WorkCaller serves [lockers.WorkCaller].
+func (c *callback) WorkCaller() *stack.Site { return c.calledAt.Load() }
 
 // CalledAgain serves [lockers.CalledAgain].
 func (c *callback) CalledAgain() (caller string, again bool) {

@@ -46,6 +46,25 @@ func (s *Site) OwnLine() string {
 	return ownLine(s.own())
 }
 
+// Calls returns the user's lines that lead to the site, the outermost first, if they are in more than one file.
+// The site may be nil.
+func (s *Site) Calls() (lines []string) {
+	if s == nil || s.in != nil {
+		return nil
+	}
+	files := map[string]bool{}
+	for _, f := range slices.Backward(s.inLock()) {
+		if f.IsUsers() {
+			file, _ := SplitLine(f.Place)
+			lines, files[file] = append(lines, f.shortPlace()), true
+		}
+	}
+	if len(files) < 2 {
+		return nil
+	}
+	return slices.Compact(lines)
+}
+
 func ownLine(frames []Frame) string {
 	i := slices.IndexFunc(frames, Frame.IsUsers)
 	if i < 0 {

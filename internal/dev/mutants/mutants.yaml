@@ -1387,7 +1387,7 @@
     - ./sim/internal/suites/gates TestCases/invariant_failed_before
 
 - name: 'baseline: failed results are one'
-  file: sim/internal/cli/baseline.go
+  file: internal/verdict/baseline.go
   old: 'r.Baseline != nil && r.Verdict != results.Pass'
   new: 'false'
   tests:
@@ -1420,3 +1420,17 @@
   new: '{guarantee.Pause}'
   tests:
     - ./internal/verdict/thresholds TestTheLowestKindDecidesTheData
+
+- name: 'findings: no mistake leads to another'
+  file: internal/judge/cause/consequence.go
+  old: 'why.After = mistakeBefore(q)'
+  new: 'why.After = ""'
+  tests:
+    - ./sim/internal/cli TestScripts/findings
+
+- name: 'leak: a key that grows is reused'
+  file: sim/internal/world/probe/reused.go
+  old: 'wasLeft && size == before && !isOwnKey'
+  new: 'wasLeft && size >= before && !isOwnKey'
+  tests:
+    - ./sim/internal/cli TestScripts/findings

@@ -33,11 +33,24 @@ func (r *Run) PlaceOfAcquire() stack.Place {
 	return stack.Place{Line: cmp.Or(place.CalledFrom, place.Line)}
 }
 
-func (r *Run) sender(e *Event) stack.Place {
-	if e != nil && !e.IsAnyCommand() && e.Kind != history.Undelivered && e.Of > 0 {
-		e = r.Find(e.Of)
+// CallsOf is [stack.Site.Calls] for the request behind an event, which may be nil.
+func (r *Run) CallsOf(e *Event) []string {
+	if e = r.sentFor(e); e == nil {
+		return nil
 	}
-	if e == nil {
+	return e.Site.Calls()
+}
+
+// sentFor returns the request that has had an effect, or else the event itself.
+func (r *Run) sentFor(e *Event) *Event {
+	if e != nil && !e.IsAnyCommand() && e.Kind != history.Undelivered && e.Of > 0 {
+		return r.Find(e.Of)
+	}
+	return e
+}
+
+func (r *Run) sender(e *Event) stack.Place {
+	if e = r.sentFor(e); e == nil {
 		return stack.Place{}
 	}
 	if e.Kind == history.Residue {
@@ -78,6 +91,9 @@ func (r *Run) siteOf(effect Filter) *stack.Site {
 func (r *Run) StepLine(e *Event) string {
 	if e.Kind == history.Accessed {
 		return r.sender(e).Line
+	}
+	if h := e.Attempt.Hold(); e.Kind == history.Entered && h != nil && h.Keyless() { // the line that has begun the work
+		return h.Acquired.Site.OwnLine()
 	}
 	if e.Kind == history.Raised {
 		return cmp.Or(e.Site.OwnLine(), r.sender(e).Line)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/judge/cause/defect"
 	"github.com/lockchaos/simrun/internal/judge/cause/limit"
+	"github.com/lockchaos/simrun/internal/judge/cause/observation"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
@@ -81,6 +82,10 @@ func Lookup(name string) (Entry, bool) {
 		entry.Name = name
 		return entry, true
 	}
+	if i := slices.IndexFunc(observation.Named, func(o observation.Observation) bool { return o.Name == name }); i >= 0 {
+		o := observation.Named[i]
+		return Entry{Name: name, Kind: Unexplained, Harm: o.Title, Fix: rule.Fix{Summary: o.Invariant}}, true
+	}
 	return Entry{
 		Name: string(Unexplained), Kind: Unexplained,
 		Harm: "a violation that matches no known defect or risk",
@@ -94,8 +99,16 @@ func KindOf(name string) Kind {
 	return entry.Kind
 }
 
+// IsObservation reports whether no defect or limit has the name.
+func IsObservation(name string) bool { return KindOf(name) == Unexplained }
+
 // Names lists the entries of one kind in alphabetical order.
 func Names(kind Kind) (names []string) {
+	for _, o := range observation.Named {
+		if kind == Unexplained {
+			names = append(names, o.Name)
+		}
+	}
 	for _, entry := range Catalogue {
 		if entry.Kind == kind {
 			names = append(names, entry.Name)

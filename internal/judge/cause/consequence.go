@@ -15,6 +15,7 @@ import (
 //
 //   - [answerAtOrigin] replaces a symptom with the mistake behind it.
 //   - [markConsequence] and [markProlonged] note the earlier defect in one run.
+//   - [mistakeBefore] names the defect that has led to a step which is wrong in itself.
 //   - [RootOf] chooses, from the defects of all runs, the one whose fix removes another.
 
 // answerAtOrigin is like [answer], but names the mistake behind a symptom; see [question.Origin]. It never replaces
@@ -31,7 +32,7 @@ func answerAtOrigin(q question.Question) (check.Attribution, *attempt.Event) {
 	return answer(Catalogue, origin)
 }
 
-// markConsequence sets the Follows of an answer whose step would have been right without an earlier defect.
+// markConsequence sets the After of an answer, and its Follows if its step would have been right without an earlier defect.
 //
 // Only what a lock failed to do, or did at the wrong time, can be one. An entry without a grant, or a change of
 // another's key within its TTL, is wrong in itself.
@@ -42,6 +43,7 @@ func markConsequence(why *check.Attribution, q question.Question) {
 	if earlier := earlierDefect(q); earlier != why.Name {
 		why.Follows = earlier
 	}
+	why.After = mistakeBefore(q)
 }
 
 func earlierDefect(q question.Question) string {
@@ -71,6 +73,37 @@ func earlierDefect(q question.Question) string {
 		}
 	}
 	return ""
+}
+
+// mistakeBefore names the defect by which the client of a question had lost its key, or had left it. The fix of that
+// defect removes the damage of this run.
+func mistakeBefore(q question.Question) string {
+	switch q := q.(type) {
+	case *question.Removal:
+		return defectBehindLoss(q.Hold(), q.Effect)
+	case *question.Renewal:
+		return defectBehindLoss(q.Hold(), q.Effect)
+	case *question.Receipt:
+		return defectBehindLoss(q.Hold(), q.Released)
+	case *question.Stay:
+		return defectBehindLoss(q.Hold, q.Left)
+	case *question.StandingKey:
+		return defectOf(q.AfterRelease())
+	}
+	return ""
+}
+
+// defectBehindLoss names the defect by which a hold had ended before an event. Both may be nil.
+func defectBehindLoss(h *attempt.Hold, before *attempt.Event) string {
+	if h == nil || h.Keyless() || h.Lost == nil || before != nil && h.Lost.Seq >= before.Seq {
+		return ""
+	}
+	loss := question.Loss(h)
+	why, _ := answerAtOrigin(loss)
+	if why = byDeclaredWork(why, loss); KindOf(why.Name) != Defect {
+		return ""
+	}
+	return why.Name
 }
 
 var skipsRelease = attempt.Where("skips its release", func(e *attempt.Event) bool { return e.Attempt.SkippedAfter() != nil }, history.Released)
@@ -182,7 +215,11 @@ type Shown struct {
 	LibraryFlaw   bool
 
 	NeedsNoFault, NeedsRareFault bool
+	LacksTimeout                 bool // all its runs show that; see [rule.Rule]
 }
+
+// timeoutFixes lists the defects by which a missing timeout shows. The fix of each removes the later ones.
+var timeoutFixes = []string{"sticky-error", "long-backoff", "ignores-context"}
 
 // RootOf returns the defect whose fix removes d, which may be d itself. follows reports whether the defect
 // that d follows is among all; in doubt, a defect counts by itself.
@@ -231,6 +268,9 @@ func (d *Shown) cures(other *Shown) bool {
 	playsDown := d.NeedsRareFault && other.NeedsNoFault // the finding has only the proof of d
 	if playsDown || other.LibraryFlaw {
 		return false
+	}
+	if d.LacksTimeout && other.LacksTimeout {
+		return slices.Index(timeoutFixes, d.Name) < slices.Index(timeoutFixes, other.Name)
 	}
 	entry, _ := Lookup(d.Name)
 	if slices.Contains(entry.CuresAtLine, other.Name) {

@@ -1,6 +1,8 @@
 package cause
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -20,7 +22,7 @@ func defectBeforeDoubt(run *attempt.Run, r check.Report) string {
 		for _, v := range all {
 			for _, why := range v.Causes {
 				if KindOf(why.Name) == Defect && changesCourse(v) && lockedOutSince(run, &v) <= due {
-					return why.Name
+					return cmp.Or(why.After, why.Name)
 				}
 			}
 		}

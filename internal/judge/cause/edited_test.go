@@ -42,6 +42,8 @@ var editedCases = []editedCase{
 var editedNearMisses = []editedCase{
 	{"blocked-connection/blocking-command", "origins/calls_wait_behind_the_BLPOP_of_a_neighbour", popsDoNotBlock, "long-backoff"},
 	{"data-in-key/wrong-type", "origins/a_list_that_expires_in_the_key", errorsHaveOtherReason, "acquire-leaves-key"},
+	{"unchecked-release/foreign-key", "overstated/a_release_with_the_token_of_a_later_hold", scriptsDrawTokens, "release-hides-loss unexplained?unchecked-release lost-key no-fencing"},
+	{"wrong-answer/denied-removal", "forms/wrong-answer", followsFault, ""},
 	{"early-release/before-work", "origins/a_release_before_each_work", grantsAreUnread, "enters-without-grant"},
 	{"enters-without-grant/no-key", "everyday/the_refused_clients_enter", triesAreGranted, "acquire-leaves-key unexplained?enters-without-grant"},
 	{"error-skips-release/failed-work", "callers/failed_work_leaves_the_key", workDoesNotFail, "release-leaves-key"},

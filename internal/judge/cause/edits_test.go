@@ -215,3 +215,18 @@ func renewsForeignKey(r *editedRun) {
 		e.Owner = history.Outsider
 	}
 }
+
+// followsFault lets a fault fire before each acquire.
+func followsFault(r *editedRun) {
+	r.replace(history.Waiting, func(e history.Event) []history.Event {
+		return []history.Event{{Kind: history.Fired, Fault: "1:flush-scripts"}, e}
+	})
+}
+
+// scriptsDrawTokens lets each acquire get its token from a script, so that no request shows one.
+func scriptsDrawTokens(r *editedRun) {
+	for _, e := range r.each(history.Command) {
+		e.Detail, e.Token = "eval", 0
+	}
+	r.replace(history.SameToken, func(history.Event) []history.Event { return nil })
+}

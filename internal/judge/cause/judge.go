@@ -145,10 +145,12 @@ func (j *Judge) locateAtAcquire(findings []check.Finding) {
 	}
 }
 
-// cutsShort reports whether a defect turned a fault into a lock-out for the rest of the run. The
-// run then lacks sections and later faults because of that defect, so it is not unknown.
+// cutsShort reports whether a defect, or a halted script, turned a fault into a lock-out for the rest of the
+// run. The run then lacks sections and later faults because of that, so it is not unknown.
 func (j *Judge) cutsShort(v check.Violation) bool {
-	noDefect := func(c check.Attribution) bool { return KindOf(cmp.Or(c.Suspected, c.Name)) != Defect }
+	noDefect := func(c check.Attribution) bool {
+		return KindOf(cmp.Or(c.Suspected, c.Name)) != Defect && c.Name != "forbidden-command"
+	}
 	locksOut := v.Property == "stuck" || v.Property == "orphan" && !v.NobodyWaited
 	if !locksOut || slices.ContainsFunc(v.Causes, noDefect) {
 		return false
@@ -266,6 +268,9 @@ func (j *Judge) addProof(a attributed, all []check.Violation) {
 				place = stack.Place{Line: place.CalledFrom}
 			}
 			v.Causes[i].Source, v.Causes[i].CalledFrom = place.Line, place.CalledFrom
+			if entry.Kind != Limit {
+				v.Causes[i].Calls = run.CallsOf(e)
+			}
 		}
 	}
 }

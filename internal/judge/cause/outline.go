@@ -143,16 +143,11 @@ func faultsOf(r *attempt.Run, v *check.Violation) (names []string) {
 		names = append(names, chaos.Cancel)
 	}
 	for _, f := range faultsBehind(r, v) {
-		if name := history.FaultName(f.Fired.Fault); name != "" && !onlyArrivesLate(r, f) && !slices.Contains(names, name) {
+		if name := history.FaultName(f.Fired.Fault); name != "" && !r.OnlyDelaysStart(f) && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 	return names
-}
-
-// onlyArrivesLate reports whether a fault hangs a client before it has begun.
-func onlyArrivesLate(r *attempt.Run, f *attempt.Fault) bool {
-	return history.FaultName(f.Fired.Fault) == "hang" && f.Fired.At <= r.Slack
 }
 
 // unshownFaults returns the latest faults before a violation whose proof has none. They may have left state
@@ -164,7 +159,7 @@ func unshownFaults(r *attempt.Run, v *check.Violation) (seqs []int) {
 	}
 	var shown []string
 	for _, f := range slices.Backward(faultsBehind(r, v)) {
-		hasEffect := history.FaultName(f.Fired.Fault) != "noop" && !onlyArrivesLate(r, f)
+		hasEffect := history.FaultName(f.Fired.Fault) != "noop" && !r.OnlyDelaysStart(f)
 		if hasEffect && len(shown) < most && !slices.Contains(shown, f.Fired.Fault) {
 			shown, seqs = append(shown, f.Fired.Fault), append(seqs, f.Fired.Seq)
 		}

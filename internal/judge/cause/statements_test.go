@@ -24,6 +24,10 @@ var statements = map[string]func(rawRun, check.Violation) string{
 	"a failed request":  rawRun.failedRequest,
 	"a fault's length":  rawRun.faultLength,
 	"the end of faults": rawRun.faultEnd,
+	"without checking":  rawRun.withoutChecking,
+	"its lease of":      rawRun.statedLease,
+	"it needs no fault": rawRun.needsNoFault,
+	"damage: none":      rawRun.noDamage,
 }
 
 func TestASentenceStatesOnlyWhatTheHistoryShows(t *testing.T) {
@@ -166,6 +170,63 @@ func (r rawRun) faultEnd(v check.Violation) string {
 		if f[1].At < v.At && !slices.ContainsFunc(v.Outline, isEnd) {
 			return fmt.Sprintf("%s ended before the harm, but the steps are %v", f[0].Fault, v.Outline)
 		}
+	}
+	return ""
+}
+
+// withoutChecking wants a removal whose request did not carry the token of the key that it removed.
+func (r rawRun) withoutChecking(v check.Violation) string {
+	for _, why := range v.Causes {
+		for _, seq := range why.Events {
+			removal := r.event(seq)
+			if why.Name != "unchecked-release" || removal.Kind != history.Unlocked || removal.Of == 0 {
+				continue
+			}
+			var grant history.Event
+			for _, e := range r.events {
+				if e.Seq < seq && e.Kind == history.Locked && e.Of > 0 {
+					grant = *r.event(e.Of)
+				}
+			}
+			if sent := r.event(removal.Of); strings.HasPrefix(sent.Detail, "eval") && sent.Token > 0 && sent.Token == grant.Token {
+				return fmt.Sprintf("%q, but its script had the key's token", why.Evidence)
+			}
+		}
+	}
+	return ""
+}
+
+var saysLease = regexp.MustCompile(`more than 90 % of its lease of ([\d.]+) s`)
+
+// statedLease wants the longest TTL of the run, and not the rest of one.
+func (r rawRun) statedLease(v check.Violation) string {
+	for _, why := range v.Causes {
+		said := saysLease.FindStringSubmatch(why.Evidence)
+		if said == nil {
+			continue
+		}
+		stated, _ := time.ParseDuration(said[1] + "s")
+		if slices.ContainsFunc(r.events, func(e history.Event) bool { return e.Kind == history.Locked && e.Dur > 2*int64(stated) }) {
+			return fmt.Sprintf("%q, but its keys live longer", why.Evidence)
+		}
+	}
+	return ""
+}
+
+// needsNoFault wants steps without a fault.
+func (r rawRun) needsNoFault(v check.Violation) string {
+	says := slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return strings.HasSuffix(why.Evidence, "it needs no fault") })
+	if says && slices.ContainsFunc(v.Proof(), func(seq int) bool { return r.event(seq).Kind == history.Fired }) {
+		return fmt.Sprintf("%s has a fault in its proof: %v", v.Property, v.Outline)
+	}
+	return ""
+}
+
+// noDamage wants a violation that is itself no harm to the data or to a waiter.
+func (r rawRun) noDamage(v check.Violation) string {
+	saysNone := len(v.Outline) > 0 && strings.HasPrefix(v.Outline[len(v.Outline)-1].Text, "damage: none")
+	if saysNone && check.HarmOf(v.Property) != check.OtherFlaw && !v.NobodyWaited {
+		return fmt.Sprintf("%s has the steps %v", v.Property, v.Outline)
 	}
 	return ""
 }

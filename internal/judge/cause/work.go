@@ -20,7 +20,11 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 	}
 	work, renews := h.Header.MaxWork, h.Traits().HasRenewals()
 	prelude := usualPrelude(h)
-	fits := history.FitsLease(work+prelude, h.Life)
+	lease := h.Life
+	if h.AcquireFaults().Any() { // the TTL may have begun before the fault, as with a key that is renamed
+		lease = max(lease, h.LeaseTime())
+	}
+	fits := history.FitsLease(work+prelude, lease)
 	revised := func(name, format string, args ...any) check.Attribution {
 		return check.Attribution{Name: name, RuleName: "declared-work", Events: why.Events, Evidence: fmt.Sprintf(format, args...)}
 	}
@@ -39,7 +43,7 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 	case fits && onlyOutlasts(name, h):
 		return revised("outlasted-lease", "%s stayed for longer than its lease, which the declared work of %s fits into", h.Thread, rule.Span(work))
 	case !fits && (name == "no-renewal" || name == "fixed-lease"):
-		said := fmt.Sprintf("the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(h.Life))
+		said := fmt.Sprintf("the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(lease))
 		if prelude > 0 {
 			said += fmt.Sprintf(", with the %s that the code takes before it", rule.Span(prelude))
 		}
@@ -106,5 +110,5 @@ func failedToExtend(h *attempt.Hold) bool {
 	extends := attempt.Where("try to extend", func(e *attempt.Event) bool {
 		return (e.Call == history.InExtend || e.Call == history.InBackground) && history.MayExtend(e.Detail)
 	}, history.Command)
-	return h.Renewals.Len() == 0 && h.Requests().After(h.Entered).During(h.Entered.At+h.Grace, h.Due).First(extends) != nil
+	return !h.Traits().HasTimer && h.Renewals.Len() == 0 && h.Requests().After(h.Entered).During(h.Entered.At+h.Grace, h.Due).First(extends) != nil
 }

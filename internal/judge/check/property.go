@@ -136,8 +136,14 @@ type Attribution struct {
 	// would have been minor. Accepting that defect by its name accepts what follows from it.
 	Follows string `json:"follows,omitempty"`
 
+	// After names the defect that has led to this step, which may be an earlier case of the same one. Unlike with Follows,
+	// the step is wrong in itself.
+	After string `json:"after,omitempty"`
+
 	// CalledFrom is the user's own line that leads to Source, if that is in a library.
 	CalledFrom string `json:"called_from,omitempty"`
+	// Calls has the project's lines that lead to the request, the outermost first. It is empty if all are in one file.
+	Calls []string `json:"calls,omitempty"`
 
 	// NoRepair means that the run does not show the mistake which the usual fix for Name undoes.
 	NoRepair bool `json:"no_repair,omitempty"`
@@ -158,7 +164,7 @@ type Attribution struct {
 // Signature names the property and the causes. Violations with one signature get one verdict.
 func (v Violation) Signature() string {
 	signature := v.Property
-	for _, c := range v.Causes {
+	for i, c := range v.Causes {
 		if signature += " " + c.Name; c.Suspected != "" {
 			signature += "?" + c.Suspected
 		}
@@ -167,6 +173,9 @@ func (v Violation) Signature() string {
 		}
 		if c.Follows != "" {
 			signature += "<" + c.Follows
+		}
+		if isListed := i > 0 && c.After == v.Causes[0].Name; c.After != "" && !isListed {
+			signature += "<<" + c.After
 		}
 		if c.Severe {
 			signature += "!"
@@ -289,7 +298,7 @@ func (v Violation) IsDelay() bool {
 // MatchedName returns the name of the entry that has the rule RuleName. If a fact has refuted that rule, the cause is
 // unexplained and only suspects that entry, but must have the same effect on the verdict.
 func MatchedName(why Attribution) string {
-	if why.Name == "unexplained" && why.RuleName != "" {
+	if (why.Name == "unexplained" || why.Observed != "") && why.RuleName != "" {
 		return why.Suspected
 	}
 	return why.Name

@@ -25,6 +25,9 @@ changes:
   - defects: [enters-without-grant]
     summary: return if tryLock returns false, before the try block
   - defects: [ignores-context]
+    in: [tryLock]
+    summary: pass the time that the caller has left to tryLock as its wait
+  - defects: [ignores-context]
     summary: replace lock() with tryLock(wait, unit), and return if that returns false
   - defects: [sticky-error]
     summary: call setPingConnectionInterval(1000) on the server's Config

@@ -23,6 +23,9 @@ changes:
     in: [executeLocked]
     summary: limit the wait with executeLocked(key, wait, work), which throws a TimeoutException
   - defects: [ignores-context]
+    in: [tryLock]
+    summary: pass the time that the caller has left to tryLock as its wait
+  - defects: [ignores-context]
     summary: replace lock() with tryLock(wait, unit), and return if that returns false
   - defects: [sticky-error]
     summary: give the lock a JedisConnectionFactory of its own; Lettuce keeps a silent connection

@@ -1,6 +1,8 @@
 package terminal
 
 import (
+	"strings"
+
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
@@ -45,4 +47,13 @@ func (t *printer) leftOut(r results.Results) {
 	for _, what := range r.LeftOut {
 		t.hang(t.label("skipped"), t.paint(warn, text.OneLine(what)))
 	}
+}
+
+// Changes returns what go test prints for a test with a baseline.
+func Changes(r results.Results, o Options) string {
+	t := printer{o: o}
+	t.changes(r)
+	t.newFindings(r)
+	t.leftOut(r)
+	return strings.TrimRight(t.out.String(), "\n")
 }

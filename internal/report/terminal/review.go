@@ -95,6 +95,9 @@ func (t *printer) defects(v wording.Review, all bool) {
 	} else if len(leading) == 0 {
 		leading, minor = wording.Leading(minor)
 	}
+	losesData := func(d results.Defect) bool { return d.LosesData }
+	leading = append(leading, slices.DeleteFunc(slices.Clone(minor), func(d results.Defect) bool { return !losesData(d) })...)
+	minor = slices.DeleteFunc(minor, losesData)
 	if slices.ContainsFunc(leading, func(d results.Defect) bool { return len(d.Proof.Outline) > 0 }) {
 		t.hang("", t.dim(v.ProofKey()))
 		t.gap()
@@ -143,7 +146,7 @@ func (t *printer) flaws(v wording.Review) {
 		if i == 0 {
 			t.line(t.strong(text.OneLine(v.FlawsHeading()) + ":"))
 		}
-		if t.o.Details || v.OneScenario() {
+		if t.o.Details || v.OneScenario() || d.LosesData {
 			t.defect(v, d)
 			t.gap()
 		} else {
@@ -170,6 +173,9 @@ func (t *printer) defect(v wording.Review, d results.Defect) {
 			t.hang(gap+t.dim(step.Time), step.Text)
 		}
 	}
+	for _, note := range v.Circumstances(d) {
+		t.hang(label(note.Label), note.Text)
+	}
 	t.hang(label("cause"), wording.CauseText(d))
 	for _, note := range v.Fixes(d) {
 		if note.IsCommand {
@@ -191,8 +197,13 @@ func (t *printer) cured(v wording.Review, d results.Defect) {
 	}
 }
 
-// accept writes the line that accepts the open defects.
+// accept writes the commands of a baseline, and the line that accepts the open defects.
 func (t *printer) accept(v wording.Review) {
+	for _, step := range v.BaselineSteps() {
+		t.line(t.strong(step.Label + ":"))
+		t.command(gap, step.Text)
+	}
+	t.gap()
 	const most = 20 // a longer list is of no use: nearly every scenario fails
 	switch where, line := v.AcceptLine(); {
 	case line == "":

@@ -9,6 +9,22 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
+// BaselineSteps says how to pass with today's findings, and fail on worse ones. The label of each step stands above its command.
+func (v Review) BaselineSteps() (steps []Note) {
+	if v.Compare == "" || v.Obstacle().Kind != verdict.NoObstacle {
+		return nil
+	}
+	const purpose = "To fail only on what gets worse, "
+	compare := purpose + "commit the results.json of this test, and run this"
+	if v.Record != "" {
+		steps, compare = []Note{{purpose + "record today's findings once", v.Record}}, "Then commit its results.json, and run this"
+	}
+	if len(v.Thresholds) > 0 {
+		compare += ", which also checks your thresholds"
+	}
+	return append(steps, Note{compare, v.Compare})
+}
+
 // AcceptLine says where to accept the open defects, and gives the exact text. Both are empty if
 // accepting changes nothing, or if the lock is not the user's.
 func (v Review) AcceptLine() (where, line string) {

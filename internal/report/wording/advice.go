@@ -40,9 +40,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 	if v.Sweep != nil && !v.Alone && (details || v.SweepUnknown || showsCoverage && isCutShort(*v.Sweep)) {
 		add("swept", SweepText(*v.Sweep))
 	}
-	if len(v.Open) > 0 {
-		add("callers", v.callers())
-	}
+	add("callers", v.callers())
 	add("note", v.unseenKey(), v.longLease(), v.crossSlot(), v.lateRelease())
 	add("note", v.Remarks...)
 	add("note", v.requestNotes()...)

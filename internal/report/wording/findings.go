@@ -21,10 +21,10 @@ const fullFindings = 3
 
 // Leading divides findings into those that a terminal prints in full, and the others. A later finding that only one
 // scenario shows is among the others, because it often only follows from the first. What does harm without a
-// fault is always printed in full.
+// fault, or loses data after one, is always printed in full.
 func Leading(findings []results.Defect) (leading, others []results.Defect) {
 	for i, d := range findings {
-		if isSupported := i == 0 || len(d.Scenarios) > 1; d.NeedsNoFault && !d.Minor || isSupported && len(leading) < fullFindings {
+		if isSupported := i == 0 || len(d.Scenarios) > 1; d.LosesData || d.NeedsNoFault && !d.Minor || isSupported && len(leading) < fullFindings {
 			leading = append(leading, d)
 		} else {
 			others = append(others, d)
@@ -159,6 +159,17 @@ func (v Review) Proof(d results.Defect) []ProofStep {
 // Note is a labelled line.
 type Note struct{ Label, Text string }
 
+// Circumstances says through which lines the request came, and whether the proof has more work than is declared.
+func (v Review) Circumstances(d results.Defect) (notes []FixNote) {
+	if len(d.Calls) > 0 {
+		notes = append(notes, FixNote{Label: "calls", Text: text.OneLine(strings.Join(d.Calls, " → "))})
+	}
+	if d.LongerWorkMS > 0 {
+		notes = append(notes, FixNote{Label: "work", Text: "up to " + ExactMillis(d.LongerWorkMS) + " in this scenario, although you declare " + text.Duration(v.MaxWork)})
+	}
+	return notes
+}
+
 // CauseText says why the proof of a defect ended as it did.
 func CauseText(d results.Defect) string { return text.OneLine(cmp.Or(d.Evidence, d.Proof.Text)) }
 
@@ -199,7 +210,7 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 // DefectLines describes a defect below its title.
 func (v Review) DefectLines(d results.Defect) []string {
 	lines := Map(v.Proof(d), ProofStep.String)
-	for _, n := range slices.Concat([]FixNote{{Label: "cause", Text: CauseText(d)}}, v.Fixes(d), []FixNote{{Label: "replay", Text: d.Proof.Replay}}) {
+	for _, n := range slices.Concat(v.Circumstances(d), []FixNote{{Label: "cause", Text: CauseText(d)}}, v.Fixes(d), []FixNote{{Label: "replay", Text: d.Proof.Replay}}) {
 		lines = append(lines, fmt.Sprintf("%-8s%s", n.Label+":", n.Text))
 		lines = append(lines, Map(n.Steps, func(step string) string { return fmt.Sprintf("%8s- %s", "", step) })...)
 	}

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/verdict/statement"
+	"github.com/lockchaos/simrun/reports/results"
+
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/verdict"
 )
@@ -30,10 +33,24 @@ func (v Review) requestNotes() []string {
 	return []string{said, "the handler then returns no error, although it has not run its work; if its caller takes that for success, the work is dropped"}
 }
 
-// callers says how long a request waits, and whether finished work ends in an error. A guarantee has its own line.
+// callers says what the lock's callers get. A guarantee has its own line.
 func (v Review) callers() string {
+	if v.Guarantee != nil {
+		return ""
+	}
+	var all results.Requests
+	for _, item := range v.Items {
+		if item.Cell.Requests != nil {
+			all.Add(*item.Cell.Requests)
+		}
+	}
+	return text.JoinSome("; ", v.usualAnswers(), statement.WrongAnswers(all))
+}
+
+// usualAnswers says how long a request of a failing lock waits, and whether finished work ends in an error.
+func (v Review) usualAnswers() string {
 	t := v.Probed
-	if t == nil || t.Barred != "" || !IsOwn(v.Lock) || v.OneScenario() {
+	if t == nil || t.Barred != "" || !IsOwn(v.Lock) || v.OneScenario() || len(v.Open) == 0 {
 		return ""
 	}
 	var wait, end string

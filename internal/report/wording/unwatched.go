@@ -33,6 +33,9 @@ func (form lockForm) keyNote(keys history.UnwatchedKeys) string {
 
 // keyChange returns the change to the adapter that lets simrun watch a lock with several keys.
 func (form lockForm) keyChange(u history.UnwatchedKeys) (change, code string) {
+	if u.OfClaim {
+		return "claim each period by a key of its own, with SET NX and an expiry", ""
+	}
 	if setting := form.watchesSetting(u.Keys); setting != "" && !u.PerRequest {
 		return "to watch them together, add to " + form.place, setting
 	}

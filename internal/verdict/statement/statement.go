@@ -54,7 +54,7 @@ func (t Test) State(g results.LockGuarantee) results.LockGuarantee {
 		{Label: "wrong data", Text: s.wrongData(two)},
 		{Label: "runs again", Text: s.runsAgain()},
 		{Label: waits, Text: s.furtherWaits()},
-		{Label: "callers", Text: s.callers()},
+		{Label: "callers", Text: text.JoinSome("; ", s.callers(), WrongAnswers(s.requests()))},
 		{Label: "not tested", Text: strings.Join(s.notTested(), "; ")},
 		{Label: "measured", Text: s.margin()},
 	}, func(l results.GuaranteeLine) bool { return l.Text == "" })
@@ -201,6 +201,30 @@ func (s statement) callers() string {
 	return "give up after " + s.Traits.OwnTimeout() + text.Prefixed(", so a request can fail ", text.AnyOf(fails))
 }
 
+func (t Test) requests() (all results.Requests) {
+	for _, sc := range t.Scenarios {
+		if r := sc.Strategies[0].Requests; r != nil {
+			all.Add(*r)
+		}
+	}
+	return all
+}
+
+// WrongAnswers says what callers get that does not match what Redis did, or returns "".
+func WrongAnswers(r results.Requests) string {
+	var said []string
+	if r.OutageAsBusy > 0 {
+		said = append(said, "are told that the lock is taken if Redis cannot be reached")
+	}
+	if r.FailedAfterRemoval > 0 {
+		said = append(said, "can get an error from a release that has removed their key, as after a lost reply")
+	}
+	if r.LongestUnsent > 0 {
+		said = append(said, "waited up to "+text.Measured(time.Duration(r.LongestUnsent))+" to send a release, as when waiting threads keep all connections of the pool")
+	}
+	return strings.Join(said, "; ")
+}
+
 // notTested lists what a reader could take for tested.
 func (s statement) notTested() []string {
 	all := []string{"your other call sites, and the choice of key", "reads before the lock, and commits after it"}
@@ -237,11 +261,19 @@ func (s statement) notTested() []string {
 	add(!judgesKey || !s.Lock.Keyed() && s.Lock.Permits <= 1, "who owns the key")
 	entersOnOlderKey := slices.ContainsFunc(s.g.Limits, func(l results.Limit) bool { return l.OnOlderKey })
 	add(entersOnOlderKey, "the limits in later ticks ("+guarantee.OlderKey+")")
+	add(s.Lock.Claim && !s.Traits.KeyPerTick, "your job's period, which must be longer than the lease, or the key skips a run")
+	add(s.Traits.Waits && s.mayHavePool(), "more waiting threads than your pool has connections")
 	add(s.Traits.OwnClock, "clients whose clocks differ")
 	add(len(s.Traits.CrossSlot) > 1, "Redis Cluster, which refuses the lock's keys")
 	add(s.Sweep == nil, "a fault at each message")
 	add(len(givenUp) > 0, "some faults in "+text.FewScenarios(givenUp))
 	return append(all, s.Lock.FaultsLeftOut()...)
+}
+
+// mayHavePool reports whether the user's code chooses a pool of connections. A client in Node has only one.
+func (s statement) mayHavePool() bool {
+	language := history.LanguageOf(s.Lock.Name)
+	return s.Traits.OwnClient || language == history.Python || language == history.Java
 }
 
 // howToShare says how to let the threads of a client use one lock object.

@@ -55,7 +55,7 @@ func Unmeasured(l lockinfo.Lock, toAccept []string, interrupted bool) []results.
 	reason, fix := "only a lock that passes its whole test gets a guarantee", resolveResults
 	switch {
 	case len(toAccept) > 0:
-		fix = "fix or accept " + text.List(toAccept) + "; a baseline does not accept that"
+		fix = "fix or accept " + text.List(toAccept)
 	case interrupted:
 		reason, fix = "the test ended before it had measured that", "let the test run to its end"
 	}

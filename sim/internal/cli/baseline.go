@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/pipeline"
 )
 
 // savedBaseline is the file in which a folder keeps the baseline that applies in place of its own results. It stays if
@@ -32,17 +34,6 @@ type baseline struct {
 	file              string // from which it was read
 }
 
-// whyNoBaseline says why results cannot be a baseline, or returns "".
-func whyNoBaseline(r results.Results) string {
-	switch {
-	case r.IsReplay():
-		return "is a replay of one seed"
-	case r.Baseline != nil && r.Verdict != results.Pass:
-		return "did not pass against its own baseline"
-	}
-	return ""
-}
-
 // readBaseline reads the results that -baseline names. If they are no baseline, or their test has not finished, it
 // reads the baseline that this test has saved.
 func readBaseline(e *env) (b baseline, _ error) {
@@ -57,7 +48,7 @@ func readBaseline(e *env) (b baseline, _ error) {
 	if target, err := filepath.EvalSymlinks(b.file); err == nil && !isSameFile(os.Lstat, target, b.file) {
 		b.file = target
 	}
-	why, saved := whyNoBaseline(r), filepath.Join(filepath.Dir(b.file), savedBaseline)
+	why, saved := verdict.WhyNoBaseline(r), filepath.Join(filepath.Dir(b.file), savedBaseline)
 	hasPage := isFile(filepath.Join(filepath.Dir(b.file), reports.ReportFile)) // which is written last
 	if !isFile(b.file) || err == nil && r.Baseline == nil && !hasPage {
 		why = cmp.Or(why, "did not finish")
@@ -70,7 +61,7 @@ func readBaseline(e *env) (b baseline, _ error) {
 	if err != nil {
 		return b, usagef("-baseline: %w", err)
 	}
-	if why := whyNoBaseline(r); why != "" {
+	if why := verdict.WhyNoBaseline(r); why != "" {
 		return b, usagef("-baseline: the test in %s %s, so it is no baseline; name earlier results, or %s", b.file, why, recordBaseline)
 	}
 	b.Baseline = &verdict.Baseline{Path: path, Results: r, AcceptUnknown: e.flags.acceptUnknown}
@@ -97,4 +88,24 @@ func isSameFile(stat func(string) (os.FileInfo, error), a, b string) bool {
 	first, errFirst := stat(a)
 	second, errSecond := stat(b)
 	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
+}
+
+// offerBaseline notes the commands with which a whole test of one lock would fail only on what gets worse.
+func offerBaseline(f flags, t *pipeline.Test) {
+	if t.Baseline != nil || t.Shards != nil || len(t.Plan.Whole) != 1 || f.mode != modeSim {
+		return
+	}
+	with := func(flag string) string {
+		changed := f
+		changed.values = maps.Clone(f.values)
+		delete(changed.values, "out")
+		changed.values[flag] = verdict.BaselineFolder
+		if t.WholeCommand != "" {
+			return wholeCommand(changed)
+		}
+		return program() + changed.arguments(false)
+	}
+	if t.Made.Compare = with("baseline"); filepath.Clean(f.out) != verdict.BaselineFolder {
+		t.Made.Record = with("out")
+	}
 }

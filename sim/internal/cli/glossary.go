@@ -83,8 +83,11 @@ func causeEntries() (all []entry) {
 	for _, c := range cause.Catalogue {
 		all = append(all, entry{c.Name, describeCause(*c)})
 	}
-	unexplained, _ := cause.Lookup(string(cause.Unexplained))
-	return append(all, entry{unexplained.Name, describeCause(unexplained)})
+	for _, name := range append(cause.Names(cause.Unexplained), string(cause.Unexplained)) {
+		observed, _ := cause.Lookup(name)
+		all = append(all, entry{name, describeCause(observed)})
+	}
+	return all
 }
 
 func describeCause(c cause.Entry) string {
@@ -96,7 +99,9 @@ func describeCause(c cause.Entry) string {
 			title = "Caller's mistake " + c.Name
 		}
 	case cause.Unexplained:
-		title, verdict = "Unexplained", verdict+":SCENARIO"
+		if title, repair = "Observation "+c.Name, "Rule"; c.Name == string(cause.Unexplained) {
+			title, repair, verdict = "Unexplained", "Fix", verdict+":SCENARIO"
+		}
 	}
 	parts := []string{paragraph(title + ": " + c.Harm + ".")}
 	if c.Evidence != "" {

@@ -86,6 +86,7 @@ func runInto(e *env, p runner.Plan, o runner.Options, dir string, old baseline) 
 // lockList is the value of -strategy.
 func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.Results, error) {
 	t.Baseline = old.Baseline
+	offerBaseline(*e.flags, t)
 	isLog := !e.onTerminal() && !e.flags.quiet
 	if takesLong := len(t.Plan.Scenarios) > 1 && t.Shards == nil; isLog && takesLong {
 		t.Options.Found = runner.Announcer(func(line string) { fmt.Fprintln(e.err, line) })
@@ -102,7 +103,7 @@ func runTest(e *env, t *pipeline.Test, old baseline, lockList string) (results.R
 		return r, err
 	}
 	noteLeftOut(&r, t.Plan, lockList)
-	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && whyNoBaseline(r) == "" {
+	if err = writeAndShow(e, t.Options.Dir, r, err); err == nil && verdict.WhyNoBaseline(r) == "" {
 		_ = store.Remove(filepath.Join(t.Options.Dir, savedBaseline)) // these results are the next baseline
 	}
 	return r, err

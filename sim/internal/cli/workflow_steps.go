@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -83,7 +84,7 @@ func (r repository) workflow(test string) (workflow, error) {
 	}
 	w := workflow{text: string(example), files: []string{test}, buildsSource: true}
 	if isDir(test) {
-		w.text, err = r.goWorkflow(w.text, test)
+		w.text, err = r.goWorkflow(w.text, test, baselineFlag("-simrun.baseline", test))
 		return w, err
 	}
 	arguments, locks, err := r.argumentsFor(test)
@@ -104,10 +105,18 @@ func (r repository) workflow(test string) (workflow, error) {
 		command, steps = installed.command, append(steps, installed.step)
 		w.text, w.files, w.buildsSource = withoutSource(w.text), append(w.files, installed.files...), false
 	}
-	steps = append(distinct(steps), r.runStep(r.dir, command+" "+arguments+" -out "+workflowReport))
+	steps = append(distinct(steps), r.runStep(r.dir, command+" "+arguments+baselineFlag("-baseline", r.dir)+" -out "+workflowReport))
 	w.text = strings.Replace(w.text, exampleStep, strings.Join(steps, ""), 1)
 	w.files, w.guesses = distinct(w.files), distinct(w.guesses)
 	return w, nil
+}
+
+// baselineFlag returns the words that name the baseline in a folder, or "" if it has none.
+func baselineFlag(flag, dir string) string {
+	if !isDir(filepath.Join(dir, verdict.BaselineFolder)) {
+		return ""
+	}
+	return " " + flag + " " + verdict.BaselineFolder
 }
 
 // argumentsFor returns the arguments that run a test, and the files of its locks.
@@ -178,7 +187,7 @@ func (r repository) managerFor(t toolchain, dir string) (_ packageManager, file 
 }
 
 // goWorkflow tests a package with the workflow's copy of simrun, because the path in go.mod is that of one machine.
-func (r repository) goWorkflow(example, dir string) (string, error) {
+func (r repository) goWorkflow(example, dir, baseline string) (string, error) {
 	goMod := r.fileAbove(dir, "go.mod")
 	if goMod == "" {
 		return "", fmt.Errorf("%s is in no module of this repository", dir)
@@ -190,10 +199,8 @@ func (r repository) goWorkflow(example, dir string) (string, error) {
 	if module.Go != nil && version.Compare(version.Lang("go"+module.Go.Version), "go"+exampleGo) > 0 {
 		example = strings.Replace(example, exampleGo, module.Go.Version, 1)
 	}
-	const (
-		replace = " edit -replace " + simrunModule + `="$GITHUB_WORKSPACE/.simrun"`
-		flags   = " -timeout 25m -simrun.out " + workflowReport
-	)
+	const replace = " edit -replace " + simrunModule + `="$GITHUB_WORKSPACE/.simrun"`
+	flags := " -timeout 25m" + baseline + " -simrun.out " + workflowReport
 	step := r.runStep(dir, "go mod"+replace, "GOWORK=off go test -mod=mod"+flags)
 	if r.isInWorkspace(filepath.Dir(goMod)) {
 		step = r.runStep(dir, "go work"+replace, "go test -mod=readonly"+flags)

@@ -40,7 +40,7 @@ func search(t *testing.T, s strategy.Strategy, o explore.Search) {
 	if _, err := prepare(s, nil); err != nil {
 		t.Fatal("simrun:", err)
 	}
-	warnIgnored(t, s, nil, "simrun.seeds", "simrun.sweep", "simrun.out")
+	warnIgnored(t, s, nil, "simrun.seeds", "simrun.sweep", "simrun.out", "simrun.baseline")
 	o.Seed = max(testflags.Seed, 1)
 	if f, err := os.Stat(corpusFolder); err == nil && f.IsDir() {
 		o.Dir = filepath.FromSlash(corpusFolder)

@@ -38,7 +38,7 @@ func packageName() string {
 // of -simrun.out until the test ends, and removes the earlier verdict from it.
 func resultFolder(t *testing.T, at call, plan runner.Plan) (dir string, kept bool) {
 	t.Helper()
-	name := at.numbered("simrun")
+	name := at.numbered(resultsName)
 	if testflags.Out == "" {
 		return filepath.Join(t.ArtifactDir(), name), testFlag("artifacts") == "true"
 	}
@@ -57,6 +57,9 @@ func resultFolder(t *testing.T, at call, plan runner.Plan) (dir string, kept boo
 	return folder.Dir, true
 }
 
+// resultsName is the folder of the results, below that of their test.
+const resultsName = "simrun"
+
 // ownerFile names the package whose test a folder belongs to.
 const ownerFile = "package.txt"
 
@@ -67,8 +70,7 @@ func testFolder(out, pkg, test string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	flat := strings.NewReplacer("/", "__").Replace
-	dir := filepath.Join(out, flat(test))
+	dir, ofPackage := testFolders(out, pkg, test)
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", err
 	}
@@ -83,7 +85,12 @@ func testFolder(out, pkg, test string) (string, error) {
 	}
 	owner, err := os.ReadFile(file)
 	if strings.TrimSpace(string(owner)) != pkg {
-		dir = filepath.Join(out, flat(pkg), flat(test))
+		dir = ofPackage
 	}
 	return dir, err
+}
+
+func testFolders(out, pkg, test string) (ofTest, ofPackage string) {
+	flat := strings.NewReplacer("/", "__").Replace
+	return filepath.Join(out, flat(test)), filepath.Join(out, flat(pkg), flat(test))
 }

@@ -35,15 +35,16 @@ func Test(t *testing.T, s strategy.Strategy, names ...string) {
 		names = []string{name}
 	}
 	inputs := inputsFor(t, s, names, sweeps(names))
-	began := time.Now()
+	began, baseline := time.Now(), baselineOf(t, at)
 	dir, kept := resultFolder(t, at, PlanFor(s, inputs...))
 	ctx, stop := beforeTimeout(t)
 	defer stop()
 	at = at.asWanted(ctx, t, &s)
 	all := newSession(ctx, t, at, s, inputs, dir)
 	defer all.giveUp(nil)
+	all.test.Baseline, all.test.Options.Warn = baseline, at.warner()
 	all.chooseSizes(names, kept)
-	if all.test.Sizes.Guarantee { // without -v, go test holds back the log until the test ends
+	if all.test.Sizes.Guarantee && baseline == nil { // without -v, go test holds back the log until the test ends
 		all.found = runner.Announcer(func(line string) { fmt.Printf("%s: %s\n", t.Name(), line) })
 	}
 	all.test.Options.Pool = pool.New(at.poolOptions())
@@ -61,10 +62,11 @@ func (s *session) chooseSizes(names []string, keepsResults bool) {
 		plan.Sweep, plan.SweepByKind = lock, !isGiven("simrun.sweep")
 	}
 	runsAllSubtests := len(names) == 0 && !filtersSubtests(s.t)
-	s.test.WholeCommand = s.at.command(s.t.Name(), append(givenFlags("simrun.seed", "simrun.seeds", "simrun.sweep"), "-simrun.all")...)
+	sizeFlags := givenFlags("simrun.seed", "simrun.seeds", "simrun.sweep")
+	s.test.WholeCommand = s.at.command(s.t.Name(), append(sizeFlags, "-simrun.all")...)
 	s.test.IsReplay = testflags.Seed > 0
 	s.test.Sizes = pipeline.Sizes{
-		InStages: runsAllSubtests && !keepsResults && !testflags.All,
+		InStages: runsAllSubtests && !keepsResults && !testflags.All && s.test.Baseline == nil,
 		Schedule: pipeline.OneByOne,
 		SetSeeds: func(p *runner.Plan) {
 			p.First, p.Count, p.Replay = seeds(s.strategy, p.Scenarios[0].Scenario)
@@ -74,6 +76,9 @@ func (s *session) chooseSizes(names []string, keepsResults bool) {
 		Guarantee:  runsAllSubtests && testflags.Seed == 0,
 		Thresholds: !filtersSubtests(s.t) && testflags.Seed == 0,
 		Comparison: keepsResults, // only the page shows it
+	}
+	if s.test.Sizes.Guarantee && s.test.Baseline == nil {
+		s.offerBaseline(sizeFlags)
 	}
 	// A scenario can start before its subtest only if that is sure to run, under the scenario's name.
 	if runsAllSubtests && s.at.nth == 1 {

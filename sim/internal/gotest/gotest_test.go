@@ -116,6 +116,11 @@ func TestSubject(t *testing.T) {
 		Test(t, strategy.Strategy{New: token, Accept: []string{"no-renewal", "loss-not-reported", "no-expiry", "unknown:few"}}, "expiry", "testdata/few.yaml")
 	case "misses a threshold":
 		Test(t, strategy.Strategy{New: token, Like: "token", Lease: 3 * time.Second, MaxWork: time.Second, Accept: []string{"acquire-leaves-key"}, Thresholds: strategy.Thresholds{Pause: 5 * time.Second}})
+	case "never renews":
+		Test(t, strategy.Strategy{New: token}, "expiry", "check-then-delete")
+	case "also deletes any key":
+		naive, _ := strategy.Lookup("naive")
+		Test(t, strategy.Strategy{New: naive.New}, "expiry", "check-then-delete")
 	case "accepts too much":
 		Test(t, strategy.Strategy{New: token, Accept: []string{"unknown"}})
 	case "misspells":

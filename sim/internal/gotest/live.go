@@ -63,11 +63,13 @@ func TestLive(t *testing.T, s strategy.Strategy, mode Live, names ...string) {
 		inputs = withSeveralServers(t, inputs)
 	}
 	began := time.Now()
+	baseline := baselineOf(t, at)
 	dir, kept := resultFolder(t, at, PlanFor(s, inputs...))
 	ctx, stop := beforeTimeout(t)
 	defer stop()
 	all := newSession(ctx, t, at, s, inputs, dir)
 	defer all.giveUp(nil)
+	all.test.Baseline = baseline
 	client, err := at.start()
 	at.fatalIf(t, err)
 	player, err := mode.Open(all.ctx, s, client, func(line string) {

@@ -145,11 +145,16 @@ func starterOf(p *golang.Program) shim.Program {
 	return func(temp string) shim.Instance { return p.Start(temp) }
 }
 
+// warner returns a function that prints each new warning at once, and keeps it for the results.
+func (c call) warner() func(string) {
+	return c.warnings.Collect(func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) })
+}
+
 // poolOptions says how to start the children of the call.
 func (c call) poolOptions() pool.Options {
 	o := pool.Options{Start: c.start, Began: c.began, Children: children}
 	if c.processes == "" {
-		o.Warn = c.warnings.Collect(func(w string) { fmt.Printf("%s: simrun: warning: %s\n", c.test, text.OneLine(w)) })
+		o.Warn = c.warner()
 		return o
 	}
 	const loading = 3 * time.Minute // of a large program, under the race detector

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -151,7 +152,13 @@ func (s *session) showScenario(t *testing.T, step pipeline.Step, run pipeline.Ru
 	if s.live == nil && s.fallBack(t, step, r) {
 		r, err = run(view)
 	}
-	s.tell(t, s.judge(t, r, err))
+	sc := s.judge(t, r, err)
+	switch {
+	case s.test.Baseline == nil:
+		s.tell(t, sc)
+	case slices.ContainsFunc(r.Checks, func(c results.Check) bool { return c.Scenario == sc.Name && c.Status != results.Passed }):
+		t.Fail() // conclude says what has changed
+	}
 }
 
 // judge adds the results of a scenario to the session. It ends the subtest if they give no verdict.

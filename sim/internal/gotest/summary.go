@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,6 +81,10 @@ func (s *session) summary(r results.Results) string {
 	if s.live != nil {
 		r.Mode = "live"
 	}
+	o := terminal.Options{Width: terminal.DefaultWidth - logIndent, Details: testing.Verbose()}
+	if r.Baseline != nil {
+		return terminal.Changes(r, o)
+	}
 	v := wording.ReviewOf(r, s.strategy.Name)
 	v.InGoTest, v.Partial = true, r.Stopped != nil || s.live != nil || testflags.Seed > 0 || filtersSubtests(s.t)
 	v.Open = wording.Map(v.Open, s.withSolidProof)
@@ -87,15 +92,15 @@ func (s *session) summary(r results.Results) string {
 		v.Probed, v.Remarks = s.live.Traits(), s.live.Notes()
 	}
 	v.Remarks = slices.Concat(v.Remarks, r.LeftOut, wording.GateCaveats(r))
-	said := terminal.Review(v, terminal.Options{Width: terminal.DefaultWidth - logIndent, Details: testing.Verbose()})
-	return strings.TrimSpace(said + "\n" + s.wayIn())
+	return strings.TrimSpace(terminal.Review(v, o) + "\n" + s.wayIn())
 }
 
 // report writes the results of all subtests, and the pages drawn from them.
 func (s *session) report(r results.Results, began time.Time) {
 	s.t.Helper()
 	r.WallSeconds, r.Warnings = time.Since(began).Seconds(), s.at.warnings.All()
-	r.Made = &results.Made{Simrun: proc.Version(), Command: commandLine(secret.MaskArguments(startArgs)), Date: began.UTC().Format(time.RFC3339)}
+	r.Made = cmp.Or(r.Made, new(results.Made))
+	r.Made.Simrun, r.Made.Command, r.Made.Date = proc.Version(), commandLine(secret.MaskArguments(startArgs)), began.UTC().Format(time.RFC3339)
 	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
 	_, r.Made.Folder = stack.Repository()
 	dir := s.test.Options.Dir

@@ -49,6 +49,7 @@ func (s *session) showSweep(t *testing.T, step pipeline.Step, run pipeline.RunFu
 	switch {
 	case r.Interrupted:
 		t.Errorf("%v during the sweep; %s, or -simrun.sweep=0 to leave the sweep out", context.Cause(s.ctx), s.progress.timeoutAdvice())
+	case s.test.Baseline != nil: // only all results together show what is new
 	case r.Verdict != results.Pass:
 		t.Fail() // conclude lists the defects
 	case len(r.Sweeps[0].Defects) > 0:

@@ -1,9 +1,13 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/history"
 
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -23,11 +27,21 @@ func (t *Test) probe(ctx context.Context) error {
 		return pool.ErrNotHooked
 	}
 	return t.forEach(Probe, t.ownLocks(), func(lock lockinfo.Lock, o runner.Options) (r results.Results, _ error) {
-		if _, err := o.Pool.Traits(ctx, lock.Name); ctx.Err() == nil {
-			return r, err
+		traits, err := o.Pool.Traits(ctx, lock.Name)
+		if ctx.Err() != nil {
+			return r, nil //nolint:nilerr // the scenarios report the interrupt
 		}
-		return r, nil // the scenarios report the interrupt
+		t.warnOfLongLease(lock, traits)
+		return r, err
 	})
+}
+
+// warnOfLongLease says at once what the end of the test would show. traits may be nil.
+func (t *Test) warnOfLongLease(lock lockinfo.Lock, traits *history.Traits) {
+	lease, wait := cmp.Or(traits.FixedLease(), t.Plan.Given.Lease, lock.Lease), lock.Thresholds.Wait
+	if t.Options.Warn != nil && t.checksThresholds() && wait > 0 && lease >= wait {
+		t.Options.Warn("after a crash, others wait for the lease of " + text.Duration(lease) + ", so it cannot meet the threshold wait of " + text.Duration(wait))
+	}
 }
 
 func (t *Test) planRepeats(ctx context.Context) (err error) {
@@ -112,12 +126,22 @@ func (t *Test) LocksMeasuredForThresholds() []string {
 	})
 }
 
+// lacksGuaranteeDespiteBaseline reports whether a lock has thresholds, and no guarantee because of defects that its
+// baseline excuses.
+func (t *Test) lacksGuaranteeDespiteBaseline(name string) bool {
+	if t.Baseline == nil || !t.checksThresholds() || t.lock(name).Thresholds == (lockinfo.Thresholds{}) {
+		return false
+	}
+	r := t.soFar()
+	return r.Verdict != results.Fail && r.GuaranteeOf(name) == nil
+}
+
 // thresholds has the thresholds of each lock judged. Without a guarantee, it measures what they need.
 func (t *Test) thresholds(ctx context.Context) error {
 	for _, name := range t.ownLocks() {
 		own := verdict.OwnLock{Lock: t.lock(name), Whole: slices.Contains(t.guaranteedLocks(), name), Requested: t.Options.Thresholds}
 		own.IsDue = t.checksThresholds()
-		if slices.Contains(t.LocksMeasuredForThresholds(), name) {
+		if slices.Contains(t.LocksMeasuredForThresholds(), name) || t.lacksGuaranteeDespiteBaseline(name) {
 			err := t.forEach(Thresholds, []string{name}, func(lock lockinfo.Lock, o runner.Options) (_ results.Results, err error) {
 				own.Measured, err = measure.Guarantee{Lock: lock, Options: o}.ForThresholds(ctx, t.soFar(), t.Plan.Given)
 				t.facts.Interrupted = ctx.Err() != nil

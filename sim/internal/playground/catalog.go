@@ -34,7 +34,7 @@ type slider struct {
 // featured has the scenarios that the page offers first, each with the parameter that matters
 // besides the lease. For the other scenarios that is the length of the work.
 var featured = map[string]struct{ title, parameter, label string }{
-	"expiry":             {title: "The work outlasts the lease"},
+	"expiry":             {title: "The work takes long"},
 	"gc-pause":           {"The holder freezes in a GC pause", "pause.for", "How long does the holder stop?"},
 	"pause-before-write": {title: "The holder freezes just before it writes"},
 	"partition":          {"The holder is cut off from Redis", "partition.for", "How long is it cut off?"},

@@ -3,6 +3,7 @@ package playground
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -49,7 +50,7 @@ type Verdict struct {
 	Guarantee results.Guarantee `json:"guarantee"`
 	Harm      check.Harm        `json:"harm"`
 	Rank      int               `json:"rank"`   // 0 for the worst harm
-	Causes    []Cause           `json:"causes"` // the defects first, and of each kind the worst first
+	Causes    []Cause           `json:"causes"` // the defects first, as they occur; then the limits, the worst first
 }
 
 // Cause is a defect or a limit, with the worst harm that it did in a run.
@@ -84,7 +85,20 @@ func causesOf(cell results.Strategy) []Cause {
 
 func (r run) verdict() Verdict {
 	harm := wording.HarmOf(r.cell)
-	return Verdict{r.cell.Guarantee, harm, wording.Rank(harm), causesOf(r.cell)}
+	causes := causesOf(r.cell)
+	slices.SortStableFunc(causes, func(a, b Cause) int { return cmp.Compare(r.onsetOf(a), r.onsetOf(b)) })
+	return Verdict{r.cell.Guarantee, harm, wording.Rank(harm), causes}
+}
+
+// onsetOf returns the time of a defect's first violation. All other causes come after that.
+func (r run) onsetOf(c Cause) int64 {
+	onset := int64(math.MaxInt64)
+	for _, v := range r.Report.Violations {
+		if c.Kind == verdict.Defect && slices.ContainsFunc(v.Causes, func(why check.Attribution) bool { return why.Name == c.Name }) {
+			onset = min(onset, v.At)
+		}
+	}
+	return onset
 }
 
 // View is all that the page shows of a run.

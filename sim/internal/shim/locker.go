@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
+
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/topology"
 	"github.com/lockchaos/simrun/internal/history"
@@ -172,7 +174,7 @@ func (l *locker) acquire(ctx context.Context, in wire.Input) (lock.Lease, error)
 	case got.No:
 		return nil, lock.ErrNotAcquired
 	default:
-		return &lease{locker: l, fence: got.Fence, lost: got.lost.signal}, nil
+		return &lease{locker: l, fence: got.Fence, lost: got.lost.signal, caller: got.Caller}, nil
 	}
 }
 
@@ -215,7 +217,12 @@ type lease struct {
 	fence int64
 	lost  <-chan struct{}
 	again *string // see [request]
+
+	caller string // the stack that has called the work
 }
+
+// WorkCaller serves [lockers.WorkCaller].
+func (l *lease) WorkCaller() *stack.Site { return stack.ParseSender(l.caller) }
 
 // confirm calls a method that returns false if the lock is not held.
 func (l *lease) confirm(in wire.Input) error {

@@ -15,14 +15,16 @@ var remedies = []struct{ symptom, remedy string }{
 	{attempt.SlotError.String(), "a Cluster needs all keys of a request in one slot, so name each further key <key>:{<key>}:NAME"},
 	{`a wait in native code`, "if gevent, eventlet or a native client waits there, let the adapter run the lock without it, " + useWorker},
 	{`class file has wrong version|UnsupportedClassVersionError`, "the project needs a newer JDK, so set SIMRUN_JAVA to the program java of the one that builds it"},
+	{`module ([\w.]+) does not "opens ([\w.]+)"`, "if your service starts with --add-opens, pass the same here, as in JAVA_TOOL_OPTIONS=--add-opens=$1/$2=ALL-UNNAMED"},
 	{`unmappable character|illegal character: '\\u(feff|0000)|Non-UTF-8|'utf-8' codec can't decode|contain null bytes`, saveAsUTF8},
 }
 
 // withRemedy adds what to do to the message of an error, if that is known.
 func withRemedy(message string) string {
 	for _, r := range remedies {
-		if regexp.MustCompile(r.symptom).MatchString(message) {
-			return message + "; " + r.remedy
+		symptom := regexp.MustCompile(r.symptom)
+		if groups := symptom.FindStringSubmatchIndex(message); groups != nil {
+			return string(symptom.ExpandString([]byte(message+"; "), r.remedy, message, groups))
 		}
 	}
 	return message

@@ -349,8 +349,16 @@
     think: 0s
     work: 1s
 
-- name: key-leak
+- name: one counter is no leak
   lock: third/counts-tries
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 1s
+
+- name: key-leak
+  lock: third/lists-tries
   scenario: |
     clients: 2
     sections: 1

@@ -648,6 +648,13 @@
 
 - name: writer-not-alone fixed
 
+- name: wrong-answer
+  violations: false-release
+  defects: wrong-answer
+  quick: true
+
+- name: wrong-answer fixed
+
 - name: zero-lease
   violations: late-notice overlap
   defects: zero-lease

@@ -20,7 +20,7 @@
 - lock: permits/for-3s
   scenario: expiry
   violations: overlap
-  defects: unexplained
+  defects: permits-share-ttl unexplained
   limits: outlasted-lease
 
 - name: only the first permit sets the TTL
@@ -33,7 +33,7 @@
     work: 2s..4s
   near-miss: lock-order/keyOrder
   violations: overlap
-  defects: unexplained
+  defects: permits-share-ttl
 
 - name: all permits share one TTL
   lock: permits/shared-ttl
@@ -46,7 +46,7 @@
     require: {sections: 2}
     faults: [crash: {on: entered, after: 1s}]
   violations: stuck
-  defects: unexplained?no-expiry
+  defects: permit-outlives-holder?no-expiry
 
 - lock: tick/none
   scenario: periodic-job
@@ -63,7 +63,7 @@
 - lock: tick/by-the-second
   scenario: periodic-job
   violations: double-run
-  defects: unexplained
+  defects: key-per-server
 
 - lock: leader/simple
   scenario: ask-again

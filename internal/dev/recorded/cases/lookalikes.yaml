@@ -57,7 +57,7 @@
     faults: [clock-jump: {by: 1s, on: read}]
   seed: 1
   violations: stuck
-  defects: unexplained
+  defects: free-key-ignored
 
 - name: rare renewals that end at an error
   lock: quits-at-half

@@ -5,7 +5,7 @@
   scenario: shared-eviction
   seed: 1
   violations: false-release foreign-release late-notice lost-update overlap stale-write
-  defects: release-hides-loss unexplained?reused-token
+  defects: borrowed-token?reused-token release-hides-loss
   limits: lost-key no-fencing
 
 - name: an entry before the reply
@@ -48,7 +48,7 @@
     faults: [redis-restart: {data: kept, at: 100ms, for: 80s}]
   seed: 1
   violations: stuck
-  defects: unexplained?long-backoff
+  defects: late-reconnect?long-backoff
 
 - name: a grant that does not change the key's owner
   lock: evicts-by-age

@@ -120,12 +120,11 @@
     faults: [message: {do: error, call: 3, on: command, command: EVAL, nth: 1}]
   seed: 1
   violations: leak orphan stuck
-  defects: acquire-leaves-key
   limits: forbidden-command
   needs: forbidden-command/standingKey
 
 - name: forbidden-command breach
-  lock: third/counts-tries
+  lock: third/lists-tries
   scenario: |
     clients: 3
     sections: 2

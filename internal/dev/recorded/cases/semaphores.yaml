@@ -129,7 +129,7 @@
 - lock: counter/one-expiry-for-all
   scenario: crash
   violations: stuck
-  defects: unexplained?no-expiry
+  defects: permit-outlives-holder?no-expiry
   in-version-4: {violations: stuck, defects: no-expiry}
   fails: stuck
 

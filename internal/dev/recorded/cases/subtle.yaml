@@ -172,11 +172,12 @@
   scenario: redis-restart-kept
   seed: 1
 
-# simrun misses this mistake: no property covers a release that works and reports a failure.
 - name: exists-after-release
   lock: exists-after-release
   scenario: flash-sale
   seed: 1
+  violations: false-release
+  defects: wrong-answer
 
 - name: exists-after-release fixed
   lock: exists-after-release-mended

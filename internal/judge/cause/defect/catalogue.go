@@ -85,5 +85,6 @@ var All = []*rule.Entry{
 	&waiterDeletesKey,
 	&waiterRenewsKey,
 	&writerNotAlone,
+	&wrongAnswer,
 	&zeroLease,
 }

@@ -14,7 +14,7 @@ var entersWithoutGrant = rule.Entry{
 		Summary: "do the work only if the acquire has got the key",
 		Steps: []string{
 			"return success only if {server} has granted the key to this try",
-			"return an error when the tries or the time are used up",
+			"return an error when the tries or the time are used up, and let each caller check that result before the work",
 		},
 		SpecStep: "let the acquire fail unless it has set the key, as in " + specAcquire,
 		By:       rule.Author,

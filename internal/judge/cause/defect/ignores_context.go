@@ -45,14 +45,14 @@ var ignoresContext = rule.Entry{
 		rule.On("no-reply", func(w *question.Wait) *rule.Clue {
 			lost := w.AwaitedForever()
 			return rule.When(w.Asleep() && lost != nil, "%s's request got no reply, and its acquire never returned", w.Thread).See(lost)
-		}),
+		}).OfTimeout(),
 		rule.On("overdue", func(w *question.Wait) *rule.Clue {
 			late := w.Overdue()
 			if late == nil {
 				return nil
 			}
 			return rule.When(w.Asleep(), "%s's acquire waited for a lost request until %s after its deadline", w.Thread, rule.Span(late.Dur)).See(late)
-		}),
+		}).OfTimeout(),
 		rule.On("heedless-tries", func(w *question.Wait) *rule.Clue {
 			asked := w.Heedless()
 			return rule.When(asked != nil, "%s's acquire went on after %s, and each of its requests failed", w.Thread, w.Header.Terms().HadEnded).See(asked)

@@ -40,7 +40,7 @@ var longBackoff = rule.Entry{
 			wakes := wakesByItself(w) || next.IsResent() && next.Sent-lost.Hits().End() > w.Bound
 			return silence(w, wakes, "%s's request got no reply, and it took %s to time out and try again", w.Thread, rule.Span(next.Sent-lost.Sent)).
 				See(lost.Hits().Fired())
-		}).WithFix(rule.Fix{
+		}).OfTimeout().WithFix(rule.Fix{
 			Summary:  "try again within a few seconds if a request gets no reply",
 			Steps:    []string{"set the Redis client's timeout for a reply to at most 3 s; if other code needs longer, give the lock a client of its own on the same database", "pause for at least 50 ms and at most a second between tries, also after an error"},
 			SpecStep: specRetry,

@@ -45,9 +45,9 @@ var stickyError = rule.Entry{
 			}
 			return rule.When(w.Asleep(), "%s waited %s for a reply on a dead connection", w.Thread, rule.Span(waited)).
 				See(refused.Attempt.AcquireFaults().Fired(), refused)
-		}).WithFix(rule.Fix{
+		}).OfTimeout().WithFix(rule.Fix{
 			Summary: "give up a silent connection after a few seconds",
-			Steps:   []string{"give each request a timeout of at most 5 s, and connect anew after it", "{reconnect}"},
+			Steps:   []string{"give each request a timeout of at most 3 s, and connect anew after it", "{reconnect}"},
 			By:      rule.Caller,
 		}),
 		rule.On("dead-task", func(d *question.DeadTask) *rule.Clue {

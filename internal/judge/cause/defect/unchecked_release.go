@@ -33,7 +33,7 @@ var uncheckedRelease = rule.Entry{
 			if m.Phase == attempt.Asking {
 				return nil
 			}
-			mayHaveChecked := m.OutdatedOwnerRead() != nil || m.HasOwnersToken() || m.SawOwnToken()
+			mayHaveChecked := m.OutdatedOwnerRead() != nil || m.MayHaveOwnersToken() || m.SawOwnToken()
 			return rule.When(true, "%s's release removed the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Unless(!isRelease(m) || mayHaveChecked)
 		}),
 		rule.On("foreign-entry", func(x *question.EarlyEnd) *rule.Clue {

@@ -13,13 +13,15 @@ var forbiddenCommand = rule.Entry{
 	Name:      "forbidden-command",
 	ByCaller:  true,
 	Harm:      "a key or a permit stays taken if an ACL stops a release, or a script halfway",
-	When:      "an ACL stops a release",
+	When:      "an ACL stops a release or a script",
 	Evidence:  "an ACL denied one of the lock's commands, and Redis does not undo half a script",
 	Fix:       rule.Fix{Summary: "allow the lock's user all commands of its scripts"},
 	Overrides: []string{"fence-repeats", "lost-key"},
 	Rules: []rule.Rule{
 		rule.On("orphan", func(o *question.Orphan) *rule.Clue {
-			// A denial in the very script that took the key is an error like any other, and needs a clean-up.
+			if denial := denialOf(o.Locked); denial != nil {
+				return rule.When(true, "an ACL stopped the script of %s after it had made the key", o.Thread).See(denial)
+			}
 			denial := o.Log().During(o.From+1, o.Until).First(attempt.IsDenial)
 			return rule.When(denial != nil, "an ACL kept %s from removing its key, so another try seemed pointless", o.Thread).See(denial)
 		}),

@@ -13,10 +13,10 @@ var lostKey = rule.Entry{
 	Harm:       "two holders if Redis loses the key in a failover, a restart or an eviction",
 	When:       "Redis loses the key (as in a failover)",
 	MeasuredBy: "eviction",
-	Evidence:   "an eviction, restart or failover took the key, brought an old one back, or left two primaries; after a planned failover, the old one confirms renewals for about 10 s",
+	Evidence:   "an eviction, restart or failover took the key, brought an old one back, or left two primaries; after a planned failover, the old one confirms renewals for about 10 s; maxmemory-policy noeviction prevents only the first",
 	Fix: rule.Fix{
-		Summary:       "keep a constraint in the database, or use fencing tokens that do not come from Redis; turn eviction off",
-		FencedSummary: "turn eviction off, and keep a constraint in the database",
+		Summary:       "keep a constraint in the database, or use fencing tokens that do not come from Redis",
+		FencedSummary: "keep a constraint in the database, or get the tokens from it",
 	},
 	Overrides: []string{"cap", "clock-skew", "cut-off", "late-request", "unfinished-work"},
 	Rules: []rule.Rule{

@@ -13,7 +13,7 @@ import (
 
 func removal(m *question.Removal) Observation {
 	if m.Effect.HasBorrowedToken() {
-		return borrowedToken(m.Effect, "removed")
+		return withBorrowedToken(m.Effect)
 	}
 	verb, whose := "removed", "another client's key"
 	if m.Overwrites {
@@ -26,10 +26,8 @@ func removal(m *question.Removal) Observation {
 	return o.with("%s %s the key of %s; its last requests: %s", m.Effect.Client, verb, m.Effect.Owner, exchange(leadingTo(m.Effect))).see(m.Effect)
 }
 
-func borrowedToken(effect *attempt.Event, verb string) Observation {
-	return seen("a holder sent the token of a later hold, and "+verb+" that hold's key",
-		"keep each token with its own hold, and not in a variable that the next acquire overwrites").
-		with("%s had acquired with a token of its own, but its %s had that of %s", effect.Client, commandOf(effect), effect.Owner).see(effect)
+func withBorrowedToken(effect *attempt.Event) Observation {
+	return borrowedToken.with("%s had acquired with a token of its own, but its %s had that of %s", effect.Client, commandOf(effect), effect.Owner).see(effect)
 }
 
 // leadingTo returns the request behind an effect, and those of its call just before.
@@ -50,7 +48,7 @@ func leadingTo(effect *attempt.Event) attempt.Log {
 
 func renewal(n *question.Renewal) Observation {
 	if n.Effect.HasBorrowedToken() {
-		return borrowedToken(n.Effect, "renewed")
+		return withBorrowedToken(n.Effect)
 	}
 	whose := "its own client's key"
 	switch {
@@ -91,7 +89,7 @@ func earlyEnd(x *question.EarlyEnd) Observation {
 func permitEnd(x *question.EarlyEnd, end *attempt.Event) Observation {
 	o := seen(senderOf(end)+" removed a holder's permit within its lease", "let each permit last for a whole lease, counted from the try that gets it")
 	if end.Client == "" {
-		o = seen("the key ended with all its permits, within a holder's lease", "extend the key's TTL with each permit, so that it outlasts them all")
+		o = permitsShareTTL
 	}
 	return o.with("%s had waited for %s, and its permit was gone after %s of a lease of %s",
 		x.Thread, rule.Span(x.Locked.At-x.Asked.At), rule.Span(x.Gone-x.Set.At), rule.Span(x.Life)).see(x.Set, end)
@@ -113,7 +111,7 @@ func abort(a *question.Abort) Observation {
 func admission(a *question.Admission) Observation {
 	if other := a.OtherGrant(); other != nil {
 		usual, before := a.LatestGrant().Command(), a.ServiceSends(0, other.Sent-1).Newest()
-		return seen("a client took another key than the others, and entered", "take the same key on every path, and fail the request if its name is not known").
+		return otherKey.
 			with("%s sent %s, but other acquires send %s", a.Thread, other.RequestText(), usual.RequestText()).see(other).see(before.WithFault()...)
 	}
 	if try := a.AnsweredAsGrant(); try != nil {

@@ -15,6 +15,7 @@ import (
 
 // Observation is the answer to a question that no rule matches.
 type Observation struct {
+	Name      string // only if the title states a cause; users accept it by this name, so it never changes
 	Title     string // has no client and no time, so that it is equal in all runs that show the same
 	Invariant string // the rule that a lock must keep
 	Evidence  string // the facts of this run; "" if the violation's own text has them
@@ -50,7 +51,7 @@ func Of(q question.Question, v *check.Violation) Observation {
 		return receipt(q)
 	case *question.Rerun:
 		if q.ClaimedDifferentKeys() {
-			return seen("two servers claimed different keys for one period", "name the key after the planned time of the tick, which is the same on all servers").
+			return keyPerServer.
 				see(q.First.Locked, q.Second.Locked)
 		}
 	case *question.Crowd:

@@ -16,7 +16,7 @@ func orphan(o *question.Orphan) Observation {
 			with("the requests of %s's release: %s", o.Thread, exchange(sent)).see(sent.Newest())
 	}
 	if o.Locked != nil && o.Locked.IsGift() {
-		return seen("another client's request gave the key to a waiter that did not use it", "let each waiter take the key by a request of its own").
+		return handedOver.
 			with("the %s of %s made the key of %s", commandOf(o.Locked), o.Locked.Request.Client, o.Thread).see(o.Locked.Command(), o.Locked)
 	}
 	if o.Locked == nil {
@@ -33,14 +33,14 @@ func standingKey(k *question.StandingKey) Observation {
 
 func wait(w *question.Wait) Observation {
 	if died := w.DeathUnderSharedTTL(); died != nil {
-		return seen("a dead holder's permit outlived its lease", "store the end of each permit, and let each acquire remove those that are over").see(died)
+		return permitOutlivesHolder.see(died)
 	}
 	if request, _ := w.ServiceRefusal(); request != nil {
-		return seen("acquires kept giving up after a request on another key", "give each key that can refuse a client a TTL of at most the lease, in the command that sets it").
+		return refusedByOtherKey.
 			with("%s gave up after %s%s, although nobody held the lock", w.Thread, request.RequestText(), request.ReplyText()).see(request)
 	}
 	if dial := w.LastReconnection(); dial != nil {
-		return seen("a client waited for long before it reconnected after an outage", "cap the Redis client's delay between two reconnections at a few seconds").
+		return lateReconnect.
 			with("%s last tried to connect %s before the fault ended, and not in the %s after that", dial.Client, rule.Span(dial.Hits().End()-dial.Sent), rule.Span(w.From+w.Bound-dial.Hits().End())).
 			see(dial.WithFault()...)
 	}
@@ -48,12 +48,12 @@ func wait(w *question.Wait) Observation {
 	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))
 	var o Observation
 	switch {
-	case sent.Len() == 0 && refused != nil && refused.Attempt.Requests().Len() == 0:
-		o = seen("an acquire failed, and no request for the key reached the server", invariant).see(refused.Attempt.ServiceSends(0, refused.At).Newest().WithFault()...)
+	case refused != nil && sent.Before(refused).Len() == 0 && refused.Attempt.Requests().Len() == 0:
+		o = refusedUnasked.see(refused.Attempt.ServiceSends(0, refused.At).Newest().WithFault()...)
 	case w.Asleep():
 		o = seen("a waiter was silent for long while nobody held the lock", invariant)
 	case w.IgnoredFreeKey() != nil:
-		o = seen("a waiter read that the key was free, and did not try to take it", "try to take the key as soon as a read finds none")
+		o = freeKeyIgnored
 	case w.Property == "stuck":
 		o = seen("a waiter's requests did not get it a lock that nobody held", invariant)
 	default:

@@ -51,6 +51,14 @@ func scriptHasTokenOf(effect, grant *attempt.Event) bool {
 // HasOwnersToken reports whether a script has removed the key with that key's own token.
 func (m *Removal) HasOwnersToken() bool { return scriptHasTokenOf(m.Effect, m.Victim) }
 
+// MayHaveOwnersToken reports whether a script has removed the key, and the history does not rule out that it carried the
+// key's token. It does not compare the tokens that scripts have drawn for the threads of one process.
+func (m *Removal) MayHaveOwnersToken() bool {
+	grant := m.Victim.Command()
+	isDrawnByScript := m.Linked && m.Header.Records(history.Tokens) && isScript.Match(grant) && grant.Token == 0
+	return m.HasOwnersToken() || m.ByScript() && isDrawnByScript && attempt.SameProcess(m.Thread, m.Effect.Owner)
+}
+
 // HasOtherToken reports whether the removal carried a token that the key did not have.
 func (m *Removal) HasOtherToken() bool {
 	sent, stored := tokenOf(m.Effect), tokenOf(m.Victim)
@@ -97,8 +105,12 @@ func (m *Removal) OutdatedOwnerRead() *attempt.Event {
 
 // SawOwnToken reports whether the release had read its own token in the key before it deleted that.
 func (m *Removal) SawOwnToken() bool {
-	read := m.ReleaseRequests().UpTo(m.Effect).Last(readsOwner)
-	return m.Releasing != nil && read != nil && read.Result == history.TokenResult
+	t := m.Attempt
+	if m.Effect.Request.Linked() { // a late request may belong to an earlier hold
+		t = m.Effect.Request.Attempt
+	}
+	read := t.Requests().After(t.Releasing).UpTo(m.Effect).Last(readsOwner)
+	return t.Releasing != nil && read != nil && read.Result == history.TokenResult
 }
 
 // IsOutdated reports whether a read met the client's own key, before the removed key was made. The read may be nil.

@@ -124,8 +124,11 @@ func (b *Breach) aboutLoss(h *attempt.Hold) (questions []Question) {
 	return questions
 }
 
-// aboutRelease asks why a release succeeded after a loss.
+// aboutRelease asks why a release succeeded after a loss, or failed without one.
 func (b *Breach) aboutRelease() []Question {
+	if removal := b.last.Attempt.DeniesRemoval(); removal != nil {
+		return []Question{&Denial{b.last.Attempt, removal}}
+	}
 	if h := b.last.Attempt.HoldUpTo(b.ProofLog.Events); h != nil && h.CompletedAgain() != nil {
 		return []Question{Loss(h)}
 	}
@@ -172,6 +175,15 @@ type Assurance struct{ *attempt.Attempt }
 
 // Receipt asks why a release that removed nothing reported success.
 type Receipt struct{ *attempt.Attempt }
+
+// Denial asks why a release that removed its own key reported a failure.
+type Denial struct {
+	*attempt.Attempt
+	Removal *attempt.Event
+}
+
+// Culprit is the removal.
+func (d *Denial) Culprit() *attempt.Event { return d.Removal }
 
 // Tokens asks why fencing tokens did not keep two holders apart.
 type Tokens struct{ Older, Newer *attempt.Hold }

@@ -4,6 +4,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
+	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
 // StandingKey is the key that stood at some time. As a question, it asks why the key outlived its lease.
@@ -25,6 +26,15 @@ func KeyAt(r *attempt.Run, now int64) *StandingKey {
 		set = locked
 	}
 	return &StandingKey{Run: r, Locked: locked, Set: set, Until: now}
+}
+
+// AfterRelease asks why the owner's release has left the key. It returns nil if there was none.
+func (o *StandingKey) AfterRelease() Question {
+	t := o.Locked.Attempt
+	if attempt.At(t.Released) >= o.Until {
+		return nil
+	}
+	return &Orphan{Attempt: t, Locked: o.Locked, From: attempt.At(t.Releasing), Until: o.Until, Bound: check.Bound(o.Header, "orphan")}
 }
 
 // Endless reports whether the key has no expiry.

@@ -179,7 +179,7 @@ func (b *Breach) aboutWait() []Question {
 	// A key that blocks only the start of the wait does not explain the rest.
 	key := KeyAt(b.Run, max(w.From+b.Slack, b.At-w.Bound))
 	if key == nil || !b.Keyed() {
-		failed := b.ProofLog.Last(attempt.Where("failed release", func(e *attempt.Event) bool { return !e.Succeeded() }, history.Released))
+		failed := b.ProofLog.Last(attempt.Where("failed release", hasFailedToRelease, history.Released))
 		if failed != nil && !b.Keyed() {
 			t := failed.Attempt
 			return []Question{&Orphan{Attempt: t, From: attempt.At(t.Releasing), Until: b.At, Bound: w.Bound}}
@@ -198,6 +198,13 @@ func (b *Breach) aboutWait() []Question {
 		return []Question{b.orphanOf(key.Locked)}
 	}
 	return []Question{key}
+}
+
+// hasFailedToRelease reports whether a release has reported a failure, or a fault has kept it from removing its permit.
+func hasFailedToRelease(released *attempt.Event) bool {
+	t := released.Attempt
+	p := t.Permit()
+	return !released.Succeeded() || p.Listed && attempt.At(p.Ended) > released.At && t.ReleaseFaults(released.At).Any()
 }
 
 // FirstAcquire returns the start of the waiter's latest acquire when the wait passed its bound, or nil.
@@ -252,21 +259,27 @@ func (w *Wait) LateTimeout() (refused *attempt.Event, waited int64) {
 // then returned by itself.
 func (w *Wait) SleptAfterTimeout() bool {
 	t, lost := w.lostAcquire()
-	return lost != nil && t.Refused.At-lost.AwaitedUntil(t.Refused.At) > w.Bound
+	return lost != nil && !t.Refused.HasEndedContext() && t.Refused.At-lost.AwaitedUntil(t.Refused.At) > w.Bound
 }
 
-// lostAcquire returns the waiter's attempt and its last send, if a fault left that without a reply, and the acquire failed
-// before its time was up.
+// lostAcquire returns the waiter's attempt and its last send, if a fault left that without a reply, and the acquire failed.
 func (w *Wait) lostAcquire() (*attempt.Attempt, *attempt.Event) {
 	asked := w.FirstAcquire()
 	if asked == nil || asked.Sent == 0 || asked.Attempt.Refused == nil {
 		return nil, nil
 	}
 	t := asked.Attempt
-	if t.Refused.HasEndedContext() || !t.AcquireFaults().With(chaos.Blocks).Any() || !t.LostConnection() {
+	if t.Refused.HasEndedContext() && !endedInLostRequest(t) || !t.AcquireFaults().With(chaos.Blocks).Any() || !t.LostConnection() {
 		return nil, nil
 	}
 	return t, t.LastAcquireSend()
+}
+
+// endedInLostRequest reports whether an acquire still waited for the reply to a try at its deadline, and then returned at once.
+func endedInLostRequest(t *attempt.Attempt) bool {
+	last := t.LastAcquireSend()
+	isTry := last != nil && !history.Blocks(last.Detail) && !history.Housekeeping(last.Detail)
+	return isTry && t.Refused.Dur == 0 && last.Answered == 0 && last.Hits().Any()
 }
 
 // SleptBeforeRefusal reports whether the waiter's acquire got its last answer, slept into the violation, and then

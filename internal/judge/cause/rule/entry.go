@@ -91,6 +91,14 @@ type Rule struct {
 	Fix   *Fix                          // if set, it replaces that of the entry; with BlamesCaller, only for a library's caller
 	// BlamesCaller means that the rule shows a library's caller at fault, and no call of that library.
 	BlamesCaller bool
+	// LacksTimeout means that the rule shows a request without a fitting timeout. Defects that show only so are one finding.
+	LacksTimeout bool
+}
+
+// OfTimeout sets [Rule].LacksTimeout.
+func (r Rule) OfTimeout() Rule {
+	r.LacksTimeout = true
+	return r
 }
 
 // WithFix sets [Rule].Fix.

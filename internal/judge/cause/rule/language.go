@@ -36,7 +36,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 		"{replace client}", replaceNodeRedis, "{reconnect}", replaceNodeRedis,
 		"{script}", "a command from ioredis's defineCommand",
 		"{reload}", "",
-		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss`,
+		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss; if your service has a handler for "unhandledRejection", install it in this test too`,
 	),
 	history.Java: foreignWords(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",

@@ -21,8 +21,9 @@ const (
 var (
 	Seed                      uint64
 	Seeds, Sweep              uint
-	Out                       string
+	Out, Baseline             string
 	All, KeepRests, Processes bool
+	AcceptUnknown             bool
 )
 
 func init() {
@@ -35,5 +36,7 @@ func init() {
 	flag.BoolVar(&All, "simrun.all", false, "run all stages of the test, also after one has failed")
 	flag.BoolVar(&KeepRests, "simrun.keep-rests", false, "with -simrun.seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them")
 	flag.BoolVar(&Processes, "simrun.processes", false, "give each client a simulated process; with =false, never do that (default: if the strategy says so, or the lock needs it)")
+	flag.StringVar(&Baseline, "simrun.baseline", "", "fail only on what is worse than in this `folder`, which -simrun.out has written")
+	flag.BoolVar(&AcceptUnknown, "simrun.accept-unknown", false, "with -simrun.baseline, pass a result that is unknown in the baseline too")
 	flag.StringVar(&Out, "simrun.out", "", "keep simrun's results and report in this `folder` (default: with the -artifacts, if they are kept)")
 }

@@ -118,7 +118,7 @@ func TestVisitorBreaksMendsAndShares(t *testing.T) {
 	p.expect("#timeline .tl-readout", "enters")
 	p.replay(bin)
 	p.until("/breaks/i.test($('#finding-work').textContent)")
-	p.expect("#finding-work", "breaks from 3")
+	p.expect("#finding-work", "breaks at those from 3")
 	p.set("#slider-work", "20000")
 	p.expect("#verdict", "passed")
 	p.set("#slider-work", "50000")

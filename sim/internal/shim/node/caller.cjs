@@ -159,7 +159,7 @@ class Caller {
     this.#acquiredBy = call;
     this.#request = controller;
     this.#told = false;
-    return { fence: token };
+    return { fence: token, caller: this.#callerOfWork() };
   }
 
   /**

@@ -203,14 +203,14 @@ class Caller:
         """Answers a second release of a lock whose block has ended."""
         self.answer(call, {"no": True})
 
-    async def grant(self, call: Message) -> None:
+    async def grant(self, call: Message, caller: str = "") -> None:
         self.acquiring = 0
         fence = await self.attempt(self.methods.get("fence", int))
         if not isinstance(fence.get("result"), int):
             link.misused(f"fence must return an int, not {fence.get('error') or type(fence['result']).__name__}")
         self.depth, self.told = self.depth + 1, False
         self.holder = (scheduler.current, contextvars.copy_context())
-        self.answer(call, {"fence": fence["result"]})
+        self.answer(call, {"fence": fence["result"], "caller": caller})
 
     async def enclose(self, call: Message) -> None:
         """Holds a lock that has a context manager or a callback, until simrun releases it."""
@@ -222,7 +222,7 @@ class Caller:
                 link.emit("again", call=release[0]["call"], stack=frames.here())
                 return
             entered.append(True)
-            await self.grant(call)
+            await self.grant(call, frames.here())
             while (inner := await self.next_call())["method"] != "release":
                 await self.perform(inner)
             self.depth -= 1

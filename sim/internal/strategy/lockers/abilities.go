@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
+
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -75,6 +77,14 @@ type Fallible interface {
 	Fail(ctx context.Context, how string) (stack string, err error)
 	// Survives reports whether the process would outlive a panic of the work.
 	Survives() bool
+}
+
+// WorkCaller returns where the code around the work has called it, or nil.
+func WorkCaller(l lock.Lease) *stack.Site {
+	if w, ok := l.(interface{ WorkCaller() *stack.Site }); ok {
+		return w.WorkCaller()
+	}
+	return nil
 }
 
 // CalledAgain reports whether the code around the work has called it again after it had returned, and with which

@@ -30,7 +30,7 @@ var exceptions = []exception{
 		exampleLock: "plain/none", exampleHabit: "slow-step", exampleScenario: "odd-lease",
 	},
 	{
-		lock: "plain-delete", habits: only("long-step"), gains: []string{"livelock", "clock-skew"},
+		lock: "plain-delete", habits: only("long-step"), gains: []string{"livelock"},
 		reason:      "a client that loses its key during the step releases, and so removes the key of the next one, which is in its own step",
 		exampleLock: "third/plain-delete", exampleHabit: "long-step", exampleScenario: "clock-jump",
 	},

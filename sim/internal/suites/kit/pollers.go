@@ -84,7 +84,7 @@ var Pollers = map[string]string{
 	"pollers/deletes-old-token":  "waiter-deletes-key",
 	"pollers/backs-off-by-count": "long-backoff",
 	"pollers/extends-by-count":   "waiter-renews-key",
-	"pollers/gives-up-for-good":  "unexplained",
+	"pollers/gives-up-for-good":  "refused-unasked",
 	"pollers/shortens-by-count":  "waiter-renews-key",
 }
 

@@ -33,7 +33,7 @@ var specMistakes = map[string]Spec{
 	"fence-repeats":          {"fence": "true", "acquire": "[SET KEY TOKEN NX PX LEASE, SET KEY:fence 0 PX LEASE, INCR KEY:fence]"},
 	"fractional-lease":       {"acquire": ifFree + "redis.call('SET', KEY, TOKEN, 'EX', tostring(LEASE / 1000))"},
 	"gives-up-early":         {"valid-for": "60%"},
-	"key-leak":               {"acquire": "[SET KEY TOKEN NX PX LEASE, 'INCR KEY:{KEY}:fence']"},
+	"key-leak":               {"acquire": "[SET KEY TOKEN NX PX LEASE, 'RPUSH KEY:{KEY}:log TOKEN']"},
 	"late-fence":             {"fence": "true", "keeps": "KEY:{KEY}:fence", "acquire": "[SET KEY TOKEN NX PX LEASE, 'INCR KEY:{KEY}:fence']"},
 	"late-grant-trusted":     {"valid-for": ""},
 	"lease-rounded-down":     {"acquire": "SET KEY TOKEN NX EX LEASE/1000"},

@@ -99,6 +99,7 @@ var variants = map[string]func(*mutex){
 
 	// Leaks, and the application.
 	"counts-tries":           func(m *mutex) { m.take = both(m.script(`return redis.call('incr', KEYS[1] .. ':tries')`), m.take) },
+	"lists-tries":            func(m *mutex) { m.take = both(m.script(`return redis.call('rpush', KEYS[1] .. ':tries', 1)`), m.take) },
 	"leaves-goroutine":       func(m *mutex) { m.afterGrant(func() { go idle() }) },
 	"checks-before-the-lock": chargesOnce(false),
 	"checks-inside":          chargesOnce(true),

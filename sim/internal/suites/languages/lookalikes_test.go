@@ -19,12 +19,18 @@ func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
 		{"cached_grant.cjs", "sweep-keys", "enters-without-grant", ""},
 		{"cached_grant.cjs", "sweep-brisk-set4-failover", "enters-without-grant", ""},
 		{"cool_down.py", "clients: 2\nsections: 1\nwork: 2s", "release-leaves-key", "declare the lock a claim"},
-		{"counts_between.py", "late-release", "key-leak reused-token", ":22: key-leak"},
+		{"counts_between.py", "late-release", "reused-token", ""},
 		{"failed_clean_up.py", "clients: 1\nsections: 2\nwork: 1s", "release-leaves-key", "at failed_clean_up.py:30 came first"},
+		{"forgets_return.cjs", "crash", "enters-without-grant", "C enters (forgets_return.cjs:23)"},
+		{"no_timeout.py", "sweep-brisk-a-set1-drop", "sticky-error", "give each request a timeout"},
+		{"one_counter.cjs", "declared-work2s-lease30s", "", ""},
 		{"ping_first.py", "refused-release", "fails-open", ":13: fails-open"},
 		{"resumes_own_key.cjs", "refused-release", "", ""},
+		{"sweeps_slots.cjs", "expiry", "", "no renewal kept its key alive"},
 		{"ticking_cap.py", "clients: 1\nsections: 2\nthink: 2s\nwork: 20s", "", ""},
 		{"timeout_error.py", "clients: 2\nsections: 1\nwork: 8s", "", ""},
+		{"token_by_key.cjs", "shared-eviction", "borrowed-token", `accept: ["minor", "library", "borrowed-token"]`},
+		{"two_calls.cjs", "sweep-threads-a-eval1-fail-call3", "", "allow the lock's user all commands"},
 	}
 	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
 		t.Run(c.file, func(t *testing.T) {

@@ -18,9 +18,9 @@ func TestTheDecidingRequestIsAStep(t *testing.T) {
 	)
 	children := newPool(t)
 	for _, tt := range []struct{ lock, scenario, want string }{
-		{"second-key", crash, `^unexplained\?livelock .*SET "wallet" → OK.* dies.*SET "wallet" → nil` + line},
-		{"guard", short + "faults: [crash: {on: locked}]", `^unexplained.*SET "guard" → OK.* dies.*SET "guard" → nil` + line},
-		{"other-key", short, `^unexplained.*SET "admin:lock:item" → OK` + line + `other acquires send SET "lock:item"`},
+		{"second-key", crash, `^refused-by-other-key\?livelock .*SET "wallet" → OK.* dies.*SET "wallet" → nil` + line},
+		{"guard", short + "faults: [crash: {on: locked}]", `^refused-by-other-key.*SET "guard" → OK.* dies.*SET "guard" → nil` + line},
+		{"other-key", short, `^other-key.*SET "admin:lock:item" → OK` + line + `other acquires send SET "lock:item"`},
 		{"early-return", short, `^acquire-leaves-key.*EXISTS "open" → 0` + line + `early return`},
 		{"clean-up", "refused-release", `^release-leaves-key.*DEL "notice" → "MISCONF` + line + `clean-up fails`},
 		{"not-awaited", short, `^early-release.*wait for the end of the work`},

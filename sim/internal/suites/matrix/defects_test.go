@@ -100,7 +100,7 @@ func TestDefectsNameTheMistake(t *testing.T) {
 				named++
 			}
 			for _, name := range got {
-				if !c.explainedBy(name) && name != string(cause.Unexplained) {
+				if !c.explainedBy(name) && !cause.IsObservation(name) {
 					t.Errorf("%s is no part of the mistake: %v", name, got)
 				}
 			}

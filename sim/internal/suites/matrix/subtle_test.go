@@ -19,7 +19,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/kit/subtle"
 )
 
-// subtleDefects names the defect of each broken lock. An empty one means that simrun misses the mistake.
+// subtleDefects names the defect of each broken lock.
 var subtleDefects = map[string]string{
 	"first-try":            "false-alarm",
 	"growing-lease":        "long-lease",
@@ -34,7 +34,7 @@ var subtleDefects = map[string]string{
 	"failed-subscription":  "sticky-error",
 	"first-expires":        "refusal-ignored",
 	"left-in-queue":        "stale-queue-entry",
-	"exists-after-release": "", // no property covers a release that works and reports a failure
+	"exists-after-release": "wrong-answer",
 }
 
 func TestTheDefaultTestTellsEachPairApart(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/stack"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
@@ -61,6 +63,7 @@ type inProcess interface {
 	CancelsWork() bool
 	SurvivesPanic() bool
 	CalledAgain() (caller string, again bool)
+	WorkCaller() *stack.Site
 }
 
 // Actor plays the critical sections of one thread.
@@ -237,7 +240,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		a.awaitResume()
 		overdue := a.overdue(deadline)
 		if class == "" {
-			a.Emit(history.Event{Kind: history.Acquired, Fence: max(fence, 0), Dur: overdue})
+			a.Emit(history.Event{Kind: history.Acquired, Fence: max(fence, 0), Dur: overdue, Site: a.workCaller()})
 			if fence < 0 && !a.reported[badToken] {
 				a.reported[badToken] = true
 				a.Emit(history.Event{Kind: history.Finding, Detail: "broken", Text: fmt.Sprintf(badToken, fence)})

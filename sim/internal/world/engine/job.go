@@ -3,7 +3,10 @@ package engine
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/limits"
@@ -133,6 +136,8 @@ type Survey struct {
 	SentTime     bool     // an argument of a command was close to time.Now
 	CrossSlot    []string // see [history.Traits]; of the whole run
 
+	Left map[string]int // the size of each key and subscription that the run has left, by its name with [history.GivenKey]
+
 	Requests *scope.Run // of the whole run; nil if its scope is known
 }
 
@@ -153,6 +158,23 @@ func (j Job) Database() int {
 		return 0
 	}
 	return j.Traits.Database
+}
+
+// Kept returns the names of the keys and channels that may stay after a run in which each client locks some keys. Those
+// are the declared ones, and those that cannot grow with the holds.
+func (j Job) Kept(key string, keys int) []string {
+	kept := j.Strategy.Kept(key, keys)
+	for _, one := range lockers.KeyNames(key, keys) {
+		if j.Strategy.Permits > 1 {
+			kept = append(kept, j.Strategy.Watched(one)...)
+		}
+		if j.Traits != nil {
+			for _, name := range j.Traits.Reused {
+				kept = append(kept, strings.ReplaceAll(name, history.GivenKey, one))
+			}
+		}
+	}
+	return kept
 }
 
 // Header returns the header of the run's history. Mode is "sim" or "live".

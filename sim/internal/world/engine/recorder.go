@@ -43,6 +43,8 @@ type Recorder struct {
 	// CostlySites is set once the line of a request was [stack.Site.IsCostly].
 	CostlySites atomic.Bool
 
+	left map[string]int // see [Survey]
+
 	// Rests is nil unless waiters may rest; see [Stage.AllowRests].
 	Rests *Rests
 

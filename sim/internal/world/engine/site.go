@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
+
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
@@ -188,4 +190,14 @@ func (r *Recorder) SiteOfCaller() *stack.Site {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.here()
+}
+
+// WorkCaller is [lockers.WorkCaller] for the latest lease.
+func (h *Holder) WorkCaller() *stack.Site { return lockers.WorkCaller(h.Lease()) }
+
+func (a *Actor) workCaller() *stack.Site {
+	if d, ok := a.driver.(inProcess); ok {
+		return d.WorkCaller()
+	}
+	return nil
 }

@@ -87,7 +87,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 	w.conclude(begun, failure{})
 	out := w.Outcome()
 	out.Survey, out.Scale = w.survey, scale
-	out.Survey.Requests = w.Requests()
+	out.Survey.Requests, out.Survey.Left = w.Requests(), w.Left()
 	return Played{out, w.stallsSoFar()}, ctx.Err()
 }
 

@@ -149,7 +149,7 @@ func (w *world) awaitUnsubscribed(ctx context.Context) {
 // reportLeftovers records subscriptions and keys without expiry. A search that fails cannot show that there are none.
 func (w *world) reportLeftovers(ctx context.Context) {
 	for i, s := range w.servers {
-		leftovers, err := s.leftovers(ctx, w.Recorder, w.Strategy.Kept(w.key, w.Scenario.Client.Keys))
+		leftovers, err := s.leftovers(ctx, w.Recorder, w.key, w.Kept(w.key, w.Scenario.Client.Keys))
 		if err != nil && !engine.Closed(s.redis.Harmed()) { // harm has its own finding
 			s.observer.breaks(err)
 		}

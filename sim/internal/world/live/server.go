@@ -2,7 +2,6 @@ package live
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -87,23 +86,30 @@ func (s *server) usedDatabases() (used []int) {
 
 // leftovers describes the lock's remaining subscriptions and keys without expiry. It skips the keys in
 // keeps.
-func (s *server) leftovers(ctx context.Context, r *engine.Recorder, keeps []string) (left []history.Event, err error) {
+func (s *server) leftovers(ctx context.Context, r *engine.Recorder, given string, keeps []string) (left []history.Event, err error) {
 	for _, c := range s.channels(ctx) {
-		if r.Classifier.IsLockName(c) {
-			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+c+" is still there"))
+		if r.Classifier.IsLockName(c) && !slices.Contains(keeps, c) {
+			left = append(left, r.LeftInRedis(history.LeftSubscription, c, int(s.admin.PubSubNumSub(ctx, c).Val()[c]), given))
 		}
 	}
 	keys, err := redisserver.KeysOfRun(ctx, s.admin, s.redis.Prefix())
 	for _, k := range keys {
 		if life, err := s.admin.PTTL(ctx, k).Result(); err == nil && life == -1 && !slices.Contains(keeps, k) && r.IsLeakedKey(k) {
-			what := "key " + k + " is left without expiry"
-			if entries, err := s.admin.LLen(ctx, k).Result(); err == nil {
-				what += fmt.Sprintf(", with %d entries", entries)
-			}
-			left = append(left, history.NewResidue(history.LeftKey, what))
+			left = append(left, r.LeftInRedis(history.LeftKey, k, s.entriesOf(ctx, k), given))
 		}
 	}
 	return left, err
+}
+
+// entriesOf returns the size of a collection, or 0 for a string.
+func (s *server) entriesOf(ctx context.Context, key string) int {
+	count := map[string]func(context.Context, string) *redis.IntCmd{
+		"list": s.admin.LLen, "hash": s.admin.HLen, "set": s.admin.SCard, "zset": s.admin.ZCard, "stream": s.admin.XLen,
+	}[s.admin.Type(ctx, key).Val()]
+	if count == nil {
+		return 0
+	}
+	return int(count(ctx, key).Val())
 }
 
 // close ends the server, after the replicas that are being made.

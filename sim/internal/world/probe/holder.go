@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/lockinfo"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/lock"
@@ -27,6 +29,11 @@ func (p prober) watchHolder(t *history.Traits, calm sighting) {
 		work = max(work, longEnough)
 	}
 
+	if calm.wrote && !calm.renewed && !calm.live && p.writesWhenIdle() && (calm.keyed || !p.outlivesLease(work)) {
+		t.HasTimer = true
+		p.watchLoss(t, calm, lease, work)
+		return
+	}
 	t.Renews = calm.renews()
 	robbed := func(e history.Event) bool { return e.Kind == history.Unlocked && e.Client != e.Owner }
 	if !t.Renews && slices.ContainsFunc(calm.run.Events, robbed) { // the rival left nothing to renew
@@ -40,6 +47,28 @@ func (p prober) watchHolder(t *history.Traits, calm sighting) {
 	}
 	t.FailsToRenew = !t.Renews && calm.wrote
 	p.watchLoss(t, calm, lease, work)
+}
+
+// writesWhenIdle reports whether a client sends what may be a renewal before it has asked for the lock.
+func (p prober) writesWhenIdle() bool {
+	events := p.run(fmt.Sprintf("clients: 1\nsections: 1\nwork: 10ms\nlimit: %v\nfaults: [hang: {client: A, at: 0s, for: %v}]", 2*longEnough, longEnough)).Events
+	return slices.ContainsFunc(events, func(e history.Event) bool {
+		isIdle := e.At > int64(time.Second) && e.At < int64(longEnough) // and past its start
+		return isIdle && history.Acts(&e) && history.MayExtend(e.Detail)
+	})
+}
+
+// outlivesLease reports whether holders keep a further client out for the whole of some work.
+func (p prober) outlivesLease(work time.Duration) bool {
+	places := max(p.strategy.Permits, 1)
+	out := p.run(fmt.Sprintf("clients: %d\nsections: 1\nwork: %v\nlimit: %[2]v", min(places+1, lockinfo.MaxThreads), work))
+	entries := 0
+	for _, e := range out.Events {
+		if e.Kind == history.Entered && e.At < int64(work) {
+			entries++
+		}
+	}
+	return entries <= places
 }
 
 // watchLoss finds out how the lock tells its holder of a loss. The partition comes last, because

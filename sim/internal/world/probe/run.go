@@ -52,13 +52,12 @@ type sighting struct {
 	renewed bool          // its key got a new life before its end
 	retook  bool          // it made the key again during its work
 	asked   bool          // it asked its lock before the write
-	spoke   bool          // it sent a command during its work
-	wrote   bool          // and that command may have been a renewal
+	wrote   bool          // it sent a command during its work that may have been a renewal
 	stopped time.Duration // how long after its entry the lock interrupted it; 0: never
 	waited  time.Duration // when the other client was refused
 }
 
-func (s sighting) renews() bool { return s.renewed || (s.spoke && !s.keyed) }
+func (s sighting) renews() bool { return s.renewed || (s.wrote && !s.keyed) }
 
 // run plays a scenario with these keys.
 func (p prober) run(keys string) engine.Outcome { return p.runThinking("0s", keys) }
@@ -115,7 +114,7 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 			s.retook = s.retook || (inside > tidying && e.Kind == history.Locked)
 		case history.Acts(&e):
 			atWork := inside > tidying && inside < work
-			s.spoke, s.wrote = s.spoke || atWork, s.wrote || atWork && history.MayExtend(e.Detail)
+			s.wrote = s.wrote || atWork && history.MayExtend(e.Detail)
 		case (e.Kind == history.Noticed || e.Kind == history.Checked) && e.Dur > 0:
 			s.asked = true
 		case e.Kind == history.Noticed && inside < work:

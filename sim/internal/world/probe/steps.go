@@ -53,6 +53,7 @@ var steps = []step{
 	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
 	{when: (*findings).mayHaveShortPermits, do: (*findings).measurePermit, mayDie: true},
 	{when: (*findings).mayHaveResidents, do: func(f *findings) { f.Residents = f.findResidents() }, mayDie: true},
+	{when: (*findings).leavesSomethingInRedis, do: func(f *findings) { f.Reused = f.findReused() }, alsoLive: true, mayDie: true},
 	{when: (*findings).mayHaveCap, do: (*findings).measureCap, mayDie: true},
 	{
 		when:   (*findings).releaseHasResult,
@@ -89,6 +90,8 @@ type findings struct {
 	*history.Traits
 	calm     sighting // of a long hold without faults
 	heldKeys []string // see [prober.findKey]
+
+	shortHoldLeaves bool // something in Redis; a long hold may lose its key, and release in another way
 }
 
 func (f *findings) releaseHasResult() bool {
@@ -163,6 +166,7 @@ func (f *findings) readCalmRun() {
 // watchShortHold finds out how the lock chooses its lease, and what its release does to the key.
 func (f *findings) watchShortHold() {
 	alone := f.measureLease(f.Traits, f.calm.life)
+	f.shortHoldLeaves = len(alone.Survey.Left) > 0
 	f.PassesKey, f.NeverFrees = f.passesKey(alone), neverFrees(alone)
 	f.GoesOn = alone.Survey.WrapsWork && goesOn(alone)
 	f.LateRelease = f.strategy.Releases() && releasesLate(alone)

@@ -14,6 +14,10 @@ import (
 func (f *findings) findUnwatched() *history.UnwatchedKeys {
 	calm := f.calm.run.Survey.Requests
 	usesGivenKey := f.Key == "" && f.calm.keyed
+	showsNoHolder := !f.calm.keyed && len(f.calm.run.Survey.Keys) == 0 && f.strategy.Serve == nil && f.strategy.Holders == nil && f.strategy.Permits <= 1
+	if f.strategy.Claim && showsNoHolder && !f.calm.live && !overlaps(f.calm.run) {
+		return &history.UnwatchedKeys{Keys: []string{}, OfClaim: true}
+	}
 	if usesGivenKey || f.declaresKeys() || f.calm.live || calm == nil || calm.IsSpec {
 		return nil
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/alicebob/miniredis/v2"
+
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -217,32 +219,43 @@ const poolsOfLock = 4
 // leftovers lists the lock's subscriptions and its keys without expiry, except those in keeps.
 func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 	m := s.mini.Mini
+	isKept := func(name string) bool { // an adapter's options are text
+		return slices.Contains(keeps, name) || slices.Contains(keeps, history.KeyText(name))
+	}
 	for _, c := range slices.Sorted(slices.Values(m.PubSubChannels("*"))) {
-		if !has(&s.loaded.channels, c) && s.classifier().IsLockName(c) {
-			left = append(left, history.NewResidue(history.LeftSubscription, "subscription to "+history.KeyText(c)+" is still there"))
+		if !has(&s.loaded.channels, c) && s.classifier().IsLockName(c) && !isKept(c) {
+			left = append(left, s.recorder.LeftInRedis(history.LeftSubscription, c, m.PubSubNumSub(c)[c], lockKey))
 		}
 	}
 	if n := m.PubSubNumPat(); n > 0 && isEmpty(&s.loaded.patterns) {
 		left = append(left, history.NewResidue(history.LeftSubscription, fmt.Sprintf("%d pattern subscriptions are still there", n)))
 	}
 	for _, k := range m.Keys() {
-		name := history.KeyText(k)
-		isKept := slices.Contains(keeps, k) || slices.Contains(keeps, name) // an adapter's options are text
-		if m.TTL(k) != 0 || isKept || has(&s.loaded.keys, k) || !s.recorder.IsLeakedKey(k) {
+		if m.TTL(k) != 0 || isKept(k) || has(&s.loaded.keys, k) || !s.recorder.IsLeakedKey(k) {
 			continue
 		}
-		e := history.NewResidue(history.LeftKey, "key "+name+" is left without expiry")
+		size := entriesOf(m, k)
+		e := s.recorder.LeftInRedis(history.LeftKey, k, size, lockKey)
 		if writer, known := s.writers.Load(k); known {
 			e.Of, _ = writer.(int)
 		}
-		if list, err := m.List(k); err == nil { // a list goes first, because it grows with use
-			e.Text += fmt.Sprintf(", with %d entries", len(list))
+		if size > 1 { // it goes first, because it grows with use
 			left = slices.Insert(left, 0, e)
-			continue
+		} else {
+			left = append(left, e)
 		}
-		left = append(left, e)
 	}
 	return left
+}
+
+// entriesOf returns the size of a collection, or 0 for a string. Each call that does not fit the key's type returns nothing.
+func entriesOf(m *miniredis.Miniredis, key string) int {
+	list, _ := m.List(key)
+	fields, _ := m.HKeys(key)
+	members, _ := m.Members(key)
+	ranked, _ := m.ZMembers(key)
+	stream, _ := m.Stream(key)
+	return len(list) + len(fields) + len(members) + len(ranked) + len(stream)
 }
 
 // leakGrace is how long a lock's goroutines may take to end once it is closed.

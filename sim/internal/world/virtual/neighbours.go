@@ -44,9 +44,9 @@ func (w *world) makeNeighbours(p *process, plan engine.LockPlan) error {
 
 // kept names the keys that may outlive the run.
 func (w *world) kept() []string {
-	kept := w.Strategy.Kept(lockKey, w.Scenario.Client.Keys)
+	kept := w.Kept(lockKey, w.Scenario.Client.Keys)
 	for _, at := range engine.Neighbourhoods(w.Scenario.Client, lockKey) {
-		kept = append(kept, w.Strategy.Kept(at.Key, 1)...)
+		kept = append(kept, w.Kept(at.Key, 1)...)
 	}
 	return kept
 }

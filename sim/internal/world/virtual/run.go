@@ -81,7 +81,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 		survey.HasLost = lockers.HasLost(w.drivers()[0].Lock)
 		survey.WrapsWork = lockers.WrapsWork(w.drivers()[0].Lock)
 		survey.ForOneThread = lockers.IsPersonal(w.drivers()[0].Lock)
-		survey.Requests = w.Requests()
+		survey.Requests, survey.Left = w.Requests(), w.Left()
 		survey.CostlySites = w.CostlySites.Load()
 		survey.OwnClient = j.Strategy.Serve == nil && w.hasOwnClient()
 		survey.Sentinel = w.servers[0].mini.HasSentinel()

@@ -79,7 +79,8 @@ function showControls(before) {
   }
   for (const slider of sliders) slider.show(setup);
   showLock(setup.lock);
-  say("story", story?.summary ?? "");
+  const hasOwnNumbers = story?.sliders.some(({ name, value }) => (setup.numbers[name] ?? value) !== value); // its summary may then be untrue
+  say("story", hasOwnNumbers ? "This scenario now runs with your numbers." : story?.summary ?? "");
   field("preset").value = presets.find((p) => p.Text === setup.lock)?.Name ?? "";
   field("scenario").value = setup.scenario;
   if (field("seed").valueAsNumber !== setup.seed) field("seed").valueAsNumber = setup.seed;

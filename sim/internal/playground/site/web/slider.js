@@ -94,6 +94,6 @@ export class SliderView {
     const edges = this.#edges(), all = this.#tried.size, broken = [...this.#tried.keys()].filter((ms) => this.#breaks(ms)).length;
     if (edges.length !== 1) return `Breaks at ${broken === all ? "all" : broken || "none"} of the ${all} values tried.`;
     const [low, high] = edges[0];
-    return this.#breaks(high) ? `With this seed it breaks from ${duration(high)} on.` : `With this seed it breaks up to ${duration(low)}.`;
+    return `Of the ${all} values tried with this seed, it breaks at those ${this.#breaks(high) ? `from ${duration(high)} on` : `up to ${duration(low)}`}.`;
   }
 }

@@ -24,7 +24,7 @@ final class Caller {
     private final Deque<Map<String, Object>> calls = new ArrayDeque<>();
     private Map<String, Adapter.Call> methods = Map.of();
     private Task holder; // runs the work
-    private String callerOfFailedWork = "";
+    private String callerOfWork = "";
     private long pollInterval;
     private int depth; // how often it holds the lock
     private boolean isNotified; // of the loss of this hold
@@ -130,6 +130,7 @@ final class Caller {
                 return;
             }
             steps.add(call);
+            callerOfWork = Frames.here();
             grant(call);
             Map<String, Object> inner = nextCall();
             for (; !inner.get("method").equals("release"); inner = nextCall()) {
@@ -139,7 +140,6 @@ final class Caller {
             Origin.set(Scheduler.me(), new Origin(Json.integer(inner, "call"), ""));
             steps.add(inner);
             if (inner.containsKey("error")) {
-                callerOfFailedWork = Frames.here();
                 throw new RuntimeException((String) inner.get("error"));
             }
         };
@@ -162,7 +162,7 @@ final class Caller {
     }
 
     private void answer(Map<String, Object> call, Object... fields) {
-        Stream<Object> common = Stream.of("id", lock, "call", call.get("call"), "caller", callerOfFailedWork);
+        Stream<Object> common = Stream.of("id", lock, "call", call.get("call"), "caller", callerOfWork);
         client.emit("return", Stream.concat(common, Stream.of(fields)).toArray());
     }
 
