@@ -1430,7 +1430,7 @@
 
 - name: 'leak: a key that grows is reused'
   file: sim/internal/world/probe/reused.go
-  old: 'wasLeft && size == before && !isOwnKey'
-  new: 'wasLeft && size >= before && !isOwnKey'
+  old: '!wasLeft || size != before || alone[name] > size'
+  new: '!wasLeft || size < before || alone[name] < 0'
   tests:
     - ./sim/internal/cli TestScripts/findings

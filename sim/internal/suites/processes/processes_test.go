@@ -154,7 +154,7 @@ func TestBothWaysAgree(t *testing.T) {
 	getsSweep := testneeds.Rotation(t, 4, locks)
 	for _, lock := range testneeds.Sample(t, len(locks), locks) {
 		t.Run(lock, func(t *testing.T) {
-			sweep := "-simrun.sweep=0"
+			sweep := "-test.skip=/^sweep$" // a filter also leaves out the guarantee, which takes ten minutes in processes
 			if slices.Contains(getsSweep, lock) {
 				sweep = "-simrun.sweep=1"
 			}

@@ -13,12 +13,15 @@ func (f *findings) leavesSomethingInRedis() bool {
 	return f.shortHoldLeaves || len(f.calm.run.Survey.Left) > 0
 }
 
-// findReused returns the keys and channels that are the same after few holds and after more.
+// findReused returns the keys and channels that are the same after few holds and after more, with and without a rival.
 func (p prober) findReused() (names []string) {
-	few, more := p.leftAfter(2), p.leftAfter(5)
+	const longestName = 1000 // each result has them
+	few, more, alone := p.leftAfter(2, 2), p.leftAfter(2, 5), p.leftAfter(1, 5)
 	for name, size := range more {
 		isOwnKey := slices.Contains(p.strategy.Watched(history.GivenKey), name) // it must expire, or a crash blocks everybody
-		if before, wasLeft := few[name]; wasLeft && size == before && !isOwnKey {
+		before, wasLeft := few[name]
+		grows := !wasLeft || size != before || alone[name] > size
+		if !grows && !isOwnKey && len(name) <= longestName {
 			names = append(names, name)
 		}
 	}
@@ -26,10 +29,9 @@ func (p prober) findReused() (names []string) {
 	return names
 }
 
-// leftAfter returns the size of each thing that is left after some holds of two clients. It is empty if one of them fails.
-func (p prober) leftAfter(holds int) map[string]int {
-	const clients = 2
-	out := p.run(fmt.Sprintf("clients: %d\nsections: %d\nwork: 10ms\nlimit: 1m", clients, holds))
+// leftAfter returns the size of each thing that is left after some holds of each client. It is empty if one of them fails.
+func (p prober) leftAfter(clients, holds int) map[string]int {
+	out := p.runThinking("500ms", fmt.Sprintf("clients: %d\nsections: %d\nwork: 1s\nlimit: 2m", clients, holds)) // so a rival has to wait each time
 	if out.Report.Sections < clients*holds {
 		return nil
 	}
