@@ -31,7 +31,7 @@ func KeyAt(r *attempt.Run, now int64) *StandingKey {
 // AfterRelease asks why the owner's release has left the key. It returns nil if there was none.
 func (o *StandingKey) AfterRelease() Question {
 	t := o.Locked.Attempt
-	if attempt.At(t.Released) >= o.Until {
+	if o.Header.Claim || attempt.At(t.Released) >= o.Until {
 		return nil
 	}
 	return &Orphan{Attempt: t, Locked: o.Locked, From: attempt.At(t.Releasing), Until: o.Until, Bound: check.Bound(o.Header, "orphan")}

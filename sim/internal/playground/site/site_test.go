@@ -221,7 +221,7 @@ func TestPageSurvivesBadLinks(t *testing.T) {
 		{plain, "&run=0123", "#notice", "differs"},
 		{strings.Repeat("x", 200_000), "", "#notice", "too long"},
 		{markup + ": 1", "", "#mistake", markup},
-		{"retry: 1s\nacquire: SET KEY TOKEN NX PX LEASE\nrelease: |\n  SET " + markup + " 1\n  DEL KEY", "", "#proof", markup},
+		{"retry: 1s\nacquire: SET KEY TOKEN NX PX LEASE\nrelease: |\n  RPUSH " + markup + " 1\n  DEL KEY", "", "#proof", markup},
 		{plain + "\nrenew: |\n  local s = 'x'\n  while true do s = s .. s end", "", "#reason", "memory"},
 	} {
 		follow(c.lock, c.more)
