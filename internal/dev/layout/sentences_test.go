@@ -28,7 +28,7 @@ var sentenceReaders = map[string]string{
 	"internal/judge/attempt/rediserror.go":                   "it reads Redis's errors",
 	"sim/internal/world/virtual/slots.go locateReleaseError": "it reads the errors of Redis clients",
 	"internal/report/junit/junit.go withReason":              "it only avoids printing a sentence twice",
-	"internal/verdict/cause_first.go withDamageOf":                "a stored step has no kind, only its label",
+	"internal/verdict/cause_first.go withDamageOf":           "a stored step has no kind, only its label",
 	"lock/failure.go":                                    "it reads the errors of Redis and go-redis",
 	"internal/base/yamlfile/syntax.go":                   "it reads the YAML parser's errors",
 	"internal/base/stack/ancestor.go":                    "it reads Go's stack traces",
