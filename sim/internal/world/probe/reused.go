@@ -16,7 +16,11 @@ func (f *findings) leavesSomethingInRedis() bool {
 // findReused returns the keys and channels that are the same after few holds and after more, with and without a rival.
 func (p prober) findReused() (names []string) {
 	const longestName = 1000 // each result has them
-	few, more, alone := p.leftAfter(2, 2), p.leftAfter(2, 5), p.leftAfter(1, 5)
+	few := p.leftAfter(2, 2)
+	if len(few) == 0 {
+		return nil
+	}
+	more, alone := p.leftAfter(2, 5), p.leftAfter(1, 5)
 	for name, size := range more {
 		isOwnKey := slices.Contains(p.strategy.Watched(history.GivenKey), name) // it must expire, or a crash blocks everybody
 		before, wasLeft := few[name]
