@@ -92,8 +92,10 @@ func (r *Run) StepLine(e *Event) string {
 	if e.Kind == history.Accessed {
 		return r.sender(e).Line
 	}
-	if h := e.Attempt.Hold(); e.Kind == history.Entered && h != nil && h.Keyless() { // the line that has begun the work
-		return h.Acquired.Site.OwnLine()
+	if e.Kind == history.Entered {
+		if h := e.Attempt.Hold(); h != nil && h.Keyless() { // the line that has begun the work
+			return h.Acquired.Site.OwnLine()
+		}
 	}
 	if e.Kind == history.Raised {
 		return cmp.Or(e.Site.OwnLine(), r.sender(e).Line)
