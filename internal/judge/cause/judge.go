@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
+	"github.com/lockchaos/simrun/internal/judge/cause/observation"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -201,7 +202,8 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 		found, blamed = byOwnOrder(found, blamed, r, v)
 		markConsequence(&found, q)
 		if KindOf(found.Name) == Unexplained {
-			found = observed(found, q, v)
+			o := observation.Of(q, v)
+			found, blamed = observed(found, o), cmp.Or(o.Culprit, blamed)
 		}
 		if KindOf(found.Name) != Limit {
 			found.Events = slices.Compact(slices.Sorted(slices.Values(append(found.Events, numbers(question.Mishaps(q))...))))
@@ -213,7 +215,7 @@ func causesOf(r *attempt.Run, v *check.Violation) (causes []check.Attribution, c
 		}
 	}
 	if len(causes) == 0 {
-		return []check.Attribution{observed(check.Attribution{Name: noAnswer.Name, Follows: wrongEntryIn(r, v)}, nil, v)}, []*attempt.Event{nil}
+		return []check.Attribution{observed(check.Attribution{Name: noAnswer.Name, Follows: wrongEntryIn(r, v)}, observation.Of(nil, v))}, []*attempt.Event{nil}
 	}
 	return causes, culprits
 }

@@ -166,15 +166,22 @@ func (s *stuck) watchHolder(e *attempt.Event) {
 	}
 }
 
-// mayHideFailure reports whether a release's success proves nothing, because the lock drops its errors, and Redis has
-// not answered it.
+// mayHideFailure reports whether a release's success proves nothing. Either a fault has refused one of its commands for
+// good, or the lock drops its errors, and Redis has not answered it.
 func mayHideFailure(st *state.State, released *attempt.Event) bool {
-	if h := st.Header; !h.Records(history.EverySend) || h.Traits == nil || !h.Traits.MuteRelease {
+	h, sent := st.Header, released.Attempt.ReleaseRequests()
+	if !h.Records(history.EverySend) {
 		return false
 	}
-	last := released.Attempt.ReleaseRequests().Newest()
-	return last == nil || last.Reply == history.Error
+	if refused := sent.Last(isRefusedByFault); refused != nil && sent.After(refused).First(attempt.IsCommand(refused.Detail)) == nil {
+		return true
+	}
+	return h.Traits != nil && h.Traits.MuteRelease && (sent.Len() == 0 || sent.Newest().Reply == history.Error)
 }
+
+var isRefusedByFault = attempt.Where("refused by a fault", func(e *attempt.Event) bool {
+	return e.Reply == history.Error && e.Hits().Any()
+}, history.Command)
 
 // block notes that the lock may stay taken for one more lease. Among readers, the next release does
 // not disprove that.

@@ -27,6 +27,11 @@ var (
 		Title:     "a dead holder's permit outlived its lease",
 		Invariant: "store the end of each permit, and let each acquire remove those that are over",
 	}
+	permitOutlivesRelease = Observation{
+		Name:      "permit-outlives-release",
+		Title:     "a permit outlived its lease after its release had failed",
+		Invariant: permitOutlivesHolder.Invariant,
+	}
 	handedOver = Observation{
 		Name:      "handed-over",
 		Title:     "another client's request gave the key to a waiter that did not use it",
@@ -57,5 +62,5 @@ var (
 // Named lists them.
 var Named = []Observation{
 	borrowedToken, freeKeyIgnored, handedOver, keyPerServer, lateReconnect,
-	otherKey, permitOutlivesHolder, permitsShareTTL, refusedByOtherKey, refusedUnasked,
+	otherKey, permitOutlivesHolder, permitOutlivesRelease, permitsShareTTL, refusedByOtherKey, refusedUnasked,
 }

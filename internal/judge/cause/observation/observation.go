@@ -20,6 +20,7 @@ type Observation struct {
 	Invariant string // the rule that a lock must keep
 	Evidence  string // the facts of this run; "" if the violation's own text has them
 	Events    []*attempt.Event
+	Culprit   *attempt.Event // the finding stands at its line; nil leaves that to the question
 }
 
 // Of returns what a violation shows of one of its questions. q may be nil.

@@ -1,6 +1,8 @@
 package observation
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
@@ -9,10 +11,12 @@ import (
 
 // This file has the observations about clients that are kept out.
 
+var staysAfterRelease = seen("a key stayed after its release", "remove the key in each release, with the name and the token that the acquire has used")
+
 func orphan(o *question.Orphan) Observation {
 	if o.AfterRelease() {
 		sent := o.Requests().After(o.Releasing).Until(o.Until)
-		return seen("a key stayed after its release", "remove the key in each release, with the name and the token that the acquire has used").
+		return staysAfterRelease.
 			with("the requests of %s's release: %s", o.Thread, exchange(sent)).see(sent.Newest())
 	}
 	if o.Locked != nil && o.Locked.IsGift() {
@@ -48,16 +52,33 @@ func wait(w *question.Wait) Observation {
 	sent, refused := w.Log.All(attempt.IsRequest), w.Log.Last(attempt.By(w.Thread, history.Refused))
 	var o Observation
 	switch {
-	case refused != nil && sent.Before(refused).Len() == 0 && refused.Attempt.Requests().Len() == 0:
+	case refused != nil && refused.Attempt.Requests().Len() == 0 && sent.Before(refused).First(attempt.By(w.Thread, history.Command)) == nil:
 		o = refusedUnasked.see(refused.Attempt.ServiceSends(0, refused.At).Newest().WithFault()...)
 	case w.Asleep():
 		o = seen("a waiter was silent for long while nobody held the lock", invariant)
 	case w.IgnoredFreeKey() != nil:
 		o = freeKeyIgnored
 	case w.Property == "stuck":
+		if o, found := afterRelease(w); found && sent.Len() > 0 && sent.Newest().Reply != history.Error {
+			return o
+		}
 		o = seen("a waiter's requests did not get it a lock that nobody held", invariant)
 	default:
 		o = seen("acquires kept failing without a fault", invariant)
 	}
 	return o.with("%s was kept out for %s; its requests in the first %s: %s", w.Thread, rule.Span(w.Size), rule.Span(w.Bound), exchange(sent.Until(w.From+w.Bound))).see(refused)
+}
+
+// afterRelease describes the release after which Redis kept refusing a waiter.
+func afterRelease(w *question.Wait) (o Observation, found bool) {
+	t, o := w.StrandedPermit(), permitOutlivesRelease
+	if t == nil {
+		t, o = w.FutileRelease(), staysAfterRelease
+	}
+	if t == nil {
+		return o, false
+	}
+	sent := t.Requests().After(t.Releasing).Until(w.From + w.Bound)
+	o.Culprit = cmp.Or(sent.Last(attempt.HasMishap), sent.Last(attempt.Acts), question.ReleaseRequest(t))
+	return o.with("the requests of %s's release: %s", t.Thread, exchange(sent)).see(o.Culprit.Mishaps()...).see(o.Culprit, t.Released), true
 }

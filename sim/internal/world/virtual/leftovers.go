@@ -141,7 +141,7 @@ func (w *world) reportLeftovers() {
 	keeps := w.kept()
 	w.awaitDelayedMessages(keeps)
 	for _, r := range w.servers {
-		for _, left := range r.leftovers(keeps) {
+		for _, left := range r.leftovers(keeps, r.recorder.LeftInRedis) {
 			w.EmitAt(r.place)(left)
 		}
 	}
@@ -179,8 +179,9 @@ func (s *redisServer) noteDelay(m chaos.Message) {
 
 // awaitDelayedMessages lets them arrive if something is left, because what waits for one is no leak.
 func (w *world) awaitDelayedMessages(keeps []string) {
+	unrecorded := func(string, string, int, string) history.Event { return history.Event{} } // it may still go
 	for _, r := range w.servers {
-		if wait := time.Until(time.Unix(0, r.arrival.Load())); wait > 0 && len(r.leftovers(keeps))+len(w.lockGoroutines()) > 0 {
+		if wait := time.Until(time.Unix(0, r.arrival.Load())); wait > 0 && len(r.leftovers(keeps, unrecorded))+len(w.lockGoroutines()) > 0 {
 			time.Sleep(wait + leakGrace)
 		}
 	}
@@ -217,14 +218,14 @@ func (w *world) lockGoroutines() (left []stack.Goroutine) {
 const poolsOfLock = 4
 
 // leftovers lists the lock's subscriptions and its keys without expiry, except those in keeps.
-func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
+func (s *redisServer) leftovers(keeps []string, record func(thing, name string, size int, given string) history.Event) (left []history.Event) {
 	m := s.mini.Mini
 	isKept := func(name string) bool { // an adapter's options are text
 		return slices.Contains(keeps, name) || slices.Contains(keeps, history.KeyText(name))
 	}
 	for _, c := range slices.Sorted(slices.Values(m.PubSubChannels("*"))) {
 		if !has(&s.loaded.channels, c) && s.classifier().IsLockName(c) && !isKept(c) {
-			left = append(left, s.recorder.LeftInRedis(history.LeftSubscription, c, m.PubSubNumSub(c)[c], lockKey))
+			left = append(left, record(history.LeftSubscription, c, m.PubSubNumSub(c)[c], lockKey))
 		}
 	}
 	if n := m.PubSubNumPat(); n > 0 && isEmpty(&s.loaded.patterns) {
@@ -235,7 +236,7 @@ func (s *redisServer) leftovers(keeps []string) (left []history.Event) {
 			continue
 		}
 		size := entriesOf(m, k)
-		e := s.recorder.LeftInRedis(history.LeftKey, k, size, lockKey)
+		e := record(history.LeftKey, k, size, lockKey)
 		if writer, known := s.writers.Load(k); known {
 			e.Of, _ = writer.(int)
 		}
