@@ -66,13 +66,8 @@ func creatorSite() *Site {
 // onlyCreator returns the stack of the goroutines that wait for such a command, or nil if theirs differ. A profile
 // does not say which goroutine is which, but it costs a fraction of a dump.
 func onlyCreator() (only *trace) {
-	const spare = 8
-	records := make([]runtime.StackRecord, runtime.NumGoroutine()+spare)
-	n, ok := runtime.GoroutineProfile(records)
-	if !ok {
-		return nil
-	}
-	for i := range records[:n] {
+	records, _ := profile()
+	for i := range records {
 		var pcs counters
 		t := traceOf(&pcs, copy(pcs[:], records[i].Stack()))
 		if !slices.ContainsFunc(t.all(), func(f Frame) bool { return f.Func == withConn }) {

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
@@ -137,7 +138,27 @@ func Scrub(message string) string {
 
 // ScrubKey is [Scrub] for the name of a key, which is no secret.
 func ScrubKey(message string) string {
-	message = strings.ToValidUTF8(strings.TrimSpace(message[:min(len(message), maxRaw)]), "")
+	const mostKept = 1000
+	message = message[:min(len(message), maxRaw)]
+	scrubbed.Lock()
+	defer scrubbed.Unlock()
+	if _, isKnown := scrubbed.byMessage[message]; !isKnown {
+		if len(scrubbed.byMessage) == mostKept {
+			clear(scrubbed.byMessage)
+		}
+		scrubbed.byMessage[strings.Clone(message)] = scrub(message)
+	}
+	return scrubbed.byMessage[message]
+}
+
+// scrubbed has recent results, because a lock that retries gets the same few errors thousands of times.
+var scrubbed = struct {
+	sync.Mutex
+	byMessage map[string]string
+}{byMessage: map[string]string{}}
+
+func scrub(message string) string {
+	message = strings.ToValidUTF8(strings.TrimSpace(message), "")
 	words := strings.FieldsFunc(strings.ReplaceAll(message, "\n", "; "), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
 	message = token.ReplaceAllStringFunc(strings.Join(words, " "), func(t string) string {
 		if strings.HasPrefix(t, "user_script:") {

@@ -200,10 +200,13 @@ func (w *world) mayKeep(g stack.Goroutine) int {
 	return each * len(w.drivers()) * w.Scenario.Client.Keys * len(w.reachable())
 }
 
+// leakCensus serves all worlds, whose own goroutines have the same few stacks.
+var leakCensus stack.Census
+
 // lockGoroutines returns the goroutines that the locks have left.
 func (w *world) lockGoroutines() (left []stack.Goroutine) {
 	if !w.Strategy.HasShim() {
-		return bubbleGoroutines(engine.IsOfLock)
+		return leakCensus.Search(func() []stack.Goroutine { return bubbleGoroutines(engine.IsOfLock) })
 	}
 	for _, p := range w.Processes() {
 		if own := lockers.ProcessOf(p.drivers[0].Lock); own != nil {

@@ -27,9 +27,9 @@ import (
 // reaches a real server. A host name would cause a DNS lookup.
 const unreachable = topology.Host + ":6379"
 
-// readBuffer replaces go-redis's 32 KiB, because replies are short. The write buffer keeps its
-// size, because it decides which commands share a message.
-const readBuffer = 1 << 10
+// These replace go-redis's buffers of 32 KiB, because a client may dial thousands of times in an outage. The write
+// buffer decides which commands share a message, so it has room for a long script.
+const readBuffer, writeBuffer = 1 << 10, 8 << 10
 
 // pool is one client's connections to one server.
 type pool struct {
@@ -43,9 +43,10 @@ type pool struct {
 	dialed atomic.Int64 // connections so far
 	closed atomic.Bool  // the process has closed rdb
 
-	mu        sync.Mutex
-	conns     []*conn
-	sentinels []*conn
+	mu         sync.Mutex
+	conns      []*conn
+	sentinels  []*conn
+	endedConns int64 // those of the server, when conns last lost some
 }
 
 func newPool(p *process, r *redisServer, database int) *pool {
@@ -71,6 +72,7 @@ func newPool(p *process, r *redisServer, database int) *pool {
 		ContextTimeoutEnabled:    p.scenario.Client.ContextTimeouts,
 		PoolSize:                 engine.PoolSize(p.scenario.Client.Pool),
 		ReadBufferSize:           readBuffer,
+		WriteBufferSize:          writeBuffer,
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 		Limiter:                  &l.dead,
 		Dialer:                   l.dialAddress,
@@ -119,12 +121,20 @@ func (l *pool) dial(ctx context.Context, a topology.Address) (net.Conn, error) {
 	} else if err := l.toxics.join(c, near, far); err != nil {
 		return nil, err
 	}
-	l.mu.Lock()
-	isOver := func(old *conn) bool { return old.traffic.isOver() } // a long run would keep all their buffers
-	l.conns = append(slices.DeleteFunc(slices.Clone(l.conns), isOver), c)
-	l.mu.Unlock()
+	l.add(c)
 	l.server.accept(c)
 	return skipsPings{pausedWrites{afterContext{c.near}, c}, near.Stopped}, nil
+}
+
+// add lists a new connection. It forgets those that are over, because a long run would keep all their buffers.
+func (l *pool) add(c *conn) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if ended := l.server.endedConns.Load(); ended != l.endedConns {
+		l.endedConns = ended
+		l.conns = slices.DeleteFunc(slices.Clone(l.conns), func(old *conn) bool { return old.traffic.isOver() })
+	}
+	l.conns = append(l.conns, c)
 }
 
 // wakesLate draws whether a resumed client sees its passed deadline before a waiting reply.

@@ -60,6 +60,8 @@ type redisServer struct {
 
 	crossSlot atomic.Pointer[[]string] // in a survey; see noteSlots
 
+	endedConns atomic.Int64 // grows when both ends of a connection are closed
+
 	entered atomic.Uint64 // engine.Entered at the last command
 	idle    atomic.Int64  // commands since a client last entered
 	most    int64         // limit of idle
@@ -157,9 +159,16 @@ func (s *redisServer) accept(c *conn) {
 
 func (c *conn) forget() {
 	c.lose(c.traffic.disconnect()...)
+	c.countIfOver()
 	c.srv.mu.Lock()
 	defer c.srv.mu.Unlock()
 	delete(c.srv.open, c)
+}
+
+func (c *conn) countIfOver() {
+	if c.traffic.isOver() {
+		c.srv.endedConns.Add(1)
+	}
 }
 
 // reset resets the connection from the server's end, and reports whether it was open.

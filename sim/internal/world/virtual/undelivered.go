@@ -13,6 +13,7 @@ import (
 func (c *conn) fails(err error) {
 	if errors.Is(err, net.ErrClosed) {
 		c.traffic.abandon()
+		c.countIfOver()
 	}
 	if !c.process.Alive() {
 		return

@@ -127,7 +127,7 @@ func clientAt(port int, e *wire.Env) *redis.Client {
 	if clients[port] == nil {
 		clients[port] = redis.NewClient(&redis.Options{
 			Addr: net.JoinHostPort(e.Host, strconv.Itoa(port)), DB: e.DB, Protocol: 2, DisableIdentity: true,
-			MinRetryBackoff: time.Nanosecond, MaxRetryBackoff: time.Nanosecond, ReadBufferSize: 1 << 10,
+			MinRetryBackoff: time.Nanosecond, MaxRetryBackoff: time.Nanosecond, ReadBufferSize: 1 << 10, WriteBufferSize: 8 << 10,
 			DialTimeout: e.Go.DialTimeout, ReadTimeout: e.Go.ReadTimeout, ContextTimeoutEnabled: e.Go.ContextTimeouts, PoolSize: e.Go.PoolSize,
 			MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 			Dialer: func(ctx context.Context, _, address string) (net.Conn, error) {
