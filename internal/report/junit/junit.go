@@ -63,9 +63,9 @@ type testCase struct {
 	steps string // of its first violation
 }
 
-// tellAllInFirstProblem puts each problem's message and text into the text of the first failure, and likewise for
-// the errors. Jenkins and GitLab show nothing else. Jenkins prefers the first error to a failure, so both have all.
-func (c *testCase) tellAllInFirstProblem() {
+// joinProblems leaves at most one failure and one error, because Jenkins and GitLab expect no more. Jenkins prefers
+// the error, so the text of both has each problem's message and text.
+func (c *testCase) joinProblems() {
 	var parts []string
 	for _, p := range slices.Concat(c.Failures, c.Errors) {
 		parts = append(parts, strings.TrimSpace(p.withReason()))
@@ -79,6 +79,7 @@ func (c *testCase) tellAllInFirstProblem() {
 			problems[0].Text = all
 		}
 	}
+	c.Failures, c.Errors = c.Failures[:min(1, len(c.Failures))], c.Errors[:min(1, len(c.Errors))]
 }
 
 type skip struct {
@@ -107,7 +108,7 @@ func Write(w io.Writer, dir string, r results.Results, runs evidence.Runs) error
 		suite := testSuite{summary: summary{Name: name, Time: wallTime(seconds)}, Cases: cases}
 		for i, c := range cases {
 			suite.count(c)
-			cases[i].tellAllInFirstProblem()
+			cases[i].joinProblems()
 		}
 		all.Tests, all.Failures, all.Errors = all.Tests+suite.Tests, all.Failures+suite.Failures, all.Errors+suite.Errors
 		all.Suites = append(all.Suites, suite)

@@ -107,3 +107,14 @@ func writeAndRead(t *testing.T, dir string, r results.Results, into any) {
 		t.Fatal(err)
 	}
 }
+
+func TestACaseHasOneFailureWithAllReasons(t *testing.T) {
+	misses := []results.Mismatch{{Text: "first reason"}, {Text: "second reason"}}
+	failed := results.Strategy{Name: "y", Verdict: results.Fail, Mismatches: misses}
+	var back testSuites
+	writeAndRead(t, "", results.Results{Scenarios: []results.Scenario{{Name: "x", Strategies: []results.Strategy{failed}}}}, &back)
+	got := back.Suites[0].Cases[0].Failures
+	if len(got) != 1 || !strings.Contains(got[0].Text, "first reason") || !strings.Contains(got[0].Text, "second reason") {
+		t.Errorf("got %+v", got)
+	}
+}

@@ -41,10 +41,7 @@ func (r repository) npmPackage(dir string) installedPackage {
 				break
 			}
 			_, lockFile := r.managerFor(toolchains[history.Node], dir)
-			command := "npx --no-install simrun"
-			if !filepath.IsLocal(relativePath(dir, r.dir)) { // npx looks only in the folders above
-				command = r.argument(filepath.Join(dir, "node_modules", ".bin", "simrun"))
-			}
+			command := r.argument(filepath.Join(dir, "node_modules", ".bin", "simrun"))
 			return installedPackage{language: history.Node, files: []string{file, manifest, lockFile}, command: command}
 		}
 		if dir == r.root {

@@ -33,9 +33,25 @@ const (
 type toolchain struct {
 	action, inputs string
 	name, version  string
-	versionFiles   []string
+	versionFiles   []versionFile    // the last that has a version applies
 	managers       []packageManager // the first whose file exists applies
 }
+
+// versionFile is a file from which an action can read the version of a language.
+type versionFile struct {
+	name string
+	pin  *regexp.Regexp // the file must have it; may be nil
+}
+
+var pythonVersionFiles = []versionFile{
+	{"pyproject.toml", regexp.MustCompile(`(?m)^\s*(requires-python|python)\s*=`)},
+	{name: ".python-version"},
+	{"Pipfile", regexp.MustCompile(`(?m)^\s*python(_full)?_version\s*=`)}, // Pipenv takes no other
+}
+
+// installPnpm installs the version that package.json pins. npx would refuse to run in a project whose devEngines name pnpm.
+const installPnpm = `npm install --global "$(node -p 'const p = require("./package.json"); p.packageManager?.split("+")[0] ?? ` +
+	`"pnpm@" + ([p.devEngines?.packageManager].flat().find((m) => m?.name === "pnpm")?.version ?? 10)')"`
 
 // packageManager installs the packages that a file lists. Without a file, it installs those of the starter.
 type packageManager struct {
@@ -48,7 +64,7 @@ type packageManager struct {
 var projectTable = regexp.MustCompile(`(?m)^\s*\[(project|tool\.poetry)\]`)
 
 var toolchains = map[history.Language]toolchain{
-	history.Python: {action: "actions/setup-python@v6", name: "python", version: "3.13", versionFiles: []string{".python-version"}, managers: []packageManager{
+	history.Python: {action: "actions/setup-python@v6", name: "python", version: "3.13", versionFiles: pythonVersionFiles, managers: []packageManager{
 		{file: "uv.lock", install: `pip install uv && uv sync --frozen --all-packages && echo "SIMRUN_PYTHON=$PWD/.venv/bin/python" >>"$GITHUB_ENV"`},
 		{file: "poetry.lock", install: `pip install poetry && poetry install && echo "SIMRUN_PYTHON=$(poetry env info --executable)" >>"$GITHUB_ENV"`},
 		{file: "requirements.txt", install: "pip install -r requirements.txt"},
@@ -57,21 +73,22 @@ var toolchains = map[history.Language]toolchain{
 		{file: "setup.py", install: "pip install -e .", isGuess: true},
 		{install: "pip install redis", isGuess: true},
 	}},
-	history.Node: {action: "actions/setup-node@v6", name: "node", version: "22", versionFiles: []string{".nvmrc", ".node-version"}, managers: []packageManager{
-		{file: "pnpm-lock.yaml", install: "npx --yes pnpm@10 install --frozen-lockfile"},
+	history.Node: {action: "actions/setup-node@v6", name: "node", version: "22", versionFiles: []versionFile{{name: ".nvmrc"}, {name: ".node-version"}}, managers: []packageManager{
+		{file: "pnpm-lock.yaml", install: installPnpm + " && pnpm install --frozen-lockfile"},
 		{file: "yarn.lock", install: "YARN_NODE_LINKER=node-modules npx --yes corepack@0.34 yarn install"}, // the shim cannot load from Yarn's archives
 		{file: "package-lock.json", install: "npm ci"},
 		{file: "package.json", install: "npm install"},
 		{install: "npm install ioredis@5 typescript@5", isGuess: true},
 	}},
 	// simrun builds the Maven or Gradle project itself.
-	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "21", versionFiles: []string{".java-version"}},
+	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "21", versionFiles: []versionFile{{name: ".java-version"}}},
 }
 
 // workflow is a new workflow file.
 type workflow struct {
 	text         string
 	files        []string // that the user must commit with it
+	loaded       []string // the further files and folders on which the test depends
 	guesses      []string // the install commands that no list of packages confirms
 	buildsSource bool
 }
@@ -85,6 +102,7 @@ func (r repository) workflow(test string) (workflow, error) {
 	w := workflow{text: string(example), files: []string{test}, buildsSource: true}
 	if isDir(test) {
 		w.text, err = r.goWorkflow(w.text, test, baselineFlag("-simrun.baseline", test))
+		w.text = r.withPathsComment(w.text, r.loadedByGoTest(test))
 		return w, err
 	}
 	arguments, locks, err := r.argumentsFor(test)
@@ -96,6 +114,7 @@ func (r repository) workflow(test string) (workflow, error) {
 	var steps []string
 	for _, lock := range locks {
 		steps = append(steps, r.setUp(&w, history.LanguageOf(lock), filepath.Dir(lock)))
+		w.loaded = append(w.loaded, r.loadedBy(lock)...)
 	}
 	command := "simrun"
 	if installed.language != "" {
@@ -107,6 +126,10 @@ func (r repository) workflow(test string) (workflow, error) {
 	}
 	steps = append(distinct(steps), r.runStep(r.dir, command+" "+arguments+baselineFlag("-baseline", r.dir)+" -out "+workflowReport))
 	w.text = strings.Replace(w.text, exampleStep, strings.Join(steps, ""), 1)
+	if baseline := filepath.Join(r.dir, verdict.BaselineFolder); isDir(baseline) {
+		w.loaded = append(w.loaded, baseline)
+	}
+	w.text = r.withPathsComment(w.text, slices.Concat(w.files, w.loaded))
 	w.files, w.guesses = distinct(w.files), distinct(w.guesses)
 	return w, nil
 }
@@ -154,8 +177,9 @@ func (r repository) setUp(w *workflow, language history.Language, dir string) st
 		return ""
 	}
 	chosen := fmt.Sprintf("%s-version: %q", t.name, t.version)
-	for _, name := range t.versionFiles {
-		if file := r.fileAbove(dir, name); file != "" {
+	for _, v := range t.versionFiles {
+		if file := r.fileAbove(dir, v.name); file != "" && (v.pin == nil || fileMatches(file, v.pin)) {
+			w.loaded = append(w.loaded, file)
 			chosen = fmt.Sprintf("%s-version-file: %q", t.name, relativePath(r.root, file))
 		}
 	}
@@ -165,7 +189,7 @@ func (r repository) setUp(w *workflow, language history.Language, dir string) st
 		steps, w.guesses = steps+"      # This step is a guess. It must install the packages that your lock needs.\n", append(w.guesses, m.install)
 	}
 	if file != "" {
-		dir = filepath.Dir(file)
+		dir, w.loaded = filepath.Dir(file), append(w.loaded, file)
 	}
 	if m.install == "" {
 		return steps

@@ -102,6 +102,7 @@ func (t *trial) notePackages(l *locker) {
 	if language := t.in.language.name; language == history.Python || language == history.Node {
 		got, _ := call(l, wire.Input{Method: "packages"}, time.Second) // the next call meets the same failure
 		t.d.Options.warnings = append(t.d.Options.warnings, unsupportedWarnings(language, got.Packages)...)
+		t.d.Sources = got.Sources
 	}
 }
 

@@ -35,6 +35,8 @@ type description struct {
 	Options  options
 	Files    Files
 
+	// Sources are the files outside of installed packages that the dry run has loaded. Only Python and Node list them.
+	Sources []string
 	// Dispensable are the refused operations without which the lock has worked in the dry run.
 	Dispensable []string
 	// Denied says why the dry run was kept from a real file, or is empty. It makes each run unknown at once.
@@ -137,6 +139,13 @@ func Checksum(described string) string {
 	var d description
 	_ = json.Unmarshal([]byte(described), &d) // Parse has accepted it
 	return d.Checksum
+}
+
+// Sources returns the project's files that the adapter of a result of [Describe] has loaded.
+func Sources(described string) []string {
+	var d description
+	_ = json.Unmarshal([]byte(described), &d) // Describe has written it
+	return d.Sources
 }
 
 // Parse makes a strategy from a result of [Describe]. An interpreter that cannot fork starts with the first

@@ -21,7 +21,7 @@ const { Process, state, misused } = require("./process.cjs");
  */
 async function perform(adapter, message) {
   if (message.method === "load" || message.method === "new") return loading.until(() => build(adapter, message));
-  if (message.method === "packages") return { packages: packages.versions() };
+  if (message.method === "packages") return { packages: packages.versions(), sources: [...packages.sources] };
   state.current.hasUsedLock = true;
   return (await state.current.callers.get(message.id)?.perform(message)) ?? {};
 }

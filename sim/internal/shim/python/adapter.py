@@ -172,13 +172,18 @@ def _packages() -> dict[str, str]:
     return {name: str(vars(module).get("__version__", "")) for name, module in modules.items()}
 
 
+def _sources() -> list[str]:
+    files = (vars(module).get("__file__") for module in list(sys.modules.values()) if type(module) is types.ModuleType)
+    return [file for file in files if file and frames.is_project(file)]
+
+
 def _call(message: link.Message) -> None:
     if message["method"] == "load" or (message["method"] == "new" and message["id"] == 1):
         _first_calls.append(message)
     elif message["method"] == "new":
         scheduler.spawn(lambda: _build(message["id"], lambda: message, Env(lambda: message["env"], message["env"]["db"])))
     elif message["method"] == "packages":
-        link.emit("return", call=message["call"], packages=_packages())
+        link.emit("return", call=message["call"], packages=_packages(), sources=_sources())
     else:
         _callers[message["id"]].submit(message)
 

@@ -148,6 +148,7 @@ type Output struct {
 	Options map[string]json.RawMessage `json:",omitempty"` // of the adapter, for the method "load"
 
 	Packages map[string]string `json:",omitempty"` // for the method "packages": the version of each loaded one, which may be ""
+	Sources  []string          `json:",omitempty"` // for that method: the loaded files of the project
 
 	// Only for Go.
 	Wraps    []string       `json:",omitempty"` // the classes of the sentinels that Error wraps

@@ -32,6 +32,8 @@ func TestWorkflows(t *testing.T) {
 		{"node", "npm init -y && npm install --package-lock-only ioredis@5 && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
 		{"wheel", "cp " + packages + "/*.whl . && echo '[tool.ruff]' >pyproject.toml && mkdir app migrations && printf '[packages]\\nredis = \"*\"\\n' >Pipfile && simrun new lock.py", "lock.py", "s/timeout=LEASE, //"},
 		{"yarn", "cp " + packages + "/*.tgz . && echo '{\"packageManager\": \"yarn@4.9.2\"}' >package.json && npx --yes corepack@0.34 yarn add ioredis@5 simrun@file:$(ls *.tgz) && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
+		{"pnpm", "cp " + packages + "/*.tgz . && npm install --prefix ../.pnpm pnpm@12 && echo .pnpm >../.gitignore && PATH=$PWD/../.pnpm/node_modules/.bin:$PATH && pnpm init && " +
+			"pnpm add ioredis@5 ./*.tgz && echo node_modules >.gitignore && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
 		{"java", "simrun new Lock.java", "Lock.java", "s/.nx()//"},
 		{"spec", "simrun new redis-py", "lock.yaml", "s/ NX//"},
 		{"scenario", "printf '" + invariant + "' >gate.yaml", "gate.yaml", "s/lease: 30s/lease: 10s/"},
@@ -66,7 +68,7 @@ func runWorkflow(t *testing.T, project, workspace string, wantCode int) {
 	bin := t.TempDir()
 	machine := newFolder(t, bin)
 	script := fmt.Sprintf("set -e\nexport GITHUB_WORKSPACE='%s' GOBIN='%s' SIMRUN_REPOSITORY='file://%s' SIMRUN_COMMIT=HEAD\ngit clone -q '%s' '%[1]s'\n", workspace, bin, checkoutPath(t), project)
-	script += "export GITHUB_ENV=$GOBIN/env && touch $GITHUB_ENV\n"
+	script += "export NPM_CONFIG_PREFIX=$GOBIN/npm PATH=$GOBIN/npm/bin:$PATH GITHUB_ENV=$GOBIN/env && touch $GITHUB_ENV\n"
 	for _, step := range workflow.Jobs["lock"].Steps {
 		if strings.HasPrefix(step.Uses, "actions/setup-python") {
 			machine.activateVenv()
