@@ -231,3 +231,21 @@ func TestReportOnTelephone(t *testing.T) {
 			chromedp.WaitVisible("#gc-pause--fenced[open] .step"))
 	})
 }
+
+func TestATelephoneScrollsToTheViolationAndKeepsTheNames(t *testing.T) {
+	testneeds.InCI(t)
+	dir := t.TempDir()
+	path := writeReport(t, dir, reporttest.WithMisfits(t, dir, "expiry", "gc-pause"))
+	const cell = ".worst "
+	const showsBoth = `(() => {
+		const [box, names, mark] = [".tl-scroll", ".tl-names", ".tl-at"].map((part) => document.querySelector(".worst " + part)?.getBoundingClientRect());
+		return Boolean(mark) && names.left >= box.left && names.right <= mark.left && mark.right <= box.right;
+	})()`
+	browse(t, path, 390, func(ctx context.Context) {
+		do(t, ctx, chromedp.Click(cell+".look summary"), chromedp.WaitVisible(cell+".ev"))
+		for _, left := range []int{0, 1000} {
+			do(t, ctx, evaluate(fmt.Sprintf(`document.querySelector(".worst .tl-scroll").scrollTo(%d, 0), true`, left)), chromedp.Click(cell+`[data-act="violation"]`))
+			until(t, ctx, showsBoth)
+		}
+	})
+}

@@ -1,3 +1,4 @@
+# Its fair lock has the same files, and so gets the flaws of the plain one.
 name: Redisson
 language: Java
 files: redisson/

@@ -5,6 +5,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// A waiter that drops its pause only after many tries can pass, because simrun skips its polls before that.
 var busyLoop = rule.Entry{
 	Name:     "busy-loop",
 	Mistake:  "a goroutine loops without ever waiting",

@@ -5,6 +5,8 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// A script's undeclared key of another slot works, as on a Cluster of one shard, and gets only a note. If the client itself
+// refuses the keys of a renewal and the lock ignores that, the lock seems not to renew.
 var crossSlot = rule.Entry{
 	Name:     "cross-slot",
 	Mistake:  "one request uses keys of different slots, which Redis Cluster refuses",

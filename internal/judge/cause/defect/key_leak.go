@@ -6,6 +6,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// The probe has no failed work, so a counter that only such work writes counts as a leak.
 var keyLeak = rule.Entry{
 	Name:     "key-leak",
 	Mistake:  "the lock leaves a key that never expires",

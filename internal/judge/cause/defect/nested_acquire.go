@@ -5,6 +5,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// If a holder starts a further step that its own lock refuses, nothing reports that the step was dropped.
 var nestedAcquire = rule.Entry{
 	Name:     "nested-acquire",
 	Mistake:  "the holder asks for its lock again, and waits for itself",

@@ -6,6 +6,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
+// In Go, it shows only if the release sends a request, or if a library's error says that the lock is not held.
 var releaseWithoutGrant = rule.Entry{
 	Name:     "release-without-grant",
 	Mistake:  "the caller releases a lock that it did not get",

@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// A release that shortens its key's expiry, as ShedLock's lockAtLeastFor does, can look like a renewal.
 var renewsAfterRelease = rule.Entry{
 	Name:     "renews-after-release",
 	Mistake:  "the renewals go on after the release",

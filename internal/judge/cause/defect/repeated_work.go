@@ -6,6 +6,8 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
+// It shows only in virtual time, and only if the handler returns. A second call of failed work returns at once, so nothing
+// checks that it has the lock.
 var repeatedWork = rule.Entry{
 	Name:     "repeated-work",
 	Mistake:  "the caller runs the work again after it has completed",

@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// A token that is the time in nanoseconds passes, because no two tries share an instant of virtual time.
 var reusedToken = rule.Entry{
 	Name:     "reused-token",
 	Mistake:  "two tries or acquires of one process use the same token",

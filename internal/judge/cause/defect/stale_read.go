@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// A monitor that asks the replica for its key can stop a rightful holder, and still not get this name.
 var staleRead = rule.Entry{
 	Name:     "stale-read",
 	Mistake:  "the lock asks a replica who holds the key",

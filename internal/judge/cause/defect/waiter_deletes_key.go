@@ -7,6 +7,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// A lock that deletes an older version's key without a TTL gets this name too.
 var waiterDeletesKey = rule.Entry{
 	Name:     "waiter-deletes-key",
 	Mistake:  "an acquire deletes the key of another holder",

@@ -8,6 +8,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+// No observer watches an old primary, so each violation near one of its answers gets this cause.
 var lostKey = rule.Entry{
 	Name:       "lost-key",
 	Harm:       "two holders if Redis loses the key in a failover, a restart or an eviction",

@@ -14,6 +14,7 @@ class Timeline {
     this.onselect = () => {};
     this.build();
     this.listen();
+    if (data.at >= 0) this.uncover(data.at);
     new ResizeObserver(() => this.later()).observe(this.svg);
     this.later();
   }
@@ -41,7 +42,7 @@ class Timeline {
     };
     button("+", "Zoom in", () => this.zoom(0.5)).dataset.act = "in";
     button("−", "Zoom out", () => this.zoom(2)).dataset.act = "out";
-    if (this.data.at >= 0) button("Violation", "Show the violation", () => this.show(this.data.focus[0], this.data.focus[1])).dataset.act = "violation";
+    if (this.data.at >= 0) button("Violation", "Show the violation", () => this.showViolation()).dataset.act = "violation";
     button("Whole run", "Show the whole run", () => this.reset()).dataset.act = "reset";
     make("span", "tl-hint", bar, "drag to zoom in, or Ctrl + wheel; keys: ← → events, + − zoom, 0 whole run");
 
@@ -93,6 +94,11 @@ class Timeline {
     this.later();
   }
 
+  showViolation() {
+    this.show(this.data.focus[0], this.data.focus[1]);
+    this.uncover(this.data.at);
+  }
+
   reset() { const w = this.whole(); this.show(w.from, w.to); }
 
   // zoom scales the window about a time; the selected event, or the middle, by default.
@@ -124,15 +130,15 @@ class Timeline {
     b.textContent = Draw.clock(m[2]) + "  ";
     this.readout.append(b, m[4]);
     this.draw();
-    this.uncover(m);
+    this.uncover(m[2]);
     this.onselect(seq);
   }
 
-  // uncover scrolls a timeline that is wider than its window to a mark.
-  uncover(m) {
+  // uncover scrolls a timeline that is wider than its window to a time.
+  uncover(at) {
     const box = this.svg.closest(".tl-scroll"), names = box.querySelector(".tl-names").offsetWidth;
     if (box.scrollWidth <= box.clientWidth) return;
-    const x = ((m[2] - this.view.from) / (this.view.to - this.view.from)) * this.svg.clientWidth;
+    const x = ((at - this.view.from) / (this.view.to - this.view.from)) * this.svg.clientWidth;
     const wide = box.clientWidth - names;
     if (x < box.scrollLeft + 20 || x > box.scrollLeft + wide - 20) box.scrollLeft = x - wide / 2;
   }

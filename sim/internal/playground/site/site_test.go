@@ -180,6 +180,37 @@ func TestRepairsLeadToALockWithoutDefects(t *testing.T) {
 	}
 }
 
+func TestThePageSaysOnlyWhatItHasRun(t *testing.T) {
+	t.Parallel()
+	_, page := publish(t)
+	p := visit(t, page, 1280)
+	p.expect("#harm", "wrong data")
+	p.set("#slider-lease", "55000")
+	p.expect("#story", "your numbers")
+
+	p.set("#slider-lease", "30000")
+	p.typeLock("retry: 500ms\nrelease: DEL KEY\nacquire: SET KEY TOKEN PX LEASE")
+	p.expect("#causes li", "non-atomic-acquire")
+	p.until("$('#use-mend, #no-mend')")
+	p.click("#use-mend")
+	p.until("/NX/.test($('#lock').value)")
+
+	open := func(preset, scenario string) {
+		p.set("#preset", preset)
+		p.until("/done/.test($('#result').dataset.state)")
+		p.eval("$('#result').dataset.state = '', location.hash = new URLSearchParams({scenario: %q, lock: $('#lock').value, seed: 1})", scenario)
+	}
+	open("watchdog", "partition")
+	p.until("/breaks/i.test($('#finding-lease').textContent)")
+	p.expect("#finding-lease", "values tried")
+	for _, scenario := range []string{"failover", "redis-restart"} {
+		open("fenced", scenario)
+		if p.expect("#causes", "lost-key"); strings.Contains(p.text("#causes"), "eviction off") {
+			t.Errorf("%s: %s", scenario, p.text("#causes"))
+		}
+	}
+}
+
 // replay runs the page's command with the simrun in bin, and compares the histories.
 func (p tab) replay(bin string) {
 	p.Helper()
