@@ -4,10 +4,11 @@ import "slices"
 
 // Workload is a scenario without faults that is small enough to try each fault at each message.
 type Workload struct {
-	Name    string // one word
-	Summary string
-	Quorum  bool // it is for locks that span several servers; the others are for locks that do not
-	Claim   bool // it is only for locks that claim a periodic job
+	Name      string // one word
+	Summary   string
+	Quorum    bool // it is for locks that span several servers; the others are for locks that do not
+	Claim     bool // it is only for locks that claim a periodic job
+	Semaphore bool // it is only for locks with several permits
 	// Seeds, if above 0, multiplies the seeds. A race needs many timings, and pays for them with fewer faults.
 	Seeds int
 	// Calm means that it gets no faults, because its timing is the test. The messages of neighbours
@@ -82,6 +83,11 @@ var Workloads = withQuorumCopies([]Workload{{
 }, {
 	Name: "job", Summary: "Three servers ask once in each period for a short job.", Claim: true,
 	keys: "clients: 3\nsections: 2\nclient: {ask-every: 2m, timer-delay: 0s..3s, attempts: 1, acquire-context: {deadline: 1s}}\nthink: 0s\nwork: 50ms",
+}, {
+	// The other workloads end before a lost permit is missed.
+	Name: "refill", Summary: "The clients ask for all permits, and again after more than a lease.", Semaphore: true,
+	only: func(h Hit) bool { return h.Fault.Name == "busy" && h.Client == "A" }, // the others depend on the permits
+	keys: "clients: 2\nsections: 2\nthink: 40s\nwork: 8s\nhappens: [contended]",
 }, {
 	Name: "quorum", Summary: "Two clients use three servers twice, for 3 ms.", Quorum: true,
 	keys: "clients: 2\nservers: 3\nsections: 2\nthink: 0s\nwork: 3ms",

@@ -18,6 +18,10 @@ type vacancy struct {
 	next    *state.Client // waits beside a free place after the last event; nil: nobody does
 	last    int64         // the time of the last event
 
+	// A client that only tries does not wait between its tries. That time counts if a refusal both begins and ends it.
+	wasRefused   bool // beside a free place, and the holders are the same since
+	betweenTries int64
+
 	most          int   // the most holders while clients waited
 	waited        int64 // the time waited with that many holders
 	waiter        *state.Client
@@ -31,6 +35,7 @@ func (v *vacancy) event(e *attempt.Event) {
 	if st.LastFault == st.Now || e.Kind == history.Crashed || v.isFailedRelease(e) {
 		v.cause = st.Now
 	}
+	before := v.holders
 	v.holders, v.next, v.last = 0, nil, e.At
 	for _, c := range st.Clients {
 		if c.Holds() && !c.Crashed {
@@ -40,8 +45,18 @@ func (v *vacancy) event(e *attempt.Event) {
 	if v.holders > v.most {
 		v.close()
 	}
-	if len(st.Inside) > 0 && v.holders < st.Header.Permits && st.Active == 0 && slices.ContainsFunc(st.Clients, (*state.Client).Waits) {
+	hasFreePlace := len(st.Inside) > 0 && v.holders < st.Header.Permits && st.Active == 0
+	if hasFreePlace && slices.ContainsFunc(st.Clients, (*state.Client).Waits) {
 		v.next = st.LongestWaiter()
+	}
+	switch {
+	case !hasFreePlace || v.holders != before || v.cause == st.Now:
+		v.wasRefused, v.betweenTries = false, 0
+	case e.Kind == history.Refused && !e.HasEndedContext() && st.Who != nil:
+		if v.betweenTries > 0 {
+			v.addWait(st.Who, v.betweenTries)
+		}
+		v.wasRefused, v.betweenTries = true, 0
 	}
 }
 
@@ -58,13 +73,20 @@ func (v *vacancy) count() {
 	if v.cause.Known() {
 		from = max(from, state.After(v.cause.At, v.st.Header.Lease))
 	}
-	if v.next == nil || v.holders < v.most || v.st.Now.At <= from {
-		return
+	switch passed := v.st.Now.At - from; {
+	case v.holders < v.most || passed <= 0:
+	case v.next != nil:
+		v.addWait(v.next, passed)
+	case v.wasRefused:
+		v.betweenTries += passed
 	}
+}
+
+func (v *vacancy) addWait(waiter *state.Client, wait int64) {
 	if v.waited == 0 {
-		v.most, v.waiter, v.asked, v.after = v.holders, v.next, v.next.Asked, v.cause
+		v.most, v.waiter, v.asked, v.after = v.holders, waiter, waiter.Asked, v.cause
 	}
-	v.waited += v.st.Now.At - from
+	v.waited += wait
 	v.before = v.st.Now
 }
 

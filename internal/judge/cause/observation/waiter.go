@@ -78,7 +78,7 @@ func afterRelease(w *question.Wait) (o Observation, found bool) {
 	if t == nil {
 		return o, false
 	}
-	sent := t.Requests().After(t.Releasing).Until(w.From + w.Bound)
+	sent := t.ReleaseRequests()
 	o.Culprit = cmp.Or(sent.Last(attempt.HasMishap), sent.Last(attempt.Acts), question.ReleaseRequest(t))
 	return o.with("the requests of %s's release: %s", t.Thread, exchange(sent)).see(o.Culprit.Mishaps()...).see(o.Culprit, t.Released), true
 }

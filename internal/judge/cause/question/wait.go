@@ -251,9 +251,9 @@ func (w *Wait) AwaitedForever() *attempt.Event {
 		}
 	}
 	last := l.Last(attempt.Where("request of "+w.Thread, func(e *attempt.Event) bool {
-		isOfSibling := e.Call == history.InBackground && e.Attempt.Thread != w.Thread
+		isOfOtherCode := e.Call == history.InBackground && (e.Attempt.Thread != w.Thread || e.Of == 0)
 		holdsUpAcquire := e.Kind == history.OtherCommand && e.Call == history.InAcquire
-		return attempt.IsRequest.Match(e) && !isOfSibling || holdsUpAcquire
+		return attempt.IsRequest.Match(e) && !isOfOtherCode || holdsUpAcquire
 	}, history.Command, history.OtherCommand))
 	if last == nil || last.Call != history.InAcquire || last.Answered != 0 || l.After(last).First(attempt.IsBlockedCall) == nil {
 		return nil

@@ -131,7 +131,7 @@ func (s *sweeper) play(ctx context.Context, t *trial) error {
 func (s *sweeper) workloads() (all []*trial) {
 	for i := range sweep.Workloads {
 		w := &sweep.Workloads[i]
-		fits := w.Quorum == s.Strategy.Quorum && (!w.Claim || s.Strategy.Claim)
+		fits := w.Quorum == s.Strategy.Quorum && (!w.Claim || s.Strategy.Claim) && (!w.Semaphore || s.Strategy.Permits > 1)
 		if slices.Contains(s.Workloads, w.Name) || (len(s.Workloads) == 0 && fits) {
 			for n := range max(s.Seeds, 1) * max(w.Seeds, 1) {
 				all = append(all, &trial{Case: sweep.Case{Workload: w}, seed: max(s.First, 1) + uint64(n), expands: !w.Calm})

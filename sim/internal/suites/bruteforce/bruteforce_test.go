@@ -28,7 +28,7 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 	testneeds.InCI(t)
 	var designs []design
 	// A push has a shared ticker, and a release that reaches the next hold.
-	for _, seed := range testneeds.Size([]uint64{1, 32}, seedsUpTo(200)) {
+	for _, seed := range testneeds.Size([]uint64{1, 32}, testneeds.Seeds(2, 200)) {
 		d := draw(seed)
 		register(d.name())
 		register(d.name() + withRival)
@@ -54,13 +54,6 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 			t.Logf("%v: %d runs of the search, %d of the grid", d, g.Runs, len(on.harms))
 		})
 	}
-}
-
-func seedsUpTo(last uint64) (seeds []uint64) {
-	for seed := range last {
-		seeds = append(seeds, seed+1)
-	}
-	return seeds
 }
 
 // harm is what a run did. A lost update needs two holders.

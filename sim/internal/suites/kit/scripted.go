@@ -27,9 +27,14 @@ func semaphores() map[string]simtest.Strategy {
 		"counter/number":             scripted(two, when(`redis.call('incrby', KEYS[1], 0) < 2`, `redis.call('incr', KEYS[1]) `), `redis.call('decr', KEYS[1]) return 1`),
 		"counter/set":                scripted(three, when(`redis.call('scard', KEYS[1]) < 3`, `redis.call('sadd', KEYS[1], ARGV[1]) `), `return redis.call('srem', KEYS[1], ARGV[1])`),
 		"counter/one-expiry-for-all": scripted(two, join("2"), leave),
-		"counter-ok/two":             scripted(two, purge+join("2"), leave),
-		"counter-ok/three":           scripted(three, purge+join("3"), leave),
-		"counter-ok/five":            scripted(simtest.Strategy{Permits: 5}, purge+join("5"), leave),
+		"counter/set-released-once": Style{Commands: scripts, Renewal: never, Waiter: backsOff}.with(two, func(m *mutex) {
+			m.take, m.Held = m.script(when(`redis.call('scard', KEYS[1]) < 2`, `redis.call('sadd', KEYS[1], ARGV[1]) `)), nil
+			m.free = m.script(`return redis.call('srem', KEYS[1], ARGV[1])`)
+			m.release = m.free
+		}),
+		"counter-ok/two":   scripted(two, purge+join("2"), leave),
+		"counter-ok/three": scripted(three, purge+join("3"), leave),
+		"counter-ok/five":  scripted(simtest.Strategy{Permits: 5}, purge+join("5"), leave),
 	}
 }
 

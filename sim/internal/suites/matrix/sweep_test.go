@@ -49,6 +49,20 @@ func TestSweepBlamesALockThatAdmitsAllOnlyForThat(t *testing.T) {
 	}
 }
 
+func TestSweepFindsAPermitThatAFailedReleaseLoses(t *testing.T) {
+	for lock, want := range map[string][]string{"counter/set-released-once": {"permit-outlives-release"}, "counter-ok/two": nil} {
+		s := explore.Sweep{Workloads: []string{"refill"}, Options: runner.Options{Options: pool.Options{Stateless: true}}}
+		s.Strategy = kit.Lock(lock).Info()
+		r, err := verdicttest.Decide(s.Run(t.Context()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := failingDefects(r); !slices.Equal(got, want) || len(r.Sweeps[0].Workloads[0].Messages) == 0 {
+			t.Errorf("%s has %v: %s", lock, got, wording.SweepText(r.Sweeps[0]))
+		}
+	}
+}
+
 func TestSweepLeavesOutAWorkloadThatFailsWithoutAFault(t *testing.T) {
 	for _, accept := range [][]string{nil, {"release-leaves-key"}} {
 		s := explore.Sweep{Workloads: []string{"tiny"}, Options: runner.Options{Options: pool.Options{Stateless: true}}}
