@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Times whole tests of some locks. It needs an idle Linux machine, whose CPU time it counts, and Python, Node and Java.
+# Times each command, and whole tests of some locks. It needs an idle Linux machine, whose CPU time it counts, and Python, Node and Java.
 #
 #	internal/dev/speed.sh [CHECKOUT...]    this checkout and the others, in turn
-#	CASES='poller@300 expiry'              chooses some cases; a number is a lease in seconds
-#	PATIENCE=10m                           stops Redisson, whose pings take hours with a lease of 12 h
+#	CASES='poller@300 expiry'              chooses some cases; a number is a lease in seconds, or a command's size
+#	PATIENCE=10m                           stops Redisson, whose pings take hours in redisson@43200
 set -euo pipefail
 checkouts=()
 for checkout in "$(dirname "$0")/../.." "$@"; do checkouts+=("$(realpath "$checkout")"); done
@@ -28,6 +28,9 @@ build() {
   go test -C "$checkout" -vet=off -c -o "$bin/gotest" ./examples/gotest
   go test -C "$checkout" -vet=off -c -o "$bin/locks" -overlay "$work/overlay.json" "./$locks"
   go test -C "$checkout/examples/peers" -vet=off -c -o "$bin/redsync" -overlay "$work/overlay.json" "./${redsync#*/peers/}"
+  (cd "$bin" && go mod init example.com/shop && ./simrun new go) >/dev/null 2>&1
+  go mod edit -C "$bin/locktest" -replace "github.com/lockchaos/simrun=$checkout"
+  go test -C "$bin/locktest" -mod=mod -vet=off -c -o "$bin/starter"
 }
 
 # Older checkouts have no test in stages.
@@ -52,7 +55,10 @@ play() { # CASE CHECKOUT
   TestLock) ./gotest -test.run '^TestLock$' ;;
   broken-go) ./gotest -test.run '^TestHasty$' -broken ;;
   broken-*) starter "${1#*-}" -max-work 1m ;; # the starters do not renew
-  lock.py | Lock.java) starter "$1" ;;
+  go-starter) ./starter ;;
+  lock.py | lock.mjs | Lock.java) starter "$1" ;;
+  spec) sed "s/^lease:.*/lease: ${BENCH_LEASE}s/" "$here/$locks/../renews.yaml" >lock.yaml && test_lock lock.yaml ;;
+  subscriber) ./locks -test.run TestSubscriber ;;
   poller) ./locks -test.run TestPoller ;;
   processes) (cd "$2/$locks" && "$OLDPWD/locks" -test.run TestPoller -simrun.processes) ;;
   short-wait) ./simrun all -strategy "$here/$locks/../short_wait.py" ;;
@@ -63,7 +69,29 @@ play() { # CASE CHECKOUT
   redlock) ./simrun all -strategy "$here/examples/testing/node/libraries/redlock.mjs" ;;
   spring) ./simrun all -strategy "$here/examples/testing/java/SoundSpring.java" ;;
   redisson) timeout "${PATIENCE:-10m}" ./simrun all -strategy "$work/redisson/PlainRedisson.java" ;;
-  expiry | core) ./simrun -scenario "$1" ;;
+  expiry) ./simrun -scenario expiry ;;
+  *) play_command "${1%@*}" "${1#*@}" ;;
+  esac
+}
+
+# report, check and diff read the results of run, and merge those of shards, at the same size.
+play_command() { # NAME SIZE
+  case $1 in
+  run) ./simrun core -seeds "$2" -out "run-$2" ;;
+  report) ./simrun report "run-$2" ;;
+  check) ./simrun check "run-$2"/*/*/history.jsonl ;;
+  diff) ./simrun diff "run-$2" "run-$2" ;;
+  shards) ./simrun core -seeds "$2" -shard 1/2 -out "shards-$2" && ./simrun core -seeds "$2" -shard 2/2 -out "shards-$2" ;;
+  merge) ./simrun merge "shards-$2" ;;
+  live) ./simrun partition -strategy guarded -mode live -seeds "$2" ;;
+  explore) ./simrun explore -strategy watchdog -runs "$2" ;;
+  shrink) ./simrun new gc-pause -out "$2.yaml" && sed -i "s/^clients:.*/clients: $2/" "$2.yaml" && ./simrun shrink "$2.yaml" -strategy watchdog -out "small-$2.yaml" ;;
+  risk) ./simrun risk -work 5s -every 24h -pause 1s..20s -seeds "$2" ;;
+  margin) ./simrun margin gc-pause -strategy watchdog -vary pause.for -lease "$2s" ;;
+  curves) ./simrun curves expiry -seeds "$2" ;;
+  core) ./simrun curves core -lease "$2s" -work "20ms..$(($2 * 2 / 3))s" -cap "$(($2 * 2))s" -out "core-$2" ;;
+  choose) ./simrun choose -work "20ms..$2s" -thresholds "pause=3s,outage=3s,wait=15s,hang=$(($2 + 15))s" -out "choose-$2" ;;
+  *) echo "speed: no case $1" >&2 && return 2 ;;
   esac
 }
 
@@ -74,7 +102,9 @@ clocks() { awk -v wall="$EPOCHREALTIME" '/^cpu /{printf "%.2f %s\n", ($2+$3+$4+$
 counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands %5d client starts", r, c, s}' "$SIMRUN_COST_FILE"; }
 
 for i in "${!checkouts[@]}"; do build "${checkouts[i]}" "$work/$i"; done
-cases=(broken-{go,lock.py,lock.mjs,Lock.java} lock.py Lock.java TestLock UsedOnce Rename OldRedsync lock-out redis-py redlock spring expiry {poller,short-wait,redisson}@{30,300,43200} processes@300)
+commands=({run,report,check,diff,shards,merge}@{5,100} live@{1,8} explore@{100,2000} shrink@{3,12} risk@{20,400} margin@{10,300} curves@{5,50} core@{6,60} choose@{2,60})
+tests=(broken-{go,lock.py,lock.mjs,Lock.java} go-starter lock.py lock.mjs Lock.java TestLock UsedOnce Rename OldRedsync lock-out redis-py redlock spring)
+cases=(expiry "${commands[@]}" "${tests[@]}" {spec,subscriber}@{30,300} {poller,short-wait}@{30,43200} redisson@30 processes@300)
 for name in ${CASES:-${cases[*]}}; do
   for i in "${!checkouts[@]}"; do
     : >"$SIMRUN_COST_FILE"

@@ -129,3 +129,10 @@ func TestRename(t *testing.T) {
 		return w(ctx)
 	})
 }
+
+// The reference lock guarded waits on pub/sub.
+func TestSubscriber(t *testing.T) {
+	simtest.Test(t, simtest.Strategy{Lease: lease, New: func(e simtest.Env) (lock.Locker, error) {
+		return lock.NewGuarded(e.Redis, e.Key, lock.WithLease(lease), lock.WithJitter(e.Jitter))
+	}})
+}
