@@ -3,6 +3,7 @@ package canvas
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"strings"
 )
 
@@ -108,7 +109,9 @@ func (f Font) Fit(line string, width float64) string {
 // maxLines bounds the height of a picture whose texts come from a user's file.
 const maxLines = 40
 
-// Wrap breaks text into lines of a width: at spaces, or within a word that is too long.
+var numberAndUnit = regexp.MustCompile(`^\d (ms|s|min|h)\b`)
+
+// Wrap breaks text into lines of a width: at spaces, or within a word that is too long. A time keeps its unit.
 func (f Font) Wrap(words string, width float64) (lines []string) {
 	for rest := strings.Join(strings.Fields(words), " "); rest != ""; {
 		if len(lines) == maxLines-1 {
@@ -116,7 +119,11 @@ func (f Font) Wrap(words string, width float64) (lines []string) {
 		}
 		line := f.prefix(rest, width)
 		if line != rest {
-			if i := strings.LastIndexByte(rest[:len(line)+1], ' '); i > 0 {
+			i := strings.LastIndexByte(rest[:len(line)+1], ' ')
+			if i > 0 && numberAndUnit.MatchString(rest[i-1:]) {
+				i = max(strings.LastIndexByte(rest[:i], ' '), 0)
+			}
+			if i > 0 {
 				line = rest[:i]
 			}
 		}

@@ -32,3 +32,10 @@ func TestSVGStatesTheWidthOfLongText(t *testing.T) {
 		}
 	}
 }
+
+func TestATimeKeepsItsUnit(t *testing.T) {
+	f := Font{Size: 12}
+	if got := strings.Join(f.Wrap("a pause of 120 s.", f.Width("a pause of 120")), "|"); got != "a pause of|120 s." {
+		t.Errorf("got %q", got)
+	}
+}

@@ -82,6 +82,7 @@ func withComparison(ctx context.Context, g Guarantee, f verdict.Facts) (_ result
 }
 
 func TestTheAnswerFollowsFromLeaseAndWork(t *testing.T) {
+	testneeds.InCI(t)
 	const (
 		hang    = "uncapped renewals keep the others out for as long as a holder hangs."
 		overrun = " They would help if the work took 45 s, but " + hang

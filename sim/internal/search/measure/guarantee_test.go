@@ -111,6 +111,7 @@ func withGuarantee(ctx context.Context, g Guarantee, f verdict.Facts) (results.R
 }
 
 func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
+	testneeds.InCI(t)
 	for _, a := range arithmetic {
 		for _, lease := range testneeds.Sample(t, len(leases), leases) {
 			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {

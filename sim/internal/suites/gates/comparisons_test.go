@@ -10,8 +10,9 @@ import (
 )
 
 func TestNoDrawnComparisonIsRed(t *testing.T) {
+	testneeds.InCI(t)
 	t.Parallel()
-	for _, seed := range testneeds.AllInCI(t, 3, testneeds.Seeds(3, 50)) {
+	for _, seed := range testneeds.Seeds(3, 50) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			lease := time.Duration(1+random.IntN(1<<random.IntN(9))) * time.Second
