@@ -91,10 +91,14 @@ func (c *conn) commands() {
 			if !c.clientGone.Load() {
 				c.path.hangUps.Add(1)
 			}
+			isUnreadable := errors.Is(err, resp.ErrMalformed) || errors.Is(err, resp.ErrLarge)
+			if isUnreadable { // before the server can reply
+				c.giveUp(fmt.Errorf("command: %w", err))
+			}
 			c.send(c.fromClient.Raw())
 			_ = c.toServer.Flush() // the other direction sees the end
-			if errors.Is(err, resp.ErrMalformed) || errors.Is(err, resp.ErrLarge) {
-				c.passUnseen(fmt.Errorf("command: %w", err))
+			if isUnreadable {
+				c.passUnseen()
 			}
 			return
 		}
@@ -105,8 +109,7 @@ func (c *conn) commands() {
 }
 
 // passUnseen forwards the rest of the client's bytes without parsing them.
-func (c *conn) passUnseen(why error) {
-	c.giveUp(why)
+func (c *conn) passUnseen() {
 	if c.toServer.Flush() == nil {
 		_, _ = io.Copy(c.server, c.fromClient.Rest()) // the other direction sees an error too
 	}
@@ -157,7 +160,8 @@ func (c *conn) pass(args []string) bool {
 		return false
 	}
 	if endsPairing(name, args) {
-		c.passUnseen(fmt.Errorf("after %s", name))
+		c.giveUp(fmt.Errorf("after %s", name))
+		c.passUnseen()
 		return false
 	}
 	return true

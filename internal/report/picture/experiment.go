@@ -127,7 +127,7 @@ func (v experimentView) legend(c *canvas.Canvas, width float64) (y float64) {
 	for i, l := range v.Locks {
 		x := v.sample(c, i, 0, y+9)
 		c.Text(x, y+9, nameStyle.Fit(l.Name, names), nameStyle)
-		x += names + 10
+		x += names + 20 // a browser may use a wider font
 		y = max(y+18, c.Paragraph(x, y+1, width-x, wording.Describe(results.Strategy{Name: l.Name, Summary: l.Summary}), labelStyle)) + 2
 	}
 	return y
