@@ -65,11 +65,11 @@ var isDisturbedRelease = attempt.Where("disturbed release", func(e *attempt.Even
 	return e.Attempt.ReleaseFaults(attempt.Never).Any()
 }, history.Releasing)
 
-// FutileRelease returns the attempt that held the lock last, if it has released, and no fault had fired. A watched key
+// FutileRelease returns the attempt that held the lock last, if it has released, and no fault has fired. A watched key
 // would show more.
 func (w *Wait) FutileRelease() *attempt.Attempt {
 	entered := w.Latest(w.From, attempt.Is(history.Entered))
-	if entered == nil || w.Keyed() || w.Header.Permits > 1 || attempt.At(w.FirstFault()) <= w.From+w.Bound {
+	if entered == nil || w.Keyed() || w.Header.Permits > 1 || w.HasMetFault() {
 		return nil
 	}
 	if t := entered.Attempt; attempt.At(t.Released) <= w.From+w.Bound {
