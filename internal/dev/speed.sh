@@ -103,8 +103,9 @@ counts() { awk '{r+=$1; c+=$2; s+=$3} END{if (NR) printf "%5d runs %7d commands 
 
 for i in "${!checkouts[@]}"; do build "${checkouts[i]}" "$work/$i"; done
 commands=({run,report,check,diff,shards,merge}@{5,100} live@{1,8} explore@{100,2000} shrink@{3,12} risk@{20,400} margin@{10,300} curves@{5,50} core@{6,60} choose@{2,60})
-tests=(broken-{go,lock.py,lock.mjs,Lock.java} go-starter lock.py lock.mjs Lock.java TestLock UsedOnce Rename OldRedsync lock-out redis-py redlock spring)
-cases=(expiry "${commands[@]}" "${tests[@]}" {spec,subscriber}@{30,300} {poller,short-wait}@{30,43200} redisson@30 processes@300)
+tests=(broken-{go,lock.py,lock.mjs,Lock.java} go-starter lock.py lock.mjs Lock.java TestLock UsedOnce Rename OldRedsync)
+# The other cases of play run only by name, so that these take less than half an hour.
+cases=(expiry "${commands[@]}" "${tests[@]}" {spec,subscriber}@{30,300} processes@300)
 for name in ${CASES:-${cases[*]}}; do
   for i in "${!checkouts[@]}"; do
     : >"$SIMRUN_COST_FILE"

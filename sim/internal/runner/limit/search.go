@@ -26,6 +26,8 @@ type Search struct {
 	OnRun func(Run)
 	// PollsFully repeats a run with full polling if skipped polls may have caused its violation.
 	PollsFully bool
+	// CountsOnlyHarm says that nobody reads the source lines of the runs.
+	CountsOnlyHarm bool
 
 	ctx  context.Context
 	runs map[runKey]Run
@@ -75,6 +77,8 @@ const batch = 8
 // PlayAll returns the runs of some seeds, in their order.
 func (s *Search) PlayAll(sc Scenario, seeds []uint64) (runs []Run) {
 	keyOf := func(seed uint64) runKey { return runKey{sc.Definition.Name, string(sc.Definition.Source), seed} }
+	order := pool.Order{Scenario: sc.Definition, Strategy: s.Lock.Name, Count: 1, Hold: true, KeepRests: !s.PollsFully}
+	order.SkipsLines = s.CountsOnlyHarm && lockinfo.IsBuiltin(s.Lock.Name) // a line decides whether a user's lock accepts a library's defect
 	var orders []pool.Order
 	for _, seed := range slices.Compact(slices.Sorted(slices.Values(seeds))) {
 		last := len(orders) - 1
@@ -83,7 +87,8 @@ func (s *Search) PlayAll(sc Scenario, seeds []uint64) (runs []Run) {
 		case last >= 0 && orders[last].First+uint64(orders[last].Count) == seed && shareOf(orders[last].First) == shareOf(seed):
 			orders[last].Count++
 		default:
-			orders = append(orders, pool.Order{Scenario: sc.Definition, Strategy: s.Lock.Name, First: seed, Count: 1, Hold: true, KeepRests: !s.PollsFully})
+			order.First = seed
+			orders = append(orders, order)
 		}
 	}
 	for _, got := range s.do(orders) {

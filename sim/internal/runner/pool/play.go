@@ -73,7 +73,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 // configure returns the job with the settings of the request.
 // It is no method of Order, whose users would then reach redis.Client; see "Build time" in docs/design.md.
 func configure(j engine.Job, o Order) engine.Job {
-	j.Optional, j.Traits, j.Unfit = o.Optional, o.Traits, o.Unfit
+	j.Optional, j.Traits, j.Unfit, j.SkipsLines = o.Optional, o.Traits, o.Unfit, o.SkipsLines
 	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
 	needsEvents := o.Watch || o.Hold || o.Record != ""
 	j.Record = j.Record || needsEvents || slices.Contains(o.Twice, j.Seed)

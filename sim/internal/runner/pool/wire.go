@@ -74,6 +74,8 @@ type Order struct {
 	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
 	// KeepRests returns a run that fails with rests as it is, unless it ends its process; see [Pool.Repeat].
 	KeepRests bool
+	// SkipsLines is for runs that nobody reads; see [engine.Job].
+	SkipsLines bool
 
 	// Pace, if set, is called about once a second during a long run.
 	Pace func(seed uint64, sections int, took time.Duration) `json:"-"`

@@ -128,6 +128,7 @@ func (b *bench) search(tasks []task, usualRuns int) error {
 	progress, errs := runner.Progress{Phase: "limits", Runs: usualRuns * len(tasks)}, make([]error, len(tasks))
 	for i, t := range tasks {
 		s := limit.New(b.ctx, b.Pool, t.lock)
+		s.CountsOnlyHarm = true
 		s.OnRun = func(limit.Run) {
 			mu.Lock()
 			defer mu.Unlock()

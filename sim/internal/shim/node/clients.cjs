@@ -155,9 +155,15 @@ function splitByOrigin(client, bytes) {
 function sending(wordsOf) {
   return (/** @type {Function} */ real) =>
     /** @this {unknown} */ function (/** @type {any} */ command, /** @type {unknown[]} */ ...rest) {
-      state.current.activeClient = this;
-      const [stack, send] = [issue(this, command, wordsOf(command)), () => real.call(this, command, ...rest)];
-      return stack ? sendAndWatch(command, stack, send) : send();
+      const [p, send] = [state.current, () => real.call(this, command, ...rest)];
+      p.activeClient = this;
+      const [outer, stack] = [p.sending, issue(this, command, wordsOf(command))];
+      p.sending = stack;
+      try {
+        return stack ? sendAndWatch(command, stack, send) : send();
+      } finally {
+        p.sending = outer;
+      }
     };
 }
 

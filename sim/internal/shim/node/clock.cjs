@@ -101,7 +101,7 @@ function delay(milliseconds) {
  */
 function start(run, milliseconds, repeats = false) {
   const call = state.call.getStore() ?? 0;
-  if (state.current.waits.has(call)) {
+  if (state.current.waits.has(call) && !state.current.sending) { // a command's timeout waits where the command does
     const [earlier, latest] = [state.current.waits.get(call), frames.capture()];
     const known = earlier?.() ?? "";
     state.current.waits.set(call, () => latest() || known);

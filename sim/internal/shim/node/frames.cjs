@@ -77,14 +77,26 @@ function capture() {
 
 const here = () => capture()();
 
+/** @param {unknown} error */
+const stackOf = (error) => (error instanceof Error ? String(error.stack) : "");
+
 /**
  * Returns all frames of an error's stack. That of a syntax error begins with a bare place.
- * @param {unknown} error
+ * @param {string} stack
  */
-function framesOf(error) {
-  const stack = error instanceof Error ? String(error.stack) : "";
+function framesIn(stack) {
   const lines = stack.matchAll(/^(?: +at (?:async )?(?:(.*?) \()?)?((?:\/|file:|simrun:).*?):(\d+)(?::(\d+)\)?)?$/gm);
   return [...lines].map(([, name = "", file = "", line, column = 1]) => ({ name, file, line: Number(line), column: Number(column) }));
+}
+
+/** A lock that only tries throws the same error at each poll. */
+let latest = { stack: "", frames: framesIn("") };
+
+/** @param {unknown} error */
+function framesOf(error) {
+  const stack = stackOf(error);
+  if (stack !== latest.stack) latest = { stack, frames: framesIn(stack) };
+  return latest.frames;
 }
 
 /** @param {unknown} error */

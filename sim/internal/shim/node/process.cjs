@@ -40,6 +40,7 @@ class Process {
   /** @type {Map<number, string>} where each call last entered a library */ userFrames = new Map();
   /** @type {import("./clients.cjs").Issued[]} the latest commands that its clients were given */ issued = [];
   /** @type {unknown} the Redis client that has last handled a command */ activeClient;
+  /** the stack of the command that a Redis client is sending right now */ sending = "";
   /** @type {Map<number, () => string>} where each call last began to wait */ waits = new Map();
   /** @type {Map<string, Function[]>} for the events of `process` */ listeners = new Map();
 

@@ -12,7 +12,7 @@ from types import FrameType
 STANDARD = (sysconfig.get_path("stdlib") + os.sep, os.path.dirname(os.__file__) + os.sep, "<")
 PACKAGES = re.compile(r"[/\\](site|dist)-packages[/\\]")
 # redis-py has a lock of its own, in lock.py.
-CLIENT = re.compile(r"(redis|aioredis|valkey|django_redis|hiredis|async_timeout)[/\\](?!(asyncio[/\\])?lock\.py$)")
+CLIENT = re.compile(r"(?<=[/\\])(redis|aioredis|valkey|django_redis|hiredis|async_timeout)[/\\](?!(asyncio[/\\])?lock\.py$)")
 # All commands pass through these methods, which a subclass of the client may override.
 COMMAND_WRAPPERS = {"execute_command", "immediate_execute_command", "send_command", "send_packed_command", "parse_response"}
 DEPTH = 6
@@ -28,10 +28,7 @@ def is_own(file: str) -> bool:
 @functools.cache
 def is_client(file: str) -> bool:
     """Reports whether a file belongs to an installed Redis client. A project may have a folder of the same name."""
-    for end in (match.end() for match in re.finditer(r"[/\\]", file)):
-        if (match := CLIENT.match(file, end)) and is_installed(file[:end], match[1]):
-            return True
-    return False
+    return any(is_installed(file[: match.start()], match[1]) for match in CLIENT.finditer(file))
 
 
 def is_installed(folder: str, package: str) -> bool:
@@ -52,7 +49,12 @@ def outward(frame: FrameType | None) -> Iterator[tuple[FrameType, int]]:
 
 def importing(frame: FrameType | None) -> list[FrameType]:
     """Returns the top levels of modules that a thread is running, the innermost first."""
-    return [f for f, _ in outward(frame) if f.f_code.co_name == "<module>" and not f.f_code.co_filename.startswith("<")]
+    found = []
+    while frame:  # each sleep asks, so this avoids the costly line numbers of outward
+        if frame.f_code.co_name == "<module>" and not frame.f_code.co_filename.startswith("<"):
+            found.append(frame)
+        frame = frame.f_back
+    return found
 
 
 def is_importing(frame: FrameType | None) -> bool:

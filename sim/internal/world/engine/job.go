@@ -28,6 +28,8 @@ type Job struct {
 	Seed     uint64
 	Record   bool // keep the events in Outcome.Events
 	Survey   bool // fill in Outcome.Survey, and record the calls of scripts; in virtual time only
+	// SkipsLines leaves out the source line of each request of a Go lock.
+	SkipsLines bool
 	// Traits is the result of the probe, or nil.
 	Traits *history.Traits
 	// Optional lists the ids of faults that need not fire. If one does not, the run is

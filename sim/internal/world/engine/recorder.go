@@ -55,6 +55,8 @@ type Recorder struct {
 	header history.Header
 	keep   bool
 
+	skipsLines bool // see [Job]
+
 	mu       sync.Mutex
 	judge    *cause.Judge
 	deprived sync.Map // the clients that have lost their key, and not yet been denied

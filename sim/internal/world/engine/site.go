@@ -38,6 +38,9 @@ func (r *Recorder) here() *stack.Site {
 	if site, relays := r.relayed[currentLabel()]; relays {
 		return site
 	}
+	if r.skipsLines {
+		return nil
+	}
 	name := ""
 	if c := r.calls[currentLabel()]; c != nil {
 		name = c.name

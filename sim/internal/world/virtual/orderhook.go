@@ -48,8 +48,11 @@ func (l *pool) orderFailure(err error) {
 	}
 	// In go-redis 9.24, a read that times out at its context's deadline matches both errors.
 	readTimedOut := errors.Is(err, os.ErrDeadlineExceeded)
-	mayTakeNoTime := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, redis.ErrClosed)
-	if readTimedOut || !mayTakeNoTime {
+	contextEnded := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+	if contextEnded || errors.Is(err, redis.ErrPoolTimeout) {
+		l.gaveUp.Store(true)
+	}
+	if mayTakeNoTime := contextEnded || errors.Is(err, redis.ErrClosed); readTimedOut || !mayTakeNoTime {
 		l.awaitOrder(context.Background(), fails)
 	}
 }

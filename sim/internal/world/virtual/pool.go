@@ -42,6 +42,7 @@ type pool struct {
 	dead   deadSwitch
 	dialed atomic.Int64 // connections so far
 	closed atomic.Bool  // the process has closed rdb
+	gaveUp atomic.Bool  // a command has ended with its context, or for lack of a connection
 
 	mu         sync.Mutex
 	conns      []*conn
@@ -81,11 +82,16 @@ func newPool(p *process, r *redisServer, database int) *pool {
 	return l
 }
 
-// mayHaveWaited reports whether a command may have waited for a free connection: the pool was
-// full, or the lock made another go-redis client, whose pool size is unknown.
+// mayHaveWaited reports whether a command of an ended run may have waited for a free connection. go-redis counts only
+// the waits that succeed, and nothing is known of another client that the lock has made.
 func (l *pool) mayHaveWaited() bool {
+	if l.client.interpreted { // a shim uses only the pool's dialer
+		return false
+	}
 	s := l.rdb.PoolStats()
-	return int(s.Misses) >= l.rdb.Options().PoolSize || l.dialed.Load() > int64(s.Misses+s.PubSubStats.Created)
+	mayHaveGivenUp := l.gaveUp.Load() && int(s.Misses) >= l.rdb.Options().PoolSize
+	hasOtherClient := l.dialed.Load() > int64(s.Misses+s.PubSubStats.Created)
+	return s.WaitCount > 0 || mayHaveGivenUp || hasOtherClient
 }
 
 // dial opens a connection to the server. In each direction the latency comes before the

@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -25,9 +24,6 @@ import (
 
 // oneWorld serializes worlds: they share process-wide generators.
 var oneWorld sync.Mutex
-
-// waited is set if a command may have waited for a free connection.
-var waited atomic.Bool
 
 // Run runs one seed. A lock that panics, blocks or leaks gets a finding. A panic in one of the
 // lock's goroutines or in simrun ends the process, so package pool calls Run in a child.
@@ -59,6 +55,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 	}
 	var rec *engine.Recorder
 	var survey engine.Survey
+	var pools []*pool
 	starts, cutStartUp := 0, false
 	err := h.Run(func() {
 		w, err := newWorld(j, header, viaToxics)
@@ -68,6 +65,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 			rec.Emit(history.Event{Kind: history.End, Value: j.Scenario.Stock})
 			return
 		}
+		defer func() { pools = w.pools() }()
 		if j.Unplayable = strategy.Lacks(w.drivers()[0].Lock, j.Traits, j.Scenario.Client); j.Unplayable != "" {
 			w.closeLocks()
 			w.takeDown()
@@ -90,7 +88,7 @@ func runVia(h bubble.Host, j engine.Job, viaToxics bool) engine.Outcome {
 			survey.CrossSlot = *keys
 		}
 	})
-	if waited.Swap(false) {
+	if slices.ContainsFunc(pools, (*pool).mayHaveWaited) {
 		// go-redis keeps the timers of such waits in a sync.Pool, but a timer works only in the
 		// bubble that made it. Two collections empty all pools.
 		runtime.GC()

@@ -76,9 +76,6 @@ func (w *world) takeDown() {
 	}
 	w.stopService()
 	for _, l := range w.pools() {
-		if !l.client.interpreted && l.mayHaveWaited() { // a shim uses only the pool's dialer
-			waited.Store(true)
-		}
 		if !l.dead.hasChannel.Load() {
 			_ = l.rdb.Close()
 		}
