@@ -14,7 +14,15 @@ import (
 // Each child repeats the set-up of TestMain and of its test. This file lets it run their teardown too.
 
 // children has those of all tests, because tests share fixtures.
-var children = &pool.Children{HaveTeardown: true}
+var children = &pool.Children{MostRetired: mostRetired}
+
+// mostRetired weighs memory, about 7 MB for each child, against a fixture of TestMain that later tests still need.
+func mostRetired() int {
+	if hasTestMain() {
+		return 100
+	}
+	return 10
+}
 
 // ownerOfSetUp returns the test after which nothing in this process needs the set-up that a child of t repeats.
 // That is the root of all tests if the package has a TestMain, and otherwise the function at the top.

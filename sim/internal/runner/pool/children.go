@@ -7,9 +7,6 @@ import (
 	"github.com/lockchaos/simrun/internal/base/proc"
 )
 
-// maxRetired bounds the weight of the children that wait for their teardown, and so their memory.
-const maxRetired = 100
-
 // teardownTime is how long a teardown may take. It may wait for a run that never ends.
 const teardownTime = 30 * time.Second
 
@@ -18,7 +15,9 @@ const teardownTime = 30 * time.Second
 // Each child of a Go test repeats the user's set-up, and has a teardown to run. That may remove what all children
 // share, such as a database with a fixed name. A child that has done its work therefore waits until no other works.
 type Children struct {
-	HaveTeardown bool
+	// MostRetired bounds the weight of the children that wait for their teardown, and so their memory. It is nil if
+	// they have no teardown.
+	MostRetired func() int
 
 	mu      sync.Mutex
 	reaper  *proc.Reaper  // nil without children
@@ -64,7 +63,7 @@ func (cs *Children) release(c *process) {
 
 // retire ends the work of a child for good, also in the middle of a request.
 func (cs *Children) retire(c *process) {
-	waits := c != nil && cs.HaveTeardown && c.child.Ended() == nil
+	waits := c != nil && cs.MostRetired != nil && c.child.Ended() == nil
 	if waits {
 		c.retire()
 	} else if c != nil {
@@ -98,7 +97,7 @@ func (cs *Children) End() {
 func (cs *Children) makeRoom() {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	for weightOf(cs.retired) > maxRetired {
+	for len(cs.retired) > 0 && weightOf(cs.retired) > cs.MostRetired() {
 		if cs.working == 0 {
 			cs.end()
 			return

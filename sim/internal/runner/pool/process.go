@@ -53,7 +53,7 @@ type process struct {
 	silence   time.Duration
 	warn      func(string)
 	temp      *proc.TempFolder // its TMPDIR
-	weight    int              // see maxRetired
+	weight    int              // see [Children]
 	seeds     int              // runs so far
 	began     time.Time        // start of the current run
 }
