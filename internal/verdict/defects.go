@@ -101,7 +101,13 @@ func provenDefects(r results.Results) map[defectID]bool {
 func defectsWithCode(r results.Results) []results.Defect {
 	all := Defects(r)
 	for i, d := range all {
-		if first, lines := stack.Excerpt(d.OwnLine()); len(lines) > 0 {
+		var cited []string
+		if lockinfo.IsSpecPath(d.Strategy) { // it is short, and its steps stand nowhere else
+			for _, step := range d.Proof.Outline {
+				cited = append(cited, step.Source)
+			}
+		}
+		if first, lines := stack.Excerpt(d.OwnLine(), cited...); len(lines) > 0 {
 			all[i].Code = &results.Code{Around: d.CalledFrom, FirstLine: first, Lines: lines}
 		}
 	}

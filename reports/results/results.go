@@ -78,7 +78,7 @@ type Determinism struct {
 }
 
 // Repeatable is the advice for a lock whose runs differ. An output gives it once.
-const Repeatable = "a lock repeats if it draws from Env.Jitter or math/rand (not math/rand/v2) and keeps no state in package variables"
+const Repeatable = "draw random numbers from Env.Jitter or math/rand, not math/rand/v2, and keep no state in package variables; with package lock, pass lock.WithJitter(e.Jitter)"
 
 // NotRun is a cell that lacks planned runs.
 type NotRun struct {

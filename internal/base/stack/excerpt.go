@@ -23,8 +23,8 @@ func SplitLine(source string) (file string, line int) {
 }
 
 // Excerpt returns the lines around the line of a [Place], and the number of the first. It returns
-// none if the file is not on this machine.
-func Excerpt(source string) (first int, lines []string) {
+// none if the file is not on this machine. It goes on to those of the further places that are in the same file.
+func Excerpt(source string, further ...string) (first int, lines []string) {
 	const around, largest = 3, 4 << 20
 	file, line := SplitLine(source)
 	if line == 0 || !slices.Contains(append([]string{".go", ".yaml", ".yml"}, foreignTypes...), strings.ToLower(filepath.Ext(file))) {
@@ -43,9 +43,14 @@ func Excerpt(source string) (first int, lines []string) {
 	if err != nil || line > len(all) {
 		return 0, nil
 	}
-	first = max(1, line-around)
+	first, last := max(1, line-around), line+around
+	for _, place := range further {
+		if other, n := SplitLine(place); other == file && n > 0 {
+			first, last = min(first, n), max(last, n)
+		}
+	}
 	from := max(0, first-2) // a secret's name may stand one line earlier
-	masked := slices.Collect(strings.Lines(secret.Mask(strings.Join(all[from:min(len(all), line+around)], ""))))
+	masked := slices.Collect(strings.Lines(secret.Mask(strings.Join(all[from:min(len(all), last)], ""))))
 	for _, l := range masked[first-1-from:] {
 		lines = append(lines, limits.Cut(strings.TrimRight(l, "\r\n"), limits.Line))
 	}

@@ -19,6 +19,7 @@ func (j *Judge) outline(r *attempt.Run, v *check.Violation, remaining []check.Ha
 	shown.Events = slices.Concat(v.Events, lossesBefore(r, v), deadOwners(r, v))
 	shown.Events = append(shown.Events, fatesOfKeys(r, &shown)...)
 	shown.Events = append(shown.Events, unshownFaults(r, &shown)...)
+	shown.Events = append(shown.Events, prolongedFaults(r, &shown)...)
 	damage, known := j.damageOf(r, v, remaining)
 	if !known {
 		return brief(r, excerpt(r, &shown), v.At), false
@@ -36,11 +37,18 @@ func (j *Judge) outline(r *attempt.Run, v *check.Violation, remaining []check.Ha
 
 func brief(r *attempt.Run, excerpt []*attempt.Event, harm int64) []check.Step {
 	excerpt = withEndsOfFaults(r, excerpt)
-	events, lines := make([]history.Event, len(excerpt)), map[int]string{}
+	events, bySeq := make([]history.Event, len(excerpt)), map[int]*attempt.Event{}
 	for i, e := range excerpt {
-		events[i], lines[e.Seq] = *e.Event, r.StepLine(e)
+		events[i], bySeq[e.Seq] = *e.Event, e
 	}
-	return explain.Brief(r.Header, events, harm, func(e *history.Event) string { return lines[e.Seq] })
+	whole := func(yield func(*history.Event) bool) {
+		for _, e := range r.AllEvents(bearsOnRenewals) {
+			if !yield(e.Event) {
+				return
+			}
+		}
+	}
+	return explain.Brief(r.Header, events, whole, harm, func(e *history.Event) string { return r.StepLine(cmp.Or(bySeq[e.Seq], r.Find(e.Seq))) })
 }
 
 // withEndsOfFaults adds the end of each lasting fault to an excerpt.
@@ -167,6 +175,22 @@ func unshownFaults(r *attempt.Run, v *check.Violation) (seqs []int) {
 	return seqs
 }
 
+// prolongedFaults returns the faults that already held a client up when a lasting fault of the proof began. Without them,
+// that fault may look too short for its harm.
+func prolongedFaults(r *attempt.Run, v *check.Violation) (seqs []int) {
+	for _, e := range excerpt(r, v) {
+		if e.Kind != history.Fired || e.Dur == 0 || e.Client == "" {
+			continue
+		}
+		for _, earlier := range r.FaultsOn(e.Client, e.At, e.At, attempt.Hindrances...) {
+			if earlier.Fired.At < e.At && !r.OnlyDelaysStart(earlier) {
+				seqs = append(seqs, earlier.Fired.Seq)
+			}
+		}
+	}
+	return seqs
+}
+
 // remainingHarms says whether a run may still have two holders or wrong data when the defects behind v are fixed.
 // That includes a harm without a violation, because the scenario may not judge it.
 func remainingHarms(r *attempt.Run, v *check.Violation, all []check.Violation) (harms []check.Harm) {
@@ -214,3 +238,5 @@ func excerpt(r *attempt.Run, v *check.Violation) (events []*attempt.Event) {
 }
 
 var isNoCommand = attempt.Where("no command", func(e *attempt.Event) bool { return e.Kind != history.Command })
+
+var bearsOnRenewals = attempt.Is(history.Locked, history.Renewed, history.Left, history.Command, history.Undelivered)

@@ -50,7 +50,7 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 	n := narrator{v: v, from: map[string]int{}, said: map[string]int{}, latest: map[string]int{}, start: math.MaxInt}
 	last := slices.Max(v.Events)
 	mark, causes := last, v.Proof()
-	st := sceneOf(h, events)
+	st, whole := sceneOf(h, events), eventsOf(events)
 	events = events[:sort.Search(len(events), func(i int) bool { return events[i].Seq > last })]
 	lines := make([]line, 0, len(events))
 	var waiter *wait
@@ -85,6 +85,9 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 	for _, l := range lines {
 		if !n.shows(&l) {
 			continue
+		}
+		if renewal := failedRenewal(whole, l.event); renewal != nil {
+			l.Text = fmt.Sprintf("the renewal sent at %s has not reached %s, so %s", span(renewal.Sent), h.ServerName(), l.Text)
 		}
 		if l.Seq == mark {
 			l.Text += ": " + v.Property

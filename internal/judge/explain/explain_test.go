@@ -94,7 +94,7 @@ func TestTermsOfALockLeaveQuotedTextAlone(t *testing.T) {
 		{Seq: 1, Kind: history.Errored, Client: "A", Detail: "take", Text: refusal},
 		{Seq: 2, At: 1e9, Kind: history.Queued, Client: "A", Text: queue},
 	}
-	steps := Brief(h, events, 1e9, func(*history.Event) string { return "" })
+	steps := Brief(h, events, eventsOf(events), 1e9, func(*history.Event) string { return "" })
 	if len(steps) != 2 || !strings.Contains(steps[0].Text, refusal) || !strings.Contains(steps[1].Text, queue) {
 		t.Fatalf("the quoted text has changed: %v", steps)
 	}

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -23,18 +24,18 @@ func Outline(h history.Header, events []history.Event, v check.Violation, d Dama
 	for _, s := range Narrate(h, events, v) {
 		narrated[s.Seq] = true
 	}
-	return outline(h, events, func(st *scene, e *history.Event) bool {
+	return outline(h, events, eventsOf(events), func(st *scene, e *history.Event) bool {
 		explains := narrated[e.Seq] && st.explains(e)
 		effect := d.Harm == check.WrongData && e.At < d.At && slices.Contains(d.Events, e.Seq)
 		return explains || effect || slices.Contains(v.Events, e.Seq)
 	}, func(*history.Event) string { return "" })
 }
 
-// Brief describes an excerpt of a history in a few steps. source returns the line of the lock's code
+// Brief describes an excerpt of a whole history in a few steps. source returns the line of the lock's code
 // behind an event, or "". The end of a fault is a step only if it comes before the time of the harm.
-func Brief(h history.Header, excerpt []history.Event, harm int64, source func(*history.Event) string) (steps []check.Step) {
+func Brief(h history.Header, excerpt []history.Event, whole iter.Seq[*history.Event], harm int64, source func(*history.Event) string) (steps []check.Step) {
 	shown := func(_ *scene, e *history.Event) bool { return e.Kind != history.Over || e.At < harm }
-	for _, s := range outline(h, excerpt, shown, source) {
+	for _, s := range outline(h, excerpt, whole, shown, source) {
 		steps = append(steps, check.Step{At: s.At, Text: s.Text, Source: s.source})
 	}
 	return steps
@@ -42,7 +43,7 @@ func Brief(h history.Header, excerpt []history.Event, harm int64, source func(*h
 
 // outline describes the events that shown selects, and joins those of one moment. A step has at
 // most one source.
-func outline(h history.Header, events []history.Event, shown func(*scene, *history.Event) bool, source func(*history.Event) string) []Step {
+func outline(h history.Header, events []history.Event, whole iter.Seq[*history.Event], shown func(*scene, *history.Event) bool, source func(*history.Event) string) []Step {
 	var steps []Step
 	last, subject := "", "" // the last clause, and its subject
 	st := sceneOf(h, events)
@@ -60,6 +61,9 @@ func outline(h history.Header, events []history.Event, shown func(*scene, *histo
 		// An excerpt may lack the command behind an event, and the state then has an earlier one.
 		if st.Who != nil && e.Of > 0 && e.Kind.IsEffect() && e.Of != command {
 			st.Who.Command = ""
+		}
+		if renewal := failedRenewal(whole, e); renewal != nil && !slices.ContainsFunc(steps, func(s Step) bool { return s.Seq == renewal.Seq }) {
+			steps = withFailedRenewal(steps, renewal, e.Owner, h.ServerName(), source(renewal))
 		}
 		clause, before := st.clause(e), previous
 		if previous = e; restates(e, before) {

@@ -50,13 +50,15 @@ type Run struct {
 	Lanes  timeline.Timeline
 	Lock   string // the name to show
 	Replay string // the command that shows the violation, if known
+
+	Property string // the violated one, in the word that the scenario has for it
 }
 
 // New prepares a run that shows v, which may be nil.
 func New(h history.Header, events []history.Event, v *check.Violation) *Run {
 	e := &Run{Header: h, Events: events, Violation: v, Lock: h.Strategy}
 	if v != nil {
-		e.Explanation = Explain(h, events, *v)
+		e.Explanation, e.Property = Explain(h, events, *v), v.Property
 		e.Proof = slices.Clone(v.Events)
 		for _, s := range e.Steps {
 			e.Proof = append(e.Proof, s.Seq)
@@ -64,6 +66,16 @@ func New(h history.Header, events []history.Event, v *check.Violation) *Run {
 	}
 	e.Lanes = timeline.Build(h, events, e.Proof...)
 	return e
+}
+
+// spell gives the violated property another name, also in the step that ends with it.
+func (e *Run) spell(word string) {
+	for i, s := range e.Steps {
+		if step, violates := strings.CutSuffix(s.Text, ": "+e.Property); violates {
+			e.Steps[i].Text = step + ": " + word
+		}
+	}
+	e.Property = word
 }
 
 // First judges a run and prepares it to show the first violation of a property, if it has any.

@@ -80,6 +80,7 @@ func Read(dir string, s results.Strategy) (*Run, error) {
 	if f := s.FirstViolation; f != nil && f.Seed == h.Seed {
 		e := New(h, events, &f.Violation)
 		e.Lock, e.Replay = s.Name, f.Replay
+		e.spell(s.Spelling(f.Property))
 		return e, err
 	}
 	return New(h, events, nil), err

@@ -36,7 +36,7 @@ func Choice(w io.Writer, dir string, r results.Results, names []string) error {
 		v.Rows = append(v.Rows, leasesRow{l.Name, wording.LeasesSetup(l), wording.LeasesText(l), wording.LeaseMisses(c, l)})
 	}
 	if c.Chosen != nil {
-		v.GateNote = wording.GateNote(*c.Chosen)
+		v.GateNote = wording.GateNote(c)
 		for _, file := range c.Chosen.Gate {
 			if Exists(dir, file) {
 				v.GateLinks = append(v.GateLinks, link{file, href(file)})

@@ -91,6 +91,16 @@ func (v scenarioView) Broken(property string) string {
 	return wording.BrokenText(property)
 }
 
+// Spelling returns the word for a property by which some lock has missed an expectation, or else the property.
+func (v scenarioView) Spelling(property string) string {
+	for _, s := range v.Strategies {
+		if word := s.Spelling(property); word != property {
+			return word
+		}
+	}
+	return property
+}
+
 // Changed reports whether any lock did not do what was expected.
 func (v scenarioView) Changed() bool {
 	return slices.ContainsFunc(v.Strategies, func(s results.Strategy) bool { return s.Expectation == results.Changed })

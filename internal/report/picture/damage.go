@@ -36,7 +36,7 @@ func Damage(sc results.Scenario, s results.Strategy, e *evidence.Run) *Picture {
 	}
 }
 
-func damageTitle(e *evidence.Run) string { return cmp.Or(e.Damage.Title, e.Violation.Property) }
+func damageTitle(e *evidence.Run) string { return cmp.Or(e.Damage.Title, e.Property) }
 
 // damageChart draws a window at one width.
 type damageChart struct {
@@ -77,7 +77,7 @@ func (d *damageChart) labels() labelRows { return labelRows{left: d.x.left - 6, 
 func (d *damageChart) drawBand(top, bottom float64) {
 	from, to, label := d.at(d.Damage.From), d.at(d.Damage.Until), d.Damage.During
 	if label == "" {
-		from, to, label = d.at(d.Violation.At), d.at(d.Violation.At), d.Violation.Property
+		from, to, label = d.at(d.Violation.At), d.at(d.Violation.At), d.Property
 	}
 	wide := max(to-from, 6)
 	d.c.Rect((from+to-wide)/2, top, wide, bottom-top, canvas.HarmSoft)

@@ -75,7 +75,7 @@ func (v *TimelineData) addMarks(lane int, marks []timeline.Mark) {
 func (v *TimelineData) focus(t timeline.Timeline, e *evidence.Run) {
 	from, to := t.Start, t.End
 	if e.Violation != nil {
-		v.At, v.Name, v.Proof = millis(e.Violation.At), e.Violation.Property, e.Violation.Events
+		v.At, v.Name, v.Proof = millis(e.Violation.At), e.Property, e.Violation.Events
 		from, to = e.FirstProof(), max(e.Violation.At, e.Damage.At)
 		for _, s := range e.Steps {
 			from, to = min(from, s.At), max(to, s.At)

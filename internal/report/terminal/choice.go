@@ -44,6 +44,6 @@ func (t *printer) choice(r results.Results) {
 	}
 	if t.o.Dir != "" {
 		t.command(t.label("gate"), wording.GateCommand(r, filepath.ToSlash(t.o.Dir)))
-		t.hang(t.label(""), wording.GateNote(*c.Chosen))
+		t.hang(t.label(""), wording.GateNote(c))
 	}
 }

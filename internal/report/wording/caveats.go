@@ -13,7 +13,16 @@ import (
 
 // Caveats says what a reader could wrongly conclude from the results: that a scenario is the
 // original, that its fault caused a failure, or that every lock ran.
-func Caveats(r results.Results) []string { return byScenario(r, caveatsOf) }
+func Caveats(r results.Results) []string {
+	all := byScenario(r, caveatsOf)
+	if len(r.Scenarios) != 1 { // only the heading of a single scenario states the times that it was written with
+		return all
+	}
+	if scaled := locksThat(r.Scenarios[0], func(s results.Strategy) bool { return s.Scaled }); len(scaled) > 0 {
+		all = append(all, "the times are scaled to the own lease of "+text.List(scaled))
+	}
+	return all
+}
 
 // GateCaveats says where a scenario file checks less than its author may think.
 func GateCaveats(r results.Results) []string { return byScenario(r, gateCaveatsOf) }
@@ -74,9 +83,6 @@ func caveatsOf(sc results.Scenario) (all []string) {
 	}
 	for _, remark := range Remarks(sc, controlText) {
 		all = append(all, text.List(remark.Names)+" "+remark.Text+" even without the fault (-faults none)")
-	}
-	if scaled := locksThat(sc, func(s results.Strategy) bool { return s.Scaled }); len(scaled) > 0 {
-		all = append(all, "the times are scaled to the own lease of "+text.List(scaled))
 	}
 	if len(sc.LeftOut) > 0 {
 		all = append(all, "-strategy all left out "+text.List(sc.LeftOut)+", which the scenario's expect does not name")

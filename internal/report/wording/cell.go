@@ -11,6 +11,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -159,10 +160,16 @@ func LimitText(s results.Strategy) string {
 
 // UnjudgedText names the properties that cannot be checked for the lock, or returns "".
 func UnjudgedText(s results.Strategy) string {
-	if len(s.NotJudged) == 0 {
+	// No live run has these facts, so their lack says nothing about this lock. Only the user's Go code can miss its rules.
+	lacking := check.Calls
+	if !IsOwn(s.Name) || lockinfo.IsPath(s.Name) {
+		lacking |= check.Rules
+	}
+	names := slices.DeleteFunc(slices.Clone(s.NotJudged), func(name string) bool { return slices.Contains(check.Needing(lacking), name) })
+	if len(names) == 0 {
 		return ""
 	}
-	what := "not judged: " + propertiesText(s.NotJudged)
+	what := "not judged: " + propertiesText(names)
 	if s.KeyUnused && !releasesEarly(s) {
 		return "it does not use the key that it was given, so only the critical section was checked (" + verdict.NameKeys(s.Name) + "); " + what
 	}

@@ -203,11 +203,15 @@ func GateCommand(r results.Results, dir string) string {
 }
 
 // GateNote says where the gate belongs.
-func GateNote(chosen results.ChosenLock) string {
-	if !lockinfo.IsBuiltin(chosen.Name) {
+func GateNote(c results.Choice) string {
+	if !lockinfo.IsBuiltin(c.Chosen.Name) {
 		return "Copy the folder gate into your project. Once the lock declares that lease, run the gate in CI without -lease."
 	}
-	return "Copy the folder gate into your project, and run it in CI. To guard your own code, declare the same thresholds in its test."
+	work := "work of " + ExactMillis(c.LongestWorkMS)
+	if pause := c.Needed("pause"); pause > 0 && c.Chosen.Cap > 0 { // a test checks the cap only against the declared work
+		work = "work of " + ExactMillis(c.LongestWorkMS+pause) + ", because the cap runs on during the pause"
+	}
+	return "Copy the folder gate into your project, and run it in CI. To guard your own code, declare the same thresholds in its test, and " + work + "."
 }
 
 func choiceOutcome(r results.Results) string {

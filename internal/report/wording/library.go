@@ -1,9 +1,10 @@
 package wording
 
 import (
-	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/libraries"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -33,5 +34,6 @@ func LibraryText(d results.Defect) string {
 
 // SuitsGoForms reports whether the owner of a defect can use the wrong and the right form of examples/forms.
 func SuitsGoForms(d results.Defect) bool {
-	return d.Library.Package == "" && d.Worker == "" && history.LanguageOf(d.Strategy) == ""
+	file, _ := stack.SplitLine(d.Source) // a preset has no path as its name
+	return d.Library.Package == "" && d.Worker == "" && !lockinfo.IsPath(d.Strategy) && !lockinfo.IsSpecPath(file)
 }

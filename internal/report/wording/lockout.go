@@ -38,7 +38,7 @@ func LockOutText(sc results.Scenario, s results.Strategy) string {
 	case harm == check.LockedOut && s.LockOutByMS("orphan") > 0:
 		return "a leftover key locked the others out; the table has the longest lock-out of all runs"
 	case harm == check.LockedOut && s.LockOutByMS("starved") > 0:
-		return "a client starved; the table leaves the normal work of others out of its wait"
+		return "a client waited " + Millis(s.Violations["starved"].WorstMS) + " for the lock, which is more than the scenario allows"
 	case harm == check.OK && !IsBrief(sc, LockOut(s).Value):
 		return "others waited up to " + LockOut(s).Text + " longer, which is allowed"
 	}

@@ -40,7 +40,7 @@ func Loss(h *attempt.Hold) Question {
 // it time to leave.
 func freedAfterNotice(h *attempt.Hold, removal *attempt.Event) bool {
 	own := removal.Client == h.Thread && removal.Attempt.Entered == h.Entered
-	stopped := attempt.At(h.Noticed) < removal.At-h.Margin() || h.FaultsAt(removal.At, attempt.Standstills...).Any()
+	stopped := attempt.At(h.Notified()) < removal.At-h.Margin() || h.FaultsAt(removal.At, attempt.Standstills...).Any()
 	return own && stopped && h.Traits().Signals && !removal.Delays().Any()
 }
 

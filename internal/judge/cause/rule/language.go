@@ -33,7 +33,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 	history.Node: foreignWords(
 		"{background}", "a promise that the caller does not await", "{signal}", "AbortSignal", "{a signal}", "an AbortSignal", "{raise}", "abort it", "{throw}", "throw",
 		"{timeout}", "socketTimeout with maxRetriesPerRequest: 0 in ioredis 5.4 or later",
-		"{replace client}", replaceNodeRedis, "{reconnect}", replaceNodeRedis,
+		"{replace client}", replaceNodeRedis, "{reconnect}", "in ioredis 5.4 or later, set socketTimeout with maxRetriesPerRequest: 0, because commandTimeout keeps a silent connection; "+replaceNodeRedis,
 		"{script}", "a command from ioredis's defineCommand",
 		"{reload}", "",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss; if your service has a handler for "unhandledRejection", install it in this test too`,
