@@ -16,10 +16,14 @@ type profiled = [len(runtime.StackRecord{}.Stack0)]uintptr
 
 // Search returns the goroutines that find returns. It skips the call if each goroutine stands where one stood when
 // an earlier call found none.
-func (c *Census) Search(find func() []Goroutine) (found []Goroutine) {
+func (c *Census) Search(find func() []Goroutine) []Goroutine {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	records, isComplete := profile()
+	return c.search(records, isComplete, find)
+}
+
+func (c *Census) search(records []runtime.StackRecord, isComplete bool, find func() []Goroutine) (found []Goroutine) {
 	counts, isKnown := map[profiled]int{}, isComplete
 	for _, r := range records {
 		counts[r.Stack0]++

@@ -43,6 +43,11 @@ const maxSteps = 16
 // Narrate explains a violation step by step, from when its clients asked for the lock. Each proof is a
 // step. Routine steps are merged, or dropped if there are too many.
 func Narrate(h history.Header, events []history.Event, v check.Violation) []Step {
+	return NarrateAs(h, events, v, v.Property)
+}
+
+// NarrateAs is like [Narrate], but uses the given word for the violated property.
+func NarrateAs(h history.Header, events []history.Event, v check.Violation, word string) []Step {
 	if len(v.Events) == 0 {
 		return nil
 	}
@@ -90,7 +95,7 @@ func Narrate(h history.Header, events []history.Event, v check.Violation) []Step
 			l.Text = fmt.Sprintf("the renewal sent at %s has not reached %s, so %s", span(renewal.Sent), h.ServerName(), l.Text)
 		}
 		if l.Seq == mark {
-			l.Text += ": " + v.Property
+			l.Text += ": " + word
 		}
 		if e := l.event; e.Kind == history.Changed && e.Client != "" && !n.involves(e) {
 			l.weight = min(l.weight, minor)

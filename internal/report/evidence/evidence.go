@@ -68,14 +68,11 @@ func New(h history.Header, events []history.Event, v *check.Violation) *Run {
 	return e
 }
 
-// spell gives the violated property another name, also in the step that ends with it.
+// spell gives the violated property another name, also in the steps.
 func (e *Run) spell(word string) {
-	for i, s := range e.Steps {
-		if step, violates := strings.CutSuffix(s.Text, ": "+e.Property); violates {
-			e.Steps[i].Text = step + ": " + word
-		}
+	if word != e.Property {
+		e.Steps, e.Property = explain.NarrateAs(e.Header, e.Events, *e.Violation, word), word
 	}
-	e.Property = word
 }
 
 // First judges a run and prepares it to show the first violation of a property, if it has any.
