@@ -49,7 +49,7 @@ func (l leakyLock) run(t *testing.T, command string, variables ...string) (o out
 	if strings.HasPrefix(command, "go test") {
 		flag = " -simrun.out="
 	}
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", command+flag+text.Quote(o.dir))
+	cmd := exec.CommandContext(t.Context(), testneeds.Program(t, "sh"), "-c", command+flag+text.Quote(o.dir))
 	cmd.Dir = secretsFolder
 	cmd.Env = slices.Concat(environ([]string{l.file}), variables, []string{
 		"FAILURE=" + l.failure, "DB_PASSWORD=inenviron", "PYTHONDONTWRITEBYTECODE=1", "NODE_PATH=" + filepath.Join(examples, "node", "node_modules"),
