@@ -61,7 +61,9 @@ func (i invariant) holds(n numbers) bool {
 		partition += n.renew / 4 // for a renewal to reach Redis
 	}
 	finishes := n.work+i.pause < n.capTime()-travel
-	return n.overstay(i.pause, partition, n.worstMoment()) < -travel && (finishes || !i.mustFinish)
+	// A partition that holds back the grant uses up the lease as a pause does.
+	pause := max(i.pause, i.partition)
+	return n.overstay(pause, partition, n.worstMoment()) < -travel && (finishes || !i.mustFinish)
 }
 
 // breaksAt reports whether faults that begin at t break the invariant, beyond the margins.
