@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/history"
@@ -57,6 +58,9 @@ func TestProofsShowTheirFaultAndTheirOwnDamage(t *testing.T) {
 	defer children.Close()
 	// The most common mistake needs a lost key, which gives any lock two holders.
 	all := []twins{{"plain/plain-delete+max-work=2s", "plain/none+max-work=2s", true}, {"looker/plain-delete", "looker/none", false}}
+	// This mistake needs no fault, but clients that ask one after another.
+	const staggered = "+max-work=2s+pending-set"
+	all = append(all, twins{"short-cap/constant-token" + staggered, "short-cap/none" + staggered, true})
 	for _, seed := range testneeds.Seeds(6, 300) {
 		all = append(all, draw(seed))
 	}
@@ -159,18 +163,35 @@ func (p proof) checkFault(t *testing.T) {
 	if len(p.in.Scenario.Faults) == 0 {
 		return
 	}
-	faults := slices.DeleteFunc(p.events(t, p.Strategy), func(e history.Event) bool { return e.Kind != history.Fired || isException(e) })
+	fired := slices.DeleteFunc(p.events(t, p.Strategy), func(e history.Event) bool { return e.Kind != history.Fired })
+	faults := slices.DeleteFunc(slices.Clone(fired), isException)
 	if len(faults) == 0 || slices.ContainsFunc(faults, p.shows) {
 		return
 	}
-	faultFree, err := runner.Changes{NoFaults: true}.Apply(p.in)
-	must(t, err)
+	faultFree := p.withOnly(t, slices.DeleteFunc(fired, func(e history.Event) bool { return !isException(e) }))
 	isSame := func(x results.Explanation) bool {
 		return x.Property == p.Proof.Property && slices.Contains(verdict.CauseNames(x), p.Name)
 	}
 	if !slices.ContainsFunc(p.replay(t, p.Strategy, faultFree, "").Explained, isSame) {
 		t.Errorf("%s in %s needs a fault, but no step shows one:\n%s", p.Name, p.in.Scenario.Name, p.steps())
 	}
+}
+
+// withOnly returns the proof's scenario with only the faults behind some events.
+func (p proof) withOnly(t *testing.T, fired []history.Event) runner.Input {
+	t.Helper()
+	in, err := runner.Changes{NoFaults: true}.Apply(p.in)
+	must(t, err)
+	sc, err := scenarios.Changed(in.Scenario, func(s *scenarios.Scenario) {
+		s.FitToLock = in.Scenario.FitToLock
+		s.Faults = slices.DeleteFunc(slices.Clone(p.in.Scenario.Faults), func(f chaos.Plan) bool {
+			return !slices.ContainsFunc(fired, func(e history.Event) bool { return e.Fault == f.ID })
+		})
+	})
+	must(t, err)
+	sc.File, sc.Origin, sc.Library = in.Scenario.File, in.Scenario.Origin, in.Scenario.Library
+	in.Scenario, in.Source = sc, []byte(scenarios.Format(sc))
+	return in
 }
 
 // isException is true of the faults that only set a scenario's timing: one that does nothing, and a hang before the
