@@ -31,7 +31,7 @@ func TestThePresetSurvivesNoMoreThanRedisson(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
-	for _, seconds := range []int{30, 60} {
+	for _, seconds := range testneeds.Rotation(t, 1, []int{30, 60}) {
 		t.Run(fmt.Sprint(seconds, "s"), func(t *testing.T) {
 			adapter := writeFile(t, "Lock.java", fmt.Sprintf(defaultRedisson, seconds))
 			spec := writeFile(t, "preset.yaml", fmt.Sprintf("%slease: %ds\n", lockspec.PresetText("redisson"), seconds))
