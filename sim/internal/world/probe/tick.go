@@ -15,7 +15,7 @@ func (f *findings) mayHaveKeyPerTick() bool {
 	return s.Claim && s.Watches == nil && s.Holders == nil
 }
 
-// findKeyPerTick lets two clients ask in two periods. If other keys decide each time, no key shows the holder.
+// findKeyPerTick lets two clients ask in two periods. If a new key decides in the second, no key shows the holder.
 func (f *findings) findKeyPerTick() {
 	const keys = "clients: 2\nsections: 2\nwork: 100ms\nwait: 50ms\nlimit: %v\nclient: {ask-every: %v, attempts: 1}\n" +
 		"faults: [{hang: {client: B, at: %v, for: 51ms}}, {hang: {client: B, at: %v, for: 51ms}}]"
@@ -29,7 +29,8 @@ func (f *findings) findKeyPerTick() {
 	if next < 0 {
 		return
 	}
-	first, second := decidingKeys(run, events[:next], "B"), decidingKeys(run, events[next:], "B")
+	// All keys of the first period count, because a broken claim lets its rival go on to the service's keys.
+	first, second := writtenKeys(run, events[:next], history.InAcquire), decidingKeys(run, events[next:], "B")
 	isReused := func(key string) bool { return slices.Contains(second, key) }
 	if len(first) == 0 || len(second) == 0 || slices.ContainsFunc(first, isReused) {
 		return
