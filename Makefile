@@ -43,7 +43,7 @@ race:
 	go test -race ./...
 
 # Includes go vet, staticcheck and gofmt. LINTER=golangci-lint uses an installed linter.
-LINTER ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+LINTER ?= go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 lint:
 	$(LINTER) run
 
@@ -89,7 +89,7 @@ playground: build
 
 # Checks the page's types, and tests the site in Chromium and Node.
 test-playground:
-	npx --yes --package typescript@5.9.3 tsc -p sim/internal/playground/site
+	npx --yes --package typescript@7.1.2 tsc -p sim/internal/playground/site
 	go test -vet=off -count=1 -timeout=30m ./sim/internal/playground/site -browser
 
 # Measures the playground's download, its first verdict and each change, in Chromium.

@@ -6,14 +6,8 @@ skipped=77 # the exit code of a part that could not check anything
 
 need_browser() { command -v google-chrome >/dev/null || .ci/install chromium:chromium; }
 
-need_languages() {
-  .ci/install javac:default-jdk-headless mvn:maven npm:npm python3:python3
-  python3 -c 'import ensurepip' 2>/dev/null || .ci/install ensurepip:python3-venv
-}
-
 need_programs() {
   need_browser
-  need_languages
   .ci/install make:make redis-server:redis-server
   SIMRUN_PYTHON=$(.ci/packages)
   SIMRUN_SERVERS=$(.ci/servers)

@@ -1,8 +1,7 @@
 version: 2
 updates:
-  # The requirements of simrun's own module are its users' minimums, so they stay low.
   - package-ecosystem: gomod
-    directories: ["/examples/*", "/examples/*/*"]
+    directories: [/, "/examples/*", "/examples/*/*"]
     schedule:
       interval: monthly
     groups:

@@ -58,5 +58,4 @@ jobs:
         with:
           part: ${{ matrix.part }}
           go: stable
-          java: "25"
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}

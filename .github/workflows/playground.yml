@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # with its latest fixes
+          go-version: "1.27" # with its latest fixes
       - run: make playground
       - uses: actions/upload-pages-artifact@v5
         with:

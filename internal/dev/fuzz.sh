@@ -8,20 +8,9 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-# Go 1.26 sometimes reports the end of -fuzztime as a failure: https://go.dev/issue/75804.
-# An input that fails or hangs has a message of its own.
-only_time_ended=$'--- FAIL: Fuzz[A-Za-z]* \\([0-9.]+s\\)\n    context deadline exceeded\nFAIL\n'
-
 fuzz() { # PACKAGE NAME
-  local said code=0
   # To make inputs smaller would take most of the time.
-  said=$(go test "$1" -vet=off -run '^$' -fuzz "^$2\$" -fuzztime "${FUZZTIME:-10m}" -fuzzminimizetime 1s | grep -v '^fuzz: elapsed') || code=1
-  if [[ $said =~ $only_time_ended ]]; then
-    echo "ok: no input failed before the time ended"
-    return
-  fi
-  echo "$said"
-  return $code
+  go test "$1" -vet=off -run '^$' -fuzz "^$2\$" -fuzztime "${FUZZTIME:-10m}" -fuzzminimizetime 1s | grep -v '^fuzz: elapsed'
 }
 
 failed=0

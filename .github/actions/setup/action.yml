@@ -3,10 +3,7 @@ description: Installs what .ci/run and .ci/nightly do not install themselves.
 inputs:
   go:
     description: The version of Go.
-    default: "1.26"
-  java:
-    description: The version of the JDK.
-    default: "17"
+    default: "1.27"
   part:
     description: The job's part. Each has its own cache, because they build different packages.
     required: true
@@ -32,7 +29,13 @@ runs:
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: ${{ inputs.java }}
+        java-version: "25"
+    - uses: actions/setup-python@v6
+      with:
+        python-version: "3.15"
+    - uses: actions/setup-node@v6
+      with:
+        node-version: "26"
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none

@@ -22,7 +22,7 @@ jobs:
           git -C .simrun checkout --quiet --detach "${SIMRUN_COMMIT:?set it in this workflow}"
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # with its latest fixes
+          go-version: "1.27" # with its latest fixes
           cache-dependency-path: .simrun/go.sum
       - run: GOWORK=off go install -C .simrun ./cmd/simrun
       - run: simrun test lock.yaml -out "$GITHUB_WORKSPACE/simrun-report"

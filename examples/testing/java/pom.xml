@@ -7,9 +7,9 @@
   <properties>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
-    <redisson.version>4.8.0</redisson.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <redisson.version>4.9.0</redisson.version>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -41,7 +41,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
       </plugin>
     </plugins>
   </build>

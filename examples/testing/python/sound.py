@@ -161,7 +161,7 @@ class Lock:
                 try:
                     self.free(token)
                     return
-                except (redis.ResponseError, redis.BusyLoadingError, redis.AuthenticationError):
+                except redis.ResponseError, redis.BusyLoadingError, redis.AuthenticationError:
                     return
                 except redis.RedisError:
                     time.sleep(1)

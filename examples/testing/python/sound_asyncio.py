@@ -179,7 +179,7 @@ class Lock:
                 try:
                     await self.free(token)
                     return
-                except (redis.ResponseError, redis.BusyLoadingError, redis.AuthenticationError):
+                except redis.ResponseError, redis.BusyLoadingError, redis.AuthenticationError:
                     return
                 except redis.RedisError:
                     await asyncio.sleep(1)

@@ -4,7 +4,7 @@
 #
 # For a lock of your own, copy this file to your module, and name the program that
 # registers the lock: --build-arg PROGRAM=./cmd/mylocks
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # with its latest fixes
+          go-version: "1.27" # with its latest fixes
       - run: go build -o bin/simrun ./cmd/simrun
       - run: bin/simrun -scenario all -seeds 1000 -shard ${{ matrix.shard }}/${{ strategy.job-total }} -out shards
       - uses: actions/upload-artifact@v6
@@ -33,7 +33,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # with its latest fixes
+          go-version: "1.27" # with its latest fixes
       - run: go build -o bin/simrun ./cmd/simrun
       - uses: actions/download-artifact@v7
         with:

@@ -5,9 +5,9 @@
   <version>1</version>
 
   <properties>
-    <redisson.version>4.8.0</redisson.version> <!-- or -Dredisson.version=2.2.12 -->
+    <redisson.version>4.9.0</redisson.version> <!-- or -Dredisson.version=2.2.12 -->
     <other>redisson-2.2.12</other> <!-- the folder for another Redisson -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -41,7 +41,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <excludes>
             <exclude>${other}/**</exclude>
@@ -50,7 +50,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>compile</phase>

@@ -11,10 +11,9 @@ import (
 )
 
 // A stand-in for go answers for the first of two targets. The second always passes.
-func TestFuzzingFailsUnlessOnlyItsTimeEnded(t *testing.T) {
+func TestAFailingFuzzTargetFailsTheScriptAndStopsNoOther(t *testing.T) {
 	const (
 		goCommand = "#!/bin/sh\n[ \"$2\" = ./internal/sweep ] || { echo second passes; exit; }\nprintf %s \"$SAID\"\nexit $CODE\n"
-		timeEnded = "fuzz: elapsed: 5s\n--- FAIL: FuzzParse (5.34s)\n    context deadline exceeded\n"
 		written   = "    Failing input written to testdata/fuzz/FuzzParse/1\n"
 		end       = "FAIL\nexit status 1\n"
 	)
@@ -28,8 +27,6 @@ func TestFuzzingFailsUnlessOnlyItsTimeEnded(t *testing.T) {
 		passes           bool
 	}{
 		{"nothing fails", "PASS\n", "0", true},
-		{"the time ends", timeEnded + end, "1", true},
-		{"an input fails with the same words", timeEnded + written + end, "1", false},
 		{"an input fails", "--- FAIL: FuzzParse (1.00s)\n    case_test.go:84: wrong\n" + written + end, "1", false},
 		{"the build fails", "FAIL\tsweep [build failed]\n", "1", false},
 	} {

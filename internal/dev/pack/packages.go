@@ -37,7 +37,7 @@ func writeWheel(dir string, p program) error {
 		a[name+".data/scripts/simrun"] = p.content
 	}
 	a[info+"METADATA"] = []byte("Metadata-Version: 2.1\nName: simrun\nVersion: " + version +
-		"\nSummary: Tests a Redis lock under faults\nLicense: MIT\nRequires-Python: >=3.10\n")
+		"\nSummary: Tests a Redis lock under faults\nLicense: MIT\nRequires-Python: >=3.15\n")
 	a[info+"WHEEL"] = []byte("Wheel-Version: 1.0\nGenerator: simrun\nRoot-Is-Purelib: false\n")
 	for tag := range strings.SplitSeq(p.platform.wheel, ".") {
 		a[info+"WHEEL"] = fmt.Appendf(a[info+"WHEEL"], "Tag: py3-none-%s\n", tag)
@@ -70,8 +70,8 @@ func writeNPM(dir string, programs []program) error {
 
 // writeJar packs the shim's own Env, so the two cannot differ. A run loads it from the shim.
 func writeJar(dir, version string) error {
-	if exec.Command("javac", "--release", "17", "-version").Run() != nil { // macOS has a javac even without a JDK
-		log.Print("skipped the jar, which needs JDK 17 or later")
+	if exec.Command("javac", "--release", "25", "-version").Run() != nil { // macOS has a javac even without a JDK
+		log.Print("skipped the jar, which needs JDK 25 or later")
 		return nil
 	}
 	classes, err := os.MkdirTemp("", "simrun-jar-")
@@ -80,7 +80,7 @@ func writeJar(dir, version string) error {
 	}
 	defer func() { _ = os.RemoveAll(classes) }()
 	const shim = "sim/internal/shim/java"
-	javac := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "-source", "17", "-target", "17", "-encoding", "UTF-8", "-g", "-implicit:none",
+	javac := exec.Command("javac", "-J-XX:TieredStopAtLevel=1", "-source", "25", "-target", "25", "-encoding", "UTF-8", "-g", "-implicit:none",
 		"--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-sourcepath", shim, "-d", classes, shim+"/simrun/Env.java", sources+"java/simrun/Simrun.java")
 	if output, err := javac.CombinedOutput(); err != nil {
 		return fmt.Errorf("javac: %w:\n%s", err, output)

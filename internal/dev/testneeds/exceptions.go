@@ -12,7 +12,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/fresh TestStarters":                                   "installs each starter's packages",
 	"sim/internal/suites/fresh TestTheGoStarter":                               "fetches the starter's Go modules anew",
 	"sim/internal/suites/fresh TestWorkflows":                                  "builds simrun from a clone, and installs actionlint and each project's packages",
-	"sim/internal/suites/languages TestJavaRightUsesOnFurtherVersions":         "installs Redisson 3, ShedLock 7 and Spring Integration 6",
+	"sim/internal/suites/languages TestJavaRightUsesOnFurtherVersions":         "installs Redisson 3, ShedLock 6 and Spring Integration 6",
 	"sim/internal/suites/languages TestNestJSRunsUnedited":                     "installs NestJS",
 	"sim/internal/suites/languages TestPreviousJavaClientsPassAndRepeat":       "installs Redisson 3, Jedis 7, Lettuce 6 and Spring Data Redis 3",
 	"sim/internal/suites/languages TestPythonProjectsRunUnedited":              "installs Django, Celery and FastAPI",

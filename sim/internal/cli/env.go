@@ -23,7 +23,6 @@ import (
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
-	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
 // The exit codes, as in Jepsen.
@@ -75,7 +74,7 @@ func exitCode(err error) int {
 	if errors.Is(err, errInterrupted) {
 		return ExitUnknown
 	}
-	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, bubble.ErrTimers) {
+	if _, ok := errors.AsType[usageError](err); ok {
 		return ExitUsage
 	}
 	return ExitInternal

@@ -47,7 +47,7 @@ func goStarter(parent string) (starter, error) {
 	}
 	m := &testModule{File: new(modfile.File), dir: filepath.Join(parent, goFolder)}
 	work := workspaceOf(parent)
-	if err := cmp.Or(m.useModule(fileAbove(parent, "go.mod")), m.useWorkspace(work), m.AddGoStmt("1.26.0")); err != nil {
+	if err := cmp.Or(m.useModule(fileAbove(parent, "go.mod")), m.useWorkspace(work), m.AddGoStmt("1.27.0")); err != nil {
 		return starter{}, usagef("new: %v", err)
 	}
 	prefix, next := "", []string{"cd " + goFolder, editStep("lock_test.go")}

@@ -25,7 +25,7 @@ const (
 	exampleStep    = "      - run: simrun test lock.yaml -out " + workflowReport + "\n"
 	exampleSource  = "    env:\n" // from here to exampleInstall, the example builds simrun
 	exampleInstall = "      - run: GOWORK=off go install -C .simrun ./cmd/simrun\n"
-	exampleGo      = "1.26"
+	exampleGo      = "1.27"
 	exampleComment = "It builds simrun from source, and needs"
 )
 
@@ -64,7 +64,7 @@ type packageManager struct {
 var projectTable = regexp.MustCompile(`(?m)^\s*\[(project|tool\.poetry)\]`)
 
 var toolchains = map[history.Language]toolchain{
-	history.Python: {action: "actions/setup-python@v6", name: "python", version: "3.13", versionFiles: pythonVersionFiles, managers: []packageManager{
+	history.Python: {action: "actions/setup-python@v6", name: "python", version: "3.15", versionFiles: pythonVersionFiles, managers: []packageManager{
 		{file: "uv.lock", install: `pip install uv && uv sync --frozen --all-packages && echo "SIMRUN_PYTHON=$PWD/.venv/bin/python" >>"$GITHUB_ENV"`},
 		{file: "poetry.lock", install: `pip install poetry && poetry install && echo "SIMRUN_PYTHON=$(poetry env info --executable)" >>"$GITHUB_ENV"`},
 		{file: "requirements.txt", install: "pip install -r requirements.txt"},
@@ -73,7 +73,7 @@ var toolchains = map[history.Language]toolchain{
 		{file: "setup.py", install: "pip install -e .", isGuess: true},
 		{install: "pip install redis", isGuess: true},
 	}},
-	history.Node: {action: "actions/setup-node@v6", name: "node", version: "22", versionFiles: []versionFile{{name: ".nvmrc"}, {name: ".node-version"}}, managers: []packageManager{
+	history.Node: {action: "actions/setup-node@v6", name: "node", version: "26", versionFiles: []versionFile{{name: ".nvmrc"}, {name: ".node-version"}}, managers: []packageManager{
 		{file: "pnpm-lock.yaml", install: installPnpm + " && pnpm install --frozen-lockfile"},
 		{file: "yarn.lock", install: "YARN_NODE_LINKER=node-modules npx --yes corepack@0.34 yarn install"}, // the shim cannot load from Yarn's archives
 		{file: "package-lock.json", install: "npm ci"},
@@ -81,7 +81,7 @@ var toolchains = map[history.Language]toolchain{
 		{install: "npm install ioredis@5 typescript@5", isGuess: true},
 	}},
 	// simrun builds the Maven or Gradle project itself.
-	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "21", versionFiles: []versionFile{{name: ".java-version"}}},
+	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "25", versionFiles: []versionFile{{name: ".java-version"}}},
 }
 
 // workflow is a new workflow file.

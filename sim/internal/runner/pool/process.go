@@ -21,7 +21,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
-	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 )
 
 // ErrNotHooked means that the program was started as a child and did not call [Child].
@@ -59,9 +58,6 @@ type process struct {
 }
 
 func start(ctx context.Context, o Options, reaper *proc.Reaper) (*process, error) {
-	if err := bubble.Check(); err != nil {
-		return nil, err
-	}
 	cmd, err := o.Start()
 	if err != nil {
 		return nil, err

@@ -30,7 +30,7 @@ func shopWithDriver(t *testing.T, older string) builder {
 	const versions = "proxy/example.com/driver/@v/"
 	dir, files := t.TempDir(), fstest.MapFS{
 		versions + "list":     fileWith("v1.0.0\nv1.1.0\n"),
-		"shop/go.mod":         fileWith("module shop\ngo 1.26\nrequire example.com/driver v1.0.0"),
+		"shop/go.mod":         fileWith("module shop\ngo 1.27\nrequire example.com/driver v1.0.0"),
 		"shop/lock_test.go":   fileWith("package shop\nimport _ \"shop/store\""),
 		"shop/store/store.go": fileWith("package store\nimport _ \"example.com/driver\""),
 	}

@@ -27,7 +27,7 @@ var flags = strings.Fields(`
 	-Dio.netty.machineId=02:00:00:00:00:01 -Dio.netty.processId=1 -Dio.lettuce.core.jfr=false`)
 
 // oldest is the oldest release of Java that runs the shim.
-const oldest = 17
+const oldest = 25
 
 // jdk is the folder with the programs of a JDK.
 type jdk struct {

@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-const dependencyPlugin = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
+const dependencyPlugin = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0"
 
 // unresolved matches Maven's error for a missing dependency.
 var unresolved = regexp.MustCompile(`Could not (resolve|find artifact)`)

@@ -4,9 +4,8 @@
   const fs = require("node:fs");
   const vm = require("node:vm");
 
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major < 20 || (major === 20 && minor < 12)) {
-    console.error("simrun needs Node 20.12 or later; set SIMRUN_NODE to a newer interpreter");
+  if (parseInt(process.versions.node) < 26) {
+    console.error("simrun needs Node 26 or later; set SIMRUN_NODE to a newer interpreter");
     process.exit(1);
   }
 

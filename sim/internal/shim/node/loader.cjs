@@ -2,8 +2,8 @@
 // The Redis clients and a few libraries are exceptions: they keep no state in their modules, and take long to load.
 //
 // Node resolves and the project's compiler compiles, but neither Node's loader nor a bundler can make the copies.
-// module.registerHooks is missing in Node 20, and a URL for each process still gives all of them one copy of a
-// CommonJS module. An esbuild bundle lacks decorator metadata, each file's __dirname and any computed require.
+// A URL for each process still gives all of them one copy of a CommonJS module.
+// An esbuild bundle lacks decorator metadata, each file's __dirname and any computed require.
 "use strict";
 const fs = require("node:fs");
 const Module = require("node:module");
@@ -15,7 +15,7 @@ const { CLIENT } = require("./frames.cjs");
 const globals = require("./globals.cjs");
 const loading = require("./loading.cjs");
 const packages = require("./packages.cjs");
-const { state, outside, unsupported } = require("./process.cjs");
+const { state, outside } = require("./process.cjs");
 const project = require("./project.cjs");
 const { cached, textOf, isInstalled, nearest, thrownIn, transpiled } = require("./sources.cjs");
 const typescript = require("./typescript.cjs");
@@ -179,7 +179,7 @@ function exportsOf(file, parent = "") {
 }
 
 /** @type {(m: any) => string[]} */
-const specifiersOf = (m) => m.moduleRequests?.map((/** @type {{specifier: string}} */ request) => request.specifier) ?? [...m.dependencySpecifiers];
+const specifiersOf = (m) => m.moduleRequests.map((/** @type {{specifier: string}} */ request) => request.specifier);
 
 /**
  * Yields the parts of a graph for the caller to link and start, and the root last. A CommonJS module must run
@@ -224,21 +224,18 @@ function start(m) {
 }
 
 /**
- * Links an ES module and its imports without waiting. Node has a public way only since 22.21 and 24.8.
+ * Links an ES module and its imports without waiting.
  * @param {any} root
  */
 function linkNow(root) {
-  const wrapOf = (/** @type {any} */ m) => m[Object.getOwnPropertySymbols(m).find((key) => key.description === "kWrap") ?? unsupported("require of an ES module in this Node")];
   const all = new Set([root]);
   for (const m of all) {
     if (m.status !== "unlinked" || !(m instanceof vm.SourceTextModule)) continue;
-    const specifiers = specifiersOf(m);
-    const imports = specifiers.map((specifier) => dependency(specifier, m));
-    if (root.linkRequests) root.linkRequests.call(m, imports);
-    else wrapOf(m).link(specifiers, imports.map(wrapOf));
+    const imports = specifiersOf(m).map((specifier) => dependency(specifier, m));
+    m.linkRequests(imports);
     for (const imported of imports) all.add(imported);
   }
-  (root.linkRequests ? root : wrapOf(root)).instantiate();
+  root.instantiate();
 }
 
 /**
@@ -246,9 +243,6 @@ function linkNow(root) {
  * @param {string} file
  */
 function requireModule(file) {
-  if (!Reflect.get(process.features, "require_module")) {
-    throw Object.assign(new Error(`require() of ES Module ${file} not supported; use import, or Node 20.19 or later`), { code: "ERR_REQUIRE_ESM" });
-  }
   for (const m of inImportOrder(file)) {
     try {
       if (m.status === "unlinked") linkNow(m);

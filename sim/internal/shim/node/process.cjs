@@ -26,10 +26,10 @@ class Process {
   serial = 0; // of its latest socket or timer
 
   /** @type {Message[]} */ out = [];
-  /** @type {Set<import("./clock.cjs").Timer>} */ timers = new Set();
-  /** @type {Map<number, import("./clock.cjs").Timer>} the timers whose number it has taken */ numbered = new Map();
-  /** @type {Map<number, import("./network.cjs").SimulatedSocket>} */ sockets = new Map();
-  /** @type {Map<number, import("./caller.cjs").Caller>} */ callers = new Map();
+  /** @type {Set<InstanceType<typeof import("./clock.cjs").Timer>>} */ timers = new Set();
+  /** @type {Map<number, InstanceType<typeof import("./clock.cjs").Timer>>} the timers whose number it has taken */ numbered = new Map();
+  /** @type {Map<number, InstanceType<typeof import("./network.cjs").SimulatedSocket>>} */ sockets = new Map();
+  /** @type {Map<number, InstanceType<typeof import("./caller.cjs").Caller>>} */ callers = new Map();
   /** @type {Map<string, any>} its own copy of each imported module */ modules = new Map();
   /** @type {Record<string, any>} its require.cache */ required = Object.create(null);
   /** @type {object | undefined} its require.extensions */ extensions;

@@ -116,9 +116,9 @@ function withESBuild(file, isModule) {
 /** @type {Compiler} */
 function withNode(file) {
   try {
-    const code = Reflect.get(Module, "stripTypeScriptTypes")?.(textOf(file));
+    const code = Module.stripTypeScriptTypes(textOf(file));
     // It passes on syntax that Node cannot run, such as a decorator.
-    return code !== undefined && (parses(code, true) || parses(code, false)) ? code : undefined;
+    return parses(code, true) || parses(code, false) ? code : undefined;
   } catch {
     return undefined; // it knows only the syntax that can be erased
   }

@@ -3,7 +3,7 @@
 
 /**
  * This function is the thread's whole source.
- * @param {typeof require} require
+ * @param {NodeJS.Require} require
  */
 function watch(require) {
   const { Session } = require("node:inspector");

@@ -52,7 +52,7 @@ class Env:
 
 
 class EventLoop(asyncio.SelectorEventLoop):
-    def create_task(self, coro: Any, **options: Any) -> "asyncio.Task[Any]":
+    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
         token = link.started_at.set(frames.here() or link.started_at.get())
         try:
             task = super().create_task(coro, **options)

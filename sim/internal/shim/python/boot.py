@@ -2,8 +2,8 @@
 
 import sys
 
-if sys.version_info < (3, 10):  # noqa: UP036 - this file also runs on older versions
-    sys.exit("simrun needs Python 3.10 or later; set SIMRUN_PYTHON to a newer interpreter")
+if sys.version_info < (3, 15):  # noqa: UP036 - this file also runs on older versions
+    sys.exit("simrun needs Python 3.15 or later; set SIMRUN_PYTHON to a newer interpreter")
 
 
 def boot():

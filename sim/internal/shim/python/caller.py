@@ -329,7 +329,7 @@ class AsyncCaller(Caller):
         self.wakers.clear()
 
     def cancel(self, call: int) -> None:
-        def interrupt(task: "asyncio.Task[Any]") -> None:
+        def interrupt(task: asyncio.Task[Any]) -> None:
             if self.acquiring == call:
                 self.cancelled = task.cancel()
 
@@ -344,7 +344,7 @@ class AsyncCaller(Caller):
 
     def answer(self, call: Message, outcome: Message) -> None:
         # The task lives on, and asyncio.timeout must not see an old cancellation.
-        while self.cancelled and hasattr(self.task, "uncancel") and self.task.uncancel():  # type: ignore[union-attr]
+        while self.cancelled and self.task.uncancel():  # type: ignore[union-attr]
             pass
         self.cancelled = False
         super().answer(call, outcome)

@@ -114,15 +114,15 @@ class DateTime(_RealDateTime, metaclass=_AnyDateTime):
     """The built-in class reads the real clock in C."""
 
     @classmethod
-    def now(cls, tz: datetime.tzinfo | None = None) -> "DateTime":
+    def now(cls, tz: datetime.tzinfo | None = None) -> DateTime:
         return cls.fromtimestamp(seconds(), tz)
 
     @classmethod
-    def utcnow(cls) -> "DateTime":
-        return cls.now(datetime.timezone.utc).replace(tzinfo=None)
+    def utcnow(cls) -> DateTime:
+        return cls.now(datetime.UTC).replace(tzinfo=None)
 
     @classmethod
-    def today(cls) -> "DateTime":
+    def today(cls) -> DateTime:
         return cls.now()
 
 

@@ -12,7 +12,7 @@ def is_assertion(error: BaseException | None, depth: int = 0) -> bool:
     """Reports whether an exception is a failed assertion, or wraps one."""
     if error is None or depth > 8:  # a chain may have a cycle
         return False
-    grouped = getattr(error, "exceptions", ()) if type(error).__name__.endswith("ExceptionGroup") else ()
+    grouped = error.exceptions if isinstance(error, BaseExceptionGroup) else ()
     return isinstance(error, AssertionError) or any(is_assertion(inner, depth + 1) for inner in (error.__cause__, *grouped))
 
 
@@ -30,7 +30,7 @@ def report(error: BaseException | None, uncaught: bool = False) -> None:
         link.emit("raised", error=text, stack=stack, uncaught=uncaught, assertion=is_assertion(error))
 
 
-def report_task(task: "asyncio.Task[Any]") -> None:
+def report_task(task: asyncio.Task[Any]) -> None:
     def after_waiters() -> None:
         unread = getattr(task, "_log_traceback", False)  # until somebody asks for the exception
         report(task.exception(), uncaught=unread)
@@ -43,7 +43,7 @@ _real_handle = logging.Logger.handle
 
 
 def _handle(logger: logging.Logger, record: logging.LogRecord) -> None:
-    report(sys.exc_info()[1])
+    report(sys.exception())
     _real_handle(logger, record)
 
 

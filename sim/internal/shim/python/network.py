@@ -19,7 +19,7 @@ FIRST_DESCRIPTOR = 1 << 20  # no real file has such a number
 
 # Those of Redis, of Sentinel, and of the nodes in package topology. simrun knows which of them have a server.
 ports: list[object] = [*range(FIRST_PORT, 6400), *range(SENTINEL_PORT, 26382), *range(46400, 46600)]
-sockets: dict[int, "Socket"] = {}
+sockets: dict[int, Socket] = {}
 _descriptors = itertools.count(FIRST_DESCRIPTOR)
 last_error_reply = ""  # redis-py removes the first word, which says what kind of error it is
 
@@ -142,7 +142,7 @@ class Socket:
             link.emit("close", id=self._id)
         self._id = -1
 
-    def __enter__(self) -> "Socket":
+    def __enter__(self) -> Socket:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -40,7 +40,7 @@ class Setting(NamedTuple):
     path: list[str]
 
     @staticmethod
-    def current() -> "Setting":
+    def current() -> Setting:
         shared = {name: os.environ[name] for name in os.environ if name != identity.HOST_VARIABLE}
         return Setting(shared, [str(entry) for entry in sys.path])
 

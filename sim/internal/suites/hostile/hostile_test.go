@@ -262,13 +262,3 @@ func TestALockThatIsNeverReleasedIsBroken(t *testing.T) {
 		t.Errorf("guarantee is %q", got.Guarantee)
 	}
 }
-
-// What keeps every run from working is told in one line, before any begins.
-func TestSettingsThatVirtualTimeCannotHave(t *testing.T) {
-	cmd, _ := prepare(t, "-strategy", "naive")
-	cmd.Env = append(cmd.Env, "GODEBUG=asynctimerchan=1")
-	out, _ := cmd.CombinedOutput() // its code is looked at
-	if code := cmd.ProcessState.ExitCode(); code != cli.ExitUsage || bytes.Count(out, []byte("\n")) != 1 || !bytes.Contains(out, []byte("asynctimerchan")) {
-		t.Errorf("exit code %d:\n%s", code, out)
-	}
-}

@@ -24,7 +24,7 @@ public class Take {
 
 func pom(name, rest string) string {
 	return "<project><modelVersion>4.0.0</modelVersion><groupId>shop</groupId><artifactId>" + name + "</artifactId><version>1</version>" +
-		"<properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target></properties>" + rest + "</project>"
+		"<properties><maven.compiler.source>25</maven.compiler.source><maven.compiler.target>25</maven.compiler.target></properties>" + rest + "</project>"
 }
 
 func dependency(group, name, version string) string {

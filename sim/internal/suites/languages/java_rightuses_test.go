@@ -22,7 +22,7 @@ type javaUse struct {
 
 var javaUses = []javaUse{
 	{"Redisson", "RedissonMethods.java", map[string]string{"redisson": "3.27.2"}},
-	{"ShedLock", "ProviderLock.java", map[string]string{"shedlock-provider-redis-spring": "7.10.1"}},
+	{"ShedLock", "ProviderLock.java", map[string]string{"shedlock-provider-redis-spring": "6.10.0"}},
 	{"Spring Integration", "ExecuteLocked.java", map[string]string{"spring-integration-redis": "6.5.3", "jedis": "6.0.0"}},
 }
 

@@ -51,7 +51,7 @@ func TestNodeClientsShareNothing(t *testing.T) {
 const mark = crypto.randomUUID();
 const places = [require.extensions, require.main, globalThis, process, process.env, Map.prototype, Redis.prototype, require("os"), require("./state.json")];
 places.push(require("module").createRequire(__filename)("./created.cjs"));
-if (process.features.require_module) places.push(require("./state.mjs").state);
+places.push(require("./state.mjs").state);
 for (const place of places) place.mark ??= mark;
 Object.defineProperty(Reflect, "permanent", { value: mark });
 `})

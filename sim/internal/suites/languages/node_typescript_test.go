@@ -65,13 +65,13 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 		"javascript/view.jsx":      ok,
 
 		"live/tsconfig.json": `{"compilerOptions": {"allowJs": true, "module": "commonjs"}}`,
-		"live/main.ts":       `export const ok = !process.features.require_module || require("./cycle").isLive();`,
+		"live/main.ts":       `export const ok = require("./cycle").isLive();`,
 		"live/cycle.js":      `import add, { count } from "./counter"; export const isLive = () => count === 0 && add() && count === 1;`,
 		"live/counter.ts":    `import "./cycle"; export let count = 0; export default () => ++count;`,
 
 		"detected/tsconfig.json":       `{"compilerOptions": {"allowJs": true}}`,
 		"detected/main.ts":             `export { ok } from "./mixed";`,
-		"detected/mixed.js":            `export const ok = !process.features.require_module || require("./plain/ok.js").ok;`,
+		"detected/mixed.js":            `export const ok = require("./plain/ok.js").ok;`,
 		"detected/plain/tsconfig.json": `{"extends": "missing-package"}`,
 		"detected/plain/ok.js":         ok,
 	})

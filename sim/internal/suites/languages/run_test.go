@@ -21,9 +21,6 @@ import (
 // asSimrun makes the test binary serve as simrun, so that an adapter takes the same way as a user's.
 const asSimrun = "SIMRUN_TEST_AS_SIMRUN"
 
-// skipJava is for a run that repeats the tests with another Python and Node.
-const skipJava = "SIMRUN_TEST_SKIP_JAVA"
-
 func TestMain(m *testing.M) {
 	if os.Getenv(asSimrun) == "" {
 		os.Exit(m.Run())
@@ -69,9 +66,6 @@ func need(t *testing.T, file string) {
 	}
 	if filepath.Ext(file) == ".java" {
 		testneeds.InCI(t) // Maven downloads the clients, and each call of simrun takes seconds
-		if os.Getenv(skipJava) != "" {
-			t.Skip(skipJava + " is set")
-		}
 	}
 	if why := missing[filepath.Ext(file)](); why != "" {
 		testneeds.Missing(t, why)

@@ -2,27 +2,12 @@
 package bubble
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"testing"
 	"testing/synctest"
-	"time"
 )
-
-// ErrTimers means that a GODEBUG setting rules out virtual timers.
-var ErrTimers = errors.New("virtual time needs the timers of Go 1.23 and later: remove asynctimerchan from GODEBUG, and from the godebug lines of go.mod; -mode live runs with either")
-
-// Check returns [ErrTimers] if no bubble can be opened.
-func Check() error {
-	t := time.NewTimer(time.Hour)
-	defer t.Stop()
-	if cap(t.C) > 0 { // timer channels had a buffer before Go 1.23
-		return ErrTimers
-	}
-	return nil
-}
 
 // Host opens bubbles. It comes from [Main] in a binary and from [In] in a test.
 type Host struct{ t *testing.T }

@@ -1,7 +1,6 @@
 // Runs the simulator of the site in the current folder. It reads a JSON list of requests and
 // prints the list of the histories' hashes.
 const fs = require("node:fs"), path = require("node:path"), zlib = require("node:zlib");
-globalThis.crypto ??= require("node:crypto").webcrypto; // Node 18
 require(path.resolve("wasm_exec.js"));
 
 const next = () => new Promise((resolve) => (globalThis.postMessage = resolve));

@@ -17,6 +17,6 @@ final class CommonPool extends ForkJoinPool {
         return List.of();
     }
 
-    /** Overrides a method of Java 19. */
+    @Override
     public void close() { }
 }

@@ -67,7 +67,6 @@ public final class Guards {
     }
 
     /** Ends the JVM if a thread keeps the baton for too long. Loading may compute for any time. */
-    @SuppressWarnings("deprecation") // threadId needs Java 19
     static void watch() throws InterruptedException {
         ThreadMXBean threads = null;
         long busy = 0;
@@ -76,7 +75,7 @@ public final class Guards {
             final long steps = Link.steps;
             final long loaded = classes;
             Task t = Scheduler.current;
-            final long before = threads == null || t == null ? 0 : threads.getThreadCpuTime(t.thread.getId());
+            final long before = threads == null || t == null ? 0 : threads.getThreadCpuTime(t.thread.threadId());
             TimeUnit.SECONDS.sleep(1);
             Link.exitWithParent();
             if (t == null || t != Scheduler.current || steps != Link.steps || loaded != classes) {
@@ -89,7 +88,7 @@ public final class Guards {
                 continue;
             }
             // A thread that only lacks a core still gets some time on it.
-            long used = threads.getThreadCpuTime(t.thread.getId()) - before;
+            long used = threads.getThreadCpuTime(t.thread.threadId()) - before;
             StackTraceElement[] stack = t.thread.getStackTrace();
             boolean loads = t.client.building > 0 || Frames.isInitializing(stack);
             busy = loads ? 0 : busy + used;

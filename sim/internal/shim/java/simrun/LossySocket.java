@@ -75,12 +75,14 @@ final class LossySocket extends DatagramSocketImpl {
     @Override
     protected void send(DatagramPacket packet) { }
 
-    /** Is abstract in the older JDKs, and gone from the newer ones. */
+    /** Is abstract in JDK 25, and gone from the newer ones. */
     @Deprecated
+    @SuppressWarnings("removal")
     protected void setTTL(byte hops) { }
 
     /** Is like {@link #setTTL}. */
     @Deprecated
+    @SuppressWarnings("removal")
     protected byte getTTL() {
         return 0;
     }

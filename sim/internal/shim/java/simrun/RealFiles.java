@@ -51,7 +51,7 @@ public final class RealFiles {
         }
     }
 
-    /** Replaces a method that is native in Java 17. */
+    /** Replaces RandomAccessFile.setLength, which changes a file without a write. */
     public static void setLength(Object file, long length) throws IOException {
         changing(Scheduler.UNSAFE.getReference(file, Scheduler.UNSAFE.objectFieldOffset(RandomAccessFile.class, "path")), "overwrite");
         ((RandomAccessFile) file).setLength(length);

@@ -41,9 +41,8 @@ final class Scheduler {
         return t != null && t.thread == Thread.currentThread() ? t : null;
     }
 
-    @SuppressWarnings("deprecation") // threadId needs Java 19
     private static long idOf(Thread thread) {
-        return thread.getId();
+        return thread.threadId();
     }
 
     /** Returns the task of a thread, or null. */

@@ -136,10 +136,9 @@ public final class Threads {
     }
 
     /** Replaces Thread.getId. Each client numbers its own threads. */
-    @SuppressWarnings("deprecation") // threadId needs Java 19
     public static long id(Thread thread) {
         Task t = Scheduler.taskOf(thread);
-        return t == null ? thread.getId() : t.id;
+        return t == null ? thread.threadId() : t.id;
     }
 
     /** Replaces Unsafe.park, on which all of java.util.concurrent builds. */

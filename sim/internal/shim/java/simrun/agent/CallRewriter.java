@@ -110,7 +110,7 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
 
     private Hook ofInstance(String callee, String descriptor) {
         return switch (callee) {
-            // Java 17 joins with the thread's monitor, which that thread needs for its end. The other forms call these two.
+            // The JDK joins with the thread's monitor, which that thread needs for its end. The other forms call these two.
             case "java/lang/Thread.join" -> descriptor.contains(";J") ? new Hook("Threads", "join", descriptor) : null;
             case "jdk/internal/misc/Unsafe.park" -> new Hook("Threads", "park", descriptor);
             case "jdk/internal/misc/Unsafe.unpark" -> new Hook("Threads", "unpark", descriptor);

@@ -57,9 +57,7 @@ final class Programs {
         clocks();
         generators();
         loaders();
-        if (Runtime.version().feature() >= 21) {
-            virtualThreads();
-        }
+        virtualThreads();
         return EVENTS.toString();
     }
 
@@ -309,10 +307,9 @@ final class Programs {
         note(ClassLoader.getSystemResource("example/Hold.class") != null);
     }
 
-    /** Uses reflection, so that Java 17 compiles it. */
     private static void virtualThreads() throws Exception {
-        var pool = (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-        result(pool.submit(() -> Thread.class.getMethod("isVirtual").invoke(Thread.currentThread()))::get);
+        var pool = Executors.newVirtualThreadPerTaskExecutor();
+        result(pool.submit(() -> Thread.currentThread().isVirtual())::get);
         pool.submit(() -> outcome(Programs::waitSets)).get();
         pool.submit(() -> outcome(Programs::interrupts)).get();
         pool.submit(() -> outcome(Programs::timeouts)).get();

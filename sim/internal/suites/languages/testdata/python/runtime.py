@@ -68,7 +68,7 @@ def clocks() -> None:
         before = clock()
         time.sleep(SHORT)
         note(clock() > before)
-    now = datetime.datetime.now(datetime.timezone.utc)
+    now = datetime.datetime.now(datetime.UTC)
     note(abs(now.timestamp() - time.time()) < LONG)
     note(abs(datetime.date.today() - now.date()).days <= 1)
     note(abs(int(time.strftime("%Y")) - now.year) <= 1)
@@ -91,7 +91,7 @@ async def tasks() -> None:
     for awaited in asyncio.shield(first), first:
         try:
             await asyncio.wait_for(awaited, SHORT)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             note(first.cancelled())
     unstarted = asyncio.create_task(sleeper("unstarted"))
     unstarted.cancel()
