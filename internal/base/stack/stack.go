@@ -235,11 +235,12 @@ var scrubbed = []struct {
 }{
 	{regexp.MustCompile(`(?m)(goroutine|bubble) \d+`), "$1 N"},
 	{regexp.MustCompile(`, \d+ minutes`), ""},
+	{regexp.MustCompile(`(?m)^(goroutine N [^\]\n]*\]) \{.*\}:$`), "$1:"},
 	{regexp.MustCompile(`(?m)^(\S.*)\([^()\n]*0x[^()\n]*\)$`), "$1(...)"},
 	{regexp.MustCompile(`0x[0-9a-f]+`), "0x…"},
 }
 
-// Scrub removes goroutine numbers, addresses and arguments from a dump, because they differ
+// Scrub removes goroutine numbers, labels, addresses and arguments from a dump, because they differ
 // between runs of one seed. It masks secrets, and cuts the result to [limits.Stack].
 func Scrub(dump string) string {
 	// Bound the work. Scrubbing never shrinks a dump sixteenfold.

@@ -123,7 +123,7 @@ func TestAllShowsThisTest(t *testing.T) {
 
 func TestScrubLeavesWhatTwoRunsShare(t *testing.T) {
 	a := Scrub("goroutine 7 [sleep, 3 minutes]:\nmine.(*Lock).Acquire(0xc000123, {0x1, 0x2})\n\t/x/lock.go:7 +0x25")
-	b := Scrub("goroutine 9 [sleep]:\nmine.(*Lock).Acquire(0xc000999, {0x1, 0x3})\n\t/x/lock.go:7 +0x25")
+	b := Scrub("goroutine 9 [sleep] {request: 41, simrun: acquire}:\nmine.(*Lock).Acquire(0xc000999, {0x1, 0x3})\n\t/x/lock.go:7 +0x25")
 	if a != b {
 		t.Errorf("differ:\n%s\n%s", a, b)
 	}

@@ -77,7 +77,7 @@ func starters() map[string]starter {
 				"worker/Connect.java": example("workers/java/current/Connect.java"),
 				"worker/pom.xml":      example("workers/java/pom.xml"),
 			},
-			steps("worker/Connect.java", "mvn -q -f worker/pom.xml compile", `java -cp "worker/target/4.8.0:worker/target/4.8.0/*" Worker`),
+			steps("worker/Connect.java", "mvn -q -f worker/pom.xml compile", `java -cp "worker/target/4.9.0:worker/target/4.9.0/*" Worker`),
 		},
 		javaAdapter: {
 			map[string]string{javaAdapter: example("testing/java/" + javaAdapter)},

@@ -83,7 +83,7 @@ func TestWorkersOfLibrariesFollowTheProtocol(t *testing.T) {
 		{"redis-py", pythonWorker("redis_py.py")},
 		{"python-redis-lock", pythonWorker("python_redis_lock.py")},
 		{"ShedLock", javaWorker("workers/shedlock", "classes")},
-		{"Redisson-4.8.0", redissonWorker("4.8.0")},
+		{"Redisson-4.9.0", redissonWorker("4.9.0")},
 		{"Redisson-2.2.12", redissonWorker("2.2.12")},
 	}) {
 		t.Run(w.name, func(t *testing.T) {
@@ -108,7 +108,7 @@ func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
 		{"set-nx", "naive", "eviction", nil},
 		{"redis-py", "token", "eviction", pythonWorker("redis_py.py")},
 		// The preset polls and Redisson does not. In eviction, that decides whether there are two holders.
-		{"redisson", "watchdog", "testdata/long-eviction.yaml", redissonWorker("4.8.0")},
+		{"redisson", "watchdog", "testdata/long-eviction.yaml", redissonWorker("4.9.0")},
 	} {
 		t.Run(c.preset, func(t *testing.T) {
 			var flags []string
