@@ -69,7 +69,7 @@ func starters() map[string]starter {
 		},
 		"node": { // .cjs also runs in a package of ES modules
 			map[string]string{"worker.cjs": example("workers/node/worker.js")},
-			steps("worker.cjs", "npm install ioredis@5 redlock@5.0.0-beta.2", "node worker.cjs"),
+			steps("worker.cjs", "npm install ioredis@6 redlock@5.0.0-beta.2", "node worker.cjs"),
 		},
 		"java": {
 			map[string]string{
@@ -88,9 +88,9 @@ func starters() map[string]starter {
 			[]string{"# put your own numbers and faults into scenario.yaml", program() + " scenario.yaml -seeds 20"},
 		},
 	}
-	const npm = "npm install ioredis@5"
+	const npm = "npm install ioredis@6"
 	for _, a := range []struct{ folder, file, install string }{
-		{"python", "lock.py", "pip install redis"}, {"node", "lock.mjs", npm}, {"node", "lock.cjs", npm}, {"node", "lock.ts", npm + " typescript@5"},
+		{"python", "lock.py", "pip install redis"}, {"node", "lock.mjs", npm}, {"node", "lock.cjs", npm}, {"node", "lock.ts", npm + " typescript@6"},
 	} {
 		all[a.file] = starter{
 			map[string]string{a.file: example("testing/" + a.folder + "/" + a.file)},

@@ -51,7 +51,7 @@ var pythonVersionFiles = []versionFile{
 
 // installPnpm installs the version that package.json pins. npx would refuse to run in a project whose devEngines name pnpm.
 const installPnpm = `npm install --global "$(node -p 'const p = require("./package.json"); p.packageManager?.split("+")[0] ?? ` +
-	`"pnpm@" + ([p.devEngines?.packageManager].flat().find((m) => m?.name === "pnpm")?.version ?? 10)')"`
+	`"pnpm@" + ([p.devEngines?.packageManager].flat().find((m) => m?.name === "pnpm")?.version ?? 12)')"`
 
 // packageManager installs the packages that a file lists. Without a file, it installs those of the starter.
 type packageManager struct {
@@ -75,10 +75,10 @@ var toolchains = map[history.Language]toolchain{
 	}},
 	history.Node: {action: "actions/setup-node@v6", name: "node", version: "26", versionFiles: []versionFile{{name: ".nvmrc"}, {name: ".node-version"}}, managers: []packageManager{
 		{file: "pnpm-lock.yaml", install: installPnpm + " && pnpm install --frozen-lockfile"},
-		{file: "yarn.lock", install: "YARN_NODE_LINKER=node-modules npx --yes corepack@0.34 yarn install"}, // the shim cannot load from Yarn's archives
+		{file: "yarn.lock", install: "YARN_NODE_LINKER=node-modules npx --yes corepack@0.36 yarn install"}, // the shim cannot load from Yarn's archives
 		{file: "package-lock.json", install: "npm ci"},
 		{file: "package.json", install: "npm install"},
-		{install: "npm install ioredis@5 typescript@5", isGuess: true},
+		{install: "npm install ioredis@6 typescript@6", isGuess: true},
 	}},
 	// simrun builds the Maven or Gradle project itself.
 	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "25", versionFiles: []versionFile{{name: ".java-version"}}},

@@ -9,7 +9,7 @@ import (
 )
 
 func TestAJDKThatDoesNotFitHasARemedy(t *testing.T) {
-	for version, fits := range map[string]bool{"1.8.0": false, "17.0.2": true, "27": true, "99": false} {
+	for version, fits := range map[string]bool{"1.8.0": false, "21.0.2": false, "25.0.3": true, "27": true, "99": false} {
 		home := t.TempDir()
 		if err := os.CopyFS(home, fstest.MapFS{"bin/java": {}, "bin/javac": {}, "release": {Data: []byte(`JAVA_VERSION="` + version + `"`)}}); err != nil {
 			t.Fatal(err)

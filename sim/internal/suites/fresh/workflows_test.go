@@ -29,11 +29,11 @@ func TestWorkflows(t *testing.T) {
 	projects := []struct{ kind, setUp, file, mistake string }{
 		{"go", "go mod init example.com/shop && simrun new go", "locktest/lock_test.go", "s/token, lease)/token, 0)/"},
 		{"python", "echo redis >requirements.txt && simrun new lock.py", "lock.py", "s/timeout=LEASE, //"},
-		{"node", "npm init -y && npm install --package-lock-only ioredis@5 && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
+		{"node", "npm init -y && npm install --package-lock-only ioredis@6 && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
 		{"wheel", "cp " + packages + "/*.whl . && echo '[tool.ruff]' >pyproject.toml && mkdir app migrations && printf '[packages]\\nredis = \"*\"\\n' >Pipfile && simrun new lock.py", "lock.py", "s/timeout=LEASE, //"},
-		{"yarn", "cp " + packages + "/*.tgz . && echo '{\"packageManager\": \"yarn@4.9.2\"}' >package.json && npx --yes corepack@0.34 yarn add ioredis@5 simrun@file:$(ls *.tgz) && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
+		{"yarn", "cp " + packages + "/*.tgz . && echo '{\"packageManager\": \"yarn@4.9.2\"}' >package.json && npx --yes corepack@0.36 yarn add ioredis@6 simrun@file:$(ls *.tgz) && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
 		{"pnpm", "cp " + packages + "/*.tgz . && npm install --prefix ../.pnpm pnpm@12 && echo .pnpm >../.gitignore && PATH=$PWD/../.pnpm/node_modules/.bin:$PATH && pnpm init && " +
-			"pnpm add ioredis@5 ./*.tgz && echo node_modules >.gitignore && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
+			"pnpm add ioredis@6 ./*.tgz && echo node_modules >.gitignore && simrun new lock.mjs", "lock.mjs", `s/, "NX"//`},
 		{"java", "simrun new Lock.java", "Lock.java", "s/.nx()//"},
 		{"spec", "simrun new redis-py", "lock.yaml", "s/ NX//"},
 		{"scenario", "printf '" + invariant + "' >gate.yaml", "gate.yaml", "s/lease: 30s/lease: 10s/"},

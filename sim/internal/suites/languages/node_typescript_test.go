@@ -210,6 +210,6 @@ func TestTypeScriptRunsOnTsx(t *testing.T) {
 		"lock.ts":       typedLock,
 	})
 	removePackages(t, dir)
-	runInNodeProject(t, dir, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "typescript@7", "tsx@4", "ioredis@5")
+	runInNodeProject(t, dir, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "typescript@7", "tsx@4", "ioredis@6")
 	wantNoRenewalAt(t, filepath.Join(dir, "lock.ts"), "lock.ts:12")
 }

@@ -68,7 +68,7 @@ func TestVitestAndJest(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	runners := []string{"node_modules/.bin/vitest run vitest.test -t ", "node_modules/.bin/jest jest.test -t "}
 	p := newProject(t, "node")
-	p.run(`npm install --no-audit --no-fund --ignore-scripts "$DIST"/*.tgz vitest@4 jest@30 ioredis@6 typescript@5`, 0)
+	p.run(`npm install --no-audit --no-fund --ignore-scripts "$DIST"/*.tgz vitest@4 jest@30 ioredis@6 typescript@6`, 0)
 	for _, test := range runners {
 		p.run(test+"crash", 0)
 		p.run(test+"endless", 1, "timeout")

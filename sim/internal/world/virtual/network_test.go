@@ -112,8 +112,10 @@ func combinations(params []chaos.Param) []map[string]string {
 }
 
 func TestEachToxicOfToxiproxyIsCompared(t *testing.T) {
+	// packet_loss cuts bytes out of a stream, which TCP never does, so it could make a sound lock fail.
+	noFaults := []string{"noop", "packet_loss"}
 	for name := range toxics.ToxicRegistry {
-		if name != "noop" && len(toxicSamples[name]) == 0 {
+		if !slices.Contains(noFaults, name) && len(toxicSamples[name]) == 0 {
 			t.Errorf("add the toxic %s to package chaos, and to toxicSamples", name)
 		}
 	}
