@@ -23,7 +23,7 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
     if (!(await (await import("./" + name + "/main.ts")).ok)) throw new TypeError(name);
   }`),
 
-		"interop/tsconfig.json": `{"compilerOptions": {"module": "commonjs"}}`,
+		"interop/tsconfig.json": `{"compilerOptions": {"module": "commonjs", "esModuleInterop": false}}`,
 		"interop/yes.js":        `module.exports = () => true;`,
 		"interop/yes.d.ts":      `declare function yes(): boolean; declare namespace yes {} export = yes;`,
 		"interop/main.ts":       `import * as yes from "./yes"; import os from "os"; export const ok = yes() && os.EOL;`,
