@@ -21,6 +21,7 @@ var Exceptions = map[string]string{
 	"sim/internal/suites/languages TestSoundLocks":                             "the default test of a Python, Node or Java lock takes minutes",
 	"sim/internal/suites/languages TestTheNamedCompilerWorksBesideTypeScript7": "installs two versions of TypeScript",
 	"sim/internal/suites/languages TestThePresetSurvivesNoMoreThanRedisson":    "the guarantee of Redisson takes over 45 minutes",
+	"sim/internal/suites/languages TestTypeScript5TakesBothKindsOfImport":      "installs TypeScript 5",
 	"sim/internal/suites/languages TestTypeScriptRunsOnTsx":                    "installs TypeScript 7 and tsx",
 	"sim/internal/suites/packages TestVitestAndJest":                           "installs Vitest and Jest",
 	"sim/internal/suites/presets TestPresetsAgreeWithTheRealLocks":             "installs redis-py and Redisson, and runs them live for minutes",

@@ -26,7 +26,7 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 		"interop/tsconfig.json": `{"compilerOptions": {"module": "commonjs", "esModuleInterop": false}}`,
 		"interop/yes.js":        `module.exports = () => true;`,
 		"interop/yes.d.ts":      `declare function yes(): boolean; declare namespace yes {} export = yes;`,
-		"interop/main.ts":       `import * as yes from "./yes"; import os from "os"; export const ok = yes() && os.EOL;`,
+		"interop/main.ts":       `import * as yes from "./yes"; export const ok = yes();`,
 
 		"modern/tsconfig.json": `{"compilerOptions": {"module": "nodenext", "optionOfALaterVersion": true}}`,
 		"modern/main.ts":       `import * as yes from "../interop/yes.js"; export const ok = yes.default();`,
@@ -198,6 +198,21 @@ func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TypeScript 5 has no interop by default, but its projects may also run on a tool that has.
+func TestTypeScript5TakesBothKindsOfImport(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	t.Parallel()
+	dir := nodeProject(t, map[string]string{
+		"lock.cjs":      nodeLockAfter(`if (!(await import("./main.ts")).ok) throw new TypeError("main.ts");`),
+		"tsconfig.json": `{"compilerOptions": {"module": "commonjs"}}`,
+		"yes.js":        `module.exports = () => true;`,
+		"main.ts":       `import * as yes from "./yes"; import os from "os"; export const ok = yes() && os.EOL;`,
+	})
+	removePackages(t, dir)
+	runInNodeProject(t, dir, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "typescript@5", "ioredis@6")
+	simrun(t, filepath.Join(dir, "lock.cjs"), []string{"sweep-tiny"}, "-seed", "1", withoutProbe).wantSound(t)
 }
 
 // TypeScript 7 has no API, and tsx brings a compiler of its own.
