@@ -247,8 +247,8 @@ func TestTheOutputOfAChildEndsWithIt(t *testing.T) {
 func TestOnlyTemporaryDirectoriesAreRemoved(t *testing.T) {
 	for dir, want := range map[string]bool{
 		"": false, "/": false, "/etc": false, "relative": false,
-		os.TempDir():                              false,
-		os.TempDir() + "/../etc":                  false,
+		os.TempDir():             false,
+		os.TempDir() + "/../etc": false,
 		filepath.Join(os.TempDir(), "simrun-123"): true,
 	} {
 		if got := removable(dir); got != want {

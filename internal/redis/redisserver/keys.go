@@ -79,8 +79,8 @@ func (s *realServer) SetRate(float64) (func(), string, error) {
 func KeysOfRun(ctx context.Context, rdb *redis.Client, prefix string) ([]string, error) {
 	keys := map[string]bool{}
 	found := rdb.Scan(ctx, 0, "*"+prefix+"*", batch).Iterator()
-	for found.Next(ctx) {
-		keys[found.Val()] = true
+	for key := range found.Vals(ctx) {
+		keys[key] = true
 	}
 	if err := found.Err(); err != nil {
 		return nil, fmt.Errorf("find the keys under %q: %w", prefix, err)
@@ -109,8 +109,8 @@ func remove(ctx context.Context, rdb *redis.Client, prefix string) error {
 func checkForeign(ctx context.Context, rdb *redis.Client, about info) error {
 	addr := rdb.Options().Addr
 	keys := rdb.Scan(ctx, 0, "", batch).Iterator()
-	for keys.Next(ctx) {
-		if key := keys.Val(); !ofARun.MatchString(key) {
+	for key := range keys.Vals(ctx) {
+		if !ofARun.MatchString(key) {
 			return fmt.Errorf("%w: %s: %q is one; to use it all the same: -redis-shared", ErrServerForeign, addr, key)
 		}
 	}

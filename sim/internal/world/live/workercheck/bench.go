@@ -169,8 +169,9 @@ func (b *bench) byKey() bool { return b.lock.Keyed() && b.lock.Holders == nil }
 // missingKey explains a held lock without a key, and names the key that the library used.
 func (b *bench) missingKey() error {
 	remedy := `lock the "key" of the start request, or declare your "keys" or "by_sections" in the answer to start`
-	if alike := b.redis.Scan(b.ctx, 0, "*"+b.key+"*", 1000).Iterator(); alike.Next(b.ctx) {
-		remedy = fmt.Sprintf(`if the library changes the name, answer start with "lock":{"keys":[%q]}`, alike.Val())
+	for alike := range b.redis.Scan(b.ctx, 0, "*"+b.key+"*", 1000).Iterator().Vals(b.ctx) {
+		remedy = fmt.Sprintf(`if the library changes the name, answer start with "lock":{"keys":[%q]}`, alike)
+		break
 	}
 	return fmt.Errorf("the lock is held, but Redis has no key %q; %s", b.lock.Watched(b.key)[0], remedy)
 }
