@@ -1,7 +1,7 @@
 // Looks for more failures of a lock: in all scenarios, or by a search.
 import { $, chip, count, el, messageOf, sentence } from "./dom.js";
 
-/** @typedef {{group: keyof GROUPS, harm: string, rank: number, title: string, note: string, change: Partial<Setup>}} Row */
+/** @typedef {{group: keyof typeof GROUPS, harm: string, rank: number, title: string, note: string, change: Partial<Setup>}} Row */
 
 const GROUPS = {
   defect: "Defects: fix these",
