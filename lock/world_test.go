@@ -20,7 +20,6 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
-	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -53,11 +52,6 @@ func inWorld(t *testing.T, f func(w *world)) {
 // inWorlds is inWorld with several servers.
 func inWorlds(t *testing.T, n int, f func(servers []*world)) {
 	t.Helper()
-	if limits.Race {
-		// The timers of a bubble share one context of the race detector, which crashes in Go 1.26 if two
-		// threads fire them at once. One thread still shows unordered accesses.
-		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	}
 	smallPool := false
 	defer func() {
 		if smallPool {

@@ -2,7 +2,7 @@
 name: Redisson
 language: Java
 files: redisson/
-tested: [3.27.2, 3.40.2, 4.8.0]
+tested: [3.27.2, 3.40.2, 4.9.0]
 example: [examples/testing/java/libraries/RightRedisson.java]
 lease: setLockWatchdogTimeout, which all locks of the client share,
 changes:

@@ -1,7 +1,7 @@
 name: Spring Integration
 language: Java
 files: spring-integration-redis/|spring-integration-core/LockRegistry\.java
-tested: [6.5.3, 7.2.0]
+tested: [6.5.3, 7.2.1]
 example: [examples/testing/java/libraries/RightRegistry.java, examples/testing/java/libraries/Connections.java]
 lease: expireAfter
 changes:

@@ -57,8 +57,7 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(800)
 	}
-	// The user's init or TestMain may have overridden the environment's GOMAXPROCS=1. The race detector of Go 1.26
-	// crashes if two threads fire the timers of one bubble at once.
+	// The user's init or TestMain may have overridden the environment's GOMAXPROCS=1.
 	runtime.GOMAXPROCS(1)
 	debug.SetMaxStack(limits.GoStack)
 	in, out := proc.TakeStreams()

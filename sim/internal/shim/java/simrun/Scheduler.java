@@ -41,19 +41,15 @@ final class Scheduler {
         return t != null && t.thread == Thread.currentThread() ? t : null;
     }
 
-    private static long idOf(Thread thread) {
-        return thread.threadId();
-    }
-
     /** Returns the task of a thread, or null. */
     static Task taskOf(Thread thread) {
-        return TASKS.get(idOf(thread));
+        return TASKS.get(thread.threadId());
     }
 
     /** Makes a task for a thread that is about to start. It never runs if its owner is null. */
     static Task add(Client owner, Thread thread) {
         Task t = new Task(owner, thread, owner == null ? 0 : ++owner.threads);
-        TASKS.put(idOf(thread), t);
+        TASKS.put(thread.threadId(), t);
         if (owner != null) {
             owner.waiting.add(t);
         }
@@ -152,7 +148,7 @@ final class Scheduler {
 
     static void end(Task t) {
         t.hasEnded = true;
-        TASKS.remove(idOf(t.thread));
+        TASKS.remove(t.thread.threadId());
         ending = t.client.isDead ? null : t.thread;
         handOver(null);
     }

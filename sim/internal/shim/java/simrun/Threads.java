@@ -135,7 +135,7 @@ public final class Threads {
         return millis == 0 ? Scheduler.FOREVER : TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** Replaces Thread.getId. Each client numbers its own threads. */
+    /** Replaces Thread.getId and Thread.threadId. Each client numbers its own threads. */
     public static long id(Thread thread) {
         Task t = Scheduler.taskOf(thread);
         return t == null ? thread.threadId() : t.id;
