@@ -108,8 +108,8 @@ flaws:
   - defect: renews-after-release
     in: *acquire
     rules: [renewed]
-    flaw: the watchdog stops only when unlock() ends, so a renewal that waits for a connection can follow an unlock() that has failed
-    scenario: limit-partition19s-at10069454us-work10068ms-lease30s-timed-followed-delayed
+    flaw: a renewal that is being retried or waits for a connection can follow an unlock() that has failed
+    scenario: limit-dropped3s-at10s-work10500ms-lease30s
   - defect: subscription-leak
     in: *acquire
     rules: [after-fault]

@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/judge/libraries"
 	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/scenarios"
 )
 
 // The generated tables of the docs match the registries.
@@ -150,4 +151,15 @@ func defectRows() string {
 		out += fmt.Sprintf("| `%s` | %s |\n", name, entry.Mistake)
 	}
 	return out
+}
+
+// The docs tell users to run these scenarios, and a push runs only those of some libraries.
+func TestEachFlawOfALibraryNamesAScenarioThatExists(t *testing.T) {
+	for _, l := range libraries.All() {
+		for _, f := range l.Flaws {
+			if _, err := scenarios.Load(f.Scenario); err != nil {
+				t.Errorf("%s, %s: %v", l.Name, f.Defect, err)
+			}
+		}
+	}
 }
