@@ -1,6 +1,8 @@
 package question
 
 import (
+	"cmp"
+
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
@@ -38,7 +40,13 @@ func renewalMishaps(h *attempt.Hold, until int64) []*attempt.Event {
 	return append(failed.Mishaps(), raised)
 }
 
-// FailedRelease returns the first request of the release that failed, or nil.
+// FailedRelease returns the first request of the release that failed, or nil. An earlier request may arrive
+// during the release, if a fault has held it up.
 func (o *Orphan) FailedRelease() *attempt.Event {
-	return o.Requests().After(o.Releasing).Until(o.Until).First(attempt.HasMishap)
+	for _, e := range o.Requests().After(o.Releasing).Until(o.Until).All(attempt.HasMishap).Events {
+		if cmp.Or(e.Sent, e.At) >= o.Releasing.At {
+			return e
+		}
+	}
+	return nil
 }

@@ -101,3 +101,15 @@ func TestJavaRightUsesOnFurtherVersions(t *testing.T) {
 		})
 	}
 }
+
+// The partition holds a renewal and then the release, so the renewal is the first request to arrive during the release.
+func TestAFailedReleaseDoesNotStandAtAnEarlierRequest(t *testing.T) {
+	testneeds.InCI(t)
+	t.Parallel()
+	l := misuse{Library: "Redisson"}.library()
+	o := useOf(t, l, nil, "limit-partition3s-at10s-work10500ms-lease30s")
+	isFlaw := func(d results.Defect) bool { return d.Name == "release-not-retried" && d.FlawOf == l.Name }
+	if !slices.ContainsFunc(o.Defects, isFlaw) {
+		t.Errorf("want release-not-retried as a flaw of unlock():\n%s", o.printed)
+	}
+}
