@@ -213,9 +213,9 @@ public class SoundLock {
         return eval(TAKE, List.of(key, beside("fence")), token);
     }
 
-    /** Returns false if the key is another's, or gone. */
+    /** Returns false if the key is another's, or gone. It sends one request, because a repeat could follow the release. */
     protected boolean renew(String token) {
-        return eval(EXTEND, List.of(key), token) == 1;
+        return evalOnce(EXTEND, List.of(key), token) == 1;
     }
 
     /** Returns false if the key was another's, or gone. */
@@ -232,13 +232,17 @@ public class SoundLock {
     private long eval(String script, List<String> keys, String token) {
         for (boolean isRepeat = false; ; isRepeat = true) {
             try {
-                return redis.eval(script, keys, List.of(token, String.valueOf(NANOSECONDS.toMillis(lease))));
+                return evalOnce(script, keys, token);
             } catch (RuntimeException e) {
                 if (isRepeat || redis.isRefusal(e)) {
                     throw e;
                 }
             }
         }
+    }
+
+    private long evalOnce(String script, List<String> keys, String token) {
+        return redis.eval(script, keys, List.of(token, String.valueOf(NANOSECONDS.toMillis(lease))));
     }
 
     /** Runs an action in a thread that does not keep the process from ending. */
