@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /**
  * A sound Redis lock for one thread. The lease is the key's TTL; make it at least a second, and 100 times the latency.
@@ -210,17 +211,17 @@ public class SoundLock {
 
     /** Returns the fencing token, or 0 if the key is taken. */
     protected long take(String token) {
-        return eval(TAKE, List.of(key, beside("fence")), token);
+        return withRepeat(() -> eval(TAKE, List.of(key, beside("fence")), token));
     }
 
     /** Returns false if the key is another's, or gone. It sends one request, because a repeat could follow the release. */
     protected boolean renew(String token) {
-        return evalOnce(EXTEND, List.of(key), token) == 1;
+        return eval(EXTEND, List.of(key), token) == 1;
     }
 
     /** Returns false if the key was another's, or gone. */
     protected boolean free(String token) {
-        return eval(FREE, List.of(key, beside("released:" + token)), token) == 1;
+        return withRepeat(() -> eval(FREE, List.of(key, beside("released:" + token)), token)) == 1;
     }
 
     /** Names a further key. The braces keep it in the key's slot of a Redis Cluster. */
@@ -229,10 +230,10 @@ public class SoundLock {
     }
 
     /** Repeats a request once, because an idle connection may have broken. More retries would multiply the timeout. */
-    private long eval(String script, List<String> keys, String token) {
+    private long withRepeat(LongSupplier request) {
         for (boolean isRepeat = false; ; isRepeat = true) {
             try {
-                return evalOnce(script, keys, token);
+                return request.getAsLong();
             } catch (RuntimeException e) {
                 if (isRepeat || redis.isRefusal(e)) {
                     throw e;
@@ -241,7 +242,7 @@ public class SoundLock {
         }
     }
 
-    private long evalOnce(String script, List<String> keys, String token) {
+    private long eval(String script, List<String> keys, String token) {
         return redis.eval(script, keys, List.of(token, String.valueOf(NANOSECONDS.toMillis(lease))));
     }
 
