@@ -5,7 +5,10 @@ const { cached, isInstalled, placeOf } = require("./sources.cjs");
 
 /** The packages of the Redis clients. */
 const CLIENT = /[/\\]node_modules[/\\](ioredis|iovalkey|@ioredis|redis|@redis|redis-parser|redis-errors|standard-as-callback)[/\\]/;
-const DEPTH = 6;
+const DEPTH = 6; // beyond it, only the project's frames are kept
+
+/** Reaches from a request or an error to the handler. It has a bound, because a retry that calls itself deepens the stack with each try. */
+const TRACE_LIMIT = 100;
 
 const isOwn = cached((file) => (file.startsWith("/") || file.startsWith("file:")) && !CLIENT.test(file));
 
@@ -18,13 +21,13 @@ const format = ({ name, file, line, column }) => `${name || "anonymous"}\n\t${pl
 const WRAPPER = /(^|\.)(sendCommand|_?executeCommand)$/;
 
 /**
- * Formats the innermost frames of the lock as Go prints a stack. It adds the user's call if a library fills them all.
+ * Formats the lock's frames as Go prints a stack. A recursion is cut short.
  * @param {Frame[]} own
  */
 function formatStack(own) {
   const first = Math.max(own.findIndex((frame) => !WRAPPER.test(frame.name)), 0);
-  const user = own.findIndex((frame, i) => i >= first && !isInstalled(frame.file));
-  return own.filter((_, i) => (i >= first && i < first + DEPTH) || i === user).map(format).join("");
+  const outer = own.slice(first + DEPTH).filter((frame) => !isInstalled(frame.file));
+  return [...own.slice(first, first + DEPTH).map(format), ...new Set(outer.map(format))].join("");
 }
 
 /**
@@ -67,7 +70,7 @@ function capture() {
   /** @type {{stack?: NodeJS.CallSite[]}} */
   const holder = {};
   Error.prepareStackTrace = keepSites;
-  Error.stackTraceLimit = 50;
+  Error.stackTraceLimit = TRACE_LIMIT;
   Error.captureStackTrace(holder, capture);
   const sites = holder.stack ?? [];
   Error.prepareStackTrace = prepareStackTrace;
@@ -102,4 +105,9 @@ function framesOf(error) {
 /** @param {unknown} error */
 const thrownAt = (error) => formatStack(framesOf(error).filter((frame) => isOwn(frame.file)));
 
-module.exports = { CLIENT, isOwn, userFrameIn, capture, here, framesOf, thrownAt };
+/** Node's default would end an error's stack after ten frames. */
+function install() {
+  Error.stackTraceLimit = TRACE_LIMIT;
+}
+
+module.exports = { install, CLIENT, isOwn, userFrameIn, capture, here, framesOf, thrownAt };

@@ -3,6 +3,7 @@
 const background = require("./background.cjs");
 const { Caller, failure } = require("./caller.cjs");
 const clock = require("./clock.cjs");
+const frames = require("./frames.cjs");
 const globals = require("./globals.cjs");
 const guards = require("./guards.cjs");
 const identity = require("./identity.cjs");
@@ -126,7 +127,7 @@ async function serve({ adapter, offline = false }, resolve) {
   void [process.stdout, process.stderr]; // Node makes them at their first use, and may need a real socket
   loader.install(resolve);
   // Node's own modules, such as http, keep the timers and sockets that they find when they load.
-  for (const part of [clock, identity, require("./network.cjs"), require("./offline.cjs"), require("./files.cjs"), require("./clients.cjs"), guards]) part.install();
+  for (const part of [frames, clock, identity, require("./network.cjs"), require("./offline.cjs"), require("./files.cjs"), require("./clients.cjs"), guards]) part.install();
   require("./children.cjs").install(offline);
   void globalThis.Response; // Node loads undici at its first use, which adds a permanent global
   background.install();

@@ -15,7 +15,7 @@ PACKAGES = re.compile(r"[/\\](site|dist)-packages[/\\]")
 CLIENT = re.compile(r"(?<=[/\\])(redis|aioredis|valkey|django_redis|hiredis|async_timeout)[/\\](?!(asyncio[/\\])?lock\.py$)")
 # All commands pass through these methods, which a subclass of the client may override.
 COMMAND_WRAPPERS = {"execute_command", "immediate_execute_command", "send_command", "send_packed_command", "parse_response"}
-DEPTH = 6
+DEPTH = 6  # beyond it, only the project's frames are kept
 
 
 @functools.cache
@@ -72,12 +72,11 @@ def only_detects_forks(frame: FrameType) -> bool:
 
 
 def describe(frames: Iterable[tuple[FrameType, int]]) -> str:
-    """Formats the lock's frames, the innermost first, as Go prints a stack. The user's call is always among them."""
+    """Formats the lock's frames, the innermost first, as Go prints a stack. A recursion is cut short."""
     own = [(f.f_code, line) for f, line in frames if is_own(f.f_code.co_filename)]
     wrapped = max((i + 1 for i, (code, _) in enumerate(own[:-1]) if code.co_name in COMMAND_WRAPPERS), default=0)
     shown, rest = own[wrapped : wrapped + DEPTH], own[wrapped + DEPTH :]
-    if not any(is_project(code.co_filename) for code, _ in shown):
-        shown += [(code, line) for code, line in rest if is_project(code.co_filename)][:1]
+    shown += dict.fromkeys((code, line) for code, line in rest if is_project(code.co_filename))
     return "".join(f"{code.co_name}\n\t{code.co_filename}:{line}\n" for code, line in shown)
 
 

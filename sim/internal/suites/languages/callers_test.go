@@ -97,6 +97,13 @@ func TestMistakesOfCallers(t *testing.T) {
 		{"run.py", stray, "try:\n  if lock.acquire(timeout): work()\nfinally: lock.release()  # HERE"},
 		{"run.mjs", stray, "try { if (await lock.acquire(timeout)) await work(); }\nfinally { await lock.release(); } // HERE"},
 		{"Run.java", stray, "try { if (lock.acquire(timeout)) work.run(); }\nfinally { lock.release(); } // HERE"},
+		// The handler's line counts however many calls lie between it and the request, or the exception.
+		{"run.py", stray, "def deep(n, f): return deep(n - 1, f) if n else f()\n" +
+			"try:\n  if deep(30, lambda: lock.acquire(timeout)): work()\nfinally: deep(30, lock.release)  # HERE"},
+		{"run.mjs", stray, "const deep = (n, f) => (n ? deep(n - 1, f) : f());\n" +
+			"try { if (await deep(30, () => lock.acquire(timeout))) await work(); }\nfinally { await deep(30, () => lock.release()); } // HERE"},
+		{"Run.java", stray, "class Deep { static boolean call(int n, Callable<Boolean> f) throws Exception { return n > 0 ? call(n - 1, f) : f.call(); } }\n" +
+			"try { if (Deep.call(30, () -> lock.acquire(timeout))) work.run(); }\nfinally { Deep.call(30, lock::release); } // HERE"},
 		{"run.py", "", inPython + "try: work()\nfinally: lock.release()"},
 		{"run.py", "", "try:\n  " + inPython + "  work()\nfinally: lock.release() if lock.hold else lock.free('none')"},
 		{"run.mjs", "", "await lock.run(work, timeout);"},

@@ -1,11 +1,13 @@
 package simrun;
 
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the lock's own frames: those of the classes that each client loads for itself. */
 final class Frames {
-    private static final int DEPTH = 6;
+    private static final int DEPTH = 6; // beyond it, only the project's frames are kept
     private static final StackWalker WALKER = StackWalker.getInstance();
 
     private Frames() { }
@@ -16,7 +18,7 @@ final class Frames {
         return describe(new Throwable().getStackTrace(), t == null ? "" : t.lockLine);
     }
 
-    /** Formats the lock's frames, the innermost first, as Go prints a stack. The user's call is always among them. */
+    /** Formats the lock's frames, the innermost first, as Go prints a stack. A recursion is cut short. */
     static String describe(StackTraceElement[] stack) {
         return describe(stack, "");
     }
@@ -25,7 +27,7 @@ final class Frames {
     static String describe(StackTraceElement[] stack, String otherwise) {
         StringBuilder text = new StringBuilder();
         int shown = 0;
-        boolean hasProject = false;
+        Set<StackTraceElement> outer = new HashSet<>();
         for (StackTraceElement frame : stack) {
             String folder = ClassPath.sourceFolder(frame.getClassName());
             if (folder == null && shown == 0 && ClassPath.lockFolder(frame.getClassName()) != null) {
@@ -36,8 +38,7 @@ final class Frames {
                 continue;
             }
             boolean isProject = !folder.contains(".jar/");
-            if (shown++ < DEPTH || isProject && !hasProject) {
-                hasProject |= isProject;
+            if (shown++ < DEPTH || isProject && outer.add(frame)) {
                 append(text, folder, frame);
             }
         }
