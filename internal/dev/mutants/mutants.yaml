@@ -1177,7 +1177,7 @@
 
 - name: 'guard: a goroutine of the set-up may write'
   file: sim/internal/runner/pool/guard.go
-  old: 'case writer.OnlySimrun():'
+  old: 'case writer.OnlySimrun(), storesHistory(writer):'
   new: 'case writer.Bubble == "":'
   tests:
     - ./sim/internal/suites/processes TestWhatHarmsNoServerPasses/seccomp/worker

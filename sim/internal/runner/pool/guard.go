@@ -90,7 +90,7 @@ func (g *guard) decide(w egress.Write) (isAllowed, isDecided bool) {
 			g.warnOnce("a command for the real Redis at " + w.Server.String() + " was not sent")
 		}
 		g.stop(forbidden(w, "a run", lineBehind(writer)))
-	case writer.OnlySimrun(): // as when it stores a history
+	case writer.OnlySimrun(), storesHistory(writer): // a library writes the history, and a test may have called the child
 		return true, true
 	case g.isTearingDown: // a goroutine that has waited may still have the work of many runs
 		return runsTest(writer) || !slices.Contains(g.refused, w.Server), true

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -14,9 +15,13 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
+
+// guardedLock is no built-in lock, so a child guards the real files while it runs.
+const guardedLock = "own"
 
 // TestMain lets the test binary serve as its own child. Its runs are empty, except for the seeds of [stalls].
 func TestMain(m *testing.M) {
@@ -27,6 +32,8 @@ func TestMain(m *testing.M) {
 		return engine.Outcome{}
 	}
 	if IsChild() {
+		naive, _ := strategy.Lookup("naive")
+		strategy.Register(strategy.Strategy{Name: guardedLock, New: naive.New})
 		Child()
 	}
 	os.Exit(m.Run())
@@ -162,6 +169,26 @@ func TestAChildSendsOnlyNewAndWholeHistories(t *testing.T) {
 		if sent := got.History != nil; sent != tt.sent {
 			t.Errorf("run %d: sent %v, want %v", i, sent, tt.sent)
 		}
+	}
+}
+
+// A test that was killed leaves its histories in the result folder.
+func TestTheGuardLetsAChildReplaceAnOldHistory(t *testing.T) {
+	o := seeds(1, 1)
+	o.Strategy, o.Record = guardedLock, filepath.Join(t.TempDir(), "history.jsonl")
+	if err := Record(o.Record, engine.Outcome{Header: history.Header{Version: history.FormatVersion, Scenario: "earlier"}}); err != nil {
+		t.Fatal(err)
+	}
+	p := New(Options{Began: time.Now().Add(time.Hour), Silence: 10 * time.Second, Warn: func(w string) { t.Error(w) }})
+	defer p.Close()
+	err := p.Do(t.Context(), o, func(got *Outcome) bool {
+		if len(got.Findings) > 0 || got.Unrecorded != "" {
+			t.Errorf("the run has failed: %+v", got)
+		}
+		return true
+	})
+	if stored, unread := os.ReadFile(o.Record); err != nil || unread != nil || strings.Contains(string(stored), "earlier") {
+		t.Errorf("the history is %q: %v, %v", stored, err, unread)
 	}
 }
 
