@@ -30,13 +30,5 @@ flaws:
   - defect: acquire-leaves-key
     in: [Obtain, ObtainMulti]
     rules: [unseen-grant, late-try]
-    since: "0.10"
-    flaw: an Obtain that fails may leave its key, and does so for ever if an ACL forbids PEXPIRE
-    helps: allow that command; any other key stays only until its TTL ends
-    scenario: sweep-brisk-b-evalsha2-proxy-error
-  - defect: acquire-leaves-key
-    in: [Obtain]
-    rules: [unseen-grant, late-try]
-    before: "0.10"
     flaw: an Obtain that fails may have the key, and leaves it
     scenario: sweep-brisk-b-evalsha2-proxy-error
