@@ -3,6 +3,7 @@
 package history
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/lockchaos/simrun/chaos"
@@ -258,6 +259,9 @@ type Event struct {
 	// Neither is stored, so they may word a proof, but never decide a cause.
 	KeyName, ErrorText string `json:"-"`
 }
+
+// SentAt returns when the client wrote the event's command, or when that arrived if the history lacks the time.
+func (e *Event) SentAt() int64 { return cmp.Or(e.Sent, e.At) }
 
 // LeaseStart returns when the lease began that the event grants or renews.
 func (e *Event) LeaseStart() int64 { return e.At - e.Age }

@@ -93,7 +93,7 @@ func pointsOf(header history.Header, events []history.Event, entry int) []Point 
 	}
 	for _, chosen := range choose(requests, burstOf(header), workEnd) {
 		const moment = int64(5 * time.Microsecond) // less than any usual latency
-		sent := cmp.Or(chosen.Sent, chosen.At)
+		sent := chosen.SentAt()
 		before := at(sent)
 		if before.After > time.Duration(moment) { // otherwise the step itself sends it
 			before = at(sent - moment)
@@ -145,7 +145,7 @@ func scan(header history.Header, events []history.Event, entry int) (marks []Poi
 		}
 		isRequest := e.Kind == history.Command || e.Kind == history.OtherCommand && !isDone
 		if isInHold && isRequest && !chaos.Greets(e.Detail) {
-			requests = append(requests, request{e, phase, due - cmp.Or(e.Sent, e.At)})
+			requests = append(requests, request{e, phase, due - e.SentAt()})
 		}
 		if life, sets := leaseSetBy(header, e); sets {
 			due = e.At + life
@@ -187,7 +187,7 @@ func choose(requests []request, burst, workEnd int64) (chosen []chosenRequest) {
 	for _, likes := range slices.SortedFunc(maps.Values(groups), func(a, b []request) int { return cmp.Compare(a[0].Seq, b[0].Seq) }) {
 		weakest, needed, last := 0, 0, len(likes)-1
 		for i, q := range likes {
-			if cmp.Or(q.Sent, q.At)+q.left+2*burst < workEnd { // a rival needs some round trips
+			if q.SentAt()+q.left+2*burst < workEnd { // a rival needs some round trips
 				needed = i
 			}
 			if q.left < likes[weakest].left-max(burst, likes[weakest].left/200) {

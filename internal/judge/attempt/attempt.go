@@ -93,8 +93,14 @@ func (t *Attempt) LastRequest(step *Event) *Event {
 	return before.Last(IsRequest)
 }
 
-// ReleaseRequests returns the requests that arrived during the release.
-func (t *Attempt) ReleaseRequests() Log { return t.Requests().After(t.Releasing).UpTo(t.Released) }
+// SentSinceRelease returns the requests that the attempt has sent since its release began, in the background too.
+// An earlier request may arrive among them, if a fault has held it up.
+func (t *Attempt) SentSinceRelease() Log {
+	return t.Requests().After(t.Releasing).All(Where("sent since the release", func(e *Event) bool { return e.SentAt() >= t.Releasing.At }))
+}
+
+// ReleaseRequests returns those of [Attempt.SentSinceRelease] that arrived before the release returned.
+func (t *Attempt) ReleaseRequests() Log { return t.SentSinceRelease().UpTo(t.Released) }
 
 // GoesOn reports whether the attempt has sent a request more than a lease after its release, when no retry can
 // serve a purpose. A shutdown may come at any time.

@@ -72,7 +72,7 @@ func (r *Run) servedAttempt(thread string, own *Attempt, command *history.Event)
 		return nil
 	}
 	t := r.present(thread)
-	if sent := cmp.Or(command.Sent, command.At); t != nil && t.Asked.At > sent {
+	if sent := command.SentAt(); t != nil && t.Asked.At > sent {
 		t = nil
 		if asked := r.LogOf(thread).Until(sent).Last(By(thread, history.Waiting)); asked != nil {
 			t = asked.Attempt
@@ -124,7 +124,7 @@ func (t *Attempt) serves(other *Attempt, command *history.Event) bool {
 // continuesRelease reports whether a delete was sent right after the answer to a read of the attempt's release.
 func (t *Attempt) continuesRelease(command *history.Event) bool {
 	e := &Event{Event: command}
-	return IsDelete.Match(e) && e.followsAtOnce(t.Requests().After(t.Releasing).Until(command.Sent).Last(isRead))
+	return IsDelete.Match(e) && e.followsAtOnce(t.SentSinceRelease().Until(command.Sent).Last(isRead))
 }
 
 // followsWithToken reports whether a command has the attempt's token, and was sent right after a time.

@@ -124,7 +124,7 @@ var SurplusRelease = Where("surplus release", func(e *Event) bool {
 
 // repeatsChange reports whether another copy of a release's request has already changed the key.
 func (t *Attempt) repeatsChange(request *Event) bool {
-	other := t.Requests().After(t.Releasing).Before(request).Newest()
+	other := t.SentSinceRelease().Before(request).Newest()
 	if other == nil || other.Call != request.Call || other.Detail != request.Detail {
 		return false
 	}

@@ -26,7 +26,7 @@ func (t *Attempt) LastAcquireSend() *Event {
 
 // LastReleaseSend returns the last send of the release, in the background too, or nil.
 func (t *Attempt) LastReleaseSend() *Event {
-	return t.lastSend(t.Releasing, t.Requests().After(t.Releasing).Newest(), Never)
+	return t.lastSend(t.Releasing, t.SentSinceRelease().Newest(), Never)
 }
 
 // lastSend returns the last send of a call, given its last request that has arrived by its end. Housekeeping counts only

@@ -35,3 +35,31 @@ func TestTheLastSendOfAnAcquire(t *testing.T) {
 		}
 	}
 }
+
+// A partition holds up a renewal, which then arrives during the release.
+func TestARequestBelongsToTheReleaseByWhenItWasSent(t *testing.T) {
+	for name, tt := range map[string]struct {
+		sent int64
+		want int
+	}{
+		"before the release":   {4, 0},
+		"as the release began": {5, 1},
+		"during the release":   {6, 1},
+		"at an unknown time":   {0, 1},
+	} {
+		b := NewBuilder(history.Header{Version: history.FormatVersion, Clients: []string{"A"}}, func(*Event) {})
+		for i, e := range []history.Event{
+			{At: 1, Kind: history.Waiting},
+			{At: 2, Kind: history.Acquired},
+			{At: 5, Kind: history.Releasing},
+			{At: 7, Kind: history.Command, Detail: "eval", Of: 1, Sent: tt.sent},
+			{At: 9, Kind: history.Released},
+		} {
+			e.Seq, e.Client = i+1, "A"
+			b.Add(&e)
+		}
+		if got := b.Attempts()[0].ReleaseRequests().Len(); got != tt.want {
+			t.Errorf("sent %s: the release has %d requests, want %d", name, got, tt.want)
+		}
+	}
+}

@@ -748,3 +748,15 @@
   violations: stuck
   defects: livelock
   doubt: unknown
+
+- name: early-close and release-not-retried
+  lock: close-tells
+  scenario: |
+    clients: 1
+    sections: 1
+    work: 1s
+    client: {shutdown: inside}
+    faults: [refuse: {error: BUSY, for: 5s, on: entered}]
+  seed: 1
+  violations: aborted orphan
+  limits: early-close

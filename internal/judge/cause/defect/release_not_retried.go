@@ -57,7 +57,7 @@ func releaseFailure(o *question.Orphan) *attempt.Event {
 		return hit.Fired()
 	}
 	// A release may go on in the background, and then only Redis's reply shows its failure.
-	if sent := o.Requests().After(o.Releasing).Until(o.Until).Oldest(); sent != nil && sent.Request.Failure() != nil {
+	if sent := o.SentSinceRelease().Until(o.Until).Oldest(); sent != nil && sent.Request.Failure() != nil {
 		return sent.Request.Failure()
 	}
 	if hidesError := inTime && (!o.Released.Succeeded() || o.Header.SilentRelease); hidesError {
@@ -73,7 +73,7 @@ func neverTriedRelease(o *question.Orphan) bool {
 
 // abortedTransaction returns the EXEC with which the release ended, if a WATCH has aborted it. Otherwise it returns nil.
 func abortedTransaction(o *question.Orphan) *attempt.Event {
-	last := o.Requests().After(o.Releasing).Until(o.Until).Newest()
+	last := o.SentSinceRelease().Until(o.Until).Newest()
 	if !attempt.IsCommand("exec").Match(last) || last.Result != history.NilResult {
 		return nil
 	}

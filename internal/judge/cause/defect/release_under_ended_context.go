@@ -28,7 +28,7 @@ var releaseUnderEndedContext = rule.Entry{
 			return rule.When(o.AfterRelease() && ended && (!sent || !o.Released.Succeeded()), "%s's context had ended, and its release gave up", o.Thread).See(o.Released)
 		}),
 		rule.On("ended-with-unlock", func(o *question.Orphan) *rule.Clue {
-			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.Requests().After(o.Releasing).Len() == 0
+			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.SentSinceRelease().Len() == 0
 			return rule.When(cancelled, "%s's release made its request under a context that had ended; with KeepContext, that of Lock ends when Unlock returns", o.Thread).
 				See(o.Released)
 		}),

@@ -1,7 +1,6 @@
 package observation
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/judge/attempt"
@@ -37,7 +36,7 @@ func leadingTo(effect *attempt.Event) attempt.Log {
 		return attempt.Log{}
 	}
 	var sent []*attempt.Event
-	from := cmp.Or(last.Sent, last.At) - effect.Attempt.Header.Exchange()
+	from := last.SentAt() - effect.Attempt.Header.Exchange()
 	for _, e := range effect.Attempt.LogOfProcess(last.Client).During(from, last.At).UpTo(last).All(attempt.IsRequest).Events {
 		if e.Of == last.Of && e.Call == last.Call {
 			sent = append(sent, e)

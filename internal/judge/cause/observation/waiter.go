@@ -15,7 +15,7 @@ var staysAfterRelease = seen("a key stayed after its release", "remove the key i
 
 func orphan(o *question.Orphan) Observation {
 	if o.AfterRelease() {
-		sent := o.Requests().After(o.Releasing).Until(o.Until)
+		sent := o.SentSinceRelease().Until(o.Until)
 		return staysAfterRelease.
 			with("the requests of %s's release: %s", o.Thread, exchange(sent)).see(sent.Newest())
 	}

@@ -72,5 +72,5 @@ func releases(t *attempt.Attempt) bool {
 }
 
 func asksAtRelease(t *attempt.Attempt) bool {
-	return t.Requests().After(t.Releasing).Until(t.Released.At+t.Grace).Len() > 0
+	return t.SentSinceRelease().Until(t.Released.At+t.Grace).Len() > 0
 }

@@ -1,8 +1,6 @@
 package question
 
 import (
-	"cmp"
-
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
@@ -40,13 +38,7 @@ func renewalMishaps(h *attempt.Hold, until int64) []*attempt.Event {
 	return append(failed.Mishaps(), raised)
 }
 
-// FailedRelease returns the first request of the release that failed, or nil. An earlier request may arrive
-// during the release, if a fault has held it up.
+// FailedRelease returns the first request of the release that failed, or nil.
 func (o *Orphan) FailedRelease() *attempt.Event {
-	for _, e := range o.Requests().After(o.Releasing).Until(o.Until).All(attempt.HasMishap).Events {
-		if cmp.Or(e.Sent, e.At) >= o.Releasing.At {
-			return e
-		}
-	}
-	return nil
+	return o.SentSinceRelease().Until(o.Until).First(attempt.HasMishap)
 }

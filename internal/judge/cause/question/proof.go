@@ -96,7 +96,7 @@ func (m *Removal) OutsideAttempts() bool {
 // OutdatedOwnerRead returns the last read of the owner before the removal, if the client still had the key then, and
 // the removed key is newer. In a release, other requests may lie between the two.
 func (m *Removal) OutdatedOwnerRead() *attempt.Event {
-	read := cmp.Or(m.OwnerCheck(), m.Requests().After(m.Releasing).UpTo(m.Effect).Last(readsOwner))
+	read := cmp.Or(m.OwnerCheck(), m.SentSinceRelease().UpTo(m.Effect).Last(readsOwner))
 	if !readsOwner.Match(read) || !m.IsOutdated(read) {
 		return nil
 	}
@@ -109,7 +109,7 @@ func (m *Removal) SawOwnToken() bool {
 	if m.Effect.Request.Linked() { // a late request may belong to an earlier hold
 		t = m.Effect.Request.Attempt
 	}
-	read := t.Requests().After(t.Releasing).UpTo(m.Effect).Last(readsOwner)
+	read := t.SentSinceRelease().UpTo(m.Effect).Last(readsOwner)
 	return t.Releasing != nil && read != nil && read.Result == history.TokenResult
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -115,7 +114,7 @@ func (w workload) drawAim(d dice, spec *chaos.Spec, calm []history.Event) (keys 
 // drawTimeNear returns a time before a request is sent, while it or its reply travels, or further from the event.
 func (w workload) drawTimeNear(d dice, e history.Event) time.Duration {
 	const instant = 5 * time.Microsecond
-	at, sent := time.Duration(e.At), time.Duration(min(cmp.Or(e.Sent, e.At), e.At))
+	at, sent := time.Duration(e.At), time.Duration(min(e.SentAt(), e.At))
 	near := pick(d, sent-instant, sent-instant, at-instant, at+instant, at-d.short(w.work), at+d.short(w.work), at+d.uniform(w.work))
 	return max(near, 0).Truncate(time.Microsecond)
 }
